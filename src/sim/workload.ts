@@ -63,6 +63,10 @@ export interface Job extends JobSeen {
   readonly tags?: Readonly<Record<string, string>>;
   /** Larger goes first. Absent: 0. */
   readonly priority?: number;
+  /** The declared run-time limit, a positive integer. A logged job may run longer. */
+  readonly runTimeLimitMs?: Millis;
+  /** How long the job waited on the real cluster, if its log records that. */
+  readonly recordedWaitMs?: Millis;
   /** Absent: it waits for no other job. */
   readonly after?: Precedence;
   readonly groups: readonly MemberPlan[];
@@ -110,6 +114,11 @@ export interface Workload {
   readonly jobs: readonly Job[];
   /** The resource by which the report counts capacity and work. */
   readonly resource: ResourceType;
+  /**
+   * The calendar time of simulated time 0, in ms since 1970, if the log has dates. Format it as
+   * UTC: timestamps without a zone are read as UTC.
+   */
+  readonly calendarStartAt?: Millis;
   /** Absent: no node is ever lost. */
   readonly faults?: readonly NodeFault[];
   /** Absent: the cluster keeps its size. */

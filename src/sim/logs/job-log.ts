@@ -10,6 +10,8 @@ export interface LoggedJob {
   /** Counted from any instant; all of a log from the same one. */
   readonly submitAt: Millis;
   readonly runsForMs: Millis;
+  readonly runTimeLimitMs?: Millis | undefined;
+  readonly recordedWaitMs?: Millis | undefined;
   /** A path below root, such as `research.vision`. */
   readonly queue: string;
   readonly user: string;
@@ -33,6 +35,8 @@ export interface JobLog {
   /** Whose jobs they are, such as `jobs of RICC`. */
   readonly title: string;
   readonly jobs: readonly LoggedJob[];
+  /** The calendar time from which `submitAt` counts, if the log has dates. */
+  readonly originAt?: Millis | undefined;
   /** How many lines say of a job neither how long it ran nor how much it had. */
   readonly leftOut: number;
 }

@@ -7,6 +7,8 @@ import { numberNodes } from "./nodes.js";
 interface Header {
   /** Whose jobs they are. */
   readonly title: string;
+  /** The calendar time from which submit times count. */
+  readonly originAt: number | undefined;
   /** A text: why that is not known. */
   readonly nodes: readonly NodePlan[] | string;
 }
@@ -24,7 +26,9 @@ export function readHeader(text: string): Header {
     from += line.length + 1;
   }
   const owner = values.get("Installation") ?? values.get("Computer") ?? "a log";
-  return { title: `jobs of ${escapeControls(owner)}`, nodes: nodesOf(values) };
+  const start = /^[1-9][0-9]{0,9}$/.exec(values.get("UnixStartTime") ?? "");
+  const originAt = start === null ? undefined : Number(start[0]) * 1000;
+  return { title: `jobs of ${escapeControls(owner)}`, originAt, nodes: nodesOf(values) };
 }
 
 /** Processors that cannot be shared out evenly go to the first nodes. */

@@ -9,10 +9,12 @@ const nobody: readonly string[] = Object.freeze([]);
 const places = Object.freeze({
   job: 0,
   submitted: 1,
+  waited: 2,
   ran: 3,
   allocated: 4,
   cpuTime: 5,
   requested: 7,
+  limit: 8,
   requestedMemory: 9,
   status: 10,
   user: 11,
@@ -59,6 +61,8 @@ export class SwfJobs {
       id: read("job"),
       submitAt: Math.max(0, Math.round(read("submitted") * second)),
       runsForMs: Math.max(shortestMs, Math.round(ran * second)),
+      runTimeLimitMs: read("limit") > 0 ? Math.ceil(read("limit") * second) : undefined,
+      recordedWaitMs: read("waited") >= 0 ? Math.round(read("waited") * second) : undefined,
       queue: this.queueOf(read("queue"), read("partition")),
       user: user < 0 ? "somebody" : once(this.users, user, () => nameOf("user", String(user))),
       userGroups:

@@ -32,7 +32,9 @@ export function readSwf(text: string, options: SwfOptions = {}): WorkloadRead {
   if (typeof nodes === "string") return { ok: false, message: nodes };
   const hasMemory = nodes.some(({ capacity }) => Object.hasOwn(capacity, "memory"));
   const log = readJobs(text, header.title, new SwfJobs(hasMemory));
-  return "message" in log ? { ok: false, ...log } : workloadOf(log, nodes);
+  return "message" in log
+    ? { ok: false, ...log }
+    : workloadOf({ ...log, originAt: header.originAt }, nodes);
 }
 
 function readJobs(text: string, title: string, jobs: SwfJobs): JobLog | LogFault {

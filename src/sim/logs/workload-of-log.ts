@@ -1,3 +1,4 @@
+import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
 import type { ResourceType } from "../../core/model/resources/resources.js";
 import { mainResource, typesOn } from "../main-resource.js";
@@ -41,8 +42,14 @@ export function workloadOf(log: JobLog, nodes: readonly NodePlan[]): WorkloadRea
     nodes,
     jobs,
     resource,
+    ...optional("calendarStartAt", calendarStartOf(log)),
   };
   return { ok: true, workload, settings: logSettings };
+}
+
+function calendarStartOf({ originAt, jobs }: JobLog): Millis | undefined {
+  const first = jobs.reduce((least, job) => Math.min(least, job.submitAt), Number.MAX_VALUE);
+  return originAt === undefined ? undefined : originAt + Math.floor(first / day) * day;
 }
 
 /** Fills servers before it opens new ones, as one does where gangs are wide. */
@@ -107,6 +114,8 @@ function jobOf(
     groups,
     placeholderTimeoutMs: null,
     style: "Hard",
+    ...optional("runTimeLimitMs", logged.runTimeLimitMs),
+    ...optional("recordedWaitMs", logged.recordedWaitMs),
   } as const;
   if (before === undefined) return job;
   const thinkMs = logged.after?.thinkMs ?? null;
