@@ -6,8 +6,8 @@ import { describe, expect, test } from "vitest";
 const root = resolve(import.meta.dirname, "..");
 const src = join(root, "src");
 
-/** From left to right: a room imports only what stands left of it, or itself. */
-const rooms: readonly (readonly string[])[] = [
+/** Lowest first: a layer imports only itself and lower layers. */
+const layers: readonly (readonly string[])[] = [
   ["core/base"],
   ["core/model/resources"],
   ["core/model/profile"],
@@ -36,7 +36,7 @@ const rooms: readonly (readonly string[])[] = [
   ["cli"],
 ];
 
-const packages: readonly (readonly [room: string, name: RegExp])[] = [
+const packages: readonly (readonly [folder: string, name: RegExp])[] = [
   ["core/base/edit.ts", /^immer$/],
   ["core", /^$/],
   ["query", /^$/],
@@ -61,62 +61,79 @@ const packages: readonly (readonly [room: string, name: RegExp])[] = [
 const files = listFiles(src).filter((file) => file.endsWith(".ts"));
 const tests = listFiles(join(root, "test")).filter((file) => file.endsWith(".ts"));
 
-describe("imports go one way", () => {
-  test.each(files.map((file) => [name(file), file]))("%s", (_, file) => {
-    for (const target of importsOf(file)) {
-      if (!target.startsWith(".")) {
-        const allowed = packages.find(([room]) => name(file).startsWith(room))?.[1];
-        expect(target).toMatch(allowed ?? /^$/);
-        continue;
-      }
-      const to = name(resolve(dirname(file), target.replace(/\.js$/, ".ts")));
-      expect([to, rankOf(to) <= rankOf(name(file))]).toEqual([to, true]);
-      const beside = roomOf(to) !== roomOf(name(file)) && rankOf(to) === rankOf(name(file));
-      expect([to, beside && !isSharedModel(to)]).toEqual([to, false]);
-    }
+const textOf = cached((file) => readFileSync(file, "utf8"));
+const parse = cached((file) =>
+  ts.createSourceFile(file, textOf(file), ts.ScriptTarget.ES2022, true),
+);
+
+describe("imports", () => {
+  rule("packages are imported only where they are allowed", files, (file) => {
+    const allowed = packages.find(([folder]) => name(file).startsWith(folder))?.[1] ?? /^$/;
+    return importsOf(file).filter((target) => !target.startsWith(".") && !allowed.test(target));
   });
 
-  test("never in a circle", () => {
-    expect(findCircle()).toEqual([]);
+  rule("a layer imports only itself and lower layers", files, (file) => {
+    const from = name(file);
+    return importsOf(file)
+      .filter((target) => target.startsWith("."))
+      .map((target) => name(resolve(dirname(file), target.replace(/\.js$/, ".ts"))))
+      .filter((to) => {
+        if (rankOf(to) !== rankOf(from)) return rankOf(to) > rankOf(from);
+        return layerOf(to) !== layerOf(from) && !isSharedModel(to);
+      });
+  });
+
+  test("there are no cycles", () => {
+    expect(findCycle()).toEqual([]);
   });
 });
 
 describe("sizes and layout", () => {
-  test.each([...files, ...tests].map((file) => [name(file), file]))("%s", (_, file) => {
-    const text = readFileSync(file, "utf8");
-    const lines = text.split("\n");
-    expect(lines.length).toBeLessThanOrEqual(401);
-    expect(text).not.toMatch(/;\n\n+import /);
-    expect(lines.filter((line) => line.length > 100 && !line.includes("http"))).toEqual([]);
-    expect(name(file)).toMatch(/^(\.\.\/)?[a-z0-9./-]+$/);
-    expect(name(file)).not.toMatch(/(^|\/)(types|utils|helpers|manager)\.ts$/);
+  const all = [...files, ...tests];
+
+  rule("a file has at most 400 lines", all, (file) => {
+    const lines = textOf(file).split("\n").length - 1;
+    return lines > 400 ? [`${lines} lines`] : [];
   });
 
-  test.each(files.map((file) => [name(file), file]))("functions of %s", (_, file) => {
-    for (const [where, lines] of functionsOf(parse(file))) {
-      expect([where, lines <= 60]).toEqual([where, true]);
-    }
-  });
+  rule("a line has at most 100 characters", all, (file) =>
+    matches(textOf(file), /^.{101,}$/gm).filter((line) => !line.includes("http")),
+  );
+
+  rule("imports form one block", all, (file) => matches(textOf(file), /;\n\n+import .*/g));
+
+  rule("a file name is in kebab case and names a subject", all, (file) =>
+    matches(name(file), /[^a-z0-9./-]|(^|\/)(types|utils|helpers|manager)\.ts$/g),
+  );
+
+  rule("a function has at most 60 lines", files, (file) =>
+    functionsOf(parse(file)).flatMap(([where, lines]) => (lines > 60 ? [where] : [])),
+  );
 });
 
 describe("exports", () => {
-  test.each(files.map((file) => [name(file), file]))("%s", (_, file) => {
-    const { undocumented, hasDefault } = exportsOf(parse(file));
-    expect(undocumented).toEqual([]);
-    expect(hasDefault).toBe(false);
-  });
+  rule("each has a doc comment", files, (file) => exportsOf(parse(file)).undocumented);
+
+  rule("each is named", files, (file) => (exportsOf(parse(file)).hasDefault ? ["default"] : []));
 });
 
 describe("X-01 the core is pure", () => {
   const core = files.filter((file) => name(file).startsWith("core/"));
-  test.each(core.map((file) => [name(file), file]))("%s", (_, file) => {
-    // One event says "enforcement process in root.a".
+
+  rule("no clock, randomness, locale or I/O", core, (file) => {
+    // One event message contains "enforcement process in root.a".
     const text = code(file).replace("enforcement process in ", "");
-    expect(text).not.toMatch(/\b(Date|Math\.random|localeCompare|console|process|setTimeout)\b/);
-    expect(text).not.toMatch(/\bMath\.(pow|exp|log|sin|cos|sqrt|cbrt|hypot)\b/);
-    expect(text).not.toMatch(/:\s*any\b|<any>|as any\b/);
-    expect(readFileSync(file, "utf8")).not.toMatch(/TODO|FIXME|XXX/);
+    return matches(text, /\b(Date|Math\.random|localeCompare|console|process|setTimeout)\b/g);
   });
+
+  rule("no arithmetic that differs between engines", core, (file) =>
+    matches(code(file), /\bMath\.(pow|exp|log|sin|cos|sqrt|cbrt|hypot)\b/g),
+  );
+
+  rule("no untyped value and no unfinished code", core, (file) => [
+    ...matches(code(file), /:\s*any\b|<any>|as any\b/g),
+    ...matches(textOf(file), /TODO|FIXME|XXX/g),
+  ]);
 
   test("only the index cache outlives a call", () => {
     const globals = core.filter((file) =>
@@ -130,12 +147,33 @@ test("nothing unfinished and no machine's path in the repository's files", () =>
   const others = ["README.md", "package.json", "biome.json", "vitest.config.ts", ".ci/run"];
   const written = [...files, ...tests, ...listFiles(join(root, "docs"))];
   const marked = [...written, ...others.map((file) => join(root, file))].filter((file) => {
-    const text = readFileSync(file, "utf8");
+    const text = textOf(file);
     const marks = /TODO|FIXME|registry\.npmjs|(?:^|[^\w.])\/(?:work|home|tmp)\//m;
     return !file.endsWith("tidy.test.ts") && marks.test(text);
   });
   expect(marked.map(name)).toEqual([]);
 });
+
+/** Declares one test that lists every violation of a style rule. */
+function rule(title: string, among: readonly string[], check: (file: string) => string[]): void {
+  test(title, () => {
+    const violations = among.flatMap((file) => check(file).map((what) => `${name(file)}: ${what}`));
+    expect(violations).toEqual([]);
+  });
+}
+
+function matches(text: string, pattern: RegExp): string[] {
+  return text.match(pattern) ?? [];
+}
+
+function cached<T>(compute: (file: string) => T): (file: string) => T {
+  const cache = new Map<string, T>();
+  return (file) => {
+    const value = cache.get(file) ?? compute(file);
+    cache.set(file, value);
+    return value;
+  };
+}
 
 function listFiles(folder: string): string[] {
   return readdirSync(folder)
@@ -148,10 +186,6 @@ function name(file: string): string {
   return relative(src, file).split(sep).join("/");
 }
 
-function parse(file: string): ts.SourceFile {
-  return ts.createSourceFile(file, readFileSync(file, "utf8"), ts.ScriptTarget.ES2022, true);
-}
-
 function importsOf(file: string): string[] {
   return parse(file).statements.flatMap((statement) =>
     (ts.isImportDeclaration(statement) || ts.isExportDeclaration(statement)) &&
@@ -162,37 +196,37 @@ function importsOf(file: string): string[] {
   );
 }
 
-function roomOf(file: string): string {
-  const all = rooms.flat().filter((room) => file.startsWith(`${room}/`));
+function layerOf(file: string): string {
+  const all = layers.flat().filter((layer) => file.startsWith(`${layer}/`));
   return all.sort((a, b) => b.length - a.length)[0] ?? "";
 }
 
 function rankOf(file: string): number {
-  const room = roomOf(file);
-  return room === "" ? rooms.length : rooms.findIndex((rank) => rank.includes(room));
+  const layer = layerOf(file);
+  return layer === "" ? layers.length : layers.findIndex((rank) => rank.includes(layer));
 }
 
-/** Rows of the model name each other's ids; their rooms share types within the model. */
+/** Rows of the model name each other's ids; their layers share types within the model. */
 function isSharedModel(file: string): boolean {
   return /^core\/model\/(node\/node|application\/[a-z-]+)\.ts$/.test(file);
 }
 
-function findCircle(): string[] {
+function findCycle(): string[] {
   const done = new Set<string>();
   const visit = (file: string, path: readonly string[]): string[] => {
     if (path.includes(file)) return [...path.slice(path.indexOf(file)), file].map(name);
     if (done.has(file)) return [];
     for (const target of valueImportsOf(file)) {
-      const circle = visit(target, [...path, file]);
-      if (circle.length > 0) return circle;
+      const cycle = visit(target, [...path, file]);
+      if (cycle.length > 0) return cycle;
     }
     done.add(file);
     return [];
   };
-  return files.map((file) => visit(file, [])).find((circle) => circle.length > 0) ?? [];
+  return files.map((file) => visit(file, [])).find((cycle) => cycle.length > 0) ?? [];
 }
 
-/** What a file imports that is there at run time; a circle of types alone does no harm. */
+/** What a file imports that is there at run time; a cycle of types alone does no harm. */
 function valueImportsOf(file: string): string[] {
   return parse(file).statements.flatMap((statement) => {
     if (!ts.isImportDeclaration(statement)) return [];
@@ -238,7 +272,7 @@ function exportsOf(file: ts.SourceFile): { undocumented: string[]; hasDefault: b
 
 /** The text of a file without its comments. */
 function code(file: string): string {
-  return readFileSync(file, "utf8")
+  return textOf(file)
     .replace(/\/\*[\s\S]*?\*\//g, "")
     .replace(/\/\/.*$/gm, "");
 }
