@@ -97,7 +97,7 @@ describe("who may submit", () => {
 });
 
 test("L-21 the caps are those of the documentation", () => {
-  const text = readFileSync(new URL("../../docs/life-cycles.md", import.meta.url), "utf8");
+  const text = readFileSync(new URL("../../docs/reference/profiles.md", import.meta.url), "utf8");
   const rows = [...text.matchAll(/^\| `(\w+)` \| (\d+) \|[^|\n]*\|[^|\n]*\|$/gm)];
   const documented = rows.map(([, cap = "", most]) => [cap, Number(most)]);
   expect(Object.fromEntries(documented)).toEqual({ ...defaultCaps });

@@ -11,7 +11,7 @@ import { decodeConfigFile } from "../../src/protocol/config/index.js";
 import { aConfig } from "../../src/testing/index.js";
 import { readPage, sectionNamed, tableIn } from "../support/markdown.js";
 
-const page = readPage("kubernetes/README.md");
+const page = readPage("guides/kubernetes.md");
 
 function read(name: string): string {
   return readFileSync(join(import.meta.dirname, "../../docs/kubernetes", name), "utf8");
@@ -31,7 +31,7 @@ describe("the files to apply", () => {
       metadata: expect.any(Object),
     });
     expect(objects).toEqual(Array.from({ length: count }, () => whole));
-    expect(page.text).toContain(`](${name})`);
+    expect(page.text).toContain(`](../kubernetes/${name})`);
   });
 
   test("the queues are good, and nothing in them is odd", () => {

@@ -4,7 +4,7 @@ import { fieldKeys } from "../../src/kubernetes/mapping/field-keys.js";
 import { readPod } from "../../src/kubernetes/mapping/read-pod.js";
 import { blockIn, readPage, sectionNamed } from "../support/markdown.js";
 
-const page = readPage("kubernetes/supported.md");
+const page = readPage("reference/kubernetes-manifests.md");
 
 test.each(Object.values(fieldKeys))("the page names %s", (key) => {
   expect(page.text).toContain(key);

@@ -8,7 +8,7 @@ import { load } from "js-yaml";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Installed, install } from "./install.js";
 
-const pages = ["compare.md", "simulation.md"].map((page) =>
+const pages = ["guides/comparing.md", "guides/simulation.md"].map((page) =>
   readFileSync(resolve("docs", page), "utf8"),
 );
 

@@ -61,8 +61,8 @@ test("each module can be imported without optional packages", () => {
   );
 });
 
-test("the example of docs/report.md writes a page", () => {
-  const page = readFileSync("docs/report.md", "utf8");
+test("the example of docs/guides/reports.md writes a page", () => {
+  const page = readFileSync("docs/guides/reports.md", "utf8");
   const [, example = ""] = /```ts\n(.*?)```/s.exec(page) ?? [];
   const job = [1, 0, 0, 60, 1, -1, -1, 1, -1, -1, 1, 7, -1, -1, -1, -1, -1, -1];
   writeFileSync(join(installed.folder, "jobs.swf"), `; MaxNodes: 1\n${job.join(" ")}\n`);

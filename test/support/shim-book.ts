@@ -26,7 +26,7 @@ interface KnownApplication {
 
 type Message = AcceptedApplication | NewAllocation | Release | UpdatedApplication;
 
-/** The shim that docs/embedding.md describes, with nothing but what the core's messages tell it. */
+/** The shim that docs/guides/embedding.md describes. It relies on effects alone. */
 export class ShimBook {
   readonly applications = new Map<string, KnownApplication>();
 

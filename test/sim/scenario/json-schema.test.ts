@@ -11,7 +11,7 @@ const published = JSON.parse(JSON.stringify(scenarioJsonSchema()));
 const schema = z.fromJSONSchema(published);
 const judge = (text: string) => schema.safeParse(load(text)).success;
 
-const page = readFileSync(new URL("../../../docs/simulation.md", import.meta.url), "utf8");
+const page = readFileSync(new URL("../../../docs/guides/simulation.md", import.meta.url), "utf8");
 const documented = [...page.matchAll(/^```yaml\n([\s\S]*?)^```$/gm)]
   .map(([, text = ""]) => text)
   // The page also has a Job for Kubernetes.

@@ -1,0 +1,17 @@
+import { expect, test } from "vitest";
+import { blockIn, readPage, sectionNamed } from "../support/markdown.js";
+import { runExample } from "../support/run-example.js";
+
+const page = readPage("guides/testing.md");
+
+test.each(["Check a host", "A host that does all", "Pods that behave badly", "For properties"])(
+  "%s: the example is so",
+  async (title) => {
+    const section = sectionNamed(page, title);
+    const said = runExample(blockIn(section, "ts"));
+    const lines = blockIn(section, "text").trim().split("\n");
+    // A check of a host takes a while, and the example goes on when it is over.
+    await expect.poll(() => said.length, { timeout: 110_000 }).toBe(lines.length);
+    expect(said).toEqual(lines);
+  },
+);

@@ -1,0 +1,35 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { ganger } from "../support/cli.js";
+
+const docs = join(import.meta.dirname, "../../docs");
+const page = readFileSync(join(docs, "guides/troubleshooting.md"), "utf8");
+const consoles = [...page.matchAll(/^```console\n([\s\S]*?)^```$/gm)].flatMap(([, text = ""]) =>
+  text.split(/^\$ npx ganger /m).slice(1),
+);
+
+/** As if the command was given in the folder of the example. */
+function runThere(command: string) {
+  const folder = join(docs, "examples/cluster");
+  const words = command.split(" ");
+  const files = ["nodes", "pods", "queues"].map((name) => `--${name}=${folder}/${name}.yaml`);
+  const isTest = words[0] === "test";
+  const args = words.map((word) => (word.endsWith(".yaml") ? join(folder, word) : word));
+  return ganger(...args, ...(isTest ? [] : files));
+}
+
+test.each(
+  consoles.map((text) => {
+    const [command = "", ...answer] = text.split("\n");
+    return [command, answer.join("\n")] as const;
+  }),
+)("ganger %s answers as docs/guides/troubleshooting.md says", (command, answer) => {
+  const { stdout, stderr } = runThere(command);
+  expect(stderr + stdout).toBe(answer);
+});
+
+test("the file of expectations is the one that docs/guides/troubleshooting.md shows", () => {
+  const file = readFileSync(join(docs, "examples/cluster/expectations.yaml"), "utf8");
+  expect(page).toContain(`\`\`\`yaml\n${file}\`\`\``);
+});
