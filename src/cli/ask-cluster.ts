@@ -1,4 +1,4 @@
-import { PaperCluster } from "../kubernetes/exports/paper-cluster.js";
+import { OfflineCluster } from "../kubernetes/exports/offline-cluster.js";
 import { readItems } from "../kubernetes/exports/read-objects.js";
 import { decodeConfig, defaultConfig } from "../protocol/config/index.js";
 import { type Asked, askedOf } from "./asked.js";
@@ -26,7 +26,7 @@ export async function askCluster(
       return { ok: false, file: `${namespace}/queues.yaml`, issues: decoded.issues };
     }
     const tree = decoded?.config ?? defaultConfig();
-    const cluster = new PaperCluster(tree, read.objects, access.schedulerName);
+    const cluster = new OfflineCluster(tree, read.objects, access.schedulerName);
     return { ok: true, asked: askedOf(cluster) };
   } catch (fault) {
     return { ok: false, message: `${access.kubeconfig}: ${reasonOf(fault)}` };

@@ -2,7 +2,7 @@ import { ascending } from "../core/base/order.js";
 import type { HostCallbacks } from "../core/contract/host.js";
 import type { Application } from "../core/model/application/application.js";
 import type { SchedulerState } from "../core/model/state.js";
-import type { PaperCluster } from "../kubernetes/exports/paper-cluster.js";
+import type { OfflineCluster } from "../kubernetes/exports/offline-cluster.js";
 import { listStandings, type PodStanding, type Standing } from "../kubernetes/exports/standing.js";
 import { obstacles } from "../query/obstacles.js";
 import { renderObstacle } from "../query/render-obstacle.js";
@@ -12,11 +12,11 @@ export interface Asked {
   readonly state: SchedulerState;
   readonly host: HostCallbacks;
   /** The cluster behind it; null: a host that may be anything. */
-  readonly cluster: PaperCluster | null;
+  readonly cluster: OfflineCluster | null;
 }
 
 /** A cluster as something that can be asked. */
-export function askedOf(cluster: PaperCluster): Asked {
+export function askedOf(cluster: OfflineCluster): Asked {
   const { state, host } = cluster.shim;
   return { state, host, cluster };
 }

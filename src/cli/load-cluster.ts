@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { PaperCluster } from "../kubernetes/exports/paper-cluster.js";
+import { OfflineCluster } from "../kubernetes/exports/offline-cluster.js";
 import {
   type KubernetesObject,
   type ObjectsRead,
@@ -20,13 +20,13 @@ export type ClusterRead =
   | QueuesRefused;
 
 /** A cluster that can be asked, or what is wrong with its files. */
-export type ClusterLoaded = { readonly ok: true; readonly cluster: PaperCluster } | QueuesRefused;
+export type ClusterLoaded = { readonly ok: true; readonly cluster: OfflineCluster } | QueuesRefused;
 
 /** Makes a cluster of what `kubectl` has written, and of a file of queues. */
 export function loadCluster(files: ClusterFiles): ClusterLoaded {
   const read = readCluster(files);
   if (!read.ok) return read;
-  const cluster = new PaperCluster(read.config, read.objects, files.schedulerName);
+  const cluster = new OfflineCluster(read.config, read.objects, files.schedulerName);
   return { ok: true, cluster };
 }
 

@@ -1,4 +1,4 @@
-import { PaperCluster } from "../kubernetes/exports/paper-cluster.js";
+import { OfflineCluster } from "../kubernetes/exports/offline-cluster.js";
 import type { Standing } from "../kubernetes/exports/standing.js";
 import { type Asked, askedOf, standingsOf } from "./asked.js";
 import { type Expectation, loadExpectations } from "./expectations.js";
@@ -53,7 +53,7 @@ function runTest(expectation: Expectation, clusters: Map<string, ClusterRead>): 
   const read = clusters.get(key) ?? readCluster(files);
   clusters.set(key, read);
   if (!read.ok) return read;
-  const cluster = new PaperCluster(read.config, read.objects, files.schedulerName);
+  const cluster = new OfflineCluster(read.config, read.objects, files.schedulerName);
   let ids: readonly string[] = [];
   for (const manifest of [...after, submit]) {
     const loaded = loadObjects(manifest);

@@ -28,13 +28,13 @@ export class Devices {
    * Learns who stands here now. Whoever stays keeps what it has, and who came finds the place that
    * there was when it came: before those left who are gone since.
    */
-  look(members: readonly AskedMember[]): void {
+  update(members: readonly AskedMember[]): void {
     if (members === this.seen) return;
     this.seen = members;
-    const strangers = members.filter((member) => !this.take(member));
+    const unassigned = members.filter((member) => !this.take(member));
     const there = new Set(members.map(({ arrival }) => arrival));
     for (const arrival of this.holdings.keys()) if (!there.has(arrival)) this.free(arrival);
-    for (const member of strangers) this.take(member);
+    for (const member of unassigned) this.take(member);
   }
 
   /** Whether somebody could have so much, perhaps in the place of another. */

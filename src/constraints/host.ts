@@ -1,14 +1,19 @@
 import type { Conditions } from "../core/contract/host.js";
 import type { Book, Pod } from "./book.js";
-import { Census, type Place } from "./census.js";
 import type { Constraints } from "./constraints.js";
 import { firstAnswer } from "./first-answer.js";
+import {
+  affinityScoreOf,
+  antiAffinitiesAgainst,
+  type Check,
+  checksOf,
+} from "./inter-pod-checks.js";
 import type { ConditionsHost } from "./join-hosts.js";
 import { Namespaces } from "./namespaces.js";
-import { bansOn, type Check, checksOf, likingOf } from "./neighbours.js";
 import { refuseNode, scoreNode } from "./node-rules.js";
-import { heedsNeighbours, type Neighbours, type PodRules, readRules } from "./pod-rules.js";
+import { type AffinityTerm, hasInterPodRules, type PodRules, readRules } from "./pod-rules.js";
 import { podsInTags } from "./tags.js";
+import { type NodeInfo, TopologyCounts } from "./topology-counts.js";
 
 /**
  * The callbacks that hold the core to the constraints of pods: for `advance`, `obstacles` and
@@ -25,22 +30,23 @@ export function constraintsHost(book: Book = podsInTags()): ConditionsHost {
     known.set(pod, rules);
     return rules;
   };
-  const censuses = new Map<string, Census>();
+  const byPartition = new Map<string, TopologyCounts>();
   return {
     conditionsOf: (ask, sites, replaced) => {
       const pod = book.podOf(ask);
       if (pod === null) return null;
       if (pod.unsupported != null) return refuseAll(pod.unsupported);
       const { partitionName } = sites;
-      const census = censuses.get(partitionName) ?? new Census(book, rulesOf, namespaces);
-      censuses.set(partitionName, census);
-      const isPicky = heedsNeighbours(rulesOf(pod));
-      if (isPicky) census.lookClosely();
-      census.look(sites);
+      const topology =
+        byPartition.get(partitionName) ?? new TopologyCounts(book, rulesOf, namespaces);
+      byPartition.set(partitionName, topology);
+      const hasPodRules = hasInterPodRules(rulesOf(pod));
+      if (hasPodRules) topology.trackPods();
+      topology.update(sites);
       // To most pods it does not matter who stands there.
-      const matters = isPicky || census.bans.size > 0;
-      if (replaced !== null && matters) census.leaveOut(replaced.member, replaced.site);
-      return conditionsOf(pod, census, book);
+      const matters = hasPodRules || topology.antiAffinities.size > 0;
+      if (replaced !== null && matters) topology.leaveOut(replaced.member, replaced.site);
+      return conditionsOf(pod, topology, book);
     },
   };
 }
@@ -49,41 +55,44 @@ function refuseAll(reason: string): Conditions {
   return { key: JSON.stringify(reason), refuse: () => reason };
 }
 
-function conditionsOf(pod: Pod, census: Census, book: Book): Conditions | null {
-  const rules = census.rulesOf(pod);
+function conditionsOf(pod: Pod, topology: TopologyCounts, book: Book): Conditions | null {
+  const rules = topology.rulesOf(pod);
   const { constraints, together, spread } = rules;
-  const banned = bansOn(pod, census);
-  const isAlone = banned.length === 0 && !heedsNeighbours(rules);
-  if (isAlone && census.tainted === 0 && !choosesNodes(constraints)) return null;
+  const banned = antiAffinitiesAgainst(pod, topology);
+  const isAlone = banned.length === 0 && !hasInterPodRules(rules);
+  if (isAlone && topology.tainted === 0 && !choosesNodes(constraints)) return null;
   let checks: readonly Check[] | undefined;
-  const refuse = (place: Place) => {
-    const reason = refuseNode(constraints, place);
+  const refuse = (node: NodeInfo) => {
+    const reason = refuseNode(constraints, node);
     if (reason !== undefined || isAlone) return reason;
-    checks ??= checksOf(pod, rules, banned, census);
-    return firstAnswer(checks, (check) => check(place));
+    checks ??= checksOf(pod, rules, banned, topology);
+    return firstAnswer(checks, (check) => check(node));
   };
   return {
     key: JSON.stringify([rules.text, banned]),
-    heeds: heedsBy([...together, ...spread], book),
+    heeds: requeueHintOf([...together, ...spread], book),
     refuse: ({ id }) => {
-      const place = census.places.get(id);
-      return place === undefined ? "the node is gone" : refuse(place);
+      const node = topology.nodes.get(id);
+      return node === undefined ? "the node is gone" : refuse(node);
     },
-    score: scoreBy(rules, census),
+    score: scoreBy(rules, topology),
   };
 }
 
 /** Absent where nobody prefers anything: then the core need not look at all nodes. */
-function scoreBy({ constraints, wishes }: PodRules, census: Census): Conditions["score"] {
+function scoreBy(
+  { constraints, preferences }: PodRules,
+  topology: TopologyCounts,
+): Conditions["score"] {
   const { nodeAffinity } = constraints.affinity ?? {};
   const preferred = nodeAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
-  if (wishes.length + preferred.length + census.reluctant === 0) return undefined;
-  let liking: ((place: Place) => number) | undefined;
+  if (preferences.length + preferred.length + topology.softTainted === 0) return undefined;
+  let affinityScore: ((node: NodeInfo) => number) | undefined;
   return ({ id }) => {
-    const place = census.places.get(id);
-    if (place === undefined) return 0;
-    liking ??= likingOf(wishes, census);
-    return scoreNode(constraints, place) + liking(place);
+    const node = topology.nodes.get(id);
+    if (node === undefined) return 0;
+    affinityScore ??= affinityScoreOf(preferences, topology);
+    return scoreNode(constraints, node) + affinityScore(node);
   };
 }
 
@@ -92,7 +101,10 @@ function choosesNodes({ nodeSelector, affinity }: Constraints): boolean {
 }
 
 /** Somebody who is placed may be the company that was missing, or make a spread more even. */
-function heedsBy(rules: readonly Pick<Neighbours, "pods">[], book: Book): Conditions["heeds"] {
+function requeueHintOf(
+  rules: readonly Pick<AffinityTerm, "pods">[],
+  book: Book,
+): Conditions["heeds"] {
   if (rules.length === 0) return undefined;
   return (member) => {
     const pod = book.podOf(member);

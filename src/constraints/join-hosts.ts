@@ -8,20 +8,20 @@ export type ConditionsHost = Required<Pick<HostCallbacks, "conditionsOf">>;
 export function joinHosts(...hosts: readonly ConditionsHost[]): ConditionsHost {
   return {
     conditionsOf: (ask, sites, replaced) => {
-      const said = hosts.flatMap((host) => host.conditionsOf(ask, sites, replaced) ?? []);
-      const [only] = said;
-      return said.length < 2 ? (only ?? null) : joined(said);
+      const conditions = hosts.flatMap((host) => host.conditionsOf(ask, sites, replaced) ?? []);
+      const [only] = conditions;
+      return conditions.length < 2 ? (only ?? null) : joined(conditions);
     },
   };
 }
 
-function joined(said: readonly Conditions[]): Conditions {
-  const heeding = said.flatMap(({ heeds }) => heeds ?? []);
-  const scores = said.flatMap(({ score }) => score ?? []);
+function joined(conditions: readonly Conditions[]): Conditions {
+  const hints = conditions.flatMap(({ heeds }) => heeds ?? []);
+  const scores = conditions.flatMap(({ score }) => score ?? []);
   return {
-    key: JSON.stringify(said.map(({ key }) => key)),
-    heeds: heeding.length === 0 ? undefined : (placed) => heeding.some((heeds) => heeds(placed)),
-    refuse: (site) => firstAnswer(said, ({ refuse }) => refuse(site)),
+    key: JSON.stringify(conditions.map(({ key }) => key)),
+    heeds: hints.length === 0 ? undefined : (placed) => hints.some((heeds) => heeds(placed)),
+    refuse: (site) => firstAnswer(conditions, ({ refuse }) => refuse(site)),
     score:
       scores.length === 0
         ? undefined

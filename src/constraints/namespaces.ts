@@ -7,7 +7,7 @@ const noLabels: Labels = {};
 /** The labels of namespaces, and whether they are still what they were. */
 export class Namespaces {
   /** Another number as soon as labels that were asked for have changed. */
-  edition = 0;
+  version = 0;
   private readonly known = new Map<string, Labels>();
 
   constructor(private readonly book: Book) {}
@@ -25,7 +25,7 @@ export class Namespaces {
       const labels = this.find(namespace);
       if (labels === old) continue;
       this.known.set(namespace, labels);
-      if (!hasAll(labels, old) || !hasAll(old, labels)) this.edition += 1;
+      if (!hasAll(labels, old) || !hasAll(old, labels)) this.version += 1;
     }
     return this;
   }

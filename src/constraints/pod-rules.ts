@@ -4,7 +4,7 @@ import { type FindLabels, inAll, type PodQuery, peersOf, podsOf } from "./pod-qu
 import { readSpread, type Spread } from "./spread.js";
 
 /** Pods that are counted by one label of their nodes. */
-export interface Neighbours {
+export interface AffinityTerm {
   readonly topologyKey: string;
   readonly pods: PodQuery;
   /** Equal texts mean the same pods at the same label. */
@@ -12,7 +12,7 @@ export interface Neighbours {
 }
 
 /** Neighbours whom a pod would like the more the higher the weight, or would not: below 0. */
-export interface Wish extends Neighbours {
+export interface WeightedTerm extends AffinityTerm {
   readonly weight: number;
   /** What a node without the label counts. */
   readonly elsewhere: number;
@@ -24,14 +24,14 @@ export interface PodRules {
   /** Equal for pods that fare alike, as far as that is their own affair. */
   readonly text: string;
   /** Required affinity: there have to be such pods at each of these labels. */
-  readonly together: readonly Neighbours[];
+  readonly together: readonly AffinityTerm[];
   /** Required anti-affinity: there must be none. */
-  readonly apart: readonly Neighbours[];
+  readonly apart: readonly AffinityTerm[];
   readonly spread: readonly Spread[];
-  readonly wishes: readonly Wish[];
+  readonly preferences: readonly WeightedTerm[];
 }
 
-const noRules = { text: "", constraints: {}, together: [], apart: [], spread: [], wishes: [] };
+const noRules = { text: "", constraints: {}, together: [], apart: [], spread: [], preferences: [] };
 
 /** Reads what a pod says of itself. */
 export function readRules(pod: Pod, labelsOf: FindLabels): PodRules {
@@ -39,27 +39,27 @@ export function readRules(pod: Pod, labelsOf: FindLabels): PodRules {
   const { nodeSelector, affinity, tolerations, topologySpreadConstraints } = pod.constraints;
   const constraints = { nodeSelector, affinity, tolerations, topologySpreadConstraints };
   const { podAffinity, podAntiAffinity } = affinity ?? {};
-  const read = (term: PodTerm) => neighboursAt(term.topologyKey, podsOf(term, pod, labelsOf));
+  const read = (term: PodTerm) => termOf(term.topologyKey, podsOf(term, pod, labelsOf));
   const together = allOf(requiredBy(podAffinity).map(read));
   const apart = requiredBy(podAntiAffinity).map(read);
   const spread = readSpread(pod, constraints);
-  const wishes = [
-    ...wishesIn(podAffinity, 1, read),
-    ...wishesIn(podAntiAffinity, -1, read),
+  const preferences = [
+    ...preferredBy(podAffinity, 1, read),
+    ...preferredBy(podAntiAffinity, -1, read),
     ...softSpreadOf(pod, constraints),
   ];
-  const all = [...together, ...apart, ...spread, ...wishes];
+  const all = [...together, ...apart, ...spread, ...preferences];
   const selves = all.map(({ pods }) => [pods.text, pods.matches(pod)]);
   const text = JSON.stringify([constraints, selves]);
-  return { text, constraints, together, apart, spread, wishes };
+  return { text, constraints, together, apart, spread, preferences };
 }
 
 /** Whether it matters to a pod who else stands where. */
-export function heedsNeighbours({ together, apart, spread, wishes }: PodRules): boolean {
-  return together.length + apart.length + spread.length + wishes.length > 0;
+export function hasInterPodRules({ together, apart, spread, preferences }: PodRules): boolean {
+  return together.length + apart.length + spread.length + preferences.length > 0;
 }
 
-function neighboursAt(topologyKey: string, pods: PodQuery): Neighbours {
+function termOf(topologyKey: string, pods: PodQuery): AffinityTerm {
   return { topologyKey, pods, text: JSON.stringify([topologyKey, pods.text]) };
 }
 
@@ -68,16 +68,16 @@ function requiredBy(affinity: PodAffinity | undefined): readonly PodTerm[] {
 }
 
 /** Only pods that all terms mean count for any of them. */
-function allOf(terms: readonly Neighbours[]): readonly Neighbours[] {
+function allOf(terms: readonly AffinityTerm[]): readonly AffinityTerm[] {
   const pods = inAll(terms.map((term) => term.pods));
-  return terms.map(({ topologyKey }) => neighboursAt(topologyKey, pods));
+  return terms.map(({ topologyKey }) => termOf(topologyKey, pods));
 }
 
-function wishesIn(
+function preferredBy(
   affinity: PodAffinity | undefined,
   sign: 1 | -1,
-  read: (term: PodTerm) => Neighbours,
-): readonly Wish[] {
+  read: (term: PodTerm) => AffinityTerm,
+): readonly WeightedTerm[] {
   const preferred = affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
   return preferred.map(({ weight, podAffinityTerm }) => ({
     ...read(podAffinityTerm),
@@ -87,11 +87,14 @@ function wishesIn(
 }
 
 /** Spread that may be uneven weighs as much as the strongest wish. */
-function softSpreadOf(pod: Pod, { topologySpreadConstraints }: Constraints): readonly Wish[] {
+function softSpreadOf(
+  pod: Pod,
+  { topologySpreadConstraints }: Constraints,
+): readonly WeightedTerm[] {
   return (topologySpreadConstraints ?? [])
     .filter(({ whenUnsatisfiable }) => whenUnsatisfiable === "ScheduleAnyway")
     .map((each) => ({
-      ...neighboursAt(each.topologyKey, peersOf(each, pod)),
+      ...termOf(each.topologyKey, peersOf(each, pod)),
       weight: -100,
       elsewhere: -100,
     }));

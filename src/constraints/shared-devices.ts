@@ -25,7 +25,7 @@ export function sharedDevices(type: ResourceType): ConditionsHost {
           const old = known.get(id);
           const devices = old?.total === total ? old : new Devices(type, total);
           known.set(id, devices);
-          devices.look(site.members);
+          devices.update(site.members);
           const own = replaced?.site === site ? replaced.member : undefined;
           return devices.fit(wanted, own) ? undefined : reason;
         },

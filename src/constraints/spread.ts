@@ -25,18 +25,18 @@ export function readSpread(pod: Pod, constraints: Constraints): readonly Spread[
   return hard.map((each) => {
     const { topologyKey, maxSkew, minDomains = 1 } = each;
     const pods = peersOf(each, pod);
-    const heeded = heededBy(each, constraints);
+    const honored = honoredBy(each, constraints);
     const isCounted = (node: NamedMachine) =>
       keys.every((key) => labelOf(node.labels, key) !== undefined) &&
-      refuseLabels(heeded, node) === undefined &&
-      (each.nodeTaintsPolicy !== "Honor" || refuseTaints(heeded, node) === undefined);
-    const text = JSON.stringify([topologyKey, pods.text, keys, heeded, each.nodeTaintsPolicy]);
+      refuseLabels(honored, node) === undefined &&
+      (each.nodeTaintsPolicy !== "Honor" || refuseTaints(honored, node) === undefined);
+    const text = JSON.stringify([topologyKey, pods.text, keys, honored, each.nodeTaintsPolicy]);
     return { topologyKey, maxSkew, minDomains, pods, isCounted, text };
   });
 }
 
 /** What of a pod's own constraints leaves nodes out, as the policies say. */
-function heededBy(
+function honoredBy(
   { nodeAffinityPolicy, nodeTaintsPolicy }: TopologySpreadConstraint,
   { nodeSelector, affinity, tolerations }: Constraints,
 ): Constraints {

@@ -13,8 +13,8 @@ export {
 } from "./control/schedule-cluster.js";
 export type { QueueMaps } from "./control/watch-cluster.js";
 export type { Action } from "./mapping/action.js";
+export type { Change } from "./mapping/apply-change.js";
 export { ClusterBook, type MappingSettings } from "./mapping/cluster-book.js";
-export type { Change } from "./mapping/learn.js";
 export { type NamespaceFacts, readNamespace } from "./mapping/read-namespace.js";
 export { type NodeFacts, readNode } from "./mapping/read-node.js";
 export { type PodFacts, readPod } from "./mapping/read-pod.js";

@@ -6,7 +6,7 @@ import { createState } from "../../src/index.js";
 import { readObjects } from "../../src/kubernetes/exports/read-objects.js";
 import { decodeConfig } from "../../src/protocol/config/index.js";
 import { snapshot } from "../../src/protocol/snapshot.js";
-import { startFake } from "../control/fake-server.js";
+import { startFake } from "../kubernetes/control/fake-server.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
 

@@ -27,7 +27,7 @@ const freshMs = 10_000;
 const idleMs = 60_000;
 
 /** Who we are to the API server a configuration names, and the connections to it. */
-export class AccessKeeper {
+export class AccessCache {
   private current: Promise<Access> | null = null;
   private askedAt = Number.NEGATIVE_INFINITY;
   private agent: http.Agent | null = null;

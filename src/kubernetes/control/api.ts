@@ -2,7 +2,7 @@ import http, { type IncomingMessage } from "node:http";
 import https from "node:https";
 import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import { type Access, AccessKeeper, type ClusterConfig } from "./access.js";
+import { type Access, AccessCache, type ClusterConfig } from "./access.js";
 
 /** A method of HTTP that the API server knows. */
 export type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
@@ -55,7 +55,7 @@ export class ApiError extends Error {
 }
 
 /** So many requests are under way at once, where nobody says otherwise. */
-export const usualConnections = 32;
+export const defaultConnections = 32;
 
 /**
  * A client for the API server that a configuration names.
@@ -63,9 +63,9 @@ export const usualConnections = 32;
  * @param connections  how many requests may be under way at once, others wait; an answer that is
  *   still being read after `open` does not count
  */
-export function connect(config: ClusterConfig, connections = usualConnections): Api {
-  const short = new AccessKeeper(config, connections);
-  const long = new AccessKeeper(config, Number.POSITIVE_INFINITY);
+export function connect(config: ClusterConfig, connections = defaultConnections): Api {
+  const short = new AccessCache(config, connections);
+  const long = new AccessCache(config, Number.POSITIVE_INFINITY);
   return {
     request: (method, path, body, options) =>
       orApiError(async () => {
@@ -82,17 +82,17 @@ export function connect(config: ClusterConfig, connections = usualConnections): 
 
 /** Sends a request, a second time where the server does not know us: a token may have changed. */
 async function ask(
-  keeper: AccessKeeper,
+  cache: AccessCache,
   method: Method,
   path: string,
   body: object | undefined,
   options: RequestOptions = {},
 ): Promise<IncomingMessage> {
-  const first = await send(await keeper.get(), method, path, body, options);
+  const first = await send(await cache.get(), method, path, body, options);
   if (first.statusCode !== 401) return accept(first);
   first.resume();
-  keeper.forget();
-  return accept(await send(await keeper.get(), method, path, body, options));
+  cache.forget();
+  return accept(await send(await cache.get(), method, path, body, options));
 }
 
 function send(

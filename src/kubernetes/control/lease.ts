@@ -58,7 +58,7 @@ export class Lease {
   }
 
   /** Renews the lease, or takes it where it is free. Call it every two seconds or so. */
-  async attend(): Promise<void> {
+  async acquireOrRenew(): Promise<void> {
     try {
       this.known ??= await this.read();
       if (this.isFree(this.known)) return await this.write(this.options.identity);

@@ -1,7 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
 import { systemClock } from "../../host/clock.js";
 import type { Action } from "../mapping/action.js";
-import type { Change } from "../mapping/learn.js";
+import type { Change } from "../mapping/apply-change.js";
 import type { Shim } from "../mapping/shim.js";
 
 /** Who hears of each reaction. */
@@ -18,7 +18,7 @@ export class Loop {
   private readonly changes: Change[] = [];
   private isRunning = false;
   private isDue = false;
-  private callOff: (() => void) | undefined;
+  private cancelTimer: (() => void) | undefined;
   private latest: Millis = 0;
 
   constructor(
@@ -29,22 +29,22 @@ export class Loop {
   /** Takes a change. The shim hears of it soon, once the loop has started. */
   tell(change: Change): void {
     this.changes.push(change);
-    this.hurry();
+    this.scheduleReaction();
   }
 
   /** All that there was at the start has been told. */
   start(): void {
     this.isRunning = true;
-    this.hurry();
+    this.scheduleReaction();
   }
 
   /** Nothing happens any more. */
   stop(): void {
     this.isRunning = false;
-    this.callOff?.();
+    this.cancelTimer?.();
   }
 
-  private hurry(): void {
+  private scheduleReaction(): void {
     if (!this.isRunning || this.isDue) return;
     this.isDue = true;
     setImmediate(() => this.react());
@@ -64,9 +64,9 @@ export class Loop {
     }
     this.options.onReaction?.(performance.now() - begunAt);
     const { wakeAt } = this.shim;
-    this.callOff?.();
+    this.cancelTimer?.();
     if (wakeAt === null) return;
     const ms = Math.max(0, wakeAt - this.latest);
-    this.callOff = systemClock.after(ms, () => this.hurry());
+    this.cancelTimer = systemClock.after(ms, () => this.scheduleReaction());
   }
 }

@@ -1,12 +1,12 @@
 import { Histogram, type Metric, renderMetrics, type Sample, Tally } from "../../watch/index.js";
-import { pendingPods, queueMax, queueUse, type Standing, waitingGangs } from "./standing.js";
+import { type GaugeSource, pendingPods, queueMax, queueUse, waitingGangs } from "./gauges.js";
 
 /** What is looked up when somebody reads the metrics: name, help, labels, values. */
 const gauges: readonly (readonly [
   name: string,
   help: string,
   labels: readonly string[],
-  read: (standing: Standing) => readonly Sample[],
+  read: (source: GaugeSource) => readonly Sample[],
 ])[] = [
   ["ganger_pods_pending", "Pods that wait", ["queue", "obstacle"], pendingPods],
   ["ganger_gangs_waiting", "Gangs that have yet to start", ["queue"], waitingGangs],
@@ -50,7 +50,7 @@ export class Metrics {
   ];
 
   /** @param look  is asked whenever somebody reads the metrics */
-  constructor(private readonly look: () => Standing) {}
+  constructor(private readonly snapshot: () => GaugeSource) {}
 
   /** A pod was bound so long after its creation. */
   bound(seconds: number): void {
@@ -69,9 +69,9 @@ export class Metrics {
 
   /** Everything as it is now. */
   render(): string {
-    const standing = this.look();
+    const source = this.snapshot();
     const found = gauges.map(([name, help, labels, read]): Metric => {
-      return { name, help, type: "gauge", labels, read: () => read(standing) };
+      return { name, help, type: "gauge", labels, read: () => read(source) };
     });
     return renderMetrics([...this.counted, ...found]);
   }

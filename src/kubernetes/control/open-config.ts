@@ -2,7 +2,7 @@ import type { KubeConfig } from "@kubernetes/client-node";
 import type { ClusterConfig } from "./access.js";
 
 /** What the library makes up where it finds nothing: a server without TLS on this machine. */
-const madeUp = "loaded-context";
+const fallbackContext = "loaded-context";
 
 /**
  * How to reach a cluster, and the namespace that is meant where none is given. Throws where nothing
@@ -17,7 +17,7 @@ export async function openConfig(file: string | undefined): Promise<{
   const config = await newConfig();
   if (file === undefined) config.loadFromDefault();
   else config.loadFromFile(file);
-  if (file === undefined && config.getCurrentContext() === madeUp) {
+  if (file === undefined && config.getCurrentContext() === fallbackContext) {
     throw new Error("there is no kubeconfig that names a cluster");
   }
   const context = config.getContextObject(config.getCurrentContext());

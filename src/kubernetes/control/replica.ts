@@ -5,13 +5,13 @@ import type { MappingSettings } from "../mapping/cluster-book.js";
 import { Shim } from "../mapping/shim.js";
 import { type WaitingPod, waitingPods } from "../mapping/waiting-pods.js";
 import type { Api, ApiError } from "./api.js";
+import { ApiFailures } from "./api-failures.js";
+import type { GaugeSource } from "./gauges.js";
 import { Metrics } from "./metrics.js";
 import { pauseFor } from "./pause.js";
+import { writeQueueEvent } from "./queue-event.js";
 import { type ScheduleListener, scheduleCluster } from "./schedule-cluster.js";
-import { Setbacks } from "./setbacks.js";
-import type { Standing } from "./standing.js";
-import { Teller } from "./tell.js";
-import { tellOfQueues } from "./tell-of-queues.js";
+import { StatusWriter } from "./status-writer.js";
 import type { QueueMaps } from "./watch-cluster.js";
 
 /** What is scheduled, and how. */
@@ -20,17 +20,17 @@ export interface ReplicaSettings extends MappingSettings {
 }
 
 /** How often it is looked whether people have to be told why pods wait. */
-const tellEveryMs = 1000;
+const statusPeriodMs = 1000;
 /** Where thousands wait, looking takes long: this much of our time at most goes into it. */
-const mostOfTime = 0.05;
+const maxTimeShare = 0.05;
 
 /** One of the processes that could schedule a cluster: it does so, or waits for its turn. */
 export class Replica {
   private role: "standby" | "beginner" | "leader" = "standby";
   private shim: Shim;
-  private readonly setbacks = new Setbacks();
+  private readonly failures = new ApiFailures();
   /** Counts what happens, and says how things stand. */
-  readonly metrics = new Metrics(() => this.look());
+  readonly metrics = new Metrics(() => this.snapshot());
 
   constructor(
     private readonly api: Api,
@@ -46,9 +46,9 @@ export class Replica {
   }
 
   /** Something could not be done in the cluster, and is tried again. */
-  readonly hear = (fault: ApiError, action?: Action): void => {
+  readonly onFault = (fault: ApiError, action?: Action): void => {
     this.metrics.failed(fault.status);
-    if (action !== undefined) this.setbacks.note(action, fault);
+    if (action !== undefined) this.failures.note(action, fault);
     this.listener.onFault?.(fault, action);
   };
 
@@ -61,7 +61,7 @@ export class Replica {
     this.role = "beginner";
     const { queues } = this.settings;
     const scheduling = scheduleCluster(this.api, this.shim, {
-      ...{ queues, mayAct, signal, onFault: this.hear },
+      ...{ queues, mayAct, signal, onFault: this.onFault },
       onReady: () => {
         this.role = "leader";
         this.listener.onReady?.();
@@ -69,13 +69,13 @@ export class Replica {
       onDone: (action) => this.count(action),
       onReport: (reason, about) => {
         if (about === "queues") {
-          tellOfQueues(this.api, queues, reason, Date.now()).catch(this.hear);
+          writeQueueEvent(this.api, queues, reason, Date.now()).catch(this.onFault);
         }
         this.listener.onReport?.(reason, about);
       },
       onReaction: (ms) => this.countReaction(ms),
     });
-    await Promise.all([scheduling, this.keepTelling(signal)]);
+    await Promise.all([scheduling, this.writeStatuses(signal)]);
     this.role = "standby";
     // What was true when its turn ended is not for the metrics of who waits for the next one.
     this.shim = this.newShim();
@@ -85,13 +85,13 @@ export class Replica {
     return new Shim(this.settings, defaultConfig());
   }
 
-  private look(): Standing {
+  private snapshot(): GaugeSource {
     const isLeader = this.role !== "standby";
     return { state: this.shim.state, waiting: this.listWaiting(), isLeader };
   }
 
   private listWaiting(): readonly WaitingPod[] {
-    return this.setbacks.addTo(waitingPods(this.shim, Date.now()), this.shim);
+    return this.failures.addTo(waitingPods(this.shim, Date.now()), this.shim);
   }
 
   private count(action: Action): void {
@@ -106,14 +106,14 @@ export class Replica {
     this.listener.onReaction?.(ms);
   }
 
-  private async keepTelling(signal: AbortSignal): Promise<void> {
-    const teller = new Teller(this.api, this.hear);
+  private async writeStatuses(signal: AbortSignal): Promise<void> {
+    const writer = new StatusWriter(this.api, this.onFault);
     while (!signal.aborted) {
       const begin = performance.now();
       const waiting = this.listWaiting();
       const tookMs = performance.now() - begin;
-      await teller.tell(waiting, Date.now());
-      await pauseFor(Math.max(tellEveryMs, tookMs / mostOfTime), signal);
+      await writer.tell(waiting, Date.now());
+      await pauseFor(Math.max(statusPeriodMs, tookMs / maxTimeShare), signal);
     }
   }
 }

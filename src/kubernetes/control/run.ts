@@ -31,7 +31,7 @@ export async function runScheduler(
   // Its renewals must not queue behind hundreds of bindings.
   const leaseApi = connect(config, 1);
   const { identity, listen } = settings;
-  const lease = new Lease(leaseApi, { ...settings.lease, identity, onFault: replica.hear });
+  const lease = new Lease(leaseApi, { ...settings.lease, identity, onFault: replica.onFault });
   const lead = (term: AbortSignal) => replica.lead(() => lease.isHeld, term);
   const isReady = () => replica.isReady;
   const server = await serve({ ...listen, isReady, metrics: replica.metrics });

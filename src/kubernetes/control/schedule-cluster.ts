@@ -2,10 +2,10 @@ import type { Millis } from "../../core/base/time.js";
 import type { Action, ReportSubject } from "../mapping/action.js";
 import { isWanted } from "../mapping/is-wanted.js";
 import type { Shim } from "../mapping/shim.js";
-import { type Api, type ApiError, usualConnections } from "./api.js";
-import { carryOut } from "./carry-out.js";
+import { type Api, type ApiError, defaultConnections } from "./api.js";
+import { execute } from "./execute.js";
 import { Loop } from "./loop.js";
-import { Turns } from "./turns.js";
+import { Semaphore } from "./semaphore.js";
 import { type QueueMaps, watchCluster } from "./watch-cluster.js";
 
 /** Whoever wants to know what goes on. */
@@ -47,16 +47,21 @@ export async function scheduleCluster(
   const signal = AbortSignal.any([options.signal, broken.signal]);
   const fail = (fault: unknown): void => broken.abort(fault);
   const isStillWanted = (action: Action) => mayAct() && isWanted(shim.book, action);
-  const hand = { isWanted: isStillWanted, onFault, signal, turns: new Turns(usualConnections) };
+  const execution = {
+    isWanted: isStillWanted,
+    onFault,
+    signal,
+    semaphore: new Semaphore(defaultConnections),
+  };
   const perform = async (action: Action): Promise<void> => {
-    if (await carryOut(api, action, hand)) onDone?.(action);
+    if (await execute(api, action, execution)) onDone?.(action);
   };
   const underWay = new Set<Promise<void>>();
   const act = (actions: readonly Action[]): void => {
     for (const action of actions) {
       if (action.kind === "report") onReport?.(action.reason, action.about);
     }
-    const all = carryOutAll(actions, perform)
+    const all = executeAll(actions, perform)
       .catch(fail)
       .finally(() => underWay.delete(all));
     underWay.add(all);
@@ -75,7 +80,7 @@ export async function scheduleCluster(
 }
 
 /** The placeholder pods of a gang are there before its first member is bound. */
-async function carryOutAll(
+async function executeAll(
   actions: readonly Action[],
   perform: (action: Action) => Promise<void>,
 ): Promise<void> {

@@ -23,11 +23,11 @@ export interface Listening {
 export async function serve(options: ServeOptions): Promise<Listening> {
   const server = http.createServer((request, response) => {
     const isRead = request.method === "GET" || request.method === "HEAD";
-    if (!isRead) return say(response, 405, "Only GET is answered.\n");
+    if (!isRead) return respond(response, 405, "Only GET is answered.\n");
     try {
       answer(response, (request.url ?? "").replace(/\?.*/, ""), options);
     } catch (fault) {
-      say(response, 500, `${fault}\n`);
+      respond(response, 500, `${fault}\n`);
     }
   });
   await new Promise<void>((resolve, reject) => {
@@ -47,16 +47,21 @@ export async function serve(options: ServeOptions): Promise<Listening> {
 function answer(response: ServerResponse, path: string, { isReady, metrics }: ServeOptions): void {
   switch (path) {
     case "/healthz":
-      return say(response, 200, "ok\n");
+      return respond(response, 200, "ok\n");
     case "/readyz":
-      return isReady() ? say(response, 200, "ok\n") : say(response, 503, "not yet\n");
+      return isReady() ? respond(response, 200, "ok\n") : respond(response, 503, "not yet\n");
     case "/metrics":
-      return say(response, 200, metrics.render(), metricsContentType);
+      return respond(response, 200, metrics.render(), metricsContentType);
     default:
-      return say(response, 404, "There are /healthz, /readyz and /metrics.\n");
+      return respond(response, 404, "There are /healthz, /readyz and /metrics.\n");
   }
 }
 
-function say(response: ServerResponse, status: number, text: string, type = "text/plain"): void {
+function respond(
+  response: ServerResponse,
+  status: number,
+  text: string,
+  type = "text/plain",
+): void {
   response.writeHead(status, { "Content-Type": type }).end(text);
 }

@@ -1,6 +1,6 @@
 import { configureRequest } from "../../protocol/config/index.js";
+import type { Change } from "../mapping/apply-change.js";
 import type { PersistentVolumeObject } from "../mapping/free-claim.js";
-import type { Change } from "../mapping/learn.js";
 import type { ObjectMeta } from "../mapping/object-meta.js";
 import type { PodObject } from "../mapping/pod-object.js";
 import { PodReader } from "../mapping/pod-reader.js";
@@ -10,8 +10,8 @@ import type { PodFacts } from "../mapping/read-pod.js";
 import { type PodGroupObject, readPodGroup } from "../mapping/read-pod-group.js";
 import { type PriorityClassObject, readPriorityClass } from "../mapping/read-priority-class.js";
 import { type Api, ApiError } from "./api.js";
-import { persist } from "./persist.js";
 import { podGroupsApi, resourcePaths } from "./resource-paths.js";
+import { retry } from "./retry.js";
 import { type WatchEvent, watchResource } from "./watch-resource.js";
 
 /** The ConfigMaps that may hold the queues, the most important last. */
@@ -133,7 +133,7 @@ function tellPods(pods: readonly PodFacts[]): readonly Change[] {
 /** Watches all that the shim has to know of a cluster, until the signal fires. */
 export async function watchCluster(api: Api, options: ClusterWatchOptions): Promise<void> {
   const { queues, onReady } = options;
-  const hasGroups = await persist(() => isServed(api, podGroupsApi), options);
+  const hasGroups = await retry(() => isServed(api, podGroupsApi), options);
   const maps = queuesIn(queues);
   const reader = new PodReader();
   let missing = maps.length + (hasGroups ? 6 : 5);

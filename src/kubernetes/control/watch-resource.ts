@@ -51,10 +51,10 @@ export async function watchResource<Item extends object>(
 ): Promise<void> {
   const { signal, onFault, pause = pauseFor } = options;
   const backOff = new BackOff();
-  const follower = new Follower(api, path, options, backOff);
+  const watcher = new ListWatcher(api, path, options, backOff);
   while (!signal.aborted) {
     try {
-      await follower.follow();
+      await watcher.follow();
       backOff.succeed();
       await pause(backOff.fail(), signal);
     } catch (fault) {
@@ -66,7 +66,7 @@ export async function watchResource<Item extends object>(
   }
 }
 
-class Follower<Item extends object> {
+class ListWatcher<Item extends object> {
   /** Up to where everything was reported; undefined: there has to be a list first. */
   private version: string | undefined;
 

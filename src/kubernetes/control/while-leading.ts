@@ -17,7 +17,7 @@ export async function whileLeading(
   work: (signal: AbortSignal) => Promise<void>,
   pause = pauseFor,
 ): Promise<void> {
-  for (await lease.attend(); !lease.isHeld; await lease.attend()) {
+  for (await lease.acquireOrRenew(); !lease.isHeld; await lease.acquireOrRenew()) {
     await pause(periodMs, signal);
     if (signal.aborted) return;
   }
@@ -37,5 +37,5 @@ export async function whileLeading(
 
 /** Until the lease is lost or no longer needed. */
 async function renew(lease: Lease, ended: AbortSignal, pause: typeof pauseFor): Promise<void> {
-  for (; lease.isHeld && !ended.aborted; await pause(periodMs, ended)) await lease.attend();
+  for (; lease.isHeld && !ended.aborted; await pause(periodMs, ended)) await lease.acquireOrRenew();
 }

@@ -1,5 +1,5 @@
+import type { Change } from "../mapping/apply-change.js";
 import { freeClaimOf } from "../mapping/free-claim.js";
-import type { Change } from "../mapping/learn.js";
 import { readNamespace } from "../mapping/read-namespace.js";
 import { readNode } from "../mapping/read-node.js";
 import { type PodFacts, readPod } from "../mapping/read-pod.js";

@@ -26,7 +26,7 @@ export interface TaskGroup {
 }
 
 /** A gang of more pods than this is in no cluster. */
-export const mostMembers = 100_000;
+export const maxMembers = 100_000;
 
 /** What all members of these task groups need together. */
 export function totalOf(taskGroups: readonly TaskGroup[]): Resources {

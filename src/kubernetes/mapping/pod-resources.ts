@@ -31,10 +31,10 @@ export function podResourcesOf(pod: PodObject, report: Report): Resources {
 /** The most that its containers need at any time, from the first one to start to the last. */
 function containersOf({ spec = {}, status = {} }: PodObject, report: Report): Resources {
   const needOf = (container: ContainerObject, statuses: readonly ContainerStatus[] = []) => {
-    const whose = `Container "${container.name}"`;
-    const asked = readAmounts(container.resources?.requests, whose, report);
+    const subject = `Container "${container.name}"`;
+    const asked = readAmounts(container.resources?.requests, subject, report);
     const found = statuses.find(({ name }) => name === container.name);
-    return found === undefined ? asked : holdingOf(asked, found, status, whose, report);
+    return found === undefined ? asked : holdingOf(asked, found, status, subject, report);
   };
   let sidecars = noResources;
   let starting = noResources;
@@ -61,13 +61,13 @@ function holdingOf(
   asked: Resources,
   { resources, allocatedResources }: Omit<ContainerStatus, "name">,
   { conditions = [] }: PodStatus,
-  whose: string,
+  subject: string,
   report: Report,
 ): Resources {
   if (resources === undefined) return asked;
   const given = largerOf(
-    readAmounts(resources.requests, whose, report),
-    readAmounts(allocatedResources, whose, report),
+    readAmounts(resources.requests, subject, report),
+    readAmounts(allocatedResources, subject, report),
   );
   const resize = conditions.find(({ type }) => type === "PodResizePending");
   return resize?.reason === "Infeasible" ? given : largerOf(asked, given);

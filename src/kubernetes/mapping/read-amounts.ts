@@ -13,20 +13,20 @@ export type Report = (sentence: string) => void;
  *
  * @param whose  begins the sentence: `Container "main"`
  */
-export function readAmounts(given: Quantities = {}, whose: string, report: Report): Resources {
-  return resourcesOf(readEach(given, whose, report));
+export function readAmounts(given: Quantities = {}, subject: string, report: Report): Resources {
+  return resourcesOf(readEach(given, subject, report));
 }
 
 /** The same with what is 0, which means something in a quota. */
 export function readEach(
   given: Quantities,
-  whose: string,
+  subject: string,
   report: Report,
 ): readonly (readonly [ResourceType, Quantity])[] {
   return Object.entries(given).flatMap(([name, amount]) => {
     const quantity = readQuantity(amount, name === "cpu" ? 3 : 0);
     if (quantity !== undefined && name !== "vcore") return [[typeOf(name), quantity]];
-    report(`${whose}: ${quote(amount)} is no amount of ${quote(name)}.`);
+    report(`${subject}: ${quote(amount)} is no amount of ${quote(name)}.`);
     return [];
   });
 }

@@ -1,7 +1,7 @@
 import { defaultCaps } from "../../core/model/profile/caps.js";
 import { areExact } from "../../core/model/resources/resources.js";
 import { fieldKeys } from "./field-keys.js";
-import { type Gang, mostMembers, type TaskGroup, totalOf } from "./gang.js";
+import { type Gang, maxMembers, type TaskGroup, totalOf } from "./gang.js";
 import { findText, type Texts } from "./object-meta.js";
 import { parseJson } from "./parse-json.js";
 import { quote } from "./quote.js";
@@ -20,7 +20,7 @@ export function readGang(
 ): Gang | null {
   const text = findText(annotations, fieldKeys.taskGroups);
   if (text === null) return null;
-  const { taskGroups, faults } = known.get(text) ?? readAnew(text);
+  const { taskGroups, faults } = known.get(text) ?? parseAndCache(text);
   const own = findText(annotations, fieldKeys.taskGroup);
   const isIn = own === null || taskGroups.some(({ name }) => name === own);
   const stray = isIn ? [] : [`the pod is of task group ${quote(own)}, which is not there.`];
@@ -39,13 +39,13 @@ interface GroupsRead {
 
 /** The latest texts that were read: each member of a gang says the same, at each of its changes. */
 const known = new Map<string, GroupsRead>();
-const mostKnown = 100;
+const maxCached = 100;
 
-function readAnew(text: string): GroupsRead {
+function parseAndCache(text: string): GroupsRead {
   const faults: string[] = [];
   const taskGroups = readTaskGroups(text, (fault) => faults.push(fault));
   const read = { taskGroups, faults };
-  if (known.size >= mostKnown) known.clear();
+  if (known.size >= maxCached) known.clear();
   known.set(text, read);
   return read;
 }
@@ -66,7 +66,7 @@ function readTaskGroups(text: string, refuse: Report): readonly TaskGroup[] {
   const twice = groups.find(({ name }) => names.size === names.add(name).size);
   if (twice !== undefined) refuse(`there are two task groups ${quote(twice.name)}.`);
   const members = groups.reduce((sum, { minMember }) => sum + minMember, 0);
-  if (members > mostMembers) refuse(`${members} members are more than ${mostMembers}.`);
+  if (members > maxMembers) refuse(`${members} members are more than ${maxMembers}.`);
   if (!areExact(totalOf(groups))) refuse("all members together need more than can be counted.");
   return groups;
 }

@@ -1,5 +1,5 @@
 import { noResources } from "../../core/model/resources/resources.js";
-import { type Gang, mostMembers, type TaskGroup } from "./gang.js";
+import { type Gang, maxMembers, type TaskGroup } from "./gang.js";
 import type { ObjectMeta } from "./object-meta.js";
 import { readPolicy } from "./read-policy.js";
 
@@ -32,7 +32,7 @@ export function readPodGroup({ metadata = {}, spec = {} }: PodGroupObject): PodG
   const warnings: string[] = [];
   const { schedulingPolicy = {}, schedulingConstraints = {}, resourceClaims = [] } = spec;
   const minMember = schedulingPolicy.gang?.minCount ?? 0;
-  if (minMember > mostMembers) faults.push(`${minMember} members are more than ${mostMembers}.`);
+  if (minMember > maxMembers) faults.push(`${minMember} members are more than ${maxMembers}.`);
   if ((schedulingConstraints.topology ?? []).length > 0) {
     faults.push("Topology constraints of a PodGroup are not supported.");
   }

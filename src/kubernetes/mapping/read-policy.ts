@@ -13,18 +13,18 @@ const timeoutKey = "placeholderTimeoutInSeconds";
  */
 export function readPolicy(
   annotations: Texts | undefined,
-  usualStyle: Gang["style"],
+  defaultStyle: Gang["style"],
   warn: Report,
 ): Pick<Gang, "style" | "timeoutMs"> {
   const words = (findText(annotations, fieldKeys.policy) ?? "").split(/\s+/);
   const wordOf = (key: string) =>
     words.find((word) => word.startsWith(`${key}=`))?.slice(key.length + 1);
-  const style = wordOf(styleKey) ?? usualStyle;
+  const style = wordOf(styleKey) ?? defaultStyle;
   const seconds = wordOf(timeoutKey) ?? "0";
 
   const isStyle = style === "Hard" || style === "Soft";
   const isTime = /^[0-9]{1,9}$/.test(seconds);
-  if (!isStyle) warn(`${styleKey} ${quote(style)} is not known; it is ${usualStyle} now.`);
+  if (!isStyle) warn(`${styleKey} ${quote(style)} is not known; it is ${defaultStyle} now.`);
   if (!isTime) warn(`${timeoutKey} ${quote(seconds)} is no time; it is the default now.`);
-  return { style: isStyle ? style : usualStyle, timeoutMs: isTime ? Number(seconds) * 1000 : 0 };
+  return { style: isStyle ? style : defaultStyle, timeoutMs: isTime ? Number(seconds) * 1000 : 0 };
 }

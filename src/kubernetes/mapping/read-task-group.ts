@@ -75,7 +75,7 @@ function faultOf(given: unknown): string {
   if (!isPlainObject(given)) return `${quote(given)} is no task group.`;
   const [wrong = ""] = Object.entries(fields).find(([name, shape]) => !shape(given[name])) ?? [];
   const { name, [wrong]: value } = given;
-  const whose = text(name) ? `task group ${quote(name)}` : "a task group";
+  const subject = text(name) ? `task group ${quote(name)}` : "a task group";
   const what = value === undefined ? `no ${wrong}` : `${wrong} ${quote(value)}`;
-  return `${whose} has ${what}; expected ${expected[wrong] ?? "what a pod's spec has there"}.`;
+  return `${subject} has ${what}; expected ${expected[wrong] ?? "what a pod's spec has there"}.`;
 }

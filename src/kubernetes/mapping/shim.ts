@@ -4,11 +4,11 @@ import type { SchedulerConfig } from "../../core/model/config.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { Scheduler } from "../../host/scheduler.js";
 import type { Action } from "./action.js";
+import type { Change } from "./apply-change.js";
 import { ClusterBook, type MappingSettings } from "./cluster-book.js";
 import { constraintBook } from "./constraint-book.js";
-import type { Change } from "./learn.js";
 import { toActions } from "./to-actions.js";
-import { nextLook, toRequests } from "./to-requests.js";
+import { nextReconcileAt, toRequests } from "./to-requests.js";
 
 /**
  * Stands between a cluster and the core: what changes there goes in, what is to be done comes out.
@@ -49,7 +49,9 @@ export class Shim {
 
   /** When `react` has something to do though nothing changes; null: never. */
   get wakeAt(): Millis | null {
-    const instants = [this.scheduler.wakeAt, nextLook(this.book)].filter((at) => at !== null);
+    const instants = [this.scheduler.wakeAt, nextReconcileAt(this.book)].filter(
+      (at) => at !== null,
+    );
     return instants.length === 0 ? null : Math.min(...instants);
   }
 

@@ -2,10 +2,10 @@ import type { Effect, NewAllocation, Release } from "../../core/contract/respons
 import type { TerminationType } from "../../core/model/application/allocation.js";
 import { isTerminal } from "../../core/model/profile/life-cycle.js";
 import type { Action } from "./action.js";
+import { retryRefused } from "./apply-change.js";
 import { type Application, type ClusterBook, findPod, nothing, type Pod } from "./cluster-book.js";
-import { retryRefused } from "./learn.js";
-import { forget, loseRoom, makePod } from "./settle-application.js";
-import { bind } from "./settle-pod.js";
+import { forget, loseRoom, makePod } from "./reconcile-application.js";
+import { bind } from "./reconcile-pod.js";
 import { whyEvicted } from "./why-evicted.js";
 
 /** What the cluster has to see after these answers of the core, in their order. */

@@ -1,11 +1,11 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Request } from "../../core/contract/input.js";
+import { applyChange, type Change } from "./apply-change.js";
 import type { Application, ClusterBook, Pod } from "./cluster-book.js";
 import { mayBePlaced } from "./gather.js";
-import { type Change, learn } from "./learn.js";
-import { settleApplication } from "./settle-application.js";
-import { settleNode } from "./settle-node.js";
-import { settlePod } from "./settle-pod.js";
+import { reconcileApplication } from "./reconcile-application.js";
+import { reconcileNode } from "./reconcile-node.js";
+import { reconcilePod } from "./reconcile-pod.js";
 
 /**
  * What the core has to hear, after these changes in the cluster and after what it said itself. Call
@@ -16,22 +16,22 @@ export function toRequests(
   changes: readonly Change[],
   now: Millis,
 ): readonly Request[] {
-  for (const change of changes) learn(book, change, now);
+  for (const change of changes) applyChange(book, change, now);
   const answers = book.answers.splice(0);
   if (!knowsQueues(book, answers)) return answers;
   // Gangs that have started go first, and alone while a member of theirs wants a node, so that
   // nobody takes the room that it needs: after a restart, or where a member is made anew.
-  const started = settleApplications(book, now, ({ hasStarted }) => hasStarted);
+  const started = reconcileApplications(book, now, ({ hasStarted }) => hasStarted);
   const isLate = [...book.restless.pods].some(isLateMember);
-  const others = isLate ? [] : settleApplications(book, now, () => true);
-  const members = settlePods(book, isLate ? isLateMember : () => true);
-  const nodes = settleNodes(book);
+  const others = isLate ? [] : reconcileApplications(book, now, () => true);
+  const members = reconcilePods(book, isLate ? isLateMember : () => true);
+  const nodes = reconcileNodes(book);
   return [...answers, ...nodes, ...started, ...others, ...members];
 }
 
 /** Of a node that has gone, and that nobody stands on or waits for, nothing is kept. */
-function settleNodes({ nodes, restless }: ClusterBook): readonly Request[] {
-  const requests = [...restless.nodes].flatMap(settleNode);
+function reconcileNodes({ nodes, restless }: ClusterBook): readonly Request[] {
+  const requests = [...restless.nodes].flatMap(reconcileNode);
   for (const { name, facts, pods, awaited } of restless.nodes) {
     if (facts === null && pods.size + awaited.size === 0) nodes.delete(name);
   }
@@ -50,21 +50,21 @@ function knowsQueues(book: ClusterBook, answers: readonly Request[]): boolean {
   return true;
 }
 
-function settleApplications(
+function reconcileApplications(
   book: ClusterBook,
   now: Millis,
   hasTurn: (app: Application) => boolean,
 ): readonly Request[] {
   const turn = [...book.restless.applications].filter(hasTurn);
-  return turn.flatMap((app) => settleApplication(book, app, now));
+  return turn.flatMap((app) => reconcileApplication(book, app, now));
 }
 
 /** @param mayAsk  who may ask for a node now; the others stay restless */
-function settlePods(book: ClusterBook, mayAsk: (pod: Pod) => boolean): readonly Request[] {
+function reconcilePods(book: ClusterBook, mayAsk: (pod: Pod) => boolean): readonly Request[] {
   const { pods } = book.restless;
   const turn = [...pods].filter((pod) => !wantsNode(pod) || mayAsk(pod));
   for (const pod of turn) pods.delete(pod);
-  return turn.flatMap((pod) => settlePod(book, pod));
+  return turn.flatMap((pod) => reconcilePod(book, pod));
 }
 
 function isLateMember(pod: Pod): boolean {
@@ -78,7 +78,7 @@ function wantsNode(pod: Pod): boolean {
 }
 
 /** When `toRequests` has something to say though nothing changes; null: never. */
-export function nextLook(book: ClusterBook): Millis | null {
+export function nextReconcileAt(book: ClusterBook): Millis | null {
   if (book.queuesFault !== null) return null;
   const { gatherMs } = book.settings;
   const instants = [...book.restless.applications].map(({ joinedAt }) => joinedAt + gatherMs);

@@ -1,10 +1,10 @@
 import type { Millis } from "../../core/base/time.js";
 import type { AddApplication } from "../../core/contract/input.js";
-import { isWork, PaperCluster } from "../../kubernetes/exports/paper-cluster.js";
+import { isWork, OfflineCluster } from "../../kubernetes/exports/offline-cluster.js";
 import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
+import type { Change } from "../../kubernetes/mapping/apply-change.js";
 import { type Application, applicationOf, firstOf } from "../../kubernetes/mapping/cluster-book.js";
 import { gangOf, gather } from "../../kubernetes/mapping/gather.js";
-import type { Change } from "../../kubernetes/mapping/learn.js";
 import { defaultConfig } from "../../protocol/config/index.js";
 import type { Job } from "../workload.js";
 import type { LogFault } from "./job-log.js";
@@ -28,7 +28,7 @@ export function jobsIn(
   runTime: Millis | undefined,
 ): readonly Job[] | LogFault {
   const others = objects.filter((object) => !isWork(object));
-  const cluster = new PaperCluster(defaultConfig(), others, undefined);
+  const cluster = new OfflineCluster(defaultConfig(), others, undefined);
   const pods = podsOf(cluster, objects.filter(isWork), runTime);
   if ("message" in pods) return pods;
   const { changes, timesByID } = pods;
@@ -52,7 +52,7 @@ export function jobsIn(
 }
 
 function podsOf(
-  cluster: PaperCluster,
+  cluster: OfflineCluster,
   objects: readonly KubernetesObject[],
   runTime: Millis | undefined,
 ): Pods | LogFault {
@@ -88,7 +88,7 @@ function withoutNode(object: KubernetesObject): KubernetesObject {
 }
 
 /** Why the core would never hear of an application. */
-function reasonOf({ shim, now }: PaperCluster, app: Application): string {
+function reasonOf({ shim, now }: OfflineCluster, app: Application): string {
   const gathered = gather(shim.book, app, now);
   return "until" in gathered ? gathered.reason : "it has no pods that may be placed";
 }

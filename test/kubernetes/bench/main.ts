@@ -1,7 +1,7 @@
 import { cpus } from "node:os";
 import { parseArgs } from "node:util";
+import { end } from "../bed/ganger.js";
 import { type Bed, startBed } from "../bed/start-bed.js";
-import { end } from "../ganger.js";
 import { measureBindings, measurePods, removePods } from "./measure.js";
 import { type Side, sides } from "./sides.js";
 import { podsOf, type Workload, workloads } from "./workloads.js";

@@ -1,6 +1,6 @@
 import type { ChildProcess } from "node:child_process";
+import { startGanger } from "../bed/ganger.js";
 import { type Bed, schedulerArgs } from "../bed/start-bed.js";
-import { startGanger } from "../ganger.js";
 
 /** Somebody who binds pods. */
 export interface Side {

@@ -1,0 +1,118 @@
+import type { Pod } from "./book.js";
+import type { DomainCounts } from "./domain-counts.js";
+import type { AffinityTerm, PodRules, WeightedTerm } from "./pod-rules.js";
+import { labelOf } from "./selectors.js";
+import type { Spread } from "./spread.js";
+import type { NodeInfo, TopologyCounts } from "./topology-counts.js";
+
+/** Why a pod may not stand at a place because of others; undefined: it may. */
+export type Check = (node: NodeInfo) => string | undefined;
+
+/** The rules of others, where these stand somewhere, that keep a pod away; by their texts. */
+export function antiAffinitiesAgainst(
+  pod: Pod,
+  { antiAffinities }: TopologyCounts,
+): readonly string[] {
+  return [...antiAffinities].filter(([, { pods }]) => pods.matches(pod)).map(([text]) => text);
+}
+
+/**
+ * What a pod and the others ask of each other, as they stand now.
+ *
+ * @param banned  the rules of others that keep it away
+ */
+export function checksOf(
+  pod: Pod,
+  { together, apart, spread }: PodRules,
+  banned: readonly string[],
+  topology: TopologyCounts,
+): readonly Check[] {
+  return [
+    ...apart.map((rule) => checkAntiAffinity(rule, topology)),
+    ...banned.map((text) => checkExistingAntiAffinity(text, topology)),
+    ...(together.length > 0 ? [checkAffinity(pod, together, topology)] : []),
+    ...spread.map((rule) => checkSpread(pod, rule, topology)),
+  ];
+}
+
+/** How much a pod would like who stands near a place: each wish counts its weight at most. */
+export function affinityScoreOf(
+  preferences: readonly WeightedTerm[],
+  topology: TopologyCounts,
+): (node: NodeInfo) => number {
+  const counters = preferences.map((term) => ({ ...term, domainCounts: countsOf(term, topology) }));
+  return ({ labels }) =>
+    counters.reduce((sum, { topologyKey, weight, elsewhere, domainCounts }) => {
+      const value = labelOf(labels, topologyKey);
+      if (value === undefined) return sum + elsewhere;
+      return domainCounts.most === 0
+        ? sum
+        : sum + (weight * domainCounts.at(value)) / domainCounts.most;
+    }, 0);
+}
+
+function checkAntiAffinity(rule: AffinityTerm, topology: TopologyCounts): Check {
+  const reason = `pod anti-affinity over ${rule.topologyKey}`;
+  return refuseWhereAny(rule.topologyKey, countsOf(rule, topology), reason);
+}
+
+function checkExistingAntiAffinity(text: string, topology: TopologyCounts): Check {
+  const topologyKey = topology.antiAffinities.get(text)?.topologyKey ?? "";
+  const domainCounts = topology.domainCounts({
+    text: `ban ${text}`,
+    valueAt: ({ labels }) => labelOf(labels, topologyKey),
+    counts: (pod) => topology.rulesOf(pod).apart.some((rule) => rule.text === text),
+  });
+  return refuseWhereAny(
+    topologyKey,
+    domainCounts,
+    `pod anti-affinity of others over ${topologyKey}`,
+  );
+}
+
+function refuseWhereAny(topologyKey: string, domainCounts: DomainCounts, reason: string): Check {
+  return ({ labels }) => {
+    const value = labelOf(labels, topologyKey);
+    return value !== undefined && domainCounts.at(value) > 0 ? reason : undefined;
+  };
+}
+
+/** The first of a group that wants to stay together may go anywhere. */
+function checkAffinity(pod: Pod, terms: readonly AffinityTerm[], topology: TopologyCounts): Check {
+  const counters = terms.map((term) => ({ ...term, domainCounts: countsOf(term, topology) }));
+  const isFirst =
+    counters.every(({ domainCounts }) => domainCounts.most === 0) &&
+    terms.every(({ pods }) => pods.matches(pod));
+  return ({ labels }) => {
+    const lacking = counters.find(({ topologyKey, domainCounts }) => {
+      const value = labelOf(labels, topologyKey);
+      return value === undefined || (!isFirst && domainCounts.at(value) === 0);
+    });
+    return lacking === undefined ? undefined : `pod affinity over ${lacking.topologyKey}`;
+  };
+}
+
+function checkSpread(pod: Pod, rule: Spread, topology: TopologyCounts): Check {
+  const { topologyKey, pods, maxSkew, minDomains, isCounted, text } = rule;
+  const domainCounts = topology.domainCounts({
+    text: `spread ${text}`,
+    valueAt: (node) => (isCounted(node) ? labelOf(node.labels, topologyKey) : undefined),
+    counts: pods.matches,
+  });
+  const fewest = domainCounts.size < minDomains ? 0 : domainCounts.fewest;
+  const most = maxSkew + fewest - (pods.matches(pod) ? 1 : 0);
+  return ({ labels }) => {
+    const value = labelOf(labels, topologyKey);
+    if (value === undefined) return `no label ${topologyKey} to spread pods over`;
+    return domainCounts.at(value) > most ? `topology spread over ${topologyKey}` : undefined;
+  };
+}
+
+function countsOf(rule: AffinityTerm, topology: TopologyCounts): DomainCounts {
+  const { topologyKey, pods } = rule;
+  return topology.domainCounts({
+    text: rule.text,
+    valueAt: ({ labels }) => labelOf(labels, topologyKey),
+    counts: pods.matches,
+  });
+}

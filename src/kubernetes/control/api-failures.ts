@@ -1,0 +1,49 @@
+import type { Action } from "../mapping/action.js";
+import type { ClusterBook, Pod } from "../mapping/cluster-book.js";
+import { isWanted } from "../mapping/is-wanted.js";
+import type { Shim } from "../mapping/shim.js";
+import { findQueue, type WaitingPod } from "../mapping/waiting-pods.js";
+import type { ApiError } from "./api.js";
+
+/**
+ * What the API server refuses again and again, such as a pod beyond the quota that Kubernetes has
+ * for a namespace. The core has placed the pods that wait for it, and has nothing to say of them.
+ */
+export class ApiFailures {
+  private readonly reasons = new Map<Action, string>();
+
+  /** An action has failed and will be tried again. Without an answer nothing was refused. */
+  note(action: Action, { status, message }: ApiError): void {
+    if (status !== null) this.reasons.set(action, message);
+  }
+
+  /** The pods that wait, with those that such a refusal holds up, which say that alone. */
+  addTo(waiting: readonly WaitingPod[], { book, state }: Shim): readonly WaitingPod[] {
+    const heldUp = new Map<string, WaitingPod>();
+    for (const [action, reason] of this.reasons) {
+      if (!isWanted(book, action)) {
+        this.reasons.delete(action);
+        continue;
+      }
+      const sentence = `the API server refuses ${whatIs(action)}: ${reason}`;
+      for (const { facts } of heldUpBy(action, book)) {
+        const { uid, namespace, name } = facts;
+        const written = { kind: "api-refusal", sentence, wantsNode: false } as const;
+        heldUp.set(uid, { uid, namespace, name, queue: findQueue(state, facts), ...written });
+      }
+    }
+    if (heldUp.size === 0) return waiting;
+    return [...waiting.filter(({ uid }) => !heldUp.has(uid)), ...heldUp.values()];
+  }
+}
+
+function whatIs({ kind }: Action): string {
+  return kind === "bind" ? "to bind it" : "a placeholder pod of its gang";
+}
+
+function heldUpBy(action: Action, { pods, applications }: ClusterBook): readonly Pod[] {
+  if (action.kind === "bind") return [pods.get(action.pod.uid) ?? []].flat();
+  if (action.kind !== "createPlaceholder") return [];
+  const members = applications.get(action.owner.applicationID)?.members ?? [];
+  return [...members].filter(({ facts }) => facts.nodeName === null);
+}

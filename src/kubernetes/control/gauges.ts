@@ -1,0 +1,58 @@
+import type { Partition } from "../../core/model/partition/partition.js";
+import type { Queue } from "../../core/model/queue/queue.js";
+import { amountOf, isZero, type Resources, typesOf } from "../../core/model/resources/resources.js";
+import type { SchedulerState } from "../../core/model/state.js";
+import { ownMax, type Sample, Tally } from "../../watch/index.js";
+
+/** How things stand when somebody looks at the metrics. */
+export interface GaugeSource {
+  readonly state: SchedulerState;
+  /** Each pod that waits, with its queue and the kind of its obstacle. */
+  readonly waiting: Iterable<{ readonly queue: string; readonly kind: string }>;
+  readonly isLeader: boolean;
+}
+
+/** How many pods wait, by queue and obstacle. */
+export function pendingPods({ waiting }: GaugeSource): readonly Sample[] {
+  const tally = new Tally();
+  for (const { queue, kind } of waiting) tally.add({ queue, obstacle: kind });
+  return tally.read();
+}
+
+/** How many gangs wait to start, by leaf queue. */
+export function waitingGangs({ state }: GaugeSource): readonly Sample[] {
+  const tally = new Tally();
+  for (const { applications } of state.partitions) {
+    for (const { submission, started } of applications.rows()) {
+      if (started || isZero(submission.placeholderAsk)) continue;
+      tally.add({ queue: submission.queue });
+    }
+  }
+  return tally.read();
+}
+
+/** What each queue uses, by resource. */
+export function queueUse({ state }: GaugeSource): readonly Sample[] {
+  return perQueue(state, (_, { allocated }) => allocated);
+}
+
+/** What each queue may use at most, by resource; of root: what the nodes offer. */
+export function queueMax({ state }: GaugeSource): readonly Sample[] {
+  return perQueue(state, (partition, queue) => ownMax(partition, queue) ?? {});
+}
+
+function perQueue(
+  { partitions }: SchedulerState,
+  amountsOf: (partition: Partition, queue: Queue) => Resources,
+): readonly Sample[] {
+  return partitions.flatMap((partition) =>
+    [...partition.queues.rows()].flatMap((queue) => {
+      const amounts = amountsOf(partition, queue);
+      return typesOf(amounts).map((resource) => {
+        const quantity = amountOf(amounts, resource);
+        const value = resource === "vcore" ? quantity / 1000 : quantity;
+        return { labels: { queue: queue.path, resource }, value };
+      });
+    }),
+  );
+}

@@ -1,0 +1,198 @@
+import { describe, expect, test } from "vitest";
+import { ApiError } from "../../../src/kubernetes/control/api.js";
+import { Lease } from "../../../src/kubernetes/control/lease.js";
+import { whileLeading } from "../../../src/kubernetes/control/while-leading.js";
+import { type Asked, fakeApi } from "./fake-api.js";
+
+interface Stored {
+  readonly metadata: { readonly resourceVersion?: string };
+  readonly spec: { readonly holderIdentity: string | null };
+}
+
+/** One lease on a server, several who want it, and their clock. */
+class World {
+  now = 0;
+  lease: Stored | undefined;
+  /** Answers nobody, or only keeps its answers from them. */
+  fault: "down" | "deaf" | undefined;
+  readonly faults: (number | null)[] = [];
+  private version = 0;
+  readonly api = fakeApi((asked) => this.answer(asked));
+
+  enter(identity: string): Lease {
+    const onFault = ({ status }: ApiError) => this.faults.push(status);
+    const clock = { now: () => this.now, date: () => new Date(this.now) };
+    return new Lease(this.api, { namespace: "ganger", name: "ganger", identity, onFault }, clock);
+  }
+
+  /** Writes a name into it, as people can. */
+  seize(holderIdentity: string): void {
+    this.version += 1;
+    this.lease = { metadata: { resourceVersion: `${this.version}` }, spec: { holderIdentity } };
+  }
+
+  private answer({ method, body }: Asked): unknown {
+    if (this.fault === "down") throw new ApiError(null, "no answer");
+    if (method === "GET") {
+      if (this.lease === undefined) throw new ApiError(404, "not found");
+      return this.lease;
+    }
+    const next: Stored = JSON.parse(JSON.stringify(body));
+    if (next.metadata.resourceVersion !== this.lease?.metadata.resourceVersion) {
+      throw new ApiError(409, "the object has been modified");
+    }
+    this.version += 1;
+    this.lease = { ...next, metadata: { ...next.metadata, resourceVersion: `${this.version}` } };
+    if (this.fault === "deaf") throw new ApiError(null, "no answer");
+    return this.lease;
+  }
+}
+
+type Step = (world: World, a: Lease, b: Lease) => unknown;
+const attendA: Step = (_, a) => a.acquireOrRenew();
+const attendB: Step = (_, __, b) => b.acquireOrRenew();
+const at =
+  (now: number): Step =>
+  (world) => {
+    world.now = now;
+  };
+const fail =
+  (fault: World["fault"]): Step =>
+  (world) => {
+    world.fault = fault;
+  };
+
+describe("who holds a lease", () => {
+  test.each<[string, readonly Step[], "a" | "b" | "nobody"]>([
+    ["nobody, at first", [], "nobody"],
+    ["the first who comes", [attendA, attendB], "a"],
+    ["whoever renews it", [attendA, attendB, at(9_000), attendA, at(18_000), attendB], "a"],
+    ["nobody once it was not renewed in time", [attendA, attendB, at(10_000), attendB], "nobody"],
+    ["another one when it expires", [attendA, attendB, at(15_000), attendB, attendA], "b"],
+    ["nobody who has only just seen it", [attendA, at(60_000), attendB], "nobody"],
+    [
+      "another one at once after a release",
+      [attendA, attendB, (_, a) => a.release(), attendB],
+      "b",
+    ],
+    [
+      "whoever had it, after a short fault",
+      [attendA, at(5_000), fail("down"), attendA, at(9_000), fail(undefined), attendA, at(18_000)],
+      "a",
+    ],
+    [
+      "nobody where the server has written it and could not say so",
+      [fail("deaf"), attendA, fail(undefined), attendB],
+      "nobody",
+    ],
+    [
+      "who finds his own name there",
+      [fail("deaf"), attendA, fail(undefined), attendB, attendA],
+      "a",
+    ],
+    [
+      "nobody where people have put another name there",
+      [attendA, (world) => world.seize("somebody"), attendA, attendA],
+      "nobody",
+    ],
+    [
+      "the quicker of two",
+      [
+        attendA,
+        attendB,
+        at(20_000),
+        (_, a, b) => Promise.all([b.acquireOrRenew(), a.acquireOrRenew()]),
+      ],
+      "a",
+    ],
+  ])("%s", async (_, steps, holder) => {
+    const world = new World();
+    const [a, b] = [world.enter("a"), world.enter("b")];
+    for (const step of steps) {
+      await step(world, a, b);
+      expect(a.isHeld && b.isHeld).toBe(false);
+    }
+    expect(a.isHeld ? "a" : b.isHeld ? "b" : "nobody").toBe(holder);
+  });
+
+  test("says on the server who, since when, and how often that has changed", async () => {
+    const world = new World();
+    const [a, b] = [world.enter("a"), world.enter("b")];
+    await a.acquireOrRenew();
+    world.now = 2_000;
+    await a.acquireOrRenew();
+    const since = { acquireTime: "1970-01-01T00:00:00.000000Z", leaseTransitions: 0 };
+    const renewed = { renewTime: "1970-01-01T00:00:02.000000Z", leaseDurationSeconds: 15 };
+    expect(world.lease?.spec).toEqual({ holderIdentity: "a", ...since, ...renewed });
+    await a.release();
+    await b.acquireOrRenew();
+    expect(world.lease?.spec).toMatchObject({ holderIdentity: "b", leaseTransitions: 2 });
+  });
+
+  test("a fault is told, a lost race is none", async () => {
+    const world = new World();
+    const [a, b] = [world.enter("a"), world.enter("b")];
+    await Promise.all([a.acquireOrRenew(), b.acquireOrRenew()]);
+    world.fault = "down";
+    await a.acquireOrRenew();
+    expect(world.faults).toEqual([null]);
+  });
+});
+
+describe("work under a lease", () => {
+  /** Time passes where somebody waits. */
+  const pauseIn = (world: World) => async (ms: number) => {
+    world.now += ms;
+    await new Promise(setImmediate);
+  };
+
+  function untilFired(signal: AbortSignal): Promise<void> {
+    return new Promise((resolve) => signal.addEventListener("abort", () => resolve()));
+  }
+
+  test("waits for the lease, keeps it while it works, gives it back", async () => {
+    const world = new World();
+    await world.enter("a").acquireOrRenew();
+    const b = world.enter("b");
+    const seen: unknown[] = [];
+    const work = async () => {
+      seen.push(world.now, b.isHeld);
+      while (world.now < 60_000) await new Promise(setImmediate);
+      seen.push(b.isHeld);
+    };
+    await whileLeading(b, new AbortController().signal, work, pauseIn(world));
+    expect(seen).toEqual([16_000, true, true]);
+    expect(world.lease?.spec.holderIdentity).toBeNull();
+  });
+
+  test("is told when the lease is lost", async () => {
+    const world = new World();
+    const a = world.enter("a");
+    const work = async (signal: AbortSignal) => {
+      world.fault = "down";
+      await untilFired(signal);
+    };
+    await whileLeading(a, new AbortController().signal, work, pauseIn(world));
+    expect(world.now).toBe(10_000);
+  });
+
+  test("is told to stop, and so is who still waits", async () => {
+    const world = new World();
+    const stop = new AbortController();
+    const work = (signal: AbortSignal) => untilFired(signal);
+    const working = whileLeading(world.enter("a"), stop.signal, work, pauseIn(world));
+    const waiting = whileLeading(world.enter("b"), stop.signal, work, pauseIn(world));
+    await new Promise(setImmediate);
+    stop.abort();
+    await Promise.all([working, waiting]);
+    expect(world.lease?.spec.holderIdentity).toBeNull();
+  });
+
+  test("fails as the work does, without the lease", async () => {
+    const world = new World();
+    const work = () => Promise.reject(new RangeError("the work's own"));
+    const working = whileLeading(world.enter("a"), new AbortController().signal, work);
+    await expect(working).rejects.toThrow("the work's own");
+    expect(world.lease?.spec.holderIdentity).toBeNull();
+  });
+});

@@ -1,0 +1,217 @@
+import { describe, expect, test } from "vitest";
+import { ApiError } from "../../../src/kubernetes/control/api.js";
+import { StatusThrottle } from "../../../src/kubernetes/control/status-throttle.js";
+import { StatusWriter } from "../../../src/kubernetes/control/status-writer.js";
+import type { WaitingPod } from "../../../src/kubernetes/mapping/waiting-pods.js";
+import { type Asked, fakeApi } from "./fake-api.js";
+
+/** `a full 60 of 64`: the pod, then the sentence, which begins with the kind of its obstacle. */
+function waiting(text: string): WaitingPod {
+  const [name = "", kind = ""] = text.split(" ");
+  return {
+    uid: `uid-${name}`,
+    namespace: "lab",
+    name,
+    queue: "root.lab",
+    kind: kind === "full" ? "account-full" : "no-node",
+    sentence: text.slice(name.length + 1),
+    wantsNode: kind === "node",
+  };
+}
+
+describe("whom to write about", () => {
+  /** What waits at each second, and of whom something is told then. */
+  type Moment = readonly [second: number, waiting: readonly string[], told: readonly string[]];
+
+  test.each<[string, readonly Moment[]]>([
+    [
+      "who waits for longer than a moment, once",
+      [
+        [0, ["a full 1"], []],
+        [0.5, ["a full 1", "b full 1"], []],
+        [1, ["a full 1", "b full 1"], ["a"]],
+        [2, ["a full 1", "b full 1"], ["b"]],
+        [1700, ["a full 1", "b full 1"], []],
+      ],
+    ],
+    [
+      "another kind of obstacle soon, other details later",
+      [
+        [0, ["a full 1"], []],
+        [1, ["a full 1"], ["a"]],
+        [5, ["a node 1"], []],
+        [6, ["a node 1"], ["a"]],
+        [35, ["a node 2"], []],
+        [36, ["a node 3"], ["a"]],
+      ],
+    ],
+    [
+      "nobody whose obstacle is the old one again",
+      [
+        [0, ["a full 1"], []],
+        [1, ["a full 1"], ["a"]],
+        [4, ["a node 1"], []],
+        [40, ["a full 1"], []],
+      ],
+    ],
+    [
+      "all again before their events expire",
+      [
+        [0, ["a full 1"], []],
+        [1, ["a full 1"], ["a"]],
+        [1801, ["a full 1"], ["a"]],
+      ],
+    ],
+    [
+      "three a second, those first who never heard anything, then who is untold for longest",
+      [
+        [0, ["a full 1", "b full 1"], []],
+        [1, ["a full 1"], ["a"]],
+        [2, ["b full 1"], ["b"]],
+        [99, ["a full 2", "b full 2", "c full 1", "d full 1", "e node 1"], ["a", "b"]],
+        [100, ["a node 3", "b full 3", "c full 1", "d full 1", "e node 1"], ["c", "d", "e"]],
+        [105, ["a node 3", "b node 3", "c node 1", "d node 1", "e full 1"], ["a", "b", "c"]],
+        [106, ["c full 1", "d node 1", "e full 1"], ["d", "e"]],
+      ],
+    ],
+  ])("%s", (_, moments) => {
+    const plan = new StatusThrottle(3, 3);
+    for (const [second, pods, told] of moments) {
+      const chosen = plan.choose(pods.map(waiting), second * 1000);
+      expect([second, chosen.map(({ pod }) => pod.name)]).toEqual([second, told]);
+    }
+  });
+
+  test("many that wait are told little by little", () => {
+    const plan = new StatusThrottle(20);
+    const pods = Array.from({ length: 2_000 }, (_, i) => waiting(`p${i} full ${i}`));
+    const told = new Set<string>();
+    for (let second = 0; second <= 100; second++) {
+      for (const { pod } of plan.choose(pods, second * 1000)) told.add(pod.uid);
+      expect(told.size).toBeLessThanOrEqual(20 * (second + 1));
+    }
+    expect(told.size).toBe(2_000);
+  });
+});
+
+describe("what is written", () => {
+  function start(answer: (asked: Asked) => unknown = () => ({})) {
+    const api = fakeApi(answer);
+    const faults: (number | null)[] = [];
+    const writer = new StatusWriter(api, ({ status }) => faults.push(status));
+    const tell = async (second: number, ...pods: readonly string[]) => {
+      const before = api.asked.length;
+      await writer.tell(pods.map(waiting), second * 1000);
+      return api.asked.slice(before);
+    };
+    return { tell, faults };
+  }
+
+  const brief = (asked: readonly Asked[]) =>
+    asked.map(({ method, path }) => `${method} ${path.replace("/api/v1/namespaces/lab/", "")}`);
+
+  test("the condition and an event", async () => {
+    const { tell } = start();
+    expect(await tell(0, "a full 1")).toEqual([]);
+    const [condition, event] = await tell(2, "a full 1");
+    const time = "1970-01-01T00:00:02Z";
+    expect(condition).toEqual({
+      method: "PATCH",
+      path: "/api/v1/namespaces/lab/pods/a/status",
+      body: {
+        metadata: { uid: "uid-a" },
+        status: {
+          conditions: [
+            {
+              type: "PodScheduled",
+              status: "False",
+              reason: "SchedulingSkipped",
+              message: "full 1",
+              lastTransitionTime: time,
+            },
+          ],
+        },
+      },
+    });
+    expect(event).toMatchObject({
+      method: "POST",
+      path: "/api/v1/namespaces/lab/events",
+      body: { reason: "FailedScheduling", message: "full 1", count: 1, firstTimestamp: time },
+    });
+  });
+
+  test("a pod that was bound in the same moment is said to be scheduled again", async () => {
+    const { tell } = start(({ path }) =>
+      path.includes("pods") ? { spec: { nodeName: "n" } } : {},
+    );
+    await tell(0, "a full 1");
+    const [, healed] = await tell(1, "a full 1");
+    const conditions = [expect.objectContaining({ type: "PodScheduled", status: "True" })];
+    expect(healed?.body).toMatchObject({ status: { conditions } });
+  });
+
+  test("an autoscaler is asked for a node where that would help", async () => {
+    const { tell } = start();
+    await tell(0, "a node 1");
+    const [condition] = await tell(1, "a node 1");
+    const conditions = [expect.objectContaining({ reason: "Unschedulable" })];
+    expect(condition?.body).toMatchObject({ status: { conditions } });
+  });
+
+  test("an event of the same kind is counted up, one of another kind is new", async () => {
+    const { tell } = start();
+    await tell(0, "a full 1");
+    await tell(1, "a full 1");
+    const [condition, event] = await tell(40, "a full 2");
+    expect(JSON.stringify(condition)).not.toContain("lastTransitionTime");
+    expect(event).toEqual({
+      method: "PATCH",
+      path: "/api/v1/namespaces/lab/events/uid-a.account-full",
+      body: { count: 2, lastTimestamp: "1970-01-01T00:00:40Z", message: "full 2" },
+    });
+    expect(brief(await tell(50, "a node 2"))).toEqual(["PATCH pods/a/status", "POST events"]);
+  });
+
+  test("an event may be there already, or have expired", async () => {
+    const refused = new Set([1, 4]);
+    let events = 0;
+    const { tell, faults } = start(({ method, path }) => {
+      if (!path.includes("events")) return;
+      if (refused.has(events++)) throw new ApiError(method === "POST" ? 409 : 404, "");
+    });
+    await tell(0, "a full 1", "b full 1");
+    const first = ["PATCH pods/a/status", "POST events"];
+    expect(brief(await tell(1, "a full 1"))).toEqual(first);
+    const both = ["PATCH pods/b/status", "POST events", "PATCH events/uid-b.account-full"];
+    expect(brief(await tell(2, "b full 1"))).toEqual(both);
+    await tell(50, "a full 2");
+    const expired = ["PATCH pods/a/status", "PATCH events/uid-a.account-full", "POST events"];
+    expect(brief(await tell(90, "a full 3"))).toEqual(expired);
+    expect(faults).toEqual([]);
+  });
+
+  test("what could not be written is written later", async () => {
+    let status: number | null = 500;
+    const { tell, faults } = start(() => {
+      if (status !== 200) throw new ApiError(status, "");
+    });
+    await tell(0, "a full 1");
+    await tell(1, "a full 1");
+    status = 404;
+    expect(await tell(30, "a full 1")).toHaveLength(0);
+    expect(await tell(31, "a full 1")).toHaveLength(1);
+    status = 200;
+    expect(await tell(61, "a full 1")).toHaveLength(2);
+    expect(faults).toEqual([500]);
+  });
+
+  test("one at a time; who comes back after a while is new", async () => {
+    const { tell } = start();
+    await tell(0, "a full 1");
+    const [told] = await Promise.all([tell(1, "a full 1"), tell(99, "a full 2")]);
+    expect(brief(told)).toEqual(["PATCH pods/a/status", "POST events"]);
+    await tell(99);
+    await tell(100, "a full 2");
+    expect(brief(await tell(101, "a full 2"))).toEqual(["PATCH pods/a/status", "POST events"]);
+  });
+});

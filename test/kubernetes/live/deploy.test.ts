@@ -1,0 +1,44 @@
+import { afterAll, beforeAll, expect, test } from "vitest";
+import type { Json } from "../bed/api.js";
+import { startGanger } from "../bed/ganger.js";
+import { type Bed, startBed } from "../bed/start-bed.js";
+import { until } from "../bed/until.js";
+
+let bed: Bed;
+beforeAll(async () => {
+  bed = await startBed({ hasControllers: true });
+  await bed.addNodes(2, { cpu: 4 });
+});
+afterAll(() => bed?.stop());
+
+test("the example of the docs runs whole with its rights, or waits and says why", async () => {
+  const file = (name: string) =>
+    new URL(`../../../docs/kubernetes/${name}`, import.meta.url).pathname;
+  await bed.kubectl("apply", "-f", file("access.yaml"), "-f", file("queues.yaml"));
+  const kubeconfig = await bed.kubeconfigOf("ganger", "ganger");
+  startGanger({ ...bed, kubeconfig }, "ganger", "--namespace", "ganger");
+
+  for (let i = 0; i < 3; i += 1) await bed.kubectl("create", "-f", file("gang-job.yaml"));
+  await until(async () => {
+    const { items } = await bed.api.get("/api/v1/namespaces/default/pods");
+    const waiting = items.filter(({ spec }: Json) => spec.nodeName === undefined);
+    expect([items.length, waiting.length]).toEqual([12, 4]);
+    const [condition] = waiting[0].status.conditions;
+    expect(condition.message).toBe(
+      "the cluster has no room for its whole gang: 8 of 8 vcore are used, and it needs 4",
+    );
+    const { items: events } = await bed.api.get("/api/v1/namespaces/default/events");
+    const told = events.filter(({ reason }: Json) => reason === "FailedScheduling");
+    expect(told.length).toBe(4);
+  });
+});
+
+test("a bad file of queues is told where it lies", async () => {
+  const home = "/api/v1/namespaces/ganger";
+  const data = { "queues.yaml": "partitions: 1" };
+  await bed.api.patch(`${home}/configmaps/yunikorn-configs`, { data });
+  await until(async () => {
+    const { items } = await bed.api.get(`${home}/events`);
+    expect(items).toMatchObject([{ reason: "BadQueues", involvedObject: { kind: "ConfigMap" } }]);
+  });
+});

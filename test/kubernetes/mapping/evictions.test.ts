@@ -1,0 +1,84 @@
+import { expect, test } from "vitest";
+import type { PodFacts } from "../../../src/kubernetes/mapping/read-pod.js";
+import { readPriorityClass } from "../../../src/kubernetes/mapping/read-priority-class.js";
+import { configureRequest } from "../../../src/protocol/config/index.js";
+import { aConfig } from "../../../src/testing/index.js";
+import { disagreements } from "../support/agreement.js";
+import { aPod, FakeKubernetes } from "../support/fake-kubernetes.js";
+
+const prod = { queueName: "root.prod" };
+
+/** A node of 4 cores, of which 2 are promised to the queue `prod`; others hold them all. */
+function aFullCluster(...pods: readonly PodFacts[]): FakeKubernetes {
+  const cluster = new FakeKubernetes(aConfig("root.a", "root.prod guaranteed vcore=2000"));
+  cluster.addNode("n1", "vcore=4000 pods=10");
+  const annotations = { "yunikorn.apache.org/allow-preemption": "false" };
+  const priorityClass = readPriorityClass({ metadata: { name: "spared", annotations } });
+  cluster.tell({ kind: "priorityClass", priorityClass });
+  cluster.put(...pods);
+  cluster.settle();
+  cluster.log.splice(0);
+  return cluster;
+}
+
+const size = "vcore=2000 pods=1";
+
+test("a pod goes for one to whose queue its room is guaranteed, and hears for whom and why", () => {
+  const cluster = aFullCluster(aPod("old", size), aPod("new", size, { createdAt: 1000 }));
+  cluster.put(aPod("p", size, prod));
+  cluster.wait(60_000);
+  expect(cluster.log).toEqual([
+    "evicted new: it makes room for default/p, whose queue is guaranteed more than it has " +
+      "(queue root.prod, rule guarantee)",
+    "p to n1",
+  ]);
+  expect(disagreements(cluster)).toEqual([]);
+});
+
+test("whose priority class says so goes last, and who never preempts waits", () => {
+  const spared = { createdAt: 1000, priorityClassName: "spared" };
+  const cluster = aFullCluster(aPod("old", size), aPod("new", size, spared));
+  cluster.put(aPod("patient", size, { ...prod, mayPreempt: false }));
+  cluster.wait(60_000);
+  expect(cluster.log).toEqual([]);
+  cluster.remove("uid-patient");
+  cluster.put(aPod("p", size, prod));
+  cluster.wait(60_000);
+  expect(cluster.log).toEqual([expect.stringMatching(/^evicted old/), "p to n1"]);
+});
+
+test("the room is not given away before the pod is gone", () => {
+  const cluster = aFullCluster(aPod("old", size), aPod("new", size, { createdAt: 1000 }));
+  cluster.put(aPod("p", size, prod));
+  cluster.now += 60_000;
+  expect(cluster.react()).toMatchObject([{ kind: "evict", cause: "Preempted" }]);
+  cluster.change("new", { isLeaving: true });
+  expect(cluster.react()).toEqual([]);
+  cluster.remove("uid-new");
+  expect(cluster.react()).toMatchObject([{ kind: "bind", nodeName: "n1" }]);
+});
+
+test("a queue that has had more than its max for too long gives some back", () => {
+  const queuesWith = (vcore: number) => `
+partitions:
+  - name: default
+    preemption: { quotapreemptionenabled: true }
+    queues:
+      - name: root
+        submitacl: "*"
+        queues:
+          - name: a
+            resources: { max: { vcore: ${vcore} } }
+            properties: { quota.preemption.delay: 10m }
+`;
+  const cluster = aFullCluster(aPod("old", size), aPod("new", size, { createdAt: 1000 }));
+  cluster.configureBy(configureRequest(queuesWith(4)));
+  cluster.settle();
+  cluster.configureBy(configureRequest(queuesWith(2)));
+  cluster.wait(9 * 60_000);
+  expect(cluster.log).toEqual([]);
+  cluster.wait(2 * 60_000);
+  expect(cluster.log).toEqual([
+    "evicted new: its queue, or one above it, holds more than its max (queue root.a, rule quota)",
+  ]);
+});

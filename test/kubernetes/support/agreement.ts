@@ -1,0 +1,49 @@
+import type { Resources } from "../../../src/core/model/resources/resources.js";
+import { canonicalJson } from "../../../src/query/canonical.js";
+import type { FakeKubernetes } from "./fake-kubernetes.js";
+
+/**
+ * What the API server and the core say differently about nodes and who stands there, in lines;
+ * nothing where they agree. Only for a cluster in which nothing is under way.
+ */
+export function disagreements(cluster: FakeKubernetes): readonly string[] {
+  const real = linesOfCluster(cluster);
+  const known = linesOfCore(cluster);
+  return [
+    ...real.filter((line) => !known.includes(line)).map((line) => `the core does not have ${line}`),
+    ...known.filter((line) => !real.includes(line)).map((line) => `only the core has ${line}`),
+  ];
+}
+
+function linesOfCluster({ nodes, pods }: FakeKubernetes): readonly string[] {
+  const standing = [...pods.values()].filter(
+    ({ hasEnded, nodeName }) => !hasEnded && nodes.has(nodeName ?? ""),
+  );
+  return [
+    ...[...nodes.values()].map(({ name, allocatable, isSchedulable }) =>
+      lineOf(name, isSchedulable ? "open" : "cordoned", allocatable),
+    ),
+    ...standing.map(({ uid, nodeName, resources }) => lineOf(nodeName, uid, resources)),
+  ];
+}
+
+/** But for seats of a gang that are in the books alone. */
+function linesOfCore({ shim, pods }: FakeKubernetes): readonly string[] {
+  return shim.state.partitions.flatMap(({ nodes, applications }) => [
+    ...[...nodes.rows()].flatMap(({ id, total, schedulable, foreign }) => [
+      lineOf(id, schedulable ? "open" : "cordoned", total),
+      ...[...foreign.keys()].map((key) => lineOf(id, key, foreign.get(key) ?? {})),
+    ]),
+    ...[...applications.rows()].flatMap(({ allocations }) =>
+      [...allocations.rows()].flatMap(({ key, shape, nodeID, resources }) => {
+        // The core calls a placeholder pod by its name.
+        const uid = shape.placeholder ? `uid-${key}` : key;
+        return shape.placeholder && !pods.has(uid) ? [] : [lineOf(nodeID, uid, resources)];
+      }),
+    ),
+  ]);
+}
+
+function lineOf(node: string | null, what: string, amounts: Resources): string {
+  return `${what} on ${node} with ${canonicalJson(amounts)}`;
+}
