@@ -54,7 +54,7 @@ const packages: readonly (readonly [folder: string, name: RegExp])[] = [
   ["report", /^$/],
   // Bundled into the page, so that no user has to install it.
   ["page", /^uplot(\/.*)?$/],
-  ["cli", /^(tinypool|zod|node:.*)$/],
+  ["cli", /^(commander|csv-stringify\/sync|tinypool|zod|node:.*)$/],
   ["", /^$/],
 ];
 

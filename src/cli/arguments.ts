@@ -1,23 +1,28 @@
 import { type CompareArguments, compareArguments } from "./compare/arguments.js";
 import type { RunOrder } from "./load-run.js";
-import { choiceOf, Misuse, type Options, type OptionValues, readOptions } from "./options.js";
+import {
+  choiceOf,
+  findCommand,
+  Misuse,
+  type Options,
+  type OptionValues,
+  parseOptions,
+} from "./options.js";
 import {
   type EntitlementArguments,
   type ExplainArguments,
   entitlementArguments,
   explainArguments,
   momentOf,
-  sourceOptions,
   type TestArguments,
   testArguments,
   type WhatIfArguments,
   whatIfArguments,
-  whatIfOptions,
 } from "./question-arguments.js";
 import type { ReplayArguments } from "./replay.js";
 import type { ReportArguments } from "./report.js";
-import { settingOptions, settingsFrom } from "./run-settings.js";
-import { workloadArguments, workloadOptions } from "./workload-arguments.js";
+import { settingsFrom } from "./run-settings.js";
+import { workloadArguments } from "./workload-arguments.js";
 
 /** What was asked for on the command line. */
 type Command =
@@ -74,50 +79,25 @@ const maxSeed = 2 ** 32 - 1;
 
 /** Reads the arguments that follow the program's name. */
 export function readArguments(args: readonly string[]): ArgumentsRead {
-  if (args.length === 0) return { ok: true, command: { kind: "help", about: undefined } };
+  const { name, command, rest } = findCommand(args);
+  const options = args.includes("--") ? args.slice(0, args.indexOf("--")) : args;
+  if (args.length === 0 || options.includes("--help") || options.includes("-h")) {
+    return { ok: true, command: { kind: "help", about: name } };
+  }
+  if (options.includes("--version")) return { ok: true, command: { kind: "version" } };
+  if (command === undefined) {
+    const problem = name === undefined ? "missing command" : `unknown command '${name}'`;
+    return { ok: false, message: `${problem} (see ganger --help)` };
+  }
   try {
-    const options = readOptions(args);
-    const [about] = options.positionals;
-    if (options.flags.has("help")) return { ok: true, command: { kind: "help", about } };
-    if (options.flags.has("version")) return { ok: true, command: { kind: "version" } };
-    return { ok: true, command: commandOf(options) };
+    return { ok: true, command: commandOf(command.name(), parseOptions(command, rest)) };
   } catch (error) {
     if (!(error instanceof Misuse)) throw error;
-    return { ok: false, message: `${error.message} (see ganger --help)` };
+    return { ok: false, message: `${error.message} (see ganger ${name} --help)` };
   }
 }
 
-/** What can be said of a run before it has happened. */
-const runOptions = [...settingOptions, "seed", "set", ...workloadOptions] as const;
-
-/** The options of each command, apart from those that all have. */
-const optionsOf = {
-  simulate: ["json", "trace", "report", "out", ...runOptions],
-  report: ["out", ...runOptions],
-  compare: ["json", "workload", "seeds", "threads", "csv", "from", ...workloadOptions],
-  replay: ["json", "until", "snapshot"],
-  validate: ["json", "strict"],
-  kubernetes: ["kubeconfig", "scheduler-name", "namespace", "start-gate", "listen"],
-  test: ["json", "junit"],
-  explain: ["json", "job", "run-time", ...sourceOptions],
-  entitlement: ["json", "user", ...sourceOptions],
-  "what-if": ["json", "for", ...whatIfOptions, ...sourceOptions],
-} as const satisfies Readonly<Record<string, readonly string[]>>;
-
-type CommandName = keyof typeof optionsOf;
-
-function isCommand(name: string): name is CommandName {
-  return Object.hasOwn(optionsOf, name);
-}
-
-function commandOf({ flags, texts, positionals }: Options): Command {
-  const [name, ...rest] = positionals;
-  if (name === undefined) throw new Misuse("a command is missing");
-  if (!isCommand(name)) throw new Misuse(`there is no command '${name}'`);
-  const allowed: readonly string[] = optionsOf[name];
-  for (const option of [...flags, ...texts.keys()]) {
-    if (!allowed.includes(option)) throw new Misuse(`--${option} is no option of ${name}`);
-  }
+function commandOf(name: string, { flags, texts, positionals: rest }: Options): Command {
   switch (name) {
     case "simulate":
       return { kind: "simulate", ...simulateArguments(rest, flags.has("json"), texts) };
@@ -130,20 +110,21 @@ function commandOf({ flags, texts, positionals }: Options): Command {
     case "validate":
       return validateCommand(rest, flags);
     case "kubernetes":
-      return kubernetesCommand(rest, texts);
+      return kubernetesCommand(texts);
     case "entitlement":
       return { kind: "entitlement", ...entitlementArguments(rest, flags, texts) };
     case "what-if":
-      return { kind: "what-if", ...whatIfArguments(rest, flags, texts) };
+      return { kind: "what-if", ...whatIfArguments(flags, texts) };
     case "test":
       return { kind: "test", ...testArguments(rest, flags, texts) };
     case "explain":
       return { kind: "explain", ...explainArguments(rest, flags, texts) };
+    default:
+      throw new Error(`command ${name} has no argument reader`);
   }
 }
 
-function kubernetesCommand([word]: readonly string[], texts: OptionValues): Command {
-  if (word !== undefined) throw new Misuse(`kubernetes takes options alone, not '${word}'`);
+function kubernetesCommand(texts: OptionValues): Command {
   return {
     kind: "kubernetes",
     kubeconfig: texts.get("kubeconfig"),
@@ -162,26 +143,20 @@ function listenOf(text: string): KubernetesArguments["listen"] {
 }
 
 function replayCommand(
-  [file, ...more]: readonly string[],
+  [file = ""]: readonly string[],
   json: boolean,
   texts: OptionValues,
 ): Command {
-  if (file === undefined || file === "") throw new Misuse("the file to replay is missing");
-  if (more.length > 0) throw new Misuse(`only one file is replayed, not '${more[0]}' too`);
   const until = momentOf("until", texts.get("until"));
   return { kind: "replay", file, until, snapshot: texts.get("snapshot"), json };
 }
 
 function validateCommand(files: readonly string[], flags: ReadonlySet<string>): Command {
-  if (files.length === 0) throw new Misuse("the file to validate is missing");
-  if (files.includes("")) throw new Misuse("the name of a file is empty");
   return { kind: "validate", files, json: flags.has("json"), strict: flags.has("strict") };
 }
 
 function reportCommand(positionals: readonly string[], texts: OptionValues): Command {
-  const [file, ...more] = positionals;
-  if (file === undefined || file === "") throw new Misuse("the file to report on is missing");
-  if (more.length > 0) throw new Misuse(`a report is of one file, not of '${more[0]}' too`);
+  const [file = ""] = positionals;
   const { out = "report.html", ...settings } = Object.fromEntries(texts);
   const told = new Map(Object.entries({ ...settings, report: out }));
   const simulation = simulateArguments(positionals, false, told);
@@ -193,13 +168,7 @@ function simulateArguments(
   json: boolean,
   texts: OptionValues,
 ): SimulateArguments {
-  const [file, ...more] = positionals;
-  if (file === "") throw new Misuse("the name of the scenario is empty");
-  if (more.length > 0) throw new Misuse(`only one scenario can be simulated, not '${more[0]}' too`);
-  const other = json ? "json" : ["trace", "report"].find((name) => texts.has(name));
-  if (texts.has("out") && other !== undefined) {
-    throw new Misuse(`--${other} means nothing beside --out`);
-  }
+  const [file] = positionals;
   return {
     workload: workloadArguments(file, texts),
     settings: settingsFrom(texts),

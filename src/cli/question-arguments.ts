@@ -50,23 +50,19 @@ export interface TestArguments {
 
 /** Reads what follows `test`. */
 export function testArguments(
-  [file, ...more]: readonly string[],
+  [file = ""]: readonly string[],
   flags: ReadonlySet<string>,
   texts: OptionValues,
 ): TestArguments {
-  if (file === undefined || file === "") throw new Misuse("the file with expectations is missing");
-  if (more.length > 0) throw new Misuse(`only one file is tested, not '${more[0]}' too`);
   return { file, junit: texts.get("junit"), json: flags.has("json") };
 }
 
 /** Reads what follows `explain`. */
 export function explainArguments(
-  [name, ...more]: readonly string[],
+  [name]: readonly string[],
   flags: ReadonlySet<string>,
   texts: OptionValues,
 ): ExplainArguments {
-  if (name === "") throw new Misuse("the name of the application is empty");
-  if (more.length > 0) throw new Misuse(`only one application is explained, not '${more[0]}' too`);
   const job = texts.get("job");
   if (name !== undefined && job !== undefined) {
     throw new Misuse(`explain takes either '${name}' or --job`);
@@ -86,12 +82,10 @@ export interface EntitlementArguments {
 
 /** Reads what follows `entitlement`. */
 export function entitlementArguments(
-  [queue, ...more]: readonly string[],
+  [queue = ""]: readonly string[],
   flags: ReadonlySet<string>,
   texts: OptionValues,
 ): EntitlementArguments {
-  if (queue === undefined || queue === "") throw new Misuse("the queue is missing");
-  if (more.length > 0) throw new Misuse(`only one queue is looked at, not '${more[0]}' too`);
   return { source: sourceOf(texts), queue, user: texts.get("user"), json: flags.has("json") };
 }
 
@@ -111,15 +105,10 @@ export interface WhatIfArguments {
 }
 
 /** What can be thought of: at least one of them. */
-export const whatIfOptions = ["job", "new-queues", "add-nodes", "remove-node", "end"] as const;
+const whatIfOptions = ["job", "new-queues", "add-nodes", "remove-node", "end"] as const;
 
 /** Reads what follows `what-if`. */
-export function whatIfArguments(
-  [word]: readonly string[],
-  flags: ReadonlySet<string>,
-  texts: OptionValues,
-): WhatIfArguments {
-  if (word !== undefined) throw new Misuse(`what-if takes options alone, not '${word}'`);
+export function whatIfArguments(flags: ReadonlySet<string>, texts: OptionValues): WhatIfArguments {
   if (!whatIfOptions.some((option) => texts.has(option))) {
     throw new Misuse(`what-if needs one of --${whatIfOptions.join(", --")}`);
   }
@@ -143,7 +132,7 @@ function nodesOf(text: string | undefined): WhatIfArguments["addNodes"] {
 }
 
 /** The options that say what a question is about. */
-export const sourceOptions = [
+const sourceOptions = [
   ...["nodes", "pods", "queues", "scheduler-name"],
   ...["kubeconfig", "namespace"],
   ...["state", "at"],

@@ -33,7 +33,7 @@ const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
 ]);
 
 /** The settings that have options of their own, too. */
-export const settingOptions = ["queues", "profile", "start-gate"] as const;
+const settingOptions = ["queues", "profile", "start-gate"] as const;
 
 /**
  * Reads settings that are joined by `+`: `key=value`, a profile, or the name of a file with queues;

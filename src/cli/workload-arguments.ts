@@ -2,9 +2,6 @@ import type { Millis } from "../core/base/time.js";
 import type { OptionValues } from "./options.js";
 import { spanOf } from "./question-arguments.js";
 
-/** The options that say of a workload what its file leaves open. */
-export const workloadOptions = ["nodes", "columns", "run-time"] as const;
-
 /** Where a workload comes from, and what was said of it beside its file; undefined: nothing. */
 export interface WorkloadArguments {
   /** A built-in name or a path; undefined: the built-in workload. */

@@ -41,30 +41,27 @@ describe("arguments", () => {
   });
 
   test.each([
-    [["--json"], "a command is missing"],
-    [["simulat"], "there is no command 'simulat'"],
-    [["simulate", "a", "b"], "only one scenario"],
-    [["simulate", ""], "the name of the scenario is empty"],
-    [["simulate", "--colour"], "there is no option '--colour'"],
-    [["simulate", "--seed"], "--seed needs a whole number"],
+    [["--json"], "missing command"],
+    [["simulat"], "unknown command 'simulat'"],
+    [["simulate", "a", "b"], "too many arguments for 'simulate'"],
+    [["simulate", ""], "argument 'workload' is empty"],
+    [["simulate", "--colour"], "unknown option '--colour'"],
+    [["simulate", "--seed"], "option '--seed <n>' argument missing"],
     [["simulate", "--seed", "-1"], "--seed must be a whole number from 0 to 4294967295, not '-1'"],
-    [["simulate", "--seed", "--json"], "--seed needs a whole number, not the option '--json'"],
-    [
-      ["simulate", "--trace", "--json"],
-      "--trace needs the name of a file, not the option '--json'",
-    ],
+    [["simulate", "--seed", "--json"], "option '--seed <n>' argument missing"],
+    [["simulate", "--trace", "--json"], "option '--trace <file>' argument missing"],
     [["simulate", "--seed", "1", "--seed=2"], "--seed is given twice"],
     [["simulate", "--json", "--json"], "--json is given twice"],
-    [["simulate", "-x"], "there is no option '-x'"],
-    [["simulate", "--profile"], "--profile needs a value"],
+    [["simulate", "-x"], "unknown option '-x'"],
+    [["simulate", "--profile"], "option '--profile <profile>' argument missing"],
     [["simulate", "--seed", "x"], "--seed must be a whole number from 0 to 4294967295, not 'x'"],
     [["simulate", "--seed=-1"], "--seed must be a whole number"],
     [["simulate", "--seed", "1.5"], "--seed must be a whole number"],
     [["simulate", "--seed", "4294967296"], "--seed must be a whole number"],
     [["simulate", "--profile", "new"], "--profile must be classic or modern, not 'new'"],
-    [["simulate", "--start-gate", "on"], "--start-gate must be off or quota or fit, not 'on'"],
-    [["simulate", "--json=yes"], "--json takes no value"],
-    [["simulate", "--trace="], "--trace needs the name of a file"],
+    [["simulate", "--start-gate", "on"], "--start-gate must be off, quota or fit, not 'on'"],
+    [["simulate", "--json=yes"], "unknown option '--json=yes'"],
+    [["simulate", "--trace="], "option '--trace <file>' argument missing"],
   ])("%j is refused in one line", (args, message) => {
     const read = readArguments(args);
     expect(read.ok ? "" : read.message).toContain(message);

@@ -121,7 +121,7 @@ test("a run of a sweep has a seed, and no other output", () => {
   const out = ["--out", join(folder.path, "x.json")];
   expect(ganger("simulate", ...out).stderr).toContain("--out needs a --seed");
   expect(ganger("simulate", ...out, "--json").stderr).toContain(
-    "--json means nothing beside --out",
+    "cannot be used with option '--json'",
   );
 });
 
@@ -147,7 +147,7 @@ test.each([
   [["start-gate=fit"], "two settings or more can be compared"],
   [["a=1", "b=2"], "there is no setting 'a'"],
   [["add-nodes=0", "as-is"], "add-nodes must be a whole number from 1 to 9999, not '0'"],
-  [["sort=up", "sort=fifo"], "sort must be fifo or fair or small-first or large-first, not 'up'"],
+  [["sort=up", "sort=fifo"], "sort must be fifo, fair, small-first or large-first, not 'up'"],
   [["sort=fifo+sort=fair", "fit"], "sort is set twice"],
   [["modern+", "classic"], "a setting is empty"],
   [["classic", "classic"], "'classic' is there twice"],

@@ -229,9 +229,9 @@ describe("files that are not there, or not good", () => {
   });
 
   test.each([
-    [["explain", "a", "b"], "only one application is explained, not 'b' too"],
+    [["explain", "a", "b"], "too many arguments"],
     [["explain", "a", "--job", "b"], "explain takes either 'a' or --job"],
-    [["explain", "--seed", "1"], "--seed is no option of explain"],
+    [["explain", "--seed", "1"], "unknown option '--seed'"],
   ])("%j is misuse", (args, message) => {
     expect(ganger(...args)).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
   });

@@ -62,8 +62,10 @@ const withoutTiming = (text: string) => text.replace(/^timing .*\n/m, "");
 describe("ganger", () => {
   test("--help and --version go to stdout", () => {
     expect(ganger(["--help"])).toMatchObject({ code: 0, stderr: "" });
-    expect(ganger(["--help"]).stdout).toContain("usage: ganger COMMAND");
-    expect(ganger(["simulate", "--help"]).stdout).toContain("usage: ganger simulate [scenario]");
+    expect(ganger(["--help"]).stdout).toContain("Usage: ganger <command>");
+    expect(ganger(["simulate", "--help"]).stdout).toContain(
+      "Usage: ganger simulate [options] [workload]",
+    );
     expect(ganger(["--version"]).stdout).toMatch(/^\d+\.\d+\.\d+\n$/);
   });
 
@@ -143,8 +145,8 @@ describe("misuse gives one line on stderr, exit code 2 and nothing else", () => 
   const wide = file("wide.csv", "submit_s,duration_s,gpus,virtual_cluster\n1,2,4000,a\n");
 
   test.each([
-    ["no command", ["--json"], "a command is missing"],
-    ["an unknown option", ["simulate", "--what"], "there is no option '--what'"],
+    ["no command", ["--json"], "missing command"],
+    ["an unknown option", ["simulate", "--what"], "unknown option '--what'"],
     ["no such file", ["simulate", join(folder, "none.yaml")], "there is no such file"],
     ["a directory", ["simulate", folder], "it is a directory"],
     ["L-25 more than anybody writes", ["simulate", huge], "huge.yaml: it is too large"],

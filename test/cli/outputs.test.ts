@@ -48,7 +48,10 @@ test("a result never takes the place of a device", () => {
 test("a result goes with no other output, so none is passed over in silence", () => {
   const out = ["--out", join(folder.path, "never.json")];
   const { code, stderr } = ganger("simulate", "--seed", "1", ...out, "--report", "run.html");
-  expect([code, stderr]).toEqual([2, expect.stringContaining("--report means nothing beside")]);
+  expect([code, stderr]).toEqual([
+    2,
+    expect.stringContaining("cannot be used with option '--report"),
+  ]);
 });
 
 test("a file of queues may have a plus in its name", () => {

@@ -139,8 +139,8 @@ describe("ganger replay", () => {
   });
 
   test.each([
-    [[], "the file to replay is missing"],
-    [["a", "b"], "only one file is replayed, not 'b' too"],
+    [[], "missing required argument 'file'"],
+    [["a", "b"], "too many arguments"],
     [["philly"], "philly is a scenario; only a store or a trace can be replayed"],
     [["none.db"], "cannot read none.db: there is no such file"],
     [[store, "--until", "noon"], "--until must be a span such as 1h30m or an instant such as"],

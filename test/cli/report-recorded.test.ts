@@ -80,8 +80,8 @@ describe("ganger report", () => {
   });
 
   test.each([
-    [[], "the file to report on is missing"],
-    [["a", "b"], "a report is of one file, not of 'b' too"],
+    [[], "missing required argument 'file'"],
+    [["a", "b"], "too many arguments"],
     [["none.db"], "cannot read none.db: there is no such file"],
   ])("%j is misuse", (args, message) => {
     const { code, stderr } = ganger("report", ...args);

@@ -125,8 +125,8 @@ applications:
 
   test.each([
     [["simulate", "--queues", join(folder.path, "none")], "there is no such file"],
-    [["simulate", "--queues"], "--queues needs the name of a file"],
-    [["validate", "x", "--queues", "y"], "--queues is no option of validate"],
+    [["simulate", "--queues"], "option '--queues <file>' argument missing"],
+    [["validate", "x", "--queues", "y"], "unknown option '--queues'"],
   ])("%j is misuse", (args, message) => {
     const { code, stdout, stderr } = ganger(...args);
     expect({ code, stdout }).toEqual({ code: 2, stdout: "" });

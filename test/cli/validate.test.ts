@@ -156,10 +156,10 @@ describe("a ConfigMap", () => {
 });
 
 test.each([
-  [["validate"], "the file to validate is missing"],
-  [["validate", ""], "the name of a file is empty"],
-  [["validate", "x", "--seed", "3"], "--seed is no option of validate"],
-  [["simulate", "--strict"], "--strict is no option of simulate"],
+  [["validate"], "missing required argument 'file'"],
+  [["validate", ""], "argument 'file' is empty"],
+  [["validate", "x", "--seed", "3"], "unknown option '--seed'"],
+  [["simulate", "--strict"], "unknown option '--strict'"],
 ])("%j is misuse", (args, message) => {
   const { code, stdout, stderr } = ganger(...args);
   expect({ code, stdout }).toEqual({ code: 2, stdout: "" });

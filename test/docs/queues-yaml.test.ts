@@ -4,7 +4,7 @@ import { join } from "node:path";
 import ts from "typescript";
 import { afterAll, describe, expect, test } from "vitest";
 import { main } from "../../src/cli/ganger.js";
-import { helpOf } from "../../src/cli/help.js";
+import { createProgram } from "../../src/cli/program.js";
 import { findShortage } from "../../src/core/ledger/accounts.js";
 import { buildIndex } from "../../src/core/ledger/build-index.js";
 import { propertyNames } from "../../src/core/model/queue/properties.js";
@@ -51,7 +51,7 @@ describe.each(pages)("%s", (_, page) => {
     const named = [...page.text.matchAll(/`[^`\n]*(--[a-z-]+)[^`\n]*`/g)].map(
       ([, option]) => option,
     );
-    const help = Object.values(helpOf).map(({ details }) => details);
+    const help = createProgram().commands.map((command) => command.helpInformation());
     expect(named.filter((option) => !help.join("").includes(`  ${option} `))).toEqual([]);
   });
 

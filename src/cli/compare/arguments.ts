@@ -1,10 +1,6 @@
 import { Misuse, type OptionValues } from "../options.js";
 import { type RunSettings, readRunSettings } from "../run-settings.js";
-import {
-  type WorkloadArguments,
-  workloadArguments,
-  workloadOptions,
-} from "../workload-arguments.js";
+import { type WorkloadArguments, workloadArguments } from "../workload-arguments.js";
 
 /** How a comparison was asked for: runs to be made, or results of runs that were made elsewhere. */
 export interface CompareArguments {
@@ -34,9 +30,7 @@ export function compareArguments(
   const json = flags.has("json");
   const from = texts.get("from");
   if (from !== undefined) {
-    const other = ["workload", "seeds", "threads", "csv", ...workloadOptions].find((name) =>
-      texts.has(name),
-    );
+    const other = [...texts.keys()].find((name) => name !== "from");
     if (other !== undefined) throw new Misuse(`--${other} means nothing beside --from`);
     if (settings.length > 0) throw new Misuse("--from compares what is there, without settings");
     return { source: { from }, json };

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { loadAll } from "js-yaml";
 import { describe, expect, test } from "vitest";
-import { helpOf } from "../../../src/cli/help.js";
+import { renderHelp } from "../../../src/cli/program.js";
 import { createState } from "../../../src/core/create-state.js";
 import { Metrics } from "../../../src/kubernetes/control/metrics.js";
 import type { PodObject } from "../../../src/kubernetes/mapping/pod-object.js";
@@ -58,7 +58,7 @@ describe("the page", () => {
   const rows = (title: string) => tableIn(sectionNamed(page, title), 0);
 
   test("has each option, as the help has them", () => {
-    const options = helpOf["kubernetes"]?.details ?? "";
+    const options = renderHelp("kubernetes");
     const names = [...options.matchAll(/^ {2}(--\S+)/gm)].map(([, name]) => name);
     const onPage = rows("Settings").map(([option = ""]) => option.replace(/ .*/, ""));
     expect(onPage.sort()).toEqual(names.sort());

@@ -1,0 +1,228 @@
+import { Command, Option } from "commander";
+
+const examples = `
+Find out how other queues, nodes or settings would affect your jobs:
+  ganger simulate --report run.html    simulate three days of a real GPU cluster
+  ganger compare as-is add-nodes=2     would two more nodes help?
+
+Find out why a job is pending, from files exported into the current folder:
+  kubectl get nodes -o yaml > nodes.yaml
+  kubectl get pods --all-namespaces -o yaml > pods.yaml
+  kubectl get configmap yunikorn-configs --namespace NAME -o yaml > queues.yaml
+  ganger explain                       list the pending applications
+  ganger explain my-job                show the reason and what would help
+  ganger explain --job new-job.yaml    would this job start?
+
+Exit codes:
+  0  success
+  1  a simulated job did not finish, a gang was partly placed under the start gate "fit",
+     validation or a test failed, or a replay differs from the recording
+  2  invalid arguments, or a file that cannot be read or written`;
+
+const workloads = `
+Workloads:
+  philly       three days of a GPU cluster: 1,391 jobs, 48 nodes with 8 GPUs each (default)
+  knavigator   a burst of 53 gangs on 32 nodes
+  FILE         a scenario, a job log or Kubernetes manifests, optionally gzipped; the format is
+               detected from the content`;
+
+const settings = `
+Settings (join several with +):
+  as-is               no change
+  start-gate=GATE     off, quota or fit
+  sort=ORDER          job order within a queue: fifo, fair, small-first or large-first
+  node-sort=POLICY    fair (emptiest node first) or binpacking
+  profile=PROFILE     classic or modern; "profile=" may be omitted
+  queues=FILE         a queues.yaml; "queues=" may be omitted
+  add-nodes=N         add N copies of the largest node
+
+Brace expansion in the shell gives every combination:
+  ganger compare start-gate={quota,fit}+sort={fifo,small-first,large-first}`;
+
+const expectations = `
+Example file (paths are relative to it):
+  queues: queues.yaml
+  nodes: nodes.yaml
+  tests:
+    - { submit: train.yaml, expect: waits, because: account-full }`;
+
+const time =
+  "an offset from the start (2h30m) or a timestamp (2026-01-31T08:30:00Z) (default: the end)";
+
+/**
+ * Defines every command and option. Parsing, `--help` and docs/reference/cli.md all derive from
+ * these definitions; arguments.ts converts the parsed strings to typed arguments.
+ */
+export function createProgram(): Command {
+  const program = new Command("ganger")
+    .usage("<command> [options]")
+    .description("Gang scheduling with hierarchical queues, quotas and preemption.")
+    .option("--version", "print the version")
+    .helpOption("-h, --help", "show help")
+    .helpCommand(false)
+    .configureHelp({ helpWidth: 100, subcommandTerm: (command) => command.name() })
+    .configureOutput({ outputError: () => undefined })
+    .exitOverride()
+    .addHelpText("after", examples);
+  addQueryCommands(program);
+  addCheckCommands(program);
+  addSimulationCommands(program);
+  addRecordingCommands(program);
+  addKubernetesCommand(program);
+  return program;
+}
+
+/** The help of a command, or the overview if there is no command of that name. */
+export function renderHelp(name: string | undefined): string {
+  const program = createProgram();
+  const command = program.commands.find((each) => each.name() === name) ?? program;
+  const parts: string[] = [];
+  command.configureOutput({ writeOut: (text) => parts.push(text) }).outputHelp();
+  return parts.join("");
+}
+
+function addQueryCommands(program: Command): void {
+  const explain = program
+    .command("explain")
+    .description("explain why an application or pod is pending, and what would help")
+    .argument("[application]", "an application or pod (default: list all that are pending)")
+    .option("--job <file>", "instead of an application: check whether this manifest would start")
+    .option("--run-time <duration>", "assumed run time of each pod, to estimate start times")
+    .option("--json", "print JSON");
+  const whatIf = program
+    .command("what-if")
+    .description("show which applications a change would start, delay or preempt")
+    .option("--for <duration>", "how long to simulate after the change (default: 1m)")
+    .option("--json", "print JSON")
+    .optionsGroup("Changes (at least one):")
+    .option("--job <file>", "submit this manifest")
+    .option("--end <application>", "end this application")
+    .option("--new-queues <file>", "replace the queue configuration")
+    .option("--add-nodes <node=n>", "add n copies of this node")
+    .option("--remove-node <node>", "remove this node");
+  const entitlement = program
+    .command("entitlement")
+    .description("show a queue's quota and usage, and what it lends or borrows")
+    .argument("<queue>", "the queue's path")
+    .option("--user <user>", "also list this user's limits")
+    .option("--json", "print JSON");
+  for (const command of [explain, whatIf, entitlement]) addSourceOptions(command);
+}
+
+function addSourceOptions(command: Command): void {
+  command
+    .optionsGroup("Cluster (exported files, a live cluster or a saved state):")
+    .option("--nodes <file>", "output of kubectl get nodes -o yaml (default: nodes.yaml)")
+    .option("--pods <file>", "output of kubectl get pods -A -o yaml (default: pods.yaml)")
+    .option("--queues <file>", "a queues.yaml or its ConfigMap (default: queues.yaml)")
+    .option("--scheduler-name <name>", "the pods' schedulerName (default: detected from the pods)")
+    .option("--kubeconfig <file>", "read a live cluster, without changing it")
+    .option("--namespace <name>", "namespace of the queue ConfigMap (default: from the kubeconfig)")
+    .option("--state <file>", "read a store, snapshot, trace or scenario")
+    .option("--at <time>", `with --state: ${time}`);
+}
+
+function addCheckCommands(program: Command): void {
+  program
+    .command("test")
+    .description("check that jobs start, wait or are rejected as expected")
+    .argument("<file>", "a YAML file of expectations")
+    .option("--junit <file>", "write the results as JUnit XML")
+    .option("--json", "print JSON")
+    .addHelpText("after", expectations);
+  program
+    .command("validate")
+    .description("check an Apache YuniKorn queues.yaml, or a ConfigMap that contains one")
+    .argument("<file...>", "the files to check")
+    .option("--json", "print JSON")
+    .option("--strict", "treat warnings as errors")
+    .addHelpText("after", '\nPrints "file:line:column code message". Warnings start with WARN_.');
+}
+
+function addSimulationCommands(program: Command): void {
+  const out = new Option("--out <file>", "write a result for compare --from, and no summary");
+  const simulate = program
+    .command("simulate")
+    .description("run a workload in simulated time and print a summary")
+    .argument("[workload]", "a built-in workload or a file")
+    .option("--json", "print JSON")
+    .option("--report <file>", "write an HTML report")
+    .option("--trace <file>", "write every request and effect as JSON Lines")
+    .addOption(out.conflicts(["json", "trace", "report"]))
+    .addHelpText("after", workloads);
+  addRunOptions(simulate);
+  const compare = program
+    .command("compare")
+    .description("simulate one workload under several settings and compare the results")
+    .argument("[settings...]", "two or more settings; the first is the baseline")
+    .option("--workload <workload>", "as for ganger simulate (default: philly)")
+    .option("--seeds <n>", "run each setting with the seeds 1 to n (default: 5)")
+    .option("--threads <n>", "number of parallel runs (default: one per processor)")
+    .option("--csv <file>", "write one row per job and run")
+    .option("--json", "print JSON")
+    .option("--from <folder>", "instead of settings: compare the results of simulate --out")
+    .addHelpText("after", settings);
+  addWorkloadOptions(compare);
+}
+
+function addRunOptions(command: Command): void {
+  command
+    .optionsGroup("Simulation:")
+    .option(
+      "--start-gate <gate>",
+      "when a gang may start: fit (all members fit on nodes; default), quota (it fits its quota; " +
+        "default with an autoscaler) or off",
+    )
+    .option("--profile <profile>", "classic or modern")
+    .option("--seed <n>", "random seed; the same seed gives the same result")
+    .option("--queues <file>", "replace the workload's queues with a queues.yaml or its ConfigMap")
+    .option("--set <settings>", "settings as for ganger compare, such as sort=small-first");
+  addWorkloadOptions(command);
+}
+
+function addWorkloadOptions(command: Command): void {
+  command
+    .optionsGroup("Job logs and manifests:")
+    .option(
+      "--nodes <nodes>",
+      "the cluster, such as 64xgpu=8,memory=512Gi (join node types with +), or the output of " +
+        "kubectl get nodes -o yaml",
+    )
+    .option("--columns <mapping>", "table columns, such as submit=time,run=duration,gpu=num_gpus")
+    .option("--run-time <duration>", "run time of each pod of a manifest");
+}
+
+function addRecordingCommands(program: Command): void {
+  const report = program
+    .command("report")
+    .description("write an HTML report of a recorded scheduler or a simulation")
+    .argument("<file>", "a store (which may be in use), a trace, or a workload to simulate")
+    .option("--out <file>", "where to write the report (default: report.html)");
+  addRunOptions(report);
+  program
+    .command("replay")
+    .description("print a recorded scheduler's decisions up to a time, and its state then")
+    .argument("<file>", "a store (which may be in use) or a trace")
+    .option("--until <time>", time)
+    .option("--snapshot <file>", "write the state at that time")
+    .option("--json", "print JSON")
+    .addHelpText("after", "\nExits with 1 if this version of ganger would decide differently.");
+}
+
+function addKubernetesCommand(program: Command): void {
+  program
+    .command("kubernetes")
+    .description("run as a Kubernetes scheduler until stopped")
+    .option("--kubeconfig <file>", "default: as for kubectl, or the pod's service account")
+    .option("--scheduler-name <name>", "schedule pods with this schedulerName (default: ganger)")
+    .option(
+      "--start-gate <gate>",
+      "when a gang may start: fit (all members fit on nodes; default) or quota (it fits its " +
+        "quota; for clusters with an autoscaler)",
+    )
+    .option(
+      "--namespace <name>",
+      "namespace of the yunikorn-configs ConfigMap and the Lease (default: from the kubeconfig)",
+    )
+    .option("--listen <host:port>", "serve /healthz, /readyz, /metrics (default: 127.0.0.1:9180)");
+}
