@@ -48,6 +48,8 @@ export interface SimulateArguments extends RunOrder {
   readonly report: string | undefined;
   /** Where the result is written for `compare`; undefined: nowhere. */
   readonly out: string | undefined;
+  /** Whether outputs may replace any existing file. */
+  readonly force: boolean;
 }
 
 /** How a validation was asked for. */
@@ -100,13 +102,13 @@ export function readArguments(args: readonly string[]): ArgumentsRead {
 function commandOf(name: string, { flags, texts, positionals: rest }: Options): Command {
   switch (name) {
     case "simulate":
-      return { kind: "simulate", ...simulateArguments(rest, flags.has("json"), texts) };
+      return { kind: "simulate", ...simulateArguments(rest, flags, texts) };
     case "compare":
       return { kind: "compare", ...compareArguments(rest, flags, texts) };
     case "report":
-      return reportCommand(rest, texts);
+      return reportCommand(rest, flags, texts);
     case "replay":
-      return replayCommand(rest, flags.has("json"), texts);
+      return replayCommand(rest, flags, texts);
     case "validate":
       return validateCommand(rest, flags);
     case "kubernetes":
@@ -144,28 +146,39 @@ function listenOf(text: string): KubernetesArguments["listen"] {
 
 function replayCommand(
   [file = ""]: readonly string[],
-  json: boolean,
+  flags: ReadonlySet<string>,
   texts: OptionValues,
 ): Command {
   const until = momentOf("until", texts.get("until"));
-  return { kind: "replay", file, until, snapshot: texts.get("snapshot"), json };
+  return {
+    kind: "replay",
+    file,
+    until,
+    snapshot: texts.get("snapshot"),
+    json: flags.has("json"),
+    force: flags.has("force"),
+  };
 }
 
 function validateCommand(files: readonly string[], flags: ReadonlySet<string>): Command {
   return { kind: "validate", files, json: flags.has("json"), strict: flags.has("strict") };
 }
 
-function reportCommand(positionals: readonly string[], texts: OptionValues): Command {
+function reportCommand(
+  positionals: readonly string[],
+  flags: ReadonlySet<string>,
+  texts: OptionValues,
+): Command {
   const [file = ""] = positionals;
   const { out = "report.html", ...settings } = Object.fromEntries(texts);
   const told = new Map(Object.entries({ ...settings, report: out }));
-  const simulation = simulateArguments(positionals, false, told);
+  const simulation = simulateArguments(positionals, flags, told);
   return { kind: "report", file, out, simulation, settings: Object.keys(settings) };
 }
 
 function simulateArguments(
   positionals: readonly string[],
-  json: boolean,
+  flags: ReadonlySet<string>,
   texts: OptionValues,
 ): SimulateArguments {
   const [file] = positionals;
@@ -173,7 +186,8 @@ function simulateArguments(
     workload: workloadArguments(file, texts),
     settings: settingsFrom(texts),
     seed: seedOf(texts.get("seed")),
-    json,
+    json: flags.has("json"),
+    force: flags.has("force"),
     trace: texts.get("trace"),
     report: texts.get("report"),
     out: texts.get("out"),

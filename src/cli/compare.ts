@@ -44,10 +44,10 @@ export async function runComparison({ source, json }: CompareArguments, io: Io):
 }
 
 /** The file with a line for each job; undefined: nobody wants one. */
-function openRows({ workload, settings, csv }: Runs): OutputFile | undefined {
+function openRows({ workload, settings, csv, force }: Runs): OutputFile | undefined {
   if (csv === undefined) return undefined;
   const sources = settings.flatMap((own) => sourcesOf({ workload, settings: own }));
-  return openOutput("csv", csv, sources);
+  return openOutput({ option: "csv", path: csv, kind: "csv", force }, sources);
 }
 
 /** One seed after the other, so that little is lost where somebody looks at a part of them. */

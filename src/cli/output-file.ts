@@ -1,78 +1,113 @@
-import { closeSync, openSync, writeSync } from "node:fs";
+import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import { isFileFault, isSameFile, reasonOf } from "./files.js";
+import { type OutputKind, outputFormats } from "./output-kinds.js";
+import { isStream, openSink, type Sink } from "./output-sink.js";
 
-/** A file that cannot be written, in one line for people. */
+/** An output cannot or must not be written. The message is one line. */
 export class OutputFault extends Error {}
 
-/** What must not be overwritten: what it is, and where. */
+/** The input files of a command, each with a description for messages. */
 export type Sources = readonly (readonly [what: string, where: string | URL | undefined])[];
 
-const chunk = 1 << 20;
+/** An output that the command line asks for. */
+export interface OutputTarget {
+  /** The option that names it, without dashes. */
+  readonly option: string;
+  readonly path: string;
+  readonly kind: OutputKind;
+  /** Whether any existing file may be replaced. */
+  readonly force: boolean;
+}
 
-/**
- * A file that an option names and a command fills, in large pieces. Whatever goes wrong is an
- * `OutputFault`.
- */
+const bufferLength = 1 << 20;
+
+/** A buffered output. An existing file is unchanged until `close`. Throws `OutputFault`s. */
 export class OutputFile {
-  private readonly descriptor: number;
-  private waiting: string[] = [];
+  private buffered: string[] = [];
   private length = 0;
 
-  /** Creates the file, or empties it. */
-  constructor(readonly path: string) {
-    this.descriptor = writing(path, () => openSync(path, "w"));
-  }
+  constructor(
+    readonly path: string,
+    private readonly sink: Sink,
+  ) {}
 
-  /** Adds text. */
+  /** Appends text. */
   write(text: string): void {
-    this.waiting.push(text);
+    this.buffered.push(text);
     this.length += text.length;
-    if (this.length >= chunk) this.flush();
+    if (this.length >= bufferLength) this.flush();
   }
 
-  /** Writes what is left and lets the file go. */
+  /** Completes the output and puts it in place. */
   close(): void {
     this.flush();
-    writing(this.path, () => closeSync(this.descriptor));
+    this.attempt(() => this.sink.commit());
+  }
+
+  /** Removes what an incomplete output has written. Does nothing after `close`. */
+  discard(): void {
+    this.sink.discard();
   }
 
   private flush(): void {
-    const bytes = Buffer.from(this.waiting.join(""), "utf8");
-    writing(this.path, () => {
-      for (let at = 0; at < bytes.length; ) at += writeSync(this.descriptor, bytes, at);
-    });
-    this.waiting = [];
+    this.attempt(() => this.sink.write(this.buffered.join("")));
+    this.buffered = [];
     this.length = 0;
+  }
+
+  private attempt(access: () => void): void {
+    try {
+      writing(this.path, access);
+    } catch (error) {
+      this.discard();
+      throw error;
+    }
   }
 }
 
-/** Opens the file that an option names, unless that is one of the sources. */
-export function openOutput(option: string, path: string, sources: Sources): OutputFile {
-  spareSources(option, path, sources);
-  return new OutputFile(path);
+/**
+ * Opens an output. Call it before the work, so that a bad path fails early. Unless forced, it
+ * refuses to replace an input, or a non-empty file that is not an earlier output of the same kind.
+ */
+export function openOutput(target: OutputTarget, sources: Sources): OutputFile {
+  const { option, path, force } = target;
+  return writing(path, () => {
+    const loss = force ? undefined : describeLoss(target, sources);
+    if (loss !== undefined) throw new OutputFault(`--${option} ${path} would overwrite ${loss}`);
+    return new OutputFile(path, openSink(path));
+  });
 }
 
-/** Throws an `OutputFault` where an output would take the place of a source. */
-export function spareSources(option: string, path: string, sources: Sources): void {
-  const source = writing(path, () =>
-    sources.find(([, where]) => where !== undefined && isSameFile(path, where)),
-  );
-  if (source === undefined) return;
-  throw new OutputFault(`--${option} ${path} would overwrite ${source[0]}`);
+function describeLoss({ path, kind }: OutputTarget, sources: Sources): string | undefined {
+  const source = sources.find(([, where]) => where !== undefined && isSameFile(path, where));
+  if (source !== undefined) return source[0];
+  const { name, start, hint } = outputFormats[kind];
+  const existing = isStream(path) ? "" : readStart(path);
+  if (existing === "" || start.test(existing)) return undefined;
+  const advice = [hint, "to replace the file, add --force"].filter(Boolean).join("; ");
+  return `a file that is not a ganger ${name} (${advice})`;
 }
 
-/** Does something to a file that is written; what the machine refuses is an `OutputFault`. */
+/** The first bytes of a file; empty if it does not exist. */
+function readStart(path: string): string {
+  if (!existsSync(path)) return "";
+  const descriptor = openSync(path, "r");
+  try {
+    const bytes = Buffer.alloc(4096);
+    return bytes.toString("latin1", 0, readSync(descriptor, bytes));
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+/** Runs a file operation on an output and converts system errors to `OutputFault`s. */
 export function writing<Result>(path: string, access: () => Result): Result {
   try {
     return access();
-  } catch (fault) {
-    if (!isFileFault(fault)) throw fault;
-    throw new OutputFault(`cannot write ${path}: ${writeReasonOf(fault)}`);
+  } catch (error) {
+    if (!isFileFault(error)) throw error;
+    const isMissing = error instanceof Error && "code" in error && error.code === "ENOENT";
+    const reason = isMissing ? "there is no such folder" : reasonOf(error);
+    throw new OutputFault(`cannot write ${path}: ${reason}`);
   }
-}
-
-/** What is missing where a file is to be written is its folder. */
-function writeReasonOf(fault: unknown): string {
-  const isMissing = fault instanceof Error && "code" in fault && fault.code === "ENOENT";
-  return isMissing ? "there is no such folder" : reasonOf(fault);
 }

@@ -46,6 +46,8 @@ Example file (paths are relative to it):
   tests:
     - { submit: train.yaml, expect: waits, because: account-full }`;
 
+const force = "let outputs replace any file, not only earlier output of the same kind";
+
 const time =
   "an offset from the start (2h30m) or a timestamp (2026-01-31T08:30:00Z) (default: the end)";
 
@@ -128,6 +130,7 @@ function addCheckCommands(program: Command): void {
     .description("check that jobs start, wait or are rejected as expected")
     .argument("<file>", "a YAML file of expectations")
     .option("--junit <file>", "write the results as JUnit XML")
+    .option("--force", force)
     .option("--json", "print JSON")
     .addHelpText("after", expectations);
   program
@@ -149,6 +152,7 @@ function addSimulationCommands(program: Command): void {
     .option("--report <file>", "write an HTML report")
     .option("--trace <file>", "write every request and effect as JSON Lines")
     .addOption(out.conflicts(["json", "trace", "report"]))
+    .option("--force", force)
     .addHelpText("after", workloads);
   addRunOptions(simulate);
   const compare = program
@@ -159,6 +163,7 @@ function addSimulationCommands(program: Command): void {
     .option("--seeds <n>", "run each setting with the seeds 1 to n (default: 5)")
     .option("--threads <n>", "number of parallel runs (default: one per processor)")
     .option("--csv <file>", "write one row per job and run")
+    .option("--force", force)
     .option("--json", "print JSON")
     .option("--from <folder>", "instead of settings: compare the results of simulate --out")
     .addHelpText("after", settings);
@@ -197,7 +202,8 @@ function addRecordingCommands(program: Command): void {
     .command("report")
     .description("write an HTML report of a recorded scheduler or a simulation")
     .argument("<file>", "a store (which may be in use), a trace, or a workload to simulate")
-    .option("--out <file>", "where to write the report (default: report.html)");
+    .option("--out <file>", "where to write the report (default: report.html)")
+    .option("--force", force);
   addRunOptions(report);
   program
     .command("replay")
@@ -205,6 +211,7 @@ function addRecordingCommands(program: Command): void {
     .argument("<file>", "a store (which may be in use) or a trace")
     .option("--until <time>", time)
     .option("--snapshot <file>", "write the state at that time")
+    .option("--force", force)
     .option("--json", "print JSON")
     .addHelpText("after", "\nExits with 1 if this version of ganger would decide differently.");
 }

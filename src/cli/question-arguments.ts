@@ -45,6 +45,8 @@ export interface TestArguments {
   readonly file: string;
   /** Where the results go for a CI system. */
   readonly junit: string | undefined;
+  /** Whether outputs may replace any existing file. */
+  readonly force: boolean;
   readonly json: boolean;
 }
 
@@ -54,7 +56,7 @@ export function testArguments(
   flags: ReadonlySet<string>,
   texts: OptionValues,
 ): TestArguments {
-  return { file, junit: texts.get("junit"), json: flags.has("json") };
+  return { file, junit: texts.get("junit"), force: flags.has("force"), json: flags.has("json") };
 }
 
 /** Reads what follows `explain`. */

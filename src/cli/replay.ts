@@ -17,6 +17,8 @@ export interface ReplayArguments {
   readonly until: Moment | undefined;
   /** Where the state goes; undefined: nowhere. */
   readonly snapshot: string | undefined;
+  /** Whether outputs may replace any existing file. */
+  readonly force: boolean;
   readonly json: boolean;
 }
 
@@ -28,7 +30,7 @@ interface Replayed {
 }
 
 /** Tells what a scheduler has said up to a moment, and how things stood; returns the exit code. */
-export function runReplay({ file, until, snapshot, json }: ReplayArguments, io: Io): number {
+export function runReplay({ file, until, snapshot, json, force }: ReplayArguments, io: Io): number {
   const source = openSource(file);
   if (!source.ok) return complain(io, source.message);
   if (source.kind !== "store" && source.kind !== "trace") {
@@ -39,7 +41,7 @@ export function runReplay({ file, until, snapshot, json }: ReplayArguments, io: 
   const { said, state, difference } = read.answer;
   const sources = source.kind === "store" ? filesOf(file) : [file];
   try {
-    if (snapshot !== undefined) writeSnapshot(snapshot, sources, state);
+    if (snapshot !== undefined) writeSnapshot(snapshot, sources, state, force);
   } catch (fault) {
     if (!(fault instanceof OutputFault)) throw fault;
     return complain(io, fault.message);
@@ -53,9 +55,14 @@ export function runReplay({ file, until, snapshot, json }: ReplayArguments, io: 
   return exitCodes.incomplete;
 }
 
-function writeSnapshot(path: string, sources: readonly string[], state: SchedulerState): void {
+function writeSnapshot(
+  path: string,
+  sources: readonly string[],
+  state: SchedulerState,
+  force: boolean,
+): void {
   const kept = sources.map((source) => ["what is replayed", source] as const);
-  const file = openOutput("snapshot", path, kept);
+  const file = openOutput({ option: "snapshot", path, kind: "snapshot", force }, kept);
   for (const line of snapshot(state)) file.write(line);
   file.close();
 }

@@ -39,7 +39,7 @@ interface Reported {
 export function runReport({ file, out, simulation, settings }: ReportArguments, io: Io): number {
   const source = openSource(file);
   if (!source.ok) return complain(io, source.message);
-  if (source.kind === "scenario") return runSimulation(simulation, io);
+  if (source.kind === "scenario") return runSimulation(simulation, io, "out");
   if (source.kind === "snapshot") {
     return complain(io, `${file} is a snapshot: a single moment has no history to report on`);
   }
@@ -49,7 +49,8 @@ export function runReport({ file, out, simulation, settings }: ReportArguments, 
     const files = source.kind === "store" ? filesOf(file) : [file];
     const read = readRecording(file, source, (recording) => {
       const sources = files.map((path) => [path, path] as const);
-      return report(file, recording, openOutput("out", out, sources));
+      const target = { option: "out", path: out, kind: "report", force: simulation.force } as const;
+      return report(file, recording, openOutput(target, sources));
     });
     return read.ok ? tell(read.answer, out, io) : complain(io, read.message);
   } catch (fault) {

@@ -10,10 +10,11 @@ import type { SimulationSettings } from "../sim/settings.js";
 import type { Workload } from "../sim/workload.js";
 import type { SimulateArguments } from "./arguments.js";
 import { writeRun } from "./compare/write-run.js";
+import { isSameFile } from "./files.js";
 import { complain, exitCodes, type Io } from "./io.js";
 import { refuseQueues } from "./load-queues.js";
 import { loadRun, sourcesOf } from "./load-run.js";
-import { OutputFault, type OutputFile, openOutput } from "./output-file.js";
+import { OutputFault, type OutputFile, openOutput, writing } from "./output-file.js";
 import { ProgressLine } from "./progress.js";
 import { traceInto } from "./tracer.js";
 
@@ -33,8 +34,12 @@ interface Played {
   readonly report?: string;
 }
 
-/** Simulates, prints the summary and returns the exit code. */
-export function runSimulation(command: SimulateArguments, io: Io): number {
+/**
+ * Simulates, prints the summary and returns the exit code.
+ *
+ * @param reportOption  the option that named the report, for messages
+ */
+export function runSimulation(command: SimulateArguments, io: Io, reportOption = "report"): number {
   const { out, json } = command;
   if (out !== undefined) return writeRun(out, command, io);
   const loaded = loadRun(command);
@@ -44,28 +49,41 @@ export function runSimulation(command: SimulateArguments, io: Io): number {
   const name = queues === undefined ? workload.name : `${workload.name}, queues of ${queues}`;
   const asked = { workload: { ...workload, name }, settings, json };
   try {
-    return tell(playInto(asked, command, io), asked, io);
+    return tell(playInto(asked, openOutputs(command, reportOption), io), asked, io);
   } catch (fault) {
     if (!(fault instanceof OutputFault)) throw fault;
     return complain(io, fault.message);
   }
 }
 
-/** Plays into the files that are wanted. They are there from the start, so no run is in vain. */
-function playInto(asked: Play, command: SimulateArguments, io: Io): Played {
-  const { trace: tracePath, report: reportPath } = command;
-  const sources = sourcesOf(command);
-  const trace = tracePath === undefined ? undefined : openOutput("trace", tracePath, sources);
-  const report =
-    reportPath === undefined
-      ? undefined
-      : openOutput("report", reportPath, [...sources, ["the trace", tracePath]]);
+interface Outputs {
+  readonly trace: OutputFile | undefined;
+  readonly report: OutputFile | undefined;
+}
 
-  const witness = trace === undefined ? {} : traceInto(trace, asked.workload, asked.settings);
-  const played =
-    report === undefined ? play(asked, io, witness) : playReported(asked, io, witness, report);
-  trace?.close();
-  return played;
+function openOutputs(command: SimulateArguments, reportOption: string): Outputs {
+  const { trace, report, force } = command;
+  if (trace && report && writing(report, () => isSameFile(report, trace))) {
+    throw new OutputFault(`--report ${report} would overwrite the trace`);
+  }
+  const open = (kind: keyof Outputs, option: string): OutputFile | undefined => {
+    const path = command[kind];
+    if (path === undefined) return undefined;
+    return openOutput({ option, path, kind, force }, sourcesOf(command));
+  };
+  return { trace: open("trace", "trace"), report: open("report", reportOption) };
+}
+
+function playInto(asked: Play, { trace, report }: Outputs, io: Io): Played {
+  try {
+    const witness = trace === undefined ? {} : traceInto(trace, asked.workload, asked.settings);
+    const played =
+      report === undefined ? play(asked, io, witness) : playReported(asked, io, witness, report);
+    trace?.close();
+    return played;
+  } finally {
+    trace?.discard();
+  }
 }
 
 /** Plays and writes the report of it. */

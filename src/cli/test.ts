@@ -7,7 +7,7 @@ import { complain, exitCodes, type Io, tell } from "./io.js";
 import { asJunit } from "./junit.js";
 import { type ClusterRead, loadObjects, readCluster } from "./load-cluster.js";
 import { type QueuesRefused, refuseQueues } from "./load-queues.js";
-import { OutputFault, openOutput } from "./output-file.js";
+import { OutputFault, openOutput, type Sources } from "./output-file.js";
 import type { TestArguments } from "./question-arguments.js";
 import { renderStanding } from "./render-standing.js";
 
@@ -26,7 +26,7 @@ const soon = 5 * 60_000;
 type Tested = { readonly ok: true; readonly result: TestResult } | QueuesRefused;
 
 /** Tests what a file expects of queues; returns the exit code. */
-export function runTests({ file, junit, json }: TestArguments, io: Io): number {
+export function runTests({ file, junit, json, force }: TestArguments, io: Io): number {
   const loaded = loadExpectations(file);
   if (!loaded.ok) return complain(io, loaded.message);
   const results: TestResult[] = [];
@@ -37,7 +37,12 @@ export function runTests({ file, junit, json }: TestArguments, io: Io): number {
     results.push(tested.result);
   }
   try {
-    if (junit !== undefined) writeJunit(junit, file, results);
+    if (junit !== undefined) {
+      const target = { option: "junit", path: junit, kind: "junit", force } as const;
+      const output = openOutput(target, sourcesOf(file, loaded.expectations));
+      output.write(asJunit(file, results));
+      output.close();
+    }
   } catch (fault) {
     if (!(fault instanceof OutputFault)) throw fault;
     return complain(io, fault.message);
@@ -102,8 +107,14 @@ function linesOf(results: readonly TestResult[]): readonly string[] {
   return [...lines, `${results.length - failed} passed, ${failed} failed`];
 }
 
-function writeJunit(path: string, suite: string, results: readonly TestResult[]): void {
-  const file = openOutput("junit", path, [["the expectations", suite]]);
-  file.write(asJunit(suite, results));
-  file.close();
+function sourcesOf(file: string, expectations: readonly Expectation[]): Sources {
+  const named = expectations.flatMap(
+    ({ cluster, after, submit }): Sources => [
+      ["the queues", cluster.queues],
+      ["the nodes", cluster.nodes],
+      ["the pods", cluster.pods ?? undefined],
+      ...[...after, submit].map((path) => ["a manifest", path] as const),
+    ],
+  );
+  return [["the expectations", file], ...named];
 }

@@ -1,6 +1,7 @@
-import { lstatSync, readFileSync, symlinkSync } from "node:fs";
+import { chmodSync, lstatSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { openOutput } from "../../src/cli/output-file.js";
 import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
 
@@ -71,4 +72,73 @@ test("results for a CI system never overwrite what was expected", () => {
   const { code, stderr } = ganger("test", path, "--junit", path);
   expect([code, stderr]).toEqual([2, `ganger: --junit ${path} would overwrite the expectations\n`]);
   expect(readFileSync(path, "utf8")).toBe(text);
+});
+
+describe("an existing file", () => {
+  const jobs = folder.file("workload.yaml", scenario);
+  const trace = join(folder.path, "recorded.jsonl");
+  ganger("simulate", jobs, "--trace", trace);
+  const inputs = [
+    folder.file("q.yaml", queues),
+    folder.file("n.yaml", "apiVersion: v1\nkind: Node\nmetadata: { name: n }\n"),
+    folder.file("p.yaml", "apiVersion: v1\nkind: Pod\nmetadata: {name: a}\nspec: {containers: []}"),
+  ];
+  const tests = "queues: q.yaml\nnodes: n.yaml\ntests: [{ submit: p.yaml, expect: accepted }]";
+  const expectations = folder.file("e.yaml", tests);
+
+  test.each([
+    ["simulate", "--report", [jobs]],
+    ["simulate", "--trace", [jobs]],
+    ["simulate", "--trace", [jobs, `--queues=${inputs[0]}`]],
+    ["simulate", "--out", [jobs, "--seed=1"]],
+    ["report", "--out", [jobs]],
+    ["report", "--out", [trace]],
+    ["replay", "--snapshot", [trace]],
+    ["test", "--junit", [expectations]],
+    ["compare", "--csv", ["as-is", "add-nodes=1", `--workload=${jobs}`, "--threads=1"]],
+  ])("%s %s replaces only its own kind, unless forced", async (command, option, rest) => {
+    const log = "submit,seconds,gpus\n0,60,1\n";
+    const path = folder.file("log.csv", log);
+    const args = [command, ...rest, option, path];
+    const refused = await gangerLater(...args);
+    expect([refused.code, readFileSync(path, "utf8")]).toEqual([2, log]);
+    expect(refused.stderr).toContain(`${option} ${path} would overwrite a file that is not`);
+    expect((await gangerLater(...args, "--force")).code).toBe(0);
+    expect(readFileSync(path, "utf8")).not.toBe(log);
+    expect((await gangerLater(...args)).code).toBe(0);
+    folder.file("log.csv", "");
+    expect((await gangerLater(...args)).code).toBe(0);
+  });
+
+  test("is not replaced by an output of another kind", () => {
+    expect(ganger("simulate", jobs, "--report", trace).code).toBe(2);
+  });
+
+  test("is protected if the expectations name it", () => {
+    const errors = inputs.map((path) => ganger("test", expectations, "--junit", path).stderr);
+    expect(errors.join("")).toMatch(/the queues\n.*the nodes\n.*a manifest\n$/);
+  });
+
+  const open = (path: string) => openOutput({ option: "out", path, kind: "csv", force: true }, []);
+  const temporaries = () => readdirSync(folder.path).filter((name) => name.endsWith(".part"));
+
+  test("is intact until the output is complete, and keeps its mode and links", () => {
+    const path = folder.file("previous", "old");
+    chmodSync(path, 0o660);
+    symlinkSync("previous", `${path}.link`);
+    const output = open(`${path}.link`);
+    expect(temporaries()).toEqual([]);
+    output.write("x".repeat(2 ** 21));
+    expect(readFileSync(path, "utf8")).toBe("old");
+    output.close();
+    const { size, mode } = lstatSync(path);
+    expect([size, mode & 0o777, temporaries()]).toEqual([2 ** 21, 0o660, []]);
+  });
+
+  test("a failed write leaves no temporary file", () => {
+    const output = open(join(folder.path, "taken"));
+    mkdirSync(output.path);
+    expect(() => output.close()).toThrow("cannot write");
+    expect(temporaries()).toEqual([]);
+  });
 });

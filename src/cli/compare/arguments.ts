@@ -19,6 +19,8 @@ export interface Runs {
   readonly threads: number | undefined;
   /** Where a line for each job is written; undefined: nowhere. */
   readonly csv: string | undefined;
+  /** Whether outputs may replace any existing file. */
+  readonly force: boolean;
 }
 
 /** Reads what follows `compare`. */
@@ -44,6 +46,7 @@ export function compareArguments(
     seeds: numberOf("seeds", texts) ?? 5,
     threads: numberOf("threads", texts),
     csv: texts.get("csv"),
+    force: flags.has("force"),
   };
   return { source: runs, json };
 }
