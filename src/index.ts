@@ -28,6 +28,7 @@ export type {
   Submission,
 } from "./core/model/application/application.js";
 export type { Ask, MemberShape, PreemptionPolicy } from "./core/model/application/ask.js";
+export type { GangSpec, TopologyRequest } from "./core/model/application/gang.js";
 export type { TaskGroup } from "./core/model/application/task-group.js";
 export type { PartitionConfig, QueueConfig, SchedulerConfig } from "./core/model/config.js";
 export type { ConfigCode, ConfigFault } from "./core/model/config-fault.js";

@@ -33,6 +33,7 @@ export interface TraceHeader {
 export const profileName = z.enum({
   classic: "classic",
   modern: "modern",
+  batch: "batch",
 } satisfies { [Name in ProfileName]: Name });
 
 const flag = z.boolean().optional();
@@ -61,6 +62,9 @@ export const choices = strict({
   keepsGuarantees: flag,
   sparesGangs: flag,
   stateAware: flag,
+  gangDisruption: flag,
+  gangPreemption: flag,
+  backfill: flag,
 } satisfies Fields<Choices>) satisfies z.ZodType<Partial<Choices>>;
 
 /** Decodes what replaces its delays. */

@@ -91,4 +91,9 @@ export interface HostCallbacks {
     sites: Sites,
     replaced: Replaced | null,
   ) => Conditions | null;
+  /**
+   * How many disruption budgets (PodDisruptionBudgets) evicting all of `victims` would violate.
+   * Gang-aware preemption prefers victims that violate none.
+   */
+  readonly budgetViolations?: (victims: readonly AskedMember[]) => number;
 }

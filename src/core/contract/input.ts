@@ -1,5 +1,6 @@
 import type { TerminationType } from "../model/application/allocation.js";
 import type { PreemptionPolicy } from "../model/application/ask.js";
+import type { GangSpec } from "../model/application/gang.js";
 import type { SchedulerConfig } from "../model/config.js";
 import type { ConfigFault } from "../model/config-fault.js";
 import type { Resources } from "../model/resources/resources.js";
@@ -81,6 +82,18 @@ export interface AddApplication {
   readonly placeholderAsk?: Resources;
   /** `Hard` or `Soft`; modern only, anything else is Soft. */
   readonly gangSchedulingStyle?: string;
+  /**
+   * Makes the application a gang that needs no placeholders. Without a style it is Hard.
+   * `placeholderAsk` is then only checked against the queue maximums. Source: B-02.
+   */
+  readonly gang?: GangSpec;
+  /**
+   * The longest that each allocation will run. Backfill plans with it; the host enforces it.
+   * Absent or 0: no limit. Source: B-30.
+   */
+  readonly runTimeLimitMs?: number;
+  /** Replaces the submission time in the order of the leaf queue; lowest first. Source: B-33. */
+  readonly sortKey?: number;
 }
 
 /** Takes an application away with all it has. Source: G-70. */
@@ -98,6 +111,8 @@ export interface Member {
   /** Larger goes first; absent: 0. */
   readonly priority?: number;
   readonly taskGroupName?: string;
+  /** Its position in its task group, from 0, for topology. Default: the order of arrival. */
+  readonly rank?: number;
   /** Counts only together with `taskGroupName`. Source: G-12. */
   readonly placeholder?: boolean;
   /** Whether it is the one that made the others; it is told again with its allocation. */
@@ -156,6 +171,8 @@ export interface ReleaseAllocation {
   readonly allocationKey?: string;
   readonly terminationType: TerminationType;
   readonly message?: string;
+  /** The member finished its work, which lowers the minimum of its gang. Source: B-05. */
+  readonly succeeded?: boolean;
 }
 
 /** What is to happen to a node. Source: C-104. */

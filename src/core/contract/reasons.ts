@@ -26,7 +26,11 @@ export type RejectionCode =
   | "QUEUE_TOO_DEEP"
   | "TOO_MANY_NEW_QUEUES"
   | "TOO_MANY_QUEUES"
-  | "TOO_MANY_TASK_GROUPS";
+  | "TOO_MANY_TASK_GROUPS"
+  | "INVALID_GANG"
+  | "INVALID_TOPOLOGY"
+  | "INVALID_RUN_TIME_LIMIT"
+  | "INVALID_SORT_KEY";
 
 /** Why a request changed nothing and got no message. Source: A-11. */
 export type IgnoredCode =

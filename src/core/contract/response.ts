@@ -94,10 +94,20 @@ export interface RejectedAllocation extends InPartition, Refusal {
 /** For whom an allocation is preempted, and by which rule. */
 export interface Preemption {
   /**
-   * An ask is owed room by the guarantee of its queue; it can only run on this node; or a queue is
-   * above a quota that was lowered.
+   * - `guarantee`: an ask reclaims the guarantee of its queue.
+   * - `required-node`: an ask can run only on this node.
+   * - `quota`: the queue is above a maximum that was lowered.
+   * - `priority`: an ask of the same queue has a higher priority.
+   * - `fair-share`: the queue of an ask is below its fair share.
+   * - `degraded-gang`: the gang stayed below its minimum for its grace period.
    */
-  readonly rule: "guarantee" | "required-node" | "quota";
+  readonly rule:
+    | "guarantee"
+    | "required-node"
+    | "quota"
+    | "priority"
+    | "fair-share"
+    | "degraded-gang";
   /** The queue of the ask, or the one that is above its quota. */
   readonly queue: string;
   /** Null: no ask is involved. */

@@ -51,7 +51,12 @@ function isWithin(
  * belong on its node alone. Source: C-220, C-224.
  */
 export function mayBeEvicted({ place, released, shape }: MemberEntry): boolean {
-  return place === "allocated" && released === null && shape.requiredNode === null;
+  return (
+    place === "allocated" &&
+    released === null &&
+    shape.requiredNode === null &&
+    shape.preemptionPolicy.neverPreempt !== true
+  );
 }
 
 /** Whether an allocation has run long enough to be told to go. */

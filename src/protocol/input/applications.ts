@@ -4,6 +4,7 @@ import type {
   RemoveApplication,
   UserGroupInformation,
 } from "../../core/contract/input.js";
+import type { GangSpec, TopologyRequest } from "../../core/model/application/gang.js";
 import { atMost } from "../at-most.js";
 import { resources } from "./quantities.js";
 import { type Fields, list, strict, texts } from "./records.js";
@@ -17,6 +18,20 @@ const userGroupInformation = strict({
   groups: list(anyID, atMost.groups).optional(),
 } satisfies Fields<UserGroupInformation>);
 
+const topology = strict({
+  required: anyID.optional(),
+  preferred: anyID.optional(),
+  segment: strict({ size: z.number(), required: anyID }).optional(),
+} satisfies Fields<TopologyRequest>).optional();
+
+/** Only the shape is checked here: the core rejects bad values with a code. */
+const gang = strict({
+  taskGroups: list(strict({ name: anyID, minMember: z.number(), topology }), atMost.tags),
+  topology,
+  disruption: z.enum(["gang", "member"]).optional(),
+  gracePeriodMs: z.number().optional(),
+} satisfies Fields<GangSpec>);
+
 /** Decodes a submission. Source: A-07. */
 export const addApplication = strict({
   kind: z.literal("addApplication"),
@@ -29,6 +44,9 @@ export const addApplication = strict({
   startDeadlineMilliSeconds: int64Millis.optional(),
   placeholderAsk: resources.optional(),
   gangSchedulingStyle: anyID.optional(),
+  gang: gang.optional(),
+  runTimeLimitMs: z.number().optional(),
+  sortKey: z.number().optional(),
 } satisfies Fields<AddApplication>) satisfies z.ZodType<AddApplication, unknown>;
 
 /** Decodes a removal. Source: G-70. */

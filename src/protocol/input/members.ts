@@ -14,6 +14,7 @@ import { anyID, givenID, int32, int53, int64Millis } from "./scalars.js";
 const preemptionPolicy = strict({
   allowPreemptSelf: z.boolean(),
   allowPreemptOther: z.boolean(),
+  neverPreempt: z.boolean().optional(),
 } satisfies Fields<PreemptionPolicy>);
 
 const member = {
@@ -22,6 +23,7 @@ const member = {
   partitionName: anyID.optional(),
   priority: int32.optional(),
   taskGroupName: anyID.optional(),
+  rank: int32.optional(),
   placeholder: z.boolean().optional(),
   originator: z.boolean().optional(),
   preemptionPolicy: preemptionPolicy.optional(),

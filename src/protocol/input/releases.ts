@@ -32,4 +32,5 @@ export const releaseAsk = strict({
 export const releaseAllocation = strict({
   ...release,
   kind: z.literal("releaseAllocation"),
+  succeeded: z.boolean().optional(),
 } satisfies Fields<ReleaseAllocation>) satisfies z.ZodType<ReleaseAllocation, unknown>;

@@ -2,12 +2,26 @@ import * as z from "zod";
 import type { FinishedApplication, Submission } from "../../core/model/application/application.js";
 import type { MemberShape, PreemptionPolicy } from "../../core/model/application/ask.js";
 import type { Claim, MemberName } from "../../core/model/application/claim.js";
+import type { GangSpec, TopologyRequest } from "../../core/model/application/gang.js";
 import type { TaskGroup } from "../../core/model/application/task-group.js";
 import { applicationState } from "../application-state.js";
 import type { Fields } from "../input/records.js";
 import { terminationType } from "../input/releases.js";
 import type { SnapshotRows } from "./rows.js";
 import { amounts, count, frozen, readAmounts, readTags, tags, whole } from "./scalars.js";
+
+const topology = frozen({
+  required: z.string().exactOptional(),
+  preferred: z.string().exactOptional(),
+  segment: frozen({ size: count.min(1), required: z.string() }).exactOptional(),
+} satisfies Fields<TopologyRequest>).exactOptional();
+
+const gangSpec = frozen({
+  taskGroups: z.array(frozen({ name: z.string(), minMember: count, topology })).readonly(),
+  topology,
+  disruption: z.enum(["gang", "member"]).exactOptional(),
+  gracePeriodMs: count.exactOptional(),
+} satisfies Fields<GangSpec>);
 
 const submission = frozen({
   id: z.string(),
@@ -20,6 +34,10 @@ const submission = frozen({
   placeholderAsk: amounts,
   placeholderTimeoutMs: whole,
   style: z.enum(["Hard", "Soft"]),
+  gang: gangSpec.exactOptional(),
+  runTimeLimitMs: count.exactOptional(),
+  sortKey: z.number().exactOptional(),
+  predictedRunTimeMs: count.exactOptional(),
 } satisfies Fields<Submission>);
 
 const taskGroup = frozen({
@@ -54,6 +72,7 @@ export const application = z.strictObject({
 const preemptionPolicy = frozen({
   allowPreemptSelf: z.boolean(),
   allowPreemptOther: z.boolean(),
+  neverPreempt: z.boolean().exactOptional(),
 } satisfies Fields<PreemptionPolicy>);
 
 const shape = z.strictObject({
@@ -69,6 +88,7 @@ const shape = z.strictObject({
   requiredNode: z.string().nullable(),
   tags: readTags,
   executionTimeoutMs: whole,
+  rank: count.exactOptional(),
 } satisfies Fields<MemberShape>);
 
 const memberName = frozen({

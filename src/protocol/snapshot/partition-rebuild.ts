@@ -1,4 +1,5 @@
 import { frozenCopy } from "../../core/base/frozen-copy.js";
+import { optional } from "../../core/base/optional.js";
 import { emptyTable, type Table, type TableEdit, tableOf } from "../../core/base/table.js";
 import type { Allocation } from "../../core/model/application/allocation.js";
 import type { Application, FinishedApplication } from "../../core/model/application/application.js";
@@ -172,6 +173,7 @@ function keepShape({ row }: ApplicationRebuild, shape: MemberShape): MemberShape
     requiredNode: shape.requiredNode,
     tags: Object.keys(shape.tags).length === 0 ? noTags : frozenCopy(shape.tags),
     executionTimeoutMs: shape.executionTimeoutMs,
+    ...optional("rank", shape.rank),
   });
 }
 

@@ -89,7 +89,9 @@ function shapeOf(view: View, request: Member, details: MemberDetails): MemberSha
 
 function policyOf({ preemptionPolicy }: Member): PreemptionPolicy {
   if (preemptionPolicy === undefined) return neither;
-  const { allowPreemptSelf, allowPreemptOther } = preemptionPolicy;
+  const { allowPreemptSelf, allowPreemptOther, neverPreempt } = preemptionPolicy;
+  if (neverPreempt === true)
+    return Object.freeze({ allowPreemptSelf, allowPreemptOther, neverPreempt });
   return Object.freeze({ allowPreemptSelf, allowPreemptOther });
 }
 

@@ -5,6 +5,7 @@ import type { GangStyle } from "../profile/profile.js";
 import type { Resources } from "../resources/resources.js";
 import type { Allocation } from "./allocation.js";
 import type { Ask } from "./ask.js";
+import type { GangSpec } from "./gang.js";
 import type { TaskGroup } from "./task-group.js";
 
 /** The name of an application; unique among the active ones of its partition. */
@@ -26,6 +27,11 @@ export interface Submission {
   readonly placeholderAsk: Resources;
   readonly placeholderTimeoutMs: Millis;
   readonly style: GangStyle;
+  readonly gang?: GangSpec;
+  readonly runTimeLimitMs?: Millis;
+  readonly sortKey?: number;
+  /** Predicted at submission from the user's recent run times. Source: B-31, B-32. */
+  readonly predictedRunTimeMs?: Millis;
 }
 
 /** What happened to an application so far, its members apart. */

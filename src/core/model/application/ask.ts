@@ -10,6 +10,8 @@ export type AllocationKey = string;
 export interface PreemptionPolicy {
   readonly allowPreemptSelf: boolean;
   readonly allowPreemptOther: boolean;
+  /** Never a victim. (`allowPreemptSelf: false` only sorts a member last.) Source: B-16. */
+  readonly neverPreempt?: boolean;
 }
 
 /** What never changes of a member, from ask to release. */
@@ -33,6 +35,8 @@ export interface MemberShape {
   readonly tags: Readonly<Record<string, string>>;
   /** Stored, without behaviour. 0 is none. */
   readonly executionTimeoutMs: Millis;
+  /** Its position in its task group; absent: the order of arrival decides. */
+  readonly rank?: number;
 }
 
 /** One member that is wanted: pending, or parked while a placeholder makes room for it. */

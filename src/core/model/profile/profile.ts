@@ -4,7 +4,7 @@ import type { LifeCycle, LifeEvent } from "./life-cycle.js";
 import type { Timing } from "./timing.js";
 
 /** Which generation of behaviour a profile describes. */
-export type ProfileName = "classic" | "modern";
+export type ProfileName = "classic" | "modern" | "batch";
 
 /** What an application that loses its gang becomes: Hard fails it, Soft lets it go on without. */
 export type GangStyle = "Hard" | "Soft";
@@ -60,6 +60,21 @@ export interface Choices {
   readonly sparesGangs: boolean;
   /** Whether StateAware is an order of its own or another word for FIFO. Source: G-16. */
   readonly stateAware: boolean;
+  /**
+   * Whether gangs made of placeholders keep their minimum after the start, and Hard gangs default
+   * to `disruption: gang`. Absent: false. Source: B-03 to B-06.
+   */
+  readonly gangDisruption?: boolean;
+  /**
+   * Whether the gang planner chooses all victims, instead of YuniKorn's search for one ask on one
+   * node. Absent: false. Source: B-12 to B-15.
+   */
+  readonly gangPreemption?: boolean;
+  /**
+   * Whether a blocked job delays other work only through its reservation, around which work is
+   * backfilled by run-time limits and predictions. Absent: false. Source: B-25, B-31.
+   */
+  readonly backfill?: boolean;
 }
 
 /** One generation of behaviour, as data. Part of the state. */

@@ -1,4 +1,5 @@
 import { invariant } from "../../base/fail.js";
+import { batch } from "./batch.js";
 import { type Caps, defaultCaps } from "./caps.js";
 import { classic } from "./classic.js";
 import { defaultEvictions, type Evictions } from "./evictions.js";
@@ -6,7 +7,7 @@ import { modern } from "./modern.js";
 import type { Choices, Profile, ProfileName, ProfileTable } from "./profile.js";
 import { defaultTiming, type Timing } from "./timing.js";
 
-const tables: Readonly<Record<ProfileName, ProfileTable>> = { classic, modern };
+const tables: Readonly<Record<ProfileName, ProfileTable>> = { classic, modern, batch };
 
 /** The table of moves and events that goes with a profile. */
 export function profileTable(profile: Profile): ProfileTable {

@@ -1,0 +1,52 @@
+import type { Millis } from "../../base/time.js";
+
+/** How close together members must run. Each level is a node attribute key. Source: B-40. */
+export interface TopologyRequest {
+  /** All members run in one domain of this level, or the gang waits. */
+  readonly required?: string;
+  /** Members use as few domains of this level as possible. */
+  readonly preferred?: string;
+  /** Each run of `size` members, in rank order, runs in one domain of the level `required`. */
+  readonly segment?: { readonly size: number; readonly required: string };
+}
+
+/** A task group and the number of its members that must run together. */
+export interface GangMinimum {
+  readonly name: string;
+  readonly minMember: number;
+}
+
+/** One task group of a declared gang. */
+export interface GangTaskGroup extends GangMinimum {
+  readonly topology?: TopologyRequest;
+}
+
+/**
+ * `gang`: useless below its minimum (MPI, training), so it is preempted and repaired as a unit.
+ * `member`: survives the loss of single members (Spark). Source: B-04.
+ */
+export type Disruption = "gang" | "member";
+
+/** Declares a gang whose minimum is allocated in one step or not at all. Source: B-02. */
+export interface GangSpec {
+  readonly taskGroups: readonly GangTaskGroup[];
+  readonly topology?: TopologyRequest;
+  /** Default: `gang` for the style Hard in the profile `batch`, otherwise `member`. */
+  readonly disruption?: Disruption;
+  /** How long a `gang` gang may stay degraded before it is released. Default: 5 minutes. */
+  readonly gracePeriodMs?: Millis;
+}
+
+/** Why a gang lost members against its will. */
+export type GangLoss = "node" | "preemption";
+
+/** What the scheduler tracks of a gang beyond its members. Source: B-05, B-06. */
+export interface GangStatus {
+  /** The current minimums: members that succeeded have been subtracted. */
+  readonly minimums: readonly GangMinimum[];
+  /** Why it is below its minimum; null: it is not, or the shim released the members. */
+  readonly lostTo: GangLoss | null;
+  readonly degradedSince: Millis | null;
+  /** Since when its minimum has been complete and pending. */
+  readonly waitingSince: Millis | null;
+}
