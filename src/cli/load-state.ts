@@ -56,7 +56,7 @@ function readSnapshot(file: string, text: string, at: Moment | undefined): State
 function stateIn(recording: Recording, at: Moment | undefined): SchedulerState {
   const [last] = recording.until(instantOf(at, recording.beginsAt)).slice(-1);
   if (last === undefined) throw new Error("a recording has a beginning");
-  return play(last);
+  return play(last).state;
 }
 
 function playScenario(file: string, at: Moment | undefined): StateLoaded {

@@ -1,8 +1,8 @@
-import { type Advance, advance } from "../core/advance.js";
+import type { Advance } from "../core/advance.js";
 import type { Millis } from "../core/base/time.js";
-import type { Input } from "../core/contract/input.js";
 import { createState } from "../core/create-state.js";
 import type { SchedulerState } from "../core/model/state.js";
+import { type RecordedCall, Replayer } from "../protocol/replay/replayer.js";
 import { restore } from "../protocol/restore.js";
 import { type DecodedTrace, decodeTrace, type TraceLine } from "../protocol/trace.js";
 import { type History, readHistory, StoreFault } from "../sqlite/index.js";
@@ -10,17 +10,10 @@ import { renderInstant } from "./moment.js";
 import { type Refused, refuseAt } from "./refuse-at.js";
 import type { RecordingFile } from "./source-file.js";
 
-/** A call of the past. */
-export interface PastCall extends Input {
-  readonly at: Millis;
-  /** What was answered; undefined: nobody has written that down. */
-  readonly effects: readonly unknown[] | undefined;
-}
-
 /** A state of the past, and the calls that came after it. */
-interface Passage {
+interface Segment {
   readonly start: () => SchedulerState;
-  readonly calls: Iterable<PastCall>;
+  readonly calls: Iterable<RecordedCall>;
 }
 
 /** What a scheduler was told and answered, written down while it ran. */
@@ -28,7 +21,7 @@ export interface Recording {
   /** When the first call was. */
   readonly beginsAt: Millis;
   /** All up to an instant, from state to state; never empty. */
-  readonly until: (instant: Millis) => readonly Passage[];
+  readonly until: (instant: Millis) => readonly Segment[];
 }
 
 /** Reads a recording, as far as `use` wants it; a fault is one line. */
@@ -55,21 +48,20 @@ export function readRecording<Answer>(
 }
 
 /**
- * Leads through a passage, and gives the state at its end.
+ * Applies the recorded decisions of a segment. The result has the final state.
  *
- * @param onAnswer  is told of each call, with its events
+ * @param onCall  receives each call and its result, with events
  */
 export function play(
-  { start, calls }: Passage,
-  onAnswer?: (call: PastCall, next: Advance) => void,
-): SchedulerState {
-  let state = start();
+  { start, calls }: Segment,
+  onCall?: (call: RecordedCall, next: Advance) => void,
+): Replayer {
+  const replayer = new Replayer(start());
   for (const call of calls) {
-    const next = advance(state, { ...call, events: onAnswer !== undefined }, call.at);
-    onAnswer?.(call, next);
-    state = next.state;
+    const next = replayer.apply({ ...call, events: onCall !== undefined });
+    onCall?.(call, next);
   }
-  return state;
+  return replayer;
 }
 
 function inTrace({ header, lines }: Extract<DecodedTrace, { ok: true }>): Recording {
@@ -79,7 +71,7 @@ function inTrace({ header, lines }: Extract<DecodedTrace, { ok: true }>): Record
   };
 }
 
-function* callsOf(lines: readonly TraceLine[], last: Millis): Generator<PastCall> {
+function* callsOf(lines: readonly TraceLine[], last: Millis): Generator<RecordedCall> {
   for (const [i, line] of lines.entries()) {
     if (line.at > last) return;
     const next = lines[i + 1];

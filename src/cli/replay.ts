@@ -1,7 +1,9 @@
 import type { SchedulerState } from "../core/model/state.js";
+import type { Difference } from "../protocol/replay/difference.js";
+import { isRecordedEffect } from "../protocol/replay/recorded-effect.js";
 import { snapshot } from "../protocol/snapshot.js";
 import { filesOf } from "../sqlite/store-files.js";
-import { type Difference, differenceIn, renderDifference } from "./difference.js";
+import { renderDifference } from "./difference.js";
 import { complain, exitCodes, type Io, tell } from "./io.js";
 import { instantOf, type Moment } from "./moment.js";
 import { OutputFault, openOutput } from "./output-file.js";
@@ -72,10 +74,12 @@ function replay(recording: Recording, until: Moment | undefined): Replayed {
   let difference: Difference | null = null;
   let state: SchedulerState | undefined;
   for (const passage of recording.until(instantOf(until, recording.beginsAt))) {
-    state = play(passage, (call, { response }) => {
-      for (const effect of response.effects) said.push({ at: call.at, effect });
-      difference ??= differenceIn(call, response);
+    const replayed = play(passage, ({ at, effects }, { response }) => {
+      const recorded = effects?.filter(isRecordedEffect) ?? response.effects;
+      for (const effect of recorded) said.push({ at, effect });
     });
+    state = replayed.state;
+    difference ??= replayed.difference;
   }
   if (state === undefined) throw new Error("a recording has a beginning");
   return { said, state, difference };

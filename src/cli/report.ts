@@ -1,5 +1,6 @@
 import { findPartition } from "../core/model/partition/partition.js";
 import type { SchedulerState } from "../core/model/state.js";
+import type { Difference } from "../protocol/replay/difference.js";
 import { writeReport } from "../report/page/write-report.js";
 import { Follower } from "../report/recorded/follower.js";
 import { renderSummary } from "../report/render-summary.js";
@@ -7,7 +8,7 @@ import { type Summary, summarize } from "../report/summary.js";
 import { mainResource, typesOn } from "../sim/main-resource.js";
 import { filesOf } from "../sqlite/store-files.js";
 import type { SimulateArguments } from "./arguments.js";
-import { type Difference, differenceIn, renderDifference } from "./difference.js";
+import { renderDifference } from "./difference.js";
 import { complain, exitCodes, type Io } from "./io.js";
 import { OutputFault, type OutputFile, openOutput } from "./output-file.js";
 import { play, type Recording, readRecording } from "./recording.js";
@@ -73,10 +74,8 @@ function report(name: string, recording: Recording, file: OutputFile): Reported 
     const state = start();
     const followed = follower ?? followFrom(state, recording);
     follower = followed;
-    play({ start: () => state, calls }, (call, next) => {
-      followed.hear(call, next);
-      difference ??= differenceIn(call, next.response);
-    });
+    const replayed = play({ start: () => state, calls }, (call, next) => followed.hear(call, next));
+    difference ??= replayed.difference;
   }
   if (follower === undefined) throw new Error("a recording has a beginning");
   const run = follower.record(name, null);

@@ -12,6 +12,7 @@ import { fireTimers, nextDueAt } from "./flow/timers/fire-timers.js";
 import { keepIndex } from "./index/index-cache.js";
 import { commit } from "./ledger/commit.js";
 import { openView } from "./ledger/open-view.js";
+import type { View } from "./ledger/view.js";
 import type { SchedulerState } from "./model/state.js";
 
 /** The state after a call, and what the shim has to do about it. */
@@ -58,6 +59,11 @@ export function advance(
   applyRequests(view, requests);
   const more = runCycle(view, maxSteps);
   if (wantsEvents) noteWaiting(view, state);
+  return finishCall(view, more);
+}
+
+/** Commits the view of a call and collects its response. */
+export function finishCall(view: View, more: boolean): Advance {
   const next = commit(view);
   if (view.lookout !== null) view.index.lookouts.set(next, view.lookout);
   keepIndex(next, view.index);

@@ -1,109 +1,116 @@
-import { advance } from "../core/advance.js";
+import { changeProfile, type ProfileSettings } from "../core/change-profile.js";
+import { collect } from "../core/contract/collect.js";
 import type { HostCallbacks } from "../core/contract/host.js";
 import type { UpdateResponse } from "../core/contract/response.js";
 import type { SchedulerState } from "../core/model/state.js";
+import { Replayer } from "../protocol/replay/replayer.js";
 import { restore } from "../protocol/restore.js";
 import { snapshot } from "../protocol/snapshot.js";
-import { canonicalJson } from "../query/canonical.js";
-import type { Call, Kept, Notes, Store } from "./store.js";
+import type { Call, Notes, Store } from "./store.js";
+import { StoreFault } from "./store-fault.js";
 
-/** What a scheduler goes on from. */
-export interface Recalled {
+/** What a scheduler resumes from. */
+export interface Recovered {
   readonly state: SchedulerState;
-  /** What was said last, and perhaps told to nobody. */
-  readonly untold: readonly UpdateResponse[];
+  /** The last responses, which listeners may not have received. */
+  readonly undelivered: readonly UpdateResponse[];
   readonly notes: ReadonlyMap<string, string>;
 }
 
-/** Keeps the calls of one scheduler in a store, and makes snapshots by itself. */
+/** The write-ahead log of one scheduler: persists its calls in a store and takes snapshots. */
 export class Journal {
-  /** Calls since the latest snapshot. */
-  private calls = 0;
-  private isTold = true;
+  private callsSinceSnapshot = 0;
+  private isDelivered = true;
+  /** The store has no snapshot, or one from which this version would not replay exactly. */
+  private needsSnapshot = false;
 
-  /** @param snapshotEvery  how many calls there are between two snapshots */
+  /** @param snapshotEvery  the number of calls between two snapshots */
   constructor(
     private readonly store: Store,
     private readonly snapshotEvery: number,
   ) {}
 
   /**
-   * Leads from the latest snapshot through all that came after it. The answers have to be those of
-   * then, as hosts have acted on them. Throws where they are not, or where the store is damaged.
+   * Restores the latest snapshot and applies the decisions recorded since. Throws a `StoreFault`,
+   * and writes nothing, if the store is damaged.
    *
-   * @param start  the state at the very beginning
+   * @param initial  the state for an empty store
+   * @param settings  override those of the stored state
    */
-  recall(start: SchedulerState, callbacks: HostCallbacks): Recalled {
-    try {
-      return this.goOn(start, callbacks);
-    } catch (fault) {
-      this.store.close();
-      throw fault;
+  recover(initial: SchedulerState, settings: ProfileSettings, callbacks: HostCallbacks): Recovered {
+    const { snapshot: pieces, calls, untold, notes } = this.store.load();
+    const replayer = new Replayer(pieces === null ? initial : this.restore(pieces), callbacks);
+    const undelivered: UpdateResponse[] = [];
+    for (const [index, call] of calls.entries()) {
+      const response = this.replay(replayer, call);
+      if (index < calls.length - untold) continue;
+      undelivered.push(collect({ ...response, effects: call.effects }));
+    }
+    const state = changeProfile(replayer.state, settings);
+    this.callsSinceSnapshot = calls.length;
+    this.isDelivered = undelivered.length === 0;
+    this.needsSnapshot =
+      pieces === null || state !== replayer.state || replayer.difference !== null;
+    // A snapshot replaces the calls before it, so it has to wait until they are delivered.
+    if (this.needsSnapshot && this.isDelivered) this.saveSnapshot(state);
+    return { state, undelivered, notes };
+  }
+
+  /** Persists a call. Its response may be delivered only afterwards. */
+  append(call: Call, notes: Notes): void {
+    this.isDelivered = false;
+    this.store.append(call, notes);
+    this.callsSinceSnapshot += 1;
+  }
+
+  /** Records that all responses are delivered, and takes a snapshot if one is due. */
+  markDelivered(state: SchedulerState): void {
+    if (!this.isDelivered) this.store.markTold();
+    this.isDelivered = true;
+    if (this.needsSnapshot || this.callsSinceSnapshot >= this.snapshotEvery) {
+      this.saveSnapshot(state);
     }
   }
 
-  /** Keeps a call before anybody hears of it. */
-  keep(call: Call, notes: Notes): void {
-    this.isTold = false;
-    this.store.append(call, notes);
-    this.calls += 1;
-  }
-
-  /** Everybody has heard of everything, and nothing else is to be done at present. */
-  rest(state: SchedulerState): void {
-    if (!this.isTold) this.store.markTold();
-    this.isTold = true;
-    if (this.calls >= this.snapshotEvery) this.saveSnapshot(state);
-  }
-
-  /** Ends with a snapshot, so that the next start has nothing to go through. */
+  /** Ends with a snapshot, so that the next start has nothing to replay. */
   close(state: SchedulerState): void {
     try {
-      if (this.isTold && this.calls > 0) this.saveSnapshot(state);
+      if (this.isDelivered && this.callsSinceSnapshot > 0) this.saveSnapshot(state);
     } finally {
       this.store.close();
     }
   }
 
-  private goOn(start: SchedulerState, callbacks: HostCallbacks): Recalled {
-    const kept = this.store.load();
-    let state = kept.snapshot === null ? start : stateIn(kept.snapshot);
-    const untold: UpdateResponse[] = [];
-    for (const [index, call] of kept.calls.entries()) {
-      const next = advance(state, { requests: call.requests }, call.at, callbacks);
-      expectSame(call, next.response);
-      state = next.state;
-      if (index >= kept.calls.length - kept.untold) untold.push(next.response);
+  private restore(pieces: Iterable<string>): SchedulerState {
+    const restored = restore(pieces);
+    if (restored.ok) return restored.state;
+    const [issue] = restored.issues;
+    const where = issue?.line == null ? "" : `, line ${issue.line}`;
+    throw this.damaged(`snapshot${where}: ${issue?.message}`);
+  }
+
+  private replay(replayer: Replayer, call: Call): UpdateResponse {
+    let response: UpdateResponse;
+    try {
+      response = replayer.apply(call).response;
+    } catch (cause) {
+      throw this.damaged(`the call at ${call.at} is malformed`, { cause });
     }
-    this.calls = kept.calls.length;
-    this.isTold = untold.length === 0;
-    if (isNew(kept)) this.saveSnapshot(state);
-    return { state, untold, notes: kept.notes };
+    if (replayer.unapplied.length === 0) return response;
+    const effect = JSON.stringify(replayer.unapplied[0]);
+    throw this.damaged(`the call at ${call.at} has an effect that cannot be applied: ${effect}`);
+  }
+
+  private damaged(detail: string, options?: ErrorOptions): StoreFault {
+    return new StoreFault(
+      `${this.store.displayName ?? "the store"} is damaged: ${detail}`,
+      options,
+    );
   }
 
   private saveSnapshot(state: SchedulerState): void {
     this.store.saveSnapshot(snapshot(state));
-    this.calls = 0;
+    this.callsSinceSnapshot = 0;
+    this.needsSnapshot = false;
   }
-}
-
-/** The first state is kept, too: another configuration may be given at the next start. */
-function isNew({ snapshot: pieces, calls }: Kept): boolean {
-  return pieces === null && calls.length === 0;
-}
-
-function stateIn(pieces: Iterable<string>): SchedulerState {
-  const restored = restore(pieces);
-  if (restored.ok) return restored.state;
-  const [issue] = restored.issues;
-  const where = issue?.line == null ? "" : ` in line ${issue.line}`;
-  throw new Error(`the snapshot in the store is damaged${where}: ${issue?.message}`);
-}
-
-function expectSame({ at, effects }: Call, response: UpdateResponse): void {
-  if (canonicalJson(effects) === canonicalJson(response.effects)) return;
-  throw new Error(
-    `the store holds another answer at ${at} than is given now: start once more with the version ` +
-      "and the callbacks that wrote it, and stop it in order, so that it ends with a snapshot",
-  );
 }

@@ -70,16 +70,22 @@ export class Scheduler {
    */
   constructor(start: StartOptions | SchedulerState, options: SchedulerOptions = {}) {
     const { clock = systemClock, callbacks = {}, store, snapshotEvery = 10_000 } = options;
-    const first = "partitions" in start ? start : createState(start);
     this.clock = clock;
     this.complain = options.complain ?? ((fault) => this.faults.push(fault));
     this.callbacks = callbacks;
     this.journal = store && new Journal(store, snapshotEvery);
-    const recalled = this.journal?.recall(first, callbacks);
-    this.current = recalled?.state ?? first;
+    try {
+      const initial = "partitions" in start ? start : createState(start);
+      const settings = "partitions" in start ? {} : start;
+      const recovered = this.journal?.recover(initial, settings, callbacks);
+      this.current = recovered?.state ?? initial;
+      this.untold = [...(recovered?.undelivered ?? [])];
+      this.notes = recovered?.notes ?? new Map();
+    } catch (error) {
+      store?.close();
+      throw error;
+    }
     this.dueAt = nextWake(this.current);
-    this.untold = [...(recalled?.untold ?? [])];
-    this.notes = recalled?.notes ?? new Map();
   }
 
   /** The state as it stands. Frozen; keep it, compare it, ask it questions. */
@@ -154,7 +160,7 @@ export class Scheduler {
       const { more: isUnfinished } = this.step();
       more = isUnfinished || this.requests.length > 0 || this.noted.size > 0;
     }
-    if (!this.isStopped) this.orStop(() => this.journal?.rest(this.current));
+    if (!this.isStopped) this.orStop(() => this.journal?.markDelivered(this.current));
   }
 
   /** One call of `advance`, told when it is kept. */
@@ -167,7 +173,7 @@ export class Scheduler {
     const input = { requests, events: (this.events.all.get("event") ?? []).length > 0 };
     const { state, response, events } = advance(this.current, input, at, this.callbacks);
     // What cannot be kept has not happened. Whoever starts anew finds all that went before.
-    this.orStop(() => this.journal?.keep({ at, requests, effects: response.effects }, noted));
+    this.orStop(() => this.journal?.append({ at, requests, effects: response.effects }, noted));
     this.current = state;
     this.dueAt = response.wakeAt;
     this.tell(response, events);

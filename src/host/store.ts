@@ -32,6 +32,8 @@ export interface Kept {
  * or nothing, when it returns. It throws what keeps it from that.
  */
 export interface Store {
+  /** How error messages name the store, for example by its path. */
+  readonly displayName?: string;
   readonly load: () => Kept;
   /** Keeps a call, with the notes that belong to it. All calls before it have been told. */
   readonly append: (call: Call, notes: Notes) => void;

@@ -24,7 +24,8 @@ export function saveSnapshot(
   const [earlier, latest] = listSnapshots(db).slice(-2);
   const isClose =
     earlier !== undefined && latest !== undefined && latest - earlier < history / mostSnapshots;
-  if (isClose || latest === call) drop.run(latest);
+  if (isClose) drop.run(latest);
+  drop.run(call);
 
   const insert = db.prepare<[number, number, string]>("INSERT INTO snapshots VALUES (?, ?, ?)");
   let number = 0;

@@ -41,6 +41,7 @@ export function sqliteStore(path: string, options: SqliteStoreOptions = {}): Sto
     saveSnapshot(db, last, pieces, history);
   });
   return {
+    displayName: path,
     load: () => load(db, last),
     append: (call, notes) => {
       add(call, notes);

@@ -1,7 +1,6 @@
-/** A store cannot be opened or read. Its message is one line for people, with the file's name. */
-export class StoreFault extends Error {
-  override readonly name = "StoreFault";
-}
+import { StoreFault } from "../host/store-fault.js";
+
+export { StoreFault };
 
 /** The same fault as a line for people, where SQLite says what it is. */
 export function explainFault(path: string, fault: unknown): unknown {

@@ -119,9 +119,9 @@ describe("ganger replay", () => {
     const callbacks = { predicate: () => "not here" };
     const { code, stdout, stderr } = ganger("replay", storeOf("other.db", 100, { callbacks }));
     expect(code).toBe(1);
-    expect(stdout).toContain("newAllocation e-1 of early on n1");
+    expect(stdout).not.toContain("newAllocation");
     expect(stderr).toMatch(
-      /at 2026-01-31T13:00:00.000Z the answer was nothing more, and now it is .*"Starting".*\n$/,
+      /at 2026-01-31T13:00:00.000Z the recording has no further effect, .*"Starting".*\n$/,
     );
   });
 

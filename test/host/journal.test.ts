@@ -132,13 +132,17 @@ describe.each(storePlaces())("a scheduler with a store %s", (_, makePlace) => {
     expect(hash(open(place()).state)).toBe(hash(scheduler.state));
   });
 
-  test("a store that was written under other answers is refused", () => {
+  test.each([
+    ["rejects every node", () => "not here"],
+    ["throws", () => JSON.parse("")],
+  ])("recovers the recorded allocations under a predicate that %s", (_, predicate) => {
     const place = makePlace();
-    open(place()).submit([...(calls[0] ?? []), ...(calls[1] ?? [])]);
-    const predicate = () => "not here";
-    const refused = { store: place(), callbacks: { predicate } };
-    expect(() => new Scheduler(start, refused)).toThrow("another answer at 1000");
-    expect(() => refused.store.markTold()).toThrow(/closed|not open/);
+    const first = open(place());
+    for (const requests of calls) first.submit(requests);
+    const { state } = new Scheduler(start, { store: place(), callbacks: { predicate } });
+    const app = state.partitions[0]?.applications.get("app");
+    expect([...(app?.allocations.keys() ?? [])].sort()).toEqual(["k-2", "k-3"]);
+    expect([...(app?.asks.keys() ?? [])]).toEqual(["k-4"]);
   });
 
   test("stopped in order, it ends with a snapshot and nothing to go through", () => {

@@ -45,6 +45,8 @@ export interface View {
   readonly events: SchedulerEvent[] | null;
   /** What events tell of those who wait; null: nobody wants to know. */
   lookout: Lookout | null;
+  /** Set while a recorded call is applied: the node on which the record allocates an ask. */
+  recordedNodeOf?: (ask: MemberEntry) => NodeEntry | undefined;
 }
 
 /** The next number of the state's one sequence. */

@@ -45,7 +45,8 @@ export function finishTakeover(view: View, placeholder: MemberEntry): MemberEntr
   const { app } = ask;
   takeAway(placeholder, "PLACEHOLDER_REPLACED");
   settle(view, app, "placeholder");
-  const node = decided ?? chooseNode(view, ask, own);
+  const { recordedNodeOf } = view;
+  const node = recordedNodeOf ? recordedNodeOf(ask) : (decided ?? chooseNode(view, ask, own));
   if (node !== own) noteOnNode(placeholder, own, "remove");
   if (node === undefined) {
     endClaim(claim);

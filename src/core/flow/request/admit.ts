@@ -48,7 +48,7 @@ export function admit(view: View, request: AddApplication): Admitted | Refusal {
 }
 
 /** Who submits; what is forced in without a user belongs to nobody. Source. */
-function applicantOf(request: AddApplication): Applicant {
+export function applicantOf(request: AddApplication): Applicant {
   const { applicationID, ugi, queueName = "", tags = {} } = request;
   const forced = isTrueTag(tags, "application.create.force");
   const { user, groups = [] } =

@@ -36,6 +36,16 @@ export function addApplication(view: View, request: AddApplication): void {
   if ("code" in admitted) return reject(view, request, admitted);
   const leaf = openLeaf(view, admitted, request);
   if ("code" in leaf) return reject(view, request, leaf);
+  acceptApplication(view, admitted, leaf, request);
+}
+
+/** Adds an application to a leaf queue without any check. */
+export function acceptApplication(
+  view: View,
+  admitted: Omit<Admitted, "path">,
+  leaf: QueueEntry,
+  request: AddApplication,
+): void {
   const { partition, applicant } = admitted;
   const submission = submissionOf(view, leaf, applicant, request);
   const app = newApplication(view.names, partition, leaf, submission, newLife(view.now));

@@ -47,11 +47,16 @@ export function applyNode(view: View, request: NodeRequest): void {
 
 /** Registers a node, with the allocations that stand on it or not at all. Source: G-85, C-106. */
 function createNode(view: View, request: NodeRequest): void {
-  const { nodeID, action, partitionName, existingAllocations = [] } = request;
-  const partition = partitionFor(view, partitionName);
+  const partition = partitionFor(view, request.partitionName);
   if ("code" in partition) return tellRejectedNode(view, request, partition);
   const refused = refuseNode(view, partition, request);
   if (refused !== undefined) return tellRejectedNode(view, request, refused);
+  acceptNode(view, partition, request);
+}
+
+/** Adds a new node and its existing allocations without any check. */
+export function acceptNode(view: View, partition: PartitionEntry, request: NodeRequest): void {
+  const { nodeID, action, existingAllocations = [] } = request;
   const total = copyOf(request.schedulableResource ?? noResources);
   const attributes = keepTags(request.attributes);
   const foreign = emptyTable<Resources>();

@@ -3,7 +3,7 @@ import type { Millis } from "../../base/time.js";
 import { endOfPause } from "../../index/alarms.js";
 import type { PartitionEntry } from "../../index/entries.js";
 import { countOutMissing } from "../../ledger/gang.js";
-import { clearTimer } from "../../ledger/timers.js";
+import { clearTimer, setTimer } from "../../ledger/timers.js";
 import type { View } from "../../ledger/view.js";
 import type { FinishedApplication } from "../../model/application/application.js";
 import { firingOrder, type Timer } from "../../model/timer/timer.js";
@@ -16,9 +16,19 @@ import { endState } from "./end-state.js";
 
 /**
  * Fires every timer that is due, each at its due time, also those armed on the way. Source: G-96.
+ *
+ * @param mayFire  false postpones a timer until after `now`
  */
-export function fireTimers(view: View, now: Millis): void {
+export function fireTimers(
+  view: View,
+  now: Millis,
+  mayFire?: (partition: PartitionEntry, timer: Timer) => boolean,
+): void {
   for (let due = nextDue(view); due !== undefined && due.timer.dueAt <= now; due = nextDue(view)) {
+    if (mayFire?.(due.partition, due.timer) === false && now < Number.MAX_SAFE_INTEGER) {
+      setTimer(due.partition, { ...due.timer, dueAt: now + 1 });
+      continue;
+    }
     view.now = due.timer.dueAt;
     clearTimer(due.partition, due.timer.kind, due.timer.subject);
     fire(view, due.partition, due.timer);

@@ -1,0 +1,164 @@
+import { ascending, inOrder } from "../../base/order.js";
+import type { NewAllocation, Release } from "../../contract/response.js";
+import type { MemberEntry, NodeEntry } from "../../index/entries.js";
+import { fitsOn, freeOn } from "../../index/scarcity.js";
+import { endClaim, makeClaim } from "../../ledger/claims.js";
+import type { View } from "../../ledger/view.js";
+import { settle } from "../application/settle.js";
+import { pickOtherNode } from "../member/pick-node.js";
+import { placeMember } from "../member/place-member.js";
+import { removeAllocation, takeAwayAsk } from "../member/remove-member.js";
+import { preempt, requestRelease } from "../member/request-release.js";
+import { fitsPlaceholder, startTakeover } from "../member/takeover.js";
+import { termsOf } from "../member/terms.js";
+import { tellDroppedAsks, tellReleased } from "../messages/release-messages.js";
+import { findNamedMember, groupBy, memberKey, missingOutcomes, type Outcome } from "./outcomes.js";
+
+/**
+ * Takes the place of the scheduling cycle: makes the recorded allocations and releases that timers
+ * and requests have not made. No quota, predicate or eviction limit is checked.
+ *
+ * @returns the allocations that could not be made, because their ask or node is unknown
+ */
+export function applyDecisions(view: View, recorded: readonly Outcome[]): NewAllocation[] {
+  const missing = missingOutcomes(view, recorded);
+  const unknown = new Map<string, NewAllocation>();
+  for (const outcome of missing) {
+    if (outcome.kind === "newAllocation" && !allocate(view, outcome)) {
+      unknown.set(memberKey(outcome), outcome);
+    }
+    if (outcome.kind !== "release") continue;
+    if (outcome.terminationType === "STOPPED_BY_RM") unknown.delete(memberKey(outcome));
+    release(view, outcome);
+  }
+  const releases = missing.filter((outcome) => outcome.kind === "release");
+  for (const [ask, own] of groupBy(releases, (each) => findPreemptor(view, each))) {
+    if (ask?.place !== "pending") continue;
+    const victims = own.flatMap((each) => findNamedMember(view, each) ?? []);
+    nominateNode(view, ask, victims);
+  }
+  return [...unknown.values()];
+}
+
+/** Marks the victims that a timer chose, before a timeout of the same call can release them. */
+export function applyTimedPreemptions(view: View, recorded: readonly Outcome[]): void {
+  for (const outcome of recorded) {
+    if (outcome.kind !== "release" || outcome.preemption?.ask !== null) continue;
+    const victim = findNamedMember(view, outcome);
+    if (victim?.place === "allocated" && victim.shape.arrival === outcome.arrival) {
+      release(view, outcome);
+    }
+  }
+}
+
+/** Looks up the node on which the record allocates an ask. */
+export function recordedNodes(
+  recorded: readonly Outcome[],
+): (ask: MemberEntry) => NodeEntry | undefined {
+  const allocations = recorded.filter((outcome) => outcome.kind === "newAllocation");
+  const byMember = groupBy(allocations, memberKey);
+  return ({ app: { partition }, shape: { applicationID, key } }) => {
+    const name = memberKey({ partitionName: partition.name, applicationID, allocationKey: key });
+    const allocation = byMember.get(name)?.shift();
+    return allocation && partition.nodes.get(allocation.nodeID);
+  };
+}
+
+function allocate(view: View, allocation: NewAllocation): boolean {
+  const ask = findNamedMember(view, allocation);
+  const node = ask?.app.partition.nodes.get(allocation.nodeID);
+  if (ask === undefined || node === undefined) return false;
+  if (ask.place === "allocated") return ask.node === node;
+  // The target of a placeholder replacement is not recorded, and may have been guessed wrongly.
+  if (!fitsOn(node, ask.size)) {
+    for (const { claim } of [...node.members]) if (claim !== null) endClaim(claim);
+  }
+  placeMember(view, ask, node);
+  return true;
+}
+
+function release(view: View, recorded: Release): void {
+  const { terminationType: type, message, preemption } = recorded;
+  const member = findNamedMember(view, recorded);
+  if (member === undefined || member.released === type) return;
+  if (member.place !== "allocated") {
+    takeAwayAsk(view, member, type);
+    tellDroppedAsks(view, [member], type, message);
+    settle(view, member.app, "ask");
+  } else if (type === "STOPPED_BY_RM" || type === "UNKNOWN_TERMINATION_TYPE") {
+    removeAllocation(view, member, type);
+    tellReleased(view, [member], type, message);
+  } else if (member.released === null) {
+    if (preemption !== undefined) preempt(view, [member], preemption, message);
+    else if (type === "PLACEHOLDER_REPLACED") replacePlaceholder(view, member, message);
+    else requestRelease(view, [member], type, message);
+  }
+}
+
+function replacePlaceholder(view: View, placeholder: MemberEntry, message: string): void {
+  const ask = findReplacement(placeholder, message);
+  const { node: own } = placeholder;
+  if (ask === undefined || own === null) {
+    return requestRelease(view, [placeholder], "PLACEHOLDER_REPLACED", message);
+  }
+  if (view.profile.choices.takeoverNode === "at-confirmation") {
+    return startTakeover(view, { ask, placeholder, node: null });
+  }
+  const terms = termsOf(view, ask, placeholder);
+  const other = terms.refuse(own) === undefined ? undefined : pickOtherNode(ask, own, terms);
+  startTakeover(view, { ask, placeholder, node: other ?? own });
+}
+
+const schedulingOrder = inOrder<MemberEntry>(
+  ascending(({ shape }) => -shape.priority),
+  ascending(({ shape }) => shape.arrival),
+);
+
+/**
+ * Only the end of the message names the ask that replaces a placeholder. It is just a hint: the
+ * recorded allocation corrects a wrong pair when the release is confirmed.
+ */
+function findReplacement(placeholder: MemberEntry, message: string): MemberEntry | undefined {
+  const { members } = placeholder.app;
+  const canReplace = (ask: MemberEntry): boolean =>
+    ask.place === "pending" &&
+    !ask.shape.placeholder &&
+    ask.shape.taskGroupName === placeholder.shape.taskGroupName &&
+    fitsPlaceholder(ask, placeholder);
+  const named = members.get(message.slice(message.indexOf(": ") + 2));
+  if (named !== undefined && canReplace(named)) return named;
+  return [...members.values()].filter(canReplace).sort(schedulingOrder)[0];
+}
+
+function findPreemptor(view: View, recorded: Release): MemberEntry | undefined {
+  const ask = recorded.preemption?.ask ?? undefined;
+  return ask && findNamedMember(view, { ...ask, partitionName: recorded.partitionName });
+}
+
+/**
+ * Reserves a node that the victims free for their preemptor. A gang that starts all at once is left
+ * to the next cycle, because the record names only one of its asks.
+ */
+function nominateNode(view: View, ask: MemberEntry, victims: readonly MemberEntry[]): void {
+  if (ask.shape.taskGroupName !== null && view.profile.choices.startGate === "fit") return;
+  const awaited = victims.filter(
+    ({ released, makesRoomFor }) => released === "PREEMPTED_BY_SCHEDULER" && makesRoomFor === null,
+  );
+  for (const [node, local] of groupBy(awaited, (victim) => victim.node)) {
+    if (node === null || !fitsWithout(node, local, ask)) continue;
+    for (const { claim } of [...node.claims]) if (claim !== null) endClaim(claim);
+    ask.app.partition.search.refile(ask, () => {
+      ask.preemptedAt = view.now;
+    });
+    return makeClaim(view, { kind: "preemption", ask, node, counted: false }, awaited);
+  }
+}
+
+function fitsWithout(node: NodeEntry, victims: readonly MemberEntry[], ask: MemberEntry): boolean {
+  if ((ask.shape.requiredNode ?? node.id) !== node.id) return false;
+  return ask.size.types.every((type, i) => {
+    let free = freeOn(node, type);
+    for (const { size } of victims) free += size.amounts[size.types.indexOf(type)] ?? 0;
+    return (ask.size.amounts[i] ?? 0) <= free;
+  });
+}
