@@ -1,7 +1,6 @@
 import type { HostCallbacks } from "../core/contract/host.js";
 import { fileMoved } from "../core/index/file-application.js";
 import { keepIndex, peekIndex } from "../core/index/index-cache.js";
-import { openDoors } from "../core/index/scarcity.js";
 import { openView } from "../core/ledger/open-view.js";
 import type { View } from "../core/ledger/view.js";
 import type { SchedulerState } from "../core/model/state.js";
@@ -22,7 +21,7 @@ export function lookInto<Answer>(
   const view = openView(state, host);
   for (const partition of view.partitions) {
     fileMoved(partition);
-    openDoors(partition);
+    partition.waiting.requeue();
   }
   const found = answer(view);
   keepIndex(state, known ?? view.index);

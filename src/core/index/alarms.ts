@@ -47,7 +47,7 @@ export const pauseOrder: Order<ApplicationEntry> = inOrder(
 
 /** Lets an application pause until an instant, or no longer. */
 export function setPause(app: ApplicationEntry, until: Millis | null): void {
-  const { paused } = app.partition;
+  const { paused } = app.partition.waiting;
   if (app.life.pausedUntil !== null) paused.remove(app);
   app.life.pausedUntil = until;
   if (until !== null) paused.insert(app);

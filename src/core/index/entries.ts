@@ -24,7 +24,7 @@ import type { Ceilings } from "../model/resources/share.js";
 import type { SchedulerState } from "../model/state.js";
 import type { Timer } from "../model/timer/timer.js";
 import type { ApplicationRank } from "../policy/application-order.js";
-import type { Alarm, Alarms } from "./alarms.js";
+import type { Alarm } from "./alarms.js";
 import type { Door } from "./door.js";
 import type { DueTimers } from "./due-timers.js";
 import type { GangClaim, Impatient } from "./gang-claim.js";
@@ -38,6 +38,7 @@ import type { Scarce } from "./scarcity.js";
 import type { Search, Seekers } from "./seekers.js";
 import type { NodeSite, PartitionSites } from "./sites.js";
 import type { Tenants } from "./tenants.js";
+import type { WaitingAsks } from "./waiting-asks.js";
 import type { WaitingQueues } from "./waiting-queues.js";
 
 /**
@@ -341,47 +342,31 @@ export interface PartitionEntry {
   readonly choices: Choices;
   /** Who may look for victims, now or later. */
   readonly search: Search;
-  /** When somebody is tried again though nothing else has happened. */
-  readonly alarms: Alarms;
-  /** The applications that pause, whose time is over first. */
-  readonly paused: OrderedList<ApplicationEntry>;
-  /** Applications that are to be filed anew, and who may have more room than before. */
-  readonly moved: ApplicationEntry[];
-  readonly easedAccounts: Set<Account>;
-  readonly easedNodes: Set<NodeEntry>;
-  /** Those that no node has room for, by the type that is scarcest. */
-  readonly nodeDoors: Map<number, Door>;
+  readonly waiting: WaitingAsks;
   /** Whether gangs of a kind would fit if nothing stood on the nodes. */
   readonly couldFit: Map<string, boolean>;
   /** The gang that has waited longest, and what is kept for it; and all that have waited long. */
   gangClaim: GangClaim | null;
   readonly impatient: Impatient;
-  /** Those who would keep a node for themselves, and find none that is not kept. */
-  readonly claimDoor: Door;
-  /** Those whose only node is not there yet. */
-  readonly arrivalDoor: Door;
-  /** Gangs that another order of the nodes may help. */
-  readonly orderDoor: Door;
-  /** Gangs that are held back by others, until one of these may be out of reach (L-16). */
-  readonly reachDoor: Door;
-  /** Gangs that are out of reach, until there may be more to be had. */
-  readonly neverDoor: Door;
-  /** What the host refused; another call may change its mind, or whoever they heed. */
-  readonly hostDoor: Door;
-  readonly refused: MemberEntry[];
+
   /** What the host was shown of its nodes in this call; null: nothing. */
   sites: PartitionSites | null;
   /** Takes down what happens here; null: nobody wants to know in this call. Source: C-231. */
   note: ((event: EventNote) => void) | null;
   /** Something of it must be written in this phase. */
   touched: boolean;
-  readonly touchedQueues: QueueEntry[];
+  readonly dirty: DirtyEntries;
+}
+
+/** The entries of a partition whose rows the next commit rebuilds. */
+export interface DirtyEntries {
+  readonly queues: QueueEntry[];
   /** The keys of timers that were armed or disarmed. */
-  readonly touchedTimers: Set<string>;
-  readonly touchedNodes: NodeEntry[];
-  readonly touchedApplications: ApplicationEntry[];
-  readonly touchedUsers: UsageEntry[];
-  readonly touchedGroups: UsageEntry[];
+  readonly timers: Set<string>;
+  readonly nodes: NodeEntry[];
+  readonly applications: ApplicationEntry[];
+  readonly users: UsageEntry[];
+  readonly groups: UsageEntry[];
 }
 
 /** What is derived from a state and travels with it from call to call. */

@@ -10,11 +10,11 @@ import { noPriority } from "./priority-count.js";
 export function noteApplication(app: ApplicationEntry): void {
   if (app.moved) return;
   app.moved = true;
-  app.partition.moved.push(app);
+  app.partition.waiting.moved.push(app);
 }
 
 /** Files every application that was noted under what it wants, holds and may do now. */
-export function fileMoved({ moved, gangClaim, impatient }: PartitionEntry): void {
+export function fileMoved({ waiting: { moved }, gangClaim, impatient }: PartitionEntry): void {
   for (const app of moved) {
     app.moved = false;
     fileApplication(app);
@@ -32,7 +32,7 @@ export function fileMoved({ moved, gangClaim, impatient }: PartitionEntry): void
  * @param placed  who has just found a place; absent: anything may have happened
  */
 export function askHostAgain(
-  { refused, hostDoor }: PartitionEntry,
+  { waiting: { refused, forHost } }: PartitionEntry,
   placed?: readonly MemberEntry[],
 ): void {
   for (const ask of refused) {
@@ -41,7 +41,7 @@ export function askHostAgain(
     noteApplication(ask.app);
   }
   refused.length = 0;
-  hostDoor.open(0, ({ heeds }) => placed === undefined || placed.some(heeds));
+  forHost.open(0, ({ heeds }) => placed === undefined || placed.some(heeds));
 }
 
 function fileApplication(app: ApplicationEntry): void {

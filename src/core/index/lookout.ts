@@ -70,11 +70,11 @@ export class Lookout {
   findChanged(partitions: readonly PartitionEntry[]): ReadonlySet<QueueEntry> {
     const leaves = new Set<QueueEntry>();
     const accounts = new Set<Account>();
-    for (const { touchedQueues, touchedApplications } of partitions) {
-      for (const queue of touchedQueues) leaves.add(queue);
-      for (const { queue } of touchedApplications) leaves.add(queue);
-      for (const queue of touchedQueues) accounts.add(queue);
-      for (const app of touchedApplications) for (const one of app.accounts) accounts.add(one);
+    for (const { dirty } of partitions) {
+      for (const queue of dirty.queues) leaves.add(queue);
+      for (const { queue } of dirty.applications) leaves.add(queue);
+      for (const queue of dirty.queues) accounts.add(queue);
+      for (const app of dirty.applications) for (const one of app.accounts) accounts.add(one);
     }
     for (const account of accounts) {
       for (const [what, scale] of this.scales.get(account) ?? []) {

@@ -1,7 +1,6 @@
 import { isEmpty, type Sum } from "../model/resources/amounts.js";
-import { Door, goOn, type Stay } from "./door.js";
+import { Door } from "./door.js";
 import type { Account, ApplicationEntry, NodeEntry, PartitionEntry } from "./entries.js";
-import { isOpen } from "./node-index.js";
 
 /**
  * What may be short at an account: a resource type by its number, a place among those that may
@@ -32,12 +31,8 @@ export function doorAt(account: Account, what: Scarce): Door {
   return doorIn(account.doors, what);
 }
 
-/** The door before the nodes for those who lack one type there. */
-export function doorToNodes({ nodeDoors }: PartitionEntry, type: number): Door {
-  return doorIn(nodeDoors, type);
-}
-
-function doorIn<Key>(doors: Map<Key, Door>, key: Key): Door {
+/** The wait list of a key, created on first use. */
+export function doorIn<Key>(doors: Map<Key, Door>, key: Key): Door {
   const known = doors.get(key);
   if (known !== undefined) return known;
   const door = new Door();
@@ -45,14 +40,9 @@ function doorIn<Key>(doors: Map<Key, Door>, key: Key): Door {
   return door;
 }
 
-/** Notes that an account may have more room than before; who waits there is looked at later. */
-export function easeAccount(partition: PartitionEntry, account: Account): void {
-  if (account.doors.size > 0) partition.easedAccounts.add(account);
-}
-
 /** Notes the same of all accounts of an application. */
 export function easeAccounts({ partition, accounts }: ApplicationEntry): void {
-  for (const account of accounts) easeAccount(partition, account);
+  for (const account of accounts) partition.waiting.freeAccount(account);
 }
 
 /** Files a node under the room that it has now, and notes that it may be more than before. */
@@ -64,48 +54,14 @@ export function refreshPlace(partition: PartitionEntry, node: NodeEntry): void {
 /** Notes that a node may have more room than before. */
 export function easeNode(partition: PartitionEntry, node: NodeEntry): void {
   partition.search.hasChanged = true;
-  partition.orderDoor.open(0);
-  if (partition.nodeDoors.size > 0 || !isOpen(node)) partition.easedNodes.add(node);
+  partition.waiting.freeNode(node);
 }
 
 /** Notes that more may be had than before, or less: who was out of reach is looked at again. */
-export function changeReach({ couldFit, gangClaim, neverDoor }: PartitionEntry): void {
+export function changeReach({ couldFit, gangClaim, waiting }: PartitionEntry): void {
   couldFit.clear();
   if (gangClaim !== null) gangClaim.isCovered = false;
-  neverDoor.open(0);
-}
-
-/** Lets everybody go on who found too little and finds enough now. Source: L-03. */
-export function openDoors({ easedAccounts, easedNodes, nodeDoors }: PartitionEntry): void {
-  if (easedAccounts.size > 0) {
-    for (const account of easedAccounts) {
-      for (const [what, door] of account.doors) door.open(roomAt(account, what));
-    }
-    easedAccounts.clear();
-  }
-  if (easedNodes.size > 0) {
-    for (const node of easedNodes) {
-      if (node.keptFor !== null) goOn(node.keptFor);
-      if (node.claims.size > 0) openForClaims(node);
-      // What is kept for a gang is open to those that have started before.
-      else if (node.schedulable) openForNode(nodeDoors, node);
-    }
-    easedNodes.clear();
-  }
-}
-
-/** Those for whom a node is kept. */
-function openForClaims(node: NodeEntry): void {
-  for (const { bundle, size } of node.claims) {
-    const line = bundle?.line;
-    if (line && line.stays.length > 0 && fitsOn(node, size)) goOn(line);
-  }
-}
-
-/** Whoever waits for a node that takes it needs all of its size there, not only the scarcest. */
-function openForNode(doors: ReadonlyMap<number, Door>, node: NodeEntry): void {
-  const fits = ({ size }: Stay) => size !== null && fitsOn(node, size);
-  for (const [type, door] of doors) door.open(freeOn(node, type), fits);
+  waiting.forClusterChange.open(0);
 }
 
 /** True when a node has the room, whether or not it takes anything new. Source: C-01. */

@@ -120,7 +120,7 @@ function siteOf({ node, claim }: MemberEntry): NodeEntry | null {
 export function file(member: MemberEntry): void {
   if (member.place === "pending") {
     enlist(member);
-    member.app.partition.alarms.set(member);
+    member.app.partition.waiting.alarms.set(member);
     member.app.partition.search.enter(member);
   }
   if (isFreePlaceholder(member)) offerPlaceholder(groupOf(member), member);
@@ -132,7 +132,7 @@ export function file(member: MemberEntry): void {
 function unfile(member: MemberEntry): void {
   if (member.place === "pending") {
     delist(member);
-    member.app.partition.alarms.clear(member);
+    member.app.partition.waiting.alarms.clear(member);
     member.app.partition.search.leave(member);
   }
   if (isFreePlaceholder(member)) withdrawPlaceholder(groupOf(member), member);
@@ -153,7 +153,7 @@ function setClaim(ask: MemberEntry, claim: ClaimEntry | null): void {
   if (kind !== "takeover") {
     if (claim === null) {
       node?.claims.delete(ask);
-      ask.app.partition.claimDoor.open(0);
+      ask.app.partition.waiting.forUnreservedNode.open(0);
     } else {
       node?.claims.add(ask);
       ask.isRipe = false;

@@ -1,9 +1,8 @@
 import { must } from "../base/fail.js";
 import { compare } from "../base/order.js";
 import type { Table } from "../base/table.js";
-import { Alarms, pauseOrder, setPause } from "../index/alarms.js";
+import { setPause } from "../index/alarms.js";
 import { refreshHold } from "../index/bundle.js";
-import { Door } from "../index/door.js";
 import { DueTimers } from "../index/due-timers.js";
 import type {
   Account,
@@ -21,9 +20,9 @@ import { GangClaim, Impatient } from "../index/gang-claim.js";
 import { NamedTypes } from "../index/named-types.js";
 import { newApplication, newGroup, newMember, newNode, newQueue } from "../index/new-entries.js";
 import { NodeIndex } from "../index/node-index.js";
-import { OrderedList } from "../index/ordered.js";
 import { Search } from "../index/seekers.js";
 import { accountName, chargeGroup } from "../index/usage.js";
+import { WaitingAsks } from "../index/waiting-asks.js";
 import type { Allocation } from "../model/application/allocation.js";
 import { type Application, lifeOf } from "../model/application/application.js";
 import type { Ask } from "../model/application/ask.js";
@@ -97,8 +96,8 @@ function accountOf(app: ApplicationEntry, { kind, path, name }: AccountName): Ac
 
 /** What was counted here stands in the rows already. */
 function forgetTouched(partition: PartitionEntry): void {
-  for (const queue of partition.touchedQueues) queue.touched = false;
-  partition.touchedQueues.length = 0;
+  for (const queue of partition.dirty.queues) queue.touched = false;
+  partition.dirty.queues.length = 0;
   partition.touched = false;
 }
 
@@ -138,37 +137,15 @@ function bare(names: TypeNames, profile: Profile, row: Partition): PartitionEntr
     profile,
     choices: profile.choices,
     search: new Search(row.changedAt, profile.timing.preemptionRetry),
-    alarms: new Alarms(),
-    paused: new OrderedList(pauseOrder),
-    moved: [],
-    easedAccounts: new Set(),
-    easedNodes: new Set(),
+    waiting: new WaitingAsks(),
     gangClaim: null,
     impatient: new Impatient(),
-    ...closedDoors(),
-    refused: [],
+
     sites: null,
     note: null,
     couldFit: new Map(),
     touched: false,
-    touchedQueues: [],
-    touchedTimers: new Set(),
-    touchedNodes: [],
-    touchedApplications: [],
-    touchedUsers: [],
-    touchedGroups: [],
-  };
-}
-
-function closedDoors() {
-  return {
-    nodeDoors: new Map(),
-    claimDoor: new Door(),
-    arrivalDoor: new Door(),
-    orderDoor: new Door(),
-    reachDoor: new Door(),
-    neverDoor: new Door(),
-    hostDoor: new Door(),
+    dirty: { queues: [], timers: new Set(), nodes: [], applications: [], users: [], groups: [] },
   };
 }
 

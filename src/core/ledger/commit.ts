@@ -64,18 +64,18 @@ function partitionRow(base: Partition, partition: PartitionEntry, names: TypeNam
     changedAt: partition.search.changedAt,
     gangClaim: partition.gangClaim === null ? null : gangClaimRow(partition.gangClaim),
     applications: writeApplications(base.applications, partition, names),
-    queues: writeEach(base.queues, partition.touchedQueues, (queue, edit) => {
+    queues: writeEach(base.queues, partition.dirty.queues, (queue, edit) => {
       if (queue.gone) edit.delete(queue.path);
       else edit.set(queue.path, queueRow(names, queue));
     }),
-    nodes: writeEach(base.nodes, partition.touchedNodes, (node, edit) => {
+    nodes: writeEach(base.nodes, partition.dirty.nodes, (node, edit) => {
       if (node.gone) edit.delete(node.id);
       else edit.set(node.id, nodeRow(names, node));
     }),
     finished: partition.finished,
     rejected: partition.rejected,
-    users: writeUsages(base.users, partition.touchedUsers, names),
-    groups: writeUsages(base.groups, partition.touchedGroups, names),
+    users: writeUsages(base.users, partition.dirty.users, names),
+    groups: writeUsages(base.groups, partition.dirty.groups, names),
     timers: writeTimers(base.timers, partition),
   });
 }
@@ -85,7 +85,7 @@ function writeApplications(
   partition: PartitionEntry,
   names: TypeNames,
 ): Table<Application> {
-  return writeEach(table, partition.touchedApplications, (app, edit) => {
+  return writeEach(table, partition.dirty.applications, (app, edit) => {
     writeMembers(app);
     app.taskGroups = writeEach(app.taskGroups, app.touchedGroups, (group, groups) => {
       groups.set(group.name, groupRow(group));
@@ -127,7 +127,8 @@ function writeUsages(table: Table<Usage>, touched: UsageEntry[], names: TypeName
 }
 
 function writeTimers(table: Table<Timer>, partition: PartitionEntry): Table<Timer> {
-  const { timers, touchedTimers } = partition;
+  const { timers } = partition;
+  const touchedTimers = partition.dirty.timers;
   if (touchedTimers.size === 0) return table;
   const edit = table.edit();
   for (const key of touchedTimers) {

@@ -1,7 +1,7 @@
 import { leaveDoors } from "../index/door.js";
 import type { ApplicationEntry, NodeEntry } from "../index/entries.js";
 import { GangClaim } from "../index/gang-claim.js";
-import { easeAccount, refreshPlace } from "../index/scarcity.js";
+import { refreshPlace } from "../index/scarcity.js";
 import type { GangDoors } from "./accounts.js";
 import { clearTimer, setTimer } from "./timers.js";
 import type { View } from "./view.js";
@@ -44,13 +44,13 @@ export function endGangClaim({ partition, submission }: ApplicationEntry): void 
   clearTimer(partition, "claim", submission.id);
   for (const account of [...claim.accounts, ...claim.places]) {
     account.keptFor = null;
-    easeAccount(partition, account);
+    partition.waiting.freeAccount(account);
   }
   for (const node of claim.nodes) {
     node.keptFor = null;
     if (!node.gone) refreshPlace(partition, node);
   }
-  partition.claimDoor.open(0);
+  partition.waiting.forUnreservedNode.open(0);
   partition.impatient.enter();
 }
 

@@ -1,7 +1,7 @@
 import { goOn } from "../index/door.js";
 import type { NodeEntry, PartitionEntry } from "../index/entries.js";
 import { refreshFairBase } from "../index/fair-base.js";
-import { changeReach, easeAccount, easeNode, refreshPlace } from "../index/scarcity.js";
+import { changeReach, easeNode, refreshPlace } from "../index/scarcity.js";
 import { addTo, takeFrom } from "../model/resources/amounts.js";
 import { isSame, noResources, type Resources } from "../model/resources/resources.js";
 import { touchNode, touchQueue, type View } from "./view.js";
@@ -12,8 +12,8 @@ export function addNode(view: View, partition: PartitionEntry, node: NodeEntry):
   partition.sites = null;
   partition.nodeIndex.insert(node);
   easeNode(partition, node);
-  partition.claimDoor.open(0);
-  partition.arrivalDoor.open(0);
+  partition.waiting.forUnreservedNode.open(0);
+  partition.waiting.forNewNode.open(0);
   touchNode(partition, node);
   noteSchedulable(partition, node);
   resizeCluster(view, partition, noResources, node.capacity);
@@ -47,8 +47,8 @@ export function resizeNode(
     resources: capacity,
   });
   resizeCluster(view, partition, old, capacity);
-  partition.claimDoor.open(0);
-  partition.reachDoor.open(0);
+  partition.waiting.forUnreservedNode.open(0);
+  partition.waiting.forSmallerCluster.open(0);
 }
 
 /** Lets a node take new members, or take none while it keeps what it has. */
@@ -115,8 +115,8 @@ function liftForeign(view: View, partition: PartitionEntry, node: NodeEntry, key
 /** Notes that a node offers more or less than before, whatever of ours stands there. */
 function refreshReach(partition: PartitionEntry, node: NodeEntry): void {
   changeReach(partition);
-  partition.claimDoor.open(0);
-  partition.reachDoor.open(0);
+  partition.waiting.forUnreservedNode.open(0);
+  partition.waiting.forSmallerCluster.open(0);
   refreshPlace(partition, node);
   touchNode(partition, node);
 }
@@ -150,7 +150,7 @@ export function dropCapacity(view: View, partition: PartitionEntry, node: NodeEn
     objectID: node.id,
     message: "Node removed from the scheduler",
   });
-  partition.reachDoor.open(0);
+  partition.waiting.forSmallerCluster.open(0);
 }
 
 /** Lets the capacity of the partition, root's ceiling, follow that of one node. Source: C-108. */
@@ -165,7 +165,7 @@ function resizeCluster(
   partition.capacity = view.names.resourcesOf(partition.total);
   refreshFairBase(partition);
   changeReach(partition);
-  easeAccount(partition, partition.root);
+  partition.waiting.freeAccount(partition.root);
   touchQueue(partition, partition.root);
   if (partition.note === null || isSame(old, capacity)) return;
   partition.note({

@@ -3,7 +3,6 @@ import type { PartitionEntry, QueueEntry } from "../index/entries.js";
 import { refreshQueueBase } from "../index/fair-base.js";
 import { fileMoved, noteApplication } from "../index/file-application.js";
 import { newQueue, setSettings } from "../index/new-entries.js";
-import { easeAccount } from "../index/scarcity.js";
 import type { QueueSettings } from "../model/queue/queue.js";
 import type { TypeNames } from "../model/resources/amounts.js";
 import { noteQueue, noteSettings } from "./queue-notes.js";
@@ -59,8 +58,8 @@ export function changeBounds(
     for (const ask of app.members.values()) partition.search.refile(ask);
   }
   partition.search.hasChanged = true;
-  easeAccount(partition, leaf);
-  partition.neverDoor.open(0);
+  partition.waiting.freeAccount(leaf);
+  partition.waiting.forClusterChange.open(0);
   touchQueue(partition, leaf);
   noteSettings(partition, before, leaf.settings);
 }

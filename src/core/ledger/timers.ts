@@ -33,5 +33,5 @@ export function hasTimer(partition: PartitionEntry, kind: TimerKind, subject: st
 /** Many timers are armed and disarmed in one call, and then never written. */
 function touchTimer(partition: PartitionEntry, key: string): void {
   partition.touched = true;
-  partition.touchedTimers.add(key);
+  partition.dirty.timers.add(key);
 }

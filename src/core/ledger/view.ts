@@ -91,24 +91,24 @@ export function touchGroup(app: ApplicationEntry, group: GroupEntry): void {
 /** Notes that an application's row is to be built, and its place in its leaf to be looked at. */
 export function touchApplication(app: ApplicationEntry): void {
   noteApplication(app);
-  enter(app.partition, app.partition.touchedApplications, app);
+  enter(app.partition, app.partition.dirty.applications, app);
 }
 
 /** Notes that a queue's row is to be built. */
 export function touchQueue(partition: PartitionEntry, queue: QueueEntry): void {
-  enter(partition, partition.touchedQueues, queue);
+  enter(partition, partition.dirty.queues, queue);
 }
 
 /** Notes that a node's row is to be built. */
 export function touchNode(partition: PartitionEntry, node: NodeEntry): void {
-  enter(partition, partition.touchedNodes, node);
+  enter(partition, partition.dirty.nodes, node);
 }
 
 /** Notes that the rows of what an application's user and group hold are to be built. */
 export function touchUsage({ partition, usages }: ApplicationEntry): void {
-  const { touchedUsers, touchedGroups } = partition;
+  const { users, groups } = partition.dirty;
   for (const usage of usages) {
-    enter(partition, usage.kind === "user" ? touchedUsers : touchedGroups, usage);
+    enter(partition, usage.kind === "user" ? users : groups, usage);
   }
 }
 

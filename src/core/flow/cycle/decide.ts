@@ -1,6 +1,5 @@
 import type { PartitionEntry } from "../../index/entries.js";
 import { fileMoved } from "../../index/file-application.js";
-import { openDoors } from "../../index/scarcity.js";
 import type { View } from "../../ledger/view.js";
 import type { Decision } from "./decision.js";
 import { ringAlarms } from "./ring-alarms.js";
@@ -24,7 +23,7 @@ export function decide(view: View, partition: PartitionEntry): Decision | undefi
   }
   // Also when there is nothing to do: who has left is remembered until then.
   fileMoved(partition);
-  openDoors(partition);
+  partition.waiting.requeue();
   if (!canSchedule(partition)) return undefined;
   for (const stage of stages) {
     const decision = stage(view, partition);

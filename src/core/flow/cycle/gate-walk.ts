@@ -50,8 +50,8 @@ export class GateWalk {
     this.dismissNever();
     leaf.gate.close();
     for (const stop of this.stops) waitAt(this.partition, leaf.gate, stop);
-    if (keeper.holdsBack) this.partition.reachDoor.wait(leaf.gate, 0);
-    if (this.wouldKeep) this.partition.claimDoor.wait(leaf.gate, 0);
+    if (keeper.holdsBack) this.partition.waiting.forSmallerCluster.wait(leaf.gate, 0);
+    if (this.wouldKeep) this.partition.waiting.forUnreservedNode.wait(leaf.gate, 0);
     return undefined;
   }
 
@@ -71,7 +71,7 @@ export class GateWalk {
   private dismissNever(): void {
     for (const line of this.keeper.never) {
       line.leave();
-      this.partition.neverDoor.wait(line, 0);
+      this.partition.waiting.forClusterChange.wait(line, 0);
     }
   }
 }

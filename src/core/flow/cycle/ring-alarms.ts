@@ -7,7 +7,7 @@ import { giveUpClaim } from "../../ledger/claims.js";
 import { touchApplication, type View } from "../../ledger/view.js";
 
 /** Lets those be tried again whose time has come. */
-export function ringAlarms(view: View, { alarms, paused }: PartitionEntry): void {
+export function ringAlarms(view: View, { waiting: { alarms, paused } }: PartitionEntry): void {
   for (let { first: app } = paused; isOver(app, view.now); { first: app } = paused) endPause(app);
   for (let due = alarms.due(view.now); due.length > 0; due = alarms.due(view.now)) {
     for (const ask of due) ring(view, ask);
@@ -30,7 +30,7 @@ function ring(view: View, ask: MemberEntry): void {
     giveUpClaim(view, ask.claim);
     return;
   }
-  const { alarms, claimDoor } = ask.app.partition;
+  const { alarms, forUnreservedNode } = ask.app.partition.waiting;
   alarms.clear(ask);
   const isListed = ask.bundle !== null;
   delist(ask);
@@ -38,5 +38,5 @@ function ring(view: View, ask: MemberEntry): void {
   if (isListed) enlist(ask);
   noteApplication(ask.app);
   // The host may accept it where it has refused those who wait already.
-  claimDoor.open(0);
+  forUnreservedNode.open(0);
 }

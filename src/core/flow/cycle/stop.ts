@@ -2,7 +2,7 @@ import { unreachable } from "../../base/fail.js";
 import type { Heeds, Waiter } from "../../index/door.js";
 import type { ApplicationEntry, PartitionEntry } from "../../index/entries.js";
 import type { Line } from "../../index/line.js";
-import { doorAt, doorToNodes } from "../../index/scarcity.js";
+import { doorAt } from "../../index/scarcity.js";
 import type { Shortage } from "../../ledger/accounts.js";
 import type { NodeID } from "../../model/node/node.js";
 import type { Size } from "../../model/resources/amounts.js";
@@ -49,20 +49,20 @@ export function waitAt(partition: PartitionEntry, waiter: Waiter, stop: Stop): v
     case "nodes": {
       const scarcest = partition.nodeIndex.scarcestOf(stop.size);
       const need = stop.size.amounts[stop.size.types.indexOf(scarcest)] ?? 0;
-      doorToNodes(partition, scarcest).wait(waiter, need, stop.size);
+      partition.waiting.forResource(scarcest).wait(waiter, need, stop.size);
       return;
     }
     case "gang":
       // It waits with the one that holds it back.
       return;
     case "unknown-node":
-      partition.arrivalDoor.wait(waiter, 0);
+      partition.waiting.forNewNode.wait(waiter, 0);
       return;
     case "order":
-      partition.orderDoor.wait(waiter, 0);
+      partition.waiting.forAnyNodeChange.wait(waiter, 0);
       return;
     case "host":
-      partition.hostDoor.wait(waiter, 0, null, stop.heeds);
+      partition.waiting.forHost.wait(waiter, 0, null, stop.heeds);
       return;
     default:
       unreachable(stop);

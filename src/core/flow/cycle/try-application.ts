@@ -35,7 +35,7 @@ export function tryApplication(
   }
   line.leave();
   for (const stop of stops.values()) waitAt(partition, line, stop);
-  partition.claimDoor.wait(line, 0);
+  partition.waiting.forUnreservedNode.wait(line, 0);
   return undefined;
 }
 

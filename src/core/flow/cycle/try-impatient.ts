@@ -126,11 +126,11 @@ function waitForReach(
   waiter: Waiter,
   gangs: Iterable<ApplicationEntry>,
 ): void {
-  partition.neverDoor.wait(waiter, 0);
+  partition.waiting.forClusterChange.wait(waiter, 0);
   if (!hasHostSay(view)) return;
   const asks = [...gangs].flatMap(placeholdersOf).flatMap((bundle) => [...bundle.asks]);
   const heeds = anyOf(asks.map((ask) => termsOf(view, ask)));
-  partition.hostDoor.wait(waiter, 0, null, heeds);
+  partition.waiting.forHost.wait(waiter, 0, null, heeds);
 }
 
 /** What is kept for a gang is there for it. */

@@ -47,7 +47,7 @@ function tryLeaf(view: View, partition: PartitionEntry, leaf: QueueEntry): Decis
       continue;
     }
     stopLine(partition, line, outcome);
-    if (mayKeepLater(ask, outcome)) partition.claimDoor.wait(line, 0);
+    if (mayKeepLater(ask, outcome)) partition.waiting.forUnreservedNode.wait(line, 0);
   }
   return gate?.tryBefore(undefined);
 }
@@ -78,7 +78,7 @@ function waitsLike(ask: MemberEntry, terms: Terms): boolean {
 function setApart(partition: PartitionEntry, ask: MemberEntry, { key }: Terms): void {
   if (key === undefined || ask.shape.placeholder) {
     delist(ask);
-    partition.refused.push(ask);
+    partition.waiting.refused.push(ask);
   } else sortBy(key, ask);
   noteApplication(ask.app);
   fileMoved(partition);

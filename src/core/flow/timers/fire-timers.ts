@@ -42,7 +42,8 @@ export function fireTimers(
  */
 export function nextDueAt(view: View): Millis | null {
   let next = nextDue(view)?.timer.dueAt ?? Number.POSITIVE_INFINITY;
-  for (const { alarms, paused, search } of view.partitions) {
+  for (const { waiting, search } of view.partitions) {
+    const { alarms, paused } = waiting;
     const pause = endOfPause(paused, view.now);
     next = Math.min(next, pause, alarms.nextAfter(view.now), search.nextAfter(view.now));
   }
