@@ -344,7 +344,7 @@ export interface PartitionEntry {
   readonly search: Search;
   readonly waiting: WaitingAsks;
   /** Whether gangs of a kind would fit if nothing stood on the nodes. */
-  readonly couldFit: Map<string, boolean>;
+  couldFit: Map<string, boolean>;
   /** The gang that has waited longest, and what is kept for it; and all that have waited long. */
   gangClaim: GangClaim | null;
   readonly impatient: Impatient;

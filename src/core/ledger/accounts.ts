@@ -1,17 +1,7 @@
 import { isBeforeGate, isBuilding } from "../index/course.js";
-import type { Account, ApplicationEntry, MemberEntry, NodeEntry } from "../index/entries.js";
-import type { NodeIndex } from "../index/node-index.js";
+import type { Account, ApplicationEntry, MemberEntry } from "../index/entries.js";
 import { ceilingOf, easeAccounts, roomAt, type Scarce } from "../index/scarcity.js";
-import { enterNode, leaveNode } from "../index/sites.js";
-import {
-  type Amounts,
-  addTo,
-  isEmpty,
-  listOf,
-  type Sum,
-  shift,
-  takeFrom,
-} from "../model/resources/amounts.js";
+import { type Amounts, isEmpty, listOf, type Sum, shift } from "../model/resources/amounts.js";
 import { hasTimer } from "./timers.js";
 
 /** What an account has too little of. */
@@ -186,49 +176,4 @@ function owedBy(app: ApplicationEntry): Amounts {
   });
   const isOwed = missing.length > 0 && hasTimer(app.partition, "placeholder", app.submission.id);
   return isOwed ? missing : [];
-}
-
-/**
- * Room that is taken or freed on trial while a plan is made, and set right before anything is
- * written.
- */
-export class Trial {
-  private readonly moves: { member: MemberEntry; node: NodeEntry; isHeld: boolean }[] = [];
-
-  constructor(private readonly index: NodeIndex<NodeEntry>) {}
-
-  /** Takes the room of an ask on a node, where it counts as a neighbour from now on. */
-  hold(member: MemberEntry, node: NodeEntry): void {
-    this.moves.push({ member, node, isHeld: true });
-    this.enter(member, node);
-  }
-
-  /** Frees the room of a member that stands on a node. */
-  free(member: MemberEntry, node: NodeEntry): void {
-    this.moves.push({ member, node, isHeld: false });
-    this.leave(member, node);
-  }
-
-  /** Undoes all that, latest first. */
-  rewind(): void {
-    for (let last = this.moves.pop(); last !== undefined; last = this.moves.pop()) {
-      if (last.isHeld) this.leave(last.member, last.node);
-      else this.enter(last.member, last.node);
-    }
-  }
-
-  private enter(member: MemberEntry, node: NodeEntry): void {
-    enterNode(member, node);
-    this.shift(member, node, addTo);
-  }
-
-  private leave(member: MemberEntry, node: NodeEntry): void {
-    leaveNode(member, node);
-    this.shift(member, node, takeFrom);
-  }
-
-  private shift({ size }: MemberEntry, node: NodeEntry, change: typeof addTo): void {
-    change(node.allocated, size);
-    this.index.refresh(node);
-  }
 }

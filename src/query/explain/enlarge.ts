@@ -2,7 +2,7 @@ import type { MemberEntry } from "../../core/index/entries.js";
 import { ceilingOf, roomAt } from "../../core/index/scarcity.js";
 import { accountName } from "../../core/index/usage.js";
 import type { Shortage } from "../../core/ledger/accounts.js";
-import { type Relief, withRelief } from "../../core/ledger/relief.js";
+import { type Transaction, tentatively } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
 import {
   amountOf,
@@ -21,14 +21,14 @@ const mostChanges = 16;
  * that does not help.
  */
 export function enlarge(view: View, ask: MemberEntry): readonly Change[] | undefined {
-  return withRelief(view, ask.app, (relief) => {
+  return tentatively(ask.app.partition, (transaction) => {
     const changes: Change[] = [];
     for (let stop = attempt(view, ask); stop !== undefined; stop = attempt(view, ask)) {
       if (changes.length === mostChanges) return undefined;
       const change =
         stop.at === "account" && !stop.account.isCluster
-          ? raise(view, ask, relief, stop)
-          : growCluster(view, ask, relief);
+          ? raise(view, ask, transaction, stop)
+          : growCluster(view, ask, transaction);
       if (change === undefined) return undefined;
       changes.push(change);
     }
@@ -39,30 +39,35 @@ export function enlarge(view: View, ask: MemberEntry): readonly Change[] | undef
 function raise(
   view: View,
   ask: MemberEntry,
-  relief: Relief,
+  transaction: Transaction,
   { account, what, need }: Shortage,
 ): Change | undefined {
   const at = accountName(account);
   if (what === "place") {
     const to = account.placesTaken + need;
-    relief.raise(account, what, need - roomAt(account, what));
+    transaction.set(account, "placesTaken", account.maxApplications - need);
     return Object.freeze({ kind: "raise-max-applications", at, to });
   }
   if (typeof what !== "number") return undefined;
   const owed = isWithGang(ask) ? (account.owed[what] ?? 0) : 0;
   const by = need - roomAt(account, what) + owed;
-  relief.raise(account, what, by);
+  transaction.charge(account.allocated, { types: [what], amounts: [by] }, -1);
   const to = ceilingOf(account, what) + by;
   return Object.freeze({ kind: "raise-max", at, resource: view.names.nameOf(what), by, to });
 }
 
 /** The fewest new nodes that do, each as large as one member needs. */
-function growCluster(view: View, ask: MemberEntry, relief: Relief): Change | undefined {
+function growCluster(view: View, ask: MemberEntry, transaction: Transaction): Change | undefined {
   const { requiredNode } = ask.shape;
   if (requiredNode !== null) return undefined;
   const shape = shapeFor(ask);
+  const checkpoint = transaction.checkpoint();
+  const addNodes = (count: number): void => {
+    transaction.rollback(checkpoint);
+    for (let i = 0; i < count; i++) transaction.addNode(view.names, shape);
+  };
   const isEnough = (count: number) => {
-    relief.addNodes(count, shape);
+    addNodes(count);
     return attempt(view, ask) === undefined;
   };
   let high = isWithGang(ask) ? ask.app.pendingPlaceholders : 1;
@@ -76,7 +81,7 @@ function growCluster(view: View, ask: MemberEntry, relief: Relief): Change | und
     if (isEnough(middle)) high = middle;
     else low = middle;
   }
-  relief.addNodes(high, shape);
+  addNodes(high);
   return Object.freeze({ kind: "add-nodes", count: high, shape });
 }
 

@@ -10,7 +10,7 @@ import { isOpen } from "../../core/index/node-index.js";
 import { freeOn, roomAt } from "../../core/index/scarcity.js";
 import type { Shortage } from "../../core/ledger/accounts.js";
 import { takesPlace } from "../../core/ledger/count-state.js";
-import { withRelief } from "../../core/ledger/relief.js";
+import { tentatively } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
 import { isEmpty } from "../../core/model/resources/amounts.js";
 import { askGateFor } from "../obstacles/find-obstacle.js";
@@ -39,8 +39,8 @@ export function findEnding(
     ascending(({ submission }) => submission.id),
   );
   const isEnough = (other: ApplicationEntry) =>
-    withRelief(view, ask.app, (relief) => {
-      relief.end(other);
+    tentatively(ask.app.partition, (transaction) => {
+      transaction.endApplication(other);
       return attempt(view, ask) === undefined;
     });
   return likelyOnes(ask, stop, type, holders, smallest).slice(0, mostTries).find(isEnough);

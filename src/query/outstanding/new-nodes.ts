@@ -2,8 +2,7 @@ import { pickNode } from "../../core/flow/member/pick-node.js";
 import { termsOf } from "../../core/flow/member/terms.js";
 import type { MemberEntry, NodeEntry, PartitionEntry } from "../../core/index/entries.js";
 import { couldHold } from "../../core/index/scarcity.js";
-import { Trial } from "../../core/ledger/accounts.js";
-import { TrialNodes } from "../../core/ledger/trial-nodes.js";
+import { Transaction } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Amounts } from "../../core/model/resources/amounts.js";
 import type { Resources } from "../../core/model/resources/resources.js";
@@ -21,8 +20,7 @@ export interface NodeShape {
  * it was after `rewind`.
  */
 export class NewNodes {
-  private readonly trials: Trial[] = [];
-  private readonly nodes: TrialNodes;
+  private readonly transaction: Transaction;
   private readonly names: string[] = [];
   private readonly shapes: readonly { readonly shape: NodeShape; readonly total: Amounts }[];
 
@@ -34,24 +32,22 @@ export class NewNodes {
     this.shapes = shapes.map((shape) => {
       return { shape, total: view.names.amountsOf(shape.resources) };
     });
-    this.nodes = new TrialNodes(view, partition);
+    this.transaction = new Transaction(partition);
   }
 
   /** Finds a place for all of some asks, or for none. */
   place(asks: readonly MemberEntry[]): boolean {
-    const trial = new Trial(this.partition.nodeIndex);
-    const before = this.nodes.added.length;
+    const checkpoint = this.transaction.checkpoint();
+    const before = this.names.length;
     const isPlaced = asks.every((ask) => {
       const node = this.findNode(ask);
-      if (node !== undefined) trial.hold(ask, node);
+      if (node !== undefined) this.transaction.allocate(ask, node);
       return node !== undefined;
     });
-    if (isPlaced) this.trials.push(trial);
-    else {
-      trial.rewind();
-      while (this.nodes.added.length > before) this.drop();
-    }
-    return isPlaced;
+    if (isPlaced) return true;
+    this.transaction.rollback(checkpoint);
+    this.names.length = before;
+    return false;
   }
 
   /** How many new nodes that took, by the name of their shape. */
@@ -63,10 +59,7 @@ export class NewNodes {
 
   /** Sets the nodes right. */
   rewind(): void {
-    for (let trial = this.trials.pop(); trial !== undefined; trial = this.trials.pop()) {
-      trial.rewind();
-    }
-    while (this.nodes.added.length > 0) this.drop();
+    this.transaction.rollback();
   }
 
   private findNode(ask: MemberEntry): NodeEntry | undefined {
@@ -75,16 +68,13 @@ export class NewNodes {
     if (known !== undefined) return known;
     for (const { shape, total } of this.shapes) {
       if (!couldHold({ total, occupied: [] }, ask.size)) continue;
-      const node = this.nodes.add(shape.resources, shape.attributes);
+      const checkpoint = this.transaction.checkpoint();
+      const node = this.transaction.addNode(this.view.names, shape.resources, shape.attributes);
       this.names.push(shape.name);
       if (termsOf(this.view, ask).refuse(node) === undefined) return node;
-      this.drop();
+      this.transaction.rollback(checkpoint);
+      this.names.pop();
     }
     return undefined;
-  }
-
-  private drop(): void {
-    this.nodes.drop();
-    this.names.pop();
   }
 }

@@ -1,3 +1,4 @@
+import { must } from "../../base/fail.js";
 import { descending, inOrder } from "../../base/order.js";
 import { memberOrder, placeholdersOf } from "../../index/bundle.js";
 import type {
@@ -9,7 +10,7 @@ import type {
 } from "../../index/entries.js";
 import { NodeIndex } from "../../index/node-index.js";
 import { freeOn } from "../../index/scarcity.js";
-import { Trial } from "../../ledger/accounts.js";
+import { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import type { Amounts, Size } from "../../model/resources/amounts.js";
 import { leftOver, shareOf } from "../../policy/node-order/packing.js";
@@ -136,15 +137,15 @@ function placeEach(
   asks: readonly MemberEntry[],
   find: (ask: MemberEntry) => NodeEntry | undefined,
 ): readonly Placement[] | undefined {
-  const trial = new Trial(nodes);
+  const trial = new Transaction(must(asks[0], "a gang has asks").app.partition, nodes);
   const placements: Placement[] = [];
   for (const ask of asks) {
     const node = find(ask);
     if (node === undefined) break;
-    trial.hold(ask, node);
+    trial.allocate(ask, node);
     placements.push({ ask, node });
   }
-  trial.rewind();
+  trial.rollback();
   return placements.length === asks.length ? placements : undefined;
 }
 

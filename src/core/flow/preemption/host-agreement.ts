@@ -1,7 +1,7 @@
 import type { MemberEntry } from "../../index/entries.js";
 import { askedMember } from "../../index/sites.js";
-import { Trial } from "../../ledger/accounts.js";
 import { nodeRow } from "../../ledger/rows.js";
+import { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { anyNode, termsOf } from "../member/terms.js";
 import type { Site } from "./find-site.js";
@@ -32,18 +32,18 @@ export function agreeWithHost(view: View, ask: MemberEntry, site: Site): Site | 
 function emptyUntilAccepted(view: View, ask: MemberEntry, site: Site): Site | undefined {
   const { node, victims } = site;
   const all = [...victims, ...site.spare];
-  const trial = new Trial(ask.app.partition.nodeIndex);
-  for (const victim of victims) trial.free(victim, node);
+  const transaction = new Transaction(ask.app.partition);
+  for (const victim of victims) transaction.evict(victim);
   const isRefused = () => termsOf(view, ask).refuse(node) !== undefined;
   let count = victims.length;
   let refused = isRefused();
   for (const member of site.spare) {
     if (!refused) break;
-    trial.free(member, node);
+    transaction.evict(member);
     count += 1;
     refused = isRefused();
   }
-  trial.rewind();
+  transaction.rollback();
   return refused ? undefined : agreed(site, all, count);
 }
 

@@ -1,0 +1,151 @@
+import { must } from "../base/fail.js";
+import { emptyTable } from "../base/table.js";
+import type { ApplicationEntry, MemberEntry, NodeEntry, PartitionEntry } from "../index/entries.js";
+import { queuesUp } from "../index/find-up.js";
+import { newNode } from "../index/new-entries.js";
+import type { NodeIndex } from "../index/node-index.js";
+import { enterNode, leaveNode } from "../index/sites.js";
+import {
+  type Amounts,
+  listOf,
+  type Sum,
+  shift,
+  type TypeNames,
+} from "../model/resources/amounts.js";
+import type { Resources } from "../model/resources/resources.js";
+import { takesPlace } from "./count-state.js";
+
+/** Answers a question on tentative changes to a partition, and rolls them back. */
+export function tentatively<Answer>(
+  partition: PartitionEntry,
+  answer: (transaction: Transaction) => Answer,
+): Answer {
+  const transaction = new Transaction(partition);
+  const found = answer(transaction);
+  transaction.rollback();
+  return found;
+}
+
+/**
+ * Tentative changes to nodes, quotas and guarantees. They are made on the index itself, so every
+ * check and the host see them, and they are always rolled back before a decision is applied.
+ */
+export class Transaction {
+  private readonly undo: (() => void)[] = [];
+  private lastNodeNumber = 0;
+
+  /** @param nodes  the nodes of the partition, or copies of them, which the host does not see */
+  constructor(
+    readonly partition: PartitionEntry,
+    readonly nodes: NodeIndex<NodeEntry> = partition.nodeIndex,
+  ) {}
+
+  checkpoint(): number {
+    return this.undo.length;
+  }
+
+  /** Undoes the changes since a checkpoint, by default all of them. */
+  rollback(checkpoint = 0): void {
+    while (this.undo.length > checkpoint) this.undo.pop()?.();
+  }
+
+  /** Puts a member on a node. Quotas are checked per job, so `charge` is separate. */
+  allocate(member: MemberEntry, node: NodeEntry): void {
+    this.move(member, node, 1);
+    this.undo.push(() => this.move(member, node, -1));
+  }
+
+  /** Takes a member off a node, and leaves its quotas charged. */
+  deallocate(member: MemberEntry, node: NodeEntry): void {
+    this.move(member, node, -1);
+    this.undo.push(() => this.move(member, node, 1));
+  }
+
+  /** Takes an allocation off its node and out of its quotas. */
+  evict(member: MemberEntry): void {
+    this.count(member, -1);
+    this.undo.push(() => this.count(member, 1));
+  }
+
+  /** Puts an evicted allocation back, and keeps the changes made since. */
+  restore(member: MemberEntry): void {
+    this.count(member, 1);
+    this.undo.push(() => this.count(member, -1));
+  }
+
+  /** Adds a sum to totals, or subtracts it. */
+  charge(totals: Amounts, sum: Sum, sign: 1 | -1): void {
+    add(totals, sum, sign);
+    this.undo.push(() => add(totals, sum, -sign));
+  }
+
+  /** Sets a field of an entry. */
+  set<Entry, Field extends keyof Entry>(entry: Entry, field: Field, value: Entry[Field]): void {
+    const before = entry[field];
+    entry[field] = value;
+    this.undo.push(() => {
+      entry[field] = before;
+    });
+  }
+
+  /** Removes an application from its nodes, quotas and application slots. */
+  endApplication(app: ApplicationEntry): void {
+    for (const member of app.members.values()) if (member.place === "allocated") this.evict(member);
+    for (const account of app.accounts) {
+      this.charge(account.owed, listOf(app.owed), -1);
+      const isCounted = account.kind === "queue" ? takesPlace(app) : app.life.counted;
+      if (isCounted) this.set(account, "placesTaken", account.placesTaken - 1);
+    }
+    if (app.life.state === "Starting") this.set(app.queue, "starting", app.queue.starting - 1);
+  }
+
+  /** Adds an empty node under an unused id. */
+  addNode(
+    names: TypeNames,
+    total: Resources,
+    attributes: Readonly<Record<string, string>> = {},
+  ): NodeEntry {
+    const { partition } = this;
+    do this.lastNodeNumber += 1;
+    while (partition.nodes.has(`new-${this.lastNodeNumber}`));
+    const id = `new-${this.lastNodeNumber}`;
+    const node = newNode(names, {
+      id,
+      attributes,
+      total,
+      foreign: emptyTable(),
+      schedulable: true,
+    });
+    this.charge(partition.total, names.sizeOf(total), 1);
+    this.set(partition, "couldFit", new Map());
+    partition.nodes.set(id, node);
+    this.nodes.insert(node);
+    partition.sites = null;
+    this.undo.push(() => {
+      partition.nodes.delete(id);
+      this.nodes.remove(node);
+      partition.sites = null;
+    });
+    return node;
+  }
+
+  private count(member: MemberEntry, sign: 1 | -1): void {
+    const { app, node, size, released } = member;
+    this.move(member, must(node ?? undefined, "an allocation has a node"), sign);
+    for (const account of app.accounts) add(account.allocated, size, sign);
+    if (released !== "PREEMPTED_BY_SCHEDULER") return;
+    for (const queue of queuesUp(app.queue)) add(queue.preempting, size, sign);
+  }
+
+  private move(member: MemberEntry, node: NodeEntry, sign: 1 | -1): void {
+    add(node.allocated, member.size, sign);
+    this.nodes.refresh(node);
+
+    if (sign > 0) enterNode(member, node);
+    else leaveNode(member, node);
+  }
+}
+
+function add(totals: Amounts, { types, amounts }: Sum, sign: number): void {
+  for (let i = 0; i < types.length; i++) shift(totals, types[i] ?? 0, sign * (amounts[i] ?? 0));
+}
