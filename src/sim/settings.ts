@@ -2,32 +2,32 @@ import type { Millis } from "../core/base/time.js";
 import type { Choices, ProfileName } from "../core/model/profile/profile.js";
 import type { Span } from "./random.js";
 
-/** How a run goes, apart from its workload. */
+/** The settings of a simulation, apart from its workload. */
 export interface SimulationSettings {
   readonly profile: ProfileName;
-  /** Null: `fit`, or `quota` where an autoscaler makes the room. */
+  /** Null: `fit`, or `quota` with an autoscaler. */
   readonly startGate: Choices["startGate"] | null;
   readonly seed: number;
-  /** How long a deleted pod takes to be gone, in ms; drawn for each. */
+  /** The termination delay of a deleted pod in ms, drawn per pod. */
   readonly confirmDelay: Span;
-  /** How long the real members of a complete gang take to be made, in ms; drawn for each. */
+  /** The delay in ms between placing a gang's placeholders and creating its members. */
   readonly createDelay: Span;
-  /** How long an owner waits before a gang that has timed out is submitted again, in ms. */
+  /** The backoff in ms before a gang that timed out or lost a member is resubmitted. */
   readonly backOff: Span;
-  /** How often a job is submitted at most; its owner gives up after that. */
+  /** The maximum number of submissions per job. */
   readonly maxAttempts: number;
-  /** Placeholder time-out of the jobs that name none; null: the default of the core. */
+  /** The placeholder timeout of jobs without their own; null: the core's default. */
   readonly placeholderTimeoutMs: Millis | null;
-  /** The part of all members, from 0 to 1, that fail somewhere on their way. */
+  /** The probability that a member fails while it runs. */
   readonly memberFailures: number;
-  /** The part of all confirmations, from 0 to 1, that get lost and come a minute later. */
+  /** The probability that a release confirmation is lost and resent a minute later. */
   readonly lostConfirmations: number;
 }
 
 const second = 1000;
 const minute = 60 * second;
 
-/** The settings of a run that names none. */
+/** The default settings. */
 export const defaultSettings: SimulationSettings = Object.freeze({
   profile: "classic",
   startGate: null,

@@ -16,7 +16,7 @@ import {
 export interface NodePlan {
   readonly id: string;
   readonly capacity: Resources;
-  /** Labels, of which the constraints of members speak. Absent: none. */
+  /** Node labels, for constraints and topology. Absent: none. */
   readonly attributes?: Readonly<Record<string, string>>;
 }
 
@@ -30,9 +30,9 @@ export interface MemberSeen {
 
 /** Members of one size that run equally long. */
 export interface MemberPlan extends MemberSeen {
-  /** Of a gang it counts from the moment at which every member of the job runs. */
+  /** The run time. In a gang it starts when all members are placed. */
   readonly runsForMs: Millis;
-  /** Where members may stand, as `podTags` of `ganger/constraints` says it. Absent: anywhere. */
+  /** Placement constraints, from `podTags` of `ganger/constraints`. Absent: none. */
   readonly tags?: Readonly<Record<string, string>>;
 }
 
@@ -40,28 +40,22 @@ export interface MemberPlan extends MemberSeen {
 export interface JobSeen {
   /** Also the application's id. */
   readonly id: string;
-  /** The path that is asked for; empty: none, and the placement rules decide. */
+  /** The requested queue; if empty, the placement rules decide. */
   readonly queue: string;
   readonly user: string;
   readonly submitAt: Millis;
-  /**
-   * Whether all members start together, their room held by placeholders until the last of them has
-   * some. Otherwise each is a task of its own: it runs as soon as there is room for it.
-   */
+  /** Whether all members start together. Otherwise each is an independent task. */
   readonly gang: boolean;
   readonly groups: readonly MemberSeen[];
 }
 
-/**
- * What an owner wants to be run: one application, submitted until it is done. Its id is unique, and
- * the last key of the queue's order.
- */
+/** A job to simulate: one application, resubmitted until it is done. Its id is unique. */
 export interface Job extends JobSeen {
   /** Groups of the user. Absent: none. */
   readonly userGroups?: readonly string[];
   /** Tags of the application, for placement rules and namespace quotas. Absent: none. */
   readonly tags?: Readonly<Record<string, string>>;
-  /** Larger goes first. Absent: 0. */
+  /** Higher is scheduled first. Absent: 0. */
   readonly priority?: number;
   /** The declared run-time limit, a positive integer. A logged job may run longer. */
   readonly runTimeLimitMs?: Millis;
@@ -70,21 +64,21 @@ export interface Job extends JobSeen {
   /** Absent: it waits for no other job. */
   readonly after?: Precedence;
   readonly groups: readonly MemberPlan[];
-  /** Null: what the settings say. */
+  /** Null: the value in the settings. */
   readonly placeholderTimeoutMs: Millis | null;
-  /** Heeded by the modern profile alone. */
+  /** Ignored by the `classic` profile. */
   readonly style: GangStyle;
 }
 
-/** A job is not submitted before others are over, however they ended. */
+/** Dependencies: the job is submitted after these jobs have ended, whatever their outcome. */
 export interface Precedence {
   /** Ids of jobs of the same workload. */
   readonly jobs: readonly string[];
-  /** How long their owner thinks after the last of them, before this one is submitted. */
+  /** The think time between the end of the last of them and the submission. */
   readonly thinkMs: Millis;
 }
 
-/** A node is lost, with all that stands on it. */
+/** A node failure, which loses all pods on the node. */
 export interface NodeFault {
   readonly nodeID: string;
   readonly at: Millis;
@@ -92,21 +86,21 @@ export interface NodeFault {
   readonly backAfterMs: Millis | null;
 }
 
-/** Adds nodes of one kind while members wait for room, and takes away those that idle. */
+/** An autoscaler for one node group: adds nodes for pending members and removes idle ones. */
 export interface Autoscaler {
   /** The nodes are called `name-1`, `name-2`, ... */
   readonly name: string;
   readonly capacity: Resources;
   readonly attributes?: Readonly<Record<string, string>>;
-  /** How many there may be at once. */
+  /** The maximum number of nodes. */
   readonly most: number;
   /** From the decision to add a node until it can be used. */
   readonly startUpMs: Millis;
-  /** An empty node is taken away after so long. */
+  /** An empty node is removed after this time. */
   readonly idleMs: Millis;
 }
 
-/** All that happens to a cluster from outside, as plain data. */
+/** The input of a simulation as plain data: queues, nodes, jobs and failures. */
 export interface Workload {
   readonly name: string;
   readonly config: SchedulerConfig;
@@ -124,15 +118,15 @@ export interface Workload {
   /** Absent: the cluster keeps its size. */
   readonly autoscaler?: Autoscaler;
   /**
-   * A type that nodes have in whole devices of a thousand each, such as GPUs that can be shared:
-   * who wants less gets it from one device. Absent: amounts are all that counts.
+   * A resource that nodes have in devices of 1000 units, such as shared GPUs. A smaller request
+   * must fit on one device. Absent: only totals count.
    */
   readonly devices?: ResourceType;
 }
 
 /**
- * What one workload may have in all: a slip of the pen must not fill the memory. The members of a
- * log are counted apart, as it has a line for each job.
+ * Size limits of a workload, so that a typo cannot exhaust memory. Logs have a separate limit on
+ * members.
  */
 export const atMostInAll = Object.freeze({ nodes: 100_000, members: 1_000_000 });
 
@@ -156,12 +150,12 @@ export function capacityOf(workload: Workload): Quantity {
   return workload.nodes.reduce((sum, node) => sum + amountOf(node.capacity, workload.resource), 0);
 }
 
-/** How many of the resource of a workload people call one. */
+/** Base units per displayed unit of the workload's resource. */
 export function unitOf({ resource, devices }: Pick<Workload, "resource" | "devices">): number {
   return resource === "vcore" || resource === devices ? 1000 : 1;
 }
 
-/** So many times an amount of each type. */
+/** Multiplies each amount by `count`. */
 export function times(size: Resources, count: number): Resources {
   return resourcesOf(typesOf(size).map((type) => [type, amountOf(size, type) * count]));
 }

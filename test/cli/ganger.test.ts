@@ -125,9 +125,7 @@ describe("what is not done ends with the exit code 1 and a reason", () => {
     expect(code).toBe(1);
     expect(stdout).toContain("4 done, 3 rejected, 1 unfinished\n");
     expect(stdout).toMatch(/^ +first rejected: g-1: PLACEHOLDER_ASK_OVER_QUOTA/m);
-    expect(stdout).toMatch(
-      /^ +first unfinished: two: there was never room for 1 of its 1 members$/m,
-    );
+    expect(stdout).toMatch(/^ +first unfinished: two: members that were never placed: 1 of 1$/m);
   });
 
   test("as JSON", () => {

@@ -7,18 +7,18 @@ import type { Autoscaler as Plan } from "../workload.js";
 import type { Cluster } from "./cluster.js";
 import type { World } from "./world.js";
 
-/** How long it gathers what happens before it looks, as those of the field do. */
-const gatherMs = 10_000;
+/** The delay between a change and the next scan. */
+const scanDelayMs = 10_000;
 
-/** How often in a row it brings nodes of which nothing comes: some gangs are too large for it. */
-const mostVainRounds = 10;
+/** Consecutive scale-ups without effect before it pauses; some gangs exceed its maximum. */
+const maxUselessScaleUps = 10;
 
-/** Adds nodes where the scheduler says that they would help, and takes away those that idle. */
+/** Adds the nodes that `outstanding` asks for, and removes idle ones. */
 export class Autoscaler {
-  private lookAt: Millis | null = null;
+  private scanAt: Millis | null = null;
   private starting = 0;
   private started = 0;
-  private vainRounds = 0;
+  private uselessScaleUps = 0;
   private readonly nodes = new Set<string>();
 
   constructor(
@@ -29,36 +29,36 @@ export class Autoscaler {
     private readonly callbacks: HostCallbacks,
   ) {}
 
-  /** Where something has happened, it will look. */
+  /** Schedules a scan if the response has effects. */
   notice({ effects }: Pick<UpdateResponse, "effects">): void {
     if (effects.length === 0) return;
     const isOwnNode = (effect: (typeof effects)[number]) =>
       effect.kind === "acceptedNode" && this.nodes.has(effect.nodeID);
-    if (!effects.every(isOwnNode)) this.vainRounds = 0;
-    this.planLook(this.world.now + gatherMs);
+    if (!effects.every(isOwnNode)) this.uselessScaleUps = 0;
+    this.scheduleScan(this.world.now + scanDelayMs);
   }
 
-  private planLook(at: Millis): void {
-    if (this.lookAt !== null && this.lookAt <= at) return;
-    this.lookAt = at;
-    this.world.plan(at, () => {
-      if (this.lookAt !== at) return;
-      this.lookAt = null;
+  private scheduleScan(at: Millis): void {
+    if (this.scanAt !== null && this.scanAt <= at) return;
+    this.scanAt = at;
+    this.world.schedule(at, () => {
+      if (this.scanAt !== at) return;
+      this.scanAt = null;
       this.grow();
       this.shrink();
     });
   }
 
   private grow(): void {
-    if (this.vainRounds === mostVainRounds) return;
+    if (this.uselessScaleUps === maxUselessScaleUps) return;
     const { name, capacity, attributes = {}, most, startUpMs } = this.plan;
     const shapes = [{ name, resources: capacity, attributes }];
     const { nodes } = outstanding(this.stateOf(), shapes, this.callbacks);
     const wanted = nodes.reduce((sum, { count }) => sum + count, 0);
     const end = Math.min(wanted, most - this.nodes.size);
-    if (this.starting < end) this.vainRounds += 1;
+    if (this.starting < end) this.uselessScaleUps += 1;
     for (; this.starting < end; this.starting += 1) {
-      this.world.plan(this.world.now + startUpMs, () => this.add());
+      this.world.schedule(this.world.now + startUpMs, () => this.add());
     }
   }
 
@@ -76,7 +76,7 @@ export class Autoscaler {
     for (const id of this.nodes) {
       const since = this.cluster.emptySince(id);
       if (since === null) continue;
-      if (since + idleMs > this.world.now) this.planLook(since + idleMs);
+      if (since + idleMs > this.world.now) this.scheduleScan(since + idleMs);
       else {
         this.nodes.delete(id);
         this.cluster.remove(id);

@@ -3,13 +3,13 @@ import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Workload } from "../workload.js";
 
 /**
- * What holds the scheduler to the constraints and the devices of a workload; nothing where it has
- * neither. Make it once for each run.
+ * The host callbacks that enforce a workload's constraints and shared devices. They cache, so
+ * create them once per run.
  */
 export function callbacksFor({ devices, jobs }: Workload): HostCallbacks {
-  const isPicky = jobs.some(({ groups }) => groups.some(({ tags }) => tags !== undefined));
+  const hasConstraints = jobs.some(({ groups }) => groups.some(({ tags }) => tags !== undefined));
   const hosts = [
-    ...(isPicky ? [constraintsHost()] : []),
+    ...(hasConstraints ? [constraintsHost()] : []),
     ...(devices === undefined ? [] : [sharedDevices(devices)]),
   ];
   return hosts.length === 0 ? {} : joinHosts(...hosts);

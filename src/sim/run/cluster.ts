@@ -14,20 +14,17 @@ import { Meter } from "./meter.js";
 import { createNode, removeNode } from "./requests.js";
 import type { World } from "./world.js";
 
-/** A machine that is there. */
+/** A node of the cluster. */
 interface Machine {
   readonly plan: NodePlan;
-  /** What stands on it, in pods and in all. */
+  /** The number of its pods, and their resources. */
   pods: number;
   used: Resources;
-  /** Counts while nothing stands there. */
+  /** Meaningful only while it has no pods. */
   emptySince: Millis;
 }
 
-/**
- * The machines, and a book of what stands on them that believes no total of the scheduler: it
- * throws when more is placed on a node than the node can hold.
- */
+/** The nodes and their usage, counted independently of the scheduler. Throws on overcommit. */
 export class Cluster {
   readonly meter = new Meter();
   private readonly machines = new Map<string, Machine>();
@@ -37,24 +34,24 @@ export class Cluster {
     private readonly resource: ResourceType,
   ) {}
 
-  /** A node comes, empty. */
+  /** Adds an empty node. */
   add(plan: NodePlan): void {
     this.machines.set(plan.id, { plan, pods: 0, used: noResources, emptySince: this.world.now });
     this.meter.addCapacity(amountOf(plan.capacity, this.resource), this.world.now);
-    this.world.say(createNode(plan));
+    this.world.send(createNode(plan));
   }
 
-  /** A node goes; what stood there is for others to mourn. Returns undefined where it was gone. */
+  /** Removes a node; the caller handles its pods. Returns undefined if it is already gone. */
   remove(nodeID: string): NodePlan | undefined {
     const machine = this.machines.get(nodeID);
     if (machine === undefined) return undefined;
     this.machines.delete(nodeID);
     this.meter.addCapacity(-amountOf(machine.plan.capacity, this.resource), this.world.now);
-    this.world.say(removeNode(nodeID));
+    this.world.send(removeNode(nodeID));
     return machine.plan;
   }
 
-  /** A pod begins to stand on a node. */
+  /** Counts a pod that was placed on a node. */
   take(nodeID: string, size: Resources): void {
     const machine = must(this.machines.get(nodeID), `the node ${nodeID} is there`);
     machine.pods += 1;
@@ -64,7 +61,7 @@ export class Cluster {
     this.meter.hold(amountOf(size, this.resource), this.world.now);
   }
 
-  /** A pod has gone, perhaps with its node. */
+  /** Frees a pod's resources. Its node may be gone. */
   free(nodeID: string, size: Resources): void {
     this.meter.hold(-amountOf(size, this.resource), this.world.now);
     const machine = this.machines.get(nodeID);
@@ -74,7 +71,7 @@ export class Cluster {
     machine.emptySince = this.world.now;
   }
 
-  /** Since when nothing has stood on a node; null while something does. */
+  /** Since when a node has been empty; null if it has pods. */
   emptySince(nodeID: string): Millis | null {
     const machine = this.machines.get(nodeID);
     return machine === undefined || machine.pods > 0 ? null : machine.emptySince;

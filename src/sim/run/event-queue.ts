@@ -7,7 +7,7 @@ interface Entry<Event> {
   readonly event: Event;
 }
 
-/** What is still to happen, earliest first; events of one instant come as they were put in. */
+/** A min-heap of events by time; equal times keep insertion order. */
 export class EventQueue<Event> {
   private readonly heap: Entry<Event>[] = [];
   private sequence = 0;
@@ -22,14 +22,14 @@ export class EventQueue<Event> {
     return this.heap[0]?.at ?? null;
   }
 
-  /** Puts an event in. */
+  /** Adds an event. */
   push(at: Millis, event: Event): void {
     this.sequence += 1;
     this.heap.push({ at, sequence: this.sequence, event });
     this.rise(this.heap.length - 1);
   }
 
-  /** Takes the next event out. */
+  /** Removes and returns the earliest event. */
   pop(): Event {
     const first = this.heap[0];
     const last = this.heap.pop();
@@ -62,7 +62,7 @@ export class EventQueue<Event> {
     }
   }
 
-  /** Whether one place of the heap goes before another; a place beyond the end never does. */
+  /** Compares two heap positions; false if one is out of range. */
   private isBefore(a: number, b: number): boolean {
     const left = this.heap[a];
     const right = this.heap[b];

@@ -6,10 +6,10 @@ import type { JobOutcome, JobRecord } from "./run-record.js";
 
 /** What has happened to one job so far. */
 export class JobHistory<Owner extends JobSeen> {
-  /** The leaf in which it is, or was asked for. */
+  /** Its leaf queue, or the requested queue until it is accepted. */
   queue: string;
   outcome: JobOutcome = "unfinished";
-  /** Why it is not done, where that was said. */
+  /** Why it is not done, if a reason was given. */
   reason: string | null = null;
   submittedAt: Millis;
   startedAt: Millis | null = null;
@@ -25,14 +25,14 @@ export class JobHistory<Owner extends JobSeen> {
     this.submittedAt = job.submitAt;
   }
 
-  /** Some placeholders are placed while others never were; it counts once an attempt. */
+  /** Counts a partial placement of its placeholders, once per attempt. */
   notePartlyPlaced(): void {
     if (this.partlyPlacedIn === this.attempts) return;
     this.partlyPlacedIn = this.attempts;
     this.partlyPlaced += 1;
   }
 
-  /** What is remembered of it. Pods that still stand have stood to the end. */
+  /** The job's result. Ends the allocation intervals of its remaining pods. */
   record(pods: Pods<Owner>, resource: ResourceType): JobRecord {
     const { job, queue, outcome, submittedAt, startedAt, endedAt } = this;
     const { attempts, timeouts, partlyPlaced, broken } = this;
@@ -65,11 +65,10 @@ export class JobHistory<Owner extends JobSeen> {
     if (outcome === "done") return null;
     if (this.reason !== null) return this.reason;
     const waiting = [...pods].filter((pod) => pod.nodeID === null).length;
-    if (waiting > 0)
-      return `there was never room for ${waiting} of its ${memberCount(job)} members`;
-    if (pods.size > 0) return "it still ran when time ended";
-    if (attempts === 0) return "it was never submitted, as a job before it was never over";
-    const last = this.timeouts === attempts ? ", each ended by the placeholder time-out" : "";
-    return `given up after ${attempts} attempts${last}`;
+    if (waiting > 0) return `members that were never placed: ${waiting} of ${memberCount(job)}`;
+    if (pods.size > 0) return "it was still running when the simulation ended";
+    if (attempts === 0) return "it was never submitted, because a dependency never ended";
+    const last = this.timeouts === attempts ? ", each ended by the placeholder timeout" : "";
+    return `given up after ${attempts} attempt${attempts === 1 ? "" : "s"}${last}`;
   }
 }

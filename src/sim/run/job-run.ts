@@ -19,57 +19,57 @@ import {
 import type { JobOutcome, JobRecord } from "./run-record.js";
 import type { World } from "./world.js";
 
-/** Nobody looks more often whether an id is free. */
-const soonestMs = 1000;
+/** The minimum interval between submissions while the application id is still in use. */
+const minResubmitMs = 1000;
 
-/** Who hears what becomes of jobs. */
-export interface Surroundings extends Ground {
+/** What a job needs from the shim. */
+export interface JobContext extends Ground {
   readonly world: World;
-  /** It is done, was refused, or its owner has given up. */
+  /** The job is done, was rejected, or has used up its attempts. */
   onSettled(run: JobRun): void;
-  /** Nothing is left of a job that is settled. */
+  /** A settled job has no pods and no application left. */
   onGone(run: JobRun): void;
 }
 
 /**
- * The owner of one job, on its way through all its attempts: asks for pods, starts them, and does
- * what the scheduler's messages ask for. Mutable: a run's scratch, never a state. Source: S-50.
+ * The controller of one simulated job, over all its attempts: creates and runs its pods, and
+ * handles the scheduler's effects. Source: S-50.
  */
 export class JobRun {
   readonly history: JobHistory<Job>;
   private readonly pods: Pods;
   private readonly members: number;
-  /** Whether the scheduler has an application of it. */
+  /** Whether the scheduler has an application for the job. */
   private isAlive = false;
-  /** By which number the scheduler knows it. */
+  /** The submission number of that application. */
   private submission: number | null = null;
   private isSettled = false;
   private isGone = false;
-  /** When its owner wants it back; null while nothing has struck. */
-  private againAt: Millis | null = null;
-  /** Of the present attempt: placeholders that ever had a place, and whether members were made. */
+  /** When the backoff of a failed attempt ends. */
+  private resubmitAt: Millis | null = null;
+  /** In this attempt: the placeholders placed so far, and whether the members were created. */
   private reserved = 0;
   private created = false;
-  /** Of the present attempt: members that have no room yet, and that have not done their work. */
+  /** In this attempt: the members that are pending, and those that have not succeeded. */
   private missing = 0;
   private unfinished = 0;
-  /** Whether the present attempt lost its gang and goes on without (style Soft). */
+  /** Whether this attempt continues without gang scheduling after a timeout (style Soft). */
   private isResuming = false;
 
-  /** @param place  of the job in its workload */
+  /** @param index  the job's position in its workload */
   constructor(
     readonly job: Job,
-    readonly place: number,
-    private readonly around: Surroundings,
+    readonly index: number,
+    private readonly context: JobContext,
   ) {
     this.members = memberCount(job);
     this.history = new JobHistory(job);
-    this.pods = new Pods(job, around);
+    this.pods = new Pods(job, context);
   }
 
-  /** Hands the job in. */
+  /** Starts an attempt. */
   submit(): void {
-    const { world } = this.around;
+    const { world } = this.context;
     if (this.history.attempts === 0) this.history.submittedAt = world.now;
     this.history.attempts += 1;
     this.isAlive = true;
@@ -78,71 +78,72 @@ export class JobRun {
     this.isResuming = false;
     this.missing = this.members;
     this.unfinished = this.members;
-    world.say(submitJob(this.job, world.settings));
-    // Later its id may still be in use, and these would be asks of the application that has it.
+    world.send(submitJob(this.job, world.settings));
+    // A later attempt waits for acceptance: its id may still belong to the previous application.
     if (this.history.attempts === 1) this.askFirst();
   }
 
-  /** @param queue  the leaf in which it is */
-  heedAcceptance({ submission }: AcceptedApplication, queue: string): void {
+  /** @param queue  the leaf that the application was placed in */
+  onAccepted({ submission }: AcceptedApplication, queue: string): void {
     this.submission = submission;
     this.history.queue = queue;
     if (this.pods.size === 0) this.askFirst();
   }
 
-  /** An id that is still in use is tried again; any other refusal is final. */
-  heedRejection({ code, reason }: RejectedApplication): void {
-    const { world } = this.around;
+  /** Retries if the id is still in use; any other rejection is final. */
+  onRejected({ code, reason }: RejectedApplication): void {
+    const { world } = this.context;
     this.isAlive = false;
     this.pods.removeAll();
     if (code !== "APP_EXISTS") return this.settle("rejected", reason);
     this.history.attempts -= 1;
-    const at = world.now + Math.max(soonestMs, world.random.within(world.settings.confirmDelay));
-    world.plan(at, () => this.submit());
+    const at =
+      world.now + Math.max(minResubmitMs, world.random.within(world.settings.confirmDelay));
+    world.schedule(at, () => this.submit());
   }
 
-  /** Without one of its pods a job can never be done. */
-  heedRefusedPod(key: string, reason: string): void {
+  /** A job cannot finish without one of its pods. */
+  onPodRejected(key: string, reason: string): void {
     if (this.pods.find(key) === undefined) return;
     this.withdraw();
     this.settle("rejected", reason);
   }
 
-  /** A pod has room. One that is not known went with its attempt in the same call. */
-  heedPlacement(key: string, nodeID: string): void {
+  /** An unknown pod belongs to an attempt that ended in the same call. */
+  onAllocated(key: string, nodeID: string): void {
     const pod = this.pods.find(key);
     if (pod === undefined) return;
     this.pods.place(pod, nodeID);
     if (pod.placeholder) {
       this.reserved += 1;
-      if (this.reserved === this.members) this.planMembers();
+      if (this.reserved === this.members) this.scheduleMembers();
       return;
     }
     this.missing -= 1;
     if (!this.job.gang) this.begin(pod.group, [pod]);
     else if (this.missing === 0) this.beginAll();
-    if (this.missing === 0) this.history.startedAt ??= this.around.world.now;
+    if (this.missing === 0) this.history.startedAt ??= this.context.world.now;
   }
 
-  /** Notes that a gang stands there with a part of its placeholders. */
-  checkWhole(): void {
+  /** Records a gang that has only some of its placeholders placed. */
+  checkPartialPlacement(): void {
     if (this.reserved > 0 && this.reserved < this.members) this.history.notePartlyPlaced();
   }
 
-  /** What the owner caused is over at once; what else has to go is confirmed when it is gone. */
-  heedRelease(release: Release, of: Confirmation["of"]): void {
+  /** Confirms a release that the scheduler requested after the pod's termination delay. */
+  onReleased(release: Release, of: Confirmation["of"]): void {
     const { allocationKey: key, terminationType: type } = release;
     if (type === "STOPPED_BY_RM" || type === "UNKNOWN_TERMINATION_TYPE") {
       const pod = this.pods.find(key);
       if (pod !== undefined) this.pods.remove(pod, "dropped");
       return this.checkGone();
     }
-    const { world } = this.around;
-    world.planConfirmation(() => this.confirm({ of, key, type }));
+    const { world } = this.context;
+    world.scheduleConfirmation(() => this.confirm({ of, key, type }));
   }
 
-  /** One of the same id may end in the very call that takes its successor. */
-  heedUpdate({ state, submission }: UpdatedApplication): void {
+  /** Ignores the previous attempt, which can end in the call that accepts this one. */
+  onUpdated({ state, submission }: UpdatedApplication): void {
     if (submission !== this.submission) return;
     switch (state) {
       case "Completed":
@@ -153,28 +154,28 @@ export class JobRun {
         if (!this.isAlive) return;
         this.isAlive = false;
         this.history.timeouts += 1;
-        return this.wantAgain();
+        return this.backOff();
       case "Resuming":
         this.history.timeouts += 1;
         this.isResuming = true;
         return;
       case "Accepted":
-        if (this.isResuming && !this.created) this.planMembers();
+        if (this.isResuming && !this.created) this.scheduleMembers();
         return;
     }
   }
 
-  /** A node is gone with everything on it. */
-  heedLostNode(nodeID: string): void {
+  /** Loses the pods on a failed node. */
+  onNodeLost(nodeID: string): void {
     this.lose(
       [...this.pods].filter((pod) => pod.nodeID === nodeID),
       "lost",
     );
   }
 
-  /** What is remembered of it when a run is over, or nothing is left of it. */
+  /** The job's result. Call it when the job is gone or the simulation has ended. */
   record(): JobRecord {
-    return this.history.record(this.pods, this.around.resource);
+    return this.history.record(this.pods, this.context.resource);
   }
 
   private askFirst(): void {
@@ -182,11 +183,11 @@ export class JobRun {
     else this.askForMembers();
   }
 
-  /** The members of a gang are made when all of it has room. */
-  private planMembers(): void {
-    const { world } = this.around;
+  /** Creates the members of a gang once all its placeholders are placed. */
+  private scheduleMembers(): void {
+    const { world } = this.context;
     const { attempts } = this.history;
-    world.planWithin(world.settings.createDelay, () => {
+    world.scheduleWithin(world.settings.createDelay, () => {
       if (this.history.attempts === attempts && this.isAlive) this.askForMembers();
     });
   }
@@ -204,7 +205,7 @@ export class JobRun {
   }
 
   private askFor(pod: Pod): void {
-    this.around.world.say(askForPod(this.job, pod));
+    this.context.world.send(askForPod(this.job, pod));
   }
 
   private beginAll(): void {
@@ -217,28 +218,28 @@ export class JobRun {
     }
   }
 
-  /** Members of one group work from now on: those of a gang, or one task. */
-  private begin({ runsForMs }: MemberPlan, crew: readonly Pod[]): void {
-    const { world } = this.around;
-    for (const pod of crew) {
+  /** Starts the run time of one task, or of one task group of a gang. */
+  private begin({ runsForMs }: MemberPlan, pods: readonly Pod[]): void {
+    const { world } = this.context;
+    for (const pod of pods) {
       this.pods.start(pod);
-      world.planFailure(runsForMs, () => this.fail(pod));
+      world.scheduleFailure(runsForMs, () => this.fail(pod));
     }
-    world.plan(world.now + runsForMs, () => this.end(crew));
+    world.schedule(world.now + runsForMs, () => this.end(pods));
   }
 
   private fail(pod: Pod): void {
     if (!this.pods.has(pod)) return;
-    this.around.world.say(stopPod(this.job, pod.key));
+    this.context.world.send(stopPod(this.job, pod.key));
     this.lose([pod], "failed");
   }
 
-  private end(crew: readonly Pod[]): void {
-    const { world } = this.around;
-    for (const pod of crew) {
+  private end(pods: readonly Pod[]): void {
+    const { world } = this.context;
+    for (const pod of pods) {
       if (!this.pods.has(pod)) continue;
       this.pods.remove(pod, "ended");
-      world.say(stopPod(this.job, pod.key));
+      world.send(stopPod(this.job, pod.key));
       this.unfinished -= 1;
     }
     if (this.unfinished > 0 || this.isSettled) return;
@@ -248,30 +249,29 @@ export class JobRun {
 
   private confirm(confirmation: Confirmation): void {
     const { key, type } = confirmation;
-    this.around.world.say(confirmRelease(this.job, confirmation));
+    this.context.world.send(confirmRelease(this.job, confirmation));
     const pod = this.pods.find(key);
     if (pod === undefined) return;
     if (type === "PREEMPTED_BY_SCHEDULER") this.lose([pod], "evicted");
     else this.pods.remove(pod, type === "PLACEHOLDER_REPLACED" ? "ended" : "dropped");
-    this.comeAgain();
+    this.resubmitWhenClean();
     this.checkGone();
   }
 
   /**
-   * Pods are gone before their time. A task is asked for anew, until its owner gives up; a gang
-   * cannot go on without one of its members, so all of it is handed in again. A placeholder leaves
-   * no gap: its member will ask.
+   * Handles pods that ended early. A task is replaced, up to `maxAttempts` times; a gang is
+   * resubmitted whole. A lost placeholder needs no replacement, because its member will ask.
    */
-  private lose(struck: readonly Pod[], end: "evicted" | "lost" | "failed"): void {
-    for (const pod of struck) this.pods.remove(pod, end);
-    const members = struck.filter((pod) => !pod.placeholder);
+  private lose(lost: readonly Pod[], end: "evicted" | "lost" | "failed"): void {
+    for (const pod of lost) this.pods.remove(pod, end);
+    const members = lost.filter((pod) => !pod.placeholder);
     if (members.length === 0) return;
     this.history.broken += members.length;
     if (this.job.gang) {
       this.withdraw();
-      return this.wantAgain();
+      return this.backOff();
     }
-    const { maxAttempts } = this.around.world.settings;
+    const { maxAttempts } = this.context.world.settings;
     if (members.some(({ tries }) => tries >= maxAttempts)) {
       this.withdraw();
       const reason = `given up after one of its members was lost ${maxAttempts} times`;
@@ -281,41 +281,41 @@ export class JobRun {
     for (const pod of members) this.askFor(this.pods.addAgain(pod));
   }
 
-  /** The owner takes the whole application back. */
+  /** Removes the application. */
   private withdraw(): void {
     this.isAlive = false;
     this.pods.removeAll();
-    this.around.world.say(removeJob(this.job));
+    this.context.world.send(removeJob(this.job));
   }
 
-  private wantAgain(): void {
-    const { now, random, settings } = this.around.world;
-    this.againAt = now + random.within(settings.backOff);
-    this.comeAgain();
+  private backOff(): void {
+    const { now, random, settings } = this.context.world;
+    this.resubmitAt = now + random.within(settings.backOff);
+    this.resubmitWhenClean();
   }
 
-  /** Once every pod of the last attempt is gone, unless the owner gives up. */
-  private comeAgain(): void {
-    const { world } = this.around;
-    if (this.againAt === null || this.pods.size > 0) return;
-    const at = Math.max(world.now, this.againAt);
-    this.againAt = null;
+  /** Resubmits once every pod of the last attempt is gone, unless no attempt is left. */
+  private resubmitWhenClean(): void {
+    const { world } = this.context;
+    if (this.resubmitAt === null || this.pods.size > 0) return;
+    const at = Math.max(world.now, this.resubmitAt);
+    this.resubmitAt = null;
     if (this.history.attempts >= world.settings.maxAttempts) this.settle("unfinished");
-    else world.plan(at, () => this.submit());
+    else world.schedule(at, () => this.submit());
   }
 
-  /** @param reason  null: the history of the job says it all */
+  /** @param reason  null: derived from the job's history */
   private settle(outcome: JobOutcome, reason: string | null = null): void {
     this.history.outcome = outcome;
     this.history.reason = reason;
     this.isSettled = true;
-    this.around.onSettled(this);
+    this.context.onSettled(this);
     this.checkGone();
   }
 
   private checkGone(): void {
     if (this.isGone || !this.isSettled || this.isAlive || this.pods.size > 0) return;
     this.isGone = true;
-    this.around.onGone(this);
+    this.context.onGone(this);
   }
 }

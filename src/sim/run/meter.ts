@@ -4,13 +4,13 @@ import type { RunRecord, Usage } from "./run-record.js";
 
 const nothing: Usage = Object.freeze({ capacity: 0, worked: 0, reserved: 0 });
 
-/** What had become of it by an instant. */
+/** The cumulative usage at a timestamp. */
 interface Reading {
   readonly at: Millis;
   readonly sum: Usage;
 }
 
-/** Adds up what becomes of a cluster's capacity while time passes. */
+/** Integrates a cluster's capacity and usage over time. */
 export class Meter {
   private firstSubmission: Reading | undefined;
   private lastSubmission: Reading | undefined;
@@ -21,25 +21,25 @@ export class Meter {
   private working = 0;
   private sum = nothing;
 
-  /** Nodes came, or went with a negative amount. */
+  /** Adds capacity; a negative amount removes it. */
   addCapacity(amount: Quantity, now: Millis): void {
     this.read(now);
     this.capacity += amount;
   }
 
-  /** A pod took room, or gave it back with a negative amount. */
+  /** Adds allocated resources; a negative amount releases them. */
   hold(amount: Quantity, now: Millis): void {
     this.read(now);
     this.held += amount;
   }
 
-  /** Pods that hold room began to work, or ended with a negative amount. */
+  /** Adds resources of running pods; a negative amount ends them. */
   work(amount: Quantity, now: Millis): void {
     this.read(now);
     this.working += amount;
   }
 
-  /** A job was handed in for the first time. */
+  /** Records the first submission of a job. */
   noteSubmission(now: Millis): void {
     this.lastSubmission = { at: now, sum: this.read(now) };
     this.firstSubmission ??= this.lastSubmission;
@@ -50,7 +50,7 @@ export class Meter {
     this.lastEnd = { at: now, sum: this.read(now) };
   }
 
-  /** What became of it from the first submission on, until the last end and the last submission. */
+  /** The usage from the first submission to the last end, and to the last submission. */
   summary(): Pick<RunRecord, "makespan" | "usage" | "usageWhileSubmitting"> {
     const { firstSubmission: from, lastSubmission: until } = this;
     const end = this.lastEnd ?? until;

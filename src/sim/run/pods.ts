@@ -5,11 +5,11 @@ import type { Cluster } from "./cluster.js";
 import type { StayEnd, StayOf } from "./stay.js";
 import type { World } from "./world.js";
 
-/** Where pods stand, and who hears that they have left. */
+/** The cluster that pods are placed on, and the observer of their allocation intervals. */
 export interface Ground<Owner extends JobSeen = Job> {
   readonly world: Pick<World, "now">;
   readonly cluster: Pick<Cluster, "meter" | "take" | "free">;
-  /** The resource by which a run counts. */
+  /** The resource that the run measures. */
   readonly resource: ResourceType;
   onStay(stay: StayOf<Owner>): void;
 }
@@ -21,16 +21,16 @@ export interface Pod<Owner extends JobSeen = Job> {
   readonly placeholder: boolean;
   /** How many pods there have been for this member in one attempt, this one included. */
   readonly tries: number;
-  /** Where it stands; null while it waits. */
+  /** Null while the pod is pending. */
   nodeID: string | null;
   since: Millis;
-  /** When it began to work; null: not yet. */
+  /** When it started running; null: not yet. */
   worksSince: Millis | null;
 }
 
-/** The pods of one job that wait or stand, and what those before them have done. */
+/** The pending and placed pods of one job, and the work done by its earlier pods. */
 export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
-  /** Amount times ms: of members that did their work to the end, and of those that did not. */
+  /** Amount times ms, of members that succeeded and of members that did not. */
   worked = 0;
   lost = 0;
   private readonly byKey = new Map<string, Pod<Owner>>();
@@ -52,12 +52,12 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
     return this.byKey.values();
   }
 
-  /** True while this very pod waits or stands. */
+  /** True while this pod is pending or placed. */
   has(pod: Pod<Owner>): boolean {
     return this.byKey.get(pod.key) === pod;
   }
 
-  /** A pod that waits for room. */
+  /** Adds a pending pod. */
   add(key: string, group: Pod<Owner>["group"], placeholder: boolean, tries = 1): Pod<Owner> {
     const waiting = { nodeID: null, since: 0, worksSince: null };
     const pod: Pod<Owner> = { key, group, placeholder, tries, ...waiting };
@@ -65,13 +65,13 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
     return pod;
   }
 
-  /** A pod that waits in place of one that is gone. */
+  /** Adds a pending replacement for a lost pod. */
   addAgain({ key, group, placeholder, tries }: Pod<Owner>): Pod<Owner> {
     const first = key.replace(/-again-[0-9]+$/, "");
     return this.add(`${first}-again-${tries}`, group, placeholder, tries + 1);
   }
 
-  /** A pod has room. */
+  /** Places a pod on a node. */
   place(pod: Pod<Owner>, nodeID: string): void {
     const { world, cluster } = this.ground;
     pod.nodeID = nodeID;
@@ -79,14 +79,14 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
     cluster.take(nodeID, pod.group.size);
   }
 
-  /** A pod that stands begins to work. */
+  /** Starts running a placed pod. */
   start(pod: Pod<Owner>): void {
     const { world, cluster, resource } = this.ground;
     pod.worksSince = world.now;
     cluster.meter.work(amountOf(pod.group.size, resource), world.now);
   }
 
-  /** A pod is gone from where it stood or waited. */
+  /** Removes a pending or placed pod. */
   remove(pod: Pod<Owner>, end: StayEnd): void {
     this.byKey.delete(pod.key);
     if (pod.nodeID === null) return;
@@ -103,7 +103,7 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
     this.ground.onStay({ job: this.job, group, placeholder, nodeID, from, to, worksFrom, end });
   }
 
-  /** All are gone, and what the others did has to be done again. */
+  /** Removes all pods, and counts the work done so far as lost. */
   removeAll(): void {
     for (const pod of this.byKey.values()) this.remove(pod, "dropped");
     this.lost += this.worked;

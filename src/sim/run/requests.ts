@@ -11,7 +11,7 @@ import type { TerminationType } from "../../core/model/application/allocation.js
 import type { SimulationSettings } from "../settings.js";
 import { type Job, jobSize, type MemberPlan, type NodePlan } from "../workload.js";
 
-/** The answer to a release that the core has asked for. */
+/** The confirmation of a release that the scheduler requested. */
 export interface Confirmation {
   readonly of: "releaseAllocation" | "releaseAsk";
   readonly key: string;
@@ -29,12 +29,12 @@ export function createNode({ id, capacity, attributes }: NodePlan): NodeRequest 
   };
 }
 
-/** Says that a node is gone with all that stood on it. */
+/** Removes a node with all its allocations. */
 export function removeNode(nodeID: string): NodeRequest {
   return { kind: "node", nodeID, action: "DECOMISSION" };
 }
 
-/** Submits a job; a gang says how much all its members hold together. Source: G-01. */
+/** Submits a job's application. Source: G-01. */
 export function submitJob(job: Job, settings: SimulationSettings): AddApplication {
   const timeout = job.placeholderTimeoutMs ?? settings.placeholderTimeoutMs;
   const { user, userGroups } = job;
@@ -49,12 +49,12 @@ export function submitJob(job: Job, settings: SimulationSettings): AddApplicatio
   };
 }
 
-/** Takes a job back with all it has. */
+/** Removes a job's application with all its asks and allocations. */
 export function removeJob(job: Job): RemoveApplication {
   return { kind: "removeApplication", applicationID: job.id };
 }
 
-/** Who is entitled to room may make others go for it, as pods of Kubernetes may. */
+/** Pods can preempt and be preempted, as on Kubernetes. */
 const preemptionPolicy = Object.freeze({ allowPreemptSelf: true, allowPreemptOther: true });
 
 /** Asks for one pod. Only the members of a gang belong to a task group. */
@@ -76,7 +76,7 @@ export function askForPod(
   };
 }
 
-/** Says that a pod has ended by itself. */
+/** Releases a pod that has terminated. */
 export function stopPod(job: Job, key: string): ReleaseAllocation {
   return {
     kind: "releaseAllocation",
@@ -86,7 +86,7 @@ export function stopPod(job: Job, key: string): ReleaseAllocation {
   };
 }
 
-/** Says that a pod is gone whose release the core has asked for. */
+/** Confirms a release that the scheduler requested. */
 export function confirmRelease(
   job: Job,
   { of, key, type }: Confirmation,

@@ -2,52 +2,52 @@ import type { Millis } from "../../core/base/time.js";
 import type { Choices, ProfileName } from "../../core/model/profile/profile.js";
 import type { Quantity, ResourceType } from "../../core/model/resources/resources.js";
 
-/** How it went with a job in the end. Unfinished: its owner gave up, or nothing could move on. */
+/** The outcome of a job. `unfinished`: it used up its attempts, or could never run. */
 export type JobOutcome = "done" | "rejected" | "unfinished";
 
-/** What is remembered of one job. Amounts are those of the run's resource. */
+/** The result of one job. Amounts are in the run's resource. */
 export interface JobRecord {
   readonly id: string;
   readonly queue: string;
   readonly user: string;
   readonly gang: boolean;
   readonly members: number;
-  /** What all its members hold together. */
+  /** The sum over its members. */
   readonly amount: Quantity;
   readonly outcome: JobOutcome;
   /** Why it is not done; null when it is. */
   readonly reason: string | null;
   /** The first submission. */
   readonly submittedAt: Millis;
-  /** When the last of its members began, in the attempt that got furthest; null: that never was. */
+  /** When all its members had first started; null if they never did. */
   readonly startedAt: Millis | null;
   /** When the last of its members ended; null when it never did. */
   readonly endedAt: Millis | null;
   /** How often it was submitted. */
   readonly attempts: number;
-  /** How many of these were ended by the placeholder time-out. */
+  /** Attempts ended by the placeholder timeout. */
   readonly timeouts: number;
-  /** How many of these stood there with a part of their placeholders placed. */
+  /** Attempts in which only some of the placeholders were placed. */
   readonly partlyPlaced: number;
   /** How many running members were evicted, lost with their node, or failed. */
   readonly broken: number;
-  /** Amount times ms: of members that did their work to the end. */
+  /** Amount times ms of members that succeeded. */
   readonly worked: number;
-  /** Amount times ms: of work that had to be done again, or never was. */
+  /** Amount times ms of work that was discarded. */
   readonly lost: number;
 }
 
-/** What became of a cluster's capacity over some time. Amount times ms. */
+/** The use of a cluster over a period, in amount times ms. */
 export interface Usage {
-  /** What there was. */
+  /** Total capacity. */
   readonly capacity: number;
-  /** What did work. */
+  /** Used by running members. */
   readonly worked: number;
-  /** What was held without work: by placeholders, and by members that waited for others. */
+  /** Allocated but idle: placeholders, and members waiting for the rest of their gang. */
   readonly reserved: number;
 }
 
-/** What is remembered of a whole run. Equal workloads and settings give equal records. */
+/** The result of a simulation. Equal workloads and settings give equal records. */
 export interface RunRecord {
   readonly workload: string;
   readonly profile: ProfileName;
@@ -55,19 +55,19 @@ export interface RunRecord {
   readonly seed: number;
   readonly nodes: number;
   readonly resource: ResourceType;
-  /** How many of it people call one: `vcore` and shared devices are counted in thousandths. */
+  /** Base units per displayed unit: 1000 for `vcore` and shared devices, otherwise 1. */
   readonly unit: number;
   /** The capacity of the workload's nodes in that resource. */
   readonly capacity: Quantity;
   /** From the first submission to the end of the last member. */
   readonly makespan: Millis;
-  /** What became of the capacity in that time. */
+  /** The usage over the makespan. */
   readonly usage: Usage;
-  /** The same from the first submission to the last; null where all came at one instant. */
+  /** The usage from the first submission to the last; null if they coincide. */
   readonly usageWhileSubmitting: Usage | null;
   /** In the order of the workload. */
   readonly jobs: readonly JobRecord[];
-  /** How many allocations were announced, placeholders and takeovers alike. */
+  /** New allocations, including placeholders and their replacements. */
   readonly placements: number;
   /** How many requests the shim sent, and in how many calls. */
   readonly requests: number;

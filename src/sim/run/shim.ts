@@ -9,47 +9,44 @@ import type { SimulationSettings } from "../settings.js";
 import type { NodeFault, Workload } from "../workload.js";
 import { Autoscaler } from "./autoscaler.js";
 import { Cluster } from "./cluster.js";
-import { JobRun, type Surroundings } from "./job-run.js";
+import { type JobContext, JobRun } from "./job-run.js";
 import type { JobRecord } from "./run-record.js";
 import { Submissions } from "./submissions.js";
 import { World } from "./world.js";
 
-/** Where a shim finds its scheduler, and who looks on. */
-export interface ShimSurroundings extends Pick<Surroundings, "onStay"> {
+/** The shim's access to the scheduler and to the observer. */
+export interface ShimContext extends Pick<JobContext, "onStay"> {
   readonly callbacks: HostCallbacks;
   stateOf(): SchedulerState;
 }
 
-/**
- * The side that owns the pods, without any: it submits jobs, deletes pods when it is told to and
- * confirms that with a delay, ends members when their time is over, and lets nodes come and go.
- */
+/** A simulated shim: submits jobs, runs and deletes their pods, and adds and removes nodes. */
 export class Shim {
   readonly cluster: Cluster;
-  /** Jobs that are done, were refused, or whose owner has given up. */
+  /** Jobs that are done, were rejected, or have used up their attempts. */
   settled = 0;
   private readonly world: World;
   private readonly submissions: Submissions;
   private readonly autoscaler: Autoscaler | undefined;
-  private readonly around: Surroundings;
-  /** Those that were handed in and have not gone. */
+  private readonly context: JobContext;
+  /** Submitted jobs that are not gone yet. */
   private readonly runs = new Map<string, JobRun>();
-  /** Of those that have, by their place in the workload. */
+  /** The results of the jobs that are gone, by index in the workload. */
   private readonly records: (JobRecord | undefined)[];
   private gone = 0;
 
   constructor(
     private readonly workload: Workload,
     settings: SimulationSettings,
-    private readonly surroundings: ShimSurroundings,
+    private readonly host: ShimContext,
   ) {
-    const { callbacks, stateOf, onStay } = surroundings;
+    const { callbacks, stateOf, onStay } = host;
     const { jobs, resource, autoscaler } = workload;
     this.world = new World(settings);
     this.cluster = new Cluster(this.world, resource);
     this.submissions = new Submissions(jobs);
     this.records = jobs.map(() => undefined);
-    this.around = {
+    this.context = {
       world: this.world,
       cluster: this.cluster,
       resource,
@@ -60,107 +57,108 @@ export class Shim {
     this.autoscaler =
       autoscaler && new Autoscaler(autoscaler, this.world, this.cluster, stateOf, callbacks);
     for (const node of workload.nodes) this.cluster.add(node);
-    for (const fault of workload.faults ?? []) this.world.plan(fault.at, () => this.strike(fault));
+    for (const fault of workload.faults ?? [])
+      this.world.schedule(fault.at, () => this.failNode(fault));
   }
 
-  /** When the next thing happens; null when nothing will without the scheduler. */
+  /** The time of the next submission or event; null if there is none. */
   get nextAt(): Millis | null {
     const [first, second] = [this.submissions.nextAt, this.world.nextAt];
     return first === null || second === null ? (first ?? second) : Math.min(first, second);
   }
 
-  /** True when nothing is left of any job. */
+  /** True when all jobs are gone. */
   get isDone(): boolean {
     return this.gone === this.workload.jobs.length;
   }
 
-  /** Lets everything happen that is due at `now`. */
-  pass(now: Millis): void {
+  /** Runs the submissions and events that are due at `now`. */
+  runDue(now: Millis): void {
     this.world.now = now;
-    for (const place of this.submissions.take(now)) this.submit(place);
-    this.world.pass();
+    for (const index of this.submissions.take(now)) this.submit(index);
+    this.world.runDue();
   }
 
-  /** What the scheduler has to know. */
-  hearAll(): readonly Request[] {
-    return this.world.hearAll();
+  /** Removes and returns the requests for the next call. */
+  takeRequests(): readonly Request[] {
+    return this.world.takeRequests();
   }
 
-  /** Works through a response, in the order of its lists. Source: S-36. */
+  /** Handles a response, in the order of its lists. Source: S-36. */
   react(response: UpdateResponse): void {
     for (const accepted of response.acceptedApplications) {
       const { applicationID: id } = accepted;
-      this.runs.get(id)?.heedAcceptance(accepted, this.queueOf(id));
+      this.runs.get(id)?.onAccepted(accepted, this.queueOf(id));
     }
     for (const rejected of response.rejectedApplications) {
-      this.runs.get(rejected.applicationID)?.heedRejection(rejected);
+      this.runs.get(rejected.applicationID)?.onRejected(rejected);
     }
     for (const { applicationID: id, allocationKey, reason } of response.rejectedAllocations) {
-      this.runs.get(id)?.heedRefusedPod(allocationKey, reason);
+      this.runs.get(id)?.onPodRejected(allocationKey, reason);
     }
     for (const { applicationID: id, allocationKey, nodeID } of response.newAllocations) {
-      this.runs.get(id)?.heedPlacement(allocationKey, nodeID);
+      this.runs.get(id)?.onAllocated(allocationKey, nodeID);
     }
     for (const { applicationID: id, placeholder } of response.newAllocations) {
-      if (placeholder) this.runs.get(id)?.checkWhole();
+      if (placeholder) this.runs.get(id)?.checkPartialPlacement();
     }
     for (const release of response.releasedAllocationAsks) {
-      this.runs.get(release.applicationID)?.heedRelease(release, "releaseAsk");
+      this.runs.get(release.applicationID)?.onReleased(release, "releaseAsk");
     }
     for (const release of response.releasedAllocations) {
-      this.runs.get(release.applicationID)?.heedRelease(release, "releaseAllocation");
+      this.runs.get(release.applicationID)?.onReleased(release, "releaseAllocation");
     }
     for (const update of response.updatedApplications) {
-      this.runs.get(update.applicationID)?.heedUpdate(update);
+      this.runs.get(update.applicationID)?.onUpdated(update);
     }
     this.autoscaler?.notice(response);
   }
 
-  /** What is remembered of all jobs at the end of a run, in the order of the workload. */
+  /** The results of all jobs, in workload order. */
   recordAll(): JobRecord[] {
-    return this.workload.jobs.map((job, place) => {
-      const known = this.records[place];
+    return this.workload.jobs.map((job, index) => {
+      const known = this.records[index];
       if (known !== undefined) return known;
-      return (this.runs.get(job.id) ?? new JobRun(job, place, this.around)).record();
+      return (this.runs.get(job.id) ?? new JobRun(job, index, this.context)).record();
     });
   }
 
-  /** The leaf of an application that the scheduler has. */
+  /** The leaf queue of an active application. */
   private queueOf(id: string): string {
-    const partition = findPartition(this.surroundings.stateOf(), undefined);
+    const partition = findPartition(this.host.stateOf(), undefined);
     return must(partition?.applications.get(id), `${id} is in a queue`).submission.queue;
   }
 
-  private submit(place: number): void {
-    const job = this.workload.jobs[place];
+  private submit(index: number): void {
+    const job = this.workload.jobs[index];
     if (job === undefined) return;
-    const run = new JobRun(job, place, this.around);
+    const run = new JobRun(job, index, this.context);
     this.runs.set(job.id, run);
     this.cluster.meter.noteSubmission(this.world.now);
     run.submit();
   }
 
-  /** Whoever waited for that job alone comes now, or when his owner has thought. */
+  /** Schedules the jobs whose last dependency this was. */
   private settle({ job, history }: JobRun): void {
     this.settled += 1;
     if (history.outcome === "done") this.cluster.meter.noteEnd(this.world.now);
-    for (const { place, at } of this.submissions.release(job.id, this.world.now)) {
-      this.world.plan(at, () => this.submit(place));
+    for (const { index, at } of this.submissions.release(job.id, this.world.now)) {
+      this.world.schedule(at, () => this.submit(index));
     }
   }
 
-  /** Whoever gives up with his last pod says twice that he is gone, and counts once. */
+  /** Keeps only the job's result, so that long logs fit in memory. */
   private forget(run: JobRun): void {
     if (!this.runs.delete(run.job.id)) return;
-    this.records[run.place] = run.record();
+    this.records[run.index] = run.record();
     this.gone += 1;
   }
 
-  private strike({ nodeID, backAfterMs }: NodeFault): void {
+  private failNode({ nodeID, backAfterMs }: NodeFault): void {
     const node = this.cluster.remove(nodeID);
     if (node === undefined) return;
-    for (const run of [...this.runs.values()]) run.heedLostNode(nodeID);
+    for (const run of [...this.runs.values()]) run.onNodeLost(nodeID);
     if (backAfterMs === null) return;
-    this.world.plan(this.world.now + backAfterMs, () => this.cluster.add(node));
+    this.world.schedule(this.world.now + backAfterMs, () => this.cluster.add(node));
   }
 }

@@ -13,53 +13,53 @@ import type { RunRecord } from "./run-record.js";
 import { Shim } from "./shim.js";
 import type { Stay } from "./stay.js";
 
-/** How far a run has come. */
+/** The progress of a simulation. */
 export interface Progress {
   readonly now: Millis;
-  /** Jobs that are done, were rejected for good, or whose owner has given up. */
+  /** Jobs that are done, were rejected, or have used up their attempts. */
   readonly settled: number;
   readonly jobs: number;
   readonly state: SchedulerState;
-  /** What the scheduler was told of placement conditions; for questions about its state. */
+  /** The host callbacks of the run, for queries on `state`. */
   readonly host: HostCallbacks;
 }
 
-/** Who looks on while a run goes; what they do never changes it. */
+/** An observer of a simulation. It cannot change the result. */
 export interface Witness {
-  /** After everything of one instant has happened. */
+  /** After all events of one timestamp. */
   onProgress?(progress: Progress): void;
   /** After each call of the scheduler. */
   onCall?(at: Millis, requests: readonly Request[], response: UpdateResponse): void;
-  /** When a pod has left its node, or the run is over. One that stood for no time never stood. */
+  /** When a pod leaves its node or the run ends. Intervals of length 0 are skipped. */
   onStay?(stay: Stay): void;
 }
 
 /**
- * Plays a workload against the scheduler in virtual time, from the first submission until every
- * application is over or nothing can happen any more. Equal arguments give equal records.
+ * Simulates a workload in virtual time, until every job has ended or no progress is possible. Equal
+ * arguments give equal records.
  */
 export function simulate(
   workload: Workload,
   settings: SimulationSettings = defaultSettings,
-  witness: Witness = {},
+  observer: Witness = {},
 ): RunRecord {
-  const run = new Run(workload, settings, witness);
-  run.play();
+  const run = new Run(workload, settings, observer);
+  run.runUntil();
   return run.record();
 }
 
-/** The scheduler's state at a moment of a run, or at its end where that comes first. */
+/** The scheduler's state at a time of a simulation, or at its end if that is earlier. */
 export function stateAt(
   workload: Workload,
   settings: SimulationSettings,
   moment: Millis,
 ): SchedulerState {
   const run = new Run(workload, settings, {});
-  run.play(moment);
+  run.runUntil(moment);
   return run.state;
 }
 
-/** The state in which a run begins: a scheduler without nodes. */
+/** The initial state of a simulation, without nodes. */
 export function startOf(workload: Workload, settings: SimulationSettings): SchedulerState {
   const startGate = gateOf(workload, settings);
   return createState({
@@ -69,7 +69,7 @@ export function startOf(workload: Workload, settings: SimulationSettings): Sched
   });
 }
 
-/** When gangs may start in a run: one that says nothing has the gate that suits its cluster. */
+/** The start gate of a run: the configured one, or the one that suits its cluster. */
 export function gateOf(
   { autoscaler }: Workload,
   { startGate }: SimulationSettings,
@@ -77,22 +77,22 @@ export function gateOf(
   return startGate ?? (autoscaler === undefined ? "fit" : "quota");
 }
 
-/** No run goes on for longer: after that, instants would no longer be exact. */
+/** Later timestamps would lose precision. */
 const endOfTime: Millis = 2 ** 52;
 
-/** Placeholders time out and records expire without a word, but not so often in a row. */
-const mostVainCalls = 1000;
+/** Timers can fire without effects, but this many in a row mean that the run is stuck. */
+const maxIdleCalls = 1000;
 
-/** The scratch of one run: a shim at a scheduler of which nobody but us moves the clock. */
+/** One simulation: a shim and a scheduler on a virtual clock. */
 class Run {
   private readonly shim: Shim;
   private readonly scheduler: Scheduler;
   private readonly host: HostCallbacks;
   private now: Millis = 0;
-  /** What the next call is told. */
-  private said: readonly Request[] = [];
-  /** How often in a row nothing has come of a call, with nothing to come from the shim. */
-  private vainCalls = 0;
+  /** The requests of the current call. */
+  private sent: readonly Request[] = [];
+  /** Consecutive calls without effects while the shim had no event left. */
+  private idleCalls = 0;
   private placements = 0;
   private requests = 0;
   private calls = 0;
@@ -100,17 +100,17 @@ class Run {
   constructor(
     private readonly workload: Workload,
     private readonly settings: SimulationSettings,
-    private readonly witness: Witness,
+    private readonly observer: Witness,
   ) {
     const callbacks = callbacksFor(workload);
     this.host = callbacks;
     const clock = { now: () => this.now };
     this.scheduler = new Scheduler(startOf(workload, settings), { clock, callbacks });
-    this.scheduler.on("response", (response) => this.hear(response));
+    this.scheduler.on("response", (response) => this.onResponse(response));
     this.shim = new Shim(workload, settings, {
       callbacks,
       stateOf: () => this.scheduler.state,
-      onStay: (stay) => this.witness.onStay?.(stay),
+      onStay: (stay) => this.observer.onStay?.(stay),
     });
   }
 
@@ -118,15 +118,15 @@ class Run {
     return this.scheduler.state;
   }
 
-  play(until = endOfTime): void {
-    this.tell();
+  runUntil(until = endOfTime): void {
+    this.submit();
     for (let now = this.nextAt(); now !== null && now <= until; now = this.nextAt()) {
       this.now = now;
-      this.shim.pass(now);
-      this.tell();
+      this.shim.runDue(now);
+      this.submit();
       const { settled } = this.shim;
       const { state, host } = this;
-      this.witness.onProgress?.({ now, settled, jobs: this.workload.jobs.length, state, host });
+      this.observer.onProgress?.({ now, settled, jobs: this.workload.jobs.length, state, host });
     }
   }
 
@@ -150,39 +150,36 @@ class Run {
     };
   }
 
-  /**
-   * The next happening or timer; null when the run is over: all is done, or the scheduler alone
-   * looks again and again at what can never start.
-   */
+  /** The time of the next event or timer; null when the run has finished or is stuck. */
   private nextAt(): Millis | null {
-    if (this.shim.isDone || this.vainCalls > mostVainCalls) return null;
+    if (this.shim.isDone || this.idleCalls > maxIdleCalls) return null;
     const next = Math.min(this.shim.nextAt ?? endOfTime, this.scheduler.wakeAt ?? endOfTime);
     return next < endOfTime ? next : null;
   }
 
-  private tell(): void {
-    this.said = this.shim.hearAll();
-    this.scheduler.submit(this.said);
+  private submit(): void {
+    this.sent = this.shim.takeRequests();
+    this.scheduler.submit(this.sent);
   }
 
-  /** The shim answers at once, and the scheduler goes on with that; a fault ends the run. */
-  private hear(response: UpdateResponse): void {
+  /** Passes a response to the shim and submits its answer. An error ends the run. */
+  private onResponse(response: UpdateResponse): void {
     try {
       this.count(response);
-      this.witness.onCall?.(this.now, this.said, response);
+      this.observer.onCall?.(this.now, this.sent, response);
       this.shim.react(response);
-      this.tell();
-    } catch (fault) {
+      this.submit();
+    } catch (error) {
       this.scheduler.stop();
-      throw fault;
+      throw error;
     }
   }
 
   private count(response: UpdateResponse): void {
     this.calls += 1;
-    this.requests += this.said.length;
+    this.requests += this.sent.length;
     this.placements += response.newAllocations.length;
-    const isVain = this.shim.nextAt === null && response.effects.length === 0;
-    this.vainCalls = isVain ? this.vainCalls + 1 : 0;
+    const isIdle = this.shim.nextAt === null && response.effects.length === 0;
+    this.idleCalls = isIdle ? this.idleCalls + 1 : 0;
   }
 }

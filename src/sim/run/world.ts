@@ -4,67 +4,67 @@ import { Random, type Span } from "../random.js";
 import type { SimulationSettings } from "../settings.js";
 import { EventQueue } from "./event-queue.js";
 
-/** How long it takes until somebody notices that a confirmation got lost. */
-const saidAgainMs = 60_000;
+/** The delay until a lost confirmation is sent again. */
+const resendMs = 60_000;
 
-/** What all share that live around a scheduler: the time, plans, chance, and what they tell it. */
+/** Shared by all parts of the shim: virtual time, events, randomness and outgoing requests. */
 export class World {
   now: Millis = 0;
   readonly random: Random;
-  private readonly plans = new EventQueue<() => void>();
-  private said: Request[] = [];
+  private readonly events = new EventQueue<() => void>();
+  private requests: Request[] = [];
 
   constructor(readonly settings: SimulationSettings) {
     this.random = new Random(settings.seed);
   }
 
-  /** When the next thing happens; null when nothing will without the scheduler. */
+  /** The time of the next event; null if there is none. */
   get nextAt(): Millis | null {
-    return this.plans.nextAt;
+    return this.events.nextAt;
   }
 
-  /** Lets something happen at an instant; what was planned first goes first. */
-  plan(at: Millis, act: () => void): void {
-    this.plans.push(at, act);
+  /** Schedules an event. Events of one timestamp run in the order they were scheduled. */
+  schedule(at: Millis, event: () => void): void {
+    this.events.push(at, event);
   }
 
-  /** Lets something happen after a delay that is drawn from a span. */
-  planWithin(span: Span, act: () => void): void {
-    this.plans.push(this.now + this.random.within(span), act);
+  /** Schedules an event after a random delay. */
+  scheduleWithin(span: Span, event: () => void): void {
+    this.events.push(this.now + this.random.within(span), event);
   }
 
-  /** The confirmation of a release: when the pod is gone, or later where that got lost. */
-  planConfirmation(act: () => void): void {
+  /** Schedules the confirmation of a release, which may be lost and sent again. */
+  scheduleConfirmation(event: () => void): void {
     const { lostConfirmations, confirmDelay } = this.settings;
-    const late = this.isStruck(lostConfirmations) ? saidAgainMs : 0;
-    this.plan(this.now + late + this.random.within(confirmDelay), act);
+    const late = this.happens(lostConfirmations) ? resendMs : 0;
+    this.schedule(this.now + late + this.random.within(confirmDelay), event);
   }
 
-  /** Something that befalls a part of all members, somewhere on their way. */
-  planFailure(runsForMs: Millis, act: () => void): void {
-    if (!this.isStruck(this.settings.memberFailures)) return;
-    this.planWithin({ min: 0, max: runsForMs - 1 }, act);
+  /** With the probability `memberFailures`, schedules a failure within a member's run time. */
+  scheduleFailure(runsForMs: Millis, event: () => void): void {
+    if (!this.happens(this.settings.memberFailures)) return;
+    this.scheduleWithin({ min: 0, max: runsForMs - 1 }, event);
   }
 
-  /** Lets everything happen that is due. */
-  pass(): void {
-    while (this.plans.nextAt === this.now) this.plans.pop()();
+  /** Runs the events that are due. */
+  runDue(): void {
+    while (this.events.nextAt === this.now) this.events.pop()();
   }
 
-  /** Tells the scheduler something with the next call. */
-  say(request: Request): void {
-    this.said.push(request);
+  /** Adds a request to the next scheduler call. */
+  send(request: Request): void {
+    this.requests.push(request);
   }
 
-  /** What has been said since the last time. */
-  hearAll(): readonly Request[] {
-    const { said } = this;
-    this.said = [];
-    return said;
+  /** Removes and returns the requests for the next call. */
+  takeRequests(): readonly Request[] {
+    const { requests } = this;
+    this.requests = [];
+    return requests;
   }
 
-  /** Chance is asked only where something may happen, so that other runs stay as they are. */
-  private isStruck(part: number): boolean {
-    return part > 0 && this.random.part() < part;
+  /** Draws no number for probability 0, so that unused features do not shift the random stream. */
+  private happens(probability: number): boolean {
+    return probability > 0 && this.random.part() < probability;
   }
 }

@@ -83,7 +83,7 @@ describe.each(["classic", "modern"] as const)("a small cluster, %s", (profile) =
     backOff: { min: 5 * minute, max: 5 * minute },
   };
 
-  test("a gang runs when all members have taken over, and ends after its run time", () => {
+  test("a gang runs when all members have replaced their placeholders, and ends after its run time", () => {
     const run = simulate(workload, { ...quick, startGate: "fit" });
     expect(run.jobs[0]).toMatchObject({
       outcome: "done",
@@ -100,16 +100,20 @@ describe.each(["classic", "modern"] as const)("a small cluster, %s", (profile) =
     ]);
   });
 
-  test("L-25 what would still run when instants are no longer exact stays unfinished", () => {
+  test("L-25 a job that outlasts exact timestamps stays unfinished", () => {
     const jobs = workload.jobs.map((job) => ({
       ...job,
       groups: job.groups.map((group) => ({ ...group, runsForMs: 2 ** 51 })),
     }));
     const run = simulate({ ...workload, jobs }, { ...quick, startGate: "fit" });
-    expect(run.jobs.map((job) => job.reason)).toEqual([null, null, "it still ran when time ended"]);
+    expect(run.jobs.map((job) => job.reason)).toEqual([
+      null,
+      null,
+      "it was still running when the simulation ended",
+    ]);
   });
 
-  test("without a gate a gang that is placed in part times out and comes again", () => {
+  test("without a gate a gang that is placed in part times out and is resubmitted", () => {
     const run = simulate(workload, { ...quick, startGate: "off" });
     expect(run.jobs.map((job) => job.outcome)).toEqual(["done", "done", "done"]);
     expect(sum(run, "timeouts")).toBeGreaterThan(0);
@@ -123,12 +127,12 @@ describe.each(["classic", "modern"] as const)("a small cluster, %s", (profile) =
     expect(sum(run, "partlyPlaced")).toBe(0);
   });
 
-  test("an owner gives up after so many attempts", () => {
+  test("a job is given up after maxAttempts", () => {
     const nodes = workload.nodes.slice(0, 1);
     const run = simulate({ ...workload, nodes }, { ...quick, startGate: "off", maxAttempts: 3 });
     expect(run.jobs[0]).toMatchObject({
       outcome: "unfinished",
-      reason: "given up after 3 attempts, each ended by the placeholder time-out",
+      reason: "given up after 3 attempts, each ended by the placeholder timeout",
       attempts: 3,
       timeouts: 3,
     });
@@ -141,7 +145,7 @@ describe.each(["classic", "modern"] as const)("a small cluster, %s", (profile) =
     const run = simulate(scenario(capped).workload, { ...quick, startGate: "fit" });
     expect(run.jobs[1]).toMatchObject({
       outcome: "unfinished",
-      reason: "there was never room for 1 of its 1 members",
+      reason: "members that were never placed: 1 of 1",
     });
   });
 
@@ -180,7 +184,7 @@ test("G-52 a Soft gang of the modern profile goes on without its placeholders", 
   expect(run.jobs[2]).toMatchObject({ attempts: 1, timeouts: 1 });
 });
 
-test("a witness that throws ends the run at once, with its own words", () => {
+test("an error in an observer ends the run", () => {
   const { workload, settings } = scenario(
     tight
       .replace("{ gpu: 2 }", "{ gpu: 2000 }")
@@ -207,7 +211,7 @@ test("53 gangs on 32 nodes finish in the 9 rounds that are possible", () => {
 describe("three days of a GPU cluster", () => {
   const workload = philly();
 
-  test("every job is done in the end, and two runs say the same", () => {
+  test("every job is done in the end, and two runs agree", () => {
     const { run, hash } = traced(workload, defaultSettings);
     expect(run.jobs.length).toBe(1391);
     expect(run.jobs.filter((job) => job.outcome !== "done")).toEqual([]);

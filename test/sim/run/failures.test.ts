@@ -13,14 +13,14 @@ function outcomes(workload: Workload, settings = promptly): string[] {
   });
 }
 
-describe("jobs that wait for others", () => {
-  test("come when the last of them is over and their owner has thought", () => {
+describe("jobs with dependencies", () => {
+  test("are submitted after the last dependency and the think time", () => {
     const after = { jobs: ["a", "b"], thinkMs: minutes(3) };
     const jobs = [aJob("c", { after }), aJob("a", {}), aJob("b", { runsForMs: minutes(4) })];
     expect(outcomes(aWorkload(jobs))[0]).toMatch(/^c done 13-23, 1 x/);
   });
 
-  test("come also after one that was refused, and never before their time", () => {
+  test("are submitted after a rejected dependency, and never early", () => {
     const jobs = [
       aJob("a", { queue: "root.nowhere" }),
       aJob("b", { after: { jobs: ["a"], thinkMs: 0 }, submitAt: minutes(5) }),
@@ -39,7 +39,7 @@ describe("jobs that wait for others", () => {
   });
 });
 
-test("tasks run one by one as room comes, and each for its own time", () => {
+test("tasks run one by one as capacity frees up, and each for its own time", () => {
   const sweep = aJob("sweep", { members: 6, gang: false });
   expect(outcomes(aWorkload([sweep]))).toEqual([
     "sweep done 10-20, 1 x, 0 broken, 60 worked, 0 lost",
@@ -56,14 +56,14 @@ describe("a node that is lost", () => {
     ]);
   });
 
-  test("breaks a gang, which is handed in again as a whole", () => {
+  test("breaks a gang, which is resubmitted as a whole", () => {
     const jobs = [aJob("gang", { members: 4 })];
     expect(outcomes(aWorkload(jobs, { faults: fault(minutes(2)) }))).toEqual([
       "gang done 0-17, 2 x, 2 broken, 40 worked, 20 lost",
     ]);
   });
 
-  test("and never comes back leaves a gang without room", () => {
+  test("and never comes back leaves a gang pending", () => {
     const jobs = [aJob("gang", { members: 4 }), aJob("b", { submitAt: minutes(20) })];
     const workload = aWorkload(jobs, { faults: fault(null) });
     expect(outcomes(workload)).toEqual([
@@ -75,7 +75,7 @@ describe("a node that is lost", () => {
   });
 });
 
-test("whoever is given up ends no run in which others still work", () => {
+test("giving up a job does not end the run while other jobs run", () => {
   const late = { submitAt: minutes(1), placeholderTimeoutMs: minutes(3) };
   const gang = aJob("gang", { ...late, members: 4 });
   const jobs = [aJob("long", { runsForMs: minutes(60) }), gang];
@@ -98,7 +98,7 @@ test("members that fail are asked for again, and their gang as a whole", () => {
   expect(run.jobs[0]?.attempts).toBe(1 + (run.jobs[0]?.broken ?? 0));
 });
 
-test("an owner gives up tasks of which one always fails", () => {
+test("a job with a task that always fails is given up", () => {
   const jobs = [
     aJob("tasks", { members: 2, gang: false }),
     aJob("late", { submitAt: minutes(999) }),
@@ -111,7 +111,7 @@ test("an owner gives up tasks of which one always fails", () => {
   });
 });
 
-test("G-66 an owner without patience does not ask all the time whether an id is free", () => {
+test("G-66 resubmission without backoff does not busy-wait for the id", () => {
   const jobs = [aJob("gang", { members: 4 })];
   const hasty = { ...promptly, backOff: { min: 0, max: 0 }, memberFailures: 1, maxAttempts: 5 };
   const run = simulate(aWorkload(jobs), hasty);
@@ -119,7 +119,7 @@ test("G-66 an owner without patience does not ask all the time whether an id is 
   expect(run.calls).toBeLessThan(1000);
 });
 
-test("a run goes on for the others when an owner gives up", () => {
+test("other jobs finish after one is given up", () => {
   const jobs = [
     aJob("wide", { members: 5, placeholderTimeoutMs: minutes(1) }),
     aJob("late", { submitAt: minutes(60) }),
@@ -129,13 +129,13 @@ test("a run goes on for the others when an owner gives up", () => {
   expect(run.jobs.map((job) => job.outcome)).toEqual(["unfinished", "done", "done"]);
 });
 
-test("confirmations that get lost hold room for a minute more", () => {
+test("confirmations that get lost hold resources for a minute more", () => {
   const jobs = [aJob("gang", { members: 4 })];
   const settings = { ...promptly, lostConfirmations: 1 };
   expect(outcomes(aWorkload(jobs), settings)[0]).toMatch(/^gang done 1-11/);
 });
 
-test("whoever was evicted is run again in the end", () => {
+test("a preempted job runs again", () => {
   const queue = (name: string) => ({ name, guaranteed: { gpu: 2 } });
   const root = { name: "root", submitAcl: "*", queues: [queue("a"), queue("b")] };
   const config = { partitions: [{ name: "default", root }] };
@@ -173,7 +173,7 @@ describe("an autoscaler", () => {
     expect(sizes).toEqual([2, 4, 2]);
   });
 
-  test("gives up where nothing ever comes of its nodes, until something happens", () => {
+  test("pauses while its nodes do not help", () => {
     // Its nodes never idle at the same time, so whenever one goes, another one comes.
     const jobs = [
       aJob("short", { size: { gpu: 2 }, runsForMs: minutes(1) }),
@@ -191,7 +191,7 @@ describe("an autoscaler", () => {
     expect(run.jobs.map((job) => job.outcome)).toEqual(["done", "done", "unfinished", "done"]);
   });
 
-  test("brings no more than it may", () => {
+  test("respects its maximum", () => {
     const jobs = [aJob("tasks", { members: 20, gang: false })];
     const most = { count: 0 };
     simulate(aWorkload(jobs, { autoscaler }), promptly, {
