@@ -2,10 +2,6 @@ import { invariant, must } from "../../core/base/fail.js";
 import type { Millis } from "../../core/base/time.js";
 import {
   amountOf,
-  fits,
-  minus,
-  noResources,
-  plus,
   type Resources,
   type ResourceType,
 } from "../../core/model/resources/resources.js";
@@ -19,7 +15,7 @@ interface Machine {
   readonly plan: NodePlan;
   /** The number of its pods, and their resources. */
   pods: number;
-  used: Resources;
+  readonly used: Map<ResourceType, number>;
   /** Meaningful only while it has no pods. */
   emptySince: Millis;
 }
@@ -36,7 +32,7 @@ export class Cluster {
 
   /** Adds an empty node. */
   add(plan: NodePlan): void {
-    this.machines.set(plan.id, { plan, pods: 0, used: noResources, emptySince: this.world.now });
+    this.machines.set(plan.id, { plan, pods: 0, used: new Map(), emptySince: this.world.now });
     this.meter.addCapacity(amountOf(plan.capacity, this.resource), this.world.now);
     this.world.send(createNode(plan));
   }
@@ -53,11 +49,9 @@ export class Cluster {
 
   /** Counts a pod that was placed on a node. */
   take(nodeID: string, size: Resources): void {
-    const machine = must(this.machines.get(nodeID), `the node ${nodeID} is there`);
+    const machine = must(this.machines.get(nodeID), "a pod is placed on an existing node");
     machine.pods += 1;
-    machine.used = plus(machine.used, size);
-    const isSound = fits(machine.plan.capacity, machine.used);
-    invariant(isSound, `node ${nodeID} holds no more than it can`);
+    charge(machine, size, 1);
     this.meter.hold(amountOf(size, this.resource), this.world.now);
   }
 
@@ -67,7 +61,7 @@ export class Cluster {
     const machine = this.machines.get(nodeID);
     if (machine === undefined) return;
     machine.pods -= 1;
-    machine.used = minus(machine.used, size);
+    charge(machine, size, -1);
     machine.emptySince = this.world.now;
   }
 
@@ -75,5 +69,13 @@ export class Cluster {
   emptySince(nodeID: string): Millis | null {
     const machine = this.machines.get(nodeID);
     return machine === undefined || machine.pods > 0 ? null : machine.emptySince;
+  }
+}
+
+function charge({ plan, used }: Machine, size: Resources, sign: 1 | -1): void {
+  for (const type in size) {
+    const amount = (used.get(type) ?? 0) + sign * amountOf(size, type);
+    used.set(type, amount);
+    if (amount > amountOf(plan.capacity, type)) invariant(false, `node ${plan.id} has capacity`);
   }
 }

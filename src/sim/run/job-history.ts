@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 import { amountOf, type ResourceType } from "../../core/model/resources/resources.js";
-import { type JobSeen, jobSize, memberCount } from "../workload.js";
+import { type JobSeen, memberCount } from "../workload.js";
 import type { Pods } from "./pods.js";
 import type { JobOutcome, JobRecord } from "./run-record.js";
 
@@ -44,7 +44,10 @@ export class JobHistory<Owner extends JobSeen> {
       user: job.user,
       gang: job.gang,
       members: memberCount(job),
-      amount: amountOf(jobSize(job), resource),
+      amount: job.groups.reduce(
+        (sum, { size, members }) => sum + members * amountOf(size, resource),
+        0,
+      ),
       outcome,
       reason,
       submittedAt,

@@ -59,8 +59,15 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
 
   /** Adds a pending pod. */
   add(key: string, group: Pod<Owner>["group"], placeholder: boolean, tries = 1): Pod<Owner> {
-    const waiting = { nodeID: null, since: 0, worksSince: null };
-    const pod: Pod<Owner> = { key, group, placeholder, tries, ...waiting };
+    const pod: Pod<Owner> = {
+      key,
+      group,
+      placeholder,
+      tries,
+      nodeID: null,
+      since: 0,
+      worksSince: null,
+    };
     this.byKey.set(key, pod);
     return pod;
   }
@@ -123,5 +130,7 @@ export function keysOf(
   const kind = placeholder ? "placeholder" : "member";
   const digits = String(members).length;
   const first = `${name}-${kind}-${attempt}-`;
-  return Array.from({ length: members }, (_, at) => first + String(at + 1).padStart(digits, "0"));
+  const keys: string[] = [];
+  for (let at = 1; at <= members; at++) keys.push(first + String(at).padStart(digits, "0"));
+  return keys;
 }

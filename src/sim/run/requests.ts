@@ -63,17 +63,21 @@ export function askForPod(
   pod: { readonly key: string; readonly group: MemberPlan; readonly placeholder: boolean },
 ): AllocationAsk {
   const { key, group, placeholder } = pod;
-  const gang = job.gang ? { taskGroupName: group.name, placeholder } : {};
-  return {
+  // This runs for every pod, so it avoids the temporary objects of spreads.
+  const ask: { -readonly [Field in keyof AllocationAsk]: AllocationAsk[Field] } = {
     kind: "ask",
     applicationID: job.id,
     allocationKey: key,
     resourceAsk: group.size,
     preemptionPolicy,
-    ...optional("priority", job.priority),
-    ...optional("tags", group.tags),
-    ...gang,
   };
+  if (job.priority !== undefined) ask.priority = job.priority;
+  if (group.tags !== undefined) ask.tags = group.tags;
+  if (job.gang) {
+    ask.taskGroupName = group.name;
+    ask.placeholder = placeholder;
+  }
+  return ask;
 }
 
 /** Releases a pod that has terminated. */
