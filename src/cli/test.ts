@@ -7,6 +7,7 @@ import { complain, exitCodes, type Io, tell } from "./io.js";
 import { asJunit } from "./junit.js";
 import { type ClusterRead, loadObjects, readCluster } from "./load-cluster.js";
 import { type QueuesRefused, refuseQueues } from "./load-queues.js";
+import { matchesReason } from "./match-reason.js";
 import { OutputFault, openOutput, type Sources } from "./output-file.js";
 import type { TestArguments } from "./question-arguments.js";
 import { renderStanding } from "./render-standing.js";
@@ -92,7 +93,7 @@ function isAsExpected(
   if (because === undefined) return isMet;
   const causes = pods.flatMap(({ waitsFor }) => waitsFor ?? []);
   const isNamed = causes.some(
-    ({ kind, sentence }) => kind === because || sentence.includes(because),
+    ({ kind, sentence }) => kind === because || matchesReason(sentence, because),
   );
   return isMet && isNamed;
 }

@@ -1,4 +1,4 @@
-import { invariant } from "./base/fail.js";
+import { argumentError } from "./base/fail.js";
 import type { Millis } from "./base/time.js";
 import { collect } from "./contract/collect.js";
 import type { SchedulerEvent } from "./contract/event.js";
@@ -29,13 +29,13 @@ const noEvents: readonly SchedulerEvent[] = Object.freeze([]);
 export const defaultMaxSteps = 1000;
 
 /**
- * Takes the scheduler from one instant to the next: fires the timers that are due, applies the
- * requests, runs the scheduling cycle. Pure: equal arguments give equal results and `state` is
- * never written. What the caller got wrong comes back in the response; only a broken invariant
- * throws, and then `state` is still good. Source: G-96.
+ * Fires the timers that are due, applies the requests in order, and runs the scheduling cycle.
+ * Equal arguments give equal results, and `state` is never modified. An invalid request is
+ * rejected in the response. Source: G-96.
  *
  * @param now  logical time in ms, at or after `state.now`
- * @param host  what only the host can answer: pure functions, never stored
+ * @param host  node filters and scores: pure functions that are not stored in the state
+ * @throws RangeError if `now` or `input.maxSteps` is invalid; `state` remains usable
  */
 export function advance(
   state: SchedulerState,
@@ -43,15 +43,14 @@ export function advance(
   now: Millis,
   host: HostCallbacks = {},
 ): Advance {
-  invariant(
-    Number.isSafeInteger(now) && now >= state.now,
-    "time is whole and never runs backwards",
-  );
   const { requests = [], maxSteps = defaultMaxSteps, events: wantsEvents = false } = input;
-  invariant(
-    Number.isSafeInteger(maxSteps) && maxSteps >= 0,
-    "a budget is a number of steps, 0 or more",
-  );
+  if (!Number.isSafeInteger(now) || now < state.now) {
+    const rule = `an integer (ms) of at least state.now (${state.now})`;
+    throw argumentError("advance", "now", rule, now);
+  }
+  if (!Number.isSafeInteger(maxSteps) || maxSteps < 0) {
+    throw argumentError("advance", "input.maxSteps", "a non-negative integer", maxSteps);
+  }
 
   const view = openView(state, host, wantsEvents);
   if (wantsEvents) noteHeld(view);

@@ -7,33 +7,37 @@ import type { Timing } from "./model/profile/timing.js";
 import { partitionsUnder } from "./model/reconfigure.js";
 import type { SchedulerState } from "./model/state.js";
 
-/** What a scheduler starts from. */
+/** Options of `createState`. */
 export interface StartOptions {
   readonly config: SchedulerConfig;
-  /** That of the text it was read from, as `decodeConfig` gives it. Source: Q-35. */
+  /** The checksum of the configuration text, from `decodeConfig`. Source: Q-35. */
   readonly checksum?: string | null;
   /** Default `classic`. */
   readonly profile?: ProfileName;
-  /** Replaces single choices of the profile. */
+  /** Overrides individual profile options. */
   readonly choices?: Partial<Choices>;
-  /** Replaces single delays, in ms. */
+  /** Overrides individual delays and timeouts, in ms. */
   readonly timing?: Partial<Timing>;
-  /** Replaces single bounds of what outsiders can invent, and of what is remembered. */
+  /** Overrides the caps on dynamic queues, resource types, task groups and retained records. */
   readonly caps?: Partial<Caps>;
-  /** Replaces single bounds of what may be taken from those who run. */
+  /** Overrides preemption limits: victims per call, per queue and minute, and minimum run time. */
   readonly evictions?: Partial<Evictions>;
 }
 
 /**
- * A scheduler without nodes and applications, at time 0. It trusts its configuration: one that
- * comes from outside goes through `decodeConfig` first. Throws where names occur twice, a
- * queue has no name that a queue may have, an access list has three fields, the profile is not
- * known, or a number, be it a bound, a delay or a cap, is not whole.
+ * Creates a scheduler state at time 0, without nodes or applications. Only the structure of the
+ * configuration is checked: pass untrusted text through `decodeConfig` first.
+ *
+ * @throws if a name is invalid or duplicated, an ACL is malformed, the profile is unknown, or a
+ *   quota, delay or cap is not an integer
  */
 export function createState(options: StartOptions): SchedulerState {
   const { config, checksum, profile = "classic", ...replaced } = options;
   const partitions = partitionsUnder(config, [], 0);
-  if ("code" in partitions) throw new Error(`${partitions.code}: ${partitions.message}`);
+  if ("code" in partitions) {
+    const { code, message, path } = partitions;
+    throw new Error(`${code}: ${message} (createState: \`config\` at ${path})`);
+  }
   return Object.freeze<SchedulerState>({
     now: 0,
     sequence: 0,

@@ -47,6 +47,7 @@ function explainAsk(view: View, ask: MemberEntry, bundle: Bundle): Explanation {
     applicationID: app.submission.id,
     allocationKey: shape.key,
     queuePath: app.queue.path,
+    now: view.now,
     obstacle: Object.freeze(obstacle),
     level: levelOf(obstacle),
     left: leftBeside(view, app, obstacle),

@@ -1,3 +1,4 @@
+import type { Millis } from "../core/base/time.js";
 import {
   amountOf,
   type Quantity,
@@ -7,11 +8,10 @@ import {
 } from "../core/model/resources/resources.js";
 
 /**
- * A quantity for people, without the name of its type: vcore in cores, bytes as `1.5Gi`, anything
- * else in pieces.
+ * Formats a quantity without its resource name: vcore in cores, bytes as `1.5Gi`, others as counts.
  *
- * @param rounding  of bytes, to two decimals: `up` for what is used or wanted, `down` for what
- *   there is, so that what does not fit never looks as if it did
+ * @param rounding  for bytes, to two decimals. Use `up` for usage and requests and `down` for
+ *   capacity, so that a request that does not fit never appears to fit.
  */
 export function renderAmount(
   type: ResourceType,
@@ -30,7 +30,7 @@ export function renderAmount(
 /**
  * "64Gi memory, 1 nvidia.com/gpu and 8 vcore", or "nothing".
  *
- * @param types  those to name, in this order
+ * @param types  the resources to list, in order
  */
 export function renderResources(
   resources: Resources,
@@ -52,10 +52,28 @@ export function count(number: number, noun: string): string {
   return `${number} ${noun}${number === 1 ? "" : "s"}`;
 }
 
-/** The first of many names: "a, b, c and 4 more". */
+/** Truncates a list: "a, b, c and 4 more". */
 export function renderSome(names: readonly string[], most: number): string {
   const shown = names.slice(0, most).join(", ");
   return names.length > most ? `${shown} and ${names.length - most} more` : shown;
+}
+
+/** Quotes a user-supplied name and escapes control characters. */
+export function quote(name: string): string {
+  return JSON.stringify(name);
+}
+
+/** Formats a duration as "250ms", "10s" or "1h 30m". From one second on, rounds up to seconds. */
+export function renderDuration(durationMs: Millis): string {
+  if (durationMs < 1000) return `${durationMs}ms`;
+  const seconds = Math.ceil(durationMs / 1000);
+  const parts = [
+    `${Math.floor(seconds / 86_400)}d`,
+    `${Math.floor(seconds / 3600) % 24}h`,
+    `${Math.floor(seconds / 60) % 60}m`,
+    `${seconds % 60}s`,
+  ];
+  return parts.filter((part) => !part.startsWith("0")).join(" ");
 }
 
 const units = ["", "Ki", "Mi", "Gi", "Ti", "Pi", "Ei"];

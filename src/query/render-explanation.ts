@@ -1,92 +1,102 @@
 import { unreachable } from "../core/base/fail.js";
-import type { MemberName } from "../core/model/application/claim.js";
+import type { Millis } from "../core/base/time.js";
 import type { AccountName } from "../core/model/queue/account-name.js";
-import type { Change, Explanation, Remedy } from "./explain/explanation.js";
-import { count, renderAmount, renderResources, renderSome } from "./render-amount.js";
+import type { Change, Explanation } from "./explain/explanation.js";
+import {
+  count,
+  quote,
+  renderAmount,
+  renderDuration,
+  renderResources,
+  renderSome,
+} from "./render-amount.js";
 import { boundOf, queue, renderObstacle } from "./render-obstacle.js";
 
 /**
- * Two or three plain sentences: why an ask waits, who has what it needs, and what would help.
- * Source: L-01, L-02.
+ * Describes why an ask is pending, which application uses most of what it needs, and what would
+ * unblock it. Source: L-01, L-02.
  */
 export function renderExplanation(explanation: Explanation): string {
   const { applicationID, allocationKey, obstacle } = explanation;
-  const who = `${allocationKey} of ${applicationID}`;
-  if (obstacle === null) return `Nothing is in the way of ${who}: ${renderTurn(explanation)}.`;
+  const ask = `Ask ${quote(allocationKey)} of application ${quote(applicationID)}`;
+  if (obstacle === null) return `${ask} is schedulable: ${renderPosition(explanation)}.`;
   const sentences = [
-    `${who} waits: ${renderObstacle(obstacle)}.`,
-    renderHolders(explanation),
+    `${ask} is pending: ${renderObstacle(obstacle)}.`,
+    renderQueueHeadroom(explanation),
+    renderLargestConsumer(explanation),
     renderRemedies(explanation),
   ];
   return sentences.filter((sentence) => sentence !== "").join(" ");
 }
 
-function renderTurn({ turn, queuePath }: Explanation): string {
+function renderPosition({ turn, queuePath }: Explanation): string {
   if (turn.isNext) return "it is next";
-  if (turn.ahead === 0) return `it is the first of ${queue(queuePath)}`;
-  return `${count(turn.ahead, "application")} of ${queue(queuePath)} come first`;
+  if (turn.ahead === 0) return `it is first in ${queue(queuePath)}`;
+  return `it is behind ${count(turn.ahead, "application")} in ${queue(queuePath)}`;
 }
 
-/** Who has most, and that the queue itself has room where only somebody's limit is in the way. */
-function renderHolders({ holders: [most], left, queuePath }: Explanation): string {
-  const held =
-    most === undefined
-      ? ""
-      : `ost is held by ${most.applicationID} (${renderResources(most.resources)}).`;
-  if (left === null) return held === "" ? "" : `M${held}`;
-  const amount = renderAmount(left.resource, left.amount, "down");
-  const room = `In queue ${queuePath} itself ${amount} ${left.resource} are left`;
-  return held === "" ? `${room}.` : `${room}; m${held}`;
+/** Present only if a user or group limit blocks the ask while its queue has headroom. */
+function renderQueueHeadroom({ left, queuePath }: Explanation): string {
+  if (left === null) return "";
+  const amount = renderResources({ [left.resource]: left.amount }, [left.resource], "down");
+  return `Queue ${queuePath} itself has ${amount} left.`;
 }
 
-function renderRemedies({ remedies, obstacle }: Explanation): string {
-  if (remedies.length > 0) return `It would help ${remedies.map(renderRemedy).join(", or ")}.`;
+function renderLargestConsumer({ holders: [largest] }: Explanation): string {
+  if (largest === undefined) return "";
+  const { applicationID, resources } = largest;
+  return `Largest consumer: ${quote(applicationID)} (${renderResources(resources)}).`;
+}
+
+function renderRemedies({ remedies, obstacle, now }: Explanation): string {
+  const alternatives = remedies.map(({ changes }) =>
+    changes.map((change) => renderChange(change, now)).join(" and "),
+  );
+  if (alternatives.length > 0) return `To unblock it, ${alternatives.join(", or ")}.`;
   if (obstacle?.kind !== "earlier-gang") return "";
-  return `Look at what ${obstacle.applicationID} waits for.`;
+  return `Check why ${quote(obstacle.applicationID)} is pending.`;
 }
 
-function renderRemedy({ changes }: Remedy): string {
-  return changes.map(renderChange).join(" and ");
-}
-
-function renderChange(change: Change): string {
+function renderChange(change: Change, now: Millis | undefined): string {
   switch (change.kind) {
     case "raise-max": {
       const { at, resource, by, to } = change;
-      const more = `${renderAmount(resource, by)} ${resource}`;
-      return `to raise ${boundName(at)} by ${more}, to ${renderAmount(resource, to)}`;
+      const more = renderResources({ [resource]: by });
+      return `raise ${boundName(at)} by ${more} to ${renderAmount(resource, to)}`;
     }
     case "raise-max-applications":
-      return `to let ${count(change.to, "application")} run ${under(change.at)}`;
+      return `allow ${count(change.to, "application")} ${under(change.at)}`;
     case "add-nodes":
-      return `to add ${count(change.count, "node")} with ${renderResources(change.shape)}`;
+      return `add ${count(change.count, "node")} with ${renderResources(change.shape)}`;
     case "provide-node":
-      return `to have node ${change.nodeID}, with ${renderResources(change.shape)} or more`;
+      return `register node ${quote(change.nodeID)} with at least ${renderResources(change.shape)}`;
     case "end-application":
-      return `to end ${change.applicationID}`;
+      return `stop ${quote(change.applicationID)}`;
     case "wait":
-      return `to wait until ${change.until}`;
+      return now === undefined ? "wait" : `wait ${renderDuration(change.until - now)}`;
     case "start-queue":
-      return `to start ${queue(change.path)} again`;
+      return `reactivate ${queue(change.path)}`;
     case "submit-asks":
-      return `to ask for the other ${renderResources(change.missing)} of its gang`;
+      return `request the remaining ${renderResources(change.missing)} of its gang`;
     case "withdraw-asks":
-      return `to place or withdraw ${renderSome(change.allocationKeys, mostNamed)}`;
-    case "confirm-releases":
-      return `to confirm the end of ${renderSome(change.releases.map(keyOf), mostNamed)}`;
+      return `unblock or withdraw ${renderKeys(change.allocationKeys)}`;
+    case "confirm-releases": {
+      const keys = change.releases.map(({ allocationKey }) => allocationKey);
+      return `confirm the release of ${renderKeys(keys)}`;
+    }
     case "submit-again":
-      return "to submit it again";
+      return "resubmit it";
     default:
       return unreachable(change);
   }
 }
 
-const mostNamed = 3;
-
-const keyOf = ({ allocationKey }: MemberName) => allocationKey;
+function renderKeys(allocationKeys: readonly string[]): string {
+  return renderSome(allocationKeys.map(quote), 3);
+}
 
 function boundName(at: AccountName): string {
-  return at.kind === "queue" ? `the max of ${queue(at.path)}` : boundOf(at);
+  return at.kind === "queue" ? `the maximum of ${queue(at.path)}` : boundOf(at);
 }
 
 function under(at: AccountName): string {

@@ -30,11 +30,12 @@ describe("ganger explain, of the files that kubectl writes", () => {
     const { code, stdout } = ask("depth");
     expect(code).toBe(0);
     expect(stdout).toContain(
-      "depth-q2v8z of lab/Job/depth waits: the limit of user ada in queue root.research has no " +
-        "room for this: 6 of 8 nvidia.com/gpu are used, and it needs 4. In queue " +
-        "root.research.vision itself 14 nvidia.com/gpu are left; most is held by lab/Job/segment",
+      'Ask "depth-q2v8z" of application "lab/Job/depth" is pending: the limit of user ' +
+        '"ada" in queue root.research has insufficient headroom: 6 of 8 nvidia.com/gpu in ' +
+        "use, 4 requested. Queue root.research.vision itself has 14 nvidia.com/gpu left. " +
+        'Largest consumer: "lab/Job/segment"',
     );
-    expect(stdout).toContain("It would help to raise the limit of user ada");
+    expect(stdout).toContain('To unblock it, raise the limit of user "ada"');
   });
 
   test("without a name it lists who waits", () => {
@@ -45,14 +46,14 @@ describe("ganger explain, of the files that kubectl writes", () => {
 
   test("with a run time the list says when each of them starts", () => {
     const [first] = ask("--run-time", "4h").stdout.split("\n");
-    expect(first).toMatch(/it needs 4\. If nobody else comes, it starts in 03:00:00\.$/);
+    expect(first).toMatch(/4 requested\. If nobody else comes, it starts in 03:00:00\.$/);
   });
 
   test("what is larger than any node never starts, though it waits for its queue", () => {
     const pod = `kind: Pod\nmetadata: { name: huge, labels: { queue: root.research.speech } }`;
     const job = folder.file("huge.yaml", `${pod}\nspec: ${gpus(16)}\n`);
     expect(ask("--job", job, "--run-time", "1h").stdout).toMatch(
-      / are used.* As things are it never starts/,
+      / in use.* As things are it never starts/,
     );
   });
 
@@ -119,8 +120,10 @@ describe("ganger explain --job", () => {
   test("a gang that no limit lets in is told what it would take", () => {
     const { code, stdout } = ask("--job", join(example, "train.yaml"));
     expect(code).toBe(0);
-    expect(stdout).toContain("train-0 of lab/Job/train waits: as things are this can never start");
-    expect(stdout).toContain("allows 8 nvidia.com/gpu in all, and its gang needs 16");
+    expect(stdout).toContain(
+      'Ask "train-0" of application "lab/Job/train" is pending: it can never start',
+    );
+    expect(stdout).toContain("allows at most 8 nvidia.com/gpu, and its gang needs 16");
   });
 
   test("what fits is told where it starts", () => {

@@ -67,7 +67,7 @@ describe("ganger replay", () => {
   test("up to its end, who waits is told, too", () => {
     const { stdout } = ganger("replay", store);
     expect(stdout).toContain(
-      "late waits in queue root.a: the cluster has no room for this: 3 of 4",
+      "late waits in queue root.a: the cluster has insufficient headroom: 3 of 4",
     );
   });
 
@@ -157,7 +157,8 @@ describe("ganger replay", () => {
     const pool = await openPool({ machines, start, store: sqliteStore(path) });
     for (const id of ["early", "late"]) await pool.submit({ id, members: 2, each: { vcore: 1 } });
     await pool.close();
-    const why = "the cluster has no room for its whole gang: 2 of 2 vcore are used, and it needs 2";
+    const why =
+      "the cluster has insufficient headroom for the whole gang: 2 of 2 vcore in use, 2 requested";
     const line = `late waits in queue root.jobs: ${why}.\n`;
     expect(ganger("replay", path).stdout).toContain(line);
     expect(ganger("explain", "--state", path).stdout).toContain(line);

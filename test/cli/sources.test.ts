@@ -29,7 +29,7 @@ applications: [{ name: early, members: 1 }, { name: late, members: 1, at: 1h }]
 
 describe("--state", () => {
   const late =
-    "of late waits: the cluster has no room for this: 3 of 4 gpu are used, and it needs 3";
+    '"late" is pending: the cluster has insufficient headroom: 3 of 4 gpu in use, 3 requested';
 
   test("a scenario is asked at a moment, or at its end", () => {
     expect(ganger("explain", "late", "--state", scenario, "--at", "1h30m").stdout).toContain(late);
@@ -93,7 +93,7 @@ memory                512Gi           -   8Gi      8Gi  496Gi
 nvidia.com/gpu           24           -     6        4     14
 pods                    330           -     1        1    328
 vcore                    64           -     8        8     48
-the limit of user ada in queue root.research: 6 of 8 nvidia.com/gpu used
+the limit of user "ada" in queue root.research: 6 of 8 nvidia.com/gpu used
 `,
     );
   });
@@ -118,7 +118,10 @@ describe("ganger what-if", () => {
   test("a job that would wait is explained, on other queues, too", () => {
     const changes = ["--job", `${example}/train.yaml`, "--new-queues", `${example}/generous.yaml`];
     const { stdout } = ganger("what-if", ...changes, ...files);
-    expect(stdout).toContain("train-0 of lab/Job/train waits: queue root.research has no room for");
+    expect(stdout).toContain(
+      'Ask "train-0" of application "lab/Job/train" is pending: queue root.research has ' +
+        "insufficient headroom",
+    );
   });
 
   test("a scenario can have more nodes, too", () => {
@@ -167,7 +170,9 @@ describe("--kubeconfig", () => {
     const code = await main(["explain", "depth", ...args], io);
     await server.stop();
     expect(code).toBe(0);
-    expect(written).toContain("depth-q2v8z of lab/Job/depth waits: the limit of user ada in queue");
+    expect(written).toContain(
+      'Ask "depth-q2v8z" of application "lab/Job/depth" is pending: the limit of user ' + '"ada"',
+    );
   });
 
   test("one that cannot be reached is told by its file", async () => {

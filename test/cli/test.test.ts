@@ -16,9 +16,9 @@ const expectations = (tests: string) =>
 
 const train = `${example}/train.yaml`;
 const never =
-  "lab/Job/train waits in queue root.research.speech: as things are this can never start: " +
-  "the limit of user eve in queue root.research allows 8 nvidia.com/gpu in all, " +
-  "and its gang needs 16.";
+  "lab/Job/train waits in queue root.research.speech: it can never start as " +
+  'configured: the limit of user "eve" in queue root.research allows at most 8 ' +
+  "nvidia.com/gpu, and its gang needs 16.";
 
 test("what is not as expected is told with what came instead, and fails", () => {
   const file = expectations(`
@@ -93,11 +93,12 @@ test("--junit writes what CI systems read, --json what programs do", () => {
   const junit = join(folder.path, "junit.xml");
   const { code, stdout } = ganger("test", file, "--json", "--junit", junit);
   expect(code).toBe(1);
+  const escaped = never.replaceAll('"', "&quot;");
   expect(JSON.parse(stdout).tests).toMatchObject([
     { name: "<a> & b", expected: "accepted", found: never, passed: true },
     { name: "bad", expected: "refused", found: never, passed: false },
   ]);
-  const failure = `<failure message="expected: refused">${never}</failure>`;
+  const failure = `<failure message="expected: refused">${escaped}</failure>`;
   expect(readFileSync(junit, "utf8")).toBe(`<?xml version="1.0" encoding="UTF-8"?>
 <testsuites tests="2" failures="1">
   <testsuite name="${file}" tests="2" failures="1">

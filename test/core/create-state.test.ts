@@ -31,18 +31,18 @@ describe("a configuration is refused, not half obeyed", () => {
     const profile: string = "classik";
     expect(() =>
       createState({ config: configOf({}), ...JSON.parse(`{"profile":"${profile}"}`) }),
-    ).toThrow("a profile is classic or modern, not classik");
+    ).toThrow(/`profile` must be one of classic, .*, got "classik"/);
   });
 
   test.each([Number.NaN, 1.5, -1])("a delay of %s", (waiting) => {
     expect(() => createState({ config: configOf({}), timing: { waiting } })).toThrow(
-      "timing.waiting is whole ms",
+      `\`timing.waiting\` must be a non-negative integer, got ${waiting}`,
     );
   });
 
   test.each([Number.NaN, 1.5, -1])("L-21 a cap of %s", (taskGroups) => {
     expect(() => createState({ config: configOf({}), caps: { taskGroups } })).toThrow(
-      "caps.taskGroups is a whole number",
+      "`caps.taskGroups` must be a non-negative integer",
     );
   });
 });

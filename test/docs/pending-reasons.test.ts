@@ -88,7 +88,7 @@ test("its example answers for an application", () => {
   const names = ["explain", "renderExplanation"];
   const why = new Function(...names, script)(explain, renderExplanation);
   const { state } = playExample(examples[0]?.text ?? "");
-  expect(why(state, "mine")).toMatch(/^worker of mine waits: queue root.lab has no room/);
+  expect(why(state, "mine")).toMatch(/"mine" is pending: queue root.lab has insufficient/);
   expect(why(state, "other")).toBe("nothing of it waits");
 });
 

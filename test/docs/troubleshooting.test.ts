@@ -1,10 +1,11 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ganger } from "../support/cli.js";
 
 const docs = join(import.meta.dirname, "../../docs");
-const page = readFileSync(join(docs, "guides/troubleshooting.md"), "utf8");
+const path = join(docs, "guides/troubleshooting.md");
+const page = readFileSync(path, "utf8");
 const consoles = [...page.matchAll(/^```console\n([\s\S]*?)^```$/gm)].flatMap(([, text = ""]) =>
   text.split(/^\$ npx ganger /m).slice(1),
 );
@@ -26,7 +27,11 @@ test.each(
   }),
 )("ganger %s answers as docs/guides/troubleshooting.md says", (command, answer) => {
   const { stdout, stderr } = runThere(command);
-  expect(stderr + stdout).toBe(answer);
+  // `UPDATE=1` writes the output into the page, to be reviewed like code.
+  if (process.env["UPDATE"] === "1") {
+    const shown = `${command}\n${answer}`;
+    writeFileSync(path, readFileSync(path, "utf8").replace(shown, `${command}\n${stdout}`));
+  } else expect(stderr + stdout).toBe(answer);
 });
 
 test("the file of expectations is the one that docs/guides/troubleshooting.md shows", () => {

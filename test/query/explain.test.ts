@@ -50,10 +50,11 @@ test("L-01, Q-192 the queue has room for a job, and a user limit two levels up h
     nodes: { total: 4, suitable: 3, full: 1 },
   });
   expect(explanation && renderExplanation(explanation)).toBe(
-    "worker of job waits: the limit of user ann in queue root.science has no room for this: " +
-      "10 of 16 gpu are used, and it needs 8. In queue root.science.lab.train itself 14 gpu are " +
-      "left; most is held by early (10 gpu). It would help to raise the limit of user ann in " +
-      "queue root.science by 2 gpu, to 18, or to end early.",
+    'Ask "worker" of application "job" is pending: the limit of user "ann" in queue ' +
+      "root.science has insufficient headroom: 10 of 16 gpu in use, 8 requested. Queue " +
+      'root.science.lab.train itself has 14 gpu left. Largest consumer: "early" (10 gpu). To ' +
+      'unblock it, raise the limit of user "ann" in queue root.science by 2 gpu to 18, ' +
+      'or stop "early".',
   );
 });
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Obstacle } from "../../src/core/model/obstacle.js";
 import type { AccountName } from "../../src/core/model/queue/account-name.js";
 import { renderObstacle } from "../../src/index.js";
-import { renderAmount } from "../../src/query/render-amount.js";
+import { renderAmount, renderDuration } from "../../src/query/render-amount.js";
 
 const gi = 1024 ** 3;
 const lab: AccountName = { kind: "queue", path: "root.lab", name: null };
@@ -22,56 +22,57 @@ const rowsByKind: Readonly<Record<Obstacle["kind"], readonly [Row, ...Row[]]>> =
     ["queue root.lab is stopped", { kind: "stopped", path: "root.lab" }],
     ["the cluster is stopped", { kind: "stopped", path: "root" }],
   ],
-  "no-capacity": [["the cluster has no node that offers anything", { kind: "no-capacity" }]],
+  "no-capacity": [["the cluster has no nodes with capacity", { kind: "no-capacity" }]],
   "application-ending": [
     [
-      "its application is Failing and starts nothing new",
+      "its application is Failing and accepts no new allocations",
       { kind: "application-ending", state: "Failing" },
     ],
   ],
   "applications-full": [
     [
-      "queue root.lab has no room for another application: 5 of 5 are running",
+      "queue root.lab has no free application slot: 5 of 5 running",
       { kind: "applications-full", at: lab, running: 5, max: 5 },
     ],
     [
-      "the limit of user ann in queue root.lab has no room for another application: " +
-        "1 of 1 are running",
+      'the limit of user "ann" in queue root.lab has no free application slot: 1 of 1 running',
       { kind: "applications-full", at: ann, running: 1, max: 1 },
     ],
   ],
   "another-starts": [
     [
-      "another application is starting, and queue root.lab starts one at a time",
+      "queue root.lab starts one application at a time, and another is starting",
       { kind: "another-starts", path: "root.lab" },
     ],
   ],
   "another-gang-builds": [
     [
-      "another gang still needs 2 pods and 0.5 vcore, and queue root.lab starts one at a time",
+      "another gang still needs 2 pods and 0.5 vcore, and queue root.lab starts one gang at a " +
+        "time",
       { kind: "another-gang-builds", path: "root.lab", missing: { vcore: 500, pods: 2 } },
     ],
   ],
   "earlier-gang": [
     [
-      "gang train-7 came first and waits for the same room",
+      'gang "train-7" is ahead and needs the same resources',
       { kind: "earlier-gang", applicationID: "train-7" },
     ],
   ],
   "gang-incomplete": [
     [
-      "its gang is incomplete: 16Gi memory, 1 pod and 8 vcore have yet to come",
+      "its gang is incomplete: 16Gi memory, 1 pod and 8 vcore not yet requested",
       { kind: "gang-incomplete", missing: large },
     ],
   ],
   "start-gate": [
     [
-      "queue root.lab has no room for its whole gang: 60 of 64 vcore are used, and it needs 8",
+      "queue root.lab has insufficient headroom for the whole gang: 60 of 64 vcore in use, 8 " +
+        "requested",
       { kind: "start-gate", at: lab, owed: 0, ...cores },
     ],
     [
-      "queue root.lab has no room for its whole gang: 60 of 64 vcore are used, " +
-        "2.5 are kept for other gangs, and it needs 8",
+      "queue root.lab has insufficient headroom for the whole gang: 60 of 64 vcore in use, " +
+        "2.5 reserved for other gangs, 8 requested",
       { kind: "start-gate", at: lab, owed: 2500, ...cores },
     ],
   ],
@@ -83,84 +84,88 @@ const rowsByKind: Readonly<Record<Obstacle["kind"], readonly [Row, ...Row[]]>> =
   ],
   confirmation: [
     [
-      "a placeholder of task group workers has yet to make room for it",
+      'a placeholder of task group "workers" is still terminating',
       { kind: "confirmation", taskGroupName: "workers" },
     ],
   ],
   "account-full": [
     [
-      "queue root.lab has no room for this: 60 of 64 vcore are used, and it needs 8",
+      "queue root.lab has insufficient headroom: 60 of 64 vcore in use, 8 requested",
       { kind: "account-full", at: lab, ...cores },
     ],
     [
-      "the cluster has no room for this: 60 of 64 vcore are used, and it needs 8",
+      "the cluster has insufficient headroom: 60 of 64 vcore in use, 8 requested",
       { kind: "account-full", at: cluster, ...cores },
     ],
     [
-      "the limit of group devs in the cluster has no room for this: " +
-        "3 of 4 nvidia.com/gpu are used, and it needs 2",
+      'the limit of group "devs" in the cluster has insufficient headroom: 3 of 4 ' +
+        "nvidia.com/gpu in use, 2 requested",
       { kind: "account-full", at: devs, resource: "nvidia.com/gpu", used: 3, max: 4, wanted: 2 },
     ],
   ],
   "no-node": [
     [
-      "no node has 8 vcore free, the most on any is 4 vcore; 2 nodes would do when empty",
+      "no node has 8 vcore free (largest free amount: 4 vcore); 2 nodes would be large enough " +
+        "when empty",
       { ...noNode, mostFree: { vcore: 4000, memory: 16 * gi, pods: 9 } },
     ],
     [
-      "no node has 1 pod free, the most on any is 0 pods; 2 nodes would do when empty",
+      "no node has 1 pod free (largest free amount: 0 pods); 2 nodes would be large enough " +
+        "when empty",
       { ...noNode, mostFree: { vcore: 8000, memory: 16 * gi } },
     ],
     [
-      "no node has 16Gi memory, 1 pod and 8 vcore free together; 2 nodes would do when empty",
+      "no node has 16Gi memory, 1 pod and 8 vcore free together; 2 nodes would be large " +
+        "enough when empty",
       { ...noNode, mostFree: large },
     ],
     [
-      "the nodes have no room for 20 members of 8 vcore; 1 node would do when empty",
+      "too little free capacity for 20 members of 8 vcore; 1 node would be large enough when " +
+        "empty",
       { ...noNode, wanted: { vcore: 8000 }, members: 20, emptyNodes: 1, mostFree: large },
     ],
   ],
   "kept-for-gang": [
     [
-      "queue root.lab is kept for g, which waited long",
+      'queue root.lab has a reservation for "g"',
       { kind: "kept-for-gang", at: lab, applicationID: "g" },
     ],
   ],
   "room-kept": [
     [
-      "room is kept for it on node n1, which is still full",
+      'node "n1" is reserved for it, but is still full',
       { kind: "room-kept", nodeID: "n1", releases: 0 },
     ],
     [
-      "room is kept for it on node n1, where 2 allocations must go first",
+      'node "n1" is reserved for it, but 2 allocations must terminate first',
       { kind: "room-kept", nodeID: "n1", releases: 2 },
     ],
   ],
   "kept-for-others": [
     [
-      "1 node with room is kept for others, such as x",
+      '1 node with free capacity is reserved for other work, such as "x"',
       { kind: "kept-for-others", nodes: 1, applicationID: "x" },
     ],
     [
-      "3 nodes with room are kept for others, such as x",
+      '3 nodes with free capacity are reserved for other work, such as "x"',
       { kind: "kept-for-others", nodes: 3, applicationID: "x" },
     ],
   ],
   paused: [
     [
-      "too many asks of its application found no node, so it pauses for a while",
+      "its application is in backoff after too many unschedulable asks",
       { kind: "paused", until: 12_000 },
     ],
   ],
   "unknown-node": [
-    ["it can only run on node n1, which is not there", { kind: "unknown-node", nodeID: "n1" }],
+    ['its required node "n1" is not registered', { kind: "unknown-node", nodeID: "n1" }],
   ],
   "gang-does-not-pack": [
-    ["the nodes have room for each member of its gang, but not for all 20", notPacked],
+    ["each gang member fits alone, but all 20 do not fit together", notPacked],
   ],
   refused: [
     [
-      "no node that has room will do (3 nodes: a taint; 1 node: too far)",
+      "no node with free capacity meets its constraints (3 nodes: a taint; 1 node: too far)",
       {
         kind: "refused",
         reasons: [
@@ -172,36 +177,37 @@ const rowsByKind: Readonly<Record<Obstacle["kind"], readonly [Row, ...Row[]]>> =
   ],
   never: [
     [
-      "as things are this can never start: queue root.lab allows 64 vcore in all, and it needs 80",
+      "it can never start as configured: queue root.lab allows at most 64 vcore, and it needs " +
+        "80",
       { kind: "never", because: { kind: "account-full", at: lab, ...cores, wanted: 80_000 } },
     ],
     [
-      "as things are this can never start: " +
-        "the limit of user ann in queue root.lab allows 64 vcore in all, and its gang needs 80",
+      'it can never start as configured: the limit of user "ann" in queue root.lab allows at ' +
+        "most 64 vcore, and its gang needs 80",
       {
         kind: "never",
         because: { kind: "start-gate", at: ann, owed: 0, ...cores, wanted: 80_000 },
       },
     ],
     [
-      "as things are this can never start: no node is large enough for 8 vcore",
+      "it can never start as configured: no node is large enough for 8 vcore",
       {
         kind: "never",
         because: { ...noNode, wanted: { vcore: 8000 }, emptyNodes: 0, mostFree: {} },
       },
     ],
     [
-      "as things are this can never start: " +
-        "the nodes cannot hold 20 members of 8 vcore, even when they are empty",
+      "it can never start as configured: the nodes cannot hold 20 members of 8 vcore, even " +
+        "when they are empty",
       { kind: "never", because: { ...noNode, wanted: { vcore: 8000 }, members: 20, mostFree: {} } },
     ],
     [
-      "as things are this can never start: " +
-        "the nodes cannot hold its gang of 20, even when they are empty",
+      "it can never start as configured: the nodes cannot hold its gang of 20, even when they " +
+        "are empty",
       { kind: "never", because: notPacked },
     ],
     [
-      "as things are this can never start: queue root.lab is stopped",
+      "it can never start as configured: queue root.lab is stopped",
       { kind: "never", because: { kind: "stopped", path: "root.lab" } },
     ],
   ],
@@ -225,4 +231,14 @@ test.each([
   ["nvidia.com/gpu", 3, "3", "3"],
 ])("%s %s is %s, or %s of what there is", (type, quantity, up, down) => {
   expect([renderAmount(type, quantity), renderAmount(type, quantity, "down")]).toEqual([up, down]);
+});
+
+test.each([
+  [250, "250ms"],
+  [1001, "2s"],
+  [300_000, "5m"],
+  [5_400_000, "1h 30m"],
+  [864_010_000, "10d 10s"],
+])("%i ms is shown as %s", (durationMs, text) => {
+  expect(renderDuration(durationMs)).toBe(text);
 });

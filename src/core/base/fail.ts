@@ -15,3 +15,9 @@ export function must<T>(value: T | undefined, promise: string): T {
   if (value === undefined) throw new Error(`broken invariant: ${promise}`);
   return value;
 }
+
+/** The error for a caller's mistake. Names the function, argument, rule and value. */
+export function argumentError(caller: string, name: string, rule: string, value: unknown): Error {
+  const shown = typeof value === "string" ? JSON.stringify(value) : String(value);
+  return new RangeError(`${caller}: \`${name}\` must be ${rule}, got ${shown}`);
+}

@@ -10,6 +10,8 @@ export interface Explanation {
   readonly applicationID: string;
   readonly allocationKey: string;
   readonly queuePath: string;
+  /** The time of the state that is explained. `explain` always sets it. */
+  readonly now?: Millis;
   /** The first thing in its way; null: nothing, so `advance` has yet to come to it. */
   readonly obstacle: Obstacle | null;
   /** The queue, or the limit of a user or group there, that blocks; null: none does. */

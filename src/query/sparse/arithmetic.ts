@@ -1,4 +1,4 @@
-import { invariant } from "../../core/base/fail.js";
+import { argumentError } from "../../core/base/fail.js";
 import {
   amountOf,
   noResources,
@@ -65,7 +65,7 @@ export function subtractNonNegative(a: Sparse, b: Sparse): NonNegativeRest {
  * @param factor  finite
  */
 export function multiplySparse(base: Sparse, factor: number): SparseResources {
-  invariant(Number.isFinite(factor), "amounts are multiplied by finite numbers");
+  if (!Number.isFinite(factor)) throw argumentError("sparse", "factor", "finite", factor);
   if (base === null || factor === 0) return noResources;
   return sparseOf(typesOf(base), (type) => {
     const product = Math.trunc(amountOf(base, type) * factor);

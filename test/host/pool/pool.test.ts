@@ -8,8 +8,10 @@ describe("a pool", () => {
     const gang = await pool.submit({ id: "b", members: 2, each });
     const heard = follow(gang);
     expect(machines.started).toEqual(["a/0.1@m1"]);
-    expect(gang.why).toMatch(/^the cluster has no room for its whole gang: 2 of 4 vcore are used/);
-    expect(gang.explain()).toMatch(/would help/);
+    expect(gang.why).toMatch(
+      /^the cluster has insufficient headroom for the whole gang: 2 of 4 vcore/,
+    );
+    expect(gang.explain()).toMatch(/To unblock it/);
 
     await machines.end("a.0.1.1");
     expect(first.state).toBe("succeeded");
@@ -18,7 +20,7 @@ describe("a pool", () => {
     await machines.end("b.0.1.1");
     await machines.end("b.1.1.1");
     expect(heard).toEqual([
-      expect.stringMatching(/^waiting: the cluster has no room/),
+      expect.stringMatching(/^waiting: the cluster has insufficient/),
       "running: there is room",
       "succeeded: all members did their work",
     ]);
@@ -270,7 +272,9 @@ describe("queues", () => {
     await machines.end("science.0.1.1");
     expect(machines.started).toEqual(["rest/0.1@m1", "science/0.1@m1", "rest/0.2@m1"]);
     expect(heard.map((line) => line.split(":")[0])).toEqual(["running", "waiting", "running"]);
-    expect(heard[1]).toMatch(/^waiting: others were promised its room; the cluster has no room/);
+    expect(heard[1]).toMatch(
+      /^waiting: others were promised its room; the cluster has insufficient/,
+    );
   });
 
   test("other queues come into force while jobs run, and faulty ones do not", async () => {

@@ -25,7 +25,7 @@ test("the example of the docs runs whole with its rights, or waits and says why"
     expect([items.length, waiting.length]).toEqual([12, 4]);
     const [condition] = waiting[0].status.conditions;
     expect(condition.message).toBe(
-      "the cluster has no room for its whole gang: 8 of 8 vcore are used, and it needs 4",
+      "the cluster has insufficient headroom for the whole gang: 8 of 8 vcore in use, 4 requested",
     );
     const { items: events } = await bed.api.get("/api/v1/namespaces/default/events");
     const told = events.filter(({ reason }: Json) => reason === "FailedScheduling");

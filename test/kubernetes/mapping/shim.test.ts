@@ -143,7 +143,8 @@ test("each pod that waits says why, in the words of its gang", () => {
     aPod("few", "vcore=1000 pods=1", { gang: aGang(2, "vcore=1000"), taskGroupName: "workers" }),
   );
   cluster.settle();
-  const room = "queue root.a has no room for its whole gang: 3 of 4 vcore are used, and it needs 2";
+  const room =
+    "queue root.a has insufficient headroom for the whole gang: 3 of 4 vcore in use, 2 requested";
   const rejection =
     "PLACEHOLDER_ASK_OVER_QUOTA: application c: the gang of pods=2 vcore=2000 is larger than " +
     "max queue allocation vcore=1000 of root.b";

@@ -1,4 +1,4 @@
-import { invariant } from "../../base/fail.js";
+import { argumentError } from "../../base/fail.js";
 import { batch } from "./batch.js";
 import { type Caps, defaultCaps } from "./caps.js";
 import { classic } from "./classic.js";
@@ -24,26 +24,22 @@ export interface Replacements {
 
 /** A profile with single parts replaced; all but the choices are whole numbers. */
 export function resolveProfile(name: ProfileName, replaced: Replacements = {}): Profile {
-  invariant(Object.hasOwn(tables, name), `a profile is classic or modern, not ${name}`);
+  if (!Object.hasOwn(tables, name)) {
+    throw argumentError("createState", "profile", `one of ${Object.keys(tables).join(", ")}`, name);
+  }
   return Object.freeze({
     name,
     choices: Object.freeze({ ...tables[name].choices, ...replaced.choices }),
-    timing: wholeNumbers("timing", { ...defaultTiming, ...replaced.timing }, "whole ms"),
+    timing: wholeNumbers("timing", { ...defaultTiming, ...replaced.timing }),
     caps: wholeNumbers("caps", { ...defaultCaps, ...replaced.caps }),
     evictions: wholeNumbers("evictions", { ...defaultEvictions, ...replaced.evictions }),
   });
 }
 
-function wholeNumbers<Numbers extends object>(
-  part: string,
-  numbers: Numbers,
-  kind = "a whole number",
-): Numbers {
+function wholeNumbers<Numbers extends object>(part: string, numbers: Numbers): Numbers {
   for (const [name, number] of Object.entries(numbers)) {
-    invariant(
-      Number.isSafeInteger(number) && number >= 0,
-      `${part}.${name} is ${kind}, not ${number}`,
-    );
+    if (Number.isSafeInteger(number) && number >= 0) continue;
+    throw argumentError("createState", `${part}.${name}`, "a non-negative integer", number);
   }
   return Object.freeze(numbers);
 }

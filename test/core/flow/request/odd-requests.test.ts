@@ -142,7 +142,9 @@ test("X-03 the next wake is always an instant that can be advanced to", () => {
 });
 
 test.each([...noWhole, -1])("L-23 a budget of %s steps is the caller's bug", (maxSteps) => {
-  expect(() => advance(start, { maxSteps }, 0)).toThrow("a budget is a number of steps");
+  expect(() => advance(start, { maxSteps }, 0)).toThrow(
+    "`input.maxSteps` must be a non-negative integer",
+  );
 });
 
 test("X-01 of tags that differ in case the same one counts, whatever their order", () => {
@@ -164,4 +166,10 @@ test("L-20, Q-06 a cluster beyond 2^53 stays exact, whatever is remembered betwe
     const [partition] = advance(known, { requests: gone }, 1).state.partitions;
     expect(partition?.total).toEqual(resources("m=1"));
   }
+});
+
+test.each([1.5, -1, Number.NaN])("a time of %s throws an error that names it", (now) => {
+  expect(() => advance(createState({ config: { partitions: [] } }), {}, now)).toThrow(
+    `advance: \`now\` must be an integer (ms) of at least state.now (0), got ${now}`,
+  );
 });

@@ -1,0 +1,51 @@
+/**
+ * Whether the `because:` text of an expectation occurs in a pending reason, in its current wording
+ * or in that of version 0.1.0, which existing expectation files contain. Quotes are ignored.
+ */
+export function matchesReason(reason: string, because: string): boolean {
+  const current = withoutQuotes(reason);
+  const earlier = earlierWording.reduce((text, [from, to]) => text.replace(from, to), current);
+  return [current, earlier].some((text) => text.includes(withoutQuotes(because)));
+}
+
+function withoutQuotes(text: string): string {
+  return text.replaceAll('"', "");
+}
+
+/** Replacements that turn an unquoted current message into that of 0.1.0, applied in order. */
+const earlierWording: readonly (readonly [current: string | RegExp, earlier: string])[] = [
+  ["no nodes with capacity", "no node that offers anything"],
+  ["accepts no new allocations", "starts nothing new"],
+  [/no free application slot: (\d+ of \d+)/, "no room for another application: $1 are"],
+  [
+    /^(.+) starts one application at a time, and another is starting/,
+    "another application is starting, and $1 starts one at a time",
+  ],
+  ["starts one gang at a time", "starts one at a time"],
+  ["is ahead and needs the same resources", "came first and waits for the same room"],
+  ["not yet requested", "have yet to come"],
+  ["insufficient headroom for the whole gang", "no room for its whole gang"],
+  ["insufficient headroom", "no room for this"],
+  [/ in use,(.*) (\S+) requested/, " are used,$1 and it needs $2"],
+  ["reserved for other gangs", "are kept for other gangs"],
+  ["is still terminating", "has yet to make room for it"],
+  [
+    "its application is in backoff after too many unschedulable asks",
+    "too many asks of its application found no node, so it pauses for a while",
+  ],
+  ["too little free capacity for", "the nodes have no room for"],
+  [/ \(largest free amount: (.*?)\)/, ", the most on any is $1"],
+  ["would be large enough when empty", "would do when empty"],
+  [/has a reservation for ([^\s,;]+)/, "is kept for $1, which waited long"],
+  [/^(node .+) is reserved for it, but is/, "room is kept for it on $1, which is"],
+  [/^(node .+) is reserved for it, but (.+) terminate/, "room is kept for it on $1, where $2 go"],
+  [/free capacity (is|are) reserved for other work/, "room $1 kept for others"],
+  [/its required (node .+) is not registered/, "it can only run on $1, which is not there"],
+  [
+    /each gang member fits alone, but all (\d+) do not fit together/,
+    "the nodes have room for each member of its gang, but not for all $1",
+  ],
+  ["with free capacity meets its constraints", "that has room will do"],
+  ["it can never start as configured", "as things are this can never start"],
+  [/allows at most (\S+ \S+),/, "allows $1 in all,"],
+];

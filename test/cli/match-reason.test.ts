@@ -1,0 +1,21 @@
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { matchesReason } from "../../src/cli/match-reason.js";
+import { type Obstacle, renderObstacle } from "../../src/index.js";
+
+/** Every form of pending reason, with the text that version 0.1.0 printed for it. */
+const earlier: readonly [string, Obstacle][] = JSON.parse(
+  readFileSync(new URL("earlier-reasons.json", import.meta.url), "utf8"),
+);
+
+test.each(earlier)("because: %s still matches", (text, obstacle) => {
+  const current = renderObstacle(obstacle);
+  expect(matchesReason(current, text)).toBe(true);
+  expect(matchesReason(current, current)).toBe(true);
+});
+
+test.each(["user eve", "no room for its whole gang", "it needs 9"])("%s does not match", (text) => {
+  const at = { kind: "user", path: "root.lab", name: "ann" } as const;
+  const usage = { resource: "gpu", used: 6, max: 8, wanted: 4 };
+  expect(matchesReason(renderObstacle({ kind: "account-full", at, ...usage }), text)).toBe(false);
+});
