@@ -83,7 +83,7 @@ describe.each(["classic", "modern"] as const)("a small cluster, %s", (profile) =
     backOff: { min: 5 * minute, max: 5 * minute },
   };
 
-  test("a gang runs when all members have replaced their placeholders, and ends after its run time", () => {
+  test("a gang starts once all placeholders are replaced, and ends after its run time", () => {
     const run = simulate(workload, { ...quick, startGate: "fit" });
     expect(run.jobs[0]).toMatchObject({
       outcome: "done",
