@@ -1,3 +1,4 @@
+import { optional } from "../core/base/optional.js";
 import type { Allocation } from "../core/model/application/allocation.js";
 import type { Application } from "../core/model/application/application.js";
 import type { Ask } from "../core/model/application/ask.js";
@@ -53,6 +54,7 @@ function partitionLine(partition: Partition): string {
     nodeSort: partition.nodeSort,
     placementRules: partition.placementRules,
     preemption: partition.preemption,
+    ...optional("topologyLevels", partition.topologyLevels),
     total: partition.total,
     allocationCount: partition.allocationCount,
     placeholderCount: partition.placeholderCount,

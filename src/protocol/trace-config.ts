@@ -75,7 +75,7 @@ const queue: z.ZodType<QueueConfig, unknown> = strict({
   queues: z.lazy(() => list(queue, atMost.requests)).optional(),
   max: bounds.optional(),
   guaranteed: bounds.optional(),
-  applicationSortPolicy: z.enum(["fifo", "fair", "stateaware"]).optional(),
+  applicationSortPolicy: z.enum(["fifo", "fair", "stateaware", "due"]).optional(),
   prioritySort: z.boolean().optional(),
   priorityPolicy: z.enum(["default", "fence"]).optional(),
   priorityOffset: int32.optional(),
@@ -98,6 +98,7 @@ const partition = strict({
   nodeSort: nodeSort.optional(),
   placementRules: list(placementRule, atMost.requests).optional(),
   preemption: preemption.optional(),
+  topologyLevels: names.optional(),
   root: queue,
 } satisfies Fields<PartitionConfig>);
 

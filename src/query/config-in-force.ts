@@ -1,9 +1,11 @@
 import { must } from "../core/base/fail.js";
+import { optional } from "../core/base/optional.js";
 import { ascending } from "../core/base/order.js";
 import type { PartitionConfig, QueueConfig } from "../core/model/config.js";
 import type { Partition } from "../core/model/partition/partition.js";
 import type { Acl } from "../core/model/queue/acl.js";
 import { wildcard } from "../core/model/queue/limit.js";
+import { batchPropertiesOf } from "../core/model/queue/properties.js";
 import type { QueueSettings } from "../core/model/queue/queue.js";
 import type { Resources } from "../core/model/resources/resources.js";
 import type { SchedulerState } from "../core/model/state.js";
@@ -15,7 +17,8 @@ export interface ConfigInForce {
 }
 
 /** One partition of it. */
-export interface PartitionInForce extends Required<PartitionConfig> {
+export interface PartitionInForce extends Required<Omit<PartitionConfig, "topologyLevels">> {
+  readonly topologyLevels?: readonly string[];
   readonly root: QueueInForce;
 }
 
@@ -45,7 +48,14 @@ function partitionConfig(partition: Partition): PartitionInForce {
     below.set(settings.parent, siblings);
   }
   const root = must(below.get(null)?.[0], "a partition has a root");
-  return { name, nodeSort, placementRules, preemption, root: queueConfig(root, below) };
+  return {
+    name,
+    nodeSort,
+    placementRules,
+    preemption,
+    ...optional("topologyLevels", partition.topologyLevels),
+    root: queueConfig(root, below),
+  };
 }
 
 function queueConfig(
@@ -87,6 +97,7 @@ export function propertiesOf(settings: QueueSettings): Readonly<Record<string, s
     ...(quotaPreemptionDelay > 0 ? { "quota.preemption.delay": `${quotaPreemptionDelay}ms` } : {}),
     "application.unschedasks.backoff": String(backoff),
     "application.unschedasks.backoff.delay": `${backoffDelay}ms`,
+    ...batchPropertiesOf(settings),
   };
 }
 

@@ -1,4 +1,5 @@
 import type { QueueConfig, SchedulerConfig } from "../core/model/config.js";
+import { propertyNames } from "../core/model/queue/properties.js";
 import type { ApplicationSortPolicy } from "../core/model/queue/queue.js";
 import type { Resources } from "../core/model/resources/resources.js";
 import { aLimit } from "./a-limit.js";
@@ -12,7 +13,8 @@ type Growing = { -readonly [Field in keyof Omit<QueueConfig, "queues">]: QueueCo
 /**
  * One partition `default` in which everybody may submit. A line is one queue: its path, then in any
  * order `max m=10 c=4`, `guaranteed m=2`, `sort=fair`, `parent`, `priorities=off`, `fence`,
- * `offset=5`, `preemption=fence`, `patience=10s`, `backoff=2`, `pause=10s`, then any number of
+ * `offset=5`, `preemption=fence`, `patience=10s`, `backoff=2`, `pause=10s`, a property such as
+ * `fairshare.weight=2`, then any number of
  * limits as `aLimit` reads them: `limit users=bob groups=dev,* m=4`. Queues above a path are made
  * when they are missing. Without lines: `root.a`.
  */
@@ -77,12 +79,14 @@ function applySetting(queue: Growing, word: string): boolean {
       queue.applicationSortPolicy = sortPolicy(value);
       return true;
     default:
-      return false;
+      if (name === undefined || !propertyNames.includes(name)) return false;
+      queue.properties = { ...queue.properties, [name]: value };
+      return true;
   }
 }
 
 function sortPolicy(word: string): ApplicationSortPolicy {
-  if (word === "fifo" || word === "fair" || word === "stateaware") return word;
+  if (word === "fifo" || word === "fair" || word === "stateaware" || word === "due") return word;
   throw new Error(`no such order of applications: ${word}`);
 }
 

@@ -312,6 +312,7 @@ export interface PartitionEntry {
   readonly name: string;
   state: QueueState;
   readonly nodeSort: NodeSort;
+  readonly topologyLevels: readonly string[] | undefined;
   readonly placementRules: readonly PlacementRule[];
   readonly preemption: PreemptionSwitches;
   readonly total: Amounts;

@@ -115,6 +115,7 @@ function bare(names: TypeNames, profile: Profile, row: Partition): PartitionEntr
     nodeSort: row.nodeSort,
     placementRules: row.placementRules,
     preemption: row.preemption,
+    topologyLevels: row.topologyLevels,
     total,
     capacity: row.total,
     allocationCount: 0,

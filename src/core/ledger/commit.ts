@@ -1,4 +1,5 @@
 import { must } from "../base/fail.js";
+import { optional } from "../base/optional.js";
 import type { Table } from "../base/table.js";
 import type {
   ApplicationEntry,
@@ -58,6 +59,7 @@ function partitionRow(base: Partition, partition: PartitionEntry, names: TypeNam
     nodeSort: partition.nodeSort,
     placementRules: partition.placementRules,
     preemption: partition.preemption,
+    ...optional("topologyLevels", partition.topologyLevels),
     total: partition.capacity,
     allocationCount: partition.allocationCount,
     placeholderCount: partition.placeholderCount,

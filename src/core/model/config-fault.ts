@@ -80,7 +80,17 @@ export function findFault({ partitions }: SchedulerConfig): ConfigFault | undefi
   return firstOf(partitions, faultInPartition);
 }
 
-function faultInPartition({ name, root, nodeSort }: PartitionConfig): ConfigFault | undefined {
+/** Why a list of topology levels is invalid, or undefined. */
+export function findLevelsError(levels: readonly string[]): string | undefined {
+  if (levels.includes("")) return "a topology level must not be empty";
+  const twice = findTwin(levels);
+  return twice && `topology level ${JSON.stringify(twice)} is listed twice`;
+}
+
+function faultInPartition(partition: PartitionConfig): ConfigFault | undefined {
+  const { name, root, nodeSort, topologyLevels = [] } = partition;
+  const levelsError = findLevelsError(topologyLevels);
+  if (levelsError !== undefined) return fault("CFG_YAML", name, levelsError);
   const weight = Object.values(nodeSort?.weights ?? {}).find((one) => !Number.isFinite(one));
   if (weight !== undefined) return fault("CFG_WEIGHT", name, `a weight of ${weight}`);
   const found = faultInQueue(root, rootPath);

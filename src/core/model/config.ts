@@ -19,6 +19,8 @@ export interface PartitionConfig {
   readonly placementRules?: readonly PlacementRule[];
   /** Absent: normal preemption is on, quota preemption off. */
   readonly preemption?: PreemptionSwitches;
+  /** Node attribute keys that form the topology, widest first. */
+  readonly topologyLevels?: readonly string[];
   /** The top queue, named `root`; it is a parent and has no resources of its own. */
   readonly root: QueueConfig;
 }

@@ -11,14 +11,17 @@ import type { PlacementFilter, PlacementRule } from "./partition/placement-rule.
 import { type Acl, parseAcl } from "./queue/acl.js";
 import { boundOf } from "./queue/dynamic-queue.js";
 import { keepLimits } from "./queue/limit.js";
-import { settingsOf } from "./queue/properties.js";
+import { batchSettingsOf, settingsOf } from "./queue/properties.js";
 import type { QueueSettings } from "./queue/queue.js";
 import type { QueueTemplate } from "./queue/template.js";
 import { childPath, rootPath } from "./queue/tree.js";
 
 /** What a configuration makes of a partition, apart from what goes on in it. */
 export interface ConfiguredPartition
-  extends Pick<Partition, "name" | "nodeSort" | "placementRules" | "preemption"> {
+  extends Pick<
+    Partition,
+    "name" | "nodeSort" | "placementRules" | "preemption" | "topologyLevels"
+  > {
   /** Each queue after the one above it. */
   readonly queues: readonly QueueSettings[];
 }
@@ -38,13 +41,14 @@ const implicitRule: PlacementRule = {
 
 /** What a configuration comes to, as frozen values of the state's own. */
 export function configuredPartition(config: PartitionConfig): ConfiguredPartition {
-  const { placementRules = [], preemption = defaultPreemption } = config;
+  const { placementRules = [], topologyLevels = [], preemption = defaultPreemption } = config;
   const rules = placementRules.length === 0 ? [implicitRule] : placementRules;
   return {
     name: config.name === "" ? defaultPartition : config.name,
     nodeSort: keepNodeSort(config.nodeSort ?? defaultNodeSort),
     placementRules: Object.freeze(rules.map(keepRule)),
     preemption: Object.freeze({ ...preemption }),
+    ...(topologyLevels.length > 0 && { topologyLevels: Object.freeze([...topologyLevels]) }),
     queues: configuredQueues(config.root, null),
   };
 }
@@ -81,6 +85,7 @@ function queueSettings(config: QueueConfig, above: QueueSettings | null): QueueS
     maxApplications: config.maxApplications ?? 0,
     template: config.template === undefined ? null : keepTemplate(config.template),
     limits: keepLimits(config.limits ?? []),
+    ...batchSettingsOf(config.properties ?? {}),
   });
 }
 

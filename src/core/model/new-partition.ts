@@ -1,3 +1,4 @@
+import { optional } from "../base/optional.js";
 import { emptyTable, tableOf } from "../base/table.js";
 import type { ConfiguredPartition } from "./configured.js";
 import type { Partition } from "./partition/partition.js";
@@ -13,6 +14,7 @@ export function newPartition(configured: ConfiguredPartition): Partition {
     nodeSort,
     placementRules,
     preemption,
+    ...optional("topologyLevels", configured.topologyLevels),
     total: noResources,
     allocationCount: 0,
     placeholderCount: 0,

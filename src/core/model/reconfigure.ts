@@ -58,6 +58,8 @@ export function reconfigure(
     draft.nodeSort = castDraft(nodeSort);
     draft.placementRules = castDraft(placementRules);
     draft.preemption = preemption;
+    if (configured.topologyLevels === undefined) delete draft.topologyLevels;
+    else draft.topologyLevels = castDraft(configured.topologyLevels);
     // Quotas, limits and groups may be others now: what a gang lacks is found out anew.
     if (draft.gangClaim !== null) Object.assign(draft.gangClaim, { accounts: [], places: [] });
     draft.queues = queues;

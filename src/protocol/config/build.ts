@@ -12,12 +12,13 @@ export function buildConfig(drafts: readonly PartitionDraft[]): SchedulerConfig 
 }
 
 function buildPartition(draft: PartitionDraft): PartitionConfig {
-  const { nodeSort, placementRules: rules, preemption } = draft;
+  const { nodeSort, placementRules: rules, preemption, topologyLevels } = draft;
   return Object.freeze({
     name: partitionName(draft),
     ...(nodeSort === undefined ? {} : { nodeSort: nodeSortOf(nodeSort) }),
     ...(rules.length === 0 ? {} : { placementRules: Object.freeze(rules.map(placementRuleOf)) }),
     ...(preemption === undefined ? {} : { preemption: Object.freeze({ ...preemption }) }),
+    ...(topologyLevels.length === 0 ? {} : { topologyLevels }),
     root: buildQueue(rootOf(draft, draft.queues ?? []), noProperties),
   });
 }

@@ -13,6 +13,7 @@ export interface PartitionDraft {
   readonly limits: readonly LimitDraft[];
   /** Undefined: the key is absent or null. */
   readonly preemption: PreemptionDraft | undefined;
+  readonly topologyLevels: readonly string[];
   readonly resolver: TextDraft;
 }
 

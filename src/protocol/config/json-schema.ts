@@ -42,12 +42,17 @@ const amounts = z
 const properties = z.union([
   z
     .object({
-      "application.sort.policy": text.describe("fifo or fair; a fair leaf takes no gangs."),
+      "application.sort.policy": text.describe("fifo, fair or due; a fair leaf takes no gangs."),
       "application.sort.priority": text.describe("enabled or disabled."),
       "priority.policy": text.describe("default or fence."),
       "priority.offset": text.describe("A whole number of 32 bits."),
       "preemption.policy": text.describe("default, fence or disabled."),
       "preemption.delay": text.describe("A span such as 30s or 1m30s."),
+      "preemption.withinqueue": text.describe("enabled or disabled (default)."),
+      "preemption.neverpreempt": text.describe("guaranteed or unlimited (default)."),
+      "fairshare.weight": text.describe("A positive number, relative to siblings. Default: 1."),
+      "fairshare.reclaim": text.describe("On a parent: enabled or disabled (default)."),
+      "fairshare.halflife": text.describe("On a parent: a duration such as 168h; 0: no history."),
       "quota.preemption.delay": text.describe("A span such as 15m; absent: never."),
       "application.unschedasks.backoff": text.describe("A whole number; 0: never."),
       "application.unschedasks.backoff.delay": text.describe("A span such as 30s."),
@@ -133,6 +138,7 @@ const partition = z
         .union([z.record(z.string(), z.union([z.number().min(0), z.null()])), z.null()])
         .optional(),
     }).optional(),
+    topologylevels: texts.optional().describe("Node attribute keys, widest first."),
     usergroupresolver: mapping("resolver", { type: text.optional() }).optional(),
   } satisfies FieldsOf<"partition">)
   .meta({ id: "partition" });

@@ -8,6 +8,7 @@ export const keys = {
     "limits",
     "preemption",
     "nodesortpolicy",
+    "topologylevels",
     "usergroupresolver",
   ],
   nodeSort: ["type", "resourceweights"],

@@ -1,8 +1,9 @@
+import { findLevelsError } from "../../core/model/config-fault.js";
 import { atMost } from "../at-most.js";
 import type { NodeSortDraft, PartitionDraft, PreemptionDraft } from "./draft.js";
 import type { Report } from "./issue.js";
 import { keys } from "./keys.js";
-import { booleanOf, doubleOf, placedTextOf, textOf } from "./scalars.js";
+import { booleanOf, doubleOf, placedTextOf, textOf, textsOf } from "./scalars.js";
 import { limitsOf } from "./shape-limits.js";
 import { queuesOf } from "./shape-queues.js";
 import { rulesOf } from "./shape-rules.js";
@@ -31,8 +32,16 @@ function partitionOf(spot: Spot, report: Report): PartitionDraft {
     placementRules: rulesOf(fields.get("placementrules"), report),
     limits: limitsOf(fields.get("limits"), report),
     preemption: isGiven(preemption) ? preemptionOf(preemption, report) : undefined,
+    topologyLevels: topologyLevelsOf(fields.get("topologylevels"), report),
     resolver: placedTextOf(resolved?.get("type"), spot.place, report),
   };
+}
+
+function topologyLevelsOf(spot: Spot | undefined, report: Report): readonly string[] {
+  const levels = textsOf(spot, report).map(({ text }) => text);
+  const error = findLevelsError(levels);
+  if (spot !== undefined && error !== undefined) report("CFG_YAML", spot.place, error);
+  return Object.freeze(levels);
 }
 
 function nodeSortOf(spot: Spot, report: Report): NodeSortDraft {

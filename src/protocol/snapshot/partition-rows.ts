@@ -65,6 +65,7 @@ export const partition = z
       nodeSort,
       placementRules: z.array(placementRule).min(1).readonly(),
       preemption,
+      topologyLevels: names.exactOptional(),
       total: amounts,
       allocationCount: count,
       placeholderCount: count,
@@ -88,7 +89,7 @@ const settings = z.strictObject({
   max: quota.nullable(),
   quotaPreemptionDelay: count,
   guaranteed: quota.nullable(),
-  applicationSortPolicy: z.enum(["fifo", "fair", "stateaware"]),
+  applicationSortPolicy: z.enum(["fifo", "fair", "stateaware", "due"]),
   prioritySort: z.boolean(),
   priorityPolicy: z.enum(["default", "fence"]),
   priorityOffset: whole,
@@ -101,6 +102,11 @@ const settings = z.strictObject({
   maxApplications: count,
   template: template.nullable(),
   limits: z.array(limit).readonly(),
+  preemptsWithinQueue: z.boolean().exactOptional(),
+  confinesNeverPreempt: z.boolean().exactOptional(),
+  fairShareWeight: z.number().positive().exactOptional(),
+  reclaimsFairShare: z.boolean().exactOptional(),
+  fairShareHalfLifeMs: z.number().min(1).exactOptional(),
 } satisfies Fields<SnapshotRows["queue"]["settings"]>);
 
 /** Decodes a queue. */

@@ -43,6 +43,8 @@ export interface Partition {
   /** How the queue of an application is found: the first rule with an answer. At least one. */
   readonly placementRules: readonly PlacementRule[];
   readonly preemption: PreemptionSwitches;
+  /** Node attribute keys that form the topology, widest first. */
+  readonly topologyLevels?: readonly string[];
   /** The capacity of all nodes together, draining ones included: the ceiling of root. */
   readonly total: Resources;
   /** Invariant I-09: everything placed, and how much of it are placeholders. */

@@ -1,7 +1,7 @@
 import { type Quota, quotaOf } from "../resources/quota.js";
 import { isPositive, type Resources } from "../resources/resources.js";
 import { noAcl } from "./acl.js";
-import { settingsOf } from "./properties.js";
+import { batchSettingsOf, settingsOf } from "./properties.js";
 import type { QueueSettings } from "./queue.js";
 import type { QueueTemplate } from "./template.js";
 import { nameIn, parentPath } from "./tree.js";
@@ -35,6 +35,7 @@ export function dynamicLeaf(path: string, template: QueueTemplate | null): Queue
     backoff,
     backoffDelay,
     maxApplications: template?.maxApplications ?? 0,
+    ...batchSettingsOf(template?.properties ?? {}),
   });
 }
 

@@ -1,6 +1,7 @@
+import { optional } from "../../base/optional.js";
 import type { Millis } from "../../base/time.js";
 import { parseDelay } from "./duration.js";
-import type { ApplicationSortPolicy, PriorityPolicy } from "./queue.js";
+import type { ApplicationSortPolicy, BatchSettings, PriorityPolicy } from "./queue.js";
 
 /** Properties by name, as written. Unknown ones are kept and mean nothing. */
 export type Properties = Readonly<Record<string, string>>;
@@ -42,7 +43,9 @@ const table: { readonly [Field in keyof PropertySettings]: Property<PropertySett
     name: "application.sort.policy",
     absent: "fifo",
     parse: (text) =>
-      text === "fair" || text === "stateaware" || text === "fifo" ? text : emptyAs(text, "fifo"),
+      text === "fair" || text === "stateaware" || text === "fifo" || text === "due"
+        ? text
+        : emptyAs(text, "fifo"),
   },
   prioritySort: { name: "application.sort.priority", absent: true, parse: switchOf },
   priorityPolicy: {
@@ -66,18 +69,32 @@ const table: { readonly [Field in keyof PropertySettings]: Property<PropertySett
   },
 };
 
+const batchTable = {
+  withinQueue: { name: "preemption.withinqueue", absent: false, parse: switchOf },
+  neverPreempt: {
+    name: "preemption.neverpreempt",
+    absent: "unlimited",
+    parse: (text: string) => find(["unlimited", "guaranteed"], text),
+  },
+  weight: { name: "fairshare.weight", absent: 1, parse: parseWeight },
+  reclaim: { name: "fairshare.reclaim", absent: false, parse: switchOf },
+  halfLife: {
+    name: "fairshare.halflife",
+    absent: 0,
+    parse: (text: string) => (/^0(?:ms|s|m|h)?$/.test(text) ? 0 : parseDelay(text)),
+  },
+} satisfies Record<string, Property<unknown>>;
+
 /** Every property that means something. */
-const known: readonly Property<unknown>[] = Object.values(table);
+const known: readonly Property<unknown>[] = Object.values({ ...table, ...batchTable });
 
 /** The names of all properties that mean something. */
 export const propertyNames: readonly string[] = Object.freeze(known.map(({ name }) => name));
 
 /** What properties say; a bad value counts as absent. Source: Q-41. */
 export function settingsOf(properties: Properties): PropertySettings {
-  const read = <Value>({ name, absent, parse }: Property<Value>): Value => {
-    const text = Object.hasOwn(properties, name) ? properties[name] : undefined;
-    return (text === undefined ? undefined : parse(text)) ?? absent;
-  };
+  const read = <Value>(property: Property<Value>): Value =>
+    findValue(properties, property) ?? property.absent;
   return {
     applicationSortPolicy: read(table.applicationSortPolicy),
     prioritySort: read(table.prioritySort),
@@ -91,11 +108,44 @@ export function settingsOf(properties: Properties): PropertySettings {
   };
 }
 
+/** The batch settings that the properties turn on; an invalid value counts as absent. */
+export function batchSettingsOf(properties: Properties): BatchSettings {
+  const { withinQueue, neverPreempt, weight, reclaim, halfLife } = batchTable;
+  const isConfined = findValue(properties, neverPreempt) === "guaranteed";
+  return {
+    ...optional("preemptsWithinQueue", findValue(properties, withinQueue) || undefined),
+    ...optional("confinesNeverPreempt", isConfined || undefined),
+    ...optional("fairShareWeight", findValue(properties, weight)),
+    ...optional("reclaimsFairShare", findValue(properties, reclaim) || undefined),
+    ...optional("fairShareHalfLifeMs", findValue(properties, halfLife) || undefined),
+  };
+}
+
+/** The inverse of `batchSettingsOf`. */
+export function batchPropertiesOf(settings: BatchSettings): Properties {
+  const { withinQueue, neverPreempt, weight, reclaim, halfLife } = batchTable;
+  const properties: Record<string, string> = {};
+  if (settings.preemptsWithinQueue) properties[withinQueue.name] = "enabled";
+  if (settings.confinesNeverPreempt) properties[neverPreempt.name] = "guaranteed";
+  if (settings.fairShareWeight) properties[weight.name] = String(settings.fairShareWeight);
+  if (settings.reclaimsFairShare) properties[reclaim.name] = "enabled";
+  if (settings.fairShareHalfLifeMs) properties[halfLife.name] = `${settings.fairShareHalfLifeMs}ms`;
+  return properties;
+}
+
+function findValue<Value>(
+  properties: Properties,
+  { name, parse }: Property<Value>,
+): Value | undefined {
+  const text = Object.hasOwn(properties, name) ? properties[name] : undefined;
+  return text === undefined ? undefined : parse(text);
+}
+
 /** What counts in place of a value, as text; undefined where the value is good or means nothing. */
 export function fallbackOf(name: string, text: string): string | undefined {
   const property = known.find((each) => each.name === name);
   if (property === undefined || property.parse(text) !== undefined) return undefined;
-  if (property.absent === true) return "enabled";
+  if (typeof property.absent === "boolean") return property.absent ? "enabled" : "disabled";
   return typeof property.absent === "number" && name.endsWith("delay")
     ? `${property.absent / 1000}s`
     : String(property.absent);
@@ -106,6 +156,8 @@ export function passedOn(effective: Properties): Properties {
   const passed: Record<string, string> = Object.assign(Object.create(null), effective);
   if ("priority.policy" in passed) passed["priority.policy"] = "default";
   if ("priority.offset" in passed) passed["priority.offset"] = "0";
+  // A weight compares siblings, so it means nothing one level down.
+  delete passed[batchTable.weight.name];
   const preemption = passed["preemption.policy"];
   if (preemption !== undefined && preemption.toLowerCase() !== "disabled") {
     passed["preemption.policy"] = "default";
@@ -125,6 +177,12 @@ function emptyAs<Value>(text: string, value: Value): Value | undefined {
 function switchOf(text: string): boolean | undefined {
   const word = find(["enabled", "disabled"], text);
   return word === undefined ? undefined : word === "enabled";
+}
+
+/** A decimal number from 0.000001 to 1,000,000,000. */
+function parseWeight(text: string): number | undefined {
+  const weight = /^(?:[0-9]+|[0-9]*\.[0-9]+)$/.test(text) ? Number(text) : 0;
+  return weight >= 1e-6 && weight <= 1e9 ? weight : undefined;
 }
 
 function int32Of(text: string): number | undefined {

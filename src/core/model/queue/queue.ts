@@ -8,13 +8,27 @@ import type { QueueState } from "./queue-state.js";
 import type { QueueTemplate } from "./template.js";
 
 /** How a leaf orders its applications. */
-export type ApplicationSortPolicy = "fifo" | "fair" | "stateaware";
+export type ApplicationSortPolicy = "fifo" | "fair" | "stateaware" | "due";
 
 /** Whether a queue's priority is its own offset alone or what its applications want plus that. */
 export type PriorityPolicy = "default" | "fence";
 
+/** Queue settings that YuniKorn does not have. Each is absent unless its property turns it on. */
+export interface BatchSettings {
+  /** `preemption.withinqueue`: asks may preempt lower priorities of the same leaf. */
+  readonly preemptsWithinQueue?: boolean;
+  /** `preemption.neverpreempt: guaranteed`: never-preemptible work must fit in the guarantee. */
+  readonly confinesNeverPreempt?: boolean;
+  /** `fairshare.weight`: its part of the capacity beyond guarantees, relative to its siblings. */
+  readonly fairShareWeight?: number;
+  /** `fairshare.reclaim`: a child below its fair share may preempt a child above it. */
+  readonly reclaimsFairShare?: boolean;
+  /** `fairshare.halflife`: past usage counts in the order of its children, with this half-life. */
+  readonly fairShareHalfLifeMs?: Millis;
+}
+
 /** What is set for one queue, with everything inherited filled in. */
-export interface QueueSettings {
+export interface QueueSettings extends BatchSettings {
   /** Lower case, `root.lab.batch`. */
   readonly path: string;
   readonly name: string;

@@ -75,8 +75,15 @@ test.each(values)("Q-41 %s: %j means %s", (name, text, expected) => {
   expect(settingsOf({ [name]: text })).toEqual(others);
 });
 
-test("Q-41 all nine properties mean something, and nothing else does", () => {
-  expect([...propertyNames].sort()).toEqual(Object.keys(fields).sort());
+test("Q-41 only YuniKorn's nine properties and the batch properties are known", () => {
+  const batch = [
+    "fairshare.weight",
+    "fairshare.reclaim",
+    "fairshare.halflife",
+    "preemption.withinqueue",
+    "preemption.neverpreempt",
+  ];
+  expect([...propertyNames].sort()).toEqual([...Object.keys(fields), ...batch].sort());
   expect(settingsOf({ "Preemption.Delay": "1s", constructor: "x" })).toEqual(settingsOf({}));
   expect(fallbackOf("whatever", "?")).toBeUndefined();
   expect(fallbackOf("preemption.delay", "?")).toBe("30s");
