@@ -1,4 +1,5 @@
 import type { Millis } from "../core/base/time.js";
+import type { Disruption, TopologyRequest } from "../core/model/application/gang.js";
 import type { SchedulerConfig } from "../core/model/config.js";
 import type { GangStyle } from "../core/model/profile/profile.js";
 import {
@@ -32,6 +33,8 @@ export interface MemberSeen {
 export interface MemberPlan extends MemberSeen {
   /** The run time. In a gang it starts when all members are placed. */
   readonly runsForMs: Millis;
+  /** The topology request of this task group of a gang. */
+  readonly topology?: TopologyRequest;
   /** Placement constraints, from `podTags` of `ganger/constraints`. Absent: none. */
   readonly tags?: Readonly<Record<string, string>>;
 }
@@ -59,6 +62,15 @@ export interface Job extends JobSeen {
   readonly priority?: number;
   /** The declared run-time limit, a positive integer. A logged job may run longer. */
   readonly runTimeLimitMs?: Millis;
+  /** Replaces the submission time in the order of its queue; lowest first. */
+  readonly sortKey?: number;
+  /** The topology request of the whole gang. */
+  readonly topology?: TopologyRequest;
+  /**
+   * What restarts when a gang loses a member. Default: `member` for the style Soft in the profile
+   * `batch`, otherwise `gang`.
+   */
+  readonly disruption?: Disruption;
   /** How long the job waited on the real cluster, if its log records that. */
   readonly recordedWaitMs?: Millis;
   /** Absent: it waits for no other job. */

@@ -15,6 +15,7 @@ import {
   removeJob,
   stopPod,
   submitJob,
+  usesPlaceholders,
 } from "./requests.js";
 import type { JobOutcome, JobRecord } from "./run-record.js";
 import type { World } from "./world.js";
@@ -55,6 +56,8 @@ export class JobRun {
   private unfinished = 0;
   /** Whether this attempt continues without gang scheduling after a timeout (style Soft). */
   private isResuming = false;
+  /** Whether the gang of this attempt has started running. */
+  private hasStarted = false;
 
   /** @param index  the job's position in its workload */
   constructor(
@@ -76,6 +79,7 @@ export class JobRun {
     this.reserved = 0;
     this.created = false;
     this.isResuming = false;
+    this.hasStarted = false;
     this.missing = this.members;
     this.unfinished = this.members;
     world.send(submitJob(this.job, world.settings));
@@ -120,7 +124,7 @@ export class JobRun {
       return;
     }
     this.missing -= 1;
-    if (!this.job.gang) this.begin(pod.group, [pod]);
+    if (!this.job.gang || this.hasStarted) this.begin(pod.group, [pod]);
     else if (this.missing === 0) this.beginAll();
     if (this.missing === 0) this.history.startedAt ??= this.context.world.now;
   }
@@ -179,7 +183,7 @@ export class JobRun {
   }
 
   private askFirst(): void {
-    if (this.job.gang) this.ask(true);
+    if (this.job.gang && usesPlaceholders(this.context.world.settings)) this.ask(true);
     else this.askForMembers();
   }
 
@@ -209,6 +213,7 @@ export class JobRun {
   }
 
   private beginAll(): void {
+    this.hasStarted = true;
     const members = [...this.pods].filter((pod) => !pod.placeholder);
     for (const group of this.job.groups) {
       this.begin(
@@ -230,7 +235,7 @@ export class JobRun {
 
   private fail(pod: Pod): void {
     if (!this.pods.has(pod)) return;
-    this.context.world.send(stopPod(this.job, pod.key));
+    this.context.world.send(stopPod(this.job, pod.key, false));
     this.lose([pod], "failed");
   }
 
@@ -239,11 +244,16 @@ export class JobRun {
     for (const pod of pods) {
       if (!this.pods.has(pod)) continue;
       this.pods.remove(pod, "ended");
-      world.send(stopPod(this.job, pod.key));
+      world.send(stopPod(this.job, pod.key, true));
       this.unfinished -= 1;
     }
     if (this.unfinished > 0 || this.isSettled) return;
     this.history.endedAt = world.now;
+    if (world.settings.profile === "batch") {
+      // As the pool does: this frees the application slot without waiting for the idle timer.
+      this.isAlive = false;
+      world.send(removeJob(this.job));
+    }
     this.settle("done");
   }
 
@@ -259,15 +269,15 @@ export class JobRun {
   }
 
   /**
-   * Handles pods that ended early. A task is replaced, up to `maxAttempts` times; a gang is
-   * resubmitted whole. A lost placeholder needs no replacement, because its member will ask.
+   * Handles pods that ended early: resubmits the gang, or replaces each member up to `maxAttempts`
+   * times. A lost placeholder needs no replacement, because its member will ask.
    */
   private lose(lost: readonly Pod[], end: "evicted" | "lost" | "failed"): void {
     for (const pod of lost) this.pods.remove(pod, end);
     const members = lost.filter((pod) => !pod.placeholder);
     if (members.length === 0) return;
     this.history.broken += members.length;
-    if (this.job.gang) {
+    if (this.restartsWhole()) {
       this.withdraw();
       return this.backOff();
     }
@@ -279,6 +289,12 @@ export class JobRun {
     }
     this.missing += members.length;
     for (const pod of members) this.askFor(this.pods.addAgain(pod));
+  }
+
+  private restartsWhole(): boolean {
+    const { gang, disruption, style } = this.job;
+    const isSoft = style === "Soft" && this.context.world.settings.profile === "batch";
+    return gang && (disruption ?? (isSoft ? "member" : "gang")) === "gang";
   }
 
   /** Removes the application. */

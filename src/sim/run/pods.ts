@@ -134,3 +134,8 @@ export function keysOf(
   for (let at = 1; at <= members; at++) keys.push(first + String(at).padStart(digits, "0"));
   return keys;
 }
+
+/** The position in its task group, from 0, of a pod from `keysOf` or of its replacement. */
+export function rankOf(key: string): number {
+  return Number(/-([0-9]+)(?:-again-[0-9]+)?$/.exec(key)?.[1]) - 1;
+}

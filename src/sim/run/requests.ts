@@ -9,7 +9,8 @@ import type {
 } from "../../core/contract/input.js";
 import type { TerminationType } from "../../core/model/application/allocation.js";
 import type { SimulationSettings } from "../settings.js";
-import { type Job, jobSize, type MemberPlan, type NodePlan } from "../workload.js";
+import { type Job, jobSize, type NodePlan } from "../workload.js";
+import { type Pod, rankOf } from "./pods.js";
 
 /** The confirmation of a release that the scheduler requested. */
 export interface Confirmation {
@@ -45,7 +46,33 @@ export function submitJob(job: Job, settings: SimulationSettings): AddApplicatio
     ugi: { user, ...optional("groups", userGroups) },
     ...optional("tags", job.tags),
     ...(timeout === null ? {} : { executionTimeoutMilliSeconds: timeout }),
-    ...(job.gang ? { placeholderAsk: jobSize(job), gangSchedulingStyle: job.style } : {}),
+    ...optional("runTimeLimitMs", job.runTimeLimitMs),
+    ...optional("sortKey", job.sortKey),
+    ...(job.gang && gangFields(job, settings)),
+  };
+}
+
+/**
+ * Whether gangs reserve their resources with placeholders. In `batch` the members ask directly,
+ * unless the run selects a start gate that allows partial placement.
+ */
+export function usesPlaceholders({ profile, startGate }: SimulationSettings): boolean {
+  return profile !== "batch" || (startGate ?? "fit") !== "fit";
+}
+
+function gangFields(job: Job, settings: SimulationSettings): Partial<AddApplication> {
+  const { groups, topology, disruption } = job;
+  const fields = { placeholderAsk: jobSize(job), gangSchedulingStyle: job.style };
+  const needsDeclaration = topology ?? disruption ?? groups.some((group) => group.topology);
+  if (usesPlaceholders(settings) && !needsDeclaration) return fields;
+  const taskGroups = groups.map((group) => ({
+    name: group.name,
+    minMember: group.members,
+    ...optional("topology", group.topology),
+  }));
+  return {
+    ...fields,
+    gang: { taskGroups, ...optional("topology", topology), ...optional("disruption", disruption) },
   };
 }
 
@@ -58,10 +85,7 @@ export function removeJob(job: Job): RemoveApplication {
 const preemptionPolicy = Object.freeze({ allowPreemptSelf: true, allowPreemptOther: true });
 
 /** Asks for one pod. Only the members of a gang belong to a task group. */
-export function askForPod(
-  job: Job,
-  pod: { readonly key: string; readonly group: MemberPlan; readonly placeholder: boolean },
-): AllocationAsk {
+export function askForPod(job: Job, pod: Pod): AllocationAsk {
   const { key, group, placeholder } = pod;
   // This runs for every pod, so it avoids the temporary objects of spreads.
   const ask: { -readonly [Field in keyof AllocationAsk]: AllocationAsk[Field] } = {
@@ -76,17 +100,19 @@ export function askForPod(
   if (job.gang) {
     ask.taskGroupName = group.name;
     ask.placeholder = placeholder;
+    if (job.topology ?? group.topology) ask.rank = rankOf(key);
   }
   return ask;
 }
 
 /** Releases a pod that has terminated. */
-export function stopPod(job: Job, key: string): ReleaseAllocation {
+export function stopPod(job: Job, key: string, succeeded: boolean): ReleaseAllocation {
   return {
     kind: "releaseAllocation",
     applicationID: job.id,
     allocationKey: key,
     terminationType: "STOPPED_BY_RM",
+    succeeded,
   };
 }
 
