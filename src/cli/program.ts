@@ -32,7 +32,7 @@ Settings (join several with +):
   start-gate=GATE     off, quota or fit
   sort=ORDER          job order within a queue: fifo, fair, small-first or large-first
   node-sort=POLICY    fair (emptiest node first) or binpacking
-  profile=PROFILE     classic or modern; "profile=" may be omitted
+  profile=PROFILE     batch, classic or modern; "profile=" may be omitted
   queues=FILE         a queues.yaml; "queues=" may be omitted
   add-nodes=N         add N copies of the largest node
 
@@ -178,7 +178,7 @@ function addRunOptions(command: Command): void {
       "when a gang may start: fit (all members fit on nodes; default), quota (it fits its quota; " +
         "default with an autoscaler) or off",
     )
-    .option("--profile <profile>", "classic or modern")
+    .option("--profile <profile>", "batch, classic or modern")
     .option("--seed <n>", "random seed; the same seed gives the same result")
     .option("--queues <file>", "replace the workload's queues with a queues.yaml or its ConfigMap")
     .option("--set <settings>", "settings as for ganger compare, such as sort=small-first");

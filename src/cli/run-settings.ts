@@ -23,9 +23,11 @@ export const asItIs: RunSettings = Object.freeze({ text: "as-is" });
 /** Reads one of them; its name is for messages. */
 type Setting = (value: string, name: string) => Omit<RunSettings, "text">;
 
+const profiles: readonly ProfileName[] = ["classic", "modern", "batch"];
+
 const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
   ["queues", (queues) => ({ queues })],
-  ["profile", (word, name) => ({ profile: choiceOf(name, ["classic", "modern"], word) })],
+  ["profile", (word, name) => ({ profile: choiceOf(name, profiles, word) })],
   ["start-gate", (word, name) => ({ startGate: choiceOf(name, ["off", "quota", "fit"], word) })],
   ["sort", (word, name) => ({ sort: choiceOf(name, jobOrders, word) })],
   ["node-sort", (word, name) => ({ nodeSort: choiceOf(name, ["fair", "binpacking"], word) })],
@@ -71,7 +73,7 @@ interface Assignment {
 function assignmentsIn(text: string): readonly Assignment[] {
   return wordsIn(text).map(({ key: written, value }) => {
     if (value === "") throw new Misuse(`a setting is empty in '${text}'`);
-    const usual = value === "classic" || value === "modern" ? "profile" : "queues";
+    const usual = profiles.some((name) => name === value) ? "profile" : "queues";
     const key = written === "" ? usual : written;
     return { key, value, name: key };
   });

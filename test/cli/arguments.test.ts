@@ -58,7 +58,7 @@ describe("arguments", () => {
     [["simulate", "--seed=-1"], "--seed must be a whole number"],
     [["simulate", "--seed", "1.5"], "--seed must be a whole number"],
     [["simulate", "--seed", "4294967296"], "--seed must be a whole number"],
-    [["simulate", "--profile", "new"], "--profile must be classic or modern, not 'new'"],
+    [["simulate", "--profile", "new"], "--profile must be classic, modern or batch, not 'new'"],
     [["simulate", "--start-gate", "on"], "--start-gate must be off, quota or fit, not 'on'"],
     [["simulate", "--json=yes"], "unknown option '--json=yes'"],
     [["simulate", "--trace="], "option '--trace <file>' argument missing"],

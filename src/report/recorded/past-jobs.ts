@@ -35,8 +35,8 @@ export class PastJobs {
    * @param beginsAt  when that is
    */
   takeOver({ id, submission, asks, allocations }: Application, beginsAt: Millis): void {
-    const { user, queue, addedAt, placeholderAsk } = submission;
-    const applicant = { id, user, queue, gang: isPositive(placeholderAsk) };
+    const { user, queue, addedAt, placeholderAsk, gang } = submission;
+    const applicant = { id, user, queue, gang: gang !== undefined || isPositive(placeholderAsk) };
     const job = this.add(applicant, addedAt - beginsAt);
     job.submit();
     const placed = [...allocations.rows()];
@@ -88,8 +88,13 @@ export class PastJobs {
       (each): each is AddApplication => each.kind === "addApplication" && each.applicationID === id,
     );
     if (request === undefined) return undefined;
-    const { ugi, queueName = "", placeholderAsk = {} } = request;
-    const asked = { id, user: ugi.user, queue: queueName, gang: isPositive(placeholderAsk) };
+    const { ugi, queueName = "", placeholderAsk = {}, gang } = request;
+    const asked = {
+      id,
+      user: ugi.user,
+      queue: queueName,
+      gang: gang !== undefined || isPositive(placeholderAsk),
+    };
     const known = this.byId.get(id);
     const isAnother = known === undefined || known.history.outcome === "done";
     const job = isAnother ? this.add(asked, this.ground.world.now) : known;

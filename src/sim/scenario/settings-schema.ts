@@ -4,7 +4,10 @@ import { countTo, part, positive } from "./scalars.js";
 
 /** How a run goes, as far as a scenario says it. */
 export const settings = z.strictObject({
-  profile: z.enum(["classic", "modern"]).optional().describe("How gangs live. Default: classic."),
+  profile: z
+    .enum(["classic", "modern", "batch"])
+    .optional()
+    .describe("How gangs live. Default: classic."),
   startGate: z
     .enum(["off", "quota", "fit"])
     .optional()
