@@ -50,6 +50,8 @@ export interface SimulateArguments extends RunOrder {
   readonly out: string | undefined;
   /** Whether outputs may replace any existing file. */
   readonly force: boolean;
+  /** Whether compared runs use the workload as it is, without perturbing it. */
+  readonly exact: boolean;
 }
 
 /** How a validation was asked for. */
@@ -191,6 +193,7 @@ function simulateArguments(
     trace: texts.get("trace"),
     report: texts.get("report"),
     out: texts.get("out"),
+    exact: flags.has("exact"),
   };
 }
 

@@ -2,10 +2,10 @@ import { availableParallelism } from "node:os";
 import { compareRuns } from "../report/comparison/compare-runs.js";
 import { comparisonData } from "../report/comparison/comparison-data.js";
 import { renderComparison } from "../report/comparison/render-comparison.js";
-import { jobRowTitles } from "../report/job-rows.js";
 import type { RunResult } from "../report/result.js";
 import type { CompareArguments, Runs } from "./compare/arguments.js";
 import { checkFiles } from "./compare/check-files.js";
+import { jobRowTitles } from "./compare/job-rows.js";
 import { missingRuns } from "./compare/missing-runs.js";
 import { openThreads, playAll, RunFault } from "./compare/play-all.js";
 import { readResults } from "./compare/result-file.js";
@@ -52,10 +52,10 @@ function openRows({ workload, settings, csv, force }: Runs): OutputFile | undefi
 
 /** One seed after the other, so that little is lost where somebody looks at a part of them. */
 async function play(runs: Runs, io: Io) {
-  const { workload, settings, seeds, threads, csv } = runs;
+  const { workload, settings, seeds, threads, csv, exact } = runs;
   const wantsJobs = csv !== undefined;
   const orders = Array.from({ length: seeds }, (_, place) => place + 1).flatMap((seed) =>
-    settings.map((own) => ({ workload, settings: own, seed, wantsJobs })),
+    settings.map((own) => ({ workload, settings: own, seed, wantsJobs, exact })),
   );
   const wanted = Math.min(orders.length, threads ?? availableParallelism());
   const pool = wanted === 1 ? undefined : await openThreads(wanted);
@@ -76,6 +76,9 @@ function tell(results: readonly RunResult[], json: boolean, io: Io): number {
   for (const line of missing) io.stderr.write(`ganger: ${line}\n`);
   if (comparison.seeds.length === 0) {
     return complain(io, "no seed was played under all settings, so nothing can be compared");
+  }
+  if (comparison.seeds.length > 1 && results.some(({ perturbed }) => !perturbed)) {
+    io.stderr.write("ganger: warning: unperturbed runs make the intervals too narrow\n");
   }
   io.stdout.write(
     json

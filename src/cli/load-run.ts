@@ -1,9 +1,7 @@
 import { optional } from "../core/base/optional.js";
-import { addNodes } from "../sim/add-nodes.js";
-import { orderJobs } from "../sim/order-jobs.js";
-import { putOnQueues } from "../sim/put-on-queues.js";
 import { defaultSettings, type SimulationSettings } from "../sim/settings.js";
 import type { Workload } from "../sim/workload.js";
+import { applySettings } from "./apply-settings.js";
 import { loadQueues, type QueuesRefused } from "./load-queues.js";
 import { loadWorkload, sourceOf } from "./load-workload.js";
 import type { Sources } from "./output-file.js";
@@ -30,16 +28,18 @@ export interface LoadedRun {
 type RunLoaded = ({ readonly ok: true } & LoadedRun) | QueuesRefused;
 
 /** Reads the files of a run. What was asked for wins over what they say, and that over defaults. */
-export function loadRun({ workload: given, settings: asked, seed }: RunOrder): RunLoaded {
+export function loadRun(order: RunOrder): RunLoaded {
+  const { workload: given, settings: asked, seed } = order;
   const loaded = loadWorkload(given, seed);
   if (!loaded.ok) return loaded;
   const queues = asked.queues === undefined ? undefined : loadQueues(asked.queues);
   if (queues?.ok === false) return queues;
   const own = loaded.workload;
-  const moved = queues === undefined ? own : putOnQueues(own, queues.config);
+  const applied = applySettings(own, order, queues?.config);
+  if (!applied.ok) return applied;
   return {
     ok: true,
-    workload: changed(moved, asked),
+    workload: applied.workload,
     given: own,
     settings: {
       ...defaultSettings,
@@ -56,20 +56,7 @@ export function sourcesOf({ workload, settings }: Omit<RunOrder, "seed">): Sourc
   return [
     ["the scenario", sourceOf(workload.file)],
     ["the nodes", workload.nodes],
+    ["the nodes", settings.nodes],
     ["the queues", settings.queues],
   ];
-}
-
-function changed(workload: Workload, { sort, nodeSort, addNodes: more }: RunSettings): Workload {
-  const grown = more === undefined ? workload : addNodes(workload, more);
-  const ordered = sort === undefined ? grown : orderJobs(grown, sort);
-  return nodeSort === undefined ? ordered : withNodeSort(ordered, nodeSort);
-}
-
-function withNodeSort(workload: Workload, policy: "fair" | "binpacking"): Workload {
-  const partitions = workload.config.partitions.map((partition) => {
-    const { weights } = partition.nodeSort ?? { weights: { vcore: 1, memory: 1 } };
-    return { ...partition, nodeSort: { policy, weights } };
-  });
-  return { ...workload, config: { partitions } };
 }

@@ -34,7 +34,10 @@ Settings (join several with +):
   node-sort=POLICY    fair (emptiest node first) or binpacking
   profile=PROFILE     batch, classic or modern; "profile=" may be omitted
   queues=FILE         a queues.yaml; "queues=" may be omitted
-  add-nodes=N         add N copies of the largest node
+  add-nodes=N         add N copies of the largest node; add-nodes=2xgpu=4 adds another node type
+  remove-nodes=N      remove the N largest nodes
+  nodes=NODES         replace the cluster; written as for --nodes
+  load=FACTOR         multiply the arrival rate, such as load=1.2
 
 Brace expansion in the shell gives every combination:
   ganger compare start-gate={quota,fit}+sort={fifo,small-first,large-first}`;
@@ -152,6 +155,7 @@ function addSimulationCommands(program: Command): void {
     .option("--report <file>", "write an HTML report")
     .option("--trace <file>", "write every request and effect as JSON Lines")
     .addOption(out.conflicts(["json", "trace", "report"]))
+    .option("--exact", "with --out: do not perturb the workload")
     .option("--force", force)
     .addHelpText("after", workloads);
   addRunOptions(simulate);
@@ -160,7 +164,8 @@ function addSimulationCommands(program: Command): void {
     .description("simulate one workload under several settings and compare the results")
     .argument("[settings...]", "two or more settings; the first is the baseline")
     .option("--workload <workload>", "as for ganger simulate (default: philly)")
-    .option("--seeds <n>", "run each setting with the seeds 1 to n (default: 5)")
+    .option("--seeds <n>", "number of perturbed copies of the workload to run (default: 5)")
+    .option("--exact", "do not perturb the workload; intervals then understate the uncertainty")
     .option("--threads <n>", "number of parallel runs (default: one per processor)")
     .option("--csv <file>", "write one row per job and run")
     .option("--force", force)

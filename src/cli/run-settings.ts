@@ -1,5 +1,6 @@
 import type { Choices, ProfileName } from "../core/model/profile/profile.js";
 import { wordsIn } from "../report/comparison/settings-text.js";
+import { namesNodes } from "../sim/logs/nodes.js";
 import { type JobOrder, jobOrders } from "../sim/order-jobs.js";
 import { choiceOf, Misuse, type OptionValues } from "./options.js";
 
@@ -13,8 +14,13 @@ export interface RunSettings {
   readonly startGate?: Choices["startGate"];
   readonly sort?: JobOrder;
   readonly nodeSort?: "fair" | "binpacking";
-  /** How many nodes there are more. */
-  readonly addNodes?: number;
+  /** A number of copies of the largest node, or nodes such as `2xgpu=4`. */
+  readonly addNodes?: number | string;
+  readonly removeNodes?: number;
+  /** A replacement cluster, as `--nodes` takes it. */
+  readonly nodes?: string;
+  /** A factor on the arrival rate. */
+  readonly load?: number;
 }
 
 /** The settings that change nothing. */
@@ -31,7 +37,10 @@ const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
   ["start-gate", (word, name) => ({ startGate: choiceOf(name, ["off", "quota", "fit"], word) })],
   ["sort", (word, name) => ({ sort: choiceOf(name, jobOrders, word) })],
   ["node-sort", (word, name) => ({ nodeSort: choiceOf(name, ["fair", "binpacking"], word) })],
-  ["add-nodes", (digits) => ({ addNodes: countOf(digits) })],
+  ["add-nodes", (text, name) => ({ addNodes: namesNodes(text) ? text : countOf(text, name) })],
+  ["remove-nodes", (text, name) => ({ removeNodes: countOf(text, name) })],
+  ["nodes", (nodes) => ({ nodes })],
+  ["load", (text) => ({ load: factorOf(text) })],
 ]);
 
 /** The settings that have options of their own, too. */
@@ -59,9 +68,15 @@ export function settingsFrom(texts: OptionValues): RunSettings {
   return { text, ...read(text, [...(isPlain ? [] : assignmentsIn(set)), ...own]) };
 }
 
-function countOf(digits: string): number {
+function factorOf(text: string): number {
+  const factor = Number(text);
+  if (factor >= 0.01 && factor <= 100) return factor;
+  throw new Misuse(`load must be a factor from 0.01 to 100, such as 1.2, not '${text}'`);
+}
+
+function countOf(digits: string, name: string): number {
   if (/^[1-9][0-9]{0,3}$/.test(digits)) return Number(digits);
-  throw new Misuse(`add-nodes must be a whole number from 1 to 9999, not '${digits}'`);
+  throw new Misuse(`${name} must be a whole number from 1 to 9999, not '${digits}'`);
 }
 
 interface Assignment {

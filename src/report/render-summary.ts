@@ -1,11 +1,20 @@
 import type { Millis } from "../core/base/time.js";
+import { escapeControls } from "../protocol/escape-controls.js";
+import { renderShortSpan } from "./short-span.js";
 import type { QueueSummary, RunCost, Summary } from "./summary.js";
 import { type Column, renderTable } from "./table.js";
 
 /** A summary as text for people, without what differs from machine to machine. */
 export function renderSummary(summary: Summary): string {
-  const lines = [...heading(summary), "", ...queueTable(summary), "", ...wholeRun(summary)];
-  return `${lines.join("\n")}\n`;
+  const lines = [
+    ...heading(summary),
+    "",
+    ...queueTable(summary),
+    ...calibrationTable(summary),
+    "",
+    ...wholeRun(summary),
+  ];
+  return `${lines.map(escapeControls).join("\n")}\n`;
 }
 
 /** What a run cost, as a line for people. */
@@ -68,9 +77,7 @@ function wholeRun(summary: Summary): string[] {
     ...atOtherQueues(summary.rejections.slice(1)),
     ...why("unfinished", summary.firstUnfinished),
     `makespan      ${renderSpan(utilisation.makespan)}`,
-    `utilisation   ${percent(utilisation.busy)} at work, ` +
-      `${percent(utilisation.busyWhileSubmitting)} while jobs came in, ` +
-      `${percent(utilisation.reserved)} held by gangs not yet running`,
+    `utilisation   ${renderUtilisation(utilisation)}`,
     `gangs         ${group(gangs.timedOut)} timed out, ` +
       `${group(gangs.submittedAgain)} submitted again, ${group(gangs.partlyPlaced)} partly placed`,
     ...(summary.lost.members === 0 ? [] : [lostLine(summary)]),
@@ -79,9 +86,33 @@ function wholeRun(summary: Summary): string[] {
   ];
 }
 
+function renderUtilisation({
+  busy,
+  busyWhileSubmitting,
+  reserved,
+}: Summary["utilisation"]): string {
+  const arrivals =
+    busyWhileSubmitting === null ? "" : `${percent(busyWhileSubmitting)} during arrivals, `;
+  return `${arrivals}${percent(busy)} over the makespan, ${percent(reserved)} allocated but idle`;
+}
+
+function calibrationTable({ queues, total }: Summary): string[] {
+  if (total.calibration === undefined) return [];
+  const statistics = ["mean", "p50", "p95"] as const;
+  const titles = ["jobs", ...statistics.flatMap((name) => [`${name}: recorded`, "simulated"])];
+  const columns = titles.map((title): Column => ({ title, align: "right" }));
+  const rows = [...(queues.length > 1 ? queues : []), total].flatMap(({ queue, calibration }) => {
+    if (calibration === undefined) return [];
+    const { jobs, recorded, simulated } = calibration;
+    const waits = statistics.flatMap((name) => [recorded[name], simulated[name]]);
+    return [[queue, group(jobs), ...waits.map(renderShortSpan)]];
+  });
+  return ["", ...renderTable([{ title: "waits", align: "left" }, ...columns], rows)];
+}
+
 function lostLine({ lost, resource }: Summary): string {
   const members = `${group(lost.members)} ${lost.members === 1 ? "member" : "members"}`;
-  return `lost          ${group(lost.hours)} ${resource} hours, with ${members} broken off`;
+  return `lost          ${group(lost.hours)} ${resource} hours, with ${members} interrupted`;
 }
 
 function why(outcome: string, first: string | null): string[] {
@@ -99,8 +130,8 @@ function atOtherQueues(rejections: readonly string[]): string[] {
   return lines.map((line) => `              ${line}`);
 }
 
-function percent(part: number | null): string {
-  return part === null ? "-" : `${(part * 100).toFixed(1)} %`;
+function percent(part: number): string {
+  return `${(part * 100).toFixed(1)} %`;
 }
 
 /** Digits in threes, from the right, with a comma. */

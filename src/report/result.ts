@@ -14,6 +14,8 @@ export interface RunResult {
   /** What was changed for the run, as its owner wrote it. */
   readonly settings: string;
   readonly seed: number;
+  /** Whether the seed also perturbed the workload. Default: false. */
+  readonly perturbed?: boolean;
   readonly metrics: Metrics;
 }
 

@@ -25,3 +25,19 @@ export interface Sample {
   /** How many asks waited, by what was in their way. */
   readonly waiting: ReadonlyMap<Obstacle["kind"], number>;
 }
+
+/** The mean of a value over time, skipping nulls. Each sample holds until the next one. */
+export function timeAverage(
+  samples: readonly Sample[],
+  read: (sample: Sample) => number | null,
+): number | null {
+  let [sum, totalMs] = [0, 0];
+  for (const [i, sample] of samples.entries()) {
+    const value = read(sample);
+    if (value === null) continue;
+    const durationMs = Math.max(1, (samples[i + 1] ?? sample).at - sample.at);
+    sum += value * durationMs;
+    totalMs += durationMs;
+  }
+  return totalMs === 0 ? null : sum / totalMs;
+}

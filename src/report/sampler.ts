@@ -5,6 +5,7 @@ import { rootPath } from "../core/model/queue/tree.js";
 import { amountOf } from "../core/model/resources/resources.js";
 import type { SchedulerState } from "../core/model/state.js";
 import { tallyWaiting } from "../query/tally-waiting.js";
+import { arrivalPeriodOf } from "../sim/vary-jobs.js";
 import type { Workload } from "../sim/workload.js";
 import { sampleQueues } from "./queue-samples.js";
 import type { Sample } from "./sample.js";
@@ -12,6 +13,8 @@ import type { Sample } from "./sample.js";
 /** A moment of a run, as `simulate` tells it. */
 interface Moment {
   readonly now: Millis;
+  /** When the state next changes; null at the end of the run. */
+  readonly nextAt?: Millis | null;
   readonly state: SchedulerState;
   /** The callbacks of the run. Absent: none. */
   readonly host?: HostCallbacks;
@@ -28,11 +31,11 @@ const second: Millis = 1000;
  */
 export class Sampler {
   private taken: Sample[] = [];
-  private pause: Millis;
+  private intervalMs: Millis;
   private dueAt: Millis = Number.NEGATIVE_INFINITY;
 
   constructor(private readonly workload: Pick<Workload, "resource" | "jobs">) {
-    this.pause = Math.max(second, Math.ceil((2 * submissionSpan(workload)) / most));
+    this.intervalMs = Math.max(second, Math.ceil((2 * arrivalPeriodOf(workload.jobs)) / most));
   }
 
   /** In order of time. */
@@ -40,25 +43,25 @@ export class Sampler {
     return this.taken;
   }
 
-  /** Takes a sample, if it is time for one. */
-  onProgress({ now, state, host }: Moment): void {
-    if (now < this.dueAt) return;
-    if (this.taken.length === most) {
-      this.taken = this.taken.filter((_, place) => place % 2 === 0);
-      this.pause *= 2;
-    }
+  /** Samples the state if it is still current when the next sample is due. */
+  onProgress({ now, nextAt = now + 1, state, host }: Moment): void {
+    if (nextAt !== null && nextAt <= this.dueAt) return;
+    while (this.taken.length >= most) this.halveRate(now);
     this.taken.push(sampleOf(this.workload, now, state, host));
-    this.dueAt = now + this.pause;
+    this.dueAt = this.firstDueFrom(nextAt ?? now + 1);
   }
-}
 
-function submissionSpan({ jobs }: Pick<Workload, "jobs">): Millis {
-  let [first, last] = [Number.POSITIVE_INFINITY, 0];
-  for (const { submitAt } of jobs) {
-    first = Math.min(first, submitAt);
-    last = Math.max(last, submitAt);
+  /** Keeps the samples that would have been taken at half the rate. */
+  private halveRate(now: Millis): void {
+    this.intervalMs *= 2;
+    this.taken = this.taken.filter(
+      ({ at }, i, all) => this.firstDueFrom(at) < (all[i + 1]?.at ?? now),
+    );
   }
-  return Math.max(0, last - first);
+
+  private firstDueFrom(at: Millis): Millis {
+    return Math.ceil(at / this.intervalMs) * this.intervalMs;
+  }
 }
 
 function sampleOf(

@@ -1,7 +1,10 @@
+import { optional } from "../core/base/optional.js";
 import { compare } from "../core/base/order.js";
 import type { Millis } from "../core/base/time.js";
 import type { Choices, ProfileName } from "../core/model/profile/profile.js";
 import type { JobRecord, RunRecord } from "../sim/run/run-record.js";
+import { type Calibration, calibrationOf } from "./metrics/calibration.js";
+import { byQueue, waitsOf } from "./metrics/size-classes.js";
 import { type Utilisation, utilisationOf } from "./utilisation.js";
 import { type Waiting, waitingOf } from "./waiting.js";
 
@@ -13,6 +16,8 @@ export interface QueueSummary {
   readonly gangs: number;
   /** From the first submission until all members ran; null where no job came so far. */
   readonly wait: Waiting | null;
+  /** Present if the log records waits. */
+  readonly calibration?: Calibration;
   /** What its members did to the end: amount of the run's resource times hours, in hundredths. */
   readonly hours: number;
 }
@@ -115,14 +120,12 @@ export function costOf(run: RunRecord, wallMs: Millis): RunCost {
 }
 
 function ofQueue(queue: string, jobs: readonly JobRecord[], unit: number): QueueSummary {
-  const waits = jobs.flatMap((job) =>
-    job.startedAt === null ? [] : [job.startedAt - job.submittedAt],
-  );
   return {
     queue,
     applications: jobs.length,
     gangs: jobs.filter((job) => job.gang).length,
-    wait: waitingOf(waits),
+    wait: waitingOf(waitsOf(jobs)),
+    ...optional("calibration", calibrationOf(jobs)),
     hours: hoursOf(
       total(jobs, (job) => job.worked),
       unit,
@@ -133,16 +136,6 @@ function ofQueue(queue: string, jobs: readonly JobRecord[], unit: number): Queue
 /** Amount times ms as whole amounts times hours, in hundredths. */
 function hoursOf(work: number, unit: number): number {
   return Math.round(work / unit / 36_000) / 100;
-}
-
-function byQueue(jobs: readonly JobRecord[]): Map<string, JobRecord[]> {
-  const queues = new Map<string, JobRecord[]>();
-  for (const job of jobs) {
-    const own = queues.get(job.queue);
-    if (own === undefined) queues.set(job.queue, [job]);
-    else own.push(job);
-  }
-  return queues;
 }
 
 function first(jobs: readonly JobRecord[], outcome: JobRecord["outcome"]): string | null {

@@ -15,6 +15,7 @@ export { type Progress, simulate, startOf, stateAt, type Witness } from "./run/s
 export type { Stay, StayEnd } from "./run/stay.js";
 export { type ReadOptions, readScenario } from "./scenario/read-scenario.js";
 export { defaultSettings, type SimulationSettings } from "./settings.js";
+export { perturb } from "./vary-jobs.js";
 export {
   type Autoscaler,
   capacityOf,

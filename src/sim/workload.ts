@@ -47,6 +47,8 @@ export interface JobSeen {
   readonly queue: string;
   readonly user: string;
   readonly submitAt: Millis;
+  /** How long the job waited on the real cluster, if its log records that. */
+  readonly recordedWaitMs?: Millis;
   /** Whether all members start together. Otherwise each is an independent task. */
   readonly gang: boolean;
   readonly groups: readonly MemberSeen[];
@@ -71,8 +73,6 @@ export interface Job extends JobSeen {
    * `batch`, otherwise `gang`.
    */
   readonly disruption?: Disruption;
-  /** How long the job waited on the real cluster, if its log records that. */
-  readonly recordedWaitMs?: Millis;
   /** Absent: it waits for no other job. */
   readonly after?: Precedence;
   readonly groups: readonly MemberPlan[];

@@ -16,7 +16,7 @@ test("settings are compared seed by seed, and each job gets a row", async () => 
   const { code, stdout } = await gangerLater(...asked);
   expect(code).toBe(0);
   expect(stdout).toContain("32 nodes with 256 nvidia.com/gpu, seeds 1 and 2");
-  expect(stdout).toMatch(/\n\n(Take|It makes no difference)[^.]*(\d\.\d[^.]*)*\.\n$/);
+  expect(stdout).toContain("\n\nstart-gate=fit against start-gate=quota: ");
   const rows = readFileSync(csv, "utf8").trimEnd().split("\n");
   expect(rows).toHaveLength(1 + 2 * 2 * 53);
   expect(rows[0]).toMatch(/^settings,seed,job,/);
@@ -29,12 +29,12 @@ test("S-12 fair queues refuse gangs, so they are out", async () => {
   );
   const { base, verdict } = JSON.parse(stdout);
   expect(base).toBe("sort=fifo");
-  expect(verdict).toContain("sort=fair is out, as it rejects 53 jobs");
+  expect(verdict).toContain("sort=fair is not ranked: it finishes 0 jobs instead of 53");
 });
 
 test("a thread that fails is named by its run", async () => {
   const settings = readRunSettings("start-gate=fit");
-  const order = { workload: { file: "x" }, settings, seed: 3, wantsJobs: false };
+  const order = { workload: { file: "x" }, settings, seed: 3, wantsJobs: false, exact: false };
   const pool = {
     run: () => Promise.reject(new Error("out of memory")),
     destroy: () => Promise.resolve(),
@@ -69,7 +69,7 @@ test("runs with more nodes are compared with the others, made here or elsewhere"
   const settings = ["as-is", "add-nodes=16"];
   const here = await gangerLater("compare", ...settings, ...small, "--seeds", "1");
   expect(here.stdout).toContain("32 nodes with 256 nvidia.com/gpu, seed 1");
-  expect(here.stdout).toContain("Take add-nodes=16 rather than as-is: ");
+  expect(here.stdout).toContain("add-nodes=16 against as-is: the mean wait falls");
   const results = join(folder.path, "grown");
   for (const text of settings) {
     const out = join(results, `${settings.indexOf(text)}.json`);

@@ -13,13 +13,20 @@ interface Waits {
   readonly small: number;
   readonly large: number;
   readonly rejected?: number;
+  /** Further jobs that finished. */
+  readonly more?: number;
 }
 
 /** A small and a large job that waited so long. */
-function aResult(settings: string, seed: number, { small, large, rejected = 0 }: Waits): RunResult {
+function aResult(
+  settings: string,
+  seed: number,
+  { small, large, rejected = 0, more = 0 }: Waits,
+): RunResult {
   const jobs = [
     aJob("small", { amount: 1, startedAt: small * minute, endedAt: 500 * minute }),
     aJob("large", { amount: 16, startedAt: large * minute, endedAt: 500 * minute }),
+    ...Array.from({ length: more }, (_, i) => aJob(`m${i}`)),
   ];
   for (let i = 0; i < rejected; i++) {
     jobs.push(aJob(`r${i}`, { outcome: "rejected", startedAt: null, endedAt: null }));
@@ -51,8 +58,9 @@ test("seeds that change nothing make nobody sure", () => {
   ];
   const shorter = waits.map(({ large }) => ({ small: 10, large }));
   expect(verdict(["x=1", waits], ["x=2", shorter])).toBe(
-    "Take x=2 rather than x=1: jobs up to 1 gpu wait 10 min on average instead of 40 min; " +
-      "each seed gives the same run, so they do not show what is chance.",
+    "x=2 against x=1: the mean wait falls by 15 min (50 %). " +
+      "Waits are shorter for jobs up to 1 gpu (40 min to 10 min).\n" +
+      "No winner: every seed gives the same run, so there is no confidence interval.",
   );
   const results = ["x=1", "x=2"].flatMap((text, i) =>
     [1, 2].map((seed) => aResult(text, seed, { small: 40 - 30 * i, large: 20 })),
@@ -60,36 +68,36 @@ test("seeds that change nothing make nobody sure", () => {
   expect(renderComparison(compareRuns(results))).not.toContain("±");
 });
 
-test("settings that only have something more are told from those without it", () => {
-  const twice = (small: number) => [1, 2].map(() => ({ small, large: 5 }));
-  expect(verdict(["old", twice(40)], ["old+add-nodes=2", twice(10)])).toMatch(
-    /^Take old\+add-nodes=2 rather than old: /,
+/** Three runs that differ by a minute. */
+function around(small: number, large: number): Waits[] {
+  return [-1, 0, 1].map((offset) => ({ small: small + offset, large: large + offset }));
+}
+
+test("a trade-off is stated, and has no winner", () => {
+  expect(verdict(["a", around(50, 20)], ["b", around(10, 40)])).toBe(
+    "b against a: the mean wait falls by 10 min (29 %). " +
+      "Trade-off: waits are shorter for jobs up to 1 gpu (50 min to 10 min), " +
+      "but longer for jobs above 8 gpu (20 min to 40 min).\nNo clear winner.",
   );
 });
 
-test("the verdict says who is better off, and who is not", () => {
-  const slow = [
-    { small: 40, large: 20 },
-    { small: 42, large: 21 },
-  ];
-  const quick = [
-    { small: 10, large: 40 },
-    { small: 12, large: 41 },
-  ];
-  expect(verdict(["gate=a+x=1", slow], ["gate=b+x=1", quick])).toBe(
-    "Take gate=b+x=1 rather than gate=a: jobs up to 1 gpu wait 11 min on average instead of " +
-      "41 min, but jobs above 8 gpu wait 41 min instead of 21 min.",
-  );
+test.each([
+  [40, "Shortest waits: b."],
+  [20, "No clear winner."],
+])("a winner beats every other setting: large jobs wait %d min under c", (large, conclusion) => {
+  const text = verdict(["a", around(60, 60)], ["b", around(10, 30)], ["c", around(90, large)]);
+  expect(text.split("\n").at(-1)).toBe(conclusion);
 });
 
-test("the verdict names who is best for some", () => {
-  const both = [10, 11].map((small) => ({ small, large: 30 }));
-  const first = [60, 61].map((small) => ({ small, large: 60 }));
-  const wide = [90, 91].map((small) => ({ small, large: 20 }));
-  expect(verdict(["x=1", first], ["x=2", both], ["x=3", wide])).toBe(
-    "Take x=2 rather than x=1: jobs up to 1 gpu wait 11 min on average instead of 1.0 h, " +
-      "jobs above 8 gpu wait 30 min instead of 1.0 h; for jobs above 8 gpu x=3 is best (20 min).",
-  );
+test("a certain but small change is called small", () => {
+  const text = verdict(["a", around(100, 100)], ["b", around(98, 98)]);
+  expect(text).toMatch(/falls by 2 min \(2 %\), a small change.*\nNo clear winner/);
+});
+
+test("a large but uncertain loss prevents a winner", () => {
+  const erratic = [10, 150, 290].map((large) => ({ small: 300 - large, large }));
+  const text = verdict(["a", around(400, 10)], ["b", erratic]);
+  expect(text).toMatch(/may be longer for jobs above 8 gpu.*\nNo clear winner/);
 });
 
 test("what may be chance is no reason", () => {
@@ -102,21 +110,22 @@ test("what may be chance is no reason", () => {
     { small: 35, large: 20 },
   ];
   expect(verdict(["a", one], ["b", other])).toBe(
-    "It makes no difference beyond chance for how long jobs wait.",
+    "b against a: the change in the mean wait is not significant.\nNo clear winner.",
   );
 });
 
 test("S-12 settings that refuse jobs do not win by that", () => {
   const all = [
-    { small: 40, large: 40 },
-    { small: 41, large: 41 },
+    { small: 40, large: 40, more: 7 },
+    { small: 41, large: 41, more: 7 },
   ];
   const few = [
     { small: 1, large: 1, rejected: 7 },
     { small: 1, large: 1, rejected: 7 },
   ];
   expect(verdict(["sort=fair", few], ["sort=fifo", all])).toBe(
-    "Take sort=fifo: it gets the most jobs done; " + "sort=fair is out, as it rejects 7 jobs.",
+    "sort=fair is not ranked: it finishes 2 jobs instead of 9 (7 rejected, 0 unfinished).\n" +
+      "Most jobs finished: sort=fifo.",
   );
 });
 
@@ -138,7 +147,7 @@ test("tables fit into 100 columns, and name only what differs", () => {
   );
   const lines = renderComparison(compareRuns(results)).trimEnd().split("\n");
   expect(lines.filter((line) => line.length > 100)).toEqual([]);
-  expect(lines.filter((line) => /^start-gate {2}sort {9}/.test(line))).toHaveLength(3);
+  expect(lines.filter((line) => /^start-gate {2}sort {9}/.test(line))).toHaveLength(2);
   expect(lines.find((line) => line.includes("starved"))).toContain("slowdown");
 });
 
@@ -146,5 +155,5 @@ test("what changes nothing is said to be the same", () => {
   const results = ["a", "b"].flatMap((settings) =>
     [1, 2].map((seed) => aResult(settings, seed, { small: 3, large: 5 })),
   );
-  expect(renderComparison(compareRuns(results))).toMatch(/^b +the same +the same$/m);
+  expect(renderComparison(compareRuns(results))).toMatch(/^all jobs +4 min +4 min +none$/m);
 });

@@ -3,6 +3,7 @@ import { podTags } from "../../src/constraints/index.js";
 import { advance } from "../../src/core/advance.js";
 import type { Request } from "../../src/core/contract/input.js";
 import { createState } from "../../src/core/create-state.js";
+import { timeAverage } from "../../src/report/sample.js";
 import { Sampler } from "../../src/report/sampler.js";
 import { simulate } from "../../src/sim/run/simulate.js";
 import type { Job, Workload } from "../../src/sim/workload.js";
@@ -82,4 +83,14 @@ test("C-91 in a run, who waits for a node of another kind is counted as refused"
   const sampler = new Sampler(workload);
   simulate(workload, promptly, sampler);
   expect(sampler.samples.at(-1)?.waiting).toEqual(new Map([["refused", 1]]));
+});
+
+test("a short burst is not stretched over the quiet time that follows it", () => {
+  const groups = [{ name: "worker", members: 1, size: { gpu: 1 }, runsForMs: minutes(1) }];
+  const workload = aWorkload(
+    [0, 10_000].map((at) => aJob(`j${at}`, { groups, submitAt: minutes(at) })),
+  );
+  const sampler = new Sampler(workload);
+  simulate(workload, promptly, sampler);
+  expect(timeAverage(sampler.samples, ({ used }) => used)).toBeLessThan(0.001);
 });

@@ -50,12 +50,12 @@ describe("summarize", () => {
     expect(summary.gangs).toEqual({ timedOut: 2, submittedAgain: 2, partlyPlaced: 1 });
   });
 
-  test("what was broken off is told where there is any", () => {
+  test("lost work is shown if there is any", () => {
     const jobs = [aJob("j1", { broken: 2, lost: 3 * hour }), aJob("j2")];
     const broken = summarize(aRun(jobs));
     expect(broken.lost).toEqual({ members: 2, hours: 3 });
     expect(renderSummary(broken)).toContain(
-      "lost          3 gpu hours, with 2 members broken off\n",
+      "lost          3 gpu hours, with 2 members interrupted\n",
     );
     expect(renderSummary(summary)).not.toContain("lost ");
   });
@@ -108,7 +108,7 @@ applications  2 done, 1 rejected, 1 unfinished
               first rejected: j3: QUEUE_NOT_LEAF root
               first unfinished: j4: given up
 makespan      02:00:00
-utilisation   50.0 % at work, - while jobs came in, 0.1 % held by gangs not yet running
+utilisation   50.0 % over the makespan, 0.1 % allocated but idle
 gangs         2 timed out, 2 submitted again, 1 partly placed
 scheduler     12,345 placements, 12 requests in 8 calls
 `);

@@ -21,6 +21,8 @@ export interface Runs {
   readonly csv: string | undefined;
   /** Whether outputs may replace any existing file. */
   readonly force: boolean;
+  /** Whether compared runs use the workload as it is, without perturbing it. */
+  readonly exact: boolean;
 }
 
 /** Reads what follows `compare`. */
@@ -32,7 +34,7 @@ export function compareArguments(
   const json = flags.has("json");
   const from = texts.get("from");
   if (from !== undefined) {
-    const other = [...texts.keys()].find((name) => name !== "from");
+    const other = [...texts.keys(), ...flags].find((name) => name !== "from" && name !== "json");
     if (other !== undefined) throw new Misuse(`--${other} means nothing beside --from`);
     if (settings.length > 0) throw new Misuse("--from compares what is there, without settings");
     return { source: { from }, json };
@@ -47,6 +49,7 @@ export function compareArguments(
     threads: numberOf("threads", texts),
     csv: texts.get("csv"),
     force: flags.has("force"),
+    exact: flags.has("exact"),
   };
   return { source: runs, json };
 }

@@ -1,5 +1,6 @@
 import { complain, type Io } from "../io.js";
-import { loadQueues, refuseQueues } from "../load-queues.js";
+import { refuseQueues } from "../load-queues.js";
+import { loadRun } from "../load-run.js";
 import { loadWorkload } from "../load-workload.js";
 import type { Runs } from "./arguments.js";
 
@@ -11,9 +12,9 @@ import type { Runs } from "./arguments.js";
 export function checkFiles({ workload, settings }: Runs, io: Io): number | undefined {
   const loaded = loadWorkload(workload, undefined);
   if (!loaded.ok) return complain(io, loaded.message);
-  for (const { queues: file } of settings) {
-    const queues = file === undefined ? undefined : loadQueues(file);
-    if (queues?.ok === false) return refuseQueues(queues, io);
+  for (const own of settings) {
+    const run = loadRun({ workload, settings: own, seed: undefined });
+    if (!run.ok) return refuseQueues(run, io);
   }
   return undefined;
 }

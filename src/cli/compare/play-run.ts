@@ -1,15 +1,18 @@
-import { renderJobRows } from "../../report/job-rows.js";
 import { type RunResult, resultOf } from "../../report/result.js";
 import { Sampler } from "../../report/sampler.js";
 import type { RunRecord } from "../../sim/run/run-record.js";
 import { simulate } from "../../sim/run/simulate.js";
+import { perturb } from "../../sim/vary-jobs.js";
 import { capacityOf } from "../../sim/workload.js";
 import { type LoadedRun, loadRun, type RunOrder } from "../load-run.js";
+import { renderJobRows } from "./job-rows.js";
 
 /** One run of a comparison, and whether its jobs are wanted one by one. */
 export interface ComparedRun extends RunOrder {
   readonly seed: number;
   readonly wantsJobs: boolean;
+  /** Whether compared runs use the workload as it is, without perturbing it. */
+  readonly exact: boolean;
 }
 
 /** What came of it. */
@@ -26,23 +29,19 @@ export function playRun(order: ComparedRun): PlayedRun {
     throw new Error("message" in loaded ? loaded.message : `${loaded.file} has errors now`);
   }
   const { text } = order.settings;
-  const { run, result } = judge(text, loaded);
+  const { run, result } = judge(order, loaded);
   return { result, jobs: order.wantsJobs ? renderJobRows(text, run) : "" };
 }
 
-/**
- * Plays a workload and judges how it went.
- *
- * @param text  what the run goes by
- */
+/** Simulates one run of a comparison and measures it. */
 export function judge(
-  text: string,
+  { settings: { text }, exact }: Pick<ComparedRun, "settings" | "exact">,
   { workload, settings, given }: LoadedRun,
 ): { readonly run: RunRecord; readonly result: RunResult } {
   const sampler = new Sampler(workload);
-  const run = simulate(workload, settings, sampler);
-  const result = resultOf(text, run, sampler.samples);
-  // Runs belong together by the cluster that was given, whatever their settings add to it.
-  const cluster = { nodes: given.nodes.length, capacity: capacityOf(given) };
-  return { run, result: { ...result, ...cluster } };
+  const run = simulate(exact ? workload : perturb(workload, settings.seed), settings, sampler);
+  // Size classes follow from the original cluster, so that they are equal under all settings.
+  const original = { workload: given.name, nodes: given.nodes.length, capacity: capacityOf(given) };
+  const result = resultOf(text, { ...run, ...original }, sampler.samples);
+  return { run, result: { ...result, perturbed: !exact } };
 }

@@ -2,7 +2,8 @@ import * as z from "zod";
 import type { RunResult } from "../../report/result.js";
 
 const figure = z.number();
-const wait = z.object({ mean: figure, p50: figure, p95: figure, max: figure }).nullable();
+const waiting = z.object({ mean: figure, p50: figure, p95: figure, max: figure });
+const wait = waiting.nullable();
 
 const metrics = z.object({
   jobs: figure,
@@ -10,6 +11,8 @@ const metrics = z.object({
   unfinished: figure,
   wait,
   sizes: z.array(z.object({ name: z.string(), jobs: figure, wait })),
+  queues: z.array(z.object({ queue: z.string(), jobs: figure, wait })).exactOptional(),
+  calibration: z.object({ jobs: figure, recorded: waiting, simulated: waiting }).exactOptional(),
   slowdown: figure.nullable(),
   utilisation: z.object({
     makespan: figure,
@@ -37,5 +40,6 @@ export const resultSchema = z.object({
   capacity: figure,
   settings: z.string(),
   seed: z.int().min(0),
+  perturbed: z.boolean().exactOptional(),
   metrics,
 }) satisfies z.ZodType<RunResult>;

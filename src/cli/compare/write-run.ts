@@ -22,7 +22,7 @@ export function writeRun(path: string, order: SimulateArguments, io: Io): number
     writing(path, () => mkdirSync(dirname(path), { recursive: true }));
     const target = { option: "out", path, kind: "result", force: order.force } as const;
     const file = openOutput(target, sourcesOf(order));
-    const { result } = judge(text, loaded);
+    const { result } = judge(order, loaded);
     file.write(encodeResult(result));
     file.close();
     io.stdout.write(`${path}: ${text}, seed ${order.seed}: ${outcomeOf(result)}\n`);

@@ -1,8 +1,10 @@
+import type { Waiting } from "../waiting.js";
 import type { Comparison } from "./compare-runs.js";
-import { ableOf, type Contender, differenceTo, meanOf } from "./contender.js";
+import { type Contender, differenceTo, eligibleOf, meanOf } from "./contender.js";
 import type { Difference } from "./difference.js";
-import { type Measure, runMeasures, waitOf } from "./measures.js";
-import { verdictOf } from "./verdict.js";
+import { queuesIn } from "./job-classes.js";
+import { type Measure, queueWaitOf, runMeasures, waitOf } from "./measures.js";
+import { findWinner, verdictOf } from "./verdict.js";
 
 /** A figure over all seeds; its difference is that to the base, null for the base itself. */
 interface Figure {
@@ -10,30 +12,34 @@ interface Figure {
   readonly difference: Difference | null;
 }
 
+const statistics = ["mean", "p50", "p95", "max"] as const;
+
 /** A comparison for programs: plain data. Spans are in ms, parts go from 0 to 1. */
 export function comparisonData(comparison: Comparison): object {
   const { contenders, ...whole } = comparison;
-  const [base] = ableOf(contenders);
+  const [base] = eligibleOf(contenders);
   const figureOf = (contender: Contender, measure: Measure): Figure => ({
     mean: meanOf(contender, measure),
     difference:
       base === undefined || base === contender ? null : differenceTo(base, contender, measure),
   });
+  const waits = (contender: Contender, measureOf: (statistic: keyof Waiting) => Measure): object =>
+    Object.fromEntries(statistics.map((name) => [name, figureOf(contender, measureOf(name))]));
   return {
     ...whole,
     verdict: verdictOf(comparison),
+    winner: findWinner(comparison)?.settings ?? null,
     base: base?.settings,
     settings: contenders.map((contender) => ({
       settings: contender.settings,
       sizes: (contender.runs[0]?.sizes ?? []).map(({ name, jobs }, place) => ({
         name,
         jobs,
-        wait: {
-          mean: figureOf(contender, waitOf(place, "mean")),
-          p50: figureOf(contender, waitOf(place, "p50")),
-          p95: figureOf(contender, waitOf(place, "p95")),
-          max: figureOf(contender, waitOf(place, "max")),
-        },
+        wait: waits(contender, (statistic) => waitOf(place, statistic)),
+      })),
+      queues: queuesIn([contender]).map((queue) => ({
+        queue,
+        wait: waits(contender, (statistic) => queueWaitOf(queue, statistic)),
       })),
       figures: Object.fromEntries(
         Object.entries(runMeasures).map(([name, measure]) => [name, figureOf(contender, measure)]),

@@ -1,7 +1,7 @@
 import type { Metrics } from "../metrics/metrics.js";
 import { sumOf } from "../sums.js";
 import { type Difference, differenceOf } from "./difference.js";
-import type { Measure } from "./measures.js";
+import { jobsDone, type Measure } from "./measures.js";
 
 /** What came of some settings. */
 export interface Contender {
@@ -14,12 +14,10 @@ export interface Contender {
  * Those under which the fewest jobs are left undone: refused, or never at their end. Only they can
  * win, as whoever serves fewer jobs serves these sooner.
  */
-export function ableOf(contenders: readonly Contender[]): readonly Contender[] {
-  const undone = contenders.map(
-    (contender) => meanOf(contender, ({ rejected, unfinished }) => rejected + unfinished) ?? 0,
-  );
-  const least = Math.min(...undone);
-  return contenders.filter((_, place) => undone[place] === least);
+export function eligibleOf(contenders: readonly Contender[]): readonly Contender[] {
+  const done = contenders.map((contender) => meanOf(contender, jobsDone) ?? 0);
+  const most = Math.max(...done);
+  return contenders.filter((_, index) => done[index] === most);
 }
 
 /** The mean of a measure over all runs that have it; null where none has. */
@@ -29,10 +27,14 @@ export function meanOf({ runs }: Contender, measure: Measure): number | null {
 }
 
 /** Whether it matters for a run which seed it has: a log without delays draws nothing. */
-export function isDrawn({ runs: [first, ...others] }: Contender): boolean {
-  const known = JSON.stringify(first);
-  return others.some((run) => JSON.stringify(run) !== known);
+export function variesBySeed({ runs }: Contender): boolean {
+  const known = variation.get(runs) ?? new Set(runs.map((run) => JSON.stringify(run))).size > 1;
+  variation.set(runs, known);
+  return known;
 }
+
+/** Cached because it is needed for every measure of every queue. */
+const variation = new WeakMap<Contender["runs"], boolean>();
 
 /**
  * How a measure differs from that of others, seed by seed; null where nothing can be compared.
@@ -43,7 +45,7 @@ export function differenceTo(
   one: Contender,
   measure: Measure,
 ): Difference | null {
-  const runs = isDrawn(one) || isDrawn(other) ? one.runs : one.runs.slice(0, 1);
+  const runs = variesBySeed(one) || variesBySeed(other) ? one.runs : one.runs.slice(0, 1);
   const pairs = runs.flatMap((run, place) => {
     const rival = other.runs[place];
     const [value, base] = [measure(run), rival === undefined ? null : measure(rival)];

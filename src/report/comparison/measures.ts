@@ -6,6 +6,7 @@ export type Measure = (metrics: Metrics) => number | null;
 
 /** What is measured of a whole run. */
 export const runMeasures = {
+  wait: (metrics) => metrics.wait?.mean ?? null,
   rejected: (metrics) => metrics.rejected,
   unfinished: (metrics) => metrics.unfinished,
   starved: (metrics) => metrics.starved,
@@ -22,10 +23,18 @@ export const runMeasures = {
 } as const satisfies Readonly<Record<string, Measure>>;
 
 /** The part of the capacity at work while jobs came in, or in all where they came at once. */
-export const atWork: Measure = ({ utilisation: { busy, busyWhileSubmitting } }) =>
+export const headlineUtilisation: Measure = ({ utilisation: { busy, busyWhileSubmitting } }) =>
   busyWhileSubmitting ?? busy;
 
 /** How long the jobs of one size class waited, by its place in the list of classes. */
 export function waitOf(place: number, figure: keyof Waiting): Measure {
   return ({ sizes }) => sizes[place]?.wait?.[figure] ?? null;
 }
+
+/** A wait statistic of one queue. */
+export function queueWaitOf(path: string, statistic: keyof Waiting): Measure {
+  return ({ queues }) => queues?.find(({ queue }) => queue === path)?.wait?.[statistic] ?? null;
+}
+
+/** The number of jobs that finished. */
+export const jobsDone: Measure = ({ jobs, rejected, unfinished }) => jobs - rejected - unfinished;

@@ -1,34 +1,39 @@
+import { escapeControls } from "../../protocol/escape-controls.js";
+import { count } from "../../query/render-amount.js";
 import { renderUnits } from "../render-units.js";
 import { renderShortSpan } from "../short-span.js";
 import { type Column, renderTable } from "../table.js";
+import { renderChangeTable } from "./change-table.js";
 import type { Comparison } from "./compare-runs.js";
-import { ableOf, type Contender, differenceTo, meanOf } from "./contender.js";
+import { type Contender, eligibleOf, meanOf } from "./contender.js";
+import { sizesIn } from "./job-classes.js";
 import { type Labels, labelsOf } from "./labels.js";
-import { atWork, type Measure, runMeasures, waitOf } from "./measures.js";
+import { headlineUtilisation, type Measure, runMeasures, waitOf } from "./measures.js";
 import { verdictOf } from "./verdict.js";
 
 /** A comparison for people: three tables and a sentence. */
 export function renderComparison(comparison: Comparison): string {
   const { workload, nodes, capacity, resource, seeds, contenders } = comparison;
   const labels = labelsOf(contenders.map(({ settings }) => settings));
-  const cluster = `${nodes} nodes with ${renderUnits(comparison, capacity)} ${resource}`;
+  const cluster = `${count(nodes, "node")} with ${renderUnits(comparison, capacity)} ${resource}`;
   const lines = [
     workload,
-    `${cluster}, ${seeds.length === 1 ? "seed" : "seeds"} ${renderSeeds(seeds)}; means over them`,
+    `${cluster}, ${seeds.length === 1 ? "seed" : "seeds"} ${renderSeeds(seeds)}; figures are means over the runs`,
     "",
     ...waitTable(comparison, labels),
     "",
     ...runTable(contenders, labels),
-    ...differenceTable(comparison, labels),
+    ...calibrationTable(contenders),
+    ...changeTables(contenders),
     "",
     ...wrap(verdictOf(comparison)),
   ];
-  return `${lines.join("\n")}\n`;
+  return `${lines.map(escapeControls).join("\n")}\n`;
 }
 
 /** Lines of up to 100 letters. */
 function wrap(text: string): readonly string[] {
-  return text.match(/\S.{0,99}(?=\s|$)/g) ?? [];
+  return text.match(/\S.{0,99}(?=\s|$)|\S+/g) ?? [];
 }
 
 /** "1 to 5", or "1, 4 and 7". */
@@ -41,34 +46,21 @@ function renderSeeds(seeds: readonly number[]): string {
 
 const right = (title: string): Column => ({ title, align: "right" });
 
-/** The places of the size classes that have waits. */
-function placesOf(contenders: readonly Contender[]): readonly number[] {
-  const sizes = contenders[0]?.runs[0]?.sizes ?? [];
-  return [...sizes.keys()].filter((place) =>
-    contenders.some((contender) => meanOf(contender, waitOf(place, "mean")) !== null),
-  );
-}
-
-function nameOf([contender]: readonly Contender[], place: number): string {
-  return contender?.runs[0]?.sizes[place]?.name ?? "";
-}
-
 const figures = ["mean", "p50", "p95"] as const;
 
 /** Above the three columns of each size class stands its name. */
 function waitTable({ contenders }: Comparison, labels: Labels): string[] {
-  const places = placesOf(contenders);
-  const columns = places.flatMap(() => ["mean", "median", "95 %"].map(right));
+  const sizes = sizesIn(contenders);
+  const columns = sizes.flatMap(() => ["mean", "median", "p95"].map(right));
   const rows = contenders.map((contender, i) => [
     ...(labels.rows[i] ?? []),
-    ...places.flatMap((place) => figures.map((one) => span(contender, waitOf(place, one)))),
+    ...sizes.flatMap(({ index }) => figures.map((one) => span(contender, waitOf(index, one)))),
   ]);
   const table = renderTable([...labels.columns, ...columns], rows);
-  const ends = [...(table[0] ?? "").matchAll(/95 %/g)].map(({ index }) => index + 4);
-  const heading = places.reduce((line, place, i) => {
-    const name = nameOf(contenders, place);
+  const ends = [...(table[0] ?? "").matchAll(/p95/g)].map(({ index }) => index + 3);
+  const heading = sizes.reduce((line, { name }, i) => {
     return `${line.padEnd((ends[i] ?? 0) - name.length)}${name}`;
-  }, "wait of jobs");
+  }, "wait");
   return [heading, ...table];
 }
 
@@ -86,9 +78,9 @@ const runColumns: readonly RunColumn[] = [
   { title: "starved", measure: runMeasures.starved, render: number, isAlwaysThere: true },
   { title: "slowdown", measure: runMeasures.slowdown, render: number, isAlwaysThere: true },
   { title: "timed out", measure: runMeasures.gangsTimedOut, render: number },
-  { title: "broken", measure: runMeasures.gangsBroken, render: number },
+  { title: "disrupted", measure: runMeasures.gangsBroken, render: number },
   { title: "work lost", measure: runMeasures.lost, render: percent },
-  { title: "at work", measure: atWork, render: percent, isAlwaysThere: true },
+  { title: "utilisation", measure: headlineUtilisation, render: percent, isAlwaysThere: true },
   { title: "stranded", measure: runMeasures.stranded, render: percent },
   { title: "fairness", measure: runMeasures.jain, render: percent },
 ];
@@ -105,35 +97,27 @@ function runTable(contenders: readonly Contender[], labels: Labels): string[] {
   return renderTable([...labels.columns, ...shown.map(({ title }) => right(title))], rows);
 }
 
-/** Mean waits against those under the first settings that get the most jobs done. */
-function differenceTable({ contenders }: Comparison, labels: Labels): string[] {
-  const [base] = ableOf(contenders);
-  if (base === undefined || contenders.length < 2) return [];
-  const places = placesOf(contenders);
-  const rows = contenders.flatMap((contender, i) =>
-    contender === base
-      ? []
-      : [
-          [
-            ...(labels.rows[i] ?? []),
-            ...places.map((place) => change(base, contender, waitOf(place, "mean"))),
-          ],
-        ],
-  );
-  const columns = [...labels.columns, ...places.map((place) => right(nameOf(contenders, place)))];
-  const than = (labels.rows[contenders.indexOf(base)] ?? []).join(" ");
-  const title = `mean wait against ${than}, 95 % sure; ~ may be chance`;
-  return ["", title, ...renderTable(columns, rows)];
+/** The waits in the log beside those simulated under the first setting. */
+function calibrationTable([first]: readonly Contender[]): string[] {
+  if (first?.runs[0]?.calibration === undefined) return [];
+  const cells = (side: "recorded" | "simulated"): string[] =>
+    figures.map((name) => span(first, ({ calibration }) => calibration?.[side][name] ?? null));
+  const columns: Column[] = [
+    { title: "wait", align: "left" },
+    ...["mean", "median", "p95"].map(right),
+  ];
+  const rows = [
+    ["recorded in the log", ...cells("recorded")],
+    [`simulated (${first.settings})`, ...cells("simulated")],
+  ];
+  return ["", ...renderTable(columns, rows)];
 }
 
-function change(first: Contender, contender: Contender, measure: Measure): string {
-  const difference = differenceTo(first, contender, measure);
-  if (difference === null) return "-";
-  const { mean, margin, mayBeChance } = difference;
-  if (mean === 0 && (margin ?? 0) === 0) return "the same";
-  const sign = mean < 0 ? "-" : "+";
-  const sure = margin === null ? "" : ` ± ${renderShortSpan(margin)}`;
-  return `${mayBeChance ? "~ " : ""}${sign}${renderShortSpan(Math.abs(mean))}${sure}`;
+function changeTables(contenders: readonly Contender[]): string[] {
+  const [base] = eligibleOf(contenders);
+  if (base === undefined) return [];
+  const others = contenders.filter((other) => other !== base);
+  return others.flatMap((other) => ["", ...renderChangeTable(base, other)]);
 }
 
 function span(contender: Contender, measure: Measure): string {

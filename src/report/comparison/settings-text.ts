@@ -7,7 +7,8 @@ export interface SettingWord {
 
 /** Takes settings apart as people write them: `sort=fifo+classic`. */
 export function wordsIn(settings: string): readonly SettingWord[] {
-  return settings.split("+").map((word) => {
+  // In nodes=4xgpu=8+2xgpu=4 the plus joins node types.
+  return settings.split(/\+(?!\d+x[^+]*=)/).map((word) => {
     const at = word.indexOf("=");
     return at === -1
       ? { key: "", value: word }

@@ -1,120 +1,116 @@
-import type { Millis } from "../../core/base/time.js";
+import { count } from "../../query/render-amount.js";
 import { renderShortSpan } from "../short-span.js";
-import { sumOf } from "../sums.js";
+import { type Change, findChange, isUnchanged, negligibleMs } from "./change.js";
 import type { Comparison } from "./compare-runs.js";
-import { ableOf, type Contender, differenceTo, isDrawn, meanOf } from "./contender.js";
-import { waitOf } from "./measures.js";
+import { type Contender, eligibleOf, meanOf, variesBySeed } from "./contender.js";
+import { allJobs, jobClassesIn } from "./job-classes.js";
+import { jobsDone, type Measure, runMeasures } from "./measures.js";
 
-const minute: Millis = 60_000;
+/** What switching from one setting to another does to waits. */
+interface Assessment {
+  readonly overall: Change | undefined;
+  /** The classes that wait less, by descending size of the change. */
+  readonly gains: readonly Change[];
+  readonly losses: readonly Change[];
+  /** Losses that are not significant, but too large to ignore. */
+  readonly risks: readonly Change[];
+}
 
-/**
- * Who wins at what, in one sentence. Settings under which the fewest jobs are left undone come
- * first, whatever they do for the others. Among them that one wins under which jobs wait least, all
- * sizes counting alike and a minute more or less not at all.
- */
+/** One line for each setting against the baseline, and a conclusion. */
 export function verdictOf(comparison: Comparison): string {
   const { contenders } = comparison;
-  const able = ableOf(contenders);
-  const ranked = [...able].sort((a, b) => burdenOf(a) - burdenOf(b));
-  const [winner, second] = ranked;
-  if (winner === undefined || contenders.length < 2) return "There is nothing to compare.";
-  const rival = able[0] === winner ? second : able[0];
-  const left = contenders.filter((contender) => !able.includes(contender)).map(whyNot);
-  const reasons = rival === undefined ? ["it gets the most jobs done"] : duel(winner, rival);
-  const isTie = reasons.length === 0;
-  const praise = isTie
-    ? `It makes no difference beyond chance for how long jobs wait`
-    : `Take ${winner.settings}${against(winner, rival)}: ${reasons.join(", ")}`;
-  const others = isTie ? [] : specialists(winner, rival, able);
-  return `${[praise, ...others, ...left, ...caution(comparison)].join("; ")}.`;
+  const eligible = eligibleOf(contenders);
+  const [base] = eligible;
+  if (base === undefined || contenders.length < 2) return "There is nothing to compare.";
+  const lines = contenders
+    .filter((other) => other !== base)
+    .map((other) => (eligible.includes(other) ? describe(base, other) : exclusion(base, other)));
+  return [...lines, conclusion(comparison)].join("\n");
 }
 
-/** Why nobody knows how much of it is chance. */
-function caution({ seeds, contenders }: Comparison): string[] {
-  if (seeds.length < 2) return ["one seed does not show what is chance"];
-  if (contenders.some(isDrawn)) return [];
-  return ["each seed gives the same run, so they do not show what is chance"];
+/**
+ * The setting that beats every other eligible one: it shortens the mean wait of all jobs
+ * significantly and by more than a small amount, and no class of jobs loses. A gain in a single
+ * class is not enough, because among many classes some look significant by chance.
+ */
+export function findWinner({ contenders }: Comparison): Contender | undefined {
+  const eligible = eligibleOf(contenders);
+  if (eligible.length < 2) return undefined;
+  return eligible.find((one) => eligible.every((other) => other === one || beats(one, other)));
 }
 
-/** Names a rival by what it has set in another way, if there is anything. */
-function against(winner: Contender, rival: Contender | undefined): string {
-  if (rival === undefined) return "";
-  const own = winner.settings.split("+");
-  const others = rival.settings.split("+").filter((word) => !own.includes(word));
-  return ` rather than ${others.join("+") || rival.settings}`;
+function beats(one: Contender, other: Contender): boolean {
+  const { overall, losses, risks } = assess(other, one);
+  if (overall === undefined || overall.mayBeChance || overall.isSmall) return false;
+  return overall.mean < 0 && losses.length + risks.length === 0;
 }
 
-function burdenOf(contender: Contender): number {
-  return sumOf(
-    placesOf(contender).map((place) =>
-      Math.log(minute + (meanOf(contender, waitOf(place, "mean")) ?? 0)),
-    ),
-  );
+function assess(from: Contender, to: Contender): Assessment {
+  const overall = findChange(from, to, allJobs);
+  const changes = jobClassesIn([from, to])
+    .flatMap((jobs) => (jobs === allJobs ? [] : (findChange(from, to, jobs) ?? [])))
+    .filter(({ mean }) => Math.abs(mean) >= negligibleMs)
+    .sort((a, b) => Math.abs(b.mean) - Math.abs(a.mean));
+  const isLarge = ({ mean, before }: Change): boolean =>
+    mean > Math.max(before / 2, Math.abs(overall?.mean ?? 0));
+  return {
+    overall,
+    gains: changes.filter(({ mean, isInsignificant }) => mean < 0 && !isInsignificant),
+    losses: changes.filter(({ mean, isInsignificant }) => mean > 0 && !isInsignificant),
+    risks: changes.filter((change) => change.isInsignificant && isLarge(change)),
+  };
 }
 
-function placesOf({ runs }: Contender): number[] {
-  const sizes = runs[0]?.sizes ?? [];
-  return sizes.flatMap(({ wait }, place) => (wait === null ? [] : [place]));
+function describe(base: Contender, other: Contender): string {
+  const { overall, gains, losses, risks } = assess(base, other);
+  const sentences = [`${other.settings} against ${base.settings}: ${describeOverall(overall)}.`];
+  if (gains.length > 0 && losses.length > 0) {
+    sentences.push(
+      `Trade-off: waits are shorter for ${list(gains)}, but longer for ${list(losses)}.`,
+    );
+  } else if (gains.length > 0) sentences.push(`Waits are shorter for ${list(gains)}.`);
+  else if (losses.length > 0) sentences.push(`Waits are longer for ${list(losses)}.`);
+  if (risks.length > 0) sentences.push(`Waits may be longer for ${list(risks)}; run more seeds.`);
+  return sentences.join(" ");
 }
 
-/** What the winner does for jobs of each size, better things first. */
-function duel(winner: Contender, rival: Contender): string[] {
-  const told = placesOf(winner).flatMap((place) => {
-    const gain = gainOf(winner, rival, place);
-    if (gain === 0) return [];
-    const [own, other] = [winner, rival].map((one) => spanOf(one, place));
-    return [{ gain, text: `jobs ${sizeOf(winner, place)} wait ${own} instead of ${other}` }];
-  });
-  const [better, worse] = [
-    told.filter(({ gain }) => gain > 0),
-    told.filter(({ gain }) => gain < 0),
-  ];
-  const first = better.map(({ text }) => text);
-  const but = worse.map(({ text }, i) => (i === 0 && first.length > 0 ? `but ${text}` : text));
-  const all = [...first, ...but];
-  return all.map((text, i) => (i === 0 ? text.replace(" instead", " on average instead") : text));
+function describeOverall(change: Change | undefined): string {
+  if (change === undefined) return "no job starts";
+  if (isUnchanged(change)) return "the mean wait is the same";
+  const { mean, before, isInsignificant, isSmall } = change;
+  if (isInsignificant) return "the change in the mean wait is not significant";
+  const percent = before < 1000 ? "" : ` (${Math.round((100 * Math.abs(mean)) / before)} %)`;
+  const size = `${renderShortSpan(Math.abs(mean))}${percent}${isSmall ? ", a small change" : ""}`;
+  return `the mean wait ${mean < 0 ? "falls" : "rises"} by ${size}`;
 }
 
-/** For jobs of which size others are better than the winner; its rival has been told. */
-function specialists(
-  winner: Contender,
-  rival: Contender | undefined,
-  able: readonly Contender[],
-): string[] {
-  return placesOf(winner).flatMap((place) => {
-    const wait = (one: Contender) => meanOf(one, waitOf(place, "mean")) ?? 0;
-    const best = [...able].sort((a, b) => wait(a) - wait(b))[0];
-    if (best === undefined || best === rival || gainOf(best, winner, place) <= 0) return [];
-    const size = sizeOf(winner, place);
-    return [`for jobs ${size} ${best.settings} is best (${spanOf(best, place)})`];
-  });
+const maxListed = 2;
+
+function list(changes: readonly Change[]): string {
+  const items = changes
+    .slice(0, maxListed)
+    .map(
+      ({ name, before, after }) => `${name} (${[before, after].map(renderShortSpan).join(" to ")})`,
+    );
+  if (changes.length > maxListed) items.push(`${changes.length - maxListed} more`);
+  return new Intl.ListFormat("en-GB").format(items);
 }
 
-/** How much less one waits, where that is more than chance, a minute and a tenth; else 0. */
-function gainOf(one: Contender, other: Contender, place: number): Millis {
-  const difference = differenceTo(other, one, waitOf(place, "mean"));
-  if (difference === null) return 0;
-  const { mean, margin, mayBeChance } = difference;
-  const longer = Math.max(...[one, other].map((each) => meanOf(each, waitOf(place, "mean")) ?? 0));
-  const isNotable = Math.abs(mean) >= minute && Math.abs(mean) >= longer / 10;
-  return isNotable && (margin === null || !mayBeChance) ? -mean : 0;
+function exclusion(base: Contender, other: Contender): string {
+  const mean = (measure: Measure, of = other): number => Number(meanOf(of, measure)?.toFixed(1));
+  const done = `${count(mean(jobsDone), "job")} instead of ${mean(jobsDone, base)}`;
+  const rest = `${mean(runMeasures.rejected)} rejected, ${mean(runMeasures.unfinished)} unfinished`;
+  return `${other.settings} is not ranked: it finishes ${done} (${rest}).`;
 }
 
-function whyNot({ settings, runs }: Contender): string {
-  const mean = (pick: "rejected" | "unfinished") =>
-    Math.round(meanOf({ settings, runs }, (metrics) => metrics[pick]) ?? 0);
-  const [rejected, unfinished] = [mean("rejected"), mean("unfinished")];
-  const faults = [
-    ...(rejected > 0 ? [`rejects ${rejected} jobs`] : []),
-    ...(unfinished > 0 ? [`leaves ${unfinished} unfinished`] : []),
-  ];
-  return `${settings} is out, as it ${faults.join(" and ") || "gets fewer jobs done"}`;
-}
-
-function spanOf(contender: Contender, place: number): string {
-  return renderShortSpan(meanOf(contender, waitOf(place, "mean")) ?? 0);
-}
-
-function sizeOf({ runs }: Contender, place: number): string {
-  return runs[0]?.sizes[place]?.name ?? "";
+function conclusion(comparison: Comparison): string {
+  const { contenders, seeds } = comparison;
+  const [first, second] = eligibleOf(contenders);
+  if (second === undefined) return `Most jobs finished: ${first?.settings}.`;
+  if (seeds.length < 2) return "No winner: one seed gives no confidence interval.";
+  if (!contenders.some(variesBySeed)) {
+    return "No winner: every seed gives the same run, so there is no confidence interval.";
+  }
+  const winner = findWinner(comparison);
+  return winner === undefined ? "No clear winner." : `Shortest waits: ${winner.settings}.`;
 }

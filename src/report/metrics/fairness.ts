@@ -1,4 +1,4 @@
-import type { QueueSample, Sample } from "../sample.js";
+import { type Sample, timeAverage } from "../sample.js";
 import { roundPart, sumOf } from "../sums.js";
 
 /** What a queue had of what it was entitled to, on average while it wanted anything. */
@@ -18,16 +18,11 @@ export interface Fairness {
 
 /** Compares what queues had with what they were entitled to. */
 export function fairnessOf(samples: readonly Sample[]): Fairness {
-  const shares = new Map<string, number[]>();
-  for (const { queues, waiting } of samples) {
-    if (waiting.size === 0) continue;
-    for (const [path, queue] of queues) {
-      if (queue.entitled > 0) listOf(shares, path).push(shareOf(queue));
-    }
-  }
-  const queues = [...shares]
-    .map(([queue, list]) => ({ queue, share: roundPart(sumOf(list) / list.length) }))
-    .sort((a, b) => (a.queue < b.queue ? -1 : 1));
+  const paths = [...new Set(samples.flatMap(({ queues }) => [...queues.keys()]))].sort();
+  const queues = paths.flatMap((queue) => {
+    const share = timeAverage(samples, (sample) => shareOf(queue, sample));
+    return share === null ? [] : [{ queue, share: roundPart(share) }];
+  });
   return { queues, jain: jainOf(queues.map(({ share }) => share)) };
 }
 
@@ -37,12 +32,7 @@ export function jainOf(shares: readonly number[]): number | null {
   return squares === 0 ? null : roundPart(sumOf(shares) ** 2 / (shares.length * squares));
 }
 
-function shareOf({ used, entitled }: QueueSample): number {
-  return used / entitled;
-}
-
-function listOf(lists: Map<string, number[]>, path: string): number[] {
-  const known = lists.get(path) ?? [];
-  lists.set(path, known);
-  return known;
+function shareOf(path: string, { queues, waiting }: Sample): number | null {
+  const { used = 0, entitled = 0 } = queues.get(path) ?? {};
+  return waiting.size > 0 && entitled > 0 ? used / entitled : null;
 }

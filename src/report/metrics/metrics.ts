@@ -1,11 +1,21 @@
+import { optional } from "../../core/base/optional.js";
+import { compare } from "../../core/base/order.js";
 import type { Millis } from "../../core/base/time.js";
 import type { JobRecord, RunRecord } from "../../sim/run/run-record.js";
-import type { Sample } from "../sample.js";
+import { type Sample, timeAverage } from "../sample.js";
 import { roundPart, sumOf } from "../sums.js";
 import { type Utilisation, utilisationOf } from "../utilisation.js";
 import { type Waiting, waitingOf } from "../waiting.js";
+import { type Calibration, calibrationOf } from "./calibration.js";
 import { type Fairness, fairnessOf } from "./fairness.js";
-import { type SizeClass, sizeClassesOf, waitsOf } from "./size-classes.js";
+import { byQueue, type SizeClass, sizeClassesOf, waitsOf } from "./size-classes.js";
+
+/** The waits in one leaf queue. */
+interface QueueWaits {
+  readonly queue: string;
+  readonly jobs: number;
+  readonly wait: Waiting | null;
+}
 
 /** What a run is judged by. Parts go from 0 to 1, in ten-thousandths. */
 export interface Metrics {
@@ -15,6 +25,10 @@ export interface Metrics {
   /** Of all jobs; null where none came so far. */
   readonly wait: Waiting | null;
   readonly sizes: readonly SizeClass[];
+  /** Ascending by path. Absent in result files of earlier releases. */
+  readonly queues?: readonly QueueWaits[];
+  /** Present if the log records waits. */
+  readonly calibration?: Calibration;
   /** Mean bounded slowdown: wait and run time by run time, of which 10 s count at least. */
   readonly slowdown: number | null;
   readonly utilisation: Utilisation;
@@ -43,6 +57,10 @@ export function metricsOf(run: RunRecord, samples: readonly Sample[]): Metrics {
     unfinished: jobs.filter(({ outcome }) => outcome === "unfinished").length,
     wait: waitingOf(waitsOf(jobs)),
     sizes: sizeClassesOf(run),
+    queues: [...byQueue(jobs)]
+      .sort(([a], [b]) => compare(a, b))
+      .map(([queue, own]) => ({ queue, jobs: own.length, wait: waitingOf(waitsOf(own)) })),
+    ...optional("calibration", calibrationOf(jobs)),
     slowdown: slowdowns.length === 0 ? null : roundPart(sumOf(slowdowns) / slowdowns.length),
     utilisation: utilisationOf(run),
     stranded: strandedOf(samples),
@@ -71,8 +89,7 @@ function isStarved({ outcome, submittedAt, startedAt, endedAt }: JobRecord): boo
   return waited > day && waited > 10 * ((endedAt ?? startedAt) - startedAt);
 }
 
-/** Samples are equally far apart, so each counts alike. */
 function strandedOf(samples: readonly Sample[]): number {
-  const parts = samples.map(({ stranded, capacity }) => stranded / Math.max(1, capacity));
-  return parts.length === 0 ? 0 : roundPart(sumOf(parts) / parts.length);
+  const mean = timeAverage(samples, ({ stranded, capacity }) => stranded / Math.max(1, capacity));
+  return roundPart(mean ?? 0);
 }

@@ -54,3 +54,14 @@ export function sizeClassesOf(run: RunRecord): SizeClass[] {
 export function waitsOf(jobs: readonly JobRecord[]): Millis[] {
   return jobs.flatMap((job) => (job.startedAt === null ? [] : [job.startedAt - job.submittedAt]));
 }
+
+/** Groups jobs by the path of their queue. */
+export function byQueue(jobs: readonly JobRecord[]): Map<string, JobRecord[]> {
+  const queues = new Map<string, JobRecord[]>();
+  for (const job of jobs) {
+    const own = queues.get(job.queue);
+    if (own === undefined) queues.set(job.queue, [job]);
+    else own.push(job);
+  }
+  return queues;
+}

@@ -71,7 +71,7 @@ export class Follower implements Scene {
   /** Hears of a call, which has to be made with events. */
   hear({ requests = [] }: Input, next: Advance): void {
     const now = next.state.now - this.beginsAt;
-    if (now > this.world.now) this.look();
+    if (now > this.world.now) this.look(now);
     this.world.now = now;
     this.state = next.state;
     this.calls += 1;
@@ -87,7 +87,7 @@ export class Follower implements Scene {
    * @param seed  of the simulation that was recorded; null: it was none
    */
   record(workload: string, seed: number | null): ReportedRun {
-    this.look();
+    this.look(null);
     const { meter, most: nodes, capacity } = this.machines;
     if (this.jobs.some(({ pods }) => pods.size > 0)) meter.noteEnd(this.world.now);
     const jobs = this.jobs.map((job): JobRecord => job.history.record(job.pods, this.resource));
@@ -111,8 +111,8 @@ export class Follower implements Scene {
   }
 
   /** Everything of an instant has happened. */
-  private look(): void {
-    this.sampler.onProgress({ now: this.world.now, state: this.state });
+  private look(nextAt: Millis | null): void {
+    this.sampler.onProgress({ now: this.world.now, nextAt, state: this.state });
   }
 
   private heedNode({ partitionName, objectID: id, change, detail, resources }: NodeEvent): void {

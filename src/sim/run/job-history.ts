@@ -1,3 +1,4 @@
+import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
 import { amountOf, type ResourceType } from "../../core/model/resources/resources.js";
 import { type JobSeen, memberCount } from "../workload.js";
@@ -59,6 +60,7 @@ export class JobHistory<Owner extends JobSeen> {
       broken,
       worked: pods.worked,
       lost: pods.lost,
+      ...optional("recordedWaitMs", job.recordedWaitMs),
     };
   }
 

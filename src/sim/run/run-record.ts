@@ -19,6 +19,8 @@ export interface JobRecord {
   readonly reason: string | null;
   /** The first submission. */
   readonly submittedAt: Millis;
+  /** How long the job waited on the real cluster, if its log records that. */
+  readonly recordedWaitMs?: Millis;
   /** When all its members had first started; null if they never did. */
   readonly startedAt: Millis | null;
   /** When the last of its members ended; null when it never did. */

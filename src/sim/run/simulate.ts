@@ -16,6 +16,8 @@ import type { Stay } from "./stay.js";
 /** The progress of a simulation. */
 export interface Progress {
   readonly now: Millis;
+  /** When the state next changes; null at the end of the run. */
+  readonly nextAt?: Millis | null;
   /** Jobs that are done, were rejected, or have used up their attempts. */
   readonly settled: number;
   readonly jobs: number;
@@ -126,7 +128,8 @@ class Run {
       this.submit();
       const { settled } = this.shim;
       const { state, host } = this;
-      this.observer.onProgress?.({ now, settled, jobs: this.workload.jobs.length, state, host });
+      const jobs = this.workload.jobs.length;
+      this.observer.onProgress?.({ now, nextAt: this.nextAt(), settled, jobs, state, host });
     }
   }
 

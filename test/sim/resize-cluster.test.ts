@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { addNodes } from "../../src/sim/add-nodes.js";
+import { addNodes } from "../../src/sim/resize-cluster.js";
 import { simulate } from "../../src/sim/run/simulate.js";
 import { aJob, aWorkload, promptly } from "./run/a-workload.js";
 

@@ -1,4 +1,5 @@
-import type { JobRecord, RunRecord } from "../sim/run/run-record.js";
+import { stringify } from "csv-stringify/sync";
+import type { JobRecord, RunRecord } from "../../sim/run/run-record.js";
 
 /** The titles of the columns of `renderJobRows`, as a line of CSV. */
 export const jobRowTitles =
@@ -7,7 +8,12 @@ export const jobRowTitles =
 
 /** A line of CSV for each job of a run; times in seconds, empty where there is none. */
 export function renderJobRows(settings: string, { seed, jobs }: RunRecord): string {
-  return jobs.map((job) => `${[settings, seed, ...cellsOf(job)].map(cell).join(",")}\n`).join("");
+  const rows = jobs.map((job) => [settings, seed, ...cellsOf(job)]);
+  return stringify(rows, {
+    escape_formulas: true,
+    quoted_match: /[;\t\r]/,
+    cast: { boolean: String, string: escapeInnerFormulas },
+  });
 }
 
 function cellsOf(job: JobRecord): readonly (string | number | boolean | null)[] {
@@ -19,7 +25,7 @@ function cellsOf(job: JobRecord): readonly (string | number | boolean | null)[] 
   return [...what, submittedAt / 1000, wait, run, attempts, timeouts, broken];
 }
 
-function cell(value: string | number | boolean | null): string {
-  const text = String(value ?? "");
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+/** Spreadsheets may trim leading spaces, and in many locales split cells at a semicolon or tab. */
+function escapeInnerFormulas(text: string): string {
+  return text.replace(/(^ +|[;\t\r\n][ "]*)(?=[=+@-])/g, "$1'");
 }

@@ -1,0 +1,92 @@
+import type { SchedulerConfig } from "../core/model/config.js";
+import { amountOf } from "../core/model/resources/resources.js";
+import { orderJobs } from "../sim/order-jobs.js";
+import { putOnQueues } from "../sim/put-on-queues.js";
+import { addNodes, removeNodes, replaceNodes } from "../sim/resize-cluster.js";
+import { arrivalPeriodOf, scaleLoad } from "../sim/vary-jobs.js";
+import { capacityOf, type NodePlan, type Workload } from "../sim/workload.js";
+import { loadNodes } from "./load-nodes.js";
+import type { RunOrder } from "./load-run.js";
+import { loadWorkload } from "./load-workload.js";
+import { Misuse } from "./options.js";
+import type { RunSettings } from "./run-settings.js";
+
+/** The changed workload, or why a setting does not apply to it. */
+type Applied =
+  | { readonly ok: true; readonly workload: Workload }
+  | { readonly ok: false; readonly message: string };
+
+/**
+ * Applies the settings of a run to its workload.
+ *
+ * @param queues  the configuration that `queues=` names, if any
+ */
+export function applySettings(
+  original: Workload,
+  order: RunOrder,
+  queues: SchedulerConfig | undefined,
+): Applied {
+  const { text, nodes, sort, nodeSort, load } = order.settings;
+  try {
+    let workload = nodes === undefined ? original : withCluster(original, nodes, order);
+    workload = resize(workload, order.settings);
+    if (queues !== undefined) workload = putOnQueues(workload, queues);
+    if (load !== undefined) workload = withLoad(workload, load);
+    if (sort !== undefined) workload = orderJobs(workload, sort);
+    if (nodeSort !== undefined) workload = withNodeSort(workload, nodeSort);
+    return { ok: true, workload };
+  } catch (error) {
+    if (!(error instanceof Misuse)) throw error;
+    return { ok: false, message: `${text}: ${error.message}` };
+  }
+}
+
+/** A log is read again, since the node size decides how its jobs are split into members. */
+function withCluster(workload: Workload, nodes: string, order: RunOrder): Workload {
+  const { resource } = workload;
+  const replaced = replaceNodes(workload, readNodes(nodes, workload));
+  if (capacityOf(replaced) === 0) throw new Misuse(`these nodes have no '${resource}'`);
+  const log = loadWorkload({ ...order.workload, nodes }, order.seed);
+  return log.ok ? { ...log.workload, resource } : replaced;
+}
+
+function resize(workload: Workload, settings: RunSettings): Workload {
+  const { addNodes: added, removeNodes: removed } = settings;
+  const count = workload.nodes.length;
+  if (removed !== undefined && removed >= count) {
+    throw new Misuse(`remove-nodes must be less than the number of nodes (${count})`);
+  }
+  const reduced = removed === undefined ? workload : removeNodes(workload, removed);
+  if (added === undefined) return reduced;
+  if (count === 0) throw new Misuse("the cluster has no node to copy; use nodes= instead");
+  if (typeof added === "number") return addNodes(reduced, added);
+  const nodes = readNodes(added, workload);
+  const known = new Set(workload.nodes.flatMap(({ capacity }) => Object.keys(capacity)));
+  const unknown = nodes
+    .flatMap(({ capacity }) => Object.keys(capacity))
+    .find((type) => !known.has(type));
+  if (unknown === undefined) return addNodes(reduced, nodes);
+  throw new Misuse(`the cluster has no resource '${unknown}', only ${[...known].join(", ")}`);
+}
+
+function readNodes(text: string, { devices }: Workload): readonly NodePlan[] {
+  const loaded = loadNodes(text);
+  if (!loaded.ok) throw new Misuse(loaded.message.replace(/^--nodes: /, ""));
+  const isWhole = ({ capacity }: NodePlan): boolean =>
+    devices === undefined || amountOf(capacity, devices) % 1000 === 0;
+  if (loaded.nodes.every(isWhole)) return loaded.nodes;
+  throw new Misuse(`shared devices are counted in thousandths: write ${devices}=8k for 8`);
+}
+
+function withLoad(workload: Workload, factor: number): Workload {
+  if (arrivalPeriodOf(workload.jobs) > 0) return scaleLoad(workload, factor);
+  throw new Misuse("load changes the arrival rate, but all jobs arrive at the same time");
+}
+
+function withNodeSort(workload: Workload, policy: "fair" | "binpacking"): Workload {
+  const partitions = workload.config.partitions.map((partition) => {
+    const { weights } = partition.nodeSort ?? { weights: { vcore: 1, memory: 1 } };
+    return { ...partition, nodeSort: { policy, weights } };
+  });
+  return { ...workload, config: { partitions } };
+}

@@ -1,0 +1,108 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { ganger, gangerLater } from "../support/cli.js";
+import { Folder } from "../support/folder.js";
+
+const folder = new Folder();
+const hour = 3_600_000;
+
+/** The options that run a log with the rows `submit,run,gpu,queue` on 8-GPU nodes. */
+function log(rows: string, nodes: number, last = "queue"): string[] {
+  const file = folder.file("log.csv", `submit,run,gpu,${last}\n${rows}`);
+  const columns = `--columns=submit=submit,run=run,gpu=gpu,${last}=${last}`;
+  return ["--workload", file, columns, `--nodes=${nodes}xgpu=8`, "--threads=1", "--seeds=3"];
+}
+
+async function compare(...args: string[]) {
+  return JSON.parse((await gangerLater("compare", ...args, "--json")).stdout);
+}
+
+function quotas(vision: number, speech: number): string {
+  const queues = Object.entries({ vision, speech }).map(([name, gpu]) => ({
+    name,
+    resources: { max: { gpu } },
+  }));
+  const partitions = [{ name: "default", queues: [{ name: "root", submitacl: "*", queues }] }];
+  return folder.file(`quota-${vision}.yaml`, JSON.stringify({ partitions }));
+}
+
+test("a quota that helps one team and hurts another has no winner", async () => {
+  const rows = "0,3600,8,vision\n".repeat(24) + "0,36000,8,speech\n".repeat(2);
+  const { winner, verdict } = await compare(quotas(16, 16), quotas(24, 8), ...log(rows, 4));
+  expect(winner).toBeNull();
+  expect(verdict).toContain("but longer for queue root.speech (0 s to 5.0 h)");
+});
+
+test("a certain gain of 8 % is reported", async () => {
+  const backlog = log("0,36000,8,a\n".repeat(200), 12);
+  const { winner, verdict } = await compare("as-is", "add-nodes=1", ...backlog);
+  expect(winner).toBe("add-nodes=1");
+  expect(verdict).toContain("the mean wait falls by 6.4 h (8 %)");
+});
+
+test("a gain that depends on a near tie in the log is uncertain", async () => {
+  const rows = "0,36000,8,a\n1,600,8,a\n360000,600,8,a\n";
+  const { settings } = await compare(
+    "as-is",
+    "add-nodes=1",
+    ...log(rows, 1).slice(0, -1),
+    "--seeds=12",
+  );
+  expect(settings[1].figures.wait.difference.margin).toBeGreaterThan(hour / 2);
+});
+
+test("all settings get the same perturbed workload", async () => {
+  const rows = "0,36000,8,a\n1,600,8,a\n360000,600,8,a\n";
+  const { settings } = await compare("as-is", "load=1", ...log(rows, 1));
+  expect(settings[1].runs).toEqual(settings[0].runs);
+  expect(settings[0].runs[0]).not.toEqual(settings[0].runs[1]);
+});
+
+// On two nodes, the third job waits 6 h.
+test.each([
+  ["remove-nodes=1", 16],
+  ["add-nodes=1xgpu=4", 6],
+  ["add-nodes=1xgpu=16", 0],
+  ["nodes=4xgpu=4", 6],
+  ["nodes=1xgpu=16+1xgpu=8+sort=fifo", 0],
+  ["load=2", 8],
+])("under %s the longest wait is %d h", async (setting, hours) => {
+  const rows = "0,36000,8,a\n0,36000,8,a\n14400,36000,8,a\n";
+  const { settings } = await compare("as-is", setting, ...log(rows, 2), "--exact");
+  const { name, jobs, wait } = settings[1].sizes[1];
+  expect([name, jobs]).toEqual(["up to 8 gpu", 3]);
+  expect(wait.max.mean / hour).toBeCloseTo(hours, 1);
+});
+
+test.each([
+  ["remove-nodes=2", "less than the number of nodes (2)"],
+  ["add-nodes=1xgpus=8", "no resource 'gpus', only gpu"],
+  ["nodes=2xvcore=8", "have no 'gpu'"],
+  ["load=2", "all jobs arrive at the same time"],
+  ["load=120%", "load must be a factor"],
+])("%s is rejected", async (setting, message) => {
+  const { code, stderr } = await gangerLater("compare", "as-is", setting, ...log("0,60,1,a\n", 2));
+  expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
+});
+
+test("no CSV cell starts a formula", async () => {
+  const rows = ["=1+1", "@SUM(A1)", "+1+1", "-1+1", "a;=1"].map((id) => `0,60,1,${id}\n`);
+  const csv = join(folder.path, "rows.csv");
+  await compare("as-is", "add-nodes=1", ...log(rows.join(""), 1, "id"), "--csv", csv);
+  expect(readFileSync(csv, "utf8")).toContain("as-is,1,'=1+1,");
+  expect(readFileSync(csv, "utf8")).not.toMatch(/[,;]"?[=@+-]/);
+});
+
+test("recorded and simulated waits of the same jobs are shown side by side", async () => {
+  const rows = [7200, 10_800, -1].map(
+    (wait, i) => `${i + 1} 0 ${wait} 3600 1 -1 -1 1 -1 -1 1 1 1 -1 1 -1 -1 -1\n`,
+  );
+  const file = folder.file("log.swf", `; MaxNodes: 1\n; MaxProcs: 1\n${rows.join("")}`);
+  expect(ganger("simulate", file).stdout).toMatch(
+    /mean: recorded +simulated.*\nall +2 +2.5 h +30 min/,
+  );
+  const args = ["as-is", "add-nodes=1", "--workload", file, "--threads=1"];
+  const { stdout } = await gangerLater("compare", ...args);
+  expect(stdout).toMatch(/recorded in the log +2.5 h.*\nsimulated \(as-is\) +30 min/);
+});
