@@ -30,7 +30,7 @@ const settings = `
 Settings (join several with +):
   as-is               no change
   start-gate=GATE     off, quota or fit
-  sort=ORDER          job order within a queue: fifo, fair, small-first or large-first
+  sort=ORDER          job order within a queue: fifo, fair, due, small-first or large-first
   node-sort=POLICY    fair (emptiest node first) or binpacking
   profile=PROFILE     batch, classic or modern; "profile=" may be omitted
   queues=FILE         a queues.yaml; "queues=" may be omitted

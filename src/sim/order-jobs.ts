@@ -3,7 +3,7 @@ import { amountOf } from "../core/model/resources/resources.js";
 import { type Job, jobSize, type Workload } from "./workload.js";
 
 /** In which order jobs of one queue go; the last two are `fifo` with priorities by size. */
-export const jobOrders = ["fifo", "fair", "small-first", "large-first"] as const;
+export const jobOrders = ["fifo", "fair", "due", "small-first", "large-first"] as const;
 
 /** One of these orders. */
 export type JobOrder = (typeof jobOrders)[number];
@@ -12,10 +12,10 @@ export type JobOrder = (typeof jobOrders)[number];
 export function orderJobs(workload: Workload, order: JobOrder): Workload {
   const partitions = workload.config.partitions.map((partition) => ({
     ...partition,
-    root: withOrder(partition.root, order === "fair" ? "fair" : "fifo"),
+    root: withOrder(partition.root, order === "fair" || order === "due" ? order : "fifo"),
   }));
   const ordered = { ...workload, config: { partitions } };
-  if (order === "fifo" || order === "fair") return ordered;
+  if (order !== "small-first" && order !== "large-first") return ordered;
   const sign = order === "small-first" ? -1 : 1;
   const jobs = workload.jobs.map((job) => ({
     ...job,
@@ -24,7 +24,10 @@ export function orderJobs(workload: Workload, order: JobOrder): Workload {
   return { ...ordered, jobs };
 }
 
-function withOrder(queue: QueueConfig, applicationSortPolicy: "fifo" | "fair"): QueueConfig {
+function withOrder(
+  queue: QueueConfig,
+  applicationSortPolicy: "fifo" | "fair" | "due",
+): QueueConfig {
   const queues = queue.queues?.map((below) => withOrder(below, applicationSortPolicy));
   const ordered = { ...queue, applicationSortPolicy, prioritySort: true };
   return queues === undefined ? ordered : { ...ordered, queues };

@@ -147,7 +147,7 @@ test.each([
   [["start-gate=fit"], "two settings or more can be compared"],
   [["a=1", "b=2"], "there is no setting 'a'"],
   [["add-nodes=0", "as-is"], "add-nodes must be a whole number from 1 to 9999, not '0'"],
-  [["sort=up", "sort=fifo"], "sort must be fifo, fair, small-first or large-first, not 'up'"],
+  [["sort=up", "sort=fifo"], "sort must be fifo, fair, due, small-first or large-first, not 'up'"],
   [["sort=fifo+sort=fair", "fit"], "sort is set twice"],
   [["modern+", "classic"], "a setting is empty"],
   [["classic", "classic"], "'classic' is there twice"],
