@@ -1,7 +1,7 @@
 import * as z from "zod";
 import type { ApplicationState } from "../core/model/profile/life-cycle.js";
 
-/** Reads the name of a state, of either profile. */
+/** Decodes an application state of any profile. */
 export const applicationState = z.enum({
   New: "New",
   Accepted: "Accepted",

@@ -1,4 +1,4 @@
-/** What the door lets in at most. Lengths count UTF-16 code units. */
+/** Size limits for decoded input. Lengths count UTF-16 code units. */
 export const atMost = Object.freeze({
   /** Requests in one input. */
   requests: 1_000_000,
@@ -10,7 +10,7 @@ export const atMost = Object.freeze({
   text: 65_536,
   /** Resource types in one amount. */
   types: 64,
-  /** Tags or attributes of one thing. */
+  /** Tags or attributes of one object. */
   tags: 1024,
   /** Groups of one user. */
   groups: 1024,

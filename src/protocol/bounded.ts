@@ -1,10 +1,10 @@
-/** Nothing that is read has more levels. A configuration has less than 256. */
+/** The maximum nesting depth. A configuration has fewer than 256 levels. */
 const mostLevels = 300;
 
-/** Nor more parts, shared ones counted each time; what holds itself has parts without end. */
+/** The maximum number of values, counting shared ones each time. This also stops cycles. */
 const mostParts = 10_000_000;
 
-/** Whether a value can be walked to its end, as what comes after the door does, recursively. */
+/** Whether a value is small and shallow enough to be processed recursively. */
 export function isBounded(value: unknown): boolean {
   let left = mostParts;
   const walk = (part: unknown, levels: number): boolean => {

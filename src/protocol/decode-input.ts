@@ -6,12 +6,12 @@ import { int53 } from "./input/scalars.js";
 import { type Issue, issuesOf, unreadable } from "./issue.js";
 import { isPlainObject } from "./plain-object.js";
 
-/** What `advance` takes, or what is wrong with the shape of a value. */
+/** An input for `advance`, or its validation errors. */
 export type DecodedInput =
   | { readonly ok: true; readonly input: Input }
   | { readonly ok: false; readonly issues: readonly Issue[] };
 
-/** The frame around the requests, which are decoded one by one afterwards. */
+/** The input's outer object. Requests are decoded separately. */
 const frame = strict({
   requests: z.unknown().optional(),
   maxSteps: int53.pipe(z.number().min(0)).optional(),
@@ -19,15 +19,15 @@ const frame = strict({
 } satisfies Fields<Input>);
 
 /**
- * Checks the shape of a value from outside and gives it back frozen, as what `advance` takes.
- * Amounts may be numbers, bigints or decimal text. Never throws; what the core answers with a code
- * of its own or replaces by a default comes through. Source: Q-06, A-11.
+ * Validates an untrusted value and returns it as a frozen input for `advance`. Quantities may be
+ * numbers, bigints or decimal strings. Never throws. Values that the core rejects with a code or
+ * replaces by a default are passed through. Source: Q-06, A-11.
  */
 export function decodeInput(value: unknown): DecodedInput {
   try {
     return decodeFrame(value);
   } catch {
-    // A getter or a proxy of the caller threw; nothing of ours does.
+    // Only a getter or proxy in the caller's object can throw here.
     return { ok: false, issues: [unreadable("")] };
   }
 }

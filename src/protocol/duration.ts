@@ -11,7 +11,7 @@ const units: ReadonlyMap<string, Millis> = new Map([
 const whole = /^(?:[0-9]{1,9}(?:ms|s|m|h|d))+$/;
 const part = /([0-9]+)(ms|s|m|h|d)/g;
 
-/** A span of time as people write it, `90s` or `1h30m`; undefined where it is none. */
+/** Parses a duration such as `90s` or `1h30m`; undefined if it is invalid. */
 export function parseDuration(text: string): Millis | undefined {
   if (text === "0") return 0;
   if (!whole.test(text)) return undefined;

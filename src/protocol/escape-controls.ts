@@ -1,4 +1,4 @@
-/** Names come from anywhere: what a terminal would act on is shown as `\u{1b}`. */
+/** Escapes terminal control characters in untrusted text, as in `\u{1b}`. */
 export function escapeControls(text: string): string {
   return text.replaceAll(
     /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu,

@@ -1,14 +1,14 @@
 import type { SchedulerEvent } from "../core/contract/event.js";
 import type { Resources } from "../core/model/resources/resources.js";
 
-/** An event as schedulers of this family send it, with numbers for its words. Source: C-230. */
+/** An event in Apache YuniKorn's format, with numeric enums. Source: C-230. */
 export interface EventRecord {
   /** 1 request, 2 application, 3 node, 4 queue, 5 user or group. */
   readonly type: number;
   readonly objectID: string;
   readonly referenceID: string;
   readonly message: string;
-  /** Since the epoch of the caller's clock: more than a number can hold exactly. */
+  /** Nanoseconds since the epoch of the caller's clock. */
   readonly timestampNano: bigint;
   /** 0 none, 1 set, 2 add, 3 remove. */
   readonly eventChangeType: number;
@@ -76,7 +76,7 @@ const details = {
   UG_GROUP_RESOURCE: 604,
 } as const satisfies Record<SchedulerEvent["detail"], number>;
 
-/** An event in the form in which others read it; it names no partition. Source: C-230. */
+/** Converts an event to YuniKorn's format, which has no partition. Source: C-230. */
 export function encodeEvent(event: SchedulerEvent): EventRecord {
   return {
     type: types[event.kind],
@@ -94,6 +94,6 @@ const longestMessage = 1024;
 
 function cut(message: string): string {
   if (message.length <= longestMessage) return message;
-  // Half a character is none.
+  // Do not split a surrogate pair.
   return `${message.slice(0, longestMessage - 3).replace(/[\uD800-\uDBFF]$/, "")}...`;
 }

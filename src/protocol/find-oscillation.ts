@@ -7,36 +7,36 @@ import type { SchedulerState } from "../core/model/state.js";
 import type { TraceLine } from "./trace.js";
 import type { TraceHeader } from "./trace-header.js";
 
-/** Queues that take from each other in turn, again and again. */
+/** A repeating cycle of queues that preempt each other. */
 export interface Oscillation {
-  /** Each made the next one let go, and the last one the first. */
+  /** Each queue preempted the next, and the last preempted the first. */
   readonly queues: readonly string[];
-  /** When its first eviction was asked for, and its last. */
+  /** The times of the first and last preemption. */
   readonly since: Millis;
   readonly until: Millis;
 }
 
-/** One queue has made another one let go of something. */
+/** One queue preempted an allocation of another. */
 interface Eviction {
   readonly at: Millis;
   readonly by: string;
   readonly from: string;
 }
 
-/** The evictions that led, one after the other, from one queue to another. */
+/** A chain of preemptions from queue to queue. */
 interface Journey {
-  /** How often it came back to where it began. */
+  /** How often the chain returned to its first queue. */
   readonly rounds: number;
   readonly since: Millis;
-  /** The queues since it was last there. */
+  /** The queues visited in the current round. */
   readonly way: readonly string[];
 }
 
 /**
- * Finds an endless loop of evictions in a trace, which it plays again: queues that take from each
- * other in a circle. Undefined where none went round so often. Source: C-150.
+ * Replays a trace and finds queues that repeatedly preempt each other in a cycle; undefined if
+ * there are none. Source: C-150.
  *
- * @param rounds  how often in turn is no chance any more
+ * @param rounds  how many repetitions count as an oscillation
  */
 export function findOscillation(
   trace: { readonly header: TraceHeader; readonly lines: readonly TraceLine[] },

@@ -11,32 +11,32 @@ const issueCodes = [
   "UNREADABLE",
 ] as const;
 
-/** What is wrong with the shape of a value from outside. */
+/** The code of an input validation error. */
 export type IssueCode = (typeof issueCodes)[number];
 
-/** One thing that is wrong with a value from outside. */
+/** An input validation error. */
 export interface Issue {
   readonly code: IssueCode;
-  /** Where, as text: `requests.3.schedulableResource.gpu`. Empty: the value itself. */
+  /** For example `requests.3.schedulableResource.gpu`. Empty: the whole value. */
   readonly path: string;
   readonly message: string;
 }
 
-/** What a schema found, with the way to it in steps. */
+/** A schema error with its path as an array. */
 export interface Finding {
   readonly code: IssueCode;
   readonly path: readonly PropertyKey[];
   readonly message: string;
 }
 
-/** What a schema found, below a path. */
+/** Converts schema errors to issues under a base path. */
 export function issuesOf(error: z.ZodError, base: string): Issue[] {
   return findingsOf(error).map(({ path, ...finding }) => {
     return { ...finding, path: path.reduce<string>(joinPath, base) };
   });
 }
 
-/** What a schema found. Unknown fields are a finding each. */
+/** Converts schema errors, with one finding per unknown field. */
 export function findingsOf(error: z.ZodError): Finding[] {
   return error.issues.flatMap((found): Finding[] => {
     const { path, message } = found;
@@ -53,13 +53,13 @@ export function unreadable(path: string): Issue {
   return { code: "UNREADABLE", path, message: "the value cannot be read" };
 }
 
-/** The path of what hangs below another path. */
+/** Appends a key to a path. */
 export function joinPath(base: string, key: PropertyKey): string {
   const name = clip(String(key));
   return base === "" ? name : `${base}.${name}`;
 }
 
-/** A text short enough to stand in a message. */
+/** Truncates a string for use in a message. */
 export function clip(text: string): string {
   return text.length <= 100 ? text : `${text.slice(0, 97)}...`;
 }

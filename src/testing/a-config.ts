@@ -5,9 +5,9 @@ import type { Resources } from "../core/model/resources/resources.js";
 import { aLimit } from "./a-limit.js";
 import { amountsIn } from "./builders.js";
 
-/** A queue while the tree around it is still being read. */
-type Growing = { -readonly [Field in keyof Omit<QueueConfig, "queues">]: QueueConfig[Field] } & {
-  queues: Growing[];
+/** A queue under construction. */
+type QueueDraft = { -readonly [Field in keyof Omit<QueueConfig, "queues">]: QueueConfig[Field] } & {
+  queues: QueueDraft[];
 };
 
 /**
@@ -19,12 +19,12 @@ type Growing = { -readonly [Field in keyof Omit<QueueConfig, "queues">]: QueueCo
  * when they are missing. Without lines: `root.a`.
  */
 export function aConfig(...lines: readonly string[]): SchedulerConfig {
-  const root: Growing = { name: "root", parent: true, submitAcl: "*", queues: [] };
+  const root: QueueDraft = { name: "root", parent: true, submitAcl: "*", queues: [] };
   for (const line of lines.length > 0 ? lines : ["root.a"]) addQueue(root, line);
   return { partitions: [{ name: "default", root }] };
 }
 
-function addQueue(root: Growing, line: string): void {
+function addQueue(root: QueueDraft, line: string): void {
   const [own = "", ...limits] = line.trim().split(/\s+limit\s+/);
   const [path = "", ...words] = own.split(/\s+/);
   const [top, ...names] = path.split(".");
@@ -39,16 +39,16 @@ function addQueue(root: Growing, line: string): void {
   if (limits.length > 0) queue.limits = limits.map(aLimit);
 }
 
-function childOf(parent: Growing, name: string): Growing {
+function childOf(parent: QueueDraft, name: string): QueueDraft {
   const known = parent.queues.find((queue) => queue.name === name);
   if (known !== undefined) return known;
-  const fresh: Growing = { name, queues: [] };
+  const fresh: QueueDraft = { name, queues: [] };
   parent.queues.push(fresh);
   return fresh;
 }
 
-/** Applies a word that is a setting; false for one that is an amount. */
-function applySetting(queue: Growing, word: string): boolean {
+/** Applies a setting. Returns false if the word is a quantity. */
+function applySetting(queue: QueueDraft, word: string): boolean {
   const [name, value = ""] = word.split("=");
   switch (name) {
     case "parent":
@@ -90,7 +90,7 @@ function sortPolicy(word: string): ApplicationSortPolicy {
   throw new Error(`no such order of applications: ${word}`);
 }
 
-/** The bound with one amount more; unlike in a holding, 0 is not the same as absent. */
+/** Adds a quantity to a quota, where 0 differs from absent. */
 function withBound(known: Resources | undefined, word: string): Resources {
   return Object.freeze({ ...known, ...Object.fromEntries(amountsIn(word)) });
 }

@@ -20,7 +20,7 @@ function namesIn(list = ""): readonly string[] {
   return list === "" ? [] : list.split(",");
 }
 
-/** Unlike in a holding, 0 is not the same as absent. */
+/** In a limit, 0 differs from absent. */
 function boundOf(amounts: readonly string[]) {
   return Object.freeze(Object.fromEntries(amountsIn(amounts.join(" "))));
 }

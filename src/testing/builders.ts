@@ -13,15 +13,15 @@ import {
   resourcesOf,
 } from "../core/model/resources/resources.js";
 
-/** What a request says beyond that which a builder asks for; it overrides the defaults. */
+/** Extra request fields that override a builder's defaults. */
 type More<T> = Partial<Omit<T, "kind">>;
 
-/** Amounts in base units from text: `vcore=2 memory=4`. Empty text is nothing. */
+/** Parses resources in base units: `vcore=2 memory=4`. */
 export function resources(text: string): Resources {
   return resourcesOf(amountsIn(text));
 }
 
-/** The amounts that a text lists, zero ones included. */
+/** Parses quantities, including zeros. */
 export function amountsIn(text: string): readonly (readonly [ResourceType, number])[] {
   const words = text.split(/[\s,]+/).filter((word) => word !== "");
   return words.map(amountOf);
@@ -71,7 +71,7 @@ export function aPlaceholder(
   return anAsk(applicationID, allocationKey, size, { taskGroupName, placeholder: true });
 }
 
-/** Reports what another scheduler has placed: `aForeign("f", "vcore=2", "n1")`. */
+/** Reports a foreign allocation: `aForeign("f", "vcore=2", "n1")`. */
 export function aForeign(allocationKey: string, size: string, nodeID: string): PlacedAllocation {
   return anAllocation("", allocationKey, size, nodeID, { allocationTags: { foreign: "default" } });
 }
@@ -88,7 +88,7 @@ export function anAllocation(
   return { kind: "allocation", applicationID, allocationKey, nodeID, resourcePerAlloc, ...more };
 }
 
-/** Gives an allocation back, or confirms that it is gone. */
+/** Releases an allocation, or confirms its release. */
 export function aRelease(
   applicationID: string,
   allocationKey: string,

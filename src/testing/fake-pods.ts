@@ -3,50 +3,47 @@ import type { NewAllocation } from "../core/contract/response.js";
 import type { Clock } from "../host/clock.js";
 import { Random, type Span } from "../sim/random.js";
 
-/**
- * A pod, as the scheduler's messages name it. Its `arrival` is its own; ids and keys may be used
- * again.
- */
+/** A pod as identified in effects. `arrival` is unique; ids and keys may be reused. */
 export type Pod = Pick<
   NewAllocation,
   "partitionName" | "applicationID" | "allocationKey" | "arrival" | "nodeID"
 >;
 
-/** A pod that was started, and what has become of it. */
+/** A started pod and its status. */
 export interface StartedPod extends Pod {
-  /** More than once is a fault of whoever starts it. */
+  /** More than one start is a bug in the shim. */
   readonly starts: number;
-  /** Somebody has asked it to end, and it still ran. */
+  /** Whether it was asked to stop while running. */
   readonly wasStopped: boolean;
   readonly hasEnded: boolean;
 }
 
-/** What a host can do with pods. */
+/** The pod operations available to a shim. */
 export interface Pods {
-  /** All that were ever started, by arrival; those that have ended as well. */
+  /** All pods ever started, including terminated ones, by arrival number. */
   readonly started: ReadonlyMap<number, StartedPod>;
   readonly start: (pod: Pod) => void;
-  /** Asks a pod to end, which takes time. One that does not run is left alone. */
+  /** Asks a pod to stop, which takes time. Has no effect if it is not running. */
   readonly stop: (pod: Pick<Pod, "arrival">) => void;
-  /** Listens to which pods are gone, whether somebody has asked for that or not. */
+  /** Subscribes to pod terminations, whether requested or not. */
   readonly onGone: (listener: (pod: Pod) => void) => void;
 }
 
-/** How pods behave. */
+/** Options of `FakePods`. */
 export interface PodManners {
-  /** Other numbers make them behave otherwise. Default 1. */
+  /** The random seed. Default 1. */
   readonly seed?: number;
-  /** Ms until a pod ends that was asked to, and until anybody hears of an end. Default none. */
+  /** Ms until a pod stops, and until a termination is reported. Default 0. */
   readonly delay?: Span;
-  /** How many of 100 ends are told twice, the second time after another delay. Default none. */
+  /** The percentage of terminations that are reported twice. Default 0. */
   readonly toldTwice?: number;
-  /** Ms until a pod ends by itself. Absent: it runs until somebody ends it. */
+  /** Ms until a pod exits by itself. Absent: it runs until it is stopped. */
   readonly runsFor?: Span;
 }
 
 const atOnce: Span = { min: 0, max: 0 };
 
-/** Pods that only pretend to run, on nodes that pretend to be there. Equal seeds, equal lives. */
+/** Simulated pods. Equal seeds give equal behaviour. */
 export class FakePods implements Pods {
   readonly started = new Map<number, StartedPod>();
   private readonly listeners: ((pod: Pod) => void)[] = [];
@@ -59,7 +56,7 @@ export class FakePods implements Pods {
     this.random = new Random(manners.seed ?? 1);
   }
 
-  /** Those that run, those that are about to end included. */
+  /** The running pods, including terminating ones. */
   get running(): readonly StartedPod[] {
     return [...this.started.values()].filter(({ hasEnded }) => !hasEnded);
   }
@@ -84,7 +81,7 @@ export class FakePods implements Pods {
     this.listeners.push(listener);
   };
 
-  /** Lets a pod end by itself. */
+  /** Makes a pod exit by itself. */
   end({ arrival }: Pick<Pod, "arrival">): void {
     const pod = this.started.get(arrival);
     if (pod === undefined || pod.hasEnded) return;
@@ -94,7 +91,7 @@ export class FakePods implements Pods {
     if (isToldTwice) this.after(this.manners.delay, () => this.tell(pod));
   }
 
-  /** Ends all that runs on a node, of which nobody is told. */
+  /** Terminates all pods on a node without a notification. */
   loseNode(nodeID: string): void {
     for (const pod of this.running) {
       if (pod.nodeID === nodeID) this.started.set(pod.arrival, { ...pod, hasEnded: true });

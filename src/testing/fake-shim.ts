@@ -3,8 +3,8 @@ import { countedPods, disagreements } from "./disagreements.js";
 import type { Pod, Pods } from "./fake-pods.js";
 
 /**
- * Does for a scheduler what a shim has to do: starts pods, ends them, and confirms each end as
- * often as it hears of it. A new one goes on where the last one has stopped.
+ * A complete shim for tests: starts and stops pods and confirms releases. A new instance resumes
+ * from the scheduler's state.
  */
 export class FakeShim {
   constructor(
@@ -12,7 +12,7 @@ export class FakeShim {
     private readonly pods: Pods,
   ) {
     scheduler.on("newAllocation", (placed) => {
-      // After a crash the scheduler says some things once more.
+      // Effects may be redelivered after a crash.
       if (!pods.started.has(placed.arrival)) pods.start(placed);
     });
     scheduler.on("releasedAllocations", ({ releases }) => {
@@ -20,16 +20,16 @@ export class FakeShim {
     });
     pods.onGone((pod) => this.confirm(pod));
     scheduler.tick();
-    this.catchUp();
+    this.reconcile();
   }
 
-  /** What the scheduler and the pods say differently, once nothing is under way. */
+  /** The differences between the scheduler and the pods, once no notifications are in flight. */
   disagreements(): readonly string[] {
     return disagreements(this.scheduler.state, this.pods);
   }
 
-  /** Brings everything in line with the state, whatever was missed. */
-  private catchUp(): void {
+  /** Reconciles the pods with the scheduler's state. */
+  private reconcile(): void {
     const { pods } = this;
     const counted = countedPods(this.scheduler.state);
     for (const pod of pods.started.values()) if (!counted.has(pod.arrival)) pods.stop(pod);
@@ -41,7 +41,7 @@ export class FakeShim {
     }
   }
 
-  /** Passes over what is not meant any more: the key may belong to another pod by now. */
+  /** Ignores stale notifications: the key may belong to another pod by now. */
   private confirm({ partitionName, applicationID, allocationKey, arrival }: Pod): void {
     const { partitions } = this.scheduler.state;
     const app = partitions

@@ -13,7 +13,7 @@ export {
   aRelease,
   resources,
 } from "./builders.js";
-export type { OpenHost } from "./check-host/life.js";
+export type { OpenHost } from "./check-host/host-run.js";
 export type { HostWorld } from "./check-host/process.js";
 export { checkHost, type HostCheck } from "./check-host.js";
 export { disagreements } from "./disagreements.js";

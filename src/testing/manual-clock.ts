@@ -1,13 +1,13 @@
 import type { Millis } from "../core/base/time.js";
 import type { Clock } from "../host/clock.js";
 
-/** Something that is to run at an instant. */
+/** A scheduled callback. */
 interface Timer {
   readonly at: Millis;
   readonly run: () => void;
 }
 
-/** A clock that stands still until it is moved. What is due on the way runs then, in order. */
+/** A clock that advances only when it is moved, firing due timers in order. */
 export class ManualClock implements Clock {
   private readonly timers = new Set<Timer>();
 
@@ -21,12 +21,12 @@ export class ManualClock implements Clock {
     return () => this.timers.delete(timer);
   };
 
-  /** How many timers wait. */
+  /** The number of pending timers. */
   get waiting(): number {
     return this.timers.size;
   }
 
-  /** Sets it forward, and runs what is due until then at its own instant. */
+  /** Advances the clock, firing each timer at its due time. */
   moveTo(time: Millis): void {
     for (let next = this.nextUntil(time); next !== undefined; next = this.nextUntil(time)) {
       this.timers.delete(next);
@@ -36,12 +36,12 @@ export class ManualClock implements Clock {
     this.time = time;
   }
 
-  /** Sets it to any instant, an earlier one as well. Nothing runs. */
+  /** Sets the time, even backwards, without firing timers. */
   setTo(time: Millis): void {
     this.time = time;
   }
 
-  /** The earliest timer; of one instant, the one that was set first. */
+  /** The earliest due timer. Ties go to the one set first. */
   private nextUntil(time: Millis): Timer | undefined {
     let first: Timer | undefined;
     for (const timer of this.timers) {

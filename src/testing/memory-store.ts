@@ -1,6 +1,6 @@
 import type { Call, Kept, Notes, Store } from "../host/store.js";
 
-/** A store that forgets when the process ends: to try what a restart finds. */
+/** An in-memory store for testing restarts. */
 export class MemoryStore implements Store {
   private snapshot: readonly string[] | null = null;
   private calls: Call[] = [];

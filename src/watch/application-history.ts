@@ -6,16 +6,16 @@ import type { ApplicationState } from "../core/model/profile/life-cycle.js";
 import { profileTable } from "../core/model/profile/profiles.js";
 import type { SchedulerState } from "../core/model/state.js";
 import type { Scheduler } from "../host/scheduler.js";
-import { nanosOf } from "./records/brief.js";
+import { nanosOf } from "./records/omit-empty.js";
 import { type ResourceHistory, ResourceTime, type ResourceUse } from "./resource-time.js";
 
-/** What a state forgets of an application. */
+/** The history of an application, which the scheduler's state does not retain. */
 export interface Past {
   /** Its latest states, the oldest first. */
   readonly stateLog: readonly LoggedState[];
   /** When it was Running for the first time, in **milliseconds**; null: never. */
   readonly startTime: Millis | null;
-  /** What its allocations had until they went. */
+  /** The resource time of its released allocations. */
   readonly resourceHistory: ResourceHistory;
 }
 
@@ -25,26 +25,26 @@ export interface LoggedState {
   readonly applicationState: ApplicationState;
 }
 
-/** The past of an application while it goes on. */
-interface Life {
+/** The history of an active application. */
+interface ActiveHistory {
   readonly stateLog: LoggedState[];
   startTime: Millis | null;
   readonly resources: ResourceTime;
 }
 
-/** How many states of one application are remembered. */
-const mostStates = 100;
+/** The maximum length of a state log. */
+const maxStates = 100;
 
-/** Remembers what a scheduler forgets of applications: of those that come from now on. */
+/** Records the history of applications that are submitted after its creation. */
 export class ApplicationHistory {
-  private readonly lives = new Map<string, Life>();
-  private readonly ended = new Map<string, Life>();
-  /** The state before the call that is being told, and which allocations have gone since. */
+  private readonly lives = new Map<string, ActiveHistory>();
+  private readonly ended = new Map<string, ActiveHistory>();
+  /** The state before the current call, and the allocations released since. */
   private before: SchedulerState;
   private readonly gone = new Set<string>();
   private readonly states: ReadonlyMap<string, ApplicationState>;
 
-  /** @param most  how many of those that have ended it remembers */
+  /** @param most the number of finished applications to retain */
   constructor(
     scheduler: Pick<Scheduler, "on" | "state">,
     private readonly most = 10_000,
@@ -60,7 +60,7 @@ export class ApplicationHistory {
     });
   }
 
-  /** The past of one that lives, or of one that ended at an instant; undefined: it is not known. */
+  /** The history of an active application, or of one that finished at a given time. */
   find(partitionName: string, applicationID: string, endedAt?: Millis): Past | undefined {
     const known = endedAt === undefined ? this.lives : this.ended;
     const life = known.get(keyOf(partitionName, applicationID, endedAt));
@@ -70,7 +70,7 @@ export class ApplicationHistory {
   }
 
   private hear(event: SchedulerEvent): void {
-    if (event.kind === "queue" && event.detail === "QUEUE_APP") this.noteLife(event);
+    if (event.kind === "queue" && event.detail === "QUEUE_APP") this.trackLifecycle(event);
     if (event.kind !== "application") return;
     const life = this.lives.get(keyOf(event.partitionName, event.objectID));
     if (life === undefined) return;
@@ -78,8 +78,8 @@ export class ApplicationHistory {
     if (event.change === "set") this.noteState(event, life);
   }
 
-  /** An application is in its queue from its first moment to its last. */
-  private noteLife({ partitionName, referenceID, change, at }: QueueEvent): void {
+  /** Entering and leaving a queue mark the start and end of an application. */
+  private trackLifecycle({ partitionName, referenceID, change, at }: QueueEvent): void {
     const key = keyOf(partitionName, referenceID);
     if (change === "add") {
       this.lives.set(key, { stateLog: [], startTime: null, resources: new ResourceTime() });
@@ -93,16 +93,16 @@ export class ApplicationHistory {
     if (this.ended.size > this.most && oldest !== undefined) this.ended.delete(oldest);
   }
 
-  private noteState({ detail, at }: ApplicationEvent, life: Life): void {
+  private noteState({ detail, at }: ApplicationEvent, life: ActiveHistory): void {
     const applicationState = this.states.get(detail);
     if (applicationState === undefined) return;
     life.stateLog.push({ time: nanosOf(at), applicationState });
-    if (life.stateLog.length > mostStates) life.stateLog.shift();
+    if (life.stateLog.length > maxStates) life.stateLog.shift();
     if (applicationState === "Running") life.startTime ??= at;
   }
 
-  /** Who came and went within one call had nothing for a whole second. Source: C-240. */
-  private countTime(event: ApplicationEvent, life: Life): void {
+  /** An allocation created and released within one call has no resource time. Source: C-240. */
+  private countTime(event: ApplicationEvent, life: ActiveHistory): void {
     const { partitionName, objectID, referenceID, at, resources } = event;
     const name = keyOf(partitionName, objectID, referenceID);
     const partition = findPartition(this.before, partitionName);

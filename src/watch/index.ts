@@ -1,4 +1,4 @@
-// A scheduler as people and dashboards look at it: records of a state, and metrics.
+// Monitoring: REST-style records of a state, and Prometheus metrics.
 
 export { ApplicationHistory, type LoggedState, type Past } from "./application-history.js";
 export { Histogram } from "./metrics/histogram.js";

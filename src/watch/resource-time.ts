@@ -1,15 +1,15 @@
 import { noResources, plus, type Resources } from "../core/model/resources/resources.js";
 import { multiplySparse } from "../query/sparse/arithmetic.js";
 
-/** For what an allocation had its resources. */
+/** The category of resource time. */
 export type ResourceUse = "resourceUsage" | "preemptedResource" | "placeholderResource";
 
-/** Amounts times whole seconds, by use and by type of the node; `UNKNOWN` for one without. */
+/** Resource-seconds by category and node instance type (`UNKNOWN` if the node has none). */
 export type ResourceHistory = {
   readonly [Use in ResourceUse]?: Readonly<Record<string, Resources>>;
 };
 
-/** Adds up what allocations had, and for how long. */
+/** Accumulates the resource-seconds of allocations. */
 export class ResourceTime {
   private readonly uses = new Map<ResourceUse, Map<string, Resources>>();
 

@@ -36,7 +36,7 @@ const odd = file(
 );
 
 const advice = "write a whole number and one of k M G T P E Ki Mi Gi Ti Pi Ei";
-const wrong = `${bad}:5:9 CFG_YAML expected a whole number from 0 up
+const wrong = `${bad}:5:9 CFG_YAML expected a non-negative integer
 ${bad}:8:17 QTY_SUFFIX invalid suffix: "5K" for memory of queue root.c; ${advice}
 `;
 
@@ -50,7 +50,7 @@ describe("ganger validate", () => {
   });
 
   test("warnings are printed, and count only with --strict", () => {
-    const stdout = `${odd}:7:13 WARN_UNIT memory "4096" is less than 1 Mi: it counts bytes\n`;
+    const stdout = `${odd}:7:13 WARN_UNIT memory "4096" is less than 1Mi: the unit is bytes\n`;
     expect(ganger("validate", odd)).toEqual({ code: 0, stdout, stderr: "" });
     expect(ganger("validate", odd, "--strict")).toEqual({ code: 1, stdout, stderr: "" });
   });
@@ -66,7 +66,7 @@ describe("ganger validate", () => {
           warnings: [
             {
               code: "WARN_UNIT",
-              message: 'memory "4096" is less than 1 Mi: it counts bytes',
+              message: 'memory "4096" is less than 1Mi: the unit is bytes',
               path: "partitions.0.queues.0.resources.max.memory",
               line: 7,
               column: 13,

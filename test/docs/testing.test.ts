@@ -4,7 +4,7 @@ import { runExample } from "../support/run-example.js";
 
 const page = readPage("guides/testing.md");
 
-test.each(["Check a host", "A host that does all", "Pods that behave badly", "For properties"])(
+test.each(["Conformance check", "A shim that passes", "Fake pods", "Property tests"])(
   "%s: the example is so",
   async (title) => {
     const section = sectionNamed(page, title);

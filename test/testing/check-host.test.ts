@@ -71,22 +71,26 @@ describe("a host is told which duty it forgot", () => {
       /was placed on n\d+ and never started$/,
       withPods(() => ({ start: nothing })),
     ],
-    ["to end pods", /was to go \(TIMEOUT\) and still runs$/, withPods(() => ({ stop: nothing }))],
+    [
+      "to end pods",
+      /was released \(TIMEOUT\), but is still running$/,
+      withPods(() => ({ stop: nothing })),
+    ],
     [
       "to end the pods of who has left",
-      /^\w+ of job-\d+ runs, and the scheduler does not know of it$/,
+      /^"\w+" of "job-\d+" is running without an allocation$/,
       withPods(() => ({ stop: nothing })),
     ],
     [
       "to confirm releases",
-      /is gone, and its release \(\w+\) was never confirmed$/,
+      /has stopped, but its release \(\w+\) was never confirmed$/,
       withPods((world) => ({
         onGone: (hear) => world.pods.onGone((pod) => wasStopped(world, pod) || hear(pod)),
       })),
     ],
     [
       "to wait until a pod is gone",
-      /still ran when the scheduler was told that it is gone$/,
+      /was released while it was still running$/,
       withPods(({ pods }) => {
         let hear: (pod: Pod) => void = nothing;
         return {
@@ -103,7 +107,7 @@ describe("a host is told which duty it forgot", () => {
     ],
     [
       "to confirm with the word of the release",
-      /was confirmed as STOPPED_BY_RM, and asked for as \w+$/,
+      /was confirmed as STOPPED_BY_RM, but requested as \w+$/,
       saying((request) =>
         request.kind === "releaseAllocation"
           ? { ...request, terminationType: "STOPPED_BY_RM" }
@@ -112,14 +116,14 @@ describe("a host is told which duty it forgot", () => {
     ],
     [
       "to report what ends by itself",
-      /has ended, and the scheduler was not told$/,
+      /has exited, but was not released$/,
       withPods((world) => ({
         onGone: (hear) => world.pods.onGone((pod) => wasStopped(world, pod) && hear(pod)),
       })),
     ],
     [
       "to look, after a restart, at what has ended meanwhile",
-      /has ended, and the scheduler was not told$/,
+      /has exited, but was not released$/,
       withPods(({ pods }) => ({
         started: new Map([...pods.started].map(([id, pod]) => [id, { ...pod, hasEnded: false }])),
       })),
@@ -131,12 +135,12 @@ describe("a host is told which duty it forgot", () => {
     ],
     [
       "to keep its state",
-      /^after a restart the scheduler did not know its nodes any more$/,
+      /^the scheduler lost its nodes in a restart$/,
       (world) => open({ ...world, store: new MemoryStore() }),
     ],
     [
       "to wake up",
-      /^a timer of the scheduler was due, and nobody called `tick`$/,
+      /^a timer was due, but `tick` was not called$/,
       (world) => open({ ...world, clock: { ...world.clock, after: () => nothing } }),
     ],
     [

@@ -57,7 +57,7 @@ test("a node is lost with all that runs there", () => {
   const { scheduler, pods, shim } = open();
   scheduler.submit([aNode("n1", "slots=1"), anApplication("app"), anAsk("app", "k", "slots=1")]);
   pods.loseNode("n1");
-  expect(shim.disagreements()).toEqual(["k of app has ended, and the scheduler was not told"]);
+  expect(shim.disagreements()).toEqual(['"k" of "app" has exited, but was not released']);
   scheduler.submit([{ kind: "node", nodeID: "n1", action: "DECOMISSION" }]);
   expect(shim.disagreements()).toEqual([]);
 });

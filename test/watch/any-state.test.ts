@@ -6,7 +6,7 @@ import { Scheduler } from "../../src/host/index.js";
 import { hash } from "../../src/query/hash.js";
 import { ManualClock } from "../../src/testing/index.js";
 import { dumpState, type QueueRecord, SchedulerMetrics } from "../../src/watch/index.js";
-import { nanosOf } from "../../src/watch/records/brief.js";
+import { nanosOf } from "../../src/watch/records/omit-empty.js";
 import { scripts } from "../reference/script.js";
 
 const settings = { numRuns: 40, seed: 2021 };

@@ -3,7 +3,7 @@ import { clip } from "../issue.js";
 import type { QueueDraft, TextDraft } from "./draft.js";
 import type { Report } from "./issue.js";
 
-/** Refuses access lists that cannot be read. Source: Q-53, Q-130. */
+/** Reports malformed ACLs. Source: Q-53, Q-130. */
 export function checkAcls({ adminAcl, submitAcl }: QueueDraft, report: Report): void {
   for (const { text, place } of [adminAcl, submitAcl]) {
     if (parseAcl(text) !== undefined) continue;
@@ -11,7 +11,7 @@ export function checkAcls({ adminAcl, submitAcl }: QueueDraft, report: Report): 
   }
 }
 
-/** The list as the core keeps it: `*` where it lets everybody in; undefined where it is blank. */
+/** Normalizes an ACL: `*` if it allows all users, undefined if it is blank. */
 export function aclOf({ text }: TextDraft): string | undefined {
   if (parseAcl(text)?.everybody === true) return "*";
   return text.trim() === "" ? undefined : text;

@@ -4,13 +4,13 @@ import type { AmountsDraft } from "./draft.js";
 import type { Report } from "./issue.js";
 import { formOfQuantities } from "./quantities.js";
 
-/** Amounts by type, 0 and absent told apart. Sums of them stay exact. */
+/** Quantities by resource type. 0 differs from absent, and sums are exact. */
 export type Bounds = ReadonlyMap<ResourceType, bigint>;
 
-/** Nothing named. */
+/** The empty set of bounds. */
 export const noBounds: Bounds = new Map();
 
-/** The amounts as written; one that is no quantity is reported and left out. Source: Q-55. */
+/** Returns the valid quantities and reports the invalid ones. Source: Q-55. */
 export function boundsOf(draft: AmountsDraft | undefined, queue: string, report: Report): Bounds {
   if (draft === undefined) return noBounds;
   for (const { type, text, parsed, place } of draft.amounts) {
@@ -22,7 +22,7 @@ export function boundsOf(draft: AmountsDraft | undefined, queue: string, report:
   return draft.bounds;
 }
 
-/** Frozen, as the core keeps it; undefined where nothing above 0 is named. Source: Q-57. */
+/** Converts to frozen resources; undefined if no quantity is positive. Source: Q-57. */
 export function resourcesOfBounds(bounds: Bounds): Resources | undefined {
   const record: Record<ResourceType, number> = Object.create(null);
   let isSet = false;
@@ -33,7 +33,7 @@ export function resourcesOfBounds(bounds: Bounds): Resources | undefined {
   return isSet ? Object.freeze(record) : undefined;
 }
 
-/** The first type, ascending, of which `wanted` is above what `ceiling` says. Source: Q-12. */
+/** The first resource type, by name, for which `wanted` exceeds `ceiling`. Source: Q-12. */
 export function firstAbove(
   ceiling: (type: ResourceType) => bigint | undefined,
   wanted: Bounds,

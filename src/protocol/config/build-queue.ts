@@ -9,7 +9,7 @@ import { resourcesOfBounds } from "./bounds.js";
 import type { AmountsDraft, LimitDraft, QueueDraft, TemplateDraft } from "./draft.js";
 import { effectiveOf, inheritedFrom, noProperties, templateProperties } from "./properties.js";
 
-/** A queue and all below it as the core takes them, frozen. What is not set is absent. */
+/** Builds the frozen configuration of a queue and its descendants. Omits unset fields. */
 export function buildQueue(draft: QueueDraft, inherited: Properties): QueueConfig {
   const properties = effectiveOf(draft.properties, inherited);
   const below = draft.queues.length === 0 ? noProperties : inheritedFrom(properties);
@@ -36,12 +36,12 @@ function prioritiesOf(properties: Properties) {
   return { applicationSortPolicy, prioritySort, priorityPolicy, priorityOffset };
 }
 
-/** Undefined where nothing is above 0, which counts as not set. Source: Q-57. */
+/** Undefined if no quantity is positive, which counts as unset. Source: Q-57. */
 function buildResources(draft: AmountsDraft | undefined): Resources | undefined {
   return draft && resourcesOfBounds(draft.bounds);
 }
 
-/** Undefined where it says nothing at all. Source: Q-97. */
+/** Undefined if the template is empty. Source: Q-97. */
 function buildTemplate(draft: TemplateDraft | undefined): QueueTemplate | undefined {
   if (draft === undefined) return undefined;
   const properties = templateProperties(draft.properties);

@@ -6,7 +6,7 @@ import { nodeSortOf } from "./node-sort.js";
 import { noProperties } from "./properties.js";
 import { placementRuleOf } from "./rules.js";
 
-/** The configuration that drafts without errors say, frozen. */
+/** Builds the frozen configuration from validated drafts. */
 export function buildConfig(drafts: readonly PartitionDraft[]): SchedulerConfig {
   return Object.freeze({ partitions: Object.freeze(drafts.map(buildPartition)) });
 }

@@ -1,31 +1,31 @@
 import { clip } from "../issue.js";
 import { type Bounds, firstAbove, noBounds } from "./bounds.js";
-import { Carried } from "./carried.js";
 import type { LimitDraft, QueueDraft } from "./draft.js";
+import { InheritedValues } from "./inherited-values.js";
 import type { Place, Report } from "./issue.js";
-import { remember } from "./remember.js";
+import { memoize } from "./memoize.js";
 
-/** What is compared from level to level. */
+/** The part of a limit that is compared with those of ancestor queues. */
 interface Subject<Value> {
-  /** What a limit says. */
+  /** Extracts the value from a limit. */
   readonly valueOf: (limit: LimitDraft) => Value;
-  /** What queues below see, from what was above for the same name and what a limit says. */
+  /** Combines the inherited value with a limit's own, for the descendants. */
   readonly passedOn: (above: Value | undefined, value: Value) => Value;
-  /** Where a limit is above what counts for its names: the numbers. */
+  /** Describes by how much a limit exceeds the inherited value, if it does. */
   readonly excessOf: (above: Value, value: Value) => string | undefined;
   readonly refuse: (who: string, numbers: string, place: Place) => void;
 }
 
-/** A walk with what the queues above say of users and of groups. */
+/** The state of a tree walk: the inherited user and group limits. */
 interface Walk<Value> {
   readonly subject: Subject<Value>;
-  readonly users: Carried<Value>;
-  readonly groups: Carried<Value>;
+  readonly users: InheritedValues<Value>;
+  readonly groups: InheritedValues<Value>;
 }
 
 /**
- * Refuses a limit above that of an ancestor for the same name, or for the wildcard: resources in
- * the whole tree, then applications. Source: Q-63, Q-64.
+ * Reports limits that exceed an ancestor's limit for the same name or the wildcard. Checks
+ * resources in the whole tree first, then application counts. Source: Q-63, Q-64.
  */
 export function checkLimitLevels(root: QueueDraft, report: Report): void {
   if (!hasLimits(root)) return;
@@ -38,7 +38,7 @@ function hasLimits(queue: QueueDraft): boolean {
 }
 
 function begin<Value>(subject: Subject<Value>): Walk<Value> {
-  return { subject, users: new Carried(), groups: new Carried() };
+  return { subject, users: new InheritedValues(), groups: new InheritedValues() };
 }
 
 function resourcesWith(report: Report): Subject<Bounds> {
@@ -76,38 +76,38 @@ function walkDown<Value>(queue: QueueDraft, walk: Walk<Value>): void {
   const [users, groups] = [walk.users.mark(), walk.groups.mark()];
   if (queue.limits.length > 0) applyLimits(queue, walk);
   for (const child of queue.queues) walkDown(child, walk);
-  walk.users.rewind(users);
-  walk.groups.rewind(groups);
+  walk.users.rollback(users);
+  walk.groups.rollback(groups);
 }
 
 /**
- * All names are compared with what is above before any of them counts for what is below. The names
- * of a limit share what it says, and mostly what is above: that is compared once.
+ * Checks all names against the ancestors before passing any limit down. Names of one limit that
+ * inherit the same value are compared once.
  */
 function applyLimits<Value>(queue: QueueDraft, { subject, users, groups }: Walk<Value>): void {
   const passed: (() => void)[] = [];
   for (const limit of queue.limits) {
     const value = subject.valueOf(limit);
-    const excessOf = remember((above: Value) => subject.excessOf(above, value));
-    const passedOn = remember((above: Value | undefined) => subject.passedOn(above, value));
+    const excessOf = memoize((above: Value) => subject.excessOf(above, value));
+    const passedOn = memoize((above: Value | undefined) => subject.passedOn(above, value));
     const names = [
-      ...limit.users.map((name) => ({ ...name, word: "user", carried: users })),
-      ...limit.groups.map((name) => ({ ...name, word: "group", carried: groups })),
+      ...limit.users.map((name) => ({ ...name, word: "user", inherited: users })),
+      ...limit.groups.map((name) => ({ ...name, word: "group", inherited: groups })),
     ];
-    for (const { text, place, word, carried } of names) {
-      const above = carried.find(text);
+    for (const { text, place, word, inherited } of names) {
+      const above = inherited.find(text);
       const numbers = above === undefined ? undefined : excessOf(above);
       if (numbers !== undefined) {
         subject.refuse(`${word} "${clip(text)}" in queue "${clip(queue.name)}"`, numbers, place);
       }
-      const next = passedOn(carried.findOwn(text));
-      passed.push(() => carried.set(text, next));
+      const next = passedOn(inherited.findOwn(text));
+      passed.push(() => inherited.set(text, next));
     }
   }
   for (const pass of passed) pass();
 }
 
-/** The lower of each type; what is above itself where nothing is lower than there, or new. */
+/** The minimum per resource type. Returns `above` itself if it is unchanged. */
 function lowerOf(above: Bounds, value: Bounds): Bounds {
   const lower = [...value].filter(([type, amount]) => {
     const other = above.get(type);

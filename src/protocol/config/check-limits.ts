@@ -7,14 +7,14 @@ import type { LimitDraft, PartitionDraft, QueueDraft, TextDraft } from "./draft.
 import type { Report } from "./issue.js";
 import { isSameLimits } from "./same-limits.js";
 
-/** Refuses limits of the partition that differ from those of its top queue. Source: Q-59. */
+/** Reports partition limits that differ from those of the root queue. Source: Q-59. */
 export function checkRootLimits(partition: PartitionDraft, root: QueueDraft, report: Report): void {
   if (partition.limits.length === 0 || isSameLimits(partition.limits, root.limits)) return;
   const message = "limits of the partition are not equivalent to those of its root queue";
   report("CFG_LIMITS_ROOT", root.place, message);
 }
 
-/** How users and groups are told apart in codes and messages. */
+/** The codes and wording that differ between user and group limits. */
 interface Kind {
   readonly word: "user" | "group";
   readonly isName: (text: string) => boolean;
@@ -36,7 +36,7 @@ const group: Kind = {
   twice: "CFG_LIMIT_DUP_GROUP",
 };
 
-/** Judges the limits of one queue, in the order of Q-62. Source: Q-60 to Q-62. */
+/** Validates the limits of one queue, in the order of Q-62. Source: Q-60 to Q-62. */
 export function checkLimits(queue: QueueDraft, isRoot: boolean, report: Report): void {
   if (queue.limits.length === 0) return;
   const max = isRoot ? noBounds : (queue.max?.bounds ?? noBounds);

@@ -10,7 +10,7 @@ import type { Report } from "./issue.js";
 import { checkChildNames, checkPartitionName, checkRoot, rootOf } from "./names.js";
 import { checkNodeSort } from "./node-sort.js";
 
-/** Judges all partitions; what is reported first is the first error of Q-65. */
+/** Validates all partitions, reporting errors in the order of Q-65. */
 export function checkPartitions(partitions: readonly PartitionDraft[], report: Report): void {
   const taken = new Set<string>();
   const entries = singleEntries();

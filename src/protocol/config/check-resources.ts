@@ -5,7 +5,7 @@ import { type Bounds, boundsOf, firstAbove } from "./bounds.js";
 import type { AmountsDraft, QueueDraft } from "./draft.js";
 import type { Place, Report } from "./issue.js";
 
-/** A queue under test with what is above it. */
+/** A queue being validated, linked to its ancestors. */
 interface Level {
   readonly path: string;
   readonly place: Place;
@@ -14,22 +14,22 @@ interface Level {
   readonly parent: Level | null;
 }
 
-/** What must hold of one level: the types of `wanted` stay at or below the ceiling. */
+/** One check: no quantity of `wanted` may exceed the maximum. */
 interface Check {
   readonly code: ConfigCode;
   readonly ceiling: (type: ResourceType) => bigint | undefined;
   readonly wanted: Bounds;
-  /** Where the amounts are written that are too much; undefined where they are a sum. */
+  /** The source of `wanted`, for the error position; undefined if it is a sum. */
   readonly draft?: AmountsDraft | undefined;
   readonly message: string;
 }
 
-/** Judges amounts of a top queue and of all below it. Source: Q-54 to Q-56. */
+/** Validates the guarantees and maximums of a queue tree. Source: Q-54 to Q-56. */
 export function checkResources(root: QueueDraft, report: Report): void {
   checkQueue(root, null, report);
 }
 
-/** The numbers are those of Q-55. Returns what the queue claims from its parent. */
+/** Runs the numbered checks of Q-55. Returns the guarantee that the parent must cover. */
 function checkQueue(queue: QueueDraft, parent: Level | null, report: Report): Bounds {
   const path = parent === null ? queue.name : `${parent.path}.${queue.name.toLowerCase()}`;
   const guaranteed = boundsOf(queue.guaranteed, path, report);
@@ -41,10 +41,10 @@ function checkQueue(queue: QueueDraft, parent: Level | null, report: Report): Bo
   const claims = queue.queues.map((child) => checkQueue(child, level, report)); // 3.
   const claimed = sumOf(claims);
   for (const check of claimChecks(level, claimed)) apply(check, level, report); // 4. and 5.
-  return claimOf(level, claimed); // 6.
+  return effectiveGuarantee(level, claimed); // 6.
 }
 
-/** Only the quantities; a template may want more than there is. Source: Q-54. */
+/** Checks syntax only: a template may exceed the quotas above it. Source: Q-54. */
 function checkTemplate({ template }: QueueDraft, path: string, report: Report): void {
   boundsOf(template?.guaranteed, path, report);
   boundsOf(template?.max, path, report);
@@ -61,7 +61,7 @@ function ownChecks({ guaranteed, max, parent }: Level, queue: QueueDraft): Check
     },
     {
       code: "CFG_MAX_GT_PARENT",
-      ceiling: (type) => ceilingOf(parent, type),
+      ceiling: (type) => maximumOf(parent, type),
       wanted: max,
       draft: queue.max,
       message: "max resource of parent is smaller than maximum resource",
@@ -79,7 +79,7 @@ function claimChecks(level: Level, claimed: Bounds): Check[] {
     },
     {
       code: "CFG_GUAR_SUM_MAX",
-      ceiling: (type) => ceilingOf(level, type),
+      ceiling: (type) => maximumOf(level, type),
       wanted: claimed,
       message: "max resource is smaller than sum of guaranteed resources",
     },
@@ -99,8 +99,8 @@ function apply(check: Check, level: Level, report: Report): void {
   );
 }
 
-/** The lowest ceiling of a type at a level and above; undefined where none is set. */
-function ceilingOf(level: Level | null, type: ResourceType): bigint | undefined {
+/** The lowest maximum of a resource type from a queue up to root; undefined if none is set. */
+function maximumOf(level: Level | null, type: ResourceType): bigint | undefined {
   let lowest: bigint | undefined;
   for (let at = level; at !== null; at = at.parent) {
     const max = at.max.get(type);
@@ -117,8 +117,8 @@ function sumOf(claims: readonly Bounds[]): Bounds {
   return sum;
 }
 
-/** Where nothing is guaranteed, the children's claims; else they fill in the types not named. */
-function claimOf({ guaranteed }: Level, claimed: Bounds): Bounds {
+/** Per resource type, the queue's own guarantee, or else the sum of its children's. */
+function effectiveGuarantee({ guaranteed }: Level, claimed: Bounds): Bounds {
   const guarantees = [...guaranteed.values()].some((amount) => amount > 0n);
   return guarantees ? new Map([...claimed, ...guaranteed]) : claimed;
 }

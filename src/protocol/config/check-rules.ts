@@ -10,24 +10,24 @@ import { atMost } from "../at-most.js";
 import { clip } from "../issue.js";
 import type { FilterDraft, RuleDraft, TextDraft } from "./draft.js";
 import type { Report } from "./issue.js";
-import { remember } from "./remember.js";
+import { memoize } from "./memoize.js";
 import { isQualified, kindOf } from "./rules.js";
 
-/** What can be the only entry of a filter's list. */
+/** Validators for the only entry of a filter list, which may be a regular expression. */
 export interface SingleEntries {
   readonly ofUsers: (entry: string) => boolean;
   readonly ofGroups: (entry: string) => boolean;
 }
 
-/** Judges each text once, however many rules hold it: to compile an expression is slow. */
+/** Memoized, because compiling a regular expression is slow. */
 export function singleEntries(): SingleEntries {
   return {
-    ofUsers: remember((entry) => canStandAlone(entry, isUserName)),
-    ofGroups: remember((entry) => canStandAlone(entry, isGroupName)),
+    ofUsers: memoize((entry) => canStandAlone(entry, isUserName)),
+    ofGroups: memoize((entry) => canStandAlone(entry, isGroupName)),
   };
 }
 
-/** Judges each placement rule by itself, its parents first. Source. */
+/** Validates each placement rule in isolation, parent rules first. Source. */
 export function checkRules(
   rules: readonly RuleDraft[],
   entries: SingleEntries,

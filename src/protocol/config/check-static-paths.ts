@@ -5,9 +5,9 @@ import type { QueueDraft, RuleDraft } from "./draft.js";
 import type { Report } from "./issue.js";
 import { isQualified, kindOf } from "./rules.js";
 
-/** The part of a rule's result that is known beforehand. Source: Q-178. */
+/** The part of a rule's queue path that is known at validation time. Source: Q-178. */
 interface StaticPath {
-  /** Names below root, each with the rule that says it. */
+  /** The queue names below root, each with the rule that supplies it. */
   readonly steps: readonly Step[];
   /** Whether more rules add to it at run time. */
   readonly isDynamic: boolean;
@@ -18,7 +18,9 @@ interface Step {
   readonly rule: RuleDraft;
 }
 
-/** Compares what the rules lead to with the configured tree. Source. */
+/**
+ * Checks the static paths of placement rules against the configured queues. Source: Q-178 to Q-180.
+ */
 export function checkStaticPaths(
   rules: readonly RuleDraft[],
   root: QueueDraft,
@@ -44,7 +46,7 @@ function chainOf(rule: RuleDraft): readonly RuleDraft[] {
   return chain.reverse();
 }
 
-/** Undefined where nothing is fixed, or where a rule was refused by itself. */
+/** Undefined if no part is fixed or a rule is invalid. */
 function staticPathOf(chain: readonly RuleDraft[]): StaticPath | undefined {
   const steps: Step[] = [];
   let fixed = 0;
@@ -97,7 +99,7 @@ function isParent(queue: QueueDraft): boolean {
   return queue.parent || queue.queues.length > 0;
 }
 
-/** Finds children by lower case name; only queues on the way of a rule are looked through. */
+/** Finds child queues by lower-case name. Indexes only the queues that are visited. */
 class Tree {
   private readonly children = new Map<QueueDraft, ReadonlyMap<string, QueueDraft>>();
 

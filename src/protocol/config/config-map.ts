@@ -2,16 +2,16 @@ import { type ConfigIssue, collector, type Position, type Report } from "./issue
 import type { MapTree, ScalarTree, Tree } from "./tree.js";
 import { readYaml } from "./yaml.js";
 
-/** A queues.yaml inside another file, or why there is none. */
+/** A queues.yaml embedded in another file, or the reason why none was found. */
 type Embedded =
   | {
       readonly text: string;
-      /** Where in the file a position of the text stands. */
+      /** Maps a position in the embedded text to one in the file. */
       readonly positionOf: (inner: Position) => Position;
     }
   | { readonly text: undefined; readonly issues: readonly ConfigIssue[] };
 
-/** One document of a stream, and how many lines stand before it. */
+/** One document of a YAML stream, with its line offset. */
 interface Part {
   readonly text: string;
   readonly linesBefore: number;
@@ -19,18 +19,18 @@ interface Part {
 
 const key = "queues.yaml";
 const marker = /["']?\bkind["']?\s*:\s*["']?ConfigMap\b/;
-/** Nobody looks for one queues.yaml behind more ConfigMaps than this. */
-const mostMaps = 1000;
+/** The maximum number of ConfigMaps searched. */
+const maxConfigMaps = 1000;
 
 /**
- * What the first ConfigMap of a stream of documents that has it holds. Where none has it, what is
- * wrong with the first of them; undefined where there is none at all.
+ * Finds the first ConfigMap in a YAML stream that has a queues.yaml. If none has, returns the
+ * errors of the first; undefined if the stream has no ConfigMap.
  */
 export function findEmbedded(text: string): Embedded | undefined {
   if (!marker.test(text)) return undefined;
   const maps = partsOf(text).filter((part) => marker.test(part.text));
   let without: Embedded | undefined;
-  for (const part of maps.slice(0, mostMaps)) {
+  for (const part of maps.slice(0, maxConfigMaps)) {
     const found = findInPart(part);
     if (found?.text !== undefined) return found;
     without ??= found;
@@ -38,7 +38,7 @@ export function findEmbedded(text: string): Embedded | undefined {
   return without;
 }
 
-/** Three dashes at the start of a line end a document, whatever they stand in. */
+/** Three dashes at the start of a line end a document in any context. */
 function partsOf(text: string): Part[] {
   const parts: Part[] = [];
   let linesBefore = 0;
@@ -67,7 +67,7 @@ function isConfigMap(tree: Tree): tree is MapTree {
   return kind?.kind === "scalar" && kind.text === "ConfigMap";
 }
 
-/** The text with the queues in a ConfigMap; undefined, and an issue, where there is none. */
+/** The queues.yaml entry of a ConfigMap. Reports an error if it is missing. */
 function queuesIn(map: MapTree, report: Report): ScalarTree | undefined {
   const data = fieldOf(map, "data");
   const content = data?.kind === "map" ? fieldOf(data, key) : undefined;
@@ -81,7 +81,7 @@ function fieldOf({ fields }: MapTree, name: string): Tree | undefined {
   return fields.find((field) => field.key === name)?.value;
 }
 
-/** Only a literal block keeps its lines; what is written otherwise stands where it begins. */
+/** Only literal blocks preserve lines. Other scalar styles map every position to their start. */
 function positionsIn({ text, linesBefore }: Part, inner: string, at: Position | null) {
   const start = at ?? { line: 1, column: 1 };
   const lines = text.split("\n");

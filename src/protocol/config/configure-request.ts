@@ -4,10 +4,9 @@ import { decodeConfigFile } from "./decode-file.js";
 import type { ConfigIssue } from "./issue.js";
 
 /**
- * The request that brings a queues.yaml: as text, which may be the ConfigMap that holds one, or as
- * an object of the same form. One that is refused here becomes a request as well, which the core
- * answers in its turn with the first issue; all of them, and warnings, come from `decodeConfig`.
- * Never throws.
+ * Builds a `configure` request from a queues.yaml: its text, a ConfigMap that contains it, or the
+ * equivalent object. Never throws. An invalid file also becomes a request, which the core rejects
+ * with the first error. Use `decodeConfig` to get all errors and warnings.
  */
 export function configureRequest(source: string | object): Configure {
   const decoded = typeof source === "string" ? decodeConfigFile(source) : decodeConfig(source);
@@ -16,7 +15,7 @@ export function configureRequest(source: string | object): Configure {
   return Object.freeze({ kind: "configure", config, checksum });
 }
 
-/** The first of all that was found, which is the one that counts. Source: Q-65. */
+/** Converts the first error. Source: Q-65. */
 function faultOf([first]: readonly ConfigIssue[]) {
   const { code = "CFG_YAML", path = "", message = "", line, column } = first ?? {};
   const where = line === undefined ? "" : ` (line ${line}, column ${column})`;

@@ -3,7 +3,7 @@ import { buildConfig } from "./build.js";
 import { checkPartitions } from "./check-partitions.js";
 import { checksumOf } from "./checksum.js";
 import type { PartitionDraft } from "./draft.js";
-import { withoutEchoes } from "./echoes.js";
+import { withoutFollowOnErrors } from "./follow-on-errors.js";
 import {
   type ConfigIssue,
   type ConfigWarning,
@@ -11,29 +11,29 @@ import {
   type Report,
   startOfText,
 } from "./issue.js";
+import { locate } from "./located.js";
 import { readPlain } from "./plain.js";
 import { checkInheritance } from "./properties.js";
 import { partitionsOf } from "./shape.js";
-import { spotAt } from "./spot.js";
 import { excessOf, type Tree } from "./tree.js";
 import { findWarnings } from "./warnings/find-warnings.js";
 import { readYaml } from "./yaml.js";
 
-/** A configuration, or all that is wrong with it: the first issue is the one of Q-65. */
+/** A configuration, or all its errors in the order of Q-65. */
 export type DecodedConfig =
   | {
       readonly ok: true;
       readonly config: SchedulerConfig;
-      /** That of the text; null for what was an object. Source: Q-35. */
+      /** The SHA-256 of the text; null if the source was an object. Source: Q-35. */
       readonly checksum: string | null;
-      /** What is accepted and yet worth a look, in file order. */
+      /** Probable mistakes that do not invalidate the file, in file order. */
       readonly warnings: readonly ConfigWarning[];
     }
   | { readonly ok: false; readonly issues: readonly ConfigIssue[] };
 
 /**
- * Reads a queues.yaml, as text or as an object of the same form. Never throws. A key that is no
- * key of the schema is refused.
+ * Parses and validates a queues.yaml in Apache YuniKorn's format, given as text or as the
+ * equivalent object. Unknown keys are errors. Never throws.
  */
 export function decodeConfig(source: string | object): DecodedConfig {
   const issues: ConfigIssue[] = [];
@@ -41,9 +41,9 @@ export function decodeConfig(source: string | object): DecodedConfig {
   const drafts = readDrafts(source, report);
   if (drafts === undefined) return { ok: false, issues };
 
-  const ofForm = issues.length;
+  const typeErrors = issues.length;
   checkPartitions(drafts, report);
-  if (issues.length > 0) return { ok: false, issues: withoutEchoes(issues, ofForm) };
+  if (issues.length > 0) return { ok: false, issues: withoutFollowOnErrors(issues, typeErrors) };
   const config = buildConfig(drafts);
   if (typeof source !== "string") {
     return { ok: true, config, checksum: null, warnings: findWarnings(drafts, { path: "" }) };
@@ -52,7 +52,7 @@ export function decodeConfig(source: string | object): DecodedConfig {
   return { ok: true, config, checksum: checksumOf(source), warnings };
 }
 
-/** Undefined, and an issue, where there is nothing that could be judged any further. */
+/** Reports an error and returns undefined if validation cannot continue. */
 function readDrafts(source: string | object, report: Report): PartitionDraft[] | undefined {
   try {
     const tree = readTree(source, report);
@@ -62,10 +62,10 @@ function readDrafts(source: string | object, report: Report): PartitionDraft[] |
       report("CFG_YAML", { path: "" }, excess);
       return undefined;
     }
-    const drafts = partitionsOf(spotAt(tree, ""), report);
+    const drafts = partitionsOf(locate(tree, ""), report);
     return checkInheritance(drafts, report) ? drafts : undefined;
   } catch {
-    // A getter or a proxy of the caller threw; nothing of ours does.
+    // Only a getter or proxy in the caller's object can throw here.
     report("CFG_YAML", { path: "" }, "the configuration cannot be read");
     return undefined;
   }

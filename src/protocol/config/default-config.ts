@@ -12,7 +12,7 @@ const source = {
   ],
 };
 
-/** What counts where a host has no configuration: a queue per namespace. Source: Q-33. */
+/** The default configuration: one dynamic queue per namespace, open to all users. Source: Q-33. */
 export function defaultConfig(): SchedulerConfig {
   const decoded = decodeConfig(source);
   invariant(decoded.ok, "the default configuration is good");

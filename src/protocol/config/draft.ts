@@ -2,7 +2,7 @@ import type { Bounds } from "./bounds.js";
 import type { Place } from "./issue.js";
 import type { ParsedQuantity } from "./quantities.js";
 
-/** A partition whose keys are known and whose values are not judged yet. */
+/** A parsed partition whose values are not validated yet. */
 export interface PartitionDraft {
   readonly place: Place;
   readonly name: string;
@@ -17,7 +17,7 @@ export interface PartitionDraft {
   readonly resolver: TextDraft;
 }
 
-/** A text, as written, and where. The empty text where the key is absent. */
+/** A string and its position. Empty if the key is absent. */
 export interface TextDraft {
   readonly text: string;
   readonly place: Place;
@@ -37,13 +37,13 @@ interface WeightDraft {
   readonly place: Place;
 }
 
-/** What a partition may take back; the defaults filled in. */
+/** The preemption switches of a partition, with defaults applied. */
 export interface PreemptionDraft {
   readonly enabled: boolean;
   readonly quotaEnabled: boolean;
 }
 
-/** A queue whose keys are known and whose values are not judged yet. */
+/** A parsed queue whose values are not validated yet. */
 export interface QueueDraft {
   readonly place: Place;
   readonly name: string;
@@ -52,7 +52,7 @@ export interface QueueDraft {
   /** Undefined: the key is absent or null. */
   readonly guaranteed: AmountsDraft | undefined;
   readonly max: AmountsDraft | undefined;
-  /** 0: no ceiling. */
+  /** 0: unlimited. */
   readonly maxApplications: number;
   readonly properties: PropertiesDraft;
   readonly adminAcl: TextDraft;
@@ -65,7 +65,7 @@ export interface QueueDraft {
 /** Properties in file order. */
 export type PropertiesDraft = ReadonlyMap<string, TextDraft>;
 
-/** What leaves made at run time start with, as written. */
+/** The template for dynamic leaf queues, as written. */
 export interface TemplateDraft {
   readonly place: Place;
   readonly maxApplications: number;
@@ -77,7 +77,7 @@ export interface TemplateDraft {
 /** Amounts by resource type, as written. */
 export interface AmountsDraft {
   readonly place: Place;
-  /** Those of them that are quantities. */
+  /** The entries that are valid quantities. */
   readonly bounds: Bounds;
   readonly amounts: readonly AmountDraft[];
 }
@@ -90,7 +90,7 @@ export interface AmountDraft {
   readonly place: Place;
 }
 
-/** A ceiling for users and groups, as written. */
+/** A user or group limit, as written. */
 export interface LimitDraft {
   readonly place: Place;
   readonly description: string;
@@ -110,7 +110,7 @@ export interface RuleDraft {
   readonly value: TextDraft;
 }
 
-/** Who a placement rule is for, as written. */
+/** The user and group filter of a placement rule, as written. */
 export interface FilterDraft {
   readonly place: Place;
   readonly type: TextDraft;

@@ -1,90 +1,90 @@
 import type { ConfigFault } from "../../core/model/config-fault.js";
 
-/** What is accepted and yet worth a look. */
+/** The code of a probable mistake that does not invalidate the file. */
 export type ConfigWarningCode =
-  /** A guarantee that cannot be honoured: something above or beside it is smaller. */
+  /** A template's guarantee exceeds its own maximum or an ancestor's quota. */
   | "WARN_GUARANTEE"
-  /** Amounts of which none is above 0 count as not set. */
+  /** A resource map without a positive quantity counts as unset. */
   | "WARN_RESOURCES_DROPPED"
-  /** A max that lets no memory or no vcore in. */
+  /** A maximum of 0 memory or 0 vcore. */
   | "WARN_MAX_ZERO"
-  /** A limit that is never reached, since something wider above it is reached before. */
+  /** A limit that cannot be reached because a queue's quota is lower. */
   | "WARN_LIMIT_HIDDEN"
-  /** A wildcard that takes the meaning from something else. */
+  /** A wildcard that overrides another entry. */
   | "WARN_WILDCARD_SHADOWS"
-  /** A part of an access list that is no name and is left out, or names groups by mistake. */
+  /** An ACL entry that is invalid, or is unintentionally read as a group. */
   | "WARN_ACL_NAME"
-  /** A leaf in fair order takes no gangs. */
+  /** A leaf with the `fair` sort policy rejects gangs. */
   | "WARN_FAIR_LEAF"
-  /** A value that means nothing, so that the default counts. */
+  /** An invalid property value; the default applies. */
   | "WARN_PROPERTY_VALUE"
-  /** A property that only looks like one that means something. */
+  /** A probably misspelled property name. */
   | "WARN_PROPERTY_NAME"
-  /** A resolver that nobody knows counts as none. */
+  /** An unknown group resolver, which is ignored. */
   | "WARN_RESOLVER"
   /** An amount that was probably meant in another unit. */
   | "WARN_UNIT"
-  /** A resource type that looks like another one. */
+  /** A probably misspelled resource type. */
   | "WARN_RESOURCE_TYPE"
   /** A name that is run as a regular expression. */
   | "WARN_FILTER_EXPRESSION"
-  /** An entry that never matches, or a filter that lets nobody pass. */
+  /** A filter entry that never matches, or a filter that excludes all users. */
   | "WARN_FILTER_NOBODY"
-  /** Nothing is configured: as a reload, it would stop everything. */
+  /** No partitions: a reload would stop every application. */
   | "WARN_NO_PARTITIONS"
-  /** No access list of a partition lets anybody submit. */
+  /** No ACL in a partition allows submissions. */
   | "WARN_NOBODY_SUBMITS"
-  /** A leaf makes no queues, so its template is never used. */
+  /** A child template on a leaf queue is never used. */
   | "WARN_TEMPLATE_ON_LEAF";
 
-/** Where something stands in a text, both counted from 1. */
+/** A line and column, both counted from 1. */
 export interface Position {
   readonly line: number;
   readonly column: number;
 }
 
-/** Where something stands in a configuration; without line and column where it was no text. */
+/** A location in a configuration. Has no line or column if the source was an object. */
 export interface Place extends Partial<Position> {
-  /** `partitions.0.queues.1.resources.max.memory`. Empty: the whole. */
+  /** For example `partitions.0.queues.1.resources.max.memory`. Empty: the whole file. */
   readonly path: string;
 }
 
-/** The place of a text as a whole. */
+/** The location of errors that concern the whole file. */
 export const startOfText: Place = Object.freeze({ path: "", line: 1, column: 1 });
 
-/** One thing that is wrong with a configuration. */
+/** A configuration error. */
 export interface ConfigIssue extends Place, ConfigFault {
   readonly path: string;
 }
 
-/** One thing that is accepted and yet worth a look. */
+/** A probable mistake that does not invalidate the file. */
 export interface ConfigWarning extends Place {
   readonly code: ConfigWarningCode;
   readonly message: string;
 }
 
-/** Takes what is wrong, as it is found. */
+/** Receives errors. */
 export type Report = (code: ConfigFault["code"], place: Place, message: string) => void;
 
-/** Takes what is worth a look, as it is found. */
+/** Receives warnings. */
 export type Warn = (code: ConfigWarningCode, place: Place, message: string) => void;
 
-/** Something found, whatever its codes are. */
+/** An error or a warning. */
 interface Finding<Code> extends Place {
   readonly code: Code;
   readonly message: string;
 }
 
-/** Collects what is found, in that order, up to a bound. */
+/** Collects findings in order, up to a maximum. */
 export function collector<Code>(
   findings: Finding<Code>[],
 ): (code: Code, place: Place, message: string) => void {
   return (code, { path, line, column }, message) => {
-    if (findings.length >= mostIssues) return;
+    if (findings.length >= maxIssues) return;
     const at = line === undefined || column === undefined ? {} : { line, column };
     findings.push({ code, message, path, ...at });
   };
 }
 
-/** More issues than anybody reads are not collected. */
-const mostIssues = 1000;
+/** The maximum number of findings collected. */
+const maxIssues = 1000;

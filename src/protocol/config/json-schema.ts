@@ -1,7 +1,7 @@
 import * as z from "zod";
 import type { keys } from "./keys.js";
 
-/** A field for each key of one kind of mapping: none can be forgotten or made up. */
+/** Requires exactly one schema for each key of a mapping. */
 type FieldsOf<Kind extends keyof typeof keys> = Readonly<
   Record<(typeof keys)[Kind][number], z.ZodType>
 >;
@@ -28,7 +28,7 @@ const texts = z.union([z.array(text), z.null()]).meta({ id: "texts" });
 const quantity = z
   .union([z.int().min(0), z.string().regex(/^\s*[0-9]+\s*(?:[kMGTPE]|[KMGTPE]i)?\s*$/)])
   .meta({ id: "quantity" })
-  .describe("A whole number with a suffix such as k, M, G, Ki, Mi, Gi.");
+  .describe("An integer with a suffix such as k, M, G, Ki, Mi, Gi.");
 
 const cores = z
   .union([z.int().min(0), z.string().regex(/^\s*[0-9]+\s*(?:[mkMGTPE]|[KMGTPE]i)?\s*$/)])
@@ -37,7 +37,7 @@ const cores = z
 const amounts = z
   .union([z.object({ vcore: cores.optional() }).catchall(quantity), z.null()])
   .meta({ id: "amounts" })
-  .describe("By type. In a max, an absent type is unlimited and 0 lets nothing in.");
+  .describe("By type. In a max, an absent type is unlimited and 0 forbids it.");
 
 const properties = z.union([
   z
@@ -45,17 +45,17 @@ const properties = z.union([
       "application.sort.policy": text.describe("fifo, fair or due; a fair leaf takes no gangs."),
       "application.sort.priority": text.describe("enabled or disabled."),
       "priority.policy": text.describe("default or fence."),
-      "priority.offset": text.describe("A whole number of 32 bits."),
+      "priority.offset": text.describe("A 32-bit integer."),
       "preemption.policy": text.describe("default, fence or disabled."),
-      "preemption.delay": text.describe("A span such as 30s or 1m30s."),
+      "preemption.delay": text.describe("A duration such as 30s or 1m30s."),
       "preemption.withinqueue": text.describe("enabled or disabled (default)."),
       "preemption.neverpreempt": text.describe("guaranteed or unlimited (default)."),
       "fairshare.weight": text.describe("A positive number, relative to siblings. Default: 1."),
       "fairshare.reclaim": text.describe("On a parent: enabled or disabled (default)."),
       "fairshare.halflife": text.describe("On a parent: a duration such as 168h; 0: no history."),
-      "quota.preemption.delay": text.describe("A span such as 15m; absent: never."),
+      "quota.preemption.delay": text.describe("A duration such as 15m; absent: never."),
       "application.unschedasks.backoff": text.describe("A whole number; 0: never."),
-      "application.unschedasks.backoff.delay": text.describe("A span such as 30s."),
+      "application.unschedasks.backoff.delay": text.describe("A duration such as 30s."),
     })
     .partial()
     .catchall(text),
@@ -102,7 +102,7 @@ const ruleName =
 const rule: z.ZodType = z.lazy(() => ruleFields).meta({ id: "rule" });
 const ruleFields = z.strictObject({
   name: z.string().regex(ruleName).describe("provided, user, fixed or tag."),
-  create: flag.optional().describe("Whether a queue that does not exist is made."),
+  create: flag.optional().describe("Whether to create a missing queue."),
   filter: filter.optional(),
   parent: z.union([rule, z.null()]).optional(),
   value: text.optional().describe("The queue of a fixed rule, the name of a tag."),
@@ -152,8 +152,8 @@ const file = z.union([
 ]);
 
 /**
- * The JSON Schema of a queues.yaml, for editors: its keys, and what each takes. What more than one
- * key is needed for, such as a guarantee above a max, only `decodeConfig` finds.
+ * The JSON Schema of queues.yaml, for editors. Only `decodeConfig` checks rules that span several
+ * keys, such as a guarantee above a maximum.
  */
 export function queuesSchema(): z.core.JSONSchema.BaseSchema {
   return {

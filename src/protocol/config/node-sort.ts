@@ -3,7 +3,7 @@ import { clip } from "../issue.js";
 import type { NodeSortDraft } from "./draft.js";
 import type { Report } from "./issue.js";
 
-/** Refuses an unknown policy, weights below 0 and those without a finite sum. Source: Q-66. */
+/** Reports an unknown policy, negative weights, and weights whose sum overflows. Source: Q-66. */
 export function checkNodeSort(draft: NodeSortDraft | undefined, report: Report): void {
   if (draft === undefined) return;
   if (policyOf(draft.policy) === undefined) {

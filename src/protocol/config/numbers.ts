@@ -1,11 +1,11 @@
-/** A plain scalar as the finite number it stands for; undefined where it is none. Source: Q-34. */
+/** Parses an unquoted scalar as a finite number; undefined if it is not one. Source: Q-34. */
 export function numberOf(text: string): number | undefined {
   if (!/^[-+.0-9]/.test(text) || text.length > longest) return undefined;
   const number = integerOf(text.replaceAll("_", "")) ?? doubleOf(text);
   return Number.isFinite(number) ? number + 0 : undefined;
 }
 
-/** More digits than this are no number anybody means. */
+/** The maximum length of a number. */
 const longest = 400;
 const decimal = /^[-+]?(?:[0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:[eE][-+]?[0-9]+)?$/;
 const prefixed = /^([-+]?)(0[xX][0-9a-fA-F]+|0[oO][0-7]+|0[bB][01]+)$/;

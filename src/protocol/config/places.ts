@@ -1,13 +1,13 @@
 import { EVENT_ID, type Event, SCALAR_STYLE, type ScalarEvent } from "js-yaml";
 import type { Position } from "./issue.js";
 
-/** What begins a part of a document. */
+/** A parser event that starts a YAML node. */
 export type PartEvent = Extract<Event, { readonly anchorStart: number }>;
 
-/** The mark of a block of text, up to the end of its line. */
+/** The header of a block scalar, up to the end of its line. */
 const blockMark = /[|>][-+\d]*(?:[ \t]+#.*)?\s*$/;
 
-/** Where the parts of a text stand; they are asked for in the order of the text. */
+/** Converts offsets to positions. Must be queried in text order. */
 export class Places {
   private line = 1;
   private lineStart = 0;
@@ -18,7 +18,7 @@ export class Places {
     this.nextLine = lineAfter(text, 0);
   }
 
-  /** The place where a part begins, its quotes or its mark included. */
+  /** The start of a node, including its quotes or block header. */
   of(event: PartEvent): Position {
     this.last = this.offsetOf(event);
     while (this.nextLine <= this.last) {
@@ -35,7 +35,7 @@ export class Places {
   }
 
   private offsetOfScalar({ style, valueStart }: ScalarEvent): number {
-    // One that is not written stands with what was before it: its key.
+    // An omitted value has the position of its key.
     if (valueStart < 0) return this.last;
     if (style === SCALAR_STYLE.PLAIN) return valueStart;
     if (style === SCALAR_STYLE.SINGLE_QUOTED || style === SCALAR_STYLE.DOUBLE_QUOTED) {
@@ -46,7 +46,7 @@ export class Places {
   }
 }
 
-/** Where the line after a place begins; beyond the end where there is none. */
+/** The offset of the next line; beyond the end of the text if there is none. */
 function lineAfter(text: string, offset: number): number {
   const end = text.indexOf("\n", offset);
   return end < 0 ? Number.POSITIVE_INFINITY : end + 1;

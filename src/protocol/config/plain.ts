@@ -3,7 +3,7 @@ import { isPlainObject } from "../plain-object.js";
 import type { Report } from "./issue.js";
 import { deepest, type Field, largest, listTree, mapTree, scalarTree, type Tree } from "./tree.js";
 
-/** What is still to be read of an object at most. After it is used up, nothing is. */
+/** The remaining budget for reading an object. */
 interface Reading {
   partsLeft: number;
   readonly report: Report;
@@ -12,12 +12,12 @@ interface Reading {
 const nothing = scalarTree("", false, null);
 
 /**
- * The tree of a plain object; undefined, and an issue, where it is no plain data. What a getter
- * throws comes out.
+ * Converts a plain object to a tree. Reports an error if it is not plain data. Exceptions from
+ * getters propagate.
  */
 export function readPlain(source: object, report: Report): Tree | undefined {
   if (!isPlainObject(source)) {
-    report("CFG_YAML", { path: "" }, "expected a text or a plain object");
+    report("CFG_YAML", { path: "" }, "expected a string or a plain object");
     return undefined;
   }
   let isPlain = true;
@@ -33,7 +33,7 @@ function treeOf(value: unknown, levels: number, path: string, reading: Reading):
   if (reading.partsLeft === 0) return nothing;
   reading.partsLeft -= 1;
   if (levels === 0 || reading.partsLeft === 0) {
-    // An object that holds itself ends up here as well. It is said once.
+    // Circular objects also end here. Report the error only once.
     reading.partsLeft = 0;
     reading.report("CFG_YAML", { path }, `too deep (${deepest} levels) or too large`);
     return nothing;

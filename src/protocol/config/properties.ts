@@ -3,10 +3,10 @@ import type { PartitionDraft, PropertiesDraft, QueueDraft } from "./draft.js";
 import type { Report } from "./issue.js";
 import { largest } from "./tree.js";
 
-/** What the top queue inherits. */
+/** The properties that the root queue inherits. */
 export const noProperties: Properties = Object.freeze(Object.create(null));
 
-/** A queue's own properties over what it inherits, all of them kept. Source: Q-43. */
+/** Merges a queue's own properties over the inherited ones. Source: Q-43. */
 export function effectiveOf(own: PropertiesDraft, inherited: Properties): Properties {
   if (own.size === 0) return inherited;
   const effective: Record<string, string> = Object.assign(Object.create(null), inherited);
@@ -14,19 +14,21 @@ export function effectiveOf(own: PropertiesDraft, inherited: Properties): Proper
   return Object.freeze(effective);
 }
 
-/** What the children start from. */
+/** The properties that children inherit. */
 export function inheritedFrom(effective: Properties): Properties {
   return effective === noProperties ? noProperties : passedOn(effective);
 }
 
-/** Those of a template: only its own, and none without name or value. Source: Q-97. */
+/**
+ * A template's properties, without empty names or values. Templates inherit nothing. Source: Q-97.
+ */
 export function templateProperties(own: PropertiesDraft): Properties {
   const properties: Record<string, string> = Object.create(null);
   for (const [name, { text }] of own) if (name !== "" && text !== "") properties[name] = text;
   return Object.freeze(properties);
 }
 
-/** False, and an issue, where the properties, handed down, would fill the memory. */
+/** Reports an error and returns false if inherited properties would exhaust memory. */
 export function checkInheritance(partitions: readonly PartitionDraft[], report: Report): boolean {
   let left = largest;
   const visit = ({ properties, queues }: QueueDraft, inherited: number): void => {

@@ -1,15 +1,17 @@
 import type { ConfigCode } from "../../core/model/config-fault.js";
 import type { Quantity, ResourceType } from "../../core/model/resources/resources.js";
 
-/** Why a text is no quantity. */
+/** The error code of an invalid quantity. */
 type QuantityCode = Extract<ConfigCode, `QTY_${string}`>;
 
-/** A quantity in base units, or why a text is none. */
+/** A quantity in base units, or an error. */
 export type ParsedQuantity =
   | { readonly ok: true; readonly quantity: Quantity }
   | { readonly ok: false; readonly code: QuantityCode; readonly message: string };
 
-/** Reads an amount of one type: digits and a suffix, never rounded. Source: Q-02 to Q-05. */
+/**
+ * Parses an integer with an optional suffix into base units. Never rounds. Source: Q-02 to Q-05.
+ */
 export function parseQuantity(type: ResourceType, text: string): ParsedQuantity {
   const match = pattern.exec(text);
   if (match === null) return refused("QTY_SYNTAX", "invalid quantity");
@@ -26,11 +28,11 @@ export function parseQuantity(type: ResourceType, text: string): ParsedQuantity 
   return fits ? { ok: true, quantity } : refused("QTY_OVERFLOW", "overflow");
 }
 
-/** White space around it has no byte order mark, unlike that of `trim`. */
+/** Unlike `trim`, this does not treat a byte order mark as white space. */
 const pattern = /^\p{White_Space}*([0-9]+)(?:[\t\n\f\r ]*([mkKMGTPE]i?))?\p{White_Space}*$/u;
 const largestInt64 = 2n ** 63n - 1n;
 
-/** What each suffix multiplies by. `K`, `ki` and `mi` pass the pattern and are none. */
+/** The multiplier of each suffix. `K`, `ki` and `mi` match the pattern but are invalid. */
 const factors: ReadonlyMap<string, bigint> = new Map([
   ["", 1n],
   ["k", 10n ** 3n],
@@ -47,7 +49,7 @@ const factors: ReadonlyMap<string, bigint> = new Map([
   ["Ei", 2n ** 60n],
 ]);
 
-/** The digits as a number, or undefined where they alone are too many. */
+/** Parses digits; undefined if they overflow 64 bits. */
 function int64Of(digits: string): bigint | undefined {
   const significant = digits.replace(/^0+/, "");
   if (significant.length > 19) return undefined;
@@ -63,7 +65,7 @@ function factorOf(type: ResourceType, suffix: string): bigint | undefined {
   return factor === undefined ? undefined : factor * 1000n;
 }
 
-/** What to write where a quantity was refused for its form. */
+/** The hint shown for a malformed quantity. */
 export function formOfQuantities(type: ResourceType): string {
   const known = [...factors.keys()].filter((suffix) => suffix !== "").join(" ");
   const ofVcore = type === "vcore" ? " or m, such as 1500m" : "";

@@ -2,19 +2,19 @@ import type { PlacementFilter, PlacementRule } from "../../core/model/partition/
 import { rootPath } from "../../core/model/queue/tree.js";
 import type { FilterDraft, RuleDraft } from "./draft.js";
 
-/** What kind of rule a name stands for, in any letter case. Source: Q-159. */
+/** The kind of a placement rule, ignoring case. Source: Q-159. */
 export function kindOf(name: string): PlacementRule["name"] | undefined {
   const lower = name.toLowerCase();
   return kinds.find((kind) => kind === lower);
 }
 
-/** True for a fixed value that begins at the top. Source: Q-169. */
+/** Whether a fixed rule's value is a full path from root. Source: Q-169. */
 export function isQualified(value: string): boolean {
   const lower = value.toLowerCase();
   return lower === rootPath || lower.startsWith(`${rootPath}.`);
 }
 
-/** A rule as the core takes it, frozen. */
+/** Builds a frozen placement rule. */
 export function placementRuleOf({ name, create, filter, parent, value }: RuleDraft): PlacementRule {
   const kind = kindOf(name.text) ?? "provided";
   return Object.freeze({

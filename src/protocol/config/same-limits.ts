@@ -1,6 +1,6 @@
 import type { AmountsDraft, LimitDraft, TextDraft } from "./draft.js";
 
-/** True when two lists say the same, descriptions included, in the same order. Source: Q-59. */
+/** Whether two lists of limits are equal, including descriptions and order. Source: Q-59. */
 export function isSameLimits(a: readonly LimitDraft[], b: readonly LimitDraft[]): boolean {
   return a === b || isSameList(a, b, isSameLimit);
 }

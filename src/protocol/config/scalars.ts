@@ -1,53 +1,57 @@
 import { atMost } from "../at-most.js";
 import type { TextDraft } from "./draft.js";
 import type { Place, Report } from "./issue.js";
+import { isGiven, itemsOf, type Located } from "./located.js";
 import { numberOf } from "./numbers.js";
-import { isGiven, itemsOf, type Spot } from "./spot.js";
 import { isNull } from "./tree.js";
 
 /**
- * Any scalar as it is written; null and absent are the empty text. A trace with a longer one could
- * not be read again. Source: Q-34.
+ * Reads any scalar as a string; null and absent give "". The length is limited so that a trace
+ * containing it can be read back. Source: Q-34.
  */
 export function textOf(
-  spot: Spot | undefined,
+  located: Located | undefined,
   report: Report,
   longest: number = atMost.text,
 ): string {
-  if (!isGiven(spot)) return "";
-  const { tree, place } = spot;
+  if (!isGiven(located)) return "";
+  const { tree, place } = located;
   if (tree.kind === "scalar" && tree.text.length <= longest) return tree.text;
   const longer = `longer than ${longest} characters`;
-  report("CFG_YAML", place, tree.kind === "scalar" ? longer : "expected a text");
+  report("CFG_YAML", place, tree.kind === "scalar" ? longer : "expected a string");
   return "";
 }
 
-/** The same with its place, or that of what it is missing from. */
-export function placedTextOf(spot: Spot | undefined, around: Place, report: Report): TextDraft {
-  return { text: textOf(spot, report), place: spot?.place ?? around };
+/** Like `textOf`, with the position of the value or, if it is absent, of its parent. */
+export function placedTextOf(
+  located: Located | undefined,
+  around: Place,
+  report: Report,
+): TextDraft {
+  return { text: textOf(located, report), place: located?.place ?? around };
 }
 
-/** A list of texts; null is none, and a null in the list is left out. Source: Q-34. */
-export function textsOf(spot: Spot | undefined, report: Report): readonly TextDraft[] {
-  if (!isGiven(spot)) return [];
-  const items = itemsOf(spot, report).filter(isGiven);
+/** Reads a list of strings. Null gives an empty list, and null items are dropped. Source: Q-34. */
+export function textsOf(located: Located | undefined, report: Report): readonly TextDraft[] {
+  if (!isGiven(located)) return [];
+  const items = itemsOf(located, report).filter(isGiven);
   return items.map((item) => placedTextOf(item, item.place, report));
 }
 
 /** A boolean; undefined where it is null or absent. Source: Q-34. */
-export function booleanOf(spot: Spot | undefined, report: Report): boolean | undefined {
-  if (!isGiven(spot)) return undefined;
-  if (spot.tree.kind === "scalar") {
-    const { text, quoted } = spot.tree;
+export function booleanOf(located: Located | undefined, report: Report): boolean | undefined {
+  if (!isGiven(located)) return undefined;
+  if (located.tree.kind === "scalar") {
+    const { text, quoted } = located.tree;
     if (oldYes.test(text) || (!quoted && plainTrue.test(text))) return true;
     if (oldNo.test(text) || (!quoted && plainFalse.test(text))) return false;
   }
-  report("CFG_YAML", spot.place, "expected a boolean");
+  report("CFG_YAML", located.place, "expected a boolean");
   return undefined;
 }
 
 /** A finite double; null is 0. Source: Q-34. */
-export function doubleOf({ tree, place }: Spot, report: Report): number {
+export function doubleOf({ tree, place }: Located, report: Report): number {
   if (isNull(tree)) return 0;
   const double = tree.kind === "scalar" && !tree.quoted ? numberOf(tree.text) : undefined;
   if (double !== undefined) return double;
@@ -55,18 +59,18 @@ export function doubleOf({ tree, place }: Spot, report: Report): number {
   return 0;
 }
 
-/** A whole number from 0 up; null and absent are 0. Source: Q-34. */
-export function countOf(spot: Spot | undefined, report: Report): number {
-  if (!isGiven(spot)) return 0;
-  const { tree, place } = spot;
+/** Reads a non-negative integer; null and absent give 0. Source: Q-34. */
+export function countOf(located: Located | undefined, report: Report): number {
+  if (!isGiven(located)) return 0;
+  const { tree, place } = located;
   const count = tree.kind === "scalar" && !tree.quoted ? numberOf(tree.text) : undefined;
   if (count !== undefined && Number.isInteger(count) && count >= 0 && count < 2 ** 64) return count;
-  report("CFG_YAML", place, "expected a whole number from 0 up");
+  report("CFG_YAML", place, "expected a non-negative integer");
   return 0;
 }
 
 const plainTrue = /^(?:true|True|TRUE)$/;
 const plainFalse = /^(?:false|False|FALSE)$/;
-/** Words of YAML 1.1, which count even where they are quoted. */
+/** YAML 1.1 booleans, which are accepted even when quoted. */
 const oldYes = /^(?:y|Y|yes|Yes|YES|on|On|ON)$/;
 const oldNo = /^(?:n|N|no|No|NO|off|Off|OFF)$/;

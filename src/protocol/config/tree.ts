@@ -1,18 +1,18 @@
 import type { Position } from "./issue.js";
 
 /**
- * A configuration before anything is known of its keys: the same for YAML text and for objects.
- * Parts may be shared (aliases), so what depends on the way to a part is not kept in it.
+ * A parsed document before schema validation, from YAML text or an object. Aliases share nodes, so
+ * nodes do not store their path.
  */
 export type Tree = MapTree | ListTree | ScalarTree;
 
-/** What all parts have in common. */
+/** The fields common to all tree nodes. */
 interface Part {
-  /** Null where the source is no text. */
+  /** Null if the source was an object. */
   readonly at: Position | null;
-  /** How many parts hang below, itself included, shared ones counted each time. */
+  /** The number of nodes in this subtree, with aliases expanded. */
   readonly size: number;
-  /** How many levels hang below, itself included. */
+  /** The number of levels in this subtree. */
   readonly height: number;
 }
 
@@ -22,7 +22,7 @@ export interface MapTree extends Part {
   readonly fields: readonly Field[];
 }
 
-/** One key with what it stands for. */
+/** A key and its value. */
 export interface Field {
   readonly key: string;
   readonly at: Position | null;
@@ -35,17 +35,17 @@ interface ListTree extends Part {
   readonly items: readonly Tree[];
 }
 
-/** A text that nobody has converted yet. Quoted ones are no null, number or boolean. */
+/** An unconverted scalar. A quoted one is never null, a number or a boolean. */
 export interface ScalarTree extends Part {
   readonly kind: "scalar";
   readonly text: string;
   readonly quoted: boolean;
 }
 
-/** No part of a tree stands deeper than this. */
+/** The maximum depth of a tree. */
 export const deepest = 256;
 
-/** No tree has more parts than this, after its aliases are followed. */
+/** The maximum number of nodes, with aliases expanded. */
 export const largest = 1_000_000;
 
 /** A scalar. */
@@ -68,10 +68,10 @@ export function isNull(tree: Tree): boolean {
   return tree.kind === "scalar" && !tree.quoted && /^(?:~|null|Null|NULL)?$/.test(tree.text);
 }
 
-/** Why a tree cannot be walked, or null where it can. */
+/** Describes the size limit that a tree exceeds; null if it is within all. */
 export function excessOf(tree: Tree): string | null {
   if (tree.height > deepest) return `nested deeper than ${deepest} levels`;
-  return tree.size > largest ? `more than ${largest} parts with its aliases followed` : null;
+  return tree.size > largest ? `more than ${largest} values after expanding aliases` : null;
 }
 
 function measure(parts: readonly Tree[]): { size: number; height: number } {

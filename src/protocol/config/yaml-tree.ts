@@ -12,14 +12,14 @@ import { type Position, type Report, startOfText } from "./issue.js";
 import { type PartEvent, Places } from "./places.js";
 import { type Field, isNull, largest, listTree, mapTree, scalarTree, type Tree } from "./tree.js";
 
-/** A tree with more parts than this may not be more than so many times what was written. */
+/** Above this many nodes, aliases may expand a document only by a bounded factor. */
 const fewParts = 100_000;
 const mostCopies = 10;
 
-/** Tags that say what everybody sees. */
-const idleTag = /^!(?:!(?:str|seq|map))?$/;
+/** YAML tags that restate the default type. */
+const redundantTag = /^!(?:!(?:str|seq|map))?$/;
 
-/** The tree of a document, given its events; undefined, and an issue, where it is too large. */
+/** Builds a tree from parser events. Reports an error if it is too large. */
 export function treeOfEvents(
   text: string,
   events: readonly Event[],
@@ -30,19 +30,19 @@ export function treeOfEvents(
   const tree = reader.read("");
   const copies = tree.size > fewParts && tree.size > mostCopies * reader.written;
   if (reader.mergesLeft >= 0 && !copies) return tree;
-  report("CFG_YAML", startOfText, "its merge keys or aliases stand for too much");
+  report("CFG_YAML", startOfText, "merge keys or aliases expand to too many values");
   return undefined;
 }
 
-/** Goes through the events of a document, from the one behind its beginning. */
+/** Consumes the parser events that follow a document's start event. */
 class Reader {
-  /** How many fields merge keys may still bring in, over the whole document. */
+  /** The remaining budget of merged fields for the document. */
   mergesLeft = largest;
-  /** How many parts were met, aliases not followed. */
+  /** The number of nodes read, without expanding aliases. */
   written = 0;
   private next = 1;
   private readonly places: Places;
-  /** What each anchor stands for so far. An alias shares it, so a bomb costs nothing. */
+  /** The anchors defined so far. Aliases share the node, so an alias bomb uses no memory. */
   private readonly anchors = new Map<string, Tree>();
 
   constructor(
@@ -53,19 +53,19 @@ class Reader {
     this.places = new Places(text);
   }
 
-  /** The part that comes next, with all below it. */
+  /** Reads the next node and its descendants. */
   read(path: string): Tree {
     const event = this.peek();
     const at = this.places.of(event);
     this.next += 1;
     if (event.type === EVENT_ID.ALIAS) return this.targetOf(event, at, path);
     this.written += 1;
-    if (event.tagStart >= 0 && !idleTag.test(this.text.slice(event.tagStart, event.tagEnd))) {
-      this.report("CFG_YAML", { path, ...at }, "tags (!) have no meaning here");
+    if (event.tagStart >= 0 && !redundantTag.test(this.text.slice(event.tagStart, event.tagEnd))) {
+      this.report("CFG_YAML", { path, ...at }, "YAML tags (!) are not supported");
     }
     const tree = this.readBelow(event, at, path);
     if (event.anchorStart >= 0) {
-      // Only now: an alias inside its own anchor would have no end.
+      // Register the anchor last, so that an alias inside it cannot form a cycle.
       this.anchors.set(this.text.slice(event.anchorStart, event.anchorEnd), tree);
     }
     return tree;
@@ -116,13 +116,13 @@ class Reader {
     return [...fields.values()];
   }
 
-  /** Brings in what is not there yet: own keys win, then the mapping that is named first. */
+  /** Merges missing keys. Own keys take precedence, then earlier mappings. */
   private merge(source: Tree, fields: Map<string, Field>, path: string): void {
     for (const map of source.kind === "list" ? source.items : [source]) {
       if (map.kind !== "map") {
         const place = { path: joinPath(path, "<<"), ...source.at };
         if (!isNull(map))
-          this.report("CFG_YAML", place, "a merge key (<<) must stand for a mapping");
+          this.report("CFG_YAML", place, "a merge key (<<) must refer to a mapping");
         continue;
       }
       this.mergesLeft -= map.fields.length;
@@ -133,11 +133,11 @@ class Reader {
 
   private peek(): PartEvent {
     const event = this.events[this.next];
-    invariant(event !== undefined && "anchorStart" in event, "what has begun ends at its end");
+    invariant(event !== undefined && "anchorStart" in event, "every collection has an end event");
     return event;
   }
 
-  /** Whether the list or mapping at hand ends here; if so, it is left. */
+  /** Consumes the end of the current list or mapping, if it is next. */
   private isOver(): boolean {
     if (this.events[this.next]?.type !== EVENT_ID.POP) return false;
     this.next += 1;

@@ -4,31 +4,31 @@ import { type Report, startOfText } from "./issue.js";
 import { deepest, type Tree } from "./tree.js";
 import { treeOfEvents } from "./yaml-tree.js";
 
-/** No text with more characters than this is read. */
+/** The maximum length of a file, in characters. */
 const longestText = 4 * 1024 * 1024;
 
-/** What begins a document, or ends one. */
+/** Document start and end markers. */
 const marks = /^(?:---|\.\.\.)(?=\s|$)/gm;
 
 /** Neither blank, nor a comment or directive, nor the mark at the end of a document. */
 const content = /^(?!\uFEFF?[ \t]*(?:#|\r?$)|%|\.\.\.[ \t]*\r?$)/m;
 
-/** Where the words of the package mean nothing to people who never saw a parser. */
+/** Plainer wording for some parser errors. */
 const words: readonly (readonly [RegExp, string])[] = [
   [/^nesting exceeded/, `nested deeper than ${deepest} levels`],
-  [/^end of the stream/, "this belongs to nothing that stands before it"],
+  [/^end of the stream/, "unexpected text; check the indentation and brackets"],
   [/^bad indentation/, "wrong indentation; or a text with ': ' in it, which needs quotes"],
 ];
 
 /**
- * The tree of the first document of a text; undefined, and an issue, where it has none. A mistake
- * in the form of the text ends the reading. Source: Q-31, L-25.
+ * Parses the first YAML document. Stops at the first syntax error, reports it and returns
+ * undefined. Source: Q-31, L-25.
  */
 export function readYaml(text: string, report: Report): Tree | undefined {
   return readFirst(text, endOfFirst(text), report);
 }
 
-/** The same of a text in which no other document may follow. */
+/** Like `readYaml`, but a second document is an error. */
 export function readLoneYaml(text: string, report: Report): Tree | undefined {
   const end = endOfFirst(text);
   const tree = readFirst(text, end, report);
@@ -61,7 +61,7 @@ function parse(text: string, report: Report): readonly Event[] | undefined {
   }
 }
 
-/** Where the first document ends: what follows is never looked at. Source: Q-31. */
+/** The end offset of the first document. Source: Q-31. */
 function endOfFirst(text: string): number {
   let hasBegun = false;
   let from = 0;

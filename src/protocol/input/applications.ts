@@ -10,7 +10,7 @@ import { resources } from "./quantities.js";
 import { type Fields, list, strict, texts } from "./records.js";
 import { anyID, int64Millis, text } from "./scalars.js";
 
-/** Tags and attributes: texts by name. */
+/** Tags and attributes: strings by name. */
 export const tags = texts(atMost.tags, atMost.id, atMost.text);
 
 const userGroupInformation = strict({

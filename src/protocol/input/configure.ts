@@ -22,14 +22,14 @@ const decoded = strict({ kind, config: schedulerConfig, checksum: checksum.optio
 
 const refused = strict({ kind, refused: fault });
 
-/** The text of a queues.yaml, which is read on the spot. */
+/** The text of a queues.yaml, which is decoded immediately. */
 const written = strict({ kind, config: z.string() }).transform(({ config }) =>
   configureRequest(config),
 );
 
 /**
- * Decodes another configuration: the text of a queues.yaml, the form that the core takes, or
- * what was found wrong with one. Which of them is meant shows in the fields that are there.
+ * Decodes a `configure` request with queues.yaml text, a decoded configuration or a recorded error.
+ * The fields present determine the variant.
  */
 export const configure = z.unknown().transform((value, context): Configure => {
   const parsed = formOf(value).safeParse(value);

@@ -16,7 +16,7 @@ const action = z.enum({
   DECOMISSION: "DECOMISSION",
 } satisfies { [Action in NodeAction]: Action });
 
-/** Decodes what happens to a node. Source: C-104. */
+/** Decodes a node request. Source: C-104. */
 export const node = strict({
   kind: z.literal("node"),
   nodeID: givenID,

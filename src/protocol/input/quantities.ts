@@ -5,13 +5,16 @@ import { entriesOf } from "./records.js";
 import { report } from "./report.js";
 import { integerOf } from "./scalars.js";
 
-/** Amounts that the core judges: 0 and less come through. Source. */
+/**
+ * Resources. Zero and negative quantities pass, because the core validates them. Source: A-11,
+ * Q-06.
+ */
 export const resources = resourcesFrom(Number.MIN_SAFE_INTEGER);
 
-/** The same, where the core is to judge too what is beyond 2^53 - 1: it refuses that, rounded. */
+/** Also passes quantities above 2^53 - 1, rounded, so that the core rejects them with a code. */
 export const anyResources = resourcesFrom(Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY);
 
-/** A capacity: nothing below 0. */
+/** A node's capacity: no negative quantities. */
 export const capacity = resourcesFrom(0);
 
 function resourcesFrom(least: number, most = Number.MAX_SAFE_INTEGER) {
@@ -28,7 +31,7 @@ function resourcesFrom(least: number, most = Number.MAX_SAFE_INTEGER) {
 }
 
 function faultOf(type: string, amount: number, least: number, most: number): string | null {
-  if (type === "" || type.length > atMost.id) return "bad name of a resource type";
+  if (type === "" || type.length > atMost.id) return "invalid resource name";
   if (Number.isNaN(amount)) return "expected a whole number";
   if (Math.abs(amount) > most) return "beyond 2^53 - 1";
   return amount < least ? "below 0" : null;

@@ -3,10 +3,10 @@ import { atMost } from "../at-most.js";
 import { isPlainObject } from "../plain-object.js";
 import { report, reportAll } from "./report.js";
 
-/** A schema for each field of a type, optional fields included: none can be forgotten. */
+/** Requires a schema for every field of a type, including optional ones. */
 export type Fields<T> = { readonly [Key in keyof T]-?: z.ZodType };
 
-/** A record without fields that are undefined: absent is absent. */
+/** A record whose undefined fields are omitted. */
 type Settled<T> = { readonly [Key in keyof T]: Exclude<T[Key], undefined> };
 
 /** An object with these fields and no others, frozen; `undefined` counts as absent. */
@@ -14,10 +14,7 @@ export function strict<Shape extends Readonly<Record<string, z.ZodType>>>(shape:
   return z.strictObject(shape).transform(settle);
 }
 
-/**
- * A frozen list. One that is too long is refused before its items are looked at; when enough of
- * them are bad, the rest is left unread.
- */
+/** A frozen list. The length is checked first, and validation stops after too many errors. */
 export function list<Item>(item: z.ZodType<Item, unknown>, longest: number) {
   return z.unknown().transform((value, context): readonly Item[] => {
     if (!Array.isArray(value) || value.length > longest) {
@@ -35,14 +32,14 @@ export function list<Item>(item: z.ZodType<Item, unknown>, longest: number) {
   });
 }
 
-/** A frozen record without prototype: texts by any name, `__proto__` included. */
+/** A frozen string record without a prototype. Any key is safe, including `__proto__`. */
 export function texts(most: number, longestKey: number, longestText: number) {
   return z.unknown().transform((value, context): Readonly<Record<string, string>> => {
     const record: Record<string, string> = Object.create(null);
     for (const [key, field] of entriesOf(value, most, context)) {
-      if (typeof field !== "string") report(context, "BAD_TYPE", "expected text", [key]);
+      if (typeof field !== "string") report(context, "BAD_TYPE", "expected a string", [key]);
       else if (field.length > longestText) report(context, "TOO_LONG", "too long", [key]);
-      else if (key.length > longestKey) report(context, "TOO_LONG", "too long a name", [key]);
+      else if (key.length > longestKey) report(context, "TOO_LONG", "name too long", [key]);
       else record[key] = field;
     }
     return Object.freeze(record);
@@ -50,8 +47,7 @@ export function texts(most: number, longestKey: number, longestText: number) {
 }
 
 /**
- * The fields of a plain object; none, and an issue, where the value is no such object. Ends when
- * enough of them were found bad.
+ * Yields the fields of a plain object, or reports that it is not one. Stops after too many errors.
  */
 export function* entriesOf(
   value: unknown,
@@ -73,6 +69,6 @@ export function settle<T extends object>(fresh: T): Settled<T> {
   const settled = fields.some(([, field]) => field === undefined)
     ? Object.fromEntries(fields.filter(([, field]) => field !== undefined))
     : fresh;
-  // The one thing the compiler cannot see: that the fields left out are exactly the undefined ones.
+  // The compiler cannot prove that exactly the undefined fields were omitted.
   return Object.freeze(settled) as Settled<T>;
 }

@@ -5,7 +5,7 @@ import { atMost } from "../at-most.js";
 import { type Fields, strict } from "./records.js";
 import { anyID, text } from "./scalars.js";
 
-/** Decodes why something ends. */
+/** Decodes a termination type. */
 export const terminationType = z.enum({
   UNKNOWN_TERMINATION_TYPE: "UNKNOWN_TERMINATION_TYPE",
   STOPPED_BY_RM: "STOPPED_BY_RM",

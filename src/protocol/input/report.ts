@@ -1,7 +1,7 @@
 import type * as z from "zod";
 import { clip, findingsOf, type IssueCode } from "../issue.js";
 
-/** Adds an issue from inside a schema. The caller returns `z.NEVER`, which is never looked at. */
+/** Adds an issue from inside a schema. The caller then returns `z.NEVER`. */
 export function report(
   context: z.RefinementCtx,
   code: IssueCode,
@@ -12,7 +12,7 @@ export function report(
   context.addIssue({ code: "custom", message, params: { code }, path });
 }
 
-/** Adds what another schema found, below a place. */
+/** Adds the issues of a nested schema under a path. */
 export function reportAll(
   context: z.RefinementCtx,
   error: z.ZodError,

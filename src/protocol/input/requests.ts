@@ -24,12 +24,12 @@ const schemas = {
 
 const byKind: ReadonlyMap<unknown, z.ZodType<Request, unknown>> = new Map(Object.entries(schemas));
 
-/** A list of requests, or what is wrong with it. */
+/** A list of requests, or its errors. */
 export type DecodedRequests =
   | { readonly ok: true; readonly requests: readonly Request[] }
   | { readonly ok: false; readonly issues: readonly Issue[] };
 
-/** Decodes a list of requests one by one, so that a bad list is given up early. */
+/** Decodes requests one by one, stopping after too many errors. */
 export function decodeRequests(value: unknown, path: string): DecodedRequests {
   const issues: Issue[] = [];
   const requests: Request[] = [];
@@ -53,14 +53,14 @@ function decodeRequest(read: () => unknown, path: string, issues: Issue[]): Requ
     const value = read();
     const schema = schemaOf(value);
     if (schema === undefined) {
-      issues.push({ code: "BAD_VALUE", path, message: "no request of a known kind" });
+      issues.push({ code: "BAD_VALUE", path, message: "unknown request kind" });
       return undefined;
     }
     const parsed = schema.safeParse(value);
     if (parsed.success) return parsed.data;
     for (const issue of issuesOf(parsed.error, path)) issues.push(issue);
   } catch {
-    // A getter or a proxy of the caller threw; nothing of ours does.
+    // Only a getter or proxy in the caller's object can throw here.
     issues.push(unreadable(path));
   }
   return undefined;

@@ -2,26 +2,26 @@ import * as z from "zod";
 import { atMost } from "../at-most.js";
 import { report } from "./report.js";
 
-/** A text of any length up to the limit; the empty one is for the core to judge. */
+/** A string of limited length. The core decides whether it may be empty. */
 export function text(longest: number): z.ZodString {
   return z.string().max(longest);
 }
 
-/** An id that the core answers for when it is empty. */
+/** An id that may be empty, because the core then rejects it with a code. */
 export const anyID = text(atMost.id);
 
-/** An id that nobody could answer for if it were empty. */
+/** An id that must not be empty. */
 export const givenID = text(atMost.id).min(1);
 
-/** A whole number of 32 bits. */
+/** A 32-bit integer. */
 export const int32 = z.int32().transform(withoutMinusZero);
 
-/** A whole number that a double holds exactly. */
+/** A safe integer. */
 export const int53 = z.int().transform(withoutMinusZero);
 
 /**
- * A span in ms as the wire's int64: number, bigint or decimal text. One beyond 2^53 comes out
- * rounded, which is no loss: it is far above the longest span that means anything.
+ * An int64 duration in ms: number, bigint or decimal string. Values above 2^53 are rounded; they
+ * exceed every meaningful duration.
  */
 export const int64Millis = z.unknown().transform((value, context): number => {
   const span = integerOf(value);
@@ -30,7 +30,7 @@ export const int64Millis = z.unknown().transform((value, context): number => {
   return z.NEVER;
 });
 
-/** A whole number from number, bigint or decimal text; undefined where it is none. */
+/** Converts a number, bigint or decimal string to an integer; undefined if it is not one. */
 export function integerOf(value: unknown): number | undefined {
   const number = typeof value === "number" ? value : numberOf(value);
   return Number.isInteger(number) ? withoutMinusZero(number) : undefined;

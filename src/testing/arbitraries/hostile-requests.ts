@@ -4,7 +4,7 @@ import type { TerminationType } from "../../core/model/application/allocation.js
 import type { SchedulerConfig } from "../../core/model/config.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 
-/** Whatever the type `number` lets through, mostly what makes sense. */
+/** Any number, biased towards valid ones. */
 const number = fc.oneof(
   { weight: 6, arbitrary: fc.constantFrom(1, 1, 2, 3) },
   fc.constantFrom(0, -0, -1, 0.5, 1e300, Number.NaN, Number.POSITIVE_INFINITY, -(2 ** 31), 2 ** 31),
@@ -110,10 +110,10 @@ const others: readonly fc.Arbitrary<Request>[] = [
 ];
 
 /**
- * Requests of the right types and with any values: odd numbers, ids that collide, and what does not
- * exist. No call throws for them.
+ * Well-typed requests with arbitrary values: invalid numbers, duplicate ids and unknown references.
+ * `advance` never throws for them.
  *
- * @param configs  what they may reload
+ * @param configs  the configurations that they may reload
  */
 export function hostileRequests(
   ...configs: readonly [SchedulerConfig, ...(readonly SchedulerConfig[])]

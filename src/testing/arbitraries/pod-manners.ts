@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import type { PodManners } from "../fake-pods.js";
 
-/** Pods that end late, twice or in another order, and some of them by themselves. */
+/** Options for `FakePods`: delayed, duplicated and reordered terminations. */
 export const podManners: fc.Arbitrary<PodManners> = fc
   .record({
     seed: fc.nat(),

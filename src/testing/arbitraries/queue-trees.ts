@@ -2,7 +2,7 @@ import fc from "fast-check";
 import type { SchedulerConfig } from "../../core/model/config.js";
 import { aConfig } from "../a-config.js";
 
-/** The leaves of every tree of `queueTrees`; they differ in what the queues are allowed. */
+/** The leaf queues of every tree from `queueTrees`. */
 export const leafQueues = ["root.a", "root.b", "root.lab.a", "root.lab.b"] as const;
 
 const settings = fc
@@ -14,8 +14,8 @@ const settings = fc
   .map((words) => words.join(""));
 
 /**
- * Configurations with small trees of queues, in which everybody may submit. Each queue has room for
- * any one of `gangs`.
+ * Configurations with small queue trees, open to all users. Every gang from `gangs` fits each
+ * queue's quota.
  */
 export const queueTrees: fc.Arbitrary<SchedulerConfig> = fc
   .record({

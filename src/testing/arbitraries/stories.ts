@@ -6,7 +6,7 @@ import { aNode } from "../builders.js";
 import { queueTrees } from "./queue-trees.js";
 import { applications, gangs, type Submission } from "./submissions.js";
 
-/** What a scheduler starts from, and what it is told when. */
+/** A generated scenario: a configuration and timed requests. */
 export interface Story {
   readonly config: SchedulerConfig;
   readonly calls: readonly { readonly at: Millis; readonly requests: readonly Request[] }[];
@@ -17,17 +17,17 @@ export const clusters: fc.Arbitrary<readonly NodeRequest[]> = fc
   .array(fc.integer({ min: 1, max: 8 }), { minLength: 1, maxLength: 4 })
   .map((sizes) => sizes.map((slots, i) => aNode(`n${i + 1}`, `slots=${slots}`)));
 
-/** Somebody who submits, some time after the one before, and perhaps withdraws it later. */
+/** A submission, its delay after the previous one, and its optional removal. */
 const visit = fc.record({
   submission: fc.oneof(applications, gangs),
   afterMs: fc.constantFrom(0, 1, 1000, 20_000),
-  /** How many others come before it is withdrawn; null: it stays. */
+  /** The number of later submissions before it is removed; null: never. */
   leavesAfter: fc.option(fc.integer({ min: 1, max: 4 })),
 });
 
 /**
- * Clusters to which applications come, and some of which are withdrawn. Nothing in it is refused or
- * changes nothing, as long as no application ends by itself.
+ * Scenarios in which applications are submitted and some are removed. No request is rejected or
+ * ignored unless an application completes by itself.
  */
 export const stories: fc.Arbitrary<Story> = fc
   .record({

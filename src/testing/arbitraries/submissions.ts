@@ -3,7 +3,7 @@ import type { AddApplication, AllocationAsk } from "../../core/contract/input.js
 import { aGang, anApplication, anAsk, aPlaceholder } from "../builders.js";
 import { leafQueues } from "./queue-trees.js";
 
-/** An application with all that it asks for. */
+/** An application and its asks. */
 export type Submission = readonly [AddApplication, ...(readonly AllocationAsk[])];
 
 const id = fc.integer({ min: 1, max: 50 }).map((number) => `app-${number}`);
@@ -12,7 +12,7 @@ const ugi = fc.constantFrom("ann", "bob").map((user) => ({ user }));
 const slots = fc.integer({ min: 1, max: 2 }).map((count) => `slots=${count}`);
 const count = fc.integer({ min: 1, max: 3 });
 
-/** Applications that are no gangs, with one to three members. */
+/** Ordinary applications with one to three asks. */
 export const applications: fc.Arbitrary<Submission> = fc
   .record({ id, queueName, ugi, sizes: fc.array(slots, { minLength: 1, maxLength: 3 }) })
   .map(({ id, sizes, ...more }) => [
@@ -20,10 +20,7 @@ export const applications: fc.Arbitrary<Submission> = fc
     ...sizes.map((size, i) => anAsk(id, `m-${i + 1}`, size)),
   ]);
 
-/**
- * Gangs of one or two task groups, of 12 slots at most. Their members are asked for together with
- * their placeholders.
- */
+/** Gangs of one or two task groups and at most 12 slots, with both placeholder and real asks. */
 export const gangs: fc.Arbitrary<Submission> = fc
   .record({
     id,

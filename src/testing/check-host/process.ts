@@ -2,29 +2,29 @@ import type { Clock } from "../../host/clock.js";
 import type { Call, Store } from "../../host/store.js";
 import type { Pods } from "../fake-pods.js";
 
-/** All that a host has to do with while it is being checked. */
+/** The environment that `checkHost` gives a shim. */
 export interface HostWorld {
   readonly clock: Required<Clock>;
-  /** Outlives the process of the host, and nothing else of it does. */
+  /** The only state that survives a crash. */
   readonly store: Store;
   readonly pods: Pods;
 }
 
 /**
- * One process in which a host runs. It may die after any of its deeds; nothing that it does
- * afterwards reaches the world, and it hears of nothing.
+ * A simulated process that may crash after any operation. Later operations have no effect, and it
+ * receives no more notifications.
  */
 export class HostProcess {
-  /** What the host is given. */
+  /** The shim's environment. */
   readonly world: HostWorld;
   private left = Number.POSITIVE_INFINITY;
 
-  /** @param onKept  called with what the scheduler was told, before anybody hears the answer */
-  constructor({ clock, store, pods }: HostWorld, onKept: (call: Call) => void) {
-    const act = (deed: () => void): void => {
+  /** @param onPersisted called with each persisted call, before its response is delivered */
+  constructor({ clock, store, pods }: HostWorld, onPersisted: (call: Call) => void) {
+    const act = (operation: () => void): void => {
       if (!this.isAlive) return;
       this.left -= 1;
-      deed();
+      operation();
     };
     const hear = (news: () => void): void => {
       if (this.isAlive) news();
@@ -36,7 +36,7 @@ export class HostProcess {
         append: (call, notes) =>
           act(() => {
             store.append(call, notes);
-            onKept(call);
+            onPersisted(call);
           }),
         markTold: () => act(() => store.markTold()),
         saveSnapshot: (pieces) => act(() => store.saveSnapshot(pieces)),
@@ -55,8 +55,8 @@ export class HostProcess {
     return this.left > 0;
   }
 
-  /** @param deeds  how many it still does; 0: none */
-  dieAfter(deeds: number): void {
-    this.left = Math.min(this.left, deeds);
+  /** @param operations the number of operations that still succeed */
+  crashAfter(operations: number): void {
+    this.left = Math.min(this.left, operations);
   }
 }

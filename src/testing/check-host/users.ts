@@ -4,12 +4,12 @@ import { aGang, aNode, anApplication, anAsk, aPlaceholder } from "../builders.js
 
 const members = 3;
 
-/** Those who submit and withdraw what a host schedules, and who own its nodes. */
+/** Generates submissions, removals and node changes. */
 export class Users {
   nodeIDs: readonly string[] = ["n1", "n2", "n3"];
   private submitted = 0;
   private living: string[] = [];
-  /** Gangs of which only the placeholders have been asked for. */
+  /** Gangs that have requested only their placeholders so far. */
   private gathering: string[] = [];
 
   constructor(private readonly random: Random) {}
@@ -18,7 +18,7 @@ export class Users {
     return this.nodeIDs.map((id) => aNode(id, "slots=4"));
   }
 
-  /** A node is gone, and another one comes. */
+  /** Removes a node and registers a replacement. */
   replaceNode(): { readonly lost: string; readonly requests: readonly Request[] } {
     const [lost = "", ...others] = this.nodeIDs;
     const fresh = `n${Number(lost.slice(1)) + this.nodeIDs.length}`;
@@ -27,7 +27,7 @@ export class Users {
     return { lost, requests: [gone, aNode(fresh, "slots=4")] };
   }
 
-  /** What one of them wants next. */
+  /** The next random requests. */
   next(): readonly Request[] {
     switch (this.random.within({ min: 0, max: 4 })) {
       case 0:
@@ -41,7 +41,7 @@ export class Users {
     }
   }
 
-  /** All of them go. */
+  /** Removes all applications. */
   leave(): readonly Request[] {
     return this.living
       .splice(0)
@@ -58,7 +58,7 @@ export class Users {
     return [anApplication(id), anAsk(id, "a", "slots=1"), anAsk(id, "b", "slots=1")];
   }
 
-  /** Its placeholders go by themselves where its members come too late. */
+  /** The placeholders time out if the members arrive too late. */
   private submitGang(): readonly Request[] {
     const id = this.newId("gang");
     this.gathering.push(id);

@@ -3,7 +3,7 @@ import type { Scheduler } from "../../host/scheduler.js";
 import { Histogram } from "./histogram.js";
 import { Tally } from "./tally.js";
 
-/** What is counted from what a scheduler tells. */
+/** Counters derived from a scheduler's effects and events. */
 export class Counts {
   /** By `state`. */
   readonly attempts = tallyBy("state", "allocated", "released", "error");
@@ -17,7 +17,7 @@ export class Counts {
   readonly nodes = tallyBy("state", "failed", "decommissioned");
   /** In seconds. */
   readonly cycles = new Histogram([1e-4, 1e-3, 1e-2, 1e-1, 1, 10, 100, 1000]);
-  /** What became of the application that is about to leave its queue. */
+  /** The outcome of the application that is about to leave its queue. */
   private outcome: "completed" | "failed" | undefined;
 
   constructor(scheduler: Pick<Scheduler, "on">) {
@@ -62,7 +62,7 @@ export class Counts {
     }
   }
 
-  /** An application that is taken away while it runs has neither completed nor failed. */
+  /** An application removed while running counts as neither completed nor failed. */
   private countEnd(queue: string): void {
     const { outcome: state } = this;
     this.outcome = undefined;

@@ -1,6 +1,6 @@
 import type { Sample } from "./metric.js";
 
-/** Counts how many values were at or below each of some bounds. */
+/** A Prometheus histogram. */
 export class Histogram {
   private readonly counts: number[];
   private sum = 0;
@@ -11,7 +11,7 @@ export class Histogram {
     this.counts = bounds.map(() => 0);
   }
 
-  /** Takes one value. */
+  /** Records a value. */
   observe(value: number): void {
     const bucket = this.bounds.findIndex((bound) => value <= bound);
     if (bucket >= 0) this.counts[bucket] = (this.counts[bucket] ?? 0) + 1;
@@ -19,7 +19,7 @@ export class Histogram {
     this.count += 1;
   }
 
-  /** Its buckets, each with all below it, and the sum and number of all values. */
+  /** The cumulative buckets, the sum and the count. */
   read(): readonly Sample[] {
     let below = 0;
     const buckets = this.bounds.map((bound, bucket): Sample => {

@@ -1,4 +1,4 @@
-/** One value of a metric, and what tells it from the others. */
+/** One value of a metric, with its labels. */
 export interface Sample {
   readonly labels: Readonly<Record<string, string>>;
   readonly value: number;
@@ -6,7 +6,7 @@ export interface Sample {
   readonly part?: "_bucket" | "_sum" | "_count";
 }
 
-/** Something that can be read again and again. Names and labels are those of Prometheus. */
+/** A Prometheus metric that is read on demand. */
 export interface Metric {
   readonly name: string;
   readonly help: string;
@@ -15,10 +15,10 @@ export interface Metric {
   readonly read: () => readonly Sample[];
 }
 
-/** What `renderMetrics` writes, as HTTP calls it. */
+/** The HTTP content type of `renderMetrics` output. */
 export const metricsContentType = "text/plain; version=0.0.4; charset=utf-8";
 
-/** All values of the metrics as they are now, in the text format of Prometheus. */
+/** Renders the current values in the Prometheus text format. */
 export function renderMetrics(metrics: readonly Metric[]): string {
   return metrics.flatMap(linesOf).join("\n").concat("\n");
 }

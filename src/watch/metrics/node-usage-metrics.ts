@@ -5,13 +5,13 @@ import { usageOf } from "../records/node-usage.js";
 import type { Metric } from "./metric.js";
 import { Tally } from "./tally.js";
 
-/** One metric for each type of resource that nodes offer; it says how many use how much of it. */
+/** One node utilization metric per resource type. */
 export function nodeUsageMetrics(look: () => SchedulerState): readonly Metric[] {
   const types = new Set(look().partitions.flatMap(({ total }) => typesOf(total)));
   const byName = new Map<string, ResourceType>();
   for (const type of [...types].sort()) {
     const name = `yunikorn_scheduler_${type.replace(/[^a-zA-Z0-9_]/g, "_")}_node_usage_total`;
-    // Of types that a name cannot tell apart the first has it.
+    // If two resource types map to the same metric name, the first wins.
     if (!byName.has(name)) byName.set(name, type);
   }
   return [...byName].map(([name, type]) => ({

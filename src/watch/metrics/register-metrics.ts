@@ -1,15 +1,15 @@
 import type { Metric } from "./metric.js";
 
-/** What is needed of the package `prom-client`, which is the caller's own. */
+/** The part of the caller's `prom-client` module that is used. */
 export interface PromClient {
   readonly Counter: MetricClass;
   readonly Gauge: MetricClass;
   readonly Histogram: MetricClass;
-  /** Its registry for everything that is registered nowhere else. */
+  /** The default registry. */
   readonly register: MetricRegistry;
 }
 
-/** What is needed of a registry of that package. */
+/** The part of a `prom-client` registry that is used. */
 export interface MetricRegistry {
   getSingleMetric(name: string): unknown;
   registerMetric(metric: object): void;
@@ -23,8 +23,8 @@ type MetricClass = new (settings: {
 }) => { get(): Promise<object> };
 
 /**
- * Adds metrics to a registry of `prom-client`, which reads them whenever it is read itself. Those
- * whose name it knows stay as they are: call it again when others may have come.
+ * Adds metrics to a `prom-client` registry, which reads them on each scrape. Skips names that are
+ * already registered, so it can be called again for new metrics.
  */
 export async function registerMetrics(
   metrics: readonly Metric[],
@@ -37,7 +37,7 @@ export async function registerMetrics(
     const labelNames = labels.filter((label) => type !== "histogram" || label !== "le");
     const metric = new classes[type]({ name, help, labelNames, registers: [] });
     const described = await metric.get();
-    // Its own way to keep values takes some names that outsiders choose for one and the same.
+    // Bypass prom-client's value store, in which some user-chosen label values collide.
     async function get(this: { readonly name: string }) {
       const values = read().map(({ part = "", ...value }) => {
         return { ...value, metricName: `${this.name}${part}` };

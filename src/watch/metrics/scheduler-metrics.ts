@@ -14,11 +14,11 @@ type Row = Omit<Metric, "read"> & {
   readonly read: (state: SchedulerState, counts: Counts) => readonly Sample[];
 };
 
-/** Every metric whose name is always the same. Source: C-270. */
+/** The metrics with fixed names. Source: C-270. */
 const rows: readonly Row[] = [
   {
     name: "yunikorn_scheduler_container_allocation_attempt_total",
-    help: "Allocations that came and went, and asks and allocations that were refused",
+    help: "Allocations created and released, and rejected asks and allocations",
     type: "counter",
     labels: ["state"],
     read: (_, { attempts }) => attempts.read(),
@@ -32,49 +32,49 @@ const rows: readonly Row[] = [
   },
   {
     name: "yunikorn_scheduler_application_total",
-    help: "Applications in a state now; of completed and failed, all that ever were",
+    help: "Current applications by state; completed and failed are cumulative",
     type: "gauge",
     labels: ["state"],
     read: (state, { ended }) => [...applicationsByState(state), ...ended.read()],
   },
   {
     name: "yunikorn_scheduler_node",
-    help: "Nodes in a state now; all that ever failed to register or were decommissioned",
+    help: "Current nodes by state; failed and decommissioned are cumulative",
     type: "gauge",
     labels: ["state"],
     read: (state, { nodes }) => [...nodesByState(state), ...nodes.read()],
   },
   {
     name: "yunikorn_queue_app",
-    help: "Applications of a leaf queue in a state now",
+    help: "Current applications of a leaf queue by state",
     type: "gauge",
     labels: ["queue", "state"],
     read: applicationsByQueue,
   },
   {
     name: "yunikorn_queue_app_total",
-    help: "Applications of a leaf queue that ended",
+    help: "Finished applications of a leaf queue",
     type: "counter",
     labels: ["queue", "state"],
     read: (_, { endedInQueue }) => endedInQueue.read(),
   },
   {
     name: "yunikorn_queue_resource",
-    help: "What a queue is promised, may have, has, wants and is about to lose, in base units",
+    help: "Guaranteed, maximum, allocated, pending and preempting resources, in base units",
     type: "gauge",
     labels: ["queue", "state", "resource"],
     read: queueResources,
   },
   {
     name: "yunikorn_scheduler_scheduling_cycle_milliseconds",
-    help: "What a call of the scheduler took, in seconds",
+    help: "Duration of a scheduler call, in seconds",
     type: "histogram",
     labels: ["le"],
     read: (_, { cycles }) => cycles.read(),
   },
 ];
 
-/** The metrics of a scheduler. It counts from the moment in which it is made. */
+/** The Prometheus metrics of a scheduler. Counters start at construction. */
 export class SchedulerMetrics {
   private readonly counts: Counts;
 
@@ -82,19 +82,19 @@ export class SchedulerMetrics {
     this.counts = new Counts(scheduler);
   }
 
-  /** A call of the scheduler took so long, by the caller's clock. */
+  /** Records the duration of a scheduler call, measured by the caller. */
   took(seconds: number): void {
     this.counts.cycles.observe(seconds);
   }
 
-  /** Every metric, to be read now or later. One more comes with each new resource of nodes. */
+  /** All metrics. Each new node resource type adds one. */
   list(): readonly Metric[] {
     const { counts, scheduler } = this;
     const always = rows.map((row) => ({ ...row, read: () => row.read(scheduler.state, counts) }));
     return [...always, ...nodeUsageMetrics(() => scheduler.state)];
   }
 
-  /** All of them as they are now, in the text format of Prometheus. */
+  /** Renders the current values in the Prometheus text format. */
   render(): string {
     return renderMetrics(this.list());
   }

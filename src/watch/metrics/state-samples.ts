@@ -11,14 +11,14 @@ import { ownMax } from "../records/queue.js";
 import type { Sample } from "./metric.js";
 import { Tally } from "./tally.js";
 
-/** What metrics call a state; some of the classic profile go by the word that modern has. */
+/** The label of a state. Classic states map to their modern equivalents. */
 export function stateLabel(state: ApplicationState): string {
   if (isRunningState(state)) return "running";
   if (isIdleState(state)) return "completing";
   return state === "Killed" ? "failed" : state.toLowerCase();
 }
 
-/** How many applications are in each of the states that are counted for the whole cluster. */
+/** Cluster-wide application counts by state. */
 export function applicationsByState({ partitions }: SchedulerState): readonly Sample[] {
   const tally = new Tally();
   for (const state of ["running", "resuming", "failing", "completing"]) tally.add({ state }, 0);
@@ -31,7 +31,7 @@ export function applicationsByState({ partitions }: SchedulerState): readonly Sa
   return tally.read();
 }
 
-/** How many nodes take something new, and how many do not. Source: C-271. */
+/** The numbers of active and draining nodes. Source: C-271. */
 export function nodesByState({ partitions }: SchedulerState): readonly Sample[] {
   const tally = new Tally().add({ state: "active" }, 0).add({ state: "draining" }, 0);
   for (const { nodes } of partitions) {
@@ -42,7 +42,7 @@ export function nodesByState({ partitions }: SchedulerState): readonly Sample[] 
   return tally.read();
 }
 
-/** How many applications of each leaf are in each state; where there are none, nothing is said. */
+/** Application counts by leaf queue and state. Zero counts are omitted. */
 export function applicationsByQueue({ partitions }: SchedulerState): readonly Sample[] {
   const tally = new Tally();
   for (const { applications } of partitions) {
@@ -53,7 +53,7 @@ export function applicationsByQueue({ partitions }: SchedulerState): readonly Sa
   return tally.read();
 }
 
-/** What queues are promised, may have, have, want and lose, and how many applications may run. */
+/** The quotas, usage and application limit of each queue. */
 export function queueResources({ partitions }: SchedulerState): readonly Sample[] {
   const tally = new Tally();
   for (const partition of partitions) {

@@ -1,6 +1,6 @@
 import type { Sample } from "./metric.js";
 
-/** Adds up what has the same labels. */
+/** A counter per label set. */
 export class Tally {
   private readonly sums = new Map<string, { labels: Sample["labels"]; value: number }>();
 
@@ -13,7 +13,7 @@ export class Tally {
     return this;
   }
 
-  /** The sums as they are now, in the order in which their labels first came. */
+  /** The current sums, in order of first use. */
   read(): readonly Sample[] {
     return [...this.sums.values()].map(({ labels, value }) => ({ labels, value }));
   }

@@ -10,11 +10,11 @@ import type { SchedulerState } from "../../core/model/state.js";
 import type { ApplicationHistory, LoggedState } from "../application-history.js";
 import type { ResourceHistory } from "../resource-time.js";
 import { type Attempt, tryAsks } from "./attempt.js";
-import { brief, nanosOf } from "./brief.js";
 import { type AllocationRecord, type AskRecord, allocationRecord, askRecord } from "./member.js";
+import { nanosOf, omitEmpty } from "./omit-empty.js";
 import { reservationsOf } from "./reservations.js";
 
-/** An application, also one that has ended: then of its members nothing is left. */
+/** An application. A finished one has no asks or allocations. */
 export interface ApplicationRecord {
   readonly applicationID: string;
   readonly partition: string;
@@ -28,7 +28,7 @@ export interface ApplicationRecord {
   /** Held by its real members, without placeholders. */
   readonly usedResource?: Resources;
   readonly pendingResource?: Resources;
-  /** In the order in which they came. */
+  /** In order of arrival. */
   readonly requests?: readonly AskRecord[];
   /** With placeholders, in the order in which they were placed. */
   readonly allocations?: readonly AllocationRecord[];
@@ -36,19 +36,19 @@ export interface ApplicationRecord {
   readonly hasReserved?: boolean;
   /** `<node>|<ask>` */
   readonly reservations?: readonly string[];
-  /** Of its pending asks. */
+  /** The highest priority among its pending asks. */
   readonly maxRequestPriority?: number;
-  /** Until when it pauses. */
+  /** The end of its backoff. */
   readonly backoffDeadline?: number;
   /** Its latest states, the oldest first. This and what follows needs an `ApplicationHistory`. */
   readonly stateLog?: readonly LoggedState[];
   /** When it was Running for the first time, in **milliseconds**. */
   readonly startTime?: number;
-  /** What its allocations had until they went. */
+  /** The resource time of its released allocations. */
   readonly resourceHistory?: ResourceHistory;
 }
 
-/** What became of the placeholders of a task group. */
+/** The placeholder counters of a task group. */
 export interface TaskGroupRecord {
   readonly taskGroupName: string;
   readonly count?: number;
@@ -57,7 +57,7 @@ export interface TaskGroupRecord {
   readonly timedout?: number;
 }
 
-/** Which applications are meant; what is absent does not matter. */
+/** Selects applications. An absent field matches all. */
 export interface ApplicationFilter {
   /** Absent or empty: `default`. */
   readonly partitionName?: string;
@@ -66,7 +66,7 @@ export interface ApplicationFilter {
   readonly applicationID?: string;
 }
 
-/** What helps to describe an application and is not in a state. */
+/** Context for application records that is not part of the state. */
 export interface Beside {
   /** The same callbacks as for `advance`. */
   readonly callbacks?: HostCallbacks;
@@ -74,8 +74,8 @@ export interface Beside {
 }
 
 /**
- * The applications that have not ended, by id. Each pending ask is tried for it, so this takes as
- * long as `obstacles`. Nobody where there is no such partition.
+ * Lists active applications by id; empty for an unknown partition. Evaluates every pending ask, so
+ * it costs as much as `obstacles`.
  */
 export function listApplications(
   state: SchedulerState,
@@ -92,11 +92,11 @@ export function listApplications(
   const attemptOf = tryAsks(state, partition.name, callbacks);
   return meant.sort(ascending(({ id }) => id)).map((app) => ({
     ...applicationRecord(partition.name, app, attemptOf),
-    ...brief({ ...history?.find(partition.name, app.id) }),
+    ...omitEmpty({ ...history?.find(partition.name, app.id) }),
   }));
 }
 
-/** The applications that have ended or were rejected, by id and time, while they are remembered. */
+/** Lists the retained finished and rejected applications, by id and time. */
 export function listEndedApplications(
   state: SchedulerState,
   partitionName?: string,
@@ -107,7 +107,7 @@ export function listEndedApplications(
   const { name, finished, rejected } = partition;
   return [...finished.rows(), ...rejected.rows()].sort(byIdAndTime).map((record) => ({
     ...endedRecord(name, record),
-    ...brief({ ...history?.find(name, record.id, record.finishedAt) }),
+    ...omitEmpty({ ...history?.find(name, record.id, record.finishedAt) }),
   }));
 }
 
@@ -134,7 +134,7 @@ function applicationRecord(
     partition,
     queueName: submission.queue,
     applicationState: state,
-    ...brief({
+    ...omitEmpty({
       user: submission.user,
       groups: submission.groups,
       submissionTime: nanosOf(app.submittedAt),
@@ -153,7 +153,10 @@ function applicationRecord(
 
 function taskGroupRecord(group: TaskGroup): TaskGroupRecord {
   const { name, count, minResource, replaced, timedOut } = group;
-  return { taskGroupName: name, ...brief({ count, minResource, replaced, timedout: timedOut }) };
+  return {
+    taskGroupName: name,
+    ...omitEmpty({ count, minResource, replaced, timedout: timedOut }),
+  };
 }
 
 function endedRecord(partition: string, ended: FinishedApplication): ApplicationRecord {
@@ -163,7 +166,7 @@ function endedRecord(partition: string, ended: FinishedApplication): Application
     partition,
     queueName: queue,
     applicationState: state,
-    ...brief({
+    ...omitEmpty({
       user,
       submissionTime: nanosOf(submittedAt),
       finishedTime: nanosOf(finishedAt),

@@ -4,9 +4,9 @@ import type { MemberName } from "../../core/model/application/claim.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { obstacles, type WaitingAsk } from "../../query/obstacles.js";
-import { nanosOf } from "./brief.js";
+import { nanosOf } from "./omit-empty.js";
 
-/** Why an ask was not placed, in one of few words or in those of the host. Source: C-94. */
+/** Why an ask was not placed: a YuniKorn message or the host's reason. Source: C-94. */
 export interface LoggedObstacle {
   readonly message: string;
   readonly lastOccurrence: number;
@@ -14,7 +14,7 @@ export interface LoggedObstacle {
   readonly count: number;
 }
 
-/** What came of trying an ask. Source: C-241. */
+/** The result of a scheduling attempt. Source: C-241. */
 export interface Attempt {
   readonly schedulingAttempted: boolean;
   readonly allocationLog: readonly LoggedObstacle[];
@@ -23,7 +23,7 @@ export interface Attempt {
 const notTried: Attempt = { schedulingAttempted: false, allocationLog: [] };
 
 /**
- * Tries every pending ask of a partition on the state as it is, and answers what came of one.
+ * Evaluates every pending ask of a partition and returns a lookup of the results.
  *
  * @param host  the same callbacks as for `advance`
  */
@@ -72,7 +72,7 @@ function messagesOf(obstacle: Obstacle): readonly string[] {
   }
 }
 
-/** True where the queue was asked for room, or the nodes were. Source: C-241. */
+/** Whether the attempt reached the queue headroom check or node selection. Source: C-241. */
 function isTried(obstacle: Obstacle): boolean {
   switch (obstacle.kind) {
     case "account-full":

@@ -2,7 +2,7 @@ import { ascending } from "../../core/base/order.js";
 import type { ApplicationState } from "../../core/model/profile/life-cycle.js";
 import { groupBy } from "./group-by.js";
 
-/** How many applications there are in each state that one has, by name. */
+/** Counts applications by state, omitting zero counts. */
 export function countStates(
   applications: Iterable<{ readonly state: ApplicationState }>,
 ): Readonly<Record<string, number>> {

@@ -7,12 +7,12 @@ import {
   listApplications,
   listEndedApplications,
 } from "./application.js";
-import { nanosOf } from "./brief.js";
 import { listNodes, type NodeRecord } from "./node.js";
+import { nanosOf } from "./omit-empty.js";
 import { listPartitions, type PartitionRecord } from "./partition.js";
 import { type QueueRecord, queueTree } from "./queue.js";
 
-/** Everything at once, for people. To go on from a state later, write a `snapshot` of it. */
+/** All records of a state, for inspection. Use `snapshot` to persist a state. */
 export interface StateDump {
   readonly timestamp: number;
   readonly partitions: readonly PartitionRecord[];
@@ -29,21 +29,21 @@ export interface NodesOfPartition {
   readonly nodes: readonly NodeRecord[];
 }
 
-/** How one partition finds the queue of an application: the first rule with an answer. */
+/** The placement rules of one partition, in order. */
 export interface RulesOfPartition {
   readonly partition: string;
   readonly rules: readonly PlacementRule[];
 }
 
 /** All records of a state. */
-export function dumpState(state: SchedulerState, beside: Beside = {}): StateDump {
+export function dumpState(state: SchedulerState, context: Beside = {}): StateDump {
   const names = state.partitions.map(({ name }) => name);
   return {
     timestamp: nanosOf(state.now),
     partitions: listPartitions(state),
     applications: names.flatMap((partitionName) => [
-      ...listApplications(state, { partitionName }, beside),
-      ...listEndedApplications(state, partitionName, beside.history),
+      ...listApplications(state, { partitionName }, context),
+      ...listEndedApplications(state, partitionName, context.history),
     ]),
     nodes: names.map((partition) => ({ partition, nodes: listNodes(state, partition) })),
     queues: names.flatMap((name) => queueTree(state, name) ?? []),

@@ -1,4 +1,4 @@
-/** What is listed, by a key of each; within a group the order stays. */
+/** Groups items by key, preserving their order. */
 export function groupBy<Item, Key>(
   items: Iterable<Item>,
   keyOf: (item: Item) => Key,

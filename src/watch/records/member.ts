@@ -2,17 +2,17 @@ import type { Allocation } from "../../core/model/application/allocation.js";
 import type { Ask, MemberShape } from "../../core/model/application/ask.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { Attempt, LoggedObstacle } from "./attempt.js";
-import { brief, nanosOf } from "./brief.js";
+import { nanosOf, omitEmpty } from "./omit-empty.js";
 
-/** What asks and allocations say of themselves. */
+/** The fields common to asks and allocations. */
 export interface MemberRecord {
   readonly allocationKey: string;
   readonly applicationId: string;
   readonly allocationTags?: Readonly<Record<string, string>>;
-  /** When it was created; of a member that took over a placeholder, when that was. */
+  /** The creation time; for a member that replaced a placeholder, the placeholder's. */
   readonly requestTime?: number;
   readonly resource?: Resources;
-  /** A whole number, as text. */
+  /** An integer as a string. */
   readonly priority: string;
   readonly requiredNodeId?: string;
   readonly placeholder?: boolean;
@@ -22,11 +22,11 @@ export interface MemberRecord {
 
 /** An ask that is not placed. */
 export interface AskRecord extends MemberRecord {
-  /** What is in its way now. */
+  /** Its current pending reasons. */
   readonly allocationLog?: readonly LoggedObstacle[];
-  /** Its application, its user and the queue's order have let it through. Source: C-241. */
+  /** Whether it passed the application, user and queue order checks. Source: C-241. */
   readonly schedulingAttempted?: boolean;
-  /** Others were told to go for it. */
+  /** Whether victims were preempted for it. */
   readonly triggeredPreemption?: boolean;
 }
 
@@ -37,11 +37,11 @@ export interface AllocationRecord extends MemberRecord {
   /** From `requestTime` to `allocationTime`. */
   readonly allocationDelay?: number;
   readonly placeholderUsed?: boolean;
-  /** It was told to go for others. */
+  /** Whether it is being preempted. */
   readonly preempted?: boolean;
 }
 
-/** What another scheduler has placed. */
+/** An allocation placed by another scheduler. */
 export interface ForeignRecord {
   readonly allocationKey: string;
   readonly nodeId: string;
@@ -53,7 +53,7 @@ export function askRecord(ask: Ask, attempt: Attempt): AskRecord {
   const triggeredPreemption = ask.preemptedAt !== null;
   return {
     ...memberRecord(ask.shape, ask.resources, ask.shape.createdAt),
-    ...brief({ ...attempt, triggeredPreemption }),
+    ...omitEmpty({ ...attempt, triggeredPreemption }),
   };
 }
 
@@ -64,7 +64,7 @@ export function allocationRecord(allocation: Allocation): AllocationRecord {
   return {
     ...memberRecord(shape, resources, requestedAt),
     nodeId: nodeID,
-    ...brief({
+    ...omitEmpty({
       allocationTime: nanosOf(placedAt),
       allocationDelay: nanosOf(placedAt - requestedAt),
       placeholderUsed: placeholderCreatedAt !== null,
@@ -78,7 +78,7 @@ function memberRecord(shape: MemberShape, resource: Resources, requestedAt: numb
     allocationKey: shape.key,
     applicationId: shape.applicationID,
     priority: String(shape.priority),
-    ...brief({
+    ...omitEmpty({
       allocationTags: shape.tags,
       requestTime: nanosOf(requestedAt),
       resource,

@@ -2,16 +2,16 @@ import type { Node, NodeID } from "../../core/model/node/node.js";
 import { findPartition } from "../../core/model/partition/partition.js";
 import { amountOf, type ResourceType, typesOf } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
-import { brief } from "./brief.js";
+import { omitEmpty } from "./omit-empty.js";
 
-/** How the nodes are used, in one type of resource. */
+/** Node utilization for one resource type. */
 export interface NodeUsageRecord {
   readonly type: ResourceType;
-  /** Ten: who uses up to 10 % of its capacity, who uses more and up to 20 %, and so on. */
+  /** Ten buckets: up to 10 %, up to 20 %, and so on. */
   readonly utilization: readonly NodeUsageBucket[];
 }
 
-/** The nodes that use about as much. */
+/** The nodes in one utilization range. */
 export interface NodeUsageBucket {
   /** `0-10%`, `10-20%` ... */
   readonly bucketName: string;
@@ -20,7 +20,7 @@ export interface NodeUsageBucket {
   readonly nodeNames?: readonly NodeID[];
 }
 
-/** How the nodes of a partition are used, by type of resource, ascending. */
+/** Lists node utilization by resource type, sorted by name. */
 export function listNodeUsage(
   state: SchedulerState,
   partitionName?: string,
@@ -32,14 +32,14 @@ export function listNodeUsage(
     utilization: usageOf(partition.nodes.rows(), type).map((nodes, tenth) => {
       const nodeNames = [...nodes].sort();
       const bucketName = `${10 * tenth}-${10 * tenth + 10}%`;
-      return { bucketName, ...brief({ numOfNodes: nodes.length, nodeNames }) };
+      return { bucketName, ...omitEmpty({ numOfNodes: nodes.length, nodeNames }) };
     }),
   }));
 }
 
 /**
- * The nodes in ten lists, by how much of their capacity is allocated. Those that offer nothing of
- * the type are in none, and what others hold counts nowhere.
+ * Sorts nodes into ten utilization buckets. Skips nodes without the resource and ignores foreign
+ * allocations.
  */
 export function usageOf(nodes: Iterable<Node>, type: ResourceType): readonly NodeID[][] {
   const tenths = Array.from({ length: 10 }, (): NodeID[] => []);
@@ -50,7 +50,7 @@ export function usageOf(nodes: Iterable<Node>, type: ResourceType): readonly Nod
   return tenths;
 }
 
-/** Who uses more than there is uses all of it. */
+/** An overcommitted node counts as fully used. */
 function tenthOf(allocated: number, capacity: number): number {
   return Math.min(Math.max(Math.ceil((10 * allocated) / capacity) - 1, 0), 9);
 }

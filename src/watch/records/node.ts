@@ -5,12 +5,12 @@ import { findPartition } from "../../core/model/partition/partition.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { usedPercent } from "../../query/sparse/percent.js";
-import { brief } from "./brief.js";
 import { groupBy } from "./group-by.js";
 import { type AllocationRecord, allocationRecord, type ForeignRecord } from "./member.js";
+import { omitEmpty } from "./omit-empty.js";
 import { listReservations, type Reservation } from "./reservations.js";
 
-/** A node with what stands on it. */
+/** A node and its allocations. */
 export interface NodeRecord {
   readonly nodeID: string;
   readonly hostName?: string;
@@ -20,17 +20,17 @@ export interface NodeRecord {
   readonly allocated?: Resources;
   /** Held by other schedulers. */
   readonly occupied?: Resources;
-  /** What is left; negative where there is more than it can hold. */
+  /** Free capacity; negative if the node is overcommitted. */
   readonly available?: Resources;
-  /** How many percent of its capacity are allocated, by type. */
+  /** The allocated percentage of its capacity, by resource type. */
   readonly utilized?: Resources;
   /** In the order in which they were placed. */
   readonly allocations?: readonly AllocationRecord[];
   readonly foreignAllocations?: readonly ForeignRecord[];
   readonly schedulable: boolean;
-  /** It takes nobody but those for whom it is kept. */
+  /** Whether the node has a reservation. */
   readonly isReserved: boolean;
-  /** `<application>|<ask>`; of a gang for which it is kept as a whole, the application alone. */
+  /** `<application>|<ask>`, or only the application for a gang reservation. */
   readonly reservations?: readonly string[];
 }
 
@@ -57,7 +57,7 @@ function nodeRecord(
     nodeID: id,
     schedulable,
     isReserved: reservations.length > 0,
-    ...brief({
+    ...omitEmpty({
       hostName: attributes["si/hostname"] ?? attributes["si.io/hostname"],
       rackName: attributes["si/rackname"] ?? attributes["si.io/rackname"],
       attributes,
@@ -80,5 +80,9 @@ function keyOf({ applicationID, ask }: Reservation): string {
 function foreignOn({ id, foreign }: Node): readonly ForeignRecord[] {
   return [...foreign.entries()]
     .sort(ascending(([key]) => key))
-    .map(([allocationKey, resource]) => ({ allocationKey, nodeId: id, ...brief({ resource }) }));
+    .map(([allocationKey, resource]) => ({
+      allocationKey,
+      nodeId: id,
+      ...omitEmpty({ resource }),
+    }));
 }

@@ -4,10 +4,10 @@ import { rootPath } from "../../core/model/queue/tree.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { usedPercent } from "../../query/sparse/percent.js";
-import { brief } from "./brief.js";
 import { countStates } from "./count-states.js";
+import { omitEmpty } from "./omit-empty.js";
 
-/** A partition in a few numbers. */
+/** A summary of a partition. */
 export interface PartitionRecord {
   readonly name: string;
   readonly state: QueueState;
@@ -19,13 +19,13 @@ export interface PartitionRecord {
   readonly preemptionEnabled?: boolean;
   readonly quotaPreemptionEnabled?: boolean;
   readonly totalNodes?: number;
-  /** How many are in each state, also of those that ended and are remembered, and the `total`. */
+  /** Counts by state, including retained finished applications, and the `total`. */
   readonly applications: Readonly<Record<string, number>>;
-  /** Placeholders are among them. */
+  /** Includes placeholders. */
   readonly totalContainers?: number;
 }
 
-/** What all nodes together offer, and how much of it is allocated. */
+/** The total and allocated capacity of all nodes. */
 export interface CapacityRecord {
   readonly capacity?: Resources;
   readonly usedCapacity?: Resources;
@@ -44,14 +44,14 @@ function partitionRecord(partition: Partition): PartitionRecord {
   return {
     name,
     state,
-    capacity: brief({
+    capacity: omitEmpty({
       capacity: total,
       usedCapacity,
       utilization: usedPercent(total, usedCapacity),
     }),
     nodeSortingPolicy: { type: nodeSort.policy, resourceWeights: nodeSort.weights },
     applications: countApplications(partition),
-    ...brief({
+    ...omitEmpty({
       preemptionEnabled: preemption.enabled,
       quotaPreemptionEnabled: preemption.quotaEnabled,
       totalNodes: nodes.size,

@@ -10,41 +10,41 @@ import type { SchedulerState } from "../../core/model/state.js";
 import { propertiesOf } from "../../query/config-in-force.js";
 import { headroom } from "../../query/headroom.js";
 import { usedPercent } from "../../query/sparse/percent.js";
-import { brief } from "./brief.js";
 import { groupBy } from "./group-by.js";
-import { type QueueTurn, turnsOf } from "./queue-turns.js";
+import { omitEmpty } from "./omit-empty.js";
+import { type QueueStatus, queueStatuses } from "./queue-status.js";
 
-/** A queue with all below it. */
+/** A queue and its descendants. */
 export interface QueueRecord {
-  /** Its whole path. */
+  /** The full path. */
   readonly queuename: string;
   readonly partition: string;
   readonly status: QueueState;
   readonly pendingResource?: Resources;
-  /** Its own ceiling; of root, what the nodes offer. */
+  /** Its own maximum; for root, the cluster's capacity. */
   readonly maxResource?: Resources;
   readonly guaranteedResource?: Resources;
   readonly allocatedResource?: Resources;
   readonly preemptingResource?: Resources;
-  /** What is left below all ceilings up to root. */
+  /** The smallest headroom from this queue up to root. */
   readonly headroom?: Resources;
   readonly isLeaf?: boolean;
-  /** It is in the configuration, and not made at run time. */
+  /** True for a configured queue, absent for a dynamic one. */
   readonly isManaged?: boolean;
   readonly properties?: Readonly<Record<string, string>>;
   readonly parent?: string;
-  /** For leaves made below. */
+  /** The template for dynamic leaves. */
   readonly template?: QueueTemplateRecord;
   /** By name. */
   readonly children?: readonly QueueRecord[];
   readonly childNames?: readonly string[];
-  /** How many percent of `maxResource` are allocated, by type. */
+  /** The allocated percentage of `maxResource`, by resource type. */
   readonly absUsedCapacity?: Resources;
   readonly maxRunningApps?: number;
   readonly runningApps?: number;
-  /** The highest priority below, as it counts among its siblings; absent: 0, or nobody waits. */
+  /** The priority used to order it among siblings. Absent if 0 or nothing is pending. */
   readonly currentPriority?: number;
-  /** Those that have something and are not running yet. */
+  /** Applications that have allocations but are not Running yet. */
   readonly allocatingAcceptedApps?: readonly string[];
   readonly sortingPolicy: string;
   readonly prioritySorting?: boolean;
@@ -57,7 +57,7 @@ export interface QueueRecord {
   readonly priorityOffset?: number;
 }
 
-/** What leaves start with that are made at run time. */
+/** The initial settings of dynamic leaves. */
 export interface QueueTemplateRecord {
   readonly maxApplications?: number;
   readonly properties?: Readonly<Record<string, string>>;
@@ -69,17 +69,17 @@ export interface QueueTemplateRecord {
 export function queueTree(state: SchedulerState, partitionName?: string): QueueRecord | undefined {
   const partition = findPartition(state, partitionName);
   if (partition === undefined) return undefined;
-  const turns = turnsOf(state, partition.name);
+  const turns = queueStatuses(state, partition.name);
   const below = groupBy(partition.queues.rows(), ({ settings }) => settings.parent);
   const describe = (queue: Queue): QueueRecord => {
     const children = (below.get(queue.path) ?? []).sort(ascending(({ path }) => path));
-    const turn = must(turns.get(queue.path), "each queue has its turn");
+    const turn = must(turns.get(queue.path), "each queue has a status");
     return queueRecord(partition, queue, turn, children.map(describe));
   };
   return describe(must(partition.queues.get(rootPath), "a partition has a root"));
 }
 
-/** What a queue itself may use at most; of root: what the nodes offer. */
+/** A queue's own maximum; for root, the cluster's capacity. */
 export function ownMax({ total }: Partition, { settings }: Queue): Resources | null {
   return settings.parent === null ? total : (settings.max?.max ?? null);
 }
@@ -87,7 +87,7 @@ export function ownMax({ total }: Partition, { settings }: Queue): Resources | n
 function queueRecord(
   partition: Partition,
   queue: Queue,
-  turn: QueueTurn,
+  turn: QueueStatus,
   children: readonly QueueRecord[],
 ): QueueRecord {
   const { path, settings, allocated } = queue;
@@ -97,7 +97,7 @@ function queueRecord(
     partition: partition.name,
     status: queue.state,
     sortingPolicy: settings.applicationSortPolicy,
-    ...brief({
+    ...omitEmpty({
       pendingResource: queue.pending,
       maxResource,
       guaranteedResource: settings.guaranteed?.max,
@@ -122,7 +122,7 @@ function queueRecord(
 
 function preemptionAndPriority({ settings }: Queue): Partial<QueueRecord> {
   const { preemptionPolicy, preemptionDelay, quotaPreemptionDelay } = settings;
-  return brief({
+  return omitEmpty({
     prioritySorting: settings.prioritySort,
     preemptionEnabled: preemptionPolicy !== "disabled",
     isPreemptionFence: preemptionPolicy === "fence",
@@ -135,5 +135,10 @@ function preemptionAndPriority({ settings }: Queue): Partial<QueueRecord> {
 
 function templateRecord(template: QueueTemplate): QueueTemplateRecord {
   const { maxApplications, properties, guaranteed, max } = template;
-  return brief({ maxApplications, properties, maxResource: max, guaranteedResource: guaranteed });
+  return omitEmpty({
+    maxApplications,
+    properties,
+    maxResource: max,
+    guaranteedResource: guaranteed,
+  });
 }

@@ -2,7 +2,7 @@ import type { Ask } from "../../core/model/application/ask.js";
 import type { NodeID } from "../../core/model/node/node.js";
 import type { Partition } from "../../core/model/partition/partition.js";
 
-/** A node, and for whom it is kept. */
+/** A reserved node and the holder of the reservation. */
 export interface Reservation {
   readonly node: NodeID;
   readonly applicationID: string;
@@ -10,7 +10,7 @@ export interface Reservation {
   readonly ask: string | null;
 }
 
-/** The nodes that are kept for asks of an application, in no order that means anything. */
+/** The nodes reserved for an application's asks, in no particular order. */
 export function reservationsOf(applicationID: string, asks: Iterable<Ask>): readonly Reservation[] {
   return [...asks].flatMap(({ key, claim }) => {
     const node = claim === null || claim.kind === "takeover" ? null : claim.nodeID;
@@ -18,7 +18,7 @@ export function reservationsOf(applicationID: string, asks: Iterable<Ask>): read
   });
 }
 
-/** All nodes of a partition that are kept for somebody. */
+/** All node reservations of a partition. */
 export function listReservations({ applications, gangClaim }: Partition): readonly Reservation[] {
   const forAsks = [...applications.rows()].flatMap(({ id, asks }) =>
     reservationsOf(id, asks.rows()),

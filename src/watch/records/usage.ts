@@ -6,10 +6,10 @@ import { parentPath, pathToRoot, rootPath } from "../../core/model/queue/tree.js
 import type { Usage } from "../../core/model/queue/usage.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
-import { brief } from "./brief.js";
 import { groupBy } from "./group-by.js";
+import { omitEmpty } from "./omit-empty.js";
 
-/** What a user holds, from root down. */
+/** A user's usage per queue. */
 export interface UserRecord {
   readonly userName: string;
   /** Which group each of its applications is charged to, by application. */
@@ -17,25 +17,25 @@ export interface UserRecord {
   readonly queues: UsageRecord;
 }
 
-/** What those hold that are charged to a group, from root down. */
+/** A group's usage per queue. */
 export interface GroupRecord {
   readonly groupName: string;
   readonly applications?: readonly string[];
   readonly queues: UsageRecord;
 }
 
-/** What a user or group holds in a queue and below, and may have there. */
+/** The usage and limits of a user or group in a queue and its descendants. */
 export interface UsageRecord {
   readonly queuePath: string;
   readonly resourceUsage?: Resources;
-  /** Those that count there. */
+  /** The applications that count towards the limit. */
   readonly runningApplications?: readonly string[];
   readonly maxResources?: Resources;
   readonly maxApplications?: number;
   readonly children?: readonly UsageRecord[];
 }
 
-/** The users that hold something in a partition, by name. */
+/** Lists the users with usage in a partition, by name. */
 export function listUsers(state: SchedulerState, partitionName?: string): readonly UserRecord[] {
   const partition = findPartition(state, partitionName);
   if (partition === undefined) return [];
@@ -47,17 +47,17 @@ export function listUsers(state: SchedulerState, partitionName?: string): readon
   );
   return holders.map(({ name, apps, queues }) => {
     const charged = apps.flatMap(({ id, group }) => (group === null ? [] : [[id, group]]));
-    return { userName: name, queues, ...brief({ groups: Object.fromEntries(charged) }) };
+    return { userName: name, queues, ...omitEmpty({ groups: Object.fromEntries(charged) }) };
   });
 }
 
-/** The groups to which something is charged in a partition, by name. */
+/** Lists the groups with usage in a partition, by name. */
 export function listGroups(state: SchedulerState, partitionName?: string): readonly GroupRecord[] {
   const partition = findPartition(state, partitionName);
   if (partition === undefined) return [];
   const holders = holdersOf(partition, partition.groups, findGroupLimit, (app) => app.group);
   return holders.map(({ name, apps, queues }) => {
-    return { groupName: name, queues, ...brief({ applications: apps.map(({ id }) => id) }) };
+    return { groupName: name, queues, ...omitEmpty({ applications: apps.map(({ id }) => id) }) };
   });
 }
 
@@ -84,7 +84,7 @@ function holdersOf(
       const limit = findLimit(queues.get(path)?.settings.limits ?? [], name);
       return {
         queuePath: path,
-        ...brief({
+        ...omitEmpty({
           resourceUsage: allocated,
           runningApplications: (running.get(path) ?? []).map(({ id }) => id),
           maxResources: limit?.maxResources,
@@ -98,7 +98,7 @@ function holdersOf(
   });
 }
 
-/** An application in its queue, and in each above. */
+/** Pairs an application with its queue and each ancestor. */
 function placesOf({ id, submission }: Application): readonly { id: string; path: string }[] {
   return pathToRoot(submission.queue).map((path) => ({ id, path }));
 }

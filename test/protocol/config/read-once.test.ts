@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { checkRules } from "../../../src/protocol/config/check-rules.js";
-import { remember } from "../../../src/protocol/config/remember.js";
+import { locate } from "../../../src/protocol/config/located.js";
+import { memoize } from "../../../src/protocol/config/memoize.js";
 import { queuesOf } from "../../../src/protocol/config/shape-queues.js";
 import { rulesOf } from "../../../src/protocol/config/shape-rules.js";
-import { spotAt } from "../../../src/protocol/config/spot.js";
 import { type Visit, visitAll } from "../../../src/protocol/config/warnings/visit.js";
 import { readYaml } from "../../../src/protocol/config/yaml.js";
 
@@ -12,7 +12,7 @@ const ignore = () => undefined;
 function spotOf(text: string) {
   const tree = readYaml(text, ignore);
   if (tree === undefined) throw new Error("it is no YAML");
-  return spotAt(tree, "");
+  return locate(tree, "");
 }
 
 test("Q-127 each queue knows the nearest open one, whose lists are read once", () => {
@@ -31,7 +31,7 @@ test("Q-127 each queue knows the nearest open one, whose lists are read once", (
 test("Q-176 an entry that many rules share is judged once, for users and for groups", () => {
   const asked: string[] = [];
   const judge = (kind: string) =>
-    remember((entry: string) => {
+    memoize((entry: string) => {
       asked.push(`${kind} ${entry}`);
       return true;
     });

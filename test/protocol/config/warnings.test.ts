@@ -27,7 +27,7 @@ const guarantees: readonly Row[] = [
     queue("parent: true, childtemplate: {resources: {guaranteed: {x: 2}, max: {x: 1}}}"),
     "WARN_GUARANTEE",
     "childtemplate.resources.guaranteed",
-    "above the template's own max: x 2 against 1",
+    "exceeds the template's own max: x 2 against 1",
   ],
   [
     queue(
@@ -35,7 +35,7 @@ const guarantees: readonly Row[] = [
     ),
     "WARN_GUARANTEE",
     "childtemplate.resources.guaranteed",
-    "above the max of root.a",
+    "exceeds the max of root.a",
   ],
   [
     below(
@@ -44,26 +44,26 @@ const guarantees: readonly Row[] = [
     ),
     "WARN_GUARANTEE",
     "queues.0.childtemplate.resources.guaranteed",
-    "above the guarantee of root.a",
+    "exceeds the guarantee of root.a",
   ],
 ];
 
 const dropped: readonly Row[] = [
-  [bounds("x: 0"), "WARN_RESOURCES_DROPPED", "resources.max", "counts as not set"],
+  [bounds("x: 0"), "WARN_RESOURCES_DROPPED", "resources.max", "counts as unset"],
   [
     queue("resources: {guaranteed: {x: 0, y: 0}}"),
     "WARN_RESOURCES_DROPPED",
     "resources.guaranteed",
-    "nothing here is above 0",
+    "no quantity is above 0",
   ],
   [
     queue("parent: true, childtemplate: {resources: {max: {x: 0}}}"),
     "WARN_RESOURCES_DROPPED",
     "childtemplate.resources.max",
-    "nothing here is above 0",
+    "no quantity is above 0",
   ],
-  [bounds("memory: 0, x: 1"), "WARN_MAX_ZERO", "max.memory", "wants any memory"],
-  [bounds("vcore: 0, x: 1"), "WARN_MAX_ZERO", "max.vcore", "wants any vcore"],
+  [bounds("memory: 0, x: 1"), "WARN_MAX_ZERO", "max.memory", "requests memory"],
+  [bounds("vcore: 0, x: 1"), "WARN_MAX_ZERO", "max.vcore", "requests vcore"],
 ];
 
 const hidden: readonly Row[] = [
@@ -86,10 +86,20 @@ const hidden: readonly Row[] = [
 const wildcards: readonly Row[] = [
   [below('submitacl: "*"', "submitacl: bob"), "WARN_WILDCARD_SHADOWS", "submitacl", "root.a"],
   [below('adminacl: "*"', 'submitacl: " dev"'), "WARN_WILDCARD_SHADOWS", "submitacl", "root.a"],
-  [queue('submitacl: "bob *"'), "WARN_WILDCARD_SHADOWS", "submitacl", "lets everybody in"],
-  [queue('submitacl: "*,bob"'), "WARN_ACL_NAME", "submitacl", '"*" is no wildcard in a list'],
-  [queue('adminacl: "b!b,bob"'), "WARN_ACL_NAME", "adminacl", '"b!b" is no name'],
-  [queue('submitacl: "ann, bob,al"'), "WARN_ACL_NAME", "submitacl", '"bob,al" counts as groups'],
+  [queue('submitacl: "bob *"'), "WARN_WILDCARD_SHADOWS", "submitacl", "allows all users"],
+  [
+    queue('submitacl: "*,bob"'),
+    "WARN_ACL_NAME",
+    "submitacl",
+    '"*" is not a wildcard inside a list',
+  ],
+  [queue('adminacl: "b!b,bob"'), "WARN_ACL_NAME", "adminacl", '"b!b" is not a valid name'],
+  [
+    queue('submitacl: "ann, bob,al"'),
+    "WARN_ACL_NAME",
+    "submitacl",
+    '"bob,al" is read as a list of groups',
+  ],
   [
     below(
       "limits: [{groups: [g], maxapplications: 9}]",
@@ -97,7 +107,7 @@ const wildcards: readonly Row[] = [
     ),
     "WARN_WILDCARD_SHADOWS",
     "limits.0.groups.1",
-    'takes members of group "g" at root.a',
+    'matches members of group "g" at root.a',
   ],
   [
     below(
@@ -106,7 +116,7 @@ const wildcards: readonly Row[] = [
     ),
     "WARN_WILDCARD_SHADOWS",
     "limits.0.users.0",
-    'also binds user "u"',
+    'also limits user "u"',
   ],
 ];
 
@@ -115,7 +125,7 @@ const fair: readonly Row[] = [
     queue("properties: {application.sort.policy: fair}"),
     "WARN_FAIR_LEAF",
     "properties.application.sort.policy",
-    "root.a orders applications by fair share",
+    "root.a has the fair sort policy",
   ],
   [
     below("properties: {application.sort.policy: fair}", "submitacl: x"),
@@ -127,7 +137,7 @@ const fair: readonly Row[] = [
     queue("parent: true, childtemplate: {properties: {application.sort.policy: fair}}"),
     "WARN_FAIR_LEAF",
     "childtemplate.properties.application.sort.policy",
-    "made from this template",
+    "this template has the fair",
   ],
 ];
 
@@ -136,25 +146,25 @@ const properties: readonly Row[] = [
     queue("properties: {priority.offset: much}"),
     "WARN_PROPERTY_VALUE",
     "properties.priority.offset",
-    '"much" is no value of priority.offset, so 0 counts',
+    'invalid value "much" for priority.offset; using 0',
   ],
   [
     queue("properties: {preemption.delay: 15}"),
     "WARN_PROPERTY_VALUE",
     "properties.preemption.delay",
-    "so 30s counts",
+    "using 30s",
   ],
   [
     queue("parent: true, childtemplate: {properties: {application.sort.policy: Fair}}"),
     "WARN_PROPERTY_VALUE",
     "childtemplate.properties.application.sort.policy",
-    "so fifo counts",
+    "using fifo",
   ],
   [
     queue("properties: {Priority.Offset: 5}"),
     "WARN_PROPERTY_NAME",
     "properties.Priority.Offset",
-    "priority.offset is probably meant",
+    "did you mean priority.offset",
   ],
   [
     "usergroupresolver: {type: kerberos}, queues: []",
@@ -165,18 +175,18 @@ const properties: readonly Row[] = [
 ];
 
 const units: readonly Row[] = [
-  [bounds("memory: 4096"), "WARN_UNIT", "max.memory", "it counts bytes"],
+  [bounds("memory: 4096"), "WARN_UNIT", "max.memory", "the unit is bytes"],
   [
     "queues: [], limits: [{users: [u], maxresources: {memory: 500k}}]",
     "WARN_UNIT",
     "limits.0.maxresources.memory",
-    "it counts bytes",
+    "the unit is bytes",
   ],
-  [bounds("vcore: 4Gi"), "WARN_UNIT", "max.vcore", "a suffix of memory"],
+  [bounds("vcore: 4Gi"), "WARN_UNIT", "max.vcore", "a memory suffix"],
   [bounds("vcore: 10000000"), "WARN_UNIT", "max.vcore", "in whole cores"],
-  [bounds("nvidia.com/gpu: 8G"), "WARN_UNIT", "max.nvidia.com/gpu", "a suffix of memory"],
-  [bounds("cpu: 4"), "WARN_RESOURCE_TYPE", "max.cpu", "vcore is probably meant"],
-  [bounds("Memory: 4Gi"), "WARN_RESOURCE_TYPE", "max.Memory", "memory is probably meant"],
+  [bounds("nvidia.com/gpu: 8G"), "WARN_UNIT", "max.nvidia.com/gpu", "a memory suffix"],
+  [bounds("cpu: 4"), "WARN_RESOURCE_TYPE", "max.cpu", "did you mean vcore"],
+  [bounds("Memory: 4Gi"), "WARN_RESOURCE_TYPE", "max.Memory", "did you mean memory"],
 ];
 
 const onLeaf = ["WARN_TEMPLATE_ON_LEAF", "queues.0.childtemplate"] as const;
@@ -191,9 +201,9 @@ const templates: readonly Row[] = [
 
 const filters: readonly Row[] = [
   [filter("users: [host$]"), "WARN_FILTER_EXPRESSION", "filter.users.0", '"host$" is run as'],
-  [filter('users: [a, "b.*"]'), "WARN_FILTER_NOBODY", "filter.users.1", "it never matches"],
-  [filter('groups: [a, "b@c"]'), "WARN_FILTER_NOBODY", "filter.groups.1", "it never matches"],
-  [filter("type: deny"), "WARN_FILTER_NOBODY", "0.filter", "lets nobody pass"],
+  [filter('users: [a, "b.*"]'), "WARN_FILTER_NOBODY", "filter.users.1", "never matches"],
+  [filter('groups: [a, "b@c"]'), "WARN_FILTER_NOBODY", "filter.groups.1", "never matches"],
+  [filter("type: deny"), "WARN_FILTER_NOBODY", "0.filter", "excludes all users"],
   [
     "queues: [], placementrules: [{name: user, parent: {name: user, filter: {users: [h$]}}}]",
     "WARN_FILTER_EXPRESSION",
@@ -313,7 +323,7 @@ test("Q-127 a list below an open queue is told the nearest one", () => {
     {name: a, adminacl: "*", queues: [{name: b, queues: [{name: c, submitacl: x}]}]},
     {name: d, submitacl: y}]}]`);
   expect(warningsOf(source).map(({ message }) => message)).toEqual([
-    "everybody may submit here by the list of root.a, this one adds nobody",
-    "everybody may submit here by the list of root, this one adds nobody",
+    "this ACL has no effect: root.a already allows all users",
+    "this ACL has no effect: root already allows all users",
   ]);
 });

@@ -184,7 +184,7 @@ describe("what is wrong with a scenario is said in one line with its place", () 
     ],
     ["a key of two lines", "name: a test", '"a\\nb": 1', /: a\\u{a}b: there is no such key here/],
     ["a name with an escape", "name: a test", 'name: "\\e[2J"', /name: must be plain text/],
-    ["a tag", "seed: 7", "seed: !x 7", /^line 3: tags/],
+    ["a tag", "seed: 7", "seed: !x 7", /^line 3: YAML tags/],
     ["a tab", "    - name: default", "\t- name: default", /^line \d+: /],
     ["an alias of nothing", "seed: 7", "seed: *x", /^line 3: no anchor "x" before this alias$/],
     ["a merge of a number", "name: a test", "<<: 3", /merge key/],
@@ -263,6 +263,6 @@ describe("what is wrong with a scenario is said in one line with its place", () 
             .join(", ")}]`,
     );
     const scenario = readScenario(levels.join("\n"));
-    expect(scenario.ok ? "" : scenario.message).toContain("aliases stand for too much");
+    expect(scenario.ok ? "" : scenario.message).toContain("aliases expand to too many values");
   });
 });

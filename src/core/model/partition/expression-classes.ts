@@ -11,7 +11,7 @@ const isWordEdge: Edge = (before, after) => {
   return (before !== undefined && isWord(before)) !== (after !== undefined && isWord(after));
 };
 
-/** What a letter after a backslash takes; undefined where it is no class. */
+/** The character class of an escape such as `\d`; undefined if it is not one. */
 export function escapedClass(letter: string): Test | undefined {
   switch (letter) {
     case "d":
@@ -31,7 +31,7 @@ export function escapedClass(letter: string): Test | undefined {
   }
 }
 
-/** What a letter after a backslash says of the place between two characters, if anything. */
+/** The assertion of an escape such as `\b`; undefined if it is not one. */
 export function escapedEdge(letter: string): Edge | undefined {
   switch (letter) {
     case "b":

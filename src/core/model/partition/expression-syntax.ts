@@ -1,9 +1,9 @@
 import { escapedClass, escapedEdge, namedClass, within } from "./expression-classes.js";
 
-/** Whether a character is one of a class. */
+/** Whether a character belongs to a class. */
 export type ClassTest = (character: string) => boolean;
 
-/** A part of an expression. */
+/** A node of a regular expression's syntax tree. */
 export type Piece =
   | { readonly kind: "take"; readonly test: ClassTest }
   | {
@@ -16,19 +16,19 @@ export type Piece =
       readonly kind: "repeat";
       readonly piece: Piece;
       readonly least: number;
-      /** Null: without end. */
+      /** Null: unbounded. */
       readonly most: number | null;
     };
 
-/** No expression is longer, no repetition counts further, and no groups nest deeper. */
+/** Limits on pattern length, repetition counts and group nesting. */
 const longest = 2000;
 const mostRepeats = 1000;
 const deepest = 250;
 
-/** What is wrong with an expression. Never leaves this file. */
+/** A syntax error. Caught within this file. */
 class Malformed extends Error {}
 
-/** The parts of an expression; undefined where it is none, look-around and back-references too. */
+/** Parses a pattern; undefined if it is invalid or uses lookaround or backreferences. */
 export function parseExpression(text: string): Piece | undefined {
   if (text.length > longest) return undefined;
   try {
@@ -77,7 +77,7 @@ class Reader {
     if (bounds === undefined) return piece;
     this.skip("?"); // A lazy one matches the same texts.
     if (/^[*+?]$/.test(this.peek() ?? "") || this.readBounds() !== undefined) {
-      throw new Malformed("a repetition of a repetition");
+      throw new Malformed("nested repetition");
     }
     return { kind: "repeat", piece, ...bounds };
   }
@@ -93,7 +93,7 @@ class Reader {
     const least = Number(first);
     const most = comma === "" ? least : last === "" ? null : Number(last);
     if (Math.max(least, most ?? 0) > mostRepeats || (most !== null && most < least)) {
-      throw new Malformed("a repetition that counts too far, or backwards");
+      throw new Malformed("invalid repetition count");
     }
     return { least, most };
   }
@@ -123,7 +123,7 @@ class Reader {
     }
   }
 
-  /** A brace stands for itself unless it would count something. */
+  /** A brace is a literal unless it forms a repetition count. */
   private refuseBounds(): void {
     this.at -= 1;
     if (this.readBounds() !== undefined) throw new Malformed("nothing to repeat");
@@ -139,14 +139,14 @@ class Reader {
       return { kind: "sequence", pieces: [] };
     }
     const piece = this.readEither();
-    if (!this.skip(")")) throw new Malformed("an open group");
+    if (!this.skip(")")) throw new Malformed("unclosed group");
     this.anyCase = anyCase;
     this.dotTakesLines = dotTakesLines;
     this.depth -= 1;
     return piece;
   }
 
-  /** What follows `(?`. True where it stands for the rest of the group around it. */
+  /** Reads the flags after `(?`. Returns true if they apply to the rest of the enclosing group. */
   private readOptions(): boolean {
     const rest = this.characters.slice(this.at, this.at + 80).join("");
     const named = /^P?<[A-Za-z_][A-Za-z0-9_]*>/.exec(rest);
@@ -155,7 +155,7 @@ class Reader {
       return false;
     }
     const [all, on = "", off = "", end] = /^([is]*)(?:-([is]+))?([:)])/.exec(rest) ?? [];
-    if (all === undefined) throw new Malformed("a kind of group that is not supported");
+    if (all === undefined) throw new Malformed("unsupported group");
     this.at += all.length;
     this.anyCase = (this.anyCase || on.includes("i")) && !off.includes("i");
     this.dotTakesLines = (this.dotTakesLines || on.includes("s")) && !off.includes("s");
@@ -183,7 +183,7 @@ class Reader {
     );
     if (named !== null) {
       const test = namedClass(named[2] ?? "");
-      if (test === undefined) throw new Malformed("a class without a meaning");
+      if (test === undefined) throw new Malformed("unknown character class");
       this.at += named[0].length;
       return named[1] === "" ? test : (character) => !test(character);
     }
@@ -197,7 +197,7 @@ class Reader {
     if (this.peek() !== "-" || this.characters[this.at + 1] === "]") return within(first, first);
     this.next();
     const last = this.readClassCharacter();
-    if (last < first) throw new Malformed("a range that runs backwards");
+    if (last < first) throw new Malformed("reversed range");
     return within(first, last);
   }
 
@@ -215,12 +215,12 @@ class Reader {
     return test === undefined ? { kind: "at", test: edge ?? (() => false) } : take(test);
   }
 
-  /** The character after a backslash. A letter or a digit would be a back-reference or nothing. */
+  /** Reads an escaped literal. Letters and digits are invalid here. */
   private escaped(): string {
     const character = this.next();
     const control = { t: "\t", n: "\n", r: "\r", f: "\f", v: "\v" }[character];
     if (control !== undefined) return control;
-    if (/[A-Za-z0-9]/.test(character) || character > "\x7f") throw new Malformed("an odd escape");
+    if (/[A-Za-z0-9]/.test(character) || character > "\x7f") throw new Malformed("invalid escape");
     return character;
   }
 
@@ -235,7 +235,7 @@ class Reader {
 
   private next(): string {
     const character = this.characters[this.at];
-    if (character === undefined) throw new Malformed("it ends too early");
+    if (character === undefined) throw new Malformed("unexpected end");
     this.at += 1;
     return character;
   }

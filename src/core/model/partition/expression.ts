@@ -12,20 +12,20 @@ type Instruction =
   | { readonly kind: "split"; readonly next: number; readonly other: number }
   | { readonly kind: "match" };
 
-/** Whether something is so between two characters; undefined stands for the text's end. */
+/** An assertion between two characters. Undefined marks the start or end of the text. */
 type EdgeTest = (before: string | undefined, after: string | undefined) => boolean;
 
-/** No expression has more steps than this once its repetitions are written out. */
+/** The maximum number of instructions after repetitions are expanded. */
 const longestProgram = 2000;
 
-/** Compiles the common part of RE2's and ECMAScript's syntax; undefined where it is none. */
+/** Compiles the syntax common to RE2 and ECMAScript; undefined if the pattern is invalid. */
 export function compileExpression(text: string): Expression | undefined {
   const piece = parseExpression(text);
   if (piece === undefined) return undefined;
   const program: Instruction[] = [{ kind: "match" }];
   const first = emit(piece, 0, program);
   if (first === undefined) return undefined;
-  // The last step is where a run begins.
+  // The last instruction is the entry point.
   program.push({ kind: "split", next: first, other: first });
   return { program };
 }
@@ -49,7 +49,7 @@ export function matches({ program }: Expression, text: string): boolean {
   return false;
 }
 
-/** All steps that can be reached without taking a character. */
+/** The epsilon closure: all instructions reachable without consuming a character. */
 function spread(
   program: readonly Instruction[],
   from: ReadonlySet<number>,
@@ -57,7 +57,7 @@ function spread(
   after: string | undefined,
 ): ReadonlySet<number> {
   const reached = new Set<number>(from);
-  // A set is walked in order of insertion, what is added on the way included.
+  // Set iteration also visits entries that are added during the loop.
   for (const step of reached) {
     const instruction = program[step];
     if (instruction?.kind === "split") reached.add(instruction.next).add(instruction.other);
@@ -68,7 +68,7 @@ function spread(
   return reached;
 }
 
-/** Writes a piece that goes on at `next`. Returns its first step; undefined: it is too long. */
+/** Emits a node that continues at `next`. Returns its entry point, or undefined if too long. */
 function emit(piece: Piece, next: number, program: Instruction[]): number | undefined {
   if (program.length > longestProgram) return undefined;
   switch (piece.kind) {

@@ -1,8 +1,10 @@
 import type { AmountsDraft } from "../draft.js";
 import type { Warn } from "../issue.js";
-import { settledBounds, type Visit } from "./visit.js";
+import { type Visit, validBounds } from "./visit.js";
 
-/** Warns of amounts that count as not set, and of a max that nothing fits in. Source: Q-57. */
+/**
+ * Warns of resource maps that count as unset, and of a maximum that blocks all work. Source: Q-57.
+ */
 export function warnOfDropped({ queue }: Visit, warn: Warn): void {
   const { template } = queue;
   warnOfAmounts(queue.guaranteed, warn);
@@ -15,20 +17,20 @@ export function warnOfDropped({ queue }: Visit, warn: Warn): void {
 
 function warnOfAmounts(draft: AmountsDraft | undefined, warn: Warn): void {
   if (draft === undefined || draft.amounts.length === 0 || isSet(draft)) return;
-  const message = "nothing here is above 0, so it counts as not set, which is unlimited for a max";
+  const message = "no quantity is above 0, so this counts as unset (unlimited for a max)";
   warn("WARN_RESOURCES_DROPPED", draft.place, message);
 }
 
-/** Whatever runs needs some of these. */
+/** Practically every ask needs these resources. */
 function warnOfZeros(draft: AmountsDraft | undefined, warn: Warn): void {
   if (draft === undefined || !isSet(draft)) return;
-  const bounds = settledBounds(draft);
+  const bounds = validBounds(draft);
   for (const { type, place } of draft.amounts) {
     if ((type !== "memory" && type !== "vcore") || bounds.get(type) !== 0n) continue;
-    warn("WARN_MAX_ZERO", place, `a max of 0 lets nothing in that wants any ${type}`);
+    warn("WARN_MAX_ZERO", place, `a max of 0 blocks every ask that requests ${type}`);
   }
 }
 
 function isSet(draft: AmountsDraft): boolean {
-  return [...settledBounds(draft).values()].some((amount) => amount > 0n);
+  return [...validBounds(draft).values()].some((amount) => amount > 0n);
 }

@@ -4,7 +4,7 @@ import { clip } from "../../issue.js";
 import type { FilterDraft, RuleDraft, TextDraft } from "../draft.js";
 import type { Warn } from "../issue.js";
 
-/** Warns of filters that let other people pass than it seems. Source: Q-171, Q-173, Q-174. */
+/** Warns of filters that probably match other users than intended. Source: Q-171, Q-173, Q-174. */
 export function warnOfFilters({ filter, parent }: RuleDraft, warn: Warn): void {
   if (parent !== undefined) warnOfFilters(parent, warn);
   if (filter === undefined) return;
@@ -28,12 +28,12 @@ function warnOfEntries(
   }
   for (const { text, place } of entries) {
     if (isName(text)) continue;
-    const message = `"${clip(text)}" is no name: in a list of several it never matches`;
+    const message = `"${clip(text)}" is not a valid name and never matches in a list`;
     warn("WARN_FILTER_NOBODY", place, message);
   }
 }
 
 function warnOfNobody({ type, users, groups, place }: FilterDraft, warn: Warn): void {
   if (type.text.toLowerCase() !== "deny" || users.length + groups.length > 0) return;
-  warn("WARN_FILTER_NOBODY", place, "a filter that denies and names nobody lets nobody pass");
+  warn("WARN_FILTER_NOBODY", place, "a deny filter without names excludes all users");
 }

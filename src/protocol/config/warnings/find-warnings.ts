@@ -15,7 +15,7 @@ import { warnOfUnits } from "./units.js";
 import { type Visit, visitAll } from "./visit.js";
 import { warnOfWildcards } from "./wildcards.js";
 
-/** What is looked at in each queue. */
+/** The checks that run on each queue. */
 const families: readonly ((visit: Visit, warn: Warn) => void)[] = [
   warnOfAcls,
   warnOfDropped,
@@ -29,9 +29,9 @@ const families: readonly ((visit: Visit, warn: Warn) => void)[] = [
 ];
 
 /**
- * What of a good configuration is worth a look, in file order.
+ * Finds probable mistakes in a valid configuration, in file order.
  *
- * @param whole  the place of the configuration itself
+ * @param whole  the location of the configuration itself
  */
 export function findWarnings(
   partitions: readonly PartitionDraft[],
@@ -55,7 +55,7 @@ export function findWarnings(
   return warnings.sort(byPosition);
 }
 
-/** Where there are no positions, the order in which they were found stays. */
+/** Warnings without positions stay in the order of discovery. */
 function byPosition(a: ConfigWarning, b: ConfigWarning): number {
   return compare(a.line ?? 0, b.line ?? 0) || compare(a.column ?? 0, b.column ?? 0);
 }

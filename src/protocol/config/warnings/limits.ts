@@ -2,9 +2,11 @@ import { clip } from "../../issue.js";
 import { firstAbove } from "../bounds.js";
 import type { LimitDraft } from "../draft.js";
 import type { Warn } from "../issue.js";
-import { above, settledBounds, type Visit } from "./visit.js";
+import { above, type Visit, validBounds } from "./visit.js";
 
-/** Warns of limits that a queue further up keeps from being reached. Source: Q-62, Q-220. */
+/**
+ * Warns of limits that cannot be reached because an ancestor's quota is lower. Source: Q-62, Q-220.
+ */
 export function warnOfLimits(visit: Visit, warn: Warn): void {
   for (const limit of visit.queue.limits) {
     warnOfResources(limit, visit, warn);
@@ -13,7 +15,7 @@ export function warnOfLimits(visit: Visit, warn: Warn): void {
 }
 
 function warnOfResources(limit: LimitDraft, visit: Visit, warn: Warn): void {
-  const wanted = settledBounds(limit.maxResources);
+  const wanted = validBounds(limit.maxResources);
   if (wanted.size === 0) return;
   for (const { path, max } of above(visit)) {
     const type = firstAbove((each) => max.get(each), wanted);
@@ -29,7 +31,7 @@ function warnOfApplications({ maxApplications, place }: LimitDraft, visit: Visit
   for (const { path, queue } of above(visit)) {
     if (queue.maxApplications === 0 || maxApplications <= queue.maxApplications) continue;
     const numbers = `${maxApplications} against ${queue.maxApplications}`;
-    const message = `this limit is never reached, ${clip(path)} runs fewer: ${numbers}`;
+    const message = `this limit exceeds maxapplications of ${clip(path)}: ${numbers}`;
     warn("WARN_LIMIT_HIDDEN", place, message);
     return;
   }

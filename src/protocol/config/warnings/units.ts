@@ -21,7 +21,7 @@ function warnOfAmounts(draft: AmountsDraft | undefined, warn: Warn): void {
     if (unit !== undefined) warn("WARN_UNIT", amount.place, unit);
     const meant = similar.get(amount.type.toLowerCase());
     if (meant === undefined || meant === amount.type) continue;
-    const message = `"${clip(amount.type)}" is a type of its own; ${meant} is probably meant`;
+    const message = `"${clip(amount.type)}" is a separate resource type; did you mean ${meant}?`;
     warn("WARN_RESOURCE_TYPE", amount.place, message);
   }
 }
@@ -40,10 +40,10 @@ function oddUnitOf({ type, text, parsed }: AmountDraft): string | undefined {
   if (!parsed.ok || parsed.quantity === 0) return undefined;
   const shown = `${clip(type)} "${clip(text)}"`;
   if (type === "memory") {
-    return parsed.quantity < mebibyte ? `${shown} is less than 1 Mi: it counts bytes` : undefined;
+    return parsed.quantity < mebibyte ? `${shown} is less than 1Mi: the unit is bytes` : undefined;
   }
   const isPieces = type === "vcore" || /gpu/i.test(type);
-  if (isPieces && /[KMGTPE]i?\s*$/.test(text)) return `${shown} has a suffix of memory`;
+  if (isPieces && /[KMGTPE]i?\s*$/.test(text)) return `${shown} has a memory suffix`;
   const isMuch = type === "vcore" && parsed.quantity >= manyCores;
   return isMuch ? `${shown} is in whole cores` : undefined;
 }

@@ -6,14 +6,14 @@ import type { AmountsDraft, QueueDraft } from "../draft.js";
 export interface Visit {
   readonly queue: QueueDraft;
   readonly path: string;
-  /** Null for the top queue. */
+  /** Null for the root queue. */
   readonly parent: Visit | null;
   readonly isLeaf: boolean;
   readonly max: Bounds;
   readonly guaranteed: Bounds;
   readonly submitAcl: Acl;
   readonly adminAcl: Acl;
-  /** The nearest queue above where everybody may submit. */
+  /** The nearest ancestor that allows all users to submit. */
   readonly openAbove: Visit | null;
 }
 
@@ -26,8 +26,8 @@ export function visitAll(root: QueueDraft, look: (visit: Visit) => void): void {
       path: parent === null ? name : `${parent.path}.${name}`,
       parent,
       isLeaf: parent !== null && !queue.parent && queue.queues.length === 0,
-      max: settledBounds(queue.max),
-      guaranteed: settledBounds(queue.guaranteed),
+      max: validBounds(queue.max),
+      guaranteed: validBounds(queue.guaranteed),
       submitAcl: parseAcl(queue.submitAcl.text) ?? noAcl,
       adminAcl: parseAcl(queue.adminAcl.text) ?? noAcl,
       openAbove: parent === null || isOpen(parent) ? parent : parent.openAbove,
@@ -47,7 +47,7 @@ function isOpen({ submitAcl, adminAcl }: Visit): boolean {
   return submitAcl.everybody || adminAcl.everybody;
 }
 
-/** The amounts of a draft that was found good. */
-export function settledBounds(draft: AmountsDraft | undefined): Bounds {
+/** The quantities of a validated draft. */
+export function validBounds(draft: AmountsDraft | undefined): Bounds {
   return draft?.bounds ?? noBounds;
 }

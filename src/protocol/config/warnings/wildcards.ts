@@ -4,24 +4,24 @@ import type { LimitDraft, TextDraft } from "../draft.js";
 import type { Warn } from "../issue.js";
 import { above, type Visit } from "./visit.js";
 
-/** Warns of wildcards that take the meaning from what others say. Source: Q-127, Q-197. */
+/** Warns of wildcards that override other entries. Source: Q-127, Q-197. */
 export function warnOfWildcards(visit: Visit, warn: Warn): void {
   warnOfOpenQueue(visit, warn);
   warnOfGroups(visit, warn);
   warnOfUsers(visit, warn);
 }
 
-/** A list below an open queue lets nobody in who is not in anyway. */
+/** An ACL has no effect below a queue that allows all users. */
 function warnOfOpenQueue(visit: Visit, warn: Warn): void {
   const { queue, submitAcl, openAbove } = visit;
   if (openAbove === null || submitAcl.everybody) return;
   if (submitAcl.users.length + submitAcl.groups.length === 0) return;
   const where = clip(openAbove.path);
-  const message = `everybody may submit here by the list of ${where}, this one adds nobody`;
+  const message = `this ACL has no effect: ${where} already allows all users`;
   warn("WARN_WILDCARD_SHADOWS", queue.submitAcl.place, message);
 }
 
-/** Whoever meets a group wildcard is counted there and for no group named further up. */
+/** A user who matches a group wildcard is not charged to a group named by an ancestor. */
 function warnOfGroups(visit: Visit, warn: Warn): void {
   const shared = findName(visit.queue.limits, "groups", (name) => name === wildcard);
   if (shared === undefined) return;
@@ -30,13 +30,13 @@ function warnOfGroups(visit: Visit, warn: Warn): void {
     const hidden = findName(queue.limits, "groups", (name) => !named.has(name));
     if (hidden === undefined) continue;
     const who = `group "${clip(hidden.text)}" at ${clip(path)}`;
-    const message = `this wildcard takes members of ${who}, whose limit then does not count`;
+    const message = `this wildcard matches members of ${who}, whose limit then does not apply`;
     warn("WARN_WILDCARD_SHADOWS", shared.place, message);
     return;
   }
 }
 
-/** A wildcard below a named user gives that user no more than before. Source: Q-63, Q-186. */
+/** A user wildcard also limits users that an ancestor names explicitly. Source: Q-63, Q-186. */
 function warnOfUsers(visit: Visit, warn: Warn): void {
   const all = findName(visit.queue.limits, "users", (name) => name === wildcard);
   if (all === undefined) return;
@@ -45,7 +45,7 @@ function warnOfUsers(visit: Visit, warn: Warn): void {
     const bound = findName(queue.limits, "users", (name) => !named.has(name));
     if (bound === undefined) continue;
     const who = `user "${clip(bound.text)}", who is named at ${clip(path)}`;
-    warn("WARN_WILDCARD_SHADOWS", all.place, `this wildcard also binds ${who}`);
+    warn("WARN_WILDCARD_SHADOWS", all.place, `this wildcard also limits ${who}`);
     return;
   }
 }

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { remember } from "../../../src/protocol/config/remember.js";
+import { memoize } from "../../../src/protocol/config/memoize.js";
 
 test("each question is asked once, also where the answer is undefined", () => {
   const asked: (string | undefined)[] = [];
-  const answerOf = remember((question: string | undefined) => {
+  const answerOf = memoize((question: string | undefined) => {
     asked.push(question);
     return question === "none" ? undefined : `${question}!`;
   });

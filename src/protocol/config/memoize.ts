@@ -1,5 +1,5 @@
-/** A function that works out each answer once, for as long as it is kept. */
-export function remember<Argument, Answer>(
+/** Caches the results of a function of one argument. */
+export function memoize<Argument, Answer>(
   answer: (argument: Argument) => Answer,
 ): (argument: Argument) => Answer {
   const known = new Map<Argument, { readonly answer: Answer }>();

@@ -8,7 +8,7 @@ import { Random } from "../../sim/random.js";
 import { disagreements } from "../disagreements.js";
 import { FakePods } from "../fake-pods.js";
 import { ManualClock } from "../manual-clock.js";
-import { callFaults } from "./call-faults.js";
+import { findInvalidReleases } from "./invalid-releases.js";
 import { HostProcess, type HostWorld } from "./process.js";
 import { Users } from "./users.js";
 
@@ -18,9 +18,9 @@ export type OpenHost = (world: HostWorld) => Scheduler | Promise<Scheduler>;
 const second = 1000;
 const minute = 60 * second;
 
-/** One host with its users, pods and nodes, through all that may happen to them. */
-export class Life {
-  /** What went wrong, each sentence once. */
+/** One seeded run of a shim with fake users, pods, nodes and crashes. */
+export class HostRun {
+  /** The distinct errors found. */
   readonly findings = new Set<string>();
   private readonly clock = new ManualClock();
   private readonly random: Random;
@@ -29,7 +29,7 @@ export class Life {
   private store: Store;
   private process: HostProcess;
   private scheduler: Scheduler | undefined;
-  /** Why the scheduler refused the first application that it did. */
+  /** The reason for the first application rejection. */
   private refusal: string | undefined;
 
   constructor(
@@ -45,30 +45,30 @@ export class Life {
     this.process = this.newProcess();
   }
 
-  /** Lives it to its end, or until the host has lost what everything else rests on. */
-  async live(): Promise<void> {
+  /** Runs to the end, or until the shim has lost its state. */
+  async run(): Promise<void> {
     await this.start();
-    await this.say(this.users.nodes());
-    for (let day = 0; day < 40 && !this.isLost(); day += 1) await this.liveOn();
+    await this.submit(this.users.nodes());
+    for (let day = 0; day < 40 && !this.isLost(); day += 1) await this.step();
     if (this.isLost()) return;
-    await this.comeToRest();
-    await this.say(this.users.leave());
-    await this.comeToRest();
+    await this.quiesce();
+    await this.submit(this.users.leave());
+    await this.quiesce();
     if (this.pods.started.size > 0) return;
     this.findings.add(`no pod was ever started: ${this.refusal ?? "the scheduler placed nothing"}`);
   }
 
-  /** One more thing happens, and the process may die of it. */
-  private async liveOn(): Promise<void> {
+  /** Performs one random action, during which the process may crash. */
+  private async step(): Promise<void> {
     const dies = this.random.within({ min: 0, max: 3 }) === 0;
-    if (dies) this.process.dieAfter(this.random.within({ min: 0, max: 6 }));
+    if (dies) this.process.crashAfter(this.random.within({ min: 0, max: 6 }));
     const choice = this.random.within({ min: 0, max: 9 });
     if (choice < 3) this.endOnePod();
     else if (choice === 3) await this.loseNode();
-    else await this.say(this.users.next());
+    else await this.submit(this.users.next());
     await this.pass(this.random.within({ min: 0, max: 30 * second }));
     if (!dies) return;
-    this.process.dieAfter(0);
+    this.process.crashAfter(0);
     this.endOnePod();
     await this.pass(this.random.within({ min: 0, max: minute }));
     await this.restart();
@@ -83,11 +83,11 @@ export class Life {
   private async loseNode(): Promise<void> {
     const { lost, requests } = this.users.replaceNode();
     this.pods.loseNode(lost);
-    await this.say(requests);
+    await this.submit(requests);
   }
 
-  /** Whoever gets no answer says it once more. */
-  private async say(requests: readonly Request[]): Promise<void> {
+  /** Submits requests, retrying if a crash lost the response. */
+  private async submit(requests: readonly Request[]): Promise<void> {
     this.attempt(() => this.scheduler?.submit(requests));
     await turn();
     if (this.process.isAlive) return;
@@ -103,19 +103,19 @@ export class Life {
     await turn();
     const dueAt = this.scheduler?.wakeAt ?? end;
     if (this.process.isAlive && dueAt < end) {
-      this.findings.add("a timer of the scheduler was due, and nobody called `tick`");
+      this.findings.add("a timer was due, but `tick` was not called");
     }
   }
 
-  /** Lets all that is under way arrive, and looks at what has come of it. */
-  private async comeToRest(): Promise<void> {
+  /** Delivers all outstanding notifications, then compares the scheduler with the pods. */
+  private async quiesce(): Promise<void> {
     for (let i = 0; i < 20; i += 1) await this.pass(minute / 2);
     if (this.scheduler === undefined) return;
     for (const one of disagreements(this.scheduler.state, this.pods)) this.findings.add(one);
   }
 
   private async restart(): Promise<void> {
-    this.process.dieAfter(0);
+    this.process.crashAfter(0);
     this.store.close();
     this.store = this.openStore();
     this.process = this.newProcess();
@@ -128,7 +128,7 @@ export class Life {
     return new HostProcess({ clock, store, pods }, (call) => {
       const state = this.scheduler?.state;
       if (state === undefined) return;
-      for (const fault of callFaults(call, state, pods)) this.findings.add(fault);
+      for (const error of findInvalidReleases(call, state, pods)) this.findings.add(error);
     });
   }
 
@@ -137,8 +137,8 @@ export class Life {
       const scheduler = await this.open(this.process.world);
       this.watch(scheduler);
       this.scheduler = scheduler;
-    } catch (fault) {
-      this.findings.add(`it did not start: ${wordsOf(fault)}`);
+    } catch (error) {
+      this.findings.add(`it did not start: ${messageOf(error)}`);
     }
     await turn();
   }
@@ -146,42 +146,42 @@ export class Life {
   private watch(scheduler: Scheduler): void {
     const { process } = this;
     let before: SchedulerState = scheduler.state;
-    for (const fault of checkInvariants(before)) this.findings.add(fault);
+    for (const error of checkInvariants(before)) this.findings.add(error);
     scheduler.on("response", (response) => {
       const { state } = scheduler;
-      // What is only told once more, after a crash, is no step.
+      // A response redelivered after a crash is not a state transition.
       if (state === before || !process.isAlive) return;
       const faults = [...checkInvariants(state), ...checkStep(before, response, state)];
-      for (const fault of faults) this.findings.add(fault);
+      for (const error of faults) this.findings.add(error);
       this.refusal ??= response.rejectedApplications[0]?.reason;
       before = state;
     });
   }
 
-  /** True when going on would only repeat what has been found. */
+  /** Whether continuing would only repeat earlier findings. */
   private isLost(): boolean {
     if (this.scheduler === undefined) return true;
     const known = this.scheduler.state.partitions.flatMap(({ nodes }) => [...nodes.keys()]);
     const forgotten = this.users.nodeIDs.filter((id) => !known.includes(id));
     if (forgotten.length === 0) return false;
-    this.findings.add("after a restart the scheduler did not know its nodes any more");
+    this.findings.add("the scheduler lost its nodes in a restart");
     return true;
   }
 
-  private attempt(deed: () => void): void {
+  private attempt(operation: () => void): void {
     try {
-      deed();
-    } catch (fault) {
-      if (this.process.isAlive) this.findings.add(`it threw: ${wordsOf(fault)}`);
+      operation();
+    } catch (error) {
+      if (this.process.isAlive) this.findings.add(`it threw: ${messageOf(error)}`);
     }
   }
 }
 
-/** Lets a host go on that waits for promises. */
+/** Yields, so that an asynchronous shim can make progress. */
 function turn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
 
-function wordsOf(fault: unknown): string {
-  return fault instanceof Error ? fault.message : String(fault);
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
 }

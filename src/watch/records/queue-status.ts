@@ -6,21 +6,21 @@ import { isRunningState } from "../../core/model/profile/life-cycle.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { lookInto } from "../../query/look-into.js";
 
-/** What decides about the turn of a queue, and follows from what is below it. */
-export interface QueueTurn {
-  /** Null: nobody below waits. */
+/** Scheduling status of a queue, derived from its descendants. */
+export interface QueueStatus {
+  /** Null: nothing is pending. */
   readonly currentPriority: number | null;
-  /** Those below that take a place of it and are not running yet, ascending. Source: Q-93. */
+  /** Applications that hold an application slot but are not Running yet, sorted. Source: Q-93. */
   readonly allocatingAcceptedApps: readonly string[];
 }
 
-/** The turns of all queues of a partition, by path. */
-export function turnsOf(
+/** The scheduling status of all queues of a partition, by path. */
+export function queueStatuses(
   state: SchedulerState,
   partitionName: string,
-): ReadonlyMap<string, QueueTurn> {
+): ReadonlyMap<string, QueueStatus> {
   return lookInto(state, {}, (view) => {
-    const turns = new Map<string, QueueTurn>();
+    const turns = new Map<string, QueueStatus>();
     const note = (queue: QueueEntry): readonly string[] => {
       const own = [...queue.applications]
         .filter((app) => takesPlace(app) && !isRunningState(app.life.state))

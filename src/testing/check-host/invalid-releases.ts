@@ -5,11 +5,11 @@ import { countedPods, nameOf } from "../disagreements.js";
 import type { Pods } from "../fake-pods.js";
 
 /**
- * What a host says of its pods that is not true.
+ * Finds releases that misreport the state of a pod.
  *
- * @param before  the state in which the scheduler was told
+ * @param before  the scheduler's state before the call
  */
-export function callFaults(
+export function findInvalidReleases(
   { requests }: Call,
   before: SchedulerState,
   { started }: Pods,
@@ -23,10 +23,10 @@ export function callFaults(
     const pod = started.get(meant?.arrival ?? Number.NaN);
     if (meant === undefined || pod === undefined) return [];
     const name = nameOf(pod);
-    if (!pod.hasEnded) return [`${name} still ran when the scheduler was told that it is gone`];
-    // Who had ended before anybody asked for it may be reported so.
+    if (!pod.hasEnded) return [`${name} was released while it was still running`];
+    // A pod that exited before it was stopped may be reported as STOPPED_BY_RM.
     if (meant.released === null || meant.released === said || !pod.wasStopped) return [];
-    return [`the release of ${name} was confirmed as ${said}, and asked for as ${meant.released}`];
+    return [`the release of ${name} was confirmed as ${said}, but requested as ${meant.released}`];
   });
 }
 
