@@ -4,7 +4,7 @@ import { runExample } from "../support/run-example.js";
 
 const page = readPage("guides/dry-runs.md");
 
-test.each(["Would this change help?", "When will it start?"])("%s The example is so", (title) => {
+test.each(["Dry runs", "Start estimates"])("%s The example is so", (title) => {
   const section = sectionNamed(page, title);
   const said = runExample(blockIn(section, "ts"));
   expect(said).toEqual(blockIn(section, "text").trim().split("\n"));

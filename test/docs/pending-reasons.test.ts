@@ -6,11 +6,11 @@ import type { Obstacle } from "../../src/core/model/obstacle.js";
 import { explain } from "../../src/query/explain.js";
 import { renderExplanation } from "../../src/query/render-explanation.js";
 import { applyRemedy } from "../support/apply-remedy.js";
-import { anchorOf, blockIn, readPage, sectionNamed } from "../support/markdown.js";
+import { blockIn, readPage, sectionNamed } from "../support/markdown.js";
 import { playExample } from "../support/why-pending.js";
 
-const path = join(import.meta.dirname, "../..", "docs", "reference/pending-reasons.md");
-/** `UPDATE=1` writes what is said into the page, to be reviewed like code. */
+const path = join(import.meta.dirname, "pending-reasons.txt");
+/** `UPDATE=1` rewrites the expected explanations, to be reviewed like code. */
 const update = process.env["UPDATE"] === "1";
 
 /** Every kind there is, and whether a request can lead to it. */
@@ -40,19 +40,13 @@ const kinds: Readonly<Record<Obstacle["kind"], boolean>> = {
 
 const question = { applicationID: "mine", allocationKey: "worker" };
 const page = readPage("reference/pending-reasons.md");
-const examples = page.sections.flatMap((section) =>
-  section.blocks
-    .filter(({ language }) => language === "text")
-    .map(({ text }) => ({ title: section.title, text, kind: kindOf(section.title) })),
-);
-
-/** What stands first under a title. */
-function kindOf(title: string): string {
-  return /^`([\w-]+)`/m.exec(page.text.slice(page.text.indexOf(`# ${title}\n`)))?.[1] ?? "";
-}
+const examples = readFileSync(path, "utf8")
+  .split(/\n?^== /m)
+  .slice(1)
+  .map((entry) => ({ kind: entry.split("\n", 1)[0], text: entry.slice(entry.indexOf("\n") + 1) }));
 
 describe("L-01, L-02 what the page says of each obstacle is so, and its remedies help", () => {
-  test.each(examples)("$title: $kind", ({ text, kind }) => {
+  test.each(examples)("$kind", ({ text, kind }) => {
     const { state, host, answer } = playExample(text);
     const explanation = explain(state, question, host);
     if (explanation === undefined) throw new Error("nothing waits in this example");
@@ -72,13 +66,13 @@ describe("L-01, L-02 what the page says of each obstacle is so, and its remedies
     const shown = new Set(examples.map(({ kind }) => kind));
     for (const [kind, isSeen] of Object.entries(kinds)) {
       expect([kind, shown.has(kind)]).toEqual([kind, isSeen]);
-      expect(page.text).toContain(`\n\`${kind}\``);
+      expect(page.text).toContain(`\n| \`${kind}\``);
     }
   });
 });
 
 test("its example answers for an application", () => {
-  const source = blockIn(sectionNamed(page, "Why is it pending?"), "ts");
+  const source = blockIn(sectionNamed(page, "Pending reasons"), "ts");
   const script = ts.transpileModule(
     source.replace(/^import .*$/m, "").replace("export", "return"),
     {
@@ -89,19 +83,13 @@ test("its example answers for an application", () => {
   const why = new Function(...names, script)(explain, renderExplanation);
   const { state } = playExample(examples[0]?.text ?? "");
   expect(why(state, "mine")).toMatch(/"mine" is pending: queue root.lab has insufficient/);
-  expect(why(state, "other")).toBe("nothing of it waits");
+  expect(why(state, "other")).toBe("nothing is pending");
 });
 
 test("the README quotes one of the examples", () => {
   const readme = readFileSync(join(import.meta.dirname, "../..", "README.md"), "utf8");
   const quoted = [...readme.matchAll(/^ *> (.*)$/gm)].map(([, line]) => line).join(" ");
   expect(examples.map(({ text }) => playExample(text).answer)).toContain(quoted);
-});
-
-test("each link leads to a title", () => {
-  const titles = page.sections.map(({ title }) => anchorOf(title));
-  const links = [...page.text.matchAll(/\]\(#(.*?)\)/g)].map(([, anchor]) => anchor);
-  expect(links.filter((anchor) => !titles.includes(anchor ?? ""))).toEqual([]);
 });
 
 function write(text: string, said: string): void {

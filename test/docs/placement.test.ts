@@ -5,9 +5,9 @@ import { decodeConfig } from "../../src/protocol/config/index.js";
 import { anAsk } from "../../src/testing/index.js";
 import { DocCluster } from "../support/doc-cluster.js";
 import { amounts, bigNode, from, who } from "../support/doc-words.js";
-import { blockIn, readPage, sectionNamed, tableIn } from "../support/markdown.js";
+import { blockIn, readQueuePages, sectionNamed, tableIn } from "../support/markdown.js";
 
-const guide = readPage("reference/queues-yaml.md");
+const guide = readQueuePages();
 const yamlIn = (title: string) => blockIn(sectionNamed(guide, title), "yaml");
 const rowsOf = (title: string, nth = 0) => tableIn(sectionNamed(guide, title), nth);
 const forced = { "application.create.force": "true" };
@@ -18,9 +18,9 @@ function ruled(rules: string, queues = ""): string {
   return `partitions: [{placementrules: [${rules}], queues: [${root}]}]`;
 }
 
-describe("Where an application goes", () => {
-  const yaml = yamlIn("Where an application goes");
-  const rows = rowsOf("Where an application goes");
+describe("Placement rules", () => {
+  const yaml = yamlIn("Example");
+  const rows = rowsOf("Example");
 
   test.each(rows)("Q-151 to Q-173 %s asks for %j, tag %j: %s", (by, queue, namespace, result) => {
     const tags: Record<string, string> = namespace ? { namespace } : {};
@@ -80,16 +80,19 @@ describe("Where an application goes", () => {
   });
 });
 
-describe("Access lists", () => {
+describe("Access control lists (ACLs)", () => {
   const people = (cell = "") => cell.split(", ").filter((each) => each !== "");
 
-  test.each(rowsOf("Access lists"))("Q-129 to Q-131 %j lets in %s, not %s", (list, inside, out) => {
-    const acl = parseAcl(list ?? "");
-    if (acl === undefined) throw new Error("it is refused");
-    const isIn = (by: string) => allows(acl, who(by).user, who(by).groups ?? []);
-    expect(people(inside).map(isIn)).toEqual(people(inside).map(() => true));
-    expect(people(out).map(isIn)).toEqual(people(out).map(() => false));
-  });
+  test.each(rowsOf("Access control lists (ACLs)"))(
+    "Q-129 to Q-131 %j lets in %s, not %s",
+    (list, inside, out) => {
+      const acl = parseAcl(list ?? "");
+      if (acl === undefined) throw new Error("it is refused");
+      const isIn = (by: string) => allows(acl, who(by).user, who(by).groups ?? []);
+      expect(people(inside).map(isIn)).toEqual(people(inside).map(() => true));
+      expect(people(out).map(isIn)).toEqual(people(out).map(() => false));
+    },
+  );
 
   test("Q-127 what holds above holds below, adminacl too, and without a list nobody may", () => {
     const text = `partitions: [{queues: [
@@ -107,8 +110,8 @@ describe("Access lists", () => {
   });
 });
 
-describe("Queues made at run time", () => {
-  const title = "Queues made at run time";
+describe("Dynamic queues", () => {
+  const title = "Dynamic queues";
   const yaml = yamlIn(title);
   const seconds = 1000;
 
@@ -152,7 +155,7 @@ describe("Queues made at run time", () => {
     const cluster = new DocCluster(yaml);
     const seen = rowsOf(title, 1).map(([at = ""], i) => {
       cluster.at(Number.parseInt(at, 10) * seconds, ...(events[i] ?? []));
-      return cluster.has("root.blue") ? "is there" : "is gone";
+      return cluster.has("root.blue") ? "exists" : "deleted";
     });
     expect(seen).toEqual(rowsOf(title, 1).map(([, , then]) => then));
   });
@@ -164,8 +167,8 @@ describe("Queues made at run time", () => {
   });
 });
 
-describe("Limits of users and groups", () => {
-  const title = "Limits of users and groups";
+describe("User and group limits", () => {
+  const title = "User and group limits";
 
   test.each(rowsOf(title))("Q-186, Q-196 to Q-198 %s, charged to %j: %s", (by, group, most) => {
     const cluster = new DocCluster(yamlIn(title)).at(0, bigNode("memory 100Gi"));

@@ -10,9 +10,9 @@ import { decodeConfig } from "../../src/protocol/config/index.js";
 import { aNode, anAllocation, anAsk } from "../../src/testing/index.js";
 import { DocCluster } from "../support/doc-cluster.js";
 import { from } from "../support/doc-words.js";
-import { readPage, sectionNamed, tableIn } from "../support/markdown.js";
+import { readQueuePages, sectionNamed, tableIn } from "../support/markdown.js";
 
-const guide = readPage("reference/queues-yaml.md");
+const guide = readQueuePages();
 const rowsOf = (title: string, nth = 0) => tableIn(sectionNamed(guide, title), nth);
 
 /** A file with one partition, from the inside of its mapping. */
@@ -117,7 +117,7 @@ function checkProperty(field: keyof PropertySettings, name: string, values: Valu
 
 /** Each row of the table but those of properties, by its first cell. */
 const meanings: Readonly<Record<string, () => void>> = {
-  "max, as a whole": () => {
+  max: () => {
     for (const none of [queueFile(""), max("{}"), max("{memory: 0}")]) {
       expect(settingsIn(none).max).toBe(null);
       expect(placedIn(none, "memory=9")).toEqual(["memory=9"]);
@@ -129,7 +129,7 @@ const meanings: Readonly<Record<string, () => void>> = {
       "resources: {max: {memory: 0}}, queues: [{name: c, resources: {max: {memory: 1}}}]";
     expect(codesOf(queueFile(below))).toContain("CFG_MAX_GT_PARENT");
   },
-  "max, one type beside others above 0": () => {
+  "max, one resource": () => {
     const text = max("{memory: 0, vcore: 1}");
     expect(codesOf(text)).toEqual(["WARN_MAX_ZERO"]);
     expect(placedIn(text, "memory=1", "vcore=1001", "gpu=9", "vcore=1000")).toEqual([
@@ -137,7 +137,7 @@ const meanings: Readonly<Record<string, () => void>> = {
       "vcore=1000",
     ]);
   },
-  "guaranteed, as a whole": () => {
+  guaranteed: () => {
     for (const none of [queueFile(""), guaranteed("{}"), guaranteed("{vcore: 0}")]) {
       expect(settingsIn(none).guaranteed).toBe(null);
       expect(shareUnder(none)).toEqual(["a"]);
@@ -145,7 +145,7 @@ const meanings: Readonly<Record<string, () => void>> = {
     expect(codesOf(guaranteed("{vcore: 0}"))).toEqual(["WARN_RESOURCES_DROPPED"]);
     expect(shareUnder(guaranteed("{vcore: 4}"))).toEqual(["z"]);
   },
-  "guaranteed, one type beside others above 0": () => {
+  "guaranteed, one resource": () => {
     expect(shareUnder(guaranteed("{memory: 1Gi}"))).toEqual(["a"]);
     expect(shareUnder(guaranteed("{memory: 1Gi, vcore: 0}"))).toEqual(["z"]);
     expect(shareUnder(guaranteed("{memory: 1Gi, vcore: 6}"))).toEqual(["a"]);
@@ -276,14 +276,14 @@ const meanings: Readonly<Record<string, () => void>> = {
     const policies = sorts.map((sort) => partitionOf(queueFile("", sort)).nodeSort.policy);
     expect(policies).toEqual(["fair", "fair", "binpacking"]);
   },
-  "resourceweights, as a whole": () => {
+  resourceweights: () => {
     const weights = (map: string) =>
       partitionOf(queueFile("", `nodesortpolicy: {${map}},`)).nodeSort.weights;
     expect({ ...weights("") }).toEqual({ vcore: 1, memory: 1 });
     expect({ ...weights("resourceweights: {}") }).toEqual({ vcore: 1, memory: 1 });
     expect({ ...weights("resourceweights: {gpu: 2}") }).toEqual({ gpu: 2 });
   },
-  "resourceweights, one type": () => {
+  "resourceweights, one resource": () => {
     // The emptiest node by the weights: n1 is full of memory, n2 of vcore, n3 is half empty.
     const first = (map: string) => {
       const text = queueFile("", `nodesortpolicy: {resourceweights: {${map}}},`);
@@ -332,8 +332,8 @@ const meanings: Readonly<Record<string, () => void>> = {
   },
 };
 
-describe("Absent, 0 and n", () => {
-  const fields = rowsOf("Absent, 0 and n").map(([field]) => field);
+describe("Defaults and zero values", () => {
+  const fields = rowsOf("Defaults and zero values").map(([field]) => field);
 
   test.each(Object.entries(meanings))("Q-34 to Q-41, Q-57 %s", (_, check) => check());
 

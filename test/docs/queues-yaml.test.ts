@@ -17,9 +17,9 @@ import { headroom } from "../../src/query/headroom.js";
 import { anAllocation, anAsk } from "../../src/testing/index.js";
 import { DocCluster } from "../support/doc-cluster.js";
 import { amounts, bigNode, from } from "../support/doc-words.js";
-import { blockIn, readPage, sectionNamed, tableIn } from "../support/markdown.js";
+import { blockIn, readPage, readQueuePages, sectionNamed, tableIn } from "../support/markdown.js";
 
-const guide = readPage("reference/queues-yaml.md");
+const guide = readQueuePages();
 const recipes = readPage("guides/queue-recipes.md");
 const pages = [
   ["reference/queues-yaml.md", guide],
@@ -73,7 +73,7 @@ describe.each(pages)("%s", (_, page) => {
 /** A text that only explains the codes of the rest of the page names them in tables. */
 function warningsIn(after: string): string[] {
   const prose = after.split("\n").filter((line) => !line.startsWith("|"));
-  const said = prose.filter((line) => line.includes("`ganger validate` says"));
+  const said = prose.filter((line) => line.includes("`ganger validate` reports"));
   return [...said.join("\n").matchAll(/`(WARN_[A-Z_]+)`/g)].map(([, code = ""]) => code);
 }
 
@@ -142,12 +142,12 @@ describe("A file with every key", () => {
   });
 });
 
-test.each(rowsOf("Amounts"))("Q-02 to Q-05 %s %j is %s", (type, text, expected) => {
+test.each(rowsOf("Quantities"))("Q-02 to Q-05 %s %j is %s", (type, text, expected) => {
   const parsed = parseQuantity(type ?? "", text ?? "");
   expect(String(parsed.ok ? parsed.quantity : parsed.code)).toBe(expected);
 });
 
-test.each(rowsOf("Properties and who inherits them"))("Q-43 below %s: %s", (above, below) => {
+test.each(rowsOf("Property inheritance"))("Q-43 below %s: %s", (above, below) => {
   const text = `partitions: [{queues: [{name: p, properties: {${above}}, queues: [{name: c}]}]}]`;
   const decoded = config.decodeConfig(text);
   const [partition] = decoded.ok ? decoded.config.partitions : [];
@@ -156,8 +156,8 @@ test.each(rowsOf("Properties and who inherits them"))("Q-43 below %s: %s", (abov
   expect(lines).toEqual([below?.replaceAll('"', "")]);
 });
 
-describe("Who may have how much", () => {
-  const title = "Who may have how much";
+describe("Quotas and headroom", () => {
+  const title = "Quotas and headroom";
   const levels = rowsOf(title);
   const [[, total = "", atRoot = ""] = [], [, , inScience = ""] = [], [, , inImaging = ""] = []] =
     levels;
@@ -208,8 +208,8 @@ describe("Who may have how much", () => {
   });
 });
 
-describe("Who is next", () => {
-  const title = "Who is next";
+describe("Queue order", () => {
+  const title = "Queue order";
   const shares = rowsOf(title);
   const steps = rowsOf(title, 1);
 

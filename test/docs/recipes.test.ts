@@ -48,9 +48,9 @@ describe("A team with a guarantee", () => {
   });
 });
 
-describe("A queue for what is left over", () => {
+describe("A best-effort queue", () => {
   const cluster = () =>
-    clusterOf("A queue for what is left over")
+    clusterOf("A best-effort queue")
       .at(0, bigNode("vcore 100"), from("u", "p", "root.production"), from("u", "b", "root.burst"))
       .at(1, anAllocation("p", "p-0", "vcore=50000", "n1"));
 
@@ -61,7 +61,7 @@ describe("A queue for what is left over", () => {
   });
 
   test("Q-80 burst takes what is idle, up to its max", () => {
-    const idle = clusterOf("A queue for what is left over").at(0, bigNode("vcore 100"));
+    const idle = clusterOf("A best-effort queue").at(0, bigNode("vcore 100"));
     idle.at(1, from("u", "b", "root.burst"), ...cores("b", 100));
     expect(held(idle, "root.burst")).toBe(80);
   });
@@ -69,7 +69,7 @@ describe("A queue for what is left over", () => {
   test("Q-136 among its own asks priorities count, without the fence also outside", () => {
     const both = [...cores("b", 1), anAsk("b", "urgent", "vcore=1000", { priority: 1000 })];
     expect(cluster().step(...both).placed).toEqual(["urgent"]);
-    const text = blockIn(sectionOf("A queue for what is left over"), "yaml");
+    const text = blockIn(sectionOf("A best-effort queue"), "yaml");
     const open = new DocCluster(text.replace("priority.policy: fence", "x: y"));
     open.at(0, bigNode("vcore 1"), from("u", "p", "root.production"), from("u", "b", "root.burst"));
     expect(open.at(1, ...cores("b", 1, 1000), ...cores("p", 1)).placed).toEqual(["b-1"]);
@@ -196,9 +196,9 @@ describe("Gangs next to a fair interactive queue", () => {
   });
 });
 
-describe("A noisy user capped", () => {
+describe("Limiting one user", () => {
   test("Q-184, Q-189, Q-192 two applications and 16 cores, and nobody is held up", () => {
-    const cluster = clusterOf("A noisy user capped").at(0, bigNode("vcore 100, memory 1Ti"));
+    const cluster = clusterOf("Limiting one user").at(0, bigNode("vcore 100, memory 1Ti"));
     for (const id of ["a", "b", "c"]) cluster.at(1, from("mallory", id, "root.default"));
     cluster.at(2, from("ann", "z", "root.default"));
     expect(cluster.refusals).toEqual([]);

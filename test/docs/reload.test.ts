@@ -2,10 +2,10 @@ import { describe, expect, test } from "vitest";
 import { aNode, anAllocation, anAsk } from "../../src/testing/index.js";
 import { DocCluster } from "../support/doc-cluster.js";
 import { from } from "../support/doc-words.js";
-import { blockIn, readPage, sectionNamed, tableIn } from "../support/markdown.js";
+import { blockIn, readQueuePages, sectionNamed, tableIn } from "../support/markdown.js";
 
-const guide = readPage("reference/queues-yaml.md");
-const section = sectionNamed(guide, "Another file at run time");
+const guide = readQueuePages();
+const section = sectionNamed(guide, "Reloading the configuration");
 
 const provided = "placementrules: [{name: provided, create: true}],";
 
@@ -25,13 +25,13 @@ const held = (cluster: DocCluster) => cluster.partition.allocationCount;
 
 /** Each row of the table, by its first cell. */
 const changes: Readonly<Record<string, () => void>> = {
-  "nothing: the same checksum": () => {
+  "same checksum": () => {
     const before = running(file("{name: a}"));
     const { partitions } = before.state;
     expect(before.reload(2, file("{name: a}")).answers).toEqual(["accepted"]);
     expect(before.state.partitions).toBe(partitions);
   },
-  "a setting of a queue": () => {
+  "queue setting": () => {
     const cluster = running(
       file("{name: a, maxapplications: 1, properties: {priority.offset: 7}}"),
     );
@@ -47,7 +47,7 @@ const changes: Readonly<Record<string, () => void>> = {
     const { priorityOffset, maxApplications } = cluster.queue("root.a").settings;
     expect([priorityOffset, maxApplications]).toEqual([0, 0]);
   },
-  "a max is now below what is used": () => {
+  "max below usage": () => {
     const cluster = running(file("{name: a}"));
     cluster.at(2, anAllocation("x", "more", "vcore=1000", "n1"));
     cluster.reload(3, file("{name: a, resources: {max: {vcore: 1}}}"));
@@ -55,7 +55,7 @@ const changes: Readonly<Record<string, () => void>> = {
     cluster.at(4, anAsk("x", "c", "vcore=1"), anAsk("x", "g", "gpu=1"));
     expect(cluster.placed).toEqual(["g"]);
   },
-  "a queue is gone": () => {
+  "queue removed": () => {
     const cluster = running(
       file("{name: a}, {name: p, queues: [{name: q, parent: true}]}", provided),
     );
@@ -77,7 +77,7 @@ const changes: Readonly<Record<string, () => void>> = {
     cluster.at(10_000);
     expect(states.map((path) => cluster.has(path))).toEqual([false, false, false, false]);
   },
-  "a draining queue is back": () => {
+  "draining queue restored": () => {
     const both = file("{name: a, queues: [{name: b}, {name: c}]}");
     const cluster = new DocCluster(both).at(
       0,
@@ -89,7 +89,7 @@ const changes: Readonly<Record<string, () => void>> = {
     expect(states).toEqual(["Active", "Active", "Draining"]);
     expect(cluster.queueOf("x")).toBe("root.a.b");
   },
-  "a queue made at run time is now configured": () => {
+  "dynamic queue configured": () => {
     const cluster = new DocCluster(file("", provided)).at(0, from("u", "x", "root.made"));
     expect(cluster.queue("root.made").settings.managed).toBe(false);
     cluster.reload(1, file("{name: made}", provided));
@@ -100,7 +100,7 @@ const changes: Readonly<Record<string, () => void>> = {
       state: "Draining",
     });
   },
-  "a leaf becomes a parent, or a parent a leaf": () => {
+  "leaf to parent, or back": () => {
     const leaf = file("{name: a}, {name: b}");
     const parent = file("{name: a, queues: [{name: c}]}, {name: b}");
     const cluster = running(leaf).reload(2, parent);
@@ -112,7 +112,7 @@ const changes: Readonly<Record<string, () => void>> = {
     expect([empty.answers, empty.has("root.a.c")]).toEqual([["accepted"], true]);
     expect(empty.reload(2, leaf).queue("root.a").settings.kind).toBe("leaf");
   },
-  "a limit of a user or group": () => {
+  "user or group limit": () => {
     const limited = (vcore: number) =>
       file(`{name: a, limits: [{users: [u], maxresources: {vcore: ${vcore}}}]}`);
     const cluster = running(limited(3));
@@ -122,7 +122,7 @@ const changes: Readonly<Record<string, () => void>> = {
     expect([cluster.placed, held(cluster)]).toEqual([["g"], 3]);
     expect(cluster.reload(5, file("{name: a}")).placed).toEqual(["x-2"]);
   },
-  "the entry of the group that an application is charged to is gone on all its way up": () => {
+  "charged group's last limit removed": () => {
     const limited = (...groups: readonly string[]) => {
       const limits = groups.map((group) => `{groups: [${group}], maxresources: {vcore: 2}}`);
       return file(`{name: a, limits: [${limits}]}`);
@@ -137,7 +137,7 @@ const changes: Readonly<Record<string, () => void>> = {
     cluster.at(4, anAsk("x", "x-2", "vcore=2000"), anAsk("x", "x-1", "vcore=1000"));
     expect(cluster.placed).toEqual(["x-1"]);
   },
-  "a template": () => {
+  template: () => {
     const template = (count: number) => `childtemplate: {maxapplications: ${count}},`;
     const cluster = new DocCluster(file("", provided, template(1))).at(
       0,
@@ -153,7 +153,7 @@ const changes: Readonly<Record<string, () => void>> = {
     cluster.reload(1, file("{name: a}, {name: b}", to("b"))).at(2, from("u", "y"));
     expect([cluster.queueOf("x"), cluster.queueOf("y")]).toEqual(["root.a", "root.b"]);
   },
-  "a partition is new": () => {
+  "partition added": () => {
     const more = ", {name: lab, queues: [{name: l}]}]";
     const cluster = running(file("{name: a}"));
     cluster.reload(2, `${file("{name: a}").slice(0, -1)}${more}`);
@@ -161,7 +161,7 @@ const changes: Readonly<Record<string, () => void>> = {
     const lab = cluster.state.partitions.find(({ name }) => name === "lab");
     expect([lab?.nodes.size, held(cluster)]).toEqual([0, 1]);
   },
-  "a partition is gone": () => {
+  "partition removed": () => {
     const cluster = running(file("{name: a}"));
     cluster.reload(2, "partitions: [{name: lab, queues: [{name: l}]}]");
     expect(cluster.state.partitions.map(({ name }) => name)).toEqual(["lab"]);
@@ -172,7 +172,7 @@ const changes: Readonly<Record<string, () => void>> = {
       message: "PartitionRemoved",
     });
   },
-  "the text is bad": () => {
+  "invalid text": () => {
     const cluster = running(file("{name: a}"));
     const { partitions } = cluster.state;
     expect(cluster.reload(2, "partitions: [{}]").answers).toEqual(["CFG_NO_QUEUES"]);
@@ -182,7 +182,7 @@ const changes: Readonly<Record<string, () => void>> = {
   },
 };
 
-describe("Another file at run time", () => {
+describe("Reloading the configuration", () => {
   test.each(tableIn(section))("Q-35, Q-71, Q-104 to Q-112 %s: %s", (change = "") => {
     const check = changes[change];
     expect(check).toBeDefined();
@@ -194,8 +194,8 @@ describe("Another file at run time", () => {
   });
 });
 
-test("Q-113 to Q-118 More than its max", () => {
-  const above = sectionNamed(guide, "More than its max");
+test("Q-113 to Q-118 Quota preemption", () => {
+  const above = sectionNamed(guide, "Quota preemption");
   const yaml = blockIn(above, "yaml");
   const cluster = new DocCluster(yaml).at(0, aNode("n1", "vcore=9000"), from("u", "x", "root.lab"));
   cluster.at(0, ...["a", "b", "c", "d"].map((key) => anAsk("x", key, "vcore=2000")));
@@ -208,8 +208,8 @@ test("Q-113 to Q-118 More than its max", () => {
   }
 });
 
-test("C-150 C-154 Room that others hold", () => {
-  const promised = sectionNamed(guide, "Room that others hold");
+test("C-150 C-154 Reclaiming a guarantee", () => {
+  const promised = sectionNamed(guide, "Reclaiming a guarantee");
   const apps = [from("u", "x", "root.lab"), from("u", "y", "root.prod")];
   const cluster = new DocCluster(blockIn(promised, "yaml"))
     .at(0, aNode("n1", "vcore=4000"), aNode("n2", "vcore=4000"), ...apps)

@@ -31,7 +31,23 @@ export function readPage(name: string): Page {
   return { text, sections: splitAtHeadings(text).map(sectionOf) };
 }
 
-/** The section of that title, which there is. */
+/** The queues.yaml reference and the concept pages that explain it, as one page. */
+export function readQueuePages(): Page {
+  const concepts = [
+    "queues-and-quotas",
+    "fair-share-and-priority",
+    "placement-rules",
+    "preemption",
+  ];
+  const names = ["reference/queues-yaml.md", ...concepts.map((name) => `concepts/${name}.md`)];
+  const pages = names.map(readPage);
+  return {
+    text: pages.map(({ text }) => text).join(""),
+    sections: pages.flatMap(({ sections }) => sections),
+  };
+}
+
+/** The section with that title. Throws if there is none. */
 export function sectionNamed(page: Page, title: string): Section {
   const section = page.sections.find((each) => each.title === title);
   if (section === undefined) throw new Error(`no section "${title}"`);
