@@ -6,12 +6,14 @@ import { commit } from "./ledger/commit.js";
 import { openView } from "./ledger/open-view.js";
 import type { View } from "./ledger/view.js";
 import { checkInvariants } from "./model/invariants.js";
+import { defaultNodeSort, isDefaultNodeSort } from "./model/partition/default-node-sort.js";
+import { defaultPartition } from "./model/partition/partition.js";
 import type { Profile } from "./model/profile/profile.js";
 import { resolveProfile } from "./model/profile/profiles.js";
 import type { SchedulerState } from "./model/state.js";
 
-/** The start options that make up a profile. */
-export type ProfileSettings = Omit<StartOptions, "config" | "checksum">;
+/** The start options that make up a profile. `config` only tells which node sorts are set. */
+export type ProfileSettings = Partial<Omit<StartOptions, "checksum">>;
 
 /**
  * Applies settings to an existing state. Omitted settings keep their value, except that another
@@ -31,7 +33,7 @@ export function changeProfile(state: SchedulerState, settings: ProfileSettings):
   });
   const changes = listChanges(old, profile);
   if (changes.length === 0) return state;
-  const view = openView(Object.freeze({ ...state, profile }), {});
+  const view = openView(withProfile(state, profile, settings), {});
   for (const { applications } of view.partitions) {
     for (const app of applications.values()) adapt(view, app, old);
   }
@@ -41,6 +43,32 @@ export function changeProfile(state: SchedulerState, settings: ProfileSettings):
   throw new Error(
     `cannot change ${changes.join(", ")} until the stored applications have ended (${conflict})`,
   );
+}
+
+/** Gives the default node sort of the new profile to the partitions that had the old default. */
+function withProfile(
+  state: SchedulerState,
+  profile: Profile,
+  { config }: ProfileSettings,
+): SchedulerState {
+  const { choices } = state.profile;
+  const nodeSort = defaultNodeSort(profile.choices);
+  if (nodeSort === defaultNodeSort(choices)) return Object.freeze({ ...state, profile });
+  const partitions = state.partitions.map((partition) => {
+    const configured = config?.partitions.find(
+      ({ name }) => (name || defaultPartition) === partition.name,
+    );
+    const isDefault =
+      configured?.nodeSort === undefined && isDefaultNodeSort(partition.nodeSort, choices);
+    return isDefault ? Object.freeze({ ...partition, nodeSort }) : partition;
+  });
+  // The same text may now mean another node sort, so the next reload must not be skipped.
+  return Object.freeze({
+    ...state,
+    profile,
+    checksum: null,
+    partitions: Object.freeze(partitions),
+  });
 }
 
 function listChanges(old: Profile, next: Profile): string[] {

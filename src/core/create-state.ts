@@ -33,7 +33,8 @@ export interface StartOptions {
  */
 export function createState(options: StartOptions): SchedulerState {
   const { config, checksum, profile = "classic", ...replaced } = options;
-  const partitions = partitionsUnder(config, [], 0);
+  const resolved = resolveProfile(profile, replaced);
+  const partitions = partitionsUnder(config, [], 0, resolved.choices);
   if ("code" in partitions) {
     const { code, message, path } = partitions;
     throw new Error(`${code}: ${message} (createState: \`config\` at ${path})`);
@@ -41,7 +42,7 @@ export function createState(options: StartOptions): SchedulerState {
   return Object.freeze<SchedulerState>({
     now: 0,
     sequence: 0,
-    profile: resolveProfile(profile, replaced),
+    profile: resolved,
     checksum: checksum ?? null,
     partitions: Object.freeze(partitions),
   });

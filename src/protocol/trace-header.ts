@@ -65,6 +65,8 @@ export const choices = strict({
   gangDisruption: flag,
   gangPreemption: flag,
   backfill: flag,
+  packsAccelerators: flag,
+  updatesAttributes: flag,
 } satisfies Fields<Choices>) satisfies z.ZodType<Partial<Choices>>;
 
 /** Decodes what replaces its delays. */

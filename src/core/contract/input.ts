@@ -190,6 +190,7 @@ export interface NodeRequest {
   readonly nodeID: string;
   readonly action: NodeAction;
   readonly partitionName?: string;
+  /** Labels. With `updatesAttributes` (`batch`), an UPDATE that has them replaces them all. */
   readonly attributes?: Readonly<Record<string, string>>;
   /** Capacity, in whole base units. Absent: none at a creation; on an update nothing changes. */
   readonly schedulableResource?: Resources;

@@ -277,7 +277,7 @@ export interface QueueEntry extends Account {
 /** A node with what stands on it. */
 export interface NodeEntry extends Entry {
   readonly id: string;
-  readonly attributes: Readonly<Record<string, string>>;
+  attributes: Readonly<Record<string, string>>;
   /** Its capacity, as a record and by type. */
   capacity: Resources;
   total: Amounts;
@@ -294,7 +294,7 @@ export interface NodeEntry extends Entry {
   /** It takes nobody else until that gang has started. Source: L-15. */
   keptFor: GangClaim | null;
   /** What the host is shown of it. */
-  readonly site: NodeSite;
+  site: NodeSite;
 }
 
 /** What a user or a group holds at one queue and below. */

@@ -27,6 +27,7 @@ import type { Allocation } from "../model/application/allocation.js";
 import { type Application, lifeOf } from "../model/application/application.js";
 import type { Ask } from "../model/application/ask.js";
 import type { Claim } from "../model/application/claim.js";
+import { defaultNodeSort, isDefaultNodeSort } from "../model/partition/default-node-sort.js";
 import type { GangClaim as GangClaimRow } from "../model/partition/gang-claim.js";
 import type { NodeSort, Partition } from "../model/partition/partition.js";
 import type { Choices, Profile } from "../model/profile/profile.js";
@@ -35,6 +36,7 @@ import { rootPath } from "../model/queue/tree.js";
 import { type Amounts, addTo, TypeNames } from "../model/resources/amounts.js";
 import type { SchedulerState } from "../model/state.js";
 import { nodeScore, type Weights } from "../policy/node-order/index.js";
+import { acceleratorScore } from "../policy/node-order/pack-accelerators.js";
 import { refreshOwed } from "./accounts.js";
 import { claiming, count, file, pending } from "./bookkeeping.js";
 import { countState, setCounted } from "./count-state.js";
@@ -102,7 +104,12 @@ function forgetTouched(partition: PartitionEntry): void {
 }
 
 function bare(names: TypeNames, profile: Profile, row: Partition): PartitionEntry {
-  const weights = weightsOf(names, row.nodeSort);
+  const packs =
+    profile.choices.packsAccelerators && isDefaultNodeSort(row.nodeSort, profile.choices);
+  const weights = weightsOf(names, packs ? defaultNodeSort({}) : row.nodeSort);
+  const score = packs
+    ? acceleratorScore(names, row.nodeSort, weights)
+    : nodeScore(row.nodeSort, weights);
   const types = weights.map(([type]) => type);
   const queues = buildQueues(names, profile.choices, row);
   const root = must(queues.get(rootPath), "a partition has a root");
@@ -127,7 +134,7 @@ function bare(names: TypeNames, profile: Profile, row: Partition): PartitionEntr
     inventedTypes: new NamedTypes(),
     nodes: new Map(),
     foreign: new Map(),
-    nodeIndex: new NodeIndex<NodeEntry>(nodeScore(row.nodeSort, weights), types),
+    nodeIndex: new NodeIndex<NodeEntry>(score, types),
     applications: new Map(),
     users: new Map(),
     groups: new Map(),

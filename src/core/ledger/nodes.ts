@@ -2,6 +2,7 @@ import { goOn } from "../index/door.js";
 import type { NodeEntry, PartitionEntry } from "../index/entries.js";
 import { refreshFairBase } from "../index/fair-base.js";
 import { changeReach, easeNode, refreshPlace } from "../index/scarcity.js";
+import { NodeSite } from "../index/sites.js";
 import { addTo, takeFrom } from "../model/resources/amounts.js";
 import { isSame, noResources, type Resources } from "../model/resources/resources.js";
 import { touchNode, touchQueue, type View } from "./view.js";
@@ -49,6 +50,21 @@ export function resizeNode(
   resizeCluster(view, partition, old, capacity);
   partition.waiting.forUnreservedNode.open(0);
   partition.waiting.forSmallerCluster.open(0);
+}
+
+/** Replaces the attributes of a node. Its allocations stay. */
+export function relabelNode(
+  partition: PartitionEntry,
+  node: NodeEntry,
+  attributes: NodeEntry["attributes"],
+): void {
+  partition.nodeIndex.remove(node);
+  node.attributes = attributes;
+  // A host may cache labels for as long as it sees the same site.
+  node.site = new NodeSite(node);
+  partition.sites = null;
+  partition.nodeIndex.insert(node);
+  refreshReach(partition, node);
 }
 
 /** Lets a node take new members, or take none while it keeps what it has. */

@@ -13,7 +13,7 @@ export interface SchedulerConfig {
 /** One partition as configured. Names are unique. */
 export interface PartitionConfig {
   readonly name: string;
-  /** Absent: `fair` with weight 1 for vcore and memory. */
+  /** Absent: `fair` with weight 1 for vcore and memory; in `batch`, packs accelerators. */
   readonly nodeSort?: NodeSort;
   /** Absent or empty: one `provided` rule that makes no queues. */
   readonly placementRules?: readonly PlacementRule[];

@@ -1,6 +1,7 @@
 import { must } from "../base/fail.js";
 import { frozenCopy } from "../base/frozen-copy.js";
 import type { PartitionConfig, QueueConfig } from "./config.js";
+import { defaultNodeSort, type NodeSortChoices } from "./partition/default-node-sort.js";
 import {
   defaultPartition,
   type NodeSort,
@@ -26,8 +27,6 @@ export interface ConfiguredPartition
   readonly queues: readonly QueueSettings[];
 }
 
-const defaultNodeSort: NodeSort = { policy: "fair", weights: { memory: 1, vcore: 1 } };
-
 const defaultPreemption: PreemptionSwitches = { enabled: true, quotaEnabled: false };
 
 /** What counts where no rule is configured. Source: Q-156. */
@@ -40,12 +39,15 @@ const implicitRule: PlacementRule = {
 };
 
 /** What a configuration comes to, as frozen values of the state's own. */
-export function configuredPartition(config: PartitionConfig): ConfiguredPartition {
+export function configuredPartition(
+  config: PartitionConfig,
+  choices: NodeSortChoices = {},
+): ConfiguredPartition {
   const { placementRules = [], topologyLevels = [], preemption = defaultPreemption } = config;
   const rules = placementRules.length === 0 ? [implicitRule] : placementRules;
   return {
     name: config.name === "" ? defaultPartition : config.name,
-    nodeSort: keepNodeSort(config.nodeSort ?? defaultNodeSort),
+    nodeSort: keepNodeSort(config.nodeSort ?? defaultNodeSort(choices)),
     placementRules: Object.freeze(rules.map(keepRule)),
     preemption: Object.freeze({ ...preemption }),
     ...(topologyLevels.length > 0 && { topologyLevels: Object.freeze([...topologyLevels]) }),

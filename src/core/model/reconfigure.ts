@@ -7,6 +7,7 @@ import type { SchedulerConfig } from "./config.js";
 import { type ConfigFault, findFault } from "./config-fault.js";
 import { type ConfiguredPartition, configuredPartition } from "./configured.js";
 import { newPartition, newQueueRow } from "./new-partition.js";
+import type { NodeSortChoices } from "./partition/default-node-sort.js";
 import type { Partition } from "./partition/partition.js";
 import type { Queue, QueueSettings } from "./queue/queue.js";
 import { nextQueueState, type QueueEvent, type QueueState } from "./queue/queue-state.js";
@@ -24,11 +25,12 @@ export function partitionsUnder(
   config: SchedulerConfig,
   known: readonly Partition[],
   now: Millis,
+  choices: NodeSortChoices,
 ): readonly Partition[] | ConfigFault {
   const fault = findFault(config);
   if (fault !== undefined) return fault;
   const next: Partition[] = [];
-  for (const configured of config.partitions.map(configuredPartition)) {
+  for (const configured of config.partitions.map((one) => configuredPartition(one, choices))) {
     const before = known.find(({ name }) => name === configured.name);
     const after = reconfigure(before, configured, now);
     if ("code" in after) return after;

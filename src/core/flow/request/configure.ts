@@ -21,7 +21,12 @@ export function configure(view: View, request: Configure): void {
     return tellAcceptedConfig(view, checksum);
   }
   const written = commit(view);
-  const partitions = partitionsUnder(request.config, written.partitions, view.now);
+  const partitions = partitionsUnder(
+    request.config,
+    written.partitions,
+    view.now,
+    view.profile.choices,
+  );
   if ("code" in partitions) return tellRejectedConfig(view, partitions);
   tellAcceptedConfig(view, checksum);
   removeOthers(view, partitions);

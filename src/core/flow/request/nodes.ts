@@ -4,7 +4,7 @@ import type { NodeRequest } from "../../contract/input.js";
 import type { NodeEntry, PartitionEntry } from "../../index/entries.js";
 import { newNode } from "../../index/new-entries.js";
 import { endVainClaims } from "../../ledger/claims.js";
-import { addNode, resizeNode, steerNode } from "../../ledger/nodes.js";
+import { addNode, relabelNode, resizeNode, steerNode } from "../../ledger/nodes.js";
 import { ignore, type View } from "../../ledger/view.js";
 import { findPartition } from "../../model/partition/partition.js";
 import {
@@ -82,23 +82,40 @@ function refuseNode(
   return refuseNodeTypes(view, partition, total) ?? refuseAll(partition, request);
 }
 
-/** Changes the capacity; what no longer fits stays where it is. Source: C-69, C-111, C-112. */
+/** Changes the capacity and the attributes; allocations stay. Source: C-69, C-111, C-112. */
 function updateNode(
   view: View,
   partition: PartitionEntry,
   known: NodeEntry,
   request: NodeRequest,
 ): void {
-  const { schedulableResource: total } = request;
-  if (total === undefined || isSame(known.capacity, total))
-    return ignore(view, request, "NO_CHANGE");
+  const { schedulableResource: total = known.capacity } = request;
+  const isResized = !isSame(known.capacity, total);
+  const attributes = partition.choices.updatesAttributes
+    ? findNewAttributes(known, request)
+    : undefined;
+  if (!isResized && attributes === undefined) return ignore(view, request, "NO_CHANGE");
   if (hasNegative(total)) return ignore(view, request, "NEGATIVE_RESOURCES");
   if (!areExact(total)) return ignore(view, request, "QUANTITY_OVERFLOW");
   if (refuseNodeTypes(view, partition, total, known) !== undefined) {
     return ignore(view, request, "TOO_MANY_RESOURCE_TYPES");
   }
+  if (attributes !== undefined) relabelNode(partition, known, attributes);
+  if (!isResized) return;
   resizeNode(view, partition, known, copyOf(total));
   endVainClaims(known);
+}
+
+function findNewAttributes(
+  { attributes: old }: NodeEntry,
+  request: NodeRequest,
+): NodeEntry["attributes"] | undefined {
+  if (request.attributes === undefined) return undefined;
+  const attributes = keepTags(request.attributes);
+  const keys = Object.keys(attributes);
+  const isEqual =
+    keys.length === Object.keys(old).length && keys.every((key) => attributes[key] === old[key]);
+  return isEqual ? undefined : attributes;
 }
 
 function setSchedulable(

@@ -13,5 +13,7 @@ export const batch: ProfileTable = {
     gangDisruption: true,
     gangPreemption: true,
     backfill: true,
+    packsAccelerators: true,
+    updatesAttributes: true,
   },
 };

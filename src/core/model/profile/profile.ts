@@ -75,6 +75,10 @@ export interface Choices {
    * backfilled by run-time limits and predictions. Absent: false. Source: B-25, B-31.
    */
   readonly backfill?: boolean;
+  /** Whether a partition without a node sort bin-packs, accelerators first. Absent: false. */
+  readonly packsAccelerators?: boolean;
+  /** Whether a node UPDATE replaces the attributes, which YuniKorn ignores. Absent: false. */
+  readonly updatesAttributes?: boolean;
 }
 
 /** One generation of behaviour, as data. Part of the state. */

@@ -21,7 +21,7 @@ export function nodeScore(sort: NodeSort, weights: Weights): (node: ScoredNode) 
 /**
  * The weighted mean of the used shares; 0 where no type of the node has a weight. Source: Q-210.
  */
-function utilisation(node: ScoredNode, weights: Weights): number {
+export function utilisation(node: ScoredNode, weights: Weights): number {
   let sum = 0;
   let weight = 0;
   for (const [type, typeWeight] of weights) {
