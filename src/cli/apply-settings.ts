@@ -1,5 +1,7 @@
+import type { TopologyRequest } from "../core/model/application/gang.js";
 import type { SchedulerConfig } from "../core/model/config.js";
 import { amountOf } from "../core/model/resources/resources.js";
+import { levelsIn } from "../report/topology.js";
 import { orderJobs } from "../sim/order-jobs.js";
 import { putOnQueues } from "../sim/put-on-queues.js";
 import { addNodes, removeNodes, replaceNodes } from "../sim/resize-cluster.js";
@@ -26,12 +28,13 @@ export function applySettings(
   order: RunOrder,
   queues: SchedulerConfig | undefined,
 ): Applied {
-  const { text, nodes, sort, nodeSort, load } = order.settings;
+  const { text, nodes, sort, nodeSort, load, topology } = order.settings;
   try {
     let workload = nodes === undefined ? original : withCluster(original, nodes, order);
     workload = resize(workload, order.settings);
     if (queues !== undefined) workload = putOnQueues(workload, queues);
     if (load !== undefined) workload = withLoad(workload, load);
+    if (topology !== undefined) workload = withTopology(workload, topology);
     if (sort !== undefined) workload = orderJobs(workload, sort);
     if (nodeSort !== undefined) workload = withNodeSort(workload, nodeSort);
     return { ok: true, workload };
@@ -89,4 +92,19 @@ function withNodeSort(workload: Workload, policy: "fair" | "binpacking"): Worklo
     return { ...partition, nodeSort: { policy, weights } };
   });
   return { ...workload, config: { partitions } };
+}
+
+function withTopology(workload: Workload, topology: TopologyRequest): Workload {
+  const levels = levelsIn([topology]);
+  const labels = new Set(
+    [...workload.nodes, workload.autoscaler].flatMap((node) => Object.keys(node?.attributes ?? {})),
+  );
+  const unknown = levels.find((level) => !labels.has(level));
+  if (unknown !== undefined) throw new Misuse(`no node has the label '${unknown}'`);
+  const jobs = workload.jobs.map(({ topology: _, groups, ...job }) => ({
+    ...job,
+    groups: groups.map(({ topology: _, ...group }) => group),
+    ...(job.gang && levels.length > 0 && { topology }),
+  }));
+  return { ...workload, jobs };
 }

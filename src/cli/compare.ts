@@ -3,6 +3,7 @@ import { compareRuns } from "../report/comparison/compare-runs.js";
 import { comparisonData } from "../report/comparison/comparison-data.js";
 import { renderComparison } from "../report/comparison/render-comparison.js";
 import type { RunResult } from "../report/result.js";
+import { levelsIn } from "../report/topology.js";
 import type { CompareArguments, Runs } from "./compare/arguments.js";
 import { checkFiles } from "./compare/check-files.js";
 import { jobRowTitles } from "./compare/job-rows.js";
@@ -54,8 +55,9 @@ function openRows({ workload, settings, csv, force }: Runs): OutputFile | undefi
 async function play(runs: Runs, io: Io) {
   const { workload, settings, seeds, threads, csv, exact } = runs;
   const wantsJobs = csv !== undefined;
+  const levels = levelsIn(settings.map(({ topology }) => topology));
   const orders = Array.from({ length: seeds }, (_, place) => place + 1).flatMap((seed) =>
-    settings.map((own) => ({ workload, settings: own, seed, wantsJobs, exact })),
+    settings.map((own) => ({ workload, settings: own, seed, wantsJobs, exact, levels })),
   );
   const wanted = Math.min(orders.length, threads ?? availableParallelism());
   const pool = wanted === 1 ? undefined : await openThreads(wanted);

@@ -38,6 +38,7 @@ Settings (join several with +):
   remove-nodes=N      remove the N largest nodes
   nodes=NODES         replace the cluster; written as for --nodes
   load=FACTOR         multiply the arrival rate, such as load=1.2
+  topology=REQUEST    for every gang: none, required:LEVEL, preferred:LEVEL, or both with a comma
 
 Brace expansion in the shell gives every combination:
   ganger compare start-gate={quota,fit}+sort={fifo,small-first,large-first}`;

@@ -1,3 +1,4 @@
+import type { TopologyRequest } from "../core/model/application/gang.js";
 import type { Choices, ProfileName } from "../core/model/profile/profile.js";
 import { wordsIn } from "../report/comparison/settings-text.js";
 import { namesNodes } from "../sim/logs/nodes.js";
@@ -21,6 +22,8 @@ export interface RunSettings {
   readonly nodes?: string;
   /** A factor on the arrival rate. */
   readonly load?: number;
+  /** Replaces the topology request of every gang; an empty one removes it. */
+  readonly topology?: TopologyRequest;
 }
 
 /** The settings that change nothing. */
@@ -40,6 +43,7 @@ const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
   ["add-nodes", (text, name) => ({ addNodes: namesNodes(text) ? text : countOf(text, name) })],
   ["remove-nodes", (text, name) => ({ removeNodes: countOf(text, name) })],
   ["nodes", (nodes) => ({ nodes })],
+  ["topology", (text) => ({ topology: topologyOf(text) })],
   ["load", (text) => ({ load: factorOf(text) })],
 ]);
 
@@ -66,6 +70,14 @@ export function settingsFrom(texts: OptionValues): RunSettings {
   const words = own.map(({ key, value }) => `${key}=${value}`);
   const text = [...(isPlain ? [] : [set]), ...words].join("+");
   return { text, ...read(text, [...(isPlain ? [] : assignmentsIn(set)), ...own]) };
+}
+
+function topologyOf(text: string): TopologyRequest {
+  if (text === "none") return {};
+  if (/^(required:[^,:]+(,preferred:[^,:]+)?|preferred:[^,:]+(,required:[^,:]+)?)$/.test(text)) {
+    return Object.fromEntries(text.split(",").map((part) => part.split(":")));
+  }
+  throw new Misuse(`topology must be none, required:LEVEL or preferred:LEVEL, not '${text}'`);
 }
 
 function factorOf(text: string): number {

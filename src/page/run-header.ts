@@ -2,7 +2,7 @@ import type { PageHead } from "../report/page/page-data.js";
 import type { Summary } from "../report/summary.js";
 import { make } from "./dom.js";
 import type { Theme } from "./theme.js";
-import { renderCount, renderMany, renderPart, renderTime } from "./words.js";
+import { renderCount, renderDate, renderMany, renderPart, renderTime } from "./words.js";
 
 /** Says what was run, and how it went in a few figures. */
 export function fillHeader(host: HTMLElement, head: PageHead, theme: Theme): void {
@@ -13,7 +13,7 @@ export function fillHeader(host: HTMLElement, head: PageHead, theme: Theme): voi
     `${renderMany(nodes, "node")} with ${renderCount(capacity)} ${resource}`,
     `profile ${profile}`,
     `start gate ${startGate}`,
-    ...(beginsAt === null ? [] : [`times count from ${new Date(beginsAt).toLocaleString()}`]),
+    ...(beginsAt === null ? [] : [`from ${renderDate(beginsAt)} UTC`]),
     ...(seed === null ? [] : [`seed ${seed}`]),
   ];
   host.replaceChildren(
@@ -32,38 +32,37 @@ export function fillHeader(host: HTMLElement, head: PageHead, theme: Theme): voi
 function figuresOf({ utilisation, total, done, gangs, ...summary }: Summary): HTMLElement[] {
   const { busy, reserved, makespan, busyWhileSubmitting } = utilisation;
   const { wait, applications } = total;
+  const headline = busyWhileSubmitting ?? busy;
   const undone = [
     ...(summary.rejected > 0 ? [`${renderCount(summary.rejected)} rejected`] : []),
     ...(summary.unfinished > 0 ? [`${renderCount(summary.unfinished)} unfinished`] : []),
   ];
   return [
     figure(
-      "of the cluster at work",
-      renderPart(busy),
+      busyWhileSubmitting === null ? "utilisation" : "utilisation during arrivals",
+      renderPart(headline),
       busyWhileSubmitting === null
-        ? `${renderPart(reserved)} held without work`
-        : `${renderPart(busyWhileSubmitting)} while jobs came in`,
-      make("meter", { min: "0", max: "1", value: String(busy), "aria-hidden": "true" }),
+        ? `${renderPart(reserved)} allocated but idle`
+        : `${renderPart(busy)} over the makespan`,
+      make("meter", { min: "0", max: "1", value: String(headline), "aria-hidden": "true" }),
     ),
     figure(
-      "half of the jobs waited at most",
+      "median wait",
       wait === null ? "–" : renderTime(wait.p50),
-      wait === null ? "none has started" : `95 %: ${renderTime(wait.p95)}`,
+      wait === null
+        ? "no job started"
+        : `mean ${renderTime(wait.mean)}, p95 ${renderTime(wait.p95)}`,
     ),
     figure(
       `of ${renderMany(applications, "job")} done`,
       renderCount(done),
-      undone.join(", ") || "none was left behind",
+      undone.join(", ") || "all finished",
     ),
-    figure(
-      "from the first job to the last end",
-      renderTime(makespan),
-      `${renderTime(wait?.max ?? 0)} was the longest wait`,
-    ),
+    figure("makespan", renderTime(makespan), `longest wait ${renderTime(wait?.max ?? 0)}`),
     figure(
       "gangs timed out",
       renderCount(gangs.timedOut),
-      `${renderCount(total.gangs)} of the jobs are gangs`,
+      `${renderMany(total.gangs, "gang")} submitted`,
     ),
   ];
 }

@@ -51,3 +51,13 @@ export function renderMany(count: number, noun: string): string {
 export function renderQueue(path: string): string {
   return path.replace(/^root\./, "");
 }
+
+/** A timestamp in UTC: `2019-01-31 08:30:00`. */
+export function renderDate(at: number): string {
+  return new Date(at).toJSON()?.slice(0, -5).replace("T", " ") ?? "–";
+}
+
+/** A time in the run: a date if the run has a calendar, otherwise the time since its start. */
+export function renderInstant(calendarStartAt: number | null, at: number): string {
+  return calendarStartAt === null ? renderTime(at, 4) : renderDate(calendarStartAt + at);
+}

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { busyUntil, standingAt } from "../../src/page/charts/standing.js";
+import { alignSteps } from "../../src/page/charts/steps.js";
+import { busyUntil, usageOf } from "../../src/page/charts/usage.js";
 import { bySize, startedWithin } from "../../src/page/charts/wait-classes.js";
 import { sortRows } from "../../src/page/tables/sorting.js";
 import { renderPart, renderQuantity, renderTime } from "../../src/page/words.js";
@@ -26,16 +27,20 @@ test("what works and what only holds its room is known at each instant", () => {
     { job: 0, from: 0, to: 30, idle: 10, amount: 2 },
     { job: 1, from: 20, to: 40 },
   ]);
-  const { working, idle } = standingAt(columns, Float64Array.of(0, 10, 20, 30, 40));
-  expect([...working]).toEqual([0, 2, 3, 1, 0]);
-  expect([...idle]).toEqual([2, 0, 0, 0, 0]);
+  const { running, idle } = usageOf(columns);
+  const { at, values } = alignSteps([running, idle], 0, 40);
+  expect([...at]).toEqual([0, 10, 20, 30, 40]);
+  expect(values.map((each) => [...each])).toEqual([
+    [0, 2, 3, 1, 0],
+    [2, 0, 0, 0, 0],
+  ]);
 });
 
 test("a few long jobs at the end are not what is seen first", () => {
   const short = { job: 0, from: 0, to: 1000, amount: 4 };
   const alone = aPage(1, [short, { job: 1, from: 1000, to: 1300, amount: 1 }]);
-  expect(busyUntil(alone.columns, 10_000)).toBeLessThan(1100);
-  expect(busyUntil(alone.columns, 1300)).toBe(1300);
+  expect(busyUntil(usageOf(alone.columns), 10_000)).toBeLessThan(1100);
+  expect(busyUntil(usageOf(alone.columns), 1300)).toBe(1300);
 });
 
 test("jobs count for their size, and the rejected ones for none", () => {

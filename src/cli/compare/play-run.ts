@@ -1,5 +1,8 @@
+import { optional } from "../../core/base/optional.js";
+import { DomainCounter } from "../../report/metrics/domain-counter.js";
 import { type RunResult, resultOf } from "../../report/result.js";
 import { Sampler } from "../../report/sampler.js";
+import { levelsIn } from "../../report/topology.js";
 import type { RunRecord } from "../../sim/run/run-record.js";
 import { simulate } from "../../sim/run/simulate.js";
 import { perturb } from "../../sim/vary-jobs.js";
@@ -13,6 +16,8 @@ export interface ComparedRun extends RunOrder {
   readonly wantsJobs: boolean;
   /** Whether compared runs use the workload as it is, without perturbing it. */
   readonly exact: boolean;
+  /** Topology levels that any of the compared settings name. */
+  readonly levels?: readonly string[];
 }
 
 /** What came of it. */
@@ -35,13 +40,27 @@ export function playRun(order: ComparedRun): PlayedRun {
 
 /** Simulates one run of a comparison and measures it. */
 export function judge(
-  { settings: { text }, exact }: Pick<ComparedRun, "settings" | "exact">,
+  {
+    settings: { text, topology },
+    exact,
+    levels = [],
+  }: Pick<ComparedRun, "settings" | "exact" | "levels">,
   { workload, settings, given }: LoadedRun,
 ): { readonly run: RunRecord; readonly result: RunResult } {
   const sampler = new Sampler(workload);
-  const run = simulate(exact ? workload : perturb(workload, settings.seed), settings, sampler);
+  const requests = given.jobs.flatMap((job) => [job, ...job.groups].map((each) => each.topology));
+  const domains = new DomainCounter(workload.config, [
+    ...levels,
+    ...levelsIn([topology, ...requests]),
+  ]);
+  const run = simulate(exact ? workload : perturb(workload, settings.seed), settings, {
+    onProgress: (progress) => sampler.onProgress(progress),
+    onCall: (_, sent) => domains.topology.observe(sent),
+    onStay: (stay) => domains.add(stay),
+  });
   // Size classes follow from the original cluster, so that they are equal under all settings.
   const original = { workload: given.name, nodes: given.nodes.length, capacity: capacityOf(given) };
   const result = resultOf(text, { ...run, ...original }, sampler.samples);
-  return { run, result: { ...result, perturbed: !exact } };
+  const metrics = { ...result.metrics, ...optional("domains", domains.result()) };
+  return { run, result: { ...result, metrics, perturbed: !exact } };
 }

@@ -13,6 +13,7 @@ const metrics = z.object({
   sizes: z.array(z.object({ name: z.string(), jobs: figure, wait })),
   queues: z.array(z.object({ queue: z.string(), jobs: figure, wait })).exactOptional(),
   calibration: z.object({ jobs: figure, recorded: waiting, simulated: waiting }).exactOptional(),
+  domains: z.array(z.object({ level: z.string(), mean: figure, max: figure })).exactOptional(),
   slowdown: figure.nullable(),
   utilisation: z.object({
     makespan: figure,

@@ -2,37 +2,36 @@ import type { PageData } from "../../report/page/page-data.js";
 import type { Stage } from "../time/time-chart.js";
 import { renderQuantity } from "../words.js";
 import { type Layer, stackChart } from "./stack-chart.js";
-import { instantsOf, standingAt } from "./standing.js";
+import { Steps } from "./steps.js";
+import type { Usage } from "./usage.js";
 
-/** What the whole cluster did over time. */
-export function fillCluster(host: HTMLElement, { head, columns }: PageData, stage: Stage): void {
+/** Draws the usage of the whole cluster over time. */
+export function fillCluster(
+  host: HTMLElement,
+  { head, columns }: PageData,
+  { running, idle }: Usage,
+  stage: Stage,
+): void {
   const { resource } = head.summary;
-  const at = instantsOf(columns, stage.window.end);
-  const { working, idle } = standingAt(columns, at);
-  const all = columns.nodeCapacity.reduce((sum, each) => sum + each, 0);
-  const sampled = columns.sampleAt.length > 1;
-  const capacity = sampled ? columns.sampleCapacity : new Float64Array(at.length).fill(all);
+  const capacity = new Steps(columns.capacityAt, columns.capacity);
   const layers: Layer[] = [
-    { name: `${resource} at work`, colour: "--work", values: working },
-    { name: "held, but no work yet", colour: "--work", look: "striped", values: idle },
+    { name: `${resource} running`, colour: "--work", steps: running },
+    { name: "allocated but idle", colour: "--work", look: "striped", steps: idle },
   ];
   if (columns.sampleStranded.some((amount) => amount > 0)) {
-    const values = columns.sampleStranded;
-    layers.push({
-      name: "free, but too little for anyone who waits",
-      colour: "--stranded",
-      values,
-    });
+    const steps = new Steps(columns.sampleAt, columns.sampleStranded);
+    const name = "stranded (free, but no pending ask fits)";
+    layers.push({ name, colour: "--stranded", steps, isCapped: true });
   }
   stackChart(
     host,
     {
-      label: `${resource} at work, held and stranded over time`,
+      label: `Running, idle and stranded ${resource} over time`,
       height: 240,
-      at,
       layers,
-      line: { name: "all there is", colour: "--ink", look: "line", values: capacity },
+      lines: [{ name: "capacity", colour: "--ink", look: "line", steps: capacity }],
       render: (amount) => renderQuantity(head, amount),
+      unit: head.unit,
     },
     stage,
   );

@@ -5,6 +5,7 @@ import type { Stage } from "../time/time-chart.js";
 import { renderCount } from "../words.js";
 import { obstacleWords } from "./obstacle-words.js";
 import { type Layer, stackChart } from "./stack-chart.js";
+import { Steps } from "./steps.js";
 
 /** How many members and placeholders waited over time, by what was in their way. */
 export function fillObstacles(host: HTMLElement, { head, columns }: PageData, stage: Stage): void {
@@ -20,17 +21,17 @@ export function fillObstacles(host: HTMLElement, { head, columns }: PageData, st
   const layers: Layer[] = head.obstacles.slice(0, hues).map((kind, rank) => ({
     name: obstacleWords[kind],
     colour: hueName(rank),
-    values: valuesOf(rank),
+    steps: new Steps(at, valuesOf(rank)),
   }));
   const others = head.obstacles.slice(hues).map((_, i) => valuesOf(hues + i));
   if (others.length > 0) {
     const values = at.map((_, i) => others.reduce((sum, each) => sum + (each[i] ?? 0), 0));
-    layers.push({ name: "anything else", colour: hueName(hues), values });
+    layers.push({ name: "anything else", colour: hueName(hues), steps: new Steps(at, values) });
   }
   host.append(
     make("p", { class: "hint" }, "Members and placeholders that waited for room, because …"),
   );
   const render = (count: number) => renderCount(count);
   const label = "Members that waited over time, by reason";
-  stackChart(host, { label, height: 240, at, layers, render }, stage);
+  stackChart(host, { label, height: 240, layers, lines: [], render, unit: 1 }, stage);
 }

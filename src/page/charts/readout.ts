@@ -1,4 +1,3 @@
-import type uPlot from "uplot";
 import { make } from "../dom.js";
 
 /** Something in a chart that has a name and a colour. */
@@ -15,11 +14,7 @@ export class Readout {
   readonly element = make("ul", { class: "legend" });
   private readonly values: readonly HTMLOutputElement[];
 
-  /** @param figure  of an entry, at a place of the data */
-  constructor(
-    entries: readonly Entry[],
-    private readonly figure: (entry: number, index: number) => string,
-  ) {
+  constructor(entries: readonly Entry[]) {
     this.values = entries.map(() => make("output"));
     for (const [i, { name, colour, look }] of entries.entries()) {
       const swatch = make("i", { class: `swatch ${look ?? ""}`, "aria-hidden": "true" });
@@ -28,11 +23,8 @@ export class Readout {
     }
   }
 
-  /** Shows the values where the pointer is; none where it is elsewhere. */
-  readonly follow = ({ cursor }: uPlot): void => {
-    const index = (cursor.left ?? -1) < 0 ? null : (cursor.idx ?? null);
-    for (const [entry, value] of this.values.entries()) {
-      value.textContent = index === null ? "" : this.figure(entry, index);
-    }
+  /** Shows one value per entry; an empty list clears them. */
+  readonly show = (values: readonly string[]): void => {
+    for (const [i, output] of this.values.entries()) output.textContent = values[i] ?? "";
   };
 }

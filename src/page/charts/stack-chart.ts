@@ -1,77 +1,118 @@
-import type uPlot from "uplot";
+import uPlot from "uplot";
 import type { Theme } from "../theme.js";
-import { axisLook } from "../time/time-axis.js";
+import { axisLook, fitLabels } from "../time/time-axis.js";
 import { type Stage, timeChart } from "../time/time-chart.js";
 import { type Entry, Readout } from "./readout.js";
+import { alignSteps, type Steps } from "./steps.js";
 
-/** A layer of a stack, the lowest first. */
+/** An area or a line of a chart. */
 export interface Layer extends Entry {
-  readonly values: Float64Array;
+  readonly steps: Steps;
+  /** Keeps a sampled area from rising above the first line between two samples. */
+  readonly isCapped?: boolean;
 }
 
-/** What is drawn as layers, one on the other. */
-export interface StackPlan {
-  /** For those who do not see it. */
+/** The content of a stacked step chart. */
+interface StackPlan {
+  /** The accessible name. */
   readonly label: string;
   readonly height: number;
-  readonly at: Float64Array;
+  /** Stacked areas, from the bottom up. */
   readonly layers: readonly Layer[];
-  /** A line above all, such as what there is at most. */
-  readonly line?: Layer;
+  readonly lines: readonly Layer[];
   readonly render: (value: number) => string;
+  /** The smallest distance between two ticks of the value axis. */
+  readonly unit: number;
+  /** Receives the values under the pointer, in place of the default legend. */
+  readonly onPointer?: (values: readonly string[]) => void;
 }
 
-/** Draws amounts over time, one on the other, with a legend that follows the pointer. */
+/** Draws stacked amounts over time as steps. */
 export function stackChart(host: HTMLElement, plan: StackPlan, stage: Stage): void {
-  const { at, layers, line, render } = plan;
-  const entries = line === undefined ? layers : [...layers, line];
-  const readout = new Readout(entries, (entry, i) => render(entries[entry]?.values[i] ?? 0));
-  host.append(readout.element);
-  const sums = sumsOf(layers, at.length);
-  // The sum of all comes first, so that each lower one is painted over it.
-  const areas = layers.map((layer, i) => ({ layer, sum: sums[i] ?? at })).reverse();
-  const highest = [...sums.slice(-1), ...(line === undefined ? [] : [line.values])]
-    .flatMap((values) => [...values])
-    .reduce((a, b) => Math.max(a, b), 0);
+  const { layers, lines, render, unit } = plan;
+  const entries = [...layers, ...lines];
+  const readout = new Readout(entries);
+  if (plan.onPointer === undefined) host.append(readout.element);
+  const series = entries.map(({ steps }) => steps);
+  const follow = (chart: uPlot): void => {
+    const { left = -1 } = chart.cursor;
+    const at = chart.posToVal(left, "x");
+    (plan.onPointer ?? readout.show)(
+      left < 0 ? [] : series.map((steps) => render(steps.mean(at, at))),
+    );
+  };
+  const dataIn = (from: number, to: number): uPlot.AlignedData => {
+    const { at, values } = alignSteps(series, from, to);
+    // The top of the stack comes first, and each lower area is painted over it.
+    return [at, ...stack(layers, values).reverse(), ...values.slice(layers.length)];
+  };
   timeChart(
     host,
     {
       label: plan.label,
       height: plan.height,
-      data: [at, ...areas.map(({ sum }) => sum), ...(line === undefined ? [] : [line.values])],
+      dataIn,
       series: [
-        ...areas.map(({ layer }) => area(stage.theme, layer)),
-        ...(line === undefined ? [] : [border(stage.theme, line.colour)]),
+        ...layers.map((layer) => area(stage.theme, layer)).reverse(),
+        ...lines.map((entry) => line(stage.theme, entry)),
       ],
-      yAxis: amountAxis(stage.theme, render),
-      yScale: { auto: false, min: 0, max: 1.05 * Math.max(highest, 1e-9) },
-      hooks: { setCursor: [readout.follow] },
+      yAxes: [amountAxis(stage.theme, plan)],
+      yScale: { auto: false, min: 0, max: 1.06 * Math.max(unit, peakOf(plan)) },
+      hooks: { setCursor: [follow] },
     },
     stage,
   );
 }
 
-/** An axis of amounts. */
-export function amountAxis(theme: Theme, render: (value: number) => string): uPlot.Axis {
+/** The upper edge of each layer. `values` has the layers and then the lines. */
+function stack(layers: readonly Layer[], values: readonly Float64Array[]): Float64Array[] {
+  let top = new Float64Array(values[0]?.length ?? 0);
+  return layers.map(({ isCapped }, layer) => {
+    const cap = isCapped ? values[layers.length] : undefined;
+    top = top.map((below, i) => {
+      const sum = below + (values[layer]?.[i] ?? 0);
+      return Math.min(sum, cap?.[i] ?? sum);
+    });
+    return top;
+  });
+}
+
+/** The highest point of the whole run, so that the axis stays still during zooming. */
+function peakOf({ layers, lines }: StackPlan): number {
+  const stacks = [layers.filter(({ isCapped }) => !isCapped), ...lines.map((each) => [each])];
+  let peak = 0;
+  for (const stacked of stacks) {
+    const heightAt = (at: number): number =>
+      stacked.reduce((sum, { steps }) => sum + steps.mean(at, at), 0);
+    for (const { steps } of stacked)
+      peak = steps.at.reduce((max, at) => Math.max(max, heightAt(at)), peak);
+  }
+  return peak;
+}
+
+function amountAxis(theme: Theme, { render, unit }: StackPlan): uPlot.Axis {
+  const powers = Array.from({ length: 17 }, (_, exponent) => unit * 10 ** exponent);
   return {
     ...axisLook(theme),
-    size: 62,
-    space: 34,
+    size: fitLabels,
+    space: 30,
+    incrs: powers.flatMap((power) => [power, 2 * power, 5 * power]),
     values: (_, splits) => splits.map(render),
   };
 }
 
-/** A line without an area. */
-export function border(theme: Theme, colour: string, dash: number[] = []): uPlot.Series {
-  return { stroke: () => theme.colour(colour), width: 1.5, dash, points: { show: false } };
+const stepped = uPlot.paths.stepped?.({ align: 1 });
+const stepSeries: uPlot.Series = { ...(stepped && { paths: stepped }), points: { show: false } };
+const dashes = { line: [], striped: [], dashed: [8, 5], dotted: [2, 3] };
+
+function line(theme: Theme, { colour, look = "line" }: Entry): uPlot.Series {
+  return { ...stepSeries, stroke: () => theme.colour(colour), width: 1.5, dash: dashes[look] };
 }
 
-/** An area from the ground up. */
-export function area(theme: Theme, { colour, look }: Entry): uPlot.Series {
+function area(theme: Theme, { colour, look }: Entry): uPlot.Series {
   return {
-    stroke: () => theme.colour("--paper"),
-    width: 1,
-    points: { show: false },
+    ...stepSeries,
+    width: 0,
     fill: (chart) =>
       look === "striped"
         ? stripes(chart.ctx, theme.colour(colour), theme.colour("--paper"))
@@ -79,7 +120,11 @@ export function area(theme: Theme, { colour, look }: Entry): uPlot.Series {
   };
 }
 
-function stripes(target: CanvasRenderingContext2D, ink: string, paper: string) {
+function stripes(
+  target: CanvasRenderingContext2D,
+  ink: string,
+  paper: string,
+): CanvasPattern | string {
   const size = Math.round(6 * devicePixelRatio);
   const canvas = document.createElement("canvas");
   canvas.width = size;
@@ -94,12 +139,4 @@ function stripes(target: CanvasRenderingContext2D, ink: string, paper: string) {
       if ((x + line) % size < size / 3) context.fillRect(x, line, 1, 1);
   }
   return target.createPattern(canvas, "repeat") ?? ink;
-}
-
-function sumsOf(layers: readonly Layer[], length: number): Float64Array[] {
-  const sum = new Float64Array(length);
-  return layers.map(({ values }) => {
-    for (let i = 0; i < length; i++) sum[i] = (sum[i] ?? 0) + (values[i] ?? 0);
-    return sum.slice();
-  });
 }

@@ -4,7 +4,7 @@ import { percentile } from "../../report/waiting.js";
 import { hueName } from "../colours.js";
 import { choice, make } from "../dom.js";
 import type { Theme } from "../theme.js";
-import { axisLook } from "../time/time-axis.js";
+import { axisLook, fitLabels } from "../time/time-axis.js";
 import { renderCount, renderPart, renderTime } from "../words.js";
 import { byQueue, bySize, startedWithin, type WaitClass } from "./wait-classes.js";
 
@@ -45,7 +45,9 @@ function drawWaits(box: HTMLElement, classes: readonly WaitClass[], theme: Theme
   );
   const end = Math.log10(longest / second);
   const at = Float64Array.from({ length: points }, (_, i) => (end * i) / (points - 1));
-  const parts = classes.map((each) => at.map((x) => 100 * startedWithin(each, 10 ** x * second)));
+  const parts = classes.map((each) =>
+    at.map((x) => 100 * startedWithin(each, Math.round(10 ** x * second))),
+  );
   const plot = make("div", {
     class: "chart",
     role: "img",
@@ -85,7 +87,11 @@ function optionsOf(
         values: (_, splits) => splits.map((x) => renderTime(Math.round(10 ** x) * second)),
         size: 30,
       },
-      { ...axisLook(theme), size: 52, values: (_, splits) => splits.map((part) => `${part} %`) },
+      {
+        ...axisLook(theme),
+        size: fitLabels,
+        values: (_, splits) => splits.map((part) => `${part} %`),
+      },
     ],
     series: [
       {},

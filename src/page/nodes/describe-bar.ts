@@ -1,9 +1,10 @@
 import type { PageData } from "../../report/page/page-data.js";
-import { renderMany, renderQuantity, renderQueue, renderTime } from "../words.js";
+import { renderInstant, renderMany, renderQuantity, renderQueue, renderTime } from "../words.js";
+import { findDomain } from "./domains.js";
 import { markOf, marks } from "./marks.js";
 import { type NodeBars, nodeOf } from "./node-bars.js";
 
-/** Says who stood where, from when to when, and what became of it: a title and some lines. */
+/** Says pods stood where, from when to when, and what became of it: a title and some lines. */
 export function describeBar({ head, columns }: PageData, bars: NodeBars, bar: number): string[] {
   const job = bars.job[bar] ?? 0;
   const [from, to] = [bars.from[bar] ?? 0, bars.to[bar] ?? 0];
@@ -12,12 +13,15 @@ export function describeBar({ head, columns }: PageData, bars: NodeBars, bar: nu
   const { resource } = head.summary;
   const amount = `${renderQuantity(head, bars.amount[bar] ?? 0)} ${resource}`;
   const isPlaceholder = (bars.kind[bar] ?? 0) % 2 === 1;
-  const who = renderMany(bars.members[bar] ?? 1, isPlaceholder ? "placeholder" : "member");
+  const pods = renderMany(bars.members[bar] ?? 1, isPlaceholder ? "placeholder" : "member");
+  const period = [from, to].map((at) => renderInstant(head.beginsAt, at)).join(" to ");
+  const node = nodeOf(bars, bar);
+  const domain = findDomain(head, node);
   return [
     head.jobs[job] ?? "",
     `${renderQueue(queue)} · ${user}`,
-    `${who} with ${amount} on ${head.nodes[nodeOf(bars, bar)] ?? ""}`,
-    `${renderTime(from, 4)} to ${renderTime(to, 4)}: ${renderTime(to - from)}`,
+    `${pods} with ${amount} on ${head.nodes[node] ?? ""}${domain ? ` (${domain})` : ""}`,
+    `${period} (${renderTime(to - from)})`,
     ...fateOf(bars, bar, isPlaceholder),
   ];
 }

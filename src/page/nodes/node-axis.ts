@@ -1,21 +1,19 @@
 import type uPlot from "uplot";
 import type { Theme } from "../theme.js";
-import { axisLook } from "../time/time-axis.js";
+import { axisLook, fitLabels } from "../time/time-axis.js";
 import type { Rows } from "./rows.js";
 
 const least = 15;
-const letterWidth = 7;
-const mostLetters = 16;
+const mostLetters = 32;
 
 /** The names of the nodes, as many as have room. */
 export function nodeAxis(theme: Theme, names: readonly string[], rows: Rows): uPlot.Axis {
-  const longest = names.reduce((most, name) => Math.max(most, name.length), 0);
-  const room = (chart: uPlot) => (chart.width < 500 ? 8 : mostLetters);
+  const room = (chart: uPlot) => (chart.width < 500 ? 10 : mostLetters);
   return {
     ...axisLook(theme),
     grid: { show: false },
     ticks: { show: false },
-    size: (chart) => Math.min(longest, room(chart)) * letterWidth + 14,
+    size: fitLabels,
     splits: () => {
       const every = Math.max(1, Math.ceil((least * (rows.bottom - rows.top)) / rows.height));
       const first = Math.ceil(rows.top / every - 0.5);

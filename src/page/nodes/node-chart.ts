@@ -5,6 +5,7 @@ import type { Selection } from "../selection.js";
 import type { Steered } from "../time/steer.js";
 import { type ChartPlan, type Stage, timeChart } from "../time/time-chart.js";
 import { describeBar } from "./describe-bar.js";
+import { domainAxis, drawDomainBorders } from "./domains.js";
 import { barAt, outlineJob, spanOfJob } from "./look-up.js";
 import { nodeAxis } from "./node-axis.js";
 import { type NodeBars, nodeOf } from "./node-bars.js";
@@ -13,7 +14,7 @@ import { Rows } from "./rows.js";
 import { Tip } from "./tip.js";
 import { firstInSight, stepFrom } from "./walk.js";
 
-const axesHeight = 38;
+const axesHeight = 50;
 
 /** Nodes over time, with a bar for each stay. */
 export class NodeChart {
@@ -47,18 +48,22 @@ export class NodeChart {
 
   private plan(): ChartPlan {
     const { theme, window } = this.stage;
-    const { nodes } = this.data.head;
+    const { head } = this.data;
+    const { nodes, domains } = head;
     return {
       label:
         `Who ran where on ${nodes.length} nodes. ` +
         "Arrow keys go from bar to bar, Enter shows the job.",
       height: this.rows.height + axesHeight,
-      data: [
+      dataIn: () => [
         [0, window.end],
         [null, null],
       ],
       series: [{}],
-      yAxis: nodeAxis(theme, nodes, this.rows),
+      yAxes: [
+        nodeAxis(theme, nodes, this.rows),
+        ...(domains.length > 0 ? [domainAxis(theme, head, this.rows)] : []),
+      ],
       yScale: { dir: -1, auto: false, min: this.rows.top, max: this.rows.bottom },
       yShown: () => ({ min: this.rows.top, max: this.rows.bottom }),
       hooks: { draw: [(chart) => this.draw(chart)] },
@@ -94,6 +99,7 @@ export class NodeChart {
     const { top, bottom } = this.rows;
     const part = { from: window.from, to: window.to, top, bottom };
     this.picture.draw(chart.ctx, chart.bbox, part, devicePixelRatio);
+    drawDomainBorders(chart, this.data.head, this.rows, theme);
     const job = this.bar === undefined ? this.selection.job : this.bars.job[this.bar];
     if (job === undefined) return;
     chart.ctx.strokeStyle = theme.colour("--ink");

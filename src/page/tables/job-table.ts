@@ -1,6 +1,6 @@
 import { outcomes, type PageData } from "../../report/page/page-data.js";
 import type { Selection } from "../selection.js";
-import { renderCount, renderQuantity, renderQueue, renderTime } from "../words.js";
+import { renderCount, renderInstant, renderQuantity, renderQueue, renderTime } from "../words.js";
 import { type Column, Table } from "./table.js";
 
 /** The table of all jobs; a job's name leads to its bars. */
@@ -46,8 +46,8 @@ function columnsOf({ head, columns }: PageData): Column[] {
     { title: "job", width: "minmax(8rem, 2fr)", text: name, key: name },
     figure("waited", columns.jobWait, renderTime),
     figure("took in all", columns.jobLasts, renderTime),
-    { title: "queue", width: "minmax(8rem, 1.4fr)", text: queue, key: queue },
-    { title: "user", width: "minmax(6rem, 1.2fr)", text: user, key: user },
+    { title: "queue", width: "minmax(6rem, 1.4fr)", text: queue, key: queue },
+    { title: "user", width: "minmax(4rem, 1.2fr)", text: user, key: user },
     figure("members", columns.jobMembers, renderCount, "4.2rem"),
     figure(
       resource.replace(/^.*\//, ""),
@@ -55,10 +55,15 @@ function columnsOf({ head, columns }: PageData): Column[] {
       (amount) => renderQuantity(head, amount),
       "4rem",
     ),
-    figure("submitted", columns.jobSubmitted, (at) => renderTime(at, 3), "6rem"),
-    figure("tries", columns.jobAttempts, renderCount, "3rem"),
+    figure(
+      "submitted",
+      columns.jobSubmitted,
+      (at) => renderInstant(head.beginsAt, at),
+      head.beginsAt === null ? "8.5rem" : "10rem",
+    ),
+    figure("attempts", columns.jobAttempts, renderCount, "4.2rem"),
     figure("broken off", columns.jobBroken, renderCount),
-    { title: "came to", width: "minmax(7rem, 2fr)", text: fate, key: fate },
+    { title: "came to", width: "minmax(5rem, 2fr)", text: fate, key: fate },
   ];
 }
 

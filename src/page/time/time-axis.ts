@@ -1,6 +1,6 @@
 import type uPlot from "uplot";
 import type { Theme } from "../theme.js";
-import { renderTime } from "../words.js";
+import { renderDate, renderTime } from "../words.js";
 
 const second = 1000;
 const minute = 60 * second;
@@ -28,13 +28,39 @@ export function axisLook(theme: Theme): uPlot.Axis {
   };
 }
 
-/** The time since the run began, from left to right. */
-export function timeAxis(theme: Theme): uPlot.Axis {
+const ruler = document.createElement("canvas").getContext("2d");
+
+function widthOf(label: string): number {
+  if (ruler === null) return 8 * label.length;
+  ruler.font = font;
+  return ruler.measureText(label).width;
+}
+
+/** The width that a vertical axis needs for its labels. uPlot first calls it without any. */
+export function fitLabels(_: uPlot, labels: readonly string[] | null): number {
+  return Math.ceil(Math.max(26, ...(labels ?? []).map(widthOf))) + 14;
+}
+
+/** The time axis: UTC dates if the run has a calendar, otherwise the time since its start. */
+export function timeAxis(theme: Theme, calendarStartAt: number | null): uPlot.Axis {
+  const origin = calendarStartAt ?? 0;
+  const labelOf = (at: number, step: number): string => {
+    if (calendarStartAt === null) return renderTime(at, 4).replace(/^(\S+ \S+) /, "$1\n");
+    const [date = "", time = ""] = renderDate(origin + at).split(" ");
+    return step >= day ? date : `${step >= minute ? time.slice(0, 5) : time}\n${date}`;
+  };
   return {
     ...axisLook(theme),
     incrs: steps,
-    space: (_, __, from, to) => (to - from < 2 * hour ? 110 : 70),
-    values: (_, splits) => splits.map((at) => renderTime(at, 4)),
-    size: 30,
+    space: calendarStartAt === null ? 70 : 80,
+    splits: (_, __, from, to, step) => {
+      const first = Math.ceil((origin + from) / step) * step - origin;
+      return Array.from(
+        { length: Math.floor((to - first) / step) + 1 },
+        (_, i) => first + i * step,
+      );
+    },
+    values: (_, splits, _axis, _space, step) => splits.map((at) => labelOf(at, step)),
+    size: 42,
   };
 }

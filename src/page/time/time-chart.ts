@@ -16,9 +16,10 @@ export interface ChartPlan {
   /** What it shows, for those who do not see it. */
   readonly label: string;
   readonly height: number;
-  readonly data: uPlot.AlignedData;
+  /** The data for a period. */
+  readonly dataIn: (from: number, to: number) => uPlot.AlignedData;
   readonly series: readonly uPlot.Series[];
-  readonly yAxis: uPlot.Axis;
+  readonly yAxes: readonly uPlot.Axis[];
   readonly yScale: uPlot.Scale;
   readonly hooks?: uPlot.Hooks.Arrays;
   /** Absent: hands and keys move the time alone. */
@@ -38,7 +39,8 @@ export function timeChart(host: HTMLElement, plan: ChartPlan, { window, theme }:
     "aria-label": plan.label,
   });
   host.append(box);
-  const chart = new uPlot(optionsOf(plan, { window, theme }, box.clientWidth), plan.data, box);
+  const data = (): uPlot.AlignedData => plan.dataIn(window.from, window.to);
+  const chart = new uPlot(optionsOf(plan, { window, theme }, box.clientWidth), data(), box);
   const steered = plan.steered ?? steeredBy(window);
   steerByHand(chart.over, steered);
   box.addEventListener("keydown", (event) => {
@@ -47,6 +49,7 @@ export function timeChart(host: HTMLElement, plan: ChartPlan, { window, theme }:
   });
   const draw = whenSeen(box, () => {
     chart.batch(() => {
+      chart.setData(data(), false);
       chart.setScale("x", { min: window.from, max: window.to });
       if (plan.yShown !== undefined) chart.setScale("y", plan.yShown());
     });
@@ -65,10 +68,11 @@ function optionsOf(plan: ChartPlan, { window, theme }: Stage, width: number): uP
   return {
     width: Math.max(width, 100),
     height: plan.height,
-    padding: [8, 12, 0, 0],
+    // Half of a time label may extend beyond the right edge of the plot.
+    padding: [8, plan.yAxes.length > 1 ? 0 : 38, 0, 0],
     legend: { show: false },
     series: [{}, ...plan.series],
-    axes: [timeAxis(theme), plan.yAxis],
+    axes: [timeAxis(theme, window.calendarStartAt), ...plan.yAxes],
     scales: { x: { time: false, min: window.from, max: window.to, auto: false }, y: plan.yScale },
     cursor: {
       y: false,

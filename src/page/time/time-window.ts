@@ -7,8 +7,14 @@ export class TimeWindow {
   private readonly listeners: (() => void)[] = [];
   private isDue = false;
 
-  /** @param end  of the run, in ms */
-  constructor(readonly end: number) {
+  /**
+   * @param end  the length of the run, in ms
+   * @param calendarStartAt  the timestamp of time 0; null if the run has no dates
+   */
+  constructor(
+    readonly end: number,
+    readonly calendarStartAt: number | null,
+  ) {
     this.to = end;
   }
 

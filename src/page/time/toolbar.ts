@@ -1,5 +1,5 @@
 import { button, make } from "../dom.js";
-import { renderTime } from "../words.js";
+import { renderInstant, renderTime } from "../words.js";
 import type { TimeWindow } from "./time-window.js";
 
 /** Fills the bar that says what time the charts show, and moves it. */
@@ -7,12 +7,12 @@ export function fillToolbar(bar: HTMLElement, window: TimeWindow): void {
   const shown = make("output", { class: "shown" });
   const all = button("Whole run", () => window.showAll());
   const show = () => {
-    const { from, to } = window;
+    const { from, to, calendarStartAt } = window;
     const length = renderTime(to - from);
     const part = make(
       "span",
       { class: "pan" },
-      `, from ${renderTime(from, 3)} to ${renderTime(to, 3)}`,
+      `, from ${renderInstant(calendarStartAt, from)} to ${renderInstant(calendarStartAt, to)}`,
     );
     if (window.isWhole) shown.replaceChildren(`The whole run: ${length}`);
     else shown.replaceChildren(`${length} of ${renderTime(window.end)}`, part);

@@ -3,7 +3,7 @@ import type { Comparison } from "./compare-runs.js";
 import { type Contender, differenceTo, eligibleOf, meanOf } from "./contender.js";
 import type { Difference } from "./difference.js";
 import { queuesIn } from "./job-classes.js";
-import { type Measure, queueWaitOf, runMeasures, waitOf } from "./measures.js";
+import { domainMeasures, type Measure, queueWaitOf, runMeasures, waitOf } from "./measures.js";
 import { findWinner, verdictOf } from "./verdict.js";
 
 /** A figure over all seeds; its difference is that to the base, null for the base itself. */
@@ -40,6 +40,10 @@ export function comparisonData(comparison: Comparison): object {
       queues: queuesIn([contender]).map((queue) => ({
         queue,
         wait: waits(contender, (statistic) => queueWaitOf(queue, statistic)),
+      })),
+      domains: domainMeasures(contender.runs).map(({ level, measure }) => ({
+        level,
+        ...figureOf(contender, measure),
       })),
       figures: Object.fromEntries(
         Object.entries(runMeasures).map(([name, measure]) => [name, figureOf(contender, measure)]),

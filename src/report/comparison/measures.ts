@@ -38,3 +38,12 @@ export function queueWaitOf(path: string, statistic: keyof Waiting): Measure {
 
 /** The number of jobs that finished. */
 export const jobsDone: Measure = ({ jobs, rejected, unfinished }) => jobs - rejected - unfinished;
+
+/** The mean number of domains per gang, for each topology level measured in some runs. */
+export function domainMeasures(runs: readonly Metrics[]): { level: string; measure: Measure }[] {
+  const levels = new Set(runs.flatMap(({ domains = [] }) => domains.map(({ level }) => level)));
+  return [...levels].map((level) => ({
+    level,
+    measure: ({ domains }) => domains?.find((each) => each.level === level)?.mean ?? null,
+  }));
+}

@@ -8,7 +8,13 @@ import type { Comparison } from "./compare-runs.js";
 import { type Contender, eligibleOf, meanOf } from "./contender.js";
 import { sizesIn } from "./job-classes.js";
 import { type Labels, labelsOf } from "./labels.js";
-import { headlineUtilisation, type Measure, runMeasures, waitOf } from "./measures.js";
+import {
+  domainMeasures,
+  headlineUtilisation,
+  type Measure,
+  runMeasures,
+  waitOf,
+} from "./measures.js";
 import { verdictOf } from "./verdict.js";
 
 /** A comparison for people: three tables and a sentence. */
@@ -23,6 +29,7 @@ export function renderComparison(comparison: Comparison): string {
     ...waitTable(comparison, labels),
     "",
     ...runTable(contenders, labels),
+    ...domainTable(contenders, labels),
     ...calibrationTable(contenders),
     ...changeTables(contenders),
     "",
@@ -95,6 +102,17 @@ function runTable(contenders: readonly Contender[], labels: Labels): string[] {
     ...shown.map(({ measure, render }) => render(meanOf(contender, measure))),
   ]);
   return renderTable([...labels.columns, ...shown.map(({ title }) => right(title))], rows);
+}
+
+function domainTable(contenders: readonly Contender[], labels: Labels): string[] {
+  const levels = domainMeasures(contenders.flatMap(({ runs }) => runs));
+  if (levels.length === 0) return [];
+  const rows = contenders.map((contender, i) => [
+    ...(labels.rows[i] ?? []),
+    ...levels.map(({ measure }) => meanOf(contender, measure)?.toFixed(2) ?? "-"),
+  ]);
+  const columns = [...labels.columns, ...levels.map(({ level }) => right(level))];
+  return ["", "domains per gang", ...renderTable(columns, rows)];
 }
 
 /** The waits in the log beside those simulated under the first setting. */

@@ -2,9 +2,9 @@ import { count } from "../../query/render-amount.js";
 import { renderShortSpan } from "../short-span.js";
 import { type Change, findChange, isUnchanged, negligibleMs } from "./change.js";
 import type { Comparison } from "./compare-runs.js";
-import { type Contender, eligibleOf, meanOf, variesBySeed } from "./contender.js";
+import { type Contender, differenceTo, eligibleOf, meanOf, variesBySeed } from "./contender.js";
 import { allJobs, jobClassesIn } from "./job-classes.js";
-import { jobsDone, type Measure, runMeasures } from "./measures.js";
+import { domainMeasures, jobsDone, type Measure, runMeasures } from "./measures.js";
 
 /** What switching from one setting to another does to waits. */
 interface Assessment {
@@ -42,6 +42,7 @@ export function findWinner({ contenders }: Comparison): Contender | undefined {
 function beats(one: Contender, other: Contender): boolean {
   const { overall, losses, risks } = assess(other, one);
   if (overall === undefined || overall.mayBeChance || overall.isSmall) return false;
+  if (domainChanges(other, one).some(({ before, after }) => after > before)) return false;
   return overall.mean < 0 && losses.length + risks.length === 0;
 }
 
@@ -71,7 +72,32 @@ function describe(base: Contender, other: Contender): string {
   } else if (gains.length > 0) sentences.push(`Waits are shorter for ${list(gains)}.`);
   else if (losses.length > 0) sentences.push(`Waits are longer for ${list(losses)}.`);
   if (risks.length > 0) sentences.push(`Waits may be longer for ${list(risks)}; run more seeds.`);
+  for (const { level, before, after } of domainChanges(base, other)) {
+    sentences.push(
+      `Gangs span ${after.toFixed(2)} ${level} domains instead of ${before.toFixed(2)}.`,
+    );
+  }
   return sentences.join(" ");
+}
+
+interface DomainChange {
+  readonly level: string;
+  readonly before: number;
+  readonly after: number;
+}
+
+/** The topology levels at which the domains per gang change significantly and by 5 % or more. */
+function domainChanges(from: Contender, to: Contender): DomainChange[] {
+  return domainMeasures(from.runs).flatMap(({ level, measure }) => {
+    const difference = differenceTo(from, to, measure);
+    const before = meanOf(from, measure) ?? 0;
+    if (
+      difference === null ||
+      Math.abs(difference.mean) < Math.max(before / 20, difference.margin ?? 0)
+    )
+      return [];
+    return [{ level, before, after: before + difference.mean }];
+  });
 }
 
 function describeOverall(change: Change | undefined): string {

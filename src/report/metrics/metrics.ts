@@ -7,6 +7,7 @@ import { roundPart, sumOf } from "../sums.js";
 import { type Utilisation, utilisationOf } from "../utilisation.js";
 import { type Waiting, waitingOf } from "../waiting.js";
 import { type Calibration, calibrationOf } from "./calibration.js";
+import type { DomainUse } from "./domain-counter.js";
 import { type Fairness, fairnessOf } from "./fairness.js";
 import { byQueue, type SizeClass, sizeClassesOf, waitsOf } from "./size-classes.js";
 
@@ -29,6 +30,8 @@ export interface Metrics {
   readonly queues?: readonly QueueWaits[];
   /** Present if the log records waits. */
   readonly calibration?: Calibration;
+  /** Domains per gang at each topology level; measured by `ganger compare`. */
+  readonly domains?: readonly DomainUse[];
   /** Mean bounded slowdown: wait and run time by run time, of which 10 s count at least. */
   readonly slowdown: number | null;
   readonly utilisation: Utilisation;

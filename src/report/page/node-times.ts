@@ -3,7 +3,10 @@ import type { Quantity } from "../../core/model/resources/resources.js";
 import type { Columns } from "./page-data.js";
 
 /** The columns of a page that tell of nodes. */
-type NodeColumns = Pick<Columns, "nodeCapacity" | Extract<keyof Columns, `away${string}`>>;
+type NodeColumns = Pick<
+  Columns,
+  "nodeCapacity" | "capacity" | "capacityAt" | Extract<keyof Columns, `away${string}`>
+>;
 
 /** A node of which somebody has heard. */
 interface Known {
@@ -26,6 +29,9 @@ interface Absence {
 export class NodeTimes {
   private readonly nodes = new Map<string, Known>();
   private readonly absences: Absence[] = [];
+  private readonly current = new Map<string, Quantity>();
+  private total: Quantity = 0;
+  private readonly totals = new Map<Millis, Quantity>();
 
   /** In the order in which they came for the first time. */
   get names(): readonly string[] {
@@ -42,12 +48,14 @@ export class NodeTimes {
       this.absences.push({ node: number, from, lasts: now - from });
     }
     node.awaySince = null;
+    this.setCapacity(id, capacity, now);
   }
 
   /** A node goes. */
   go(id: string, now: Millis): void {
     const node = this.nodes.get(id);
     if (node !== undefined) node.awaySince ??= now;
+    this.setCapacity(id, 0, now);
   }
 
   /** The place of a node in the list; one of which nobody has told was always there. */
@@ -64,9 +72,19 @@ export class NodeTimes {
     const absences = [...this.absences, ...gone];
     return {
       nodeCapacity: Float64Array.from(this.nodes.values(), ({ capacity }) => capacity),
+      capacityAt: Float64Array.from(this.totals.keys()),
+      capacity: Float64Array.from(this.totals.values()),
       awayNode: Float64Array.from(absences, ({ node }) => node),
       awayFrom: Float64Array.from(absences, ({ from }) => from),
       awayLasts: Float64Array.from(absences, ({ lasts }) => lasts),
     };
+  }
+
+  private setCapacity(id: string, capacity: Quantity, now: Millis): void {
+    const change = capacity - (this.current.get(id) ?? 0);
+    if (change === 0) return;
+    this.current.set(id, capacity);
+    this.total += change;
+    this.totals.set(now, this.total);
   }
 }

@@ -75,11 +75,9 @@ function everyColumn(column: (name: keyof Columns) => Float64Array): Columns {
     jobAttempts: column("jobAttempts"),
     jobBroken: column("jobBroken"),
     sampleAt: column("sampleAt"),
-    sampleCapacity: column("sampleCapacity"),
-    sampleUsed: column("sampleUsed"),
+    capacityAt: column("capacityAt"),
+    capacity: column("capacity"),
     sampleStranded: column("sampleStranded"),
-    queueUsed: column("queueUsed"),
-    queuePending: column("queuePending"),
     queueEntitled: column("queueEntitled"),
     waiting: column("waiting"),
   };

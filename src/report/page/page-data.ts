@@ -19,6 +19,8 @@ export interface PageHead {
   /** The instant of the calendar from which times count; null: they were simulated. */
   readonly beginsAt: Millis | null;
   readonly nodes: readonly string[];
+  /** Topology domains; each extends to the first node of the next. Empty without topology. */
+  readonly domains: readonly { readonly name: string; readonly firstNode: number }[];
   readonly queues: readonly PageQueue[];
   readonly users: readonly string[];
   /** Why jobs are not done. */
@@ -38,6 +40,9 @@ export interface PageHead {
 export interface Columns {
   /** What a node has, by node. */
   readonly nodeCapacity: Float64Array;
+  /** When the cluster's capacity changed, and its value from then on. */
+  readonly capacityAt: Float64Array;
+  readonly capacity: Float64Array;
   /** Times for which a node was not there. It never came back where the last column has -1. */
   readonly awayNode: Float64Array;
   readonly awayFrom: Float64Array;
@@ -69,12 +74,8 @@ export interface Columns {
   /** How many of its members were evicted, lost with their node, or failed. */
   readonly jobBroken: Float64Array;
   readonly sampleAt: Float64Array;
-  readonly sampleCapacity: Float64Array;
-  readonly sampleUsed: Float64Array;
   readonly sampleStranded: Float64Array;
   /** By queue, and for each by sample; so are the next two. */
-  readonly queueUsed: Float64Array;
-  readonly queuePending: Float64Array;
   readonly queueEntitled: Float64Array;
   /** Asks that waited, by obstacle, and for each by sample. */
   readonly waiting: Float64Array;

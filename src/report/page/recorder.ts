@@ -3,6 +3,7 @@ import type { Request } from "../../core/contract/input.js";
 import { amountOf } from "../../core/model/resources/resources.js";
 import type { StayOf } from "../../sim/run/stay.js";
 import type { JobSeen, Workload } from "../../sim/workload.js";
+import { Topology } from "../topology.js";
 import { GrowingColumn } from "./growing-column.js";
 import { NodeTimes } from "./node-times.js";
 import { type Columns, kindOf } from "./page-data.js";
@@ -14,7 +15,7 @@ const mostBars = 4_000_000;
 type BarColumns = Pick<Columns, Extract<keyof Columns, `bar${string}`>>;
 
 /** What a recorder has to know of a workload. While it records, jobs may still be added. */
-export interface Scene extends Pick<Workload, "config" | "resource"> {
+export interface Scene extends Pick<Workload, "config" | "resource" | "calendarStartAt"> {
   readonly jobs: readonly JobSeen[];
   /** The instant of the calendar from which times count. Absent or 0: there is none. */
   readonly beginsAt?: Millis;
@@ -25,6 +26,7 @@ type Stay = StayOf<JobSeen>;
 /** A witness of a run that remembers who stood on which node, for its report. */
 export class Recorder {
   readonly nodes = new NodeTimes();
+  readonly topology = new Topology();
   /** How many stays came when there were too many already. */
   left = 0;
   /** Jobs with their place in the scene, as far as it has been read. */
@@ -45,6 +47,7 @@ export class Recorder {
 
   /** The scheduler was told of nodes that come and go. */
   readonly onCall = (at: Millis, requests: readonly Request[]): void => {
+    this.topology.observe(requests);
     for (const request of requests) {
       if (request.kind !== "node") continue;
       const { nodeID, action, schedulableResource: capacity = {} } = request;

@@ -1,15 +1,11 @@
 import type { Obstacle } from "../../core/model/obstacle.js";
-import type { QueueSample, Sample } from "../sample.js";
+import type { Sample } from "../sample.js";
 import type { Columns } from "./page-data.js";
 
 /** The columns of a page that tell of samples. */
 type SampleColumns = Pick<
   Columns,
-  | Extract<keyof Columns, `sample${string}`>
-  | "queueUsed"
-  | "queuePending"
-  | "queueEntitled"
-  | "waiting"
+  Extract<keyof Columns, `sample${string}`> | "queueEntitled" | "waiting"
 >;
 
 /** What was in somebody's way in any of these samples, the most frequent first. */
@@ -29,20 +25,12 @@ export function sampleColumns(
 ): SampleColumns {
   const column = (figure: (sample: Sample) => number) =>
     Float64Array.from(samples, (sample) => Math.round(figure(sample)));
-  const ofQueues = (figure: keyof QueueSample) =>
-    Float64Array.from(
-      queues.flatMap((path) => [
-        ...column(({ queues: standing }) => standing.get(path)?.[figure] ?? 0),
-      ]),
-    );
   return {
     sampleAt: column((sample) => sample.at),
-    sampleCapacity: column((sample) => sample.capacity),
-    sampleUsed: column((sample) => sample.used),
     sampleStranded: column((sample) => sample.stranded),
-    queueUsed: ofQueues("used"),
-    queuePending: ofQueues("pending"),
-    queueEntitled: ofQueues("entitled"),
+    queueEntitled: Float64Array.from(
+      queues.flatMap((path) => [...column((sample) => sample.queues.get(path)?.entitled ?? 0)]),
+    ),
     waiting: Float64Array.from(
       obstacles.flatMap((kind) => [...column(({ waiting }) => waiting.get(kind) ?? 0)]),
     ),

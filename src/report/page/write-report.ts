@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import type { Sample } from "../sample.js";
 import { type ReportedRun, summarize } from "../summary.js";
+import { groupNodes } from "./group-nodes.js";
 import { jobColumns, Words } from "./job-columns.js";
 import { packPage } from "./pack.js";
 import type { PageData } from "./page-data.js";
@@ -40,7 +41,7 @@ export function pageData(
   recorder: Recorder,
   samples: readonly Sample[],
 ): PageData {
-  const { scene, nodes } = recorder;
+  const { scene, nodes, topology } = recorder;
   const words = { queues: new Words(), users: new Words(), reasons: new Words() };
   const jobs = jobColumns(run.jobs, words);
   for (const sample of samples)
@@ -48,12 +49,13 @@ export function pageData(
   const paths = words.queues.list();
   const bounds = queueBounds(scene.config, scene.resource);
   const obstacles = obstaclesIn(samples);
-  return {
+  const data: PageData = {
     head: {
       summary: summarize(run),
       unit: run.unit,
-      beginsAt: scene.beginsAt || null,
+      beginsAt: scene.calendarStartAt ?? (scene.beginsAt || null),
       nodes: nodes.names,
+      domains: [],
       queues: paths.map((path) => bounds.get(path) ?? { path, guaranteed: null, max: null }),
       users: words.users.list(),
       reasons: words.reasons.list(),
@@ -68,4 +70,9 @@ export function pageData(
       ...sampleColumns(samples, paths, obstacles),
     },
   };
+  const levels = topology.levels(scene.config);
+  return groupNodes(
+    data,
+    nodes.names.map((id) => topology.pathOf(id, levels)),
+  );
 }

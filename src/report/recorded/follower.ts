@@ -50,7 +50,10 @@ export class Follower implements Scene {
     });
     this.sampler = new Sampler({ resource, jobs: [] });
     const partition = findPartition(state, undefined);
-    for (const { id, total } of partition?.nodes.rows() ?? []) this.machines.come(id, total);
+    for (const { id, total, attributes } of partition?.nodes.rows() ?? []) {
+      this.machines.come(id, total);
+      recorder.topology.setLabels(id, attributes);
+    }
     for (const app of partition?.applications.rows() ?? []) this.past.takeOver(app, beginsAt);
   }
 
@@ -74,6 +77,7 @@ export class Follower implements Scene {
     if (now > this.world.now) this.look(now);
     this.world.now = now;
     this.state = next.state;
+    this.recorder.topology.observe(requests);
     this.calls += 1;
     this.requests += requests.length;
     this.placements += next.response.newAllocations.length;

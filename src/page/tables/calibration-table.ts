@@ -1,0 +1,29 @@
+import type { Summary } from "../../report/summary.js";
+import { make } from "../dom.js";
+import { renderCount, renderQueue, renderTime } from "../words.js";
+
+/** Shows recorded and simulated waits side by side, if the log records any. */
+export function fillCalibration(host: HTMLElement, { queues, total }: Summary): void {
+  if (total.calibration === undefined) return;
+  const titles = [
+    "queue",
+    "jobs",
+    ...["mean", "median", "p95"].flatMap((name) => [`recorded ${name}`, `simulated ${name}`]),
+  ];
+  const rows = [total, ...(queues.length > 1 ? queues : [])].flatMap(({ queue, calibration }) => {
+    if (calibration === undefined) return [];
+    const { jobs, recorded, simulated } = calibration;
+    const waits = (["mean", "p50", "p95"] as const).flatMap((name) => [
+      recorded[name],
+      simulated[name],
+    ]);
+    const cells = [renderCount(jobs), ...waits.map((ms) => renderTime(ms))];
+    const name = make("th", { scope: "row" }, renderQueue(queue));
+    return [make("tr", {}, name, ...cells.map((text) => make("td", {}, text)))];
+  });
+  const head = make("tr", {}, ...titles.map((title) => make("th", { scope: "col" }, title)));
+  const table = make("table", {}, make("thead", {}, head), make("tbody", {}, ...rows));
+  const hint = "A large gap suggests limits, outages or policies that the simulation lacks.";
+  host.append(make("p", { class: "hint" }, hint), make("div", { class: "wide" }, table));
+  host.hidden = false;
+}
