@@ -1,10 +1,7 @@
 import type { Millis } from "../base/time.js";
 import type { Resources } from "../model/resources/resources.js";
 
-/**
- * One thing that happened in a call, for those who watch. No rule depends on any of them. Source:
- * C-230, C-231.
- */
+/** An event for monitoring. No scheduling decision depends on events. Source: C-230, C-231. */
 export type SchedulerEvent =
   | RequestEvent
   | ApplicationEvent
@@ -13,28 +10,28 @@ export type SchedulerEvent =
   | UserEvent
   | GroupEvent;
 
-/** What all of them say. Nothing is absent: an empty text or record says that there is none. */
+/** The fields of every event. Unused ones are empty, never absent. */
 interface Happened {
   readonly partitionName: string;
   /** The key of an ask or allocation, the id of an application or node, a path, or a name. */
   readonly objectID: string;
-  /** Who or what else it is about. */
+  /** The id of a related object. */
   readonly referenceID: string;
   readonly message: string;
   readonly at: Millis;
-  /** Whether something was set, came or went; none: it only stands in the way, or does not. */
+  /** The kind of change; `none` for a status report. */
   readonly change: "none" | "set" | "add" | "remove";
   readonly resources: Resources;
 }
 
-/** Something is told of an ask, or of an allocation that has to go. */
+/** An ask was blocked or unblocked, or an allocation is being released. */
 export interface RequestEvent extends Happened {
   readonly kind: "request";
   readonly change: "none";
   readonly detail: "DETAILS_NONE";
 }
 
-/** An application came, went or changed its state, or something of it came or went. */
+/** An application, or one of its asks or allocations, was added, changed or removed. */
 export interface ApplicationEvent extends Happened {
   readonly kind: "application";
   readonly detail:
@@ -65,7 +62,7 @@ export interface ApplicationEvent extends Happened {
     | "ALLOC_NODEREMOVED";
 }
 
-/** A node came or went, or something of it changed. */
+/** A node was added, changed or removed. */
 export interface NodeEvent extends Happened {
   readonly kind: "node";
   readonly detail:
@@ -77,7 +74,7 @@ export interface NodeEvent extends Happened {
     | "NODE_RESERVATION";
 }
 
-/** A queue came or went, or something of it changed. */
+/** A queue was added, changed or removed. */
 export interface QueueEvent extends Happened {
   readonly kind: "queue";
   readonly detail:
@@ -90,19 +87,19 @@ export interface QueueEvent extends Happened {
     | "QUEUE_PREEMPTION";
 }
 
-/** What a user holds at a queue has changed, or what he may have there. */
+/** A user's usage or limit in a queue changed. */
 export interface UserEvent extends Happened {
   readonly kind: "user";
   readonly detail: "UG_USER_LIMIT" | "UG_USER_RESOURCE";
 }
 
-/** The same of a group, or an application is charged to it from now on, or no longer. */
+/** A group's usage, limit or charged applications changed. */
 export interface GroupEvent extends Happened {
   readonly kind: "group";
   readonly detail: "UG_GROUP_LIMIT" | "UG_GROUP_RESOURCE" | "UG_APP_LINK";
 }
 
-/** What only the place knows where something happens; the rest is filled in, or there is none. */
+/** The event fields that the emitting code supplies. The rest are filled in. */
 export type EventNote = NoteOf<SchedulerEvent>;
 
 type NoteOf<Event extends SchedulerEvent> = Event extends SchedulerEvent

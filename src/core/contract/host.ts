@@ -2,77 +2,77 @@ import type { MemberShape } from "../model/application/ask.js";
 import type { Node, NodeID } from "../model/node/node.js";
 import type { Resources } from "../model/resources/resources.js";
 
-/** The ask that a host is questioned about, or a member that stands somewhere. */
+/** An ask or allocation, as passed to host callbacks. */
 export interface AskedMember extends MemberShape {
   readonly resources: Resources;
 }
 
-/** A node, and who stands there. */
+/** A node and its allocations. */
 export interface Site {
   readonly id: NodeID;
   readonly attributes: Readonly<Record<string, string>>;
   /** Capacity, as the shim reported it. */
   readonly total: Resources;
   /**
-   * Who is placed here or has room held here, by arrival; while a gang is planned, also those of it
-   * that have their place in the plan. Another list as soon as somebody comes or goes.
+   * The members allocated on this node or holding capacity on it, by arrival, including tentative
+   * placements of a gang. The array is replaced on every change.
    */
   readonly members: readonly AskedMember[];
 }
 
-/** The nodes of a partition; another object in each call, and as soon as a node comes or goes. */
+/** The nodes of a partition. Replaced in each call, and when a node is added or removed. */
 export interface Sites {
   readonly partitionName: string;
-  /** Those that drain too. */
+  /** Includes draining nodes. */
   readonly all: Iterable<Site>;
-  /** Where somebody came or went since this object was first handed out, in that order. */
+  /** The nodes whose members changed since this object was created, in order. */
   readonly changed: readonly Site[];
 }
 
-/** A placeholder whose place an ask is to take over. */
+/** The placeholder that an ask would replace. */
 export interface Replaced {
   readonly member: AskedMember;
-  /** Where it still stands. */
+  /** The placeholder's node. */
   readonly site: Site;
 }
 
-/** What a host says of one ask. */
+/** The node filter and score of one ask. */
 export interface Conditions {
   /**
-   * Not empty. Asks with equal keys fare alike on every node: where one is refused everywhere, the
-   * others are not tried.
+   * A non-empty equivalence key. Asks with equal keys must get equal results on every node: if one
+   * is unschedulable, the others are not tried.
    */
   readonly key: string;
   /**
-   * Whether a node that was refused may be accepted once this member has been placed. Absent:
-   * nobody who is placed makes a difference.
+   * Requeue hint: whether placing this member could make a rejected node acceptable. Absent: no
+   * placement can.
    */
   readonly heeds?: ((placed: AskedMember) => boolean) | undefined;
-  /** Why the ask may not stand on a node; undefined: it may. */
+  /** The reason why the ask cannot run on a node; undefined if it can. */
   readonly refuse: (site: Site) => string | undefined;
-  /** How well a node would suit it, best first; equals go in node order. Absent: all the same. */
+  /** Higher scores are preferred. Ties follow the node sort policy. */
   readonly score?: ((site: Site) => number) | undefined;
 }
 
 /**
- * What only the host can answer. Callbacks are pure functions of their arguments; they stand
- * beside the state and are never stored in it. Source: C-88.
+ * Scheduling extensions. They must be pure functions, and are never stored in the state. Source:
+ * C-88.
  */
 export interface HostCallbacks {
   /**
-   * Whether a node's placement conditions accept an ask: true, or the reason why not.
+   * Filters nodes: true, or the reason why the ask cannot run there.
    *
-   * @param allocate  true when room is about to be taken; false when a placeholder's is taken over,
-   * or a node is to be kept that has none yet
+   * @param allocate  true for a new allocation; false for a placeholder replacement or a
+   * reservation
    */
   readonly predicate?: (ask: AskedMember, node: Node, allocate: boolean) => true | string;
   /**
-   * Whether an ask could run on a node without some of those who stand there: the place in
-   * `victims` of the last one who has to go, or null: not even without them all. Absent: the other
-   * callbacks are asked about the node without them. Source: C-90.
+   * Returns the index of the last victim that must be evicted for the ask to run on the node, or
+   * null if evicting all would not help. Absent: the other callbacks are evaluated without the
+   * victims. Source: C-90.
    *
-   * @param victims  in the order in which they would go
-   * @param first    they go up to this place in any case, for their room; -1: none of them
+   * @param victims  in eviction order
+   * @param first  the index up to which victims are needed for their resources; -1: none
    */
   readonly preemptionPredicate?: (
     ask: AskedMember,
@@ -81,10 +81,10 @@ export interface HostCallbacks {
     first: number,
   ) => number | null;
   /**
-   * The conditions of an ask, asked for once when it is tried and not for each node; null: it has
-   * none. An answer is used before the next question is asked.
+   * Returns an ask's filter and score, once per attempt rather than per node; null if it has none.
+   * The result is used only until the next invocation.
    *
-   * @param replaced  null: it takes new room
+   * @param replaced  null unless the ask replaces a placeholder
    */
   readonly conditionsOf?: (
     ask: AskedMember,

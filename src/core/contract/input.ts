@@ -5,16 +5,16 @@ import type { SchedulerConfig } from "../model/config.js";
 import type { ConfigFault } from "../model/config-fault.js";
 import type { Resources } from "../model/resources/resources.js";
 
-/** What `advance` takes: requests in the order in which they count. */
+/** The input of `advance`. Requests are applied in order. */
 export interface Input {
   readonly requests?: readonly Request[];
   /** How many scheduling steps may run, over all partitions. Default 1000. */
   readonly maxSteps?: number;
-  /** Whether what happens is told as events too. Absent: no, and they cost nothing. */
+  /** Whether to return events as well. Default: false. */
   readonly events?: boolean;
 }
 
-/** One message of the shim. Field names are those of the scheduler interface. */
+/** A request from the shim. Field names follow YuniKorn's scheduler interface. */
 export type Request =
   | AddApplication
   | RemoveApplication
@@ -26,31 +26,31 @@ export type Request =
   | Configure;
 
 /**
- * Who submits. At most one group is charged: the limits of the queues say which, when the first
- * ask or allocation of the application arrives. Source: Q-195, Q-196.
+ * The submitting user. At most one group is charged, chosen by the queue limits when the
+ * application's first ask or allocation arrives. Source: Q-195, Q-196.
  */
 export interface UserGroupInformation {
-  /** Empty is refused, unless the application is forced in. */
+  /** Must not be empty, unless the tag `application.create.force` is set. */
   readonly user: string;
   /** Absent: none. */
   readonly groups?: readonly string[];
 }
 
 /**
- * Brings another configuration, one that was refused at the door included. Answered by one
- * acceptance or rejection; a rejected one changes nothing. Source: Q-105, Q-110.
+ * Reloads the configuration. Answered by one acceptance or rejection; a rejection changes nothing.
+ * Source: Q-105, Q-110.
  */
 export type Configure = NewConfig | RefusedConfig;
 
-/** A configuration that nothing is wrong with, as far as it can be seen without a state. */
+/** A reload with a decoded configuration. */
 export interface NewConfig {
   readonly kind: "configure";
   readonly config: SchedulerConfig;
-  /** That of its text. One that is in force already changes nothing. Source: Q-35. */
+  /** The checksum of its text. Reloading the current checksum changes nothing. Source: Q-35. */
   readonly checksum?: string | null;
 }
 
-/** What was found at the door, so that the answer comes in its turn like any other. */
+/** A reload that failed to decode. The core rejects it in order with the other requests. */
 export interface RefusedConfig {
   readonly kind: "configure";
   readonly refused: ConfigFault;
@@ -60,27 +60,27 @@ export interface RefusedConfig {
 export interface AddApplication {
   readonly kind: "addApplication";
   readonly applicationID: string;
-  /** The queue that is asked for. Absent or empty: none, and the placement rules decide. */
+  /** The requested queue. The placement rules make the final choice. */
   readonly queueName?: string;
   /** Absent or empty: `default`. */
   readonly partitionName?: string;
   readonly ugi: UserGroupInformation;
   /**
-   * Names ignore case. These mean something: what a `tag` rule names, `application.create.force`,
-   * `namespace.resourcequota`, `namespace.resourceguaranteed`, `namespace.resourcemaxapps`, and
-   * `yunikorn.apache.org/creationTime`, in seconds since the epoch (modern).
+   * Names are case-insensitive. The core reads those named by `tag` rules,
+   * `application.create.force`, `namespace.resourcequota`, `namespace.resourceguaranteed`,
+   * `namespace.resourcemaxapps`, and `yunikorn.apache.org/creationTime` (epoch seconds).
    */
   readonly tags?: Readonly<Record<string, string>>;
-  /** Placeholder time-out in ms; 0, negative or too large: `timing.placeholderTimeout`. */
+  /** Placeholder timeout in ms; 0, negative or too large: `timing.placeholderTimeout`. */
   readonly executionTimeoutMilliSeconds?: number;
   /**
-   * Ms from now until something of it has to be placed, else it ends or goes on without its gang;
-   * absent, 0, negative or too large: no such deadline. Source: L-14.
+   * If nothing is allocated within this many ms, the application fails, or continues without its
+   * gang if that is Soft. Absent, 0, negative or too large: no deadline. Source: L-14.
    */
   readonly startDeadlineMilliSeconds?: number;
-  /** The sum over all task groups of members times member size; empty: no gang. */
+  /** The total resources of all placeholders. */
   readonly placeholderAsk?: Resources;
-  /** `Hard` or `Soft`; modern only, anything else is Soft. */
+  /** On a timeout, `Hard` fails and `Soft` continues without the gang. Ignored in `classic`. */
   readonly gangSchedulingStyle?: string;
   /**
    * Makes the application a gang that needs no placeholders. Without a style it is Hard.
@@ -96,39 +96,39 @@ export interface AddApplication {
   readonly sortKey?: number;
 }
 
-/** Takes an application away with all it has. Source: G-70. */
+/** Removes an application with all its asks and allocations. Source: G-70. */
 export interface RemoveApplication {
   readonly kind: "removeApplication";
   readonly applicationID: string;
   readonly partitionName?: string;
 }
 
-/** What asks and placed allocations have in common. */
+/** The fields common to asks and allocations. */
 export interface Member {
   readonly allocationKey: string;
   readonly applicationID: string;
   readonly partitionName?: string;
-  /** Larger goes first; absent: 0. */
+  /** Higher priorities are scheduled first. Default: 0. */
   readonly priority?: number;
   readonly taskGroupName?: string;
   /** Its position in its task group, from 0, for topology. Default: the order of arrival. */
   readonly rank?: number;
   /** Counts only together with `taskGroupName`. Source: G-12. */
   readonly placeholder?: boolean;
-  /** Whether it is the one that made the others; it is told again with its allocation. */
+  /** Marks the member that creates the others, such as a driver. It is preempted last. */
   readonly originator?: boolean;
-  /** Absent: neither may it preempt, nor does it offer itself. */
+  /** Default: it does not preempt, and is preempted after those with `allowPreemptSelf`. */
   readonly preemptionPolicy?: PreemptionPolicy;
 }
 
-/** Asks for one member, or changes the size of one that is known. Source: A-08. */
+/** Requests one allocation, or resizes an existing ask or allocation. Source: A-08. */
 export interface AllocationAsk extends Member {
   readonly kind: "ask";
-  /** Whole base units. */
+  /** Integers in base units: millicores for `vcore`, bytes for `memory`. */
   readonly resourceAsk: Resources;
-  /** The repeat of old: absent or 1, anything else is refused. Source: S-81. */
+  /** Legacy repeat count. Must be absent or 1. Source: S-81. */
   readonly maxAllocations?: number;
-  /** Kept, and without effect; absent: 0. */
+  /** Stored, but has no effect. */
   readonly executionTimeoutMilliSeconds?: number;
   /** `creationTime`: seconds since the epoch. */
   readonly tags?: Readonly<Record<string, string>>;
@@ -139,8 +139,8 @@ export interface ExistingAllocation extends Member {
   readonly nodeID: string;
   readonly resourcePerAlloc: Resources;
   /**
-   * `creationTime`: seconds since the epoch. `foreign`, with any value: another scheduler has
-   * placed it; it has a node, a key and a size, and the rest counts for nothing.
+   * `creationTime`: epoch seconds. `foreign`, with any value: placed by another scheduler, so only
+   * the node, key and resources are used.
    */
   readonly allocationTags?: Readonly<Record<string, string>>;
 }
@@ -161,8 +161,8 @@ export interface ReleaseAsk {
 }
 
 /**
- * Gives an allocation back or confirms a release; without a key, everything. With an empty
- * application id it ends what another scheduler had placed. Source: S-50, S-52, C-128.
+ * Releases an allocation or confirms a requested release; without a key, all of the application's.
+ * With an empty application id it releases a foreign allocation. Source: S-50, S-52, C-128.
  */
 export interface ReleaseAllocation {
   readonly kind: "releaseAllocation";
@@ -175,7 +175,7 @@ export interface ReleaseAllocation {
   readonly succeeded?: boolean;
 }
 
-/** What is to happen to a node. Source: C-104. */
+/** The operation of a node request. Source: C-104. */
 export type NodeAction =
   | "CREATE"
   | "CREATE_DRAIN"
@@ -192,8 +192,8 @@ export interface NodeRequest {
   readonly partitionName?: string;
   /** Labels. With `updatesAttributes` (`batch`), an UPDATE that has them replaces them all. */
   readonly attributes?: Readonly<Record<string, string>>;
-  /** Capacity, in whole base units. Absent: none at a creation; on an update nothing changes. */
+  /** Capacity in base units. Absent: none on creation, unchanged on update. */
   readonly schedulableResource?: Resources;
-  /** Recovery with the node (classic): all of them are taken or none, and then no node. */
+  /** Allocations to recover with the node. If one is invalid, the node is rejected. */
   readonly existingAllocations?: readonly ExistingAllocation[];
 }

@@ -1,6 +1,4 @@
-/**
- * Why a request was rejected. Closed: a reason text starts with one of these. Source: A-11, L-21.
- */
+/** Why a request was rejected. Every reason text starts with its code. Source: A-11, L-21. */
 export type RejectionCode =
   | "PARTITION_UNKNOWN"
   | "PARTITION_STOPPED"

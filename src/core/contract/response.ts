@@ -7,42 +7,42 @@ import type { Resources } from "../model/resources/resources.js";
 import type { Request } from "./input.js";
 import type { IgnoredCode, RejectionCode } from "./reasons.js";
 
-/** What every message names. */
+/** The fields of every effect within a partition. */
 interface InPartition {
   readonly partitionName: string;
 }
 
-/** What every message about an application names. */
+/** The fields of every effect about an application. */
 interface OfApplication extends InPartition {
   readonly applicationID: string;
-  /**
-   * The number of its submission: an id that has ended may be used again, and whoever works through
-   * the lists passes over what is about an earlier application. Source: L-24.
-   */
+  /** Uniquely numbers the submission, because application ids may be reused. Source: L-24. */
   readonly submission: number;
 }
 
-/** What every message about an ask or allocation names. */
+/** The fields of every effect about an ask or allocation. */
 interface OfMember extends OfApplication {
   readonly allocationKey: string;
-  /** The number of the ask, and of the allocation that came of it: a key may be used again, too. */
+  /** Uniquely numbers the ask and its allocation, because keys may be reused. */
   readonly arrival: number;
 }
 
-/** Why something was refused: a code, and a text that starts with it and names everything. */
+/** A stable rejection code, and a message that starts with it. */
 interface Refusal {
   readonly code: RejectionCode;
   readonly reason: string;
 }
 
-/** A configuration is in force. */
+/** The configuration was applied. The shim has nothing to do. */
 export interface AcceptedConfig {
   readonly kind: "acceptedConfig";
-  /** That of its text; null where it was given without. */
+  /** The checksum of its text; null if none was given. */
   readonly checksum: string | null;
 }
 
-/** A configuration was refused, and everything is as it was. Source: Q-110. */
+/**
+ * The configuration was rejected and the old one remains. The shim should report the error. Source:
+ * Q-110.
+ */
 export interface RejectedConfig {
   readonly kind: "rejectedConfig";
   readonly code: ConfigCode;
@@ -51,18 +51,24 @@ export interface RejectedConfig {
   readonly reason: string;
 }
 
-/** An application was taken. Its state is New; this is not the state Accepted. */
+/** The application was admitted in state New. The shim may send its asks. */
 export interface AcceptedApplication extends OfApplication {
   readonly kind: "acceptedApplication";
 }
 
-/** An application was refused. It has no number: another of its id may live, and is not meant. */
+/**
+ * The submission was rejected, and the shim should report it to the user. An active application
+ * with the same id is unaffected.
+ */
 export interface RejectedApplication extends InPartition, Refusal {
   readonly kind: "rejectedApplication";
   readonly applicationID: string;
 }
 
-/** An application changed its state, or its end is told ahead of the change (A-05). */
+/**
+ * An application changed state, or will once its releases are confirmed (A-05). The shim should
+ * update the job's status.
+ */
 export interface UpdatedApplication extends OfApplication {
   readonly kind: "updatedApplication";
   readonly state: ApplicationState;
@@ -71,7 +77,10 @@ export interface UpdatedApplication extends OfApplication {
   readonly message: string;
 }
 
-/** An ask was placed, a takeover finished, or (modern) a recovered allocation registered. */
+/**
+ * An ask was allocated. The shim must start it on `nodeID`, unless it is already running: `modern`
+ * and `batch` also echo recovered allocations.
+ */
 export interface NewAllocation extends OfMember {
   readonly kind: "newAllocation";
   readonly nodeID: string;
@@ -82,7 +91,7 @@ export interface NewAllocation extends OfMember {
   readonly originator: boolean;
 }
 
-/** An ask or allocation was refused. */
+/** An ask or allocation was rejected. The shim should report it; the core will not retry. */
 export interface RejectedAllocation extends InPartition, Refusal {
   readonly kind: "rejectedAllocation";
   readonly applicationID: string;
@@ -91,7 +100,7 @@ export interface RejectedAllocation extends InPartition, Refusal {
   readonly allocationKey: string;
 }
 
-/** For whom an allocation is preempted, and by which rule. */
+/** The cause of a preemption. */
 export interface Preemption {
   /**
    * - `guarantee`: an ask reclaims the guarantee of its queue.
@@ -118,29 +127,33 @@ export interface Preemption {
 export interface Release extends OfMember {
   readonly terminationType: TerminationType;
   readonly message: string;
-  /** Absent: it goes for another reason. */
+  /** Present only for preemptions. */
   readonly preemption?: Preemption;
 }
 
-/** One message that asks for releases or confirms them; keys ascend. */
+/**
+ * The shim must stop these allocations and, once each has stopped, confirm it with a
+ * `releaseAllocation` of the same type. Type STOPPED_BY_RM needs no confirmation: those allocations
+ * are already freed. Sorted by key.
+ */
 export interface ReleasedAllocations {
   readonly kind: "releasedAllocations";
   readonly releases: readonly Release[];
 }
 
-/** One message about asks that are dropped or withdrawn; keys ascend. */
+/** These asks were dropped, and the shim should stop waiting for them. Sorted by key. */
 export interface ReleasedAllocationAsks {
   readonly kind: "releasedAllocationAsks";
   readonly releases: readonly Release[];
 }
 
-/** A node was registered. */
+/** A node was registered. The shim has nothing to do. */
 export interface AcceptedNode extends InPartition {
   readonly kind: "acceptedNode";
   readonly nodeID: string;
 }
 
-/** A node was refused. */
+/** A node was rejected. The shim should report it. */
 export interface RejectedNode extends InPartition, Refusal {
   readonly kind: "rejectedNode";
   readonly nodeID: string;
@@ -160,14 +173,14 @@ export type Effect =
   | AcceptedNode
   | RejectedNode;
 
-/** A request that changed nothing and gets no message. Source: S-53. */
+/** A request that changed nothing and produced no effect. Source: S-53. */
 export interface Ignored {
   /** The caller's own object, as it was given. */
   readonly request: Request;
   readonly code: IgnoredCode;
 }
 
-/** What the shim has to do, in lists that stand in the order of its work. Source: S-36. */
+/** The effects of one call, grouped by kind in the order in which to process them. Source: S-36. */
 export interface UpdateResponse {
   readonly acceptedConfigs: readonly AcceptedConfig[];
   readonly rejectedConfigs: readonly RejectedConfig[];
@@ -180,11 +193,11 @@ export interface UpdateResponse {
   readonly releasedAllocationAsks: readonly Release[];
   readonly releasedAllocations: readonly Release[];
   readonly updatedApplications: readonly UpdatedApplication[];
-  /** The very same objects in the order in which they happened. */
+  /** The same effects in the order in which they happened. */
   readonly effects: readonly Effect[];
   readonly ignored: readonly Ignored[];
   /** The budget ran out: call again without waiting. */
   readonly more: boolean;
-  /** When the next timer is due; null when there is none. */
+  /** When to call `advance` again for the next timer; null if there is none. */
   readonly wakeAt: Millis | null;
 }
