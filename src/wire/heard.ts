@@ -13,10 +13,15 @@ import type {
 type Unheard = "submission" | "arrival" | "partitionName" | "code" | "preemption";
 type Heard<Said> = Omit<Said, Unheard>;
 
+/** Only allocations and releases name their partition. */
+interface InPartition {
+  readonly partitionName?: string;
+}
+
 /** Releases that are asked for or confirmed together. */
 export interface HeardReleases {
   readonly kind: "releasedAllocations";
-  readonly releases: readonly Heard<Release>[];
+  readonly releases: readonly (Heard<Release> & InPartition)[];
 }
 
 /** An effect as far as it can be told from a message: without what only our own core says. */
@@ -24,7 +29,7 @@ export type HeardEffect =
   | Heard<AcceptedApplication>
   | Heard<RejectedApplication>
   | Heard<UpdatedApplication>
-  | Heard<NewAllocation>
+  | (Heard<NewAllocation> & InPartition)
   | Heard<RejectedAllocation>
   | HeardReleases
   | Heard<AcceptedNode>

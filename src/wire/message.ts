@@ -37,14 +37,23 @@ export function allOf<const Kind extends string, Fields extends object>(
   return fields.map((one) => Object.freeze({ kind, ...one }));
 }
 
-/** One of these names, or its number, which is its place in the list; absent: the first. */
+/** An enum by name or number. Enums of proto3 are open: an unknown number reads as the first. */
 export function oneOf<const Name extends string>(names: readonly [Name, ...Name[]]) {
-  const named = (value: unknown) => (typeof value === "number" ? (names[value] ?? value) : value);
+  const named = (value: unknown): unknown =>
+    typeof value === "number" && (value | 0) === value ? (names[value] ?? names[0]) : value;
   return z.preprocess(named, z.enum(names)).default(names[0]);
 }
 
-/** An int32, which may be written as text. */
-export const wireInt32 = int64Millis.pipe(int32);
+/** An int64: a number, a bigint, or a JSON number in quotes such as "1e3". */
+export const wireInt64 = z.preprocess(unquote, int64Millis);
+
+/** An int32, in the same notations. */
+export const wireInt32 = wireInt64.pipe(int32);
+
+function unquote(value: unknown): unknown {
+  if (typeof value !== "string" || value.length > atMost.digits) return value;
+  return /^-?\d+(\.\d+)?(e[+-]?\d+)?$/i.test(value) ? Number(value) : value;
+}
 
 /**
  * A Resource, `{ resources: { memory: { value: "5" } } }`, or plain amounts by type. Whatever is a
@@ -60,7 +69,7 @@ function plainAmounts(value: unknown): unknown {
   return Object.fromEntries(
     Object.entries(amounts).map(([type, quantity]) => [
       type,
-      isPlainObject(quantity) ? (quantity["value"] ?? 0) : quantity,
+      unquote(isPlainObject(quantity) ? (quantity["value"] ?? 0) : quantity),
     ]),
   );
 }

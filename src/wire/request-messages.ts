@@ -1,6 +1,7 @@
 import type { NodeAction } from "../core/contract/input.js";
 import type { TerminationType } from "../core/model/application/allocation.js";
 import type { PreemptionPolicy } from "../core/model/application/ask.js";
+import type { GangSpec } from "../core/model/application/gang.js";
 
 /** An int64, which the JSON of protocol buffers has as text. */
 export type Int64 = string;
@@ -20,8 +21,11 @@ export interface AddApplicationRequest {
   readonly executionTimeoutMilliSeconds?: Int64;
   readonly placeholderAsk?: Resource;
   readonly gangSchedulingStyle?: string;
-  /** Not of the interface: only ganger reads it. Source: L-14. */
+  /** This field and the next three are extensions that YuniKorn does not have. */
   readonly startDeadlineMilliSeconds?: Int64;
+  readonly gang?: GangSpec;
+  readonly runTimeLimitMs?: number;
+  readonly sortKey?: number;
 }
 
 /** Takes an application away. */
@@ -39,6 +43,8 @@ export interface Allocation {
   readonly resourcePerAlloc: Resource;
   readonly priority?: number;
   readonly taskGroupName?: string;
+  /** An extension that YuniKorn does not have. */
+  readonly rank?: number;
   readonly placeholder?: boolean;
   readonly originator?: boolean;
   readonly preemptionPolicy?: PreemptionPolicy;
@@ -51,6 +57,8 @@ export interface AllocationRelease {
   readonly partitionName?: string;
   readonly allocationKey?: string;
   readonly terminationType: TerminationType;
+  /** An extension that YuniKorn does not have. */
+  readonly succeeded?: boolean;
   readonly message?: string;
 }
 

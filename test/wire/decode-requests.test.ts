@@ -137,7 +137,7 @@ describe("what is wrong", () => {
     ["allocation", { allocations: [{ priority: 2 ** 31 }] }, "BAD_VALUE", "allocations.0.priority"],
     [
       "allocation",
-      { releases: { allocationsToRelease: [{ terminationType: 9 }] } },
+      { releases: { allocationsToRelease: [{ terminationType: "LATER" }] } },
       "BAD_VALUE",
       "releases.allocationsToRelease.0.terminationType",
     ],

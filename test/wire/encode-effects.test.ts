@@ -116,8 +116,11 @@ test("what our core says comes back from the wire, but for what only it says", (
     const decoded = decodeEffects(JSON.parse(JSON.stringify(envelope)));
     return decoded.ok ? decoded.effects : [];
   });
-  const unheard = ["submission", "arrival", "partitionName", "code", "preemption"];
-  const text = JSON.stringify(effects, (key, value) => (unheard.includes(key) ? undefined : value));
+  const unheard = ["submission", "arrival", "code", "preemption"];
+  const sent = effects.map((effect) =>
+    effect.kind === "newAllocation" ? effect : { ...effect, partitionName: undefined },
+  );
+  const text = JSON.stringify(sent, (key, value) => (unheard.includes(key) ? undefined : value));
   expect(heard).toEqual(JSON.parse(text));
   expect(heard.map(({ kind }) => kind)).toContain("releasedAllocations");
 });
@@ -135,7 +138,7 @@ test("a response is read with the tolerance of a request, and never throws", () 
       },
     ],
   });
-  const updated = [{ applicationID: "a", state: "Bored" }];
+  const updated = [{ applicationID: "a", state: 5 }];
   expect(decodeEffects({ call: "application", message: { updated } })).toMatchObject({
     ok: false,
     issues: [{ path: "updated.0.state" }],

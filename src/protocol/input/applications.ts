@@ -25,7 +25,7 @@ const topology = strict({
 } satisfies Fields<TopologyRequest>).optional();
 
 /** Only the shape is checked here: the core rejects bad values with a code. */
-const gang = strict({
+export const gang = strict({
   taskGroups: list(strict({ name: anyID, minMember: z.number(), topology }), atMost.tags),
   topology,
   disruption: z.enum(["gang", "member"]).optional(),

@@ -15,6 +15,7 @@ import { terminationTypes } from "../words.js";
 const preemptionPolicy = message({
   allowPreemptSelf: z.boolean().default(false),
   allowPreemptOther: z.boolean().default(false),
+  neverPreempt: z.boolean().optional(),
 });
 
 const member = {
@@ -23,6 +24,7 @@ const member = {
   partitionName: anyID.optional(),
   priority: wireInt32.optional(),
   taskGroupName: anyID.optional(),
+  rank: wireInt32.optional(),
   placeholder: z.boolean().optional(),
   originator: z.boolean().optional(),
   preemptionPolicy: preemptionPolicy.optional(),
@@ -42,6 +44,7 @@ export const release = message({
   partitionName: anyID.optional(),
   allocationKey: anyID.optional(),
   terminationType: oneOf(terminationTypes),
+  succeeded: z.boolean().optional(),
   message: text(atMost.text).optional(),
 });
 

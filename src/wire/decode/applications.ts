@@ -1,9 +1,10 @@
+import * as z from "zod";
 import type { Request } from "../../core/contract/input.js";
 import { atMost } from "../../protocol/at-most.js";
-import { tags } from "../../protocol/input/applications.js";
+import { gang, tags } from "../../protocol/input/applications.js";
 import { list } from "../../protocol/input/records.js";
-import { anyID, int64Millis, text } from "../../protocol/input/scalars.js";
-import { allOf, listOf, message, resource } from "../message.js";
+import { anyID, text } from "../../protocol/input/scalars.js";
+import { allOf, listOf, message, resource, wireInt64 } from "../message.js";
 
 const userGroupInformation = message({
   user: anyID.default(""),
@@ -16,10 +17,13 @@ const addApplication = message({
   partitionName: anyID.optional(),
   ugi: userGroupInformation.default({ user: "" }),
   tags: tags.optional(),
-  executionTimeoutMilliSeconds: int64Millis.optional(),
-  startDeadlineMilliSeconds: int64Millis.optional(),
+  executionTimeoutMilliSeconds: wireInt64.optional(),
+  startDeadlineMilliSeconds: wireInt64.optional(),
   placeholderAsk: resource.optional(),
   gangSchedulingStyle: anyID.optional(),
+  gang: gang.optional(),
+  runTimeLimitMs: wireInt64.optional(),
+  sortKey: z.number().optional(),
 });
 
 const removeApplication = message({

@@ -1,20 +1,23 @@
+import { optional } from "../../core/base/optional.js";
 import { applicationState } from "../../protocol/application-state.js";
 import { atMost } from "../../protocol/at-most.js";
-import { anyID, int64Millis, text } from "../../protocol/input/scalars.js";
+import { anyID, text } from "../../protocol/input/scalars.js";
 import type { HeardEffect } from "../heard.js";
-import { allOf, listOf, message } from "../message.js";
+import { allOf, listOf, message, wireInt64 } from "../message.js";
 import { allocation, release } from "./allocations.js";
 
 const id = anyID.default("");
 const words = text(atMost.text).default("");
 
+/** The state is a free string on the wire. Unknown ones, like YuniKorn's Expired, are skipped. */
 const updated = message({
   applicationID: id,
-  state: applicationState,
-  stateTransitionTimestamp: int64Millis.default(0),
+  state: id,
+  stateTransitionTimestamp: wireInt64.default(0),
   message: words,
 }).transform(({ stateTransitionTimestamp: nanoseconds, ...rest }) => {
-  return { ...rest, at: Math.round(nanoseconds / 1_000_000) };
+  const { data: state } = applicationState.safeParse(rest.state);
+  return state === undefined ? [] : [{ ...rest, state, at: Math.round(nanoseconds / 1_000_000) }];
 });
 
 /** Reads an ApplicationResponse, in the order in which a shim does. */
@@ -25,12 +28,13 @@ export const applicationResponse = message({
 }).transform((response): readonly HeardEffect[] => [
   ...allOf("acceptedApplication", response.accepted),
   ...allOf("rejectedApplication", response.rejected),
-  ...allOf("updatedApplication", response.updated),
+  ...allOf("updatedApplication", response.updated.flat()),
 ]);
 
 const placed = allocation.transform((given) => ({
   allocationKey: given.allocationKey,
   applicationID: given.applicationID,
+  ...optional("partitionName", given.partitionName),
   nodeID: given.nodeID,
   resourcePerAlloc: given.resourcePerAlloc,
   taskGroupName: given.taskGroupName ?? "",
@@ -40,6 +44,7 @@ const placed = allocation.transform((given) => ({
 
 const released = release.transform(({ allocationKey = "", message: why = "", ...rest }) => ({
   applicationID: rest.applicationID,
+  ...optional("partitionName", rest.partitionName),
   allocationKey,
   terminationType: rest.terminationType,
   message: why,

@@ -41,7 +41,7 @@ export function encodeMember(request: AllocationAsk | PlacedAllocation): Allocat
   }
   const { resourceAsk, tags } = request;
   const { allocationKey, applicationID, partitionName, priority, taskGroupName } = request;
-  const { placeholder, originator, preemptionPolicy } = request;
+  const { rank, placeholder, originator, preemptionPolicy } = request;
   return settle({
     allocationKey,
     applicationID,
@@ -49,6 +49,7 @@ export function encodeMember(request: AllocationAsk | PlacedAllocation): Allocat
     resourcePerAlloc: encodeResource(resourceAsk),
     priority,
     taskGroupName,
+    rank,
     placeholder,
     originator,
     preemptionPolicy,
