@@ -2,7 +2,7 @@ import type { Advance } from "../core/advance.js";
 import type { Millis } from "../core/base/time.js";
 import { createState } from "../core/create-state.js";
 import type { SchedulerState } from "../core/model/state.js";
-import { type RecordedCall, Replayer } from "../protocol/replay/replayer.js";
+import { MalformedCall, type RecordedCall, Replayer } from "../protocol/replay/replayer.js";
 import { restore } from "../protocol/restore.js";
 import { type DecodedTrace, decodeTrace, type TraceLine } from "../protocol/trace.js";
 import { type History, readHistory, StoreFault } from "../sqlite/index.js";
@@ -30,11 +30,11 @@ export function readRecording<Answer>(
   file: RecordingFile,
   use: (recording: Recording) => Answer,
 ): { readonly ok: true; readonly answer: Answer } | Refused {
-  if (file.kind === "trace") {
-    const trace = decodeTrace(file.text);
-    return trace.ok ? { ok: true, answer: use(inTrace(trace)) } : refuseAt(name, trace.issues[0]);
-  }
   try {
+    if (file.kind === "trace") {
+      const trace = decodeTrace(file.text);
+      return trace.ok ? { ok: true, answer: use(inTrace(trace)) } : refuseAt(name, trace.issues[0]);
+    }
     const history = readHistory(name);
     try {
       return { ok: true, answer: use(inStore(name, history)) };
@@ -42,6 +42,8 @@ export function readRecording<Answer>(
       history.close();
     }
   } catch (fault) {
+    if (fault instanceof MalformedCall)
+      return { ok: false, message: `${name} is damaged: ${fault.message}` };
     if (!(fault instanceof StoreFault)) throw fault;
     return { ok: false, message: fault.message };
   }
@@ -81,6 +83,7 @@ function* callsOf(lines: readonly TraceLine[], last: Millis): Generator<Recorded
 }
 
 function inStore(path: string, history: History): Recording {
+  if (history.until(0).length === 0) throw new StoreFault(`${path} holds no snapshot`);
   return {
     // Where only a state is left, any span leads to it.
     beginsAt: history.beginsAt ?? Number.MAX_SAFE_INTEGER,

@@ -1,24 +1,24 @@
 import type { Millis } from "../core/base/time.js";
 
-/** Where a host gets its time from. */
+/** A source of time and timers. */
 export interface Clock {
-  /** Whole milliseconds since the epoch. Where it is set back, time stands still for a while. */
+  /** Milliseconds since the epoch. It may be set back. */
   readonly now: () => Millis;
   /**
-   * Runs something once, when so much time has passed; what comes back calls that off. Absent:
-   * nobody is woken, and whoever has the scheduler calls `tick` at `wakeAt`.
+   * Calls `run` once after `ms`, and returns a function that cancels the call. Without it, the host
+   * must call the scheduler's `tick` at `wakeAt`.
    */
   readonly after?: (ms: Millis, run: () => void) => () => void;
 }
 
-/** Timers of the platform cannot be set for longer. */
-const longestMs = 2 ** 31 - 1;
+/** The longest delay that `setTimeout` supports. */
+const maxDelayMs = 2 ** 31 - 1;
 
-/** The clock and the timers of this machine. */
+/** The system's wall clock and timers. */
 export const systemClock: Required<Clock> = {
   now: () => Date.now(),
   after: (ms, run) => {
-    const timer = setTimeout(run, Math.min(ms, longestMs));
+    const timer = setTimeout(run, Math.min(ms, maxDelayMs));
     return () => clearTimeout(timer);
   },
 };

@@ -6,6 +6,7 @@ import type { SchedulerState } from "../core/model/state.js";
 import { Replayer } from "../protocol/replay/replayer.js";
 import { restore } from "../protocol/restore.js";
 import { snapshot } from "../protocol/snapshot.js";
+import { checkSettings } from "./storable.js";
 import type { Call, Notes, Store } from "./store.js";
 import { StoreFault } from "./store-fault.js";
 
@@ -47,6 +48,7 @@ export class Journal {
       undelivered.push(collect({ ...response, effects: call.effects }));
     }
     const state = changeProfile(replayer.state, settings);
+    checkSettings(state);
     this.callsSinceSnapshot = calls.length;
     this.isDelivered = undelivered.length === 0;
     this.needsSnapshot =

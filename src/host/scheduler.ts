@@ -1,5 +1,5 @@
 import mitt, { type Emitter } from "mitt";
-import { advance } from "../core/advance.js";
+import { type Advance, advance } from "../core/advance.js";
 import type { Millis } from "../core/base/time.js";
 import type { SchedulerEvent } from "../core/contract/event.js";
 import type { HostCallbacks } from "../core/contract/host.js";
@@ -10,76 +10,83 @@ import type { SchedulerState } from "../core/model/state.js";
 import { nextWake } from "../query/next-wake.js";
 import { type Clock, systemClock } from "./clock.js";
 import { Journal } from "./journal.js";
+import { LogicalTime } from "./logical-time.js";
+import { checkNotes, storableCall } from "./storable.js";
 import type { Notes, Store } from "./store.js";
 
-/** What a scheduler tells its listeners: each message under its kind, and three more. */
+/** The events of a scheduler: each effect under its kind, and four more. */
 export type SchedulerEvents = {
   [Kind in Effect["kind"]]: Extract<Effect, { kind: Kind }>;
 } & {
-  /** Any message to the shim, in the order in which it happened. */
+  /** Every effect, in order. */
   effect: Effect;
-  /** A request that changed nothing, and why. */
+  /** A request that changed nothing, with the reason. */
   ignored: Ignored;
-  /** One thing that happened, in order. It is only taken down while somebody listens. */
+  /** Every scheduler event, in order. Events are only produced while there is a listener. */
   event: SchedulerEvent;
-  /** The whole response of one call of `advance`, once its messages and events have been told. */
+  /** The whole response of one call of `advance`, after its effects and events. */
   response: UpdateResponse;
 };
 
-/** What surrounds a scheduler. */
+/** The environment of a scheduler. */
 export interface SchedulerOptions {
-  /** Default: the clock of this machine. */
+  /** Default: the system clock. */
   readonly clock?: Clock;
-  /** What only the host can answer: pure functions, the same for every call. */
+  /** The host's node filters and scores: pure functions, the same for every call. */
   readonly callbacks?: HostCallbacks;
-  /** Where it keeps what must outlive the process. Absent: nowhere. */
+  /** @deprecated Use `callbacks: { predicate }`. */
+  readonly predicate?: HostCallbacks["predicate"];
+  /** Persists the state across restarts. Default: none. */
   readonly store?: Store;
-  /** How many calls there are between two snapshots in the store. Default 10,000. */
+  /** The number of calls between two snapshots in the store. Default 10,000. */
   readonly snapshotEvery?: number;
-  /** Hears what a listener throws. Default: the call throws it, when all is told. */
+  /** Receives the errors of listeners. Default: the call throws them at its end. */
   readonly complain?: (fault: unknown) => void;
 }
 
 /**
- * Holds the state for a host: takes requests, advances until nothing is left to do, tells
- * listeners, and wakes up by itself when a timer is due. Every message is told once, in order,
- * whatever listeners throw; with a store also after a crash, then perhaps twice.
+ * Holds the state for a host: applies requests, schedules until nothing is left to do, emits the
+ * effects, and wakes up when a timer is due. Each effect is delivered once and in order, even if a
+ * listener throws. With a store, the effects of the last call may be delivered again after a crash.
  */
 export class Scheduler {
-  /** What was noted in the store before this start. */
+  /** The notes that were in the store at the start. */
   readonly notes: ReadonlyMap<string, string>;
   private readonly events: Emitter<SchedulerEvents> = mitt<SchedulerEvents>();
   private readonly clock: Clock;
+  private readonly time = new LogicalTime();
   private readonly callbacks: HostCallbacks;
   private readonly journal: Journal | undefined;
   private current: SchedulerState;
   private dueAt: Millis | null;
-  /** Said before a crash, and perhaps told to nobody. */
-  private readonly untold: UpdateResponse[];
-  private requests: Request[] = [];
-  private noted = new Map<string, string | null>();
+  /** The time that the caller passed to a deprecated form. It replaces the clock and its timers. */
+  private explicitNow: Millis | undefined;
+  private readonly undelivered: Omit<Advance, "state">[];
+  private queuedRequests: Request[] = [];
+  private queuedNotes = new Map<string, string | null>();
   private isBusy = false;
   private isStopped = false;
-  private callOff: (() => void) | undefined;
-  private readonly faults: unknown[] = [];
-  private readonly complain: (fault: unknown) => void;
+  private cancelWake: (() => void) | undefined;
+  private readonly listenerErrors: unknown[] = [];
+  private readonly onListenerError: (error: unknown) => void;
 
   /**
-   * @param start  what to start from, or a state to go on from. Where the store holds a state, that
-   * one counts instead: another configuration is a `configure` request
+   * @param start  start options, or a state to resume. A state in the store takes precedence: the
+   * profile, choices, timing and limits given here are applied to it, but a new `config` must be
+   * submitted as a `configure` request
    */
   constructor(start: StartOptions | SchedulerState, options: SchedulerOptions = {}) {
-    const { clock = systemClock, callbacks = {}, store, snapshotEvery = 10_000 } = options;
+    const { clock = systemClock, predicate, store, snapshotEvery = 10_000 } = options;
     this.clock = clock;
-    this.complain = options.complain ?? ((fault) => this.faults.push(fault));
-    this.callbacks = callbacks;
+    this.onListenerError = options.complain ?? ((error) => this.listenerErrors.push(error));
+    this.callbacks = options.callbacks ?? (predicate === undefined ? {} : { predicate });
     this.journal = store && new Journal(store, snapshotEvery);
     try {
       const initial = "partitions" in start ? start : createState(start);
       const settings = "partitions" in start ? {} : start;
-      const recovered = this.journal?.recover(initial, settings, callbacks);
+      const recovered = this.journal?.recover(initial, settings, this.callbacks);
       this.current = recovered?.state ?? initial;
-      this.untold = [...(recovered?.undelivered ?? [])];
+      this.undelivered = recovered?.undelivered.map((response) => ({ response, events: [] })) ?? [];
       this.notes = recovered?.notes ?? new Map();
     } catch (error) {
       store?.close();
@@ -88,65 +95,67 @@ export class Scheduler {
     this.dueAt = nextWake(this.current);
   }
 
-  /** The state as it stands. Frozen; keep it, compare it, ask it questions. */
+  /** The current state. It is frozen, so it can be kept, compared and queried. */
   get state(): SchedulerState {
     return this.current;
   }
 
-  /** When the next timer is due; null while none runs. */
+  /** When the next timer is due, by the clock; null if there is none. */
   get wakeAt(): Millis | null {
-    return this.dueAt;
+    return this.dueAt === null ? null : this.time.toClock(this.dueAt);
   }
 
-  /** Listens to one kind of event; the function given back ends it. */
+  /** Adds a listener, and returns a function that removes it. */
   on<Kind extends keyof SchedulerEvents>(
     kind: Kind,
     listener: (event: SchedulerEvents[Kind]) => void,
   ): () => void {
-    const heard = (event: SchedulerEvents[Kind]): void => {
+    const guarded = (event: SchedulerEvents[Kind]): void => {
       try {
         listener(event);
-      } catch (fault) {
-        this.complain(fault);
+      } catch (error) {
+        this.onListenerError(error);
       }
     };
-    this.events.on(kind, heard);
-    return () => this.events.off(kind, heard);
+    this.events.on(kind, guarded);
+    return () => this.events.off(kind, guarded);
   }
 
+  /** @deprecated Pass a `clock` to the constructor and listen to `response`. */
+  submit(requests: readonly Request[], now: Millis): readonly UpdateResponse[];
   /**
-   * Applies requests and schedules until nothing is left to do. A listener may submit, too: that is
-   * done after what is being told.
+   * Applies requests and schedules until nothing is left to do. Requests that a listener submits
+   * are applied after the current response is delivered. With a store, a value that could not be
+   * read back throws a `TypeError`, and none of the requests is applied.
    *
-   * @param notes  kept in the store together with the requests
+   * @param notes  persisted atomically with the requests
    */
-  submit(requests: readonly Request[], notes?: Notes): void {
+  submit(requests: readonly Request[], notes?: Notes): void;
+  submit(requests: readonly Request[], second?: Notes | Millis): unknown {
     if (this.isStopped) throw new Error("this scheduler was stopped");
-    for (const request of requests) this.requests.push(request);
-    for (const [key, text] of notes ?? []) this.noted.set(key, text);
-    if (this.isBusy) return;
-    this.isBusy = true;
-    try {
-      this.work();
-    } finally {
-      this.isBusy = false;
-      if (this.isStopped) this.close();
-      else this.rest();
-    }
-    this.throwFaults();
+    const notes = typeof second === "number" ? undefined : second;
+    if (this.journal !== undefined && notes) checkNotes(notes);
+    for (const request of requests) this.queuedRequests.push(request);
+    for (const [key, text] of notes ?? []) this.queuedNotes.set(key, text);
+    if (typeof second === "number") return this.runAt(second);
+    return this.isBusy ? undefined : this.run();
   }
 
+  /** @deprecated Pass a `clock` to the constructor and listen to `response`. */
+  tick(now: Millis): readonly UpdateResponse[];
   /**
-   * Lets time pass: tells what nobody has heard of since a crash, fires what is due and schedules.
-   * With a clock that wakes, only the start has to call it.
+   * Delivers what a crash left undelivered, fires the due timers and schedules. With a clock that
+   * has `after`, one call at the start is enough.
    */
-  tick(): void {
-    this.submit([]);
+  tick(): void;
+  tick(now?: Millis): unknown {
+    const isExplicit = typeof now === "number" && this.clock === systemClock;
+    return isExplicit ? this.submit([], now) : this.submit([]);
   }
 
   /**
-   * Ends it in order: nothing is left running, and its store is closed. Where a listener does that,
-   * the next start tells once more what is being told, as some of it may have come to nothing.
+   * Cancels the timer and closes the store. If a listener calls it, the next start delivers the
+   * current response again, because the requests that answered it were not applied.
    */
   stop(): void {
     if (this.isStopped) return;
@@ -154,72 +163,97 @@ export class Scheduler {
     if (!this.isBusy) this.close();
   }
 
-  private work(): void {
-    for (const response of this.untold.splice(0)) this.tell(response);
-    for (let more = true; more && !this.isStopped; ) {
-      const { more: isUnfinished } = this.step();
-      more = isUnfinished || this.requests.length > 0 || this.noted.size > 0;
+  private runAt(now: Millis): readonly UpdateResponse[] {
+    const responses: UpdateResponse[] = [];
+    this.explicitNow = now;
+    if (!this.isBusy) this.run(responses);
+    // A store requires each response to be delivered before the next call is made.
+    else if (this.journal === undefined) {
+      do responses.push(this.step());
+      while (responses.at(-1)?.more);
     }
-    if (!this.isStopped) this.orStop(() => this.journal?.markDelivered(this.current));
+    return responses;
   }
 
-  /** One call of `advance`, told when it is kept. */
-  private step(): UpdateResponse {
-    const { requests, noted } = this;
-    this.requests = [];
-    this.noted = new Map();
-    // The clock of a machine may be set back, that of the core may not.
-    const at = Math.max(this.clock.now(), this.current.now);
-    const input = { requests, events: (this.events.all.get("event") ?? []).length > 0 };
-    const { state, response, events } = advance(this.current, input, at, this.callbacks);
-    // What cannot be kept has not happened. Whoever starts anew finds all that went before.
-    this.orStop(() => this.journal?.append({ at, requests, effects: response.effects }, noted));
-    this.current = state;
-    this.dueAt = response.wakeAt;
-    this.tell(response, events);
-    return response;
-  }
-
-  /** Does something with the store. Where that fails nothing goes on. */
-  private orStop(act: () => void): void {
+  private run(responses?: UpdateResponse[]): void {
+    this.isBusy = true;
     try {
-      act();
-    } catch (fault) {
+      this.deliver();
+      for (let more = true; more && !this.isStopped; ) {
+        const response = this.step();
+        responses?.push(response);
+        this.deliver();
+        more = response.more || this.queuedRequests.length > 0 || this.queuedNotes.size > 0;
+      }
+      if (!this.isStopped) this.persistOrStop(() => this.journal?.markDelivered(this.current));
+    } finally {
+      this.isBusy = false;
+      if (this.isStopped) this.close();
+      else this.scheduleWake();
+      this.explicitNow = undefined;
+    }
+    this.throwListenerErrors();
+  }
+
+  /** One call of `advance`. It takes effect only once it is persisted. */
+  private step(): UpdateResponse {
+    const { queuedRequests: requests, queuedNotes: notes, journal } = this;
+    this.queuedRequests = [];
+    this.queuedNotes = new Map();
+    const at = this.explicitNow ?? this.time.fromClock(this.clock.now(), this.current.now);
+    const input = { requests, events: (this.events.all.get("event") ?? []).length > 0 };
+    const next = advance(this.current, input, at, this.callbacks);
+    if (journal !== undefined) {
+      const call = storableCall(requests, next);
+      this.persistOrStop(() => journal.append(call, notes));
+    }
+    this.current = next.state;
+    this.dueAt = next.response.wakeAt;
+    this.undelivered.push(next);
+    return next.response;
+  }
+
+  private persistOrStop(write: () => void): void {
+    try {
+      write();
+    } catch (error) {
       this.isStopped = true;
-      throw fault;
+      throw error;
     }
   }
 
-  private tell(response: UpdateResponse, events: readonly SchedulerEvent[] = []): void {
-    for (const effect of response.effects) {
-      this.events.emit(effect.kind, effect);
-      this.events.emit("effect", effect);
+  private deliver(): void {
+    for (let next = this.undelivered.shift(); next; next = this.undelivered.shift()) {
+      const { response, events } = next;
+      for (const effect of response.effects) {
+        this.events.emit(effect.kind, effect);
+        this.events.emit("effect", effect);
+      }
+      for (const ignored of response.ignored) this.events.emit("ignored", ignored);
+      for (const event of events) this.events.emit("event", event);
+      this.events.emit("response", response);
     }
-    for (const ignored of response.ignored) this.events.emit("ignored", ignored);
-    for (const event of events) this.events.emit("event", event);
-    this.events.emit("response", response);
   }
 
-  /** Sleeps until the next timer is due. */
-  private rest(): void {
-    this.callOff?.();
-    this.callOff = undefined;
-    if (this.dueAt === null) return;
-    const ms = Math.max(0, this.dueAt - this.clock.now());
-    this.callOff = this.clock.after?.(ms, () => this.tick());
+  private scheduleWake(): void {
+    const { wakeAt } = this;
+    this.cancelWake?.();
+    this.cancelWake = undefined;
+    if (wakeAt === null || this.explicitNow !== undefined) return;
+    const ms = Math.max(0, wakeAt - this.clock.now());
+    this.cancelWake = this.clock.after?.(ms, () => this.tick());
   }
 
   private close(): void {
-    this.callOff?.();
+    this.cancelWake?.();
     this.journal?.close(this.current);
     this.events.all.clear();
   }
 
-  /** Passes on what listeners have thrown, once nobody is being told anything. */
-  private throwFaults(): void {
-    const faults = this.faults.splice(0);
-    if (faults.length === 0) return;
-    if (faults.length === 1) throw faults[0];
-    throw new AggregateError(faults, "several listeners threw");
+  private throwListenerErrors(): void {
+    const errors = this.listenerErrors.splice(0);
+    if (errors.length === 0) return;
+    if (errors.length === 1) throw errors[0];
+    throw new AggregateError(errors, "several listeners threw");
   }
 }

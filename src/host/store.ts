@@ -2,45 +2,39 @@ import type { Millis } from "../core/base/time.js";
 import type { Request } from "../core/contract/input.js";
 import type { Effect } from "../core/contract/response.js";
 
-/** One call of the scheduler: what it was told, and what it said. */
+/** One call of the scheduler: its requests and effects. It survives `JSON.stringify`. */
 export interface Call {
   readonly at: Millis;
   readonly requests: readonly Request[];
   readonly effects: readonly Effect[];
 }
 
-/**
- * What a host wants to remember together with a call: texts under keys of its own. A later text
- * takes the place of an earlier one, and null ends it.
- */
+/** The host's own key-value data, persisted atomically with a call. Null deletes a key. */
 export type Notes = ReadonlyMap<string, string | null>;
 
-/** What a store gives back after a restart. */
+/** The persisted contents of a store. */
 export interface Kept {
-  /** The pieces of the latest snapshot, as `restore` takes them; null: there is none yet. */
+  /** The chunks of the latest snapshot, as `restore` takes them; null if there is none. */
   readonly snapshot: Iterable<string> | null;
-  /** What came after the snapshot, in order. */
+  /** The calls after the snapshot, in order. */
   readonly calls: readonly Call[];
-  /** How many of the last calls may not have been told to anybody. */
+  /** How many of the last calls may not have been delivered to listeners. */
   readonly untold: number;
-  /** The latest text under each key. */
+  /** The latest value of each note. */
   readonly notes: ReadonlyMap<string, string>;
 }
 
-/**
- * Where a scheduler keeps what must outlive its process. Each method has done its work, all of it
- * or nothing, when it returns. It throws what keeps it from that.
- */
+/** Persistent storage for a scheduler. Each method is synchronous and atomic, or throws. */
 export interface Store {
   /** How error messages name the store, for example by its path. */
   readonly displayName?: string;
   readonly load: () => Kept;
-  /** Keeps a call, with the notes that belong to it. All calls before it have been told. */
+  /** Persists a call with its notes. All earlier calls have been delivered. */
   readonly append: (call: Call, notes: Notes) => void;
-  /** Marks all that is kept as told. */
+  /** Marks the last call as delivered. */
   readonly markTold: () => void;
-  /** Keeps a whole state. Calls before it are not needed any more to go on. */
+  /** Persists a whole state, after which `load` needs no earlier call or snapshot. */
   readonly saveSnapshot: (pieces: Iterable<string>) => void;
-  /** Lets go of files and the like. Nothing is kept afterwards. */
+  /** Releases files and locks. */
   readonly close: () => void;
 }

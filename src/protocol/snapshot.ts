@@ -27,10 +27,14 @@ function encode<Kind extends RowKind>(kind: Kind, row: SnapshotRows[Kind]): stri
   return `{"${kind}":${JSON.stringify(row)}}\n`;
 }
 
+/** The first line of a snapshot. */
+export function headerLine({ now, sequence, checksum, profile }: SchedulerState): string {
+  return encode("snapshot", { format: currentFormat, now, sequence, checksum, profile });
+}
+
 function* linesOf(state: SchedulerState): Iterable<string> {
-  const { now, sequence, checksum, profile, partitions } = state;
-  yield encode("snapshot", { format: currentFormat, now, sequence, checksum, profile });
-  for (const partition of partitions) {
+  yield headerLine(state);
+  for (const partition of state.partitions) {
     yield partitionLine(partition);
     for (const queue of partition.queues.rows()) yield queueLine(queue);
     for (const node of partition.nodes.rows()) yield nodeLine(node);
@@ -47,7 +51,8 @@ function* linesOf(state: SchedulerState): Iterable<string> {
   }
 }
 
-function partitionLine(partition: Partition): string {
+/** The line of a partition, without its queues, nodes and applications. */
+export function partitionLine(partition: Partition): string {
   return encode("partition", {
     name: partition.name,
     state: partition.state,
@@ -63,12 +68,14 @@ function partitionLine(partition: Partition): string {
   });
 }
 
-function queueLine({ path, settings: all, ...row }: Queue): string {
+/** The line of a queue. */
+export function queueLine({ path, settings: all, ...row }: Queue): string {
   const { name, parent, ...settings } = all;
   return encode("queue", { settings, ...row });
 }
 
-function nodeLine({ foreign, ...row }: Node): string {
+/** The line of a node, with its foreign allocations. */
+export function nodeLine({ foreign, ...row }: Node): string {
   const others = [...foreign.entries()].map(([key, resources]) => ({ key, resources }));
   return encode("node", { ...row, foreign: others });
 }

@@ -1,7 +1,8 @@
 import type { Database } from "better-sqlite3";
-import { StoreFault } from "./store-fault.js";
+import { StoreFault } from "../host/store-fault.js";
+import { withStoreFaults } from "./errors.js";
 
-/** "gang" in ASCII: by it the file says whose it is. */
+/** "gang" in ASCII; identifies the file as a store. */
 const applicationId = 0x67616e67;
 
 /** The version of the tables below. */
@@ -16,26 +17,32 @@ const tables = `
   CREATE TABLE snapshots (
     call INTEGER NOT NULL, piece INTEGER NOT NULL, text TEXT NOT NULL, PRIMARY KEY (call, piece)
   ) STRICT;
-  -- One row: the last call of which everybody has heard.
+  -- One row: the last call that was delivered to listeners.
   CREATE TABLE told (call INTEGER NOT NULL) STRICT;
   INSERT INTO told VALUES (0);
-  -- What the host wants to remember.
+  -- Key-value data of the host.
   CREATE TABLE notes (key TEXT PRIMARY KEY, text TEXT NOT NULL) STRICT, WITHOUT ROWID;
 `;
 
-/** True for a file that has nothing in it yet. Throws where it is not a store that we can read. */
+/** True for an empty database. Throws unless it is empty or a store in a supported format. */
 export function isBlank(db: Database, path: string): boolean {
   const [id, version] = ["application_id", "user_version"].map((name) =>
     Number(db.pragma(name, { simple: true })),
   );
   const count = db.prepare<[], number>("SELECT count(*) FROM sqlite_schema").pluck().get();
   if (id === 0 && count === 0) return true;
-  if (id !== applicationId) throw new StoreFault(`${path} is no store of ganger`);
+  if (id !== applicationId) throw new StoreFault(`${path} is not a ganger store`);
   if (version === format) return false;
   throw new StoreFault(`${path} was written by a newer version of ganger (format ${version})`);
 }
 
-/** Makes the tables of a store, all of them or none. */
+/** Throws a `StoreFault` if any page of the database is malformed. */
+export function checkIntegrity(db: Database, path: string): void {
+  const result = withStoreFaults(path, () => db.pragma("quick_check(1)", { simple: true }));
+  if (result !== "ok") throw new StoreFault(`${path} is damaged`, { cause: result });
+}
+
+/** Creates the tables of a store in one transaction. */
 export function createTables(db: Database): void {
   const marks = `PRAGMA application_id = ${applicationId}; PRAGMA user_version = ${format};`;
   db.exec(`BEGIN; ${tables} ${marks} COMMIT;`);

@@ -1,8 +1,8 @@
 import type { Database } from "better-sqlite3";
 import type { Call } from "../host/store.js";
-import { explainFault } from "./store-fault.js";
+import { StoreFault } from "../host/store-fault.js";
+import { toStoreFault } from "./errors.js";
 
-/** A call as it stands in its table. */
 interface CallRow {
   readonly at: number;
   readonly requests: string;
@@ -14,29 +14,48 @@ export function listSnapshots(db: Database): readonly number[] {
   return db.prepare<[], number>("SELECT DISTINCT call FROM snapshots ORDER BY call").pluck().all();
 }
 
-/** The snapshot after a call, read piece by piece. */
+/** The chunks of the snapshot after a call, read lazily. */
 export function piecesAfter(db: Database, call: number): Iterable<string> {
-  const pieces = "SELECT text FROM snapshots WHERE call = ? ORDER BY piece";
-  return read(db, () => db.prepare<[number], string>(pieces).pluck().iterate(call));
+  const sql = "SELECT text FROM snapshots WHERE call = ? ORDER BY piece";
+  return readLazily(db, () => db.prepare<[number], string>(sql).pluck().iterate(call));
 }
 
-/** The calls after one of them, up to another one, read call by call. */
+/** The calls numbered from `after + 1` to `last`, read lazily. */
 export function callsBetween(db: Database, after: number, last: number): Iterable<Call> {
-  const calls =
-    "SELECT at, requests, effects FROM calls WHERE call > ? AND call <= ? ORDER BY call";
-  return read(db, function* () {
-    const rows = db.prepare<[number, number], CallRow>(calls).iterate(after, last);
-    for (const { at, requests, effects } of rows) {
-      yield { at, requests: JSON.parse(requests), effects: JSON.parse(effects) };
+  const sql = "SELECT at, requests, effects FROM calls WHERE call > ? AND call <= ? ORDER BY call";
+  return readLazily(db, function* () {
+    let missing = last - after;
+    for (const row of db.prepare<[number, number], CallRow>(sql).iterate(after, last)) {
+      const [requests, effects] = [JSON.parse(row.requests), JSON.parse(row.effects)];
+      if (!Array.isArray(requests) || !Array.isArray(effects)) break;
+      missing -= 1;
+      yield { at: row.at, requests, effects };
     }
+    if (missing > 0) throw new StoreFault(`${db.name} is damaged: calls are missing`);
   });
 }
 
-/** Nothing is read before somebody asks for it. */
-function* read<Item>(db: Database, open: () => Iterable<Item>): Generator<Item, void, undefined> {
+/** A Unicode noncharacter. It marks a key or value that is stored as a JSON string. */
+const escapeMark = "\uFDD0";
+
+/** Escapes text that UTF-8 cannot hold: half of a surrogate pair, as `slice` may leave it. */
+export function encodeNote(text: string): string {
+  const needsEscape = text.startsWith(escapeMark) || /\p{Surrogate}/u.test(text);
+  return needsEscape ? escapeMark + JSON.stringify(text) : text;
+}
+
+/** All notes, by key. */
+export function readNotes(db: Database): Map<string, string> {
+  const decode = (text: string): string =>
+    text.startsWith(`${escapeMark}"`) ? JSON.parse(text.slice(1)) : text;
+  const rows = db.prepare<[], [string, string]>("SELECT key, text FROM notes").raw().all();
+  return new Map(rows.map(([key, text]) => [decode(key), decode(text)]));
+}
+
+function* readLazily<Item>(db: Database, open: () => Iterable<Item>): Generator<Item> {
   try {
     yield* open();
-  } catch (fault) {
-    throw explainFault(db.name, fault);
+  } catch (error) {
+    throw toStoreFault(db.name, error);
   }
 }

@@ -1,74 +1,105 @@
 import type { Database } from "better-sqlite3";
+import { argumentError } from "../core/base/fail.js";
 import type { Call, Kept, Notes, Store } from "../host/store.js";
-import { openToWrite } from "./open.js";
-import { callsBetween, listSnapshots, piecesAfter } from "./rows.js";
+import { Connection } from "./connection.js";
+import { errorCode, toStoreFault, withStoreFaults } from "./errors.js";
+import { callsBetween, encodeNote, listSnapshots, piecesAfter, readNotes } from "./rows.js";
 import { saveSnapshot } from "./save-snapshot.js";
 
-/** What may differ from store to store. */
+/** Retention and durability of a store. */
 export interface SqliteStoreOptions {
-  /** How many calls one can go back, at least. Default 10,000. */
+  /** The minimum number of past calls retained for `replay` and `explain`. Default 10,000. */
   readonly history?: number;
   /**
-   * `normal`, the default: whatever ends the process, nothing is lost; where the machine loses its
-   * power, the last calls may be. `full`: not even then, but each call waits for the disk.
+   * `normal`, the default, survives any end of the process, but a power failure may lose the last
+   * calls. `full` survives that too, and waits for the disk on each call.
    */
   readonly synchronous?: "normal" | "full";
 }
 
 /**
- * A store in a file of SQLite, which is made where there is none. It belongs to this process until
- * it is closed, or the process ends. Throws a `StoreFault` where the file is in use, or no store.
+ * Opens or creates a store in an SQLite file, and locks it until it is closed or the process ends.
+ * Throws a `StoreFault` if the file is in use, damaged, or not a store.
+ *
+ * @param path  a file on a local disk, or `":memory:"`
  */
 export function sqliteStore(path: string, options: SqliteStoreOptions = {}): Store {
   const { history = 10_000, synchronous = "normal" } = options;
-  const { db, close } = openToWrite(path, synchronous);
-  const addCall = db.prepare<[number, number, string, string]>(
-    "INSERT INTO calls VALUES (?, ?, ?, ?)",
-  );
-  const setNote = db.prepare<[string, string]>("REPLACE INTO notes VALUES (?, ?)");
-  const endNote = db.prepare<[string]>("DELETE FROM notes WHERE key = ?");
-  const setTold = db.prepare<[number]>("UPDATE told SET call = ?");
-  let last = lastCall(db);
-
-  const add = db.transaction(({ at, requests, effects }: Call, notes: Notes) => {
-    addCall.run(last + 1, at, JSON.stringify(requests), JSON.stringify(effects));
-    for (const [key, text] of notes) {
-      if (text === null) endNote.run(key);
-      else setNote.run(key, text);
+  if (!(history >= 0)) throw argumentError("sqliteStore", "history", "0 or more", history);
+  const connection = withStoreFaults(path, () => new Connection(path, synchronous));
+  let writer: Writer;
+  let last: number;
+  try {
+    writer = prepareWriter(connection.db);
+    last = lastCall(connection.db);
+  } catch (error) {
+    connection.close();
+    throw toStoreFault(path, error);
+  }
+  const write = (operation: () => void): void => {
+    try {
+      const db = connection.forWriting();
+      if (db !== writer.db) writer = prepareWriter(db);
+      operation();
+    } catch (error) {
+      // Other errors, such as SQLITE_FULL, keep the code by which callers recognize them.
+      throw /^SQLITE_(CORRUPT|NOTADB)/.test(errorCode(error)) ? toStoreFault(path, error) : error;
     }
-  });
-  const save = db.transaction((pieces: Iterable<string>) => {
-    saveSnapshot(db, last, pieces, history);
-  });
+  };
   return {
     displayName: path,
-    load: () => load(db, last),
+    load: () => withStoreFaults(path, () => load(connection.db, last)),
     append: (call, notes) => {
-      add(call, notes);
+      write(() => writer.append(last + 1, call, notes));
       last += 1;
     },
-    markTold: () => void setTold.run(last),
-    saveSnapshot: save,
-    close,
+    markTold: () => write(() => writer.markDelivered(last)),
+    saveSnapshot: (pieces) =>
+      write(() => writer.db.transaction(saveSnapshot)(writer.db, last, pieces, history)),
+    close: () => connection.close(),
   };
 }
 
-/** The number of the last call, also where only a snapshot is left of it. */
+/** The prepared statements of one database connection. */
+interface Writer {
+  readonly db: Database;
+  readonly append: (number: number, call: Call, notes: Notes) => void;
+  readonly markDelivered: (number: number) => void;
+}
+
+function prepareWriter(db: Database): Writer {
+  const addCall = db.prepare("INSERT INTO calls VALUES (?, ?, ?, ?)");
+  const setNote = db.prepare("REPLACE INTO notes VALUES (?, ?)");
+  const deleteNote = db.prepare("DELETE FROM notes WHERE key = ?");
+  const setDelivered = db.prepare("UPDATE told SET call = ?");
+  const append = db.transaction((number: number, call: Call, notes: Notes) => {
+    addCall.run(number, call.at, JSON.stringify(call.requests), JSON.stringify(call.effects));
+    for (const [key, text] of notes) {
+      if (text === null) deleteNote.run(encodeNote(key));
+      else setNote.run(encodeNote(key), encodeNote(text));
+    }
+  });
+  return { db, append, markDelivered: (number) => void setDelivered.run(number) };
+}
+
+/** The number of the last call, even if only its snapshot is retained. */
 function lastCall(db: Database): number {
   const last = db.prepare<[], number | null>("SELECT max(call) FROM calls").pluck().get();
-  return last ?? listSnapshots(db).at(-1) ?? 0;
+  return Math.max(last ?? 0, listSnapshots(db).at(-1) ?? 0, lastDelivered(db));
+}
+
+function lastDelivered(db: Database): number {
+  return db.prepare<[], number>("SELECT call FROM told").pluck().get() ?? 0;
 }
 
 function load(db: Database, last: number): Kept {
   const latest = listSnapshots(db).at(-1);
   const calls = [...callsBetween(db, latest ?? 0, last)];
-  const told = db.prepare<[], number>("SELECT call FROM told").pluck().get();
-  const notes = db.prepare<[], [string, string]>("SELECT key, text FROM notes").raw().all();
   return {
     snapshot: latest === undefined ? null : piecesAfter(db, latest),
     calls,
-    // All before the last one have been told, or it would not be there.
-    untold: calls.length > 0 && told !== last ? 1 : 0,
-    notes: new Map(notes),
+    // A call is only appended once the one before it is delivered.
+    untold: calls.length > 0 && lastDelivered(db) !== last ? 1 : 0,
+    notes: readNotes(db),
   };
 }

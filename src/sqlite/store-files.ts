@@ -1,20 +1,18 @@
 import { existsSync, realpathSync } from "node:fs";
 
-/** What SQLite and the lock put beside a store, by the ends of their names. */
-const besides = ["-wal", "-shm", "-journal", "-lock", "-lock-journal"];
+/** The suffixes of the files that SQLite and the lock create next to a store. */
+const suffixes = ["-wal", "-shm", "-journal", "-lock", "-lock-journal", "-owner"] as const;
 
-/** The file that keeps other schedulers out, whatever links lead to the store. */
-export function lockOf(path: string): string {
-  return `${targetOf(path)}-lock`;
+/** The path of a file next to a store. Like SQLite, it follows symbolic links to the store. */
+export function sidecarOf(path: string, suffix: (typeof suffixes)[number]): string {
+  return `${resolveLinks(path)}${suffix}`;
 }
 
-/** All files of a store, itself first. Not each of them is there at all times. */
+/** The store itself, followed by all files that may exist next to it. */
 export function filesOf(path: string): readonly string[] {
-  const target = targetOf(path);
-  return [target, ...besides.map((end) => `${target}${end}`)];
+  return [resolveLinks(path), ...suffixes.map((suffix) => sidecarOf(path, suffix))];
 }
 
-/** A store in memory has no file, and is called as it is. */
-function targetOf(path: string): string {
+function resolveLinks(path: string): string {
   return existsSync(path) ? realpathSync(path) : path;
 }

@@ -109,8 +109,7 @@ describe("ganger replay", () => {
       const { code, stderr } = withoutWriting(() => ganger(...command, path));
       expect([code, stderr]).toEqual([
         2,
-        `ganger: cannot open ${path}: a store can only be read in a folder ` +
-          "that one may write to; copy it\n",
+        `ganger: cannot open ${path}: reading a store needs write access to its folder; copy it\n`,
       ]);
     },
   );
@@ -123,6 +122,12 @@ describe("ganger replay", () => {
     expect(stderr).toMatch(
       /at 2026-01-31T13:00:00.000Z the recording has no further effect, .*"Starting".*\n$/,
     );
+  });
+
+  test("explain shows the recorded state, although it lacks the host's predicate", () => {
+    const path = storeOf("filtered.db", 100, { callbacks: { predicate: () => "wrong zone" } });
+    const { stdout } = ganger("explain", "--state", path, "--at", "1h");
+    expect(stdout).toContain("0 applications running");
   });
 
   test("what is forgotten is told", () => {

@@ -103,6 +103,40 @@ describe("time", () => {
     expect(it.state.partitions[0]?.applications.get("app")?.state).toBe("Running");
   });
 
+  test.each([3_600_000, 365 * 86_400_000])("timers run on after a setback of %i ms", (ms) => {
+    const clock = new ManualClock(1000 + ms);
+    const it = scheduler(clock);
+    it.tick();
+    clock.setTo(1000);
+    it.submit(requests);
+    expect(it.wakeAt).toBe(301_000);
+    clock.moveTo(301_000);
+    expect(it.state.partitions[0]?.applications.get("app")?.state).toBe("Running");
+  });
+
+  test("a clock that was far behind for one call fires no timer early", () => {
+    const clock = new ManualClock(1e12);
+    const it = scheduler(clock);
+    it.submit(requests);
+    for (const reading of [0, 1e12 + 5]) {
+      clock.setTo(reading);
+      it.tick();
+    }
+    expect([it.state.now, it.wakeAt]).toEqual([1e12 + 5, 1e12 + 300_000]);
+  });
+
+  test("a clock may use `this` and return fractions", () => {
+    class FineClock {
+      private readonly reading = 12.75;
+      now(): number {
+        return this.reading;
+      }
+    }
+    const it = new Scheduler(start, { clock: new FineClock() });
+    it.submit(requests);
+    expect(it.state.now).toBe(12);
+  });
+
   test("a clock without timers wakes nobody", () => {
     let now = 0;
     const it = new Scheduler(start, { clock: { now: () => now } });

@@ -54,11 +54,11 @@ describe("a file belongs to one scheduler", () => {
 describe("a file that is no good store is refused in one line", () => {
   test("something else", () => {
     const text = folder.file("text.db", "no database at all, however long this text may be\n");
-    expect(() => sqliteStore(text)).toThrow(/text\.db is no store of ganger$/);
+    expect(() => sqliteStore(text)).toThrow(/text\.db is not a ganger store$/);
     const other = join(folder.path, "other.db");
     new Sqlite(other).exec("CREATE TABLE mine (a)").close();
-    expect(() => sqliteStore(other)).toThrow(/other\.db is no store of ganger$/);
-    expect(() => readHistory(other)).toThrow(/other\.db is no store of ganger$/);
+    expect(() => sqliteStore(other)).toThrow(/other\.db is not a ganger store$/);
+    expect(() => readHistory(other)).toThrow(/other\.db is not a ganger store$/);
   });
 
   test("one of a newer version", () => {
@@ -79,7 +79,7 @@ describe("a file that is no good store is refused in one line", () => {
     history.close();
 
     writeFileSync(path, Buffer.alloc(8192, 1), { flag: "r+" });
-    expect(() => sqliteStore(path)).toThrow("damaged.db is no store of ganger");
+    expect(() => sqliteStore(path)).toThrow("damaged.db is not a ganger store");
   });
 
   test("a folder that is not there", () => {

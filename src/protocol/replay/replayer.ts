@@ -14,6 +14,9 @@ export interface RecordedCall extends Input {
   readonly effects: readonly unknown[] | undefined;
 }
 
+/** A recorded call has requests that no version could have applied. */
+export class MalformedCall extends Error {}
+
 /**
  * Rebuilds the state after recorded calls, with exactly the recorded decisions.
  *
@@ -29,7 +32,7 @@ export class Replayer {
 
   constructor(
     public state: SchedulerState,
-    private host: HostCallbacks = {},
+    private host?: HostCallbacks | undefined,
   ) {}
 
   /** Applies the next call. */
@@ -60,15 +63,21 @@ export class Replayer {
     if (readable.effects.length < effects.length) {
       this.unapplied.push(effects.find((effect) => !isRecordedEffect(effect)));
     }
-    let applied: Applied;
-    try {
-      applied = applyRecorded(this.state, readable, this.host);
-    } catch {
-      // After a restart, a callback may throw for an ask that its host no longer knows.
-      this.host = {};
-      applied = applyRecorded(this.state, readable);
-    }
+    const applied = this.applyReadable(readable);
     for (const allocation of applied.unapplied) this.unapplied.push(allocation);
     return applied;
+  }
+
+  private applyReadable(call: Parameters<typeof applyRecorded>[1]): Applied {
+    try {
+      return applyRecorded(this.state, call, this.host);
+    } catch (cause) {
+      if (this.host === undefined) {
+        throw new MalformedCall(`the call at ${call.at} is malformed`, { cause });
+      }
+      // After a restart, a callback may throw for an ask that its host no longer knows.
+      this.host = undefined;
+      return this.applyReadable(call);
+    }
   }
 }

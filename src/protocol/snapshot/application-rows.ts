@@ -8,7 +8,16 @@ import { applicationState } from "../application-state.js";
 import type { Fields } from "../input/records.js";
 import { terminationType } from "../input/releases.js";
 import type { SnapshotRows } from "./rows.js";
-import { amounts, count, frozen, readAmounts, readTags, tags, whole } from "./scalars.js";
+import {
+  amounts,
+  count,
+  frozen,
+  looseText,
+  readAmounts,
+  readTags,
+  tags,
+  whole,
+} from "./scalars.js";
 
 const topology = frozen({
   required: z.string().exactOptional(),
@@ -23,7 +32,8 @@ const gangSpec = frozen({
   gracePeriodMs: count.exactOptional(),
 } satisfies Fields<GangSpec>);
 
-const submission = frozen({
+/** Decodes the immutable part of an application. */
+export const submission = frozen({
   id: z.string(),
   sequence: count,
   queue: z.string(),
@@ -70,12 +80,13 @@ export const application = z.strictObject({
 } satisfies Fields<SnapshotRows["application"]>);
 
 const preemptionPolicy = frozen({
-  allowPreemptSelf: z.boolean(),
-  allowPreemptOther: z.boolean(),
+  allowPreemptSelf: z.boolean().default(false),
+  allowPreemptOther: z.boolean().default(false),
   neverPreempt: z.boolean().exactOptional(),
 } satisfies Fields<PreemptionPolicy>);
 
-const shape = z.strictObject({
+/** Decodes the immutable part of an ask or allocation. */
+export const shape = z.strictObject({
   applicationID: z.string(),
   key: z.string(),
   taskGroupName: z.string().nullable(),
@@ -128,10 +139,10 @@ export const allocation = z.strictObject({
 
 /** Decodes the record of an application that ended. */
 export const finished = frozen({
-  key: z.string(),
-  id: z.string(),
-  queue: z.string(),
-  user: z.string(),
+  key: looseText,
+  id: looseText,
+  queue: looseText,
+  user: looseText,
   state: applicationState,
   submittedAt: whole,
   finishedAt: whole,

@@ -13,7 +13,7 @@ import { bounds, limit, nodeSort, placementRule, preemption, template } from "..
 import { caps, choices, evictions, profileName, timing } from "../trace-header.js";
 import { currentFormat } from "./lift.js";
 import type { ForeignRow, SnapshotRows } from "./rows.js";
-import { amounts, count, frozen, tags, whole } from "./scalars.js";
+import { amounts, count, frozen, looseText, tags, whole } from "./scalars.js";
 
 /** What an older one does not name of a profile is as if nobody had replaced it. */
 const profile = z
@@ -157,7 +157,7 @@ const timerKind = z.enum({
 /** Decodes a timer. */
 export const timer = frozen({
   kind: timerKind,
-  subject: z.string(),
+  subject: looseText,
   dueAt: whole,
   sequence: count,
 } satisfies Fields<Timer>);

@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { frozenCopy } from "../../core/base/frozen-copy.js";
 import { copyOf, type Resources } from "../../core/model/resources/resources.js";
+import { isBounded } from "../bounded.js";
 import { isPlainObject } from "../plain-object.js";
 
 // What is too long or too many for the door can come in by other ways, and stands in a state. So
@@ -21,11 +22,26 @@ export const readAmounts = z.custom<Resources>(
 /** Amounts by type, as the core keeps them. */
 export const amounts = readAmounts.transform(copyOf);
 
-/** Tags, left as they are read. */
-export const readTags = z.custom<Readonly<Record<string, string>>>(
-  (value) => isPlainObject(value) && Object.values(value).every((text) => typeof text === "string"),
-  "expected texts by name",
-);
+/** Text that the core keeps unchecked, so that a JavaScript caller may have passed any value. */
+export const looseText = z.unknown().optional().transform(textOf);
+
+/** Tags, not copied unless a value has to be converted to text. */
+export const readTags = z
+  .custom<Readonly<Record<string, unknown>>>(isPlainObject, "expected an object of strings")
+  .transform((record) =>
+    isAllText(record)
+      ? record
+      : Object.fromEntries(Object.entries(record).map(([key, value]) => [key, textOf(value)])),
+  );
+
+function isAllText(record: object): record is Readonly<Record<string, string>> {
+  return Object.values(record).every((value) => typeof value === "string");
+}
+
+function textOf(value: unknown): string {
+  if (typeof value === "string") return value;
+  return value == null || !isBounded(value) ? "" : JSON.stringify(value);
+}
 
 /** Tags and attributes, as the core keeps them. */
 export const tags = readTags.transform(frozenCopy);

@@ -1,0 +1,32 @@
+import { existsSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { StoreFault } from "../host/store-fault.js";
+import { toStoreFault } from "./errors.js";
+import { checkIntegrity } from "./format.js";
+import { openToRead } from "./open.js";
+import { sidecarOf } from "./store-files.js";
+
+/**
+ * Copies a store, as it is at the call, to one new file that `sqliteStore` can open. A scheduler in
+ * this or another process may keep writing. Rejects with a `StoreFault` if the store is damaged or
+ * the destination exists.
+ */
+export async function backupStore(path: string, destination: string): Promise<void> {
+  const db = openToRead(path);
+  let folder: string | undefined;
+  try {
+    checkIntegrity(db, path);
+    folder = mkdtempSync(`${destination}.partial-`);
+    const copy = join(folder, "store");
+    await db.backup(copy);
+    // SQLite would apply a leftover WAL to the copy.
+    const existing = [destination, sidecarOf(destination, "-wal")].find(existsSync);
+    if (existing) throw new StoreFault(`cannot back up ${path}: ${existing} already exists`);
+    renameSync(copy, destination);
+  } catch (error) {
+    throw toStoreFault(destination, error);
+  } finally {
+    db.close();
+    if (folder !== undefined) rmSync(folder, { recursive: true });
+  }
+}

@@ -1,0 +1,80 @@
+import { realpathSync, type Stats, statSync } from "node:fs";
+import type { Database } from "better-sqlite3";
+import { StoreFault } from "../host/store-fault.js";
+import { toStoreFault } from "./errors.js";
+import { checkIntegrity, createTables, isBlank } from "./format.js";
+import { lockStore } from "./lock.js";
+import { openDatabase } from "./open.js";
+import { sidecarOf } from "./store-files.js";
+
+/** The scheduler's exclusive connection to a store. */
+export class Connection {
+  /** For reading. `forWriting` may replace it. */
+  db: Database;
+  private readonly unlock: (() => void) | undefined;
+  /** The absolute path; undefined for a database in memory. */
+  private readonly file: string | undefined;
+  private walInode: number | undefined;
+
+  /** Locks and checks a store, or creates it. */
+  constructor(
+    path: string,
+    private readonly synchronous: "normal" | "full",
+  ) {
+    const size = findStats(path)?.size;
+    const hasWal = size !== undefined && (findStats(sidecarOf(path, "-wal"))?.size ?? 0) > 0;
+    // SQLite would delete the WAL of an empty file.
+    if (hasWal && size === 0) throw new StoreFault(`${path} is damaged: it was truncated`);
+    // Closing a writable connection merges the WAL into the file, even if the store is damaged.
+    this.db = openDatabase(path, hasWal);
+    try {
+      this.file = this.db.memory ? undefined : realpathSync(path);
+      this.unlock = this.db.memory ? undefined : lockStore(path);
+      const isNew = isBlank(this.db, path);
+      if (!isNew) checkIntegrity(this.db, path);
+      if (!hasWal) this.configure();
+      if (isNew) createTables(this.forWriting());
+    } catch (error) {
+      this.close();
+      throw toStoreFault(path, error);
+    }
+  }
+
+  /**
+   * A writable connection. After this process has copied the store's files, SQLite's own locks are
+   * gone, and another program that closes the store merges and deletes the WAL. Writes to the
+   * deleted file would be lost, so the store is then opened again.
+   */
+  forWriting(): Database {
+    const { db, file } = this;
+    if (file === undefined || !db.open) return db;
+    if (!db.readonly && this.findWalInode() === this.walInode) return db;
+    if (findStats(file) === undefined) return db;
+    db.close();
+    this.db = openDatabase(file, false);
+    this.configure();
+    return this.db;
+  }
+
+  /** Closes the database and releases the lock. */
+  close(): void {
+    this.db.close();
+    this.unlock?.();
+  }
+
+  private configure(): void {
+    this.db.pragma("journal_mode = WAL");
+    this.db.pragma(`synchronous = ${this.synchronous}`);
+    // The first read creates the WAL.
+    this.db.pragma("user_version");
+    this.walInode = this.findWalInode();
+  }
+
+  private findWalInode(): number | undefined {
+    return this.file === undefined ? undefined : findStats(`${this.file}-wal`)?.ino;
+  }
+}
+
+function findStats(path: string): Stats | undefined {
+  return statSync(path, { throwIfNoEntry: false });
+}

@@ -1,0 +1,74 @@
+import { spawnSync } from "node:child_process";
+import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { StoreFault } from "../host/store-fault.js";
+import { errorCode } from "./errors.js";
+import { loadSqlite } from "./load-sqlite.js";
+import { sidecarOf } from "./store-files.js";
+
+/**
+ * Locks a store against other schedulers until the returned function is called or the process ends.
+ *
+ * The file lock is on a separate file, because one on the store would block readers too. POSIX
+ * drops it when this process closes any descriptor of that file, as copying the folder does. So an
+ * owner file also names the process, and counts for as long as that process lives.
+ */
+export function lockStore(path: string): () => void {
+  const inUse = `${path} is in use by another scheduler`;
+  const ownerFile = sidecarOf(path, "-owner");
+  const lock = new (loadSqlite())(sidecarOf(path, "-lock"), { timeout: 0 });
+  try {
+    lock.exec("BEGIN EXCLUSIVE");
+    if (hasLiveOwner(path, ownerFile)) throw new StoreFault(inUse);
+    rmSync(ownerFile, { force: true });
+    writeFileSync(ownerFile, describeOwner(path, process.pid) ?? "");
+  } catch (error) {
+    lock.close();
+    throw errorCode(error) === "SQLITE_BUSY" ? new StoreFault(inUse) : error;
+  }
+  return () => {
+    if (!lock.open) return;
+    try {
+      rmSync(ownerFile, { force: true });
+    } finally {
+      lock.close();
+    }
+  };
+}
+
+function hasLiveOwner(path: string, ownerFile: string): boolean {
+  const owner = existsSync(ownerFile) ? readFileSync(ownerFile, "utf8") : "";
+  const pid = Number.parseInt(owner, 10);
+  // Within one process, SQLite tracks its locks itself.
+  return pid > 0 && pid !== process.pid && owner === describeOwner(path, pid);
+}
+
+/** The start time rules out a reused pid, and the inode a copy of the store. */
+function describeOwner(path: string, pid: number): string | undefined {
+  const startTime = findStartTime(pid);
+  const { dev, ino } = statSync(path, { bigint: true });
+  return startTime && `${pid} ${startTime} ${dev}:${ino}\n`;
+}
+
+/** Undefined if the process has ended, and on Windows, whose locks survive a copy. */
+function findStartTime(pid: number): string | undefined {
+  if (process.platform === "win32") return undefined;
+  const [state = "Z", ...time] = process.platform === "linux" ? readProc(pid) : runPs(pid);
+  return state.startsWith("Z") ? undefined : time.join(" ");
+}
+
+/** Fields 3 (state) and 22 (start time since boot) of the stat file; see proc(5). */
+function readProc(pid: number): readonly (string | undefined)[] {
+  try {
+    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
+    const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
+    return [fields[0], fields[19], readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim()];
+  } catch {
+    return [];
+  }
+}
+
+function runPs(pid: number): readonly string[] {
+  const args = ["-o", "state=", "-o", "lstart=", "-p", String(pid)];
+  const { status, stdout } = spawnSync("/bin/ps", args, { encoding: "utf8", env: { TZ: "UTC" } });
+  return status === 0 ? stdout.trim().split(/\s+/) : [];
+}

@@ -1,0 +1,187 @@
+import { describe, expect, test } from "vitest";
+import type { Request } from "../../src/core/contract/input.js";
+import type { StartOptions } from "../../src/core/create-state.js";
+import { Scheduler, type SchedulerOptions } from "../../src/host/scheduler.js";
+import type { Store } from "../../src/host/store.js";
+import { StoreFault } from "../../src/host/store-fault.js";
+import { hash } from "../../src/query/hash.js";
+import {
+  aConfig,
+  aGang,
+  aNode,
+  anApplication,
+  anAsk,
+  aPlaceholder,
+  aRelease,
+  ManualClock,
+  MemoryStore,
+} from "../../src/testing/index.js";
+import { storePlaces } from "../support/store-places.js";
+
+const config = aConfig("root.a");
+const nodes = [aNode("n1", "m=2"), aNode("n2", "m=2")];
+const job = [anApplication("app"), anAsk("app", "k", "m=1")];
+const onlyN2: SchedulerOptions = {
+  callbacks: { predicate: (_, node) => node.id === "n2" || "not here" },
+};
+
+function open(
+  store: Store,
+  start: Partial<StartOptions> = {},
+  options: SchedulerOptions = {},
+): Scheduler {
+  return new Scheduler({ config, ...start }, { clock: new ManualClock(1000), store, ...options });
+}
+
+function placements({ state }: Scheduler): string[] {
+  return [...(state.partitions[0]?.applications.rows() ?? [])]
+    .flatMap(({ allocations }) =>
+      [...allocations.rows()].map(({ key, nodeID }) => `${key}@${nodeID}`),
+    )
+    .sort();
+}
+
+/** Edits the JSON of each call as it is written. */
+function editing(store: Store, pattern: RegExp, replacement: string): Store {
+  const append = store.append.bind(store);
+  const edited: Store["append"] = (call, notes) =>
+    append(JSON.parse(JSON.stringify(call).replace(pattern, replacement)), notes);
+  return Object.assign(store, { append: edited });
+}
+
+/** A request with fields that only a JavaScript caller can pass. */
+function untyped(request: Request, fields: object): Request {
+  return { ...request, ...fields };
+}
+
+describe.each(storePlaces())("recovery from a store %s", (_, makePlace) => {
+  test("keeps and redelivers a placement that this version would not choose", () => {
+    const place = makePlace();
+    open(Object.assign(place(), { markTold: () => undefined }), {}, onlyN2).submit([
+      ...nodes,
+      ...job,
+    ]);
+    const second = open(place());
+    const delivered: string[] = [];
+    second.on("newAllocation", ({ nodeID }) => delivered.push(nodeID));
+    second.tick();
+    expect([placements(second), delivered]).toEqual([["k@n2"], ["n2"]]);
+  });
+
+  test.each(["classic", "modern"] as const)("needs no message text in %s", (profile) => {
+    const place = makePlace();
+    const store = editing(place(), /"(message|reason)":"([^"\\]|\\.)*"/g, '"$1":"reworded"');
+    const first = open(store, { profile }, onlyN2);
+    first.submit([...nodes, aGang("g", "m=2"), anAsk("unknown", "x", "m=1")]);
+    first.submit(["p1", "p2"].map((key) => aPlaceholder("g", key, "m=1", "w")));
+    first.submit(["r1", "r2"].map((key) => anAsk("g", key, "m=1", { taskGroupName: "w" })));
+    first.submit([aRelease("g", "p2", "PLACEHOLDER_REPLACED")]);
+    const second = open(place());
+    expect(placements(second)).toEqual(["p1@n2", "r2@n2"]);
+    second.submit([aRelease("g", "p1", "PLACEHOLDER_REPLACED")]);
+    expect(placements(second)).toEqual(["r1@n2", "r2@n2"]);
+  });
+
+  test("keeps a rejection although this version would accept the request", () => {
+    const place = makePlace();
+    const first = open(editing(place(), /root\.missing/g, "root.a"));
+    first.submit([...nodes, anApplication("app", { queueName: "root.missing" })]);
+    expect(open(place()).state.partitions[0]?.applications.size).toBe(0);
+  });
+
+  test("keeps an application although this version would reject it", () => {
+    const place = makePlace();
+    open(editing(place(), /root\.a/g, "root.missing")).submit([...nodes, ...job]);
+    expect(placements(open(place()))).toEqual(["k@n1"]);
+  });
+
+  test.each([
+    [/"allocationKey":"k","nodeID"/, '"allocationKey":"other","nodeID"'],
+    [/"newAllocation"/, '"noise"'],
+    [/"ugi"/, '"noise"'],
+  ])("reports a record that is damaged at %s", (pattern, replacement) => {
+    const place = makePlace();
+    open(editing(place(), pattern, replacement)).submit([...nodes, ...job]);
+    expect(() => open(place())).toThrow(StoreFault);
+  });
+
+  test("reads back requests with values that JSON cannot hold", () => {
+    const place = makePlace();
+    const first = open(place(), { profile: "modern" });
+    first.submit([...nodes, ...job]);
+    for (const odd of [Number.POSITIVE_INFINITY, Number.NaN, undefined, 5n]) {
+      first.submit([
+        untyped(anApplication("patient"), { executionTimeoutMilliSeconds: odd }),
+        untyped(anAsk("app", "odd", ""), { resourceAsk: { m: odd } }),
+        untyped(anAsk("app", "odd", "m=1"), { applicationID: undefined }),
+        untyped(aNode("n2", ""), {
+          action: "UPDATE",
+          schedulableResource: { m: 3, gpu: Number(odd) },
+        }),
+      ]);
+    }
+    first.submit([aNode("n1", "", { action: "UPDATE", schedulableResource: { m: 1 / 0 } })]);
+    expect(hash(open(place()).state)).toBe(hash(first.state));
+  });
+
+  test("reads back loosely typed attributes, policies and rejected applications", () => {
+    const place = makePlace();
+    const first = open(place(), { profile: "modern" });
+    first.submit([
+      untyped(aNode("n1", "m=2"), { attributes: { rack: 3, ssd: true, zone: undefined } }),
+      anApplication("app"),
+      untyped(anAsk("app", "k", "m=1"), { preemptionPolicy: { allowPreemptSelf: true } }),
+      untyped(anApplication("lost"), { queueName: "root.missing", ugi: {} }),
+    ]);
+    first.stop();
+    const second = open(place());
+    expect(placements(second)).toEqual(["k@n1"]);
+    expect(second.state.partitions[0]?.nodes.get("n1")?.attributes).toEqual({
+      rack: "3",
+      ssd: "true",
+    });
+  });
+
+  test("refuses values that could not be read back, and keeps running", () => {
+    const place = makePlace();
+    const first = open(place());
+    first.submit([...nodes, ...job]);
+    for (const request of [
+      untyped(aNode("", "m=1"), { nodeID: 7 }),
+      untyped(aNode("n3", "m=1"), { attributes: { serial: 7n } }),
+      untyped(anApplication("b"), { ugi: { user: "u", groups: [100] } }),
+      untyped(anAsk("app", "", "m=1"), { allocationKey: 1 }),
+      untyped({ kind: "configure", config }, { checksum: 1 }),
+    ]) {
+      expect(() => first.submit([request])).toThrow(TypeError);
+    }
+    expect(() => first.submit([], new Map(JSON.parse('[["a", {}]]')))).toThrow("`notes`");
+    const notes = new Map([["\uD83D", "\uFDD0\0"]]);
+    first.submit([], notes);
+    first.stop();
+    const second = open(place());
+    expect([hash(second.state), second.notes]).toEqual([hash(first.state), notes]);
+  });
+
+  test("applies and persists new settings", () => {
+    const place = makePlace();
+    open(place(), { profile: "modern", timing: { waiting: 7 } }).stop();
+    open(place(), { choices: { startGate: "quota" } }).submit([...nodes, ...job]);
+    expect(open(place()).state.profile.choices.startGate).toBe("quota");
+    const last = open(place(), { profile: "batch" });
+    expect(placements(last)).toEqual(["k@n1"]);
+    expect(last.state.profile).toMatchObject({
+      name: "batch",
+      choices: { startGate: "fit" },
+      timing: { waiting: 7 },
+    });
+  });
+});
+
+test("settings that cannot be applied or stored are refused by name", () => {
+  const store = new MemoryStore();
+  open(store).submit([...nodes, ...job]);
+  expect(() => open(store, { profile: "modern" })).toThrow('profile from "classic" to "modern"');
+  expect(() => open(store, { choices: JSON.parse('{"startgate":"fit"}') })).toThrow("startgate");
+  expect(placements(open(store))).toEqual(["k@n1"]);
+});

@@ -1,0 +1,132 @@
+import { execFileSync } from "node:child_process";
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import Sqlite from "better-sqlite3";
+import { describe, expect, test } from "vitest";
+import { Scheduler } from "../../src/host/scheduler.js";
+import { backupStore, StoreFault, sqliteStore } from "../../src/sqlite/index.js";
+import { aConfig, aNode, ManualClock } from "../../src/testing/index.js";
+import { bundle } from "../support/bundle.js";
+import { ganger } from "../support/cli.js";
+import { Folder } from "../support/folder.js";
+
+const folder = new Folder();
+const newPath = (): string => join(mkdtempSync(join(folder.path, "store ")), "pool.db");
+
+function open(path: string, ...nodes: string[]): Scheduler {
+  const options = { clock: new ManualClock(), store: sqliteStore(path) };
+  const scheduler = new Scheduler({ config: aConfig("root.a") }, options);
+  for (const id of nodes) scheduler.submit([aNode(id, "m=1")]);
+  return scheduler;
+}
+
+function nodesIn(path: string): string[] {
+  const scheduler = open(path);
+  scheduler.stop();
+  return [...(scheduler.state.partitions[0]?.nodes.keys() ?? [])].sort();
+}
+
+/** A copy of an open store has the files that a crash would leave. */
+function copyOf(path: string): string {
+  const copy = newPath();
+  cpSync(dirname(path), dirname(copy), { recursive: true });
+  return copy;
+}
+
+test("a host that copies its folder keeps its lock and its later writes", async () => {
+  const program = await bundle(join(import.meta.dirname, "opener.ts"), dirname(newPath()));
+  const path = newPath();
+  const scheduler = open(path, "n1");
+  const env = { ...process.env, NODE_PATH: join(import.meta.dirname, "../../node_modules") };
+  const output = execFileSync(process.execPath, [program, path, copyOf(path)], { env });
+  expect(String(output)).toBe(`StoreFault: ${path} is in use by another scheduler\nopened\n`);
+  scheduler.submit([aNode("n2", "m=1")]);
+  expect(nodesIn(copyOf(path))).toEqual(["n1", "n2"]);
+  scheduler.stop();
+  expect(readdirSync(dirname(path))).toEqual(["pool.db", "pool.db-lock"]);
+});
+
+test("another process that now has the owner's pid does not hold the lock", () => {
+  const path = newPath();
+  const scheduler = open(path, "n1");
+  const owner = readFileSync(`${path}-owner`, "utf8");
+  scheduler.stop();
+  writeFileSync(`${path}-owner`, owner.replace(/^\d+/, "1"));
+  expect(nodesIn(path)).toEqual(["n1"]);
+});
+
+test.each([":memory:", ""])("stores at %j are independent and create no file", (path) => {
+  const first = open(path, "n1");
+  expect(nodesIn(path)).toEqual([]);
+  expect(existsSync(`${path}-lock`)).toBe(false);
+  first.stop();
+});
+
+test("a backup of a running scheduler is one consistent file, and replaces nothing", async () => {
+  const [path, backup] = [newPath(), newPath()];
+  const scheduler = open(path, "n1");
+  const copying = backupStore(path, backup);
+  scheduler.submit([aNode("n2", "m=1")]);
+  await copying;
+  await expect(backupStore(path, backup)).rejects.toThrow("already exists");
+  await expect(backupStore(path, join(newPath(), "below"))).rejects.toThrow(StoreFault);
+  expect(readdirSync(dirname(backup))).toEqual(["pool.db"]);
+  scheduler.stop();
+  expect([nodesIn(backup), nodesIn(path)]).toEqual([["n1"], ["n1", "n2"]]);
+});
+
+describe("a damaged store is named and left untouched", () => {
+  function expectRefusal(path: string): void {
+    const contents = (): string[] =>
+      [path, `${path}-wal`].filter(existsSync).map((file) => readFileSync(file, "base64"));
+    const before = contents();
+    expect(() => open(path)).toThrow(StoreFault);
+    expect(() => open(path)).toThrow(path);
+    expect(() => open(path)).not.toThrow("in use");
+    expect(contents()).toEqual(before);
+  }
+
+  test("with any page zeroed or cut off", () => {
+    const path = newPath();
+    open(path, "n1").stop();
+    const bytes = readFileSync(path);
+    for (let at = 0; at < bytes.length; at += 4096) {
+      for (const damaged of [
+        Buffer.from(bytes).fill(0, at, at + 4096),
+        bytes.subarray(0, at || 50),
+      ]) {
+        const copy = newPath();
+        writeFileSync(copy, damaged);
+        expectRefusal(copy);
+      }
+    }
+  });
+
+  test.each([
+    "DELETE FROM calls WHERE call = 1",
+    "UPDATE calls SET effects = 'null'",
+    "UPDATE calls SET requests = '[null]'",
+    "UPDATE snapshots SET text = 'noise'",
+    "DROP TABLE calls",
+  ])("after a crash and %s", (sql) => {
+    const path = newPath();
+    const scheduler = open(path, "n1", "n2");
+    new Sqlite(path).exec(sql).close();
+    const copy = copyOf(path);
+    scheduler.stop();
+    expectRefusal(copy);
+    expect(ganger("replay", copy)).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining(copy),
+    });
+  });
+
+  test("truncated to nothing next to its WAL", () => {
+    const path = newPath();
+    const scheduler = open(path, "n1");
+    const copy = copyOf(path);
+    scheduler.stop();
+    writeFileSync(copy, "");
+    expectRefusal(copy);
+  });
+});
