@@ -40,7 +40,7 @@ const packages: readonly (readonly [folder: string, name: RegExp])[] = [
   ["core/base/edit.ts", /^immer$/],
   ["core", /^$/],
   ["query", /^$/],
-  ["protocol", /^(zod|js-yaml|@noble\/hashes\/.*)$/],
+  ["protocol", /^(zod|js-yaml|@streamparser\/json|@noble\/hashes\/.*)$/],
   ["host", /^mitt$/],
   ["sqlite", /^(better-sqlite3|node:.*)$/],
   ["wire", /^zod$/],
@@ -49,7 +49,7 @@ const packages: readonly (readonly [folder: string, name: RegExp])[] = [
   ["kubernetes/mapping", /^$/],
   ["watch", /^$/],
   ["kubernetes", /^(@kubernetes\/client-node|node:.*)$/],
-  ["sim", /^(zod|node:.*)$/],
+  ["sim", /^(zod|csv-parse\/sync|node:.*)$/],
   ["report/page/write-report.ts", /^node:(fs|zlib)$/],
   ["report", /^$/],
   // Bundled into the page, so that no user has to install it.

@@ -1,6 +1,6 @@
 import { askCluster } from "./ask-cluster.js";
 import { type Asked, askedOf } from "./asked.js";
-import type { Io } from "./io.js";
+import { type Io, warn } from "./io.js";
 import { loadCluster } from "./load-cluster.js";
 import { type QueuesRefused, refuseQueues } from "./load-queues.js";
 import { loadState } from "./load-state.js";
@@ -17,12 +17,13 @@ export function ask(
   const reply = (opened: Opened) => (opened.ok ? answer(opened.asked) : refuseQueues(opened, io));
   return source.kind === "cluster"
     ? askCluster(source.access).then(reply)
-    : reply(openFiles(source));
+    : reply(openFiles(source, io));
 }
 
-function openFiles(source: Exclude<Source, { readonly kind: "cluster" }>): Opened {
+function openFiles(source: Exclude<Source, { readonly kind: "cluster" }>, io: Io): Opened {
   if (source.kind === "files") {
     const loaded = loadCluster(source.files);
+    if (loaded.ok) warn(io, loaded.warnings);
     return loaded.ok ? { ok: true, asked: askedOf(loaded.cluster) } : loaded;
   }
   const loaded = loadState(source.file, source.at);

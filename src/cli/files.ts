@@ -1,4 +1,5 @@
-import { closeSync, openSync, readSync, statSync } from "node:fs";
+import { isUtf8 } from "node:buffer";
+import { closeSync, fstatSync, openSync, readSync, statSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
@@ -20,59 +21,100 @@ const reasons: ReadonlyMap<string, string> = new Map([
   ["ELOOP", "its links go in a circle"],
   ["ERR_FS_FILE_TOO_LARGE", "it is too large"],
   ["ERR_STRING_TOO_LONG", "it is too large"],
-  ["ERR_ENCODING_INVALID_ENCODED_DATA", "it is no text in UTF-8"],
-  ["ERR_BUFFER_TOO_LARGE", "it is too large when it is unpacked"],
-  ["Z_BUF_ERROR", "it is packed, and cut off"],
-  ["Z_DATA_ERROR", "it is packed, and damaged"],
+  ["ERR_ENCODING_INVALID_ENCODED_DATA", "it is not UTF-8 text"],
+  ["Z_BUF_ERROR", "the gzip data is truncated"],
+  ["Z_DATA_ERROR", "the gzip data is damaged"],
 ]);
 
-const chunk = 1 << 20;
-/** No file with more bytes is read, packed or unpacked; a device may have no end. */
-const mostBytes = 128 * chunk;
+const mebibyte = 2 ** 20;
 
-/**
- * Reads a whole file, packed by gzip or not, as UTF-8, or as the UTF-16 that its byte order mark
- * names; that mark is no part of its text.
- */
-export function readText(path: string | URL): FileRead {
-  const refused = (reason: string): FileRead => {
-    return { ok: false, message: `cannot read ${String(path)}: ${reason}` };
-  };
+/** Size limits in bytes, after decompression. A log's is about the longest string of Node.js. */
+export const sizeLimits = Object.freeze({
+  document: 128 * mebibyte,
+  log: 500 * mebibyte,
+  stream: 4096 * mebibyte,
+});
+
+interface TextOptions {
+  /** Default: `sizeLimits.document`. */
+  readonly limit?: number;
+  /** Whether a text that is not valid UTF-8 may be read as Latin-1, as spreadsheets save it. */
+  readonly mayBeLatin1?: (text: string) => boolean;
+}
+
+/** The reason given for a file beyond its limit. */
+export function tooLarge(limit: number): string {
+  return `it is too large: the limit is ${limit / mebibyte} MiB`;
+}
+
+/** Reads a whole file, gzipped or not, as UTF-8, or as UTF-16 if it has that byte order mark. */
+export function readText(path: string | URL, options: TextOptions = {}): FileRead {
+  const { limit = sizeLimits.document, mayBeLatin1 } = options;
   try {
-    const bytes = readBytes(path);
-    if (bytes === undefined) return refused("it is too large");
-    const unpacked = unpack(bytes);
-    const decoder = new TextDecoder(encodingOf(unpacked), { fatal: true });
-    return { ok: true, text: decoder.decode(unpacked) };
+    const bytes = Buffer.concat([...readChunks(path, limit)]);
+    const encoding = encodingOf(bytes);
+    if (encoding === "utf-8" && mayBeLatin1 !== undefined && !isUtf8(bytes)) {
+      const text = bytes.toString("latin1");
+      if (!text.includes("\0") && mayBeLatin1(text)) return { ok: true, text };
+    }
+    return { ok: true, text: new TextDecoder(encoding, { fatal: true }).decode(bytes) };
   } catch (error) {
-    return refused(reasonOf(error));
+    return { ok: false, message: `cannot read ${String(path)}: ${reasonOf(error)}` };
   }
 }
 
-/** What stands in a file; undefined where that is too much. */
-function readBytes(path: string | URL): Buffer | undefined {
+/** The text of a file in pieces of about 1 MiB. Throws errors that `reasonOf` describes. */
+export function* streamText(path: string): Generator<string, void> {
+  let decoder: InstanceType<typeof TextDecoder> | undefined;
+  for (const chunk of readChunks(path, sizeLimits.stream)) {
+    decoder ??= new TextDecoder(encodingOf(chunk), { fatal: true });
+    yield decoder.decode(chunk, { stream: true });
+  }
+  yield decoder?.decode() ?? "";
+}
+
+/** The decompressed bytes of a file. It is opened only once, because it may be a pipe. */
+function* readChunks(path: string | URL, limit: number): Generator<Buffer> {
+  const compressed: Buffer[] = [];
+  let isGzip: boolean | undefined;
+  for (const chunk of readRaw(path, limit)) {
+    isGzip ??= chunk[0] === 0x1f && chunk[1] === 0x8b;
+    if (isGzip) compressed.push(chunk);
+    else yield chunk;
+  }
+  if (!isGzip) return;
+  const bytes = gunzip(Buffer.concat(compressed), Math.min(limit, sizeLimits.log));
+  for (let at = 0; at < bytes.length; at += mebibyte) yield bytes.subarray(at, at + mebibyte);
+}
+
+function* readRaw(path: string | URL, limit: number): Generator<Buffer> {
   const descriptor = openSync(path, "r");
   try {
-    const buffer = Buffer.allocUnsafe(chunk);
-    const pieces: Buffer[] = [];
+    if (fstatSync(descriptor).size > limit) throw new Error(tooLarge(limit));
+    const buffer = Buffer.allocUnsafe(mebibyte);
     let size = 0;
     for (let read = readSync(descriptor, buffer); read > 0; read = readSync(descriptor, buffer)) {
       size += read;
-      if (size > mostBytes) return undefined;
-      pieces.push(Buffer.from(buffer.subarray(0, read)));
+      if (size > limit) throw new Error(tooLarge(limit));
+      yield Buffer.from(buffer.subarray(0, read));
     }
-    return Buffer.concat(pieces);
   } finally {
     closeSync(descriptor);
   }
 }
 
-function unpack(bytes: Buffer): Buffer {
-  const isPacked = bytes[0] === 0x1f && bytes[1] === 0x8b;
-  return isPacked ? gunzipSync(bytes, { maxOutputLength: mostBytes }) : bytes;
+function gunzip(bytes: Buffer, limit: number): Buffer {
+  // The last four bytes state the size. One output buffer of that size halves the peak memory.
+  const stated = bytes.length < 4 ? 0 : bytes.readUInt32LE(bytes.length - 4);
+  const chunkSize = Math.max(mebibyte, Math.min(stated, limit) + 1);
+  try {
+    return gunzipSync(bytes, { maxOutputLength: limit, chunkSize });
+  } catch (error) {
+    throw error instanceof RangeError ? new Error(`${tooLarge(limit)} for gzipped data`) : error;
+  }
 }
 
-/** A shell of Windows writes UTF-16 where one says `>`. */
+/** Windows PowerShell redirects output as UTF-16. */
 function encodingOf([first, second]: Buffer): string {
   if (first === 0xff && second === 0xfe) return "utf-16le";
   return first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";

@@ -29,3 +29,8 @@ export function complain(io: Io, message: string): number {
   io.stderr.write(`ganger: ${escapeControls(message)}\n`);
   return exitCodes.misuse;
 }
+
+/** Writes each warning as one line on stderr. */
+export function warn(io: Io, warnings: Iterable<string>): void {
+  for (const warning of warnings) io.stderr.write(`ganger: warning: ${escapeControls(warning)}\n`);
+}

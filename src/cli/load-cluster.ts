@@ -5,8 +5,11 @@ import {
   type ObjectsRead,
   readObjects,
 } from "../kubernetes/exports/read-objects.js";
+import { streamObjects } from "../kubernetes/exports/stream-objects.js";
 import type { SchedulerConfig } from "../protocol/config/index.js";
-import { readText } from "./files.js";
+import { plural } from "../sim/row-account.js";
+import { show } from "../sim/scenario/words.js";
+import { reasonOf, sizeLimits, streamText, tooLarge } from "./files.js";
 import { loadQueues, type QueuesRefused } from "./load-queues.js";
 import type { ClusterFiles } from "./question-arguments.js";
 
@@ -16,18 +19,21 @@ export type ClusterRead =
       readonly ok: true;
       readonly config: SchedulerConfig;
       readonly objects: readonly KubernetesObject[];
+      readonly warnings: readonly string[];
     }
   | QueuesRefused;
 
 /** A cluster that can be asked, or what is wrong with its files. */
-export type ClusterLoaded = { readonly ok: true; readonly cluster: OfflineCluster } | QueuesRefused;
+export type ClusterLoaded =
+  | { readonly ok: true; readonly cluster: OfflineCluster; readonly warnings: readonly string[] }
+  | QueuesRefused;
 
 /** Makes a cluster of what `kubectl` has written, and of a file of queues. */
 export function loadCluster(files: ClusterFiles): ClusterLoaded {
   const read = readCluster(files);
   if (!read.ok) return read;
   const cluster = new OfflineCluster(read.config, read.objects, files.schedulerName);
-  return { ok: true, cluster };
+  return { ok: true, cluster, warnings: read.warnings };
 }
 
 /** Reads the files of a cluster. */
@@ -43,17 +49,58 @@ export function readCluster({ nodes, pods, queues }: ClusterFiles): ClusterRead 
   if (!loaded.ok) {
     return withAdvice(loaded, queues, "get configmap yunikorn-configs --namespace NAME");
   }
-  return { ok: true, config: loaded.config, objects: [...machines.objects, ...others.objects] };
+  const objects = [...machines.objects, ...others.objects];
+  return { ok: true, config: loaded.config, objects, warnings: warnOfMissingNodes(objects, nodes) };
 }
 
 const none: ObjectsRead = { ok: true, objects: [] };
 
-/** The objects of a manifest or an export, or what is wrong with it, in one line. */
+function warnOfMissingNodes(objects: readonly KubernetesObject[], file: string): string[] {
+  const nodes = objects.filter(({ kind }) => kind === "Node");
+  const known = new Set(nodes.map(({ metadata }) => metadata?.name));
+  const missing = objects.flatMap(({ kind, spec, status }) => {
+    const isLive = kind === "Pod" && status?.phase !== "Succeeded" && status?.phase !== "Failed";
+    return isLive && spec?.nodeName && !known.has(spec.nodeName) ? spec.nodeName : [];
+  });
+  if (missing.length === 0) return [];
+  const names = [...new Set(missing)];
+  const listed = names.slice(0, 10).map(show).join(", ") + (names.length > 10 ? ", ..." : "");
+  const lacking = `${plural(names.length, "node")} with ${plural(missing.length, "pod")}`;
+  return [`${file} lacks ${lacking} (${listed}), so queue usage is understated; export all nodes`];
+}
+
+/** Longer JSON is streamed. Shorter text that starts with a brace may also be YAML. */
+const streamAbove = 8 * 2 ** 20;
+
+/** Reads the objects of a manifest or an export. */
 export function loadObjects(file: string): ObjectsRead {
-  const read = readText(file);
-  if (!read.ok) return read;
-  const objects = readObjects(read.text);
-  return objects.ok ? objects : { ok: false, message: `${file}: ${objects.message}` };
+  try {
+    const read = parseObjects(streamText(file));
+    return read.ok ? read : { ok: false, message: `${file}: ${read.message}` };
+  } catch (error) {
+    return { ok: false, message: `cannot read ${file}: ${reasonOf(error)}` };
+  }
+}
+
+function parseObjects(chunks: Generator<string, void>): ObjectsRead {
+  let text = "";
+  let isJson: boolean | undefined;
+  function* fromStart(): Generator<string> {
+    yield text;
+    yield* chunks;
+  }
+  for (const chunk of chunks) {
+    isJson ??= /^\s*\{\s*"/.test(chunk);
+    text += chunk;
+    if (isJson && text.length > streamAbove) return streamObjects(fromStart());
+    if (text.length > sizeLimits.document) {
+      return {
+        ok: false,
+        message: `${tooLarge(sizeLimits.document)} for YAML; export with -o json`,
+      };
+    }
+  }
+  return readObjects(text);
 }
 
 function loadExport(file: string, command: string): ObjectsRead {

@@ -1,27 +1,46 @@
-import type { LogFault } from "../sim/logs/job-log.js";
+import { basename, dirname, join, resolve } from "node:path";
+import type { LogFault } from "../sim/logs/input-error.js";
 import { readNodes } from "../sim/logs/manifest-nodes.js";
-import { namesNodes, parseNodes } from "../sim/logs/nodes.js";
+import { type ClusterPlan, namesNodes, parseCluster } from "../sim/logs/nodes.js";
 import { isOpenbNodes, readOpenbNodes } from "../sim/logs/openb-nodes.js";
-import type { NodePlan } from "../sim/workload.js";
+import { isSlurmConf, readSlurmConf } from "../sim/logs/slurm/slurm-conf.js";
 import { readText } from "./files.js";
 
-/** The nodes of a simulated cluster, or what is wrong with them, in one line. */
+/** The nodes of a simulated cluster, or an error in one line. */
 export type NodesLoaded =
-  | { readonly ok: true; readonly nodes: readonly NodePlan[] }
+  | ({ readonly ok: true } & ClusterPlan)
   | { readonly ok: false; readonly message: string };
 
 /**
- * Reads `64xgpu=8`, or a file: what `kubectl get nodes -o yaml` has written, or the node list of
- * Alibaba's GPU trace of 2023.
+ * Reads `64xgpu=8`, or a file: a slurm.conf, the output of `kubectl get nodes -o yaml`, or the node
+ * list of Alibaba's GPU trace of 2023.
  */
 export function loadNodes(given: string): NodesLoaded {
-  if (namesNodes(given)) return loaded("--nodes", parseNodes(given));
-  const read = readText(given);
+  if (namesNodes(given)) return loaded("--nodes", parseCluster(given));
+  const read = readText(given, { mayBeLatin1: isSlurmConf });
   if (!read.ok) return read;
-  return loaded(given, (isOpenbNodes(read.text) ? readOpenbNodes : readNodes)(read.text));
+  const { text } = read;
+  if (isSlurmConf(text))
+    return loaded(
+      given,
+      readSlurmConf(text, (path) => readInclude(given, path)),
+    );
+  const nodes = (isOpenbNodes(text) ? readOpenbNodes : readNodes)(text);
+  return loaded(given, "message" in nodes ? nodes : { nodes });
 }
 
-function loaded(source: string, nodes: readonly NodePlan[] | LogFault): NodesLoaded {
-  if (!("message" in nodes)) return { ok: true, nodes };
-  return { ok: false, message: `${source}: ${nodes.message}` };
+/** A configuration that was copied off its cluster has its included files next to it. */
+function readInclude(conf: string, path: string): string | undefined {
+  const [asWritten, copy] = [resolve(dirname(conf), path), join(dirname(conf), basename(path))];
+  for (const candidate of path.startsWith("/") ? [copy, asWritten] : [asWritten, copy]) {
+    const read = readText(candidate, { mayBeLatin1: () => true });
+    if (read.ok) return read.text;
+  }
+  return undefined;
+}
+
+function loaded(source: string, cluster: ClusterPlan | LogFault): NodesLoaded {
+  if ("message" in cluster) return { ok: false, message: `${source}: ${cluster.message}` };
+  const warnings = (cluster.warnings ?? []).map((warning) => `${source}: ${warning}`);
+  return { ok: true, ...cluster, warnings };
 }

@@ -1,5 +1,7 @@
 import { optional } from "../core/base/optional.js";
+import { renderRowWarnings } from "../sim/row-account.js";
 import { defaultSettings, type SimulationSettings } from "../sim/settings.js";
+import { warnOfUnusedQuotas } from "../sim/unused-quotas.js";
 import type { Workload } from "../sim/workload.js";
 import { applySettings } from "./apply-settings.js";
 import { loadQueues, type QueuesRefused } from "./load-queues.js";
@@ -25,7 +27,9 @@ export interface LoadedRun {
 }
 
 /** The same, or why a file is no good. */
-type RunLoaded = ({ readonly ok: true } & LoadedRun) | QueuesRefused;
+type RunLoaded =
+  | ({ readonly ok: true; readonly warnings: readonly string[] } & LoadedRun)
+  | QueuesRefused;
 
 /** Reads the files of a run. What was asked for wins over what they say, and that over defaults. */
 export function loadRun(order: RunOrder): RunLoaded {
@@ -41,6 +45,11 @@ export function loadRun(order: RunOrder): RunLoaded {
     ok: true,
     workload: applied.workload,
     given: own,
+    warnings: [
+      ...(loaded.warnings ?? []),
+      ...warnOfOtherRows(own, applied.workload).map((warning) => `${asked.text}: ${warning}`),
+      ...warnOfUnusedQuotas(applied.workload),
+    ],
     settings: {
       ...defaultSettings,
       ...loaded.settings,
@@ -49,6 +58,13 @@ export function loadRun(order: RunOrder): RunLoaded {
       ...optional("startGate", asked.startGate),
     },
   };
+}
+
+/** On other nodes, other jobs of a log may be too large or rounded. */
+function warnOfOtherRows(original: Workload, { rows, resource }: Workload): string[] {
+  if (original.rows === undefined || rows === undefined) return [];
+  const known = renderRowWarnings(original.rows, original.resource);
+  return renderRowWarnings(rows, resource).filter((warning) => !known.includes(warning));
 }
 
 /** The files that a run needs, which no output of it may overwrite. */

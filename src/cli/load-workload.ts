@@ -1,16 +1,19 @@
 import { must } from "../core/base/fail.js";
 import type { Millis } from "../core/base/time.js";
-import { type Columns, parseColumns } from "../sim/logs/columns.js";
-import type { LogFault } from "../sim/logs/job-log.js";
+import { withTopologyLevels } from "../sim/domains.js";
+import { type Columns, parseColumnPairs } from "../sim/logs/columns.js";
+import type { LogFault } from "../sim/logs/input-error.js";
 import { isManifest, readManifests } from "../sim/logs/manifests.js";
+import type { ClusterPlan } from "../sim/logs/nodes.js";
 import { isOpenb, readOpenb } from "../sim/logs/openb.js";
 import { isPhilly, readPhilly } from "../sim/logs/philly.js";
 import { isTable, readTable } from "../sim/logs/read-table.js";
+import { isSacct } from "../sim/logs/slurm/sacct.js";
 import { isSwf, readSwf } from "../sim/logs/swf.js";
 import { readScenario } from "../sim/scenario/read-scenario.js";
 import type { NodePlan } from "../sim/workload.js";
 import type { WorkloadRead } from "../sim/workload-read.js";
-import { readText } from "./files.js";
+import { readText, sizeLimits, tooLarge } from "./files.js";
 import { loadNodes } from "./load-nodes.js";
 import type { WorkloadArguments } from "./workload-arguments.js";
 
@@ -22,40 +25,43 @@ const builtIn: ReadonlyMap<string, string> = new Map([
 
 const standard = "philly";
 
-/** What was said of a workload beside its text; undefined: nothing. */
-interface Said {
+/** The options that accompany a workload file. */
+interface Options extends Omit<ClusterPlan, "nodes"> {
   readonly nodes: readonly NodePlan[] | undefined;
   readonly columns: Columns | undefined;
   readonly runTime: Millis | undefined;
-  /** Of what a scenario draws; undefined: its own. */
+  /** Overrides the seed of a scenario. */
   readonly seed: number | undefined;
 }
 
-/** One kind of file. */
+/** One file format. */
 interface Reader {
-  /** What such a file is called. */
   readonly name: string;
-  /** What may be said beside it. */
+  /** The options that apply to it. */
   readonly takes: readonly (keyof typeof optionOf)[];
-  recognises(text: string, said: Said): boolean;
-  read(text: string, said: Said): WorkloadRead;
+  /** YAML and JSON documents must be Unicode, and take far more memory per byte than logs. */
+  readonly isDocument?: boolean;
+  recognises(text: string, options: Options): boolean;
+  read(text: string, options: Options): WorkloadRead;
 }
 
-/** Asked in this order; the first that recognises a text reads it. */
+const table = { name: "a table", takes: ["nodes", "columns"], read: readTable } as const;
+
+/** The first reader that recognises a text reads it. */
 const readers: readonly Reader[] = [
   { name: "a log in SWF", takes: ["nodes"], recognises: isSwf, read: readSwf },
-  {
-    name: "a table",
-    takes: ["nodes", "columns"],
-    // Whoever names its columns knows best what it is.
-    recognises: (_, { columns }) => columns !== undefined,
-    read: readTable,
-  },
-  { name: "the log of Philly", takes: ["nodes"], recognises: isPhilly, read: readPhilly },
+  { ...table, recognises: (_, { columns }) => columns !== undefined },
+  { name: "the Philly log", takes: ["nodes"], recognises: isPhilly, read: readPhilly },
   { name: "a pod list", takes: ["nodes"], recognises: isOpenb, read: readOpenb },
-  { name: "a manifest", takes: ["nodes", "runTime"], recognises: isManifest, read: readManifests },
-  { name: "a table", takes: ["nodes", "columns"], recognises: isTable, read: readTable },
-  { name: "a scenario", takes: [], recognises: () => true, read: readScenario },
+  {
+    name: "a manifest",
+    takes: ["nodes", "runTime"],
+    isDocument: true,
+    recognises: isManifest,
+    read: readManifests,
+  },
+  { ...table, recognises: (text) => isSacct(text) || isTable(text) },
+  { name: "a scenario", takes: [], isDocument: true, recognises: () => true, read: readScenario },
 ];
 
 const optionOf = { nodes: "--nodes", columns: "--columns", runTime: "--run-time" } as const;
@@ -67,38 +73,53 @@ export function sourceOf(file = standard): string | URL {
 }
 
 /**
- * The workload of a built-in name or of a file, or what is wrong with it, in one line.
+ * Reads a built-in workload or a file.
  *
- * @param seed  of what a scenario draws; undefined: its own
+ * @param seed  overrides the seed of a scenario
  */
 export function loadWorkload(given: WorkloadArguments, seed: number | undefined): WorkloadRead {
   const { file = standard } = given;
-  const said = readSaid(given, seed);
-  if ("message" in said) return { ok: false, ...said };
-  const read = readText(sourceOf(file));
+  const options = readOptions(given, seed);
+  if ("message" in options) return { ok: false, ...options };
+  const read = readText(sourceOf(file), {
+    limit: sizeLimits.log,
+    mayBeLatin1: (text) => !readerOf(text, options).isDocument,
+  });
   if (!read.ok) return read;
-  const loaded = decode(read.text, said);
-  return loaded.ok ? loaded : { ok: false, message: `${file}: ${loaded.message}` };
+  const loaded = decode(read.text, options);
+  if (!loaded.ok) return { ok: false, message: `${file}: ${loaded.message}` };
+  const { workload, warnings = [] } = loaded;
+  return {
+    ...loaded,
+    workload: { ...workload, config: withTopologyLevels(workload.config, options.topologyLevels) },
+    warnings: [...(options.warnings ?? []), ...warnings.map((warning) => `${file}: ${warning}`)],
+  };
 }
 
-function readSaid(
+function readOptions(
   { nodes, columns, runTime }: WorkloadArguments,
   seed: number | undefined,
-): Said | LogFault {
-  const loaded = nodes === undefined ? undefined : loadNodes(nodes);
-  if (loaded?.ok === false) return { message: loaded.message };
-  const named = columns === undefined ? undefined : parseColumns(columns);
+): Options | LogFault {
+  const cluster = nodes === undefined ? undefined : loadNodes(nodes);
+  if (cluster?.ok === false) return { message: cluster.message };
+  const named = columns === undefined ? undefined : parseColumnPairs(columns);
   if (named !== undefined && "message" in named) return { message: `--columns: ${named.message}` };
-  return { nodes: loaded?.nodes, columns: named, runTime, seed };
+  return { ...cluster, nodes: cluster?.nodes, columns: named, runTime, seed };
 }
 
-function decode(text: string, said: Said): WorkloadRead {
-  const reader = must(
-    readers.find(({ recognises }) => recognises(text, said)),
-    "the last reader takes any text",
-  );
-  const facts = ["nodes", "columns", "runTime"] as const;
-  const idle = facts.find((fact) => said[fact] !== undefined && !reader.takes.includes(fact));
-  if (idle === undefined) return reader.read(text, said);
-  return { ok: false, message: `is ${reader.name}, for which ${optionOf[idle]} means nothing` };
+function readerOf(text: string, options: Options): Reader {
+  const reader = readers.find(({ recognises }) => recognises(text, options));
+  return must(reader, "the last reader takes any text");
+}
+
+function decode(text: string, options: Options): WorkloadRead {
+  if (!/\S/.test(text)) return { ok: false, message: "is empty" };
+  const { name, takes, isDocument, read } = readerOf(text, options);
+  if (isDocument && text.length > sizeLimits.document) {
+    return { ok: false, message: `${tooLarge(sizeLimits.document)} for ${name}` };
+  }
+  const keys = ["nodes", "columns", "runTime"] as const;
+  const unused = keys.find((key) => options[key] !== undefined && !takes.includes(key));
+  if (unused === undefined) return read(text, options);
+  return { ok: false, message: `is ${name}, for which ${optionOf[unused]} means nothing` };
 }

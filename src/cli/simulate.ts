@@ -4,6 +4,7 @@ import { writeReport } from "../report/page/write-report.js";
 import { renderCost, renderSummary } from "../report/render-summary.js";
 import { Sampler } from "../report/sampler.js";
 import { costOf, type RunCost, type Summary, summarize } from "../report/summary.js";
+import { renderRowTotals } from "../sim/row-account.js";
 import type { RunRecord } from "../sim/run/run-record.js";
 import { simulate, type Witness } from "../sim/run/simulate.js";
 import type { SimulationSettings } from "../sim/settings.js";
@@ -11,7 +12,7 @@ import type { Workload } from "../sim/workload.js";
 import type { SimulateArguments } from "./arguments.js";
 import { writeRun } from "./compare/write-run.js";
 import { isSameFile } from "./files.js";
-import { complain, exitCodes, type Io } from "./io.js";
+import { complain, exitCodes, type Io, warn } from "./io.js";
 import { refuseQueues } from "./load-queues.js";
 import { loadRun, sourcesOf } from "./load-run.js";
 import { OutputFault, type OutputFile, openOutput, writing } from "./output-file.js";
@@ -44,6 +45,7 @@ export function runSimulation(command: SimulateArguments, io: Io, reportOption =
   if (out !== undefined) return writeRun(out, command, io);
   const loaded = loadRun(command);
   if (!loaded.ok) return refuseQueues(loaded, io);
+  warn(io, loaded.warnings);
   const { workload, settings } = loaded;
   const { queues } = command.settings;
   const name = queues === undefined ? workload.name : `${workload.name}, queues of ${queues}`;
@@ -122,8 +124,8 @@ function play({ workload, settings }: Play, io: Io, witness: Witness): Played {
   }
 }
 
-function tell({ summary, cost, report }: Played, { json }: Play, io: Io): number {
-  io.stdout.write(json ? asJson(summary, cost) : asText(summary, cost));
+function tell({ summary, cost, report }: Played, { json, workload }: Play, io: Io): number {
+  io.stdout.write(json ? asJson(summary, cost, workload) : asText(summary, cost, workload));
   if (report !== undefined && !json) {
     io.stdout.write(renderWritten(report));
   }
@@ -136,12 +138,13 @@ export function renderWritten(report: string): string {
   return `report        ${escapeControls(report)}, to be opened in a browser\n`;
 }
 
-function asJson(summary: Summary, cost: RunCost): string {
-  return `${JSON.stringify({ ...summary, timing: cost }, null, 2)}\n`;
+function asJson(summary: Summary, cost: RunCost, { rows }: Workload): string {
+  return `${JSON.stringify({ ...summary, rows, timing: cost }, null, 2)}\n`;
 }
 
-function asText(summary: Summary, cost: RunCost): string {
-  return `${renderSummary(summary)}${renderCost(cost)}`;
+function asText(summary: Summary, cost: RunCost, { rows }: Workload): string {
+  const account = rows === undefined ? "" : `rows          ${renderRowTotals(rows)}\n`;
+  return `${renderSummary(summary)}${account}${renderCost(cost)}`;
 }
 
 /** Under the gate `fit` a gang is placed as a whole or not at all. */

@@ -1,5 +1,7 @@
 import { isManifest } from "../sim/logs/manifests.js";
-import { isDatabase, readText } from "./files.js";
+import { isTable } from "../sim/logs/read-table.js";
+import { isSacct } from "../sim/logs/slurm/sacct.js";
+import { isDatabase, readText, sizeLimits } from "./files.js";
 import { sourceOf } from "./load-workload.js";
 
 /** A store, or a trace, by its text. */
@@ -18,11 +20,14 @@ type SourceFile =
 export function openSource(file: string): SourceFile {
   const source = sourceOf(file);
   if (isDatabase(source)) return { ok: true, kind: "store" };
-  const read = readText(source);
+  const read = readText(source, {
+    limit: sizeLimits.log,
+    mayBeLatin1: (text) => isSacct(text) || isTable(text),
+  });
   if (!read.ok) return read;
   const { text } = read;
   if (text.startsWith('{"snapshot":')) return { ok: true, kind: "snapshot", text };
-  if (text.trimStart().startsWith("{") && !isManifest(text))
+  if (text.trimStart().startsWith("{") && !isManifest(text) && !isSacct(text))
     return { ok: true, kind: "trace", text };
   return { ok: true, kind: "scenario" };
 }

@@ -3,7 +3,7 @@ import type { Standing } from "../kubernetes/exports/standing.js";
 import { type Asked, askedOf, standingsOf } from "./asked.js";
 import { type Expectation, loadExpectations } from "./expectations.js";
 import { findStart } from "./find-start.js";
-import { complain, exitCodes, type Io, tell } from "./io.js";
+import { complain, exitCodes, type Io, tell, warn } from "./io.js";
 import { asJunit } from "./junit.js";
 import { type ClusterRead, loadObjects, readCluster } from "./load-cluster.js";
 import { type QueuesRefused, refuseQueues } from "./load-queues.js";
@@ -48,6 +48,7 @@ export function runTests({ file, junit, json, force }: TestArguments, io: Io): n
     if (!(fault instanceof OutputFault)) throw fault;
     return complain(io, fault.message);
   }
+  warn(io, new Set([...clusters.values()].flatMap((read) => (read.ok ? read.warnings : []))));
   tell(io, json, { tests: results }, linesOf(results));
   return results.every(({ passed }) => passed) ? exitCodes.ok : exitCodes.incomplete;
 }

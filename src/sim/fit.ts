@@ -7,7 +7,7 @@ import {
   renderResources,
   typesOf,
 } from "../core/model/resources/resources.js";
-import { type MemberPlan, type NodePlan, sizeOf, times } from "./workload.js";
+import { type MemberSeen, type NodePlan, sizeOf, times } from "./workload.js";
 
 /** What empty nodes can hold at all, whoever else may want them. */
 export interface Room {
@@ -35,7 +35,7 @@ export function roomOf(nodes: readonly NodePlan[]): Room {
 /** Why a job can never have all its members at once; undefined where nothing says that. */
 export function misfitOf(
   id: string,
-  groups: readonly MemberPlan[],
+  groups: readonly MemberSeen[],
   room: Room,
 ): string | undefined {
   for (const { size, members } of groups) {

@@ -6,6 +6,7 @@ export { readOpenb } from "./logs/openb.js";
 export { readOpenbNodes } from "./logs/openb-nodes.js";
 export { readPhilly } from "./logs/philly.js";
 export { readTable, type TableOptions } from "./logs/read-table.js";
+export { readSlurmConf } from "./logs/slurm/slurm-conf.js";
 export { readSwf, type SwfOptions } from "./logs/swf.js";
 export { type Demand, overfill } from "./overfill.js";
 export type { Span } from "./random.js";

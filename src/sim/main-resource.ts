@@ -2,14 +2,23 @@ import { compare } from "../core/base/order.js";
 import { type ResourceType, typesOf } from "../core/model/resources/resources.js";
 import type { NodePlan } from "./workload.js";
 
-/** The types that some node has, ascending. */
+/** The resource types of the nodes, sorted. */
 export function typesOn(nodes: readonly Pick<NodePlan, "capacity">[]): readonly ResourceType[] {
   const capacities = new Set(nodes.map(({ capacity }) => capacity));
   return [...new Set([...capacities].flatMap(typesOf))].sort(compare);
 }
 
-/** What a report counts: GPUs where there are some, else cores, else whatever is first by name. */
+/** The resource that reports count: GPUs if there are any, else cores, else the first type. */
 export function mainResource(types: readonly ResourceType[]): ResourceType {
-  const wanted = ["nvidia.com/gpu", "gpu", "vcore"].find((type) => types.includes(type));
-  return wanted ?? types[0] ?? "vcore";
+  const preferred = ["nvidia.com/gpu", "gpu", "vcore"].find((type) => types.includes(type));
+  return preferred ?? types[0] ?? "vcore";
+}
+
+/** The only one of `types` that is `type` with or without a vendor: `gpu`, `nvidia.com/gpu`. */
+export function findSynonym(
+  type: ResourceType,
+  types: readonly ResourceType[],
+): ResourceType | undefined {
+  const found = types.filter((other) => other.endsWith(`/${type}`) || type.endsWith(`/${other}`));
+  return found.length === 1 ? found[0] : undefined;
 }

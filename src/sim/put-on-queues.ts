@@ -1,11 +1,13 @@
 import type { QueueConfig, SchedulerConfig } from "../core/model/config.js";
+import { withTopologyLevels } from "./domains.js";
 import type { Workload } from "./workload.js";
 
 /**
  * Puts a workload on another queue tree. Logs know queues by name, files by path: who asks for one
  * that is not there gets the only leaf of that name, unless placement rules decide.
  */
-export function putOnQueues(workload: Workload, config: SchedulerConfig): Workload {
+export function putOnQueues(workload: Workload, queues: SchedulerConfig): Workload {
+  const config = withTopologyLevels(queues, workload.config.partitions[0]?.topologyLevels);
   const partition = config.partitions.find(({ name }) => name === "default");
   if (partition === undefined || (partition.placementRules ?? []).length > 0) {
     return { ...workload, config };

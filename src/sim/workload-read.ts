@@ -1,12 +1,14 @@
 import type { SimulationSettings } from "./settings.js";
 import type { Workload } from "./workload.js";
 
-/** What a reader makes of a text, or the first thing that is wrong with it, in one line. */
+/** The result of a reader: a workload, or the first error in one line. */
 export type WorkloadRead =
   | {
       readonly ok: true;
       readonly workload: Workload;
-      /** What the text says of the run, or suits it; the rest is left to the defaults. */
+      /** The settings that the input states or implies. The rest keep their defaults. */
       readonly settings: Partial<SimulationSettings>;
+      /** Skipped rows, implausible units and the like, one line each. Show them to the user. */
+      readonly warnings?: readonly string[];
     }
   | { readonly ok: false; readonly message: string };

@@ -12,6 +12,7 @@ import {
   resourcesOf,
   typesOf,
 } from "../core/model/resources/resources.js";
+import type { RowAccount } from "./row-account.js";
 
 /** A machine of the simulated cluster. */
 export interface NodePlan {
@@ -125,6 +126,8 @@ export interface Workload {
    * UTC: timestamps without a zone are read as UTC.
    */
   readonly calendarStartAt?: Millis;
+  /** What became of the rows of the log, if the workload was read from one. */
+  readonly rows?: RowAccount;
   /** Absent: no node is ever lost. */
   readonly faults?: readonly NodeFault[];
   /** Absent: the cluster keeps its size. */

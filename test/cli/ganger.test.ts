@@ -149,12 +149,12 @@ describe("misuse gives one line on stderr, exit code 2 and nothing else", () => 
     ["a directory", ["simulate", folder], "it is a directory"],
     ["L-25 more than anybody writes", ["simulate", huge], "huge.yaml: it is too large"],
     ["a scenario that is none", ["simulate", broken], "broken.yaml: line 1: "],
-    ["a log that is none", ["simulate", log], "broken.csv: line 1: nobody knows this header"],
+    ["a log that is none", ["simulate", log], "broken.csv: line 1: unknown header"],
     ["a trace nowhere", ["simulate", small, "--trace", join(folder, "no", "t")], "no such folder"],
     ["a trace into a folder", ["simulate", small, "--trace", folder], "it is a directory"],
     ["a name with an escape", ["simulate", "a\x1b[2J\nb"], "cannot read a\\u{1b}[2J\\u{a}b: "],
     ["binary data", ["simulate", file("b.yaml", "a: \0")], "is no text but binary data"],
-    ["no UTF-8", ["simulate", file("u.yaml", Buffer.from([0x61, 0xff]))], "it is no text in UTF-8"],
+    ["no UTF-8", ["simulate", file("u.yaml", Buffer.from([0x61, 0xff]))], "it is not UTF-8 text"],
     ["a job that never fits", ["simulate", wide], "line 2: job-1 wants 4000 members of gpu=1"],
   ])("%s", (_, args, message) => {
     const { code, stdout, stderr } = ganger(args);

@@ -106,7 +106,7 @@ applications:
 `,
     );
     const { code, stdout, stderr } = ganger("simulate", jobs, "--queues", sample, "--json");
-    expect(stderr).toBe("");
+    expect(stderr).toMatch(/^ganger: warning: the quota on "example.org\/gpu" .*\n$/);
     const { done, rejected, placements } = JSON.parse(stdout);
     expect({ code, done, rejected, placements }).toEqual({
       code: 0,

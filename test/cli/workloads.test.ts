@@ -75,15 +75,15 @@ describe("L-25 misuse gives one line that names the file", () => {
   const zeros = gzipSync(new Uint8Array(2 ** 27 + 1));
   const log = folder.file("log.swf", swf);
   test.each([
-    ["cut off", [packed("cut.gz", bytes.subarray(0, 60))], "cut.gz: it is packed, and cut off"],
-    ["damaged", [packed("bad.gz", bytes.fill(7, 20, 40))], "bad.gz: it is packed, and damaged"],
-    ["too large", [packed("bomb.gz", zeros)], "bomb.gz: it is too large when it is unpacked"],
-    ["an unknown table", [folder.file("t.csv", table)], "t.csv: line 1: nobody knows this header"],
+    ["cut off", [packed("cut.gz", bytes.subarray(0, 60))], "cut.gz: the gzip data is truncated"],
+    ["damaged", [packed("bad.gz", bytes.fill(7, 20, 40))], "bad.gz: the gzip data is damaged"],
     [
-      "no cluster",
-      [folder.file("u.csv", table), columns],
-      "u.csv: does not say what the cluster is",
+      "too large",
+      [log, "--nodes", packed("bomb.gz", zeros)],
+      "bomb.gz: it is too large: the limit is 128 MiB",
     ],
+    ["an unknown table", [folder.file("t.csv", table)], "t.csv: line 1: unknown header"],
+    ["no cluster", [folder.file("u.csv", table), columns], "u.csv: does not describe the cluster"],
     ["columns of none", [log, columns], "log.swf: is a log in SWF, for which --columns"],
     ["a run time of a log", [log, "--run-time=1h"], "is a log in SWF, for which --run-time means"],
     ["nodes of a scenario", ["knavigator", "--nodes=1xgpu=1"], "is a scenario, for which --nodes"],

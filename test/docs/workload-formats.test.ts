@@ -30,6 +30,10 @@ test("its table has every column that is no resource", () => {
   const [, table = ""] = /\| name \| what it says [^\n]*\n([\s\S]*?)\n\n/.exec(page) ?? [];
   const firsts = table.split("\n").map((row) => row.split("|")[1] ?? "");
   const names = firsts.flatMap((cell) => [...cell.matchAll(/`(\w+)`/g)].map(([, name]) => name));
-  expect(resourcesIn(names.map(String))).toEqual(["vcore", "memory", "gpu"]);
+  expect(resourcesIn(new Map(names.map((name) => [String(name), ""])), [])).toEqual([
+    "vcore",
+    "memory",
+    "gpu",
+  ]);
   expect(names.length).toBe(13);
 });

@@ -1,4 +1,4 @@
-import { complain, type Io } from "../io.js";
+import { complain, type Io, warn } from "../io.js";
 import { refuseQueues } from "../load-queues.js";
 import { loadRun } from "../load-run.js";
 import { loadWorkload } from "../load-workload.js";
@@ -12,9 +12,12 @@ import type { Runs } from "./arguments.js";
 export function checkFiles({ workload, settings }: Runs, io: Io): number | undefined {
   const loaded = loadWorkload(workload, undefined);
   if (!loaded.ok) return complain(io, loaded.message);
+  const warnings = new Set<string>();
   for (const own of settings) {
     const run = loadRun({ workload, settings: own, seed: undefined });
     if (!run.ok) return refuseQueues(run, io);
+    for (const warning of run.warnings) warnings.add(warning);
   }
+  warn(io, warnings);
   return undefined;
 }

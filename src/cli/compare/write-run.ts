@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import type { RunResult } from "../../report/result.js";
 import { renderShortSpan } from "../../report/short-span.js";
 import type { SimulateArguments } from "../arguments.js";
-import { complain, exitCodes, type Io } from "../io.js";
+import { complain, exitCodes, type Io, warn } from "../io.js";
 import { refuseQueues } from "../load-queues.js";
 import { loadRun, sourcesOf } from "../load-run.js";
 import { OutputFault, openOutput, writing } from "../output-file.js";
@@ -18,6 +18,7 @@ export function writeRun(path: string, order: SimulateArguments, io: Io): number
   }
   const loaded = loadRun(order);
   if (!loaded.ok) return refuseQueues(loaded, io);
+  warn(io, loaded.warnings);
   try {
     writing(path, () => mkdirSync(dirname(path), { recursive: true }));
     const target = { option: "out", path, kind: "result", force: order.force } as const;

@@ -39,16 +39,19 @@ export function readItems(items: readonly unknown[]): ObjectsRead {
   return { ok: true, objects };
 }
 
-/** A list stands for what it holds. */
-function itemsOf(document: unknown): readonly unknown[] {
+/** The items of a List, or else the document itself. */
+export function itemsOf(document: unknown): readonly unknown[] {
   if (document === null) return [];
   if (!isPlainObject(document)) return [document];
-  const { kind, items } = document;
+  const { kind, items, apiVersion } = document;
   if (typeof kind !== "string" || !kind.endsWith("List") || !Array.isArray(items)) {
     return [document];
   }
-  const implied = kind.slice(0, -"List".length);
-  return items.map((item: unknown) => (isPlainObject(item) ? { kind: implied, ...item } : item));
+  const implied = {
+    kind: kind.slice(0, -"List".length),
+    ...(kind !== "List" && apiVersion ? { apiVersion } : {}),
+  };
+  return items.map((item: unknown) => (isPlainObject(item) ? { ...implied, ...item } : item));
 }
 
 /** A field that is read, of which kinds, and what the API server wants there. */

@@ -18,7 +18,9 @@ interface Part {
 }
 
 const key = "queues.yaml";
-const marker = /["']?\bkind["']?\s*:\s*["']?ConfigMap\b/;
+const marker = /["']?\bkind["']?\s*:\s*["']?ConfigMap\b|\byunikornDefaults["']?\s*:/;
+/** The key of YuniKorn's Helm values that becomes the data of a ConfigMap. */
+const helmKey = "yunikornDefaults";
 /** The maximum number of ConfigMaps searched. */
 const maxConfigMaps = 1000;
 
@@ -63,16 +65,18 @@ function findInPart(part: Part): Embedded | undefined {
 }
 
 function isConfigMap(tree: Tree): tree is MapTree {
+  if (tree.kind === "map" && fieldOf(tree, helmKey) !== undefined) return true;
   const kind = tree.kind === "map" ? fieldOf(tree, "kind") : undefined;
   return kind?.kind === "scalar" && kind.text === "ConfigMap";
 }
 
 /** The queues.yaml entry of a ConfigMap. Reports an error if it is missing. */
 function queuesIn(map: MapTree, report: Report): ScalarTree | undefined {
-  const data = fieldOf(map, "data");
+  const values = fieldOf(map, helmKey);
+  const data = values ?? fieldOf(map, "data");
   const content = data?.kind === "map" ? fieldOf(data, key) : undefined;
   if (content?.kind === "scalar") return content;
-  const message = `there is no text "${key}" in the data of this ConfigMap`;
+  const message = `there is no text "${key}" in ${values ? helmKey : "the data of this ConfigMap"}`;
   report("CFG_YAML", { path: "", ...(data?.at ?? map.at) }, message);
   return undefined;
 }

@@ -1,61 +1,193 @@
 import type { Millis } from "../../core/base/time.js";
-import type { Quantity, ResourceType } from "../../core/model/resources/resources.js";
 import { readQuantity } from "../../kubernetes/mapping/read-quantity.js";
-import { parseDuration } from "../../protocol/duration.js";
+import { show } from "../scenario/words.js";
+import type { Column } from "./columns.js";
+import type { Row, Table } from "./csv.js";
+import { type DateOrder, findDateOrder, parseDate } from "./dates.js";
+import { InputError } from "./input-error.js";
+import { once } from "./job-log.js";
+import {
+  type DecimalMark,
+  findDecimalMark,
+  parseClock,
+  plainNumber,
+  splitUnit,
+  timeUnits,
+} from "./numbers.js";
 
-/** By unit. */
-const lengths: ReadonlyMap<string, Millis> = new Map([
-  ["", 1000],
-  ["ms", 1],
-  ["s", 1000],
-  ["m", 60_000],
-  ["h", 3_600_000],
-  ["d", 86_400_000],
-]);
+const unknown = /^(?:-1(?:\.0)?|-|unknown|none|null|nan|#?n\/a|\\N)$/i;
+/** Missing values of R, pandas and Slurm. These could also be the name of a user or team. */
+const unknownNumber = /^(?:NA|NaT|<NA>|INVALID)$/;
 
-const unknown = /^(?:|-1|unknown|none|null|nan|n\/a)$/i;
-const number = /^[0-9]{1,15}(?:\.[0-9]{1,15})?(?:[eE][+-]?[0-9]{1,2})?$/;
-const clock = /^(?:([0-9]{1,5})-)?([0-9]{1,5}):([0-9]{2}):([0-9]{2})(?:\.[0-9]{1,9})?$/;
-const date =
-  /^(\d{4}-\d{2}-\d{2})[T ](\d{2}:\d{2}(?::\d{2}(?:\.\d{1,9})?)?) ?(Z|UTC|[+-]\d{2}:\d{2})?$/;
+/** The unit of a Unix timestamp that is at least this large. 1e11 seconds is the year 5138. */
+const epochUnits = [
+  [1e17, "ns"],
+  [1e14, "us"],
+  [1e11, "ms"],
+] as const;
 
-/** Whether a log says that it does not know something. */
-export function isUnknown(text: string): boolean {
-  return unknown.test(text);
+/** The text of a cell; empty if the column is absent or the value is unknown. */
+export function textIn(row: Row, column: Column | undefined): string {
+  if (column === undefined) return "";
+  const text = column.index === -1 ? column.name : (row.fields[column.index] ?? "").trim();
+  return unknown.test(text) ? "" : text;
 }
 
-/** A span, as a number in a unit, in seconds without one, or like `1-02:03:04` or `1h30m`. */
-export function spanIn(text: string, unit: string): Millis | undefined {
-  const length = lengths.get(unit);
-  if (number.test(text) && length !== undefined) return Math.round(Number(text) * length);
-  const [match, days = 0, hours, minutes, seconds] = clock.exec(text) ?? [];
-  if (unit !== "") return undefined;
-  if (match === undefined) return parseDuration(text);
-  return (
-    (((Number(days) * 24 + Number(hours)) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1000
-  );
+/** The error for a cell that is not what its column needs. */
+export function cellError(row: Row, column: Column, expected: string, remedy = ""): InputError {
+  const { field, name, index } = column;
+  const found = `${show(row.fields[index] ?? name)} (column ${show(name)})`;
+  const advice = remedy === "" ? "" : `; ${remedy}`;
+  return new InputError(`${field} must be ${expected}, not ${found}${advice}`, row.line);
 }
 
-/** An instant, as a number in a unit, or as a date with a time, which is UTC without a zone. */
-export function instantIn(text: string, unit: string): Millis | undefined {
-  const [match, onDay, at, zone = "Z"] = date.exec(text) ?? [];
-  if (match === undefined) return number.test(text) ? spanIn(text, unit) : undefined;
-  const instant = Date.parse(`${onDay}T${at}${zone === "UTC" ? "Z" : zone}`);
-  const isKnown = !Number.isNaN(instant) && isDay(onDay);
-  return isKnown && unit === "" ? instant : undefined;
+/**
+ * Reads typed values from the cells of one table. Each method returns undefined for an absent
+ * column or an unknown value, and throws for an invalid one. An ambiguous number or date is
+ * resolved by the other cells of the table.
+ */
+export class Cells {
+  readonly warnings = new Set<string>();
+  private readonly marks = new Map<Column, readonly DecimalMark[]>();
+  private readonly orders = new Map<Column, readonly DateOrder[]>();
+
+  /** @param numeric  the columns that hold numbers or dates */
+  constructor(
+    private readonly table: Table,
+    private readonly numeric: readonly Column[],
+  ) {}
+
+  number(row: Row, column: Column | undefined): number | undefined {
+    const text = valueIn(row, column);
+    // Here -1 is a value: a priority, for example.
+    if (column === undefined || text === "") {
+      return Number(row.fields[column?.index ?? -1]) === -1 ? -1 : undefined;
+    }
+    const value = Number(this.plain(text, row, column));
+    if (!Number.isFinite(value)) throw cellError(row, column, "a number");
+    return value;
+  }
+
+  integer(row: Row, column: Column | undefined): number | undefined {
+    const value = this.number(row, column);
+    if (column === undefined || value === undefined || Number.isSafeInteger(value)) return value;
+    throw cellError(row, column, "an integer");
+  }
+
+  /** @param clockUnit  the unit of the first part of `01:30`, if the format defines it */
+  duration(row: Row, column: Column | undefined, clockUnit = ""): Millis | undefined {
+    const text = valueIn(row, column);
+    if (column === undefined || text === "") return undefined;
+    const [digits, unit] = splitUnit(text);
+    const number = this.plain(digits, row, column);
+    const value =
+      number === undefined
+        ? parseClock(text, column.unit || clockUnit)
+        : millisOf(Number(number), unit || column.unit);
+    if (value !== undefined) return value;
+    const { field, name } = column;
+    const remedy = /^\d+:\d\d$/.test(text)
+      ? `write ${field}=${name}:h for HH:MM or ${field}=${name}:m for MM:SS`
+      : unitRemedy(column);
+    throw cellError(row, column, "a time such as 90 (seconds), 1h30m or 01:30:00", remedy);
+  }
+
+  timestamp(row: Row, column: Column | undefined): Millis | undefined {
+    const text = valueIn(row, column);
+    if (column === undefined || text === "") return undefined;
+    const number = this.plain(text, row, column);
+    const value =
+      number === undefined
+        ? parseDate(text, () => this.dateOrder(row, column))
+        : millisOf(Number(number), column.unit || this.epochUnit(Number(number), column));
+    if (value !== undefined) return value;
+    const expected = "seconds, or a date such as 2026-01-31 08:30:00";
+    throw cellError(row, column, expected, unitRemedy(column));
+  }
+
+  /** An amount of the column's resource in the scheduler's units. It can be fractional. */
+  amount(row: Row, column: Column): number | undefined {
+    const text = valueIn(row, column);
+    if (text === "") return undefined;
+    const [digits, unit] = splitUnit(text);
+    const number = this.plain(digits, row, column) ?? digits;
+    const suffix = (unit || column.unit)
+      .replace(/^([kmgtp]?)(i?)b$/i, (_, p: string, i: string) => p.toUpperCase() + (i && "i"))
+      .replace(/^K$/, "k");
+    const quantity = `${suffix !== "" && /e/i.test(number) ? Number(number) : number}${suffix}`;
+    const whole = readQuantity(quantity, column.field === "vcore" ? 3 : 0);
+    if (whole === undefined) throw cellError(row, column, "an amount such as 4, 500m or 16Gi");
+    if (column.field === "vcore" || column.field === "memory") return whole;
+    return (readQuantity(quantity, 3) ?? whole * 1000) / 1000;
+  }
+
+  private plain(text: string, row: Row, column: Column): string | undefined {
+    return plainNumber(text, () => {
+      const { separator } = this.table;
+      const hasPoint = text.includes(".");
+      if (column.index === -1 || (hasPoint && separator === ",")) return ".";
+      const [mark, other] = once(this.marks, column, () =>
+        this.evidence(column, (cell) => findDecimalMark(splitUnit(cell)[0])),
+      );
+      if (mark !== undefined && other === undefined) return mark;
+      if (!hasPoint) {
+        const remedy = `write ${text.replace(",", "")} or ${text.replace(",", ".")}`;
+        throw cellError(row, column, "an unambiguous number", remedy);
+      }
+      if (separator === ";") {
+        const remedy = "remove the points if they separate thousands";
+        this.warnings.add(`column ${show(column.name)} is read with decimal points; ${remedy}`);
+      }
+      return ".";
+    });
+  }
+
+  private dateOrder(row: Row, column: Column): DateOrder {
+    const { field, name, unit } = column;
+    if (unit === "dmy" || unit === "mdy") return unit;
+    const [order, other] = once(this.orders, column, () => this.evidence(column, findDateOrder));
+    if (order !== undefined && other === undefined) return order;
+    const remedy = `write ${field}=${name}:dmy if the day comes first, else ${field}=${name}:mdy`;
+    throw cellError(row, column, "an unambiguous date", remedy);
+  }
+
+  /** The notations that the cells of a column prove, or else those of the other columns. */
+  private evidence<Notation>(
+    column: Column,
+    prove: (text: string) => Notation | undefined,
+  ): Notation[] {
+    const [own, others] = [new Set<Notation>(), new Set<Notation>()];
+    const columns = [column, ...this.numeric].filter(({ index }) => index !== -1);
+    this.table.forEachRow((row) => {
+      for (const each of columns) {
+        const notation = prove(valueIn(row, each));
+        if (notation !== undefined) (each === column ? own : others).add(notation);
+      }
+    });
+    return [...(own.size > 0 ? own : others)];
+  }
+
+  private epochUnit(value: number, { field, name }: Column): string {
+    const unit = epochUnits.find(([least]) => value >= least)?.[1];
+    if (unit === undefined) return "";
+    const reading = `it is read as ${field}=${name}:${unit}`;
+    this.warnings.add(`column "${name}" is too large for seconds; ${reading}`);
+    return unit;
+  }
 }
 
-/** `Date` takes the 30th of February for a day of March. */
-function isDay(day = ""): boolean {
-  return new Date(`${day}T00:00Z`).toJSON()?.startsWith(day) ?? false;
+/** The text of a number or date, with no-break spaces and full-width digits made plain. */
+function valueIn(row: Row, column: Column | undefined): string {
+  const text = textIn(row, column);
+  return unknownNumber.test(text) ? "" : text.normalize("NFKC");
 }
 
-/** An amount in the notation of Kubernetes, rounded up to whole units; nothing is 0. */
-export function amountIn(type: ResourceType, text: string, unit: string): Quantity | undefined {
-  return isUnknown(text) ? 0 : readQuantity(`${text}${unit}`, type === "vcore" ? 3 : 0);
+function millisOf(number: number, unit: string): Millis | undefined {
+  const millis = Math.round(number * (timeUnits.get(unit) ?? Number.NaN));
+  return millis >= 0 && Number.isFinite(millis) ? millis : undefined;
 }
 
-/** A whole number. */
-export function wholeIn(text: string): number | undefined {
-  return /^-?[0-9]{1,9}(?:\.0+)?$/.test(text) ? Number(text) : undefined;
+function unitRemedy({ unit }: Column): string {
+  const isKnown = timeUnits.has(unit) || unit === "dmy" || unit === "mdy";
+  return isKnown ? "" : `the unit must be ns, us, ms, s, m, h or d, not ${show(unit)}`;
 }

@@ -1,89 +1,92 @@
 import type { ResourceType } from "../../core/model/resources/resources.js";
-import type { LogFault } from "./job-log.js";
+import { foldName, type Row } from "./csv.js";
+import { InputError, type LogFault } from "./input-error.js";
 
-/** What of a job can stand in a column; any other name is that of a resource. */
-const facts = [
-  "submit",
-  "run",
-  "start",
-  "end",
-  "id",
-  "members",
-  "queue",
-  "user",
-  "group",
-  "priority",
-] as const;
+const basicFields = "submit run start end id members queue user group priority".split(" ");
 
-/** Something that a column can say of a job. */
-type Fact = (typeof facts)[number];
+/** These name a resource instead if the nodes have a resource of that name. */
+const furtherFields = "limit wait nodes partition".split(" ");
 
-/** Where each thing stands: the name of a column, with its unit behind a colon, or the value. */
-export type Columns = ReadonlyMap<Fact | ResourceType, string>;
+/** Maps each job field or resource to a column (`NAME` or `NAME:UNIT`) or to a constant. */
+export type Columns = ReadonlyMap<string, string>;
 
-/** A value of a row, and the unit in which it is. */
-export interface Cell {
-  readonly text: string;
+/** A mapping that has been resolved against a header. */
+export interface Column {
+  /** The job field or resource. */
+  readonly field: string;
+  /** The name in the header, or the constant. */
+  readonly name: string;
+  /** -1 for a constant. */
+  readonly index: number;
   readonly unit: string;
 }
 
-/** Reads columns as one writes them on a line: `submit=timestamp,run=minutes:m,gpu=1`. */
+/** Parses a column mapping such as `submit=timestamp,run=minutes:m,gpu=1`. Never throws. */
 export function parseColumns(text: string): Columns | LogFault {
+  const columns = parseColumnPairs(text);
+  const message = "message" in columns ? undefined : findMissingField(columns);
+  return message === undefined ? columns : { message };
+}
+
+/** Parses a mapping that may be incomplete, as one that overrides the defaults for sacct is. */
+export function parseColumnPairs(text: string): Columns | LogFault {
   const columns = new Map<string, string>();
   for (const pair of text.split(",")) {
-    const [, fact, column] = /^\s*([^=\s]+)\s*=\s*(.*\S)\s*$/s.exec(pair) ?? [];
-    if (fact === undefined || column === undefined) {
+    const [, field, column] = /^\s*([^=\s]+)\s*=\s*(.*\S)\s*$/s.exec(pair) ?? [];
+    if (field === undefined || column === undefined) {
       return { message: `columns are written like submit=COLUMN,run=COLUMN, not '${pair}'` };
     }
-    if (columns.has(fact)) return { message: `${fact} has two columns` };
-    columns.set(fact, column);
+    if (columns.has(field)) return { message: `${field} has two columns` };
+    columns.set(field, column);
   }
+  return columns;
+}
+
+/** Describes what a mapping lacks; undefined if it is complete. */
+export function findMissingField(columns: Columns): string | undefined {
   const hasRun = columns.has("run") || (columns.has("start") && columns.has("end"));
   if (!columns.has("submit") || !hasRun) {
-    return { message: "the columns of submit, and of run or of start and end, have to be named" };
+    return "the columns of submit, and of run or of start and end, are required";
   }
-  if (resourcesIn(columns.keys()).length > 0) return columns;
-  return { message: "a column, or an amount, has to say what a job wants, such as vcore=cpus" };
+  if (resourcesIn(columns, furtherFields).length > 0) return undefined;
+  return "a resource column or amount is required, such as vcore=cpus";
 }
 
-/** The resources among these names. */
-export function resourcesIn(names: Iterable<string>): readonly ResourceType[] {
-  const known: readonly string[] = facts;
-  return [...names].filter((name) => !known.includes(name));
+/** The keys of a mapping that are resources, given the resource types of the nodes. */
+export function resourcesIn(columns: Columns, types: readonly ResourceType[]): ResourceType[] {
+  return [...columns.keys()].filter(
+    (key) => !basicFields.includes(key) && (types.includes(key) || !furtherFields.includes(key)),
+  );
 }
 
-/** Finds in any row what the columns say; undefined: they do not name it. */
-export type Find = (name: Fact | ResourceType, fields: readonly string[]) => Cell | undefined;
+/** The names that a mapping expects in the header, in lower case. */
+export function expectedNames(columns: Columns): string[] {
+  const sources = [...columns.values()].filter((source) => !/^\d/.test(source));
+  return [...new Set(sources.flatMap((source) => [source, splitSource(source)[0]]).map(foldName))];
+}
 
-/** How to find the columns in a table with this header. */
-export function finderFor(columns: Columns, header: readonly string[]): Find | LogFault {
-  const finders = new Map<string, (fields: readonly string[]) => Cell>();
-  const names = header.map((name) => name.trim());
-  for (const [fact, source] of columns) {
-    const find = findIn(names, source);
-    if (find === undefined) {
-      return { message: `there is no column ${source}, only ${names.join(", ")}` };
-    }
-    finders.set(fact, find);
+/** Finds the column of a field, or throws. */
+export function getColumn(header: Row, field: string, source: string): Column {
+  for (const [name, unit] of [[source, ""] as const, splitSource(source)]) {
+    const column = findColumn(header, name);
+    if (column !== undefined) return { ...column, field, unit };
   }
-  return (name, fields) => finders.get(name)?.(fields);
+  if (/^\d/.test(source)) return { field, name: source, index: -1, unit: "" };
+  const names = header.fields.join(", ").slice(0, 1000);
+  throw new InputError(`there is no column ${source}, only ${names}`, header.line);
 }
 
-function findIn(names: readonly string[], source: string) {
-  const [, name = source, unit = ""] = /^(.*):([A-Za-z]{1,2})$/s.exec(source) ?? [];
-  const whole = placeOf(names, source);
-  const at = whole === -1 ? placeOf(names, name) : whole;
-  const cell = { text: source, unit: "" };
-  if (at === -1) return /^[0-9]/.test(source) ? () => cell : undefined;
-  return (fields: readonly string[]): Cell => ({
-    text: (fields[at] ?? "").trim(),
-    unit: whole === -1 ? unit : "",
-  });
+/** The first of these columns that a header has. Case matters only between similar names. */
+export function findColumn({ fields }: Row, ...names: readonly string[]): Column | undefined {
+  for (const name of names) {
+    const exact = fields.indexOf(name);
+    const index = exact === -1 ? fields.map(foldName).indexOf(foldName(name)) : exact;
+    if (index !== -1) return { field: name, name, index, unit: "" };
+  }
+  return undefined;
 }
 
-/** Capitals matter only where names differ by nothing else. */
-function placeOf(names: readonly string[], wanted: string): number {
-  const exact = names.indexOf(wanted);
-  if (exact !== -1) return exact;
-  return names.findIndex((name) => name.toLowerCase() === wanted.toLowerCase());
+function splitSource(source: string): readonly [name: string, unit: string] {
+  const [, name = source, unit = ""] = /^(.*):([A-Za-z]{1,3})$/s.exec(source) ?? [];
+  return [name, unit];
 }

@@ -1,64 +1,180 @@
+import { CsvError, parse } from "csv-parse/sync";
+import { InputError } from "./input-error.js";
+import { normalizeLines } from "./job-log.js";
+
 /** A row of a table. */
 export interface Row {
-  /** Where it begins. */
+  /** The line on which it begins. */
   readonly line: number;
   readonly fields: readonly string[];
 }
 
+/** A table whose rows are parsed on demand, so that they are never all in memory. */
+export interface Table {
+  readonly header: Row;
+  /** Empty if the fields are not delimited. */
+  readonly separator: string;
+  /** Visits the rows below the header that are not blank. May be called again, also by `visit`. */
+  forEachRow(visit: (row: Row) => void): void;
+}
+
+/** The header line of a table, split without regard to quotes. */
+export interface HeaderLine extends Row {
+  readonly separator: string;
+  /** For fixed-width columns, the row of dashes below the names. */
+  readonly ruler?: string;
+}
+
 const separators = [",", ";", "\t", "|"] as const;
-const quote = '"';
+/** The header must be within this many lines and characters of the start. */
+const headerWithin = Object.freeze({ lines: 50, characters: 65_536 });
+const maxRowBytes = 2 ** 20;
 
 /**
- * Reads the rows of a table with commas, semicolons, tabs or bars between its fields: whatever
- * comes first in its first line. Fields may stand in quotes, and have anything in them then, a
- * doubled quote for one, and line breaks. Rows with nothing in them are passed over. Never throws.
+ * Finds the header below any title rows: the first line, and the separator, that give the most
+ * expected names, or else the most fields.
+ *
+ * @param expected  column names in lower case
  */
-export function* readRows(text: string): Generator<Row> {
-  const separator = separatorOf(text);
-  let line = 1;
-  for (let from = 0; from < text.length; ) {
-    const to = endOf(text, "\n", from);
-    const plain = text.slice(from, text.charAt(to - 1) === "\r" ? to - 1 : to);
-    const isPlain = !plain.includes(quote);
-    const row = isPlain ? { fields: plain.split(separator), to } : readRow(text, from, separator);
-    if (row.fields.some((field) => field.trim() !== "")) yield { line, fields: row.fields };
-    line += isPlain ? 1 : text.slice(from, row.to).split("\n").length;
-    from = row.to + 1;
+export function findHeader(text: string, expected: readonly string[]): HeaderLine | undefined {
+  const start = normalizeLines(text.slice(0, headerWithin.characters));
+  const lines = start.split("\n", headerWithin.lines);
+  const declared = /^"?sep=([^"\n])/i.exec(start)?.[1];
+  const candidates = lines.flatMap((content, at): HeaderLine[] => {
+    // A pasted command line lists the column names too.
+    if (/^"?sep=|\bsacct .*-/i.test(content)) return [];
+    const [line, ruler = ""] = [at + 1, lines[at + 1]];
+    if (/^-+ +-[- ]*$/.test(ruler)) {
+      return [{ line, separator: "", ruler, fields: cutter(ruler)(content) }];
+    }
+    return (declared === undefined ? separators : [declared]).map((separator) => {
+      const fields = content.split(separator).map((name) => name.replaceAll('"', "").trim());
+      return { line, separator, fields };
+    });
+  });
+  let best: HeaderLine | undefined;
+  let bestScore = 0;
+  for (const candidate of candidates) {
+    const names = candidate.fields.filter((name) => name !== "").map(foldName);
+    const matches = expected.filter((name) => names.includes(name)).length;
+    const score = matches > 0 ? matches * headerWithin.characters : names.length;
+    if (score > bestScore) [best, bestScore] = [candidate, score];
+  }
+  return best;
+}
+
+/** A column name as it is compared. */
+export function foldName(name: string): string {
+  return name.normalize().toLowerCase();
+}
+
+/** Whether a text is a table with all these columns. */
+export function hasColumns(text: string, names: readonly string[]): boolean {
+  const found = findHeader(text, names)?.fields.map(foldName) ?? [];
+  return names.every((name) => found.includes(name));
+}
+
+/**
+ * Opens the table that starts at a header.
+ *
+ * @param quoting  `as-header`: quotes are ordinary characters unless the header starts with one
+ */
+export function openTable(
+  text: string,
+  found: HeaderLine | undefined,
+  quoting: "csv" | "as-header" = "csv",
+): Table {
+  if (text.includes("\0")) {
+    const line = text.slice(0, text.indexOf("\0")).split("\n").length;
+    throw new InputError("has binary data (NUL); save the table as CSV in UTF-8", line);
+  }
+  if (found === undefined) throw new InputError("is empty; expected a header and one row per job");
+  const whole = normalizeLines(text);
+  const { line, separator, ruler } = found;
+  const body = whole.slice(whole.split("\n", line - 1).join("").length + line - 1);
+  if (ruler !== undefined) return openFixedWidth(body, found, ruler);
+  const bytes = Buffer.from(body);
+  const quote = quoting === "csv" || body.startsWith('"');
+  let header: Row = found;
+  parseRows(bytes, found, { quote, to: 1 }, ({ fields }) => {
+    header = { line, fields: fields.map((name) => name.trim()) };
+  });
+  return {
+    header,
+    separator,
+    forEachRow: (visit) => parseRows(bytes, found, { quote }, (r) => r.line > line && visit(r)),
+  };
+}
+
+const unclosedQuote = 'a quote is not closed; close it, or write "" for a quote in a quoted field';
+
+function parseRows(
+  bytes: Buffer,
+  header: HeaderLine,
+  options: { readonly quote: boolean; readonly to?: number },
+  visit: (row: Row) => void,
+): void {
+  const { separator } = header;
+  // A stray quote that a later one appears to close has swallowed the rows between them.
+  const hidesRows = (field: string): boolean =>
+    field.startsWith('"') &&
+    field.includes("\n") &&
+    field.split(separator).length >= header.fields.length;
+  let filledLines = 0;
+  try {
+    parse(bytes, {
+      ...options,
+      delimiter: separator,
+      record_delimiter: "\n",
+      ltrim: separator !== "\t",
+      relax_quotes: true,
+      relax_column_count: true,
+      skip_empty_lines: true,
+      max_record_size: maxRowBytes,
+      on_record: (fields, { lines, empty_lines: emptyLines }) => {
+        const line = header.line + filledLines + emptyLines;
+        filledLines = lines - emptyLines;
+        if (fields.some(hidesRows)) throw new InputError(unclosedQuote, line);
+        if (fields.some((field) => field.trim() !== "")) visit({ line, fields });
+        return null;
+      },
+    });
+  } catch (error) {
+    if (!(error instanceof CsvError)) throw error;
+    const where = `line ${header.line + filledLines + Number(error["empty_lines"])}`;
+    const long = error.code === "CSV_MAX_RECORD_SIZE" ? "the row is longer than 1 MiB, or " : "";
+    throw new InputError(`${where}, column ${Number(error["index"]) + 1}: ${long}${unclosedQuote}`);
   }
 }
 
-/** What stands between the fields of a table. */
-function separatorOf(text: string): string {
-  const first = text.slice(0, endOf(text, "\n", 0));
-  const found = separators.filter((separator) => first.includes(separator));
-  return found.sort((a, b) => first.indexOf(a) - first.indexOf(b))[0] ?? ",";
+function openFixedWidth(body: string, header: Row, ruler: string): Table {
+  const cut = cutter(ruler);
+  return {
+    header,
+    separator: "",
+    forEachRow: (visit) => {
+      for (const [at, content] of body.split("\n").entries()) {
+        if (at === 0 || !/[^\s-]/.test(content)) continue;
+        visit({ line: header.line + at, fields: cut(content) });
+      }
+    },
+  };
 }
 
-/** Reads a row in which there are quotes; one that is not closed goes on to the end of the text. */
-function readRow(text: string, from: number, separator: string): { fields: string[]; to: number } {
-  const fields: string[] = [];
-  for (let at = from; ; at += 1) {
-    const start = at;
-    if (text.charAt(at) === quote) at = endOfQuoted(text, at);
-    while (at < text.length && !`${separator}\n`.includes(text.charAt(at))) at += 1;
-    fields.push(unquote(text.slice(start, at).trimEnd()));
-    if (text.charAt(at) !== separator) return { fields, to: at };
-  }
-}
-
-/** Behind the quote that closes a field. */
-function endOfQuoted(text: string, from: number): number {
-  let at = endOf(text, quote, from + 1);
-  while (text.charAt(at + 1) === quote) at = endOf(text, quote, at + 2);
-  return Math.min(at + 1, text.length);
-}
-
-function unquote(field: string): string {
-  if (!field.startsWith(quote)) return field;
-  return field.slice(1, field.endsWith(quote) ? -1 : undefined).replaceAll('""', quote);
-}
-
-function endOf(text: string, mark: string, from: number): number {
-  const at = text.indexOf(mark, from);
-  return at === -1 ? text.length : at;
+/** Cuts lines at the gaps of a row of dashes. A line with text in a gap is left in one piece. */
+function cutter(ruler: string): (line: string) => string[] {
+  const spans = [...ruler.matchAll(/-+/g)].map(({ index, 0: dashes }) => ({
+    from: index,
+    to: index + dashes.length,
+  }));
+  const cut = (line: string): string[] | undefined =>
+    spans.every(({ to }) => (line[to] ?? " ") === " ")
+      ? spans.map(({ from, to }) => line.slice(from, to))
+      : undefined;
+  return (line) => {
+    // C programs pad to a number of bytes, other programs to a number of characters.
+    const byBytes = /[^ -~]/.test(line) ? cut(Buffer.from(line).toString("latin1")) : undefined;
+    const fields = byBytes?.map((field) => Buffer.from(field, "latin1").toString()) ?? cut(line);
+    return (fields ?? [line]).map((field) => field.trim());
+  };
 }

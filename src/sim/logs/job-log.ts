@@ -1,71 +1,114 @@
 import type { Millis } from "../../core/base/time.js";
-import type { Resources } from "../../core/model/resources/resources.js";
+import type { Resources, ResourceType } from "../../core/model/resources/resources.js";
+import type { RowTally } from "../row-account.js";
 
-/** One job as a log tells it. Equal texts and sizes are the same objects, as there are many. */
+/** One job as a log records it. Jobs share equal names and sizes, to save memory. */
 export interface LoggedJob {
-  /** Where it stands, for messages. */
   readonly line: number;
-  /** Null: its place in the order of submission. */
+  /** Null: its position in submission order. */
   readonly id: string | number | null;
-  /** Counted from any instant; all of a log from the same one. */
+  /** All jobs of a log count from the same origin. */
   readonly submitAt: Millis;
   readonly runsForMs: Millis;
-  readonly runTimeLimitMs?: Millis | undefined;
-  readonly recordedWaitMs?: Millis | undefined;
-  /** A path below root, such as `research.vision`. */
+  readonly runTimeLimitMs: Millis | undefined;
+  readonly recordedWaitMs: Millis | undefined;
+  /** Whether the log ends before the job does. */
+  readonly isRunning?: boolean;
+  /** A path below root, such as `research.vision`. It need not be a valid queue name. */
   readonly queue: string;
+  /** The Slurm partitions that it may use, separated by commas. Default: its queue. */
+  readonly partition?: string | undefined;
   readonly user: string;
   readonly userGroups: readonly string[];
   readonly priority: number;
-  /** Of `size` each; null: `size` is all that the job wants, however many nodes that takes. */
+  /** Each member requests `size`. Null: `size` is the total of the job. */
   readonly members: number | null;
+  /**
+   * The total is split evenly over this many members, or with 0 over as few as possible.
+   * Undefined: a job that is larger than a node takes whole nodes.
+   */
+  readonly nodeCount?: number | undefined;
   readonly size: Resources;
+  /** What rounding fractional requests up has added to `size`. */
+  readonly roundedUpBy?: ReadonlyMap<ResourceType, number> | undefined;
   readonly after: LoggedPrecedence | null;
 }
 
-/** Which job was over before another one was thought of. */
+/** The job that had to end before another was submitted. */
 export interface LoggedPrecedence {
   readonly id: number;
-  /** From its end to the submission; null: not known. */
+  /** From its end to the submission; null if unknown. */
   readonly thinkMs: Millis | null;
 }
 
-/** What is to be played of a log. */
+/** The jobs of a log, independent of its format. */
 export interface JobLog {
-  /** Whose jobs they are, such as `jobs of RICC`. */
+  /** Follows the number of jobs in the workload's name, such as `jobs of RICC`. */
   readonly title: string;
   readonly jobs: readonly LoggedJob[];
   /** The calendar time from which `submitAt` counts, if the log has dates. */
-  readonly originAt?: Millis | undefined;
-  /** How many lines say of a job neither how long it ran nor how much it had. */
-  readonly leftOut: number;
+  readonly originAt: Millis | undefined;
+  readonly tally: RowTally;
+  readonly warnings: readonly string[];
 }
 
-/** Something is wrong with a log; in one line, with the line of the log where it is known. */
-export interface LogFault {
-  readonly message: string;
-}
+/** The shortest simulated run time. Logs round to seconds, so 0 means less than this. */
+export const minRunTimeMs = 500;
 
-/** The run time of a job that has 0: logs round to seconds. */
-export const shortestMs = 500;
+/** A log with more jobs is rejected. */
+export const maxJobs = 2_000_000;
+
+/** The error message for such a log. */
+export const tooManyJobs = `has more than ${maxJobs} jobs; simulate a shorter period`;
 
 /**
- * A name for a user or group that the scheduler takes: none begins with a digit, and what no name
- * may have in it is there as `_` and its code. Source: Q-60.
+ * A valid user or group name: a leading digit gets a prefix, and a forbidden character becomes `_`
+ * and its code point. Source: Q-60.
  */
 export function nameOf(kind: "user" | "group", text: string): string {
-  const strange = kind === "user" ? /[^a-zA-Z0-9:#/_.@-]/gu : /[^a-zA-Z0-9:_.-]/gu;
-  const name = text.replaceAll(strange, (found) => `_${found.codePointAt(0)?.toString(16)}`);
+  const forbidden = kind === "user" ? /[^a-zA-Z0-9:#/_.@-]/gu : /[^a-zA-Z0-9:_.-]/gu;
+  const name = text.normalize().replaceAll(forbidden, escapeCharacter);
   return /^[_a-zA-Z]/.test(name) ? name : `${kind}-${name}`;
 }
 
-/** What is known by a key; made where nothing is. */
+/** Spells a character as `_` and its code point in hexadecimal. */
+export function escapeCharacter(character: string): string {
+  return `_${character.codePointAt(0)?.toString(16)}`;
+}
+
+/** The cached value of a key, computed on first use. */
 export function once<Key, Value>(
-  known: Map<Key, Value>,
+  cache: Map<Key, Value>,
   key: Key,
-  make: (key: Key) => Value,
+  compute: (key: Key) => Value,
 ): Value {
-  const value = known.get(key) ?? make(key);
-  known.set(key, value);
+  const cached = cache.get(key);
+  if (cached !== undefined) return cached;
+  const value = compute(key);
+  cache.set(key, value);
   return value;
+}
+
+/** Hands out unique names: a repeated one gets a number, such as `77#2`. */
+export class UniqueNames {
+  private readonly uses = new Map<string, number>();
+
+  constructor(private readonly separator: string) {}
+
+  take(name: string): string {
+    let count = this.uses.get(name) ?? 1;
+    let unique = name;
+    while (this.uses.has(unique)) {
+      count += 1;
+      unique = `${name}${this.separator}${count}`;
+    }
+    this.uses.set(unique, 1).set(name, count);
+    return unique;
+  }
+}
+
+/** Converts Windows and old Mac line ends, and drops a byte order mark. */
+export function normalizeLines(text: string): string {
+  const bare = text.startsWith("\ufeff") ? text.slice(1) : text;
+  return bare.includes("\r") ? bare.replaceAll(/\r\n?/g, "\n") : bare;
 }

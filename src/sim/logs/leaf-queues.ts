@@ -1,49 +1,83 @@
 import { compare } from "../../core/base/order.js";
 import type { QueueConfig } from "../../core/model/config.js";
-import { isQueueName } from "../../core/model/queue/names.js";
+import { isQueueName, recoveryName } from "../../core/model/queue/names.js";
+import { show } from "../scenario/words.js";
+import { InputError } from "./input-error.js";
+import { escapeCharacter, type LoggedJob, once, UniqueNames } from "./job-log.js";
 
-/** A log with more of them has something else in that column. */
-const mostQueues = 10_000;
-const longestPath = 200;
+/** More queues than this suggest that the wrong column is mapped. */
+const maxQueues = 10_000;
+const maxPathLength = 200;
 
-/** A queue with those below it, by name; a leaf has none. */
+/** The children of a queue by name. */
 type Branch = Map<string, Branch>;
 
-/** Why there is no such tree. */
-interface TreeFault {
-  readonly message: string;
-  /** The first that does not go with the others; null: there are too many. */
-  readonly path: string | null;
+/** The queues of a log. */
+interface LogQueues {
+  readonly root: QueueConfig;
+  /** The full path of each logged queue. */
+  readonly paths: ReadonlyMap<string, string>;
+  readonly warnings: readonly string[];
 }
 
-/**
- * The tree that has these leaves, each FIFO and without a ceiling.
- *
- * @param paths  below root, such as `research.vision`
- */
-export function treeOf(paths: ReadonlySet<string>): QueueConfig | TreeFault {
-  if (paths.size > mostQueues) {
-    return { message: `there are ${paths.size} queues, more than ${mostQueues}`, path: null };
+/** Builds a tree with a FIFO leaf, without a quota, for each queue that the jobs name. */
+export function queuesOf(jobs: readonly LoggedJob[]): LogQueues {
+  const firstLines = new Map<string, number>();
+  for (const { queue, line } of jobs) if (!firstLines.has(queue)) firstLines.set(queue, line);
+  if (firstLines.size > maxQueues) {
+    throw new InputError(`there are ${firstLines.size} queues, more than ${maxQueues}`);
   }
-  const root: Branch = new Map();
+  const names = new UniqueNames("-");
+  for (const queue of firstLines.keys()) if (isPath(queue)) names.take(queue);
+  const tree: Branch = new Map();
   const leaves = new Set<Branch>();
-  for (const path of paths) {
-    const message = grow(root, path, leaves);
-    if (message !== undefined) return { message, path };
+  const paths = new Map<string, string>();
+  const renamed: string[] = [];
+  for (const [queue, line] of firstLines) {
+    if (queue.length > maxPathLength) {
+      throw new InputError(`a queue name has more than ${maxPathLength} characters`, line);
+    }
+    const path = isPath(queue) ? queue : names.take(validPathFor(queue));
+    if (path !== queue) renamed.push(`${show(queue)} is root.${path}`);
+    const conflict = addLeaf(tree, path, leaves);
+    if (conflict !== undefined) throw new InputError(`${conflict}; rename one of them`, line);
+    paths.set(queue, `root.${path}`);
   }
-  return { name: "root", parent: true, submitAcl: "*", queues: queuesIn(root) };
+  const more = renamed.length > 5 ? `, and ${renamed.length - 5} more` : "";
+  return {
+    root: { name: "root", parent: true, submitAcl: "*", queues: queuesIn(tree) },
+    paths,
+    warnings:
+      renamed.length > 0 ? [`queues renamed: ${renamed.slice(0, 5).join(", ")}${more}`] : [],
+  };
 }
 
-/** Adds a leaf, or says why it cannot be there. */
-function grow(root: Branch, path: string, leaves: Set<Branch>): string | undefined {
-  if (path.length > longestPath) return `a queue has more than ${longestPath} letters`;
+function isPath(text: string): boolean {
+  return text.split(".").every((name) => isQueueName(name) && name !== recoveryName);
+}
+
+/** Drops accents, joins words with hyphens and spells other letters by their code points. */
+function validPathFor(text: string): string {
+  const parts = text
+    .normalize("NFKD")
+    .replaceAll(/\p{M}/gu, "")
+    .split(/\b\.\b/);
+  const names = parts.map((part) => {
+    const words = part.match(/[\p{L}\p{N}_]+/gu) ?? ["queue"];
+    return words
+      .join("-")
+      .replaceAll(/[^\w-]/gu, escapeCharacter)
+      .slice(0, 58);
+  });
+  return names.join(".");
+}
+
+/** Returns the conflict if the leaf would be above or below another one. */
+function addLeaf(root: Branch, path: string, leaves: Set<Branch>): string | undefined {
   let branch = root;
   for (const name of path.split(".")) {
-    if (!isQueueName(name)) return `no queue can be called ${JSON.stringify(path)}`;
     if (leaves.has(branch)) return `the queue above ${path} has jobs of its own`;
-    const below: Branch = branch.get(name) ?? new Map();
-    branch.set(name, below);
-    branch = below;
+    branch = once(branch, name, (): Branch => new Map());
   }
   if (branch.size > 0) return `the queue ${path} has jobs, and queues below it`;
   leaves.add(branch);
@@ -53,9 +87,9 @@ function grow(root: Branch, path: string, leaves: Set<Branch>): string | undefin
 function queuesIn(branch: Branch): readonly QueueConfig[] {
   return [...branch]
     .sort(([a], [b]) => compare(a, b))
-    .map(([name, below]) =>
-      below.size === 0
+    .map(([name, children]) =>
+      children.size === 0
         ? { name, applicationSortPolicy: "fifo" }
-        : { name, parent: true, queues: queuesIn(below) },
+        : { name, parent: true, queues: queuesIn(children) },
     );
 }

@@ -7,7 +7,7 @@ import { type Application, applicationOf, firstOf } from "../../kubernetes/mappi
 import { gangOf, gather } from "../../kubernetes/mapping/gather.js";
 import { defaultConfig } from "../../protocol/config/index.js";
 import type { Job } from "../workload.js";
-import type { LogFault } from "./job-log.js";
+import type { LogFault } from "./input-error.js";
 import { groupsOf } from "./manifest-groups.js";
 import { type Times, timesOf, together } from "./manifest-times.js";
 

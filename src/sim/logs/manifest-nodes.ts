@@ -2,7 +2,7 @@ import { plus, resourcesOf } from "../../core/model/resources/resources.js";
 import { type KubernetesObject, readObjects } from "../../kubernetes/exports/read-objects.js";
 import { readNode } from "../../kubernetes/mapping/read-node.js";
 import type { NodePlan } from "../workload.js";
-import type { LogFault } from "./job-log.js";
+import type { LogFault } from "./input-error.js";
 
 /** Reads what `kubectl get nodes -o yaml` has written. Never throws. */
 export function readNodes(text: string): readonly NodePlan[] | LogFault {

@@ -1,13 +1,17 @@
 import type { Millis } from "../../core/base/time.js";
+import { amountOf } from "../../core/model/resources/resources.js";
 import { readObjects } from "../../kubernetes/exports/read-objects.js";
 import { defaultConfig } from "../../protocol/config/index.js";
 import { misfitOf, type Room, roomOf } from "../fit.js";
 import { mainResource, typesOn } from "../main-resource.js";
-import type { Job, NodePlan } from "../workload.js";
+import { plural, RowTally } from "../row-account.js";
+import { type Job, jobSize, type NodePlan, unitOf } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
+import { catchInputError } from "./input-error.js";
 import { jobsIn } from "./manifest-jobs.js";
 import { nodesIn, withPods } from "./manifest-nodes.js";
-import { logSettings } from "./workload-of-log.js";
+import { missingNodes } from "./nodes.js";
+import { withAccount } from "./workload-of-log.js";
 
 /** What manifests do not say. */
 export interface ManifestOptions {
@@ -30,33 +34,29 @@ export function readManifests(text: string, options: ManifestOptions = {}): Work
   const read = readObjects(text);
   if (!read.ok) return read;
   const nodes = withPods(options.nodes ?? nodesIn(read.objects));
-  if (nodes.length === 0) {
-    return refuse("does not say what the cluster is; add --nodes, such as 4xvcore=64,memory=256Gi");
+  if (nodes.length === 0) return refuse(missingNodes("4xvcore=64,memory=256Gi"));
+  const all = jobsIn(read.objects, options.runTime);
+  if ("message" in all) return refuse(all.message);
+  const resource = mainResource(typesOn(nodes));
+  const [capacity, tally] = [roomOf(nodes), new RowTally()];
+  const jobs: Job[] = [];
+  for (const job of all) {
+    const misfit = findMisfit(job, capacity);
+    const amount = amountOf(jobSize(job), resource) / unitOf({ resource });
+    if (misfit === undefined) jobs.push(job);
+    else tally.skip("too-large", misfit, (amount * (job.groups[0]?.runsForMs ?? 0)) / 3_600_000);
   }
-  const jobs = jobsIn(read.objects, options.runTime);
-  if ("message" in jobs) return refuse(jobs.message);
-  const misfit = firstMisfit(jobs, roomOf(nodes));
-  if (misfit !== undefined) return refuse(misfit);
-  const workload = {
-    name: `${jobs.length} applications of manifests on ${nodes.length} nodes`,
-    config: defaultConfig(),
-    nodes,
-    jobs,
-    resource: mainResource(typesOn(nodes)),
-  };
-  return { ok: true, workload, settings: logSettings };
+  const count = plural(jobs.length, "application");
+  const name = `${count} of manifests on ${plural(nodes.length, "node")}`;
+  return catchInputError(() =>
+    withAccount({ name, config: defaultConfig(), nodes, jobs, resource }, tally),
+  );
 }
 
-/** Only a gang has to stand there as a whole. */
-function firstMisfit(jobs: readonly Job[], room: Room): string | undefined {
-  for (const { id, gang, groups } of jobs) {
-    const parts = gang ? [groups] : groups.map((group) => [{ ...group, members: 1 }]);
-    for (const part of parts) {
-      const misfit = misfitOf(id, part, room);
-      if (misfit !== undefined) return misfit;
-    }
-  }
-  return undefined;
+/** Only a gang has to fit as a whole. */
+function findMisfit({ id, gang, groups }: Job, capacity: Room): string | undefined {
+  const parts = gang ? [groups] : groups.map((group) => [{ ...group, members: 1 }]);
+  return parts.map((part) => misfitOf(id, part, capacity)).find((misfit) => misfit !== undefined);
 }
 
 function refuse(message: string): WorkloadRead {

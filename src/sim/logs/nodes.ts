@@ -1,49 +1,101 @@
+import type { Millis } from "../../core/base/time.js";
 import type { Resources } from "../../core/model/resources/resources.js";
+import { DomainNumbering, findNestingError, levelsOf } from "../domains.js";
 import { someAmounts } from "../scenario/scalars.js";
 import { atMostInAll, type NodePlan } from "../workload.js";
-import type { LogFault } from "./job-log.js";
+import type { LogFault } from "./input-error.js";
+import { partitionAttributes } from "./partitions.js";
 
-/** So many nodes that are alike. */
+/** Nodes, and what else their source says about the cluster. */
+export interface ClusterPlan {
+  readonly nodes: readonly NodePlan[];
+  /** `MaxTime` by Slurm partition. */
+  readonly partitionLimits?: ReadonlyMap<string, Millis>;
+  /** Node attribute keys, widest level first. */
+  readonly topologyLevels?: readonly string[];
+  readonly warnings?: readonly string[];
+}
+
+/** A number of identical nodes. */
 interface NodeKind {
   readonly count: number;
   readonly capacity: Resources;
+  readonly partitions?: readonly string[];
+  /** The number of nodes per domain, by topology level. */
+  readonly domains?: Readonly<Record<string, number>>;
+}
+
+/** The error message for a workload without nodes. */
+export function missingNodes(example: string): string {
+  return `does not describe the cluster; add --nodes, such as ${example}`;
 }
 
 /** The nodes of all kinds, called `node-1`, `node-2`, ... with numbers of equal length. */
 export function numberNodes(kinds: readonly NodeKind[]): readonly NodePlan[] {
   const total = kinds.reduce((sum, { count }) => sum + count, 0);
   const digits = String(total).length;
+  const numbering = new DomainNumbering();
   let last = 0;
-  return kinds.flatMap(({ count, capacity }) =>
-    Array.from({ length: count }, () => {
+  return kinds.flatMap(({ count, capacity, partitions = [], domains = {} }) =>
+    Array.from({ length: count }, (_, index) => {
       last += 1;
-      return { id: `node-${String(last).padStart(digits, "0")}`, capacity };
+      const node = { id: `node-${String(last).padStart(digits, "0")}`, capacity };
+      const attributes = { ...partitionAttributes(partitions), ...numbering.next(domains, index) };
+      return Object.keys(attributes).length === 0 ? node : { ...node, attributes };
     }),
   );
 }
 
-/** Whether a text may be meant as nodes; else it is the name of a file. */
+/** Whether a `--nodes` value describes nodes rather than naming a file. */
 export function namesNodes(text: string): boolean {
   return /^\s*[0-9]+\s*x/.test(text);
 }
 
 /**
- * Reads nodes as one writes them on a line: `64xgpu=8,memory=512Gi`, and more kinds after a `+`.
- * Never throws.
+ * Parses nodes such as `64xgpu=8,memory=512Gi`, with more kinds after a `+`. `partition=NAME` puts
+ * them in a Slurm partition, and `rack:4` gives every 4 nodes their own value of the attribute
+ * `rack`. Never throws.
  */
 export function parseNodes(text: string): readonly NodePlan[] | LogFault {
+  const cluster = parseCluster(text);
+  return "message" in cluster ? cluster : cluster.nodes;
+}
+
+/** Like `parseNodes`, with the topology levels. */
+export function parseCluster(text: string): ClusterPlan | LogFault {
   const kinds: NodeKind[] = [];
   for (const part of text.split("+")) {
-    const [, digits = "", amounts = ""] = /^\s*([0-9]{1,9})\s*x(.*)$/s.exec(part) ?? [];
-    const pairs = amounts.split(",").map((pair) => pair.split("=").map((word) => word.trim()));
-    const read = someAmounts.safeParse(Object.fromEntries(pairs));
-    const isPaired = pairs.every((pair) => pair.length === 2);
-    if (!read.success || !isPaired || Number(digits) === 0) {
+    const kind = parseKind(part);
+    if (kind === undefined) {
       return { message: `nodes are written like 64xgpu=8,memory=512Gi, not '${part.trim()}'` };
     }
-    kinds.push({ count: Number(digits), capacity: read.data });
+    const message = findNestingError(kind.domains ?? {});
+    if (message !== undefined) return { message };
+    kinds.push(kind);
   }
   const total = kinds.reduce((sum, { count }) => sum + count, 0);
-  if (total <= atMostInAll.nodes) return numberNodes(kinds);
-  return { message: `${total} nodes are too many, at most ${atMostInAll.nodes} can be simulated` };
+  if (total > atMostInAll.nodes) {
+    return {
+      message: `${total} nodes are too many, at most ${atMostInAll.nodes} can be simulated`,
+    };
+  }
+  return { nodes: numberNodes(kinds), topologyLevels: levelsOf(kinds) };
+}
+
+function parseKind(text: string): NodeKind | undefined {
+  const [, count = "0", items = ""] = /^\s*([0-9]{1,9})\s*x(.*)$/s.exec(text) ?? [];
+  const amounts: [string, string][] = [];
+  const domains: [string, number][] = [];
+  const partitions: string[] = [];
+  for (const item of items.split(",")) {
+    const [key = "", value, extra] = item.split("=").map((word) => word.trim());
+    const [, level, size] = /^([a-z][\w./-]*):([1-9]\d{0,5})$/i.exec(key) ?? [];
+    if (value === undefined && level !== undefined) domains.push([level, Number(size)]);
+    else if (value === undefined || extra !== undefined) return undefined;
+    else if (key === "partition" && /\D/.test(value)) partitions.push(value);
+    else amounts.push([key, value]);
+  }
+  const { data: capacity } = someAmounts.safeParse(Object.fromEntries(amounts));
+  if (capacity === undefined || Number(count) === 0) return undefined;
+  return { count: Number(count), capacity, partitions, domains: Object.fromEntries(domains) };
 }

@@ -1,39 +1,76 @@
 import { resourcesOf } from "../../core/model/resources/resources.js";
-import type { NodePlan } from "../workload.js";
-import { readRows } from "./csv.js";
-import type { LogFault } from "./job-log.js";
+import { RowTally } from "../row-account.js";
+import { atMostInAll, type NodePlan } from "../workload.js";
+import { Cells, cellError, textIn } from "./cells.js";
+import { findColumn, getColumn } from "./columns.js";
+import { findHeader, hasColumns, openTable, type Row } from "./csv.js";
+import { forEachDataRow } from "./data-rows.js";
+import { catchInputError, InputError, type LogFault } from "./input-error.js";
 
-const header = "sn,cpu_milli,memory_mib,gpu,model";
+const header = ["sn", "cpu_milli", "memory_mib", "gpu", "model"];
 const mebibyte = 2 ** 20;
 
-/** The attribute of a node that says which GPUs it has. */
+/** The node attribute that names the GPU model. */
 export const modelLabel = "gpu-model";
 
-/** Whether a text is the node list of Alibaba's GPU trace of 2023, by its header. */
+/** A row of a list of Alibaba's GPU trace of 2023. */
+export interface OpenbRow {
+  readonly line: number;
+  /** Empty if the value or the column is missing. */
+  text(column: string): string;
+  /** Throws unless the value is a non-negative integer. */
+  count(column: string): number;
+}
+
+/** Whether a text is the node list of Alibaba's GPU trace of 2023. */
 export function isOpenbNodes(text: string): boolean {
-  return text.startsWith(header);
+  return hasColumns(text, header);
 }
 
-/** Reads that list. Each GPU is a thousand `gpu`, as pods may share one. Never throws. */
+/** Reads that node list. Each GPU is 1000 `gpu`, because pods can share one. Never throws. */
 export function readOpenbNodes(text: string): readonly NodePlan[] | LogFault {
-  const [, ...rows] = readRows(text);
-  const nodes: NodePlan[] = [];
-  for (const { line, fields } of rows) {
-    const [id = "", cpu = "", memory = "", gpus = "", model = ""] = fields;
-    if (id === "" || ![cpu, memory, gpus].every(isWhole)) {
-      return { message: `line ${line}: must be a name, three whole numbers and a model` };
-    }
-    const capacity = resourcesOf([
-      ["vcore", Number(cpu)],
-      ["memory", Number(memory) * mebibyte],
-      ["gpu", Number(gpus) * 1000],
-    ]);
-    nodes.push({ id, capacity, ...(model === "" ? {} : { attributes: { [modelLabel]: model } }) });
-  }
-  return nodes.length > 0 ? nodes : { message: "there are no nodes" };
+  const nodes = new Map<string, NodePlan>();
+  const error = catchInputError(() =>
+    forEachOpenbRow(text, header, new RowTally(), (row) => {
+      const [id, model] = [row.text("sn"), row.text("model")];
+      if (id === "" || nodes.has(id)) throw new InputError("a node needs a unique name", row.line);
+      if (nodes.size === atMostInAll.nodes) throw new InputError(`has over ${nodes.size} nodes`);
+      const capacity = resourcesOf([
+        ["vcore", row.count("cpu_milli")],
+        ["memory", row.count("memory_mib") * mebibyte],
+        ["gpu", row.count("gpu") * 1000],
+      ]);
+      nodes.set(id, {
+        id,
+        capacity,
+        ...(model === "" ? {} : { attributes: { [modelLabel]: model } }),
+      });
+    }),
+  );
+  if (error !== undefined) return { message: error.message };
+  return nodes.size > 0 ? [...nodes.values()] : { message: "there are no nodes" };
 }
 
-/** Whether a field is a whole number that is no larger than anything real. */
-export function isWhole(text: string): boolean {
-  return /^[0-9]{1,9}$/.test(text);
+/** Visits the rows of a node or pod list whose header has these names. Throws `InputError`. */
+export function forEachOpenbRow(
+  text: string,
+  names: readonly string[],
+  tally: RowTally,
+  visit: (row: OpenbRow) => void,
+): void {
+  const table = openTable(text, findHeader(text, names));
+  const cells = new Cells(table, []);
+  const countIn = (row: Row, name: string): number => {
+    const column = getColumn(table.header, name, name);
+    const count = cells.integer(row, column) ?? -1;
+    if (count < 0 || count >= 1e9) throw cellError(row, column, "from 0 to 999999999");
+    return count;
+  };
+  forEachDataRow(table, tally, (row) =>
+    visit({
+      line: row.line,
+      text: (name) => textIn(row, findColumn(table.header, name)),
+      count: (name) => countIn(row, name),
+    }),
+  );
 }

@@ -1,3 +1,4 @@
+import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
 import {
   amountOf,
@@ -6,62 +7,109 @@ import {
   resourcesOf,
   typesOf,
 } from "../../core/model/resources/resources.js";
-import { misfitOf, roomOf } from "../fit.js";
-import type { MemberPlan, NodePlan } from "../workload.js";
-import type { LoggedJob } from "./job-log.js";
+import { misfitOf, type Room, roomOf } from "../fit.js";
+import type { MemberPlan, MemberSeen, NodePlan } from "../workload.js";
+import { type LoggedJob, minRunTimeMs, once } from "./job-log.js";
 
-/** The members of all jobs that want the same. */
+/** The task groups of all jobs with the same request. */
 interface Packed {
-  readonly members: number;
-  readonly size: Resources;
-  /** By run time. */
-  readonly plans: Map<Millis, readonly [MemberPlan]>;
+  /** Empty if the nodes cannot hold the request. */
+  readonly groups: readonly MemberSeen[];
+  readonly byRunTime: Map<Millis, readonly MemberPlan[]>;
 }
 
-/** Makes the members of jobs, once for all that are alike. */
+/** Divides the requests of jobs into members that fit a set of nodes. Equal jobs share a result. */
 export class Packer {
-  private readonly room;
-  /** By size, then by members. */
-  private readonly known = new Map<Resources, Map<number | null, Packed>>();
+  private readonly capacity: Room;
+  private readonly cache = new Map<Resources, Map<string, Packed>>();
 
-  constructor(nodes: readonly NodePlan[]) {
-    this.room = roomOf(nodes);
+  /** @param tags  restrict the members to these nodes */
+  constructor(
+    nodes: readonly NodePlan[],
+    private readonly tags?: MemberPlan["tags"],
+  ) {
+    this.capacity = roomOf(nodes);
   }
 
-  /** The members of a job; a text: why the cluster can never hold them. */
-  pack(job: LoggedJob, id: string): readonly [MemberPlan] | string {
-    const packed = this.known.get(job.size)?.get(job.members) ?? this.packAnew(job, id);
-    if (typeof packed === "string") return packed;
-    const { members, size, plans } = packed;
-    const { runsForMs } = job;
-    const plan = plans.get(runsForMs) ?? [{ name: "worker", members, size, runsForMs }];
-    plans.set(runsForMs, plan);
-    return plan;
+  /** The task groups of a job; none if the nodes can never hold it. */
+  pack(job: LoggedJob): readonly MemberPlan[] {
+    const ofSize = once(this.cache, job.size, () => new Map<string, Packed>());
+    const { groups, byRunTime } = once(ofSize, `${job.members} ${job.nodeCount}`, () => ({
+      groups: this.divide(job),
+      byRunTime: new Map(),
+    }));
+    return once(byRunTime, Math.max(minRunTimeMs, job.runsForMs), (runsForMs) =>
+      groups.map((group) => ({ ...group, runsForMs, ...optional("tags", this.tags) })),
+    );
   }
 
-  private packAnew({ size, members }: LoggedJob, id: string): Packed | string {
-    const parts = members === null ? this.spread(size) : { members, size };
-    if (parts === undefined) {
-      return `${id} wants ${renderResources(size)}, and no nodes of one kind hold that together`;
+  /** Why `pack` found no task groups. */
+  explain({ size, members }: LoggedJob, id: string): string {
+    const types = typesOf(this.capacity.total);
+    const missing = typesOf(size).find((type) => !types.includes(type));
+    const nodes = this.tags === undefined ? "the nodes" : "the nodes of its partition";
+    if (missing !== undefined) {
+      return `${id} requests "${missing}", but ${nodes} have only ${types.join(", ")}`;
     }
-    const misfit = misfitOf(id, [{ name: "worker", runsForMs: 0, ...parts }], this.room);
-    if (misfit !== undefined) return misfit;
-    const packed = { ...parts, plans: new Map() };
-    const alike = this.known.get(size) ?? new Map<number | null, Packed>();
-    this.known.set(size, alike.set(members, packed));
-    return packed;
+    const misfit = members === null ? undefined : this.misfit(id, members, size);
+    return misfit ?? `${id} requests ${renderResources(size)}, which ${nodes} cannot hold`;
   }
 
-  /** One member where a node can hold it all, else as few whole nodes as do. */
-  private spread(size: Resources): Pick<Packed, "members" | "size"> | undefined {
-    let best: Pick<Packed, "members" | "size"> | undefined;
-    for (const { capacity, nodes } of this.room.kinds) {
-      const parts = typesOf(size).map((type) => amountOf(size, type) / amountOf(capacity, type));
-      const members = Math.ceil(Math.max(...parts));
-      if (members > nodes || members >= (best?.members ?? Number.POSITIVE_INFINITY)) continue;
-      const whole = typesOf(size).map((type) => [type, amountOf(capacity, type)] as const);
-      best = { members, size: members === 1 ? size : resourcesOf(whole) };
-    }
-    return best;
+  private misfit(id: string, members: number, size: Resources): string | undefined {
+    return misfitOf(id, [{ name: "worker", members, size }], this.capacity);
   }
+
+  private divide({ size, members, nodeCount }: LoggedJob): readonly MemberSeen[] {
+    if (members !== null) {
+      return this.misfit("", members, size) ? [] : [{ name: "worker", members, size }];
+    }
+    const kinds = this.capacity.kinds
+      .map((kind) => ({ ...kind, needed: nodesNeeded(size, kind.capacity) }))
+      .filter(({ needed }) => Number.isFinite(needed))
+      .sort((a, b) => a.needed - b.needed);
+    const whole = kinds.find(({ needed, nodes }) => needed <= nodes);
+    if (nodeCount === undefined && whole !== undefined) {
+      const node = resourcesOf(typesOf(size).map((type) => [type, amountOf(whole.capacity, type)]));
+      return [{ name: "worker", members: whole.needed, size: whole.needed === 1 ? size : node }];
+    }
+    const counts = kinds.map(({ needed }) => Math.max(needed, nodeCount ?? 0));
+    // Smaller members can fill nodes of mixed sizes.
+    for (const count of [1, 2, 4, 8].flatMap((factor) => counts.map((each) => each * factor))) {
+      const groups = splitEvenly(size, count);
+      const total = groups.reduce((sum, group) => sum + group.members, 0);
+      if (groups[0] !== undefined && !this.misfit("", total, groups[0].size)) return groups;
+    }
+    return [];
+  }
+}
+
+function nodesNeeded(size: Resources, capacity: Resources): number {
+  const ratios = typesOf(size).map((type) => amountOf(size, type) / amountOf(capacity, type));
+  return Math.ceil(Math.max(...ratios));
+}
+
+/**
+ * Splits a total into members, largest first, that differ by at most one core or device. Memory is
+ * rounded up to equal numbers of bytes.
+ */
+function splitEvenly(total: Resources, count: number): MemberSeen[] {
+  const shares = typesOf(total).map((type) => {
+    const amount = amountOf(total, type);
+    const step = type === "vcore" && amount % 1000 === 0 ? 1000 : 1;
+    const steps = type === "memory" ? Math.ceil(amount / count) * count : amount / step;
+    return { type, step, least: Math.floor(steps / count), larger: steps % count };
+  });
+  const starts = [...new Set([0, ...shares.map(({ larger }) => larger)])].sort((a, b) => a - b);
+  return starts
+    .map((from, at) => ({
+      name: at === 0 ? "worker" : `worker-${at + 1}`,
+      members: (starts[at + 1] ?? count) - from,
+      size: resourcesOf(
+        shares.map(({ type, step, least, larger }) => [
+          type,
+          (least + Number(from < larger)) * step,
+        ]),
+      ),
+    }))
+    .filter(({ size }) => typesOf(size).length > 0);
 }

@@ -3,6 +3,7 @@ import type { SimulationSettings } from "../settings.js";
 import { capacityOf, memberCount, type NodePlan, type Workload } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
 import type { Columns } from "./columns.js";
+import { hasColumns } from "./csv.js";
 import { numberNodes } from "./nodes.js";
 import { readTable } from "./read-table.js";
 import { logSettings } from "./workload-of-log.js";
@@ -52,8 +53,7 @@ export function isPhilly(text: string): boolean {
 }
 
 function editionOf(text: string): Edition | undefined {
-  const [first = ""] = text.slice(0, 100).split(/\r?\n/, 1);
-  return editions.find(({ header }) => header === first);
+  return editions.find(({ header }) => hasColumns(text, header.split(",")));
 }
 
 /** Reads the log of Philly. Its virtual clusters had quotas, so their queues do. Never throws. */
@@ -70,7 +70,7 @@ export function readPhilly(
   const nodes = options.nodes ?? numberNodes([{ count, capacity: resourcesOf([[gpu, 8]]) }]);
   const read = readTable(text, { columns, nodes, title: "GPU jobs of a Philly log" });
   if (!read.ok) return read;
-  return { ok: true, workload: withQuotas(read.workload), settings: edition.settings };
+  return { ...read, workload: withQuotas(read.workload), settings: edition.settings };
 }
 
 /** What the jobs of a queue come to. */
@@ -94,6 +94,7 @@ function withQuotas(workload: Workload): Workload {
     work.set(job.queue, { widest: Math.max(widest, gpus), gpuMs: gpuMs + more });
   }
   const total = [...work.values()].reduce((sum, { gpuMs }) => sum + gpuMs, 0);
+  const { resource } = workload;
   const capacity = capacityOf(workload);
   const quotaOf = ({ widest, gpuMs }: Work) => {
     return Math.ceil(Math.max(widest, (1.5 * capacity * gpuMs) / total) / 8) * 8;
@@ -101,7 +102,7 @@ function withQuotas(workload: Workload): Workload {
   const partitions = workload.config.partitions.map(({ root, ...partition }) => {
     const queues = (root.queues ?? []).map((queue) => {
       const quota = quotaOf(work.get(`root.${queue.name}`) ?? noWork);
-      return { ...queue, max: resourcesOf([[gpu, quota]]) };
+      return { ...queue, max: resourcesOf([[resource, quota]]) };
     });
     return { ...partition, root: { ...root, queues } };
   });

@@ -1,57 +1,56 @@
-import { unprintable } from "../scenario/text.js";
+import type { Millis } from "../../core/base/time.js";
 import type { NodePlan } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
-import { type Columns, finderFor } from "./columns.js";
-import { readRows } from "./csv.js";
+import { type Columns, expectedNames, findMissingField } from "./columns.js";
+import { findHeader, openTable } from "./csv.js";
+import { catchInputError, InputError } from "./input-error.js";
+import type { JobLog } from "./job-log.js";
+import { missingNodes } from "./nodes.js";
+import { isSacct, readSacct } from "./slurm/sacct.js";
 import { TableJobs } from "./table-jobs.js";
-import { mostJobs, workloadOf } from "./workload-of-log.js";
+import { workloadOf } from "./workload-of-log.js";
 
-/** What a table does not say of itself. */
+/** What a table needs in order to be simulated. */
 export interface TableOptions {
-  /** Which column says what, as `parseColumns` reads it. Undefined: the table is refused. */
-  readonly columns: Columns | undefined;
-  /** Undefined: the table is refused. */
+  /** The result of `parseColumns`. Required, except for the output of `sacct`. */
+  readonly columns?: Columns | undefined;
+  /** Required: undefined gives an error that asks for nodes. */
   readonly nodes: readonly NodePlan[] | undefined;
-  /** Whose jobs they are. Absent: `jobs of a table`. */
+  /** Follows the number of jobs in the workload's name. Default: `jobs of a table`. */
   readonly title?: string;
+  /** `MaxTime` by Slurm partition in lower case, for jobs whose limit is `Partition_Limit`. */
+  readonly partitionLimits?: ReadonlyMap<string, Millis> | undefined;
 }
 
-/** Whether a text is a table, by its first line. */
+/** Whether a text looks like a table rather than YAML or JSON. */
 export function isTable(text: string): boolean {
-  const [first = ""] = text.slice(0, 10_000).trimStart().split("\n", 1);
-  return /^[^#:{[-][^:{[]*[,;\t|]/.test(first);
+  const start = text.slice(0, 10_000).trimStart();
+  const [first = "", ...rest] = start.split(/[\r\n]+/, 10);
+  const isRow = (line: string): boolean => /^[^\s#:{[-][^:{[]*[,;\t|]/.test(line);
+  if (isRow(first)) return true;
+  return !/^[{[]/.test(first) && !/^(?:nodes|applications):/m.test(start) && rest.some(isRow);
 }
 
-/** Reads a log of jobs that has one in each row below a header (CSV). Never throws. */
+/** Reads a log with one job per row: CSV and the like, or the output of `sacct`. Never throws. */
 export function readTable(text: string, options: TableOptions): WorkloadRead {
-  const { columns, nodes, title = "jobs of a table" } = options;
-  if (unprintable.test(text)) return refuse("is no text but binary data");
-  if (columns === undefined) {
-    return refuse(
-      "line 1: nobody knows this header; say what is in which column, " +
-        "such as --columns submit=COLUMN,run=COLUMN,gpu=COLUMN",
-    );
-  }
-  if (nodes === undefined) {
-    return refuse("does not say what the cluster is; add --nodes, such as 64xgpu=8,memory=512Gi");
-  }
-  const rows = readRows(text);
-  const { value: header } = rows.next();
-  if (header === undefined) return refuse("is empty, must have a header and a row for each job");
-  const find = finderFor(columns, header.fields);
-  if ("message" in find) return refuse(`line ${header.line}: ${find.message}`);
-
-  const jobs = new TableJobs(columns, find);
-  for (const row of rows) {
-    const [found, expected] = [row.fields.length, header.fields.length];
-    const fault =
-      found === expected ? jobs.add(row) : `has ${found} fields, the header ${expected}`;
-    if (fault !== undefined) return refuse(`line ${row.line}: ${fault}`);
-    if (jobs.list.length > mostJobs) return refuse(`has more than ${mostJobs} jobs`);
-  }
-  return workloadOf({ title, jobs: jobs.list, leftOut: jobs.leftOut }, nodes);
+  return catchInputError(() => {
+    const { columns = new Map(), nodes = [], partitionLimits = new Map(), title } = options;
+    const log = isSacct(text)
+      ? readSacct(text, columns, nodes, partitionLimits)
+      : readMapped(text, columns, nodes);
+    return workloadOf({ ...log, title: title ?? log.title }, nodes);
+  });
 }
 
-function refuse(message: string): WorkloadRead {
-  return { ok: false, message };
+function readMapped(text: string, columns: Columns, nodes: readonly NodePlan[]): JobLog {
+  const table = openTable(text, findHeader(text, expectedNames(columns)));
+  if (columns.size === 0) {
+    const example = "--columns submit=COLUMN,run=COLUMN,gpu=COLUMN";
+    const slurm = table.separator === "|" ? ", or run sacct without --noheader" : "";
+    throw new InputError(`unknown header; map it with ${example}${slurm}`, table.header.line);
+  }
+  const missing = findMissingField(columns);
+  if (missing !== undefined) throw new InputError(`--columns: ${missing}`);
+  if (nodes.length === 0) throw new InputError(missingNodes("64xgpu=8,memory=512Gi"));
+  return new TableJobs(table, columns, nodes).read("jobs of a table");
 }

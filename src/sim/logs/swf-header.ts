@@ -1,7 +1,7 @@
 import { resourcesOf } from "../../core/model/resources/resources.js";
 import { escapeControls } from "../../protocol/escape-controls.js";
 import { atMostInAll, type NodePlan } from "../workload.js";
-import { numberNodes } from "./nodes.js";
+import { missingNodes, numberNodes } from "./nodes.js";
 
 /** What the comments say with which a log begins. */
 interface Header {
@@ -13,17 +13,15 @@ interface Header {
   readonly nodes: readonly NodePlan[] | string;
 }
 
-const advice = "add --nodes, such as 64xvcore=8";
+const example = "64xvcore=8";
 
 /** Reads the header of a log in Standard Workload Format: who has it, nodes and processors. */
 export function readHeader(text: string): Header {
   const values = new Map<string, string>();
-  for (let from = 0; text.startsWith(";", from); ) {
-    const to = text.indexOf("\n", from);
-    const line = text.slice(from, to === -1 ? text.length : to);
-    const [, key, value] = /^;\s*([A-Za-z]{1,30}):\s*(\S.{0,79})/.exec(line) ?? [];
+  for (const line of text.slice(0, 100_000).split("\n")) {
+    if (/^\s*\d/.test(line)) break;
+    const [, key, value] = /^\s*;\s*([A-Za-z]{1,30}):\s*(\S.{0,79})/.exec(line) ?? [];
     if (key !== undefined && value !== undefined) values.set(key, value.trim());
-    from += line.length + 1;
   }
   const owner = values.get("Installation") ?? values.get("Computer") ?? "a log";
   const start = /^[1-9][0-9]{0,9}$/.exec(values.get("UnixStartTime") ?? "");
@@ -35,8 +33,9 @@ export function readHeader(text: string): Header {
 function nodesOf(values: ReadonlyMap<string, string>): readonly NodePlan[] | string {
   const processors = countIn(values.get("MaxProcs") ?? values.get("MaxNodes"));
   const nodes = Math.min(countIn(values.get("MaxNodes")) || processors, processors);
-  if (nodes === 0) return `does not say what the cluster is; ${advice}`;
-  if (nodes > atMostInAll.nodes) return `the header says ${nodes} nodes, too many; ${advice}`;
+  if (nodes === 0) return missingNodes(example);
+  if (nodes > atMostInAll.nodes)
+    return `the header says ${nodes} nodes, too many; add --nodes, such as ${example}`;
   const least = Math.floor(processors / nodes);
   const larger = processors % nodes;
   const counts = [

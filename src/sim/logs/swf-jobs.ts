@@ -1,5 +1,6 @@
 import { type Resources, resourcesOf } from "../../core/model/resources/resources.js";
-import { type LoggedJob, type LoggedPrecedence, nameOf, once, shortestMs } from "./job-log.js";
+import { RowTally } from "../row-account.js";
+import { type LoggedJob, type LoggedPrecedence, nameOf, once } from "./job-log.js";
 
 const second = 1000;
 const kibibyte = 1024;
@@ -31,8 +32,7 @@ const places = Object.freeze({
  */
 export class SwfJobs {
   readonly list: LoggedJob[] = [];
-  /** Lines of jobs that had no processors, or of which nothing says how long they ran. */
-  leftOut = 0;
+  readonly tally = new RowTally();
   private readonly sizes = new Map<string, Resources>();
   private readonly users = new Map<number, string>();
   private readonly groups = new Map<number, readonly string[]>();
@@ -45,13 +45,16 @@ export class SwfJobs {
   add(line: number, values: Float64Array): void {
     const read = (field: keyof typeof places) => values[places[field]] ?? -1;
     const status = read("status");
-    // A part of a job that was stopped and went on: another line stands for all of it.
-    if (status >= 2 && status <= 4) return;
+    // One run of a checkpointed job. Another line sums up all of its runs.
+    if (status >= 2 && status <= 4) {
+      this.tally.skip("partial-run", line);
+      return;
+    }
     const requested = read("requested");
     const processors = requested > 0 ? requested : read("allocated");
     const ran = read("ran") < 0 ? read("cpuTime") : read("ran");
     if (processors <= 0 || ran < 0) {
-      this.leftOut += 1;
+      this.tally.skip(ran < 0 ? "no-run-time" : "no-resources", line);
       return;
     }
     const user = read("user");
@@ -60,7 +63,7 @@ export class SwfJobs {
       line,
       id: read("job"),
       submitAt: Math.max(0, Math.round(read("submitted") * second)),
-      runsForMs: Math.max(shortestMs, Math.round(ran * second)),
+      runsForMs: Math.round(ran * second),
       runTimeLimitMs: read("limit") > 0 ? Math.ceil(read("limit") * second) : undefined,
       recordedWaitMs: read("waited") >= 0 ? Math.round(read("waited") * second) : undefined,
       queue: this.queueOf(read("queue"), read("partition")),

@@ -1,43 +1,41 @@
 import type { NodePlan } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
-import type { JobLog, LogFault } from "./job-log.js";
+import { catchInputError, InputError } from "./input-error.js";
+import { maxJobs, normalizeLines, tooManyJobs } from "./job-log.js";
 import { readHeader } from "./swf-header.js";
 import { SwfJobs } from "./swf-jobs.js";
 import { fieldsPerLine, readNumbers } from "./swf-line.js";
-import { mostJobs, workloadOf } from "./workload-of-log.js";
+import { workloadOf } from "./workload-of-log.js";
 
-/** What a log in Standard Workload Format does not say of itself, or says wrongly. */
+/** Overrides for the header of a log in Standard Workload Format (SWF). */
 export interface SwfOptions {
-  /** Absent: as many as the header says, with its processors as cores. */
+  /** Default: the nodes of the header, with its processors as cores. */
   readonly nodes?: readonly NodePlan[] | undefined;
 }
 
-/** Whether a text is a log in Standard Workload Format, by its first line. */
+/** Whether a text is an SWF log. The rows of a table can also start with a semicolon. */
 export function isSwf(text: string): boolean {
-  const [first = ""] = text.slice(0, 10_000).trimStart().split("\n", 1);
-  if (first.startsWith(";")) return true;
-  return (
-    first.trim().split(/\s+/).slice(0, fieldsPerLine).filter(isNumber).length === fieldsPerLine
-  );
-}
-
-function isNumber(text: string): boolean {
-  return text !== "" && Number.isFinite(Number(text));
+  const start = normalizeLines(text.slice(0, 10_000)).trimStart();
+  const first = /^[ \t]*[^;\s].*/m.exec(start)?.[0] ?? "";
+  if (start.startsWith(";"))
+    return !first.includes(";") && (first !== "" || /^;[^;]*$/m.test(start));
+  return readNumbers(first, 0, first.length, new Float64Array(fieldsPerLine)) >= fieldsPerLine;
 }
 
 /** Reads a log in Standard Workload Format. Never throws. */
 export function readSwf(text: string, options: SwfOptions = {}): WorkloadRead {
-  const header = readHeader(text);
+  const lines = normalizeLines(text);
+  const { title, originAt, ...header } = readHeader(lines);
   const nodes = options.nodes ?? header.nodes;
   if (typeof nodes === "string") return { ok: false, message: nodes };
-  const hasMemory = nodes.some(({ capacity }) => Object.hasOwn(capacity, "memory"));
-  const log = readJobs(text, header.title, new SwfJobs(hasMemory));
-  return "message" in log
-    ? { ok: false, ...log }
-    : workloadOf({ ...log, originAt: header.originAt }, nodes);
+  const jobs = new SwfJobs(nodes.some(({ capacity }) => Object.hasOwn(capacity, "memory")));
+  return catchInputError(() => {
+    readJobs(lines, jobs);
+    return workloadOf({ title, originAt, jobs: jobs.list, tally: jobs.tally, warnings: [] }, nodes);
+  });
 }
 
-function readJobs(text: string, title: string, jobs: SwfJobs): JobLog | LogFault {
+function readJobs(text: string, jobs: SwfJobs): void {
   const values = new Float64Array(fieldsPerLine);
   let line = 0;
   for (let from = 0, to = 0; from < text.length; from = to + 1) {
@@ -45,14 +43,16 @@ function readJobs(text: string, title: string, jobs: SwfJobs): JobLog | LogFault
     if (to === -1) to = text.length;
     line += 1;
     const count = readNumbers(text, from, to, values);
-    if (count === 0) continue;
+    if (count === 0) {
+      if (/^\s*[^;\s]/.test(text.slice(from, to))) jobs.tally.skip("not-a-job", line);
+      continue;
+    }
     if (count !== fieldsPerLine) {
       const found =
         count < fieldsPerLine ? `${count} numbers` : `more than ${fieldsPerLine} fields`;
-      return { message: `line ${line}: has ${found}, a job has ${fieldsPerLine}` };
+      throw new InputError(`has ${found}, a job has ${fieldsPerLine}`, line);
     }
     jobs.add(line, values);
-    if (jobs.list.length > mostJobs) return { message: `has more than ${mostJobs} jobs` };
+    if (jobs.list.length > maxJobs) throw new InputError(tooManyJobs);
   }
-  return { title, jobs: jobs.list, leftOut: jobs.leftOut };
 }

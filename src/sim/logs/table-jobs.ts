@@ -1,124 +1,219 @@
+import { must } from "../../core/base/fail.js";
 import type { Millis } from "../../core/base/time.js";
-import { type Resources, resourcesOf, typesOf } from "../../core/model/resources/resources.js";
-import { show } from "../scenario/words.js";
-import { amountIn, instantIn, isUnknown, spanIn, wholeIn } from "./cells.js";
-import { type Columns, type Find, resourcesIn } from "./columns.js";
-import type { Row } from "./csv.js";
-import { type LoggedJob, nameOf, once, shortestMs } from "./job-log.js";
+import { type ResourceType, resourcesOf, typesOf } from "../../core/model/resources/resources.js";
+import { findSynonym, typesOn } from "../main-resource.js";
+import { RowTally, type SkipReason } from "../row-account.js";
+import type { NodePlan } from "../workload.js";
+import { Cells, cellError, textIn } from "./cells.js";
+import { type Column, type Columns, getColumn, resourcesIn } from "./columns.js";
+import type { Row, Table } from "./csv.js";
+import { forEachDataRow } from "./data-rows.js";
+import { InputError } from "./input-error.js";
+import { type JobLog, type LoggedJob, maxJobs, nameOf, once, tooManyJobs } from "./job-log.js";
+import { isSerialDate, warnOfUnits } from "./unit-warnings.js";
 
-const spans = "a time such as 90 (seconds), 1h30m or 01:30:00";
-const instants = "seconds, or a date such as 2026-01-31 08:30:00";
+const day = 86_400_000;
+const spreadsheetEpoch = Date.UTC(1899, 11, 30);
+/** Timestamps outside these years are offsets, not calendar times. */
+const calendar = Object.freeze({ from: Date.UTC(1980, 0), to: Date.UTC(2200, 0) });
+const textFields = ["id", "queue", "user", "group", "partition"];
 
-/** Collects the jobs of a table, row by row. */
+type Request = Pick<LoggedJob, "size" | "roundedUpBy">;
+
+/** Turns the rows of a table into jobs. A format with its own rules overrides the hooks. */
 export class TableJobs {
-  readonly list: LoggedJob[] = [];
-  /** Rows of jobs that wanted nothing, or of which nothing says how long they ran. */
-  leftOut = 0;
-  private readonly resources;
-  /** What stands in many rows is kept once. */
-  private readonly queues = new Map<string, string>();
+  protected readonly tally = new RowTally();
+  protected readonly cells: Cells;
+  protected readonly fields = new Map<string, Column>();
+  /** The unit of the first part of a duration such as `01:30`. Empty: it is ambiguous. */
+  protected readonly clockUnit: string = "";
+  /** Each resource column, with the name that the nodes have for the resource. */
+  private readonly resources: (readonly [ResourceType, Column])[] = [];
+  private readonly jobs: LoggedJob[] = [];
+  /** The start times of the jobs that have no end, by index in `jobs`. */
+  private readonly unfinished = new Map<number, Millis>();
+  private logEndAt = 0;
+  private firstRow: Row | undefined;
+  private readonly names = new Map<string, string>();
   private readonly users = new Map<string, string>();
   private readonly groups = new Map<string, readonly string[]>();
-  private readonly sizes = new Map<string, Resources>();
-  /** What is wrong with the present row. */
-  private faults: string[] = [];
+  private readonly requests = new Map<string, Request>();
 
   constructor(
+    private readonly table: Table,
     columns: Columns,
-    private readonly find: Find,
+    private readonly nodes: readonly NodePlan[],
   ) {
-    this.resources = resourcesIn(columns.keys());
+    const types = typesOn(nodes);
+    const resources = resourcesIn(columns, types);
+    const all = [...columns].map(([field, source]) => getColumn(table.header, field, source));
+    this.cells = new Cells(
+      table,
+      all.filter(({ field }) => !textFields.includes(field)),
+    );
+    for (const column of all) {
+      const { field, name, index } = column;
+      const unmapped = types.includes(field) ? [] : types.filter((type) => !columns.has(type));
+      if (!resources.includes(field)) this.fields.set(field, column);
+      else this.resources.push([findSynonym(field, unmapped) ?? field, column]);
+      if (table.header.fields.lastIndexOf(name) > index) {
+        this.cells.warnings.add(`several columns are called "${name}"; the first is used`);
+      }
+    }
   }
 
-  /** Takes a row, or says what is wrong with it. */
-  add({ line, fields }: Row): string | undefined {
-    this.faults = [];
-    const runsForMs = this.runIn(fields);
-    if (runsForMs === null) {
-      this.leftOut += 1;
-      return undefined;
+  /** Reads all rows. */
+  read(title: string): JobLog {
+    const { jobs, tally } = this;
+    forEachDataRow(this.table, tally, (row) => {
+      const reason = this.add(row);
+      if (reason !== undefined) tally.skip(reason, row.line);
+      if (jobs.length > maxJobs) throw new InputError(tooManyJobs);
+    });
+    for (const [index, startAt] of this.unfinished) {
+      const job = must(jobs[index], "an unfinished job is in the list");
+      jobs[index] = { ...job, runsForMs: this.logEndAt - startAt, isRunning: true };
     }
-    const members = this.read("members", fields, wholeIn, "a whole number from 1");
-    if (members !== undefined && members < 1) this.faults.push("members must be 1 or more");
-    const job: LoggedJob = {
-      line,
-      id: this.textIn("id", fields) || null,
-      submitAt: this.read("submit", fields, instantIn, instants) ?? 0,
-      runsForMs: Math.max(shortestMs, runsForMs),
-      queue: this.queueIn(fields),
-      user: this.userIn(fields),
-      userGroups: this.groupsIn(fields),
-      priority: this.read("priority", fields, wholeIn, "a whole number") ?? 0,
-      members: members ?? null,
-      size: this.sizeIn(fields),
+    const warnings = [...this.cells.warnings, ...warnOfUnits(this.unitless(), jobs, this.nodes)];
+    return { title, jobs, tally, warnings, originAt: this.originAt() };
+  }
+
+  /** Adds the job of a row, or returns why it has none. */
+  protected add(row: Row): SkipReason | undefined {
+    const { cells, fields } = this;
+    const startAt = this.eventIn(row, "start");
+    const runsForMs = this.runTimeIn(row, startAt);
+    if (runsForMs === undefined && startAt === undefined) {
+      return fields.has("start") ? "never-started" : "no-run-time";
+    }
+    const submitAt = this.submitIn(row, startAt);
+    this.logEndAt = Math.max(this.logEndAt, submitAt, (startAt ?? submitAt) + (runsForMs ?? 0));
+    const { size, roundedUpBy } = this.requestIn(row);
+    if (typesOf(size).length === 0) return "no-resources";
+    if (runsForMs === undefined) this.unfinished.set(this.jobs.length, startAt ?? submitAt);
+    const waitedMs = startAt === undefined || startAt < submitAt ? undefined : startAt - submitAt;
+    this.firstRow ??= row;
+    this.jobs.push({
+      line: row.line,
+      id: textIn(row, fields.get("id")) || null,
+      submitAt,
+      runsForMs: runsForMs ?? 0,
+      runTimeLimitMs: this.limitIn(row),
+      recordedWaitMs: cells.duration(row, fields.get("wait"), this.clockUnit) ?? waitedMs,
+      queue: this.queueIn(row),
+      partition: this.nameIn(row, "partition") || undefined,
+      user: once(this.users, textIn(row, fields.get("user")), userOf),
+      userGroups: once(this.groups, textIn(row, fields.get("group")), groupsOf),
+      priority: cells.integer(row, fields.get("priority")) ?? 0,
+      members: this.membersIn(row),
+      nodeCount: this.nodeCountIn(row),
+      size,
+      roundedUpBy,
       after: null,
-    };
-    const [fault] = this.faults;
-    if (fault !== undefined) return fault;
-    if (typesOf(job.size).length > 0) this.list.push(job);
-    else this.leftOut += 1;
+    });
     return undefined;
   }
 
-  /** Null: nothing says how long it was. */
-  private runIn(fields: readonly string[]): Millis | null {
-    const [run, start, end] = (["run", "start", "end"] as const).map((fact) => {
-      return this.find(fact, fields);
+  protected submitIn(row: Row, _startAt: Millis | undefined): Millis {
+    const column = must(this.fields.get("submit"), "a complete mapping has submit");
+    const submitAt = this.cells.timestamp(row, column);
+    if (submitAt !== undefined) return submitAt;
+    throw cellError(row, column, "seconds or a date", "complete or delete the row");
+  }
+
+  protected queueIn(row: Row): string {
+    return this.nameIn(row, "queue") || "batch";
+  }
+
+  protected limitIn(row: Row): Millis | undefined {
+    const column = this.fields.get("limit");
+    if (/^(?:unlimited|inf|infinite|partition_limit)$/i.test(textIn(row, column))) return undefined;
+    return this.cells.duration(row, column, this.clockUnit) || undefined;
+  }
+
+  protected nodeCountIn(row: Row): number | undefined {
+    const column = this.fields.get("nodes");
+    return column && Math.max(0, this.cells.integer(row, column) ?? 0);
+  }
+
+  protected amountIn(row: Row, column: Column): number {
+    return this.cells.amount(row, column) ?? 0;
+  }
+
+  protected nameIn(row: Row, field: string): string {
+    return once(this.names, textIn(row, this.fields.get(field)), (text) =>
+      text
+        .normalize("NFKC")
+        .toLowerCase()
+        .replace(/^root\./, ""),
+    );
+  }
+
+  /** A start or end. Logs of calendar times write 0 for one that has not happened. */
+  private eventIn(row: Row, field: "start" | "end"): Millis | undefined {
+    const at = this.cells.timestamp(row, this.fields.get(field));
+    if (at === undefined || at >= day) return at;
+    const submitAt = this.cells.timestamp(row, this.fields.get("submit")) ?? 0;
+    return submitAt >= calendar.from ? undefined : at;
+  }
+
+  private runTimeIn(row: Row, startAt: Millis | undefined): Millis | undefined {
+    const runsForMs = this.cells.duration(row, this.fields.get("run"), this.clockUnit);
+    if (startAt === undefined && runsForMs === 0 && this.fields.has("start")) return undefined;
+    if (runsForMs !== undefined || startAt === undefined) return runsForMs;
+    const endAt = this.eventIn(row, "end");
+    if (endAt === undefined) return undefined;
+    if (endAt >= startAt) return endAt - startAt;
+    const remedy = "correct the row, or map a run column if the clocks changed";
+    throw new InputError(`the job ends before it starts; ${remedy}`, row.line);
+  }
+
+  private membersIn(row: Row): number | null {
+    const column = this.fields.get("members");
+    if (column === undefined) return null;
+    const members = this.cells.integer(row, column) ?? 0;
+    if (members < 1) throw cellError(row, column, "1 or more");
+    return members;
+  }
+
+  private requestIn(row: Row): Request {
+    const amounts = this.resources.map(
+      ([type, column]) => [type, this.amountIn(row, column)] as const,
+    );
+    return once(this.requests, amounts.map(([, amount]) => amount).join(), () => {
+      const fractions = amounts.filter(([, amount]) => !Number.isInteger(amount));
+      const added = fractions.map(([type, amount]) => [type, Math.ceil(amount) - amount] as const);
+      return {
+        size: resourcesOf(amounts.map(([type, amount]) => [type, Math.ceil(amount)])),
+        roundedUpBy: added.length === 0 ? undefined : new Map(added),
+      };
     });
-    const known = run === undefined ? [start, end] : [run];
-    if (known.some((cell) => cell === undefined || isUnknown(cell.text))) return null;
-    if (run !== undefined) return this.read("run", fields, spanIn, spans) ?? 0;
-    const from = this.read("start", fields, instantIn, instants) ?? 0;
-    const to = this.read("end", fields, instantIn, instants) ?? 0;
-    if (to < from) this.faults.push("it ended before it had begun");
-    return to - from;
-  }
-  private read<Value>(
-    name: string,
-    fields: readonly string[],
-    parse: (text: string, unit: string) => Value | undefined,
-    expected: string,
-  ): Value | undefined {
-    const cell = this.find(name, fields);
-    if (cell === undefined) return undefined;
-    const value = parse(cell.text, cell.unit);
-    if (value === undefined) {
-      this.faults.push(`${name} must be ${expected}, not ${show(cell.text)}`);
-    }
-    return value;
   }
 
-  private textIn(name: string, fields: readonly string[]): string {
-    const text = this.find(name, fields)?.text ?? "";
-    return isUnknown(text) ? "" : text;
-  }
-
-  private queueIn(fields: readonly string[]): string {
-    return once(this.queues, this.textIn("queue", fields), (text) =>
-      text === "" ? "batch" : text.toLowerCase().replace(/^root\./, ""),
+  /** The columns that are read in a default unit, judged by the first job. */
+  private unitless(): Column[] {
+    const { firstRow: row } = this;
+    return [...this.fields.values(), ...this.resources.map(([, column]) => column)].filter(
+      (column) =>
+        row !== undefined &&
+        column.index !== -1 &&
+        column.unit === "" &&
+        /^\d{1,11}(?:[.,]\d+)?$/.test(textIn(row, column)),
     );
   }
 
-  private userIn(fields: readonly string[]): string {
-    return once(this.users, this.textIn("user", fields), (text) =>
-      text === "" ? "somebody" : nameOf("user", text),
-    );
+  private originAt(): Millis | undefined {
+    const submitAt = this.jobs[0]?.submitAt ?? 0;
+    const isInDays = this.fields.get("submit")?.unit === "d";
+    if (isInDays && isSerialDate(submitAt / day)) return spreadsheetEpoch;
+    return submitAt >= calendar.from && submitAt < calendar.to ? 0 : undefined;
   }
+}
 
-  private groupsIn(fields: readonly string[]): readonly string[] {
-    return once(this.groups, this.textIn("group", fields), (text) =>
-      text === "" ? [] : [nameOf("group", text)],
-    );
-  }
+function userOf(text: string): string {
+  return text === "" ? "somebody" : nameOf("user", text);
+}
 
-  private sizeIn(fields: readonly string[]): Resources {
-    const amounts = this.resources.map((type) => {
-      const parse = (text: string, unit: string) => amountIn(type, text, unit);
-      return [
-        type,
-        this.read(type, fields, parse, "an amount such as 4, 500m or 16Gi") ?? 0,
-      ] as const;
-    });
-    return once(this.sizes, amounts.join(" "), () => resourcesOf(amounts));
-  }
+function groupsOf(text: string): readonly string[] {
+  return text === "" ? [] : [nameOf("group", text)];
 }

@@ -1,91 +1,160 @@
 import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
-import type { ResourceType } from "../../core/model/resources/resources.js";
+import { amountOf, type ResourceType } from "../../core/model/resources/resources.js";
 import { mainResource, typesOn } from "../main-resource.js";
+import { plural, type RowTally, renderRowWarnings } from "../row-account.js";
 import { longest } from "../scenario/scalars.js";
 import type { SimulationSettings } from "../settings.js";
-import type { Job, NodePlan, Workload } from "../workload.js";
+import { type Job, memberCount, type NodePlan, unitOf, type Workload } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
-import { type JobLog, type LoggedJob, once } from "./job-log.js";
-import { treeOf } from "./leaf-queues.js";
-import { Packer } from "./packer.js";
+import { InputError } from "./input-error.js";
+import { type JobLog, type LoggedJob, minRunTimeMs, UniqueNames } from "./job-log.js";
+import { queuesOf } from "./leaf-queues.js";
+import { Partitions } from "./partitions.js";
 
-/** A log is about what its queues do with its jobs, not about how slowly pods come and go. */
+/** A log is simulated without pod start-up and shutdown delays: its run times include them. */
 export const logSettings: Partial<SimulationSettings> = Object.freeze({
   startGate: "fit",
   confirmDelay: Object.freeze({ min: 0, max: 0 }),
   createDelay: Object.freeze({ min: 0, max: 0 }),
 });
 
-/** A log that goes on after so many jobs is refused. */
-export const mostJobs = 2_000_000;
-/** All jobs of a log together have no more members. */
-const mostMembers = 10_000_000;
-const day = 24 * 3_600_000;
+/** The limit for all jobs of a log together. */
+const maxMembers = 10_000_000;
+const hour = 3_600_000;
+const day = 24 * hour;
 
-/** Makes the jobs of a log playable: on these nodes, on a tree of the queues that it names. */
+/** What turns logged jobs into simulated ones. */
+interface Conversion {
+  readonly partitions: Partitions;
+  /** The full path of each logged queue. */
+  readonly paths: ReadonlyMap<string, string>;
+  readonly resource: ResourceType;
+  readonly tally: RowTally;
+  /** The logged time of simulated time 0: the midnight before the first submission. */
+  readonly startAt: Millis;
+}
+
+/** Builds the workload of a log on these nodes, with one leaf per queue. Throws `InputError`. */
 export function workloadOf(log: JobLog, nodes: readonly NodePlan[]): WorkloadRead {
-  const jobs = jobsOf(log, nodes);
-  if (typeof jobs === "string") return { ok: false, message: jobs };
-  const root = treeOf(new Set(log.jobs.map(({ queue }) => queue)));
-  if ("message" in root) {
-    const first = log.jobs.find(({ queue }) => queue === root.path);
-    const where = first === undefined ? "" : `line ${first.line}: `;
-    return { ok: false, message: `${where}${root.message}` };
-  }
+  const { tally, originAt } = log;
+  const ordered = [...log.jobs].sort((a, b) => a.submitAt - b.submitAt);
+  const startAt = Math.floor((ordered[0]?.submitAt ?? 0) / day) * day;
+  const { root, paths, warnings } = queuesOf(log.jobs);
   const resource = mainResource(typesOn(nodes));
-  const rest =
-    log.leftOut === 0 ? "" : `, ${log.leftOut} left out that never ran or wanted nothing`;
+  const partitions = new Partitions(nodes);
+  const jobs = jobsOf(ordered, { partitions, paths, resource, tally, startAt });
+  // Bin packing keeps whole nodes free for wide gangs.
+  const nodeSort = { policy: "binpacking", weights: { [resource]: 1 } } as const;
+  const title = jobs.length === 1 ? log.title.replace(/\bjobs\b/, "job") : log.title;
   const workload: Workload = {
-    name: `${jobs.length} ${log.title} on ${nodes.length} servers${rest}`,
-    config: { partitions: [{ name: "default", nodeSort: fillUp(resource), root }] },
+    name: `${jobs.length} ${title} on ${plural(nodes.length, "server")}`,
+    config: { partitions: [{ name: "default", nodeSort, root }] },
     nodes,
     jobs,
     resource,
-    ...optional("calendarStartAt", calendarStartOf(log)),
+    ...optional("calendarStartAt", originAt === undefined ? undefined : originAt + startAt),
   };
-  return { ok: true, workload, settings: logSettings };
+  return withAccount(workload, tally, [...log.warnings, ...warnings, ...partitions.warnings()]);
 }
 
-function calendarStartOf({ originAt, jobs }: JobLog): Millis | undefined {
-  const first = jobs.reduce((least, job) => Math.min(least, job.submitAt), Number.MAX_VALUE);
-  return originAt === undefined ? undefined : originAt + Math.floor(first / day) * day;
+/** The result of a log reader, with the account of its rows. An error if no job is left. */
+export function withAccount(
+  workload: Workload,
+  tally: RowTally,
+  warnings: readonly string[] = [],
+): WorkloadRead {
+  if (workload.jobs.length === 0) throw new InputError(tally.renderEmpty());
+  const rows = tally.account(workload.jobs.length);
+  const skipped = rows.read - rows.simulated;
+  const name = workload.name + (skipped === 0 ? "" : `, ${plural(skipped, "row")} skipped`);
+  return {
+    ok: true,
+    workload: { ...workload, name, rows },
+    settings: logSettings,
+    warnings: [...renderRowWarnings(rows, workload.resource), ...warnings],
+  };
 }
 
-/** Fills servers before it opens new ones, as one does where gangs are wide. */
-function fillUp(resource: ResourceType) {
-  return { policy: "binpacking", weights: { [resource]: 1 } } as const;
-}
-
-/** In the order of submission, counted from the midnight before the first one; a text: a fault. */
-function jobsOf(log: JobLog, nodes: readonly NodePlan[]): readonly Job[] | string {
-  const ordered = [...log.jobs].sort((a, b) => a.submitAt - b.submitAt);
-  const [first] = ordered;
-  if (first === undefined) return "there are no jobs";
-  const midnight = Math.floor(first.submitAt / day) * day;
-  const packer = new Packer(nodes);
+function jobsOf(ordered: readonly LoggedJob[], conversion: Conversion): Job[] {
+  const { partitions, paths, tally, startAt } = conversion;
   const nameOf = namesFor(ordered);
-  const paths = new Map<string, string>();
+  const priorityOf = prioritiesFor(ordered);
+  const ids = new UniqueNames("#");
   const jobs = new Map<string, Job>();
   let members = 0;
   for (const [at, logged] of ordered.entries()) {
-    const submitAt = logged.submitAt - midnight;
-    if (!(Math.max(submitAt, logged.runsForMs) <= longest))
-      return `line ${logged.line}: is longer than 10000 days`;
-    const id = nameOf(logged.id ?? at + 1);
-    const groups = packer.pack(logged, id);
-    if (typeof groups === "string") return `line ${logged.line}: ${groups}`;
-    if (jobs.has(id)) return `line ${logged.line}: ${id} comes twice`;
-    members += groups[0].members;
+    const { line, runTimeLimitMs: limit = Infinity, recordedWaitMs: wait = Infinity } = logged;
+    const submitAt = logged.submitAt - startAt;
+    if (!(startAt < 100 * longest)) throw new InputError("the submit time is out of range", line);
+    if (Math.max(submitAt, logged.runsForMs) > longest) {
+      const what = logged.runsForMs > longest ? "run time" : `time since line ${ordered[0]?.line}`;
+      throw new InputError(`the ${what} is longer than 10000 days; check value and unit`, line);
+    }
+    const name = nameOf(logged.id ?? at + 1);
+    const packer = partitions.packerFor(logged);
+    const groups = packer.pack(logged);
+    countLoad(logged, groups, conversion, () => packer.explain(logged, name));
+    if (groups.length === 0) continue;
+    const id = ids.take(name);
+    if (id !== name) tally.adjust("repeated-id", line);
+    members += memberCount({ groups });
+    const job: Job = {
+      id,
+      queue: paths.get(logged.queue) ?? "",
+      user: logged.user,
+      userGroups: logged.userGroups,
+      priority: priorityOf(logged.priority),
+      submitAt,
+      gang: memberCount({ groups }) > 1,
+      groups,
+      placeholderTimeoutMs: null,
+      style: "Hard",
+      ...optional("runTimeLimitMs", limit <= longest ? limit : undefined),
+      ...optional("recordedWaitMs", wait <= longest ? wait : undefined),
+    };
     const before = logged.after && jobs.get(nameOf(logged.after.id));
-    const path = once(paths, logged.queue, (queue) => `root.${queue}`);
-    jobs.set(id, jobOf(logged, submitAt, { id, path, groups }, before ?? undefined));
+    jobs.set(id, before ? following(before, job, logged.after?.thinkMs ?? null) : job);
   }
-  if (members <= mostMembers) return [...jobs.values()];
-  return `the jobs have ${members} members in all, at most ${mostMembers} can be simulated`;
+  if (members <= maxMembers) return [...jobs.values()];
+  throw new InputError(
+    `the jobs have ${members} members in all, at most ${maxMembers} can be simulated`,
+  );
 }
 
-/** Numbers are of equal length, as jobs that come at one instant go by id. */
+/** Records how the simulated load of a job differs from the logged one. */
+function countLoad(
+  logged: LoggedJob,
+  groups: Job["groups"],
+  { tally, resource }: Conversion,
+  explainMisfit: () => string,
+): void {
+  const { line, runsForMs, members, nodeCount, roundedUpBy } = logged;
+  const hours = (amount: number, ms = runsForMs): number =>
+    (amount * ms) / hour / unitOf({ resource });
+  const requested = amountOf(logged.size, resource) * (members ?? 1);
+  const fraction = (roundedUpBy?.get(resource) ?? 0) * (members ?? 1);
+  const totalOf = (type: ResourceType): number =>
+    groups.reduce((sum, group) => sum + group.members * amountOf(group.size, type), 0);
+  if (groups.length === 0) {
+    tally.skip("too-large", `line ${line}: ${explainMisfit()}`, hours(requested - fraction));
+    return;
+  }
+  const count = memberCount({ groups });
+  if (logged.isRunning) tally.adjust("still-running", line, hours(requested - fraction));
+  if (roundedUpBy !== undefined) tally.adjust("whole-units", line, hours(fraction));
+  if (runsForMs < minRunTimeMs) {
+    tally.adjust("zero-run-time", line, hours(totalOf(resource), minRunTimeMs - runsForMs));
+  }
+  if (members !== null || count === 1) return;
+  if (nodeCount !== undefined) {
+    if (nodeCount > 0 && count > nodeCount) tally.adjust("more-nodes", line);
+  } else if (Object.entries(logged.size).some(([type, amount]) => totalOf(type) > amount)) {
+    tally.adjust("whole-nodes", line, hours(totalOf(resource) - requested));
+  }
+}
+
+/** Pads numbers to equal length, because simultaneous submissions are ordered by id. */
 function namesFor(jobs: readonly LoggedJob[]): (id: string | number) => string {
   const numbers = jobs.map(({ id }) => (typeof id === "number" ? id : 0));
   const largest = numbers.reduce((most, number) => Math.max(most, number), jobs.length);
@@ -93,33 +162,16 @@ function namesFor(jobs: readonly LoggedJob[]): (id: string | number) => string {
   return (id) => (typeof id === "string" ? id : `job-${String(id).padStart(digits, "0")}`);
 }
 
-/**
- * @param path  of its queue
- * @param before  the job that it waits for
- */
-function jobOf(
-  logged: LoggedJob,
-  submitAt: Millis,
-  { id, path, groups }: { id: string; path: string; groups: Job["groups"] },
-  before: Job | undefined,
-): Job {
-  const job = {
-    id,
-    queue: path,
-    user: logged.user,
-    userGroups: logged.userGroups,
-    priority: logged.priority,
-    submitAt,
-    gang: (groups[0]?.members ?? 0) > 1,
-    groups,
-    placeholderTimeoutMs: null,
-    style: "Hard",
-    ...optional("runTimeLimitMs", logged.runTimeLimitMs),
-    ...optional("recordedWaitMs", logged.recordedWaitMs),
-  } as const;
-  if (before === undefined) return job;
-  const thinkMs = logged.after?.thinkMs ?? null;
-  const after = { jobs: [before.id], thinkMs: thinkMs ?? 0 };
-  // Its owner came when that one was over. How late it was then in the log matters no more.
-  return { ...job, after, submitAt: thinkMs === null ? submitAt : before.submitAt };
+/** Replaces priorities by their ranks if any exceeds the scheduler's 32 bits, as Slurm's can. */
+function prioritiesFor(jobs: readonly LoggedJob[]): (priority: number) => number {
+  if (jobs.every(({ priority }) => Math.abs(priority) < 2 ** 31)) return (priority) => priority;
+  const sorted = [...new Set(jobs.map(({ priority }) => priority))].sort((a, b) => a - b);
+  const ranks = new Map(sorted.map((priority, rank) => [priority, rank]));
+  return (priority) => ranks.get(priority) ?? 0;
+}
+
+/** With a think time, the end of the preceding job replaces the logged submit time. */
+function following(before: Job, job: Job, thinkMs: Millis | null): Job {
+  const after = { jobs: [before.id], thinkMs: Math.min(thinkMs ?? 0, longest) };
+  return { ...job, after, submitAt: thinkMs === null ? job.submitAt : before.submitAt };
 }

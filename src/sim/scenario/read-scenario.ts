@@ -1,9 +1,10 @@
+import { invariant } from "../../core/base/fail.js";
 import { optional } from "../../core/base/optional.js";
-import { defaultConfig } from "../../protocol/config/index.js";
+import { decodeConfig, defaultConfig, type SchedulerConfig } from "../../protocol/config/index.js";
 import { roomOf } from "../fit.js";
 import { mainResource } from "../main-resource.js";
 import { defaultSettings, type SimulationSettings } from "../settings.js";
-import type { Workload } from "../workload.js";
+import type { Job, Workload } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
 import { autoscalerOf, expandNodes, largestCluster, refuseCluster, typesIn } from "./cluster.js";
 import { decodeYaml } from "./decode-yaml.js";
@@ -58,7 +59,7 @@ function workloadOf(scenario: Scenario, seed: number): Workload | Fault {
   if ("message" in jobs) return jobs;
   return {
     name: scenario.name ?? "a scenario",
-    config: scenario.queues ?? defaultConfig(),
+    config: scenario.queues ?? defaultQueues(jobs),
     nodes,
     jobs,
     resource: scenario.resource ?? mainResource(typesIn(scenario)),
@@ -66,6 +67,20 @@ function workloadOf(scenario: Scenario, seed: number): Workload | Fault {
     ...optional("autoscaler", autoscaler),
     ...optional("devices", scenario.devices),
   };
+}
+
+/** A job goes to the queue of its namespace, else to the one it names, else to `root.default`. */
+function defaultQueues(jobs: readonly Job[]): SchedulerConfig {
+  if (jobs.every(({ tags }) => tags?.["namespace"] !== undefined)) return defaultConfig();
+  const placementrules = [
+    { name: "tag", value: "namespace", create: true },
+    { name: "provided", create: true },
+    { name: "fixed", value: "root.default", create: true },
+  ];
+  const queues = [{ name: "root", submitacl: "*" }];
+  const decoded = decodeConfig({ partitions: [{ name: "default", placementrules, queues }] });
+  invariant(decoded.ok, "the default queues are valid");
+  return decoded.config;
 }
 
 function settingsOf(scenario: Scenario): Partial<SimulationSettings> {

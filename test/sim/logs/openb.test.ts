@@ -92,10 +92,9 @@ test("pods run on GPUs of the models that they name, and share one where they ca
 describe("what is no such list is refused in one line", () => {
   const good = "p,4000,512,1,460";
   test.each([
-    ["no pods", [few], "there are no pods"],
+    ["no pods", [few], "there are no jobs"],
     ["no name", [few, ",1,1,1,1"], "line 2: the pod has no name"],
-    ["no number", [few, "p,x,1,1,1"], "line 2: p has something else where numbers belong"],
-    ["twice", [few, good, good], "line 3: p comes twice"],
+    ["no number", [few, "p,x,1,1,1"], "line 2: cpu_milli must be a number"],
     ["too large", [few, "p,1,1,8,1000"], "line 2: a member of p wants"],
   ])("%s", (_, lines, message) => {
     expect(isOpenb(lines.join("\n"))).toBe(true);
@@ -109,8 +108,15 @@ describe("what is no such list is refused in one line", () => {
 
   test.each([
     [nodeHeader, "there are no nodes"],
-    [`${nodeHeader}\na,1,2`, "line 2: must be a name, three whole numbers and a model"],
+    [`${nodeHeader}\na,1,2`, "line 2: has 3 fields, the header 5; complete or delete the row"],
   ])("nodes %j", (text, message) => {
     expect(readOpenbNodes(text)).toEqual({ message });
+  });
+});
+
+test("a repeated name and an oversized pod do not stop the list", () => {
+  const text = "name,cpu_milli,memory_mib,num_gpu,gpu_milli\np,1,0,0,0\np,1,0,0,0\nq,9,0,0,0";
+  expect(readOpenb(text, { nodes: [{ id: "n", capacity: { vcore: 2 } }] })).toMatchObject({
+    workload: { jobs: [{ id: "p" }, { id: "p#2" }], rows: { skipped: [{ reason: "too-large" }] } },
   });
 });

@@ -72,8 +72,7 @@ describe("a log that is no log", () => {
     ["a negative time", `${header}\n-1,2,3,a\n`, "line 2:"],
     ["no job that ran", `${header}\n1,,3,a\n`, "there are no jobs"],
     ["no GPU", `${header}\n1,2,0,a\n`, "line 2:"],
-    ["a strange queue", `${header}\n1,2,3,a b\n`, "no queue can be called"],
-    ["a job wider than the cluster", `${header}\n1,2,3,a\n1,2,385,a\n`, "line 3: job-2 wants 385 "],
+    ["no job that fits the cluster", `${header}\n1,2,385,a\n`, "line 2: job-1 wants 385 "],
   ])("%s", (_, text, message) => {
     const read = readPhilly(text);
     expect(read.ok ? "" : read.message).toContain(message);

@@ -33,7 +33,7 @@ describe("columns", () => {
     const { name, ...same } = common;
     const [gib, minute] = [2 ** 30, 60_000];
     const small = { vcore: 4000, memory: 8 * gib };
-    const whole = { vcore: 8000, memory: 16 * gib };
+    const half = { vcore: 6000, memory: gib / 2 };
     expect(jobs).toEqual([
       {
         ...same,
@@ -53,11 +53,11 @@ describe("columns", () => {
         userGroups: [],
         submitAt: 511 * minute,
         gang: true,
-        groups: [{ name, members: 2, size: whole, runsForMs: 500 }],
+        groups: [{ name, members: 2, size: half, runsForMs: 500 }],
       },
     ]);
     expect(read(text, "submit=Submit,run=Elapsed,vcore=1")).toMatchObject({
-      workload: { name: expect.stringMatching(/^2 jobs of .*, 1 left out that never ran or want/) },
+      workload: { name: expect.stringMatching(/^2 jobs of .*, 1 row skipped$/) },
     });
   });
 
@@ -78,7 +78,9 @@ describe("columns", () => {
   test("jobs that want nothing of the nodes are left out", () => {
     const text = "s,r,g\n1,1,0\n2,1,unknown\n3,1,1";
     expect(jobsOf(text, "submit=s,run=r,gpu=g")).toHaveLength(1);
-    expect(jobsOf("s,r,g\n1,1,0", "submit=s,run=r,gpu=g")).toBe("there are no jobs");
+    expect(jobsOf("s,r,g\n1,1,0", "submit=s,run=r,gpu=g")).toContain(
+      "there are no jobs; 1 row skipped",
+    );
   });
 
   test("with members an amount is that of each", () => {
@@ -121,10 +123,10 @@ describe("L-25 what is no good table is refused in one line", () => {
   test.each([
     ["nothing", "", least, "is empty"],
     ["no rows", "s,r,c\n", least, "there are no jobs"],
-    ["binary data", "s,r,c\n1,1,\0", least, "is no text but binary data"],
+    ["binary data", "s,r,c\n1,1,\0", least, "line 2: has binary data"],
     ["no such column", "s,r\n1,1", least, "line 1: there is no column c, only s, r"],
     ["a field too few", "s,r,c\n\n1,1", least, "line 3: has 2 fields, the header 3"],
-    ["no time", "s,r,c\n31.1.2026,1,1", least, "line 2: submit must be seconds, or a date such as"],
+    ["no time", "s,r,c\ntomorrow,1,1", least, "line 2: submit must be seconds, or a date such as"],
     ["no span", "s,r,c\n1,long,1", least, "line 2: run must be a time such as 90 (seconds), 1h30m"],
     ["no month", "s,r,c\n2026-13-31 08:00,1,1", least, "line 2: submit must be"],
     ["no day", "s,r,c\n2023-02-29 08:00,1,1", least, "line 2: submit must be"],
@@ -133,12 +135,15 @@ describe("L-25 what is no good table is refused in one line", () => {
       "too wide",
       "s,r,c\n1,1,17",
       least,
-      "line 2: job-1 wants vcore=17000, and no nodes of one kind",
+      "line 2: job-1 requests vcore=17000, which the nodes cannot",
     ],
     ["no member", "s,r,c\n1,1,0", "submit=s,run=r,members=c,gpu=1", "line 2: members must be 1 or"],
-    ["time backwards", "s,a,b\n1,5,4", "submit=s,start=a,end=b,gpu=1", "line 2: it ended before"],
-    ["a job twice", "s,r,c\n1,1,1\n1,1,1", `${least},id=c`, "line 3: 1 comes twice"],
-    ["no queue", "s,r,c,q\n1,1,1,a b", `${least},queue=q`, 'line 2: no queue can be called "a b"'],
+    [
+      "time backwards",
+      "s,a,b\n1,5,4",
+      "submit=s,start=a,end=b,gpu=1",
+      "line 2: the job ends before",
+    ],
     [
       "a queue in a leaf",
       "s,r,c,q\n1,1,1,a\n2,1,1,a.b",
@@ -160,7 +165,7 @@ describe("L-25 what is no good table is refused in one line", () => {
     ["submit", "columns are written like submit=COLUMN,run=COLUMN, not 'submit'"],
     ["submit=a,submit=b", "submit has two columns"],
     ["submit=a,vcore=b", "the columns of submit, and of run or of start and end,"],
-    ["submit=a,run=b", "has to say what a job wants, such as vcore=cpus"],
+    ["submit=a,run=b", "is required, such as vcore=cpus"],
   ])("columns %s", (text, message) => {
     expect(parseColumns(text)).toEqual({ message: expect.stringContaining(message) });
   });

@@ -26,7 +26,7 @@ function jobsOf(...lines: readonly string[]) {
 describe("the header", () => {
   test("says whose jobs they are, how many nodes there are and how many cores they have", () => {
     const { name, nodes } = workloadOf(readSwf(`${header}${line(1)}\n`));
-    expect(name).toBe("1 jobs of The Lab on 4 servers");
+    expect(name).toBe("1 job of The Lab on 4 servers");
     expect(nodes.map(({ id }) => id)).toEqual(["node-1", "node-2", "node-3", "node-4"]);
     expect(nodes.map(({ capacity }) => capacity)).toEqual(Array(4).fill({ vcore: 8000 }));
   });
@@ -76,7 +76,7 @@ describe("the fields of a line", () => {
     const read = readSwf(`${header}${line(1)}\n${line(2, { 4: -1 })}\n${line(3, { 8: -1 })}\n`);
     const { name, jobs } = workloadOf(read);
     expect(jobs.map(({ id }) => id)).toEqual(["job-1"]);
-    expect(name).toMatch(/^1 jobs .*, 2 left out that never ran or wanted nothing$/);
+    expect(name).toMatch(/^1 job .*, 2 rows skipped$/);
   });
 
   test("the parts of a job that was interrupted are left to the line for all of it", () => {
@@ -117,6 +117,19 @@ describe("the fields of a line", () => {
     ]);
   });
 
+  test("limits, recorded waits and the calendar start are read", () => {
+    const text = `; UnixStartTime: 900000000\n${header}${line(1, { 3: 7, 9: 90 })}\n${line(2)}`;
+    const { jobs, calendarStartAt } = workloadOf(readSwf(text));
+    expect(calendarStartAt).toBe(9e11);
+    expect(jobs.map((job) => job.runTimeLimitMs)).toEqual([90_000, undefined]);
+    expect(jobs.map((job) => job.recordedWaitMs)).toEqual([7000, undefined]);
+  });
+
+  test("a repeated number and an oversized job do not stop the log", () => {
+    const jobs = jobsOf(line(1), line(1), line(2, { 8: 33 }));
+    expect(jobs.map(({ id }) => id)).toEqual(["job-1", "job-1#2"]);
+  });
+
   test("equal jobs share their members, and numbers in names are of equal length", () => {
     const [first, second, last] = jobsOf(line(9), line(10), line(100));
     expect([first?.id, second?.id, last?.id]).toEqual(["job-009", "job-010", "job-100"]);
@@ -140,13 +153,16 @@ describe("L-25 what is no good log is refused in one line", () => {
     ["a field too few", `${header}1 2 3\n`, "line 5: has 3 numbers, a job has 18"],
     ["a field too many", `${header}${line(1)} 7\n`, "line 5: has more than 18 fields"],
     ["a word", `${header}${line(1).replace("60", "6x")}\n`, "line 5: has 3 numbers"],
-    ["a job twice", `${header}${line(1)}\n${line(1)}\n`, "line 6: job-1 comes twice"],
     [
       "a job that never fits",
       `${header}${line(1, { 8: 33 })}\n`,
-      "line 5: job-1 wants vcore=33000",
+      "line 5: job-1 requests vcore=33000",
     ],
-    ["a time without end", `${header}${line(1, { 2: 1e300 })}\n`, "line 5: is longer than"],
+    [
+      "a time without end",
+      `${header}${line(1, { 2: 1e300 })}\n`,
+      "line 5: the submit time is out of range",
+    ],
     ["nodes without end", `; MaxNodes: 999999999\n${line(1)}\n`, "999999999 nodes, too many"],
   ])("%s", (_, text, message) => {
     const read = readSwf(text);

@@ -145,8 +145,15 @@ test("L-25 nodes of more kinds than any cluster has are refused", () => {
   );
 });
 
-test("without queues there is one for each namespace", () => {
+test("without queues a job goes to its namespace, its own queue or root.default", () => {
   expect(workloadWith(one).config.partitions).toMatchObject([
-    { name: "default", placementRules: [{ name: "tag", value: "namespace", create: true }] },
+    {
+      name: "default",
+      placementRules: [
+        { name: "tag", value: "namespace", create: true },
+        { name: "provided", create: true },
+        { name: "fixed", value: "root.default", create: true },
+      ],
+    },
   ]);
 });

@@ -1,0 +1,62 @@
+import { withoutNulls } from "../../protocol/documents.js";
+import { streamJsonItems } from "../../protocol/json-items.js";
+import { isPlainObject } from "../../protocol/plain-object.js";
+import { itemsOf, type ObjectsRead, readItems } from "./read-objects.js";
+
+/** Kubernetes itself supports 150,000 pods in a cluster. */
+const maxObjects = 300_000;
+
+/** The paths of the bulky fields that have no effect on scheduling. Lists are passed through. */
+const unread: readonly (readonly string[])[] = [
+  ["metadata", "managedFields"],
+  ["metadata", "annotations", "kubectl.kubernetes.io/last-applied-configuration"],
+  ["status", "images"],
+  ["spec", "volumes", "projected", "sources"],
+  ...["containers", "initContainers"].flatMap((list) =>
+    ["env", "command", "args", "volumeMounts", "livenessProbe", "readinessProbe"].map((field) => [
+      "spec",
+      list,
+      field,
+    ]),
+  ),
+];
+
+/**
+ * Reads the output of `kubectl get -o json` piece by piece, so that the text is never in memory as
+ * a whole. Throws only what `chunks` throws.
+ */
+export function streamObjects(chunks: Iterable<string>): ObjectsRead {
+  const items: unknown[] = [];
+  function* untilFull(): Generator<string> {
+    for (const chunk of chunks) {
+      if (items.length > maxObjects) return;
+      yield chunk;
+    }
+  }
+  const read = streamJsonItems(untilFull(), "items", (item) => {
+    for (const path of unread) clear(item, path);
+    // The copy that JSON.parse makes is more compact, and shares its short strings.
+    items.push(JSON.parse(JSON.stringify(withoutNulls(item))));
+  });
+  if (items.length > maxObjects) {
+    const remedy = "leave out finished pods with --field-selector status.phase!=Succeeded";
+    return { ok: false, message: `has more than ${maxObjects} objects; ${remedy}` };
+  }
+  if (!read.ok) return read;
+  const { kind } = read.fields;
+  if (typeof kind === "string" && kind.endsWith("List")) {
+    return readItems(itemsOf({ ...read.fields, items }));
+  }
+  return {
+    ok: false,
+    message: "a JSON file of this size must be a List, as kubectl get writes it",
+  };
+}
+
+function clear(value: unknown, path: readonly string[], depth = 0): void {
+  const key = path[depth] ?? "";
+  if (Array.isArray(value)) for (const item of value) clear(item, path, depth);
+  else if (!isPlainObject(value) || !(key in value)) return;
+  else if (depth === path.length - 1) Reflect.set(value, key, null);
+  else clear(value[key], path, depth + 1);
+}

@@ -1,0 +1,40 @@
+import { plural, type RowTally } from "../row-account.js";
+import type { Row, Table } from "./csv.js";
+import { InputError } from "./input-error.js";
+
+const remark = /^(?:#|```|\(\d+ rows?\)$|sacct: |[-+=]+$)/;
+const total = /^(?:(?:grand )?totals?|sum):?$/i;
+
+/** Whether a short row is a comment or a message of the exporting tool. */
+export function isRemark({ fields }: Row): boolean {
+  return remark.test(fields[0] ?? "");
+}
+
+/**
+ * Visits the rows that hold data, after checking their length. Remarks, repeated headers and a
+ * final row of totals are counted as skipped.
+ */
+export function forEachDataRow(table: Table, tally: RowTally, visit: (row: Row) => void): void {
+  const names = table.header.fields;
+  const named = names.reduce((count, name, at) => (name === "" ? count : at + 1), 0);
+  const accept = (row: Row): void => {
+    const { line, fields } = row;
+    const isShort = fields.length < named;
+    if (isShort ? isRemark(row) : fields.every((field, at) => field.trim() === names[at])) {
+      tally.skip("not-a-job", line);
+    } else if (isShort || fields.some((field, at) => at >= names.length && field.trim() !== "")) {
+      const counts = `has ${plural(fields.length, "field")}, the header ${names.length}`;
+      const remedy = isShort ? "complete or delete the row" : "quote fields with a separator";
+      throw new InputError(`${counts}; ${remedy}`, line);
+    } else visit(row);
+  };
+  let last: Row | undefined;
+  table.forEachRow((row) => {
+    if (last !== undefined) accept(last);
+    last = row;
+  });
+  if (last === undefined) return;
+  const label = last.fields.find((field) => field.trim() !== "") ?? "";
+  if (total.test(label.trim())) tally.skip("not-a-job", last.line);
+  else accept(last);
+}

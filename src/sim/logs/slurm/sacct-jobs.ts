@@ -1,0 +1,166 @@
+import type { Millis } from "../../../core/base/time.js";
+import type { SkipReason } from "../../row-account.js";
+import type { NodePlan } from "../../workload.js";
+import { textIn } from "../cells.js";
+import { type Column, type Columns, findColumn } from "../columns.js";
+import type { Row, Table } from "../csv.js";
+import { TableJobs } from "../table-jobs.js";
+import { SacctRequests } from "./sacct-requests.js";
+
+interface SacctOptions {
+  /** The part of the mapping that the user wrote. */
+  readonly given: Columns;
+  /** The resources that no node has. */
+  readonly ignored: readonly string[];
+  readonly partitionLimits: ReadonlyMap<string, Millis>;
+}
+
+/** The columns that are consulted whatever the mapping says. */
+const consulted = [
+  "JobName",
+  "State",
+  "Cluster",
+  "Partition",
+  "User",
+  "Eligible",
+  "NodeList",
+  "AllocTRES",
+  "AllocCPUS",
+] as const;
+
+const namedStep = /^(?:batch|extern|interactive)$/;
+
+/** Turns the rows of sacct into jobs. */
+export class SacctJobs extends TableJobs {
+  protected override readonly clockUnit: string = "m";
+  private readonly amounts: SacctRequests;
+  private readonly columns: ReadonlyMap<(typeof consulted)[number], Column>;
+  private readonly id: Column | undefined;
+  private readonly seen = new Set<string>();
+  private lastJobID = "";
+  private isHeld = false;
+
+  constructor(
+    table: Table,
+    columns: Columns,
+    nodes: readonly NodePlan[],
+    private readonly options: SacctOptions,
+  ) {
+    super(table, columns, nodes);
+    this.amounts = new SacctRequests(table.header);
+    this.id = findColumn(table.header, "JobID", "JobIDRaw");
+    this.columns = new Map(
+      consulted.flatMap((name) => {
+        const column = findColumn(table.header, name);
+        return column === undefined ? [] : [[name, column] as const];
+      }),
+    );
+  }
+
+  protected override add(row: Row): SkipReason | undefined {
+    const id = textIn(row, this.id);
+    if (this.isStep(row, id)) return "step";
+    this.lastJobID = id;
+    if (this.neverStarted(row, id)) return "never-started";
+    if (this.isDuplicate(row, id)) return "duplicate";
+    const reason = super.add(row);
+    if (reason !== undefined) return reason;
+    if (this.isHeld) this.tally.adjust("held", row.line);
+    if (/\+\d/.test(id)) this.tally.adjust("heterogeneous", row.line);
+    // Elapsed is the run time so far. Without it, the base class finds and counts running jobs.
+    const end = this.fields.get("end");
+    const isRunning = end ? textIn(row, end) === "" : /^RUNNING/.test(this.text(row, "State"));
+    if (isRunning && textIn(row, this.fields.get("run")) !== "") {
+      this.tally.adjust("still-running", row.line);
+    }
+    return undefined;
+  }
+
+  /** A job that is held, or waits for a dependency or begin time, does not compete until then. */
+  protected override submitIn(row: Row, startAt: Millis | undefined): Millis {
+    const submitAt = super.submitIn(row, startAt);
+    if (this.options.given.has("submit")) return submitAt;
+    const eligibleAt = this.cells.timestamp(row, this.columns.get("Eligible")) ?? submitAt;
+    this.isHeld = eligibleAt > submitAt && eligibleAt <= (startAt ?? eligibleAt);
+    return this.isHeld ? eligibleAt : submitAt;
+  }
+
+  /** A job can list several partitions, and a dot in a partition's name is not a hierarchy. */
+  protected override queueIn(row: Row): string {
+    const queue = super.queueIn(row);
+    const isPartition = this.fields.get("queue")?.index === this.columns.get("Partition")?.index;
+    const first = isPartition ? queue.replace(/,.*/s, "") : queue;
+    return this.options.given.has("queue") ? first : first.replaceAll(".", "-");
+  }
+
+  protected override limitIn(row: Row): Millis | undefined {
+    const text = textIn(row, this.fields.get("limit"));
+    if (/^partition/i.test(text)) {
+      return this.options.partitionLimits.get(this.nameIn(row, "partition").replace(/,.*/s, ""));
+    }
+    // Fixed-width output cuts the seconds off a limit of 10 days or more.
+    const [, days, hours, minutes] = /^(\d+)-(\d\d):(\d\d):?\+$/.exec(text) ?? [];
+    if (days === undefined) return super.limitIn(row);
+    return ((Number(days) * 24 + Number(hours)) * 60 + Number(minutes)) * 60_000 || undefined;
+  }
+
+  protected override nodeCountIn(row: Row): number {
+    return super.nodeCountIn(row) ?? Math.round(this.amounts.best(row, "nodes"));
+  }
+
+  protected override amountIn(row: Row, column: Column): number {
+    const { field, unit, index } = column;
+    if (this.options.given.has(field)) {
+      const isSlurm = unit === "" && index !== -1 && !textIn(row, column).endsWith("m");
+      return (isSlurm ? this.amounts.find(row, column) : undefined) ?? super.amountIn(row, column);
+    }
+    const amount = this.amounts.best(row, field);
+    if (amount > 0 && this.options.ignored.includes(field)) {
+      this.cells.warnings.add(`requests for ${field} are ignored, because no node has any`);
+      return 0;
+    }
+    // sacct has totals, but with a members column an amount is that of each member.
+    return amount / Math.max(1, this.cells.integer(row, this.fields.get("members")) ?? 1);
+  }
+
+  private text(row: Row, name: (typeof consulted)[number]): string {
+    return textIn(row, this.columns.get(name));
+  }
+
+  /** Steps are `501.batch` or `501.0`, and have no partition or user. */
+  private isStep(row: Row, id: string): boolean {
+    const hasOwner = this.text(row, "Partition") !== "" || this.text(row, "User") !== "";
+    const [job, step] = id.split(".");
+    if (step !== undefined) {
+      return namedStep.test(step) || job === this.lastJobID || (!hasOwner && /^\d|\+$/.test(step));
+    }
+    const isWholeID = id !== "" && !id.endsWith("+");
+    if (isWholeID || hasOwner) return false;
+    const canHaveOwner = this.columns.has("Partition") || this.columns.has("User");
+    return canHaveOwner || namedStep.test(this.text(row, "JobName"));
+  }
+
+  /** Some versions give a job that was cancelled while pending a Start equal to its End. */
+  private neverStarted(row: Row, id: string): boolean {
+    const { fields, columns } = this;
+    const state = this.text(row, "State");
+    if (/^(?:PENDING|PD)\b/.test(state)) return true;
+    const hasRun = fields.has("run")
+      ? /[1-9]/.test(textIn(row, fields.get("run")))
+      : textIn(row, fields.get("start")) !== textIn(row, fields.get("end"));
+    if (hasRun) return false;
+    if (id.includes("[") || this.text(row, "AllocCPUS") === "0") return true;
+    if (this.text(row, "NodeList").startsWith("None")) return true;
+    if (columns.has("AllocTRES")) return this.text(row, "AllocTRES") === "";
+    return /^(?:CANCEL|DEADLINE|REVOKED)/.test(state);
+  }
+
+  /** Exports of adjacent periods both list the jobs that span the boundary. */
+  private isDuplicate(row: Row, id: string): boolean {
+    if (id === "" || id.endsWith("+")) return false;
+    const { fields, seen } = this;
+    const start = textIn(row, fields.get("start") ?? fields.get("run"));
+    const key = [id, this.text(row, "Cluster"), textIn(row, fields.get("submit")), start].join();
+    return seen.size === seen.add(key).size;
+  }
+}

@@ -1,0 +1,120 @@
+import type { Millis } from "../../../core/base/time.js";
+import { findSynonym, typesOn } from "../../main-resource.js";
+import type { NodePlan } from "../../workload.js";
+import { type Columns, findColumn, findMissingField } from "../columns.js";
+import { findHeader, foldName, type HeaderLine, openTable, type Row, type Table } from "../csv.js";
+import { InputError } from "../input-error.js";
+import type { JobLog } from "../job-log.js";
+import { missingNodes } from "../nodes.js";
+import { SacctJobs } from "./sacct-jobs.js";
+import { isSacctJson, openSacctJson } from "./sacct-json.js";
+import { resourceColumns } from "./sacct-requests.js";
+import { withRepairedRows } from "./sacct-rows.js";
+
+/** The command whose output has everything that a simulation uses. */
+const sacctCommand =
+  "sacct --allusers --allocations --duplicates --parsable2 --starttime now-30days --format " +
+  "JobID,User,Account,Partition,Submit,Eligible,Start,End,Elapsed,Timelimit,AllocTRES,State";
+
+/** Column names that only Slurm uses, and those that other tables may have too. */
+const slurmOnly = "JobIDRaw ElapsedRaw AllocTRES ReqTRES AllocCPUS ReqCPUS ReqMem".split(" ");
+const typical = "JobID Elapsed NCPUS NNodes Timelimit Partition ExitCode NodeList".split(" ");
+const known = [...slurmOnly, ...typical, "Submit", "Start", "End", "State"].map(foldName);
+
+/** The default columns of job fields, best first. */
+const scheduleColumns = {
+  submit: ["Submit", "Eligible", "Start"],
+  run: ["ElapsedRaw", "Elapsed"],
+  start: ["Start"],
+  end: ["End"],
+  limit: ["Timelimit", "TimelimitRaw"],
+  partition: ["Partition"],
+};
+const nameColumns = {
+  id: ["JobID", "JobIDRaw"],
+  queue: ["Partition"],
+  user: ["User", "UID"],
+  group: ["Account", "Group"],
+};
+
+/** Whether a text is the output of Slurm's `sacct`: delimited, fixed-width or JSON. */
+export function isSacct(text: string): boolean {
+  return isSacctJson(text) || findSacctHeader(text) !== undefined;
+}
+
+function findSacctHeader(text: string): HeaderLine | undefined {
+  const header = findHeader(text, known);
+  // A comment in a scenario or manifest can list the same names.
+  if (header === undefined || /^[#{]|: /.test(header.fields[0] ?? "")) return undefined;
+  const isSlurm =
+    findColumn(header, ...slurmOnly) !== undefined ||
+    typical.filter((name) => header.fields.includes(name)).length >= 2;
+  return isSlurm && header.fields.length > 1 ? header : undefined;
+}
+
+/**
+ * Reads the output of `sacct`. Throws `InputError`.
+ *
+ * @param given  overrides the default columns. A complete mapping also turns off the defaults for
+ *   names and resources.
+ */
+export function readSacct(
+  text: string,
+  given: Columns,
+  nodes: readonly NodePlan[],
+  partitionLimits: ReadonlyMap<string, Millis>,
+): JobLog {
+  const table = isSacctJson(text) ? openSacctJson(text) : openSacctTable(text);
+  const { header } = table;
+  const isComplete = findMissingField(given) === undefined;
+  const defaults = {
+    ...scheduleColumns,
+    ...(isComplete ? {} : { ...nameColumns, ...resourceColumns }),
+  };
+  const columns = new Map([...columnsIn(header, defaults), ...given]);
+  if (given.has("end") && !given.has("run")) columns.delete("run");
+  const lacking = findLacking(columns, isComplete);
+  if (lacking !== undefined) {
+    throw new InputError(`this sacct output has no ${lacking} column; run: ${sacctCommand}`);
+  }
+  if (nodes.length === 0) throw new InputError(missingNodes("slurm.conf or 40xvcore=64"));
+  const types = typesOn(nodes);
+  const automatic = Object.keys(resourceColumns).filter(
+    (type) => columns.has(type) && !given.has(type),
+  );
+  const ignored = automatic.filter((type) => !types.includes(type) && !findSynonym(type, types));
+  if (given.size === 0 && ignored.length === automatic.length) {
+    throw new InputError(
+      `jobs request ${ignored.join(", ")}, but the nodes have only ${types.join(", ")}`,
+    );
+  }
+  const options = { given, ignored, partitionLimits };
+  const log = new SacctJobs(table, columns, nodes, options).read("jobs of a Slurm log");
+  const warnings = [...log.warnings];
+  if (!isComplete && !columns.has("gpu") && types.some((type) => type.endsWith("gpu"))) {
+    warnings.push("there is no AllocTRES column, so no job requests a GPU");
+  }
+  if (columns.get("submit") !== "Start") return { ...log, warnings };
+  warnings.push("jobs arrive at their Start time, which understates waits; export Submit too");
+  return { ...log, warnings, jobs: log.jobs.map((job) => ({ ...job, recordedWaitMs: undefined })) };
+}
+
+/** sacct does not quote fields, but a spreadsheet that saved its output as CSV does. */
+function openSacctTable(text: string): Table {
+  const header = findSacctHeader(text);
+  return withRepairedRows(openTable(text, header, header?.separator === "|" ? "as-header" : "csv"));
+}
+
+function columnsIn(header: Row, defaults: Record<string, readonly string[]>): [string, string][] {
+  return Object.entries(defaults).flatMap(([field, names]): [string, string][] => {
+    const name = findColumn(header, ...names)?.name;
+    return name === undefined ? [] : [[field, name === "TimelimitRaw" ? `${name}:m` : name]];
+  });
+}
+
+function findLacking(columns: Columns, hasResources: boolean): string | undefined {
+  if (!columns.has("submit")) return "Submit";
+  if (!columns.has("run") && !(columns.has("start") && columns.has("end"))) return "Elapsed";
+  const isSized = hasResources || Object.keys(resourceColumns).some((type) => columns.has(type));
+  return isSized ? undefined : "AllocTRES";
+}

@@ -1,0 +1,154 @@
+import type { Millis } from "../../../core/base/time.js";
+import { type Resources, resourcesOf } from "../../../core/model/resources/resources.js";
+import { plural } from "../../row-account.js";
+import { show } from "../../scenario/words.js";
+import { atMostInAll, type NodePlan } from "../../workload.js";
+import { catchInputError, InputError, type LogFault } from "../input-error.js";
+import type { ClusterPlan } from "../nodes.js";
+import { parseClock } from "../numbers.js";
+import { partitionAttributes } from "../partitions.js";
+import { type ConfEntry, parseConf, type ReadInclude } from "./conf-entries.js";
+import { expandHostlist } from "./hostlist.js";
+import { readTopology } from "./topology-conf.js";
+import { countGpus } from "./tres.js";
+
+interface SlurmNode {
+  readonly entry: ConfEntry;
+  readonly capacity: Resources;
+  readonly partitions: Set<string>;
+}
+
+const mebibyte = 2 ** 20;
+
+/** Whether a text is a slurm.conf, or the output of `scontrol show nodes`. */
+export function isSlurmConf(text: string): boolean {
+  const keys = /^[ \t]*(?:(?:NodeName|PartitionName|ClusterName|SwitchName) *=|include +\S+$)/im;
+  return keys.test(text) && !/^(?:apiVersion|kind):/m.test(text);
+}
+
+/**
+ * Reads the nodes, partitions and topology of a slurm.conf. Never throws.
+ *
+ * @param readInclude  supplies the files of `Include` lines, and `topology.conf`
+ */
+export function readSlurmConf(
+  text: string,
+  readInclude: ReadInclude = () => undefined,
+): ClusterPlan | LogFault {
+  return catchInputError(() => {
+    const { entries, unreadable } = parseConf(`${text}\n\nInclude topology.conf`, readInclude);
+    const warnings = unreadable
+      .filter((path) => path !== '"topology.conf"')
+      .map((path) => `cannot read the included file ${path}; copy it next to slurm.conf`);
+    const defined = nodesIn(entries);
+    warnings.push(...assignPartitions(entries, defined));
+    const hasPartitions = [...defined.values()].some(({ partitions }) => partitions.size > 0);
+    const topology = readTopology(entries);
+    const nodes: NodePlan[] = [];
+    const unused: string[] = [];
+    for (const [id, { entry, capacity, partitions }] of defined) {
+      const isDown = /(?:^|\+)(?:FUTURE|DOWN|DRAIN|FAIL)/i.test(entry.values.get("state") ?? "");
+      const attributes = { ...partitionAttributes(partitions), ...topology.attributesOf(id) };
+      if (isDown || (hasPartitions && partitions.size === 0)) unused.push(id);
+      else nodes.push({ id, capacity, attributes });
+    }
+    if (unused.length > 0) {
+      const why = "in no partition, or DOWN, DRAIN, FAIL or FUTURE";
+      warnings.push(
+        `${plural(unused.length, "node")} left out: ${why} (first: ${show(unused[0])})`,
+      );
+    }
+    if (nodes.length === 0) {
+      throw new InputError(
+        ["no NodeName line defines a usable node", ...warnings.slice(0, 1)].join(": "),
+      );
+    }
+    return { nodes, partitionLimits: limitsIn(entries), topologyLevels: topology.levels, warnings };
+  });
+}
+
+function nodesIn(entries: readonly ConfEntry[]): Map<string, SlurmNode> {
+  const lines = entries.filter(({ kind }) => kind === "nodename");
+  const consumable = entries.find(({ kind }) => kind === "selecttypeparameters")?.name ?? "memory";
+  const hasMemory =
+    /memory/i.test(consumable) && lines.some(({ values }) => values.has("realmemory"));
+  const nodes = new Map<string, SlurmNode>();
+  for (const entry of lines) {
+    const capacity = capacityOf(entry, hasMemory);
+    for (const id of expandHostlist(entry.name, entry.where)) {
+      if (nodes.has(id)) throw new InputError(`${entry.where}: node ${show(id)} is defined twice`);
+      const partitions = new Set(entry.values.get("partitions")?.split(","));
+      nodes.set(id, { entry, capacity, partitions });
+    }
+    if (nodes.size > atMostInAll.nodes) {
+      throw new InputError(`${entry.where}: there are more than ${atMostInAll.nodes} nodes`);
+    }
+  }
+  return nodes;
+}
+
+function capacityOf({ values, where }: ConfEntry, hasMemory: boolean): Resources {
+  const count = (key: string): number | undefined => {
+    const text = values.get(key.toLowerCase());
+    if (text === undefined) return undefined;
+    if (/^\d{1,9}$/.test(text)) return Number(text);
+    throw new InputError(`${where}: ${key} must be an integer, not ${show(text)}`);
+  };
+  const sockets = (count("Boards") ?? 1) * (count("SocketsPerBoard") ?? count("Sockets") ?? 1);
+  const cores = sockets * (count("CoresPerSocket") ?? 1);
+  const threads = count("ThreadsPerCore") ?? 1;
+  const total = count("CPUs") ?? count("Procs") ?? count("CPUTot") ?? cores * threads;
+  const cpus = total - (count("CoreSpecCount") ?? 0) * (total === cores ? 1 : threads);
+  if (cpus < 1 || cpus > 1e6) throw new InputError(`${where}: a node cannot have ${cpus} CPUs`);
+  const megabytes = Math.max(0, (count("RealMemory") ?? 1) - (count("MemSpecLimit") ?? 0));
+  return resourcesOf([
+    ["vcore", cpus * 1000],
+    ["memory", hasMemory ? megabytes * mebibyte : 0],
+    ["gpu", countGpus(values.get("gres") ?? "")],
+  ]);
+}
+
+/** Adds each partition to its nodes, and returns warnings about nodes that are not defined. */
+function assignPartitions(
+  entries: readonly ConfEntry[],
+  nodes: ReadonlyMap<string, SlurmNode>,
+): string[] {
+  const sets = new Map<string, readonly string[]>();
+  const listedIn = ({ values, where }: ConfEntry): string[] =>
+    [...new Set(expandHostlist(values.get("nodes") ?? "", where))].flatMap((name) =>
+      name.toUpperCase() === "ALL" ? [...nodes.keys()] : (sets.get(name) ?? name),
+    );
+  for (const set of entries.filter(({ kind }) => kind === "nodeset")) {
+    const feature = set.values.get("feature") ?? "";
+    const featured = [...nodes].filter(
+      ([
+        ,
+        {
+          entry: { values },
+        },
+      ]) => (values.get("features") ?? values.get("feature"))?.split(",").includes(feature),
+    );
+    sets.set(set.name, [...new Set([...listedIn(set), ...featured.map(([id]) => id)])]);
+  }
+  return entries
+    .filter(({ kind }) => kind === "partitionname")
+    .flatMap((partition) => {
+      const ids = listedIn(partition);
+      for (const id of ids) nodes.get(id)?.partitions.add(partition.name);
+      const missing = ids.find((id) => !nodes.has(id));
+      return missing === undefined
+        ? []
+        : `${partition.where}: node ${show(missing)} is not defined`;
+    });
+}
+
+/** `MaxTime` is minutes, `MM:SS`, `HH:MM:SS`, `D-HH`, `D-HH:MM`, `D-HH:MM:SS` or unlimited. */
+function limitsIn(entries: readonly ConfEntry[]): Map<string, Millis> {
+  const limits = new Map<string, Millis>();
+  for (const { kind, name, values } of entries) {
+    const text = (values.get("maxtime") ?? "").replaceAll(/:(\d)\b/g, ":0$1");
+    const limit = parseClock(text.includes(":") ? text : `${text}:00`, "m");
+    if (kind === "partitionname" && limit) limits.set(name.toLowerCase(), limit);
+  }
+  return limits;
+}

@@ -1,0 +1,150 @@
+import { readFileSync, truncateSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { describe, expect, test } from "vitest";
+import { readObjects } from "../../src/kubernetes/exports/read-objects.js";
+import { streamObjects } from "../../src/kubernetes/exports/stream-objects.js";
+import { ganger, gangerLater } from "../support/cli.js";
+import { Folder } from "../support/folder.js";
+
+const folder = new Folder();
+const examples = join(import.meta.dirname, "../../docs/examples/cluster");
+const S = "--columns submit=Submit,run=Elapsed,vcore=ReqCPUS,queue=Partition";
+const T = "--columns submit=submit,run=seconds,gpu=gpus";
+const [cpus, gpus] = ["--nodes 1xvcore=64", "--nodes 1xgpu=8"];
+
+/** Splits a command line and resolves its file names. */
+function words(line: string): string[] {
+  return line.split(" ").map((word) => {
+    if (word.startsWith("cluster/")) return join(examples, "..", word);
+    return /^[\w-]+\.\w+$/.test(word) ? join(import.meta.dirname, "inputs", word) : word;
+  });
+}
+
+const tied = "--nodes 1xvcore=64,partition=cpu+1xvcore=64,gpu=8,partition=gpu";
+const spans = "--columns submit=submit,start=start,end=end,gpu=gpus";
+const quota = `${T},queue=team --queues vendor-quota.yaml`;
+
+test.each<[line: string, jobs: number, hours: number, longestWaitMinutes: number, stderr: RegExp]>([
+  [`sacct-steps.txt ${S} ${cpus}`, 2, 96, 0, /5 of 7 rows skipped: job step/],
+  [`sacct-steps.txt ${cpus}`, 2, 96, 0, /5 of 7 rows skipped: job step/],
+  [`sacct-never-started.txt ${S} ${cpus}`, 2, 336, 0, /2 of 4 rows skipped: never started/],
+  [`sacct-quote.txt ${S} ${cpus}`, 4, 16, 0, /^$/],
+  [`sacct-memory.txt ${S},memory=ReqMem ${cpus},memory=64Gi`, 2, 8, 60, /^$/],
+  [`sacct-memory-suffix.txt ${S},memory=ReqMem ${cpus},memory=64Gi`, 2, 8, 60, /^$/],
+  [`sacct-partitions.txt ${S},gpu=Gpus --nodes slurm.conf`, 3, 8, 599, /^$/],
+  [`sacct-partitions.txt ${S},gpu=Gpus ${tied}`, 3, 8, 599, /^$/],
+  ["sacct-gpus.txt --nodes 2xgpu=8,vcore=64,memory=512Gi", 3, 41, 0, /never started/],
+  [`sacct-fixed-width.txt ${S} ${cpus}`, 2, 96, 0, /job step/],
+  [`sacct.json ${gpus},vcore=64,memory=512Gi`, 1, 8, 0, /^$/],
+  [`sacct-bar-in-field.txt ${S} ${cpus}`, 2, 8, 0, /^$/],
+  [`sacct-priority.txt ${S},priority=Priority ${cpus}`, 2, 8, 0, /^$/],
+  [`three-jobs.csv ${quota} --nodes 3xgpu=8`, 3, 24, 0, /"nvidia.com\/gpu" .* never applies/],
+  [`three-jobs.csv ${quota} --nodes 3xnvidia.com/gpu=8`, 3, 24, 120, /^$/],
+  [`three-jobs.csv ${T} --nodes cluster/nodes.yaml`, 3, 24, 0, /^$/],
+  [`still-running.csv ${spans} ${gpus}`, 3, 62, 0, /still running.*adds 60 gpu hours/],
+  [`epoch-ms.csv ${T} ${gpus}`, 3, 24, 118, /submit=submit:ms/],
+  [`spreadsheet-days.csv ${T} ${gpus}`, 3, 24, 120, /submit=submit:d/],
+  [`memory-no-unit.csv ${T},memory=mem ${gpus},memory=512Gi`, 2, 2, 0, /memory=mem:Mi/],
+  [`gpu-fractions.csv ${T} --nodes 1xgpu=1`, 4, 4, 180, /rounded up; this adds 3 gpu hours/],
+  [`nine-gpus.csv ${T} --nodes 2xgpu=8`, 2, 20, 60, /whole nodes; this adds 7 gpu hours/],
+  [`array-ids.csv ${T},id=id ${gpus}`, 3, 3, 0, /repeated id/],
+  [`one-too-large.csv ${T} ${gpus}`, 2, 12, 58, /1 of 3 rows skipped: too large.*64 gpu hours/],
+  [`team-names.csv ${T},queue=team ${gpus}`, 3, 3, 0, /machine-learning.*r-d.*genomique/],
+  [`zones.csv ${T} --nodes 1xgpu=4`, 2, 8, 60, /^$/],
+  [`decimal-comma.csv --columns submit=submit,run=hours:h,gpu=gpus ${gpus}`, 2, 8, 0, /^$/],
+  ["minimal-scenario.yaml", 1, 16, 0, /^$/],
+])("simulate %s", (line, jobs, hours, minutes, warning) => {
+  const { code, stdout, stderr } = ganger("simulate", ...words(line), "--json");
+  expect(stderr).toMatch(warning);
+  const { done, total } = JSON.parse(stdout);
+  expect([code, done, total.hours, Math.round(total.wait.max / 60_000)]).toEqual([
+    0,
+    jobs,
+    hours,
+    minutes,
+  ]);
+});
+
+test("partitions that are not tied to different nodes get a warning", () => {
+  const line = `simulate sacct-partitions.txt ${S},gpu=Gpus ${cpus}+1xvcore=64,gpu=8`;
+  const { stdout, stderr } = ganger(...words(line));
+  expect(stderr).toContain("partition=NAME");
+  expect(stdout).toContain("3 read, 3 simulated, 0 skipped");
+});
+
+test("compare warns once about a quota that never applies", async () => {
+  const line = `compare as-is vendor-quota.yaml --workload three-jobs.csv ${T},queue=team ${gpus}`;
+  const { stderr } = await gangerLater(...words(line), "--threads=1", "--seeds=2");
+  expect(stderr.match(/never applies/g)).toHaveLength(1);
+});
+
+test("queues are read from YuniKorn's Helm values", () => {
+  expect(ganger(...words("validate helm-values.yaml")).code).toBe(0);
+  const line = `${T},queue=team --queues helm-values.yaml --nodes 3xnvidia.com/gpu=8`;
+  const { stdout } = ganger("simulate", ...words(`three-jobs.csv ${line}`), "--json");
+  expect(JSON.parse(stdout).total.wait.mean).toBe(3_600_000);
+});
+
+test("a table in Latin-1 below a row of bare semicolons", () => {
+  const path = join(folder.path, "excel.csv");
+  writeFileSync(path, ";;;\nsubmit;seconds;gpus;team\n0;60;1;Génomique\n", "latin1");
+  expect(ganger("simulate", path, ...words(`${T},queue=team ${gpus}`)).stdout).toContain(
+    "root.genomique",
+  );
+});
+
+describe("exports", () => {
+  const explain = (pods: string, nodes = "cluster/nodes.yaml") =>
+    ganger(...words(`explain --nodes ${nodes} --queues cluster/queues.yaml`), "--pods", pods);
+  const pods = join(examples, "pods.yaml");
+  const deep = `{"kind":"Job","spec":${'{"a":'.repeat(50_000)}1${"}".repeat(50_001)}`;
+
+  test("a node that has pods but is missing is named", () => {
+    expect(explain(pods, "nodes-one-missing.json").stderr).toMatch(/lacks 1 node .*"gpu-1"/);
+  });
+
+  test("a streamed export gives the same answer", () => {
+    const read = readObjects(readFileSync(pods, "utf8"));
+    const list = JSON.stringify({ items: read.ok ? read.objects : [], kind: "List" });
+    const path = join(folder.path, "pods.json.gz");
+    writeFileSync(path, gzipSync(list.replace("[", `[${" ".repeat(10 * 2 ** 20)}`)));
+    expect(explain(path)).toEqual(explain(pods));
+  });
+
+  test("streaming drops bulky fields and takes the kind from the end of a typed list", () => {
+    const items = [
+      { metadata: { name: "é", managedFields: [{}] }, spec: { containers: [{ env: [] }] } },
+    ];
+    expect(
+      streamObjects([...JSON.stringify({ apiVersion: "v1", items, kind: "PodList" })]),
+    ).toEqual({
+      ok: true,
+      objects: [
+        { apiVersion: "v1", kind: "Pod", metadata: { name: "é" }, spec: { containers: [{}] } },
+      ],
+    });
+  });
+
+  test.each([
+    ["truncated after 1", '{"items":[{},{"a":'],
+    ["invalid JSON after 1", '{"items":[{},x]}'],
+    ["nested more than 200", deep],
+  ])("a stream that is %s", (message, text) => {
+    expect(streamObjects([text])).toEqual({ ok: false, message: expect.stringContaining(message) });
+  });
+
+  test.each([
+    ["JSON", deep],
+    ["aliases", "kind: Job\nspec: &a { b: *a }"],
+  ])("deep %s", (_, text) => {
+    const { code, stderr } = ganger("simulate", folder.file("deep", text), ...words(gpus));
+    expect([code, stderr]).toEqual([2, expect.stringMatching(/^ganger: .*200 levels deep\n$/)]);
+  });
+});
+
+test("a file beyond the limit is rejected with the limit", () => {
+  const path = folder.file("sparse.csv", "");
+  truncateSync(path, 501 * 2 ** 20);
+  expect(ganger("simulate", path).stderr).toContain("the limit is 500 MiB");
+});
