@@ -70,6 +70,7 @@ export {
   type PartitionInForce,
   type QueueInForce,
 } from "./query/config-in-force.js";
+export type { FairShare } from "./query/entitlement/fair-shares.js";
 export type { LimitStanding } from "./query/entitlement/list-limits.js";
 export type { Loan } from "./query/entitlement/list-loans.js";
 export { type Entitlement, entitlement, type QueueQuestion } from "./query/entitlement.js";

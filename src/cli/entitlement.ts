@@ -55,6 +55,7 @@ function renderEntitlement(found: Entitlement): readonly string[] {
       titles.map((title, at) => ({ title, align: at === 0 ? "left" : "right" })),
       rows,
     ),
+    ...renderFairShare(found),
     ...loans.map(renderLoan),
     ...limits.map(renderLimit),
   ];
@@ -65,6 +66,15 @@ function cellOf(title: string, amounts: Sparse, type: ResourceType): string {
   const amount = amounts?.[type];
   if (amount === undefined) return "-";
   return renderAmount(type, amount, title === "left" ? "down" : "up");
+}
+
+function renderFairShare({ fairShare }: Entitlement): readonly string[] {
+  if (fairShare === undefined) return [];
+  const { weight, resources, pastUsage } = fairShare;
+  const amounts = typesOf(resources).length === 0 ? "none" : renderResources(resources);
+  const line = `fair share at the current demand: ${amounts} (weight ${weight})`;
+  if (pastUsage === undefined) return [line];
+  return [line, `past usage beyond the guarantee: ${(pastUsage * 100).toFixed(1)} % of capacity`];
 }
 
 function renderLoan({ path, lends, borrows }: Loan): string {

@@ -1,8 +1,10 @@
 import { must } from "../core/base/fail.js";
+import { optional } from "../core/base/optional.js";
 import { findPartition, type Partition } from "../core/model/partition/partition.js";
 import type { Resources } from "../core/model/resources/resources.js";
 import type { Sparse, SparseResources } from "../core/model/resources/sparse/sparse.js";
 import type { SchedulerState } from "../core/model/state.js";
+import { type FairShare, listFairShares } from "./entitlement/fair-shares.js";
 import { type LimitStanding, listLimits } from "./entitlement/list-limits.js";
 import { type Loan, listLoans } from "./entitlement/list-loans.js";
 import { actualGuaranteed, headroom, maxResource } from "./headroom.js";
@@ -34,6 +36,8 @@ export interface Entitlement {
   readonly headroom: Sparse;
   /** Its use by fair base, by which it has its turn: the smaller share goes first. Source: Q-26. */
   readonly share: number;
+  /** Absent unless a `fairshare` property applies to it and its siblings. */
+  readonly fairShare?: FairShare;
   /** Who of it and its siblings has less or more than is guaranteed, by path. */
   readonly loans: readonly Loan[];
   /** What the user and the charged group may have here and above, the lowest queue first. */
@@ -56,15 +60,24 @@ export function entitlement(
     allocated: queue.allocated,
     pending: queue.pending,
     headroom: headroom(partition, queuePath),
-    share: shareOf(state, partition, queuePath),
+    ...shareOf(state, partition, queuePath),
     loans: listLoans(partition, queue),
     limits: user === undefined ? [] : listLimits(partition, queuePath, user, groups),
   });
 }
 
-function shareOf(state: SchedulerState, { name }: Partition, path: string): number {
+function shareOf(
+  state: SchedulerState,
+  { name }: Partition,
+  path: string,
+): Pick<Entitlement, "share" | "fairShare"> {
   return lookInto(state, {}, (view) => {
-    const queue = findPartition(view, name)?.queues.get(path);
-    return must(queue, "a queue with a row is in the index").share;
+    const partition = must(findPartition(view, name), "a partition with a row is in the index");
+    const { share, parent } = must(
+      partition.queues.get(path),
+      "a queue with a row is in the index",
+    );
+    if (!parent?.sharesByWeight) return { share };
+    return { share, ...optional("fairShare", listFairShares(view.names, partition).get(path)) };
   });
 }

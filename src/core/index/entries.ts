@@ -38,6 +38,7 @@ import type { Scarce } from "./scarcity.js";
 import type { Search, Seekers } from "./seekers.js";
 import type { NodeSite, PartitionSites } from "./sites.js";
 import type { Tenants } from "./tenants.js";
+import type { UsageHistory } from "./usage-history.js";
 import type { WaitingAsks } from "./waiting-asks.js";
 import type { WaitingQueues } from "./waiting-queues.js";
 
@@ -258,6 +259,9 @@ export interface QueueEntry extends Account {
   priority: number;
   /** Use by fair base. Source: Q-26. */
   share: number;
+  /** Its children are ordered by `weightedShare`. */
+  sharesByWeight: boolean;
+  usageHistory: UsageHistory | null;
   /** The order in which a leaf tries bundles: their applications, then their first asks. */
   readonly order: Order<Bundle>;
   /** By key, waiting or not. */
@@ -322,6 +326,7 @@ export interface PartitionEntry {
   placeholderCount: number;
   readonly root: QueueEntry;
   readonly queues: Map<string, QueueEntry>;
+  readonly queuesWithHistory: QueueEntry[];
   /** How many queues were made at run time. */
   dynamicQueues: number;
   /** Those that its configuration names: the weights of nodes, the bounds of queues. */

@@ -1,5 +1,6 @@
 import { type Ceilings, fairShare } from "../model/resources/share.js";
 import type { PartitionEntry, QueueEntry } from "./entries.js";
+import { hasWeightedChildren, weightedShare } from "./weighted-share.js";
 
 /** Works out what every queue is measured against; root's base is the cluster. Source: Q-100. */
 export function refreshFairBase(partition: PartitionEntry): void {
@@ -14,12 +15,21 @@ export function refreshQueueBase(queue: QueueEntry): void {
 
 /** Measures the use of a queue anew, after its allocated total moved. Source: Q-26. */
 export function refreshShare(queue: QueueEntry): void {
-  queue.share = fairShare(queue.allocated, queue.guaranteed, queue.fairMax);
+  queue.share = queue.parent?.sharesByWeight
+    ? weightedShare(queue)
+    : fairShare(queue.allocated, queue.guaranteed, queue.fairMax);
   queue.parent?.waiting.note(queue);
+}
+
+/** Switches the order of siblings if an added or removed queue is the only one with a weight. */
+export function refreshWeighting({ parent, settings }: QueueEntry): void {
+  if (parent === null || settings.fairShareWeight === undefined) return;
+  if (parent.sharesByWeight !== hasWeightedChildren(parent)) spread(parent, parent.fairMax);
 }
 
 function spread(queue: QueueEntry, base: Ceilings | null): void {
   queue.fairMax = base;
+  queue.sharesByWeight = hasWeightedChildren(queue);
   refreshShare(queue);
   for (const child of queue.children) spread(child, withOwn(base, child.max));
 }

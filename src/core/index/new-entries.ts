@@ -86,6 +86,8 @@ export function newQueue(
     priorities: new PriorityCount(),
     priority: noPriority,
     share: 0,
+    sharesByWeight: false,
+    usageHistory: null,
     doors: new Map(),
     order,
     lines: new Map(),

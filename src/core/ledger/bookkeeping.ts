@@ -188,7 +188,8 @@ function countPending(
     change(queue.pending, size);
     if (claim?.kind === "preemption") change(queue.reclaiming, size);
     queue.pendingCount += one;
-    queue.parent?.waiting.note(queue);
+    if (queue.parent?.sharesByWeight) refreshShare(queue);
+    else queue.parent?.waiting.note(queue);
   }
 }
 

@@ -41,12 +41,17 @@ import { refreshOwed } from "./accounts.js";
 import { claiming, count, file, pending } from "./bookkeeping.js";
 import { countState, setCounted } from "./count-state.js";
 import { enroll, joinApplication } from "./enroll.js";
+import { loadUsageHistories } from "./past-usage.js";
 import { countQueue } from "./queues.js";
 
 /** Derives the whole index from a state: every entry linked, every total summed anew. */
 export function buildIndex(state: SchedulerState): Index {
   const names = new TypeNames();
-  const partitions = state.partitions.map((row) => buildPartition(names, state.profile, row));
+  const partitions = state.partitions.map((row) => {
+    const partition = buildPartition(names, state.profile, row);
+    loadUsageHistories(partition, row, state.now);
+    return partition;
+  });
   const { sequence: sequenceAtFirst } = state;
   const typesAtFirst = names.count;
   const [conditionsOf, lookouts] = [undefined, new WeakMap()];
@@ -129,6 +134,7 @@ function bare(names: TypeNames, profile: Profile, row: Partition): PartitionEntr
     placeholderCount: 0,
     root,
     queues,
+    queuesWithHistory: [],
     dynamicQueues: 0,
     configuredTypes: new NamedTypes(types),
     inventedTypes: new NamedTypes(),

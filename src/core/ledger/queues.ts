@@ -1,6 +1,6 @@
 import { must } from "../base/fail.js";
 import type { PartitionEntry, QueueEntry } from "../index/entries.js";
-import { refreshQueueBase } from "../index/fair-base.js";
+import { refreshQueueBase, refreshWeighting } from "../index/fair-base.js";
 import { fileMoved, noteApplication } from "../index/file-application.js";
 import { newQueue, setSettings } from "../index/new-entries.js";
 import type { QueueSettings } from "../model/queue/queue.js";
@@ -20,6 +20,7 @@ export function addQueue(
   partition.queues.set(settings.path, queue);
   countQueue(partition, queue, 1);
   refreshQueueBase(queue);
+  refreshWeighting(queue);
   touchQueue(partition, queue);
   noteQueue(partition, settings, "add");
   return queue;
@@ -71,6 +72,7 @@ export function dropQueue(partition: PartitionEntry, queue: QueueEntry): void {
   const { children, waiting } = must(queue.parent ?? undefined, "root stays");
   children.splice(children.indexOf(queue), 1);
   waiting.forget(queue);
+  refreshWeighting(queue);
   partition.queues.delete(queue.path);
   clearTimer(partition, "quota", queue.path);
   countQueue(partition, queue, -1);

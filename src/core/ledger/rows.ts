@@ -1,4 +1,5 @@
 import { must } from "../base/fail.js";
+import { optional } from "../base/optional.js";
 import { ascending, compare, inOrder } from "../base/order.js";
 import type {
   ApplicationEntry,
@@ -128,6 +129,7 @@ export function queueRow(names: TypeNames, queue: QueueEntry): Queue {
     preempting: names.resourcesOf(queue.preempting),
     evictions: queue.evictions,
     running: queue.running,
+    ...optional("pastUsage", queue.usageHistory?.rows),
   });
 }
 

@@ -119,5 +119,7 @@ function stateAfter(state: QueueState, event: QueueEvent): QueueState {
 }
 
 function rowOf(queue: Queue, settings: QueueSettings, state: QueueState): Queue {
-  return Object.freeze<Queue>({ ...queue, settings, state });
+  const { pastUsage, ...withoutHistory } = queue;
+  const hasHistory = settings.kind === "parent" && settings.fairShareHalfLifeMs !== undefined;
+  return Object.freeze<Queue>({ ...(hasHistory ? queue : withoutHistory), settings, state });
 }

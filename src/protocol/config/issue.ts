@@ -18,7 +18,7 @@ export type ConfigWarningCode =
   | "WARN_FAIR_LEAF"
   /** An invalid property value; the default applies. */
   | "WARN_PROPERTY_VALUE"
-  /** A probably misspelled property name. */
+  /** A probably misspelled property name, or a property on the wrong queue. */
   | "WARN_PROPERTY_NAME"
   /** An unknown group resolver, which is ignored. */
   | "WARN_RESOLVER"

@@ -3,6 +3,7 @@ import type { GangClaim } from "../../core/model/partition/gang-claim.js";
 import { resolveProfile } from "../../core/model/profile/profiles.js";
 import type { AccountName } from "../../core/model/queue/account-name.js";
 import type { Acl } from "../../core/model/queue/acl.js";
+import type { PastUsage } from "../../core/model/queue/past-usage.js";
 import type { QueueState } from "../../core/model/queue/queue-state.js";
 import type { Usage } from "../../core/model/queue/usage.js";
 import type { Quota } from "../../core/model/resources/quota.js";
@@ -82,6 +83,13 @@ const acl = frozen({
 
 const quota = frozen({ max: bounds } satisfies Fields<Quota>);
 
+const pastUsage = frozen({
+  path: z.string(),
+  changedAt: whole,
+  average: z.number().min(0),
+  level: z.number().min(0),
+} satisfies Fields<PastUsage>);
+
 const settings = z.strictObject({
   path: z.string(),
   kind: z.enum(["leaf", "parent"]),
@@ -118,6 +126,7 @@ export const queue = z.strictObject({
   preempting: amounts,
   evictions: frozen({ since: whole, count }).nullable(),
   running: count,
+  pastUsage: z.array(pastUsage).readonly().exactOptional(),
 } satisfies Fields<SnapshotRows["queue"]>);
 
 const foreign = frozen({ key: z.string(), resources: amounts } satisfies Fields<ForeignRow>);

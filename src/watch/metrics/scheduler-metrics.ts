@@ -1,6 +1,7 @@
 import type { SchedulerState } from "../../core/model/state.js";
 import type { Scheduler } from "../../host/scheduler.js";
 import { Counts } from "./counts.js";
+import { fairShareField, fairShareResources } from "./fair-share-samples.js";
 import { type Metric, renderMetrics, type Sample } from "./metric.js";
 import { nodeUsageMetrics } from "./node-usage-metrics.js";
 import {
@@ -64,6 +65,27 @@ const rows: readonly Row[] = [
     type: "gauge",
     labels: ["queue", "state", "resource"],
     read: queueResources,
+  },
+  {
+    name: "ganger_queue_fair_share",
+    help: "Fair share of a weighted queue at the current demand, in base units",
+    type: "gauge",
+    labels: ["partition", "queue", "resource"],
+    read: fairShareResources,
+  },
+  {
+    name: "ganger_queue_weight",
+    help: "Fair-share weight of a queue",
+    type: "gauge",
+    labels: ["partition", "queue"],
+    read: (state) => fairShareField(state, "weight"),
+  },
+  {
+    name: "ganger_queue_past_usage_ratio",
+    help: "Decayed usage beyond the guarantee, as a fraction of the parent queue's capacity",
+    type: "gauge",
+    labels: ["partition", "queue"],
+    read: (state) => fairShareField(state, "pastUsage"),
   },
   {
     name: "yunikorn_scheduler_scheduling_cycle_milliseconds",

@@ -3,6 +3,7 @@ import type { Millis } from "../../base/time.js";
 import { endOfPause } from "../../index/alarms.js";
 import type { PartitionEntry } from "../../index/entries.js";
 import { countOutMissing } from "../../ledger/gang.js";
+import { advanceClock } from "../../ledger/past-usage.js";
 import { clearTimer, setTimer } from "../../ledger/timers.js";
 import type { View } from "../../ledger/view.js";
 import type { FinishedApplication } from "../../model/application/application.js";
@@ -29,11 +30,11 @@ export function fireTimers(
       setTimer(due.partition, { ...due.timer, dueAt: now + 1 });
       continue;
     }
-    view.now = due.timer.dueAt;
+    advanceClock(view, due.timer.dueAt);
     clearTimer(due.partition, due.timer.kind, due.timer.subject);
     fire(view, due.partition, due.timer);
   }
-  view.now = now;
+  advanceClock(view, now);
 }
 
 /**

@@ -70,19 +70,15 @@ const table: { readonly [Field in keyof PropertySettings]: Property<PropertySett
 };
 
 const batchTable = {
-  withinQueue: { name: "preemption.withinqueue", absent: false, parse: switchOf },
+  withinQueue: { name: "preemption.withinqueue", absent: false, parse: parseFlag },
   neverPreempt: {
     name: "preemption.neverpreempt",
     absent: "unlimited",
     parse: (text: string) => find(["unlimited", "guaranteed"], text),
   },
   weight: { name: "fairshare.weight", absent: 1, parse: parseWeight },
-  reclaim: { name: "fairshare.reclaim", absent: false, parse: switchOf },
-  halfLife: {
-    name: "fairshare.halflife",
-    absent: 0,
-    parse: (text: string) => (/^0(?:ms|s|m|h)?$/.test(text) ? 0 : parseDelay(text)),
-  },
+  reclaim: { name: "fairshare.reclaim", absent: false, parse: parseFlag },
+  halfLife: { name: "fairshare.halflife", absent: 0, parse: parseHalfLife },
 } satisfies Record<string, Property<unknown>>;
 
 /** Every property that means something. */
@@ -177,6 +173,17 @@ function emptyAs<Value>(text: string, value: Value): Value | undefined {
 function switchOf(text: string): boolean | undefined {
   const word = find(["enabled", "disabled"], text);
   return word === undefined ? undefined : word === "enabled";
+}
+
+function parseFlag(text: string): boolean | undefined {
+  const word = find(["true", "false"], text);
+  return word === undefined ? switchOf(text) : word === "true";
+}
+
+/** A duration that may start with days, such as `7d` or `1d12h`; 0 turns the history off. */
+function parseHalfLife(text: string): Millis | undefined {
+  if (/^0(?:ms|s|m|h|d)?$/.test(text)) return 0;
+  return parseDelay(text.replace(/^([0-9.]+)d/, (_, days: string) => `${Number(days) * 24}h`));
 }
 
 /** A decimal number from 0.000001 to 1,000,000,000. */

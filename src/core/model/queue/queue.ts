@@ -3,6 +3,7 @@ import type { Quota } from "../resources/quota.js";
 import type { Resources } from "../resources/resources.js";
 import type { Acl } from "./acl.js";
 import type { Limit } from "./limit.js";
+import type { PastUsage } from "./past-usage.js";
 import type { QueuePreemption } from "./properties.js";
 import type { QueueState } from "./queue-state.js";
 import type { QueueTemplate } from "./template.js";
@@ -84,4 +85,6 @@ export interface Queue {
   readonly evictions: { readonly since: Millis; readonly count: number } | null;
   /** Invariant I-25: how many applications below are running. */
   readonly running: number;
+  /** With `fairshare.halflife`: the history of its children, least recently changed first. */
+  readonly pastUsage?: readonly PastUsage[];
 }

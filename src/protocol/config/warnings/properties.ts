@@ -2,10 +2,13 @@ import { fallbackOf, propertyNames } from "../../../core/model/queue/properties.
 import { clip } from "../../issue.js";
 import type { PropertiesDraft, TextDraft } from "../draft.js";
 import type { Warn } from "../issue.js";
+import { warnOfMisplacedProperties } from "./batch-properties.js";
 import type { Visit } from "./visit.js";
 
 /** Warns of misspelled property names and invalid values. Source: Q-41. */
-export function warnOfProperties({ queue }: Visit, warn: Warn): void {
+export function warnOfProperties(visit: Visit, warn: Warn): void {
+  const { queue } = visit;
+  warnOfMisplacedProperties(visit, warn);
   warnOf(queue.properties, warn);
   if (queue.template !== undefined) warnOf(queue.template.properties, warn);
 }

@@ -1,0 +1,70 @@
+import { optional } from "../../core/base/optional.js";
+import type { PartitionEntry, QueueEntry } from "../../core/index/entries.js";
+import { demandOf, weightOf } from "../../core/index/weighted-share.js";
+import type { Amounts, TypeNames } from "../../core/model/resources/amounts.js";
+import type { Resources } from "../../core/model/resources/resources.js";
+import { fillLevel } from "../../core/policy/queue-order/fill-level.js";
+
+/** The fair share of a queue whose siblings share by weight. Source: B-34, B-35. */
+export interface FairShare {
+  readonly weight: number;
+  /**
+   * Its guarantee plus its weighted part of the rest, capped by its demand and maximum. Each
+   * resource type is divided separately, and past usage is not counted.
+   */
+  readonly resources: Resources;
+  /**
+   * With `fairshare.halflife`: the moving average of its usage beyond the guarantee, as a fraction
+   * of the parent's capacity.
+   */
+  readonly pastUsage?: number;
+}
+
+/** The fair shares of all weighted queues of a partition, by path. */
+export function listFairShares(
+  names: TypeNames,
+  { root, total }: PartitionEntry,
+): ReadonlyMap<string, FairShare> {
+  const shares = new Map<string, FairShare>();
+  const visit = (parent: QueueEntry, capacity: Amounts): void => {
+    const divide = parent.sharesByWeight ? divideByWeight : divideByUsage;
+    const parts = capacity.map((amount, type) => divide(parent, type, amount));
+    parent.children.forEach((child, i) => {
+      const part = parts.map((amounts) => amounts[i] ?? 0);
+      visit(child, part);
+      if (!parent.sharesByWeight) return;
+      const resources = names.resourcesOf(part.map(Math.round));
+      const past = optional("pastUsage", parent.usageHistory?.averageOf(child.path));
+      shares.set(child.path, Object.freeze({ weight: weightOf(child), resources, ...past }));
+    });
+  };
+  visit(root, total);
+  return shares;
+}
+
+function divideByWeight({ children }: QueueEntry, type: number, capacity: number): number[] {
+  const demands = children.map((child) => {
+    const wanted = demandOf(child, type);
+    const guaranteed = Math.min(wanted, child.guaranteed?.[type] ?? 0);
+    return { weight: weightOf(child), guaranteed, demand: wanted - guaranteed };
+  });
+  const guarantees = demands.reduce((sum, { guaranteed }) => sum + guaranteed, 0);
+  const honoured = guarantees > capacity ? capacity / guarantees : 1;
+  const level = fillLevel(capacity - guarantees, demands);
+  return demands.map(
+    ({ weight, guaranteed, demand }) => guaranteed * honoured + Math.min(demand, weight * level),
+  );
+}
+
+/** Without weights, a queue can count on its guarantee or on what its siblings leave. */
+function divideByUsage(
+  { children, allocated }: QueueEntry,
+  type: number,
+  capacity: number,
+): number[] {
+  const free = Math.max(0, capacity - (allocated[type] ?? 0));
+  return children.map((child) => {
+    const available = Math.max((child.allocated[type] ?? 0) + free, child.guaranteed?.[type] ?? 0);
+    return Math.min(available, capacity, demandOf(child, type));
+  });
+}

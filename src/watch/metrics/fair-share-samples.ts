@@ -1,0 +1,54 @@
+import type { Partition } from "../../core/model/partition/partition.js";
+import { amountOf, typesOf } from "../../core/model/resources/resources.js";
+import type { SchedulerState } from "../../core/model/state.js";
+import { type FairShare, listFairShares } from "../../query/entitlement/fair-shares.js";
+import { lookInto } from "../../query/look-into.js";
+import type { Sample } from "./metric.js";
+import { Tally } from "./tally.js";
+
+/** The fair share of each weighted queue, by resource type. */
+export function fairShareResources(state: SchedulerState): readonly Sample[] {
+  const tally = new Tally();
+  for (const { labels, share } of listWeightedQueues(state)) {
+    for (const resource of typesOf(share.resources)) {
+      tally.add({ ...labels, resource }, amountOf(share.resources, resource));
+    }
+  }
+  return tally.read();
+}
+
+/** The weight or the past usage of each queue that has one. */
+export function fairShareField(
+  state: SchedulerState,
+  field: "weight" | "pastUsage",
+): readonly Sample[] {
+  const tally = new Tally();
+  for (const { labels, share } of listWeightedQueues(state)) {
+    if (share[field] !== undefined) tally.add(labels, share[field]);
+  }
+  return tally.read();
+}
+
+interface WeightedQueue {
+  readonly labels: Readonly<Record<"partition" | "queue", string>>;
+  readonly share: FairShare;
+}
+
+function listWeightedQueues(state: SchedulerState): WeightedQueue[] {
+  if (!state.partitions.some(usesFairShare)) return [];
+  return lookInto(state, {}, ({ names, partitions }) =>
+    partitions.flatMap((partition) =>
+      [...listFairShares(names, partition)].map(([queue, share]) => ({
+        labels: { partition: partition.name, queue },
+        share,
+      })),
+    ),
+  );
+}
+
+function usesFairShare({ queues }: Partition): boolean {
+  return [...queues.rows()].some(
+    ({ settings }) =>
+      settings.fairShareWeight || settings.reclaimsFairShare || settings.fairShareHalfLifeMs,
+  );
+}
