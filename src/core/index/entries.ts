@@ -262,6 +262,8 @@ export interface QueueEntry extends Account {
   /** Its children are ordered by `weightedShare`. */
   sharesByWeight: boolean;
   usageHistory: UsageHistory | null;
+  /** Like `pendingCount`, with each gang counted once. */
+  pendingJobs: number;
   /** The order in which a leaf tries bundles: their applications, then their first asks. */
   readonly order: Order<Bundle>;
   /** By key, waiting or not. */
@@ -326,7 +328,7 @@ export interface PartitionEntry {
   placeholderCount: number;
   readonly root: QueueEntry;
   readonly queues: Map<string, QueueEntry>;
-  readonly queuesWithHistory: QueueEntry[];
+  readonly queuesWithHistory: Set<QueueEntry>;
   /** How many queues were made at run time. */
   dynamicQueues: number;
   /** Those that its configuration names: the weights of nodes, the bounds of queues. */

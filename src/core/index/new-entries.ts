@@ -88,6 +88,7 @@ export function newQueue(
     share: 0,
     sharesByWeight: false,
     usageHistory: null,
+    pendingJobs: 0,
     doors: new Map(),
     order,
     lines: new Map(),

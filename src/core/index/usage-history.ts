@@ -4,7 +4,7 @@ import { averageAt, type PastUsage } from "../model/queue/past-usage.js";
 /** After this many half-lives without usage, a record is below a millionth and is dropped. */
 const retention = 20;
 
-/** The past usage of the children of a queue with `fairshare.halflife`. Source: B-35. */
+/** The past usage of the children of a queue that shares by weight. Source: B-35. */
 export class UsageHistory {
   /** By path, least recently changed first. */
   private readonly records: Map<string, PastUsage>;

@@ -1,12 +1,17 @@
 import type { Amounts } from "../model/resources/amounts.js";
 import { fairShare } from "../model/resources/share.js";
+import { fillLevel } from "../policy/queue-order/fill-level.js";
 import type { QueueEntry } from "./entries.js";
 
-/** Counted as usage of every queue, so that of two idle queues the greater weight goes first. */
-const idleUsage = 1e-12;
+/** Shares that differ by less than this are equal. */
+export const tolerance = 1e-12;
+
+/** How much more the moving average counts than current usage; it divides a lasting error. */
+const historyFactor = 50;
 
 /** Whether the children of a queue are ordered by weight rather than as in YuniKorn. */
 export function hasWeightedChildren({ settings, children }: QueueEntry): boolean {
+  if (settings.kind === "leaf") return false;
   return (
     settings.reclaimsFairShare === true ||
     settings.fairShareHalfLifeMs !== undefined ||
@@ -29,10 +34,37 @@ export function weightedShare(queue: QueueEntry): number {
   return 1 + usagePerWeight(queue, borrowedShare(queue, queue.allocated));
 }
 
-/** The mean of a borrowed share and the queue's past usage (if that counts), per unit of weight. */
+/** A borrowed share plus the charge for the queue's history, per unit of weight. */
 export function usagePerWeight(queue: QueueEntry, borrowed: number): number {
-  const past = queue.parent?.usageHistory?.averageOf(queue.path) ?? borrowed;
-  return ((borrowed + past) / 2 + idleUsage) / weightOf(queue);
+  // The tolerance puts the greater weight first among queues that borrow nothing.
+  return (borrowed + historyCharge(queue) + tolerance) / weightOf(queue);
+}
+
+/**
+ * With a half-life, all past usage is charged. Without one, only usage above the fair share is, and
+ * for less than one job: enough for queues to take turns where jobs cannot be divided by weight.
+ */
+function historyCharge({ parent, path, pending, pendingJobs }: QueueEntry): number {
+  const charge = historyFactor * (parent?.usageHistory?.averageOf(path) ?? 0);
+  if (parent === null || charge <= 0) return 0;
+  if (parent.settings.fairShareHalfLifeMs !== undefined) return charge;
+  const job = fairShare(pending, null, parent.fairMax) / Math.max(1, pendingJobs);
+  // Approaches `job` without reaching it, so that different charges stay different.
+  return (charge * job) / (charge + job);
+}
+
+/** What each child would borrow if all that is borrowed now were divided by weight and demand. */
+export function listFairParts({ children, fairMax }: QueueEntry): number[] {
+  let borrowed = 0;
+  const demands = children.map((child) => {
+    const held = borrowedShare(child, child.allocated);
+    borrowed += held;
+    const wanted =
+      child.pendingCount === 0 ? [] : (fairMax ?? []).map((_, type) => demandOf(child, type));
+    return { weight: weightOf(child), demand: Math.max(held, borrowedShare(child, wanted)) };
+  });
+  const level = fillLevel(borrowed, demands);
+  return demands.map(({ weight, demand }) => Math.min(demand, weight * level));
 }
 
 /**

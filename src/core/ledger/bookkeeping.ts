@@ -184,10 +184,13 @@ function countPending(
     change(app.placeholdersAsked, size);
   }
   change(app.pending, size);
+  const isGang = app.submission.gang !== undefined || app.gang.types.length > 0;
+  const jobs = !isGang || app.pendingCount === Math.max(0, one) ? one : 0;
   for (let queue: QueueEntry | null = app.queue; queue !== null; queue = queue.parent) {
     change(queue.pending, size);
     if (claim?.kind === "preemption") change(queue.reclaiming, size);
     queue.pendingCount += one;
+    queue.pendingJobs += jobs;
     if (queue.parent?.sharesByWeight) refreshShare(queue);
     else queue.parent?.waiting.note(queue);
   }

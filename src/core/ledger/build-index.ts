@@ -134,7 +134,7 @@ function bare(names: TypeNames, profile: Profile, row: Partition): PartitionEntr
     placeholderCount: 0,
     root,
     queues,
-    queuesWithHistory: [],
+    queuesWithHistory: new Set(),
     dynamicQueues: 0,
     configuredTypes: new NamedTypes(types),
     inventedTypes: new NamedTypes(),

@@ -2,17 +2,20 @@ import type { Millis } from "../base/time.js";
 import type { PartitionEntry, QueueEntry } from "../index/entries.js";
 import { refreshShare } from "../index/fair-base.js";
 import { UsageHistory } from "../index/usage-history.js";
-import { borrowedShare } from "../index/weighted-share.js";
+import { borrowedShare, listFairParts, tolerance } from "../index/weighted-share.js";
 import type { Partition } from "../model/partition/partition.js";
 import { touchQueue, type View } from "./view.js";
 
-/** Gives each parent queue with a half-life its history, while the index is built. */
+/** Without `fairshare.halflife`, a deviation from the fair share fades with this half-life. */
+const deviationHalfLifeMs = 24 * 3_600_000;
+
+/** Loads the histories of the parents that share by weight, while the index is built. */
 export function loadUsageHistories(partition: PartitionEntry, row: Partition, now: Millis): void {
   for (const queue of partition.queues.values()) {
-    const { kind, fairShareHalfLifeMs: halfLifeMs } = queue.settings;
-    if (kind === "leaf" || halfLifeMs === undefined) continue;
-    queue.usageHistory = new UsageHistory(halfLifeMs, now, row.queues.get(queue.path)?.pastUsage);
-    partition.queuesWithHistory.push(queue);
+    const records = row.queues.get(queue.path)?.pastUsage;
+    if (queue.sharesByWeight || records !== undefined) partition.queuesWithHistory.add(queue);
+    if (records === undefined) continue;
+    queue.usageHistory = new UsageHistory(halfLifeOf(queue), now, records);
     for (const child of queue.children) refreshShare(child);
   }
 }
@@ -22,21 +25,39 @@ export function advanceClock(view: View, now: Millis): void {
   if (now > view.now) {
     for (const partition of view.partitions) {
       for (const queue of partition.queuesWithHistory) {
-        if (!queue.gone) chargeChildren(partition, queue, now);
+        if (queue.sharesByWeight && !queue.gone) chargeChildren(partition, queue, view.now, now);
+        else dropHistory(partition, queue);
       }
     }
   }
   view.now = now;
 }
 
-function chargeChildren(partition: PartitionEntry, parent: QueueEntry, now: Millis): void {
-  const { children, usageHistory } = parent;
+function chargeChildren(
+  partition: PartitionEntry,
+  parent: QueueEntry,
+  from: Millis,
+  until: Millis,
+): void {
+  const { children, settings } = parent;
+  const fairParts = settings.fairShareHalfLifeMs === undefined ? listFairParts(parent) : [];
   const levels = new Map<string, number>();
-  for (const child of children) {
-    const level = borrowedShare(child, child.allocated);
-    if (level > 0) levels.set(child.path, level);
-  }
+  children.forEach((child, i) => {
+    const level = borrowedShare(child, child.allocated) - (fairParts[i] ?? 0);
+    if (Math.abs(level) > tolerance) levels.set(child.path, level);
+  });
   const maxRecords = children.length + partition.profile.caps.dynamicQueues;
-  if (usageHistory?.advanceTo(now, levels, maxRecords)) touchQueue(partition, parent);
+  parent.usageHistory ??= new UsageHistory(halfLifeOf(parent), from, undefined);
+  if (parent.usageHistory.advanceTo(until, levels, maxRecords)) touchQueue(partition, parent);
   for (const child of children) refreshShare(child);
+}
+
+function dropHistory(partition: PartitionEntry, queue: QueueEntry): void {
+  partition.queuesWithHistory.delete(queue);
+  queue.usageHistory = null;
+  if (!queue.gone) touchQueue(partition, queue);
+}
+
+function halfLifeOf({ settings }: QueueEntry): Millis {
+  return settings.fairShareHalfLifeMs ?? deviationHalfLifeMs;
 }

@@ -21,6 +21,7 @@ export function addQueue(
   countQueue(partition, queue, 1);
   refreshQueueBase(queue);
   refreshWeighting(queue);
+  if (parent.sharesByWeight) partition.queuesWithHistory.add(parent);
   touchQueue(partition, queue);
   noteQueue(partition, settings, "add");
   return queue;

@@ -120,6 +120,7 @@ function stateAfter(state: QueueState, event: QueueEvent): QueueState {
 
 function rowOf(queue: Queue, settings: QueueSettings, state: QueueState): Queue {
   const { pastUsage, ...withoutHistory } = queue;
-  const hasHistory = settings.kind === "parent" && settings.fairShareHalfLifeMs !== undefined;
-  return Object.freeze<Queue>({ ...(hasHistory ? queue : withoutHistory), settings, state });
+  // The history measures different things with and without a half-life.
+  const keepsHistory = !settings.fairShareHalfLifeMs === !queue.settings.fairShareHalfLifeMs;
+  return Object.freeze<Queue>({ ...(keepsHistory ? queue : withoutHistory), settings, state });
 }

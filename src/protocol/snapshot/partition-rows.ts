@@ -86,8 +86,8 @@ const quota = frozen({ max: bounds } satisfies Fields<Quota>);
 const pastUsage = frozen({
   path: z.string(),
   changedAt: whole,
-  average: z.number().min(0),
-  level: z.number().min(0),
+  average: z.number(),
+  level: z.number(),
 } satisfies Fields<PastUsage>);
 
 const settings = z.strictObject({

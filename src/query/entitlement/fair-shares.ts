@@ -1,4 +1,3 @@
-import { optional } from "../../core/base/optional.js";
 import type { PartitionEntry, QueueEntry } from "../../core/index/entries.js";
 import { demandOf, weightOf } from "../../core/index/weighted-share.js";
 import type { Amounts, TypeNames } from "../../core/model/resources/amounts.js";
@@ -34,7 +33,8 @@ export function listFairShares(
       visit(child, part);
       if (!parent.sharesByWeight) return;
       const resources = names.resourcesOf(part.map(Math.round));
-      const past = optional("pastUsage", parent.usageHistory?.averageOf(child.path));
+      const pastUsage = parent.usageHistory?.averageOf(child.path) ?? 0;
+      const past = parent.settings.fairShareHalfLifeMs !== undefined && { pastUsage };
       shares.set(child.path, Object.freeze({ weight: weightOf(child), resources, ...past }));
     });
   };

@@ -1,7 +1,8 @@
 import type { Millis } from "../../base/time.js";
 
 /**
- * The usage of one child queue beyond its guarantee, as a fraction of the parent's capacity. The
+ * The usage of one child queue beyond its guarantee, as a fraction of the parent's capacity.
+ * Without `fairshare.halflife` it is the deviation from the fair share, and may be negative. The
  * record changes only when that usage does, so calls in between add no rounding. Source: B-35.
  */
 export interface PastUsage {

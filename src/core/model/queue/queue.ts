@@ -85,6 +85,6 @@ export interface Queue {
   readonly evictions: { readonly since: Millis; readonly count: number } | null;
   /** Invariant I-25: how many applications below are running. */
   readonly running: number;
-  /** With `fairshare.halflife`: the history of its children, least recently changed first. */
+  /** The history of its weighted children, least recently changed first. */
   readonly pastUsage?: readonly PastUsage[];
 }
