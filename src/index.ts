@@ -63,6 +63,7 @@ export type { Quota } from "./core/model/resources/quota.js";
 export type { Quantity, Resources, ResourceType } from "./core/model/resources/resources.js";
 export type { SchedulerState } from "./core/model/state.js";
 export type { Timer, TimerKind } from "./core/model/timer/timer.js";
+export * from "./deprecated.js";
 export { checkStep } from "./query/check-step.js";
 export {
   type ConfigInForce,

@@ -1,5 +1,6 @@
 export { type Comparison, compareRuns } from "./comparison/compare-runs.js";
 export { renderComparison } from "./comparison/render-comparison.js";
+export * from "./deprecated.js";
 export { type Metrics, metricsOf } from "./metrics/metrics.js";
 export { Recorder, type Scene } from "./page/recorder.js";
 export { writeReport } from "./page/write-report.js";

@@ -1,3 +1,4 @@
+export * from "./deprecated.js";
 export { parseColumns } from "./logs/columns.js";
 export { readNodes } from "./logs/manifest-nodes.js";
 export { type ManifestOptions, readManifests } from "./logs/manifests.js";

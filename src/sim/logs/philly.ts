@@ -17,6 +17,12 @@ interface Edition {
   readonly settings: Partial<SimulationSettings>;
 }
 
+/** @deprecated Pass `{ nodes }` to `readPhilly`. */
+export interface PhillyCluster {
+  readonly servers: number;
+  readonly gpusPerServer: number;
+}
+
 const gpu = "gpu";
 
 const editions: readonly Edition[] = [
@@ -59,15 +65,17 @@ function editionOf(text: string): Edition | undefined {
 /** Reads the log of Philly. Its virtual clusters had quotas, so their queues do. Never throws. */
 export function readPhilly(
   text: string,
-  options: { readonly nodes?: readonly NodePlan[] | undefined } = {},
+  options: { readonly nodes?: readonly NodePlan[] | undefined } & Partial<PhillyCluster> = {},
 ): WorkloadRead {
   const edition = editionOf(text);
   if (edition === undefined) {
     const headers = editions.map(({ header }) => header).join(" or ");
     return { ok: false, message: `line 1: the header must be ${headers}` };
   }
-  const { columns, servers: count } = edition;
-  const nodes = options.nodes ?? numberNodes([{ count, capacity: resourcesOf([[gpu, 8]]) }]);
+  const { columns } = edition;
+  const { servers: count = edition.servers, gpusPerServer = 8 } = options;
+  const nodes =
+    options.nodes ?? numberNodes([{ count, capacity: resourcesOf([[gpu, gpusPerServer]]) }]);
   const read = readTable(text, { columns, nodes, title: "GPU jobs of a Philly log" });
   if (!read.ok) return read;
   return { ...read, workload: withQuotas(read.workload), settings: edition.settings };

@@ -1,0 +1,148 @@
+import { cpSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { gunzipSync } from "node:zlib";
+import { describe, expect, test } from "vitest";
+import { type Member, openPool, Scheduler } from "../../src/host/index.js";
+import { advance, checkInvariants, createState, type SchedulerState } from "../../src/index.js";
+import { decodeTrace, restore } from "../../src/protocol/index.js";
+import { Replayer } from "../../src/protocol/replay/replayer.js";
+import { sqliteStore } from "../../src/sqlite/index.js";
+import { aConfig, ManualClock } from "../../src/testing/index.js";
+import { ganger, gangerLater } from "../support/cli.js";
+import { Folder } from "../support/folder.js";
+
+const folder = new Folder();
+const releases = join(import.meta.dirname, "releases");
+
+/** The path of a file in a fresh, decompressed copy of a release's folder. */
+function unpack(release: string, name: string): string {
+  const copy = mkdtempSync(join(folder.path, release));
+  cpSync(join(releases, release), copy, { recursive: true });
+  for (const file of readdirSync(copy).filter((each) => each.endsWith(".gz"))) {
+    writeFileSync(join(copy, file.slice(0, -3)), gunzipSync(readFileSync(join(copy, file))));
+  }
+  return join(copy, name);
+}
+
+function allocationsOf({ partitions }: SchedulerState): string[] {
+  return [...(partitions[0]?.applications.rows() ?? [])]
+    .flatMap(({ id, allocations }) =>
+      [...allocations.rows()].map(
+        ({ key, nodeID, released }) => `${id} ${key} ${nodeID} ${released}`,
+      ),
+    )
+    .sort();
+}
+
+const noNode = { predicate: (): string => "not here" };
+
+describe.each(["6d7fc43", "e8eb393"])("release %s", (release) => {
+  test("its scenario runs, and its trace is replayed and reported", () => {
+    expect(ganger("simulate", unpack(release, "scenario.yaml")).code).toBe(0);
+    const trace = unpack(release, "trace.jsonl");
+    const allocations = (text: string): number => text.split("newAllocation").length;
+    const { code, stdout } = ganger("replay", trace);
+    expect(allocations(stdout)).toBe(allocations(readFileSync(trace, "utf8")));
+    // 1 means that this version would decide differently.
+    expect(code).toBeLessThan(2);
+    expect(ganger("report", trace, "--out", `${trace}.html`).stdout).toContain("0 unfinished");
+  });
+
+  test("its trace is applied whole by a scheduler that would place nothing", () => {
+    const trace = decodeTrace(readFileSync(unpack(release, "trace.jsonl"), "utf8"));
+    if (!trace.ok) throw new Error(JSON.stringify(trace.issues));
+    const replayer = new Replayer(createState(trace.header), noNode);
+    for (const [i, line] of trace.lines.entries()) {
+      if ("effects" in line) replayer.apply({ ...trace.lines[i - 1], ...line });
+    }
+    expect(replayer.difference?.recorded).toContain("newAllocation");
+    expect([...replayer.unapplied, ...checkInvariants(replayer.state)]).toEqual([]);
+    expect(allocationsOf(replayer.state)).toEqual([]);
+  });
+});
+
+describe("release e8eb393", () => {
+  const expected = JSON.parse(readFileSync(join(releases, "e8eb393/expected.json"), "utf8"));
+
+  test.each(["killed.db", "closed.db"])("the pool in %s resumes and finishes", async (name) => {
+    const { at, machines, queues, jobs, running, ends, toStart } = expected;
+    const clock = new ManualClock(at);
+    const attached: Member<unknown>[] = [];
+    const started: Member<unknown>[] = [];
+    const run = (list: Member<unknown>[]) => async (member: Member<unknown>) => {
+      list.push(member);
+      await new Promise<void>((done) => clock.after(10_000, done));
+      member.signal.throwIfAborted();
+    };
+    const store = sqliteStore(unpack("e8eb393", name));
+    const pool = await openPool({
+      clock,
+      machines,
+      queues,
+      store,
+      start: run(started),
+      attach: run(attached),
+    });
+    await sleep(10);
+    expect(pool.jobs.map(({ id }) => id)).toEqual(Object.keys(jobs));
+    expect(attached.map(({ key }) => key).sort()).toEqual(Object.keys(running).sort());
+    for (const { key, machine, data, attempt, signal } of attached) {
+      const { stopping, ...facts } = running[key];
+      expect({ machine, data, attempt }).toEqual(facts);
+      expect(signal.aborted || !stopping).toBe(true);
+    }
+    for (let step = 0; step < 500 && pool.jobs.some(({ isOver }) => !isOver); step++) {
+      clock.moveTo(clock.now() + 10_000);
+      await sleep(1);
+    }
+    expect(Object.fromEntries(pool.jobs.map(({ id, state }) => [id, state]))).toEqual(ends);
+    const keys = [...attached, ...started].map(({ key }) => key);
+    expect(new Set(keys).size).toBe(keys.length);
+    expect(started.map(({ job, index }) => `${job}/${index}`)).toEqual(
+      expect.arrayContaining(toStart),
+    );
+    await pool.close();
+  });
+
+  test("the killed store has its allocations under a predicate that rejects every node", () => {
+    const store = sqliteStore(unpack("e8eb393", "killed.db"));
+    const scheduler = new Scheduler({ config: aConfig("root.a") }, { store, callbacks: noNode });
+    scheduler.stop();
+    expect(allocationsOf(scheduler.state)).toEqual(expected.placed);
+  });
+
+  test("explain names the waiting jobs of the killed store", () => {
+    const { stdout } = ganger("explain", "--state", unpack("e8eb393", "killed.db"));
+    const waiting = Object.keys(expected.jobs).filter((id) => expected.jobs[id] === "waiting");
+    expect(waiting.filter((id) => stdout.includes(id))).toHaveLength(5);
+  });
+
+  test("its snapshot is restored and can be advanced", () => {
+    const restored = restore(readFileSync(join(releases, "e8eb393/snapshot.jsonl"), "utf8"));
+    if (!restored.ok) throw new Error(JSON.stringify(restored.issues));
+    expect(allocationsOf(restored.state)).toEqual(expected.placed);
+    expect(checkInvariants(advance(restored.state, {}, expected.at + 86_400_000).state)).toEqual(
+      [],
+    );
+  });
+
+  test("its result files are compared", async () => {
+    const { stdout } = await gangerLater(
+      "compare",
+      "--from",
+      unpack("e8eb393", "results"),
+      "--json",
+    );
+    for (const name of expected.settings) expect(stdout).toContain(name);
+  });
+
+  test("its commands keep their flags", () => {
+    const api = readFileSync(join(releases, "e8eb393/api.txt"), "utf8");
+    const flags = [...api.matchAll(/^flag (\S+) (\S+)$/gm)];
+    const lost = flags.filter(
+      ([, command = "", flag = ""]) => !ganger(command, "--help").stdout.includes(flag),
+    );
+    expect([flags.length > 50, lost.map(([line]) => line)]).toEqual([true, []]);
+  });
+});
