@@ -1,6 +1,6 @@
 import type { TopologyRequest } from "../core/model/application/gang.js";
 import type { Choices, ProfileName } from "../core/model/profile/profile.js";
-import { wordsIn } from "../report/comparison/settings-text.js";
+import { splitSettings } from "../report/comparison/settings-text.js";
 import { namesNodes } from "../sim/logs/nodes.js";
 import { type JobOrder, jobOrders } from "../sim/order-jobs.js";
 import { choiceOf, Misuse, type OptionValues } from "./options.js";
@@ -98,7 +98,7 @@ interface Assignment {
 }
 
 function assignmentsIn(text: string): readonly Assignment[] {
-  return wordsIn(text).map(({ key: written, value }) => {
+  return splitSettings(text).map(({ key: written, value }) => {
     if (value === "") throw new Misuse(`a setting is empty in '${text}'`);
     const usual = profiles.some((name) => name === value) ? "profile" : "queues";
     const key = written === "" ? usual : written;

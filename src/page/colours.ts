@@ -1,18 +1,18 @@
 import type { Columns } from "../report/page/page-data.js";
 import type { Theme } from "./theme.js";
 
-/** How many colours can be told apart; what comes after them is grey. */
+/** The number of distinct colours. Further series are grey. */
 export const hues = 8;
 
-/** Jobs beside each other differ a little, though they are of one queue. */
+/** Shades keep adjacent jobs of one queue distinguishable. */
 const shades = 3;
 
-/** The name of a colour in the style sheets, by rank. */
+/** The CSS custom property of the colour for a rank. */
 export function hueName(rank: number): string {
   return rank < hues ? `--hue-${rank}` : "--hue-others";
 }
 
-/** By queue its rank: the one that held most of the cluster is 0. */
+/** Ranks queues by resource time, largest first. */
 export function rankQueues({ jobQueue, barJob, barAmount, barLasts }: Columns, queues: number) {
   const held = new Float64Array(queues);
   for (let bar = 0; bar < barJob.length; bar++) {
@@ -25,7 +25,7 @@ export function rankQueues({ jobQueue, barJob, barAmount, barLasts }: Columns, q
   return { order, ranks };
 }
 
-/** By job the number of its paint. */
+/** The palette index of each job. */
 export function paintByRank(rankOfJob: (job: number) => number, jobs: number): Uint8Array {
   return Uint8Array.from(
     { length: jobs },
@@ -33,17 +33,17 @@ export function paintByRank(rankOfJob: (job: number) => number, jobs: number): U
   );
 }
 
-/** Paints as pixels: what works, and the darker and the lighter stripe of what only holds room. */
-export interface Paints {
+/** Pixel values. Running bars are solid; idle bars alternate solid and faint stripes. */
+export interface Palette {
   readonly solid: Uint32Array;
   readonly faint: Uint32Array;
   readonly track: number;
-  /** The dots where a node is away. */
+  /** The dots that mark an absent node. */
   readonly away: number;
 }
 
-/** The paints of a theme, by number. */
-export function paintsOf(theme: Theme): Paints {
+/** The palette of a theme. */
+export function paletteOf(theme: Theme): Palette {
   const paper = rgbOf(theme.colour("--paper"));
   const ink = rgbOf(theme.colour("--ink"));
   const solid: number[] = [];
@@ -74,7 +74,7 @@ function mix(a: Rgb, b: Rgb, part: number): Rgb {
   return [at(0), at(1), at(2)];
 }
 
-/** As images have it in memory: the least byte first, on all machines that have browsers. */
+/** Packs a colour as a little-endian RGBA pixel. */
 function pixelOf([red, green, blue]: Rgb): number {
   return ((255 << 24) | (blue << 16) | (green << 8) | red) >>> 0;
 }

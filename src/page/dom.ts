@@ -1,7 +1,7 @@
-/** What stands in an element. Text becomes text, whatever it looks like. */
+/** Element content. Strings become text nodes, never markup. */
 type Child = Node | string;
 
-/** Makes an element with attributes and content. */
+/** Creates an element with attributes and content. */
 export function make<Tag extends keyof HTMLElementTagNameMap>(
   tag: Tag,
   attributes: Readonly<Record<string, string>> = {},
@@ -20,18 +20,18 @@ export function find(id: string): HTMLElement {
   return element;
 }
 
-/** Makes a button that does something. */
+/** Creates a button with a click handler. */
 export function button(
   text: string,
-  does: () => void,
+  action: () => void,
   attributes: Readonly<Record<string, string>> = {},
 ): HTMLButtonElement {
   const made = make("button", { type: "button", ...attributes }, text);
-  made.addEventListener("click", does);
+  made.addEventListener("click", action);
   return made;
 }
 
-/** Makes a labelled choice of which the first is taken, and says when another is. */
+/** Creates a labelled drop-down list with its first option selected. */
 export function choice(
   label: string,
   options: readonly string[],

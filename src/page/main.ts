@@ -6,7 +6,7 @@ import "./styles/tables.css";
 import licence from "uplot/LICENSE?raw";
 import type { PageData } from "../report/page/page-data.js";
 import { fillCluster } from "./charts/cluster-section.js";
-import { fillObstacles } from "./charts/obstacle-section.js";
+import { fillPendingReasons } from "./charts/pending-section.js";
 import { fillQueues } from "./charts/queue-section.js";
 import { busyUntil, usageOf } from "./charts/usage.js";
 import { fillWaits } from "./charts/wait-section.js";
@@ -27,10 +27,10 @@ import { fillToolbar } from "./time/toolbar.js";
 const theme = new Theme();
 try {
   draw(await readData(find("data").textContent ?? ""));
-} catch (fault) {
-  const text = `This report cannot be shown: ${fault instanceof Error ? fault.message : fault}`;
+} catch (error) {
+  const text = `This report cannot be shown: ${error instanceof Error ? error.message : error}`;
   find("run").replaceChildren(make("p", { class: "opening", role: "alert" }, text));
-  throw fault;
+  throw error;
 }
 
 function draw(data: PageData): void {
@@ -41,14 +41,14 @@ function draw(data: PageData): void {
   const window = new TimeWindow(endOf(data), head.beginsAt);
   const usage = usageOf(columns);
   window.show(0, busyUntil(usage, window.end));
-  const stage = { window, theme };
+  const charts = { window, theme };
   const selection = new Selection();
   const queues = rankQueues(columns, head.queues.length);
   fillToolbar(find("toolbar"), window);
-  fillNodes(find("nodes"), data, nodeBars(columns), queues, stage, selection);
-  fillCluster(find("cluster"), data, usage, stage);
-  fillQueues(find("queues"), data, queues.order, stage);
-  fillObstacles(find("obstacles"), data, stage);
+  fillNodes(find("nodes"), data, nodeBars(columns), queues, charts, selection);
+  fillCluster(find("cluster"), data, usage, charts);
+  fillQueues(find("queues"), data, queues.order, charts);
+  fillPendingReasons(find("obstacles"), data, charts);
   fillWaits(find("waits"), data, queues.order, theme);
   fillCalibration(find("calibration"), head.summary);
   fillQueueTable(find("queue-table"), data);
@@ -57,11 +57,11 @@ function draw(data: PageData): void {
   find("footer").append(make("details", {}, title, make("pre", {}, licence)));
 }
 
-/** When the last pod left its node, or the cluster was last looked at. */
+/** The time of the last release or sample. */
 function endOf({ columns }: PageData): number {
   const { barFrom, barLasts, sampleAt } = columns;
   const last = barFrom.reduce(
-    (most, from, bar) => Math.max(most, from + (barLasts[bar] ?? 0)),
+    (maximum, from, bar) => Math.max(maximum, from + (barLasts[bar] ?? 0)),
     1000,
   );
   return Math.max(last, sampleAt.at(-1) ?? 0);

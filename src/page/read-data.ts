@@ -1,7 +1,7 @@
 import { unpackPage } from "../report/page/pack.js";
 import type { PageData } from "../report/page/page-data.js";
 
-/** What the file holds, from letters and digits back to numbers and words. */
+/** Decodes the gzipped, base64-encoded data embedded in the page. */
 export async function readData(text: string): Promise<PageData> {
   const packed = bytesOf(text.trim());
   const stream = new Blob([packed]).stream().pipeThrough(new DecompressionStream("gzip"));

@@ -1,16 +1,16 @@
 import type { PageHead } from "../report/page/page-data.js";
 import type { Summary } from "../report/summary.js";
 import { make } from "./dom.js";
+import { renderCount, renderDate, renderPercent, renderPlural, renderTime } from "./format.js";
 import type { Theme } from "./theme.js";
-import { renderCount, renderDate, renderMany, renderPart, renderTime } from "./words.js";
 
-/** Says what was run, and how it went in a few figures. */
+/** Shows the run's settings and headline figures. */
 export function fillHeader(host: HTMLElement, head: PageHead, theme: Theme): void {
   const { summary, beginsAt } = head;
   const { workload, nodes, capacity, resource, profile, startGate, seed } = summary;
   document.title = `${workload} · ganger`;
   const facts = [
-    `${renderMany(nodes, "node")} with ${renderCount(capacity)} ${resource}`,
+    `${renderPlural(nodes, "node")} with ${renderCount(capacity)} ${resource}`,
     `profile ${profile}`,
     `start gate ${startGate}`,
     ...(beginsAt === null ? [] : [`from ${renderDate(beginsAt)} UTC`]),
@@ -40,10 +40,10 @@ function figuresOf({ utilisation, total, done, gangs, ...summary }: Summary): HT
   return [
     figure(
       busyWhileSubmitting === null ? "utilisation" : "utilisation during arrivals",
-      renderPart(headline),
+      renderPercent(headline),
       busyWhileSubmitting === null
-        ? `${renderPart(reserved)} allocated but idle`
-        : `${renderPart(busy)} over the makespan`,
+        ? `${renderPercent(reserved)} allocated but idle`
+        : `${renderPercent(busy)} over the makespan`,
       make("meter", { min: "0", max: "1", value: String(headline), "aria-hidden": "true" }),
     ),
     figure(
@@ -54,7 +54,7 @@ function figuresOf({ utilisation, total, done, gangs, ...summary }: Summary): HT
         : `mean ${renderTime(wait.mean)}, p95 ${renderTime(wait.p95)}`,
     ),
     figure(
-      `of ${renderMany(applications, "job")} done`,
+      `of ${renderPlural(applications, "job")} done`,
       renderCount(done),
       undone.join(", ") || "all finished",
     ),
@@ -62,7 +62,7 @@ function figuresOf({ utilisation, total, done, gangs, ...summary }: Summary): HT
     figure(
       "gangs timed out",
       renderCount(gangs.timedOut),
-      `${renderMany(total.gangs, "gang")} submitted`,
+      `${renderPlural(total.gangs, "gang")} submitted`,
     ),
   ];
 }

@@ -1,15 +1,15 @@
-/** The job that somebody has picked, in a chart or in a table. */
+/** The selected job, shared by the timeline and the job table. */
 export class Selection {
-  /** By number; undefined: none. */
+  /** The job's index, if one is selected. */
   job: number | undefined;
   private readonly listeners: ((where: "chart" | "table") => void)[] = [];
 
-  /** Calls back when another job was picked, and where it is to be shown now. */
+  /** Subscribes to selections. The listener receives the view that should show the job. */
   onChange(listener: (where: "chart" | "table") => void): void {
     this.listeners.push(listener);
   }
 
-  /** Picks a job, and leads to it in the other place. */
+  /** Selects a job and shows it in the given view. */
   pick(job: number | undefined, where: "chart" | "table"): void {
     this.job = job;
     for (const listener of this.listeners) listener(where);

@@ -1,6 +1,6 @@
 import { make } from "./dom.js";
 
-/** Light or dark: what the system wants, until somebody uses the switch. */
+/** The light or dark theme. It follows the system until the user toggles it. */
 export class Theme {
   private readonly system = matchMedia("(prefers-color-scheme: dark)");
   private readonly listeners: (() => void)[] = [];
@@ -12,7 +12,7 @@ export class Theme {
     this.apply();
   }
 
-  /** Calls back whenever colours have changed. */
+  /** Subscribes to theme changes. */
   onChange(listener: () => void): void {
     this.listeners.push(listener);
   }
@@ -22,12 +22,12 @@ export class Theme {
     const known = this.known.get(name);
     if (known !== undefined) return known;
     const written = getComputedStyle(document.documentElement).getPropertyValue(name).trim();
-    const colour = inFull(written);
+    const colour = normaliseColour(written);
     this.known.set(name, colour);
     return colour;
   }
 
-  /** The button that turns the lights on and off. */
+  /** Creates the theme toggle. */
   switch(): HTMLButtonElement {
     const made = make("button", { type: "button", class: "theme", "aria-label": "Dark colours" });
     const show = () => made.setAttribute("aria-pressed", String(this.isDark));
@@ -51,8 +51,8 @@ export class Theme {
   }
 }
 
-/** A canvas writes any colour in full. */
-function inFull(colour: string): string {
+/** Normalises a CSS colour to `#rrggbb` through a canvas. */
+function normaliseColour(colour: string): string {
   const context = document.createElement("canvas").getContext("2d");
   if (context === null) return colour;
   context.fillStyle = colour;

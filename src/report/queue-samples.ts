@@ -1,14 +1,14 @@
 import type { Queue } from "../core/model/queue/queue.js";
 import { amountOf, type ResourceType } from "../core/model/resources/resources.js";
+import { fairShares, type ShareRequest } from "./fair-shares.js";
 import type { QueueSample } from "./sample.js";
-import { type Claimant, shareOut } from "./share-out.js";
 import { sumOf } from "./sums.js";
 
 /**
- * How each leaf queue stands that holds or wants anything, by path. What they are entitled to comes
- * from sharing out the cluster from root down, within what each queue may have.
+ * The usage, demand and fair share of each active leaf queue, by path. Fair shares divide the
+ * capacity from the root down, within each queue's maximum.
  *
- * @param capacity  what the cluster has of the resource
+ * @param capacity  the cluster's total of the resource
  */
 export function sampleQueues(
   queues: Iterable<Queue>,
@@ -18,15 +18,15 @@ export function sampleQueues(
   const samples = new Map<string, QueueSample>();
   const descend = ({ path, used, pending, below }: Branch, entitled: number): void => {
     if (below.length === 0) samples.set(path, { used, pending, entitled: Math.round(entitled) });
-    const parts = shareOut(entitled, below);
+    const parts = fairShares(entitled, below);
     for (const [i, branch] of below.entries()) descend(branch, parts[i] ?? 0);
   };
-  for (const root of branchesOf(queues, resource)) descend(root, Math.min(capacity, root.wants));
+  for (const root of branchesOf(queues, resource)) descend(root, Math.min(capacity, root.demand));
   return samples;
 }
 
-/** A queue that holds or wants something, with those below it that do. */
-interface Branch extends Claimant {
+/** A queue with usage or demand, and its active children. */
+interface Branch extends ShareRequest {
   readonly path: string;
   readonly used: number;
   readonly pending: number;
@@ -47,7 +47,7 @@ function branchesOf(queues: Iterable<Queue>, resource: ResourceType): readonly B
   return branchesBelow(null);
 }
 
-/** A queue without a promise of its own is promised what those below it are. Source: Q-78. */
+/** A queue without a guarantee inherits the sum of its children's. Source: Q-78. */
 function branchOf(
   { path, settings, allocated, pending: wanted }: Queue,
   resource: ResourceType,
@@ -56,14 +56,14 @@ function branchOf(
   const used = amountOf(allocated, resource);
   const pending = amountOf(wanted, resource);
   const isLeaf = below.length === 0;
-  const wants = isLeaf ? used + pending : sumOf(below.map((branch) => branch.wants));
-  const promisedBelow = sumOf(below.map((branch) => Math.min(branch.wants, branch.promised)));
+  const demand = isLeaf ? used + pending : sumOf(below.map((branch) => branch.demand));
+  const childGuarantees = sumOf(below.map((branch) => Math.min(branch.demand, branch.guaranteed)));
   return {
     path,
     used,
     pending,
     below,
-    wants: Math.min(wants, settings.max?.max[resource] ?? Number.POSITIVE_INFINITY),
-    promised: settings.guaranteed?.max[resource] ?? promisedBelow,
+    demand: Math.min(demand, settings.max?.max[resource] ?? Number.POSITIVE_INFINITY),
+    guaranteed: settings.guaranteed?.max[resource] ?? childGuarantees,
   };
 }

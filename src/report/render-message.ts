@@ -1,6 +1,6 @@
 import type { Effect, Release } from "../core/contract/response.js";
 
-/** A message to the shim as a line: its kind, what it is about, and why. */
+/** Renders an effect as one line: kind, subject and reason. */
 export function renderMessage(effect: Effect): string {
   return `${effect.kind} ${subjectOf(effect)}`;
 }

@@ -1,10 +1,10 @@
 import type { Millis } from "../core/base/time.js";
 import { escapeControls } from "../protocol/escape-controls.js";
-import { renderShortSpan } from "./short-span.js";
+import { renderShortDuration } from "./short-duration.js";
 import type { QueueSummary, RunCost, Summary } from "./summary.js";
 import { type Column, renderTable } from "./table.js";
 
-/** A summary as text for people, without what differs from machine to machine. */
+/** Renders a summary as text. The output is deterministic. */
 export function renderSummary(summary: Summary): string {
   const lines = [
     ...heading(summary),
@@ -17,14 +17,14 @@ export function renderSummary(summary: Summary): string {
   return `${lines.map(escapeControls).join("\n")}\n`;
 }
 
-/** What a run cost, as a line for people. */
+/** Renders the wall time and placement rate as one line. */
 export function renderCost(cost: RunCost): string {
   const seconds = (cost.wallMs / 1000).toFixed(2);
   const rate = group(cost.placementsPerSecond);
   return `timing        ${seconds} s wall time, ${rate} placements/s\n`;
 }
 
-/** A span for people: `2 d 03:04:05`, `03:04:05`, and below a minute with one decimal: `4.5 s`. */
+/** Formats a duration: `2 d 03:04:05`, `03:04:05` or `4.5 s`. */
 export function renderSpan(span: Millis): string {
   if (span < 60_000) return `${(Math.round(span / 100) / 10).toFixed(1)} s`;
   const seconds = Math.round(span / 1000);
@@ -105,7 +105,7 @@ function calibrationTable({ queues, total }: Summary): string[] {
     if (calibration === undefined) return [];
     const { jobs, recorded, simulated } = calibration;
     const waits = statistics.flatMap((name) => [recorded[name], simulated[name]]);
-    return [[queue, group(jobs), ...waits.map(renderShortSpan)]];
+    return [[queue, group(jobs), ...waits.map(renderShortDuration)]];
   });
   return ["", ...renderTable([{ title: "waits", align: "left" }, ...columns], rows)];
 }
@@ -119,11 +119,11 @@ function why(outcome: string, first: string | null): string[] {
   return first === null ? [] : [`              first ${outcome}: ${first}`];
 }
 
-const mostRejections = 4;
+const maxRejections = 4;
 
-/** Why the first application at another queue was rejected, for some of the queues. */
+/** The first rejection in each of a few more queues. */
 function atOtherQueues(rejections: readonly string[]): string[] {
-  const shown = rejections.slice(0, mostRejections);
+  const shown = rejections.slice(0, maxRejections);
   const left = rejections.length - shown.length;
   const lines = shown.map((each) => `at another queue: ${each}`);
   if (left > 0) lines.push(`and at ${group(left)} more ${left === 1 ? "queue" : "queues"}`);
@@ -134,7 +134,7 @@ function percent(part: number): string {
   return `${(part * 100).toFixed(1)} %`;
 }
 
-/** Digits in threes, from the right, with a comma. */
+/** Formats an integer with thousands separators. */
 function group(number: number): string {
   return String(Math.round(number)).replace(/\B(?=(\d{3})+$)/g, ",");
 }

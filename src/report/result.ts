@@ -2,16 +2,16 @@ import type { RunRecord } from "../sim/run/run-record.js";
 import { type Metrics, metricsOf } from "./metrics/metrics.js";
 import type { Sample } from "./sample.js";
 
-/** A run under some settings, as it is compared with others: plain data. */
+/** The result of one run, as plain data for `compareRuns`. */
 export interface RunResult {
-  /** Two results belong together where all is equal up to `settings`. */
+  /** Results are comparable if all fields before `settings` are equal. */
   readonly workload: string;
   readonly nodes: number;
   readonly resource: string;
-  /** How many of it people call one. */
+  /** Base units per displayed unit, such as 1000 for vcore. */
   readonly unit: number;
   readonly capacity: number;
-  /** What was changed for the run, as its owner wrote it. */
+  /** The name of the run's settings. */
   readonly settings: string;
   readonly seed: number;
   /** Whether the seed also perturbed the workload. Default: false. */
@@ -19,7 +19,7 @@ export interface RunResult {
   readonly metrics: Metrics;
 }
 
-/** What is kept of a run. */
+/** Reduces a run to the result that `compareRuns` needs. */
 export function resultOf(settings: string, run: RunRecord, samples: readonly Sample[]): RunResult {
   const { workload, nodes, resource, unit, capacity, seed } = run;
   const metrics = metricsOf(run, samples);

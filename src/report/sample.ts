@@ -1,28 +1,28 @@
 import type { Millis } from "../core/base/time.js";
 import type { Obstacle } from "../core/model/obstacle.js";
 
-/** How one leaf queue stood at a moment. Amounts are those of the run's resource. */
+/** The state of a leaf queue at one time, in the run's resource. */
 export interface QueueSample {
-  /** What its members and placeholders held. */
+  /** Allocated to its members and placeholders. */
   readonly used: number;
-  /** What its pending asks wanted. */
+  /** Requested by its pending asks. */
   readonly pending: number;
-  /** What it was entitled to: guarantees first, then equal parts, within what it wants. */
+  /** Its fair share, capped by its demand. */
   readonly entitled: number;
 }
 
-/** How a cluster stood at a moment of a run. */
+/** The state of the cluster at one time. */
 export interface Sample {
   readonly at: Millis;
-  /** The capacity of all nodes; it changes as nodes come and go. */
+  /** The total capacity of the nodes present. */
   readonly capacity: number;
-  /** What members and placeholders held. */
+  /** Allocated to members and placeholders. */
   readonly used: number;
-  /** Free room on nodes where no member that waited would have fitted; 0 while nobody waits. */
+  /** Free capacity on nodes where no pending ask fits; 0 if nothing is pending. */
   readonly stranded: number;
-  /** By path; a leaf that is not there held nothing and wanted nothing. */
+  /** By path. Leaves without usage or demand are omitted. */
   readonly queues: ReadonlyMap<string, QueueSample>;
-  /** How many asks waited, by what was in their way. */
+  /** The number of pending asks, by reason. */
   readonly waiting: ReadonlyMap<Obstacle["kind"], number>;
 }
 

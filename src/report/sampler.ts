@@ -10,7 +10,7 @@ import type { Workload } from "../sim/workload.js";
 import { sampleQueues } from "./queue-samples.js";
 import type { Sample } from "./sample.js";
 
-/** A moment of a run, as `simulate` tells it. */
+/** The progress of a run, as `simulate` reports it. */
 interface Moment {
   readonly now: Millis;
   /** When the state next changes; null at the end of the run. */
@@ -20,14 +20,14 @@ interface Moment {
   readonly host?: HostCallbacks;
 }
 
-/** How many samples there are of a run at most. */
-const most = 512;
+/** The maximum number of samples per run. */
+const maxSamples = 512;
 
 const second: Millis = 1000;
 
 /**
- * Looks at a run now and then, as a witness of `simulate`. However long a run is, there are a few
- * hundred samples of it, equally far apart: when they are too many, every second one goes.
+ * An observer for `simulate` that samples the state at regular intervals. The interval doubles as
+ * needed to keep a few hundred samples. A state that lasts several intervals is sampled once.
  */
 export class Sampler {
   private taken: Sample[] = [];
@@ -35,7 +35,10 @@ export class Sampler {
   private dueAt: Millis = Number.NEGATIVE_INFINITY;
 
   constructor(private readonly workload: Pick<Workload, "resource" | "jobs">) {
-    this.intervalMs = Math.max(second, Math.ceil((2 * arrivalPeriodOf(workload.jobs)) / most));
+    this.intervalMs = Math.max(
+      second,
+      Math.ceil((2 * arrivalPeriodOf(workload.jobs)) / maxSamples),
+    );
   }
 
   /** In order of time. */
@@ -46,7 +49,7 @@ export class Sampler {
   /** Samples the state if it is still current when the next sample is due. */
   onProgress({ now, nextAt = now + 1, state, host }: Moment): void {
     if (nextAt !== null && nextAt <= this.dueAt) return;
-    while (this.taken.length >= most) this.halveRate(now);
+    while (this.taken.length >= maxSamples) this.halveRate(now);
     this.taken.push(sampleOf(this.workload, now, state, host));
     this.dueAt = this.firstDueFrom(nextAt ?? now + 1);
   }

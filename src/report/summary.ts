@@ -14,11 +14,11 @@ export interface QueueSummary {
   readonly queue: string;
   readonly applications: number;
   readonly gangs: number;
-  /** From the first submission until all members ran; null where no job came so far. */
+  /** From the first submission until all members run; null if no job started. */
   readonly wait: Waiting | null;
   /** Present if the log records waits. */
   readonly calibration?: Calibration;
-  /** What its members did to the end: amount of the run's resource times hours, in hundredths. */
+  /** The resource hours of completed work, rounded to two decimals. */
   readonly hours: number;
 }
 
@@ -27,7 +27,7 @@ export interface Summary {
   readonly workload: string;
   readonly profile: ProfileName;
   readonly startGate: Choices["startGate"];
-  /** Null where nothing was drawn: of what really happened. */
+  /** Null for a recording of a real scheduler. */
   readonly seed: number | null;
   readonly nodes: number;
   readonly resource: string;
@@ -40,23 +40,23 @@ export interface Summary {
   readonly unfinished: number;
   /** The first application that was rejected, and why; null when none was. */
   readonly firstRejected: string | null;
-  /** The first rejected application at each queue that was asked for, and why. */
+  /** The first rejected application of each requested queue, with the reason. */
   readonly rejections: readonly string[];
   /** The first application that was left unfinished, and why; null when none was. */
   readonly firstUnfinished: string | null;
   readonly utilisation: Utilisation;
   readonly gangs: {
-    /** Attempts that the placeholder time-out ended. */
+    /** Attempts that ended by placeholder timeout. */
     readonly timedOut: number;
     /** Submissions beyond the first of a job. */
     readonly submittedAgain: number;
-    /** Attempts that stood there with a part of their placeholders placed. */
+    /** Attempts in which only some of the placeholders were placed. */
     readonly partlyPlaced: number;
   };
   readonly lost: {
     /** Members that were evicted, lost with their node, or failed. */
     readonly members: number;
-    /** What was done in vain: amount of the run's resource times hours, in hundredths. */
+    /** The resource hours of interrupted work, rounded to two decimals. */
     readonly hours: number;
   };
   readonly placements: number;
@@ -64,16 +64,16 @@ export interface Summary {
   readonly calls: number;
 }
 
-/** A run that was simulated, or that a real scheduler has led. */
+/** A simulated or recorded run. */
 export type ReportedRun = Omit<RunRecord, "seed"> & Pick<Summary, "seed">;
 
-/** What a run cost on the machine that ran it. Never the same twice. */
+/** The wall time and speed of a simulation. Not deterministic. */
 export interface RunCost {
   readonly wallMs: Millis;
   readonly placementsPerSecond: number;
 }
 
-/** Sums up a run. */
+/** Computes the summary of a run. */
 export function summarize(run: ReportedRun): Summary {
   const { workload, profile, startGate, seed, nodes, resource, unit, capacity } = run;
   const { jobs, placements, requests, calls } = run;
@@ -113,7 +113,7 @@ export function summarize(run: ReportedRun): Summary {
   };
 }
 
-/** What a run cost, given how long it took. */
+/** Computes the speed of a simulation from its wall time. */
 export function costOf(run: RunRecord, wallMs: Millis): RunCost {
   const seconds = Math.max(1, wallMs) / 1000;
   return { wallMs, placementsPerSecond: Math.round(run.placements / seconds) };
@@ -133,7 +133,7 @@ function ofQueue(queue: string, jobs: readonly JobRecord[], unit: number): Queue
   };
 }
 
-/** Amount times ms as whole amounts times hours, in hundredths. */
+/** Converts base units times ms to resource hours, rounded to two decimals. */
 function hoursOf(work: number, unit: number): number {
   return Math.round(work / unit / 36_000) / 100;
 }

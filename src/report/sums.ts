@@ -5,7 +5,7 @@ export function sumOf(numbers: Iterable<number>): number {
   return sum;
 }
 
-/** Rounds a part of a whole, or how often one goes into another, to ten-thousandths. */
-export function roundPart(part: number): number {
+/** Rounds a ratio to four decimals. */
+export function roundRatio(part: number): number {
   return Math.round(10_000 * part) / 10_000;
 }

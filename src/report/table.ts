@@ -1,10 +1,10 @@
-/** A column of a table of text. */
+/** A column of a text table. */
 export interface Column {
   readonly title: string;
   readonly align: "left" | "right";
 }
 
-/** A table of text: a line of titles, then one line a row, columns two spaces apart. */
+/** Renders a header line and one line per row, with columns two spaces apart. */
 export function renderTable(
   columns: readonly Column[],
   rows: readonly (readonly string[])[],

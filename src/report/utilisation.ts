@@ -1,22 +1,22 @@
 import type { Millis } from "../core/base/time.js";
 import type { RunRecord, Usage } from "../sim/run/run-record.js";
 
-/** What became of a cluster's capacity. Parts go from 0 to 1, in ten-thousandths. */
+/** How the capacity was used. Fractions go from 0 to 1, rounded to four decimals. */
 export interface Utilisation {
   /** From the first submission to the end of the last member. */
   readonly makespan: Millis;
-  /** The part of the capacity that did work in that time. */
+  /** The fraction that ran jobs, over the makespan. */
   readonly busy: number;
-  /** The part that was held without work: by placeholders, and by members that waited. */
+  /** The fraction allocated but idle: placeholders, and members waiting for their gang. */
   readonly reserved: number;
   /**
-   * The part that did work while jobs still came in, from the first submission to the last; null
-   * where all came at one instant.
+   * The fraction that ran jobs between the first and the last submission; null if all jobs arrived
+   * at once.
    */
   readonly busyWhileSubmitting: number | null;
 }
 
-/** How well a run used its cluster. A time without any length has zeros. */
+/** Computes the utilisation of a run. An empty period gives zeros. */
 export function utilisationOf(
   run: Pick<RunRecord, "makespan" | "usage" | "usageWhileSubmitting">,
 ): Utilisation {

@@ -1,7 +1,7 @@
 import { ascending } from "../core/base/order.js";
 import type { Millis } from "../core/base/time.js";
 
-/** How long several jobs waited, in ms. */
+/** Wait statistics, in ms. */
 export interface Waiting {
   readonly mean: Millis;
   readonly p50: Millis;
@@ -9,7 +9,7 @@ export interface Waiting {
   readonly max: Millis;
 }
 
-/** The figures of a list of waits; the mean is rounded to whole ms. Null where nobody waited. */
+/** Summarises waits, rounding the mean to whole ms. Null for an empty list. */
 export function waitingOf(waits: readonly Millis[]): Waiting | null {
   if (waits.length === 0) return null;
   const sorted = [...waits].sort(ascending((wait) => wait));
@@ -22,7 +22,7 @@ export function waitingOf(waits: readonly Millis[]): Waiting | null {
   };
 }
 
-/** The least value that `percent` of the values do not exceed (nearest rank); 0 of no values. */
+/** The nearest-rank percentile of sorted values; 0 if there are none. */
 export function percentile(sorted: ArrayLike<number>, percent: number): number {
   const rank = Math.ceil((percent * sorted.length) / 100);
   return sorted[Math.max(0, rank - 1)] ?? 0;

@@ -29,19 +29,19 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-test("opens from disk without a network, and nothing is wrong", () => {
+test("opens from disk without network requests or errors", () => {
   expect(opened.complaints).toEqual([]);
   expect(opened.requests.filter((url) => !/^(file|data):/.test(url))).toEqual([]);
 });
 
-test("what wants to be markup stays text", async () => {
+test("markup in names is shown as text", async () => {
   expect(await page.textContent("h1")).toBe("a lab of <b>five</b> teams");
   expect(await page.locator("h1 b, img").count()).toBe(0);
   const first = page.locator("#job-table .rows .row").first();
   expect(await first.textContent()).toContain("<img src=x onerror=alert(1)></script>");
 });
 
-test("keys zoom all charts, and go from bar to bar up to the job in the table", async () => {
+test("the keyboard zooms, moves between bars and selects a job", async () => {
   const chart = page.locator("#nodes .chart");
   const shown = page.locator("#toolbar output");
   expect(await shown.textContent()).toMatch(/^The whole run/);
@@ -60,7 +60,7 @@ test("keys zoom all charts, and go from bar to bar up to the job in the table", 
   await expect.poll(() => shown.textContent()).toMatch(/^The whole run/);
 });
 
-test("the search finds a job, and only rows in sight exist", async () => {
+test("search finds a job, and only visible rows are rendered", async () => {
   const rows = page.locator("#job-table .rows .row");
   expect(await rows.count()).toBeLessThan(30);
   await page.getByLabel("Find a job").fill("JOB-321");
@@ -70,8 +70,8 @@ test("the search finds a job, and only rows in sight exist", async () => {
   await expect.poll(() => rows.count()).toBeGreaterThan(10);
 });
 
-test("every column of the tables has its place, and all are in sight at 1280 pixels", async () => {
-  /** How many boxes of a kind have more in them than they show. */
+test("all table columns fit at 1280 pixels", async () => {
+  /** The number of matching elements whose content overflows. */
   const cut = (kind: string) =>
     page.evaluate(`[...document.querySelectorAll("${kind}")]
       .filter(({ scrollWidth, clientWidth }) => scrollWidth > clientWidth).length`);
@@ -81,8 +81,8 @@ test("every column of the tables has its place, and all are in sight at 1280 pix
   expect(await cut(".rows, .row.head, .wide")).toBe(0);
 });
 
-test("a click on a title sorts by it, the greatest first", async () => {
-  const sort = page.locator("#job-table").getByRole("button", { name: "waited" });
+test("clicking a heading sorts in descending order", async () => {
+  const sort = page.locator("#job-table").getByRole("button", { name: "wait" });
   await sort.click();
   const waits = page.locator("#job-table .rows .row > :nth-child(2)");
   const longest = await page.locator("#queue-table .rows .row > :nth-child(7)").allTextContents();
@@ -100,7 +100,7 @@ test("a wheel on the chart zooms in, and out to the whole run again", async () =
   await expect.poll(() => shown.textContent()).toMatch(/^The whole run/);
 });
 
-test("is dark where the system is, and the switch turns on the light", async () => {
+test("the theme follows the system until it is toggled", async () => {
   const ground = () => page.evaluate("getComputedStyle(document.documentElement).backgroundColor");
   await page.emulateMedia({ colorScheme: "light" });
   const light = await ground();
@@ -110,7 +110,7 @@ test("is dark where the system is, and the switch turns on the light", async () 
   await expect.poll(ground).toBe(light);
 });
 
-test("nothing is wider than a telephone", async () => {
+test("the page fits the width of a phone", async () => {
   await page.setViewportSize({ width: 390, height: 844 });
   const width = () => page.evaluate("document.documentElement.scrollWidth");
   await expect.poll(width).toBe(390);

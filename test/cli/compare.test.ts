@@ -23,7 +23,7 @@ test("settings are compared seed by seed, and each job gets a row", async () => 
   expect(rows[1]).toMatch(/^start-gate=quota,1,/);
 });
 
-test("S-12 fair queues refuse gangs, so they are out", async () => {
+test("S-12 fair-sorted queues reject gangs, so that setting is not ranked", async () => {
   const { stdout } = await gangerLater(
     ...["compare", "sort=fair", "sort=fifo", ...small, "--seeds", "1", "--json"],
   );
@@ -32,7 +32,7 @@ test("S-12 fair queues refuse gangs, so they are out", async () => {
   expect(verdict).toContain("sort=fair is not ranked: it finishes 0 jobs instead of 53");
 });
 
-test("a thread that fails is named by its run", async () => {
+test("a worker failure names its run", async () => {
   const settings = readRunSettings("start-gate=fit");
   const order = { workload: { file: "x" }, settings, seed: 3, wantsJobs: false, exact: false };
   const pool = {
@@ -44,7 +44,7 @@ test("a thread that fails is named by its run", async () => {
   );
 });
 
-/** Runs that were made one by one, in a folder of their own. */
+/** Saves one result per setting and seed in a new folder. */
 function sweep(name: string, seeds: readonly number[]): string {
   const results = join(folder.path, name);
   for (const [place, gate] of gates.entries()) {
@@ -57,7 +57,7 @@ function sweep(name: string, seeds: readonly number[]): string {
   return results;
 }
 
-test("runs made elsewhere give the same as runs made here", async () => {
+test("saved results compare like direct runs", async () => {
   const results = sweep("same", [1, 2]);
   const there = await gangerLater("compare", "--from", results);
   const here = await gangerLater("compare", ...gates, ...small, "--seeds", "2");
@@ -65,7 +65,7 @@ test("runs made elsewhere give the same as runs made here", async () => {
   expect(readdirSync(results).filter((name) => !name.endsWith(".json"))).toEqual([]);
 });
 
-test("runs with more nodes are compared with the others, made here or elsewhere", async () => {
+test("saved results with added nodes compare like direct runs", async () => {
   const settings = ["as-is", "add-nodes=16"];
   const here = await gangerLater("compare", ...settings, ...small, "--seeds", "1");
   expect(here.stdout).toContain("32 nodes with 256 nvidia.com/gpu, seed 1");
@@ -78,7 +78,7 @@ test("runs with more nodes are compared with the others, made here or elsewhere"
   expect(await gangerLater("compare", "--from", results)).toEqual(here);
 });
 
-test("what does not belong to the others is named", async () => {
+test("an incompatible result file is named", async () => {
   const results = sweep("mixed", [1]);
   const first = readFileSync(join(results, "10.json"), "utf8");
   const refusal = async (text: string) => {
@@ -117,7 +117,7 @@ test("runs that are missing are named, and their seeds are left out", async () =
   expect(stdout).toContain("seed 1;");
 });
 
-test("a run of a sweep has a seed, and no other output", () => {
+test("--out needs a seed and excludes other outputs", () => {
   const out = ["--out", join(folder.path, "x.json")];
   expect(ganger("simulate", ...out).stderr).toContain("--out needs a --seed");
   expect(ganger("simulate", ...out, "--json").stderr).toContain(
@@ -136,7 +136,7 @@ test("an empty folder has nothing to compare", async () => {
   );
 });
 
-test("a file of queues with errors is refused before any run", async () => {
+test("an invalid queue file is rejected before any run", async () => {
   const queues = folder.file("queues.yaml", "partitions: 5\n");
   const { code, stderr } = await gangerLater("compare", queues, "as-is", ...small);
   expect(code).toBe(2);

@@ -7,17 +7,17 @@ const folder = new Folder();
 const example = join(import.meta.dirname, "../../docs/examples/cluster");
 const files = ["nodes", "pods", "queues"].map((name) => `--${name}=${example}/${name}.yaml`);
 
-/** Asks the cluster of the example, which three exports describe. */
+/** Queries the example cluster. */
 function ask(...args: readonly string[]) {
   return ganger("explain", ...files, ...args);
 }
 
-/** Asks what would become of this manifest. */
+/** Explains a dry run of this manifest. */
 function askJob(text: string) {
   return ask("--job", folder.file("job.yaml", text));
 }
 
-/** The spec of a pod that needs so many GPUs. */
+/** A pod spec with this many GPUs. */
 const gpus = (count: number) =>
   `{ containers: [{ name: main, resources: { limits: { nvidia.com/gpu: ${count} } } }] }`;
 
@@ -25,8 +25,8 @@ const template = `{ template: { spec: ${gpus(1)} } }`;
 const daemons = `kind: DaemonSet\nmetadata: { name: d }\nspec: ${template}`;
 const twin = `kind: Job\nmetadata: { name: depth, namespace: lab }\nspec: ${template}`;
 
-describe("ganger explain, of the files that kubectl writes", () => {
-  test("L-01 a limit two levels up is named, though the queue has room", () => {
+describe("ganger explain on kubectl exports", () => {
+  test("L-01 an ancestor's limit is named although the leaf has headroom", () => {
     const { code, stdout } = ask("depth");
     expect(code).toBe(0);
     expect(stdout).toContain(
@@ -38,18 +38,18 @@ describe("ganger explain, of the files that kubectl writes", () => {
     expect(stdout).toContain('To unblock it, raise the limit of user "ada"');
   });
 
-  test("without a name it lists who waits", () => {
+  test("without a name it lists the pending applications", () => {
     const [first, last] = ask().stdout.trim().split("\n");
     expect(first).toMatch(/^lab\/Job\/depth waits in queue root\.research\.vision: the limit of /);
     expect(last).toBe("2 applications running, 1 not.");
   });
 
-  test("with a run time the list says when each of them starts", () => {
+  test("with a run time the list includes start estimates", () => {
     const [first] = ask("--run-time", "4h").stdout.split("\n");
     expect(first).toMatch(/4 requested\. If nobody else comes, it starts in 03:00:00\.$/);
   });
 
-  test("what is larger than any node never starts, though it waits for its queue", () => {
+  test("a pod larger than any node never starts, even if a quota blocks it first", () => {
     const pod = `kind: Pod\nmetadata: { name: huge, labels: { queue: root.research.speech } }`;
     const job = folder.file("huge.yaml", `${pod}\nspec: ${gpus(16)}\n`);
     expect(ask("--job", job, "--run-time", "1h").stdout).toMatch(
@@ -57,7 +57,7 @@ describe("ganger explain, of the files that kubectl writes", () => {
     );
   });
 
-  test("where all pods are left to another scheduler, it says how to ask about them", () => {
+  test("it suggests --scheduler-name if all pods use another scheduler", () => {
     const text = "kind: Pod\nmetadata: { name: p }\nspec: { schedulerName: default-scheduler }\n";
     const pods = folder.file("left.yaml", text);
     const { stdout } = ganger(
@@ -71,19 +71,19 @@ describe("ganger explain, of the files that kubectl writes", () => {
     );
   });
 
-  test("an application goes by its id, the end of it, or a pod", () => {
+  test("an application is found by its id, short id or pod name", () => {
     const answer = "lab/Job/whisper runs in queue root.research.speech: whisper-m4t9c on gpu-2.\n";
     for (const name of ["lab/Job/whisper", "whisper", "whisper-m4t9c"]) {
       expect(ask(name)).toEqual({ code: 0, stdout: answer, stderr: "" });
     }
   });
 
-  test("a name that nobody has is misuse, and those who wait are named", () => {
+  test("an unknown name is an error that lists the pending applications", () => {
     const stderr = "ganger: there is no application or pod deep; these wait: lab/Job/depth\n";
     expect(ask("deep")).toEqual({ code: 2, stdout: "", stderr });
   });
 
-  test("--json gives where each pod stands, and the whole explanation", () => {
+  test("--json includes each pod's node and the full explanation", () => {
     const { applications } = JSON.parse(ask("depth", "--json").stdout);
     expect(applications).toMatchObject([
       {
@@ -95,7 +95,7 @@ describe("ganger explain, of the files that kubectl writes", () => {
     ]);
   });
 
-  test("pods of another scheduler can be asked about as if they were ours", () => {
+  test("pods of another scheduler can be explained", () => {
     const pods = folder.file(
       "others.yaml",
       `kind: PodList
@@ -117,7 +117,7 @@ items:
 });
 
 describe("ganger explain --job", () => {
-  test("a gang that no limit lets in is told what it would take", () => {
+  test("a gang above its limit gets a remedy", () => {
     const { code, stdout } = ask("--job", join(example, "train.yaml"));
     expect(code).toBe(0);
     expect(stdout).toContain(
@@ -126,7 +126,7 @@ describe("ganger explain --job", () => {
     expect(stdout).toContain("allows at most 8 nvidia.com/gpu, and its gang needs 16");
   });
 
-  test("what fits is told where it starts", () => {
+  test("a job that fits is shown with its nodes", () => {
     const { stdout } = askJob(`
 kind: Job
 metadata: { name: small }
@@ -143,7 +143,7 @@ spec:
     );
   });
 
-  test("one for which others have to go is told when that is done", () => {
+  test("a job that must preempt gets a start estimate", () => {
     const queues = folder.file(
       "guaranteed.yaml",
       `partitions:
@@ -172,7 +172,7 @@ spec:
     );
   });
 
-  test("a queue that is not there is a reason to change the job", () => {
+  test("an unknown queue rejects the job", () => {
     const { stdout } = askJob(`
 kind: Pod
 metadata: { name: lost, labels: { queue: root.reserch } }
@@ -201,8 +201,8 @@ spec: ${gpus(1)}
   });
 });
 
-describe("files that are not there, or not good", () => {
-  test("whoever lacks an export learns how to make it", () => {
+describe("missing or invalid files", () => {
+  test("a missing export comes with the command that creates it", () => {
     const { code, stderr } = ganger("explain", "--nodes", join(folder.path, "nodes.yaml"));
     expect(code).toBe(2);
     expect(stderr).toContain("there is no such file; make it by: kubectl get nodes -o yaml > ");
@@ -225,7 +225,7 @@ describe("files that are not there, or not good", () => {
     );
   });
 
-  test("errors in the queues are told with line and column", () => {
+  test("queue errors have a line and column", () => {
     const bad = folder.file("bad.yaml", "partitions:\n  - queues:\n      - nmae: a\n");
     const { code, stderr } = ganger("explain", ...files.slice(0, 2), "--queues", bad);
     expect([code, stderr]).toEqual([2, expect.stringContaining(`${bad}:3:9 CFG_YAML unknown key`)]);
@@ -235,7 +235,7 @@ describe("files that are not there, or not good", () => {
     [["explain", "a", "b"], "too many arguments"],
     [["explain", "a", "--job", "b"], "explain takes either 'a' or --job"],
     [["explain", "--seed", "1"], "unknown option '--seed'"],
-  ])("%j is misuse", (args, message) => {
+  ])("%j is a usage error", (args, message) => {
     expect(ganger(...args)).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
   });
 });

@@ -24,7 +24,7 @@ interface Outcome {
   readonly stderr: string;
 }
 
-/** Runs the program with a clock of its own and without a process. */
+/** Runs the command in this process, with a fake clock. */
 function ganger(args: readonly string[], isTTY = false): Outcome {
   const written = { stdout: "", stderr: "" };
   let clock = 0;
@@ -77,7 +77,7 @@ describe("ganger", () => {
     expect(stdout).toMatch(/^timing +[0-9.]+ s wall time/m);
   });
 
-  test("--json prints the same as data, with the timing apart", () => {
+  test("--json prints the summary, with the timing in its own field", () => {
     const summary = JSON.parse(ganger(["simulate", small, "--json"]).stdout);
     expect(summary).toMatchObject({ done: 7, resource: "gpu", capacity: 8 });
     expect(Object.keys(summary.timing)).toEqual(["wallMs", "placementsPerSecond"]);
@@ -101,19 +101,19 @@ describe("ganger", () => {
     expect(trace.lines.length).toBeGreaterThan(10);
   });
 
-  test("arguments go before what the scenario says", () => {
+  test("arguments override the scenario", () => {
     const { stdout } = ganger(["simulate", "knavigator", "--start-gate", "quota", "--seed", "9"]);
     expect(stdout).toContain("start gate quota, seed 9");
   });
 
-  test("progress is shown on a terminal, and is gone in the end", () => {
+  test("progress is shown on a terminal and erased at the end", () => {
     const { stderr } = ganger(["simulate", small], true);
     expect(stderr).toContain("7 jobs done");
     expect(stderr.endsWith("\r\x1b[K")).toBe(true);
   });
 });
 
-describe("what is not done ends with the exit code 1 and a reason", () => {
+describe("unfinished jobs give exit code 1 and a reason", () => {
   const queues =
     "{ name: a, resources: { max: { gpu: 3 } } }, { name: b, resources: { max: { gpu: 1 } } }";
   const text = readFileSync(small, "utf8").replace("{ name: a }", queues);
@@ -135,7 +135,7 @@ describe("what is not done ends with the exit code 1 and a reason", () => {
   });
 });
 
-describe("misuse gives one line on stderr, exit code 2 and nothing else", () => {
+describe("a usage error gives one line on stderr and exit code 2", () => {
   const broken = file("broken.yaml", "nodes: [");
   const log = file("broken.csv", "a,b\n");
   const huge = file("huge.yaml", "a");
@@ -194,7 +194,7 @@ describe("misuse gives one line on stderr, exit code 2 and nothing else", () => 
     expect(ganger(["simulate", "knavigator", "--trace", path]).code).toBe(0);
   });
 
-  test("a trace is not begun when the scenario is wrong", () => {
+  test("an invalid scenario creates no trace", () => {
     const path = join(folder, "never.jsonl");
     expect(ganger(["simulate", broken, "--trace", path]).code).toBe(2);
     expect(existsSync(path)).toBe(false);

@@ -19,7 +19,7 @@ const queues = `partitions:
     placementrules: [{ name: fixed, value: lab }]
 `;
 
-test("a row for each job never overwrites what the runs need", async () => {
+test("--csv never overwrites an input", async () => {
   const jobs = folder.file("jobs.yaml", scenario);
   const own = folder.file("queues.yaml", queues);
   const asked = ["compare", own, "as-is", "--workload", jobs, "--seeds", "1", "--threads", "1"];
@@ -38,7 +38,7 @@ test("the result of a run never overwrites its workload", () => {
   expect(readFileSync(path, "utf8")).toBe(scenario);
 });
 
-test("a result never takes the place of a device", () => {
+test("--out does not replace a device", () => {
   const device = join(folder.path, "device");
   symlinkSync("/dev/null", device);
   const path = folder.file("own.yaml", scenario);
@@ -46,7 +46,7 @@ test("a result never takes the place of a device", () => {
   expect(lstatSync(device).isSymbolicLink()).toBe(true);
 });
 
-test("a result goes with no other output, so none is passed over in silence", () => {
+test("--out conflicts with other outputs", () => {
   const out = ["--out", join(folder.path, "never.json")];
   const { code, stderr } = ganger("simulate", "--seed", "1", ...out, "--report", "run.html");
   expect([code, stderr]).toEqual([
@@ -62,7 +62,7 @@ test("a file of queues may have a plus in its name", () => {
   expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
 });
 
-test("results for a CI system never overwrite what was expected", () => {
+test("--junit never overwrites the expectations", () => {
   folder.file("tree.yaml", queues);
   folder.file("nodes.yaml", "apiVersion: v1\nkind: Node\nmetadata: { name: n }\n");
   const pod = "apiVersion: v1\nkind: Pod\nmetadata: { name: a }\nspec: { containers: [] }\n";

@@ -149,7 +149,7 @@ describe("ganger replay", () => {
     [["philly"], "philly is a scenario; only a store or a trace can be replayed"],
     [["none.db"], "cannot read none.db: there is no such file"],
     [[store, "--until", "noon"], "--until must be a span such as 1h30m or an instant such as"],
-  ])("%j is misuse", (args, message) => {
+  ])("%j is a usage error", (args, message) => {
     const { code, stderr } = ganger("replay", ...args);
     expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
   });

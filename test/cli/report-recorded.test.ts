@@ -83,7 +83,7 @@ describe("ganger report", () => {
     [[], "missing required argument 'file'"],
     [["a", "b"], "too many arguments"],
     [["none.db"], "cannot read none.db: there is no such file"],
-  ])("%j is misuse", (args, message) => {
+  ])("%j is a usage error", (args, message) => {
     const { code, stderr } = ganger("report", ...args);
     expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
   });

@@ -23,7 +23,7 @@ describe("ganger simulate --report", () => {
     );
   });
 
-  test("knows every job, where its members stood, and that they worked to the end", () => {
+  test("contains every job and its completed allocations", () => {
     expect(head.jobs).toHaveLength(53);
     const members = new Float64Array(head.jobs.length);
     for (const [bar, job] of columns.barJob.entries()) {
@@ -33,14 +33,14 @@ describe("ganger simulate --report", () => {
     expect([...members]).toEqual([...columns.jobMembers]);
   });
 
-  test("knows how the cluster stood, and what was in the way of those that waited", () => {
+  test("contains samples and pending reasons", () => {
     expect(columns.sampleAt.length).toBeGreaterThan(10);
     expect(Math.max(...columns.sampleUsed)).toBe(head.summary.capacity);
     expect(head.obstacles.length).toBeGreaterThan(0);
     expect(columns.waiting).toHaveLength(head.obstacles.length * columns.sampleAt.length);
   });
 
-  test("writes nothing into a file that the run needs", () => {
+  test("never overwrites an input", () => {
     const trace = join(folder, "both");
     const refused = ganger("simulate", "knavigator", "--trace", trace, "--report", trace);
     expect([refused.code, refused.stderr]).toEqual([

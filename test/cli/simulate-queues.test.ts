@@ -36,7 +36,7 @@ const treeOf = (queues: string) => `partitions:
 const narrow = treeOf("[{name: a, resources: {max: {gpu: 4}}}, {name: b}]");
 
 describe("ganger simulate --queues", () => {
-  test("the quotas are those of the file, and the summary says whose queues they are", () => {
+  test("the file's quotas apply, and the summary names the file", () => {
     const path = file("narrow.yaml", narrow);
     const own = JSON.parse(ganger("simulate", scenario, "--json").stdout);
     const { code, stdout } = ganger("simulate", scenario, "--json", "--queues", path);
@@ -47,7 +47,7 @@ describe("ganger simulate --queues", () => {
     expect(moved.utilisation.makespan).toBeGreaterThan(30 * 60_000);
   });
 
-  test("a ConfigMap does as well, and the trace has its queues", () => {
+  test("a ConfigMap is accepted, and the trace has its queues", () => {
     const body = narrow.replaceAll(/^/gm, "    ").trimEnd();
     const map = file("map.yaml", `kind: ConfigMap\ndata:\n  queues.yaml: |\n${body}\n`);
     const path = join(folder.path, "run.jsonl");
@@ -60,7 +60,7 @@ describe("ganger simulate --queues", () => {
     expect(found).toEqual(expected);
   });
 
-  test("a built-in workload whose queues are not there is rejected, with count and reasons", () => {
+  test("jobs of missing queues are rejected, with count and reasons", () => {
     const path = file("other.yaml", treeOf("[{name: x}]"));
     const { code, stdout, stderr } = ganger("simulate", "--queues", path);
     expect([code, stderr]).toEqual([1, ""]);
@@ -70,7 +70,7 @@ describe("ganger simulate --queues", () => {
     expect(stdout).toMatch(/^ +and at 7 more queues$/m);
   });
 
-  test("each queue that is missing says so once", () => {
+  test("each missing queue is reported once", () => {
     const path = file("half.yaml", treeOf("[{name: a}]"));
     const { code, stdout } = ganger("simulate", scenario, "--json", "--queues", path);
     const { done, rejected, rejections } = JSON.parse(stdout);
@@ -79,7 +79,7 @@ describe("ganger simulate --queues", () => {
   });
 });
 
-describe("a file of queues that is not good for it", () => {
+describe("an unsuitable queue file", () => {
   test("errors are those of ganger validate, on stderr, and nothing is simulated", () => {
     const path = file(
       "bad.yaml",
@@ -127,7 +127,7 @@ applications:
     [["simulate", "--queues", join(folder.path, "none")], "there is no such file"],
     [["simulate", "--queues"], "option '--queues <file>' argument missing"],
     [["validate", "x", "--queues", "y"], "unknown option '--queues'"],
-  ])("%j is misuse", (args, message) => {
+  ])("%j is a usage error", (args, message) => {
     const { code, stdout, stderr } = ganger(...args);
     expect({ code, stdout }).toEqual({ code: 2, stdout: "" });
     expect(stderr).toMatch(/^ganger: .*\n$/);

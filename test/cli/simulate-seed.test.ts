@@ -12,7 +12,7 @@ applications: [{ name: a, count: 20, members: 1, every: { exponential: 10m } }]
 `,
 );
 
-test("--seed draws another load, and wins over the seed of the scenario", () => {
+test("--seed overrides the scenario's seed", () => {
   const [own, same, other] = [[], ["--seed", "3"], ["--seed", "4"]].map((seed) => {
     const { code, stdout } = ganger("simulate", path, "--json", ...seed);
     return { code, ...JSON.parse(stdout) };

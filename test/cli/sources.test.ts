@@ -31,13 +31,13 @@ describe("--state", () => {
   const late =
     '"late" is pending: the cluster has insufficient headroom: 3 of 4 gpu in use, 3 requested';
 
-  test("a scenario is asked at a moment, or at its end", () => {
+  test("a scenario is queried at a given time, or at its end", () => {
     expect(ganger("explain", "late", "--state", scenario, "--at", "1h30m").stdout).toContain(late);
     const { stdout } = ganger("explain", "--state", scenario);
     expect(stdout).toBe("0 applications running, 0 not.\n");
   });
 
-  test("a scenario is asked with the constraints and devices of its members", () => {
+  test("a scenario query respects constraints and devices", () => {
     const labelled = folder.file(
       "labelled.yaml",
       `queues: ${JSON.stringify(queues)}
@@ -61,7 +61,7 @@ applications: [{ name: early, members: 1 }, { name: late, members: 1, at: 1h }]
     expect(ganger("explain", "late", "--state", trace, "--at", "1h30m").stdout).toContain(late);
   });
 
-  test("a snapshot is of one moment", () => {
+  test("a snapshot has a single point in time", () => {
     const decoded = decodeConfig(queues);
     if (!decoded.ok) throw new Error("bad queues");
     const lines = [...snapshot(createState({ config: decoded.config }))];
@@ -77,7 +77,7 @@ applications: [{ name: early, members: 1 }, { name: late, members: 1, at: 1h }]
     [["--at", "soon"], "2026-01-31T08:30:00Z, not 'soon'"],
     [["--nodes", "n"], "--nodes does not go with --state"],
     [["--job", "j"], "--job needs a cluster of Kubernetes, not --state"],
-  ])("%j is misuse", (args, message) => {
+  ])("%j is a usage error", (args, message) => {
     const { code, stderr } = ganger("explain", "--state", scenario, ...args);
     expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
   });
@@ -86,7 +86,7 @@ applications: [{ name: early, members: 1 }, { name: late, members: 1, at: 1h }]
 describe("ganger entitlement", () => {
   const files = ["nodes", "pods", "queues"].map((name) => `--${name}=${example}/${name}.yaml`);
 
-  test("says what a queue may have and has, and the limits of a user", () => {
+  test("shows a queue's quota and usage, and a user's limits", () => {
     expect(ganger("entitlement", "root.research.vision", "--user=ada", ...files).stdout).toBe(
       `root.research.vision    max  guaranteed  used  pending   left
 memory                512Gi           -   8Gi      8Gi  496Gi
@@ -98,7 +98,7 @@ the limit of user "ada" in queue root.research: 6 of 8 nvidia.com/gpu used
     );
   });
 
-  test("a queue that is not there is misuse, and those that are get named", () => {
+  test("an unknown queue is an error that lists the existing ones", () => {
     const { code, stderr } = ganger("entitlement", "root.vision", ...files);
     expect([code, stderr]).toEqual([2, expect.stringContaining("only root, root.research, root.")]);
   });
@@ -107,7 +107,7 @@ the limit of user "ada" in queue root.research: 6 of 8 nvidia.com/gpu used
 describe("ganger what-if", () => {
   const files = ["nodes", "pods", "queues"].map((name) => `--${name}=${example}/${name}.yaml`);
 
-  test("says who takes the place of a node that goes, and gives it as data", () => {
+  test("shows the effect of removing a node, also as JSON", () => {
     const { stdout } = ganger("what-if", "--remove-node", "gpu-1", "--json", ...files);
     expect(JSON.parse(stdout)).toMatchObject({
       placed: [{ applicationID: "lab/Job/depth", nodeID: "gpu-3" }],
@@ -137,14 +137,14 @@ describe("ganger what-if", () => {
     [["--remove-node", "n"], "there is no node n"],
     [["--end", "n"], "there is no application or pod n"],
     [["--new-queues", "n"], "cannot read n: there is no such file"],
-  ])("%j is misuse", (changes, message) => {
+  ])("%j is a usage error", (changes, message) => {
     const { code, stderr } = ganger("what-if", ...changes, ...files);
     expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
   });
 });
 
 describe("--kubeconfig", () => {
-  test("a live cluster answers as its exports do", async () => {
+  test("a live cluster gives the same answers as its exports", async () => {
     const load = (name: string) => readFileSync(join(example, name), "utf8");
     const list = (name: string) => {
       const read = readObjects(load(name));
@@ -175,7 +175,7 @@ describe("--kubeconfig", () => {
     );
   });
 
-  test("one that cannot be reached is told by its file", async () => {
+  test("an unreachable cluster is reported with its kubeconfig", async () => {
     let written = "";
     const write = (text: string) => (written += text);
     const io = { stdout: { write }, stderr: { write }, now: () => 0 };

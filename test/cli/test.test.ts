@@ -20,7 +20,7 @@ const never =
   'configured: the limit of user "eve" in queue root.research allows at most 8 ' +
   "nvidia.com/gpu, and its gang needs 16.";
 
-test("what is not as expected is told with what came instead, and fails", () => {
+test("a failed expectation shows the actual outcome", () => {
   const file = expectations(`
   - { name: good, submit: ${train}, expect: waits, because: never }
   - { name: bad, submit: ${train}, expect: starts }
@@ -41,7 +41,7 @@ FAILED  other
   });
 });
 
-test("what comes before takes its room", () => {
+test("earlier manifests consume resources", () => {
   const job = folder.file(
     "whole.yaml",
     `kind: Job
@@ -60,7 +60,7 @@ spec:
   expect(ganger("test", file)).toMatchObject({ code: 0, stderr: "" });
 });
 
-test("whoever is guaranteed its room starts, though others have to go first", () => {
+test("a job within its guarantee starts by preemption", () => {
   const resources = { guaranteed: { vcore: 32 } };
   const leaves = [{ name: "prod", resources }, { name: "batch" }];
   const root = { name: "root", submitacl: "*", queues: leaves };
@@ -85,7 +85,7 @@ spec:
   expect(ganger("test", file)).toMatchObject({ code: 0, stderr: "" });
 });
 
-test("--junit writes what CI systems read, --json what programs do", () => {
+test("--junit and --json write the results", () => {
   const file = expectations(`
   - { name: "<a> & b", submit: ${train}, expect: accepted }
   - { name: bad, submit: ${train}, expect: refused }
@@ -122,7 +122,7 @@ test.each([
   expect(stderr).toContain(message);
 });
 
-test("a file that cannot be written is misuse", () => {
+test("an unwritable file is an error", () => {
   const file = expectations(`  - { submit: ${train}, expect: waits }`);
   const { code, stderr } = ganger("test", file, "--junit", join(folder.path, "none/x.xml"));
   expect([code, stderr]).toEqual([2, expect.stringContaining("there is no such folder")]);

@@ -41,7 +41,7 @@ ${bad}:8:17 QTY_SUFFIX invalid suffix: "5K" for memory of queue root.c; ${advice
 `;
 
 describe("ganger validate", () => {
-  test("a good file says nothing", () => {
+  test("a valid file prints nothing", () => {
     expect(ganger("validate", good)).toEqual({ code: 0, stdout: "", stderr: "" });
   });
 
@@ -78,7 +78,7 @@ describe("ganger validate", () => {
     });
   });
 
-  test("what cannot be read is misuse, and the other files are still looked at", () => {
+  test("an unreadable file is an error, and the other files are still checked", () => {
     const { code, stdout, stderr } = ganger(
       "validate",
       join(folder.path, "none"),
@@ -149,7 +149,7 @@ describe("a ConfigMap", () => {
     }
   });
 
-  test("a queues.yaml that only speaks of one is none", () => {
+  test("a queues.yaml that mentions a ConfigMap is not treated as one", () => {
     const path = file("plain.yaml", "# kind: ConfigMap\npartitions: [{queues: [{nmae: a}]}]\n");
     expect(ganger("validate", path).stdout).toContain(`${path}:2:25 CFG_YAML unknown key "nmae"`);
   });
@@ -160,7 +160,7 @@ test.each([
   [["validate", ""], "argument 'file' is empty"],
   [["validate", "x", "--seed", "3"], "unknown option '--seed'"],
   [["simulate", "--strict"], "unknown option '--strict'"],
-])("%j is misuse", (args, message) => {
+])("%j is a usage error", (args, message) => {
   const { code, stdout, stderr } = ganger(...args);
   expect({ code, stdout }).toEqual({ code: 2, stdout: "" });
   expect(stderr).toContain(message);

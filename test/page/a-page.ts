@@ -3,7 +3,7 @@ import { pageData } from "../../src/report/page/write-report.js";
 import type { StayEnd } from "../../src/sim/run/stay.js";
 import { aLab } from "../report/a-lab.js";
 
-/** A stay on a node, by job; it works at once and ends well unless told otherwise. */
+/** An allocation. By default it runs at once and ends normally. */
 export interface Bar {
   readonly job: number;
   readonly from: number;
@@ -15,7 +15,7 @@ export interface Bar {
   readonly end?: StayEnd;
 }
 
-/** The data of a page about nodes with 4 GPUs each, on which there is nothing but these bars. */
+/** Page data with these bars on 4-GPU nodes. */
 export function aPage(
   nodes: number,
   bars: readonly Bar[],

@@ -2,14 +2,14 @@ import { expect, test } from "vitest";
 import { alignSteps } from "../../src/page/charts/steps.js";
 import { busyUntil, usageOf } from "../../src/page/charts/usage.js";
 import { bySize, startedWithin } from "../../src/page/charts/wait-classes.js";
+import { renderPercent, renderQuantity, renderTime } from "../../src/page/format.js";
 import { sortRows } from "../../src/page/tables/sorting.js";
-import { renderPart, renderQuantity, renderTime } from "../../src/page/words.js";
 import { percentile } from "../../src/report/waiting.js";
 import { aPage } from "./a-page.js";
 
-test("times are short, and as exact as they are asked to be", () => {
+test("durations are formatted to the requested precision", () => {
   const hour = 3_600_000;
-  const rows: [ms: number, most: number, text: string][] = [
+  const rows: [ms: number, maximum: number, text: string][] = [
     [0, 2, "0"],
     [250, 2, "0.3s"],
     [57_970, 2, "58s"],
@@ -18,11 +18,11 @@ test("times are short, and as exact as they are asked to be", () => {
     [48 * hour + 60_000, 2, "2d"],
     [48 * hour + 60_000, 4, "2d 1m"],
   ];
-  for (const [ms, most, text] of rows) expect(renderTime(ms, most)).toBe(text);
-  expect([0, 0.0512, 0.8].map(renderPart)).toEqual(["0 %", "5.1 %", "80 %"]);
+  for (const [ms, maximum, text] of rows) expect(renderTime(ms, maximum)).toBe(text);
+  expect([0, 0.0512, 0.8].map(renderPercent)).toEqual(["0 %", "5.1 %", "80 %"]);
 });
 
-test("what works and what only holds its room is known at each instant", () => {
+test("running and idle amounts are exact", () => {
   const { columns } = aPage(1, [
     { job: 0, from: 0, to: 30, idle: 10, amount: 2 },
     { job: 1, from: 20, to: 40 },
@@ -36,14 +36,14 @@ test("what works and what only holds its room is known at each instant", () => {
   ]);
 });
 
-test("a few long jobs at the end are not what is seen first", () => {
+test("the initial view leaves out a long tail", () => {
   const short = { job: 0, from: 0, to: 1000, amount: 4 };
   const alone = aPage(1, [short, { job: 1, from: 1000, to: 1300, amount: 1 }]);
   expect(busyUntil(usageOf(alone.columns), 10_000)).toBeLessThan(1100);
   expect(busyUntil(usageOf(alone.columns), 1300)).toBe(1300);
 });
 
-test("jobs count for their size, and the rejected ones for none", () => {
+test("jobs are classified by size, without the rejected ones", () => {
   const data = aPage(1, []);
   const columns = {
     ...data.columns,
@@ -78,7 +78,7 @@ test("rows with equal keys keep their order, whichever way they are sorted", () 
   }
 });
 
-test("amounts are in what people count: whole GPUs where these are shared", () => {
+test("shared GPUs are shown as whole devices", () => {
   const { head } = aPage(1, []);
   expect(renderQuantity(head, 4000)).toBe("4,000");
   expect(renderQuantity({ ...head, unit: 1000 }, 1_250_500)).toBe("1,250.5");

@@ -2,14 +2,14 @@ import { describe, expect, test } from "vitest";
 import { marksIn } from "../../src/page/nodes/find-marks.js";
 import { barAt, spanOfJob } from "../../src/page/nodes/look-up.js";
 import { firstAt, type NodeBars, nodeBars, nodeOf } from "../../src/page/nodes/node-bars.js";
-import { firstInSight, stepFrom } from "../../src/page/nodes/walk.js";
+import { firstVisible, stepFrom } from "../../src/page/nodes/walk.js";
 import { aPage, type Bar } from "./a-page.js";
 
 const barsOf = (nodes: number, bars: readonly Bar[]) => nodeBars(aPage(nodes, bars).columns);
 const lanesOf = ({ taken }: NodeBars) => [...taken].map((lanes) => lanes.toString(2));
 
 describe("the lanes of a node", () => {
-  test("go to bars that stand there at once, as many as each takes", () => {
+  test("are divided among concurrent bars by size", () => {
     const bars = barsOf(1, [
       { job: 0, from: 0, to: 10, amount: 2 },
       { job: 1, from: 5, to: 15, amount: 1 },
@@ -18,7 +18,7 @@ describe("the lanes of a node", () => {
     expect(lanesOf(bars)).toEqual(["11", "100", "1011"]);
   });
 
-  test("stay with a job whose member takes a placeholder over", () => {
+  test("stay with a job across placeholder replacement", () => {
     const bars = barsOf(1, [
       { job: 0, from: 0, to: 10 },
       { job: 1, from: 0, to: 10, placeholder: true },
@@ -44,7 +44,7 @@ describe("bars by node", () => {
     { job: 2, node: 0, from: 0, to: 10, end: "evicted" },
   ]);
 
-  test("stand in the order in which they began", () => {
+  test("are sorted by start time", () => {
     expect([...bars.starts]).toEqual([0, 2, 2, 4]);
     expect([...bars.job]).toEqual([2, 1, 1, 0]);
     expect([0, 1, 2, 3].map((bar) => nodeOf(bars, bar))).toEqual([0, 0, 2, 2]);
@@ -62,14 +62,14 @@ describe("bars by node", () => {
   });
 
   test("are reached by arrow keys, past nodes without any", () => {
-    expect(firstInSight(bars, 0, 0)).toBe(0);
+    expect(firstVisible(bars, 0, 0)).toBe(0);
     expect(stepFrom(bars, 0, "ArrowRight")).toBe(1);
     expect(stepFrom(bars, 1, "ArrowRight")).toBeUndefined();
     expect(stepFrom(bars, 1, "ArrowDown")).toBe(2);
     expect(stepFrom(bars, 2, "ArrowUp")).toBe(0);
   });
 
-  test("that were evicted are marked, from afar too", () => {
+  test("that were evicted are marked at every zoom level", () => {
     const part = { from: 0, to: 100, top: 0, bottom: 3 };
     const cells = { columns: 10, rows: 3 };
     for (const isClose of [false, true]) {

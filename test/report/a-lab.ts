@@ -8,20 +8,20 @@ import type { StayEnd } from "../../src/sim/run/stay.js";
 import type { Job, Workload } from "../../src/sim/workload.js";
 import { aJob, aRun } from "./a-run.js";
 
-/** What a report is made of. */
+/** The inputs of a report. */
 export interface Lab {
   readonly run: RunRecord;
   readonly recorder: Recorder;
   readonly samples: readonly Sample[];
 }
 
-/** How much there is in a lab. */
+/** The size of a synthetic run. */
 export interface LabSize {
   readonly nodes: number;
   readonly jobs: number;
   /** The most members that a job has; absent: 32. */
   readonly widest?: number;
-  /** The seed of all that is drawn. */
+  /** The random seed. */
   readonly seed?: number;
 }
 
@@ -84,7 +84,7 @@ function aWorkload(nodes: number, count: number, widest: number, random: Random)
   };
 }
 
-/** Takes the GPUs in a row that are free first, of some that are drawn. */
+/** Picks, among random ranges of GPUs, the one that is free first. */
 function place(job: Job, freeAt: Float64Array, { onStay }: Recorder, random: Random): JobRecord {
   const [group] = job.groups;
   if (group === undefined) throw new Error("a job has a group");

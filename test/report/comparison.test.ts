@@ -17,7 +17,7 @@ interface Waits {
   readonly more?: number;
 }
 
-/** A small and a large job that waited so long. */
+/** A run in which a small and a large job have these waits. */
 function aResult(
   settings: string,
   seed: number,
@@ -41,7 +41,7 @@ function verdict(...waits: readonly (readonly [settings: string, waits: readonly
   return verdictOf(compareRuns(results));
 }
 
-test("a difference is sure where its interval leaves out zero", () => {
+test("a difference is significant if its interval excludes zero", () => {
   // Student's t of two degrees of freedom is 4.303, and the standard error here 1 / sqrt(3).
   const sure = differenceOf([4, 5, 6]);
   expect(sure).toMatchObject({ mean: 5, mayBeChance: false });
@@ -51,7 +51,7 @@ test("a difference is sure where its interval leaves out zero", () => {
   expect(differenceOf([0, 0]).mayBeChance).toBe(true);
 });
 
-test("seeds that change nothing make nobody sure", () => {
+test("identical runs give no interval", () => {
   const waits = [
     { small: 40, large: 20 },
     { small: 40, large: 20 },
@@ -100,7 +100,7 @@ test("a large but uncertain loss prevents a winner", () => {
   expect(text).toMatch(/may be longer for jobs above 8 gpu.*\nNo clear winner/);
 });
 
-test("what may be chance is no reason", () => {
+test("an insignificant change has no winner", () => {
   const one = [
     { small: 40, large: 20 },
     { small: 10, large: 20 },
@@ -114,7 +114,7 @@ test("what may be chance is no reason", () => {
   );
 });
 
-test("S-12 settings that refuse jobs do not win by that", () => {
+test("S-12 a setting cannot win by rejecting jobs", () => {
   const all = [
     { small: 40, large: 40, more: 7 },
     { small: 41, large: 41, more: 7 },
@@ -151,7 +151,7 @@ test("tables fit into 100 columns, and name only what differs", () => {
   expect(lines.find((line) => line.includes("starved"))).toContain("slowdown");
 });
 
-test("what changes nothing is said to be the same", () => {
+test("an unchanged wait is shown as such", () => {
   const results = ["a", "b"].flatMap((settings) =>
     [1, 2].map((seed) => aResult(settings, seed, { small: 3, large: 5 })),
   );

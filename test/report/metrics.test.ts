@@ -11,7 +11,7 @@ function aSample(queues: Sample["queues"], rest: Partial<Sample> = {}): Sample {
   return { at: 0, capacity: 8, used: 6, stranded: 0, queues, waiting, ...rest };
 }
 
-test("jobs are sorted by what they hold, in parts of a node", () => {
+test("size classes are relative to the node size", () => {
   const jobs = [1, 2, 8, 9].map((amount) =>
     aJob(`${amount}`, { amount, submittedAt: 0, startedAt: amount * 1000 }),
   );
@@ -28,7 +28,7 @@ test.each([
   ["a name with a domain", { resource: "nvidia.com/gpu", capacity: 8 }, "up to 1 gpu"],
   ["devices that are shared", { resource: "gpu", unit: 1000, capacity: 8000 }, "up to 1 gpu"],
   ["bytes", { resource: "memory", capacity: 2 ** 36 }, "up to 8Gi memory"],
-])("a class is named for people: %s", (_, run, name) => {
+])("a size class has a readable name: %s", (_, run, name) => {
   expect(metricsOf(aRun([], run), []).sizes[0]?.name).toBe(name);
 });
 
@@ -49,7 +49,7 @@ test.each([
   expect(metricsOf(aRun([aJob("x", rest)]), []).starved).toBe(starved);
 });
 
-test("lost work, broken gangs and time-outs are counted", () => {
+test("lost work, disrupted gangs and timeouts are counted", () => {
   const jobs = [
     aJob("a", { gang: true, broken: 2, worked: 6000, lost: 2000 }),
     aJob("b", { broken: 1, worked: 0, lost: 0 }),
@@ -63,7 +63,7 @@ test("lost work, broken gangs and time-outs are counted", () => {
   });
 });
 
-test("queues are judged by their part of what they are entitled to, while somebody waits", () => {
+test("fairness compares usage with fair share while asks are pending", () => {
   const full = new Map([
     ["root.a", { used: 4, pending: 2, entitled: 4 }],
     ["root.b", { used: 2, pending: 4, entitled: 4 }],

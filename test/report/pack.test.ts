@@ -7,7 +7,7 @@ import { pageData, writeReport } from "../../src/report/page/write-report.js";
 import { aLab } from "./a-lab.js";
 
 describe("numbers", () => {
-  test("of any size and order come back as they were", () => {
+  test("of any size and order survive a round trip", () => {
     const half = Math.floor(Number.MAX_SAFE_INTEGER / 2);
     fc.assert(
       fc.property(
@@ -29,11 +29,11 @@ describe("the data of a page", () => {
   const { run, recorder, samples } = aLab({ nodes: 4, jobs: 50 });
   const data = pageData(run, recorder, samples);
 
-  test("comes back as it was packed", () => {
+  test("survives a round trip", () => {
     expect(unpackPage(packPage(data))).toEqual(data);
   });
 
-  test("stands in the file as letters and digits alone, whatever jobs are called", () => {
+  test("is embedded as base64, whatever the job names are", () => {
     const html = writeReport(run, recorder, samples);
     expect(html).not.toContain("onerror");
     expect(html).not.toContain("five");

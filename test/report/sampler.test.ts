@@ -37,7 +37,7 @@ function stateAfter(requests: readonly Request[]) {
   return advance(createState({ config }), { requests }, 0).state;
 }
 
-test("a sample says who holds, wants and waits, and what is free in vain", () => {
+test("a sample has usage, demand, pending reasons and stranded capacity", () => {
   const sampler = new Sampler(submittedFrom(0, 0));
   const state = stateAfter([
     aNode("n1", "vcore=4"),
@@ -76,7 +76,7 @@ test.each([
   expect(gaps.size).toBe(1);
 });
 
-test("C-91 in a run, who waits for a node of another kind is counted as refused", () => {
+test("C-91 an ask that no node's labels match counts as refused", () => {
   const tags = podTags({ constraints: { nodeSelector: { zone: "b" } } });
   const member = { name: "worker", members: 1, size: { gpu: 1 }, runsForMs: minutes(10), tags };
   const workload = aWorkload([aJob("x", { groups: [member] }), aJob("y", {})]);

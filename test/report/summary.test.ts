@@ -43,7 +43,7 @@ describe("summarize", () => {
     expect(summary.total.wait).toEqual({ mean: 1000, p50: 1000, p95: 1000, max: 1000 });
   });
 
-  test("counts how jobs and gangs went", () => {
+  test("counts job and gang outcomes", () => {
     expect(summary).toMatchObject({ done: 2, rejected: 1, unfinished: 1 });
     expect(summary.firstRejected).toBe("j3: QUEUE_NOT_LEAF root");
     expect(summary.firstUnfinished).toBe("j4: given up");
@@ -81,7 +81,7 @@ describe("the text", () => {
     );
   });
 
-  test("tells why jobs were rejected at some of the queues, once each", () => {
+  test("shows one rejection reason per queue, for a few queues", () => {
     const jobs = ["a", "b", "a", "c", "d", "e", "f", "g"].map((name, i) =>
       aJob(`j${i}`, { queue: `root.${name}`, outcome: "rejected", reason: `no ${name}` }),
     );

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { utilisationOf } from "../../src/report/utilisation.js";
 import { aJob, aRun } from "./a-run.js";
 
-test("work and idle holds are parts of the capacity", () => {
+test("running and idle time are fractions of the capacity", () => {
   const run = aRun([aJob("j1")], {
     usage: { capacity: 20_000, worked: 10_000, reserved: 3000 },
     usageWhileSubmitting: { capacity: 4000, worked: 1000, reserved: 0 },
@@ -15,7 +15,7 @@ test("work and idle holds are parts of the capacity", () => {
   });
 });
 
-test("a run without any time used nothing", () => {
+test("a run of zero length has zero utilisation", () => {
   const usage = { capacity: 0, worked: 0, reserved: 0 };
   expect(utilisationOf(aRun([], { makespan: 0, usage }))).toEqual({
     makespan: 0,
@@ -25,7 +25,7 @@ test("a run without any time used nothing", () => {
   });
 });
 
-test("parts have four digits", () => {
+test("fractions have four decimals", () => {
   const usage = { capacity: 10_000, worked: 1.4, reserved: 0 };
   expect(utilisationOf(aRun([], { usage })).busy).toBe(0.0001);
 });

@@ -11,7 +11,7 @@ test.each([
   expect(waitingOf(waits)).toEqual(figures);
 });
 
-test("waits are sorted as numbers and the list that was given stays as it was", () => {
+test("waits are sorted numerically, without changing the input", () => {
   const waits = [100, 9, 20];
   expect(waitingOf(waits)?.p50).toBe(20);
   expect(waits).toEqual([100, 9, 20]);

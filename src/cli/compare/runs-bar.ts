@@ -1,4 +1,4 @@
-import { renderShortSpan } from "../../report/short-span.js";
+import { renderShortDuration } from "../../report/short-duration.js";
 import type { Io } from "../io.js";
 import { StatusLine } from "../status-line.js";
 
@@ -23,7 +23,7 @@ export class RunsBar {
     const full = Math.round((width * done) / this.runs);
     const bar = `${"#".repeat(full)}${"-".repeat(width - full)}`;
     const left = ((this.io.now() - this.startedAt) / done) * (this.runs - done);
-    const rest = done === 0 ? "" : `, about ${renderShortSpan(left)} left`;
+    const rest = done === 0 ? "" : `, about ${renderShortDuration(left)} left`;
     this.line.show(`[${bar}] ${done} of ${this.runs} runs${rest}`);
   }
 

@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import type { RunResult } from "../../report/result.js";
-import { renderShortSpan } from "../../report/short-span.js";
+import { renderShortDuration } from "../../report/short-duration.js";
 import type { SimulateArguments } from "../arguments.js";
 import { complain, exitCodes, type Io, warn } from "../io.js";
 import { refuseQueues } from "../load-queues.js";
@@ -35,6 +35,6 @@ export function writeRun(path: string, order: SimulateArguments, io: Io): number
 }
 
 function outcomeOf({ metrics: { jobs, rejected, unfinished, wait } }: RunResult): string {
-  const waited = wait === null ? "" : `, wait ${renderShortSpan(wait.mean)} on average`;
+  const waited = wait === null ? "" : `, wait ${renderShortDuration(wait.mean)} on average`;
   return `${jobs - rejected - unfinished} of ${jobs} jobs done${waited}`;
 }

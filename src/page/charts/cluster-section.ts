@@ -1,6 +1,6 @@
 import type { PageData } from "../../report/page/page-data.js";
-import type { Stage } from "../time/time-chart.js";
-import { renderQuantity } from "../words.js";
+import { renderQuantity } from "../format.js";
+import type { ChartContext } from "../time/time-chart.js";
 import { type Layer, stackChart } from "./stack-chart.js";
 import { Steps } from "./steps.js";
 import type { Usage } from "./usage.js";
@@ -10,7 +10,7 @@ export function fillCluster(
   host: HTMLElement,
   { head, columns }: PageData,
   { running, idle }: Usage,
-  stage: Stage,
+  charts: ChartContext,
 ): void {
   const { resource } = head.summary;
   const capacity = new Steps(columns.capacityAt, columns.capacity);
@@ -33,6 +33,6 @@ export function fillCluster(
       render: (amount) => renderQuantity(head, amount),
       unit: head.unit,
     },
-    stage,
+    charts,
   );
 }

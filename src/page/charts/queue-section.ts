@@ -1,9 +1,9 @@
 import type { PageData } from "../../report/page/page-data.js";
 import { hueName } from "../colours.js";
 import { make } from "../dom.js";
-import type { Stage } from "../time/time-chart.js";
-import { renderMany, renderQuantity, renderQueue } from "../words.js";
-import { type Entry, Readout } from "./readout.js";
+import { renderPlural, renderQuantity, renderQueue } from "../format.js";
+import type { ChartContext } from "../time/time-chart.js";
+import { type Entry, Legend } from "./legend.js";
 import { type Layer, stackChart } from "./stack-chart.js";
 import { Steps } from "./steps.js";
 import { usageOf } from "./usage.js";
@@ -25,7 +25,7 @@ export function fillQueues(
   host: HTMLElement,
   data: PageData,
   order: readonly number[],
-  stage: Stage,
+  charts: ChartContext,
 ): void {
   const { head, columns } = data;
   const active = new Set(columns.barJob.map((job) => columns.jobQueue[job] ?? 0));
@@ -38,12 +38,12 @@ export function fillQueues(
     ...set.map((quota) => entries[quota]),
   ];
   const grid = make("div", { class: "grid" });
-  host.append(new Readout(legend).element, grid);
+  host.append(new Legend(legend).element, grid);
   for (const queue of shown.slice(0, maxCharts)) {
-    drawQueue(grid, data, queue, hueName(order.indexOf(queue)), stage);
+    drawQueue(grid, data, queue, hueName(order.indexOf(queue)), charts);
   }
   if (shown.length > maxCharts) {
-    const text = `The queue table lists ${renderMany(shown.length - maxCharts, "more queue")}.`;
+    const text = `The queue table lists ${renderPlural(shown.length - maxCharts, "more queue")}.`;
     host.append(make("p", { class: "hint" }, text));
   }
 }
@@ -53,7 +53,7 @@ function drawQueue(
   data: PageData,
   queue: number,
   colour: string,
-  stage: Stage,
+  charts: ChartContext,
 ): void {
   const { head, columns } = data;
   const path = head.queues[queue]?.path ?? "";
@@ -77,7 +77,7 @@ function drawQueue(
         output.textContent = amount === undefined ? "" : `${amount} ${head.summary.resource}`;
       },
     },
-    stage,
+    charts,
   );
 }
 

@@ -1,8 +1,8 @@
 import uPlot from "uplot";
 import type { Theme } from "../theme.js";
-import { axisLook, fitLabels } from "../time/time-axis.js";
-import { type Stage, timeChart } from "../time/time-chart.js";
-import { type Entry, Readout } from "./readout.js";
+import { axisStyle, fitLabels } from "../time/time-axis.js";
+import { type ChartContext, timeChart } from "../time/time-chart.js";
+import { type Entry, Legend } from "./legend.js";
 import { alignSteps, type Steps } from "./steps.js";
 
 /** An area or a line of a chart. */
@@ -28,16 +28,16 @@ interface StackPlan {
 }
 
 /** Draws stacked amounts over time as steps. */
-export function stackChart(host: HTMLElement, plan: StackPlan, stage: Stage): void {
+export function stackChart(host: HTMLElement, plan: StackPlan, charts: ChartContext): void {
   const { layers, lines, render, unit } = plan;
   const entries = [...layers, ...lines];
-  const readout = new Readout(entries);
-  if (plan.onPointer === undefined) host.append(readout.element);
+  const legend = new Legend(entries);
+  if (plan.onPointer === undefined) host.append(legend.element);
   const series = entries.map(({ steps }) => steps);
   const follow = (chart: uPlot): void => {
     const { left = -1 } = chart.cursor;
     const at = chart.posToVal(left, "x");
-    (plan.onPointer ?? readout.show)(
+    (plan.onPointer ?? legend.show)(
       left < 0 ? [] : series.map((steps) => render(steps.mean(at, at))),
     );
   };
@@ -53,14 +53,14 @@ export function stackChart(host: HTMLElement, plan: StackPlan, stage: Stage): vo
       height: plan.height,
       dataIn,
       series: [
-        ...layers.map((layer) => area(stage.theme, layer)).reverse(),
-        ...lines.map((entry) => line(stage.theme, entry)),
+        ...layers.map((layer) => area(charts.theme, layer)).reverse(),
+        ...lines.map((entry) => line(charts.theme, entry)),
       ],
-      yAxes: [amountAxis(stage.theme, plan)],
+      yAxes: [amountAxis(charts.theme, plan)],
       yScale: { auto: false, min: 0, max: 1.06 * Math.max(unit, peakOf(plan)) },
       hooks: { setCursor: [follow] },
     },
-    stage,
+    charts,
   );
 }
 
@@ -93,7 +93,7 @@ function peakOf({ layers, lines }: StackPlan): number {
 function amountAxis(theme: Theme, { render, unit }: StackPlan): uPlot.Axis {
   const powers = Array.from({ length: 17 }, (_, exponent) => unit * 10 ** exponent);
   return {
-    ...axisLook(theme),
+    ...axisStyle(theme),
     size: fitLabels,
     space: 30,
     incrs: powers.flatMap((power) => [power, 2 * power, 5 * power]),

@@ -1,18 +1,18 @@
 import { sizeOf, sizesOn } from "../../report/metrics/size-classes.js";
 import type { PageData } from "../../report/page/page-data.js";
 import { outcomes } from "../../report/page/page-data.js";
-import { renderCount, renderQueue } from "../words.js";
+import { renderCount, renderQueue } from "../format.js";
 
-/** Jobs that are looked at together. */
+/** Jobs whose waits form one distribution. */
 export interface WaitClass {
   readonly name: string;
-  /** Rejected ones apart. */
+  /** Excludes rejected jobs. */
   readonly jobs: number;
-  /** Ascending; of those that started. */
+  /** The waits of the jobs that started, ascending. */
   readonly waits: Float64Array;
 }
 
-/** Jobs by what they hold, as `ganger compare` sorts them. */
+/** Groups jobs into the size classes of `ganger compare`. */
 export function bySize(data: PageData): WaitClass[] {
   const { summary, unit } = data.head;
   const sizes = sizesOn({ ...summary, unit, capacity: summary.capacity * unit });
@@ -23,17 +23,17 @@ export function bySize(data: PageData): WaitClass[] {
   );
 }
 
-/** Jobs by queue, for the queues that held most, and the rest together. */
-export function byQueue(data: PageData, order: readonly number[], most: number): WaitClass[] {
+/** Groups jobs by queue. Queues beyond the largest few form one class. */
+export function byQueue(data: PageData, order: readonly number[], maximum: number): WaitClass[] {
   const names = order
-    .slice(0, most)
+    .slice(0, maximum)
     .map((queue) => renderQueue(data.head.queues[queue]?.path ?? ""));
-  const classes = new Map(order.map((queue, rank) => [queue, Math.min(rank, most)]));
-  if (order.length > most) names.push(`${renderCount(order.length - most)} more queues`);
-  return classify(data, names, (job) => classes.get(data.columns.jobQueue[job] ?? 0) ?? most);
+  const classes = new Map(order.map((queue, rank) => [queue, Math.min(rank, maximum)]));
+  if (order.length > maximum) names.push(`${renderCount(order.length - maximum)} more queues`);
+  return classify(data, names, (job) => classes.get(data.columns.jobQueue[job] ?? 0) ?? maximum);
 }
 
-/** The part of a class that had started after a wait, from 0 to 1. */
+/** The fraction of a class that started within `wait`. */
 export function startedWithin({ waits, jobs }: WaitClass, wait: number): number {
   let low = 0;
   let high = waits.length;

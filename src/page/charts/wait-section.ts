@@ -3,19 +3,19 @@ import type { PageData } from "../../report/page/page-data.js";
 import { percentile } from "../../report/waiting.js";
 import { hueName } from "../colours.js";
 import { choice, make } from "../dom.js";
+import { renderCount, renderPercent, renderTime } from "../format.js";
 import type { Theme } from "../theme.js";
-import { axisLook, fitLabels } from "../time/time-axis.js";
-import { renderCount, renderPart, renderTime } from "../words.js";
+import { axisStyle, fitLabels } from "../time/time-axis.js";
 import { byQueue, bySize, startedWithin, type WaitClass } from "./wait-classes.js";
 
 const points = 240;
 const height = 260;
-const mostClasses = 6;
+const maxClasses = 6;
 const second = 1000;
 const marks = [1, 10, 60, 600, 3600, 21_600, 86_400, 604_800, 6_048_000].map((s) => s * second);
 const dashes: readonly number[][] = [[], [10, 4], [3, 3], [14, 4, 3, 4], [6, 6], [1, 5], [20, 5]];
 
-/** Which part of the jobs had started after how long, by size or by queue. */
+/** Draws the cumulative distribution of waits, by job size or by queue. */
 export function fillWaits(
   host: HTMLElement,
   data: PageData,
@@ -27,12 +27,12 @@ export function fillWaits(
     box.replaceChildren();
     drawWaits(box, classes, theme);
   };
-  const parted = choice("Jobs by", ["size", "queue"], (chosen) =>
-    show(chosen === "size" ? bySize(data) : byQueue(data, order, mostClasses)),
+  const grouping = choice("Jobs by", ["size", "queue"], (chosen) =>
+    show(chosen === "size" ? bySize(data) : byQueue(data, order, maxClasses)),
   );
   host.append(
-    make("p", { class: "hint" }, "The higher a line, the more of these jobs had started by then."),
-    make("div", { class: "controls" }, parted),
+    make("p", { class: "hint" }, "The share of jobs that started within a given wait."),
+    make("div", { class: "controls" }, grouping),
     box,
   );
   show(bySize(data));
@@ -40,7 +40,7 @@ export function fillWaits(
 
 function drawWaits(box: HTMLElement, classes: readonly WaitClass[], theme: Theme): void {
   const longest = classes.reduce(
-    (most, each) => Math.max(most, percentile(each.waits, 100)),
+    (maximum, each) => Math.max(maximum, percentile(each.waits, 100)),
     60 * second,
   );
   const end = Math.log10(longest / second);
@@ -51,7 +51,7 @@ function drawWaits(box: HTMLElement, classes: readonly WaitClass[], theme: Theme
   const plot = make("div", {
     class: "chart",
     role: "img",
-    "aria-label": "Part of the jobs that had started after a wait; the table has the figures",
+    "aria-label": "Cumulative distribution of waits; the table has the figures",
   });
   box.append(plot, tableOf(classes));
   const chart = new uPlot(optionsOf(classes, end, theme, plot.clientWidth), [at, ...parts], plot);
@@ -82,13 +82,13 @@ function optionsOf(
     cursor: { drag: { x: false, y: false }, points: { show: false } },
     axes: [
       {
-        ...axisLook(theme),
+        ...axisStyle(theme),
         splits: () => shown,
         values: (_, splits) => splits.map((x) => renderTime(Math.round(10 ** x) * second)),
         size: 30,
       },
       {
-        ...axisLook(theme),
+        ...axisStyle(theme),
         size: fitLabels,
         values: (_, splits) => splits.map((part) => `${part} %`),
       },
@@ -106,14 +106,14 @@ function optionsOf(
 }
 
 function tableOf(classes: readonly WaitClass[]): HTMLElement {
-  const titles = ["", "half within", "95 % within", "longest", "jobs", "started"];
+  const titles = ["", "median", "p95", "longest", "jobs", "started"];
   const rows = classes.map((each, i) => {
     const line = make("i", { class: "swatch sample", "aria-hidden": "true" });
     line.append(sampleOf(i));
     const cells = [
       ...[50, 95, 100].map((percent) => renderTime(percentile(each.waits, percent))),
       renderCount(each.jobs),
-      renderPart(each.waits.length / each.jobs),
+      renderPercent(each.waits.length / each.jobs),
     ];
     return make(
       "tr",
@@ -127,7 +127,7 @@ function tableOf(classes: readonly WaitClass[]): HTMLElement {
   return make("div", { class: "wide" }, table);
 }
 
-/** A piece of the line as it is in the chart. */
+/** A swatch with the line's colour and dash pattern. */
 function sampleOf(rank: number): SVGElement {
   const name = "http://www.w3.org/2000/svg";
   const picture = document.createElementNS(name, "svg");

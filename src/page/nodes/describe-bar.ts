@@ -1,10 +1,10 @@
 import type { PageData } from "../../report/page/page-data.js";
-import { renderInstant, renderMany, renderQuantity, renderQueue, renderTime } from "../words.js";
+import { renderInstant, renderPlural, renderQuantity, renderQueue, renderTime } from "../format.js";
 import { findDomain } from "./domains.js";
 import { markOf, marks } from "./marks.js";
 import { type NodeBars, nodeOf } from "./node-bars.js";
 
-/** Says pods stood where, from when to when, and what became of it: a title and some lines. */
+/** The tooltip of a bar: a title and detail lines. */
 export function describeBar({ head, columns }: PageData, bars: NodeBars, bar: number): string[] {
   const job = bars.job[bar] ?? 0;
   const [from, to] = [bars.from[bar] ?? 0, bars.to[bar] ?? 0];
@@ -13,7 +13,7 @@ export function describeBar({ head, columns }: PageData, bars: NodeBars, bar: nu
   const { resource } = head.summary;
   const amount = `${renderQuantity(head, bars.amount[bar] ?? 0)} ${resource}`;
   const isPlaceholder = (bars.kind[bar] ?? 0) % 2 === 1;
-  const pods = renderMany(bars.members[bar] ?? 1, isPlaceholder ? "placeholder" : "member");
+  const pods = renderPlural(bars.members[bar] ?? 1, isPlaceholder ? "placeholder" : "member");
   const period = [from, to].map((at) => renderInstant(head.beginsAt, at)).join(" to ");
   const node = nodeOf(bars, bar);
   const domain = findDomain(head, node);
@@ -22,11 +22,11 @@ export function describeBar({ head, columns }: PageData, bars: NodeBars, bar: nu
     `${renderQueue(queue)} · ${user}`,
     `${pods} with ${amount} on ${head.nodes[node] ?? ""}${domain ? ` (${domain})` : ""}`,
     `${period} (${renderTime(to - from)})`,
-    ...fateOf(bars, bar, isPlaceholder),
+    ...describeEnd(bars, bar, isPlaceholder),
   ];
 }
 
-function fateOf(bars: NodeBars, bar: number, isPlaceholder: boolean): string[] {
+function describeEnd(bars: NodeBars, bar: number, isPlaceholder: boolean): string[] {
   const idle = (bars.worksFrom[bar] ?? 0) - (bars.from[bar] ?? 0);
   const mark = markOf(bars.kind[bar] ?? 0);
   const meaning = marks.find(([each]) => each === mark)?.[1];

@@ -1,7 +1,7 @@
 import type uPlot from "uplot";
 import type { PageHead } from "../../report/page/page-data.js";
 import type { Theme } from "../theme.js";
-import { axisLook, fitLabels } from "../time/time-axis.js";
+import { axisStyle, fitLabels } from "../time/time-axis.js";
 import type { Rows } from "./rows.js";
 
 const labelHeight = 15;
@@ -9,7 +9,7 @@ const labelHeight = 15;
 /** An axis on the right that names the visible topology domains. */
 export function domainAxis(theme: Theme, head: PageHead, rows: Rows): uPlot.Axis {
   return {
-    ...axisLook(theme),
+    ...axisStyle(theme),
     scale: "y",
     side: 1,
     grid: { show: false },

@@ -1,24 +1,29 @@
 import { type Mark, markOf, rareMarks } from "./marks.js";
 import { firstAt, type NodeBars, nodeOf } from "./node-bars.js";
-import type { Part } from "./raster.js";
+import type { Viewport } from "./raster.js";
 
-/** A mark that is to be drawn. */
-export interface Remark {
+/** A mark and its position. */
+export interface PlacedMark {
   readonly mark: Mark;
   readonly at: number;
-  /** In nodes, with its lanes as a fraction. */
+  /** The node's index; the fraction selects the lane. */
   readonly row: number;
 }
 
-/** Marks come one a cell at most, so that they never lie on each other. */
+/** A grid with at most one mark per cell, so that marks do not overlap. */
 export interface Cells {
   readonly columns: number;
   readonly rows: number;
 }
 
-/** The marks of a part, from afar only the rare ones; these win where there are several. */
-export function marksIn(bars: NodeBars, part: Part, cells: Cells, isClose: boolean): Remark[] {
-  const found = new Map<number, Remark>();
+/** The marks in a viewport. Rare marks take precedence, and are the only ones when zoomed out. */
+export function marksIn(
+  bars: NodeBars,
+  part: Viewport,
+  cells: Cells,
+  isClose: boolean,
+): PlacedMark[] {
+  const found = new Map<number, PlacedMark>();
   const across = cells.columns / (part.to - part.from);
   const down = cells.rows / (part.bottom - part.top);
   const note = (bar: number, node: number) => {
@@ -27,7 +32,7 @@ export function marksIn(bars: NodeBars, part: Part, cells: Cells, isClose: boole
     const row = node + middleOf(bars.taken[bar] ?? 0) / bars.lanes;
     if (mark === undefined || at > part.to || at < part.from) return;
     if (row < part.top || row > part.bottom) return;
-    // A gang of placeholders makes room all over a node: one notch says it.
+    // One notch stands for all placeholder replacements on a node.
     const line = mark === "takeover" ? node + 0.5 : row;
     const cell =
       Math.floor((at - part.from) * across) + Math.floor((line - part.top) * down) * cells.columns;

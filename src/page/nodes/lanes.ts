@@ -1,6 +1,6 @@
-const mostLanes = 16;
+const maxLanes = 16;
 
-/** Bars by node, as far as their lanes depend on it. */
+/** The fields of the bars that lane assignment needs. */
 interface Bars {
   readonly starts: Uint32Array;
   readonly job: Int32Array;
@@ -10,18 +10,18 @@ interface Bars {
   readonly lanes: number;
 }
 
-/** How many lanes a node has: one for each device or core of the largest, if these are few. */
+/** The lanes per node: one per device or core of the largest node, up to a limit. */
 export function countLanes(capacity: Float64Array): number {
-  let most = capacity.reduce((a, b) => Math.max(a, b), 1);
-  while (most > mostLanes && most % 1000 === 0) most /= 1000;
-  return Math.min(most, mostLanes);
+  let maximum = capacity.reduce((a, b) => Math.max(a, b), 1);
+  while (maximum > maxLanes && maximum % 1000 === 0) maximum /= 1000;
+  return Math.min(maximum, maxLanes);
 }
 
 /**
- * Gives each bar lanes of its node, as many as it takes of it: first those of the same job, as a
- * member moves in where its placeholder was, then free ones, then those that are free the soonest.
+ * Gives each bar lanes in proportion to its share of the node. It prefers the lanes of the same
+ * job, so that a member follows its placeholder, then free lanes, then those free soonest.
  *
- * @returns by bar a bit for each of its lanes
+ * @returns a lane bit mask for each bar
  */
 export function assignLanes(bars: Bars, capacity: Float64Array): Uint32Array {
   const taken = new Uint32Array(bars.job.length);

@@ -1,11 +1,11 @@
 import { firstAt, type NodeBars } from "./node-bars.js";
-import type { Part } from "./raster.js";
+import type { Viewport } from "./raster.js";
 
 /**
- * The bar at a point, the latest where several lie there.
+ * The latest bar at a point.
  *
- * @param row  in nodes; its fraction says which lane
- * @param slack  so much earlier or later a bar is still meant
+ * @param row  the node's index; the fraction selects the lane
+ * @param slack  the tolerance in time
  */
 export function barAt(bars: NodeBars, row: number, at: number, slack: number): number | undefined {
   const node = Math.floor(row);
@@ -23,7 +23,7 @@ export function barAt(bars: NodeBars, row: number, at: number, slack: number): n
   return hit ?? near;
 }
 
-/** Where the bars of a job are; undefined: it has none. */
+/** The extent of a job's bars; undefined if it has none. */
 export function spanOfJob(bars: NodeBars, job: number) {
   let first: number | undefined;
   let [from, to] = [Number.POSITIVE_INFINITY, 0];
@@ -36,7 +36,7 @@ export function spanOfJob(bars: NodeBars, job: number) {
   return first === undefined ? undefined : { first, from, to };
 }
 
-/** Draws a line around each bar of a job that is in sight. */
+/** Outlines the visible bars of a job. */
 export function outlineJob(
   context: CanvasRenderingContext2D,
   place: {
@@ -45,7 +45,7 @@ export function outlineJob(
     readonly width: number;
     readonly height: number;
   },
-  part: Part,
+  part: Viewport,
   bars: NodeBars,
   job: number,
 ): void {
@@ -73,7 +73,7 @@ export function outlineJob(
   context.restore();
 }
 
-/** Lanes side by side are one. */
+/** Merges adjacent lanes into ranges. */
 function runsOf(taken: number, lanes: number): [first: number, count: number][] {
   const runs: [number, number][] = [];
   for (let lane = 0; lane < lanes; lane++) {

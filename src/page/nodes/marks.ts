@@ -1,18 +1,18 @@
 import { stayEnds } from "../../report/page/page-data.js";
 
-/** What is marked where a bar ends: each has a shape of its own, as not everybody sees colours. */
+/** How a bar ended. Each mark has its own shape, so that none depends on colour. */
 export type Mark = "takeover" | "evicted" | "lost" | "failed" | "dropped";
 
-/** Every mark, with what it says. */
+/** Each mark with its legend label. */
 export const marks: readonly (readonly [mark: Mark, meaning: string])[] = [
-  ["takeover", "a member moved in where a placeholder had kept its room"],
-  ["evicted", "evicted: others needed the room"],
-  ["lost", "lost with its node"],
-  ["failed", "failed by itself"],
-  ["dropped", "gave its room back without having worked"],
+  ["takeover", "placeholder replaced"],
+  ["evicted", "preempted"],
+  ["lost", "node lost"],
+  ["failed", "failed"],
+  ["dropped", "released before finishing"],
 ];
 
-/** The mark of a bar that ended so; undefined: nothing to remark. */
+/** The mark for a kind of bar; undefined for a normal end. */
 export function markOf(kind: number): Mark | undefined {
   const end = stayEnds[kind >> 1];
   const isPlaceholder = kind % 2 === 1;
@@ -20,7 +20,7 @@ export function markOf(kind: number): Mark | undefined {
   return end === "standing" ? undefined : end;
 }
 
-/** Draws one mark around a point, with a rim that lifts it off any colour. */
+/** Draws a mark with an outline that is visible on any background. */
 export function drawMark(
   context: CanvasRenderingContext2D,
   mark: Mark,
@@ -36,7 +36,7 @@ export function drawMark(
   context.lineCap = "round";
   const isOpen = mark === "evicted" || mark === "dropped";
   if (mark === "takeover") {
-    // A notch in the bar that begins there: it happens too often to be loud.
+    // Replacements are frequent, so they get only a small notch.
     context.fillStyle = context.strokeStyle;
     context.fill(shape);
     context.restore();
@@ -73,10 +73,10 @@ function pathOf(mark: Mark): Path2D {
   return path;
 }
 
-/** Marks that are worth seeing from afar. */
+/** The marks that are drawn at every zoom level. */
 export const rareMarks: ReadonlySet<Mark> = new Set(["evicted", "lost", "failed"]);
 
-/** The bars with such marks, by how they ended. */
+/** The indices of the bars with a rare mark. */
 export function rareBars(kind: Uint8Array): Uint32Array {
   const isRare = Array.from({ length: 2 * stayEnds.length }, (_, each) => {
     const mark = markOf(each);

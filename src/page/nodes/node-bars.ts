@@ -2,33 +2,33 @@ import type { Columns } from "../../report/page/page-data.js";
 import { assignLanes, countLanes } from "./lanes.js";
 import { rareBars } from "./marks.js";
 
-/** A time for which a node was not there. */
+/** A period during which a node was absent. */
 interface Absence {
   readonly from: number;
   readonly to: number;
 }
 
-/** Who stood on which node: bars by node, and of each node as they began. */
+/** Allocations as bars, sorted by node and then by start time. */
 export interface NodeBars {
   readonly nodes: number;
-  /** Where the bars of each node begin, and at last where all end. */
+  /** The index of each node's first bar, followed by the number of bars. */
   readonly starts: Uint32Array;
   readonly job: Int32Array;
   readonly from: Float64Array;
-  /** Since when it did not only hold its room. */
+  /** When the allocation started running. */
   readonly worksFrom: Float64Array;
   readonly to: Float64Array;
-  /** The latest end of any bar of its node so far: nothing earlier reaches further. */
+  /** The running maximum of `to` within a node, for binary search. */
   readonly reach: Float64Array;
   readonly members: Uint32Array;
   readonly amount: Float64Array;
   readonly kind: Uint8Array;
-  /** A node is drawn as so many lanes; each bar has a bit for each lane that it takes. */
+  /** The lanes per node. `taken` holds each bar's lane bit mask. */
   readonly lanes: number;
   readonly taken: Uint32Array;
-  /** Those that were evicted, lost or failed. */
+  /** The bars that were evicted, lost or failed. */
   readonly rare: Uint32Array;
-  /** By node; most were always there. */
+  /** The absences of the nodes that have any. */
   readonly away: ReadonlyMap<number, readonly Absence[]>;
 }
 
@@ -74,7 +74,7 @@ function absences({ awayNode, awayFrom, awayLasts }: Columns): NodeBars["away"] 
   return away;
 }
 
-/** The first bar of a node that may still stand at an instant. */
+/** The first bar of a node that may extend to a given time. */
 export function firstAt({ starts, reach }: NodeBars, node: number, instant: number): number {
   let low = starts[node] ?? 0;
   let high = starts[node + 1] ?? 0;
@@ -86,7 +86,7 @@ export function firstAt({ starts, reach }: NodeBars, node: number, instant: numb
   return low;
 }
 
-/** The node on which a bar is. */
+/** The node of a bar. */
 export function nodeOf({ starts }: NodeBars, bar: number): number {
   let low = 0;
   let high = starts.length - 1;
@@ -98,7 +98,7 @@ export function nodeOf({ starts }: NodeBars, bar: number): number {
   return low;
 }
 
-/** Fills a list with the numbers at these places of a column. */
+/** Copies a column into `target` in the given order. */
 function gather<Numbers extends Float64Array | Int32Array | Uint32Array | Uint8Array>(
   target: Numbers,
   column: Float64Array,
@@ -108,7 +108,7 @@ function gather<Numbers extends Float64Array | Int32Array | Uint32Array | Uint8A
   return target;
 }
 
-/** Counts first, so that only the bars of one node have to be sorted at a time. */
+/** A counting sort by node, then a sort by time within each node. */
 function byNode(node: Float64Array, from: Float64Array, nodes: number) {
   const starts = new Uint32Array(nodes + 1);
   for (const each of node) starts[each + 1] = (starts[each + 1] ?? 0) + 1;

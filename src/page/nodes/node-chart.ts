@@ -2,8 +2,8 @@ import type uPlot from "uplot";
 import type { PageData } from "../../report/page/page-data.js";
 import { make } from "../dom.js";
 import type { Selection } from "../selection.js";
-import type { Steered } from "../time/steer.js";
-import { type ChartPlan, type Stage, timeChart } from "../time/time-chart.js";
+import type { PanZoom } from "../time/pan-zoom.js";
+import { type ChartContext, type ChartPlan, timeChart } from "../time/time-chart.js";
 import { describeBar } from "./describe-bar.js";
 import { domainAxis, drawDomainBorders } from "./domains.js";
 import { barAt, outlineJob, spanOfJob } from "./look-up.js";
@@ -11,18 +11,18 @@ import { nodeAxis } from "./node-axis.js";
 import { type NodeBars, nodeOf } from "./node-bars.js";
 import type { Picture } from "./picture.js";
 import { Rows } from "./rows.js";
-import { Tip } from "./tip.js";
-import { firstInSight, stepFrom } from "./walk.js";
+import { Tooltip } from "./tooltip.js";
+import { firstVisible, stepFrom } from "./walk.js";
 
 const axesHeight = 50;
 
-/** Nodes over time, with a bar for each stay. */
+/** A timeline with one row per node and one bar per allocation. */
 export class NodeChart {
   private readonly rows: Rows;
   private readonly chart: uPlot;
-  private readonly tip: Tip;
-  private readonly said = make("p", { class: "unseen", role: "status" });
-  /** The bar under the pointer, or that the keys have reached. */
+  private readonly tooltip: Tooltip;
+  private readonly announcement = make("p", { class: "unseen", role: "status" });
+  /** The bar under the pointer or keyboard cursor. */
   private bar: number | undefined;
   private pressedAt = 0;
 
@@ -31,28 +31,28 @@ export class NodeChart {
     private readonly data: PageData,
     private readonly bars: NodeBars,
     private readonly picture: Picture,
-    private readonly stage: Stage,
+    private readonly charts: ChartContext,
     private readonly selection: Selection,
   ) {
     this.rows = new Rows(bars.nodes);
-    this.chart = timeChart(host, this.plan(), stage);
-    this.tip = new Tip(this.chart.over);
-    host.append(this.said);
+    this.chart = timeChart(host, this.plan(), charts);
+    this.tooltip = new Tooltip(this.chart.over);
+    host.append(this.announcement);
     this.listen();
   }
 
-  /** Draws it anew, as the picture has other colours. */
+  /** Redraws after a colour change. */
   redraw(): void {
     this.chart.redraw(false);
   }
 
   private plan(): ChartPlan {
-    const { theme, window } = this.stage;
+    const { theme, window } = this.charts;
     const { head } = this.data;
     const { nodes, domains } = head;
     return {
       label:
-        `Who ran where on ${nodes.length} nodes. ` +
+        `Allocations on ${nodes.length} nodes. ` +
         "Arrow keys go from bar to bar, Enter shows the job.",
       height: this.rows.height + axesHeight,
       dataIn: () => [
@@ -67,13 +67,13 @@ export class NodeChart {
       yScale: { dir: -1, auto: false, min: this.rows.top, max: this.rows.bottom },
       yShown: () => ({ min: this.rows.top, max: this.rows.bottom }),
       hooks: { draw: [(chart) => this.draw(chart)] },
-      steered: this.steered(),
+      panZoom: this.panZoom(),
       onKey: (key, shift) => !shift && this.walk(key),
     };
   }
 
-  private steered(): Steered {
-    const { window } = this.stage;
+  private panZoom(): PanZoom {
+    const { window } = this.charts;
     const { rows } = this;
     return {
       get isWhole() {
@@ -95,7 +95,7 @@ export class NodeChart {
   }
 
   private draw(chart: uPlot): void {
-    const { window, theme } = this.stage;
+    const { window, theme } = this.charts;
     const { top, bottom } = this.rows;
     const part = { from: window.from, to: window.to, top, bottom };
     this.picture.draw(chart.ctx, chart.bbox, part, devicePixelRatio);
@@ -116,7 +116,7 @@ export class NodeChart {
     over.addEventListener("pointerleave", () => this.reach(undefined));
     over.addEventListener("click", (event) => {
       this.point(event);
-      // Whoever has dragged the chart did not mean a bar.
+      // The end of a drag is not a click.
       if (Math.abs(event.clientX + event.clientY - this.pressedAt) < 5) this.choose();
     });
     this.host.addEventListener("focusout", () => this.reach(undefined));
@@ -129,25 +129,25 @@ export class NodeChart {
   /** Looks up what is under the pointer. */
   private point({ clientX, clientY }: MouseEvent): void {
     const { left, top, width, height } = this.chart.over.getBoundingClientRect();
-    const { from, to } = this.stage.window;
+    const { from, to } = this.charts.window;
     const x = (clientX - left) / width;
     const y = (clientY - top) / height;
     const row = this.rows.top + y * (this.rows.bottom - this.rows.top);
     const bar = barAt(this.bars, row, from + x * (to - from), (3 / width) * (to - from));
     this.reach(bar);
     if (bar !== undefined) {
-      this.tip.show(describeBar(this.data, this.bars, bar), clientX - left, clientY - top);
+      this.tooltip.show(describeBar(this.data, this.bars, bar), clientX - left, clientY - top);
     }
   }
 
   private reach(bar: number | undefined): void {
-    if (bar === undefined) this.tip.hide();
+    if (bar === undefined) this.tooltip.hide();
     if (bar === this.bar) return;
     this.bar = bar;
     this.chart.redraw(false);
   }
 
-  /** Goes on by a key; false where it leads nowhere. */
+  /** Handles a key; false if it has no function here. */
   private walk(key: string): boolean {
     if (key === "Escape") {
       this.reach(undefined);
@@ -158,18 +158,18 @@ export class NodeChart {
       return true;
     }
     if (!key.startsWith("Arrow")) return false;
-    const { bars, rows, stage } = this;
+    const { bars, rows, charts } = this;
     const next =
       this.bar === undefined
-        ? firstInSight(bars, rows.top, stage.window.from)
+        ? firstVisible(bars, rows.top, charts.window.from)
         : stepFrom(bars, this.bar, key);
     if (next !== undefined) this.goTo(next);
     return true;
   }
 
-  /** Brings a bar into sight and says what it is. */
+  /** Scrolls to a bar and announces it. */
   private goTo(bar: number): void {
-    const { window } = this.stage;
+    const { window } = this.charts;
     const [from, to] = [this.bars.from[bar] ?? 0, this.bars.to[bar] ?? 0];
     const length = window.to - window.from;
     const node = nodeOf(this.bars, bar);
@@ -179,14 +179,14 @@ export class NodeChart {
     else window.show(window.from, window.to);
     this.reach(bar);
     const lines = describeBar(this.data, this.bars, bar);
-    this.said.textContent = lines.join(", ");
+    this.announcement.textContent = lines.join(", ");
     const { clientWidth, clientHeight } = this.chart.over;
     const x = (Math.max(from, window.from) - window.from) / (window.to - window.from);
     const y = (node + 1 - this.rows.top) / (this.rows.bottom - this.rows.top);
-    this.tip.show(lines, x * clientWidth, y * clientHeight - 8);
+    this.tooltip.show(lines, x * clientWidth, y * clientHeight - 8);
   }
 
-  /** Leads to the job of the bar in the table. */
+  /** Shows the bar's job in the job table. */
   private choose(): void {
     if (this.bar !== undefined) this.selection.pick(this.bars.job[this.bar], "table");
   }
@@ -197,7 +197,7 @@ export class NodeChart {
     if (span === undefined) return;
     const margin = Math.max(1000, (span.to - span.from) / 2);
     this.rows.reveal(nodeOf(this.bars, span.first));
-    this.stage.window.show(span.from - margin, span.to + margin);
+    this.charts.window.show(span.from - margin, span.to + margin);
     this.host.scrollIntoView({ block: "center" });
   }
 }

@@ -1,21 +1,21 @@
 import type { PageData } from "../../report/page/page-data.js";
 import { hueName, hues, paintByRank } from "../colours.js";
 import { choice, make } from "../dom.js";
+import { renderCount, renderQueue } from "../format.js";
 import type { Selection } from "../selection.js";
-import type { Stage } from "../time/time-chart.js";
-import { renderCount, renderQueue } from "../words.js";
+import type { ChartContext } from "../time/time-chart.js";
 import { markOf, marks, shapes } from "./marks.js";
 import type { NodeBars } from "./node-bars.js";
 import { NodeChart } from "./node-chart.js";
 import { Picture } from "./picture.js";
 
-/** The chart of the nodes, with what explains it. */
+/** Draws the node timeline with its legends. */
 export function fillNodes(
   host: HTMLElement,
   data: PageData,
   bars: NodeBars,
   queues: { readonly order: readonly number[]; readonly ranks: Uint32Array },
-  stage: Stage,
+  charts: ChartContext,
   selection: Selection,
 ): void {
   const { head, columns } = data;
@@ -25,14 +25,14 @@ export function fillNodes(
   );
   const byJob = paintByRank((job) => job % hues, head.jobs.length);
   const legend = queueLegend(data, queues.order);
-  // Of a single queue its colour says nothing.
-  const ways = queues.order.length > 1 ? ["queues", "jobs"] : ["jobs", "queues"];
-  legend.hidden = ways[0] === "jobs";
-  const picture = new Picture(bars, stage.theme, legend.hidden ? byJob : byQueue);
+  // With a single queue, colour by job.
+  const modes = queues.order.length > 1 ? ["queue", "job"] : ["job", "queue"];
+  legend.hidden = modes[0] === "job";
+  const picture = new Picture(bars, charts.theme, legend.hidden ? byJob : byQueue);
   const chart = make("div");
-  const colours = choice("Colours tell", ways, (chosen) => {
-    picture.recolour(chosen === "jobs" ? byJob : byQueue);
-    legend.hidden = chosen === "jobs";
+  const colours = choice("Colour by", modes, (chosen) => {
+    picture.recolour(chosen === "job" ? byJob : byQueue);
+    legend.hidden = chosen === "job";
     nodes.redraw();
   });
   host.append(
@@ -40,13 +40,13 @@ export function fillNodes(
       "p",
       { class: "hint" },
       "Each bar is a job on a node. Drag to move, scroll to zoom, or use the arrow keys, + and −; ",
-      "a click leads to the job in the table.",
+      "click a bar to find its job in the table.",
     ),
     make("div", { class: "controls" }, legend, colours),
     chart,
     markLegend(bars),
   );
-  const nodes = new NodeChart(chart, data, bars, picture, stage, selection);
+  const nodes = new NodeChart(chart, data, bars, picture, charts, selection);
   if (head.left > 0) {
     const text = `Too many to draw: the last ${renderCount(head.left)} bars are left out.`;
     host.append(make("p", { class: "hint" }, text));
@@ -66,12 +66,12 @@ function chip(hue: string, name: string): HTMLElement {
   return make("li", {}, swatch, name);
 }
 
-/** Explains what there is in this run. */
+/** The legend of the marks that occur in this run. */
 function markLegend({ kind, away }: NodeBars): HTMLElement {
   const held = make("i", { class: "swatch striped", "aria-hidden": "true" });
   const gone = make("i", { class: "swatch away", "aria-hidden": "true" });
-  const there = new Set([...new Set(kind)].map(markOf));
-  const shown = marks.filter(([mark]) => there.has(mark));
+  const present = new Set([...new Set(kind)].map(markOf));
+  const shown = marks.filter(([mark]) => present.has(mark));
   const items = shown.map(([mark, meaning]) => {
     const isOpen = mark === "evicted" || mark === "dropped";
     return make("li", {}, symbol(shapes[mark], isOpen), meaning);
@@ -79,8 +79,8 @@ function markLegend({ kind, away }: NodeBars): HTMLElement {
   return make(
     "ul",
     { class: "legend marks" },
-    make("li", {}, held, "room held, but no work yet"),
-    ...(away.size === 0 ? [] : [make("li", {}, gone, "node not there")]),
+    make("li", {}, held, "allocated but idle"),
+    ...(away.size === 0 ? [] : [make("li", {}, gone, "node absent")]),
     ...items,
   );
 }

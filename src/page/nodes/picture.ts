@@ -1,50 +1,50 @@
-import { type Paints, paintsOf } from "../colours.js";
+import { type Palette, paletteOf } from "../colours.js";
 import type { Theme } from "../theme.js";
-import { marksIn, type Remark } from "./find-marks.js";
+import { marksIn, type PlacedMark } from "./find-marks.js";
 import { drawMark } from "./marks.js";
 import type { NodeBars } from "./node-bars.js";
-import { type Part, paintBars, type Raster, rowOf } from "./raster.js";
+import { paintBars, type Raster, rowOf, type Viewport } from "./raster.js";
 
 const leastCell = 11;
 const mostMarks = 120;
 const closeRow = 12;
 
-/** A place on a canvas, in its pixels. */
-interface Place {
+/** A rectangle in canvas pixels. */
+interface Rect {
   readonly left: number;
   readonly top: number;
   readonly width: number;
   readonly height: number;
 }
 
-/** The bars as an image that is painted anew only when something about it has changed. */
+/** A cached image of the bars, repainted only when its inputs change. */
 export class Picture {
   private readonly canvas = document.createElement("canvas");
   private image: ImageData | undefined;
-  private paints: Paints;
+  private palette: Palette;
   private painted = "";
 
-  /** @param paint  by job, the number of its paint */
+  /** @param paint  the palette index of each job */
   constructor(
     private readonly bars: NodeBars,
     private readonly theme: Theme,
     private paint: Uint8Array,
   ) {
-    this.paints = paintsOf(theme);
+    this.palette = paletteOf(theme);
     theme.onChange(() => {
-      this.paints = paintsOf(theme);
+      this.palette = paletteOf(theme);
       this.painted = "";
     });
   }
 
-  /** Colours jobs in another way. */
+  /** Changes the colours of the jobs. */
   recolour(paint: Uint8Array): void {
     this.paint = paint;
     this.painted = "";
   }
 
-  /** Draws a part of the bars into a place. */
-  draw(target: CanvasRenderingContext2D, place: Place, part: Part, ratio: number): void {
+  /** Draws the bars of a viewport into a rectangle. */
+  draw(target: CanvasRenderingContext2D, place: Rect, part: Viewport, ratio: number): void {
     const width = Math.round(place.width);
     const height = Math.round(place.height);
     if (width < 1 || height < 1) return;
@@ -54,7 +54,7 @@ export class Picture {
     target.drawImage(this.canvas, place.left, place.top);
   }
 
-  private repaint(width: number, height: number, part: Part, ratio: number): void {
+  private repaint(width: number, height: number, part: Viewport, ratio: number): void {
     const context = this.canvas.getContext("2d");
     if (context === null) return;
     if (this.image?.width !== width || this.image.height !== height) {
@@ -65,13 +65,13 @@ export class Picture {
     const { image } = this;
     const pixels = new Uint32Array(image.data.buffer);
     const raster = { pixels, width, height, ratio };
-    paintBars(raster, part, this.bars, this.paint, this.paints);
+    paintBars(raster, part, this.bars, this.paint, this.palette);
     context.putImageData(image, 0, 0);
     this.drawMarks(context, part, raster);
   }
 
-  /** Where nodes are thin lines, takeovers are everywhere and say nothing. */
-  private drawMarks(context: CanvasRenderingContext2D, part: Part, raster: Raster): void {
+  /** Omits placeholder replacements when rows are too thin to show them. */
+  private drawMarks(context: CanvasRenderingContext2D, part: Viewport, raster: Raster): void {
     const { width, ratio } = raster;
     const { row, gap } = rowOf(raster, part);
     context.fillStyle = this.theme.colour("--ink");
@@ -86,8 +86,12 @@ export class Picture {
     }
   }
 
-  /** Where there are many, one stands for all that are near it. */
-  private findMarks(part: Part, { width, height, ratio }: Raster, isClose: boolean): Remark[] {
+  /** In crowded areas, one mark stands for its neighbours. */
+  private findMarks(
+    part: Viewport,
+    { width, height, ratio }: Raster,
+    isClose: boolean,
+  ): PlacedMark[] {
     for (let cell = leastCell * ratio; ; cell *= 1.5) {
       const cells = { columns: Math.ceil(width / cell), rows: Math.ceil(height / cell) };
       const found = marksIn(this.bars, part, cells, isClose);

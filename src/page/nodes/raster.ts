@@ -1,25 +1,25 @@
-import type { Paints } from "../colours.js";
+import type { Palette } from "../colours.js";
 import { firstAt, type NodeBars } from "./node-bars.js";
 
-/** An image in the making. */
+/** A pixel buffer. */
 export interface Raster {
   readonly pixels: Uint32Array;
   readonly width: number;
   readonly height: number;
-  /** Pixels of the screen for one of the page. */
+  /** The device pixel ratio. */
   readonly ratio: number;
 }
 
-/** The part of the run and of the nodes that is drawn. */
-export interface Part {
+/** The visible range of time and nodes. */
+export interface Viewport {
   readonly from: number;
   readonly to: number;
-  /** In nodes; it may begin and end within one. */
+  /** A node index, possibly fractional. */
   readonly top: number;
   readonly bottom: number;
 }
 
-/** Lines of an image that show the same lane of the same node. */
+/** The pixel rows that show one lane of one node. */
 interface Strip {
   readonly node: number;
   readonly lane: number;
@@ -28,37 +28,37 @@ interface Strip {
 }
 
 /**
- * Paints bars pixel by pixel, as a canvas would take too long for 100,000 rectangles. Where there
- * are more nodes or lanes than lines, each line shows the one that is at its middle.
+ * Paints bars into a pixel buffer, because canvas calls are too slow for 100,000 rectangles. If
+ * lanes outnumber pixel rows, each row shows the lane at its centre.
  *
- * @param paint  by job, the number of its paint
+ * @param paint  the palette index of each job
  */
 export function paintBars(
   raster: Raster,
-  part: Part,
+  part: Viewport,
   bars: NodeBars,
   paint: Uint8Array,
-  paints: Paints,
+  palette: Palette,
 ): void {
   raster.pixels.fill(0);
   for (const strip of stripsOf(raster, part, bars)) {
     const { width } = raster;
-    raster.pixels.fill(paints.track, strip.first * width, strip.end * width);
+    raster.pixels.fill(palette.track, strip.first * width, strip.end * width);
     for (const { from, to } of bars.away.get(strip.node) ?? []) {
-      dot(raster, strip, pixelAt(raster, part, from), pixelAt(raster, part, to), paints.away);
+      dot(raster, strip, pixelAt(raster, part, from), pixelAt(raster, part, to), palette.away);
     }
-    paintStrip(raster, part, strip, bars, paint, paints);
+    paintStrip(raster, part, strip, bars, paint, palette);
   }
 }
 
-/** The height of a node in pixels of the screen, and the gap below it. */
-export function rowOf({ height, ratio }: Pick<Raster, "height" | "ratio">, part: Part) {
+/** The height of a node's row and of the gap below it, in device pixels. */
+export function rowOf({ height, ratio }: Pick<Raster, "height" | "ratio">, part: Viewport) {
   const row = height / (part.bottom - part.top);
   const gap = row >= 20 * ratio ? 3 * ratio : row >= 5 * ratio ? ratio : 0;
   return { row, gap };
 }
 
-function stripsOf(raster: Raster, part: Part, { nodes, lanes }: NodeBars): Strip[] {
+function stripsOf(raster: Raster, part: Viewport, { nodes, lanes }: NodeBars): Strip[] {
   const { row, gap } = rowOf(raster, part);
   const strips: Strip[] = [];
   let open: { node: number; lane: number; first: number; end: number } | undefined;
@@ -79,11 +79,11 @@ function stripsOf(raster: Raster, part: Part, { nodes, lanes }: NodeBars): Strip
 
 function paintStrip(
   raster: Raster,
-  part: Part,
+  part: Viewport,
   strip: Strip,
   bars: NodeBars,
   paint: Uint8Array,
-  { solid, faint }: Paints,
+  { solid, faint }: Palette,
 ): void {
   const { from, worksFrom, to, taken, job } = bars;
   const place = (instant: number) => pixelAt(raster, part, instant);
@@ -101,7 +101,7 @@ function paintStrip(
     const left = Math.max(painted, place(begins));
     if (middle > left) stripe(raster, strip, left, middle, solid[colour] ?? 0, faint[colour] ?? 0);
     painted = Math.max(painted, middle);
-    // However short it was, work leaves a mark; a gap parts it from what comes next.
+    // A running bar is at least one pixel wide. Wide bars end with a one-pixel gap.
     if (works >= (to[bar] ?? 0)) continue;
     const start = Math.max(painted, middle);
     const stop = right - start > 4 * raster.ratio ? right - 1 : Math.max(right, middle + 1);
@@ -110,7 +110,7 @@ function paintStrip(
   }
 }
 
-function pixelAt({ width }: Raster, { from, to }: Part, instant: number): number {
+function pixelAt({ width }: Raster, { from, to }: Viewport, instant: number): number {
   return Math.min(width, Math.max(0, Math.floor((instant - from) * (width / (to - from)))));
 }
 
@@ -129,7 +129,7 @@ function fill(
   }
 }
 
-/** Nothing but dots: there is no node that could be idle. */
+/** Dots without a background, so that an absent node does not look idle. */
 function dot(
   { pixels, width, ratio }: Raster,
   strip: Strip,
@@ -147,7 +147,7 @@ function dot(
   }
 }
 
-/** Slanted stripes, which go on from line to line. */
+/** Diagonal stripes. */
 function stripe(
   { pixels, width, ratio }: Raster,
   strip: Strip,

@@ -1,20 +1,20 @@
-/** Nodes at this height show all that there is to see. */
+/** The row height at which all detail is visible. */
 const fullRow = 22;
-const mostHeight = 560;
-const leastHeight = 110;
+const maxHeight = 560;
+const minHeight = 110;
 
-/** The nodes that are shown, of all that there are. */
+/** The visible range of nodes. */
 export class Rows {
   top = 0;
   bottom: number;
-  /** Of the plot, in pixels of the page. */
+  /** The height of the plot, in CSS pixels. */
   readonly height: number;
-  private readonly least: number;
+  private readonly minimum: number;
 
   constructor(readonly count: number) {
     this.bottom = Math.max(1, count);
-    this.height = Math.min(Math.max(count * fullRow, leastHeight), mostHeight);
-    this.least = Math.min(this.bottom, this.height / fullRow);
+    this.height = Math.min(Math.max(count * fullRow, minHeight), maxHeight);
+    this.minimum = Math.min(this.bottom, this.height / fullRow);
   }
 
   /** Whether all nodes are shown. */
@@ -22,27 +22,27 @@ export class Rows {
     return this.bottom - this.top >= Math.max(1, this.count);
   }
 
-  /** Shows fewer or more around a point, from 0 at the top to 1. */
+  /** Zooms around a point, from 0 (top) to 1 (bottom). */
   zoom(factor: number, at: number): void {
     const shown = this.bottom - this.top;
-    const next = Math.min(Math.max(shown * factor, this.least), Math.max(1, this.count));
+    const next = Math.min(Math.max(shown * factor, this.minimum), Math.max(1, this.count));
     this.show(this.top + at * (shown - next), next);
   }
 
-  /** Moves by a part of what is shown. */
+  /** Pans by a fraction of the visible range. */
   pan(part: number): void {
     const shown = this.bottom - this.top;
     this.show(this.top + part * shown, shown);
   }
 
-  /** Moves no further than it takes to see a node. */
+  /** Pans just enough to show a node. */
   reveal(node: number): void {
     const shown = this.bottom - this.top;
     if (node < this.top) this.show(node, shown);
     if (node + 1 > this.bottom) this.show(node + 1 - shown, shown);
   }
 
-  /** Shows all. */
+  /** Shows all nodes. */
   showAll(): void {
     this.show(0, Math.max(1, this.count));
   }

@@ -1,6 +1,6 @@
 import { firstAt, type NodeBars, nodeOf } from "./node-bars.js";
 
-/** The bar to which an arrow key leads from another one; undefined: there is none further on. */
+/** The next bar in the direction of an arrow key, if any. */
 export function stepFrom(bars: NodeBars, bar: number, key: string): number | undefined {
   const node = nodeOf(bars, bar);
   switch (key) {
@@ -17,14 +17,19 @@ export function stepFrom(bars: NodeBars, bar: number, key: string): number | und
   }
 }
 
-/** The first bar in sight, from the top. */
-export function firstInSight(bars: NodeBars, top: number, from: number): number | undefined {
+/** The first visible bar from the top. */
+export function firstVisible(bars: NodeBars, top: number, from: number): number | undefined {
   return nearestOn(bars, Math.ceil(top) - 1, 1, from);
 }
 
-/** On the next node of a direction that has any. */
-function nearestOn(bars: NodeBars, node: number, way: 1 | -1, at: number): number | undefined {
-  for (let next = node + way; next >= 0 && next < bars.nodes; next += way) {
+/** The closest bar on the next non-empty node in a direction. */
+function nearestOn(
+  bars: NodeBars,
+  node: number,
+  direction: 1 | -1,
+  at: number,
+): number | undefined {
+  for (let next = node + direction; next >= 0 && next < bars.nodes; next += direction) {
     const [start, end] = [bars.starts[next] ?? 0, bars.starts[next + 1] ?? 0];
     if (start < end) return Math.min(firstAt(bars, next, at), end - 1);
   }

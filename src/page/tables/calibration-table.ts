@@ -1,6 +1,6 @@
 import type { Summary } from "../../report/summary.js";
 import { make } from "../dom.js";
-import { renderCount, renderQueue, renderTime } from "../words.js";
+import { renderCount, renderQueue, renderTime } from "../format.js";
 
 /** Shows recorded and simulated waits side by side, if the log records any. */
 export function fillCalibration(host: HTMLElement, { queues, total }: Summary): void {

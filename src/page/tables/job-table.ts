@@ -1,16 +1,16 @@
 import { outcomes, type PageData } from "../../report/page/page-data.js";
+import { renderCount, renderInstant, renderQuantity, renderQueue, renderTime } from "../format.js";
 import type { Selection } from "../selection.js";
-import { renderCount, renderInstant, renderQuantity, renderQueue, renderTime } from "../words.js";
 import { type Column, Table } from "./table.js";
 
-/** The table of all jobs; a job's name leads to its bars. */
+/** Draws the job table. Each name links to the job's bars. */
 export function fillJobTable(host: HTMLElement, data: PageData, selection: Selection): void {
   const { jobs } = data.head;
   const table = new Table(host, {
     noun: "job",
     rows: jobs.length,
     columns: columnsOf(data),
-    seek: seekIn(data),
+    filterFor: jobFilter(data),
     onPick: (job) => selection.pick(job, "chart"),
   });
   selection.onChange((where) => {
@@ -22,7 +22,7 @@ function columnsOf({ head, columns }: PageData): Column[] {
   const of = (column: Float64Array) => (job: number) => column[job] ?? 0;
   const queue = (job: number) => renderQueue(head.queues[of(columns.jobQueue)(job)]?.path ?? "");
   const user = (job: number) => head.users[of(columns.jobUser)(job)] ?? "";
-  const fate = (job: number) => {
+  const outcomeText = (job: number) => {
     const reason = head.reasons[of(columns.jobReason)(job)];
     const outcome = outcomes[of(columns.jobOutcome)(job)] ?? "";
     return reason === undefined ? outcome : `${outcome}: ${reason}`;
@@ -32,20 +32,20 @@ function columnsOf({ head, columns }: PageData): Column[] {
     title: string,
     column: Float64Array,
     render: (value: number) => string,
-    least = "5rem",
+    minimum = "5rem",
   ): Column => ({
     title,
-    width: `minmax(${least}, 1fr)`,
+    width: `minmax(${minimum}, 1fr)`,
     isNumber: true,
     key: of(column),
     text: (job) => (of(column)(job) < 0 ? "–" : render(of(column)(job))),
   });
   const { resource } = head.summary;
-  // On a telephone only the first few are in sight.
+  // The most useful columns come first, because a phone shows only a few.
   return [
     { title: "job", width: "minmax(8rem, 2fr)", text: name, key: name },
-    figure("waited", columns.jobWait, renderTime),
-    figure("took in all", columns.jobLasts, renderTime),
+    figure("wait", columns.jobWait, renderTime),
+    figure("turnaround", columns.jobLasts, renderTime),
     { title: "queue", width: "minmax(6rem, 1.4fr)", text: queue, key: queue },
     { title: "user", width: "minmax(4rem, 1.2fr)", text: user, key: user },
     figure("members", columns.jobMembers, renderCount, "4.2rem"),
@@ -62,13 +62,13 @@ function columnsOf({ head, columns }: PageData): Column[] {
       head.beginsAt === null ? "8.5rem" : "10rem",
     ),
     figure("attempts", columns.jobAttempts, renderCount, "4.2rem"),
-    figure("broken off", columns.jobBroken, renderCount),
-    { title: "came to", width: "minmax(5rem, 2fr)", text: fate, key: fate },
+    figure("interrupted", columns.jobBroken, renderCount),
+    { title: "outcome", width: "minmax(5rem, 2fr)", text: outcomeText, key: outcomeText },
   ];
 }
 
-/** Looks into the names of jobs, queues and users. */
-function seekIn({ head, columns }: PageData): (words: string) => (job: number) => boolean {
+/** Searches the names of jobs, queues and users. */
+function jobFilter({ head, columns }: PageData): (words: string) => (job: number) => boolean {
   let names: readonly string[] | undefined;
   return (words) => {
     names ??= head.jobs.map((name) => name.toLowerCase());

@@ -1,5 +1,5 @@
 import type { PageData } from "../../report/page/page-data.js";
-import { renderCount, renderQuantity, renderQueue, renderTime } from "../words.js";
+import { renderCount, renderQuantity, renderQueue, renderTime } from "../format.js";
 import { type Column, Table } from "./table.js";
 
 /** The table of all queues. */
@@ -32,15 +32,15 @@ export function fillQueueTable(host: HTMLElement, { head }: PageData): void {
   new Table(host, {
     noun: "queue",
     rows: queues.length,
-    seek: (words) => (row) => name(row).toLowerCase().includes(words),
+    filterFor: (words) => (row) => name(row).toLowerCase().includes(words),
     columns: [
       { title: "queue", width: "minmax(9rem, 2fr)", text: name, key: name },
       figure("jobs", (queue) => queue.applications, renderCount),
       figure("gangs", (queue) => queue.gangs, renderCount),
-      figure("waited: mean", ({ wait }) => wait?.mean ?? null, renderTime),
-      figure("half at most", ({ wait }) => wait?.p50 ?? null, renderTime),
-      figure("95 % at most", ({ wait }) => wait?.p95 ?? null, renderTime),
-      figure("longest", ({ wait }) => wait?.max ?? null, renderTime),
+      figure("mean wait", ({ wait }) => wait?.mean ?? null, renderTime),
+      figure("median wait", ({ wait }) => wait?.p50 ?? null, renderTime),
+      figure("p95 wait", ({ wait }) => wait?.p95 ?? null, renderTime),
+      figure("longest wait", ({ wait }) => wait?.max ?? null, renderTime),
       figure(`${short} hours`, (queue) => queue.hours, renderCount),
       figure("guaranteed", ({ queue }) => bounds.get(queue)?.guaranteed ?? null, amount),
       figure("max", ({ queue }) => bounds.get(queue)?.max ?? null, amount),

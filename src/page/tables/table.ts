@@ -1,35 +1,35 @@
 import { make } from "../dom.js";
-import { renderMany } from "../words.js";
+import { renderPlural } from "../format.js";
 import { type Key, sortRows } from "./sorting.js";
 
 /** A column of a table. */
 export interface Column {
   readonly title: string;
-  /** As a track of a grid. */
+  /** A CSS grid track size. */
   readonly width: string;
   readonly isNumber?: boolean;
   readonly text: (row: number) => string;
   readonly key: Key;
 }
 
-/** What a table shows. */
+/** The content of a table. */
 export interface TablePlan {
-  /** What a row is: "job". */
+  /** The name of a row, such as "job". */
   readonly noun: string;
   readonly rows: number;
   readonly columns: readonly Column[];
-  /** Whether a row is meant by what somebody looks for. */
-  readonly seek: (words: string) => (row: number) => boolean;
-  /** What the button in the first cell does; absent: there is none. */
+  /** Creates the row filter for a search text. */
+  readonly filterFor: (words: string) => (row: number) => boolean;
+  /** If set, the first cell is a button with this handler. */
   readonly onPick?: (row: number) => void;
 }
 
 const rowHeight = 34;
-const mostRowsInSight = 15;
-/** No browser makes an element much higher. */
-const mostHeight = 15_000_000;
+const maxVisibleRows = 15;
+/** Browsers limit the height of an element. */
+const maxHeight = 15_000_000;
 
-/** A table of any length that can be searched and sorted; only rows in sight exist. */
+/** A searchable, sortable table that renders only its visible rows. */
 export class Table {
   private rows: Uint32Array;
   private readonly all: Uint32Array;
@@ -38,7 +38,7 @@ export class Table {
   private readonly count = make("output", { class: "hint" });
   private readonly grid: HTMLElement;
   private readonly heads: readonly HTMLElement[];
-  private sorted: { column: Column; way: 1 | -1 } | undefined;
+  private sorted: { column: Column; direction: 1 | -1 } | undefined;
   private words = "";
   private picked: number | undefined;
   private isDue = false;
@@ -60,7 +60,7 @@ export class Table {
     this.show();
   }
 
-  /** Marks a row and scrolls to it, even if it was searched away. */
+  /** Highlights a row and scrolls to it, even if the search had hidden it. */
   reveal(row: number): void {
     this.picked = row;
     if (!this.rows.includes(row)) this.look("");
@@ -103,28 +103,28 @@ export class Table {
     );
     sort.addEventListener("click", () => {
       const again = this.sorted?.column === column;
-      // Of numbers people want the greatest first.
+      // Numeric columns sort descending first.
       const first = column.isNumber ? -1 : 1;
-      const way = again && this.sorted?.way === first ? (first === 1 ? -1 : 1) : first;
-      this.sorted = { column, way };
+      const direction = again && this.sorted?.direction === first ? (first === 1 ? -1 : 1) : first;
+      this.sorted = { column, direction };
       for (const each of this.heads) each.removeAttribute("aria-sort");
-      head.setAttribute("aria-sort", way === 1 ? "ascending" : "descending");
+      head.setAttribute("aria-sort", direction === 1 ? "ascending" : "descending");
       this.show();
     });
     return head;
   }
 
-  /** Works out which rows there are, and in what order. */
+  /** Filters and sorts the rows. */
   private show(): void {
     const { plan, sorted, words } = this;
-    const found = words === "" ? this.all : this.all.filter(plan.seek(words));
-    this.rows = sorted === undefined ? found : sortRows(found, sorted.column.key, sorted.way);
+    const found = words === "" ? this.all : this.all.filter(plan.filterFor(words));
+    this.rows = sorted === undefined ? found : sortRows(found, sorted.column.key, sorted.direction);
     const { length } = this.rows;
-    const all = renderMany(plan.rows, plan.noun);
-    this.count.textContent = words === "" ? all : `${renderMany(length, plan.noun)} of ${all}`;
+    const all = renderPlural(plan.rows, plan.noun);
+    this.count.textContent = words === "" ? all : `${renderPlural(length, plan.noun)} of ${all}`;
     this.grid.setAttribute("aria-rowcount", String(length + 1));
-    this.space.style.height = `${Math.min(length * rowHeight, mostHeight)}px`;
-    this.body.style.height = `${Math.min(Math.max(length, 1), mostRowsInSight) * rowHeight + 2}px`;
+    this.space.style.height = `${Math.min(length * rowHeight, maxHeight)}px`;
+    this.body.style.height = `${Math.min(Math.max(length, 1), maxVisibleRows) * rowHeight + 2}px`;
     this.body.scrollTop = 0;
     this.draw();
   }
@@ -138,17 +138,17 @@ export class Table {
     });
   }
 
-  /** Makes the rows that are in sight, where they are. */
+  /** Renders the visible rows. */
   private draw(): void {
     const { rows, body } = this;
-    const height = Math.min(rows.length * rowHeight, mostHeight);
+    const height = Math.min(rows.length * rowHeight, maxHeight);
     const scrollable = Math.max(1, height - body.clientHeight);
     const hidden = Math.max(0, rows.length * rowHeight - body.clientHeight);
-    // Where the space is lower than all rows would be, it is a map of them.
+    // If the height is capped, the scroll position maps proportionally to the rows.
     const above = (Math.min(body.scrollTop, scrollable) / scrollable) * hidden;
     const first = Math.max(0, Math.floor(above / rowHeight) - 2);
     const offset = body.scrollTop - above;
-    const made = Array.from(rows.subarray(first, first + mostRowsInSight + 5), (row, i) =>
+    const made = Array.from(rows.subarray(first, first + maxVisibleRows + 5), (row, i) =>
       this.rowOf(row, first + i, (first + i) * rowHeight + offset),
     );
     this.space.replaceChildren(...made);

@@ -1,13 +1,13 @@
 import type uPlot from "uplot";
+import { renderDate, renderTime } from "../format.js";
 import type { Theme } from "../theme.js";
-import { renderDate, renderTime } from "../words.js";
 
 const second = 1000;
 const minute = 60 * second;
 const hour = 60 * minute;
 const day = 24 * hour;
 
-/** Steps that clocks and calendars have. */
+/** The allowed tick intervals. */
 const steps: number[] = [
   ...[1, 2, 5, 10, 15, 30].map((count) => count * second),
   ...[1, 2, 5, 10, 15, 30].map((count) => count * minute),
@@ -17,8 +17,8 @@ const steps: number[] = [
 
 const font = "12px system-ui, sans-serif";
 
-/** How axes look. */
-export function axisLook(theme: Theme): uPlot.Axis {
+/** The style shared by all axes. */
+export function axisStyle(theme: Theme): uPlot.Axis {
   const line = () => theme.colour("--line");
   return {
     font,
@@ -50,7 +50,7 @@ export function timeAxis(theme: Theme, calendarStartAt: number | null): uPlot.Ax
     return step >= day ? date : `${step >= minute ? time.slice(0, 5) : time}\n${date}`;
   };
   return {
-    ...axisLook(theme),
+    ...axisStyle(theme),
     incrs: steps,
     space: calendarStartAt === null ? 70 : 80,
     splits: (_, __, from, to, step) => {

@@ -1,19 +1,19 @@
 import uPlot from "uplot";
 import { make } from "../dom.js";
 import type { Theme } from "../theme.js";
-import { type Steered, steerByHand, steerByKey } from "./steer.js";
+import { bindGestures, handleKey, type PanZoom } from "./pan-zoom.js";
 import { timeAxis } from "./time-axis.js";
 import type { TimeWindow } from "./time-window.js";
 
-/** What all charts of a page share. */
-export interface Stage {
+/** The state shared by all charts. */
+export interface ChartContext {
   readonly window: TimeWindow;
   readonly theme: Theme;
 }
 
-/** A chart over time, apart from what all of them have. */
+/** The content of a chart over time. */
 export interface ChartPlan {
-  /** What it shows, for those who do not see it. */
+  /** The accessible name. */
   readonly label: string;
   readonly height: number;
   /** The data for a period. */
@@ -22,16 +22,20 @@ export interface ChartPlan {
   readonly yAxes: readonly uPlot.Axis[];
   readonly yScale: uPlot.Scale;
   readonly hooks?: uPlot.Hooks.Arrays;
-  /** Absent: hands and keys move the time alone. */
-  readonly steered?: Steered;
-  /** What is shown of the other axis, where that moves too. */
+  /** Default: gestures move only the time axis. */
+  readonly panZoom?: PanZoom;
+  /** The visible range of the vertical axis, if that can pan. */
   readonly yShown?: () => { readonly min: number; readonly max: number };
-  /** What keys do besides; true where one did something. */
+  /** An extra key handler; returns true if it handled the key. */
   readonly onKey?: (key: string, shift: boolean) => boolean;
 }
 
-/** Draws a chart into an element, as wide as that is, and keeps it at the time that all show. */
-export function timeChart(host: HTMLElement, plan: ChartPlan, { window, theme }: Stage): uPlot {
+/** Draws a chart that fills its host's width and follows the shared time window. */
+export function timeChart(
+  host: HTMLElement,
+  plan: ChartPlan,
+  { window, theme }: ChartContext,
+): uPlot {
   const box = make("div", {
     class: "chart",
     role: "application",
@@ -41,13 +45,13 @@ export function timeChart(host: HTMLElement, plan: ChartPlan, { window, theme }:
   host.append(box);
   const data = (): uPlot.AlignedData => plan.dataIn(window.from, window.to);
   const chart = new uPlot(optionsOf(plan, { window, theme }, box.clientWidth), data(), box);
-  const steered = plan.steered ?? steeredBy(window);
-  steerByHand(chart.over, steered);
+  const panZoom = plan.panZoom ?? panZoomOf(window);
+  bindGestures(chart.over, panZoom);
   box.addEventListener("keydown", (event) => {
     if (plan.onKey?.(event.key, event.shiftKey) === true) event.preventDefault();
-    else steerByKey(event, steered);
+    else handleKey(event, panZoom);
   });
-  const draw = whenSeen(box, () => {
+  const draw = whenVisible(box, () => {
     chart.batch(() => {
       chart.setData(data(), false);
       chart.setScale("x", { min: window.from, max: window.to });
@@ -64,7 +68,7 @@ export function timeChart(host: HTMLElement, plan: ChartPlan, { window, theme }:
   return chart;
 }
 
-function optionsOf(plan: ChartPlan, { window, theme }: Stage, width: number): uPlot.Options {
+function optionsOf(plan: ChartPlan, { window, theme }: ChartContext, width: number): uPlot.Options {
   return {
     width: Math.max(width, 100),
     height: plan.height,
@@ -85,7 +89,7 @@ function optionsOf(plan: ChartPlan, { window, theme }: Stage, width: number): uP
   };
 }
 
-function steeredBy(window: TimeWindow): Steered {
+function panZoomOf(window: TimeWindow): PanZoom {
   return {
     get isWhole() {
       return window.isWhole;
@@ -96,17 +100,17 @@ function steeredBy(window: TimeWindow): Steered {
   };
 }
 
-/** Puts off what nobody sees until it is looked at. */
-function whenSeen(element: HTMLElement, draw: () => void): () => void {
-  let isSeen = true;
+/** Defers drawing until the element is visible. */
+function whenVisible(element: HTMLElement, draw: () => void): () => void {
+  let isVisible = true;
   let isDue = false;
   new IntersectionObserver(([entry]) => {
-    isSeen = entry?.isIntersecting ?? true;
-    if (isSeen && isDue) draw();
+    isVisible = entry?.isIntersecting ?? true;
+    if (isVisible && isDue) draw();
     isDue = false;
   }).observe(element);
   return () => {
-    if (isSeen) draw();
+    if (isVisible) draw();
     else isDue = true;
   };
 }

@@ -1,6 +1,6 @@
-const least = 1000;
+const minimum = 1000;
 
-/** The part of the run that all charts show. */
+/** The period that all charts show. */
 export class TimeWindow {
   from = 0;
   to: number;
@@ -18,19 +18,19 @@ export class TimeWindow {
     this.to = end;
   }
 
-  /** Whether nothing of the run is outside. */
+  /** Whether the whole run is visible. */
   get isWhole(): boolean {
     return this.from <= 0 && this.to >= this.end;
   }
 
-  /** Calls back when it has moved, once a frame at most. */
+  /** Subscribes to changes, at most once per frame. */
   onChange(listener: () => void): void {
     this.listeners.push(listener);
   }
 
-  /** Shows a part of the run, or what there is of it. */
+  /** Shows a period, clamped to the run. */
   show(from: number, to: number): void {
-    const length = Math.min(Math.max(to - from, least), this.end);
+    const length = Math.min(Math.max(to - from, minimum), this.end);
     this.from = Math.min(Math.max(from, 0), this.end - length);
     this.to = this.from + length;
     if (this.isDue) return;
@@ -42,19 +42,19 @@ export class TimeWindow {
   }
 
   /**
-   * Shows less or more around a point that stays where it is.
+   * Zooms around a fixed point.
    *
-   * @param factor  of the length: below 1 it goes closer
-   * @param at  that point as a part of what is shown, from 0 to 1
+   * @param factor  multiplies the visible duration
+   * @param at  the fixed point, from 0 (left) to 1 (right)
    */
   zoom(factor: number, at = 0.5): void {
     const length = this.to - this.from;
     const point = this.from + at * length;
-    const next = Math.max(length * factor, least);
+    const next = Math.max(length * factor, minimum);
     this.show(point - at * next, point + (1 - at) * next);
   }
 
-  /** Moves by a part of what is shown; later things come from positive ones. */
+  /** Pans by a fraction of the visible duration; positive is later. */
   pan(part: number): void {
     const by = part * (this.to - this.from);
     this.show(this.from + by, this.to + by);

@@ -1,8 +1,8 @@
 import { button, make } from "../dom.js";
-import { renderInstant, renderTime } from "../words.js";
+import { renderInstant, renderTime } from "../format.js";
 import type { TimeWindow } from "./time-window.js";
 
-/** Fills the bar that says what time the charts show, and moves it. */
+/** Fills the toolbar that shows and changes the time window. */
 export function fillToolbar(bar: HTMLElement, window: TimeWindow): void {
   const shown = make("output", { class: "shown" });
   const all = button("Whole run", () => window.showAll());

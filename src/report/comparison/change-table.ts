@@ -1,4 +1,4 @@
-import { renderShortSpan } from "../short-span.js";
+import { renderShortDuration } from "../short-duration.js";
 import { type Column, renderTable } from "../table.js";
 import { type Change, findChange, isUnchanged } from "./change.js";
 import { type Contender, meanOf } from "./contender.js";
@@ -17,7 +17,7 @@ const columns: readonly Column[] = [
 export function renderChangeTable(base: Contender, other: Contender): string[] {
   const rows = jobClassesIn([base, other]).map((jobs) => {
     const means = [base, other].map((contender) => meanOf(contender, jobs.meanWait));
-    const waits = means.map((mean) => (mean === null ? "-" : renderShortSpan(mean)));
+    const waits = means.map((mean) => (mean === null ? "-" : renderShortDuration(mean)));
     return [jobs.name, ...waits, ...cellsOf(findChange(base, other, jobs))];
   });
   return [`from ${base.settings} to ${other.settings}`, ...renderTable(columns, rows)];
@@ -29,8 +29,8 @@ function cellsOf(change: Change | undefined): string[] {
   const { mean, margin, isInsignificant, isSmall } = change;
   const size = isSmall ? "small" : "";
   return [
-    `${mean < 0 ? "-" : "+"}${renderShortSpan(Math.abs(mean))}`,
-    margin === null ? "-" : `± ${renderShortSpan(margin)}`,
+    `${mean < 0 ? "-" : "+"}${renderShortDuration(Math.abs(mean))}`,
+    margin === null ? "-" : `± ${renderShortDuration(margin)}`,
     isInsignificant ? "not significant" : size,
   ];
 }

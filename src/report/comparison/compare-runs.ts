@@ -10,14 +10,14 @@ export interface Comparison {
   readonly unit: number;
   readonly capacity: number;
   readonly seeds: readonly number[];
-  /** In the order in which they were named first. */
+  /** One entry per setting, in order of first appearance. */
   readonly contenders: readonly Contender[];
 }
 
 /**
- * Puts runs beside each other, seed by seed. Seeds that not all settings have are left out.
+ * Pairs runs by seed, leaving out seeds that any setting lacks.
  *
- * @param results  of one workload; no settings have a seed twice
+ * @param results  runs of one workload, at most one per setting and seed
  */
 export function compareRuns(results: readonly RunResult[]): Comparison {
   const bySettings = new Map<string, Map<number, Metrics>>();

@@ -6,7 +6,7 @@ import { queuesIn } from "./job-classes.js";
 import { domainMeasures, type Measure, queueWaitOf, runMeasures, waitOf } from "./measures.js";
 import { findWinner, verdictOf } from "./verdict.js";
 
-/** A figure over all seeds; its difference is that to the base, null for the base itself. */
+/** A mean over all seeds, and its difference from the baseline (null for the baseline itself). */
 interface Figure {
   readonly mean: number | null;
   readonly difference: Difference | null;
@@ -14,7 +14,7 @@ interface Figure {
 
 const statistics = ["mean", "p50", "p95", "max"] as const;
 
-/** A comparison for programs: plain data. Spans are in ms, parts go from 0 to 1. */
+/** The JSON form of a comparison. Durations are in ms, and fractions go from 0 to 1. */
 export function comparisonData(comparison: Comparison): object {
   const { contenders, ...whole } = comparison;
   const [base] = eligibleOf(contenders);
@@ -32,10 +32,10 @@ export function comparisonData(comparison: Comparison): object {
     base: base?.settings,
     settings: contenders.map((contender) => ({
       settings: contender.settings,
-      sizes: (contender.runs[0]?.sizes ?? []).map(({ name, jobs }, place) => ({
+      sizes: (contender.runs[0]?.sizes ?? []).map(({ name, jobs }, index) => ({
         name,
         jobs,
-        wait: waits(contender, (statistic) => waitOf(place, statistic)),
+        wait: waits(contender, (statistic) => waitOf(index, statistic)),
       })),
       queues: queuesIn([contender]).map((queue) => ({
         queue,

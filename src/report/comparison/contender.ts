@@ -3,7 +3,7 @@ import { sumOf } from "../sums.js";
 import { type Difference, differenceOf } from "./difference.js";
 import { jobsDone, type Measure } from "./measures.js";
 
-/** What came of some settings. */
+/** The runs of one setting. */
 export interface Contender {
   readonly settings: string;
   /** By seed, ascending; at least one. */
@@ -11,8 +11,8 @@ export interface Contender {
 }
 
 /**
- * Those under which the fewest jobs are left undone: refused, or never at their end. Only they can
- * win, as whoever serves fewer jobs serves these sooner.
+ * The settings that finish the most jobs. Only these are ranked, since dropping jobs shortens the
+ * waits of the rest.
  */
 export function eligibleOf(contenders: readonly Contender[]): readonly Contender[] {
   const done = contenders.map((contender) => meanOf(contender, jobsDone) ?? 0);
@@ -20,13 +20,13 @@ export function eligibleOf(contenders: readonly Contender[]): readonly Contender
   return contenders.filter((_, index) => done[index] === most);
 }
 
-/** The mean of a measure over all runs that have it; null where none has. */
+/** The mean of a measure over the runs that have it; null if none does. */
 export function meanOf({ runs }: Contender, measure: Measure): number | null {
   const values = runs.flatMap((run) => measure(run) ?? []);
   return values.length === 0 ? null : sumOf(values) / values.length;
 }
 
-/** Whether it matters for a run which seed it has: a log without delays draws nothing. */
+/** Whether any two seeds give different results. */
 export function variesBySeed({ runs }: Contender): boolean {
   const known = variation.get(runs) ?? new Set(runs.map((run) => JSON.stringify(run))).size > 1;
   variation.set(runs, known);
@@ -37,8 +37,8 @@ export function variesBySeed({ runs }: Contender): boolean {
 const variation = new WeakMap<Contender["runs"], boolean>();
 
 /**
- * How a measure differs from that of others, seed by seed; null where nothing can be compared.
- * Seeds that change nothing are one.
+ * The paired difference `one - other`; null without any pair. Identical runs count as a single
+ * observation.
  */
 export function differenceTo(
   other: Contender,
@@ -46,9 +46,9 @@ export function differenceTo(
   measure: Measure,
 ): Difference | null {
   const runs = variesBySeed(one) || variesBySeed(other) ? one.runs : one.runs.slice(0, 1);
-  const pairs = runs.flatMap((run, place) => {
-    const rival = other.runs[place];
-    const [value, base] = [measure(run), rival === undefined ? null : measure(rival)];
+  const pairs = runs.flatMap((run, index) => {
+    const paired = other.runs[index];
+    const [value, base] = [measure(run), paired === undefined ? null : measure(paired)];
     return value === null || base === null ? [] : [value - base];
   });
   return pairs.length === 0 ? null : differenceOf(pairs);

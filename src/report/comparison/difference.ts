@@ -1,21 +1,21 @@
 import { sumOf } from "../sums.js";
 
-/** How much one figure differs from another, over runs with the same seeds. */
+/** A mean difference between runs that are paired by seed. */
 export interface Difference {
   readonly mean: number;
-  /** Half the width of the 95 % confidence interval of the mean; null of a single run. */
+  /** Half the width of the 95 % confidence interval; null for a single pair. */
   readonly margin: number | null;
-  /** Whether runs with other seeds may as well show no difference, or the opposite. */
+  /** True if the interval includes zero, or there is none. */
   readonly mayBeChance: boolean;
 }
 
-/** Judges the differences of pairs; at least one. */
+/** The mean and Student's t interval of one or more paired differences. */
 export function differenceOf(differences: readonly number[]): Difference {
   const count = differences.length;
   const mean = sumOf(differences) / count;
   if (count < 2) return { mean, margin: null, mayBeChance: true };
   const squares = sumOf(differences.map((each) => (each - mean) ** 2));
-  const margin = studentOf(count - 1) * Math.sqrt(squares / (count - 1) / count);
+  const margin = tQuantile(count - 1) * Math.sqrt(squares / (count - 1) / count);
   return { mean, margin, mayBeChance: mean === 0 || Math.abs(mean) <= margin };
 }
 
@@ -26,7 +26,7 @@ const quantiles = [
   2.045, 2.042,
 ];
 
-/** Beyond the table it is right to two decimals. */
-function studentOf(freedom: number): number {
+/** Beyond the table, the approximation is accurate to two decimals. */
+function tQuantile(freedom: number): number {
   return quantiles[freedom - 1] ?? 1.96 + 2.4 / freedom;
 }

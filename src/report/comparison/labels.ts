@@ -1,20 +1,17 @@
 import type { Column } from "../table.js";
-import { wordsIn } from "./settings-text.js";
+import { splitSettings } from "./settings-text.js";
 
-/** The first columns of a table of settings, and what stands there for each of them. */
+/** The leading columns of a table, which identify the setting of each row. */
 export interface Labels {
   readonly columns: readonly Column[];
   readonly rows: readonly (readonly string[])[];
 }
 
-const mostLetters = 40;
+const maxLength = 40;
 
-/**
- * Where all settings set the same things, each has a column of its own, and what is alike in all
- * of them has none.
- */
+/** If all settings have the same keys, each key whose value varies gets its own column. */
 export function labelsOf(settings: readonly string[]): Labels {
-  const split = settings.map(wordsIn);
+  const split = settings.map(splitSettings);
   const keys = (split[0] ?? []).map(({ key }) => key);
   const isUniform = split.every(
     (words) =>
@@ -26,16 +23,16 @@ export function labelsOf(settings: readonly string[]): Labels {
       rows: settings.map((text) => [cut(text)]),
     };
   }
-  const telling = keys.flatMap((_, i) =>
+  const varying = keys.flatMap((_, i) =>
     new Set(split.map((words) => words[i]?.value)).size > 1 ? [i] : [],
   );
   return {
-    columns: telling.map((i) => ({ title: keys[i] ?? "", align: "left" })),
-    rows: split.map((words) => telling.map((i) => cut(words[i]?.value ?? ""))),
+    columns: varying.map((i) => ({ title: keys[i] ?? "", align: "left" })),
+    rows: split.map((words) => varying.map((i) => cut(words[i]?.value ?? ""))),
   };
 }
 
-/** The end of a path says most. */
+/** Keeps the end, which is the distinctive part of a path. */
 function cut(text: string): string {
-  return text.length <= mostLetters ? text : `...${text.slice(3 - mostLetters)}`;
+  return text.length <= maxLength ? text : `...${text.slice(3 - maxLength)}`;
 }

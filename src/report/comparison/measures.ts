@@ -1,10 +1,10 @@
 import type { Metrics } from "../metrics/metrics.js";
 import type { Waiting } from "../waiting.js";
 
-/** One figure of a run; null where it has none. */
+/** Reads one figure of a run; null if the run lacks it. */
 export type Measure = (metrics: Metrics) => number | null;
 
-/** What is measured of a whole run. */
+/** The measures of a whole run. */
 export const runMeasures = {
   wait: (metrics) => metrics.wait?.mean ?? null,
   rejected: (metrics) => metrics.rejected,
@@ -22,13 +22,13 @@ export const runMeasures = {
   gangsTimedOut: (metrics) => metrics.gangsTimedOut,
 } as const satisfies Readonly<Record<string, Measure>>;
 
-/** The part of the capacity at work while jobs came in, or in all where they came at once. */
+/** Utilisation during arrivals, or over the makespan if all jobs arrive at once. */
 export const headlineUtilisation: Measure = ({ utilisation: { busy, busyWhileSubmitting } }) =>
   busyWhileSubmitting ?? busy;
 
-/** How long the jobs of one size class waited, by its place in the list of classes. */
-export function waitOf(place: number, figure: keyof Waiting): Measure {
-  return ({ sizes }) => sizes[place]?.wait?.[figure] ?? null;
+/** A wait statistic of the size class with the given index. */
+export function waitOf(index: number, figure: keyof Waiting): Measure {
+  return ({ sizes }) => sizes[index]?.wait?.[figure] ?? null;
 }
 
 /** A wait statistic of one queue. */

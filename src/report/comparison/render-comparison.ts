@@ -1,7 +1,7 @@
 import { escapeControls } from "../../protocol/escape-controls.js";
 import { count } from "../../query/render-amount.js";
 import { renderUnits } from "../render-units.js";
-import { renderShortSpan } from "../short-span.js";
+import { renderShortDuration } from "../short-duration.js";
 import { type Column, renderTable } from "../table.js";
 import { renderChangeTable } from "./change-table.js";
 import type { Comparison } from "./compare-runs.js";
@@ -17,7 +17,7 @@ import {
 } from "./measures.js";
 import { verdictOf } from "./verdict.js";
 
-/** A comparison for people: three tables and a sentence. */
+/** Renders a comparison as text tables and a verdict. */
 export function renderComparison(comparison: Comparison): string {
   const { workload, nodes, capacity, resource, seeds, contenders } = comparison;
   const labels = labelsOf(contenders.map(({ settings }) => settings));
@@ -38,7 +38,7 @@ export function renderComparison(comparison: Comparison): string {
   return `${lines.map(escapeControls).join("\n")}\n`;
 }
 
-/** Lines of up to 100 letters. */
+/** Wraps text at 100 characters. */
 function wrap(text: string): readonly string[] {
   return text.match(/\S.{0,99}(?=\s|$)|\S+/g) ?? [];
 }
@@ -55,7 +55,7 @@ const right = (title: string): Column => ({ title, align: "right" });
 
 const figures = ["mean", "p50", "p95"] as const;
 
-/** Above the three columns of each size class stands its name. */
+/** Three columns per size class, under the class's name. */
 function waitTable({ contenders }: Comparison, labels: Labels): string[] {
   const sizes = sizesIn(contenders);
   const columns = sizes.flatMap(() => ["mean", "median", "p95"].map(right));
@@ -71,31 +71,31 @@ function waitTable({ contenders }: Comparison, labels: Labels): string[] {
   return [heading, ...table];
 }
 
-/** A column of the table of runs; one that is all zeros and not always there is left out. */
+/** A column of the run table. By default it is omitted if all its values are zero. */
 interface RunColumn {
   readonly title: string;
   readonly measure: Measure;
   readonly render: (mean: number | null) => string;
-  readonly isAlwaysThere?: true;
+  readonly isAlwaysShown?: true;
 }
 
 const runColumns: readonly RunColumn[] = [
   { title: "rejected", measure: runMeasures.rejected, render: number },
   { title: "unfinished", measure: runMeasures.unfinished, render: number },
-  { title: "starved", measure: runMeasures.starved, render: number, isAlwaysThere: true },
-  { title: "slowdown", measure: runMeasures.slowdown, render: number, isAlwaysThere: true },
+  { title: "starved", measure: runMeasures.starved, render: number, isAlwaysShown: true },
+  { title: "slowdown", measure: runMeasures.slowdown, render: number, isAlwaysShown: true },
   { title: "timed out", measure: runMeasures.gangsTimedOut, render: number },
   { title: "disrupted", measure: runMeasures.gangsBroken, render: number },
   { title: "work lost", measure: runMeasures.lost, render: percent },
-  { title: "utilisation", measure: headlineUtilisation, render: percent, isAlwaysThere: true },
+  { title: "utilisation", measure: headlineUtilisation, render: percent, isAlwaysShown: true },
   { title: "stranded", measure: runMeasures.stranded, render: percent },
   { title: "fairness", measure: runMeasures.jain, render: percent },
 ];
 
 function runTable(contenders: readonly Contender[], labels: Labels): string[] {
   const shown = runColumns.filter(
-    ({ measure, isAlwaysThere }) =>
-      isAlwaysThere || contenders.some((contender) => (meanOf(contender, measure) ?? 0) > 0),
+    ({ measure, isAlwaysShown }) =>
+      isAlwaysShown || contenders.some((contender) => (meanOf(contender, measure) ?? 0) > 0),
   );
   const rows = contenders.map((contender, i) => [
     ...(labels.rows[i] ?? []),
@@ -140,7 +140,7 @@ function changeTables(contenders: readonly Contender[]): string[] {
 
 function span(contender: Contender, measure: Measure): string {
   const mean = meanOf(contender, measure);
-  return mean === null ? "-" : renderShortSpan(mean);
+  return mean === null ? "-" : renderShortDuration(mean);
 }
 
 function number(mean: number | null): string {

@@ -1,12 +1,12 @@
-/** What one word of some settings sets. */
-export interface SettingWord {
-  /** Empty: the value stands alone. */
+/** One `key=value` part of a settings string. */
+export interface SettingPart {
+  /** Empty for a bare value. */
   readonly key: string;
   readonly value: string;
 }
 
-/** Takes settings apart as people write them: `sort=fifo+classic`. */
-export function wordsIn(settings: string): readonly SettingWord[] {
+/** Splits a settings string such as `sort=fifo+classic`. */
+export function splitSettings(settings: string): readonly SettingPart[] {
   // In nodes=4xgpu=8+2xgpu=4 the plus joins node types.
   return settings.split(/\+(?!\d+x[^+]*=)/).map((word) => {
     const at = word.indexOf("=");

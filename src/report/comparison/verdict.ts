@@ -1,5 +1,5 @@
 import { count } from "../../query/render-amount.js";
-import { renderShortSpan } from "../short-span.js";
+import { renderShortDuration } from "../short-duration.js";
 import { type Change, findChange, isUnchanged, negligibleMs } from "./change.js";
 import type { Comparison } from "./compare-runs.js";
 import { type Contender, differenceTo, eligibleOf, meanOf, variesBySeed } from "./contender.js";
@@ -106,7 +106,7 @@ function describeOverall(change: Change | undefined): string {
   const { mean, before, isInsignificant, isSmall } = change;
   if (isInsignificant) return "the change in the mean wait is not significant";
   const percent = before < 1000 ? "" : ` (${Math.round((100 * Math.abs(mean)) / before)} %)`;
-  const size = `${renderShortSpan(Math.abs(mean))}${percent}${isSmall ? ", a small change" : ""}`;
+  const size = `${renderShortDuration(Math.abs(mean))}${percent}${isSmall ? ", a small change" : ""}`;
   return `the mean wait ${mean < 0 ? "falls" : "rises"} by ${size}`;
 }
 
@@ -116,7 +116,8 @@ function list(changes: readonly Change[]): string {
   const items = changes
     .slice(0, maxListed)
     .map(
-      ({ name, before, after }) => `${name} (${[before, after].map(renderShortSpan).join(" to ")})`,
+      ({ name, before, after }) =>
+        `${name} (${[before, after].map(renderShortDuration).join(" to ")})`,
     );
   if (changes.length > maxListed) items.push(`${changes.length - maxListed} more`);
   return new Intl.ListFormat("en-GB").format(items);

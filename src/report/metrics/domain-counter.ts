@@ -1,7 +1,7 @@
 import type { SchedulerConfig } from "../../core/model/config.js";
 import type { Stay } from "../../sim/run/stay.js";
 import { memberCount } from "../../sim/workload.js";
-import { roundPart, sumOf } from "../sums.js";
+import { roundRatio, sumOf } from "../sums.js";
 import { configuredLevels, Topology } from "../topology.js";
 
 /** How many domains of one topology level the gangs of a run used. */
@@ -41,7 +41,7 @@ export class DomainCounter {
         (nodes) => new Set([...nodes].map((id) => this.domainOf(id, levels))).size,
       );
       const max = counts.reduce((a, b) => Math.max(a, b));
-      return { level, mean: roundPart(sumOf(counts) / counts.length), max };
+      return { level, mean: roundRatio(sumOf(counts) / counts.length), max };
     });
   }
 

@@ -1,35 +1,35 @@
 import { type Sample, timeAverage } from "../sample.js";
-import { roundPart, sumOf } from "../sums.js";
+import { roundRatio, sumOf } from "../sums.js";
 
-/** What a queue had of what it was entitled to, on average while it wanted anything. */
+/** A queue's usage divided by its fair share, averaged over the time it had demand. */
 export interface QueueShare {
   readonly queue: string;
-  /** 1: all of it. Above 1 it had what others left. */
+  /** Above 1 if the queue used more than its fair share. */
   readonly share: number;
 }
 
-/** How evenly queues were served while somebody had to wait. */
+/** How evenly queues were served while any ask was pending. */
 export interface Fairness {
   /** Ascending by path. */
   readonly queues: readonly QueueShare[];
-  /** Jain's index of these shares: 1 where all are equal, 1/n where one of n has everything. */
+  /** Jain's index of the shares: 1 if all are equal, 1/n if one of n queues has everything. */
   readonly jain: number | null;
 }
 
-/** Compares what queues had with what they were entitled to. */
+/** Compares the usage of each queue with its fair share. */
 export function fairnessOf(samples: readonly Sample[]): Fairness {
   const paths = [...new Set(samples.flatMap(({ queues }) => [...queues.keys()]))].sort();
   const queues = paths.flatMap((queue) => {
     const share = timeAverage(samples, (sample) => shareOf(queue, sample));
-    return share === null ? [] : [{ queue, share: roundPart(share) }];
+    return share === null ? [] : [{ queue, share: roundRatio(share) }];
   });
   return { queues, jain: jainOf(queues.map(({ share }) => share)) };
 }
 
-/** Jain's fairness index: the square of the sum, by n times the sum of squares. Null of nothing. */
+/** Jain's fairness index; null if no share is positive. */
 export function jainOf(shares: readonly number[]): number | null {
   const squares = sumOf(shares.map((share) => share * share));
-  return squares === 0 ? null : roundPart(sumOf(shares) ** 2 / (shares.length * squares));
+  return squares === 0 ? null : roundRatio(sumOf(shares) ** 2 / (shares.length * squares));
 }
 
 function shareOf(path: string, { queues, waiting }: Sample): number | null {

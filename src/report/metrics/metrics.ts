@@ -3,7 +3,7 @@ import { compare } from "../../core/base/order.js";
 import type { Millis } from "../../core/base/time.js";
 import type { JobRecord, RunRecord } from "../../sim/run/run-record.js";
 import { type Sample, timeAverage } from "../sample.js";
-import { roundPart, sumOf } from "../sums.js";
+import { roundRatio, sumOf } from "../sums.js";
 import { type Utilisation, utilisationOf } from "../utilisation.js";
 import { type Waiting, waitingOf } from "../waiting.js";
 import { type Calibration, calibrationOf } from "./calibration.js";
@@ -18,12 +18,12 @@ interface QueueWaits {
   readonly wait: Waiting | null;
 }
 
-/** What a run is judged by. Parts go from 0 to 1, in ten-thousandths. */
+/** The quality metrics of a run. Fractions go from 0 to 1, rounded to four decimals. */
 export interface Metrics {
   readonly jobs: number;
   readonly rejected: number;
   readonly unfinished: number;
-  /** Of all jobs; null where none came so far. */
+  /** Over all jobs that started; null if none did. */
   readonly wait: Waiting | null;
   readonly sizes: readonly SizeClass[];
   /** Ascending by path. Absent in result files of earlier releases. */
@@ -32,23 +32,23 @@ export interface Metrics {
   readonly calibration?: Calibration;
   /** Domains per gang at each topology level; measured by `ganger compare`. */
   readonly domains?: readonly DomainUse[];
-  /** Mean bounded slowdown: wait and run time by run time, of which 10 s count at least. */
+  /** Mean bounded slowdown: (wait + run time) / max(run time, 10 s), at least 1. */
   readonly slowdown: number | null;
   readonly utilisation: Utilisation;
-  /** Mean part of the capacity that was free on nodes where nobody who waited would have fitted. */
+  /** The mean fraction of the capacity that was free on nodes where no pending ask fitted. */
   readonly stranded: number;
   readonly fairness: Fairness;
   /** Jobs that never ran, or waited for over a day and over ten times as long as they ran. */
   readonly starved: number;
-  /** The part of all work that had to be done again, or never was. */
+  /** The fraction of all work that was interrupted and discarded. */
   readonly lost: number;
-  /** Gangs of which a running member was evicted, lost with its node, or failed. */
+  /** Gangs that lost a running member to eviction, node loss or failure. */
   readonly gangsBroken: number;
-  /** Attempts that the placeholder time-out ended. */
+  /** Attempts that ended by placeholder timeout. */
   readonly gangsTimedOut: number;
 }
 
-/** Judges a run by its record and by samples of it. */
+/** Computes the metrics of a run from its record and samples. */
 export function metricsOf(run: RunRecord, samples: readonly Sample[]): Metrics {
   const { jobs } = run;
   const slowdowns = jobs.flatMap(slowdownOf);
@@ -64,12 +64,12 @@ export function metricsOf(run: RunRecord, samples: readonly Sample[]): Metrics {
       .sort(([a], [b]) => compare(a, b))
       .map(([queue, own]) => ({ queue, jobs: own.length, wait: waitingOf(waitsOf(own)) })),
     ...optional("calibration", calibrationOf(jobs)),
-    slowdown: slowdowns.length === 0 ? null : roundPart(sumOf(slowdowns) / slowdowns.length),
+    slowdown: slowdowns.length === 0 ? null : roundRatio(sumOf(slowdowns) / slowdowns.length),
     utilisation: utilisationOf(run),
     stranded: strandedOf(samples),
     fairness: fairnessOf(samples),
     starved: jobs.filter(isStarved).length,
-    lost: lost === 0 ? 0 : roundPart(lost / (lost + worked)),
+    lost: lost === 0 ? 0 : roundRatio(lost / (lost + worked)),
     gangsBroken: jobs.filter(({ gang, broken }) => gang && broken > 0).length,
     gangsTimedOut: sumOf(jobs.map(({ timeouts }) => timeouts)),
   };
@@ -84,7 +84,7 @@ function slowdownOf({ submittedAt, startedAt, endedAt }: JobRecord): number[] {
   return [Math.max(1, (endedAt - submittedAt) / counted)];
 }
 
-/** A job that was refused has not waited. */
+/** Rejected jobs do not count as starved. */
 function isStarved({ outcome, submittedAt, startedAt, endedAt }: JobRecord): boolean {
   if (outcome === "rejected") return false;
   if (startedAt === null) return true;
@@ -94,5 +94,5 @@ function isStarved({ outcome, submittedAt, startedAt, endedAt }: JobRecord): boo
 
 function strandedOf(samples: readonly Sample[]): number {
   const mean = timeAverage(samples, ({ stranded, capacity }) => stranded / Math.max(1, capacity));
-  return roundPart(mean ?? 0);
+  return roundRatio(mean ?? 0);
 }

@@ -3,19 +3,19 @@ import type { JobRecord, RunRecord } from "../../sim/run/run-record.js";
 import { type Counted, renderUnits } from "../render-units.js";
 import { type Waiting, waitingOf } from "../waiting.js";
 
-/** How jobs of one size fared. */
+/** The waits of the jobs in one size class. */
 export interface SizeClass {
   /** Such as `up to 8 gpu`. */
   readonly name: string;
   readonly jobs: number;
-  /** From the first submission until all members ran, of the jobs that came so far. */
+  /** From the first submission until all members run, over the jobs that started. */
   readonly wait: Waiting | null;
 }
 
-/** A size of jobs: what all members of each hold together. */
+/** A range of job sizes. A job's size is the total of its members. */
 export interface JobSize {
   readonly name: string;
-  /** Its jobs hold no more than that, and more than those of the size before it. */
+  /** The inclusive upper bound. */
   readonly most: number;
 }
 
@@ -26,7 +26,7 @@ export function sizesOn(
   const { nodes, capacity, resource } = cluster;
   const node = Math.max(1, Math.round(capacity / Math.max(1, nodes)));
   const eighth = Math.max(1, Math.floor(node / 8));
-  // `nvidia.com/gpu` is too long for the head of a column.
+  // `nvidia.com/gpu` is too long for a column heading.
   const name = resource.slice(resource.lastIndexOf("/") + 1);
   const named = (amount: number) => `${renderUnits(cluster, amount)} ${name}`;
   return [
@@ -36,21 +36,21 @@ export function sizesOn(
   ];
 }
 
-/** The place of the size that a job has. */
+/** The index of a job's size class. */
 export function sizeOf(sizes: readonly JobSize[], amount: number): number {
   return sizes.findIndex(({ most }) => amount <= most);
 }
 
-/** How the jobs of a run fared by size; each size is there, also without a job. */
+/** The waits of each size class, including empty classes. */
 export function sizeClassesOf(run: RunRecord): SizeClass[] {
   const sizes = sizesOn(run);
-  return sizes.map(({ name }, place) => {
-    const own = run.jobs.filter(({ amount }) => sizeOf(sizes, amount) === place);
+  return sizes.map(({ name }, index) => {
+    const own = run.jobs.filter(({ amount }) => sizeOf(sizes, amount) === index);
     return { name, jobs: own.length, wait: waitingOf(waitsOf(own)) };
   });
 }
 
-/** How long each job waited that came so far that all its members ran. */
+/** The wait of each job that started. */
 export function waitsOf(jobs: readonly JobRecord[]): Millis[] {
   return jobs.flatMap((job) => (job.startedAt === null ? [] : [job.startedAt - job.submittedAt]));
 }

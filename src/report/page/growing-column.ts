@@ -1,11 +1,11 @@
-const firstRoom = 1024;
+const initialLength = 1024;
 
-/** Numbers without an end, in one array that is made anew, twice as large, when it is full. */
+/** A growable array of doubles. */
 export class GrowingColumn {
-  private values = new Float64Array(firstRoom);
+  private values = new Float64Array(initialLength);
   private end = 0;
 
-  /** Adds a number. */
+  /** Appends a number. */
   push(value: number): void {
     if (this.end === this.values.length) {
       const larger = new Float64Array(2 * this.end);
@@ -20,7 +20,7 @@ export class GrowingColumn {
     this.values[this.end - 1] = (this.values[this.end - 1] ?? 0) + by;
   }
 
-  /** What is there by now. */
+  /** A view of the current content. */
   take(): Float64Array {
     return this.values.subarray(0, this.end);
   }

@@ -2,14 +2,14 @@ import type { Millis } from "../../core/base/time.js";
 import type { JobRecord } from "../../sim/run/run-record.js";
 import { type Columns, outcomes } from "./page-data.js";
 
-/** The columns of a page that tell of jobs. */
+/** The page columns that describe jobs. */
 type JobColumns = Pick<Columns, Extract<keyof Columns, `job${string}`>>;
 
-/** Texts by number, each once, in the order in which they came. */
-export class Words {
+/** Interns strings, numbered in order of first appearance. */
+export class StringTable {
   private readonly numbers = new Map<string, number>();
 
-  /** The number of a text. */
+  /** The index of a string, which is added if new. */
   numberOf(text: string): number {
     const known = this.numbers.get(text);
     if (known !== undefined) return known;
@@ -17,23 +17,23 @@ export class Words {
     return this.numbers.size - 1;
   }
 
-  /** All texts so far. */
+  /** All strings, by index. */
   list(): string[] {
     return [...this.numbers.keys()];
   }
 }
 
-/** Texts to which jobs refer. */
-export interface JobWords {
-  readonly queues: Words;
-  readonly users: Words;
-  readonly reasons: Words;
+/** The string tables that job columns refer to. */
+export interface JobStrings {
+  readonly queues: StringTable;
+  readonly users: StringTable;
+  readonly reasons: StringTable;
 }
 
 /** The jobs of a run as columns. */
 export function jobColumns(
   records: readonly JobRecord[],
-  { queues, users, reasons }: JobWords,
+  { queues, users, reasons }: JobStrings,
 ): JobColumns {
   const column = (figure: (record: JobRecord) => number) => Float64Array.from(records, figure);
   return {

@@ -2,43 +2,43 @@ import type { Millis } from "../../core/base/time.js";
 import type { Quantity } from "../../core/model/resources/resources.js";
 import type { Columns } from "./page-data.js";
 
-/** The columns of a page that tell of nodes. */
+/** The page columns that describe nodes. */
 type NodeColumns = Pick<
   Columns,
   "nodeCapacity" | "capacity" | "capacityAt" | Extract<keyof Columns, `away${string}`>
 >;
 
-/** A node of which somebody has heard. */
-interface Known {
+/** A node seen during the run. */
+interface NodeEntry {
   readonly number: number;
-  /** The most that it ever had. */
+  /** Its peak capacity. */
   capacity: Quantity;
-  /** Null while it is there. */
+  /** Null while the node is present. */
   awaySince: Millis | null;
 }
 
-/** A time for which a node was not there. */
+/** A period during which a node was absent. */
 interface Absence {
   readonly node: number;
   readonly from: Millis;
-  /** -1: it never came back. */
+  /** -1 if the node never returned. */
   readonly lasts: Millis;
 }
 
-/** Which nodes there were, and when they were away. */
+/** Records the nodes of a run, their absences and the total capacity. */
 export class NodeTimes {
-  private readonly nodes = new Map<string, Known>();
+  private readonly nodes = new Map<string, NodeEntry>();
   private readonly absences: Absence[] = [];
   private readonly current = new Map<string, Quantity>();
   private total: Quantity = 0;
   private readonly totals = new Map<Millis, Quantity>();
 
-  /** In the order in which they came for the first time. */
+  /** In order of first appearance. */
   get names(): readonly string[] {
     return [...this.nodes.keys()];
   }
 
-  /** A node comes, or has another capacity from now on. One that is new was away until now. */
+  /** Adds or resizes a node. A new node counts as absent until now. */
   come(id: string, capacity: Quantity, now: Millis): void {
     const node = this.nodes.get(id) ?? { number: this.nodes.size, capacity, awaySince: 0 };
     this.nodes.set(id, node);
@@ -51,20 +51,20 @@ export class NodeTimes {
     this.setCapacity(id, capacity, now);
   }
 
-  /** A node goes. */
+  /** Removes a node. */
   go(id: string, now: Millis): void {
     const node = this.nodes.get(id);
     if (node !== undefined) node.awaySince ??= now;
     this.setCapacity(id, 0, now);
   }
 
-  /** The place of a node in the list; one of which nobody has told was always there. */
+  /** The index of a node. An unknown node counts as present from the start. */
   numberOf(id: string): number {
     if (!this.nodes.has(id)) this.come(id, 0, 0);
     return this.nodes.get(id)?.number ?? -1;
   }
 
-  /** What the page is told of them. */
+  /** The recorded data as page columns. */
   columns(): NodeColumns {
     const gone = [...this.nodes.values()].flatMap(({ number, awaySince: from }) =>
       from === null ? [] : [{ node: number, from, lasts: -1 }],

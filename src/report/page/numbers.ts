@@ -1,20 +1,20 @@
-/** From here on a number has too many bits for shifts. */
+/** Bit shifts work only below this value. */
 const wide = 2 ** 31;
-const mostBytesEach = 8;
+const maxBytesPerValue = 8;
 
 /**
- * Whole numbers as bytes: each as its difference to the one before it, in as few bytes as it takes.
- * So a column in which things repeat or rise slowly is nearly nothing once it is compressed.
+ * Encodes integers as variable-length deltas, so that constant or slowly rising columns compress
+ * well.
  */
 export function encodeNumbers(values: Float64Array): Uint8Array {
-  const bytes = new Uint8Array(values.length * mostBytesEach);
+  const bytes = new Uint8Array(values.length * maxBytesPerValue);
   let end = 0;
   let last = 0;
   for (const value of values) {
     const step = value - last;
     last = value;
     let rest = Math.abs(step);
-    // The first byte has a bit for the sign, and each a bit that says whether more follow.
+    // Each byte has a continuation bit; the first also has a sign bit.
     let byte = (step < 0 ? 64 : 0) | (rest % 64);
     rest = Math.floor(rest / 64);
     for (; rest >= wide; rest = Math.floor(rest / 128)) {
@@ -30,7 +30,7 @@ export function encodeNumbers(values: Float64Array): Uint8Array {
   return bytes.slice(0, end);
 }
 
-/** The numbers that these bytes stand for. */
+/** The inverse of `encodeNumbers`. */
 export function decodeNumbers(bytes: Uint8Array, count: number): Float64Array {
   const values = new Float64Array(count);
   let at = 0;

@@ -1,10 +1,10 @@
 import { decodeNumbers, encodeNumbers } from "./numbers.js";
 import type { Columns, PageData, PageHead } from "./page-data.js";
 
-/** How many numbers a column has, and in how many bytes. */
+/** The length of a column, in values and in bytes. */
 type Extent = readonly [count: number, bytes: number];
 
-/** The first bytes say how long the head is. */
+/** The size of the prefix that holds the head's length. */
 const wordBytes = 4;
 
 /** A page's data as bytes: the head as JSON, with the extent of each column, then the columns. */
@@ -23,7 +23,7 @@ export function packPage({ head, columns }: PageData): Uint8Array {
   return join([length, text, ...packed]);
 }
 
-/** The data that was packed. */
+/** The inverse of `packPage`. */
 export function unpackPage(bytes: Uint8Array): PageData {
   const length = new DataView(bytes.buffer, bytes.byteOffset).getUint32(0);
   const text = new TextDecoder().decode(bytes.subarray(wordBytes, wordBytes + length));
@@ -48,7 +48,7 @@ function join(pieces: readonly Uint8Array[]): Uint8Array {
   return whole;
 }
 
-/** Asks for one column after the other, always in this order. */
+/** Visits the columns in their serialized order. */
 function everyColumn(column: (name: keyof Columns) => Float64Array): Columns {
   return {
     nodeCapacity: column("nodeCapacity"),

@@ -3,20 +3,20 @@ import type { Obstacle } from "../../core/model/obstacle.js";
 import type { StayEnd } from "../../sim/run/stay.js";
 import type { Summary } from "../summary.js";
 
-/** A queue as the page shows it. Amounts are those of the run's resource; null: none is set. */
+/** A queue's quota in the run's resource; null if not set. */
 export interface PageQueue {
   readonly path: string;
   readonly guaranteed: number | null;
-  /** The least max from the queue up to root. */
+  /** The smallest maximum of the queue and its ancestors. */
   readonly max: number | null;
 }
 
-/** What a page is told in words. Other things refer to these lists by position. */
+/** The JSON part of the page data. Columns refer to its lists by index. */
 export interface PageHead {
   readonly summary: Summary;
-  /** How many of the run's resource people call one. */
+  /** Base units per displayed unit, such as 1000 for vcore. */
   readonly unit: number;
-  /** The instant of the calendar from which times count; null: they were simulated. */
+  /** The timestamp of time 0; null if the run has no calendar dates. */
   readonly beginsAt: Millis | null;
   readonly nodes: readonly string[];
   /** Topology domains; each extends to the first node of the next. Empty without topology. */
@@ -27,31 +27,31 @@ export interface PageHead {
   readonly reasons: readonly string[];
   /** The ids of the jobs, in the order of the workload. */
   readonly jobs: readonly string[];
-  /** What was in the way of those that waited. */
+  /** The pending reasons that occurred. */
   readonly obstacles: readonly Obstacle["kind"][];
-  /** How many stays on nodes are not in this file, as there were too many. */
+  /** The number of allocations omitted because of the size limit. */
   readonly left: number;
 }
 
 /**
- * What a page is told in numbers, a column each. Instants and spans are in ms, amounts those of the
- * run's resource, and -1 stands for what never was.
+ * The numeric part of the page data. Times are in ms, amounts are in the run's resource, and -1
+ * means never.
  */
 export interface Columns {
-  /** What a node has, by node. */
+  /** The peak capacity of each node. */
   readonly nodeCapacity: Float64Array;
   /** When the cluster's capacity changed, and its value from then on. */
   readonly capacityAt: Float64Array;
   readonly capacity: Float64Array;
-  /** Times for which a node was not there. It never came back where the last column has -1. */
+  /** The periods during which nodes were absent. */
   readonly awayNode: Float64Array;
   readonly awayFrom: Float64Array;
   readonly awayLasts: Float64Array;
-  /** Stays on nodes, in the order in which they ended; pods that came and went together are one. */
+  /** Allocations in order of release. Identical ones of a job on one node are merged. */
   readonly barJob: Float64Array;
   readonly barNode: Float64Array;
   readonly barFrom: Float64Array;
-  /** How long it only held its room. */
+  /** How long it was allocated before it ran. */
   readonly barIdle: Float64Array;
   readonly barLasts: Float64Array;
   readonly barMembers: Float64Array;
@@ -66,31 +66,31 @@ export interface Columns {
   readonly jobOutcome: Float64Array;
   readonly jobReason: Float64Array;
   readonly jobSubmitted: Float64Array;
-  /** From its submission until all of it ran. */
+  /** From submission until all members run. */
   readonly jobWait: Float64Array;
-  /** From its submission until all of it was over. */
+  /** From submission until all members have ended. */
   readonly jobLasts: Float64Array;
   readonly jobAttempts: Float64Array;
   /** How many of its members were evicted, lost with their node, or failed. */
   readonly jobBroken: Float64Array;
   readonly sampleAt: Float64Array;
   readonly sampleStranded: Float64Array;
-  /** By queue, and for each by sample; so are the next two. */
+  /** Fair shares, indexed by queue and then by sample. */
   readonly queueEntitled: Float64Array;
-  /** Asks that waited, by obstacle, and for each by sample. */
+  /** Pending asks, indexed by reason and then by sample. */
   readonly waiting: Float64Array;
 }
 
-/** All that a page knows. */
+/** All data embedded in a report. */
 export interface PageData {
   readonly head: PageHead;
   readonly columns: Columns;
 }
 
-/** How it may go with a job, in the order in which columns count them. */
+/** Job outcomes, in the order of their codes. */
 export const outcomes = Object.freeze(["done", "rejected", "unfinished"] as const);
 
-/** How a pod may leave its node, in the order in which columns count them. */
+/** The ways an allocation can end, in the order of their codes. */
 export const stayEnds: readonly StayEnd[] = Object.freeze([
   "ended",
   "evicted",
@@ -100,7 +100,7 @@ export const stayEnds: readonly StayEnd[] = Object.freeze([
   "standing",
 ]);
 
-/** One number for how a stay ended and whether a placeholder stayed, which makes it odd. */
+/** Encodes how an allocation ended. The lowest bit marks a placeholder. */
 export function kindOf(end: StayEnd, placeholder: boolean): number {
   return 2 * stayEnds.indexOf(end) + (placeholder ? 1 : 0);
 }

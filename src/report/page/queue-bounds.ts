@@ -2,7 +2,7 @@ import type { QueueConfig, SchedulerConfig } from "../../core/model/config.js";
 import type { ResourceType } from "../../core/model/resources/resources.js";
 import type { PageQueue } from "./page-data.js";
 
-/** What queues are promised and allowed in one resource, by path. */
+/** The guarantee and effective maximum of each queue in one resource, by path. */
 export function queueBounds(
   config: SchedulerConfig,
   resource: ResourceType,
@@ -22,7 +22,7 @@ export function queueBounds(
   return found;
 }
 
-/** The lesser of two bounds, where null bounds nothing. */
+/** The smaller of two limits; null is unlimited. */
 function lesser(a: number | null, b: number | null): number | null {
   if (a === null || b === null) return a ?? b;
   return Math.min(a, b);

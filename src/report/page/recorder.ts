@@ -8,28 +8,28 @@ import { GrowingColumn } from "./growing-column.js";
 import { NodeTimes } from "./node-times.js";
 import { type Columns, kindOf } from "./page-data.js";
 
-/** A page with more bars than that would be too much for a browser. */
-const mostBars = 4_000_000;
+/** More bars than this would overload a browser. */
+const maxBars = 4_000_000;
 
-/** The columns of a page that tell of stays. */
+/** The page columns that describe allocations. */
 type BarColumns = Pick<Columns, Extract<keyof Columns, `bar${string}`>>;
 
-/** What a recorder has to know of a workload. While it records, jobs may still be added. */
+/** The part of a workload that a recorder needs. Jobs may be appended during recording. */
 export interface Scene extends Pick<Workload, "config" | "resource" | "calendarStartAt"> {
   readonly jobs: readonly JobSeen[];
-  /** The instant of the calendar from which times count. Absent or 0: there is none. */
+  /** The timestamp of a recording's time 0. Absent or 0 if there is none. */
   readonly beginsAt?: Millis;
 }
 
 type Stay = StayOf<JobSeen>;
 
-/** A witness of a run that remembers who stood on which node, for its report. */
+/** Observes a run and records its nodes and allocations for `writeReport`. */
 export class Recorder {
   readonly nodes = new NodeTimes();
   readonly topology = new Topology();
-  /** How many stays came when there were too many already. */
+  /** The number of allocations dropped because of the size limit. */
   left = 0;
-  /** Jobs with their place in the scene, as far as it has been read. */
+  /** The index of each job seen so far. */
   private readonly jobs = new Map<JobSeen, number>();
   private jobsRead = 0;
   private readonly job = new GrowingColumn();
@@ -45,7 +45,7 @@ export class Recorder {
 
   constructor(readonly scene: Scene) {}
 
-  /** The scheduler was told of nodes that come and go. */
+  /** Records the node changes and topology requests of a call. */
   readonly onCall = (at: Millis, requests: readonly Request[]): void => {
     this.topology.observe(requests);
     for (const request of requests) {
@@ -56,7 +56,7 @@ export class Recorder {
     }
   };
 
-  /** A pod has left its node, or the run is over. */
+  /** Records an allocation at its release, or at the end of the run. */
   readonly onStay = (stay: Stay): void => {
     const amount = amountOf(stay.group.size, this.scene.resource);
     if (this.last !== undefined && areAlike(this.last, stay)) {
@@ -64,7 +64,7 @@ export class Recorder {
       this.amount.raise(amount);
       return;
     }
-    if (this.count === mostBars) {
+    if (this.count === maxBars) {
       this.left += 1;
       return;
     }
@@ -80,7 +80,7 @@ export class Recorder {
     this.kind.push(kindOf(stay.end, stay.placeholder));
   };
 
-  /** The stays so far. */
+  /** The allocations recorded so far. */
   bars(): BarColumns {
     return {
       barJob: this.job.take(),
@@ -103,7 +103,7 @@ export class Recorder {
   }
 }
 
-/** True for two members of one job that came, worked and went together on one node. */
+/** True if two allocations can be drawn as one bar. */
 function areAlike(a: Stay, b: Stay): boolean {
   return (
     a.job === b.job &&

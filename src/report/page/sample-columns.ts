@@ -2,13 +2,13 @@ import type { Obstacle } from "../../core/model/obstacle.js";
 import type { Sample } from "../sample.js";
 import type { Columns } from "./page-data.js";
 
-/** The columns of a page that tell of samples. */
+/** The page columns that come from samples. */
 type SampleColumns = Pick<
   Columns,
   Extract<keyof Columns, `sample${string}`> | "queueEntitled" | "waiting"
 >;
 
-/** What was in somebody's way in any of these samples, the most frequent first. */
+/** The pending reasons in the samples, most frequent first. */
 export function obstaclesIn(samples: readonly Sample[]): Obstacle["kind"][] {
   const sums = new Map<Obstacle["kind"], number>();
   for (const { waiting } of samples) {
@@ -17,7 +17,7 @@ export function obstaclesIn(samples: readonly Sample[]): Obstacle["kind"][] {
   return [...sums].sort(([a, most], [b, more]) => more - most || (a < b ? -1 : 1)).map(([a]) => a);
 }
 
-/** Samples as columns, for these queues and obstacles. */
+/** Converts samples to columns for the given queues and pending reasons. */
 export function sampleColumns(
   samples: readonly Sample[],
   queues: readonly string[],

@@ -3,26 +3,26 @@ import { gzipSync } from "node:zlib";
 import type { Sample } from "../sample.js";
 import { type ReportedRun, summarize } from "../summary.js";
 import { groupNodes } from "./group-nodes.js";
-import { jobColumns, Words } from "./job-columns.js";
+import { jobColumns, StringTable } from "./job-columns.js";
 import { packPage } from "./pack.js";
 import type { PageData } from "./page-data.js";
 import { queueBounds } from "./queue-bounds.js";
 import type { Recorder } from "./recorder.js";
 import { obstaclesIn, sampleColumns } from "./sample-columns.js";
 
-/** The page without data. Beside the sources it is not bundled, and no browser can open it. */
+/** The page template. Only the built copy in dist is bundled and opens in a browser. */
 const page = new URL("../../page/index.html", import.meta.url);
 
-/** What the page has where the data belongs. */
+/** The marker in the template that the data replaces. */
 const slot = "data-of-the-run";
 
 /**
- * A run as one HTML file that needs neither a server nor a network. What workloads contain is in
- * there as letters and digits alone, so none of it can become markup.
+ * Renders a run as one self-contained HTML file. The data is embedded as base64, so names in a
+ * workload cannot become markup.
  *
- * @param recorder  was a witness of this run
- * @param samples  ascending by time; of none the page has no figures over time
- * @param template  the page without data, as `npm run build` makes it
+ * @param recorder  must have observed this run
+ * @param samples  in time order; needed for fair shares, stranded capacity and pending reasons
+ * @param template  the page without data, as built by `npm run build`
  */
 export function writeReport(
   run: ReportedRun,
@@ -35,14 +35,14 @@ export function writeReport(
   return `${before}${packed.toString("base64")}${after}`;
 }
 
-/** All that the page of a run is told. */
+/** The data that a report embeds. */
 export function pageData(
   run: ReportedRun,
   recorder: Recorder,
   samples: readonly Sample[],
 ): PageData {
   const { scene, nodes, topology } = recorder;
-  const words = { queues: new Words(), users: new Words(), reasons: new Words() };
+  const words = { queues: new StringTable(), users: new StringTable(), reasons: new StringTable() };
   const jobs = jobColumns(run.jobs, words);
   for (const sample of samples)
     for (const path of sample.queues.keys()) words.queues.numberOf(path);

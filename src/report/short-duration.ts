@@ -5,8 +5,8 @@ const minute = 60 * second;
 const hour = 60 * minute;
 const day = 24 * hour;
 
-/** A span in few letters: `45 s`, `12 min`, `3.2 h`, `1.4 d`; two digits are enough. */
-export function renderShortSpan(span: Millis): string {
+/** Formats a duration with about two digits: `45 s`, `12 min`, `3.2 h`, `1.4 d`. */
+export function renderShortDuration(span: Millis): string {
   const size = Math.abs(span);
   if (size < minute) return `${Math.round(span / second)} s`;
   if (size < hour) return `${Math.round(span / minute)} min`;

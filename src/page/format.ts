@@ -8,8 +8,8 @@ const parts: readonly (readonly [unit: string, ms: number])[] = [
   ["s", 1000],
 ];
 
-/** A time for people, its largest units first: `2d 4h`, `12m 30s`, `0.4s`, `0`. */
-export function renderTime(ms: number, most = 2): string {
+/** Formats a duration with its largest units: `2d 4h`, `12m 30s`, `0.4s`, `0`. */
+export function renderTime(ms: number, maximum = 2): string {
   if (ms < 1000) return ms <= 0 ? "0" : `${Math.ceil(ms / 100) / 10}s`;
   const words: string[] = [];
   let rest = Math.round(ms / 1000) * 1000;
@@ -17,19 +17,19 @@ export function renderTime(ms: number, most = 2): string {
     const count = Math.floor(rest / size);
     rest -= count * size;
     if (count > 0) words.push(`${count}${unit}`);
-    // Of 2 days and 5 minutes the minutes say nothing.
-    if (words.length === most || (words.length > 0 && count === 0 && most === 2)) break;
+    // In the short form, 2d 0h 5m becomes 2d.
+    if (words.length === maximum || (words.length > 0 && count === 0 && maximum === 2)) break;
   }
   return words.join(" ");
 }
 
-/** Digits in threes: `447,794`. */
+/** Formats an integer: `447,794`. */
 export function renderCount(count: number): string {
   return Math.round(count).toLocaleString("en-US");
 }
 
-/** A part of a whole: `78 %`, and below ten percent with one decimal. */
-export function renderPart(part: number): string {
+/** Formats a fraction as `78 %`, with one decimal below 10 %. */
+export function renderPercent(part: number): string {
   const percent = part * 100;
   return `${percent > 0 && percent < 10 ? percent.toFixed(1) : Math.round(percent)} %`;
 }
@@ -43,11 +43,11 @@ export function renderQuantity({ summary, unit }: PageHead, amount: number): str
 }
 
 /** "1 job", "2 jobs". */
-export function renderMany(count: number, noun: string): string {
+export function renderPlural(count: number, noun: string): string {
   return `${renderCount(count)} ${noun}${count === 1 ? "" : "s"}`;
 }
 
-/** A queue for people who see many of them: root is known. */
+/** A queue path without the `root.` prefix. */
 export function renderQueue(path: string): string {
   return path.replace(/^root\./, "");
 }

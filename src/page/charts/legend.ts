@@ -1,16 +1,16 @@
 import { make } from "../dom.js";
 
-/** Something in a chart that has a name and a colour. */
+/** A legend entry. */
 export interface Entry {
   readonly name: string;
-  /** The name of a colour in the style sheets. */
+  /** A CSS custom property. */
   readonly colour: string;
-  /** How its sign is drawn. Absent: as an area. */
+  /** The style of its swatch. Default: a solid area. */
   readonly look?: "striped" | "line" | "dashed" | "dotted";
 }
 
-/** A legend that says what things were at the pointer. */
-export class Readout {
+/** A legend that shows the values under the pointer. */
+export class Legend {
   readonly element = make("ul", { class: "legend" });
   private readonly values: readonly HTMLOutputElement[];
 

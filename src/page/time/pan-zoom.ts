@@ -1,12 +1,12 @@
-/** What hands, wheels and keys move. Positions and ways are parts of what is shown. */
-export interface Steered {
+/** A chart that can pan and zoom. Positions and distances are fractions of the viewport. */
+export interface PanZoom {
   readonly isWhole: boolean;
   zoom(factor: number, x: number, y: number): void;
   pan(x: number, y: number): void;
   showAll(): void;
 }
 
-/** So long after the page was scrolled the wheel still scrolls it. */
+/** For this long after a page scroll, the wheel keeps scrolling the page. */
 const scrollingMs = 400;
 const zoomStep = 0.7;
 const panStep = 0.2;
@@ -14,24 +14,24 @@ const panStep = 0.2;
 let scrolledAt = Number.NEGATIVE_INFINITY;
 addEventListener("scroll", () => (scrolledAt = performance.now()), { passive: true });
 
-/** Lets a wheel, a mouse or fingers on an element move a chart. */
-export function steerByHand(element: HTMLElement, chart: Steered): void {
-  steerByWheel(element, chart);
-  steerByPointer(element, chart);
+/** Binds wheel, mouse and touch gestures to a chart. */
+export function bindGestures(element: HTMLElement, chart: PanZoom): void {
+  bindWheel(element, chart);
+  bindPointer(element, chart);
   element.addEventListener("dblclick", () => chart.showAll());
 }
 
-/** Moves a chart by a key; false where the key means nothing to charts. */
-export function steerByKey(event: KeyboardEvent, chart: Steered): boolean {
+/** Pans or zooms for a key; false if the key is not bound. */
+export function handleKey(event: KeyboardEvent, chart: PanZoom): boolean {
   if (event.ctrlKey || event.metaKey || event.altKey) return false;
-  const does = keys.get(event.key);
-  if (does === undefined) return false;
-  does(chart);
+  const action = keys.get(event.key);
+  if (action === undefined) return false;
+  action(chart);
   event.preventDefault();
   return true;
 }
 
-const keys: ReadonlyMap<string, (chart: Steered) => void> = new Map([
+const keys: ReadonlyMap<string, (chart: PanZoom) => void> = new Map([
   ["+", (chart) => chart.zoom(zoomStep, 0.5, 0.5)],
   ["=", (chart) => chart.zoom(zoomStep, 0.5, 0.5)],
   ["-", (chart) => chart.zoom(1 / zoomStep, 0.5, 0.5)],
@@ -43,22 +43,22 @@ const keys: ReadonlyMap<string, (chart: Steered) => void> = new Map([
   ["ArrowDown", (chart) => chart.pan(0, panStep)],
 ]);
 
-/** Whoever scrolls through the page is not stopped by a chart on the way. */
-function steerByWheel(element: HTMLElement, chart: Steered): void {
+/** A chart that passes under the pointer does not interrupt page scrolling. */
+function bindWheel(element: HTMLElement, chart: PanZoom): void {
   element.addEventListener(
     "wheel",
     (event) => {
       const { width, height, left, top } = element.getBoundingClientRect();
       const isSideways = Math.abs(event.deltaX) > Math.abs(event.deltaY);
       const isScrolling = performance.now() - scrolledAt < scrollingMs && !event.ctrlKey;
-      const leadsNowhere = chart.isWhole && (event.deltaY > 0 || isSideways);
-      if (isScrolling || leadsNowhere) return;
+      const hasNoEffect = chart.isWhole && (event.deltaY > 0 || isSideways);
+      if (isScrolling || hasNoEffect) return;
       event.preventDefault();
       if (isSideways || event.shiftKey) {
         chart.pan((event.deltaX || event.deltaY) / width, 0);
         return;
       }
-      // A pinch on a touch pad comes as a wheel with small steps.
+      // A touchpad pinch arrives as Ctrl+wheel with small deltas.
       const speed = event.ctrlKey ? 0.01 : 0.002;
       const factor = Math.exp(Math.max(-100, Math.min(100, event.deltaY)) * speed);
       chart.zoom(factor, (event.clientX - left) / width, (event.clientY - top) / height);
@@ -73,7 +73,7 @@ interface Point {
 }
 
 /** One pointer drags, two pinch. */
-function steerByPointer(element: HTMLElement, chart: Steered): void {
+function bindPointer(element: HTMLElement, chart: PanZoom): void {
   const down = new Map<number, Point>();
   element.addEventListener("pointerdown", (event) => {
     if (event.button === 0) down.set(event.pointerId, { x: event.clientX, y: event.clientY });

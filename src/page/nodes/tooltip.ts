@@ -1,7 +1,7 @@
 import { make } from "../dom.js";
 
-/** A few lines beside what they speak of. */
-export class Tip {
+/** A tooltip. */
+export class Tooltip {
   private readonly box = make("div", { class: "tip", hidden: "" });
 
   constructor(private readonly host: HTMLElement) {
@@ -23,7 +23,7 @@ export class Tip {
     this.box.style.transform = `translate(${left}px, ${below}px)`;
   }
 
-  /** Takes it away. */
+  /** Hides the tooltip. */
   hide(): void {
     this.box.hidden = true;
   }
