@@ -13,7 +13,9 @@ import { scenarioJsonSchema } from "../../src/sim/scenario/json-schema.js";
 import { readScenario } from "../../src/sim/scenario/read-scenario.js";
 import { defaultSettings } from "../../src/sim/settings.js";
 
-const page = readFileSync(join(import.meta.dirname, "../../docs/guides/simulation.md"), "utf8");
+const page = ["reference/scenario-yaml.md", "guides/simulation.md"]
+  .map((name) => readFileSync(join(import.meta.dirname, "../../docs", name), "utf8"))
+  .join("\n");
 
 /** A fenced block of a language: the first one, unless another is meant. */
 function block(language: string, nth = 0): string {
@@ -73,7 +75,7 @@ function replay(text: string): string[] {
   return printed;
 }
 
-describe("docs/guides/simulation.md", () => {
+describe("the simulation guide and scenario reference", () => {
   test("its scenario is read and every application of it is done", () => {
     const { workload, settings } = scenario();
     const run = simulate(workload, settings);
@@ -133,9 +135,9 @@ describe("docs/guides/simulation.md", () => {
   test("its replay finds the same answers, and notices another one", () => {
     const text = trace();
     const count = text.trimEnd().split("\n").length - 1;
-    expect(replay(text)).toEqual([`${count} lines, the same answers`]);
+    expect(replay(text)).toEqual([`${count} lines, identical effects`]);
     expect(() => replay(text.replace('"kind":"acceptedNode"', '"kind":"x"'))).toThrow(
-      "another answer at 0",
+      "different effects at 0",
     );
   });
 

@@ -5,7 +5,7 @@ import { InputError, type LogFault } from "./input-error.js";
 const basicFields = "submit run start end id members queue user group priority".split(" ");
 
 /** These name a resource instead if the nodes have a resource of that name. */
-const furtherFields = "limit wait nodes partition".split(" ");
+const furtherFields = "limit wait nodes partition sortKey required preferred disruption".split(" ");
 
 /** Maps each job field or resource to a column (`NAME` or `NAME:UNIT`) or to a constant. */
 export type Columns = ReadonlyMap<string, string>;

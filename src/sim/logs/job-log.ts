@@ -1,6 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Resources, ResourceType } from "../../core/model/resources/resources.js";
 import type { RowTally } from "../row-account.js";
+import type { Job } from "../workload.js";
 
 /** One job as a log records it. Jobs share equal names and sizes, to save memory. */
 export interface LoggedJob {
@@ -31,6 +32,7 @@ export interface LoggedJob {
   readonly size: Resources;
   /** What rounding fractional requests up has added to `size`. */
   readonly roundedUpBy?: ReadonlyMap<ResourceType, number> | undefined;
+  readonly options?: Pick<Job, "sortKey" | "topology" | "disruption"> | undefined;
   readonly after: LoggedPrecedence | null;
 }
 

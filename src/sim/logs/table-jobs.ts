@@ -1,4 +1,5 @@
 import { must } from "../../core/base/fail.js";
+import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
 import { type ResourceType, resourcesOf, typesOf } from "../../core/model/resources/resources.js";
 import { findSynonym, typesOn } from "../main-resource.js";
@@ -16,7 +17,7 @@ const day = 86_400_000;
 const spreadsheetEpoch = Date.UTC(1899, 11, 30);
 /** Timestamps outside these years are offsets, not calendar times. */
 const calendar = Object.freeze({ from: Date.UTC(1980, 0), to: Date.UTC(2200, 0) });
-const textFields = ["id", "queue", "user", "group", "partition"];
+const textFields = ["id", "queue", "user", "group", "partition", "required", "preferred"];
 
 type Request = Pick<LoggedJob, "size" | "roundedUpBy">;
 
@@ -109,6 +110,7 @@ export class TableJobs {
       nodeCount: this.nodeCountIn(row),
       size,
       roundedUpBy,
+      options: this.optionsIn(row),
       after: null,
     });
     return undefined;
@@ -166,6 +168,23 @@ export class TableJobs {
     if (endAt >= startAt) return endAt - startAt;
     const remedy = "correct the row, or map a run column if the clocks changed";
     throw new InputError(`the job ends before it starts; ${remedy}`, row.line);
+  }
+
+  private optionsIn(row: Row): LoggedJob["options"] {
+    const text = (field: string): string | undefined =>
+      textIn(row, this.fields.get(field)) || undefined;
+    const sortKey = this.cells.number(row, this.fields.get("sortKey"));
+    const [required, preferred, mode] = [text("required"), text("preferred"), text("disruption")];
+    if ((sortKey ?? required ?? preferred ?? mode) === undefined) return undefined;
+    const disruption = (["gang", "member"] as const).find((name) => name === mode?.toLowerCase());
+    const column = this.fields.get("disruption");
+    if (column && mode && !disruption) throw cellError(row, column, "gang or member");
+    const topology = { ...optional("required", required), ...optional("preferred", preferred) };
+    return {
+      ...optional("sortKey", sortKey),
+      ...optional("topology", required || preferred ? topology : undefined),
+      ...optional("disruption", disruption),
+    };
   }
 
   private membersIn(row: Row): number | null {

@@ -110,6 +110,7 @@ function jobsOf(ordered: readonly LoggedJob[], conversion: Conversion): Job[] {
       groups,
       placeholderTimeoutMs: null,
       style: "Hard",
+      ...logged.options,
       ...optional("runTimeLimitMs", limit <= longest ? limit : undefined),
       ...optional("recordedWaitMs", wait <= longest ? wait : undefined),
     };

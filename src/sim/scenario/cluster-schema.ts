@@ -1,5 +1,15 @@
 import * as z from "zod";
-import { amounts, countTo, duration, labels, name, positive, someAmounts } from "./scalars.js";
+import { findNestingError } from "../domains.js";
+import {
+  amounts,
+  countTo,
+  duration,
+  labels,
+  name,
+  positive,
+  someAmounts,
+  word,
+} from "./scalars.js";
 
 const mostNodes = 100_000;
 
@@ -13,6 +23,15 @@ const kind = {
 export const node = z.strictObject({
   ...kind,
   count: countTo(mostNodes).optional().describe("How many there are. Default: 1."),
+  domains: z
+    .record(word, countTo(mostNodes))
+    .refine((sizes) => Object.keys(sizes).length <= 8, "must have at most 8 levels")
+    .superRefine((sizes, context) => {
+      const error = findNestingError(sizes);
+      if (error !== undefined) context.addIssue(error);
+    })
+    .optional()
+    .describe("Nodes per domain, by topology level: { block: 16, rack: 4 }."),
   capacity: amounts.describe("What each of them has, by type."),
 });
 

@@ -1,6 +1,7 @@
 import { optional } from "../../core/base/optional.js";
 import { compare } from "../../core/base/order.js";
 import { amountOf, typesOf } from "../../core/model/resources/resources.js";
+import { DomainNumbering } from "../domains.js";
 import type { Autoscaler, NodePlan } from "../workload.js";
 import type { Directory } from "./directory.js";
 import type { Scenario } from "./schema.js";
@@ -8,10 +9,13 @@ import type { Fault } from "./text.js";
 
 /** The nodes of a scenario, each entry as often as it says. */
 export function expandNodes({ nodes }: Scenario, names: Directory): NodePlan[] {
+  const numbering = new DomainNumbering();
   return nodes.flatMap((entry) => {
-    const { capacity, attributes } = entry;
-    const labels = optional("attributes", attributes);
-    return names.idsOf(entry).map((id) => ({ id, capacity, ...labels }));
+    const { capacity, attributes, domains } = entry;
+    return names.idsOf(entry).map((id, index) => {
+      const labels = domains ? { ...attributes, ...numbering.next(domains, index) } : attributes;
+      return { id, capacity, ...optional("attributes", labels) };
+    });
   });
 }
 

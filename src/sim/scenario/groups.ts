@@ -1,4 +1,5 @@
 import { podTags } from "../../constraints/index.js";
+import { optional } from "../../core/base/optional.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { MemberPlan } from "../workload.js";
 import { type Draw, drawer, isFixed } from "./draw.js";
@@ -12,6 +13,7 @@ interface Group {
   readonly size: Resources;
   readonly runTime: Draw;
   readonly tags: MemberPlan["tags"];
+  readonly topology: MemberPlan["topology"];
 }
 
 const single: Draw = { min: 1, max: 1, shape: { kind: "even" } };
@@ -32,7 +34,7 @@ export function groupsOf(entry: ScenarioApplication): Group[] | Fault {
     }
     const isOwn = "constraints" in group || "labels" in group;
     const tags = isOwn ? tagsOf(whole, entry.tags) : shared;
-    groups.push({ name, members, size, runTime, tags });
+    groups.push({ name, members, size, runTime, tags, topology: group.topology });
   }
   return groups;
 }
@@ -69,6 +71,17 @@ export function planner(
   return () => drawn.map(({ group, members, runTime }) => planOf(group, members(), runTime()));
 }
 
-function planOf({ name, size, tags }: Group, members: number, runsForMs: number): MemberPlan {
-  return { name, members, size, runsForMs, ...(tags === undefined ? {} : { tags }) };
+function planOf(
+  { name, size, tags, topology }: Group,
+  members: number,
+  runsForMs: number,
+): MemberPlan {
+  return {
+    name,
+    members,
+    size,
+    runsForMs,
+    ...optional("tags", tags),
+    ...optional("topology", topology),
+  };
 }

@@ -85,6 +85,10 @@ function commonOf(entry: ScenarioApplication, users: Scenario["users"]) {
     ...optional("userGroups", known?.groups),
     ...optional("tags", tags),
     ...optional("priority", priority),
+    ...optional("sortKey", entry.sortKey),
+    ...optional("runTimeLimitMs", entry.runTimeLimit),
+    ...optional("topology", entry.topology),
+    ...optional("disruption", entry.disruption),
     placeholderTimeoutMs: placeholderTimeout ?? null,
     style: style ?? "Hard",
   };

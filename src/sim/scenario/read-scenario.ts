@@ -1,6 +1,7 @@
 import { invariant } from "../../core/base/fail.js";
 import { optional } from "../../core/base/optional.js";
 import { decodeConfig, defaultConfig, type SchedulerConfig } from "../../protocol/config/index.js";
+import { levelsOf, withTopologyLevels } from "../domains.js";
 import { roomOf } from "../fit.js";
 import { mainResource } from "../main-resource.js";
 import { defaultSettings, type SimulationSettings } from "../settings.js";
@@ -59,7 +60,7 @@ function workloadOf(scenario: Scenario, seed: number): Workload | Fault {
   if ("message" in jobs) return jobs;
   return {
     name: scenario.name ?? "a scenario",
-    config: scenario.queues ?? defaultQueues(jobs),
+    config: withTopologyLevels(scenario.queues ?? defaultQueues(jobs), levelsOf(scenario.nodes)),
     nodes,
     jobs,
     resource: scenario.resource ?? mainResource(typesIn(scenario)),

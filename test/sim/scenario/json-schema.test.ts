@@ -11,7 +11,9 @@ const published = JSON.parse(JSON.stringify(scenarioJsonSchema()));
 const schema = z.fromJSONSchema(published);
 const judge = (text: string) => schema.safeParse(load(text)).success;
 
-const page = readFileSync(new URL("../../../docs/guides/simulation.md", import.meta.url), "utf8");
+const page = ["reference/scenario-yaml.md", "guides/simulation.md"]
+  .map((name) => readFileSync(new URL(`../../../docs/${name}`, import.meta.url), "utf8"))
+  .join("\n");
 const documented = [...page.matchAll(/^```yaml\n([\s\S]*?)^```$/gm)]
   .map(([, text = ""]) => text)
   // The page also has a Job for Kubernetes.
