@@ -1,11 +1,27 @@
-// The public face of ganger. Hosts import from here and from the sub-paths, nothing deeper.
+/**
+ * The scheduler core: {@link createState}, {@link advance} and pure queries on a state.
+ *
+ * @example
+ * ```ts
+ * import { advance, createState } from "ganger";
+ * import { aConfig, aNode, anApplication, anAsk } from "ganger/testing";
+ *
+ * const state = createState({ config: aConfig(), profile: "batch" });
+ * const requests = [aNode("n1", "gpu=8"), anApplication("job"), anAsk("job", "a", "gpu=2")];
+ * const { response } = advance(state, { requests }, 0);
+ * console.log(response.newAllocations[0]?.nodeID); // n1
+ * ```
+ *
+ * @module ganger
+ */
 
-// Start and go on.
 export { type Advance, advance, defaultMaxSteps } from "./core/advance.js";
-// What there is.
-export type { Table, TableEdit } from "./core/base/table.js";
+export type {
+  Table,
+  /** @deprecated An internal helper, exported only for compatibility. */
+  TableEdit,
+} from "./core/base/table.js";
 export type { Millis } from "./core/base/time.js";
-// What is said: requests in, effects out.
 export type {
   ApplicationEvent,
   GroupEvent,
@@ -32,7 +48,6 @@ export type { GangSpec, TopologyRequest } from "./core/model/application/gang.js
 export type { TaskGroup } from "./core/model/application/task-group.js";
 export type { PartitionConfig, QueueConfig, SchedulerConfig } from "./core/model/config.js";
 export type { ConfigCode, ConfigFault } from "./core/model/config-fault.js";
-// Questions about a state.
 export { checkInvariants } from "./core/model/invariants.js";
 export { availableOn, type Node } from "./core/model/node/node.js";
 export type { HostRefusal, Obstacle } from "./core/model/obstacle.js";
@@ -80,13 +95,16 @@ export { estimateStart, type StartEstimate } from "./query/estimate-start.js";
 export type * from "./query/explain/explanation.js";
 export { explain, type Question } from "./query/explain.js";
 export { hash } from "./query/hash.js";
-// What a queue may have, of a partition: ceilings, what is left below them, what is promised.
 export {
+  /** @deprecated An internal helper, exported only for compatibility. */
   actualGuaranteed,
   headroom,
+  /** @deprecated An internal helper, exported only for compatibility. */
   maxHeadroom,
+  /** @deprecated An internal helper, exported only for compatibility. */
   maxQueueSet,
   maxResource,
+  /** @deprecated An internal helper, exported only for compatibility. */
   preemptable,
   type QueueLevel,
   type QueueTree,
@@ -104,8 +122,12 @@ export {
 } from "./query/outstanding.js";
 export { renderExplanation } from "./query/render-explanation.js";
 export { renderObstacle } from "./query/render-obstacle.js";
-// Sums, comparisons and shares of resources where absent, 0 and null are three things.
-export type { Sparse, SparseResources } from "./query/sparse/index.js";
+export type {
+  /** @deprecated An internal helper, exported only for compatibility. */
+  Sparse,
+  SparseResources,
+} from "./query/sparse/index.js";
+/** @deprecated An internal helper, exported only for compatibility. @hidden */
 export * as sparse from "./query/sparse/index.js";
 export type * from "./query/what-if/outcome.js";
 export { type ConfigRecipe, type Proposal, whatIf } from "./query/what-if.js";

@@ -178,6 +178,7 @@ function cached<T>(compute: (file: string) => T): (file: string) => T {
 function listFiles(folder: string): string[] {
   return readdirSync(folder)
     .map((entry) => join(folder, entry))
+    .filter((path) => path !== join(root, "docs/reference/api"))
     .flatMap((path) => (statSync(path).isDirectory() ? listFiles(path) : [path]))
     .sort();
 }

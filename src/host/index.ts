@@ -1,6 +1,28 @@
+/**
+ * {@link Scheduler} adds timers, listeners and persistence to the core. {@link openPool} runs jobs.
+ *
+ * @example
+ * ```ts
+ * import { Scheduler } from "ganger/host";
+ * import { aConfig, aNode, anApplication, anAsk } from "ganger/testing";
+ *
+ * const scheduler = new Scheduler({ config: aConfig(), profile: "batch" });
+ * scheduler.on("newAllocation", ({ nodeID }) => console.log(nodeID)); // n1
+ * scheduler.submit([aNode("n1", "gpu=8"), anApplication("job"), anAsk("job", "a", "gpu=2")]);
+ * scheduler.stop();
+ * ```
+ *
+ * @module ganger/host
+ */
+
 export { cachedGroups, type GroupCache, type UserGroups } from "./cached-groups.js";
 export { type Clock, systemClock } from "./clock.js";
-export { type EventBatch, EventRing, largestBatch } from "./event-ring.js";
+export {
+  type EventBatch,
+  EventRing,
+  /** @deprecated An internal helper, exported only for compatibility. */
+  largestBatch,
+} from "./event-ring.js";
 export type { Amounts } from "./pool/amounts.js";
 export type { Job, JobChange, JobState } from "./pool/job.js";
 export type { JobOptions } from "./pool/job-plan.js";

@@ -1,5 +1,17 @@
-// A scheduler for a cluster: `runScheduler` with a lease, probes and metrics, `scheduleCluster` for
-// programs that have their own, and `Shim`, the pure half of both: changes in, actions out.
+/**
+ * The Kubernetes scheduler. {@link runScheduler} includes leader election, probes and metrics;
+ * {@link scheduleCluster} leaves them to the caller; {@link Shim} is the part without I/O.
+ *
+ * @example
+ * ```ts
+ * import { connect, fetchCluster, openConfig } from "ganger/kubernetes";
+ *
+ * const { config, namespace } = await openConfig("kubeconfig.yaml");
+ * const cluster = await fetchCluster(connect(config), { namespace, names: ["yunikorn-configs"] });
+ * ```
+ *
+ * @module ganger/kubernetes
+ */
 
 export type { ClusterConfig } from "./control/access.js";
 export { type Api, ApiError, connect } from "./control/api.js";
@@ -21,6 +33,12 @@ export { type PodFacts, readPod } from "./mapping/read-pod.js";
 export { type PodGroupFacts, readPodGroup } from "./mapping/read-pod-group.js";
 export { type PriorityClassFacts, readPriorityClass } from "./mapping/read-priority-class.js";
 export { Shim } from "./mapping/shim.js";
-export { toActions } from "./mapping/to-actions.js";
-export { toRequests } from "./mapping/to-requests.js";
+export {
+  /** @deprecated An internal helper, exported only for compatibility. */
+  toActions,
+} from "./mapping/to-actions.js";
+export {
+  /** @deprecated An internal helper, exported only for compatibility. */
+  toRequests,
+} from "./mapping/to-requests.js";
 export { type WaitingPod, waitingPods } from "./mapping/waiting-pods.js";

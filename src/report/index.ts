@@ -1,3 +1,19 @@
+/**
+ * Summaries, comparisons and HTML reports of simulated or recorded runs.
+ *
+ * @example
+ * ```ts
+ * import { readFileSync } from "node:fs";
+ * import { renderSummary, summarize } from "ganger/report";
+ * import { readSwf, simulate } from "ganger/sim";
+ *
+ * const read = readSwf(readFileSync("jobs.swf", "utf8"));
+ * if (read.ok) console.log(renderSummary(summarize(simulate(read.workload))));
+ * ```
+ *
+ * @module ganger/report
+ */
+
 export { type Comparison, compareRuns } from "./comparison/compare-runs.js";
 export { renderComparison } from "./comparison/render-comparison.js";
 export * from "./deprecated.js";
@@ -5,14 +21,20 @@ export { type Metrics, metricsOf } from "./metrics/metrics.js";
 export { Recorder, type Scene } from "./page/recorder.js";
 export { writeReport } from "./page/write-report.js";
 export { Follower } from "./recorded/follower.js";
-export { renderCost, renderSummary } from "./render-summary.js";
+export {
+  /** @deprecated An internal helper, exported only for compatibility. */
+  renderCost,
+  renderSummary,
+} from "./render-summary.js";
 export { type RunResult, resultOf } from "./result.js";
 export type { QueueSample, Sample } from "./sample.js";
 export { Sampler } from "./sampler.js";
 export {
+  /** @deprecated An internal helper, exported only for compatibility. */
   costOf,
   type QueueSummary,
   type ReportedRun,
+  /** @deprecated An internal helper, exported only for compatibility. */
   type RunCost,
   type Summary,
   summarize,

@@ -1,3 +1,17 @@
+/**
+ * Reads scenarios and job logs, and simulates them on the scheduler.
+ *
+ * @example
+ * ```ts
+ * import { readSwf, simulate } from "ganger/sim";
+ *
+ * const read = readSwf("; MaxProcs: 8\n1 0 0 60 4 -1 -1 4 100 -1 1 1 1 -1 1 -1 -1 -1\n");
+ * if (read.ok) console.log(simulate(read.workload).jobs.length); // 1
+ * ```
+ *
+ * @module ganger/sim
+ */
+
 export * from "./deprecated.js";
 export { parseColumns } from "./logs/columns.js";
 export { readNodes } from "./logs/manifest-nodes.js";
@@ -20,10 +34,13 @@ export { defaultSettings, type SimulationSettings } from "./settings.js";
 export { perturb } from "./vary-jobs.js";
 export {
   type Autoscaler,
+  /** @deprecated An internal helper, exported only for compatibility. */
   capacityOf,
   type Job,
+  /** @deprecated An internal helper, exported only for compatibility. */
   jobSize,
   type MemberPlan,
+  /** @deprecated An internal helper, exported only for compatibility. */
   memberCount,
   type NodeFault,
   type NodePlan,

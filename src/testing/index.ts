@@ -1,3 +1,18 @@
+/**
+ * Request builders, fake pods, a manual clock, and {@link checkHost}, a conformance test for shims.
+ *
+ * @example
+ * ```ts
+ * import { ManualClock } from "ganger/testing";
+ *
+ * const clock = new ManualClock();
+ * clock.after(1000, () => console.log(clock.now())); // 1000
+ * clock.moveTo(5000);
+ * ```
+ *
+ * @module ganger/testing
+ */
+
 export { missingConfirmations } from "../query/branch.js";
 export { aConfig } from "./a-config.js";
 export { aLimit } from "./a-limit.js";

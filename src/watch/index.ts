@@ -1,4 +1,18 @@
-// Monitoring: REST-style records of a state, and Prometheus metrics.
+/**
+ * Monitoring: the records of Apache YuniKorn's REST API, and Prometheus metrics.
+ *
+ * @example
+ * ```ts
+ * import { createState } from "ganger";
+ * import { aConfig } from "ganger/testing";
+ * import { queueTree } from "ganger/watch";
+ *
+ * const root = queueTree(createState({ config: aConfig("root.lab") }));
+ * console.log(root?.children?.[0]?.queuename); // root.lab
+ * ```
+ *
+ * @module ganger/watch
+ */
 
 export { ApplicationHistory, type LoggedState, type Past } from "./application-history.js";
 export { Histogram } from "./metrics/histogram.js";
@@ -11,9 +25,24 @@ export {
 export { SchedulerMetrics } from "./metrics/scheduler-metrics.js";
 export { Tally } from "./metrics/tally.js";
 export * from "./records/application.js";
-export type * from "./records/attempt.js";
+export type {
+  /** @deprecated An internal helper, exported only for compatibility. */
+  Attempt,
+  LoggedObstacle,
+  /** @deprecated An internal helper, exported only for compatibility. */
+  tryAsks,
+} from "./records/attempt.js";
 export * from "./records/dump.js";
-export type * from "./records/member.js";
+export type {
+  AllocationRecord,
+  AskRecord,
+  /** @deprecated An internal helper, exported only for compatibility. */
+  allocationRecord,
+  /** @deprecated An internal helper, exported only for compatibility. */
+  askRecord,
+  ForeignRecord,
+  MemberRecord,
+} from "./records/member.js";
 export * from "./records/node.js";
 export {
   listNodeUsage,
@@ -21,6 +50,12 @@ export {
   type NodeUsageRecord,
 } from "./records/node-usage.js";
 export * from "./records/partition.js";
-export * from "./records/queue.js";
+export {
+  /** @deprecated An internal helper, exported only for compatibility. */
+  ownMax,
+  type QueueRecord,
+  type QueueTemplateRecord,
+  queueTree,
+} from "./records/queue.js";
 export * from "./records/usage.js";
 export type { ResourceHistory, ResourceUse } from "./resource-time.js";

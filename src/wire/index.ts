@@ -1,4 +1,17 @@
-// Today's scheduler-interface messages as requests and effects, for both sides of the wire.
+/**
+ * Converts between the messages of Apache YuniKorn's scheduler interface and requests and effects.
+ *
+ * @example
+ * ```ts
+ * import { decodeRequests } from "ganger/wire";
+ *
+ * const message = { rmID: "rm", nodes: [{ nodeID: "n1", action: 1 }] };
+ * const decoded = decodeRequests({ call: "node", message }, { rmIDs: ["rm"] });
+ * if (decoded.ok) console.log(decoded.requests[0]?.kind); // node
+ * ```
+ *
+ * @module ganger/wire
+ */
 
 export type { DecodedRequests } from "../protocol/input/requests.js";
 export type { Issue } from "../protocol/issue.js";

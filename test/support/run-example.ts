@@ -6,6 +6,8 @@ import ts from "typescript";
 import * as constraints from "../../src/constraints/index.js";
 import * as host from "../../src/host/index.js";
 import * as ganger from "../../src/index.js";
+import * as config from "../../src/protocol/config/index.js";
+import * as protocol from "../../src/protocol/index.js";
 import * as report from "../../src/report/index.js";
 import * as sim from "../../src/sim/index.js";
 import * as sqlite from "../../src/sqlite/index.js";
@@ -17,8 +19,10 @@ import * as wire from "../../src/wire/index.js";
 const modules = {
   "fast-check": fastCheck,
   ganger,
+  "ganger/config": config,
   "ganger/constraints": constraints,
   "ganger/host": host,
+  "ganger/protocol": protocol,
   "ganger/report": report,
   "ganger/sim": sim,
   "ganger/sqlite": sqlite,

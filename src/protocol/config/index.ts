@@ -1,3 +1,17 @@
+/**
+ * Parses and validates queue files in Apache YuniKorn's format.
+ *
+ * @example
+ * ```ts
+ * import { decodeConfig } from "ganger/config";
+ *
+ * const decoded = decodeConfig("partitions: [{ name: default }]");
+ * if (!decoded.ok) console.log(decoded.issues[0]?.code); // CFG_NO_QUEUES
+ * ```
+ *
+ * @module ganger/config
+ */
+
 export type {
   PartitionConfig,
   QueueConfig,

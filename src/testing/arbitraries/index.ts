@@ -1,3 +1,17 @@
+/**
+ * Generators for property tests. Needs the package `fast-check`.
+ *
+ * @example
+ * ```ts
+ * import fc from "fast-check";
+ * import { gangs } from "ganger/testing/arbitraries";
+ *
+ * for (const [first] of fc.sample(gangs, 1)) console.log(first.kind); // addApplication
+ * ```
+ *
+ * @module ganger/testing/arbitraries
+ */
+
 export { hostileRequests } from "./hostile-requests.js";
 export { podManners } from "./pod-manners.js";
 export { leafQueues, queueTrees } from "./queue-trees.js";
