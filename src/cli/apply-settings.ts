@@ -31,8 +31,8 @@ export function applySettings(
   const { text, nodes, sort, nodeSort, load, topology } = order.settings;
   try {
     let workload = nodes === undefined ? original : withCluster(original, nodes, order);
-    workload = resize(workload, order.settings);
     if (queues !== undefined) workload = putOnQueues(workload, queues);
+    workload = resize(workload, order.settings);
     if (load !== undefined) workload = withLoad(workload, load);
     if (topology !== undefined) workload = withTopology(workload, topology);
     if (sort !== undefined) workload = orderJobs(workload, sort);

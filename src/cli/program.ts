@@ -13,6 +13,11 @@ Find out why a job is pending, from files exported into the current folder:
   ganger explain my-job                show the reason and what would help
   ganger explain --job new-job.yaml    would this job start?
 
+Output files:
+  An output replaces a file only once it is complete. Without --force, it never replaces an input,
+  or a non-empty file other than earlier output of the same kind. An interrupted --trace can leave
+  a ganger-*.part file.
+
 Exit codes:
   0  success
   1  a simulated job did not finish, a gang was partly placed under the start gate "fit",
@@ -165,7 +170,7 @@ function addSimulationCommands(program: Command): void {
     .description("simulate one workload under several settings and compare the results")
     .argument("[settings...]", "two or more settings; the first is the baseline")
     .option("--workload <workload>", "as for ganger simulate (default: philly)")
-    .option("--seeds <n>", "number of perturbed copies of the workload to run (default: 5)")
+    .option("--seeds <n>", "number of perturbed copies of the workload to run (default: 10)")
     .option("--exact", "do not perturb the workload; intervals then understate the uncertainty")
     .option("--threads <n>", "number of parallel runs (default: one per processor)")
     .option("--csv <file>", "write one row per job and run")

@@ -4,10 +4,12 @@ import { sumOf } from "./sums.js";
 export interface ShareRequest {
   readonly demand: number;
   readonly guaranteed: number;
+  /** Its relative part of what remains after guarantees. */
+  readonly weight: number;
 }
 
 /**
- * Divides an amount by max-min fairness: guarantees first, then equal parts, capped by demand.
+ * Divides an amount by max-min fairness: guarantees first, then by weight, capped by demand.
  * Guarantees that exceed the amount are scaled down.
  *
  * @returns the shares, in input order
@@ -17,10 +19,12 @@ export function fairShares(amount: number, requests: readonly ShareRequest[]): r
   let rest = amount - sumOf(parts);
   if (rest <= 0) return parts.map((part) => part * (amount / (amount - rest)));
   const byDemand = requests
-    .map(({ demand }, index) => ({ index, more: demand - (parts[index] ?? 0) }))
-    .sort((a, b) => a.more - b.more || a.index - b.index);
-  for (const [served, { index, more }] of byDemand.entries()) {
-    const part = Math.min(more, rest / (requests.length - served));
+    .map(({ demand, weight }, index) => ({ index, weight, more: demand - (parts[index] ?? 0) }))
+    .sort((a, b) => a.more / a.weight - b.more / b.weight || a.index - b.index);
+  let weights = sumOf(requests.map(({ weight }) => weight));
+  for (const { index, more, weight } of byDemand) {
+    const part = Math.min(more, (rest * weight) / Math.max(weight, weights));
+    weights -= weight;
     parts[index] = (parts[index] ?? 0) + part;
     rest -= part;
   }

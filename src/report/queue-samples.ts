@@ -63,6 +63,7 @@ function branchOf(
     used,
     pending,
     below,
+    weight: settings.fairShareWeight ?? 1,
     demand: Math.min(demand, settings.max?.max[resource] ?? Number.POSITIVE_INFINITY),
     guaranteed: settings.guaranteed?.max[resource] ?? childGuarantees,
   };

@@ -1,26 +1,60 @@
 import { must } from "../core/base/fail.js";
 import { optional } from "../core/base/optional.js";
 import { amountOf } from "../core/model/resources/resources.js";
+import { DomainNumbering } from "./domains.js";
+import { isPartitionAttribute } from "./logs/partitions.js";
 import type { NodePlan, Workload } from "./workload.js";
 
 /**
- * Adds nodes modelled on the largest node.
+ * Adds nodes modelled on the largest node, or on the largest of the Slurm partitions they name.
  *
  * @param added  a number of copies, or nodes whose resources and attributes override the model's
  */
 export function addNodes(workload: Workload, added: number | readonly NodePlan[]): Workload {
-  const model = must(largestFirst(workload, workload.nodes)[0], "a workload has nodes");
-  const plans = typeof added === "number" ? Array.from({ length: added }, () => model) : added;
-  const nodes = plans.map(({ capacity, attributes }, i): NodePlan => {
+  const candidates = largestFirst(workload, workload.nodes);
+  const largest = must(candidates[0], "a workload has nodes");
+  const plans: readonly Partial<NodePlan>[] =
+    typeof added === "number" ? Array.from({ length: added }, () => ({})) : added;
+  const sizes = domainSizesOf(largest, workload);
+  const numbering = new DomainNumbering();
+  const nodes = plans.map(({ capacity, attributes = {} }, i): NodePlan => {
+    const partitions = Object.keys(attributes).filter(isPartitionAttribute);
+    const model =
+      candidates.find((node) => partitions.every((key) => node.attributes?.[key])) ?? largest;
+    const inherited = Object.entries(model.attributes ?? {}).filter(
+      ([key]) => partitions.length === 0 || !isPartitionAttribute(key),
+    );
+    const domains = Object.entries(numbering.next(sizes, i)).map(([level, name]) => [
+      level,
+      `new-${attributes[level] ?? name}`,
+    ]);
     const id = `${model.id}-new-${i + 1}`;
+    // Pod anti-affinity must see each copy as a different host.
+    const labels = [
+      ...inherited,
+      ...Object.entries(attributes),
+      ...domains,
+      ["kubernetes.io/hostname", id],
+    ];
     return {
       id,
       capacity: { ...model.capacity, ...capacity },
-      // Pod anti-affinity must see each copy as a different host.
-      attributes: { ...model.attributes, ...attributes, "kubernetes.io/hostname": id },
+      attributes: Object.fromEntries(labels),
     };
   });
   return { ...workload, nodes: [...workload.nodes, ...nodes] };
+}
+
+/** The size of a node's domain at each level, except for domains that span the whole cluster. */
+function domainSizesOf(model: NodePlan, { config, nodes }: Workload): Record<string, number> {
+  const sizes: [string, number][] = [];
+  let domain = nodes;
+  for (const level of config.partitions[0]?.topologyLevels ?? []) {
+    const name = model.attributes?.[level];
+    domain = domain.filter(({ attributes }) => attributes?.[level] === name);
+    if (name !== undefined && domain.length < nodes.length) sizes.push([level, domain.length]);
+  }
+  return Object.fromEntries(sizes);
 }
 
 /** Removes the `count` largest nodes; among equals, those listed last. */

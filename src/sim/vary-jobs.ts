@@ -2,14 +2,14 @@ import type { Millis } from "../core/base/time.js";
 import { Random } from "./random.js";
 import type { Job, MemberPlan, Workload } from "./workload.js";
 
-const longestDelayMs: Millis = 120_000;
+const longestDelayMs: Millis = 300_000;
 const runTimeSpread = 0.001;
 
 /**
  * Returns a slightly different copy of a workload. Schedules are sensitive to the order of nearby
  * events, so a comparison needs several copies to tell the effect of a setting from luck.
  *
- * Each submission is delayed by up to 2 minutes (at most 1 % of the arrival period and 10 % of the
+ * Each submission is delayed by up to 5 minutes (at most 1 % of the arrival period and 10 % of the
  * mean run time), and run times change by up to 0.1 %. Simultaneous submissions move together.
  *
  * @param seed  equal seeds change a job of the same id in the same way

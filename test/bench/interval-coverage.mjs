@@ -1,6 +1,6 @@
 // Checks that the intervals of `ganger compare` hold on a slightly different log. It compares as-is
 // with add-nodes=2 on 20 copies of the Philly sample, each submission delayed by 0 to 60 s, and
-// counts the 95 % intervals that contain the mean over all copies. Takes about 5 minutes.
+// counts the 95 % intervals that contain the mean over all copies. It runs 400 simulations.
 //
 //   npm run build && node test/bench/interval-coverage.mjs
 import { execFileSync } from "node:child_process";

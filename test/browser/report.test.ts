@@ -4,8 +4,11 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { Recorder } from "../../src/report/page/recorder.js";
 import { writeReport } from "../../src/report/page/write-report.js";
+import { simulate } from "../../src/sim/run/simulate.js";
 import { aLab } from "../report/a-lab.js";
+import { aJob, aWorkload, minutes, promptly } from "../sim/run/a-workload.js";
 import { type OpenBrowser, type OpenPage, openBrowser } from "./open-browser.js";
 import { pageTemplate } from "./page-template.js";
 
@@ -115,4 +118,38 @@ test("the page fits the width of a phone", async () => {
   const width = () => page.evaluate("document.documentElement.scrollWidth");
   await expect.poll(width).toBe(390);
   expect(opened.complaints).toEqual([]);
+});
+
+test("a dated log has dates, recorded waits and unclipped axis labels", async () => {
+  const groups = [{ name: "worker", members: 1, size: { gpu: 2e6 }, runsForMs: minutes(2880) }];
+  const workload = {
+    ...aWorkload([aJob("x", { groups, recordedWaitMs: minutes(90) })]),
+    nodes: [{ id: "WWWWWWWWWWWW", capacity: { gpu: 2e6 } }],
+    calendarStartAt: Date.UTC(2019, 0, 1),
+  };
+  const recorder = new Recorder(workload);
+  const html = writeReport(
+    simulate(workload, promptly, recorder),
+    recorder,
+    [],
+    await pageTemplate(),
+  );
+  const { page: dated } = await browser.open({ "index.html": html });
+  await dated.addInitScript(`
+    window.labels = { whole: [], clipped: [] };
+    CanvasRenderingContext2D.prototype.fillText = function (text, x, y) {
+      const box = this.measureText(text);
+      const fits = x >= box.actualBoundingBoxLeft && y >= box.actualBoundingBoxAscent &&
+        x + box.actualBoundingBoxRight <= this.canvas.width &&
+        y + box.actualBoundingBoxDescent <= this.canvas.height;
+      labels[fits ? "whole" : "clipped"].push(text);
+    };`);
+  await dated.reload();
+  await expect
+    .poll(() => dated.evaluate("labels"), { timeout: 20_000 })
+    .toEqual({
+      whole: expect.arrayContaining(["2019-01-02", "2,000,000", "WWWWWWWWWWWW"]),
+      clipped: [],
+    });
+  expect(await dated.textContent("#calibration:visible")).toContain("1h 30m");
 });

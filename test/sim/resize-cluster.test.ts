@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { withTopologyLevels } from "../../src/sim/domains.js";
 import { addNodes } from "../../src/sim/resize-cluster.js";
 import { simulate } from "../../src/sim/run/simulate.js";
 import { aJob, aWorkload, promptly } from "./run/a-workload.js";
@@ -26,4 +27,27 @@ test("more nodes are like the largest one, and jobs start on them", () => {
     jobs.filter(({ startedAt }) => startedAt === 0).length;
   expect(startedAtOnce(simulate(workload, promptly).jobs)).toBe(1);
   expect(startedAtOnce(simulate(grown, promptly).jobs)).toBe(3);
+});
+
+test("added nodes fill new racks of the existing size", () => {
+  const nodes = ["a", "a", "b", "b"].map((rack, i) => ({
+    id: `n${i}`,
+    capacity: { gpu: 8 },
+    attributes: { zone: "z", rack },
+  }));
+  const config = withTopologyLevels(aWorkload([]).config, ["zone", "rack"]);
+  const added = addNodes({ ...aWorkload([]), nodes, config }, 3).nodes.slice(4);
+  expect(added).toMatchObject(
+    [1, 1, 2].map((n) => ({ attributes: { zone: "z", rack: `new-rack-${n}` } })),
+  );
+});
+
+test("a node added to a Slurm partition is modelled on that partition", () => {
+  const gpu = { id: "g", capacity: { gpu: 8 }, attributes: { "slurm-partition/gpu": "true" } };
+  const cpu = { id: "c", capacity: { memory: 4 }, attributes: { "slurm-partition/cpu": "true" } };
+  const { nodes } = addNodes({ ...aWorkload([]), nodes: [gpu, cpu] }, [
+    { ...cpu, capacity: { vcore: 2 } },
+  ]);
+  expect(nodes[2]?.capacity).toEqual({ vcore: 2, memory: 4 });
+  expect(nodes[2]?.attributes).not.toHaveProperty("slurm-partition/gpu");
 });

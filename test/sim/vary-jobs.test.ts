@@ -11,8 +11,8 @@ const workload = aWorkload(jobs);
 
 test("delays fill their range, and simultaneous submissions move together", () => {
   const delays = perturb(workload, 1).jobs.map(({ submitAt }) => submitAt % minutes(60));
-  expect(Math.min(...delays) / minutes(2)).toBeCloseTo(0, 1);
-  expect(Math.max(...delays) / minutes(2)).toBeCloseTo(1, 1);
+  expect(Math.min(...delays) / minutes(5)).toBeCloseTo(0, 1);
+  expect(Math.max(...delays) / minutes(5)).toBeCloseTo(1, 1);
   expect(delays.filter((delay, i) => delay !== delays[i ^ 1])).toEqual([]);
 });
 

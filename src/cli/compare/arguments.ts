@@ -45,7 +45,7 @@ export function compareArguments(
   const runs = {
     workload: workloadArguments(texts.get("workload"), texts),
     settings: settings.map(readRunSettings),
-    seeds: numberOf("seeds", texts) ?? 5,
+    seeds: numberOf("seeds", texts) ?? 10,
     threads: numberOf("threads", texts),
     csv: texts.get("csv"),
     force: flags.has("force"),

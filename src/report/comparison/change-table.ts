@@ -30,7 +30,7 @@ function cellsOf(change: Change | undefined): string[] {
   const size = isSmall ? "small" : "";
   return [
     `${mean < 0 ? "-" : "+"}${renderShortDuration(Math.abs(mean))}`,
-    margin === null ? "-" : `± ${renderShortDuration(margin)}`,
+    margin === null ? "-" : `± ${renderShortDuration(Math.max(1000, margin))}`,
     isInsignificant ? "not significant" : size,
   ];
 }

@@ -12,6 +12,11 @@ export function partitionAttributes(names: Iterable<string>): Record<string, str
   return Object.fromEntries([...names].map((name) => [`${prefix}${name.toLowerCase()}`, "true"]));
 }
 
+/** Whether a node attribute marks membership of a Slurm partition. */
+export function isPartitionAttribute(key: string): boolean {
+  return key.startsWith(prefix);
+}
+
 /** Restricts each job of a log to the nodes of its Slurm partition. */
 export class Partitions {
   private readonly members = new Map<string, NodePlan[]>();
