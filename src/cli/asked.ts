@@ -45,7 +45,7 @@ export function isCalled({ applicationID, pods }: Standing, name: string): boole
 
 type Cause = NonNullable<PodStanding["waitsFor"]>;
 
-const next: Cause = { kind: "gathering", sentence: "room is being made for it" };
+const next: Cause = { kind: "gathering", sentence: "resources are being freed for it" };
 
 function standingOf(app: Application, causeOf: (key: string) => Cause): Standing {
   const placed = [...app.allocations.rows()].map(({ key, nodeID }): PodStanding => {

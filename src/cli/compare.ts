@@ -9,6 +9,7 @@ import { checkFiles } from "./compare/check-files.js";
 import { jobRowTitles } from "./compare/job-rows.js";
 import { missingRuns } from "./compare/missing-runs.js";
 import { openThreads, playAll, RunFault } from "./compare/play-all.js";
+import type { PlayedRun } from "./compare/play-run.js";
 import { readResults } from "./compare/result-file.js";
 import { RunsBar } from "./compare/runs-bar.js";
 import { complain, exitCodes, type Io } from "./io.js";
@@ -52,7 +53,7 @@ function openRows({ workload, settings, csv, force }: Runs): OutputFile | undefi
 }
 
 /** One seed after the other, so that little is lost where somebody looks at a part of them. */
-async function play(runs: Runs, io: Io) {
+async function play(runs: Runs, io: Io): Promise<readonly PlayedRun[]> {
   const { workload, settings, seeds, threads, csv, exact } = runs;
   const wantsJobs = csv !== undefined;
   const levels = levelsIn(settings.map(({ topology }) => topology));
@@ -62,7 +63,7 @@ async function play(runs: Runs, io: Io) {
   const wanted = Math.min(orders.length, threads ?? availableParallelism());
   const pool = wanted === 1 ? undefined : await openThreads(wanted);
   if (pool === undefined && wanted > 1) {
-    io.stderr.write("ganger: one run after the other; quicker after npm install tinypool@2\n");
+    io.stderr.write("ganger: running sequentially; for parallel runs, npm install tinypool@2\n");
   }
   const bar = new RunsBar(io, orders.length);
   try {
@@ -77,7 +78,7 @@ function tell(results: readonly RunResult[], json: boolean, io: Io): number {
   const missing = missingRuns(results);
   for (const line of missing) io.stderr.write(`ganger: ${line}\n`);
   if (comparison.seeds.length === 0) {
-    return complain(io, "no seed was played under all settings, so nothing can be compared");
+    return complain(io, "no seed was run with every setting, so nothing can be compared");
   }
   if (comparison.seeds.length > 1 && results.some(({ perturbed }) => !perturbed)) {
     io.stderr.write("ganger: warning: unperturbed runs make the intervals too narrow\n");

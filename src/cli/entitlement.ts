@@ -8,7 +8,7 @@ import type { Sparse } from "../core/model/resources/sparse/sparse.js";
 import type { LimitStanding } from "../query/entitlement/list-limits.js";
 import type { Loan } from "../query/entitlement/list-loans.js";
 import { type Entitlement, entitlement } from "../query/entitlement.js";
-import { renderAmount, renderResources } from "../query/render-amount.js";
+import { quote, renderAmount, renderResources } from "../query/render-amount.js";
 import { boundOf } from "../query/render-obstacle.js";
 import { renderTable } from "../report/table.js";
 import { ask } from "./ask.js";
@@ -17,7 +17,10 @@ import { complain, exitCodes, type Io, tell } from "./io.js";
 import type { EntitlementArguments } from "./question-arguments.js";
 
 /** Says what a queue may have and has; returns the exit code. */
-export function runEntitlement({ source, ...question }: EntitlementArguments, io: Io) {
+export function runEntitlement(
+  { source, ...question }: EntitlementArguments,
+  io: Io,
+): number | Promise<number> {
   return ask(source, io, (asked) => answer(asked, question, io));
 }
 
@@ -31,7 +34,7 @@ function answer(
   if (found === undefined) {
     const paths = state.partitions.flatMap(({ queues }) => [...queues.rows()].map(pathOf)).sort();
     const some = `${paths.slice(0, 20).join(", ")}${paths.length > 20 ? " and others" : ""}`;
-    return complain(io, `there is no queue ${queue}, only ${some}`);
+    return complain(io, `there is no queue ${quote(queue)}, only ${some}`);
   }
   tell(io, json, found, renderEntitlement(found));
   return exitCodes.ok;
@@ -41,7 +44,7 @@ const pathOf = ({ path }: { readonly path: string }) => path;
 
 function renderEntitlement(found: Entitlement): readonly string[] {
   const { queuePath, max, guaranteed, allocated, pending, headroom, loans, limits } = found;
-  const columns = { max, guaranteed, used: allocated, pending, left: headroom };
+  const columns = { max, guaranteed, used: allocated, pending, headroom };
   const types = new Set(Object.values(columns).flatMap((amounts) => Object.keys(amounts ?? {})));
   const titles = [queuePath, ...Object.keys(columns)];
   const rows = [...types]
@@ -65,7 +68,7 @@ function renderEntitlement(found: Entitlement): readonly string[] {
 function cellOf(title: string, amounts: Sparse, type: ResourceType): string {
   const amount = amounts?.[type];
   if (amount === undefined) return "-";
-  return renderAmount(type, amount, title === "left" ? "down" : "up");
+  return renderAmount(type, amount, title === "headroom" ? "down" : "up");
 }
 
 function renderFairShare({ fairShare }: Entitlement): readonly string[] {

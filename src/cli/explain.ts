@@ -1,7 +1,7 @@
 import type { Millis } from "../core/base/time.js";
 import type { Standing } from "../kubernetes/exports/standing.js";
 import { explain } from "../query/explain.js";
-import { count } from "../query/render-amount.js";
+import { count, quote } from "../query/render-amount.js";
 import { ask } from "./ask.js";
 import { type Asked, askedOf, isCalled, standingsOf } from "./asked.js";
 import { findStart } from "./find-start.js";
@@ -11,7 +11,10 @@ import type { ExplainArguments } from "./question-arguments.js";
 import { type Dated, type Explained, renderDated, renderExplained } from "./render-standing.js";
 
 /** Says why applications wait, or what would become of a new one; returns the exit code. */
-export function runExplain({ source, ...question }: ExplainArguments, io: Io) {
+export function runExplain(
+  { source, ...question }: ExplainArguments,
+  io: Io,
+): number | Promise<number> {
   return ask(source, io, (asked) => answer(asked, question, io));
 }
 
@@ -32,7 +35,7 @@ function answer(asked: Asked, question: Question, io: Io): number {
 }
 
 function explainJob({ cluster }: Asked, job: string, question: Question, io: Io): number {
-  if (cluster === null) return complain(io, "--job needs a cluster of Kubernetes, not --state");
+  if (cluster === null) return complain(io, "--job needs a Kubernetes cluster, not --state");
   const read = loadObjects(job);
   if (!read.ok) return complain(io, read.message);
   const submitted = cluster.submit(read.objects);
@@ -77,24 +80,22 @@ function overview(
   const others = standings.filter(({ outcome }) => outcome !== "runs");
   const running = count(standings.length - others.length, "application");
   if (cluster?.shim.book.pods.size === 0) {
-    return ["There are no pods; they come from: kubectl get pods --all-namespaces -o yaml"];
+    return ["There are no pods. Export them with: kubectl get pods --all-namespaces -o yaml"];
   }
   if (cluster !== null && standings.length === 0) {
-    return [
-      `No pod names ${cluster.schedulerName}; to ask about those of another: --scheduler-name`,
-    ];
+    return [`No pod names ${cluster.schedulerName} as its scheduler. Try --scheduler-name.`];
   }
   return [
     ...others.map((one) => renderDated(one, runTime)),
-    `${running} running, ${others.length} not.`,
+    `${running} running, ${others.length} pending.`,
   ];
 }
 
 function notFound(asked: Asked, standings: readonly Standing[], name: string): string {
   const waiting = standings.filter(({ outcome }) => outcome !== "runs");
   const ids = waiting.slice(0, 5).map(({ applicationID }) => applicationID);
-  const rest = ids.length === 0 ? "nobody waits" : `these wait: ${ids.join(", ")}`;
-  return findPast(asked, name) ?? `there is no application or pod ${name}; ${rest}`;
+  const rest = ids.length === 0 ? "nothing is pending" : `pending: ${ids.join(", ")}`;
+  return findPast(asked, name) ?? `there is no application or pod ${quote(name)}; ${rest}`;
 }
 
 /** What has become of something that has ended, or was never ours. */
@@ -104,11 +105,11 @@ function findPast({ state, cluster }: Asked, name: string): string | undefined {
     ...rejected.rows(),
   ]);
   const record = records.find(({ id }) => id === name);
-  if (record !== undefined) return `${name} is ${record.state}: ${record.message}`;
+  if (record !== undefined) return `${quote(name)} is ${record.state}: ${record.message}`;
   const pods = [...(cluster?.shim.book.pods.values() ?? [])];
   const pod = pods.find(({ facts }) => facts.name === name || facts.uid === name);
   if (pod === undefined) return undefined;
-  if (pod.facts.hasEnded) return `pod ${name} has ended`;
+  if (pod.facts.hasEnded) return `pod ${quote(name)} has ended`;
   const others = pod.facts.schedulerName;
-  return `pod ${name} is left to ${others}; to ask as if it was ours: --scheduler-name ${others}`;
+  return `pod ${quote(name)} uses the scheduler ${others}; add --scheduler-name ${others}`;
 }

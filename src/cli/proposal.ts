@@ -1,4 +1,5 @@
 import type { Request } from "../core/contract/input.js";
+import { quote } from "../query/render-amount.js";
 import type { Proposal } from "../query/what-if.js";
 import { type Asked, isCalled, standingsOf } from "./asked.js";
 import { loadObjects } from "./load-cluster.js";
@@ -31,14 +32,14 @@ export function readProposal(asked: Asked, what: WhatIfArguments): ProposalRead 
 function endApplication(asked: Asked, { end }: WhatIfArguments): Part {
   if (end === undefined) return nothing;
   const meant = standingsOf(asked).filter((standing) => isCalled(standing, end));
-  if (meant.length === 0) return refuse(`there is no application or pod ${end}`);
+  if (meant.length === 0) return refuse(`there is no application or pod ${quote(end)}`);
   return told(meant.map(({ applicationID }) => ({ kind: "removeApplication", applicationID })));
 }
 
 function removeNode({ state }: Asked, { removeNode: nodeID }: WhatIfArguments): Part {
   if (nodeID === undefined) return nothing;
   const partition = state.partitions.find(({ nodes }) => nodes.has(nodeID));
-  if (partition === undefined) return refuse(`there is no node ${nodeID}`);
+  if (partition === undefined) return refuse(`there is no node ${quote(nodeID)}`);
   return told([{ kind: "node", nodeID, action: "DECOMISSION", partitionName: partition.name }]);
 }
 
@@ -58,12 +59,12 @@ function addNodes({ state, cluster }: Asked, { addNodes: more }: WhatIfArguments
       }),
     );
   }
-  return refuse(`there is no node ${like}`);
+  return refuse(`there is no node ${quote(like)}`);
 }
 
 function submitJob({ cluster }: Asked, { job }: WhatIfArguments): Part {
   if (job === undefined) return nothing;
-  if (cluster === null) return refuse("--job needs a cluster of Kubernetes, not --state");
+  if (cluster === null) return refuse("--job needs a Kubernetes cluster, not --state");
   const read = loadObjects(job);
   if (!read.ok) return read;
   const planned = cluster.plan(read.objects);

@@ -130,7 +130,7 @@ function nodesOf(text: string | undefined): WhatIfArguments["addNodes"] {
   if (text === undefined) return undefined;
   const [, like, digits] = /^(.+)=([1-9][0-9]{0,3})$/.exec(text) ?? [];
   if (like !== undefined) return { like, count: Number(digits) };
-  throw new Misuse(`--add-nodes must be a node and how many more like it: n1=3, not '${text}'`);
+  throw new Misuse(`--add-nodes must be NODE=COUNT, such as n1=3, not '${text}'`);
 }
 
 /** The options that say what a question is about. */
@@ -152,7 +152,7 @@ function sourceOf(texts: OptionValues): Source {
     const namespace = texts.get("namespace");
     return { kind: "cluster", access: { kubeconfig, namespace, schedulerName } };
   }
-  refuseOthers(texts, "files of a cluster", ["nodes", "pods", "queues", "scheduler-name"]);
+  refuseOthers(texts, "exported files", ["nodes", "pods", "queues", "scheduler-name"]);
   const files = {
     nodes: texts.get("nodes") ?? "nodes.yaml",
     pods: texts.get("pods") ?? "pods.yaml",
@@ -166,7 +166,7 @@ function refuseOthers(texts: OptionValues, source: string, allowed: readonly str
   const other = sourceOptions.find(
     (option) => option !== "state" && texts.has(option) && !allowed.includes(option),
   );
-  if (other !== undefined) throw new Misuse(`--${other} does not go with ${source}`);
+  if (other !== undefined) throw new Misuse(`--${other} cannot be used with ${source}`);
 }
 
 /** Reads an option that is a span of time. */
@@ -174,7 +174,7 @@ export function spanOf(option: string, text: string | undefined): Millis | undef
   if (text === undefined) return undefined;
   const span = parseDuration(text);
   if (span !== undefined) return span;
-  throw new Misuse(`--${option} must be a span such as 90s or 1h30m, not '${text}'`);
+  throw new Misuse(`--${option} must be a duration such as 90s or 1h30m, not '${text}'`);
 }
 
 /** Reads an option that names a moment. */
@@ -182,6 +182,6 @@ export function momentOf(option: string, text: string | undefined): Moment | und
   if (text === undefined) return undefined;
   const moment = parseMoment(text);
   if (moment !== undefined) return moment;
-  const good = "a span such as 1h30m or an instant such as 2026-01-31T08:30:00Z";
+  const good = "a duration such as 1h30m or a timestamp such as 2026-01-31T08:30:00Z";
   throw new Misuse(`--${option} must be ${good}, not '${text}'`);
 }

@@ -2,9 +2,8 @@ import type { Millis } from "../core/base/time.js";
 import type { PodStanding, Standing } from "../kubernetes/exports/standing.js";
 import type { Explanation } from "../query/explain/explanation.js";
 import { isForItself } from "../query/explain/find-ask.js";
-import { count, renderSome } from "../query/render-amount.js";
+import { count, quote, renderDuration, renderSome } from "../query/render-amount.js";
 import { renderExplanation } from "../query/render-explanation.js";
-import { renderSpan } from "../report/render-summary.js";
 
 /** An application, and when it starts. */
 export interface Dated extends Standing {
@@ -27,13 +26,13 @@ export function renderStanding({ applicationID, queue, outcome, pods }: Standing
   const where = queue === "" ? "" : ` in queue ${queue}`;
   switch (outcome) {
     case "runs":
-      return `${applicationID} runs${where}: ${renderPlaces(pods)}.`;
+      return `${quote(applicationID)} runs${where}: ${renderPlaces(pods)}.`;
     case "starts":
-      return `${applicationID} starts at once${where}: ${renderPlaces(pods)}.`;
+      return `${quote(applicationID)} starts at once${where}: ${renderPlaces(pods)}.`;
     case "waits":
-      return `${applicationID} waits${where}: ${first?.sentence}.`;
+      return `${quote(applicationID)} waits${where}: ${first?.sentence}.`;
     case "refused":
-      return `${applicationID} cannot start as it is: ${first?.sentence.replace(/\.$/, "")}.`;
+      return `${quote(applicationID)} is rejected: ${first?.sentence.replace(/\.$/, "")}.`;
   }
 }
 
@@ -54,15 +53,16 @@ export function renderExplained(explained: Explained, runTime: Millis | undefine
   // A gang is asked for by its seats, of whose names nobody knows.
   const allocationKey = waiting[0]?.name ?? explanation.allocationKey;
   const placed = pods.length - waiting.length;
-  const others = placed === 0 ? "" : ` ${placed} of its ${count(pods.length, "pod")} have nodes.`;
+  const others = placed === 0 ? "" : ` Placed: ${placed} of ${count(pods.length, "pod")}.`;
   const why = renderExplanation({ ...explanation, allocationKey });
   return `${why}${others}${renderStart(explained, runTime)}`;
 }
 
 function renderStart({ outcome, startsIn }: Dated, runTime: Millis | undefined): string {
-  if (startsIn !== null) return ` If nobody else comes, it starts in ${renderSpan(startsIn)}.`;
+  if (startsIn !== null)
+    return ` Without further submissions, it starts in ${renderDuration(startsIn)}.`;
   const isHopeless = runTime !== undefined && outcome === "waits";
-  return isHopeless ? " As things are it never starts, whoever ends." : "";
+  return isHopeless ? " It cannot start even after all running pods end." : "";
 }
 
 const mostPlaces = 8;

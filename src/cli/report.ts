@@ -42,10 +42,10 @@ export function runReport({ file, out, simulation, settings }: ReportArguments, 
   if (!source.ok) return complain(io, source.message);
   if (source.kind === "scenario") return runSimulation(simulation, io, "out");
   if (source.kind === "snapshot") {
-    return complain(io, `${file} is a snapshot: a single moment has no history to report on`);
+    return complain(io, `${file} is a snapshot, which has no history to report on`);
   }
   const [idle] = settings;
-  if (idle !== undefined) return complain(io, `--${idle} means nothing for a ${source.kind}`);
+  if (idle !== undefined) return complain(io, `--${idle} does not apply to a ${source.kind}`);
   try {
     const files = source.kind === "store" ? filesOf(file) : [file];
     const read = readRecording(file, source, (recording) => {

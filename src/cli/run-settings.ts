@@ -111,7 +111,7 @@ function read(text: string, assignments: readonly Assignment[]): Omit<RunSetting
   const found = assignments.map(({ key, value, name }) => {
     const setting = settings.get(key);
     if (setting === undefined) {
-      throw new Misuse(`there is no setting '${key}', only ${[...settings.keys()].join(", ")}`);
+      throw new Misuse(`unknown setting '${key}'; use ${[...settings.keys()].join(", ")}`);
     }
     if (seen.size === seen.add(key).size) throw new Misuse(`${key} is set twice in '${text}'`);
     return setting(value, name);

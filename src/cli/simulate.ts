@@ -1,4 +1,5 @@
 import { escapeControls } from "../protocol/escape-controls.js";
+import { count } from "../query/render-amount.js";
 import { Recorder } from "../report/page/recorder.js";
 import { writeReport } from "../report/page/write-report.js";
 import { renderCost, renderSummary } from "../report/render-summary.js";
@@ -135,7 +136,7 @@ function tell({ summary, cost, report }: Played, { json, workload }: Play, io: I
 
 /** Names the report that was written. */
 export function renderWritten(report: string): string {
-  return `report        ${escapeControls(report)}, to be opened in a browser\n`;
+  return `report        ${escapeControls(report)} (open it in a browser)\n`;
 }
 
 function asJson(summary: Summary, cost: RunCost, { rows }: Workload): string {
@@ -151,6 +152,6 @@ function asText(summary: Summary, cost: RunCost, { rows }: Workload): string {
 function keepsPromises(summary: Summary, io: Io): boolean {
   const { partlyPlaced } = summary.gangs;
   if (summary.startGate !== "fit" || partlyPlaced === 0) return true;
-  io.stderr.write(`ganger: broken promise: ${partlyPlaced} gangs were placed in part\n`);
+  io.stderr.write(`ganger: ${count(partlyPlaced, "gang")} partly placed under start gate fit\n`);
   return false;
 }

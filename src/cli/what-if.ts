@@ -1,10 +1,9 @@
 import type { Millis } from "../core/base/time.js";
 import type { Explanation } from "../query/explain/explanation.js";
-import { renderSome } from "../query/render-amount.js";
+import { quote, renderDuration, renderSome } from "../query/render-amount.js";
 import { renderExplanation } from "../query/render-explanation.js";
 import type { NamedMember, Outcome } from "../query/what-if/outcome.js";
 import { whatIf } from "../query/what-if.js";
-import { renderSpan } from "../report/render-summary.js";
 import { ask } from "./ask.js";
 import type { Asked } from "./asked.js";
 import { exitCodes, type Io, tell } from "./io.js";
@@ -13,7 +12,7 @@ import { readProposal } from "./proposal.js";
 import type { WhatIfArguments } from "./question-arguments.js";
 
 /** Says who would gain and who would lose by a change; returns the exit code. */
-export function runWhatIf(question: WhatIfArguments, io: Io) {
+export function runWhatIf(question: WhatIfArguments, io: Io): number | Promise<number> {
   return ask(question.source, io, (asked) => answer(asked, question, io));
 }
 
@@ -30,18 +29,18 @@ function renderOutcome(asked: Asked, outcome: Outcome, span: Millis): readonly s
   const { placed, delayed, evicted, refused, explanations } = outcome;
   const lines = [
     ...byApplication(asked, placed, ({ nodeID }) => ` on ${nodeID}`).map(
-      ([id, members]) => `${id} would start earlier: ${members}.`,
+      ([id, members]) => `${quote(id)} would start earlier: ${members}.`,
     ),
     ...byApplication(asked, delayed, () => "").map(
-      ([id, members]) => `${id} would start later: ${members}.`,
+      ([id, members]) => `${quote(id)} would start later: ${members}.`,
     ),
     ...byApplication(asked, evicted, () => "").map(
-      ([id, members]) => `${id} would have to go: ${members}.`,
+      ([id, members]) => `${quote(id)} would be evicted: ${members}.`,
     ),
-    ...refused.map(({ reason }) => `This would be refused: ${reason}.`),
+    ...refused.map(({ reason }) => `Rejected: ${reason}.`),
     ...explanations.map((explanation) => renderWaiting(asked, explanation)),
   ];
-  return lines.length > 0 ? lines : [`Nothing would change within ${renderSpan(span)}.`];
+  return lines.length > 0 ? lines : [`Nothing would change within ${renderDuration(span)}.`];
 }
 
 /** A gang is asked for by its seats, of whose names nobody knows. */

@@ -87,8 +87,10 @@ test("an incompatible result file is named", async () => {
     expect(code).toBe(2);
     return stderr.replace(join(results, "99.json"), "FILE");
   };
-  expect(await refusal("{}")).toBe("ganger: FILE: is no result of ganger simulate --out\n");
-  expect(await refusal('{ "format"')).toBe("ganger: FILE: is no result of ganger simulate --out\n");
+  expect(await refusal("{}")).toBe("ganger: FILE: is not a result of ganger simulate --out\n");
+  expect(await refusal('{ "format"')).toBe(
+    "ganger: FILE: is not a result of ganger simulate --out\n",
+  );
   expect(await refusal(first.replace('"version":1', '"version":2'))).toBe(
     "ganger: FILE: is a result of version 2, and this ganger reads 1\n",
   );
@@ -96,14 +98,14 @@ test("an incompatible result file is named", async () => {
     "ganger: FILE: is damaged at metrics.jobs\n",
   );
   expect(await refusal(first)).toBe(
-    "ganger: FILE: start-gate=quota with seed 1 stands in 10.json too\n",
+    "ganger: FILE: start-gate=quota with seed 1 is also in 10.json\n",
   );
   expect(await refusal(first.replace("Knavigator gang benchmark", "another"))).toBe(
-    "ganger: FILE: is of the workload 'another', " +
-      "and others are of 'Knavigator gang benchmark'\n",
+    "ganger: FILE: has the workload 'another', " +
+      "but other results have 'Knavigator gang benchmark'\n",
   );
   expect(await refusal(first.replace('"nodes":32', '"nodes":31'))).toBe(
-    "ganger: FILE: is of the same workload on another cluster\n",
+    "ganger: FILE: has the same workload but a different cluster\n",
   );
 });
 
@@ -129,7 +131,7 @@ test("an empty folder has nothing to compare", async () => {
   const empty = join(folder.path, "empty");
   mkdirSync(empty);
   expect((await gangerLater("compare", "--from", empty)).stderr).toBe(
-    `ganger: ${empty}: there is no .json in it\n`,
+    `ganger: ${empty}: contains no .json files\n`,
   );
   expect((await gangerLater("compare", "--from", join(empty, "no"))).stderr).toContain(
     "there is no such file",
@@ -144,16 +146,16 @@ test("an invalid queue file is rejected before any run", async () => {
 });
 
 test.each([
-  [["start-gate=fit"], "two settings or more can be compared"],
-  [["a=1", "b=2"], "there is no setting 'a'"],
+  [["start-gate=fit"], "compare needs at least two settings"],
+  [["a=1", "b=2"], "unknown setting 'a'"],
   [["add-nodes=0", "as-is"], "add-nodes must be a whole number from 1 to 9999, not '0'"],
   [["sort=up", "sort=fifo"], "sort must be fifo, fair, due, small-first or large-first, not 'up'"],
   [["sort=fifo+sort=fair", "fit"], "sort is set twice"],
   [["modern+", "classic"], "a setting is empty"],
-  [["classic", "classic"], "'classic' is there twice"],
+  [["classic", "classic"], "'classic' is given twice"],
   [["classic", "modern", "--seeds", "0"], "--seeds must be a whole number from 1 to 9999"],
-  [["--from", "x", "--seeds", "3"], "--seeds means nothing beside --from"],
-  [["--from", "x", "classic"], "--from compares what is there"],
+  [["--from", "x", "--seeds", "3"], "--seeds cannot be used with --from"],
+  [["--from", "x", "classic"], "--from takes no settings"],
 ])("%j is refused", async (args, message) => {
   const { code, stderr } = await gangerLater("compare", ...args);
   expect(code).toBe(2);

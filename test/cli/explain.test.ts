@@ -40,20 +40,22 @@ describe("ganger explain on kubectl exports", () => {
 
   test("without a name it lists the pending applications", () => {
     const [first, last] = ask().stdout.trim().split("\n");
-    expect(first).toMatch(/^lab\/Job\/depth waits in queue root\.research\.vision: the limit of /);
-    expect(last).toBe("2 applications running, 1 not.");
+    expect(first).toMatch(
+      /^"lab\/Job\/depth" waits in queue root\.research\.vision: the limit of /,
+    );
+    expect(last).toBe("2 applications running, 1 pending.");
   });
 
   test("with a run time the list includes start estimates", () => {
     const [first] = ask("--run-time", "4h").stdout.split("\n");
-    expect(first).toMatch(/4 requested\. If nobody else comes, it starts in 03:00:00\.$/);
+    expect(first).toMatch(/4 requested\. Without further submissions, it starts in 3h\.$/);
   });
 
   test("a pod larger than any node never starts, even if a quota blocks it first", () => {
     const pod = `kind: Pod\nmetadata: { name: huge, labels: { queue: root.research.speech } }`;
     const job = folder.file("huge.yaml", `${pod}\nspec: ${gpus(16)}\n`);
     expect(ask("--job", job, "--run-time", "1h").stdout).toMatch(
-      / in use.* As things are it never starts/,
+      / in use.* It cannot start even after/,
     );
   });
 
@@ -66,20 +68,19 @@ describe("ganger explain on kubectl exports", () => {
       pods,
       ...files.filter((f) => !f.includes("pods")),
     );
-    expect(stdout).toContain(
-      "No pod names ganger; to ask about those of another: --scheduler-name",
-    );
+    expect(stdout).toContain("No pod names ganger as its scheduler. Try --scheduler-name.");
   });
 
   test("an application is found by its id, short id or pod name", () => {
-    const answer = "lab/Job/whisper runs in queue root.research.speech: whisper-m4t9c on gpu-2.\n";
+    const answer =
+      '"lab/Job/whisper" runs in queue root.research.speech: whisper-m4t9c on gpu-2.\n';
     for (const name of ["lab/Job/whisper", "whisper", "whisper-m4t9c"]) {
       expect(ask(name)).toEqual({ code: 0, stdout: answer, stderr: "" });
     }
   });
 
   test("an unknown name is an error that lists the pending applications", () => {
-    const stderr = "ganger: there is no application or pod deep; these wait: lab/Job/depth\n";
+    const stderr = 'ganger: there is no application or pod "deep"; pending: lab/Job/depth\n';
     expect(ask("deep")).toEqual({ code: 2, stdout: "", stderr });
   });
 
@@ -108,11 +109,11 @@ items:
     );
     const others = [...files.filter((option) => !option.startsWith("--pods")), `--pods=${pods}`];
     expect(ganger("explain", "idle", ...others).stderr).toContain(
-      "pod idle is left to default-scheduler; to ask as if it was ours: --scheduler-name default-",
+      'pod "idle" uses the scheduler default-scheduler; add --scheduler-name default-',
     );
     const name = "--scheduler-name=default-scheduler";
     const { stdout } = ganger("explain", "idle", name, ...others);
-    expect(stdout).toBe("n/Pod/idle starts at once in queue root.web: idle on gpu-1.\n");
+    expect(stdout).toBe('"n/Pod/idle" starts at once in queue root.web: idle on gpu-1.\n');
   });
 });
 
@@ -138,7 +139,7 @@ spec:
     spec: ${gpus(4)}
 `);
     expect(stdout).toBe(
-      "default/Job/small starts at once in queue root.research.speech: " +
+      '"default/Job/small" starts at once in queue root.research.speech: ' +
         "small-0 on gpu-3, small-1 on gpu-3.\n",
     );
   });
@@ -168,7 +169,7 @@ spec:
     );
     const others = [...files.slice(0, 2), "--queues", queues];
     expect(ganger("explain", "--job", job, ...others).stdout).toContain(
-      "2 of its 3 pods have nodes. If nobody else comes, it starts in 30.0 s.\n",
+      "Placed: 2 of 3 pods. Without further submissions, it starts in 30s.\n",
     );
   });
 
@@ -178,7 +179,7 @@ kind: Pod
 metadata: { name: lost, labels: { queue: root.reserch } }
 spec: ${gpus(1)}
 `);
-    expect(stdout).toMatch(/^default\/Pod\/lost cannot start as it is: .*root\.reserch/);
+    expect(stdout).toMatch(/^"default\/Pod\/lost" is rejected: .*root\.reserch/);
   });
 
   test.each([
@@ -221,7 +222,7 @@ describe("missing or invalid files", () => {
     const pods = `--pods=${folder.file("none.yaml", text)}`;
     const { stdout } = ganger("explain", pods, ...files.filter((_, at) => at !== 1));
     expect(stdout).toBe(
-      "There are no pods; they come from: kubectl get pods --all-namespaces -o yaml\n",
+      "There are no pods. Export them with: kubectl get pods --all-namespaces -o yaml\n",
     );
   });
 

@@ -67,7 +67,7 @@ describe("ganger replay", () => {
   test("up to its end, who waits is told, too", () => {
     const { stdout } = ganger("replay", store);
     expect(stdout).toContain(
-      "late waits in queue root.a: the cluster has insufficient headroom: 3 of 4",
+      '"late" waits in queue root.a: the cluster has insufficient headroom: 3 of 4',
     );
   });
 
@@ -134,7 +134,7 @@ describe("ganger replay", () => {
     const path = storeOf("short.db", 0);
     const { stdout } = ganger("replay", path);
     expect(stdout).toMatch(
-      /^\n2026-01-31T14:00:00.000Z: 1 node, 1 Accepted, 1 Running\nlate waits/,
+      /^\n2026-01-31T14:00:00.000Z: 1 node, 1 Accepted, 1 Running\n"late" waits/,
     );
     const { code, stderr } = ganger("replay", path, "--until", "2026-01-31T13:00:00Z");
     expect([code, stderr]).toEqual([
@@ -148,7 +148,7 @@ describe("ganger replay", () => {
     [["a", "b"], "too many arguments"],
     [["philly"], "philly is a scenario; only a store or a trace can be replayed"],
     [["none.db"], "cannot read none.db: there is no such file"],
-    [[store, "--until", "noon"], "--until must be a span such as 1h30m or an instant such as"],
+    [[store, "--until", "noon"], "--until must be a duration such as 1h30m or a timestamp such as"],
   ])("%j is a usage error", (args, message) => {
     const { code, stderr } = ganger("replay", ...args);
     expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
@@ -164,7 +164,7 @@ describe("ganger replay", () => {
     await pool.close();
     const why =
       "the cluster has insufficient headroom for the whole gang: 2 of 2 vcore in use, 2 requested";
-    const line = `late waits in queue root.jobs: ${why}.\n`;
+    const line = `"late" waits in queue root.jobs: ${why}.\n`;
     expect(ganger("replay", path).stdout).toContain(line);
     expect(ganger("explain", "--state", path).stdout).toContain(line);
     expect(ganger("explain", "--state", path, "late").stdout).toContain(why);
@@ -172,9 +172,9 @@ describe("ganger replay", () => {
 
   test("other commands ask a store, too, at any moment", () => {
     const ask = ["explain", "--state", store];
-    expect(ganger(...ask, "--at", "1h").stdout).toBe("1 application running, 0 not.\n");
+    expect(ganger(...ask, "--at", "1h").stdout).toBe("1 application running, 0 pending.\n");
     expect(ganger(...ask).stdout).toMatch(
-      /^late waits in queue root\.a: .*\n1 application running/,
+      /^"late" waits in queue root\.a: .*\n1 application running/,
     );
   });
 });

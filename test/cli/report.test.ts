@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterAll, describe, expect, test } from "vitest";
+import { usageOf } from "../../src/page/charts/usage.js";
 import { unpackPage } from "../../src/report/page/pack.js";
 import { stayEnds } from "../../src/report/page/page-data.js";
 import { ganger } from "../support/cli.js";
@@ -19,7 +20,7 @@ describe("ganger simulate --report", () => {
   test("ends by naming the page that it wrote", () => {
     expect(code).toBe(0);
     expect(stdout.trimEnd().split("\n").at(-1)).toBe(
-      `report        ${path}, to be opened in a browser`,
+      `report        ${path} (open it in a browser)`,
     );
   });
 
@@ -35,7 +36,7 @@ describe("ganger simulate --report", () => {
 
   test("contains samples and pending reasons", () => {
     expect(columns.sampleAt.length).toBeGreaterThan(10);
-    expect(Math.max(...columns.sampleUsed)).toBe(head.summary.capacity);
+    expect(Math.max(...usageOf(columns).running.values)).toBe(head.summary.capacity);
     expect(head.obstacles.length).toBeGreaterThan(0);
     expect(columns.waiting).toHaveLength(head.obstacles.length * columns.sampleAt.length);
   });

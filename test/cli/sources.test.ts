@@ -34,7 +34,7 @@ describe("--state", () => {
   test("a scenario is queried at a given time, or at its end", () => {
     expect(ganger("explain", "late", "--state", scenario, "--at", "1h30m").stdout).toContain(late);
     const { stdout } = ganger("explain", "--state", scenario);
-    expect(stdout).toBe("0 applications running, 0 not.\n");
+    expect(stdout).toBe("0 applications running, 0 pending.\n");
   });
 
   test("a scenario query respects constraints and devices", () => {
@@ -75,8 +75,8 @@ applications: [{ name: early, members: 1 }, { name: late, members: 1, at: 1h }]
 
   test.each([
     [["--at", "soon"], "2026-01-31T08:30:00Z, not 'soon'"],
-    [["--nodes", "n"], "--nodes does not go with --state"],
-    [["--job", "j"], "--job needs a cluster of Kubernetes, not --state"],
+    [["--nodes", "n"], "--nodes cannot be used with --state"],
+    [["--job", "j"], "--job needs a Kubernetes cluster, not --state"],
   ])("%j is a usage error", (args, message) => {
     const { code, stderr } = ganger("explain", "--state", scenario, ...args);
     expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
@@ -88,11 +88,11 @@ describe("ganger entitlement", () => {
 
   test("shows a queue's quota and usage, and a user's limits", () => {
     expect(ganger("entitlement", "root.research.vision", "--user=ada", ...files).stdout).toBe(
-      `root.research.vision    max  guaranteed  used  pending   left
-memory                512Gi           -   8Gi      8Gi  496Gi
-nvidia.com/gpu           24           -     6        4     14
-pods                    330           -     1        1    328
-vcore                    64           -     8        8     48
+      `root.research.vision    max  guaranteed  used  pending  headroom
+memory                512Gi           -   8Gi      8Gi     496Gi
+nvidia.com/gpu           24           -     6        4        14
+pods                    330           -     1        1       328
+vcore                    64           -     8        8        48
 the limit of user "ada" in queue root.research: 6 of 8 nvidia.com/gpu used
 `,
     );
@@ -127,15 +127,15 @@ describe("ganger what-if", () => {
   test("a scenario can have more nodes, too", () => {
     const state = ["--state", scenario, "--at", "1h30m"];
     const { stdout } = ganger("what-if", "--add-nodes", "n=1", ...state);
-    expect(stdout).toMatch(/^late would start earlier: .* on n-new-1\.\n$/);
+    expect(stdout).toMatch(/^"late" would start earlier: .* on n-new-1\.\n$/);
   });
 
   test.each([
     [[], "what-if needs one of --job, --new-queues, "],
-    [["--add-nodes", "n"], "--add-nodes must be a node and how many more like it: n1=3, not 'n'"],
-    [["--add-nodes", "n=2"], "there is no node n"],
-    [["--remove-node", "n"], "there is no node n"],
-    [["--end", "n"], "there is no application or pod n"],
+    [["--add-nodes", "n"], "--add-nodes must be NODE=COUNT, such as n1=3, not 'n'"],
+    [["--add-nodes", "n=2"], 'there is no node "n"'],
+    [["--remove-node", "n"], 'there is no node "n"'],
+    [["--end", "n"], 'there is no application or pod "n"'],
     [["--new-queues", "n"], "cannot read n: there is no such file"],
   ])("%j is a usage error", (changes, message) => {
     const { code, stderr } = ganger("what-if", ...changes, ...files);

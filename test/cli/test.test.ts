@@ -16,7 +16,7 @@ const expectations = (tests: string) =>
 
 const train = `${example}/train.yaml`;
 const never =
-  "lab/Job/train waits in queue root.research.speech: it can never start as " +
+  '"lab/Job/train" waits in queue root.research.speech: it can never start as ' +
   'configured: the limit of user "eve" in queue root.research allows at most 8 ' +
   "nvidia.com/gpu, and its gang needs 16.";
 

@@ -74,7 +74,7 @@ function expectFields(
 test("without the package for threads a line says what would be quicker", () => {
   const line = "ganger compare classic modern --workload knavigator --seeds 1 2>&1 >/dev/null";
   expect(shell(line, installed.folder)).toBe(
-    "ganger: one run after the other; quicker after npm install tinypool@2\n",
+    "ganger: running sequentially; for parallel runs, npm install tinypool@2\n",
   );
 });
 

@@ -35,13 +35,13 @@ export function compareArguments(
   const from = texts.get("from");
   if (from !== undefined) {
     const other = [...texts.keys(), ...flags].find((name) => name !== "from" && name !== "json");
-    if (other !== undefined) throw new Misuse(`--${other} means nothing beside --from`);
-    if (settings.length > 0) throw new Misuse("--from compares what is there, without settings");
+    if (other !== undefined) throw new Misuse(`--${other} cannot be used with --from`);
+    if (settings.length > 0) throw new Misuse("--from takes no settings");
     return { source: { from }, json };
   }
-  if (settings.length < 2) throw new Misuse("two settings or more can be compared");
+  if (settings.length < 2) throw new Misuse("compare needs at least two settings");
   const twin = settings.find((text, place) => settings.indexOf(text) < place);
-  if (twin !== undefined) throw new Misuse(`'${twin}' is there twice`);
+  if (twin !== undefined) throw new Misuse(`'${twin}' is given twice`);
   const runs = {
     workload: workloadArguments(texts.get("workload"), texts),
     settings: settings.map(readRunSettings),

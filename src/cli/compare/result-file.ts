@@ -36,7 +36,7 @@ export function readResults(folder: string): ResultsRead {
       const run = `${settings} with seed ${seed}`;
       const twin = fileOf.get(run);
       if (twin !== undefined) {
-        return { ok: false, message: `${file}: ${run} stands in ${twin} too` };
+        return { ok: false, message: `${file}: ${run} is also in ${twin}` };
       }
       fileOf.set(run, name);
       results.push(read);
@@ -46,7 +46,7 @@ export function readResults(folder: string): ResultsRead {
     return { ok: false, message: `cannot read ${folder}: ${reasonOf(fault)}` };
   }
   if (results.length > 0) return { ok: true, results };
-  return { ok: false, message: `${folder}: there is no .json in it` };
+  return { ok: false, message: `${folder}: contains no .json files` };
 }
 
 function listResults(folder: string): string[] {
@@ -64,7 +64,7 @@ function readResult(file: string): RunResult | string {
   if (!read.ok) return read.message;
   const data = parse(read.text);
   const known = header.safeParse(data);
-  if (!known.success) return "is no result of ganger simulate --out";
+  if (!known.success) return "is not a result of ganger simulate --out";
   if (known.data.version !== version) {
     return `is a result of version ${known.data.version}, and this ganger reads ${version}`;
   }
@@ -84,10 +84,10 @@ function parse(text: string): unknown {
 /** Why a result cannot be compared with the first one; undefined: it can. */
 function strangeness(result: RunResult, first: RunResult): string | undefined {
   if (result.workload !== first.workload) {
-    return `is of the workload '${result.workload}', and others are of '${first.workload}'`;
+    return `has the workload '${result.workload}', but other results have '${first.workload}'`;
   }
   const alike = (["nodes", "resource", "unit", "capacity"] as const).every(
     (field) => result[field] === first[field],
   );
-  return alike ? undefined : "is of the same workload on another cluster";
+  return alike ? undefined : "has the same workload but a different cluster";
 }

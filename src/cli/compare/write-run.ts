@@ -14,7 +14,7 @@ import { encodeResult } from "./result-file.js";
 export function writeRun(path: string, order: SimulateArguments, io: Io): number {
   const { text } = order.settings;
   if (order.seed === undefined) {
-    return complain(io, "--out needs a --seed, by which runs are compared");
+    return complain(io, "--out needs a --seed, because compare pairs runs by seed");
   }
   const loaded = loadRun(order);
   if (!loaded.ok) return refuseQueues(loaded, io);
