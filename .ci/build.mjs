@@ -1,10 +1,11 @@
-// Builds the package into dist: the code, the page of a report, data, the schemas for editors, the command.
+// Builds the package into dist: code, report page, bundled workloads and JSON schemas.
 import { execFileSync } from "node:child_process";
 import { chmodSync, cpSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
+import { fileURLToPath } from "node:url";
 import { build } from "vite";
 
-process.chdir(new URL("..", import.meta.url).pathname);
+process.chdir(fileURLToPath(new URL("..", import.meta.url)));
 const { resolve } = createRequire(import.meta.url);
 
 rmSync("dist", { recursive: true, force: true });

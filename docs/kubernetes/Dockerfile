@@ -2,8 +2,9 @@
 FROM node:22-alpine AS build
 WORKDIR /source
 COPY package.json package-lock.json ./
-RUN npm ci
+RUN npm ci --ignore-scripts
 COPY tsconfig.json README.md LICENSE ./
+COPY .ci .ci
 COPY src src
 RUN npm pack --pack-destination /
 

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 import { createState } from "../../src/core/create-state.js";
 import { decodeConfigFile } from "../../src/protocol/config/index.js";
@@ -92,7 +93,9 @@ describe("an unsuitable queue file", () => {
   });
 
   test("Q-218 the sample with every key: jobs go where its rules lead", () => {
-    const sample = new URL("../protocol/config/samples/every-key.yaml", import.meta.url).pathname;
+    const sample = fileURLToPath(
+      new URL("../protocol/config/samples/every-key.yaml", import.meta.url),
+    );
     const jobs = file(
       "jobs.yaml",
       `

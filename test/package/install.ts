@@ -18,7 +18,7 @@ export interface Installed {
 
 /** Builds and packs this package and installs it, without what is optional. */
 export function install(): Installed {
-  const folder = mkdtempSync(join(tmpdir(), "ganger-package-"));
+  const folder = mkdtempSync(join(tmpdir(), "ganger package "));
   const npm = (cwd: string, ...words: string[]) =>
     execFileSync("npm", words, { cwd, encoding: "utf8", stdio: ["ignore", "pipe", "inherit"] });
 

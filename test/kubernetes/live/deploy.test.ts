@@ -1,3 +1,4 @@
+import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Json } from "../bed/api.js";
 import { startGanger } from "../bed/ganger.js";
@@ -13,7 +14,7 @@ afterAll(() => bed?.stop());
 
 test("the example of the docs runs whole with its rights, or waits and says why", async () => {
   const file = (name: string) =>
-    new URL(`../../../docs/kubernetes/${name}`, import.meta.url).pathname;
+    fileURLToPath(new URL(`../../../docs/kubernetes/${name}`, import.meta.url));
   await bed.kubectl("apply", "-f", file("access.yaml"), "-f", file("queues.yaml"));
   const kubeconfig = await bed.kubeconfigOf("ganger", "ganger");
   startGanger({ ...bed, kubeconfig }, "ganger", "--namespace", "ganger");

@@ -1,0 +1,43 @@
+import { execFileSync } from "node:child_process";
+import { cpSync, mkdirSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { expect, test } from "vitest";
+import { Folder } from "../support/folder.js";
+
+const root = resolve(import.meta.dirname, "../..");
+const folder = new Folder();
+
+function run(cwd: string, program: string, ...args: string[]): string {
+  return execFileSync(program, args, { cwd, encoding: "utf8", stdio: "pipe" });
+}
+
+test("installed from a git URL into a path with a space, the command runs", () => {
+  const [repository, project] = [join(folder.path, "ganger"), join(folder.path, "my project")];
+  for (const name of [
+    ".ci",
+    ".gitignore",
+    "src",
+    "package.json",
+    "package-lock.json",
+    "tsconfig.json",
+  ]) {
+    cpSync(join(root, name), join(repository, name), { recursive: true });
+  }
+  const identity = ["-c", "user.name=test", "-c", "user.email=test@example.com"];
+  run(repository, "git", "init");
+  run(repository, "git", "add", ".");
+  run(repository, "git", ...identity, "commit", "--no-gpg-sign", "--message", "Sources");
+
+  mkdirSync(project);
+  folder.file("my project/package.json", "{}");
+  run(
+    project,
+    "npm",
+    "install",
+    "--prefer-offline",
+    "--no-audit",
+    `git+${pathToFileURL(repository)}`,
+  );
+  expect(run(project, "npx", "--no", "ganger", "simulate")).toContain("0 unfinished");
+}, 1_200_000);
