@@ -16,14 +16,13 @@ export type StateLoaded =
   | {
       readonly ok: true;
       readonly state: SchedulerState;
-      /** What its host says, where that is known: only a scenario has it written down. */
+      /** The host callbacks. Only a scenario defines any. */
       readonly host: HostCallbacks;
     }
   | QueuesRefused;
 
 /**
- * Reads a snapshot, goes back in a store or a trace, or simulates a scenario. The answers that are
- * written down there are left aside: the same scheduler gives them again.
+ * Reads a snapshot, applies the recorded decisions of a store or trace, or simulates a scenario.
  *
  * @param at  undefined: the end
  */
@@ -45,14 +44,14 @@ export function loadState(file: string, at: Moment | undefined): StateLoaded {
 
 function readSnapshot(file: string, text: string, at: Moment | undefined): StateLoaded {
   if (at !== undefined) {
-    const message = "a snapshot is of one moment; --at goes with a store, a trace or a scenario";
+    const message = "a snapshot has no history; --at requires a store, a trace or a scenario";
     return { ok: false, message: `${file}: ${message}` };
   }
   const restored = restore(text);
   return restored.ok ? { ...restored, host: {} } : refuseAt(file, restored.issues[0]);
 }
 
-/** The last state that is kept leads there by the shortest way. */
+/** Replays from the latest snapshot before `at`. */
 function stateIn(recording: Recording, at: Moment | undefined): SchedulerState {
   const [last] = recording.until(instantOf(at, recording.beginsAt)).slice(-1);
   if (last === undefined) throw new Error("a recording has a beginning");

@@ -10,21 +10,21 @@ import { renderInstant } from "./moment.js";
 import { type Refused, refuseAt } from "./refuse-at.js";
 import type { RecordingFile } from "./source-file.js";
 
-/** A state of the past, and the calls that came after it. */
+/** A recorded state and the calls after it. */
 interface Segment {
   readonly start: () => SchedulerState;
   readonly calls: Iterable<RecordedCall>;
 }
 
-/** What a scheduler was told and answered, written down while it ran. */
+/** The calls in a store or a trace. */
 export interface Recording {
-  /** When the first call was. */
+  /** The time of the first call. */
   readonly beginsAt: Millis;
-  /** All up to an instant, from state to state; never empty. */
+  /** The segments up to a timestamp; never empty. */
   readonly until: (instant: Millis) => readonly Segment[];
 }
 
-/** Reads a recording, as far as `use` wants it; a fault is one line. */
+/** Opens a recording for the duration of `use`. An error is returned as a one-line message. */
 export function readRecording<Answer>(
   name: string,
   file: RecordingFile,
@@ -85,7 +85,7 @@ function* callsOf(lines: readonly TraceLine[], last: Millis): Generator<Recorded
 function inStore(path: string, history: History): Recording {
   if (history.until(0).length === 0) throw new StoreFault(`${path} holds no snapshot`);
   return {
-    // Where only a state is left, any span leads to it.
+    // If only a snapshot is retained, any duration selects it.
     beginsAt: history.beginsAt ?? Number.MAX_SAFE_INTEGER,
     until: (instant) =>
       history.until(instant).map(({ snapshot, calls }) => ({

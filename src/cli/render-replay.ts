@@ -9,15 +9,15 @@ import { standingsOf } from "./asked.js";
 import { renderInstant } from "./moment.js";
 import { renderStanding } from "./render-standing.js";
 
-/** What was said, and when. */
-export interface Said {
+/** An effect and the time of its call. */
+export interface TimedEffect {
   readonly at: Millis;
   readonly effect: Effect;
 }
 
-/** How things stand, in short. */
+/** A summary of a state. */
 export interface Overview {
-  /** When the last call was. */
+  /** The time of the last call. */
   readonly now: Millis;
   readonly nodes: number;
   /** How many applications there are in each state. */
@@ -25,7 +25,7 @@ export interface Overview {
   readonly waiting: readonly Standing[];
 }
 
-/** Counts what is in a state, and lists who waits. */
+/** Counts nodes and applications, and lists the pending applications. */
 export function overviewOf(state: SchedulerState): Overview {
   const apps = state.partitions.flatMap(({ applications }) => [...applications.rows()]);
   return {
@@ -38,12 +38,15 @@ export function overviewOf(state: SchedulerState): Overview {
   };
 }
 
-/** A line for each message, and below them how things stand. */
-export function renderReplay(said: readonly Said[], overview: Overview): readonly string[] {
+/** One line per effect, followed by the summary. */
+export function renderReplay(
+  emitted: readonly TimedEffect[],
+  overview: Overview,
+): readonly string[] {
   const { now, nodes, applications, waiting } = overview;
   const counts = Object.entries(applications).map(([state, number]) => `, ${number} ${state}`);
   return [
-    ...said.map(({ at, effect }) => `${renderInstant(at)} ${renderMessage(effect)}`),
+    ...emitted.map(({ at, effect }) => `${renderInstant(at)} ${renderMessage(effect)}`),
     "",
     `${renderInstant(now)}: ${count(nodes, "node")}${counts.join("")}`,
     ...waiting.map(renderStanding),

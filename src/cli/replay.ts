@@ -8,16 +8,16 @@ import { complain, exitCodes, type Io, tell } from "./io.js";
 import { instantOf, type Moment } from "./moment.js";
 import { OutputFault, openOutput } from "./output-file.js";
 import { play, type Recording, readRecording } from "./recording.js";
-import { overviewOf, renderReplay, type Said } from "./render-replay.js";
+import { overviewOf, renderReplay, type TimedEffect } from "./render-replay.js";
 import { openSource } from "./source-file.js";
 
-/** How a recording is to be replayed. */
+/** The arguments of `ganger replay`. */
 export interface ReplayArguments {
   /** A store or a trace. */
   readonly file: string;
   /** Undefined: up to the end. */
   readonly until: Moment | undefined;
-  /** Where the state goes; undefined: nowhere. */
+  /** The output file for the final state, if any. */
   readonly snapshot: string | undefined;
   /** Whether outputs may replace any existing file. */
   readonly force: boolean;
@@ -25,13 +25,13 @@ export interface ReplayArguments {
 }
 
 interface Replayed {
-  readonly said: readonly Said[];
+  readonly emitted: readonly TimedEffect[];
   readonly state: SchedulerState;
-  /** The first answer that is another one today. */
+  /** The first effect that this version would not emit. */
   readonly difference: Difference | null;
 }
 
-/** Tells what a scheduler has said up to a moment, and how things stood; returns the exit code. */
+/** Prints the recorded effects up to a time and the state then. Returns the exit code. */
 export function runReplay({ file, until, snapshot, json, force }: ReplayArguments, io: Io): number {
   const source = openSource(file);
   if (!source.ok) return complain(io, source.message);
@@ -40,7 +40,7 @@ export function runReplay({ file, until, snapshot, json, force }: ReplayArgument
   }
   const read = readRecording(file, source, (recording) => replay(recording, until));
   if (!read.ok) return complain(io, read.message);
-  const { said, state, difference } = read.answer;
+  const { emitted, state, difference } = read.answer;
   const sources = source.kind === "store" ? filesOf(file) : [file];
   try {
     if (snapshot !== undefined) writeSnapshot(snapshot, sources, state, force);
@@ -50,8 +50,8 @@ export function runReplay({ file, until, snapshot, json, force }: ReplayArgument
   }
 
   const overview = overviewOf(state);
-  const messages = said.map(({ at, effect }) => ({ at, ...effect }));
-  tell(io, json, { messages, state: overview, difference }, renderReplay(said, overview));
+  const messages = emitted.map(({ at, effect }) => ({ at, ...effect }));
+  tell(io, json, { messages, state: overview, difference }, renderReplay(emitted, overview));
   if (difference === null) return exitCodes.ok;
   complain(io, renderDifference(difference));
   return exitCodes.incomplete;
@@ -70,17 +70,17 @@ function writeSnapshot(
 }
 
 function replay(recording: Recording, until: Moment | undefined): Replayed {
-  const said: Said[] = [];
+  const emitted: TimedEffect[] = [];
   let difference: Difference | null = null;
   let state: SchedulerState | undefined;
-  for (const passage of recording.until(instantOf(until, recording.beginsAt))) {
-    const replayed = play(passage, ({ at, effects }, { response }) => {
+  for (const segment of recording.until(instantOf(until, recording.beginsAt))) {
+    const replayed = play(segment, ({ at, effects }, { response }) => {
       const recorded = effects?.filter(isRecordedEffect) ?? response.effects;
-      for (const effect of recorded) said.push({ at, effect });
+      for (const effect of recorded) emitted.push({ at, effect });
     });
     state = replayed.state;
     difference ??= replayed.difference;
   }
   if (state === undefined) throw new Error("a recording has a beginning");
-  return { said, state, difference };
+  return { emitted, state, difference };
 }

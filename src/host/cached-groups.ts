@@ -4,15 +4,15 @@ import { type Clock, systemClock } from "./clock.js";
 /** Names of groups; undefined: there is no such user. */
 export type UserGroups = readonly string[] | undefined;
 
-/** How long answers count, and how many are kept. */
+/** The lifetimes and the size of the cache. */
 export interface GroupCache {
-  /** Absent: that of this machine. */
+  /** Default: the system clock. */
   readonly clock?: Clock;
-  /** How long the groups of a user count; absent: 300 s. */
+  /** How long a user's groups are cached. Default: 300 s. */
   readonly knownMs?: number;
-  /** How long it counts that there is no such user; absent: 30 s. */
+  /** How long an unknown user is cached. Default: 30 s. */
   readonly unknownMs?: number;
-  /** Users that are remembered; of more, the one looked up longest ago goes. Absent: 10,000. */
+  /** The maximum number of entries; the oldest lookup is evicted first. Default: 10,000. */
   readonly most?: number;
 }
 
@@ -22,12 +22,10 @@ interface Answer {
 }
 
 /**
- * Remembers what a host's own lookup says of users, so that a submission can name their groups.
- * Who asks about a user that is being looked up waits for the same answer. A lookup that fails says
- * nothing about its user: all who wait get the error, and whoever asks next has it looked up anew.
- * Source: Q-126.
+ * Caches a lookup of a user's groups. Concurrent calls for one user share one lookup. Errors reach
+ * all of its callers and are not cached. Source: Q-126.
  *
- * @param lookUp  should give up by itself: one that never ends is waited for
+ * @param lookUp  needs its own timeout
  */
 export function cachedGroups(
   lookUp: (user: string) => UserGroups | Promise<UserGroups>,

@@ -1,30 +1,29 @@
-import { invariant } from "../core/base/fail.js";
+import { argumentError } from "../core/base/fail.js";
 import type { SchedulerEvent } from "../core/contract/event.js";
 
-/** Some of the events that a ring still has. */
+/** A page of events. */
 export interface EventBatch {
   /** The number of the first of `events`; the others follow without a gap. */
   readonly first: number;
   readonly events: readonly SchedulerEvent[];
-  /** The lowest and the highest number that can be had now; null: there has been no event yet. */
+  /** The range of event numbers in the buffer; null before the first event. */
   readonly available: { readonly lowest: number; readonly highest: number } | null;
 }
 
-/** How many events one answer has at most. Source: C-233. */
+/** The maximum number of events in one batch. Source: C-233. */
 export const largestBatch = 10_000;
 
-/**
- * The latest events, for those who ask now and then. They are numbered from 0 in the order in which
- * they came; when it is full, each new one takes the place of the oldest. Source: C-233.
- */
+/** A ring buffer of the latest events, numbered from 0, for clients that poll. Source: C-233. */
 export class EventRing {
   private readonly slots: SchedulerEvent[] = [];
   /** The number that the next event gets. */
   private next = 0;
 
-  /** @param capacity  how many it remembers */
+  /** @param capacity  the number of events retained */
   constructor(private readonly capacity = 100_000) {
-    invariant(Number.isSafeInteger(capacity) && capacity > 0, "a ring has room for an event");
+    if (!Number.isSafeInteger(capacity) || capacity < 1) {
+      throw argumentError("EventRing", "capacity", "a positive integer", capacity);
+    }
   }
 
   /** Adds the next event. */
@@ -34,11 +33,9 @@ export class EventRing {
   }
 
   /**
-   * The events from a number on, as far as they are there: where the first ones are gone already,
-   * it begins with the oldest that is left.
+   * Reads events from number `start`, or from the oldest retained event if that is later.
    *
-   * @param start  absent: the oldest
-   * @param count  never more than `largestBatch`
+   * @param count  capped at `largestBatch`
    */
   read(start = 0, count = largestBatch): EventBatch {
     const lowest = this.next - this.slots.length;

@@ -7,20 +7,20 @@ import { readLines } from "./snapshot/read-lines.js";
 import { readRow, writtenRow } from "./snapshot/read-row.js";
 import { StateRebuild } from "./snapshot/state-rebuild.js";
 
-/** One thing that is wrong with a snapshot. */
+/** A validation error in a snapshot. */
 export interface SnapshotIssue extends Issue {
-  /** Counted from 1; null where each line is good by itself, and they do not go together. */
+  /** Counted from 1; null if the lines are valid but inconsistent. */
   readonly line: number | null;
 }
 
-/** A state as it was written, or what is wrong with its snapshot. */
+/** The restored state, or the errors in its snapshot. */
 export type Restored =
   | { readonly ok: true; readonly state: SchedulerState }
   | { readonly ok: false; readonly issues: readonly SnapshotIssue[] };
 
 /**
- * Reads what `snapshot` wrote: one text or the pieces of it, wherever it was cut. The state then
- * goes on as the one that was written, byte for byte. Throws only what reading the pieces throws.
+ * Reads the output of `snapshot`, as one string or in chunks of any size. The restored state
+ * behaves exactly like the original. Throws only if iterating over the chunks throws.
  */
 export function restore(pieces: Iterable<string>): Restored {
   const rebuild = new StateRebuild();
@@ -32,7 +32,7 @@ export function restore(pieces: Iterable<string>): Restored {
     format ??= formatOf(written);
     const found = written === undefined ? [unreadable] : readRow(lift(written, format), rebuild);
     for (const issue of found) issues.push({ ...issue, line });
-    if (issues.length >= atMost.issues || !rebuild.hasBegun) break;
+    if (issues.length >= atMost.issues || !rebuild.hasHeader) break;
   }
   return issues.length === 0 ? finish(rebuild) : refuse(issues);
 }
@@ -40,7 +40,7 @@ export function restore(pieces: Iterable<string>): Restored {
 const unreadable: Issue = {
   code: "UNREADABLE",
   path: "",
-  message: "this is no line of a snapshot",
+  message: "not a snapshot line",
 };
 
 function parse(text: string | undefined) {

@@ -10,8 +10,8 @@ import { currentFormat } from "./snapshot/lift.js";
 import type { RowKind, SnapshotRows } from "./snapshot/rows.js";
 
 /**
- * A whole state as JSON Lines, one after the other, line feeds included. A state never changes, so
- * a host can write them at its leisure while the scheduler goes on. `restore` reads them back.
+ * Serializes a state as JSON Lines, line feeds included. States are immutable, so the lines can be
+ * written while the scheduler keeps running. `restore` reads them back.
  */
 export function* snapshot(state: SchedulerState): Generator<string, void, undefined> {
   let lines = 0;
@@ -22,7 +22,7 @@ export function* snapshot(state: SchedulerState): Generator<string, void, undefi
   yield encode("end", { lines });
 }
 
-/** A row as a line. Its fields have one order, so what is read again writes the same bytes. */
+/** Encodes a row. The field order is fixed, so a restored state gives the same bytes. */
 function encode<Kind extends RowKind>(kind: Kind, row: SnapshotRows[Kind]): string {
   return `{"${kind}":${JSON.stringify(row)}}\n`;
 }

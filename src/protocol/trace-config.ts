@@ -10,19 +10,19 @@ import { entriesOf, type Fields, list, strict, texts } from "./input/records.js"
 import { report } from "./input/report.js";
 import { int32, text } from "./input/scalars.js";
 
-/** Numbers by type, zeros kept: in a ceiling, 0 and absent are two things. */
+/** Numbers by resource type. Zeros are kept, because a maximum of 0 differs from none. */
 function numbersByType(isGood: (number: number) => boolean) {
   return z.unknown().transform((value, context): Readonly<Record<string, number>> => {
     const record: Record<string, number> = Object.create(null);
     for (const [type, number] of entriesOf(value, Number.POSITIVE_INFINITY, context)) {
       if (typeof number === "number" && isGood(number)) record[type] = number + 0;
-      else report(context, "BAD_QUANTITY", "not a number that can stand here", [type]);
+      else report(context, "BAD_QUANTITY", "expected a non-negative number", [type]);
     }
     return Object.freeze(record);
   });
 }
 
-/** Decodes a ceiling or a promise. */
+/** Decodes a maximum or a guarantee. */
 export const bounds = numbersByType((number) => Number.isInteger(number) && number >= 0);
 const weights = numbersByType((number) => Number.isFinite(number) && number >= 0);
 
@@ -34,10 +34,10 @@ export const nodeSort = strict({
 
 const properties = texts(atMost.requests, atMost.text, atMost.text);
 const names = list(text(atMost.text), atMost.requests);
-/** Beyond 2^53 as well: nothing is added to it. */
+/** May exceed 2^53, because it is never summed. */
 const count = z.number().refine((number) => Number.isInteger(number) && number >= 0);
 
-/** Decodes what leaves made at run time start with. */
+/** Decodes the template for dynamic leaf queues. */
 export const template = strict({
   maxApplications: count,
   properties,
@@ -45,7 +45,7 @@ export const template = strict({
   max: bounds.nullable(),
 } satisfies Fields<QueueTemplate>);
 
-/** Decodes what single users and groups may have. */
+/** Decodes a user or group limit. */
 export const limit = strict({
   description: text(atMost.text),
   users: names,
@@ -60,7 +60,7 @@ const filter = strict({
   groups: names,
 } satisfies Fields<PlacementFilter>);
 
-/** Decodes one way to find the queue of an application. */
+/** Decodes a placement rule. */
 export const placementRule: z.ZodType<PlacementRule, unknown> = strict({
   name: z.enum(["provided", "user", "fixed", "tag"]),
   create: z.boolean(),
@@ -87,7 +87,7 @@ const queue: z.ZodType<QueueConfig, unknown> = strict({
   limits: list(limit, atMost.requests).optional(),
 } satisfies Fields<QueueConfig>);
 
-/** Decodes which ways of preemption are allowed. */
+/** Decodes the preemption switches of a partition. */
 export const preemption = strict({
   enabled: z.boolean(),
   quotaEnabled: z.boolean(),

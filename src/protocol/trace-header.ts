@@ -9,27 +9,27 @@ import { type Fields, strict } from "./input/records.js";
 import { int53, text } from "./input/scalars.js";
 import { schedulerConfig } from "./trace-config.js";
 
-/** The first line of a trace: what the scheduler was made from. */
+/** The first line of a trace: the start options of the scheduler. */
 export interface TraceHeader {
   /** The version of the format. */
   readonly format: 1;
   readonly config: SchedulerConfig;
-  /** That of the configuration's text. Without it, the same text is no "nothing new" later. */
+  /** The checksum of the configuration's text, by which an unchanged reload is recognized. */
   readonly checksum?: string | null;
   readonly profile: ProfileName;
-  /** What replaces single choices of the profile. */
+  /** Overrides of profile options. */
   readonly choices?: Partial<Choices>;
-  /** What replaces single delays of the profile. */
+  /** Overrides of delays and timeouts. */
   readonly timing?: Partial<Timing>;
-  /** What replaces single bounds of what outsiders can invent, and of what is remembered. */
+  /** Overrides of size and retention limits. */
   readonly caps?: Partial<Caps>;
-  /** What replaces single bounds of what may be taken from those who run. */
+  /** Overrides of preemption limits. */
   readonly evictions?: Partial<Evictions>;
-  /** What the simulator was seeded with, where one wrote the trace. */
+  /** The seed, if the simulator wrote the trace. */
   readonly seed?: number;
 }
 
-/** Decodes which generation of behaviour is meant. */
+/** Decodes a profile name. */
 export const profileName = z.enum({
   classic: "classic",
   modern: "modern",
@@ -39,7 +39,7 @@ export const profileName = z.enum({
 const flag = z.boolean().optional();
 const count = int53.pipe(z.number().min(0)).optional();
 
-/** Decodes what replaces choices of a profile. */
+/** Decodes overrides of profile options. */
 export const choices = strict({
   startGate: z.enum(["off", "quota", "fit"]).optional(),
   realAsksWaitForPlaceholders: flag,
@@ -69,7 +69,7 @@ export const choices = strict({
   updatesAttributes: flag,
 } satisfies Fields<Choices>) satisfies z.ZodType<Partial<Choices>>;
 
-/** Decodes what replaces its delays. */
+/** Decodes overrides of delays and timeouts. */
 export const timing = strict({
   placeholderTimeout: count,
   starting: count,
@@ -83,7 +83,7 @@ export const timing = strict({
   expiry: count,
 } satisfies Fields<Timing>) satisfies z.ZodType<Partial<Timing>>;
 
-/** Decodes what replaces its bounds of what outsiders can invent, and of what is remembered. */
+/** Decodes overrides of size and retention limits. */
 export const caps = strict({
   resourceTypes: count,
   queueLevels: count,
@@ -94,7 +94,7 @@ export const caps = strict({
   rejectedRecords: count,
 } satisfies Fields<Caps>) satisfies z.ZodType<Partial<Caps>>;
 
-/** Decodes what replaces its bounds of what may be taken from those who run. */
+/** Decodes overrides of preemption limits. */
 export const evictions = strict({
   perCall: count,
   perQueueAndMinute: count,

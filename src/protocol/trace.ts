@@ -10,7 +10,7 @@ import { int53 } from "./input/scalars.js";
 import { type Issue, issuesOf } from "./issue.js";
 import { type TraceHeader, traceHeader } from "./trace-header.js";
 
-/** What the scheduler was told at an instant. */
+/** The requests of one call. */
 interface RecordedInput {
   readonly at: Millis;
   readonly requests: readonly Request[];
@@ -18,7 +18,7 @@ interface RecordedInput {
   readonly maxSteps?: number;
 }
 
-/** What it answered. Only compared, by `canonicalJson`, so what is read back is plain data. */
+/** The effects of one call. They are validated only when a replay applies them. */
 interface RecordedEffects {
   readonly at: Millis;
   readonly effects: readonly unknown[];
@@ -27,13 +27,13 @@ interface RecordedEffects {
 /** One line of a trace after its header. */
 export type TraceLine = RecordedInput | RecordedEffects;
 
-/** One thing that is wrong with a trace. */
+/** A validation error in a trace. */
 export interface TraceIssue extends Issue {
   /** Counted from 1. */
   readonly line: number;
 }
 
-/** A trace in parts, or what is wrong with it. */
+/** A decoded trace, or its validation errors. */
 export type DecodedTrace =
   | { readonly ok: true; readonly header: TraceHeader; readonly lines: readonly TraceLine[] }
   | { readonly ok: false; readonly issues: readonly TraceIssue[] };
@@ -127,7 +127,7 @@ function decode<Value>(json: string, read: (value: unknown) => Outcome<Value>): 
   try {
     value = JSON.parse(json);
   } catch {
-    return unreadable("the line is no JSON");
+    return unreadable("the line is not valid JSON");
   }
   return isBounded(value) ? read(value) : unreadable("nested too deeply, or too large");
 }

@@ -1,18 +1,17 @@
 import type { Database } from "better-sqlite3";
 import { listSnapshots } from "./rows.js";
 
-/** How long a piece is at least, in characters, but for the last one. */
+/** The minimum length of each chunk but the last, in characters. */
 const pieceLength = 1 << 18;
 
-/** So many snapshots there are at most for the calls that are kept, however often one is made. */
-const mostSnapshots = 10;
+/** The maximum number of snapshots within the retained history. */
+const maxSnapshots = 10;
 
 /**
- * Writes the state after a call, and lets go of what is older than the history that is wanted. Who
- * goes back starts from the last snapshot before the moment that is meant, so one of them always
- * stands before all calls that are kept. To be called within a transaction.
+ * Writes the state after a call and prunes the history. A replay starts from a snapshot, so one
+ * always precedes the retained calls. Must be called in a transaction.
  *
- * @param history  how many calls are kept, at least
+ * @param history  the minimum number of calls to retain
  */
 export function saveSnapshot(
   db: Database,
@@ -23,7 +22,7 @@ export function saveSnapshot(
   const drop = db.prepare("DELETE FROM snapshots WHERE call = ?");
   const [earlier, latest] = listSnapshots(db).slice(-2);
   const isClose =
-    earlier !== undefined && latest !== undefined && latest - earlier < history / mostSnapshots;
+    earlier !== undefined && latest !== undefined && latest - earlier < history / maxSnapshots;
   if (isClose) drop.run(latest);
   drop.run(call);
 
@@ -39,7 +38,7 @@ export function saveSnapshot(
   db.prepare("DELETE FROM calls WHERE call <= ?").run(first);
 }
 
-/** The same text in larger pieces: a row for each line would take long. */
+/** Joins lines into chunks, because one row per line is slow. */
 function* joined(pieces: Iterable<string>): Generator<string, void, undefined> {
   let waiting = "";
   for (const piece of pieces) {

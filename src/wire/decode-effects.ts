@@ -1,6 +1,6 @@
 import type { Issue } from "../protocol/issue.js";
 import { allocationResponse, applicationResponse, nodeResponse } from "./decode/responses.js";
-import type { HeardEffect } from "./heard.js";
+import type { HeardEffect } from "./decoded-effect.js";
 import { type Received, readMessage } from "./read-message.js";
 
 const schemas = {
@@ -9,16 +9,13 @@ const schemas = {
   node: nodeResponse,
 };
 
-/** What another core says, or all that is wrong with its message. */
+/** The effects in a response, or its validation errors. */
 export type DecodedEffects =
   | { readonly ok: true; readonly effects: readonly HeardEffect[] }
   | { readonly ok: false; readonly issues: readonly Issue[] };
 
-/**
- * Reads what a core of today answers, for a shim that was written for ours, in the order in which
- * a shim works through it. Never throws.
- */
+/** Decodes a response of a YuniKorn core into effects, in processing order. Never throws. */
 export function decodeEffects(received: Received): DecodedEffects {
   const read = readMessage(schemas, received);
-  return read.ok ? { ok: true, effects: read.said } : read;
+  return read.ok ? { ok: true, effects: read.value } : read;
 }

@@ -11,27 +11,26 @@ const schemas = {
   node: nodeRequest,
 };
 
-const strange: Issue = {
+const unknownCaller: Issue = {
   code: "BAD_VALUE",
   path: "rmID",
-  message: "nobody has registered with this id",
+  message: "no resource manager is registered with this id",
 };
 
-/** Who may call. */
+/** The resource managers whose messages are accepted. */
 export interface Callers {
-  /** The ids of those that are registered; absent: anybody. */
+  /** The registered ids. Default: any id. */
   readonly rmIDs?: readonly string[];
 }
 
 /**
- * Reads what a shim of today has sent, as requests in the order in which they count. What the core
- * answers with a code of its own comes through; of a message that is malformed, or comes from
- * somebody unknown, nothing does. Never throws.
+ * Decodes a message of a YuniKorn shim into requests, in processing order. A malformed message or
+ * an unknown `rmID` yields no request; values that the core rejects itself pass. Never throws.
  */
 export function decodeRequests(received: Received, { rmIDs }: Callers = {}): DecodedRequests {
   const read = readMessage(schemas, received);
   if (!read.ok) return read;
-  const { rmID, requests } = read.said;
+  const { rmID, requests } = read.value;
   const isKnown = rmIDs === undefined || rmIDs.includes(rmID);
-  return isKnown ? { ok: true, requests } : { ok: false, issues: [strange] };
+  return isKnown ? { ok: true, requests } : { ok: false, issues: [unknownCaller] };
 }

@@ -2,27 +2,26 @@ import type { Effect } from "../core/contract/response.js";
 import { callOf, encodeTogether } from "./encode/responses.js";
 import type { ResponseEnvelope } from "./response-messages.js";
 
-/** What a shim reads at once. */
+/** Effects that share one message. */
 interface Group {
   readonly call: ResponseEnvelope["call"];
-  /** Whether these are answers to requests, which others may join. */
+  /** True for acceptances and rejections, which may be batched. */
   readonly open: boolean;
   readonly effects: Effect[];
 }
 
 /**
- * What a shim of today reads, message by message, in the order in which it is to hear them. Of
- * configurations these calls say nothing. Source: A-12, S-36.
+ * Encodes effects as the responses that a YuniKorn shim reads, in sending order. Configuration
+ * results have no message. Source: A-12, S-36.
  */
 export function encodeEffects(effects: readonly Effect[]): readonly ResponseEnvelope[] {
-  return groupsOf(refusalsLast(effects)).map((group) => encodeTogether(group.call, group.effects));
+  return groupsOf(rejectionsLast(effects)).map((group) =>
+    encodeTogether(group.call, group.effects),
+  );
 }
 
-/**
- * Refused members are told all at once, after what was placed with them; but before a member that
- * is placed under a key that was refused at first.
- */
-function* refusalsLast(effects: readonly Effect[]): Generator<Effect> {
+/** Batches rejected asks after the new allocations, unless an allocation reuses a rejected key. */
+function* rejectionsLast(effects: readonly Effect[]): Generator<Effect> {
   const waiting: Effect[] = [];
   const keys = new Set<string>();
   for (const effect of effects) {
@@ -42,8 +41,8 @@ function* refusalsLast(effects: readonly Effect[]): Generator<Effect> {
 }
 
 /**
- * Neighbours that answer requests of one call go together. None of them names what another one
- * names: acceptances are read before refusals, whichever came first.
+ * Batches adjacent answers of one call. An id appears once per batch, because a shim reads
+ * acceptances before rejections.
  */
 function groupsOf(effects: Iterable<Effect>): readonly Group[] {
   const groups: Group[] = [];

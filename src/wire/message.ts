@@ -56,8 +56,8 @@ function unquote(value: unknown): unknown {
 }
 
 /**
- * A Resource, `{ resources: { memory: { value: "5" } } }`, or plain amounts by type. Whatever is a
- * whole number comes through: what the core cannot add up exactly it refuses itself.
+ * A Resource, `{ resources: { memory: { value: "5" } } }`, or plain amounts by type. Any integer
+ * passes: the core rejects those that are too large.
  */
 export const resource = z.preprocess(plainAmounts, anyResources);
 

@@ -3,29 +3,29 @@ import { atMost } from "../protocol/at-most.js";
 import { type Issue, issuesOf, unreadable } from "../protocol/issue.js";
 import type { RequestEnvelope } from "./request-messages.js";
 
-/** A message from outside, and the call that brought it. */
+/** An incoming message, and the call that it belongs to. */
 export interface Received {
   readonly call: RequestEnvelope["call"];
   /** As `JSON.parse` gives it; numbers of 64 bits may be bigints. */
   readonly message: unknown;
 }
 
-/** What a message says, or all that is wrong with it. */
-export type Read<Said> =
-  | { readonly ok: true; readonly said: Said }
+/** A decoded message, or its validation errors. */
+export type Read<Value> =
+  | { readonly ok: true; readonly value: Value }
   | { readonly ok: false; readonly issues: readonly Issue[] };
 
 /** Reads a message by the schema of its call. Never throws. */
-export function readMessage<Said>(
-  schemas: { readonly [Call in Received["call"]]: z.ZodType<Said, unknown> },
+export function readMessage<Value>(
+  schemas: { readonly [Call in Received["call"]]: z.ZodType<Value, unknown> },
   { call, message }: Received,
-): Read<Said> {
+): Read<Value> {
   try {
     const parsed = schemas[call].safeParse(message);
-    if (parsed.success) return { ok: true, said: parsed.data };
+    if (parsed.success) return { ok: true, value: parsed.data };
     return { ok: false, issues: issuesOf(parsed.error, "").slice(0, atMost.issues) };
   } catch {
-    // A getter or a proxy of the caller threw; nothing of ours does.
+    // A getter or proxy in the caller's message threw.
     return { ok: false, issues: [unreadable("")] };
   }
 }

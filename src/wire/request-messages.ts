@@ -3,7 +3,7 @@ import type { TerminationType } from "../core/model/application/allocation.js";
 import type { PreemptionPolicy } from "../core/model/application/ask.js";
 import type { GangSpec } from "../core/model/application/gang.js";
 
-/** An int64, which the JSON of protocol buffers has as text. */
+/** An int64, which protobuf JSON encodes as a string. */
 export type Int64 = string;
 
 /** Amounts by type, in whole base units. */
@@ -28,13 +28,13 @@ export interface AddApplicationRequest {
   readonly sortKey?: number;
 }
 
-/** Takes an application away. */
+/** Removes an application. */
 export interface RemoveApplicationRequest {
   readonly applicationID: string;
   readonly partitionName?: string;
 }
 
-/** An ask, which has no node, or what stands on one. Both sides say it. */
+/** An allocation, or an ask if it has no node. Sent in both directions. */
 export interface Allocation {
   readonly allocationKey: string;
   readonly applicationID: string;
@@ -51,7 +51,7 @@ export interface Allocation {
   readonly allocationTags?: Readonly<Record<string, string>>;
 }
 
-/** Asks for the end of an allocation, or confirms it. Both sides say it. */
+/** Requests or confirms a release. Sent in both directions. */
 export interface AllocationRelease {
   readonly applicationID: string;
   readonly partitionName?: string;
@@ -62,7 +62,7 @@ export interface AllocationRelease {
   readonly message?: string;
 }
 
-/** What is to happen to a node. */
+/** An action on a node. */
 export interface NodeInfo {
   readonly nodeID: string;
   readonly action: NodeAction;
@@ -70,7 +70,7 @@ export interface NodeInfo {
   readonly schedulableResource?: Resource;
 }
 
-/** What a shim says, each with the call that brings it. Lists that are empty are left out. */
+/** A message from a shim, with its call. Empty lists are omitted. */
 export type RequestEnvelope =
   | {
       readonly call: "application";

@@ -10,14 +10,14 @@ export interface UpdatedApplication {
   readonly message: string;
 }
 
-/** An ask or an allocation was refused. */
+/** An ask or an allocation was rejected. */
 export interface RejectedAllocation {
   readonly allocationKey: string;
   readonly applicationID: string;
   readonly reason: string;
 }
 
-/** What the core answers to each of the calls. Lists that are empty are left out. */
+/** A message from the core, with its call. Empty lists are omitted. */
 export type ResponseEnvelope =
   | {
       readonly call: "application";

@@ -64,7 +64,7 @@ describe("ganger replay", () => {
     },
   );
 
-  test("up to its end, who waits is told, too", () => {
+  test("lists the pending applications at the end", () => {
     const { stdout } = ganger("replay", store);
     expect(stdout).toContain(
       '"late" waits in queue root.a: the cluster has insufficient headroom: 3 of 4',
@@ -114,7 +114,7 @@ describe("ganger replay", () => {
     },
   );
 
-  test("it says where an answer is another one today", () => {
+  test("reports where this version would decide differently", () => {
     const callbacks = { predicate: () => "not here" };
     const { code, stdout, stderr } = ganger("replay", storeOf("other.db", 100, { callbacks }));
     expect(code).toBe(1);
@@ -130,7 +130,7 @@ describe("ganger replay", () => {
     expect(stdout).toContain("0 applications running");
   });
 
-  test("what is forgotten is told", () => {
+  test("reports that history was pruned", () => {
     const path = storeOf("short.db", 0);
     const { stdout } = ganger("replay", path);
     expect(stdout).toMatch(
@@ -154,7 +154,7 @@ describe("ganger replay", () => {
     expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
   });
 
-  test("of a job of a pool it tells what the whole gang waits for", async () => {
+  test("gives the pending reason of a pool's gang", async () => {
     const path = join(folder.path, "jobs.db");
     const machines = [{ name: "m1", capacity: { vcore: 2 } }];
     const start = ({ signal }: Member<null>) =>

@@ -64,7 +64,7 @@ describe("ganger report", () => {
     expect(pageIn(page).head.jobs).toHaveLength(53);
   });
 
-  test("of a store that was cleaned counts from then on who stood there already", () => {
+  test("of a pruned store counts existing allocations from its first call", () => {
     const page = join(folder.path, "pool.html");
     const { code, stderr } = ganger("report", cleanedStore(), "--out", page);
     expect([code, stderr]).toEqual([0, ""]);

@@ -29,7 +29,7 @@ describe("Q-126 the groups of a user, as a host looks them up", () => {
     expect(asked).toEqual([user, user, user]);
   });
 
-  test("the spans are settings", async () => {
+  test("the lifetimes are configurable", async () => {
     const { time, asked, groupsOf } = aCache({ knownMs: 5, unknownMs: 0 });
     for (const user of ["ann", "ann", "nobody", "nobody"]) await groupsOf(user);
     time.now = 5;
@@ -37,7 +37,7 @@ describe("Q-126 the groups of a user, as a host looks them up", () => {
     expect(asked).toEqual(["ann", "nobody", "nobody", "ann"]);
   });
 
-  test("who asks meanwhile waits for the same answer, however long it takes", async () => {
+  test("concurrent callers share one lookup, however long it takes", async () => {
     const { time, asked, groupsOf } = aCache();
     const first = groupsOf("ann");
     time.now = 1_000_000;
@@ -47,7 +47,7 @@ describe("Q-126 the groups of a user, as a host looks them up", () => {
     expect(asked).toEqual(["ann"]);
   });
 
-  test("a lookup that fails is an error for all who wait, and is tried again at once", async () => {
+  test("a failed lookup rejects all its callers and is not cached", async () => {
     const answers = [new Error("directory is down"), people["ann"]];
     const lookUp = () => {
       const answer = answers.shift();
@@ -61,7 +61,7 @@ describe("Q-126 the groups of a user, as a host looks them up", () => {
     expect(answers).toEqual([]);
   });
 
-  test("no more are remembered than are to be: the oldest answer goes", async () => {
+  test("a full cache evicts the oldest entry", async () => {
     const { asked, groupsOf } = aCache({ most: 2 });
     // That somebody has asked for an answer again makes it no younger.
     for (const user of ["ann", "bob", "nobody", "bob", "ann", "nobody", "bob"]) {
@@ -70,7 +70,7 @@ describe("Q-126 the groups of a user, as a host looks them up", () => {
     expect(asked).toEqual(["ann", "bob", "nobody", "ann", "bob"]);
   });
 
-  test("an answer belongs to nobody who got it", async () => {
+  test("callers cannot modify a cached result", async () => {
     const { groupsOf } = aCache();
     expect(Object.isFrozen(await groupsOf("ann"))).toBe(true);
     expect(Object.isFrozen(people["ann"])).toBe(false);

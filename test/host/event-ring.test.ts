@@ -27,7 +27,7 @@ describe("C-233 the latest events", () => {
     expect(ring.read(99)).toEqual({ first: 5, events: [], available });
   });
 
-  test("take the place of the oldest, and the answer says which are left", () => {
+  test("overwrite the oldest, and a batch gives the retained range", () => {
     const ring = new EventRing(4);
     for (const event of eventsOf(0, 10)) ring.add(event);
     const available = { lowest: 6, highest: 9 };
@@ -35,7 +35,7 @@ describe("C-233 the latest events", () => {
     expect(ring.read(7)).toEqual({ first: 7, events: eventsOf(7, 10), available });
   });
 
-  test("are 100,000 where nothing else is said, and 10,000 in one answer", () => {
+  test("default to 100,000, and to 10,000 per batch", () => {
     const ring = new EventRing();
     for (const event of eventsOf(0, 100_001)) ring.add(event);
     const { first, events, available } = ring.read(0, 50_000);

@@ -28,22 +28,22 @@ function open(store: Store, snapshotEvery?: number): Scheduler {
 }
 
 function effectsOf(scheduler: Scheduler): Effect[] {
-  const heard: Effect[] = [];
-  scheduler.on("effect", (effect) => heard.push(effect));
-  return heard;
+  const received: Effect[] = [];
+  scheduler.on("effect", (effect) => received.push(effect));
+  return received;
 }
 
 describe.each(storePlaces())("a scheduler with a store %s", (_, makePlace) => {
-  test.each([1, 2, 3, 100])("goes on after a crash, with a snapshot every %i calls", (every) => {
+  test.each([1, 2, 3, 100])("recovers from a crash, with a snapshot every %i calls", (every) => {
     const whole = open(makePlace()());
     for (const requests of calls) whole.submit(requests);
 
     const place = makePlace();
     for (const requests of calls) {
       const scheduler = open(place(), every);
-      const heard = effectsOf(scheduler);
+      const received = effectsOf(scheduler);
       scheduler.tick();
-      expect(heard).toEqual([]);
+      expect(received).toEqual([]);
       scheduler.submit(requests);
     }
     const last = open(place(), every);
@@ -51,13 +51,13 @@ describe.each(storePlaces())("a scheduler with a store %s", (_, makePlace) => {
     expect(hash(last.state)).toBe(hash(whole.state));
   });
 
-  test("tells once more what nobody may have heard of", () => {
+  test("redelivers the effects that may be undelivered", () => {
     const place = makePlace();
     const store = place();
     const first = open(store);
-    const heard = effectsOf(first);
+    const received = effectsOf(first);
     first.submit(calls[0] ?? []);
-    const before = heard.length;
+    const before = received.length;
     // The process dies here: the call is kept, and nobody is told.
     Object.assign(store, { markTold: () => undefined });
     first.submit(calls[1] ?? []);
@@ -66,10 +66,10 @@ describe.each(storePlaces())("a scheduler with a store %s", (_, makePlace) => {
     const again = effectsOf(second);
     expect(again).toEqual([]);
     second.tick();
-    expect(again).toEqual(heard.slice(before));
+    expect(again).toEqual(received.slice(before));
   });
 
-  test("gives back what was noted with a request, the latest of each key", () => {
+  test("restores the latest value of each note", () => {
     const place = makePlace();
     const first = open(place());
     first.submit(
@@ -89,7 +89,7 @@ describe.each(storePlaces())("a scheduler with a store %s", (_, makePlace) => {
     expect([...open(place()).notes]).toEqual([["a", "2"]]);
   });
 
-  test("what was said to a scheduler that a listener stops is told once more", () => {
+  test("redelivers the response during which a listener stopped it", () => {
     const place = makePlace();
     const first = open(place());
     first.on("acceptedNode", () => first.submit([anAsk("app", "k-1", "m=1")]));
@@ -103,23 +103,23 @@ describe.each(storePlaces())("a scheduler with a store %s", (_, makePlace) => {
     second.stop();
   });
 
-  test("what cannot be kept has not happened, and nothing goes on after it", () => {
+  test("a call that cannot be persisted has no effect and stops the scheduler", () => {
     const store = makePlace()();
     const scheduler = open(store);
     scheduler.submit(calls[0] ?? []);
     const { state } = scheduler;
-    const heard = effectsOf(scheduler);
+    const received = effectsOf(scheduler);
     const append = () => {
       throw new Error("no space left");
     };
     Object.assign(store, { append });
     expect(() => scheduler.submit(calls[1] ?? [])).toThrow("no space left");
-    expect(heard).toEqual([]);
+    expect(received).toEqual([]);
     expect(scheduler.state).toBe(state);
     expect(() => scheduler.tick()).toThrow("stopped");
   });
 
-  test("it stops at a snapshot that cannot be kept, and what was told stays so", () => {
+  test("a failed snapshot stops the scheduler and loses no call", () => {
     const place = makePlace();
     const store = place();
     const scheduler = open(store, 1);
@@ -145,7 +145,7 @@ describe.each(storePlaces())("a scheduler with a store %s", (_, makePlace) => {
     expect([...(app?.asks.keys() ?? [])]).toEqual(["k-4"]);
   });
 
-  test("stopped in order, it ends with a snapshot and nothing to go through", () => {
+  test("a clean stop leaves a snapshot and nothing to replay", () => {
     const place = makePlace();
     const scheduler = open(place());
     for (const requests of calls) scheduler.submit(requests);

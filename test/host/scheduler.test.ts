@@ -11,14 +11,14 @@ function scheduler(clock = new ManualClock()): Scheduler {
 }
 
 describe("a scheduler that holds the state", () => {
-  test("X-02 tells each effect in order, then the whole response", () => {
+  test("X-02 emits each effect in order, then the whole response", () => {
     const it = scheduler();
-    const heard: string[] = [];
-    it.on("effect", (effect) => heard.push(effect.kind));
-    it.on("ignored", ({ code }) => heard.push(code));
-    it.on("response", () => heard.push("response"));
+    const received: string[] = [];
+    it.on("effect", (effect) => received.push(effect.kind));
+    it.on("ignored", ({ code }) => received.push(code));
+    it.on("response", () => received.push("response"));
     it.submit([...requests, aNode("n9", "m=1", { action: "DECOMISSION" })]);
-    expect(heard).toEqual([
+    expect(received).toEqual([
       "acceptedNode",
       "acceptedApplication",
       "updatedApplication",
@@ -29,27 +29,29 @@ describe("a scheduler that holds the state", () => {
     ]);
   });
 
-  test("tells each kind of message to those who ask for it alone", () => {
+  test("emits each effect under its kind", () => {
     const it = scheduler();
-    const heard: string[] = [];
-    it.on("newAllocation", ({ allocationKey, nodeID }) => heard.push(`${allocationKey}@${nodeID}`));
-    const end = it.on("acceptedNode", ({ nodeID }) => heard.push(nodeID));
+    const received: string[] = [];
+    it.on("newAllocation", ({ allocationKey, nodeID }) =>
+      received.push(`${allocationKey}@${nodeID}`),
+    );
+    const end = it.on("acceptedNode", ({ nodeID }) => received.push(nodeID));
     it.submit(requests);
     end();
     it.submit([aNode("n2", "m=1")]);
-    expect(heard).toEqual(["n1", "k-1@n1"]);
+    expect(received).toEqual(["n1", "k-1@n1"]);
   });
 
-  test("C-231 takes down events while somebody listens, and tells them before the response", () => {
+  test("C-231 produces events only for a listener, and emits them before the response", () => {
     const it = scheduler();
-    const heard: string[] = [];
+    const received: string[] = [];
     it.submit([aNode("n1", "m=1")]);
-    const end = it.on("event", ({ detail, objectID }) => heard.push(`${detail} ${objectID}`));
-    it.on("response", () => heard.push("response"));
+    const end = it.on("event", ({ detail, objectID }) => received.push(`${detail} ${objectID}`));
+    it.on("response", () => received.push("response"));
     it.submit([aNode("n1", "", { action: "DECOMISSION" })]);
     end();
     it.submit([aNode("n2", "m=1")]);
-    const [last, ...others] = heard.reverse();
+    const [last, ...others] = received.reverse();
     expect([last, others.shift()]).toEqual(["response", "response"]);
     expect(others).toContain("NODE_DECOMISSION n1");
     expect(others.join()).not.toContain("n2");
@@ -66,7 +68,7 @@ describe("a scheduler that holds the state", () => {
     ]);
   });
 
-  test("goes on from a state that was kept", () => {
+  test("resumes from a given state", () => {
     const first = scheduler();
     first.submit(requests);
     const second = new Scheduler(first.state, { clock: new ManualClock(300_000) });
@@ -137,7 +139,7 @@ describe("time", () => {
     expect(it.state.now).toBe(12);
   });
 
-  test("a clock without timers wakes nobody", () => {
+  test("with a clock without timers, the host calls tick", () => {
     let now = 0;
     const it = new Scheduler(start, { clock: { now: () => now } });
     it.submit(requests);
@@ -167,22 +169,22 @@ describe("time", () => {
 });
 
 describe("listeners and callbacks that throw or submit", () => {
-  test("S-03 a listener that throws loses nothing: the others hear, the state stands", () => {
+  test("S-03 a listener that throws affects neither other listeners nor the state", () => {
     const it = scheduler();
-    const heard: string[] = [];
+    const received: string[] = [];
     const end = it.on("effect", ({ kind }) => {
       if (kind === "acceptedNode") throw new Error("the listener's own");
     });
-    it.on("effect", ({ kind }) => heard.push(kind));
+    it.on("effect", ({ kind }) => received.push(kind));
     expect(() => it.submit(requests)).toThrow("the listener's own");
     end();
-    expect(heard.at(-1)).toBe("newAllocation");
+    expect(received.at(-1)).toBe("newAllocation");
     expect(it.state.partitions[0]?.allocationCount).toBe(1);
     it.submit([aNode("n2", "m=1"), anAsk("app", "k-2", "m=1")]);
     expect(it.state.partitions[0]?.allocationCount).toBe(2);
   });
 
-  test("several that throw are heard of together", () => {
+  test("errors of several listeners are aggregated", () => {
     const it = scheduler();
     it.on("effect", ({ kind }) => {
       throw new Error(kind);
@@ -190,7 +192,7 @@ describe("listeners and callbacks that throw or submit", () => {
     expect(() => it.submit(requests)).toThrow(AggregateError);
   });
 
-  test("S-03 what was placed before the predicate threw is told all the same", () => {
+  test("S-03 allocations made before the predicate threw are delivered", () => {
     let asked = 0;
     const predicate = () => {
       asked += 1;
@@ -208,27 +210,31 @@ describe("listeners and callbacks that throw or submit", () => {
     expect(told).toBe(1000);
   });
 
-  test("somebody else may hear what listeners throw", () => {
-    const heard: unknown[] = [];
-    const complain = (fault: unknown) => heard.push(fault);
+  test("`complain` receives the errors of listeners", () => {
+    const received: unknown[] = [];
+    const complain = (fault: unknown) => received.push(fault);
     const it = new Scheduler(start, { clock: new ManualClock(), complain });
     it.on("acceptedNode", () => {
       throw new Error("the listener's own");
     });
     it.submit(requests);
-    expect(heard).toEqual([new Error("the listener's own")]);
+    expect(received).toEqual([new Error("the listener's own")]);
   });
 
-  test("a listener that submits is told of it after what it is being told", () => {
+  test("a listener's requests are applied after the current response", () => {
     const it = scheduler();
-    const heard: string[] = [];
+    const received: string[] = [];
     it.on("effect", (effect) => {
-      heard.push(effect.kind);
+      received.push(effect.kind);
       if (effect.kind === "acceptedApplication") {
         it.submit([{ kind: "removeApplication", applicationID: "app" }]);
       }
     });
     it.submit(requests);
-    expect(heard.slice(-3)).toEqual(["newAllocation", "releasedAllocations", "updatedApplication"]);
+    expect(received.slice(-3)).toEqual([
+      "newAllocation",
+      "releasedAllocations",
+      "updatedApplication",
+    ]);
   });
 });

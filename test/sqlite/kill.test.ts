@@ -48,18 +48,18 @@ async function live(path: string, death: Death) {
   const words: [string, unknown][] = lines.map((line) => JSON.parse(line));
   const [, returned] = words.filter(([word]) => word === "returned").at(-1) ?? [];
   return {
-    heard: words.filter(([word]) => word === "heard").map(([, what]) => canonicalJson(what)),
+    received: words.filter(([word]) => word === "received").map(([, what]) => canonicalJson(what)),
     returned,
   };
 }
 
 function messagesOf(scheduler: Scheduler): string[] {
-  const heard: string[] = [];
-  scheduler.on("effect", (effect) => heard.push(canonicalJson(effect)));
-  return heard;
+  const received: string[] = [];
+  scheduler.on("effect", (effect) => received.push(canonicalJson(effect)));
+  return received;
 }
 
-test("killed at any moment, it has lost nothing, and tells what may be unheard", async () => {
+test("after SIGKILL nothing is lost, and undelivered effects are delivered", async () => {
   const path = join(folder.path, "killed.db");
   const random = new Random(Date.now());
   const whole = new RandomLife();
@@ -68,7 +68,7 @@ test("killed at any moment, it has lost nothing, and tells what may be unheard",
     const before = all.length;
     const message = random.within({ min: 1, max: 30 });
     const death = i % 2 === 0 ? { message } : { bytes: random.within({ min: 1, max: 8000 }) };
-    const { heard, returned } = await live(path, death);
+    const { received, returned } = await live(path, death);
 
     const store = sqliteStore(path, { history: 20 });
     const next = new RandomLife(store);
@@ -79,10 +79,10 @@ test("killed at any moment, it has lost nothing, and tells what may be unheard",
 
     const again = messagesOf(next.scheduler);
     next.scheduler.tick();
-    expect(heard).toEqual(all.slice(before, before + heard.length));
+    expect(received).toEqual(all.slice(before, before + received.length));
     expect(again).toEqual(all.slice(all.length - again.length));
-    expect(before + heard.length + again.length).toBeGreaterThanOrEqual(all.length);
-    if ("message" in death) expect(again).toContain(heard.at(-1));
+    expect(before + received.length + again.length).toBeGreaterThanOrEqual(all.length);
+    if ("message" in death) expect(again).toContain(received.at(-1));
     store.close();
   }
 });

@@ -11,11 +11,11 @@ const [, , path = "", lastMessage = ""] = process.argv;
 const life = new RandomLife(sqliteStore(path, { history: 20 }));
 const say = (word: string, value: unknown) => writeSync(1, `${JSON.stringify([word, value])}\n`);
 
-let heard = 0;
+let received = 0;
 life.scheduler.on("effect", (effect) => {
-  say("heard", effect);
-  heard += 1;
-  if (heard === Number(lastMessage)) process.kill(process.pid, "SIGKILL");
+  say("received", effect);
+  received += 1;
+  if (received === Number(lastMessage)) process.kill(process.pid, "SIGKILL");
 });
 say("returned", life.count);
 for (const endsAt = Date.now() + 20_000; Date.now() < endsAt; ) {

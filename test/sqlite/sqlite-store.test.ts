@@ -38,7 +38,7 @@ describe("a file belongs to one scheduler", () => {
     }
   });
 
-  test("but it can be read meanwhile, as it stands then", () => {
+  test("a reader gets a consistent view meanwhile", () => {
     const path = join(folder.path, "read.db");
     const life = new RandomLife(sqliteStore(path));
     life.goOn();
@@ -51,7 +51,7 @@ describe("a file belongs to one scheduler", () => {
   });
 });
 
-describe("a file that is no good store is refused in one line", () => {
+describe("an unusable file is refused in one line", () => {
   test("something else", () => {
     const text = folder.file("text.db", "no database at all, however long this text may be\n");
     expect(() => sqliteStore(text)).toThrow(/text\.db is not a ganger store$/);
@@ -93,7 +93,7 @@ describe("a file that is no good store is refused in one line", () => {
   });
 });
 
-describe("how much is kept", () => {
+describe("retention", () => {
   function kept(path: string): readonly number[] {
     const history = readHistory(path);
     const stretches = history.until(Number.MAX_SAFE_INTEGER);

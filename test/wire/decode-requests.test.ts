@@ -9,7 +9,7 @@ const decode = (call: Received["call"], message: unknown) => decodeRequests({ ca
 const memory = (value: unknown) => ({ resources: { memory: { value } } });
 
 describe("order", () => {
-  test("S-81 what is new comes before what goes, asks and allocations before releases", () => {
+  test("S-81 submissions precede removals, and asks and allocations precede releases", () => {
     const applications = { remove: [{ applicationID: "a" }], new: [{ applicationID: "b" }] };
     expect(decode("application", applications)).toEqual({
       ok: true,
@@ -122,7 +122,7 @@ describe("the JSON of protocol buffers", () => {
   });
 });
 
-describe("what is wrong", () => {
+describe("malformed messages", () => {
   const bad: readonly (readonly [Received["call"], unknown, string, string])[] = [
     ["application", [], "BAD_TYPE", ""],
     ["application", new Map(), "BAD_TYPE", ""],
@@ -148,14 +148,14 @@ describe("what is wrong", () => {
     expect(decode(call, message)).toMatchObject({ ok: false, issues: [{ code, path }] });
   });
 
-  test("a list without end is given up before it is walked", () => {
+  test("an oversized list is refused without reading it", () => {
     const nodes = new Array(2 ** 32 - 1);
     expect(decode("node", { nodes })).toMatchObject({
       issues: [{ code: "TOO_MANY", path: "nodes" }],
     });
   });
 
-  test("who has not registered is not heard", () => {
+  test("an unregistered resource manager is refused", () => {
     const received = { call: "node", message: { nodes: [], rmID: "me" } } as const;
     expect(decodeRequests(received)).toEqual({ ok: true, requests: [] });
     expect(decodeRequests(received, { rmIDs: ["you", "me"] }).ok).toBe(true);
@@ -190,7 +190,7 @@ describe("what is wrong", () => {
   });
 });
 
-test("L-20 what the core refuses by itself spoils nothing else of the message", () => {
+test("L-20 a request that the core rejects does not affect the rest of its message", () => {
   const allocations = [
     { applicationID: "a", allocationKey: "huge", resourcePerAlloc: memory("9007199254740993") },
     { applicationID: "a", allocationKey: "", resourcePerAlloc: memory(1) },

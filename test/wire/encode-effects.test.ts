@@ -22,7 +22,7 @@ function effectsOf(...requests: readonly Request[]): readonly Effect[] {
   return advance(state, { requests }, now).response.effects;
 }
 
-describe("A-12 what is said in which message", () => {
+describe("A-12 batching of effects", () => {
   test("answers to one call go together, the rest one by one", () => {
     const asked = [anAsk("a", "k1", "memory=1"), anAsk("a", "k2", "memory=1")];
     const refused = anApplication("x", { queueName: "root.none" });
@@ -55,19 +55,19 @@ describe("A-12 what is said in which message", () => {
     ]);
   });
 
-  test("refused members come all at once, after those that were placed", () => {
+  test("rejected asks are batched after the new allocations", () => {
     const placed = (key: string) => anAllocation("a", key, "memory=1", "n1");
     const lost = (key: string) => anAllocation("a", key, "memory=1", "n9");
     const effects = effectsOf(...known, placed("k1"), lost("k2"), placed("k3"), lost("k4"));
     expect(allocationsIn(effects)).toEqual(["new k1", "new k3", "rejectedAllocations k2 k4"]);
   });
 
-  test("L-24 but not after one that got its place under the same key", () => {
+  test("L-24 a rejection precedes an allocation that reuses its key", () => {
     const effects = effectsOf(...known, anAsk("a", "k", ""), anAsk("a", "k", "memory=1"));
     expect(allocationsIn(effects)).toEqual(["rejectedAllocations k", "new k"]);
   });
 
-  test("L-24 nor is a refusal read after the acceptance that came later", () => {
+  test("L-24 a rejection precedes a later acceptance of its id", () => {
     const refused = anApplication("b", { queueName: "root.none" });
     const messages = encodeEffects(effectsOf(refused, anApplication("b")));
     expect(messages.map(({ message }) => Object.keys(message))).toEqual([
@@ -76,13 +76,13 @@ describe("A-12 what is said in which message", () => {
     ]);
   });
 
-  test("nothing is sent where there is nothing to say", () => {
+  test("empty messages are not sent", () => {
     expect(encodeEffects([])).toEqual([]);
     expect(encodeEffects([{ kind: "acceptedConfig", checksum: null }])).toEqual([]);
   });
 });
 
-test("a preempted member is told for whom it goes, and by which rule", () => {
+test("the release of a victim names the preemptor and the rule", () => {
   const release = {
     partitionName: "default",
     applicationID: "a",
@@ -108,21 +108,21 @@ test("a preempted member is told for whom it goes, and by which rule", () => {
   });
 });
 
-test("what our core says comes back from the wire, but for what only it says", () => {
+test("effects survive a round trip, except for the fields that the wire lacks", () => {
   const placed = anAllocation("a", "k", "memory=1", "n1", { taskGroupName: "t", originator: true });
   const last = [aRelease("a", "k"), anAsk("lost", "k", "memory=1")];
   const effects = effectsOf(aNode("n1", "memory=9"), aNode("n1", ""), ...known, placed, ...last);
-  const heard = encodeEffects(effects).flatMap((envelope) => {
+  const received = encodeEffects(effects).flatMap((envelope) => {
     const decoded = decodeEffects(JSON.parse(JSON.stringify(envelope)));
     return decoded.ok ? decoded.effects : [];
   });
-  const unheard = ["submission", "arrival", "code", "preemption"];
+  const coreOnly = ["submission", "arrival", "code", "preemption"];
   const sent = effects.map((effect) =>
     effect.kind === "newAllocation" ? effect : { ...effect, partitionName: undefined },
   );
-  const text = JSON.stringify(sent, (key, value) => (unheard.includes(key) ? undefined : value));
-  expect(heard).toEqual(JSON.parse(text));
-  expect(heard.map(({ kind }) => kind)).toContain("releasedAllocations");
+  const text = JSON.stringify(sent, (key, value) => (coreOnly.includes(key) ? undefined : value));
+  expect(received).toEqual(JSON.parse(text));
+  expect(received.map(({ kind }) => kind)).toContain("releasedAllocations");
 });
 
 test("a response is read with the tolerance of a request, and never throws", () => {

@@ -10,7 +10,7 @@ import {
 } from "../../src/testing/index.js";
 import { encodeRequests } from "../../src/wire/index.js";
 
-test("in as few messages as keep the order, with the id of who sends them", () => {
+test("uses the fewest messages that preserve the order, each with the rmID", () => {
   const requests = [
     aNode("n1", "memory=2", { partitionName: "gpu" }),
     anApplication("a"),

@@ -5,11 +5,11 @@ import { decodeRequests, encodeRequests, type RequestEnvelope } from "../../src/
 import { anyRequest } from "../support/any-request.js";
 
 /** Requests without what the wire has no word for. */
-const sayable = anyRequest.filter(({ kind }) => kind !== "releaseAsk").map(withoutUnsaid);
+const encodable = anyRequest.filter(({ kind }) => kind !== "releaseAsk").map(withoutUnsupported);
 
 test("requests come back from the wire as they were, in their order", () => {
   fc.assert(
-    fc.property(fc.array(sayable, { maxLength: 8 }), fc.boolean(), (requests, asText) => {
+    fc.property(fc.array(encodable, { maxLength: 8 }), fc.boolean(), (requests, asText) => {
       const envelopes = encode(requests);
       const sent = asText ? JSON.parse(JSON.stringify(envelopes)) : envelopes;
       expect(sent.flatMap(decode)).toEqual(requests);
@@ -20,7 +20,7 @@ test("requests come back from the wire as they were, in their order", () => {
 
 test("no two neighbours could have gone in one message", () => {
   fc.assert(
-    fc.property(fc.array(sayable, { maxLength: 8 }), (requests) => {
+    fc.property(fc.array(encodable, { maxLength: 8 }), (requests) => {
       const envelopes = encode(requests);
       envelopes.slice(1).forEach((next, i) => {
         const before = envelopes[i];
@@ -44,7 +44,7 @@ function decode(envelope: RequestEnvelope): readonly Request[] {
   return decoded.requests;
 }
 
-function withoutUnsaid(request: Request): Request {
+function withoutUnsupported(request: Request): Request {
   switch (request.kind) {
     case "ask": {
       const { maxAllocations: _, executionTimeoutMilliSeconds: __, ...rest } = request;

@@ -115,7 +115,7 @@ const claim = frozen({
   madeAt: whole,
 } satisfies Fields<Claim>);
 
-/** Decodes a member that is pending or parked. */
+/** Decodes an ask. */
 export const ask = z.strictObject({
   shape,
   resources: readAmounts,
@@ -125,7 +125,7 @@ export const ask = z.strictObject({
   soughtAt: whole.nullable(),
 } satisfies Fields<SnapshotRows["ask"]>);
 
-/** Decodes a member that is placed. */
+/** Decodes an allocation. */
 export const allocation = z.strictObject({
   shape,
   resources: readAmounts,

@@ -14,9 +14,9 @@ import type { TypeNames } from "../../core/model/resources/amounts.js";
 import { type Timer, timerKey } from "../../core/model/timer/timer.js";
 import type { ApplicationRow, NodeRow, PartitionRow, QueueRow, SnapshotRows } from "./rows.js";
 
-/** Why a row does not go with those before it. */
-export interface Misfit {
-  /** The field that does not. */
+/** A conflict between a row and the rows before it. */
+export interface Conflict {
+  /** The conflicting field. */
   readonly path: string;
   readonly message: string;
 }
@@ -29,8 +29,8 @@ interface ApplicationRebuild {
 }
 
 /**
- * A partition while its rows come in. Members are written out field by field, as the core does it,
- * and what many of them have in common is one object again: there may be a million.
+ * Builds a partition from its rows. There may be a million members, so they get the same object
+ * layout as in the core, and equal values are shared.
  */
 export class PartitionRebuild {
   private readonly queues = emptyTable<Queue>().edit();
@@ -42,26 +42,26 @@ export class PartitionRebuild {
   private readonly groups = emptyTable<Usage>().edit();
   private readonly timers = emptyTable<Timer>().edit();
 
-  /** @param sizes  remembers equal amounts */
+  /** @param sizes  interns equal amounts */
   constructor(
     readonly row: PartitionRow,
     private readonly sizes: TypeNames,
   ) {}
 
-  addQueue({ settings, ...row }: QueueRow): Misfit | undefined {
+  addQueue({ settings, ...row }: QueueRow): Conflict | undefined {
     const { path } = settings;
     const place = { path, name: nameIn(path), parent: parentPath(path) ?? null };
     const queue = { path, settings: Object.freeze({ ...place, ...settings }), ...row };
     return put(this.queues, path, queue, "settings.path");
   }
 
-  addNode({ foreign, ...row }: NodeRow): Misfit | undefined {
+  addNode({ foreign, ...row }: NodeRow): Conflict | undefined {
     const others = tableOf(foreign.map(({ key, resources }) => [key, resources] as const));
     if (others.size < foreign.length) return twice("foreign");
     return put(this.nodes, row.id, { ...row, foreign: others }, "id");
   }
 
-  addApplication({ taskGroups: groups, ...row }: ApplicationRow): Misfit | undefined {
+  addApplication({ taskGroups: groups, ...row }: ApplicationRow): Conflict | undefined {
     const { id } = row.submission;
     if (this.applications.has(id)) return twice("submission.id");
     const taskGroups = tableOf(groups.map((group) => [group.name, group] as const));
@@ -72,9 +72,9 @@ export class PartitionRebuild {
     return undefined;
   }
 
-  addAsk(row: SnapshotRows["ask"]): Misfit | undefined {
+  addAsk(row: SnapshotRows["ask"]): Conflict | undefined {
     const app = this.applications.get(row.shape.applicationID);
-    if (app === undefined) return stray;
+    if (app === undefined) return missingApplication;
     const shape = keepShape(app, row.shape);
     const ask: Ask = {
       key: shape.key,
@@ -88,9 +88,9 @@ export class PartitionRebuild {
     return put(app.asks, ask.key, ask, "shape.key");
   }
 
-  addAllocation(row: SnapshotRows["allocation"]): Misfit | undefined {
+  addAllocation(row: SnapshotRows["allocation"]): Conflict | undefined {
     const app = this.applications.get(row.shape.applicationID);
-    if (app === undefined) return stray;
+    if (app === undefined) return missingApplication;
     const shape = keepShape(app, row.shape);
     const allocation: Allocation = {
       key: shape.key,
@@ -106,23 +106,23 @@ export class PartitionRebuild {
     return put(app.allocations, allocation.key, allocation, "shape.key");
   }
 
-  addFinished(record: FinishedApplication): Misfit | undefined {
+  addFinished(record: FinishedApplication): Conflict | undefined {
     return put(this.finished, record.key, record, "key");
   }
 
-  addRejected(record: FinishedApplication): Misfit | undefined {
+  addRejected(record: FinishedApplication): Conflict | undefined {
     return put(this.rejected, record.key, record, "key");
   }
 
-  addUser(usage: Usage): Misfit | undefined {
+  addUser(usage: Usage): Conflict | undefined {
     return put(this.users, usageKey(usage.name, usage.path), usage, "name");
   }
 
-  addGroup(usage: Usage): Misfit | undefined {
+  addGroup(usage: Usage): Conflict | undefined {
     return put(this.groups, usageKey(usage.name, usage.path), usage, "name");
   }
 
-  addTimer(timer: Timer): Misfit | undefined {
+  addTimer(timer: Timer): Conflict | undefined {
     return put(this.timers, timerKey(timer.kind, timer.subject), timer, "subject");
   }
 
@@ -145,13 +145,21 @@ export class PartitionRebuild {
   }
 }
 
-const stray: Misfit = { path: "shape.applicationID", message: "no application has this id" };
+const missingApplication: Conflict = {
+  path: "shape.applicationID",
+  message: "no application has this id",
+};
 
-function twice(path: string): Misfit {
-  return { path, message: "this is there already" };
+function twice(path: string): Conflict {
+  return { path, message: "duplicate row" };
 }
 
-function put<Row>(table: TableEdit<Row>, key: string, row: Row, path: string): Misfit | undefined {
+function put<Row>(
+  table: TableEdit<Row>,
+  key: string,
+  row: Row,
+  path: string,
+): Conflict | undefined {
   if (table.get(key) !== undefined) return twice(path);
   table.set(key, Object.freeze(row));
   return undefined;

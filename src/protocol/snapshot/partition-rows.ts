@@ -16,7 +16,7 @@ import { currentFormat } from "./lift.js";
 import type { ForeignRow, SnapshotRows } from "./rows.js";
 import { amounts, count, frozen, looseText, tags, whole } from "./scalars.js";
 
-/** What an older one does not name of a profile is as if nobody had replaced it. */
+/** Options that an older snapshot lacks get the profile's defaults. */
 const profile = z
   .strictObject({ name: profileName, choices, timing, caps, evictions })
   .transform(({ name, ...replaced }) => resolveProfile(name, replaced));
@@ -55,7 +55,7 @@ const gangClaim = frozen({
   nodes: names,
 } satisfies Fields<GangClaim>);
 
-/** Decodes what a partition says of itself. Rules nest, so they are looked at first. */
+/** Decodes a partition row. Placement rules nest, so the depth is checked first. */
 export const partition = z
   .unknown()
   .refine(isBounded, "nested too deeply, or too large")
@@ -142,7 +142,7 @@ export const node = z.strictObject({
   foreign: z.array(foreign),
 } satisfies Fields<SnapshotRows["node"]>);
 
-/** Decodes what a user or a group holds at a queue. */
+/** Decodes the usage of a user or group in a queue. */
 export const usage = frozen({
   name: z.string(),
   path: z.string(),

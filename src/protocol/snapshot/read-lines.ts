@@ -1,15 +1,15 @@
-/** A line of a text that comes in pieces. */
+/** A line of chunked text. */
 export interface Line {
   /** Counted from 1. */
   readonly number: number;
-  /** Undefined where it is too long for a text, or a piece of it is none. */
+  /** Undefined if the line is too long, or a chunk is not a string. */
   readonly text: string | undefined;
 }
 
-/** The longest line that is put together, in UTF-16 code units. */
+/** The maximum length of a line, in UTF-16 code units. */
 const longest = 2 ** 28;
 
-/** The lines of a text, wherever that was cut. They end where one cannot be read. */
+/** Splits chunks into lines. Stops at the first unreadable line. */
 export function* readLines(pieces: Iterable<unknown>): Generator<Line, void, undefined> {
   let number = 1;
   let text = "";

@@ -3,12 +3,12 @@ import { clip, type Issue, issuesOf } from "../issue.js";
 import { isPlainObject } from "../plain-object.js";
 import * as ofApplications from "./application-rows.js";
 import type { WrittenRow } from "./lift.js";
-import type { Misfit, PartitionRebuild } from "./partition-rebuild.js";
+import type { Conflict, PartitionRebuild } from "./partition-rebuild.js";
 import * as ofPartitions from "./partition-rows.js";
 import type { RowKind } from "./rows.js";
 import type { StateRebuild } from "./state-rebuild.js";
 
-/** Checks a row and puts it where it belongs. */
+/** Validates a row and adds it to the state. */
 type Reader = (row: unknown, rebuild: StateRebuild, kind: RowKind) => readonly Issue[];
 
 const readers: Readonly<Record<RowKind, Reader>> = {
@@ -29,17 +29,17 @@ const readers: Readonly<Record<RowKind, Reader>> = {
   end: reader(ofPartitions.end, (row, rebuild) => rebuild.end(row)),
 };
 
-/** A line as one kind with its row; undefined where it is none. */
+/** Splits a parsed line into kind and row; undefined if it has another shape. */
 export function writtenRow(value: unknown): WrittenRow | undefined {
   if (!isPlainObject(value)) return undefined;
   const [field, ...more] = Object.entries(value);
   return field === undefined || more.length > 0 ? undefined : { kind: field[0], row: field[1] };
 }
 
-/** Checks a row of the present format and puts it where it belongs, or says what is wrong. */
+/** Validates a row of the current format and adds it to the state, or returns its errors. */
 export function readRow({ kind, row }: WrittenRow, rebuild: StateRebuild): readonly Issue[] {
   if (!isKind(kind)) {
-    return [{ code: "BAD_VALUE", path: "", message: `no line is about ${clip(kind)}` }];
+    return [{ code: "BAD_VALUE", path: "", message: `unknown row kind ${clip(kind)}` }];
   }
   const misplaced = rebuild.expect(kind);
   return misplaced === undefined ? readers[kind](row, rebuild, kind) : [issueOf(misplaced, kind)];
@@ -51,28 +51,28 @@ function isKind(kind: string): kind is RowKind {
 
 function reader<Row>(
   schema: z.ZodType<Row, unknown>,
-  take: (row: Row, rebuild: StateRebuild) => Misfit | undefined,
+  take: (row: Row, rebuild: StateRebuild) => Conflict | undefined,
 ): Reader {
   return (value, rebuild, kind) => {
     const parsed = schema.safeParse(value);
     if (!parsed.success) return issuesOf(parsed.error, kind);
-    const misfit = take(parsed.data, rebuild);
-    return misfit === undefined ? [] : [issueOf(misfit, kind)];
+    const conflict = take(parsed.data, rebuild);
+    return conflict === undefined ? [] : [issueOf(conflict, kind)];
   };
 }
 
-/** A reader of what stands in a partition. */
+/** A reader for rows that belong to a partition. */
 function inside<Row>(
   schema: z.ZodType<Row, unknown>,
-  take: (row: Row, partition: PartitionRebuild) => Misfit | undefined,
+  take: (row: Row, partition: PartitionRebuild) => Conflict | undefined,
 ): Reader {
   return reader(schema, (row, { partition }) =>
-    partition === undefined ? homeless : take(row, partition),
+    partition === undefined ? missingPartition : take(row, partition),
   );
 }
 
-const homeless: Misfit = { path: "", message: "it comes after the line of its partition" };
+const missingPartition: Conflict = { path: "", message: "must follow a partition row" };
 
-function issueOf({ path, message }: Misfit, kind: RowKind): Issue {
+function issueOf({ path, message }: Conflict, kind: RowKind): Issue {
   return { code: "BAD_VALUE", path: path === "" ? kind : `${kind}.${path}`, message };
 }

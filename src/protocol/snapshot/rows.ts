@@ -10,24 +10,24 @@ import type { Resources } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import type { Timer } from "../../core/model/timer/timer.js";
 
-/** What another scheduler has placed on a node. */
+/** A foreign allocation. */
 export interface ForeignRow {
   readonly key: string;
   readonly resources: Resources;
 }
 
-/** What a partition says of itself, without what is in it. */
+/** A partition without its tables. */
 export type PartitionRow = Omit<
   Partition,
   "queues" | "nodes" | "applications" | "finished" | "rejected" | "users" | "groups" | "timers"
 >;
 
-/** A queue; its path says what it is called and what is above it. */
+/** A queue. Its name and parent follow from its path. */
 export interface QueueRow extends Omit<Queue, "path" | "settings"> {
   readonly settings: Omit<QueueSettings, "name" | "parent">;
 }
 
-/** A node with all that others have placed there. */
+/** A node with its foreign allocations. */
 export interface NodeRow extends Omit<Node, "foreign"> {
   readonly foreign: readonly ForeignRow[];
 }
@@ -39,9 +39,8 @@ export interface ApplicationRow
 }
 
 /**
- * What stands in the lines of a snapshot, by kind. Each row has a line of its own, after that of
- * its partition and of its application. Nothing is said twice, so that nothing can contradict
- * itself: the key of an ask is in its shape.
+ * The rows of a snapshot, by kind. Each row is one line, after those of its partition and
+ * application. Redundant fields are omitted: the key of an ask is in its shape.
  */
 export interface SnapshotRows {
   /** The first line. */
@@ -61,5 +60,5 @@ export interface SnapshotRows {
   readonly end: { readonly lines: number };
 }
 
-/** What a line can be about. */
+/** The kinds of rows. */
 export type RowKind = keyof SnapshotRows;

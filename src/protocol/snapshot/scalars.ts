@@ -4,16 +4,15 @@ import { copyOf, type Resources } from "../../core/model/resources/resources.js"
 import { isBounded } from "../bounded.js";
 import { isPlainObject } from "../plain-object.js";
 
-// What is too long or too many for the door can come in by other ways, and stands in a state. So
-// nothing here has a bound but the text that it is read from.
+// Requests can bypass `decodeInput` and its size limits, so these schemas have no size limits.
 
 /** A whole number of any size: a total may be beyond 2^53. */
 export const whole = z.number().refine(Number.isInteger, "expected a whole number");
 
-/** One that is not below 0. */
+/** A non-negative whole number. */
 export const count = whole.min(0);
 
-/** Amounts by type, left as they are read: what a million members want is kept once. */
+/** Amounts by type, not copied, because the caller interns them. */
 export const readAmounts = z.custom<Resources>(
   (value) => isPlainObject(value) && Object.values(value).every(Number.isInteger),
   "expected whole numbers by type",

@@ -1,9 +1,9 @@
 import { TypeNames } from "../../core/model/resources/amounts.js";
 import type { SchedulerState } from "../../core/model/state.js";
-import { type Misfit, PartitionRebuild } from "./partition-rebuild.js";
+import { type Conflict, PartitionRebuild } from "./partition-rebuild.js";
 import type { PartitionRow, RowKind, SnapshotRows } from "./rows.js";
 
-/** A state while its rows come in, each after what it belongs to. */
+/** Builds a state from its rows, each after its parent. */
 export class StateRebuild {
   private head: SnapshotRows["snapshot"] | undefined;
   private readonly partitions: PartitionRebuild[] = [];
@@ -11,39 +11,39 @@ export class StateRebuild {
   private rows = 0;
   private isOver = false;
 
-  /** Without its first line a snapshot says nothing. */
-  get hasBegun(): boolean {
+  /** Whether the header was read. */
+  get hasHeader(): boolean {
     return this.head !== undefined;
   }
 
-  /** Whether a row of this kind may come now. It is counted. */
-  expect(kind: RowKind): Misfit | undefined {
+  /** Counts a row, and checks that its kind is allowed at this position. */
+  expect(kind: RowKind): Conflict | undefined {
     const isFirst = this.rows === 0;
     this.rows += 1;
-    if (this.isOver) return { path: "", message: "nothing comes after the end" };
+    if (this.isOver) return { path: "", message: "unexpected row after the end row" };
     if (isFirst === (kind === "snapshot")) return undefined;
-    return { path: "", message: "a snapshot begins with one line that says so" };
+    return { path: "", message: "a snapshot must begin with exactly one header row" };
   }
 
   begin(row: SnapshotRows["snapshot"]): undefined {
     this.head = row;
   }
 
-  addPartition(row: PartitionRow): Misfit | undefined {
+  addPartition(row: PartitionRow): Conflict | undefined {
     const last = this.partition?.row.name;
     if (last !== undefined && last >= row.name) {
-      return { path: "name", message: "partitions ascend by name, and each has its own" };
+      return { path: "name", message: "partition names must be unique and ascending" };
     }
     this.partitions.push(new PartitionRebuild(row, this.sizes));
     return undefined;
   }
 
-  /** That of the next rows; undefined before the first one. */
+  /** The partition that the next rows belong to; undefined before the first. */
   get partition(): PartitionRebuild | undefined {
     return this.partitions.at(-1);
   }
 
-  end({ lines }: SnapshotRows["end"]): Misfit | undefined {
+  end({ lines }: SnapshotRows["end"]): Conflict | undefined {
     this.isOver = true;
     const before = this.rows - 1;
     if (lines === before) return undefined;

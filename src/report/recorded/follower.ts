@@ -13,18 +13,18 @@ import { Recorder, type Scene } from "../page/recorder.js";
 import type { Sample } from "../sample.js";
 import { Sampler } from "../sampler.js";
 import type { ReportedRun } from "../summary.js";
-import { Machines } from "./machines.js";
 import type { PastJob } from "./past-job.js";
 import { PastJobs } from "./past-jobs.js";
+import { RecordedNodes } from "./recorded-nodes.js";
 
 /**
- * Follows a scheduler from call to call, in the partition `default`, and makes of it what a
- * simulation knows by itself: jobs, stays on nodes, samples. Its instants count from the beginning.
+ * Builds report data (jobs, allocation intervals, samples) from the calls of a scheduler, for the
+ * partition `default`. Times are relative to the first call.
  */
 export class Follower implements Scene {
   readonly recorder = new Recorder(this);
   private readonly world: { now: Millis } = { now: 0 };
-  private readonly machines: Machines;
+  private readonly cluster: RecordedNodes;
   private readonly past: PastJobs;
   private readonly sampler: Sampler;
   private placements = 0;
@@ -32,8 +32,8 @@ export class Follower implements Scene {
   private calls = 0;
 
   /**
-   * @param state  before the first call; what stands there already counts from now on
-   * @param beginsAt  when the first call was
+   * @param state  the state before the first call; its allocations count from that call
+   * @param beginsAt  the time of the first call
    */
   constructor(
     private state: SchedulerState,
@@ -41,20 +41,20 @@ export class Follower implements Scene {
     readonly beginsAt: Millis,
   ) {
     const { world, recorder } = this;
-    this.machines = new Machines(world, resource, recorder.nodes);
+    this.cluster = new RecordedNodes(world, resource, recorder.nodes);
     this.past = new PastJobs({
       world,
-      cluster: this.machines,
+      cluster: this.cluster,
       resource,
       onStay: recorder.onStay,
     });
     this.sampler = new Sampler({ resource, jobs: [] });
     const partition = findPartition(state, undefined);
     for (const { id, total, attributes } of partition?.nodes.rows() ?? []) {
-      this.machines.come(id, total);
+      this.cluster.set(id, total);
       recorder.topology.setLabels(id, attributes);
     }
-    for (const app of partition?.applications.rows() ?? []) this.past.takeOver(app, beginsAt);
+    for (const app of partition?.applications.rows() ?? []) this.past.addExisting(app, beginsAt);
   }
 
   get jobs(): readonly PastJob[] {
@@ -66,33 +66,33 @@ export class Follower implements Scene {
     return configInForce(this.state);
   }
 
-  /** How the cluster stood now and then. */
+  /** Periodic samples of the cluster. */
   get samples(): readonly Sample[] {
     return this.sampler.samples;
   }
 
-  /** Hears of a call, which has to be made with events. */
+  /** Adds a call. It must have been made with `events: true`. */
   hear({ requests = [] }: Input, next: Advance): void {
     const now = next.state.now - this.beginsAt;
-    if (now > this.world.now) this.look(now);
+    if (now > this.world.now) this.sample(now);
     this.world.now = now;
     this.state = next.state;
     this.recorder.topology.observe(requests);
     this.calls += 1;
     this.requests += requests.length;
     this.placements += next.response.newAllocations.length;
-    for (const event of next.events) if (event.kind === "node") this.heedNode(event);
-    this.past.hear(requests, next);
+    for (const event of next.events) if (event.kind === "node") this.applyNodeEvent(event);
+    this.past.applyCall(requests, next);
   }
 
   /**
-   * What is remembered in the end. Who still stands has stood until now.
+   * The result of the run. Remaining allocations end at the last call.
    *
-   * @param seed  of the simulation that was recorded; null: it was none
+   * @param seed  the seed of a recorded simulation, otherwise null
    */
   record(workload: string, seed: number | null): ReportedRun {
-    this.look(null);
-    const { meter, most: nodes, capacity } = this.machines;
+    this.sample(null);
+    const { meter, most: nodes, capacity } = this.cluster;
     if (this.jobs.some(({ pods }) => pods.size > 0)) meter.noteEnd(this.world.now);
     const jobs = this.jobs.map((job): JobRecord => job.history.record(job.pods, this.resource));
     const { resource, placements, requests, calls } = this;
@@ -114,15 +114,21 @@ export class Follower implements Scene {
     };
   }
 
-  /** Everything of an instant has happened. */
-  private look(nextAt: Millis | null): void {
+  /** Samples the state after the last call of a timestamp. */
+  private sample(nextAt: Millis | null): void {
     this.sampler.onProgress({ now: this.world.now, nextAt, state: this.state });
   }
 
-  private heedNode({ partitionName, objectID: id, change, detail, resources }: NodeEvent): void {
+  private applyNodeEvent({
+    partitionName,
+    objectID: id,
+    change,
+    detail,
+    resources,
+  }: NodeEvent): void {
     if (partitionName !== defaultPartition) return;
-    if (detail === "NODE_DECOMISSION") this.machines.go(id);
+    if (detail === "NODE_DECOMISSION") this.cluster.remove(id);
     const isNew = change === "add" && detail === "DETAILS_NONE";
-    if (isNew || detail === "NODE_CAPACITY") this.machines.come(id, resources);
+    if (isNew || detail === "NODE_CAPACITY") this.cluster.set(id, resources);
   }
 }

@@ -4,14 +4,14 @@ import { JobHistory } from "../../sim/run/job-history.js";
 import { type Ground, type Pod, Pods } from "../../sim/run/pods.js";
 import type { StayEnd } from "../../sim/run/stay.js";
 import type { JobSeen, MemberSeen } from "../../sim/workload.js";
-import { Crew } from "./crew.js";
+import { TaskGroups } from "./task-groups.js";
 
 /** What is known of a job when it is submitted. */
 export type Applicant = Pick<JobSeen, "id" | "queue" | "user" | "gang">;
 
 /**
- * A job of the past, put together from what a scheduler was told and did. An application that ends
- * before its work is done, and comes again under its id, is the same job.
+ * A job reconstructed from recorded calls. An application that ends unfinished and is resubmitted
+ * under its id is the same job.
  */
 export class PastJob implements JobSeen {
   readonly id: string;
@@ -20,8 +20,8 @@ export class PastJob implements JobSeen {
   readonly gang: boolean;
   readonly history: JobHistory<PastJob>;
   readonly pods: Pods<PastJob>;
-  private readonly crew = new Crew();
-  /** Of the present attempt: placeholders that had a place, and members that have ended. */
+  private readonly taskGroups = new TaskGroups();
+  /** In the current attempt: allocated placeholders, and finished members. */
   private reserved = 0;
   private ended = 0;
   private timedOutIn = 0;
@@ -40,34 +40,34 @@ export class PastJob implements JobSeen {
   }
 
   get groups(): readonly MemberSeen[] {
-    return this.crew.groups;
+    return this.taskGroups.groups;
   }
 
-  /** It is handed in, perhaps once more. */
+  /** Counts a submission. */
   submit(): void {
     this.history.attempts += 1;
     this.history.outcome = "unfinished";
     this.history.reason = null;
-    this.crew.startOver();
+    this.taskGroups.startOver();
     this.reserved = 0;
     this.ended = 0;
   }
 
-  /** It was refused, or a pod without which it cannot be done. */
+  /** The application or one of its asks was rejected. */
   refuse(reason: string): void {
     this.history.outcome = "rejected";
     this.history.reason = reason;
   }
 
-  /** It wants another pod. */
+  /** Adds an ask. */
   ask(key: string, taskGroup: string, size: Resources, placeholder: boolean): void {
-    this.pods.add(key, this.crew.ask(taskGroup, size, placeholder), placeholder);
+    this.pods.add(key, this.taskGroups.ask(taskGroup, size, placeholder), placeholder);
     if (this.history.outcome !== "done") return;
     this.history.outcome = "unfinished";
     this.history.endedAt = null;
   }
 
-  /** A pod has room. */
+  /** An ask was allocated. */
   place(key: string, nodeID: string): void {
     const pod = this.pods.find(key);
     if (pod === undefined || pod.nodeID !== null) return;
@@ -76,7 +76,7 @@ export class PastJob implements JobSeen {
     else if (!this.gang) this.pods.start(pod);
   }
 
-  /** A pod is gone from where it stood or waited. */
+  /** An allocation or ask was released. */
   leave(key: string, end: StayEnd): void {
     const pod = this.pods.find(key);
     if (pod === undefined) return;
@@ -85,26 +85,26 @@ export class PastJob implements JobSeen {
     if (end === "ended") this.ended += 1;
     if (end !== "evicted" && end !== "lost") return;
     this.history.broken += 1;
-    this.crew.lose(pod.group);
+    this.taskGroups.lose(pod.group);
   }
 
-  /** The placeholder time-out has struck; what follows from it is no other one. */
+  /** Counts a placeholder timeout, once per attempt. */
   timeOut(): void {
     if (this.timedOutIn === this.history.attempts) return;
     this.timedOutIn = this.history.attempts;
     this.history.timeouts += 1;
   }
 
-  /** The scheduler has nothing of it any more. */
+  /** The application was removed from the scheduler. */
   end(): void {
     this.settle();
     if (this.history.outcome !== "done") this.pods.removeAll();
   }
 
-  /** Looks how it stands after a call. */
+  /** Updates the job's status after a call. */
   settle(): void {
     const { history, pods, reserved, ended, ground } = this;
-    const { wanted } = this.crew;
+    const { wanted } = this.taskGroups;
     if (reserved > 0 && reserved < wanted.placeholders) history.notePartlyPlaced();
     if (pods.size > 0) return this.startWhole();
     if (history.outcome !== "unfinished" || ended === 0 || ended < wanted.members) return;
@@ -113,7 +113,7 @@ export class PastJob implements JobSeen {
     ground.cluster.meter.noteEnd(ground.world.now);
   }
 
-  /** A gang works from when the last of its members stands, and nothing only holds room. */
+  /** A gang starts working once all members are allocated and no placeholder is left. */
   private startWhole(): void {
     for (const pod of this.pods) if (pod.placeholder || pod.nodeID === null) return;
     this.history.startedAt ??= this.ground.world.now;

@@ -12,7 +12,7 @@ import type { Ground } from "../../sim/run/pods.js";
 import type { StayEnd } from "../../sim/run/stay.js";
 import { type Applicant, PastJob } from "./past-job.js";
 
-/** How an allocation has left its node, by what is told of it; one that was given back apart. */
+/** How an allocation ended, by event detail. Releases by the host are handled separately. */
 const endOf: Partial<Record<ApplicationEvent["detail"], StayEnd>> = {
   ALLOC_REPLACED: "ended",
   ALLOC_TIMEOUT: "dropped",
@@ -22,7 +22,7 @@ const endOf: Partial<Record<ApplicationEvent["detail"], StayEnd>> = {
 
 /** The jobs of a recording, found in the calls of its scheduler. */
 export class PastJobs {
-  /** In the order in which they came. */
+  /** In order of submission. */
   readonly all: PastJob[] = [];
   /** The latest of each id. */
   private readonly byId = new Map<string, PastJob>();
@@ -30,11 +30,11 @@ export class PastJobs {
   constructor(private readonly ground: Ground<PastJob>) {}
 
   /**
-   * Takes an application that is there when the recording begins: from now on its pods count.
+   * Adds an application that existed before the recording; its allocations count from now.
    *
-   * @param beginsAt  when that is
+   * @param beginsAt  the time of the first call
    */
-  takeOver({ id, submission, asks, allocations }: Application, beginsAt: Millis): void {
+  addExisting({ id, submission, asks, allocations }: Application, beginsAt: Millis): void {
     const { user, queue, addedAt, placeholderAsk, gang } = submission;
     const applicant = { id, user, queue, gang: gang !== undefined || isPositive(placeholderAsk) };
     const job = this.add(applicant, addedAt - beginsAt);
@@ -49,14 +49,14 @@ export class PastJobs {
     job.history.startedAt = Math.max(...placed.map(({ placedAt }) => placedAt)) - beginsAt;
   }
 
-  /** Hears of a call that was made with events. */
-  hear(requests: readonly Request[], { state, response, events }: Advance): void {
+  /** Applies a call that was made with events. */
+  applyCall(requests: readonly Request[], { state, response, events }: Advance): void {
     for (const rejected of response.rejectedApplications) this.refuse(rejected, requests);
     const stopped = new Set(requests.flatMap(nameOfStopped));
     const touched = new Set<PastJob>();
     for (const event of events) {
       if (event.partitionName !== defaultPartition) continue;
-      const job = this.heed(event, requests, state, stopped);
+      const job = this.applyEvent(event, requests, state, stopped);
       if (job !== undefined) touched.add(job);
     }
     for (const { applicationID, submission, reason } of response.rejectedAllocations) {
@@ -65,8 +65,8 @@ export class PastJobs {
     for (const job of touched) job.settle();
   }
 
-  /** Gives the job that the event is about, if it says anything of one. */
-  private heed(
+  /** Applies an event and returns its job, if any. */
+  private applyEvent(
     event: SchedulerEvent,
     requests: readonly Request[],
     state: SchedulerState,
@@ -79,7 +79,7 @@ export class PastJobs {
     }
     if (event.kind !== "application") return undefined;
     const job = this.byId.get(event.objectID);
-    if (job !== undefined) heedPod(job, event, state, stopped);
+    if (job !== undefined) applyMemberEvent(job, event, state, stopped);
     return job;
   }
 
@@ -111,14 +111,14 @@ export class PastJobs {
     return job;
   }
 
-  /** Of one that was refused, only what it asked for in the same call is known. */
+  /** For a rejected application, only the asks in the same call are known. */
   private refuse(
     { applicationID: id, code, reason }: RejectedApplication,
-    said: readonly Request[],
+    requests: readonly Request[],
   ) {
     if (code === "APP_EXISTS") return;
-    const job = this.submit(id, said);
-    for (const each of said) {
+    const job = this.submit(id, requests);
+    for (const each of requests) {
       if (each.kind !== "ask" || each.applicationID !== id) continue;
       const { allocationKey, taskGroupName = "", resourceAsk, placeholder = false } = each;
       job?.ask(allocationKey, taskGroupName, resourceAsk, placeholder);
@@ -128,13 +128,13 @@ export class PastJobs {
   }
 }
 
-function heedPod(
+function applyMemberEvent(
   job: PastJob,
   { detail, change, objectID: id, referenceID: key, resources, message }: ApplicationEvent,
   state: SchedulerState,
   stopped: ReadonlySet<string>,
 ): void {
-  // Who came and went within one call never stood anywhere.
+  // A member that was added and removed within one call is not counted.
   const app = findPartition(state, undefined)?.applications.get(id);
   const allocation = app?.allocations.get(key);
   switch (detail) {
@@ -157,7 +157,7 @@ function heedPod(
   if (change === "set" && message === reservationTimeout) job.timeOut();
 }
 
-/** Whom a host has told to be over by itself, one by one. */
+/** The member that a request releases by key. */
 function nameOfStopped(request: Request): string[] {
   if (request.kind !== "releaseAllocation" || !request.allocationKey) return [];
   return [nameOf(request.applicationID, request.allocationKey)];

@@ -9,8 +9,8 @@ import { noResources } from "../../core/model/resources/resources.js";
 import { atMost } from "../../protocol/at-most.js";
 import { tags } from "../../protocol/input/applications.js";
 import { anyID, text } from "../../protocol/input/scalars.js";
+import { terminationTypes } from "../enums.js";
 import { allOf, listOf, message, oneOf, resource, wireInt32 } from "../message.js";
-import { terminationTypes } from "../words.js";
 
 const preemptionPolicy = message({
   allowPreemptSelf: z.boolean().default(false),
@@ -30,7 +30,7 @@ const member = {
   preemptionPolicy: preemptionPolicy.optional(),
 };
 
-/** Reads an Allocation as it stands on a node, or with an empty one. */
+/** Reads an Allocation. An empty `nodeID` marks an ask. */
 export const allocation = message({
   ...member,
   nodeID: anyID.default(""),

@@ -31,7 +31,7 @@ const removeApplication = message({
   partitionName: anyID.optional(),
 });
 
-/** Reads an ApplicationRequest: what is new comes before what goes. */
+/** Reads an ApplicationRequest: submissions come before removals. */
 export const applicationRequest = message({
   new: listOf(addApplication),
   remove: listOf(removeApplication),

@@ -1,8 +1,8 @@
 import type { NodeRequest } from "../../core/contract/input.js";
 import { tags } from "../../protocol/input/applications.js";
 import { anyID, givenID } from "../../protocol/input/scalars.js";
+import { nodeActions, nodePartition } from "../enums.js";
 import { listOf, message, oneOf, resource } from "../message.js";
-import { nodeActions, nodePartition } from "../words.js";
 
 type Attributes = Readonly<Record<string, string>>;
 
@@ -13,7 +13,7 @@ const nodeInfo = message({
   schedulableResource: resource.optional(),
 });
 
-/** Reads a NodeRequest. Nodes to which nothing is to happen are passed over. Source: C-103. */
+/** Reads a NodeRequest. Nodes without a known action are skipped. Source: C-103. */
 export const nodeRequest = message({
   nodes: listOf(nodeInfo.nullable()),
   rmID: anyID.default(""),

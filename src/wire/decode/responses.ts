@@ -2,19 +2,19 @@ import { optional } from "../../core/base/optional.js";
 import { applicationState } from "../../protocol/application-state.js";
 import { atMost } from "../../protocol/at-most.js";
 import { anyID, text } from "../../protocol/input/scalars.js";
-import type { HeardEffect } from "../heard.js";
+import type { HeardEffect } from "../decoded-effect.js";
 import { allOf, listOf, message, wireInt64 } from "../message.js";
 import { allocation, release } from "./allocations.js";
 
 const id = anyID.default("");
-const words = text(atMost.text).default("");
+const messageText = text(atMost.text).default("");
 
 /** The state is a free string on the wire. Unknown ones, like YuniKorn's Expired, are skipped. */
 const updated = message({
   applicationID: id,
   state: id,
   stateTransitionTimestamp: wireInt64.default(0),
-  message: words,
+  message: messageText,
 }).transform(({ stateTransitionTimestamp: nanoseconds, ...rest }) => {
   const { data: state } = applicationState.safeParse(rest.state);
   return state === undefined ? [] : [{ ...rest, state, at: Math.round(nanoseconds / 1_000_000) }];
@@ -23,7 +23,7 @@ const updated = message({
 /** Reads an ApplicationResponse, in the order in which a shim does. */
 export const applicationResponse = message({
   accepted: listOf(message({ applicationID: id })),
-  rejected: listOf(message({ applicationID: id, reason: words })),
+  rejected: listOf(message({ applicationID: id, reason: messageText })),
   updated: listOf(updated),
 }).transform((response): readonly HeardEffect[] => [
   ...allOf("acceptedApplication", response.accepted),
@@ -53,7 +53,9 @@ const released = release.transform(({ allocationKey = "", message: why = "", ...
 /** Reads an AllocationResponse, in the order in which a shim does. */
 export const allocationResponse = message({
   new: listOf(placed),
-  rejectedAllocations: listOf(message({ allocationKey: id, applicationID: id, reason: words })),
+  rejectedAllocations: listOf(
+    message({ allocationKey: id, applicationID: id, reason: messageText }),
+  ),
   released: listOf(released),
 }).transform((response): readonly HeardEffect[] => [
   ...allOf("newAllocation", response.new),
@@ -66,7 +68,7 @@ export const allocationResponse = message({
 /** Reads a NodeResponse. */
 export const nodeResponse = message({
   accepted: listOf(message({ nodeID: id })),
-  rejected: listOf(message({ nodeID: id, reason: words })),
+  rejected: listOf(message({ nodeID: id, reason: messageText })),
 }).transform((response): readonly HeardEffect[] => [
   ...allOf("acceptedNode", response.accepted),
   ...allOf("rejectedNode", response.rejected),

@@ -1,5 +1,5 @@
-/** The lists in which there is something: an empty one is never sent. */
-export function filled<Lists extends Readonly<Record<string, readonly unknown[]>>>(
+/** Omits empty lists. */
+export function nonEmpty<Lists extends Readonly<Record<string, readonly unknown[]>>>(
   lists: Lists,
 ): Partial<Lists> {
   const rest: Partial<Lists> = {};
@@ -9,7 +9,7 @@ export function filled<Lists extends Readonly<Record<string, readonly unknown[]>
   return rest;
 }
 
-/** Those of one kind, in their order. */
+/** The items of one kind, in order. */
 export function ofKind<Item extends { readonly kind: string }, Kind extends Item["kind"]>(
   items: readonly Item[],
   kind: Kind,

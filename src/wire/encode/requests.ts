@@ -7,6 +7,7 @@ import type {
   RemoveApplication,
 } from "../../core/contract/input.js";
 import { settle } from "../../protocol/input/records.js";
+import { nodePartition } from "../enums.js";
 import type {
   AddApplicationRequest,
   Allocation,
@@ -14,7 +15,6 @@ import type {
   NodeInfo,
   RemoveApplicationRequest,
 } from "../request-messages.js";
-import { nodePartition } from "../words.js";
 import { encodeResource } from "./resource.js";
 
 /** Writes a submission. */
@@ -62,7 +62,7 @@ export function encodeRelease({ kind: _, ...request }: ReleaseAllocation): Alloc
   return request;
 }
 
-/** Writes what is to happen to a node. */
+/** Writes a node action. */
 export function encodeNode(request: NodeRequest): NodeInfo {
   const { nodeID, action, partitionName, attributes, schedulableResource: total } = request;
   const placed = { ...attributes, [nodePartition]: partitionName ?? "" };

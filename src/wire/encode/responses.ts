@@ -6,12 +6,12 @@ import type {
 } from "../../core/contract/response.js";
 import type { Allocation, AllocationRelease } from "../request-messages.js";
 import type { ResponseEnvelope } from "../response-messages.js";
-import { filled, ofKind } from "./lists.js";
+import { nonEmpty, ofKind } from "./lists.js";
 import { encodeResource } from "./resource.js";
 
 type Kind = Effect["kind"];
 
-/** The call that answers with an effect; null: they have no word for it. */
+/** The call whose response carries an effect; null if there is none. */
 export const callOf = {
   acceptedConfig: null,
   rejectedConfig: null,
@@ -39,7 +39,7 @@ export function encodeTogether(
         return { applicationID, reason };
       });
       const updated = of("updatedApplication").map(encodeUpdated);
-      return { call, message: filled({ accepted, rejected, updated }) };
+      return { call, message: nonEmpty({ accepted, rejected, updated }) };
     }
     case "allocation": {
       const rejectedAllocations = of("rejectedAllocation").map((refused) => {
@@ -50,12 +50,12 @@ export function encodeTogether(
         .flatMap(({ releases }) => releases)
         .map(encodeRelease);
       const placed = of("newAllocation").map(encodeNew);
-      return { call, message: filled({ new: placed, rejectedAllocations, released }) };
+      return { call, message: nonEmpty({ new: placed, rejectedAllocations, released }) };
     }
     case "node": {
       const accepted = of("acceptedNode").map(({ nodeID }) => ({ nodeID }));
       const rejected = of("rejectedNode").map(({ nodeID, reason }) => ({ nodeID, reason }));
-      return { call, message: filled({ accepted, rejected }) };
+      return { call, message: nonEmpty({ accepted, rejected }) };
     }
   }
 }
@@ -86,10 +86,10 @@ function encodeRelease(release: Release): AllocationRelease {
   return { applicationID, partitionName, allocationKey, terminationType, message };
 }
 
-/** What the core says, and where others need the room: whose queue, and by which rule. */
+/** The message of a release; for a preemption, with the preemptor, its queue and the rule. */
 function messageOf({ message, preemption }: Release): string {
   if (preemption === undefined) return message;
   const { rule, queue, ask } = preemption;
-  const whom = ask === null ? "" : `application ${ask.applicationID}, `;
-  return `${message} (${whom}queue ${queue}, rule ${rule})`;
+  const preemptor = ask === null ? "" : `application ${ask.applicationID}, `;
+  return `${message} (${preemptor}queue ${queue}, rule ${rule})`;
 }

@@ -8,13 +8,13 @@ import {
 import { Meter } from "../../sim/run/meter.js";
 import type { NodeTimes } from "../page/node-times.js";
 
-/** The machines of a recording, and what becomes of their capacity. */
-export class Machines {
+/** The nodes of a recording and the usage of their capacity. */
+export class RecordedNodes {
   readonly meter = new Meter();
-  /** The most that there were at once, and the most that they had. */
+  /** The peak node count and the peak capacity. */
   most = 0;
   capacity: Quantity = 0;
-  private readonly there = new Map<string, Quantity>();
+  private readonly capacities = new Map<string, Quantity>();
   private all: Quantity = 0;
 
   constructor(
@@ -23,28 +23,28 @@ export class Machines {
     private readonly times: NodeTimes,
   ) {}
 
-  /** A machine comes, or has another capacity from now on. */
-  come(id: string, resources: Resources): void {
+  /** Adds or resizes a node. */
+  set(id: string, resources: Resources): void {
     const capacity = amountOf(resources, this.resource);
     this.times.come(id, capacity, this.world.now);
-    this.grow(capacity - (this.there.get(id) ?? 0));
-    this.there.set(id, capacity);
-    this.most = Math.max(this.most, this.there.size);
+    this.grow(capacity - (this.capacities.get(id) ?? 0));
+    this.capacities.set(id, capacity);
+    this.most = Math.max(this.most, this.capacities.size);
   }
 
-  /** A machine goes. */
-  go(id: string): void {
+  /** Removes a node. */
+  remove(id: string): void {
     this.times.go(id, this.world.now);
-    this.grow(-(this.there.get(id) ?? 0));
-    this.there.delete(id);
+    this.grow(-(this.capacities.get(id) ?? 0));
+    this.capacities.delete(id);
   }
 
-  /** A pod begins to stand somewhere. */
+  /** Counts a new allocation. */
   take(_: string, size: Resources): void {
     this.meter.hold(amountOf(size, this.resource), this.world.now);
   }
 
-  /** A pod has gone. */
+  /** Counts a release. */
   free(_: string, size: Resources): void {
     this.meter.hold(-amountOf(size, this.resource), this.world.now);
   }

@@ -1,7 +1,7 @@
 import type { NodeAction } from "../core/contract/input.js";
 import type { TerminationType } from "../core/model/application/allocation.js";
 
-/** Why something ends, by number. Source: S-50. */
+/** Termination types, by enum number. Source: S-50. */
 export const terminationTypes = [
   "UNKNOWN_TERMINATION_TYPE",
   "STOPPED_BY_RM",
@@ -10,7 +10,7 @@ export const terminationTypes = [
   "PLACEHOLDER_REPLACED",
 ] as const satisfies readonly TerminationType[];
 
-/** What is to happen to a node, by number. Nothing happens for the first. Source: C-104. */
+/** Node actions, by enum number. The first is a no-op. Source: C-104. */
 export const nodeActions = [
   "UNKNOWN_ACTION_FROM_RM",
   "CREATE",

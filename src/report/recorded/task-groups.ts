@@ -2,14 +2,14 @@ import { ascending } from "../../core/base/order.js";
 import { amountOf, type Resources, typesOf } from "../../core/model/resources/resources.js";
 import type { JobSeen, MemberSeen } from "../../sim/workload.js";
 
-/** What was asked for in the present attempt, less what was lost and has to be asked for anew. */
+/** The asks of the current attempt, minus the lost members that will be requested again. */
 interface Wanted {
   members: number;
   placeholders: number;
 }
 
-/** Finds out from its asks which members a job has: their most in any attempt. */
-export class Crew implements Pick<JobSeen, "groups"> {
+/** Infers the task groups of a job from its asks: the largest count in any attempt. */
+export class TaskGroups implements Pick<JobSeen, "groups"> {
   private readonly byKind = new Map<string, Wanted & { seen: MemberSeen }>();
 
   /** By name. */
@@ -18,12 +18,12 @@ export class Crew implements Pick<JobSeen, "groups"> {
     return seen.sort(ascending(({ name }) => name));
   }
 
-  /** The job is submitted once more, and asks for everything again. */
+  /** Starts another attempt. */
   startOver(): void {
     for (const kind of this.byKind.values()) Object.assign(kind, { members: 0, placeholders: 0 });
   }
 
-  /** Counts an ask. A placeholder and the member for which it holds room are one. */
+  /** Counts an ask. A placeholder and its replacement are one member. */
   ask(name: string, size: Resources, placeholder: boolean): MemberSeen {
     const key = keyOf(name, size);
     const kind = this.byKind.get(key) ?? {
@@ -38,7 +38,7 @@ export class Crew implements Pick<JobSeen, "groups"> {
     return kind.seen;
   }
 
-  /** A member is gone before its time. */
+  /** A member was lost before it finished. */
   lose({ name, size }: MemberSeen): void {
     const kind = this.byKind.get(keyOf(name, size));
     if (kind !== undefined) kind.members -= 1;

@@ -1,25 +1,24 @@
 import type { Request } from "../../core/contract/input.js";
 import { areExact, noResources, type Resources } from "../../core/model/resources/resources.js";
 
-/** What the calls of today have a message for. */
-export type Sayable = Exclude<Request, { kind: "configure" | "releaseAsk" }>;
+/** The requests that have a wire message. */
+export type Encodable = Exclude<Request, { kind: "configure" | "releaseAsk" }>;
 
-/** A field of a request that those messages do not have, or not with that value. */
-export interface Unsaid {
+/** A field or value that the wire cannot express. */
+export interface Unsupported {
   readonly field: string;
   readonly why: string;
 }
 
-/** What would be lost of a request if it were sent. */
-export function findUnsaid(request: Sayable): Unsaid | undefined {
+/** The first field that encoding would lose. */
+export function findUnsupported(request: Encodable): Unsupported | undefined {
   switch (request.kind) {
     case "addApplication":
       return inexactIn("placeholderAsk", request.placeholderAsk);
     case "ask":
-      if ((request.maxAllocations ?? 1) !== 1)
-        return { field: "maxAllocations", why: "one ask is one member" };
+      if ((request.maxAllocations ?? 1) !== 1) return { field: "maxAllocations", why: "must be 1" };
       if ((request.executionTimeoutMilliSeconds ?? 0) !== 0) {
-        return { field: "executionTimeoutMilliSeconds", why: "an ask has none" };
+        return { field: "executionTimeoutMilliSeconds", why: "asks have no timeout on the wire" };
       }
       return inexactIn("resourceAsk", request.resourceAsk);
     case "allocation":
@@ -30,7 +29,7 @@ export function findUnsaid(request: Sayable): Unsaid | undefined {
       if ((request.existingAllocations ?? []).length > 0) {
         return {
           field: "existingAllocations",
-          why: "they come after their node, in messages of their own",
+          why: "send them as separate requests after the node",
         };
       }
       return inexactIn("schedulableResource", request.schedulableResource);
@@ -39,6 +38,8 @@ export function findUnsaid(request: Sayable): Unsaid | undefined {
   }
 }
 
-function inexactIn(field: string, resources: Resources = noResources): Unsaid | undefined {
-  return areExact(resources) ? undefined : { field, why: "no whole numbers up to 2^53 - 1" };
+function inexactIn(field: string, resources: Resources = noResources): Unsupported | undefined {
+  return areExact(resources)
+    ? undefined
+    : { field, why: "amounts must be integers up to 2^53 - 1" };
 }
