@@ -9,11 +9,11 @@ const page = readPage("guides/persistence.md");
 const folder = new Folder();
 
 test("the example runs, and its store is replayed as the page shows", () => {
-  const example = blockIn(sectionNamed(page, "A scheduler that survives a crash"), "ts");
+  const example = blockIn(sectionNamed(page, "Persistence"), "ts");
   const path = join(folder.path, "pool.db");
   expect(runExample(example.replace("pool.db", path))).toEqual(["start worker on n1"]);
 
-  const [command, ...shown] = blockIn(sectionNamed(page, "Going back in time"), "console").split(
+  const [command, ...shown] = blockIn(sectionNamed(page, "Replaying history"), "console").split(
     "\n",
   );
   expect(command).toBe("$ npx ganger replay pool.db");
