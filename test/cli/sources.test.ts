@@ -68,7 +68,7 @@ applications: [{ name: early, members: 1 }, { name: late, members: 1, at: 1h }]
     const file = folder.file("state.jsonl", lines.join(""));
     expect(ganger("entitlement", "root.a", "--state", file)).toMatchObject({ code: 0 });
     const { stderr } = ganger("explain", "--state", file, "--at", "1h");
-    expect(stderr).toContain("state.jsonl: a snapshot is of one moment");
+    expect(stderr).toContain("state.jsonl: a snapshot has no history");
     const cut = folder.file("cut.jsonl", lines.slice(0, -1).join(""));
     expect(ganger("explain", "--state", cut).stderr).toContain("the snapshot is cut off");
   });
