@@ -14,6 +14,11 @@ function withoutQuotes(text: string): string {
 
 /** Replacements that turn an unquoted current message into that of 0.1.0, applied in order. */
 const earlierWording: readonly (readonly [current: string | RegExp, earlier: string])[] = [
+  ["cannot create root", "cannot make root"],
+  [" dynamic queues:", " queues made at run time:"],
+  ["a quantity is not an integer", "an amount is no whole number"],
+  ["no rule gave a queue", "none leads anywhere"],
+  ["matched, skipped", "matched, passed over"],
   ["no nodes with capacity", "no node that offers anything"],
   ["accepts no new allocations", "starts nothing new"],
   [/no free application slot: (\d+ of \d+)/, "no room for another application: $1 are"],

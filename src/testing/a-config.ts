@@ -11,12 +11,11 @@ type QueueDraft = { -readonly [Field in keyof Omit<QueueConfig, "queues">]: Queu
 };
 
 /**
- * One partition `default` in which everybody may submit. A line is one queue: its path, then in any
- * order `max m=10 c=4`, `guaranteed m=2`, `sort=fair`, `parent`, `priorities=off`, `fence`,
- * `offset=5`, `preemption=fence`, `patience=10s`, `backoff=2`, `pause=10s`, a property such as
- * `fairshare.weight=2`, then any number of
- * limits as `aLimit` reads them: `limit users=bob groups=dev,* m=4`. Queues above a path are made
- * when they are missing. Without lines: `root.a`.
+ * Builds a configuration with one partition, `default`, open to all users. Each line is a queue
+ * path followed by settings in any order: `max m=10 c=4`, `guaranteed m=2`, `sort=fair`, `parent`,
+ * `priorities=off`, `fence`, `offset=5`, `preemption=fence`, `patience=10s` (preemption delay),
+ * `backoff=2`, `pause=10s` (backoff delay), or a property such as `fairshare.weight=2`. Limits come
+ * last, as for `aLimit`. Missing ancestors are created. Default: `root.a`.
  */
 export function aConfig(...lines: readonly string[]): SchedulerConfig {
   const root: QueueDraft = { name: "root", parent: true, submitAcl: "*", queues: [] };

@@ -22,9 +22,11 @@ describe("a configuration is refused, not half obeyed", () => {
   test("names that occur twice", () => {
     const [partition] = configOf({}).partitions;
     const twice = partition === undefined ? [] : [partition, partition];
-    expect(() => createState({ config: { partitions: twice } })).toThrow("names of their own");
+    expect(() => createState({ config: { partitions: twice } })).toThrow(
+      "duplicate partition name",
+    );
     const queues = [{ name: "a" }, { name: "a" }];
-    expect(() => createState({ config: configOf({ queues }) })).toThrow("names of their own");
+    expect(() => createState({ config: configOf({ queues }) })).toThrow("duplicate queue name");
   });
 
   test("a profile that nobody knows", () => {

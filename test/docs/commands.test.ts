@@ -10,7 +10,7 @@ const pages = ["README.md", ...docs.map((file) => join("docs", file))].filter((f
   file.endsWith(".md"),
 );
 
-/** What is to be typed into a shell on a page: lines, without the prompt. */
+/** The shell commands of a page, without prompts. */
 function linesOf(page: string): string[] {
   const text = readFileSync(join(root, page), "utf8");
   const blocks = [...text.matchAll(/^```(sh|console)\n([\s\S]*?)^```$/gm)];

@@ -4,7 +4,7 @@ import { runExample } from "../support/run-example.js";
 
 const [first] = readPage("reference/events.md").sections;
 
-test("a ring hears of a scheduler what docs/reference/events.md says", () => {
+test("the EventRing example receives a scheduler's events", () => {
   const lines = first === undefined ? "" : blockIn(first, "js");
   const said = runExample(`
     import { EventRing, Scheduler } from "ganger/host";

@@ -18,7 +18,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-/** Starts the example on a free port, and gives what answers there. */
+/** Starts the example on a free port and returns a client. */
 async function startExample() {
   vi.stubEnv("PORT", "0");
   const made = vi.spyOn(http, "createServer");
@@ -47,7 +47,7 @@ test("the example answers each path of the table, and /metrics", async () => {
   expect((await get("/metrics")).text).toContain("milliseconds_count 1\n");
 });
 
-test("the example refuses what is not there", async () => {
+test("the example rejects unknown paths", async () => {
   const get = await startExample();
   const paths = ["/", "//", "/ws/v1/partition/x/queues", "/ws/v1/partition/%zz", "/ws/v1/x?y"];
   const statuses = await Promise.all(paths.map(async (path) => (await get(path)).status));

@@ -45,7 +45,7 @@ const examples = readFileSync(path, "utf8")
   .slice(1)
   .map((entry) => ({ kind: entry.split("\n", 1)[0], text: entry.slice(entry.indexOf("\n") + 1) }));
 
-describe("L-01, L-02 what the page says of each obstacle is so, and its remedies help", () => {
+describe("L-01, L-02 each pending reason is explained, and its remedies work", () => {
   test.each(examples)("$kind", ({ text, kind }) => {
     const { state, host, answer } = playExample(text);
     const explanation = explain(state, question, host);

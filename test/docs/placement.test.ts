@@ -28,7 +28,7 @@ describe("Placement rules", () => {
     expect(cluster.refusals[0] ?? cluster.queueOf("x")).toBe(result);
   });
 
-  test("Q-153 what must be taken goes to the recovery queue, which has no bounds", () => {
+  test("Q-153 a forced application goes to the unlimited recovery queue", () => {
     const text = ruled("", "{name: a, submitacl: bob}");
     const cluster = new DocCluster(text).at(0, from("eve", "x", "root.b", forced));
     expect(cluster.queueOf("x")).toBe("root.@recovery@");
@@ -94,7 +94,7 @@ describe("Access control lists (ACLs)", () => {
     },
   );
 
-  test("Q-127 what holds above holds below, adminacl too, and without a list nobody may", () => {
+  test("Q-127 both ACLs apply to descendants, and no ACL means no access", () => {
     const text = `partitions: [{queues: [
       {name: p, submitacl: ann, adminacl: root, queues: [{name: a, submitacl: bob}]},
       {name: q}]}]`;
@@ -145,7 +145,7 @@ describe("Dynamic queues", () => {
     expect(sends([quota?.[0], value])).toEqual([32 * gib, undefined, 7]);
   });
 
-  test("Q-103 an empty one goes at a whole 10 s", () => {
+  test("Q-103 an empty one is deleted at a multiple of 10 s", () => {
     const events: readonly (readonly Request[])[] = [
       [from("u", "x", "", { namespace: "blue" })],
       [{ kind: "removeApplication", applicationID: "x" }],
@@ -160,7 +160,7 @@ describe("Dynamic queues", () => {
     expect(seen).toEqual(rowsOf(title, 1).map(([, , then]) => then));
   });
 
-  test("Q-103 wakeAt says when", () => {
+  test("Q-103 wakeAt is the cleanup time", () => {
     const cluster = new DocCluster(yaml).at(0, from("u", "x", "", { namespace: "blue" }));
     cluster.at(12 * seconds, { kind: "removeApplication", applicationID: "x" });
     expect(cluster.response?.wakeAt).toBe(20 * seconds);
@@ -183,7 +183,7 @@ describe("User and group limits", () => {
     expect([...charged]).toEqual(group === "" ? [] : [group]);
   });
 
-  test("Q-185, Q-192, Q-193 a wildcard is for each alone, a 0 blocks, none wait behind", () => {
+  test("Q-185, Q-192, Q-193 a wildcard is per user, and blocked asks are skipped", () => {
     const limit = '{users: ["*"], maxresources: {vcore: 2, gpu: 0}}';
     const text = `partitions: [{queues: [{name: a, submitacl: "*", limits: [${limit}]}]}]`;
     const cluster = new DocCluster(text).at(0, bigNode("vcore 9, gpu 9, memory 9"));
@@ -198,7 +198,7 @@ describe("User and group limits", () => {
     expect([...cluster.placed].sort()).toEqual(["x-2", "y-2"]);
   });
 
-  test("Q-189 maxapplications counts who has something placed", () => {
+  test("Q-189 maxapplications counts applications with allocations", () => {
     const limit = "{users: [ann], maxapplications: 1}";
     const text = `partitions: [{queues: [{name: a, submitacl: "*", limits: [${limit}]}]}]`;
     const cluster = new DocCluster(text).at(0, bigNode("vcore 9"));

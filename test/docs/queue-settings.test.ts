@@ -18,13 +18,13 @@ const rowsOf = (title: string, nth = 0) => tableIn(sectionNamed(guide, title), n
 /** A file with one partition, from the inside of its mapping. */
 const partitionFile = (inside: string) => `partitions: [{${inside}}]`;
 
-/** A file with a queue `a` that is open to everybody, from the inside of its mapping. */
+/** Wraps the body of an open queue `a` in a file. */
 function queueFile(inside: string, more = ""): string {
   const queues = `[{name: a, ${inside}}, {name: z, submitacl: nobody-else}]`;
   return partitionFile(`${more} queues: [{name: root, submitacl: "*", queues: ${queues}}]`);
 }
 
-/** What is wrong with a file: codes of issues, or of warnings. */
+/** The error or warning codes of a file. */
 function codesOf(text: string): string[] {
   const decoded = decodeConfig(text);
   const found = decoded.ok ? decoded.warnings : decoded.issues;
@@ -90,7 +90,7 @@ function shareUnder(text: string): readonly string[] {
   return cluster.step(anAsk("x", "a", "vcore=1"), anAsk("y", "z", "vcore=1")).placed;
 }
 
-/** What a property comes to: absent; with a text that is 0 or empty; with another text. */
+/** A property's effective value when absent, when 0 or empty, and when set. */
 type Values = readonly [unknown, none: string, unknown, text: string, unknown];
 
 const properties: readonly (readonly [keyof PropertySettings, name: string, Values])[] = [

@@ -162,7 +162,7 @@ describe("Quotas and headroom", () => {
   const [[, total = "", atRoot = ""] = [], [, , inScience = ""] = [], [, , inImaging = ""] = []] =
     levels;
 
-  /** The queues hold what the table says. */
+  /** A cluster with the usage in the table. */
   function filled(): DocCluster {
     const used = [
       ["imaging", amounts(inImaging)],
@@ -213,7 +213,7 @@ describe("Queue order", () => {
   const shares = rowsOf(title);
   const steps = rowsOf(title, 1);
 
-  /** The queues hold what the table says. */
+  /** A cluster with the usage in the table. */
   function filled(): DocCluster {
     const cluster = new DocCluster(yamlIn(title)).at(0, bigNode("vcore 100, memory 400Gi"));
     for (const [path = "", holds = ""] of shares) {
@@ -237,7 +237,7 @@ describe("Queue order", () => {
     expect(shareOf(filled(), path)).toBeCloseTo(Number(share), 12);
   });
 
-  test("Q-86, Q-139 one placement after the other goes where the table says", () => {
+  test("Q-86, Q-139 placements follow the table", () => {
     const cluster = filled();
     const seen = steps.map(([nth, path = ""]) => {
       const before = shareOf(cluster, path);

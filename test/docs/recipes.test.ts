@@ -60,7 +60,7 @@ describe("A best-effort queue", () => {
     expect(served.slice(30).length).toBe(20);
   });
 
-  test("Q-80 burst takes what is idle, up to its max", () => {
+  test("Q-80 burst uses idle capacity up to its max", () => {
     const idle = clusterOf("A best-effort queue").at(0, bigNode("vcore 100"));
     idle.at(1, from("u", "b", "root.burst"), ...cores("b", 100));
     expect(held(idle, "root.burst")).toBe(80);
@@ -100,7 +100,7 @@ describe("A queue for each user", () => {
     expect(cluster.placed).toEqual(["3-1"]);
   });
 
-  test("Q-103 the queue goes within 10 s after the last application", () => {
+  test("Q-103 the queue is deleted within 10 s of its last application", () => {
     const cluster = made().at(25_000, { kind: "removeApplication", applicationID: "4" });
     expect(cluster.at(29_999).has("root.people.ann")).toBe(true);
     expect(cluster.at(30_000).has("root.people.ann")).toBe(false);
@@ -136,7 +136,7 @@ describe("A queue for each namespace, with a quota from tags", () => {
 });
 
 describe("A GPU limit for each group", () => {
-  /** Somebody asks for GPUs one by one, in one of the queues; how many come. */
+  /** Requests single GPUs in a queue and returns how many were allocated. */
   function gpus(cluster: DocCluster, by: string, leaf: string, count: number): number {
     const id = `x-${cluster.partition.applications.size}`;
     const asks = Array.from({ length: count }, (_, i) =>
@@ -161,7 +161,7 @@ describe("A GPU limit for each group", () => {
     expect(gpus(cluster(), "ann", "train", 20)).toBe(20);
   });
 
-  test("Q-191, Q-192 what waits holds up nobody, and only GPUs are counted", () => {
+  test("Q-191, Q-192 the limit blocks only asks for GPUs", () => {
     const busy = cluster();
     gpus(busy, "ann vision", "train", 20);
     expect(busy.at(9, from("bob vision", "b", "root.train"), ...cores("b", 50)).placed.length).toBe(
@@ -181,7 +181,7 @@ describe("Gangs next to a fair interactive queue", () => {
     expect(refused).toEqual(["QUEUE_SORT_UNSUPPORTED"]);
   });
 
-  test("Q-145 in train the older one is first, in notebooks who holds less", () => {
+  test("Q-145 train orders by age, notebooks by usage", () => {
     const first = (leaf: string) => {
       const busy = cluster().at(1, from("ann", "old", `root.${leaf}`));
       busy.at(
@@ -197,7 +197,7 @@ describe("Gangs next to a fair interactive queue", () => {
 });
 
 describe("Limiting one user", () => {
-  test("Q-184, Q-189, Q-192 two applications and 16 cores, and nobody is held up", () => {
+  test("Q-184, Q-189, Q-192 the limit applies without blocking other users", () => {
     const cluster = clusterOf("Limiting one user").at(0, bigNode("vcore 100, memory 1Ti"));
     for (const id of ["a", "b", "c"]) cluster.at(1, from("mallory", id, "root.default"));
     cluster.at(2, from("ann", "z", "root.default"));

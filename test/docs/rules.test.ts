@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 const root = join(import.meta.dirname, "../..");
 const folder = join(root, "docs", "internals", "rules");
 
-/** What a page says under one id, with the table below it. */
+/** The text of one rule. */
 interface Entry {
   readonly id: string;
   readonly page: string;
@@ -55,7 +55,7 @@ test("comments and stories cite rules in no other shape", () => {
   expect(cited).toEqual([]);
 });
 
-test("what ships names no document that does not", () => {
+test("the source refers only to existing documents", () => {
   const named = listFiles(join(root, "src")).flatMap((file) =>
     [...readFileSync(file, "utf8").matchAll(/[\w./-]+\.md\b/g)].map(([name]) => [file, name]),
   );

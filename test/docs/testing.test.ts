@@ -5,12 +5,12 @@ import { runExample } from "../support/run-example.js";
 const page = readPage("guides/testing.md");
 
 test.each(["Conformance check", "A shim that passes", "Fake pods", "Property tests"])(
-  "%s: the example is so",
+  "%s: the example prints the documented output",
   async (title) => {
     const section = sectionNamed(page, title);
     const said = runExample(blockIn(section, "ts"));
     const lines = blockIn(section, "text").trim().split("\n");
-    // A check of a host takes a while, and the example goes on when it is over.
+    // checkHost is asynchronous.
     await expect.poll(() => said.length, { timeout: 110_000 }).toBe(lines.length);
     expect(said).toEqual(lines);
   },

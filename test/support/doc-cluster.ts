@@ -55,7 +55,7 @@ export class DocCluster {
     return this.partition.queues.get(path) !== undefined;
   }
 
-  /** What was placed in the last call, in order. */
+  /** The keys allocated in the last call, in order. */
   get placed(): readonly string[] {
     return this.response?.newAllocations.map(({ allocationKey }) => allocationKey) ?? [];
   }

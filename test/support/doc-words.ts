@@ -22,7 +22,7 @@ export function who(text: string): AddApplication["ugi"] {
   return { user, groups: groups === "" ? [] : groups.split(",") };
 }
 
-/** Submits an application of somebody to a queue; without one, it asks for none. */
+/** Submits an application as a user, optionally to a named queue. */
 export function from(
   by: string,
   applicationID: string,

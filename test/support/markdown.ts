@@ -8,7 +8,7 @@ export interface Block {
   readonly after: string;
 }
 
-/** A heading with what stands below it, up to the next heading. */
+/** A heading and its content. */
 export interface Section {
   readonly title: string;
   readonly blocks: readonly Block[];
@@ -68,7 +68,7 @@ export function tableIn(section: Section, nth = 0): readonly Row[] {
   return table;
 }
 
-/** What a link to a heading has behind its `#`. */
+/** The link anchor of a heading. */
 export function anchorOf(title: string): string {
   const plain = title.toLowerCase().replaceAll(/[^\p{L}\p{N} _-]/gu, "");
   return plain.replaceAll(" ", "-");

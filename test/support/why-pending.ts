@@ -4,7 +4,7 @@ import { createState } from "../../src/core/create-state.js";
 import type { SchedulerState } from "../../src/core/model/state.js";
 import { parseScenario } from "./parse-scenario.js";
 
-/** An example of the page about pending pods: a state, and what the page says of `worker`. */
+/** A state in which `worker` is pending, and the expected explanation. */
 export interface PendingExample {
   readonly state: SchedulerState;
   readonly host: HostCallbacks;

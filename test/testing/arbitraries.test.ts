@@ -29,7 +29,7 @@ describe("stories", () => {
     );
   });
 
-  test("shrink to what matters", () => {
+  test("shrink to a minimal case", () => {
     const isPlaced = (story: Story) =>
       play(story, "classic").some(({ newAllocations }) => newAllocations.length > 0);
     const { counterexample } = fc.check(

@@ -17,7 +17,7 @@ test("amounts are whole numbers by type; anything else is refused", () => {
   }
 });
 
-test("a builder needs what matters and takes the rest", () => {
+test("a builder applies defaults and overrides", () => {
   expect(aNode("n1", "vcore=2", { action: "CREATE_DRAIN" })).toMatchObject({
     kind: "node",
     nodeID: "n1",
@@ -36,7 +36,7 @@ test("a builder needs what matters and takes the rest", () => {
   });
 });
 
-test("a queue line says what the queue is; missing parents are made", () => {
+test("a queue line sets the queue's fields and creates missing parents", () => {
   const config = aConfig(
     "root.lab max m=10 guaranteed m=2",
     "root.lab.batch sort=fair priorities=off",
@@ -59,7 +59,7 @@ test("a queue line says what the queue is; missing parents are made", () => {
   expect(() => aConfig("root.a large")).toThrow();
 });
 
-test("a limit says whom it is for and what they may have", () => {
+test("a limit has users, groups and maximums", () => {
   expect(aLimit("users=bob,* groups=dev apps=2 m=4 g=0")).toMatchObject({
     users: ["bob", "*"],
     groups: ["dev"],

@@ -23,12 +23,12 @@ function open({ clock, store, pods }: HostWorld, start: StartOptions = { config 
   return scheduler;
 }
 
-/** The same host, which knows its pods only as somebody shows them to it. */
+/** The same shim, with some pod operations replaced. */
 function withPods(change: (world: HostWorld) => Partial<HostWorld["pods"]>): OpenHost {
   return (world) => open({ ...world, pods: { ...world.pods, ...change(world) } });
 }
 
-/** The same host, which says some things otherwise. */
+/** The same shim, with its requests altered. */
 function saying(change: (request: Request) => Request): OpenHost {
   return ({ clock, store, pods }) => {
     const scheduler = new Scheduler({ config }, { clock, store });
@@ -40,7 +40,7 @@ function saying(change: (request: Request) => Request): OpenHost {
 }
 
 describe("a host that does all", () => {
-  test.each(["classic", "modern"] as const)("hears of nothing (%s)", async (profile) => {
+  test.each(["classic", "modern"] as const)("has no findings (%s)", async (profile) => {
     expect(await checkHost((world) => open(world, { config, profile }))).toEqual([]);
   });
 
@@ -60,7 +60,7 @@ describe("a host that does all", () => {
   });
 });
 
-describe("a host is told which duty it forgot", () => {
+describe("a faulty shim gets a finding when it fails", () => {
   const nothing = () => undefined;
   const wasStopped = ({ pods }: HostWorld, { arrival }: Pod) =>
     pods.started.get(arrival)?.wasStopped === true;

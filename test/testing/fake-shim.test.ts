@@ -35,7 +35,7 @@ test("a gang comes together within one call where pods end at once", () => {
   expect(pods.running.map((pod) => pod.allocationKey)).toEqual(["r-1", "r-2"]);
 });
 
-test("pods may end late and in another order, and be told of twice", () => {
+test("pod terminations may be delayed, reordered and duplicated", () => {
   const { clock, scheduler, pods } = open({ delay: { min: 1, max: 9000 }, toldTwice: 100 });
   const keys = Array.from({ length: 6 }, (_, i) => `k-${i}`);
   scheduler.submit([

@@ -38,7 +38,7 @@ test("X-01 whatever happened, all of it is JSON, adds up, and leaves the state a
   );
 });
 
-test("C-270 what came less what went is what is there", () => {
+test("C-270 allocated minus released equals the current allocations", () => {
   fc.assert(
     fc.property(scripts, (script) => {
       const clock = new ManualClock();

@@ -75,7 +75,7 @@ test.each([
   },
 );
 
-test("C-240 what an allocation had, times whole seconds, counts as real or as placeholder", () => {
+test("C-240 resource-seconds count as real or placeholder usage", () => {
   const world = new Watched("modern")
     .at(1, ...start, aGang("g", "m=4"))
     .at(1, aPlaceholder("g", "p-1", "m=3", "tg"), aPlaceholder("g", "p-2", "m=1", "tg"))
@@ -89,7 +89,7 @@ test("C-240 what an allocation had, times whole seconds, counts as real or as pl
   });
 });
 
-test("C-240 what was preempted counts as that alone, and by the type of its node", () => {
+test("C-240 preempted time is counted separately, by instance type", () => {
   const config = aConfig("root.a", "root.b guaranteed m=2");
   const held = { preemptionPolicy: policy };
   const world = new Watched("modern", config)
@@ -103,7 +103,7 @@ test("C-240 what was preempted counts as that alone, and by the type of its node
   });
 });
 
-test("C-240 who comes and goes within one call adds nothing, whatever had its key before", () => {
+test("C-240 an allocation created and released in one call adds no time", () => {
   const again = [anAllocation("x", "k", "m=1", "n1"), aRelease("x", "k")];
   const world = new Watched("modern").at(0, ...start, anApplication("x"), anAsk("x", "k", "m=1"));
   world.at(10, aRelease("x", "k"), ...again, ...again, anAsk("x", "l", "m=1"));

@@ -6,7 +6,7 @@ import { aConfig, aNode } from "../../src/testing/index.js";
 import { type AskRecord, listApplications } from "../../src/watch/index.js";
 import { obstacleCases, playCase, wants } from "../support/obstacle-cases.js";
 
-/** Which cases the queue and the nodes are asked about, and what their log says. */
+/** Whether each case counts as attempted, and its log message. */
 const tried: Readonly<Record<string, readonly string[]>> = {
   "no node has any capacity": [],
   "the cluster has less left than one ask of its gang": ["Not enough queue quota"],
@@ -32,7 +32,7 @@ test.each(Object.entries(obstacleCases))("C-241 %s", (name, played) => {
   }
 });
 
-test("C-241 what the host says against nodes is in the log in its words", () => {
+test("C-241 the log contains the host's filter reasons", () => {
   const host: HostCallbacks = { predicate: (_, { id }) => (id === "n1" ? "a taint" : "too far") };
   const requests = [aNode("n1", "m=2"), aNode("n2", "m=2"), ...wants("x", "k", "m=1")];
   const { state } = advance(createState({ config: aConfig() }), { requests }, 0, host);
@@ -43,7 +43,7 @@ test("C-241 what the host says against nodes is in the log in its words", () => 
   expect(allocationLog?.map(({ message }) => message).sort()).toEqual(["a taint", "too far"]);
 });
 
-test("C-241 an ask for which others were told to go says so", () => {
+test("C-241 a preemptor has triggeredPreemption", () => {
   const config = aConfig("root.a", "root.b guaranteed m=2");
   const start = createState({ config });
   const first = [aNode("n1", "m=2"), ...wants("x", "held", "m=2")];

@@ -22,7 +22,7 @@ import {
 } from "../../src/watch/index.js";
 import { World } from "../core/flow/queue/world.js";
 
-/** The values in a text, without what is 0. */
+/** The non-zero values of a metrics text. */
 function valuesIn(text: string): readonly string[] {
   return text.split("\n").filter((line) => /^[^#].* (?!0$)/.test(line));
 }
@@ -56,7 +56,7 @@ function played(): SchedulerMetrics {
   return metrics;
 }
 
-test("C-270 what a scheduler told and how it stands, under the names that dashboards know", () => {
+test("C-270 counters and gauges have YuniKorn's names", () => {
   const { scheduler, queueApp, queue } = {
     scheduler: "yunikorn_scheduler",
     queueApp: "yunikorn_queue_app",
@@ -143,7 +143,7 @@ describe("names that outsiders choose", () => {
     return { name: "x", help: 'a\\b\n"c"', type: "gauge", labels: ["queue", "state"], read };
   };
 
-  test("stay what they are in both texts", async () => {
+  test("are preserved in both renderings", async () => {
     const tally = new Tally();
     for (const queue of names) {
       for (const state of names) tally.add({ queue, state }).add({ queue, state });

@@ -52,7 +52,7 @@ const { state } = played();
 describe("an application", () => {
   const [gang, waiting] = listApplications(state);
 
-  test("that runs, with its allocations and what became of its placeholders", () => {
+  test("that runs, with its allocations and placeholder counters", () => {
     expect(gang).toEqual({
       applicationID: "g",
       partition: "default",
@@ -156,7 +156,7 @@ describe("an application", () => {
   });
 });
 
-test("a node with what stands on it and for whom it is kept", () => {
+test("a node with its allocations and reservations", () => {
   const full = played(
     aNode("n2", "memory=40", { action: "CREATE_DRAIN" }),
     anApplication("m", { queueName: "root.b" }),
@@ -219,7 +219,7 @@ test("the tree of queues", () => {
   expect(queueTree(state, "other")).toBeUndefined();
 });
 
-test("Q-93 who has something and is not running takes a place in its queues", () => {
+test("Q-93 an Accepted application with allocations occupies a slot", () => {
   const gang = [aGang("h", "vcore=2000"), aPlaceholder("h", "p", "vcore=1000", "t")];
   const root = queueTree(played(...gang).state);
   expect([root, root?.children?.[0]].map((queue) => queue?.allocatingAcceptedApps)).toEqual([
@@ -247,7 +247,7 @@ test("a partition in a few numbers", () => {
   ]);
 });
 
-test("what users and groups hold, and may have", () => {
+test("user and group usage and limits", () => {
   const usage = { resourceUsage: { vcore: 4000 }, runningApplications: ["g"] };
   const inQueue = (maxResources: object) => ({
     queuePath: "root",
@@ -262,7 +262,7 @@ test("what users and groups hold, and may have", () => {
   ]);
 });
 
-test("what a user holds is worked out from each application once, not at each queue", () => {
+test("user usage visits each application once, not once per queue", () => {
   const queues = Array.from({ length: 20 }, (_, i) => `root.q${i}`);
   const held = queues.flatMap((queueName, i) => [
     anApplication(`x${i}`, { queueName }),

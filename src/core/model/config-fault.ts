@@ -75,7 +75,7 @@ export function findFault({ partitions }: SchedulerConfig): ConfigFault | undefi
   const names = partitions.map(({ name }) => (name === "" ? defaultPartition : name));
   const twice = findTwin(names);
   if (twice !== undefined) {
-    return fault("CFG_PARTITION_DUPLICATE", twice, "partitions have names of their own");
+    return fault("CFG_PARTITION_DUPLICATE", twice, "duplicate partition name");
   }
   return firstOf(partitions, faultInPartition);
 }
@@ -92,7 +92,7 @@ function faultInPartition(partition: PartitionConfig): ConfigFault | undefined {
   const levelsError = findLevelsError(topologyLevels);
   if (levelsError !== undefined) return fault("CFG_YAML", name, levelsError);
   const weight = Object.values(nodeSort?.weights ?? {}).find((one) => !Number.isFinite(one));
-  if (weight !== undefined) return fault("CFG_WEIGHT", name, `a weight of ${weight}`);
+  if (weight !== undefined) return fault("CFG_WEIGHT", name, `invalid resource weight ${weight}`);
   const found = faultInQueue(root, rootPath);
   return found && fault(found.code, found.path, `${found.message}, in partition ${name}`);
 }
@@ -100,10 +100,10 @@ function faultInPartition(partition: PartitionConfig): ConfigFault | undefined {
 function faultInQueue(queue: QueueConfig, path: string): ConfigFault | undefined {
   const { queues = [], submitAcl = "", adminAcl = "", ...settings } = queue;
   const broken = findBroken(settings);
-  if (broken !== undefined) return fault("CFG_YAML", path, `${broken} is no whole number`);
+  if (broken !== undefined) return fault("CFG_YAML", path, `${broken} is not an integer`);
   for (const text of [adminAcl, submitAcl]) {
     if (parseAcl(text) !== undefined) continue;
-    return fault("CFG_ACL", path, `an access list has two fields at most, not ${text}`);
+    return fault("CFG_ACL", path, `an ACL has at most two fields, got ${text}`);
   }
   const names = queues.map(({ name }) => name);
   const odd = names.find((name) => !isQueueName(name) || name !== name.toLowerCase());
@@ -115,7 +115,7 @@ function faultInQueue(queue: QueueConfig, path: string): ConfigFault | undefined
   }
   const twice = findTwin(names);
   if (twice !== undefined) {
-    const message = "the queues below one parent have names of their own";
+    const message = "duplicate queue name";
     return fault("CFG_QUEUE_DUPLICATE", `${path}.${twice}`, message);
   }
   return firstOf(queues, (child) => faultInQueue(child, `${path}.${child.name}`));

@@ -90,7 +90,7 @@ function checkCeilings(limit: LimitDraft, queue: QueueDraft, max: Bounds, report
   }
   if (queue.maxApplications !== 0 && maxApplications > queue.maxApplications) {
     const numbers = `${maxApplications} against ${queue.maxApplications}`;
-    const message = `limit maxapplications exceed current the queue MaxApplications: ${numbers}`;
+    const message = `the limit's maxapplications exceeds the queue's: ${numbers}`;
     report("CFG_LIMIT_MAXAPPS", place, message);
   }
   const type = firstAbove((each) => max.get(each), bounds);

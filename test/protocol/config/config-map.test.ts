@@ -12,7 +12,7 @@ test("a stream is searched to its end for the ConfigMap with a queues.yaml", () 
   });
 });
 
-test("where none has it, the first one is pointed at", () => {
+test("if no ConfigMap has a queues.yaml, the error points at the first", () => {
   const stream = ["a: b\n", map("{other: x}"), map("{more: y}")].join("---\n");
   expect(decodeConfigFile(stream)).toEqual({
     ok: false,
@@ -28,7 +28,7 @@ test("where none has it, the first one is pointed at", () => {
   });
 });
 
-test("a ConfigMap that is no YAML, or has the key twice, is told its own mistakes", () => {
+test("syntax errors and duplicate keys of a ConfigMap are reported", () => {
   const broken = ["a: b\n", "kind: ConfigMap\ndata: }\n"].join("---\n");
   expect(decodeConfigFile(broken)).toMatchObject({ ok: false, issues: [{ line: 4 }] });
   const twice = map("{queues.yaml: 'partitions: []', queues.yaml: 'partitions: []'}");

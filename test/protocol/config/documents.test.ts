@@ -44,7 +44,7 @@ test("a text that should be alone is refused where the second document begins", 
   expect(issues).toMatchObject([{ line: 2, column: 1, message: "a second document begins here" }]);
 });
 
-test("a part stands where its quotes, its brackets or its mark begin", () => {
+test("a value's position includes its quotes, brackets or block header", () => {
   const text = "a: 'x'\nb|c: |- # > |\n\n  text\nd: {e: [\"y\", q]}\nf:\r\n- >\n  z\n- g\n";
   const tree = readYaml(text, fail);
   expect(tree && placesOf(tree)).toEqual([

@@ -6,12 +6,12 @@ import {
   decodeConfig,
 } from "../../../src/protocol/config/index.js";
 
-/** A file with one partition, `default`, from what stands inside its braces. */
+/** Wraps the body of a partition mapping in a file. */
 export function partitionWith(fragment: string): string {
   return `partitions: [{name: default, ${fragment}}]`;
 }
 
-/** What a good source decodes to. */
+/** Decodes a valid source. */
 export function configOf(source: string | object): SchedulerConfig {
   const decoded = decodeConfig(source);
   if (!decoded.ok) throw new Error(JSON.stringify(decoded.issues));
@@ -34,13 +34,13 @@ export function queueAt(source: string | object, ...names: readonly string[]): Q
   }, rootOf(source));
 }
 
-/** What is wrong with a source; nothing when it is good. */
+/** The errors of a source. */
 export function issuesOf(source: string | object): readonly ConfigIssue[] {
   const decoded: DecodedConfig = decodeConfig(source);
   return decoded.ok ? [] : decoded.issues;
 }
 
-/** The codes of what is wrong with a source. */
+/** The error codes of a source. */
 export function codesOf(source: string | object): ConfigCode[] {
   return issuesOf(source).map((issue) => issue.code);
 }

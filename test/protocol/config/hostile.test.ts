@@ -27,7 +27,7 @@ test("merge keys cannot multiply a document without end", () => {
   });
 });
 
-test("an alias to nothing, or to what it stands in, is refused", () => {
+test("an undefined or recursive alias is rejected", () => {
   for (const text of ["partitions: *nowhere", "partitions: &p [*p]", "&all {partitions: *all}"]) {
     expect(issuesOf(text), text).toMatchObject([
       { code: "CFG_YAML", message: expect.stringContaining("anchor") },
@@ -55,7 +55,7 @@ test("ten thousand levels are refused, however they are written", () => {
   expect(codesOf(chained.join("\n"))).toEqual(["CFG_YAML"]);
 });
 
-test("queues nest as deep as anybody needs", () => {
+test("deeply nested queues are accepted", () => {
   const names = Array.from({ length: 100 }, (_, i) => `q${i}`);
   const open = names.map((name) => `{name: ${name}, queues: [`).join("");
   const source = partitionWith(`queues: [${open}${"]}".repeat(names.length)}]`);
@@ -196,7 +196,7 @@ test("properties cannot be handed down without end", () => {
   ]);
 });
 
-test("aliases may repeat what is written, but not ten times over and again", () => {
+test("alias expansion is bounded", () => {
   const queues = (levels: number) => {
     const lines = Array.from({ length: levels }, (_, i) => {
       const below = Array(8).fill(`*a${i}`).join(", ");
@@ -223,7 +223,7 @@ test("Q-63 many users times many types times many levels are compared in no time
   expect(codesOf(partitionWith(`queues: ${source}`))).toEqual([]);
 });
 
-test("names in messages are clipped, and what is wrong as a whole stands at 1:1", () => {
+test("long names are truncated, and whole-file errors are at 1:1", () => {
   const [tagged] = issuesOf(partitionWith(`queues: [{name: !${"x".repeat(50_000)} a}]`));
   expect(tagged).toMatchObject({ code: "CFG_YAML", line: 1 });
   expect(tagged?.message.length).toBeLessThan(200);
@@ -233,7 +233,7 @@ test("names in messages are clipped, and what is wrong as a whole stands at 1:1"
   }
 });
 
-test("a text or key that a trace could not hold is refused; what is not can be replayed", () => {
+test("strings too long for a trace are rejected, and accepted ones can be replayed", () => {
   const most = atMost.text;
   const property = (name: string, value: string) =>
     partitionWith(`queues: [{name: a, properties: {${name}: ${value}}}]`);

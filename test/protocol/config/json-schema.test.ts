@@ -7,7 +7,7 @@ import { queuesSchema } from "../../../src/protocol/config/json-schema.js";
 import { keys } from "../../../src/protocol/config/keys.js";
 import { partitionWith } from "./expect-config.js";
 
-// What a tool makes of it that knows nothing but the JSON.
+// A validator built only from the JSON Schema.
 const published = JSON.parse(JSON.stringify(queuesSchema()));
 const schema = z.fromJSONSchema(published);
 const documentIn = (text: string) => loadAll(text)[0] ?? null;

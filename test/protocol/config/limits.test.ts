@@ -12,7 +12,7 @@ function nested(...limits: readonly string[]): string {
   return partitionWith(`queues: ${queues}`);
 }
 
-test("Q-59 limits of the partition become those of root, unless root says something else", () => {
+test("Q-59 partition limits become root's limits and must agree with them", () => {
   const limits = '[{limit: x, users: [u], groups: [g], maxresources: {a: 1, b: "2"}}]';
   const same = "[{users: [u], groups: [g], limit: x, maxresources: {b: 2, a: 1}}]";
   const root = (more: string) => `queues: [{name: Root${more}, queues: [{name: a}]}]`;
@@ -71,7 +71,7 @@ test("Q-60 names of users and groups", () => {
   }
 });
 
-test("Q-61 nobody twice, nobody after the wildcard, over all entries of one queue", () => {
+test("Q-61 a queue's limits list each name once and the wildcard last", () => {
   const entry = (members: string) => `{${members}, maxapplications: 1}`;
   const lists: readonly (readonly [string, readonly string[]])[] = [
     [`${entry("users: [a]")}, ${entry("users: [b, a]")}`, ["CFG_LIMIT_DUP_USER"]],
@@ -90,7 +90,7 @@ test("Q-61 nobody twice, nobody after the wildcard, over all entries of one queu
   for (const [limits, codes] of lists) expect(codesOf(onRoot(limits)), limits).toEqual(codes);
 });
 
-test("Q-62 per entry: who, names, amounts, nothing above 0, nothing at all, then the queue", () => {
+test("Q-62 the checks of a limit run in a fixed order", () => {
   const wrong = `{name: a, maxapplications: 3, resources: {max: {memory: 10}}, limits: [
     {},
     {users: ["1"], maxresources: {memory: 1x}},
@@ -146,7 +146,7 @@ test("Q-63 resources: against the same name above, else the wildcard above", () 
   expect(issuesOf(nested(memory(u, 10), memory(u, 11)))[0]?.message).toContain("is greater than");
 });
 
-test("Q-63 what one child says counts for no other", () => {
+test("Q-63 a child's limits do not affect its siblings", () => {
   const source = partitionWith(`queues: [
     {name: a, limits: [${memory("users: [u]", 1)}]},
     {name: b, limits: [${memory("users: [u]", 2)}]}
@@ -176,7 +176,7 @@ test("Q-64 applications: below a cap, every entry has one of its own, and none i
   });
 });
 
-test("Q-58 a child may run no more applications than its parent, and must say how many", () => {
+test("Q-58 a child needs a maxapplications no larger than its parent's", () => {
   const source = partitionWith(`queues: [{name: root, maxapplications: 9, queues: [
     {name: a, maxapplications: 9, queues: [{name: b, maxapplications: 10}, {name: c}]},
     {name: d, queues: [{name: e, maxapplications: 99}]}

@@ -68,7 +68,7 @@ test("Q-50 root has no bounds, not even empty ones; root.root may have some", ()
   expect(queueAt(lower, "root").max).toEqual({ memory: 1 });
 });
 
-test("Q-51 partitions: default by many names, none twice, queues required", () => {
+test("Q-51 partition names are normalized and unique, and queues are required", () => {
   const named = (name: string) => `partitions: [{name: ${name}, queues: []}]`;
   for (const name of ['""', "~", "DEFAULT", "Default"]) {
     expect(configOf(named(name)).partitions[0]?.name).toBe("default");

@@ -76,7 +76,7 @@ test("Q-43 all is inherited but the policy and offset of priorities", () => {
   expect(rootOf(source)).toMatchObject(defaults);
 });
 
-test("Q-130 everybody may submit where one field of the ACL is the wildcard", () => {
+test("Q-130 a wildcard in either ACL field allows all users", () => {
   for (const acl of ["*", " *", "* ", "* dev", "bob *"]) {
     const source = partitionWith(`queues: [{name: a, submitacl: "${acl}", queues: [{name: b}]}]`);
     expect(queueAt(source, "a").submitAcl, acl).toBe("*");

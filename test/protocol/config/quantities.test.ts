@@ -90,7 +90,7 @@ test("Q-02 white space around an amount has no byte order mark", () => {
   }
 });
 
-test("Q-03, Q-04 what is refused for its form says what would be right", () => {
+test("Q-03, Q-04 a malformed quantity gets a hint", () => {
   const known = "write a whole number and one of k M G T P E Ki Mi Gi Ti Pi Ei";
   const messageOf = (type: string, text: string) => {
     const source = partitionWith(`queues: [{name: a, resources: {max: {${type}: ${text}}}}]`);

@@ -19,6 +19,6 @@ test.each([
   expect(parseQuantity("memory", `3${suffix}`)).toEqual({ ok: true, quantity: 3 * factor });
 });
 
-test.each(["K", "ki", "mi", "m"])("Q-03 %s has the form of a suffix and is none", (suffix) => {
+test.each(["K", "ki", "mi", "m"])("Q-03 %s is not a valid suffix", (suffix) => {
   expect(parseQuantity("memory", `3${suffix}`)).toMatchObject({ ok: false, code: "QTY_SUFFIX" });
 });

@@ -53,9 +53,9 @@ const refused: readonly (readonly [string, string, string])[] = [
   ],
 ];
 
-test("Q-55 guarantees and ceilings that contradict each other are refused", () => {
+test("Q-55 inconsistent guarantees and maximums are rejected", () => {
   for (const [title, top, code] of refused) {
-    // What is too much at one level may be too much further up as well.
+    // A quantity may exceed the maximum at several levels.
     expect(new Set(codesOf(partitionWith(`queues: [${top}]`))), title).toEqual(new Set([code]));
   }
 });
@@ -77,7 +77,7 @@ const accepted: readonly (readonly [string, string])[] = [
   ],
 ];
 
-test("Q-220 what only looks wrong is accepted", () => {
+test("Q-220 unusual but valid quotas are accepted", () => {
   for (const [title, top] of accepted) {
     expect(codesOf(partitionWith(`queues: [${top}]`)), title).toEqual([]);
   }
@@ -93,7 +93,7 @@ test("Q-55 the message names the queue and the numbers", () => {
   });
 });
 
-test("Q-55 what is above its own ceiling, or the parent's, is pointed at", () => {
+test("Q-55 the error points at the quantity that exceeds a maximum", () => {
   const resources = "resources: {max: {x: 2, y: 2}, guaranteed: {x: 1, y: 3}}";
   const text = partitionWith(`queues: [{name: a, ${resources}}]`);
   expect(issuesOf(text)).toMatchObject([
@@ -110,7 +110,7 @@ test("Q-55 what is above its own ceiling, or the parent's, is pointed at", () =>
   ]);
 });
 
-test("Q-57 bounds without anything above 0 count as not set, and it is said", () => {
+test("Q-57 a quota without a positive quantity is unset, with a warning", () => {
   const source = partitionWith(
     "queues: [{name: a, submitacl: u, resources: {max: {memory: 0}, guaranteed: {}}}]",
   );

@@ -9,7 +9,7 @@ const withRules = (...rules: readonly string[]) =>
   partitionWith(`placementrules: [${rules.join(", ")}], ${tree}`);
 const firstRule = (rule: string) => configOf(withRules(rule)).partitions[0]?.placementRules?.[0];
 
-test("Q-159 names in any case; what is reserved or unknown is refused", () => {
+test("Q-159 rule names ignore case; reserved and unknown ones are rejected", () => {
   for (const name of ["provided", "USER", "Tag", "fixed"]) {
     const rule = firstRule(`{name: ${name}, value: Leaf}`);
     expect(rule?.name).toBe(name.toLowerCase());
@@ -113,7 +113,7 @@ test("Q-178 only the leading fixed rules are known beforehand", () => {
   ]);
 });
 
-test("Q-179 what the rules lead to is compared with the tree", () => {
+test("Q-179 static rule paths are checked against the queue tree", () => {
   const create = ", create: true";
   const cases: readonly (readonly [string, readonly string[]])[] = [
     [fixed("leaf"), []],
@@ -170,7 +170,7 @@ test("Q-33 without a configuration there is a queue for each namespace, open to 
   ]);
 });
 
-test("Q-168 a sign that is a letter only in lower case is none in a fixed value", () => {
+test("Q-168 a fixed value is validated before it is lower-cased", () => {
   const text = `partitions: [{placementrules: [{name: fixed, value: "root.\u212a", create: true}],
     queues: [{name: a, submitacl: "*"}]}]`;
   expect(decodeConfig(text)).toMatchObject({ ok: false, issues: [{ code: "CFG_QUEUE_NAME" }] });

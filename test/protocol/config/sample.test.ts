@@ -120,7 +120,7 @@ test("Q-217 types, access, limits and templates of the sample", () => {
   });
 });
 
-test("Q-217 what the sample says of its partitions", () => {
+test("Q-217 the sample's partitions", () => {
   const [first, lab, ...more] = configOf(text).partitions;
   expect(more).toEqual([]);
   expect(first).toMatchObject({

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { decodeConfig } from "../../../src/protocol/config/index.js";
 import { codesOf, configOf, issuesOf, partitionWith, queueAt, rootOf } from "./expect-config.js";
 
-test("Q-31 nothing but comments, or no partitions, is a configuration with none", () => {
+test("Q-31 an empty file is a configuration without partitions", () => {
   for (const text of [
     "",
     "# nothing\n",
@@ -163,7 +163,7 @@ test("Q-36, Q-37, Q-39 every kind of mapping knows its keys and no others", () =
   }
 });
 
-test("Q-40 what the host provides is no part of the file", () => {
+test("Q-40 host settings are not valid keys", () => {
   for (const key of ["nodes: []", "users: []", "taskgroups: []"]) {
     expect(codesOf(partitionWith(`queues: [], ${key}`)), key).toEqual(["CFG_YAML"]);
   }
@@ -184,7 +184,7 @@ test("Q-43 all properties are kept and handed down, unknown ones too", () => {
   expect(rootOf(source)).not.toHaveProperty("properties");
 });
 
-test("Q-44, Q-45 what counts is worked out of this file alone", () => {
+test("Q-44, Q-45 effective properties depend only on the current file", () => {
   const parent = "name: a, parent: true, properties: {application.sort.policy: fair}";
   const source = partitionWith(`queues: [{${parent}}]`);
   expect(queueAt(source, "a").applicationSortPolicy).toBe("fair");
@@ -192,7 +192,7 @@ test("Q-44, Q-45 what counts is worked out of this file alone", () => {
   expect(queueAt(without, "a").applicationSortPolicy).toBe("fifo");
 });
 
-test("Q-53 both access lists are checked by what reads them later", () => {
+test("Q-53 both ACLs are validated with the run-time parser", () => {
   for (const acl of ["a  b", " a b", "a b ", "a b c"]) {
     const source = partitionWith(`queues: [{name: a, adminacl: "${acl}", submitacl: "${acl}"}]`);
     expect(issuesOf(source), acl).toMatchObject([
@@ -214,7 +214,7 @@ test("Q-67 decoding changes nothing and remembers nothing", () => {
   expect(source).toEqual(before);
 });
 
-test("a value of the wrong kind is told once, and the rest of the file is judged as well", () => {
+test("a type error is reported once, and validation continues", () => {
   const source = partitionWith(`queues: [
     {name: [a], resources: {max: {memory: 5K}}, colour: red},
     {name: b, maxapplications: 5, queues: [{name: c, maxapplications: "5"}]},
@@ -302,7 +302,7 @@ partitions:
   expect(queueAt(source, "four")).toMatchObject({ parent: true, max: { memory: 9 } });
 });
 
-test("an object of the same form says the same as the text", () => {
+test("an object decodes like the equivalent text", () => {
   const text = partitionWith(`queues: [{name: A, parent: yes, submitacl: "*",
     resources: {max: {memory: 5Gi, vcore: 500m}}, properties: {priority.offset: 3}}]`);
   const queue = {
@@ -324,7 +324,7 @@ test("an object of the same form says the same as the text", () => {
   ]);
 });
 
-test("what comes out is frozen all through", () => {
+test("the result is deeply frozen", () => {
   const source = partitionWith("nodesortpolicy: {}, queues: [{name: a, resources: {max: {m: 1}}}]");
   const pending: object[] = [configOf(source)];
   for (let value = pending.pop(); value !== undefined; value = pending.pop()) {

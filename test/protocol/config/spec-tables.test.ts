@@ -10,7 +10,7 @@ describe("Q-219 each of these is refused, and nothing else is wrong with it", ()
   test.each(all)("row %s: %s", (_, fragment, code) => {
     const issues = issuesOf(fileOf(fragment));
     expect(issues[0]).toMatchObject({ code, line: expect.any(Number), column: expect.any(Number) });
-    // What is too much at one level may be too much further up as well.
+    // A quantity may exceed the maximum at several levels.
     const others = issues.map((issue) => issue.code).filter((other) => other !== code);
     expect(others).toEqual(
       fragment.includes('["*"], maxapplications: 4},\n      {limit: y, groups')
@@ -65,7 +65,7 @@ const valid: readonly (readonly [string, string])[] = [
   ["maxapplications on root", "queues: [{name: root, maxapplications: 3}]"],
 ];
 
-describe("Q-220 what looks wrong and is valid", () => {
+describe("Q-220 unusual but valid files", () => {
   test.each(valid)("%s", (_, fragment) => {
     expect(codesOf(partitionWith(fragment))).toEqual([]);
   });

@@ -13,7 +13,7 @@ test.each([
   expect(decoded).toMatchObject({ ok: false, issues: [{ code: "CFG_YAML" }] });
 });
 
-test("Q-31 what stands in a second document is not even parsed", () => {
+test("Q-31 a second document is not parsed", () => {
   const text = `partitions:\n- name: one\n${anchored}\n---\n]]] : {\n`;
   expect(decodeConfig(text)).toMatchObject({ ok: true });
 });

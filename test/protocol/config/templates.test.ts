@@ -23,7 +23,7 @@ test("Q-54 quantities in a template are checked, on leaves too; nothing else is"
   expect(codesOf(partitionWith(much))).toEqual([]);
 });
 
-test("Q-97 a template that says nothing is none", () => {
+test("Q-97 an empty template counts as absent", () => {
   const nothing = [
     "~",
     "{}",
@@ -34,7 +34,7 @@ test("Q-97 a template that says nothing is none", () => {
   for (const template of nothing) expect(templateOf(template), template).toBeUndefined();
 });
 
-test("Q-97 what is not above 0 is dropped, and so are properties without name or value", () => {
+test("Q-97 zero quotas and empty properties are dropped", () => {
   const empty = { maxApplications: 0, properties: {}, guaranteed: null, max: null };
   expect(templateOf("{resources: {max: {memory: 0}}}")).toEqual(empty);
   expect(templateOf("{maxapplications: 3}")).toEqual({ ...empty, maxApplications: 3 });

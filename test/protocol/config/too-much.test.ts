@@ -28,11 +28,11 @@ describe("L-25 a megabyte that is wrong from end to end is read up to the first 
   });
 });
 
-test("L-25 what is no mistake of form is told for a bounded number of places", () => {
+test("L-25 the number of validation errors is bounded", () => {
   expect(issuesOf(filled("- !x a\n")).length).toBe(1000);
 });
 
-test("a mistake of form is told with its line, and nothing else is", () => {
+test("a syntax error is reported alone, with its line", () => {
   const text = "partitions:\n- nmae: x\n- name: 'a' b\n- name: 'a' b\n";
   expect(issuesOf(text)).toMatchObject([{ line: 3 }]);
 });

@@ -8,7 +8,7 @@ function warningsOf(source: string | object): readonly ConfigWarning[] {
   return decoded.warnings;
 }
 
-/** The same but for what nearly every fragment lacks. */
+/** The same, without the warning that nearly every fragment causes. */
 function ownWarningsOf(source: string | object): readonly ConfigWarning[] {
   return warningsOf(source).filter(({ code }) => code !== "WARN_NOBODY_SUBMITS");
 }
@@ -19,7 +19,7 @@ const below = (above: string, fields: string) => queue(`${above}, queues: [{name
 const filter = (fields: string) =>
   `queues: [], placementrules: [{name: user, filter: {${fields}}}]`;
 
-/** A fragment, and what there is to say of it: code, end of the path, a part of the message. */
+/** A fragment and its warning: code, path suffix, part of the message. */
 type Row = readonly [fragment: string, code: string, path: string, message: string];
 
 const guarantees: readonly Row[] = [
@@ -257,11 +257,11 @@ const silent: readonly string[] = [
   'queues: [], limits: [{users: [a, "*"], groups: [g, "*"], maxapplications: 1}]',
 ];
 
-test.each(silent)("there is nothing to say of %s", (fragment) => {
+test.each(silent)("%s has no warnings", (fragment) => {
   expect(ownWarningsOf(partitionWith(fragment))).toEqual([]);
 });
 
-test("warnings stand in file order, whatever they are about", () => {
+test("warnings are in file order", () => {
   const text = `partitions:
   - queues:
       - name: a
@@ -304,7 +304,7 @@ test("Q-31 a file without partitions is good, and would stop everything", () => 
   expect(warningsOf({})).toEqual([warning]);
 });
 
-test("Q-127 it is said of each partition in which nobody can submit", () => {
+test("Q-127 each partition without an ACL gets a warning", () => {
   const partitions = [
     'queues: [{name: a, submitacl: "b!b", queues: [{name: b}]}]',
     "queues: []",
@@ -318,7 +318,7 @@ test("Q-127 it is said of each partition in which nobody can submit", () => {
   expect(silenced.map(({ path }) => path)).toEqual(["partitions.0", "partitions.1"]);
 });
 
-test("Q-127 a list below an open queue is told the nearest one", () => {
+test("Q-127 a redundant ACL's warning names the nearest open ancestor", () => {
   const source = partitionWith(`queues: [{name: root, submitacl: "*", queues: [
     {name: a, adminacl: "*", queues: [{name: b, queues: [{name: c, submitacl: x}]}]},
     {name: d, submitacl: y}]}]`);

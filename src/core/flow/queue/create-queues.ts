@@ -39,7 +39,7 @@ function refuseBelow(
   path: string,
   missing: readonly string[],
 ): Refusal | undefined {
-  const cannot = (why: string) => refusal("QUEUE_CREATE_FAILED", `${why}: cannot make ${path}`);
+  const cannot = (why: string) => refusal("QUEUE_CREATE_FAILED", `${why}: cannot create ${path}`);
   if (nearest.settings.kind === "leaf") return cannot(`${nearest.path} is already a leaf`);
   // Neither there nor anywhere below: Q-72, Q-107.
   const draining = findUp(nearest, ({ state }) => state === "Draining");
@@ -60,15 +60,15 @@ function refuseMore(
   const { caps } = profile;
   if (path === recoveryPath) return undefined;
   if (path.split(".").length > caps.queueLevels) {
-    return refusal("QUEUE_TOO_DEEP", `more than ${caps.queueLevels} levels: cannot make ${path}`);
+    return refusal("QUEUE_TOO_DEEP", `more than ${caps.queueLevels} levels: cannot create ${path}`);
   }
   if (missing.length > caps.newQueues) {
     const why = `more than ${caps.newQueues} new queues for one application`;
-    return refusal("TOO_MANY_NEW_QUEUES", `${why}: cannot make ${path}`);
+    return refusal("TOO_MANY_NEW_QUEUES", `${why}: cannot create ${path}`);
   }
   if (dynamicQueues + missing.length <= caps.dynamicQueues) return undefined;
-  const why = `more than ${caps.dynamicQueues} queues made at run time`;
-  return refusal("TOO_MANY_QUEUES", `${why}: cannot make ${path}`);
+  const why = `more than ${caps.dynamicQueues} dynamic queues`;
+  return refusal("TOO_MANY_QUEUES", `${why}: cannot create ${path}`);
 }
 
 /** The template in force below a queue: its own, or that of the nearest above. Source: Q-98. */

@@ -39,9 +39,10 @@ export function admit(view: View, request: AddApplication): Admitted | Refusal {
     return refusal("INVALID_RESOURCE", "the placeholder ask has a negative amount");
   }
   if (!areExact(placeholderAsk)) return inexact;
-  if (!Number.isInteger(timeout)) return refusal("INVALID_RESOURCE", `a time-out of ${timeout} ms`);
+  if (!Number.isInteger(timeout))
+    return refusal("INVALID_RESOURCE", `invalid timeout of ${timeout} ms`);
   if (!Number.isInteger(deadline)) {
-    return refusal("INVALID_RESOURCE", `a start deadline of ${deadline} ms`);
+    return refusal("INVALID_RESOURCE", `invalid start deadline of ${deadline} ms`);
   }
   const refused = refuseTypes(view, partition, typesIn(placeholderAsk));
   return refused ?? { partition, applicant, path };

@@ -2,7 +2,7 @@ import type { Resources } from "../../model/resources/resources.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
 
 /** What is answered to an amount that could not be added up. Source: Q-06, L-20. */
-export const inexact = refusal("QUANTITY_OVERFLOW", "an amount is no whole number up to 2^53 - 1");
+export const inexact = refusal("QUANTITY_OVERFLOW", "a quantity is not an integer up to 2^53 - 1");
 
 /** Why nobody can have the size that a member is to have, or undefined. */
 export function refuseSize(resources: Resources): Refusal | undefined {

@@ -38,7 +38,7 @@ export function decideLeaf(partition: PartitionEntry, applicant: Applicant): str
     if (obstacle === undefined) return lastResort;
     passed.push(`${lastResort} (${obstacle})`);
   }
-  const led = passed.length === 0 ? "none leads anywhere" : `passed over ${passed.join(", ")}`;
+  const led = passed.length === 0 ? "no rule gave a queue" : `skipped ${passed.join(", ")}`;
   return cannotPlace(applicant, `application rejected: no placement rule matched, ${led}`);
 }
 

@@ -108,7 +108,7 @@ function refuseAsk(request: AllocationAsk): Refusal | undefined {
   if (maxAllocations !== 1) {
     return refusal("INVALID_ASK", `maxAllocations is ${maxAllocations}, one ask is one member`);
   }
-  if (!Number.isInteger(timeout)) return refusal("INVALID_ASK", `a time-out of ${timeout} ms`);
+  if (!Number.isInteger(timeout)) return refusal("INVALID_ASK", `invalid timeout of ${timeout} ms`);
   return refuseMember(request);
 }
 
@@ -116,7 +116,7 @@ function refuseAsk(request: AllocationAsk): Refusal | undefined {
 function refuseMember({ allocationKey, priority = 0 }: Member): Refusal | undefined {
   if (allocationKey === "") return refusal("INVALID_ASK", "an ask needs a key");
   if ((priority | 0) === priority) return undefined;
-  return refusal("INVALID_ASK", `priority ${priority} is no whole number of 32 bits`);
+  return refusal("INVALID_ASK", `priority ${priority} is not a 32-bit integer`);
 }
 
 /** An application that can only end takes nothing new. Source: G-53, A-05. */

@@ -43,7 +43,7 @@ function refuseOne(
     return refusal("PARTITION_UNKNOWN", "it names another partition than the node");
   }
   if (existing.nodeID !== nodeID) {
-    return refusal("NODE_UNKNOWN", `it stands on another node, ${existing.nodeID}`);
+    return refusal("NODE_UNKNOWN", `it is allocated on another node, ${existing.nodeID}`);
   }
   if (isForeign(existing.allocationTags)) return refuseForeign(existing);
   const app = partition.applications.get(existing.applicationID);
