@@ -143,8 +143,10 @@ export class Cells {
   }
 
   private dateOrder(row: Row, column: Column): DateOrder {
-    const { field, name, unit } = column;
-    if (unit === "dmy" || unit === "mdy") return unit;
+    const { field, name } = column;
+    for (const { unit } of [column, ...this.numeric]) {
+      if (unit === "dmy" || unit === "mdy") return unit;
+    }
     const [order, other] = once(this.orders, column, () => this.evidence(column, findDateOrder));
     if (order !== undefined && other === undefined) return order;
     const remedy = `write ${field}=${name}:dmy if the day comes first, else ${field}=${name}:mdy`;

@@ -168,6 +168,7 @@ describe("slurm.conf", () => {
     ["NodeName=n[1-999][1-999]", "more than 100000 nodes"],
     ["NodeName=n[2-1]", 'line 1: "n[2-1]" is not a host list'],
     ["\nNodeName=a CPUs=many", "line 2: CPUs must be an integer"],
+    ["NodeName={{ hosts }}", "is not a host list"],
     ["NodeName=a\nNodeName=a", "defined twice"],
     ["Include nodes.conf", 'cannot read the included file "nodes.conf"'],
     ["NodeName=a\nSwitchName=s Nodes=a Switches=s", "cycle"],

@@ -25,7 +25,7 @@ export function expandHostlist(text: string, where: string): string[] {
   const hosts: string[] = [];
   let stems = [""];
   for (const [token, ranges] of `${text},`.matchAll(/\[([^[\]]*)\]|[^[\],\s]+|./gs)) {
-    if (token === "[" || token === "]" || (stems[0] ?? "").length > 255) throw invalid();
+    if (/^[[\]]$|[={}]/.test(token) || (stems[0] ?? "").length > 255) throw invalid();
     if (/^[,\s]$/.test(token)) {
       for (const stem of stems) if (stem !== "") hosts.push(stem);
       stems = [""];
