@@ -8,12 +8,12 @@ import {
 import { streamObjects } from "../kubernetes/exports/stream-objects.js";
 import type { SchedulerConfig } from "../protocol/config/index.js";
 import { plural } from "../sim/row-account.js";
-import { show } from "../sim/scenario/words.js";
+import { show } from "../sim/scenario/messages.js";
 import { reasonOf, sizeLimits, streamText, tooLarge } from "./files.js";
 import { loadQueues, type QueuesRefused } from "./load-queues.js";
 import type { ClusterFiles } from "./question-arguments.js";
 
-/** What a cluster can be made of, or what is wrong with its files. */
+/** The queues and objects of a cluster, or an error. */
 export type ClusterRead =
   | {
       readonly ok: true;
@@ -23,12 +23,12 @@ export type ClusterRead =
     }
   | QueuesRefused;
 
-/** A cluster that can be asked, or what is wrong with its files. */
+/** An offline cluster, or an error. */
 export type ClusterLoaded =
   | { readonly ok: true; readonly cluster: OfflineCluster; readonly warnings: readonly string[] }
   | QueuesRefused;
 
-/** Makes a cluster of what `kubectl` has written, and of a file of queues. */
+/** Builds an offline cluster from `kubectl` exports and a queue configuration. */
 export function loadCluster(files: ClusterFiles): ClusterLoaded {
   const read = readCluster(files);
   if (!read.ok) return read;
@@ -108,7 +108,7 @@ function loadExport(file: string, command: string): ObjectsRead {
   return loaded.ok ? loaded : withAdvice(loaded, file, command);
 }
 
-/** Whoever has no such file yet learns how to make it. */
+/** For a missing file, adds the command that exports it. */
 function withAdvice<Refused extends QueuesRefused>(
   refused: Refused,
   file: string,

@@ -7,7 +7,7 @@ import { readText } from "./files.js";
 import { complain, exitCodes, type Io } from "./io.js";
 import { renderFound } from "./render-found.js";
 
-/** Why there are no queues: what is wrong in the file, or one line. */
+/** The errors of a queue configuration, or another error in one line. */
 export type QueuesRefused =
   | { readonly ok: false; readonly file: string; readonly issues: readonly ConfigIssue[] }
   | { readonly ok: false; readonly message: string };
@@ -25,7 +25,7 @@ export function loadQueues(file: string): QueuesLoaded {
   return { ok: false, message: `${file}: there are no queues in it` };
 }
 
-/** A file with errors is as bad as one that cannot be read; every error is told. */
+/** Prints every error and returns the exit code for invalid input. */
 export function refuseQueues(refused: QueuesRefused, io: Io): number {
   if ("message" in refused) return complain(io, refused.message);
   io.stderr.write(renderFound(refused.file, refused.issues));

@@ -10,7 +10,7 @@ import type { Sources } from "./output-file.js";
 import type { RunSettings } from "./run-settings.js";
 import type { WorkloadArguments } from "./workload-arguments.js";
 
-/** A run to be made: plain data, as it may go to another thread. */
+/** The description of a run. It is plain data, so that it can be sent to a worker thread. */
 export interface RunOrder {
   readonly workload: WorkloadArguments;
   readonly settings: RunSettings;
@@ -18,20 +18,20 @@ export interface RunOrder {
   readonly seed: number | undefined;
 }
 
-/** All that `simulate` needs. */
+/** The arguments of `simulate`. */
 export interface LoadedRun {
   readonly workload: Workload;
   readonly settings: SimulationSettings;
-  /** The workload as it was given, without what was asked for. */
+  /** The workload before the run's settings were applied. */
   readonly given: Workload;
 }
 
-/** The same, or why a file is no good. */
+/** A loaded run, or an error. */
 type RunLoaded =
   | ({ readonly ok: true; readonly warnings: readonly string[] } & LoadedRun)
   | QueuesRefused;
 
-/** Reads the files of a run. What was asked for wins over what they say, and that over defaults. */
+/** Reads the files of a run. Options override the files, which override the defaults. */
 export function loadRun(order: RunOrder): RunLoaded {
   const { workload: given, settings: asked, seed } = order;
   const loaded = loadWorkload(given, seed);

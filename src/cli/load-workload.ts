@@ -17,7 +17,7 @@ import { readText, sizeLimits, tooLarge } from "./files.js";
 import { loadNodes } from "./load-nodes.js";
 import type { WorkloadArguments } from "./workload-arguments.js";
 
-/** The workloads that travel with the package, by name. */
+/** The built-in workloads by name. */
 const builtIn: ReadonlyMap<string, string> = new Map([
   ["philly", "philly-2017-11-30.csv"],
   ["knavigator", "knavigator-gang.yaml"],
@@ -66,7 +66,7 @@ const readers: readonly Reader[] = [
 
 const optionOf = { nodes: "--nodes", columns: "--columns", runTime: "--run-time" } as const;
 
-/** Where a built-in name or a path leads. */
+/** Resolves a built-in name or a path. */
 export function sourceOf(file = standard): string | URL {
   const own = builtIn.get(file);
   return own === undefined ? file : new URL(`../sim/data/${own}`, import.meta.url);

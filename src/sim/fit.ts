@@ -9,15 +9,15 @@ import {
 } from "../core/model/resources/resources.js";
 import { type MemberSeen, type NodePlan, sizeOf, times } from "./workload.js";
 
-/** What empty nodes can hold at all, whoever else may want them. */
-export interface Room {
+/** The capacity of an empty cluster. */
+export interface ClusterCapacity {
   /** How many nodes there are of each capacity. */
   readonly kinds: readonly { readonly capacity: Resources; readonly nodes: number }[];
   readonly total: Resources;
 }
 
-/** The room of a cluster. */
-export function roomOf(nodes: readonly NodePlan[]): Room {
+/** Groups nodes by capacity and sums them. */
+export function clusterCapacityOf(nodes: readonly NodePlan[]): ClusterCapacity {
   const kinds = new Map<string, { readonly capacity: Resources; nodes: number }>();
   for (const { capacity } of nodes) {
     const kind = kinds.get(renderResources(capacity));
@@ -32,31 +32,31 @@ export function roomOf(nodes: readonly NodePlan[]): Room {
   return { kinds: list, total };
 }
 
-/** Why a job can never have all its members at once; undefined where nothing says that. */
-export function misfitOf(
+/** Why a job cannot fit even the empty cluster; undefined if no simple bound rules it out. */
+export function findFitError(
   id: string,
   groups: readonly MemberSeen[],
-  room: Room,
+  cluster: ClusterCapacity,
 ): string | undefined {
   for (const { size, members } of groups) {
-    const slots = slotsIn(room, size, members);
+    const slots = slotsIn(cluster, size, members);
     const wanted = renderResources(size);
-    if (slots === 0) return `a member of ${id} wants ${wanted}, and no node can hold that`;
+    if (slots === 0) return `a member of ${id} requests ${wanted}, and no node can hold that`;
     if (slots < members) {
-      return `${id} wants ${members} members of ${wanted}, and all nodes together hold ${slots}`;
+      return `${id} requests ${members} members of ${wanted}, and all nodes together hold ${slots}`;
     }
   }
   const whole = sizeOf(groups);
-  if (fits(room.total, whole)) return undefined;
-  const all = renderResources(room.total);
-  return `${id} wants ${renderResources(whole)}, and all nodes together have ${all}`;
+  if (fits(cluster.total, whole)) return undefined;
+  const all = renderResources(cluster.total);
+  return `${id} requests ${renderResources(whole)}, and all nodes together have ${all}`;
 }
 
-/** How many members of one size fit, as far as more than `enough` need not be told apart. */
-function slotsIn(room: Room, size: Resources, enough: number): number {
+/** How many members of one size fit. Counting stops at `enough`. */
+function slotsIn(cluster: ClusterCapacity, size: Resources, enough: number): number {
   const wanted = typesOf(size).map((type) => ({ type, amount: amountOf(size, type) }));
   let slots = 0;
-  for (const { capacity, nodes } of room.kinds) {
+  for (const { capacity, nodes } of cluster.kinds) {
     let onOne = enough;
     for (const { type, amount } of wanted) {
       onOne = Math.min(onOne, Math.floor(amountOf(capacity, type) / amount));

@@ -2,13 +2,13 @@ import type { QueueConfig } from "../core/model/config.js";
 import { amountOf } from "../core/model/resources/resources.js";
 import { type Job, jobSize, type Workload } from "./workload.js";
 
-/** In which order jobs of one queue go; the last two are `fifo` with priorities by size. */
+/** The orders of jobs within a queue. The last two are `fifo` with priorities by size. */
 export const jobOrders = ["fifo", "fair", "due", "small-first", "large-first"] as const;
 
 /** One of these orders. */
 export type JobOrder = (typeof jobOrders)[number];
 
-/** Has every configured queue of a workload order its jobs in one way. */
+/** Applies one job order to every configured queue. */
 export function orderJobs(workload: Workload, order: JobOrder): Workload {
   const partitions = workload.config.partitions.map((partition) => ({
     ...partition,
@@ -33,7 +33,7 @@ function withOrder(
   return queues === undefined ? ordered : { ...ordered, queues };
 }
 
-/** Jobs of about one size share a priority, so that among them the first comes first. */
+/** Jobs of similar size share a priority, so that they stay in FIFO order. */
 function doublingsOf(job: Job, { resource }: Workload): number {
   return Math.ceil(Math.log2(Math.max(1, amountOf(jobSize(job), resource))));
 }

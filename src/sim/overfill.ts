@@ -3,9 +3,9 @@ import { amountOf } from "../core/model/resources/resources.js";
 import { Random } from "./random.js";
 import { capacityOf, type Job, jobSize, type Workload } from "./workload.js";
 
-/** What is wanted of a cluster at once. */
+/** The options of `overfill`. */
 export interface Demand {
-  /** What all jobs want together, as a part of what there is: 1.3 is more than fits. */
+  /** Total requests as a multiple of the capacity, such as 1.3. */
   readonly share: number;
   readonly seed: number;
 }
@@ -13,9 +13,9 @@ export interface Demand {
 const hour = 3_600_000;
 
 /**
- * Shows how full a cluster gets: jobs of a workload in random order, all of them once and then any
- * again, until they want so much of its resource. They come at one instant, are tried one after
- * the other, and whoever finds room stays for an hour. Nodes without that resource are left out.
+ * Builds a workload that measures fragmentation. It samples jobs, first without and then with
+ * replacement, until they request `share` of the capacity. All arrive at time 0 and run for an
+ * hour. Nodes without the workload's resource are dropped.
  */
 export function overfill(workload: Workload, { share, seed }: Demand): Workload {
   const { resource } = workload;
@@ -34,7 +34,7 @@ export function overfill(workload: Workload, { share, seed }: Demand): Workload 
   return { ...workload, nodes, jobs };
 }
 
-/** Each of them once, and then any of them, without an end. */
+/** Yields a random permutation, then endless random samples. */
 function* draw(jobs: readonly Job[], random: Random): Generator<Job> {
   const left = [...jobs];
   for (let last = left.pop(); last !== undefined; last = left.pop()) {

@@ -3,8 +3,8 @@ import { withTopologyLevels } from "./domains.js";
 import type { Workload } from "./workload.js";
 
 /**
- * Puts a workload on another queue tree. Logs know queues by name, files by path: who asks for one
- * that is not there gets the only leaf of that name, unless placement rules decide.
+ * Replaces the queue configuration. Without placement rules, a job whose queue does not exist moves
+ * to the only leaf with the same name.
  */
 export function putOnQueues(workload: Workload, queues: SchedulerConfig): Workload {
   const config = withTopologyLevels(queues, workload.config.partitions[0]?.topologyLevels);

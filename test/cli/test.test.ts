@@ -114,7 +114,7 @@ test.each([
     "  - { submit: a.yaml, expect: runs }",
     "line 4: tests.0.expect: must be accepted or refused or",
   ],
-  ["  - { submit: a.yaml, expekt: starts }", "line 4: tests.0.expekt: there is no such key here"],
+  ["  - { submit: a.yaml, expekt: starts }", "line 4: tests.0.expekt: unknown key"],
   ["  - { submit: a.yaml, expect: starts }", "a.yaml: there is no such file"],
 ])("%j is refused in one line that says where", (tests, message) => {
   const { code, stdout, stderr } = ganger("test", expectations(tests));

@@ -18,7 +18,7 @@ test.each<[JobOrder, string[]]>([
   ["fifo", ["first", "large", "small", "tiny"]],
   ["small-first", ["first", "small", "tiny", "large"]],
   ["large-first", ["first", "large", "small", "tiny"]],
-])("Q-147 %s decides who goes first", (order, expected) => {
+])("Q-147 %s decides the order", (order, expected) => {
   const { jobs } = simulate(orderJobs(workload, order), promptly);
   const started = [...jobs].sort((a, b) => (a.startedAt ?? 0) - (b.startedAt ?? 0));
   expect(started.map(({ id }) => id)).toEqual(expected);

@@ -28,7 +28,7 @@ test("jobs of a log find the leaf of that name, wherever it is", () => {
   ]);
 });
 
-test("nobody is moved where a name says too little, or the path is right", () => {
+test("a job stays if the name is ambiguous or its path exists", () => {
   const asked = ["root.misc", "root.prod.misc", "root.other", "root.empty", ""];
   expect(moved(asked)).toEqual(asked);
 });

@@ -22,7 +22,7 @@ describe("Random", () => {
     },
   );
 
-  test("no seed makes it stand still", () => {
+  test("no seed is a fixed point", () => {
     for (let seed = 0; seed < 1000; seed++) {
       expect(new Set(draw(seed, 5)).size).toBe(5);
     }

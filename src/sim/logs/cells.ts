@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 import { readQuantity } from "../../kubernetes/mapping/read-quantity.js";
-import { show } from "../scenario/words.js";
+import { show } from "../scenario/messages.js";
 import type { Column } from "./columns.js";
 import type { Row, Table } from "./csv.js";
 import { type DateOrder, findDateOrder, parseDate } from "./dates.js";

@@ -1,7 +1,7 @@
 import { compare } from "../../core/base/order.js";
 import type { QueueConfig } from "../../core/model/config.js";
 import { isQueueName, recoveryName } from "../../core/model/queue/names.js";
-import { show } from "../scenario/words.js";
+import { show } from "../scenario/messages.js";
 import { InputError } from "./input-error.js";
 import { escapeCharacter, type LoggedJob, once, UniqueNames } from "./job-log.js";
 

@@ -4,12 +4,12 @@ import { readNode } from "../../kubernetes/mapping/read-node.js";
 import type { NodePlan } from "../workload.js";
 import type { LogFault } from "./input-error.js";
 
-/** Reads what `kubectl get nodes -o yaml` has written. Never throws. */
+/** Reads the output of `kubectl get nodes -o yaml`. Never throws. */
 export function readNodes(text: string): readonly NodePlan[] | LogFault {
   const read = readObjects(text);
   if (!read.ok) return read;
   const nodes = nodesIn(read.objects);
-  return nodes.length > 0 ? nodes : { message: "there is no Node in it that takes pods" };
+  return nodes.length > 0 ? nodes : { message: "there is no schedulable Node in it" };
 }
 
 /** The nodes among these objects, apart from those that are cordoned. */
@@ -25,11 +25,11 @@ export function nodesIn(objects: readonly KubernetesObject[]): readonly NodePlan
     }));
 }
 
-/** How many pods a kubelet takes that is not told otherwise. */
-const usualPods = resourcesOf([["pods", 110]]);
+/** The kubelet's default pod limit. */
+const defaultPods = resourcesOf([["pods", 110]]);
 
-/** Nodes on which pods of Kubernetes have room, each of which counts as one of `pods`. */
+/** Adds the default `pods` capacity, unless some node states its own. */
 export function withPods(nodes: readonly NodePlan[]): readonly NodePlan[] {
   if (nodes.some(({ capacity }) => Object.hasOwn(capacity, "pods"))) return nodes;
-  return nodes.map((node) => ({ ...node, capacity: plus(node.capacity, usualPods) }));
+  return nodes.map((node) => ({ ...node, capacity: plus(node.capacity, defaultPods) }));
 }

@@ -2,17 +2,13 @@ import type { Millis } from "../../core/base/time.js";
 import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
 import { isPlainObject } from "../../protocol/plain-object.js";
 
-/** When pods come, and how long they run. */
+/** The arrival and run time of an object's pods. */
 export interface Times {
   readonly submitAt: Millis;
   readonly runsForMs: Millis;
 }
 
-/**
- * The times of the pods that an object makes; undefined: nothing says how long they run.
- *
- * @param runTime  how long they would run if no deadline ended them; undefined: not known
- */
+/** The times of an object's pods; undefined without `runTime` or a deadline. */
 export function timesOf(
   { metadata, spec }: KubernetesObject,
   runTime: Millis | undefined,
@@ -31,7 +27,7 @@ export function together(a: Times, b: Times = a): Times {
   };
 }
 
-/** A Job has one for all of its pods, and a pod one for itself. */
+/** Finds every `activeDeadlineSeconds`: both a Job and its pod template can have one. */
 function deadlinesIn(value: unknown): readonly Millis[] {
   if (Array.isArray(value)) return value.flatMap(deadlinesIn);
   if (!isPlainObject(value)) return [];

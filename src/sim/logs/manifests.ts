@@ -2,7 +2,7 @@ import type { Millis } from "../../core/base/time.js";
 import { amountOf } from "../../core/model/resources/resources.js";
 import { readObjects } from "../../kubernetes/exports/read-objects.js";
 import { defaultConfig } from "../../protocol/config/index.js";
-import { misfitOf, type Room, roomOf } from "../fit.js";
+import { type ClusterCapacity, clusterCapacityOf, findFitError } from "../fit.js";
 import { mainResource, typesOn } from "../main-resource.js";
 import { plural, RowTally } from "../row-account.js";
 import { type Job, jobSize, type NodePlan, unitOf } from "../workload.js";
@@ -13,23 +13,20 @@ import { nodesIn, withPods } from "./manifest-nodes.js";
 import { missingNodes } from "./nodes.js";
 import { withAccount } from "./workload-of-log.js";
 
-/** What manifests do not say. */
+/** The options of `readManifests`. */
 export interface ManifestOptions {
-  /** Absent: those in the same text. */
+  /** Default: the Node objects in the same text. */
   readonly nodes?: readonly NodePlan[] | undefined;
   /** How long each pod runs. Absent: as long as its `activeDeadlineSeconds` allow. */
   readonly runTime?: Millis | undefined;
 }
 
-/** Whether a text holds objects of Kubernetes, as YAML or JSON. */
+/** Whether a text holds Kubernetes objects, as YAML or JSON. */
 export function isManifest(text: string): boolean {
   return /^(?:\s*\{\s*)?"?(?:apiVersion|kind)"?\s*:/m.test(text.slice(0, 10_000));
 }
 
-/**
- * Reads manifests, or what `kubectl get jobs -o yaml` has written, as applications on the queues
- * that count where nothing is configured: one for each namespace. Never throws.
- */
+/** Reads manifests or a `kubectl get` export, with one queue per namespace. Never throws. */
 export function readManifests(text: string, options: ManifestOptions = {}): WorkloadRead {
   const read = readObjects(text);
   if (!read.ok) return read;
@@ -38,7 +35,7 @@ export function readManifests(text: string, options: ManifestOptions = {}): Work
   const all = jobsIn(read.objects, options.runTime);
   if ("message" in all) return refuse(all.message);
   const resource = mainResource(typesOn(nodes));
-  const [capacity, tally] = [roomOf(nodes), new RowTally()];
+  const [capacity, tally] = [clusterCapacityOf(nodes), new RowTally()];
   const jobs: Job[] = [];
   for (const job of all) {
     const misfit = findMisfit(job, capacity);
@@ -54,9 +51,11 @@ export function readManifests(text: string, options: ManifestOptions = {}): Work
 }
 
 /** Only a gang has to fit as a whole. */
-function findMisfit({ id, gang, groups }: Job, capacity: Room): string | undefined {
+function findMisfit({ id, gang, groups }: Job, capacity: ClusterCapacity): string | undefined {
   const parts = gang ? [groups] : groups.map((group) => [{ ...group, members: 1 }]);
-  return parts.map((part) => misfitOf(id, part, capacity)).find((misfit) => misfit !== undefined);
+  return parts
+    .map((part) => findFitError(id, part, capacity))
+    .find((misfit) => misfit !== undefined);
 }
 
 function refuse(message: string): WorkloadRead {

@@ -1,6 +1,6 @@
 import { podTags } from "../../constraints/index.js";
 import { amountOf, resourcesOf, typesOf } from "../../core/model/resources/resources.js";
-import { misfitOf, roomOf } from "../fit.js";
+import { clusterCapacityOf, findFitError } from "../fit.js";
 import { plural, RowTally } from "../row-account.js";
 import { type Job, jobSize, type NodePlan, type Workload } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
@@ -30,7 +30,7 @@ export function readOpenb(
   { nodes }: { readonly nodes: readonly NodePlan[] | undefined },
 ): WorkloadRead {
   if (nodes === undefined) return { ok: false, message: missingNodes("the trace's node list") };
-  const capacity = roomOf(nodes);
+  const capacity = clusterCapacityOf(nodes);
   const tags = new Map<string, Tags>();
   const [ids, tally] = [new UniqueNames("#"), new RowTally()];
   const jobs: Job[] = [];
@@ -38,7 +38,7 @@ export function readOpenb(
     const job = readPod(row, (models) => once(tags, models, tagsFor));
     const [size, runsForMs] = [jobSize(job), job.groups[0]?.runsForMs ?? 0];
     const hours = (amountOf(size, "gpu") * runsForMs) / 1000 / hour;
-    const misfit = misfitOf(job.id, job.groups, capacity);
+    const misfit = findFitError(job.id, job.groups, capacity);
     if (misfit !== undefined) tally.skip("too-large", `line ${row.line}: ${misfit}`, hours);
     else if (typesOf(size).length === 0) tally.skip("no-resources", row.line);
     else {

@@ -7,7 +7,7 @@ import {
   resourcesOf,
   typesOf,
 } from "../../core/model/resources/resources.js";
-import { misfitOf, type Room, roomOf } from "../fit.js";
+import { type ClusterCapacity, clusterCapacityOf, findFitError } from "../fit.js";
 import type { MemberPlan, MemberSeen, NodePlan } from "../workload.js";
 import { type LoggedJob, minRunTimeMs, once } from "./job-log.js";
 
@@ -20,7 +20,7 @@ interface Packed {
 
 /** Divides the requests of jobs into members that fit a set of nodes. Equal jobs share a result. */
 export class Packer {
-  private readonly capacity: Room;
+  private readonly capacity: ClusterCapacity;
   private readonly cache = new Map<Resources, Map<string, Packed>>();
 
   /** @param tags  restrict the members to these nodes */
@@ -28,7 +28,7 @@ export class Packer {
     nodes: readonly NodePlan[],
     private readonly tags?: MemberPlan["tags"],
   ) {
-    this.capacity = roomOf(nodes);
+    this.capacity = clusterCapacityOf(nodes);
   }
 
   /** The task groups of a job; none if the nodes can never hold it. */
@@ -56,7 +56,7 @@ export class Packer {
   }
 
   private misfit(id: string, members: number, size: Resources): string | undefined {
-    return misfitOf(id, [{ name: "worker", members, size }], this.capacity);
+    return findFitError(id, [{ name: "worker", members, size }], this.capacity);
   }
 
   private divide({ size, members, nodeCount }: LoggedJob): readonly MemberSeen[] {

@@ -1,6 +1,6 @@
 import { podTags } from "../../constraints/index.js";
-import { roomOf } from "../fit.js";
-import { show } from "../scenario/words.js";
+import { clusterCapacityOf } from "../fit.js";
+import { show } from "../scenario/messages.js";
 import type { NodePlan } from "../workload.js";
 import { type LoggedJob, once } from "./job-log.js";
 import { Packer } from "./packer.js";
@@ -55,7 +55,8 @@ export class Partitions {
   /** Warns about the partitions of jobs that have no nodes of their own. */
   warnings(): string[] {
     const { size } = this.unknown;
-    const matters = this.members.size > 0 || (size > 1 && roomOf(this.nodes).kinds.length > 1);
+    const matters =
+      this.members.size > 0 || (size > 1 && clusterCapacityOf(this.nodes).kinds.length > 1);
     if (size === 0 || !matters) return [];
     const names = [...this.unknown].slice(0, 10).map(show).join(", ");
     const remedy = "define them in slurm.conf, or as in --nodes 4xvcore=64,partition=NAME";

@@ -8,11 +8,11 @@ import { numberNodes } from "./nodes.js";
 import { readTable } from "./read-table.js";
 import { logSettings } from "./workload-of-log.js";
 
-/** One of the forms in which the log of Philly, a deep-learning service, is passed on. */
+/** One published form of the log of Philly, Microsoft's deep-learning cluster. */
 interface Edition {
   readonly header: string;
   readonly columns: Columns;
-  /** How many servers with 8 GPUs are busy with it, but not hopeless. */
+  /** The number of 8-GPU nodes that the log keeps busy without overloading them. */
   readonly servers: number;
   readonly settings: Partial<SimulationSettings>;
 }
@@ -30,7 +30,7 @@ const editions: readonly Edition[] = [
     header: "submit_s,duration_s,gpus,virtual_cluster",
     columns: columnsOf("submit_s", "duration_s", "gpus", "virtual_cluster"),
     servers: 48,
-    // Three days to look at what the scheduler does: pods take their time here.
+    // The built-in sample keeps the default pod delays.
     settings: {},
   },
   {
@@ -62,7 +62,7 @@ function editionOf(text: string): Edition | undefined {
   return editions.find(({ header }) => hasColumns(text, header.split(",")));
 }
 
-/** Reads the log of Philly. Its virtual clusters had quotas, so their queues do. Never throws. */
+/** Reads the Philly log. Each virtual cluster becomes a queue with a quota. Never throws. */
 export function readPhilly(
   text: string,
   options: { readonly nodes?: readonly NodePlan[] | undefined } & Partial<PhillyCluster> = {},
@@ -81,7 +81,7 @@ export function readPhilly(
   return { ...read, workload: withQuotas(read.workload), settings: edition.settings };
 }
 
-/** What the jobs of a queue come to. */
+/** The load of one queue. */
 interface Work {
   readonly widest: number;
   readonly gpuMs: number;
@@ -89,10 +89,7 @@ interface Work {
 
 const noWork: Work = Object.freeze({ widest: 0, gpuMs: 0 });
 
-/**
- * One and a half times its part of all work for each queue, but never below its widest job, in
- * whole eights.
- */
+/** Gives each queue 1.5 times its share of the load, at least its widest job, in multiples of 8. */
 function withQuotas(workload: Workload): Workload {
   const work = new Map<string, Work>();
   for (const job of workload.jobs) {

@@ -3,19 +3,19 @@ import { escapeControls } from "../../protocol/escape-controls.js";
 import { atMostInAll, type NodePlan } from "../workload.js";
 import { missingNodes, numberNodes } from "./nodes.js";
 
-/** What the comments say with which a log begins. */
+/** The header comments of an SWF log. */
 interface Header {
-  /** Whose jobs they are. */
+  /** Names the installation. */
   readonly title: string;
   /** The calendar time from which submit times count. */
   readonly originAt: number | undefined;
-  /** A text: why that is not known. */
+  /** The nodes, or an error message. */
   readonly nodes: readonly NodePlan[] | string;
 }
 
 const example = "64xvcore=8";
 
-/** Reads the header of a log in Standard Workload Format: who has it, nodes and processors. */
+/** Reads the installation, start time, nodes and processors from an SWF header. */
 export function readHeader(text: string): Header {
   const values = new Map<string, string>();
   for (const line of text.slice(0, 100_000).split("\n")) {
@@ -29,7 +29,7 @@ export function readHeader(text: string): Header {
   return { title: `jobs of ${escapeControls(owner)}`, originAt, nodes: nodesOf(values) };
 }
 
-/** Processors that cannot be shared out evenly go to the first nodes. */
+/** The first nodes get the remainder of the processors. */
 function nodesOf(values: ReadonlyMap<string, string>): readonly NodePlan[] | string {
   const processors = countIn(values.get("MaxProcs") ?? values.get("MaxNodes"));
   const nodes = Math.min(countIn(values.get("MaxNodes")) || processors, processors);

@@ -4,10 +4,10 @@ import { type LoggedJob, type LoggedPrecedence, nameOf, once } from "./job-log.j
 
 const second = 1000;
 const kibibyte = 1024;
-const nobody: readonly string[] = Object.freeze([]);
+const noGroups: readonly string[] = Object.freeze([]);
 
-/** Where the fields stand in a line that are read. */
-const places = Object.freeze({
+/** The zero-based positions of the fields that are read. */
+const positions = Object.freeze({
   job: 0,
   submitted: 1,
   waited: 2,
@@ -26,10 +26,7 @@ const places = Object.freeze({
   thinkTime: 17,
 });
 
-/**
- * Collects the jobs of a log in Standard Workload Format, line by line. In each field -1 means that
- * it is not known.
- */
+/** Collects the jobs of an SWF log line by line. In any field, -1 means unknown. */
 export class SwfJobs {
   readonly list: LoggedJob[] = [];
   readonly tally = new RowTally();
@@ -38,12 +35,12 @@ export class SwfJobs {
   private readonly groups = new Map<number, readonly string[]>();
   private readonly queues = new Map<string, string>();
 
-  /** @param hasMemory  whether the nodes have any, so that it matters what jobs want of it */
+  /** @param hasMemory  whether the nodes have memory; otherwise requests for it are ignored */
   constructor(private readonly hasMemory: boolean) {}
 
-  /** Takes the fields of a line. */
+  /** Adds the job of a line, or counts the line as skipped. */
   add(line: number, values: Float64Array): void {
-    const read = (field: keyof typeof places) => values[places[field]] ?? -1;
+    const read = (field: keyof typeof positions) => values[positions[field]] ?? -1;
     const status = read("status");
     // One run of a checkpointed job. Another line sums up all of its runs.
     if (status >= 2 && status <= 4) {
@@ -69,7 +66,7 @@ export class SwfJobs {
       queue: this.queueOf(read("queue"), read("partition")),
       user: user < 0 ? "somebody" : once(this.users, user, () => nameOf("user", String(user))),
       userGroups:
-        group < 0 ? nobody : once(this.groups, group, () => [nameOf("group", String(group))]),
+        group < 0 ? noGroups : once(this.groups, group, () => [nameOf("group", String(group))]),
       priority: 0,
       members: null,
       size: this.sizeOf(processors, read("requestedMemory")),

@@ -1,13 +1,11 @@
-/** How many numbers stand in the line of a job. */
+/** The number of fields of a job. */
 export const fieldsPerLine = 18;
 
 const [zero, nine, minus, semicolon, blank] = [48, 57, 45, 59, 32];
 
 /**
- * Reads the numbers of a line, and returns how many there are before anything else; none for an
- * empty line or a comment. Splitting the lines of a long log would take most of the time.
- *
- * @param into  takes them; where more follows than it has room for, the answer is larger
+ * Parses the leading numbers of a line into `into` and returns their count: 0 for a blank line or a
+ * comment, and more than `into.length` if further fields follow. Much faster than splitting.
  */
 export function readNumbers(text: string, from: number, to: number, into: Float64Array): number {
   let count = 0;
@@ -24,7 +22,7 @@ export function readNumbers(text: string, from: number, to: number, into: Float6
   return into.length + 1;
 }
 
-/** Nearly all are whole and short. */
+/** Has a fast path for short integers. */
 function numberIn(text: string, from: number, to: number): number {
   const isNegative = text.charCodeAt(from) === minus;
   const start = isNegative ? from + 1 : from;

@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { optional } from "../../core/base/optional.js";
 import type { TopologyRequest } from "../../core/model/application/gang.js";
-import { drawnCount, drawnRunTime, drawnTime } from "./drawn.js";
+import { drawnCount, drawnRunTime, drawnTime } from "./distribution-schema.js";
 import { podFields } from "./pod-schema.js";
 import { countTo, duration, labels, line, name, positive, someAmounts, word } from "./scalars.js";
 

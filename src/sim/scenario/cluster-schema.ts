@@ -11,20 +11,20 @@ import {
   word,
 } from "./scalars.js";
 
-const mostNodes = 100_000;
+const maxNodes = 100_000;
 
-/** What nodes that are alike have in common. */
+/** The keys that node entries and the autoscaler share. */
 const kind = {
-  name: name.describe("Of one node; several are numbered: gpu-1, gpu-2."),
-  attributes: labels.optional().describe("Labels, of which the constraints of members speak."),
+  name: name.describe("The node name. Copies are numbered: gpu-1, gpu-2."),
+  attributes: labels.optional().describe("Node labels, for constraints and topology."),
 };
 
-/** Nodes that are alike. */
+/** An entry of identical nodes. */
 export const node = z.strictObject({
   ...kind,
-  count: countTo(mostNodes).optional().describe("How many there are. Default: 1."),
+  count: countTo(maxNodes).optional().describe("The number of nodes. Default: 1."),
   domains: z
-    .record(word, countTo(mostNodes))
+    .record(word, countTo(maxNodes))
     .refine((sizes) => Object.keys(sizes).length <= 8, "must have at most 8 levels")
     .superRefine((sizes, context) => {
       const error = findNestingError(sizes);
@@ -32,26 +32,26 @@ export const node = z.strictObject({
     })
     .optional()
     .describe("Nodes per domain, by topology level: { block: 16, rack: 4 }."),
-  capacity: amounts.describe("What each of them has, by type."),
+  capacity: amounts.describe("The resources of each node."),
 });
 
-/** Nodes that come when they are needed. */
+/** Nodes that are added on demand. */
 export const autoscaler = z.strictObject({
   ...kind,
-  capacity: someAmounts.describe("What each of them has, by type."),
-  most: countTo(mostNodes).describe("How many there may be at once."),
+  capacity: someAmounts.describe("The resources of each node."),
+  most: countTo(maxNodes).describe("The maximum number of nodes."),
   startUp: duration.describe("From the decision to add a node until it can be used."),
-  idle: positive.describe("An empty node is taken away after so long."),
+  idle: positive.describe("The idle time after which a node is removed."),
 });
 
-/** A node, or all of an entry, is lost: once, or again and again. */
+/** A single or repeated failure of a node, or of all nodes of an entry. */
 export const fault = z
   .strictObject({
     node: name.describe("One node, or the name of an entry: all nodes of it at once."),
-    at: duration.describe("When it is lost for the first time."),
-    for: positive.optional().describe("After so long it is back, empty. Absent: never."),
-    every: positive.optional().describe("How long after it is lost it is lost again."),
-    times: countTo(mostNodes).optional().describe("How often it is lost. Default: 1."),
+    at: duration.describe("The time of the first failure."),
+    for: positive.optional().describe("The downtime. Default: permanent."),
+    every: positive.optional().describe("The interval between failures."),
+    times: countTo(maxNodes).optional().describe("The number of failures. Default: 1."),
   })
   .refine(
     ({ every, times = 1 }) => (every !== undefined) === times > 1,

@@ -3,12 +3,12 @@ import { compare } from "../../core/base/order.js";
 import { amountOf, typesOf } from "../../core/model/resources/resources.js";
 import { DomainNumbering } from "../domains.js";
 import type { Autoscaler, NodePlan } from "../workload.js";
-import type { Directory } from "./directory.js";
+import type { NameIndex } from "./name-index.js";
 import type { Scenario } from "./schema.js";
-import type { Fault } from "./text.js";
+import type { ScenarioError } from "./text.js";
 
-/** The nodes of a scenario, each entry as often as it says. */
-export function expandNodes({ nodes }: Scenario, names: Directory): NodePlan[] {
+/** Expands the node entries of a scenario. */
+export function expandNodes({ nodes }: Scenario, names: NameIndex): NodePlan[] {
   const numbering = new DomainNumbering();
   return nodes.flatMap((entry) => {
     const { capacity, attributes, domains } = entry;
@@ -27,7 +27,7 @@ export function autoscalerOf({ autoscaler }: Scenario): Autoscaler | undefined {
   return { name, capacity, ...optional("attributes", attributes), most, ...times };
 }
 
-/** The nodes and all that the autoscaler may ever add. */
+/** The cluster at the autoscaler's maximum. */
 export function largestCluster(
   nodes: readonly NodePlan[],
   autoscaler: Autoscaler | undefined,
@@ -42,31 +42,37 @@ export function typesIn({ nodes }: Scenario): string[] {
   return [...new Set(nodes.flatMap(({ capacity }) => typesOf(capacity)))].sort(compare);
 }
 
-/** What speaks against the nodes of a scenario, once each has a name of its own. */
-export function refuseCluster(scenario: Scenario, nodes: readonly NodePlan[]): Fault | undefined {
+/** Checks the resource types, devices and autoscaler names of a cluster. */
+export function checkCluster(
+  scenario: Scenario,
+  nodes: readonly NodePlan[],
+): ScenarioError | undefined {
   const { resource, devices } = scenario;
   const types = typesIn(scenario);
   for (const [key, type] of Object.entries({ resource, devices })) {
     if (type === undefined || types.includes(type)) continue;
     return { path: [key], message: `no node has ${type}, only ${types.join(", ")}` };
   }
-  return refuseDevices(scenario) ?? refuseNewNames(scenario, nodes);
+  return checkDevices(scenario) ?? checkAutoscalerNames(scenario, nodes);
 }
 
-/** Nobody has half a device. */
-function refuseDevices({ nodes, autoscaler, devices }: Scenario): Fault | undefined {
+/** Capacities must be whole devices. */
+function checkDevices({ nodes, autoscaler, devices }: Scenario): ScenarioError | undefined {
   if (devices === undefined) return undefined;
-  const isBroken = (kind: Pick<NodePlan, "capacity">) =>
+  const isFractional = (kind: Pick<NodePlan, "capacity">) =>
     amountOf(kind.capacity, devices) % 1000 > 0;
-  const at = nodes.findIndex(isBroken);
-  const isOdd = autoscaler !== undefined && isBroken(autoscaler);
+  const at = nodes.findIndex(isFractional);
+  const isOdd = autoscaler !== undefined && isFractional(autoscaler);
   if (at === -1 && !isOdd) return undefined;
   const path = at === -1 ? ["autoscaler", "capacity"] : ["nodes", at, "capacity"];
   return { path, message: `must have ${devices} in whole devices of 1000 each` };
 }
 
-/** New nodes are numbered, and must not be called like those that are there. */
-function refuseNewNames({ autoscaler }: Scenario, nodes: readonly NodePlan[]): Fault | undefined {
+/** The autoscaler's numbered names must not collide with existing nodes. */
+function checkAutoscalerNames(
+  { autoscaler }: Scenario,
+  nodes: readonly NodePlan[],
+): ScenarioError | undefined {
   if (autoscaler === undefined) return undefined;
   const stem = `${autoscaler.name}-`;
   const taken = nodes.find(

@@ -1,16 +1,13 @@
 import { hashOf } from "../../core/base/hash.js";
 import { Random, type Span } from "../random.js";
 
-/**
- * A whole number that is drawn anew for each copy of an entry, never outside its span. Where both
- * ends of that are the same, it is no matter of chance.
- */
+/** An integer that is sampled for each copy of an entry. It is constant if `min` equals `max`. */
 export interface Draw extends Span {
-  /** How often which number comes up. */
+  /** The distribution, which is clamped to the range. */
   readonly shape: Shape;
 }
 
-/** Any number of the span, one of a list, or one of a long tail. */
+/** `even` is the uniform distribution. */
 type Shape =
   | { readonly kind: "even" }
   | { readonly kind: "choose"; readonly from: readonly number[] }
@@ -23,11 +20,10 @@ export function isFixed({ min, max }: Draw): boolean {
 }
 
 /**
- * Draws one number after the other.
- *
- * @param names  what it is for: each thing has numbers of its own, so that none shifts another
+ * Returns a sampler. `names` selects an independent random stream, so that one key's samples do not
+ * shift another's.
  */
-export function drawer(draw: Draw, seed: number, ...names: readonly string[]): () => number {
+export function samplerOf(draw: Draw, seed: number, ...names: readonly string[]): () => number {
   if (isFixed(draw)) return () => draw.min;
   const random = new Random(hashOf(JSON.stringify([seed, ...names])));
   return () => drawFrom(draw, random);
@@ -52,10 +48,10 @@ function clamp(value: number, min: number, max: number): number {
   return Math.min(max, Math.max(min, Math.round(value)));
 }
 
-// What follows adds, multiplies, compares and takes roots alone: `Math.exp` and `Math.log` may
-// differ in their last digit from engine to engine, and equal seeds have to give equal loads.
+// The code below uses only arithmetic and square roots: `Math.exp` and `Math.log` may differ
+// between engines, and equal seeds must give equal workloads.
 
-/** Of 100 normal numbers, 95 are below this. */
+/** The 95th percentile of the standard normal distribution. */
 const normalP95 = 1.6448536269514722;
 
 /** Exponential with mean 1. Method: lengths of falling runs (J. von Neumann, 1951). */
@@ -71,7 +67,7 @@ function exponential(random: Random): number {
   }
 }
 
-/** Normal with mean 0 and deviation 1: an exponential that is refused the more the odder it is. */
+/** Standard normal, by rejection sampling from an exponential. */
 function normal(random: Random): number {
   for (;;) {
     const size = exponential(random);
@@ -80,7 +76,7 @@ function normal(random: Random): number {
   }
 }
 
-/** `base` to any power: whole steps by products, the rest by roots of roots. */
+/** Computes the integer part of a power by multiplication, the fraction by repeated roots. */
 function power(base: number, exponent: number): number {
   if (exponent < 0) return 1 / power(base, -exponent);
   const whole = Math.floor(exponent);

@@ -1,12 +1,15 @@
 import { ascending, inOrder } from "../../core/base/order.js";
 import { atMostInAll, type NodeFault } from "../workload.js";
-import type { Directory } from "./directory.js";
+import type { NameIndex } from "./name-index.js";
 import { longest } from "./scalars.js";
 import type { Scenario } from "./schema.js";
-import type { Fault } from "./text.js";
+import type { ScenarioError } from "./text.js";
 
-/** Which nodes are lost when, in the order of time, or the first thing that is wrong. */
-export function expandFaults({ faults = [] }: Scenario, names: Directory): NodeFault[] | Fault {
+/** Expands the node failures in time order, or returns the first error. */
+export function expandFaults(
+  { faults = [] }: Scenario,
+  names: NameIndex,
+): NodeFault[] | ScenarioError {
   const expanded: (NodeFault & { readonly entry: number })[] = [];
   for (const [entry, { node, at: first, for: away, every = 0, times = 1 }] of faults.entries()) {
     const ids = names.find(node)?.ids;
@@ -14,7 +17,7 @@ export function expandFaults({ faults = [] }: Scenario, names: Directory): NodeF
       return { path: ["faults", entry, "node"], message: `there is no node ${node}` };
     }
     if (expanded.length + ids.length * times > atMostInAll.nodes) {
-      const message = `are more than ${atMostInAll.nodes} losses of nodes in all`;
+      const message = `are more than ${atMostInAll.nodes} node failures in all`;
       return { path: ["faults"], message };
     }
     if (first + (times - 1) * every > longest) {
@@ -26,7 +29,7 @@ export function expandFaults({ faults = [] }: Scenario, names: Directory): NodeF
     }
   }
   expanded.sort(inTime);
-  return refuseTwice(expanded) ?? expanded.map(({ entry, ...fault }) => fault);
+  return checkOverlaps(expanded) ?? expanded.map(({ entry, ...fault }) => fault);
 }
 
 const inTime = inOrder<NodeFault>(
@@ -34,10 +37,10 @@ const inTime = inOrder<NodeFault>(
   ascending((fault) => fault.nodeID),
 );
 
-/** Nobody loses what is gone. */
-function refuseTwice(
+/** A node cannot fail while it is down. */
+function checkOverlaps(
   faults: readonly (NodeFault & { readonly entry: number })[],
-): Fault | undefined {
+): ScenarioError | undefined {
   const backAt = new Map<string, number>();
   for (const { nodeID, at, backAfterMs, entry } of faults) {
     if (at <= (backAt.get(nodeID) ?? -1)) {

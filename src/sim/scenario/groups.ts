@@ -2,11 +2,11 @@ import { podTags } from "../../constraints/index.js";
 import { optional } from "../../core/base/optional.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { MemberPlan } from "../workload.js";
-import { type Draw, drawer, isFixed } from "./draw.js";
+import { type Draw, isFixed, samplerOf } from "./draw.js";
 import type { ScenarioApplication } from "./schema.js";
-import type { Fault } from "./text.js";
+import type { ScenarioError } from "./text.js";
 
-/** The members of one size, as long as nothing is drawn. */
+/** A task group before sampling. */
 interface Group {
   readonly name: string;
   readonly members: Draw;
@@ -18,8 +18,8 @@ interface Group {
 
 const single: Draw = { min: 1, max: 1, shape: { kind: "even" } };
 
-/** The groups as an entry lists them, or the one that its plain `members` stand for. */
-export function groupsOf(entry: ScenarioApplication): Group[] | Fault {
+/** The task groups of an entry. Plain `members` form one group. */
+export function groupsOf(entry: ScenarioApplication): Group[] | ScenarioError {
   const listed = entry.groups ?? [{ name: "worker", members: entry.members ?? single }];
   const shared = tagsOf(entry, entry.tags);
   const groups: Group[] = [];
@@ -30,7 +30,7 @@ export function groupsOf(entry: ScenarioApplication): Group[] | Fault {
     if (size === undefined) return { path, message: "has no size" };
     if (runTime === undefined) return { path, message: "has no runTime" };
     if (groups.some((other) => other.name === name)) {
-      return { path, message: `the group ${name} comes twice` };
+      return { path, message: `the group ${name} is used twice` };
     }
     const isOwn = "constraints" in group || "labels" in group;
     const tags = isOwn ? tagsOf(whole, entry.tags) : shared;
@@ -39,7 +39,7 @@ export function groupsOf(entry: ScenarioApplication): Group[] | Fault {
   return groups;
 }
 
-/** What members say of themselves as pods; undefined where that is nothing. */
+/** The tags for a member's labels and constraints; undefined if it has neither. */
 function tagsOf(
   { constraints, labels }: Pick<ScenarioApplication, "constraints" | "labels">,
   tags: ScenarioApplication["tags"],
@@ -48,12 +48,12 @@ function tagsOf(
   return podTags({ namespace: tags?.["namespace"], labels, constraints });
 }
 
-/** The groups at their largest: what the cluster has to hold, whatever is drawn. */
+/** The task groups at their largest possible size, which the cluster must hold. */
 export function largestOf(groups: readonly Group[]): MemberPlan[] {
   return groups.map((group) => planOf(group, group.members.max, group.runTime.max));
 }
 
-/** Makes the groups of one copy after the other; all share them where nothing is drawn. */
+/** Returns a sampler of each copy's task groups. Constant groups are shared. */
 export function planner(
   application: string,
   groups: readonly Group[],
@@ -65,8 +65,8 @@ export function planner(
   }
   const drawn = groups.map((group) => ({
     group,
-    members: drawer(group.members, seed, application, group.name, "members"),
-    runTime: drawer(group.runTime, seed, application, group.name, "runTime"),
+    members: samplerOf(group.members, seed, application, group.name, "members"),
+    runTime: samplerOf(group.runTime, seed, application, group.name, "runTime"),
   }));
   return () => drawn.map(({ group, members, runTime }) => planOf(group, members(), runTime()));
 }

@@ -1,32 +1,33 @@
 import { optional } from "../../core/base/optional.js";
-import { misfitOf, type Room } from "../fit.js";
+import { type ClusterCapacity, findFitError } from "../fit.js";
 import { atMostInAll, type Job, memberCount } from "../workload.js";
-import type { Directory } from "./directory.js";
-import { type Draw, drawer } from "./draw.js";
-import { tooManyMembers } from "./excess.js";
+import { type Dependency, jobsBefore, readDependencies } from "./dependencies.js";
+import { type Draw, samplerOf } from "./draw.js";
 import { groupsOf, largestOf, planner } from "./groups.js";
-import { jobsBefore, type Link, readLinks } from "./links.js";
+import type { NameIndex } from "./name-index.js";
 import { longest } from "./scalars.js";
 import type { Scenario, ScenarioApplication } from "./schema.js";
-import type { Fault } from "./text.js";
+import { tooManyMembers } from "./size-limits.js";
+import type { ScenarioError } from "./text.js";
 
-/** What the jobs of a scenario are made with, beside their entries. */
-interface Surroundings {
-  readonly names: Directory;
-  /** That of the largest cluster that there will be. */
-  readonly room: Room;
+/** The context for expanding application entries. */
+interface ExpansionContext {
+  readonly names: NameIndex;
+  /** The capacity at the autoscaler's maximum. */
+  readonly cluster: ClusterCapacity;
   readonly seed: number;
 }
 
-/** The jobs of a scenario, each entry as often as it says, or the first thing that is wrong. */
-export function expandJobs(scenario: Scenario, around: Surroundings): Job[] | Fault {
+/** Expands the application entries into jobs, or returns the first error. */
+export function expandJobs(scenario: Scenario, context: ExpansionContext): Job[] | ScenarioError {
   const { applications, defaults, users } = scenario;
-  const links = readLinks(applications, around.names);
-  if ("message" in links) return links;
+  const dependencies = readDependencies(applications, context.names);
+  if ("message" in dependencies) return dependencies;
   const jobs: Job[] = [];
   for (const [at, entry] of applications.entries()) {
     const whole = { ...defaults, ...entry };
-    const made = findStranger(whole, users) ?? copiesOf(whole, links[at] ?? [], users, around);
+    const made =
+      findUnknownUser(whole, users) ?? copiesOf(whole, dependencies[at] ?? [], users, context);
     if ("message" in made) return { ...made, path: ["applications", at, ...made.path] };
     for (const job of made) jobs.push(job);
   }
@@ -34,26 +35,29 @@ export function expandJobs(scenario: Scenario, around: Surroundings): Job[] | Fa
   return members > atMostInAll.members ? tooManyMembers(members) : jobs;
 }
 
-/** A list of users is there to be complete: a slip of the pen would have no groups. */
-function findStranger({ user }: ScenarioApplication, users: Scenario["users"]): Fault | undefined {
+/** `users` must be complete, because a misspelt user would silently have no groups. */
+function findUnknownUser(
+  { user }: ScenarioApplication,
+  users: Scenario["users"],
+): ScenarioError | undefined {
   if (user === undefined || users === undefined || Object.hasOwn(users, user)) return undefined;
   return { path: ["user"], message: `there is no ${user} among the users` };
 }
 
 function copiesOf(
   entry: ScenarioApplication,
-  links: readonly Link[],
+  dependencies: readonly Dependency[],
   users: Scenario["users"],
-  { names, room, seed }: Surroundings,
-): Job[] | Fault {
+  { names, cluster, seed }: ExpansionContext,
+): Job[] | ScenarioError {
   const wanted = groupsOf(entry);
   if ("message" in wanted) return wanted;
-  const misfit = misfitOf(entry.name, largestOf(wanted), room);
+  const misfit = findFitError(entry.name, largestOf(wanted), cluster);
   if (misfit !== undefined) return { path: [], message: misfit };
 
   const ids = names.idsOf(entry);
-  const nextGap = drawer(entry.every ?? atOnce, seed, entry.name, "every");
-  const nextThought = drawer(entry.thinkTime ?? atOnce, seed, entry.name, "thinkTime");
+  const nextGap = samplerOf(entry.every ?? atOnce, seed, entry.name, "every");
+  const nextThinkTime = samplerOf(entry.thinkTime ?? atOnce, seed, entry.name, "thinkTime");
   const nextGroups = planner(entry.name, wanted, seed);
   const common = commonOf(entry, users);
   const jobs: Job[] = [];
@@ -63,8 +67,8 @@ function copiesOf(
     if (submitAt > longest) {
       return { path: [], message: "is submitted for the last time after more than 10000 days" };
     }
-    const thinkMs = nextThought();
-    const before = jobsBefore(links, ids, index);
+    const thinkMs = nextThinkTime();
+    const before = jobsBefore(dependencies, ids, index);
     const after = before.length === 0 ? undefined : { jobs: before, thinkMs };
     const groups = nextGroups();
     const gang = entry.gang ?? memberCount({ groups }) > 1;

@@ -7,10 +7,7 @@ const time = {
   description: "A span such as 90s or 1h30m.",
 };
 
-/**
- * The JSON Schema of a scenario, for editors: its keys, and what each takes. What more than one key
- * is needed for, such as a job that no node can hold, only `readScenario` finds.
- */
+/** The JSON Schema of a scenario, for editors. Only `readScenario` checks rules across keys. */
 export function scenarioJsonSchema(): object {
   const { definitions, $schema, title, ...queues } = queuesSchema();
   const own = z.toJSONSchema(scenarioSchema, {

@@ -2,14 +2,14 @@ import * as z from "zod";
 import { type Constraints, findPodFault } from "../../constraints/index.js";
 import { labels } from "./scalars.js";
 
-/** How many characters constraints may have, and labels: they are kept for each group. */
-const mostText = 2000;
-const tooLong = `must have at most ${mostText} characters`;
+/** The size limit of constraints and labels, which are copied for each task group. */
+const maxTextLength = 2000;
+const tooLong = `must have at most ${maxTextLength} characters`;
 
-/** Where pods may stand, word for word as a manifest says it. */
+/** Placement constraints, as in a pod spec. */
 const constraints = z
   .custom<Constraints>()
-  .refine((value) => lengthOf(value) <= mostText, { message: tooLong, abort: true })
+  .refine((value) => lengthOf(value) <= maxTextLength, { message: tooLong, abort: true })
   .superRefine((value, context) => {
     const fault = findPodFault({ constraints: value });
     if (fault !== undefined) {
@@ -28,15 +28,15 @@ const constraints = z
     additionalProperties: false,
   });
 
-/** What members say of themselves to nodes and to each other. */
+/** The keys that describe members as pods. */
 export const podFields = {
   constraints: constraints
     .optional()
-    .describe("Where members may stand: nodeSelector, affinity, ... as in the spec of a pod."),
+    .describe("Placement constraints: nodeSelector, affinity, ... as in the spec of a pod."),
   labels: labels
-    .refine((value) => lengthOf(value) <= mostText, tooLong)
+    .refine((value) => lengthOf(value) <= maxTextLength, tooLong)
     .optional()
-    .describe("Of members, for the affinity of others."),
+    .describe("Pod labels, for affinity."),
 };
 
 function lengthOf(value: unknown): number {

@@ -2,28 +2,28 @@ import { invariant } from "../../core/base/fail.js";
 import { optional } from "../../core/base/optional.js";
 import { decodeConfig, defaultConfig, type SchedulerConfig } from "../../protocol/config/index.js";
 import { levelsOf, withTopologyLevels } from "../domains.js";
-import { roomOf } from "../fit.js";
+import { clusterCapacityOf } from "../fit.js";
 import { mainResource } from "../main-resource.js";
 import { defaultSettings, type SimulationSettings } from "../settings.js";
 import type { Job, Workload } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
-import { autoscalerOf, expandNodes, largestCluster, refuseCluster, typesIn } from "./cluster.js";
+import { autoscalerOf, checkCluster, expandNodes, largestCluster, typesIn } from "./cluster.js";
 import { decodeYaml } from "./decode-yaml.js";
-import { Directory } from "./directory.js";
-import { excessIn } from "./excess.js";
 import { expandFaults } from "./faults.js";
 import { expandJobs } from "./jobs.js";
+import { NameIndex } from "./name-index.js";
 import { type Scenario, scenarioSchema } from "./schema.js";
-import type { Fault } from "./text.js";
+import { checkSizeLimits } from "./size-limits.js";
+import type { ScenarioError } from "./text.js";
 
-/** How a scenario is read. */
+/** The options of `readScenario`. */
 export interface ReadOptions {
-  /** Of all that is drawn; it wins over that of the scenario. Equal seeds give equal workloads. */
+  /** Overrides the scenario's seed. Equal seeds give equal workloads. */
   readonly seed?: number | undefined;
 }
 
-/** Each entry of the applications is held against each kind of node. */
-const mostKinds = 1000;
+/** Bounds the cost of checking each application against each distinct capacity. */
+const maxKinds = 1000;
 
 const mainKeys = "nodes and applications";
 
@@ -37,26 +37,26 @@ export function readScenario(text: string, options: ReadOptions = {}): WorkloadR
   return { ok: true, workload, settings };
 }
 
-function workloadOf(scenario: Scenario, seed: number): Workload | Fault {
-  const excess = excessIn(scenario);
+function workloadOf(scenario: Scenario, seed: number): Workload | ScenarioError {
+  const excess = checkSizeLimits(scenario);
   if (excess !== undefined) return excess;
-  const nodeNames = new Directory(scenario.nodes);
-  const jobNames = new Directory(scenario.applications);
-  const twin = nodeNames.findTwin("nodes") ?? jobNames.findTwin("applications");
-  if (twin !== undefined) return twin;
+  const nodeNames = new NameIndex(scenario.nodes);
+  const jobNames = new NameIndex(scenario.applications);
+  const duplicate = nodeNames.findDuplicate("nodes") ?? jobNames.findDuplicate("applications");
+  if (duplicate !== undefined) return duplicate;
 
   const nodes = expandNodes(scenario, nodeNames);
-  const misfit = refuseCluster(scenario, nodes);
+  const misfit = checkCluster(scenario, nodes);
   if (misfit !== undefined) return misfit;
   const faults = expandFaults(scenario, nodeNames);
   if ("message" in faults) return faults;
   const autoscaler = autoscalerOf(scenario);
-  const room = roomOf(largestCluster(nodes, autoscaler));
-  if (room.kinds.length > mostKinds) {
-    const message = `have more than ${mostKinds} different capacities, which no cluster has`;
+  const cluster = clusterCapacityOf(largestCluster(nodes, autoscaler));
+  if (cluster.kinds.length > maxKinds) {
+    const message = `have more than ${maxKinds} different capacities`;
     return { path: ["nodes"], message };
   }
-  const jobs = expandJobs(scenario, { names: jobNames, room, seed });
+  const jobs = expandJobs(scenario, { names: jobNames, cluster, seed });
   if ("message" in jobs) return jobs;
   return {
     name: scenario.name ?? "a scenario",

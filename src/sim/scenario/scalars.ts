@@ -4,19 +4,19 @@ import { noResources, type Resources, resourcesOf } from "../../core/model/resou
 import { parseQuantity } from "../../protocol/config/quantities.js";
 import { parseDuration } from "../../protocol/duration.js";
 import { isPlainObject } from "../../protocol/plain-object.js";
-import { show } from "./words.js";
+import { show } from "./messages.js";
 
-/** No time of a scenario is longer, in ms: 10,000 days. */
+/** The longest duration of a workload: 10,000 days in ms. */
 export const longest = 10_000 * 86_400_000;
 
-const mostTypes = 64;
+const maxTypes = 64;
 
-/** A name that can stand in ids. */
+/** A name that is valid in ids. */
 export const name = z
   .string()
   .regex(/^[A-Za-z0-9][A-Za-z0-9_.-]{0,99}$/, "must be letters, digits, '-', '_' and '.'");
 
-/** A text on one line, with nothing in it that a terminal would act on. */
+/** A single line of text without control characters. */
 export function line(longest: number) {
   const clean = /^[^\p{Cc}\p{Cf}\p{Zl}\p{Zp}]*$/u;
   const isClean = (text: string) => clean.test(text);
@@ -26,18 +26,18 @@ export function line(longest: number) {
 /** A short text. */
 export const word = line(200);
 
-/** Names with values, which are text. */
+/** A mapping of strings. */
 export const labels = z.record(line(317), line(4096));
 
-/** A whole number from 1 to a limit. */
+/** An integer from 1 to a limit. */
 export function countTo(limit: number) {
   return z.int().min(1).max(limit);
 }
 
-/** What stands for a time in the JSON Schema. */
+/** A duration in the JSON Schema. */
 export const timeForm = Object.freeze({ $ref: "#/definitions/time" });
 
-/** A time like `90s`, in ms. */
+/** A duration such as `90s`, in ms. */
 export const duration = z
   .unknown()
   .transform((value, context): Millis => {
@@ -48,10 +48,10 @@ export const duration = z
   })
   .meta(timeForm);
 
-/** A time longer than 0, in ms. */
+/** A positive duration in ms. */
 export const positive = duration.refine((millis) => millis > 0, "must be longer than 0");
 
-/** A part of a whole, from 0 to 1. */
+/** A fraction from 0 to 1. */
 export const part = z
   .unknown()
   .transform((value, context): number => {
@@ -83,14 +83,16 @@ function readAmounts(written: unknown, context: z.RefinementCtx): Resources {
       entries.push([type, parsed.quantity]);
       continue;
     }
-    const message = isNamed ? `no quantity: ${show(value)}` : "must be a short name on one line";
+    const message = isNamed
+      ? `invalid quantity: ${show(value)}`
+      : "must be a short name on one line";
     context.addIssue({ code: "custom", path: [type], message });
   }
-  if (entries.length > mostTypes) context.addIssue(`more than ${mostTypes} resource types`);
+  if (entries.length > maxTypes) context.addIssue(`more than ${maxTypes} resource types`);
   return resourcesOf(entries);
 }
 
-/** A time in ms; undefined where a value is none, or too long. */
+/** Parses a duration; undefined if it is invalid or too long. */
 export function millisOf(value: unknown): Millis | undefined {
   const millis = parseDuration(textOf(value));
   return millis !== undefined && millis <= longest ? millis : undefined;

@@ -6,8 +6,8 @@ import { autoscaler, fault, node } from "./cluster-schema.js";
 import { word } from "./scalars.js";
 import { settings } from "./settings-schema.js";
 
-/** No list of a scenario has more entries. */
-const mostEntries = 100_000;
+/** The length limit of a scenario's lists. */
+const maxEntries = 100_000;
 
 const queuesWanted = "must be a queue configuration, a mapping with a list of partitions";
 
@@ -28,21 +28,19 @@ const user = z.strictObject({
 /** The shape of a scenario file. Unknown fields are refused. */
 export const scenarioSchema = z.strictObject({
   name: word.optional().describe("A title."),
-  settings: settings.optional().describe("How the run goes."),
-  queues: queues
-    .optional()
-    .describe("A whole queues.yaml. Absent: a queue for each namespace, open to everybody."),
-  nodes: z.array(node).min(1).max(mostEntries),
-  autoscaler: autoscaler.optional().describe("Adds nodes while members wait for room."),
-  faults: z.array(fault).max(mostEntries).optional().describe("Which nodes are lost, and when."),
+  settings: settings.optional().describe("Simulation settings."),
+  queues: queues.optional().describe("A whole queues.yaml. Default: queues are created on demand."),
+  nodes: z.array(node).min(1).max(maxEntries),
+  autoscaler: autoscaler.optional().describe("Adds nodes for pending members."),
+  faults: z.array(fault).max(maxEntries).optional().describe("Node failures."),
   resource: word.optional().describe("The type that the summary counts."),
   devices: word.optional().describe("A type of which nodes have devices of 1000 each."),
-  users: z.record(word, user).optional().describe("Who is in which groups."),
-  defaults: z.strictObject(common).optional().describe("For all that do not say otherwise."),
-  applications: z.array(application).min(1).max(mostEntries),
+  users: z.record(word, user).optional().describe("The groups of each user."),
+  defaults: z.strictObject(common).optional().describe("Defaults for all applications."),
+  applications: z.array(application).min(1).max(maxEntries),
 });
 
-/** A scenario as its file says it, amounts and times read. */
+/** A decoded scenario, before its entries are expanded. */
 export type Scenario = z.output<typeof scenarioSchema>;
 
 /** One entry of a scenario's applications. */

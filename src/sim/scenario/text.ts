@@ -3,26 +3,26 @@ import { isNull, type ScalarTree, type Tree } from "../../protocol/config/tree.j
 import { readLoneYaml } from "../../protocol/config/yaml.js";
 import { escapeControls } from "../../protocol/escape-controls.js";
 
-/** A place in a document, from the top down. */
+/** A path of keys and indexes in a document. */
 export type Path = readonly PropertyKey[];
 
-/** Something is wrong with a scenario, at a place of it. */
-export interface Fault {
+/** An error at a path of a scenario. */
+export interface ScenarioError {
   readonly path: Path;
   readonly message: string;
 }
 
-/** A YAML text as plain values that know their lines, or what is wrong with it, in one line. */
+/** Plain values with their line numbers, or an error in one line. */
 type ScenarioText =
   | { readonly ok: true; readonly value: unknown; lineOf(path: Path): number | undefined }
   | { readonly ok: false; readonly message: string };
 
-/** Control characters other than tab, line feed and carriage return: where they are, is no text. */
-export const unprintable = /(?![\t\n\r])\p{Cc}/u;
+/** Control characters that indicate binary data. */
+const unprintable = /(?![\t\n\r])\p{Cc}/u;
 
 /** Reads one YAML 1.2 document, with anchors and merge keys. Never throws. */
 export function readScenarioText(text: string): ScenarioText {
-  if (unprintable.test(text)) return { ok: false, message: "is no text but binary data" };
+  if (unprintable.test(text)) return { ok: false, message: "contains binary data" };
   const issues: ConfigIssue[] = [];
   const tree = readLoneYaml(text, collector(issues));
   const [issue] = issues;
@@ -44,7 +44,7 @@ function plainOf(tree: Tree): unknown {
   }
 }
 
-/** What is no plain number, `6214e9` or `007`, stays text: it may be the name of a queue. */
+/** Non-canonical numbers such as `6214e9` or `007` stay strings: they may be queue names. */
 function scalarOf({ text, quoted }: ScalarTree): unknown {
   if (quoted) return text;
   if (/^(?:true|True|TRUE)$/.test(text)) return true;
@@ -53,7 +53,7 @@ function scalarOf({ text, quoted }: ScalarTree): unknown {
   return Number.isFinite(number) && String(number) === text ? number : text;
 }
 
-/** The line of what stands at a path, or of the nearest thing above it that is there. */
+/** The line of a path, or of its nearest existing ancestor. */
 function lineAt(tree: Tree, [key, ...rest]: Path): number | undefined {
   const below = key === undefined ? undefined : childOf(tree, key);
   return below && (lineAt(below, rest) ?? below.at?.line);

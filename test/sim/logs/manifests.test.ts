@@ -56,7 +56,7 @@ describe("manifests", () => {
     expect(train?.groups[0]?.size).toEqual(size);
   });
 
-  test("members that a gang announces and others will make are there from the start", () => {
+  test("announced members exist from the start", () => {
     const executors = [{ name: "executor", minMember: 3, minResource: { cpu: "2" } }];
     const driver = job(
       "spark",
@@ -82,7 +82,7 @@ describe("manifests", () => {
     expect(jobs).toMatchObject([{ gang: false, groups: [{ members: 100 }] }]);
   });
 
-  test("a pod runs as long as it is said, but no longer than its deadline", () => {
+  test("a pod runs for the given run time, but no longer than its deadline", () => {
     const limited = job("a", { activeDeadlineSeconds: 60 });
     const pod = job("b", {}, { activeDeadlineSeconds: 90 });
     const timesOf = (runTime: number | undefined) =>
@@ -95,7 +95,7 @@ describe("manifests", () => {
     });
   });
 
-  test("exported ones come when they were made, the first at once", () => {
+  test("exported objects arrive at their creation times", () => {
     const made = (name: string, minute: string) =>
       job(name).replace('"metadata":{', `$&"creationTimestamp":"2026-01-31T08:${minute}:00Z",`);
     const items = [made("b", "09"), made("a", "04")].join();
@@ -106,7 +106,7 @@ describe("manifests", () => {
     ]);
   });
 
-  test("they are played on the queues of their namespaces, where their selectors let them", () => {
+  test("jobs use namespace queues and respect node selectors", () => {
     const text = all(
       job("free"),
       job("picky", { parallelism: 2 }, { nodeSelector: { disk: "ssd" } }),
@@ -124,7 +124,7 @@ describe("manifests", () => {
     ]);
   });
 
-  test("the nodes of an export will do, with room for as many pods as they say", () => {
+  test("exported nodes keep their pod limits", () => {
     const read = readNodes(example("nodes.yaml"));
     if ("message" in read) throw new Error(read.message);
     expect(read.map(({ id, capacity }) => [id, capacity["pods"]])).toEqual([
@@ -135,7 +135,7 @@ describe("manifests", () => {
   });
 });
 
-describe("L-25 what cannot be played is refused in one line", () => {
+describe("L-25 unusable manifests give a one-line error", () => {
   const cron = job("x").replace('"Job"', '"CronJob"');
   test.each([
     ["no object", "kind: 5", "expected objects of Kubernetes"],
@@ -161,7 +161,7 @@ describe("L-25 what cannot be played is refused in one line", () => {
   });
 });
 
-test("a manifest is known by its kind, wherever that stands", () => {
+test("a manifest is recognised by its kind key on any line", () => {
   const good = [example("train.yaml"), job("x"), '{\n  "kind": "List"', "---\nkind: Job"];
   expect(good.map(isManifest)).toEqual([true, true, true, true]);
   const others = ["queues:\n  kind: x", "name: kind", "", '{"queues": {}}'];

@@ -26,7 +26,7 @@ function workloadOf(...lines: readonly string[]): Workload {
   return read.workload;
 }
 
-test("a node has a thousand for each GPU, and says which they are", () => {
+test("a node has 1000 gpu per device and a model label", () => {
   expect(isOpenbNodes(nodeList)).toBe(true);
   expect(nodes).toEqual([
     {
@@ -43,7 +43,7 @@ test("a node has a thousand for each GPU, and says which they are", () => {
   ]);
 });
 
-test("a pod comes when it was created, and runs for as long as it did once it was placed", () => {
+test("a pod arrives at its creation time and runs from scheduling to deletion", () => {
   const { jobs } = workloadOf(
     all,
     "p,4000,512,1,460,,LS,Running,100,400,250",
@@ -89,13 +89,13 @@ test("pods run on GPUs of the models that they name, and share one where they ca
   });
 });
 
-describe("what is no such list is refused in one line", () => {
+describe("an invalid list gives a one-line error", () => {
   const good = "p,4000,512,1,460";
   test.each([
     ["no pods", [few], "there are no jobs"],
     ["no name", [few, ",1,1,1,1"], "line 2: the pod has no name"],
     ["no number", [few, "p,x,1,1,1"], "line 2: cpu_milli must be a number"],
-    ["too large", [few, "p,1,1,8,1000"], "line 2: a member of p wants"],
+    ["too large", [few, "p,1,1,8,1000"], "line 2: a member of p requests"],
   ])("%s", (_, lines, message) => {
     expect(isOpenb(lines.join("\n"))).toBe(true);
     const read = readOpenb(lines.join("\n"), { nodes });

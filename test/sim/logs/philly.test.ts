@@ -60,7 +60,7 @@ describe("the three days of Philly", () => {
   });
 });
 
-describe("a log that is no log", () => {
+describe("an invalid log", () => {
   const header = "submit_s,duration_s,gpus,virtual_cluster";
 
   test.each([
@@ -72,7 +72,7 @@ describe("a log that is no log", () => {
     ["a negative time", `${header}\n-1,2,3,a\n`, "line 2:"],
     ["no job that ran", `${header}\n1,,3,a\n`, "there are no jobs"],
     ["no GPU", `${header}\n1,2,0,a\n`, "line 2:"],
-    ["no job that fits the cluster", `${header}\n1,2,385,a\n`, "line 2: job-1 wants 385 "],
+    ["no job that fits the cluster", `${header}\n1,2,385,a\n`, "line 2: job-1 requests 385 "],
   ])("%s", (_, text, message) => {
     const read = readPhilly(text);
     expect(read.ok ? "" : read.message).toContain(message);

@@ -21,7 +21,7 @@ function jobsOf(text: string, columns: string) {
 const least = "submit=s,run=r,vcore=c";
 
 describe("columns", () => {
-  test("those of Slurm's accounts: dates, days with hours, users, queues", () => {
+  test("sacct with a mapping: dates, days with hours, users, queues", () => {
     const text = `JobID|Submit|Elapsed|ReqCPUS|ReqMem|User|Account|Partition
 7|2026-01-31T08:30:00|1-02:03:04|4|8Gi|ada|vision|GPU
 8|2026-01-31T08:31:00|00:00:00|12|1G|5eve|Unknown|
@@ -75,7 +75,7 @@ describe("columns", () => {
     ]);
   });
 
-  test("jobs that want nothing of the nodes are left out", () => {
+  test("jobs without requests are skipped", () => {
     const text = "s,r,g\n1,1,0\n2,1,unknown\n3,1,1";
     expect(jobsOf(text, "submit=s,run=r,gpu=g")).toHaveLength(1);
     expect(jobsOf("s,r,g\n1,1,0", "submit=s,run=r,gpu=g")).toContain(
@@ -88,7 +88,7 @@ describe("columns", () => {
     expect(jobs).toMatchObject([{ gang: true, priority: -2, groups: [{ members: 5 }] }]);
   });
 
-  test("names are made such that the scheduler takes them", () => {
+  test("user and group names are made valid", () => {
     const text = "s,r,c,who\n1,1,1,Zoë B.\n1,1,1,7a\n1,1,1,Я\n1,1,1,a@b/c\n";
     const jobs = jobsOf(text, `${least},user=WHO,group=who`);
     const named = (user: string, group: string) => ({ user, userGroups: [group] });
@@ -119,7 +119,7 @@ describe("columns", () => {
   });
 });
 
-describe("L-25 what is no good table is refused in one line", () => {
+describe("L-25 an invalid table gives a one-line error", () => {
   test.each([
     ["nothing", "", least, "is empty"],
     ["no rows", "s,r,c\n", least, "there are no jobs"],

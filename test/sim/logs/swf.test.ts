@@ -24,7 +24,7 @@ function jobsOf(...lines: readonly string[]) {
 }
 
 describe("the header", () => {
-  test("says whose jobs they are, how many nodes there are and how many cores they have", () => {
+  test("gives the installation, nodes and cores", () => {
     const { name, nodes } = workloadOf(readSwf(`${header}${line(1)}\n`));
     expect(name).toBe("1 job of The Lab on 4 servers");
     expect(nodes.map(({ id }) => id)).toEqual(["node-1", "node-2", "node-3", "node-4"]);
@@ -62,7 +62,7 @@ describe("the fields of a line", () => {
     ]);
   });
 
-  test("what was asked for counts before what was given", () => {
+  test("requested processors override allocated ones", () => {
     const jobs = jobsOf(line(1, { 5: 8, 8: 2 }), line(2, { 5: 3, 8: -1 }));
     expect(jobs.map(({ groups }) => groups[0]?.size["vcore"])).toEqual([2000, 3000]);
   });
@@ -72,7 +72,7 @@ describe("the fields of a line", () => {
     expect(jobs.map(({ groups }) => groups[0]?.runsForMs)).toEqual([500, 90_000, 1500]);
   });
 
-  test("who never ran is left out, and counted in the name", () => {
+  test("a job that never ran is skipped, and counted in the name", () => {
     const read = readSwf(`${header}${line(1)}\n${line(2, { 4: -1 })}\n${line(3, { 8: -1 })}\n`);
     const { name, jobs } = workloadOf(read);
     expect(jobs.map(({ id }) => id)).toEqual(["job-1"]);
@@ -102,7 +102,7 @@ describe("the fields of a line", () => {
     expect(jobsOf(text)[0]?.groups[0]?.size).toEqual({ vcore: 2000 });
   });
 
-  test("who waited for another job is submitted when that is over and thought about", () => {
+  test("a dependent job is submitted a think time after its predecessor", () => {
     const jobs = jobsOf(
       line(1, { 2: 100 }),
       line(2, { 2: 900, 17: 1, 18: 30 }),
@@ -137,7 +137,7 @@ describe("the fields of a line", () => {
   });
 });
 
-test("a log is played without delays, and every job is done", () => {
+test("a log is simulated without delays, and every job is done", () => {
   const lines = Array.from({ length: 40 }, (_, at) => line(at + 1, { 8: (at % 32) + 1 }));
   const read = readSwf(`${header}${lines.join("\n")}`);
   const settings = { ...defaultSettings, ...(read.ok ? read.settings : {}) };
@@ -147,7 +147,7 @@ test("a log is played without delays, and every job is done", () => {
   expect(run.jobs[0]).toMatchObject({ startedAt: 1000, endedAt: 61_000 });
 });
 
-describe("L-25 what is no good log is refused in one line", () => {
+describe("L-25 an invalid log gives a one-line error", () => {
   test.each([
     ["no jobs", header, "there are no jobs"],
     ["a field too few", `${header}1 2 3\n`, "line 5: has 3 numbers, a job has 18"],

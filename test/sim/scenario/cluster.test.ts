@@ -32,7 +32,7 @@ describe("faults", () => {
     ["{ node: n, at: 0, for: 1m, every: 1m, times: 2 }", "must be back before it is lost again"],
     ["{ node: n, at: 0, for: 5m }, { node: n-2, at: 3m }", "faults.1: n-2 is lost again before"],
     ["{ node: n, at: 0 }, { node: n-2, at: 3m }", "faults.1: n-2 is lost again before it is back"],
-    ["{ node: n, at: 0, for: 1m, every: 2m, times: 100000 }", "more than 100000 losses of nodes"],
+    ["{ node: n, at: 0, for: 1m, every: 2m, times: 100000 }", "more than 100000 node failures"],
     ["{ node: n-1, at: 0, for: 1m, every: 1d, times: 20000 }", "goes on for more than 10000 days"],
   ])("%s is refused", (faults, message) => {
     expect(complaintWith(one, `faults: [${faults}]`)).toMatch(/^line 3: faults/);
@@ -54,7 +54,7 @@ describe("an autoscaler", () => {
       ...{ startUpMs: 2 * minute, idleMs: 10 * minute },
     });
     const four = complaintWith(["name: a, members: 4, size: { vcore: 64 }"], scaler("spot"));
-    expect(four).toContain("a wants 4 members of vcore=64000, and all nodes together hold 3");
+    expect(four).toContain("a requests 4 members of vcore=64000, and all nodes together hold 3");
   });
 
   test("gives no node a name that is taken", () => {
@@ -77,8 +77,8 @@ nodes: [{ name: n, capacity: { gpu: ${gpu} } }]`;
   });
 });
 
-describe("where members may stand", () => {
-  test("is said as in a pod, by groups otherwise than by their application", () => {
+describe("constraints", () => {
+  test("are written as in a pod, and task groups override them", () => {
     const groups = "[{ name: x, members: 1 }, { name: y, members: 1, constraints: {} }]";
     const wanted = "constraints: { nodeSelector: { disk: ssd } }, labels: { app: web }";
     const { jobs, nodes } = workloadWith(
@@ -124,7 +124,7 @@ describe("users", () => {
     expect(jobs[0]).not.toHaveProperty("userGroups");
   });
 
-  test("who is not in the list is a slip of the pen", () => {
+  test("an unlisted user is an error", () => {
     const said = complaintWith(["name: a, members: 1, user: constructor"], users);
     expect(said).toBe("line 2: applications.0.user: there is no constructor among the users");
   });
@@ -141,7 +141,7 @@ test("L-25 nodes of more kinds than any cluster has are refused", () => {
     (_, at) => `{ name: n${at}, capacity: { gpu: ${at} } }`,
   );
   expect(complaintWith(one, `nodes: [${nodes.join(", ")}]`)).toBe(
-    "line 3: nodes: have more than 1000 different capacities, which no cluster has",
+    "line 3: nodes: have more than 1000 different capacities",
   );
 });
 

@@ -16,7 +16,7 @@ const meanOf = (numbers: readonly number[]) => numbers.reduce((a, b) => a + b) /
 const quantile = (ascending: readonly number[], part: number) =>
   ascending[Math.floor(ascending.length * part)] ?? 0;
 
-describe("what is drawn for 10,000 copies", () => {
+describe("distributions over 10,000 copies", () => {
   test("a span: from the least to the greatest", () => {
     const times = runTimes("[1m, 3m]");
     expect(Math.min(...times)).toBeGreaterThanOrEqual(1);
@@ -24,7 +24,7 @@ describe("what is drawn for 10,000 copies", () => {
     expect(meanOf(times)).toBeCloseTo(2, 1);
   });
 
-  test("choose: what stands there twice comes up twice as often", () => {
+  test("choose: a repeated item has twice the weight", () => {
     const times = runTimes("{ choose: [1m, 1m, 2m, 8m] }");
     expect([...new Set(times)]).toEqual([1, 2, 8]);
     expect(times.filter((time) => time === 1).length / times.length).toBeCloseTo(0.5, 1);
@@ -65,7 +65,7 @@ describe("the seed", () => {
     expect(workloadWith([a, b], "", 3).jobs).not.toEqual(workloadWith([a, b], "", 4).jobs);
   });
 
-  test("that of the reader wins over that of the scenario, and is told", () => {
+  test("the option overrides the scenario and is returned", () => {
     const settings = "settings: { seed: 3 }";
     expect(workloadWith([a], settings).jobs).toEqual(workloadWith([a], "", 3).jobs);
     expect(workloadWith([a], settings, 4).jobs).toEqual(workloadWith([a], "", 4).jobs);
@@ -84,7 +84,7 @@ describe("the seed", () => {
     expect(times(changed.slice(0, 5))).toEqual(times(jobs.slice(0, 5)));
   });
 
-  test("two entries that say the same do not get the same", () => {
+  test("identical entries get different samples", () => {
     const times = workloadWith([a, b]).jobs.map((job) => job.groups[0]?.runsForMs);
     expect(new Set(times).size).toBe(10);
   });
@@ -96,9 +96,9 @@ test("one member is no gang, where members are drawn", () => {
   for (const job of jobs) expect(job.gang).toBe(memberCount(job) > 1);
 });
 
-describe("what cannot be drawn is refused", () => {
+describe("invalid distributions are rejected", () => {
   test.each([
-    ["runTime: [5m, 1m]", "runTime: must be a time like 90s, a span like [5m, 15m], { exp"],
+    ["runTime: [5m, 1m]", "runTime: must be a time like 90s, a range like [5m, 15m], { exp"],
     ["runTime: [0, 1m]", "runTime: must be longer than 0"],
     ["runTime: { choose: [1m, 0] }", "runTime: must be longer than 0"],
     ["runTime: { choose: [] }", "runTime: must be a time"],
@@ -109,11 +109,11 @@ describe("what cannot be drawn is refused", () => {
     ["runTime: { lognormal: { median: 1h } }", "runTime: must be a time"],
     ["runTime: { lognormal: { median: 1h, p95: 2h, p99: 3h } }", "runTime: must be a time"],
     ["runTime: { poisson: 1m }", "runTime: must be a time"],
-    ["members: [0, 2]", "members: must be a whole number from 1 to 10000, a span like [2, 8]"],
-    ["members: { exponential: 5 }", "members: must be a whole number"],
+    ["members: [0, 2]", "members: must be an integer from 1 to 10000, a range like [2, 8]"],
+    ["members: { exponential: 5 }", "members: must be an integer"],
     [
       "members: { choose: [1, 65] }",
-      "a wants 65 members of vcore=1000, and all nodes together hold",
+      "a requests 65 members of vcore=1000, and all nodes together hold",
     ],
   ])("%s", (written, message) => {
     const members = written.startsWith("members") ? "" : ", members: 1";
@@ -123,7 +123,7 @@ describe("what cannot be drawn is refused", () => {
   });
 });
 
-describe("L-25 no chance leads beyond the limits", () => {
+describe("L-25 samples stay within the limits", () => {
   test("the longest tails end after 10,000 days", () => {
     const wild = "{ lognormal: { median: 1ms, p95: 10000d } }";
     const { jobs } = workloadWith([`name: a, count: 1000, members: 1, runTime: ${wild}`]);

@@ -32,7 +32,7 @@ test("it is a draft 7 schema with a description for each key of a scenario", () 
   );
 });
 
-describe("it says what the reader says", () => {
+describe("it agrees with the reader", () => {
   test.each([
     [true, "name: a, members: 1"],
     [true, "name: a, members: [1, 3], runTime: { lognormal: { median: 1m, p95: 2m } }"],

@@ -123,7 +123,7 @@ describe("the Knavigator benchmark", () => {
   });
 });
 
-describe("what is wrong with a scenario is said in one line with its place", () => {
+describe("an invalid scenario gives a one-line error with its location", () => {
   test.each([
     ["no YAML", "name: a test", "name: [", /^line \d+: /],
     ["a key twice", "name: a test", "name: a\nname: b", /^line 3: the key "name" is given twice$/],
@@ -131,9 +131,9 @@ describe("what is wrong with a scenario is said in one line with its place", () 
       "an unknown field",
       "name: a test",
       "nam: a test",
-      /^line 2: nam: there is no such key here, only name, /,
+      /^line 2: nam: unknown key; expected one of name, /,
     ],
-    ["no nodes", "nodes:", "nodez:", /nodez: there is no such key here, only .*nodes/],
+    ["no nodes", "nodes:", "nodez:", /nodez: unknown key; expected one of .*nodes/],
     ["an unknown profile", "profile: modern", "profile: new", /^line 3: settings\.profile: /],
     ["an unknown gate", "startGate: fit", "startGate: on", /^line 3: settings\.startGate: /],
     ["a negative seed", "seed: 7", "seed: -7", /settings\.seed: /],
@@ -146,12 +146,17 @@ describe("what is wrong with a scenario is said in one line with its place", () 
       /defaults\.runTime: must be a time .*120/,
     ],
     ["no time to run", "runTime: 2m", "runTime: 0s", /defaults\.runTime: must be longer than 0/],
-    ["a bad amount", "gpu: 8, vcore", "gpu: 8x, vcore", /nodes\.0\.capacity\.gpu: no quantity/],
+    [
+      "a bad amount",
+      "gpu: 8, vcore",
+      "gpu: 8x, vcore",
+      /nodes\.0\.capacity\.gpu: invalid quantity/,
+    ],
     [
       "a negative amount",
       "size: { gpu: 1 }",
       "size: { gpu: -1 }",
-      /defaults\.size\.gpu: no quantity/,
+      /defaults\.size\.gpu: invalid quantity/,
     ],
     ["a size of nothing", "size: { gpu: 1 }", "size: { gpu: 0 }", /defaults\.size: must name/],
     ["no members", "members: 4", "members: 0", /applications\.0\.members: /],
@@ -168,11 +173,16 @@ describe("what is wrong with a scenario is said in one line with its place", () 
       "a name twice",
       "name: single",
       "name: wide-1",
-      /^line 18: applications\.1: the name wide-1 comes twice$/,
+      /^line 18: applications\.1: the name wide-1 is used twice$/,
     ],
     ["a bad name", "name: single", "name: a b", /applications\.1\.name: must be letters/],
     ["a bad quota", "max: { gpu: 8 }", "max: { gpu: lots }", /queues\.partitions\.0/],
-    ["a job that cannot fit", "members: 4", "members: 81", /^line 17: .*: wide wants 81 members/],
+    [
+      "a job that cannot fit",
+      "members: 4",
+      "members: 81",
+      /^line 17: .*: wide requests 81 members/,
+    ],
     ["a member that cannot fit", "size: { vcore: 1 }", "size: { vcore: 2 }", /a member of mixed/],
     ["a strange resource", "name: a test", "resource: gpuu", /^line 2: resource: no node has gpuu/],
     ["an odd escape", "name: a test", 'name: "\\q"', /^line 2: unknown escape sequence$/],
@@ -182,7 +192,7 @@ describe("what is wrong with a scenario is said in one line with its place", () 
       '"\\e": 1\n"\\e": 2',
       /^line 3: the key "\\u\{1b}" is given/,
     ],
-    ["a key of two lines", "name: a test", '"a\\nb": 1', /: a\\u{a}b: there is no such key here/],
+    ["a key of two lines", "name: a test", '"a\\nb": 1', /: a\\u{a}b: unknown key/],
     ["a name with an escape", "name: a test", 'name: "\\e[2J"', /name: must be plain text/],
     ["a tag", "seed: 7", "seed: !x 7", /^line 3: YAML tags/],
     ["a tab", "    - name: default", "\t- name: default", /^line \d+: /],
@@ -190,7 +200,7 @@ describe("what is wrong with a scenario is said in one line with its place", () 
     ["a merge of a number", "name: a test", "<<: 3", /merge key/],
     ["a key that is a list", "name: a test", "? [a]\n: 1", /a key must be text/],
     ["a second document", "nodes:", "---\nnodes:", /a second document begins here/],
-    ["a fraction", "members: 4", "members: 1.5", /members: must be a whole number .*, not 1.5$/],
+    ["a fraction", "members: 4", "members: 1.5", /members: must be an integer .*, not 1.5$/],
     [
       "no amounts",
       "capacity: { gpu: 8, vcore: 1500m, memory: 1Gi }",
@@ -198,10 +208,15 @@ describe("what is wrong with a scenario is said in one line with its place", () 
       /a mapping, not 5$/,
     ],
     ["a type with an escape", "gpu: 8,", '"\\e": 8,', /must be a short name on one line$/],
-    ["an amount that is a mapping", "gpu: 8,", "gpu: { toString: 1 },", /gpu: no quantity: {"toSt/],
+    [
+      "an amount that is a mapping",
+      "gpu: 8,",
+      "gpu: { toString: 1 },",
+      /gpu: invalid quantity: {"toSt/,
+    ],
     ["a time that is a mapping", "at: 1m", "at: { valueOf: 1, toString: 1 }", /must be a time/],
     ["a late last one", "every: 30s", "every: 10000d", /line 17: .* after more than 10000 days$/],
-    ["no queues", "queues:\n  partitions:", "queues: 5\nx:", /^line \d+: x: there is no such key/],
+    ["no queues", "queues:\n  partitions:", "queues: 5\nx:", /^line \d+: x: unknown key/],
     ["a bad queue name", "- name: a\n", "- name: a b\n", /queues\.partitions\.0/],
   ])("%s", (_, found, replacement, message) => {
     const said = complaint(found, replacement);
@@ -214,7 +229,7 @@ describe("what is wrong with a scenario is said in one line with its place", () 
     ["a comment", "# a", "is empty, must have nodes and applications"],
     ["a list", "- 1\n- 2\n", "must be a mapping, not [1,2]"],
     ["a number", "5", "must be a mapping, not 5"],
-    ["binary data", "\0\u0001abc", "is no text but binary data"],
+    ["binary data", "\0\u0001abc", "contains binary data"],
     ["a mapping of nothing", "name: a", "nodes: is missing, must be a list"],
   ])("%s is no scenario", (_, text, message) => {
     expect(readScenario(text)).toEqual({ ok: false, message });
@@ -222,7 +237,7 @@ describe("what is wrong with a scenario is said in one line with its place", () 
 
   const entries = (count: number, entry: string) => Array(count).fill(`  - ${entry}\n`).join("");
 
-  test("L-25 what would fill the memory is counted before it is made", () => {
+  test("L-25 size limits are checked before expansion", () => {
     const wide = good.replace("count: 2, members: 4", "count: 100000, members: 80");
     const jobs = good + entries(1000, "{ name: a, count: 100000, members: 1 }");
     const nodes = good.replace(

@@ -1,4 +1,4 @@
-import { show } from "../../scenario/words.js";
+import { show } from "../../scenario/messages.js";
 import { InputError } from "../input-error.js";
 import { normalizeLines } from "../job-log.js";
 

@@ -1,7 +1,7 @@
 import type { Millis } from "../../../core/base/time.js";
 import { type Resources, resourcesOf } from "../../../core/model/resources/resources.js";
 import { plural } from "../../row-account.js";
-import { show } from "../../scenario/words.js";
+import { show } from "../../scenario/messages.js";
 import { atMostInAll, type NodePlan } from "../../workload.js";
 import { catchInputError, InputError, type LogFault } from "../input-error.js";
 import type { ClusterPlan } from "../nodes.js";

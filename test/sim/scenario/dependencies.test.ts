@@ -8,7 +8,7 @@ function waitsOf(...applications: readonly string[]): Record<string, readonly st
 }
 
 describe("after", () => {
-  test("as many wait each for their own", () => {
+  test("equal counts pair up", () => {
     const first = "name: a, count: 2, members: 1";
     expect(waitsOf(first, "name: b, count: 2, members: 1, after: a")).toEqual({
       ...{ "a-1": [], "a-2": [] },
@@ -23,13 +23,13 @@ describe("after", () => {
     );
   });
 
-  test("copies of what waits for itself go one after the other", () => {
+  test("an entry that names itself runs in sequence", () => {
     expect(waitsOf("name: a, count: 3, members: 1, after: a")).toEqual({
       ...{ "a-1": [], "a-2": ["a-1"], "a-3": ["a-2"] },
     });
   });
 
-  test("a list may name single ones, and nobody is waited for twice", () => {
+  test("a list may name single copies, and duplicates are dropped", () => {
     const ten = "name: a, count: 10, members: 1";
     expect(waitsOf(ten, "name: b, members: 1, after: [a-02, a-10, a-02]")["b"]).toEqual([
       "a-02",
@@ -37,7 +37,7 @@ describe("after", () => {
     ]);
   });
 
-  test("the time to think is that of the one who waits", () => {
+  test("the think time belongs to the dependent job", () => {
     const { jobs } = workloadWith([
       "name: a, members: 1",
       "name: b, members: 1, after: a, thinkTime: 5m",
@@ -66,7 +66,7 @@ describe("after", () => {
     [
       "others that are not as many",
       ["name: a, count: 3, members: 1", "name: b, count: 2, members: 1, after: a"],
-      "3: applications.1.after: there are 3 of a and 2 of b; each waits for its own",
+      "3: applications.1.after: there are 3 of a and 2 of b; copies are paired",
     ],
     [
       "a circle, and not who only stands behind it",
@@ -83,7 +83,7 @@ describe("after", () => {
     expect(complaintWith(applications)).toContain(message);
   });
 
-  test("L-25 a chain of 30,000 entries is followed, and a circle in it found", () => {
+  test("L-25 a chain of 30,000 entries is followed, and a cycle in it found", () => {
     const chain = Array.from(
       { length: 30_000 },
       (_, at) => `name: a${at}, members: 1, after: a${at + 1}`,
@@ -94,7 +94,7 @@ describe("after", () => {
     );
   });
 
-  test("L-25 who waits for whom is counted before it is written down", () => {
+  test("L-25 dependencies are counted before they are expanded", () => {
     const joins = Array.from({ length: 11 }, (_, at) => `name: j${at}, members: 1, after: a`);
     expect(complaintWith(["name: a, count: 100000, members: 1", ...joins])).toBe(
       "line 2: applications: wait for others 1100000 times in all, at most 1000000 are possible",

@@ -1,14 +1,13 @@
 /**
- * One of those who wait for themselves by way of others; undefined where nobody does.
- *
- * @param before  for each the places of those it waits for, none of them its own
+ * Finds an entry on a dependency cycle. `before` lists the indexes of each entry's dependencies,
+ * without its own.
  */
-export function findCircle(before: readonly (readonly number[])[]): number | undefined {
+export function findCycle(before: readonly (readonly number[])[]): number | undefined {
   const waiting = before.map((others) => others.length);
   const behind: number[][] = before.map(() => []);
   for (const [at, others] of before.entries()) for (const other of others) behind[other]?.push(at);
 
-  // Whoever waits for nobody goes, and lets others go. Who stays waits for somebody who stays.
+  // After a topological sort, every remaining entry depends on another remaining one.
   const free = [...before.keys()].filter((at) => waiting[at] === 0);
   for (const gone of free) {
     for (const at of behind[gone] ?? []) {

@@ -1,20 +1,20 @@
-import type { Fault } from "./text.js";
+import type { ScenarioError } from "./text.js";
 
-/** What one entry of a list makes: one thing, or several that are alike. */
+/** A list entry that expands to `count` copies. */
 interface Entry {
   readonly name: string;
   readonly count?: number | undefined;
 }
 
-/** What a name stands for. */
+/** The result of a lookup. */
 interface Found {
-  /** The place of the entry in its list. */
+  /** The index of the entry. */
   readonly at: number;
   readonly ids: readonly string[];
 }
 
-/** The ids that a list makes. A name stands for all that its entry makes, or for one of them. */
-export class Directory {
+/** Resolves a name to all copies of an entry, or to one copy. */
+export class NameIndex {
   private readonly byName = new Map<string, Found>();
 
   constructor(readonly entries: readonly Entry[]) {
@@ -23,7 +23,7 @@ export class Directory {
     }
   }
 
-  /** What `gpu` or `gpu-3` stands for; undefined where there is no such thing. */
+  /** Looks up `gpu` or `gpu-3`. */
   find(name: string): Found | undefined {
     const whole = this.byName.get(name);
     if (whole !== undefined) return whole;
@@ -37,20 +37,21 @@ export class Directory {
     return this.byName.get(entry.name)?.ids ?? [];
   }
 
-  /** The first entry that makes what there is already. */
-  findTwin(list: string): Fault | undefined {
+  /** Finds the first entry that repeats a name or id. */
+  findDuplicate(list: string): ScenarioError | undefined {
     const seen = new Set<string>();
     for (const [at, entry] of this.entries.entries()) {
       const names = [entry.name, ...idsOf(entry)];
-      const twin = [...new Set(names)].find((name) => seen.has(name));
-      if (twin !== undefined) return { path: [list, at], message: `the name ${twin} comes twice` };
+      const duplicate = [...new Set(names)].find((name) => seen.has(name));
+      if (duplicate !== undefined)
+        return { path: [list, at], message: `the name ${duplicate} is used twice` };
       for (const name of names) seen.add(name);
     }
     return undefined;
   }
 }
 
-/** The name alone where one is wanted, else the name with numbers of equal length. */
+/** The plain name for one copy, else the name with zero-padded numbers. */
 function idsOf({ name, count = 1 }: Entry): string[] {
   if (count === 1) return [name];
   const digits = String(count).length;

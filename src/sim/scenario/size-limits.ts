@@ -1,9 +1,13 @@
 import { atMostInAll } from "../workload.js";
 import type { Scenario } from "./schema.js";
-import type { Fault } from "./text.js";
+import type { ScenarioError } from "./text.js";
 
-/** What would be made of a scenario beyond all measure, before any of it is; undefined: nothing. */
-export function excessIn({ nodes, autoscaler, applications }: Scenario): Fault | undefined {
+/** Checks the size limits of a scenario before it is expanded. */
+export function checkSizeLimits({
+  nodes,
+  autoscaler,
+  applications,
+}: Scenario): ScenarioError | undefined {
   const made = sumOf(nodes, ({ count = 1 }) => count) + (autoscaler?.most ?? 0);
   if (made > atMostInAll.nodes) {
     return {
@@ -17,8 +21,8 @@ export function excessIn({ nodes, autoscaler, applications }: Scenario): Fault |
   return wanted > atMostInAll.members ? tooManyMembers(wanted) : undefined;
 }
 
-/** So many members are wanted that nothing is simulated. */
-export function tooManyMembers(wanted: number): Fault {
+/** The error for exceeding the member limit. */
+export function tooManyMembers(wanted: number): ScenarioError {
   const message = `want ${wanted} members in all, at most ${atMostInAll.members} can be simulated`;
   return { path: ["applications"], message };
 }

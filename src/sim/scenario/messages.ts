@@ -1,14 +1,14 @@
 import * as z from "zod";
 
-/** What is wrong with a value of a scenario and what is expected there, in one line. */
-export function wordsFor(issue: z.core.$ZodRawIssue): string | undefined {
+/** Renders a schema violation in one line. */
+export function renderIssue(issue: z.core.$ZodRawIssue): string | undefined {
   switch (issue.code) {
     case "invalid_type":
-      return expected(things.get(issue.expected) ?? "another value", issue.input);
+      return expected(typeNames.get(issue.expected) ?? "another value", issue.input);
     case "invalid_value":
       return expected(issue.values.join(" or "), issue.input);
     case "unrecognized_keys":
-      return `there is no such key here, only ${keysOf(issue.inst).join(", ")}`;
+      return `unknown key; expected one of ${keysOf(issue.inst).join(", ")}`;
     case "too_small":
       return expected(`${amounts(issue.origin)} ${issue.minimum} or more`, issue.input);
     case "too_big":
@@ -18,19 +18,19 @@ export function wordsFor(issue: z.core.$ZodRawIssue): string | undefined {
   }
 }
 
-/** A value of a scenario for people, cut where it is long. */
+/** Quotes a value for a message, truncated if it is long. */
 export function show(value: unknown): string {
   const text = JSON.stringify(value) ?? "nothing";
   return text.length <= 60 ? text : `${text.slice(0, 57)}...`;
 }
 
-const things: ReadonlyMap<string, string> = new Map([
+const typeNames: ReadonlyMap<string, string> = new Map([
   ["object", "a mapping"],
   ["record", "a mapping"],
   ["array", "a list"],
   ["string", "text"],
   ["number", "a number"],
-  ["int", "a whole number"],
+  ["int", "an integer"],
   ["boolean", "true or false"],
 ]);
 
@@ -42,7 +42,7 @@ function expected(what: string, input: unknown): string {
 
 function amounts(origin: string): string {
   if (origin === "string") return "a text with a length of";
-  return origin === "array" ? "a list with a length of" : "a whole number,";
+  return origin === "array" ? "a list with a length of" : "an integer,";
 }
 
 function keysOf(schema: unknown): string[] {

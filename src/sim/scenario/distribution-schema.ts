@@ -2,33 +2,33 @@ import * as z from "zod";
 import { isPlainObject } from "../../protocol/plain-object.js";
 import type { Span } from "../random.js";
 import type { Draw } from "./draw.js";
+import { show } from "./messages.js";
 import { longest, millisOf, timeForm } from "./scalars.js";
-import { show } from "./words.js";
 
-/** Reads one number of its kind; undefined where the value is none. */
+/** Parses a duration or count; undefined if it is invalid. */
 type ReadNumber = (value: unknown) => number | undefined;
 
 const nothing: Draw = { min: 0, max: 0, shape: { kind: "even" } };
 
-/** A time, or the least and the greatest of which one is drawn. */
+/** A duration, or a range to sample from. */
 export const span = z
   .unknown()
   .transform((value, context): Span => {
     const found = spanOf(value, millisOf);
     if (found !== undefined) return found;
-    context.addIssue(`must be a time like 90s, or a span like [5m, 15m], not ${show(value)}`);
+    context.addIssue(`must be a time like 90s, or a range like [5m, 15m], not ${show(value)}`);
     return nothing;
   })
   .meta({ anyOf: [timeForm, pairOf(timeForm)] });
 
-/** A time, or how one is drawn for each copy of an entry. */
+/** A duration or a distribution of durations. */
 export const drawnTime = z
   .unknown()
   .transform((value, context): Draw => {
     const found = evenOf(value, millisOf) ?? exponentialOf(value) ?? lognormalOf(value);
     if (found !== undefined) return found;
     const drawn = "{ exponential: 10m }, { lognormal: { median: 10m, p95: 2h } }";
-    const plain = "a time like 90s, a span like [5m, 15m]";
+    const plain = "a time like 90s, a range like [5m, 15m]";
     context.addIssue(`must be ${plain}, ${drawn} or { choose: [5m, 1h] }, not ${show(value)}`);
     return nothing;
   })
@@ -42,10 +42,10 @@ export const drawnTime = z
     ],
   });
 
-/** The same, never 0. */
+/** A positive duration or distribution. */
 export const drawnRunTime = drawnTime.refine(({ min }) => min > 0, "must be longer than 0");
 
-/** A whole number from 1 to a limit, or how one is drawn for each copy of an entry. */
+/** An integer from 1 to a limit, or a distribution of such. */
 export function drawnCount(limit: number) {
   const read: ReadNumber = (value) =>
     typeof value === "number" && Number.isInteger(value) && value >= 1 && value <= limit
@@ -57,7 +57,7 @@ export function drawnCount(limit: number) {
     .transform((value, context): Draw => {
       const found = evenOf(value, read);
       if (found !== undefined) return found;
-      const plain = `a whole number from 1 to ${limit}, a span like [2, 8]`;
+      const plain = `an integer from 1 to ${limit}, a range like [2, 8]`;
       context.addIssue(`must be ${plain} or { choose: [1, 1, 4] }, not ${show(value)}`);
       return nothing;
     })
@@ -70,7 +70,7 @@ function spanOf(value: unknown, read: ReadNumber): Span | undefined {
   return min !== undefined && max !== undefined && min <= max ? { min, max } : undefined;
 }
 
-/** What never leaves the numbers that are written there: one, a span, or a list to choose from. */
+/** Parses a constant, a range or a `choose` list. */
 function evenOf(value: unknown, read: ReadNumber): Draw | undefined {
   const found = spanOf(value, read);
   if (found !== undefined) return { ...found, shape: { kind: "even" } };
@@ -96,14 +96,14 @@ function lognormalOf(value: unknown): Draw | undefined {
   return { min: 1, max: longest, shape: { kind: "lognormal", median: middle, p95: high } };
 }
 
-/** What stands at the only key of a mapping. */
+/** The value of `key`, if that is the mapping's only key. */
 function partOf(value: unknown, key: string): unknown {
   if (!isPlainObject(value)) return undefined;
   const [first, ...others] = Object.keys(value);
   return first === key && others.length === 0 ? value[key] : undefined;
 }
 
-// The same forms as a JSON Schema says them.
+// The same forms in JSON Schema.
 
 function pairOf(item: object): object {
   return { type: "array", items: item, minItems: 2, maxItems: 2 };
