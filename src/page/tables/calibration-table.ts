@@ -6,7 +6,7 @@ import { renderCount, renderQueue, renderTime } from "../format.js";
 export function fillCalibration(host: HTMLElement, { queues, total }: Summary): void {
   if (total.calibration === undefined) return;
   const titles = [
-    "queue",
+    "",
     "jobs",
     ...["mean", "median", "p95"].flatMap((name) => [`recorded ${name}`, `simulated ${name}`]),
   ];

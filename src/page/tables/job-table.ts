@@ -46,8 +46,8 @@ function columnsOf({ head, columns }: PageData): Column[] {
     { title: "job", width: "minmax(8rem, 2fr)", text: name, key: name },
     figure("wait", columns.jobWait, renderTime),
     figure("turnaround", columns.jobLasts, renderTime),
-    { title: "queue", width: "minmax(6rem, 1.4fr)", text: queue, key: queue },
-    { title: "user", width: "minmax(4rem, 1.2fr)", text: user, key: user },
+    { title: "queue", width: "minmax(7.5rem, 1.4fr)", text: queue, key: queue },
+    { title: "user", width: "minmax(6rem, 1.2fr)", text: user, key: user },
     figure("members", columns.jobMembers, renderCount, "4.2rem"),
     figure(
       resource.replace(/^.*\//, ""),
