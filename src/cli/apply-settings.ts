@@ -8,9 +8,9 @@ import { addNodes, removeNodes, replaceNodes } from "../sim/resize-cluster.js";
 import { arrivalPeriodOf, scaleLoad } from "../sim/vary-jobs.js";
 import { capacityOf, type NodePlan, type Workload } from "../sim/workload.js";
 import { loadNodes } from "./load-nodes.js";
-import type { RunOrder } from "./load-run.js";
+import type { RunSpec } from "./load-run.js";
 import { loadWorkload } from "./load-workload.js";
-import { Misuse } from "./options.js";
+import { UsageError } from "./options.js";
 import type { RunSettings } from "./run-settings.js";
 
 /** The changed workload, or why a setting does not apply to it. */
@@ -25,7 +25,7 @@ type Applied =
  */
 export function applySettings(
   original: Workload,
-  order: RunOrder,
+  order: RunSpec,
   queues: SchedulerConfig | undefined,
 ): Applied {
   const { text, nodes, sort, nodeSort, load, topology } = order.settings;
@@ -39,16 +39,16 @@ export function applySettings(
     if (nodeSort !== undefined) workload = withNodeSort(workload, nodeSort);
     return { ok: true, workload };
   } catch (error) {
-    if (!(error instanceof Misuse)) throw error;
+    if (!(error instanceof UsageError)) throw error;
     return { ok: false, message: `${text}: ${error.message}` };
   }
 }
 
 /** A log is read again, since the node size decides how its jobs are split into members. */
-function withCluster(workload: Workload, nodes: string, order: RunOrder): Workload {
+function withCluster(workload: Workload, nodes: string, order: RunSpec): Workload {
   const { resource } = workload;
   const replaced = replaceNodes(workload, readNodes(nodes, workload));
-  if (capacityOf(replaced) === 0) throw new Misuse(`these nodes have no '${resource}'`);
+  if (capacityOf(replaced) === 0) throw new UsageError(`these nodes have no '${resource}'`);
   const log = loadWorkload({ ...order.workload, nodes }, order.seed);
   return log.ok ? { ...log.workload, resource } : replaced;
 }
@@ -57,11 +57,11 @@ function resize(workload: Workload, settings: RunSettings): Workload {
   const { addNodes: added, removeNodes: removed } = settings;
   const count = workload.nodes.length;
   if (removed !== undefined && removed >= count) {
-    throw new Misuse(`remove-nodes must be less than the number of nodes (${count})`);
+    throw new UsageError(`remove-nodes must be less than the number of nodes (${count})`);
   }
   const reduced = removed === undefined ? workload : removeNodes(workload, removed);
   if (added === undefined) return reduced;
-  if (count === 0) throw new Misuse("the cluster has no node to copy; use nodes= instead");
+  if (count === 0) throw new UsageError("the cluster has no node to copy; use nodes= instead");
   if (typeof added === "number") return addNodes(reduced, added);
   const nodes = readNodes(added, workload);
   const known = new Set(workload.nodes.flatMap(({ capacity }) => Object.keys(capacity)));
@@ -69,21 +69,21 @@ function resize(workload: Workload, settings: RunSettings): Workload {
     .flatMap(({ capacity }) => Object.keys(capacity))
     .find((type) => !known.has(type));
   if (unknown === undefined) return addNodes(reduced, nodes);
-  throw new Misuse(`the cluster has no resource '${unknown}', only ${[...known].join(", ")}`);
+  throw new UsageError(`the cluster has no resource '${unknown}', only ${[...known].join(", ")}`);
 }
 
 function readNodes(text: string, { devices }: Workload): readonly NodePlan[] {
   const loaded = loadNodes(text);
-  if (!loaded.ok) throw new Misuse(loaded.message.replace(/^--nodes: /, ""));
+  if (!loaded.ok) throw new UsageError(loaded.message.replace(/^--nodes: /, ""));
   const isWhole = ({ capacity }: NodePlan): boolean =>
     devices === undefined || amountOf(capacity, devices) % 1000 === 0;
   if (loaded.nodes.every(isWhole)) return loaded.nodes;
-  throw new Misuse(`shared devices are counted in thousandths: write ${devices}=8k for 8`);
+  throw new UsageError(`shared devices are counted in thousandths: write ${devices}=8k for 8`);
 }
 
 function withLoad(workload: Workload, factor: number): Workload {
   if (arrivalPeriodOf(workload.jobs) > 0) return scaleLoad(workload, factor);
-  throw new Misuse("load changes the arrival rate, but all jobs arrive at the same time");
+  throw new UsageError("load changes the arrival rate, but all jobs arrive at the same time");
 }
 
 function withNodeSort(workload: Workload, policy: "fair" | "binpacking"): Workload {
@@ -100,7 +100,7 @@ function withTopology(workload: Workload, topology: TopologyRequest): Workload {
     [...workload.nodes, workload.autoscaler].flatMap((node) => Object.keys(node?.attributes ?? {})),
   );
   const unknown = levels.find((level) => !labels.has(level));
-  if (unknown !== undefined) throw new Misuse(`no node has the label '${unknown}'`);
+  if (unknown !== undefined) throw new UsageError(`no node has the label '${unknown}'`);
   const jobs = workload.jobs.map(({ topology: _, groups, ...job }) => ({
     ...job,
     groups: groups.map(({ topology: _, ...group }) => group),

@@ -1,32 +1,32 @@
 import { type CompareArguments, compareArguments } from "./compare/arguments.js";
-import type { RunOrder } from "./load-run.js";
+import type { RunSpec } from "./load-run.js";
 import {
   choiceOf,
   findCommand,
-  Misuse,
   type Options,
   type OptionValues,
   parseOptions,
+  UsageError,
 } from "./options.js";
 import {
   type EntitlementArguments,
   type ExplainArguments,
   entitlementArguments,
   explainArguments,
-  momentOf,
   type TestArguments,
   testArguments,
+  timeOption,
   type WhatIfArguments,
   whatIfArguments,
-} from "./question-arguments.js";
+} from "./query/arguments.js";
 import type { ReplayArguments } from "./replay.js";
 import type { ReportArguments } from "./report.js";
 import { settingsFrom } from "./run-settings.js";
 import { workloadArguments } from "./workload-arguments.js";
 
-/** What was asked for on the command line. */
+/** A parsed command line. */
 type Command =
-  /** About the command that was named; undefined: about all of them. */
+  /** `about` names a command; undefined asks for the overview. */
   | { readonly kind: "help"; readonly about: string | undefined }
   | { readonly kind: "version" }
   | ({ readonly kind: "simulate" } & SimulateArguments)
@@ -40,13 +40,13 @@ type Command =
   | ({ readonly kind: "what-if" } & WhatIfArguments)
   | ({ readonly kind: "test" } & TestArguments);
 
-/** How a simulation was asked for. */
-export interface SimulateArguments extends RunOrder {
+/** The arguments of `simulate`. */
+export interface SimulateArguments extends RunSpec {
   readonly json: boolean;
   readonly trace: string | undefined;
-  /** Where a page about the run goes; undefined: there is none. */
+  /** The path of the HTML report, if any. */
   readonly report: string | undefined;
-  /** Where the result is written for `compare`; undefined: nowhere. */
+  /** The path of the result file for `compare --from`, if any. */
   readonly out: string | undefined;
   /** Whether outputs may replace any existing file. */
   readonly force: boolean;
@@ -54,7 +54,7 @@ export interface SimulateArguments extends RunOrder {
   readonly exact: boolean;
 }
 
-/** How a validation was asked for. */
+/** The arguments of `validate`. */
 export interface ValidateArguments {
   /** At least one path. */
   readonly files: readonly string[];
@@ -63,18 +63,18 @@ export interface ValidateArguments {
   readonly strict: boolean;
 }
 
-/** How a cluster is to be scheduled. */
+/** The arguments of `kubernetes`. */
 export interface KubernetesArguments {
-  /** A file; undefined: what `kubectl` would take, or the rights of the pod that this runs in. */
+  /** Default: as for `kubectl`, or the pod's service account. */
   readonly kubeconfig: string | undefined;
   readonly schedulerName: string;
-  /** Where the queues and the lease are; undefined: the namespace of the kubeconfig. */
+  /** The namespace of the queue ConfigMap and the Lease. Default: from the kubeconfig. */
   readonly namespace: string | undefined;
   readonly startGate: "quota" | "fit";
   readonly listen: { readonly address: string; readonly port: number };
 }
 
-/** A command, or what is wrong with the arguments, in one line. */
+/** A command, or a one-line usage error. */
 type ArgumentsRead =
   | { readonly ok: true; readonly command: Command }
   | { readonly ok: false; readonly message: string };
@@ -96,7 +96,7 @@ export function readArguments(args: readonly string[]): ArgumentsRead {
   try {
     return { ok: true, command: commandOf(command.name(), parseOptions(command, rest)) };
   } catch (error) {
-    if (!(error instanceof Misuse)) throw error;
+    if (!(error instanceof UsageError)) throw error;
     return { ok: false, message: `${error.message} (see ganger ${name} --help)` };
   }
 }
@@ -143,7 +143,9 @@ function listenOf(text: string): KubernetesArguments["listen"] {
   const [, address, digits] = /^(.+):([0-9]{1,5})$/.exec(text) ?? [];
   const port = Number(digits);
   if (address !== undefined && port <= 65_535) return { address, port };
-  throw new Misuse(`--listen must be an address and a port such as 0.0.0.0:9180, not '${text}'`);
+  throw new UsageError(
+    `--listen must be an address and a port such as 0.0.0.0:9180, not '${text}'`,
+  );
 }
 
 function replayCommand(
@@ -151,7 +153,7 @@ function replayCommand(
   flags: ReadonlySet<string>,
   texts: OptionValues,
 ): Command {
-  const until = momentOf("until", texts.get("until"));
+  const until = timeOption("until", texts.get("until"));
   return {
     kind: "replay",
     file,
@@ -173,8 +175,8 @@ function reportCommand(
 ): Command {
   const [file = ""] = positionals;
   const { out = "report.html", ...settings } = Object.fromEntries(texts);
-  const told = new Map(Object.entries({ ...settings, report: out }));
-  const simulation = simulateArguments(positionals, flags, told);
+  const values = new Map(Object.entries({ ...settings, report: out }));
+  const simulation = simulateArguments(positionals, flags, values);
   return { kind: "report", file, out, simulation, settings: Object.keys(settings) };
 }
 
@@ -201,5 +203,5 @@ function seedOf(text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   const seed = /^[0-9]{1,10}$/.test(text) ? Number(text) : Number.NaN;
   if (seed <= maxSeed) return seed;
-  throw new Misuse(`--seed must be a whole number from 0 to ${maxSeed}, not '${text}'`);
+  throw new UsageError(`--seed must be a whole number from 0 to ${maxSeed}, not '${text}'`);
 }

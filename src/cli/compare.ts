@@ -6,58 +6,58 @@ import type { RunResult } from "../report/result.js";
 import { levelsIn } from "../report/topology.js";
 import type { CompareArguments, Runs } from "./compare/arguments.js";
 import { checkFiles } from "./compare/check-files.js";
+import { executeAll, openThreads, RunError } from "./compare/execute-all.js";
+import type { RunOutcome } from "./compare/execute-run.js";
 import { jobRowTitles } from "./compare/job-rows.js";
 import { missingRuns } from "./compare/missing-runs.js";
-import { openThreads, playAll, RunFault } from "./compare/play-all.js";
-import type { PlayedRun } from "./compare/play-run.js";
 import { readResults } from "./compare/result-file.js";
 import { RunsBar } from "./compare/runs-bar.js";
-import { complain, exitCodes, type Io } from "./io.js";
+import { exitCodes, type Io, printError } from "./io.js";
 import { sourcesOf } from "./load-run.js";
-import { OutputFault, type OutputFile, openOutput } from "./output-file.js";
+import { OutputError, type OutputFile, openOutput } from "./output-file.js";
 
-/** Compares settings, prints who wins at what and returns the exit code. */
+/** Runs `compare` and returns the exit code. */
 export async function runComparison({ source, json }: CompareArguments, io: Io): Promise<number> {
   if ("from" in source) {
     const read = readResults(source.from);
-    return read.ok ? tell(read.results, json, io) : complain(io, read.message);
+    return read.ok ? printComparison(read.results, json, io) : printError(io, read.message);
   }
   const refused = checkFiles(source, io);
   if (refused !== undefined) return refused;
   try {
     const file = openRows(source);
-    const played = await play(source, io);
+    const outcomes = await runSettings(source, io);
     file?.write(jobRowTitles);
-    for (const { jobs } of played) file?.write(jobs);
+    for (const { jobs } of outcomes) file?.write(jobs);
     file?.close();
-    return tell(
-      played.map(({ result }) => result),
+    return printComparison(
+      outcomes.map(({ result }) => result),
       json,
       io,
     );
-  } catch (fault) {
-    if (fault instanceof RunFault) {
-      complain(io, fault.message);
+  } catch (error) {
+    if (error instanceof RunError) {
+      printError(io, error.message);
       return exitCodes.incomplete;
     }
-    if (!(fault instanceof OutputFault)) throw fault;
-    return complain(io, fault.message);
+    if (!(error instanceof OutputError)) throw error;
+    return printError(io, error.message);
   }
 }
 
-/** The file with a line for each job; undefined: nobody wants one. */
+/** Opens the `--csv` file, if any. */
 function openRows({ workload, settings, csv, force }: Runs): OutputFile | undefined {
   if (csv === undefined) return undefined;
   const sources = settings.flatMap((own) => sourcesOf({ workload, settings: own }));
   return openOutput({ option: "csv", path: csv, kind: "csv", force }, sources);
 }
 
-/** One seed after the other, so that little is lost where somebody looks at a part of them. */
-async function play(runs: Runs, io: Io): Promise<readonly PlayedRun[]> {
+/** Runs every setting with every seed, in seed order. */
+async function runSettings(runs: Runs, io: Io): Promise<readonly RunOutcome[]> {
   const { workload, settings, seeds, threads, csv, exact } = runs;
   const wantsJobs = csv !== undefined;
   const levels = levelsIn(settings.map(({ topology }) => topology));
-  const orders = Array.from({ length: seeds }, (_, place) => place + 1).flatMap((seed) =>
+  const orders = Array.from({ length: seeds }, (_, index) => index + 1).flatMap((seed) =>
     settings.map((own) => ({ workload, settings: own, seed, wantsJobs, exact, levels })),
   );
   const wanted = Math.min(orders.length, threads ?? availableParallelism());
@@ -67,18 +67,18 @@ async function play(runs: Runs, io: Io): Promise<readonly PlayedRun[]> {
   }
   const bar = new RunsBar(io, orders.length);
   try {
-    return await playAll(orders, pool, (done) => bar.show(done));
+    return await executeAll(orders, pool, (done) => bar.show(done));
   } finally {
     bar.clear();
   }
 }
 
-function tell(results: readonly RunResult[], json: boolean, io: Io): number {
+function printComparison(results: readonly RunResult[], json: boolean, io: Io): number {
   const comparison = compareRuns(results);
   const missing = missingRuns(results);
   for (const line of missing) io.stderr.write(`ganger: ${line}\n`);
   if (comparison.seeds.length === 0) {
-    return complain(io, "no seed was run with every setting, so nothing can be compared");
+    return printError(io, "no seed was run with every setting, so nothing can be compared");
   }
   if (comparison.seeds.length > 1 && results.some(({ perturbed }) => !perturbed)) {
     io.stderr.write("ganger: warning: unperturbed runs make the intervals too narrow\n");

@@ -4,7 +4,7 @@ import { basename, dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
 
-/** A file's text, or why there is none. */
+/** A file's text, or a one-line error. */
 type FileRead =
   | { readonly ok: true; readonly text: string }
   | { readonly ok: false; readonly message: string };
@@ -122,7 +122,7 @@ function encodingOf([first, second]: Buffer): string {
 
 const databaseMark = "SQLite format 3\0";
 
-/** True for a file of SQLite. This process must not have it open in another way: that would end. */
+/** True for a SQLite file. Closing it drops any POSIX locks that this process holds on it. */
 export function isDatabase(path: string | URL): boolean {
   try {
     const descriptor = openSync(path, "r");
@@ -134,21 +134,18 @@ export function isDatabase(path: string | URL): boolean {
       closeSync(descriptor);
     }
   } catch (error) {
-    if (isFileFault(error)) return false;
+    if (isSystemError(error)) return false;
     throw error;
   }
 }
 
-/**
- * True when two names lead to one file, whatever links there are on the way, or would if somebody
- * made it.
- */
+/** True if two paths resolve to the same file, which need not exist yet. */
 export function isSameFile(a: string | URL, b: string | URL): boolean {
   const first = identityOf(a);
   return first !== undefined && first === identityOf(b);
 }
 
-/** A file goes by its number, and one that is not there by its folder and name. */
+/** The inode of an existing file; otherwise the folder's inode and the name. */
 function identityOf(path: string | URL): string | undefined {
   const file = statSync(path, { bigint: true, throwIfNoEntry: false });
   if (file !== undefined) return file.isFile() ? `${file.dev} ${file.ino}` : undefined;
@@ -157,14 +154,14 @@ function identityOf(path: string | URL): string | undefined {
   return folder && `${folder.dev} ${folder.ino} ${basename(name)}`;
 }
 
-/** What the machine says of a failed access to a file, for people. */
+/** A readable description of a file error. */
 export function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const code = "code" in error ? String(error.code) : "";
   return reasons.get(code) ?? error.message;
 }
 
-/** True when the machine refused something, as opposed to a fault of ours. */
-export function isFileFault(error: unknown): boolean {
+/** True for an error from a system call. */
+export function isSystemError(error: unknown): boolean {
   return error instanceof Error && "syscall" in error;
 }

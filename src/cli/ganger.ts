@@ -1,22 +1,22 @@
 import { readArguments } from "./arguments.js";
 import { runComparison } from "./compare.js";
-import { runEntitlement } from "./entitlement.js";
-import { runExplain } from "./explain.js";
 import { readText } from "./files.js";
-import { complain, exitCodes, type Io } from "./io.js";
+import { exitCodes, type Io, printError } from "./io.js";
 import { runKubernetes } from "./kubernetes.js";
 import { renderHelp } from "./program.js";
+import { runEntitlement } from "./query/entitlement.js";
+import { runExplain } from "./query/explain.js";
+import { runTests } from "./query/test.js";
+import { runWhatIf } from "./query/what-if.js";
 import { runReplay } from "./replay.js";
 import { runReport } from "./report.js";
 import { runSimulation } from "./simulate.js";
-import { runTests } from "./test.js";
 import { runValidation } from "./validate.js";
-import { runWhatIf } from "./what-if.js";
 
-/** The program: reads the arguments, does what they say, and gives the exit code. */
+/** Runs a command line and returns the exit code. */
 export function main(args: readonly string[], io: Io): number | Promise<number> {
   const read = readArguments(args);
-  if (!read.ok) return complain(io, read.message);
+  if (!read.ok) return printError(io, read.message);
   const { command } = read;
   switch (command.kind) {
     case "help":
@@ -48,7 +48,7 @@ export function main(args: readonly string[], io: Io): number | Promise<number> 
   }
 }
 
-/** The version in the package's own description. */
+/** The version in package.json. */
 function version(): string {
   const read = readText(new URL("../../package.json", import.meta.url));
   const description: unknown = read.ok ? JSON.parse(read.text) : null;

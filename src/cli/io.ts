@@ -1,7 +1,7 @@
 import type { Millis } from "../core/base/time.js";
 import { escapeControls } from "../protocol/escape-controls.js";
 
-/** Where a command writes and what it sees of the machine; files apart. */
+/** The output streams and clock of a command. */
 export interface Io {
   readonly stdout: { write(text: string): unknown };
   readonly stderr: { write(text: string): unknown; readonly isTTY?: boolean };
@@ -9,25 +9,25 @@ export interface Io {
   now(): Millis;
 }
 
-/** What a command leaves to the shell. */
+/** The exit codes of all commands. */
 export const exitCodes = Object.freeze({
   ok: 0,
-  /** Not every application was done, a promise was broken, or a file has errors. */
+  /** A job did not finish, or a check failed. */
   incomplete: 1,
   /** Bad arguments or files. */
-  misuse: 2,
+  usage: 2,
 });
 
-/** Writes an answer: lines for people, or the data behind them for programs. */
-export function tell(io: Io, json: boolean, data: object, lines: readonly string[]): void {
+/** Prints `data` as JSON, or else `lines`. */
+export function printResult(io: Io, json: boolean, data: object, lines: readonly string[]): void {
   const written = json ? [JSON.stringify(data, null, 2)] : lines.map(escapeControls);
   io.stdout.write(written.map((line) => `${line}\n`).join(""));
 }
 
-/** One clear line on stderr, and the exit code that goes with it. */
-export function complain(io: Io, message: string): number {
+/** Prints a one-line error and returns the exit code 2. */
+export function printError(io: Io, message: string): number {
   io.stderr.write(`ganger: ${escapeControls(message)}\n`);
-  return exitCodes.misuse;
+  return exitCodes.usage;
 }
 
 /** Writes each warning as one line on stderr. */

@@ -3,14 +3,14 @@ import { hostname } from "node:os";
 import { escapeControls } from "../protocol/escape-controls.js";
 import type { KubernetesArguments } from "./arguments.js";
 import { reasonOf } from "./files.js";
-import { complain, exitCodes, type Io } from "./io.js";
+import { exitCodes, type Io, printError } from "./io.js";
 
-/** How long a gang waits for its next member before others stand in for those that are missing. */
+/** How long a gang waits for its next pod before placeholders are created for the missing ones. */
 const gatherMs = 2000;
 
-/** Schedules a cluster until the process is told to stop; gives the exit code. */
+/** Schedules a cluster until SIGINT or SIGTERM, and returns the exit code. */
 export async function runKubernetes(settings: KubernetesArguments, io: Io): Promise<number> {
-  // Its room is large, and no other command needs it.
+  // Imported lazily: the module is large, and most commands do not need it.
   const { openConfig, runScheduler } = await import("../kubernetes/index.js");
   const stop = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => stop.abort());
@@ -20,7 +20,7 @@ export async function runKubernetes(settings: KubernetesArguments, io: Io): Prom
   try {
     const { config, namespace: home } = await openConfig(settings.kubeconfig);
     const { schedulerName, startGate, listen, namespace = home } = settings;
-    // Another replica may be at it already.
+    // Another replica may hold the lease.
     say(`waits for its turn at ${config.getCurrentCluster()?.server} as ${schedulerName}`);
     await runScheduler(
       config,
@@ -28,7 +28,7 @@ export async function runKubernetes(settings: KubernetesArguments, io: Io): Prom
         ...{ schedulerName, startGate, gatherMs, listen },
         queues: { namespace, names: ["yunikorn-defaults", "yunikorn-configs"] },
         lease: { namespace, name: schedulerName },
-        // A pod that starts again need not wait for the lease that it had.
+        // With a stable identity, a restarted pod need not wait for its own lease to expire.
         identity: process.env["POD_NAME"] ?? `${hostname()}_${randomUUID()}`,
       },
       {
@@ -40,6 +40,6 @@ export async function runKubernetes(settings: KubernetesArguments, io: Io): Prom
     );
     return exitCodes.ok;
   } catch (fault) {
-    return complain(io, reasonOf(fault));
+    return printError(io, reasonOf(fault));
   }
 }

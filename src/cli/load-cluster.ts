@@ -11,7 +11,7 @@ import { plural } from "../sim/row-account.js";
 import { show } from "../sim/scenario/messages.js";
 import { reasonOf, sizeLimits, streamText, tooLarge } from "./files.js";
 import { loadQueues, type QueuesRefused } from "./load-queues.js";
-import type { ClusterFiles } from "./question-arguments.js";
+import type { ClusterFiles } from "./query/arguments.js";
 
 /** The queues and objects of a cluster, or an error. */
 export type ClusterRead =
@@ -109,11 +109,11 @@ function loadExport(file: string, command: string): ObjectsRead {
 }
 
 /** For a missing file, adds the command that exports it. */
-function withAdvice<Refused extends QueuesRefused>(
-  refused: Refused,
+function withAdvice<FileError extends QueuesRefused>(
+  refused: FileError,
   file: string,
   command: string,
-): Refused {
+): FileError {
   if (!("message" in refused) || existsSync(file)) return refused;
   const advice = `make it by: kubectl ${command} -o yaml > ${file}`;
   return { ...refused, message: `${refused.message}; ${advice}` };

@@ -4,8 +4,8 @@ import {
   type SchedulerConfig,
 } from "../protocol/config/index.js";
 import { readText } from "./files.js";
-import { complain, exitCodes, type Io } from "./io.js";
-import { renderFound } from "./render-found.js";
+import { exitCodes, type Io, printError } from "./io.js";
+import { renderIssues } from "./render-issues.js";
 
 /** The errors of a queue configuration, or another error in one line. */
 export type QueuesRefused =
@@ -27,7 +27,7 @@ export function loadQueues(file: string): QueuesLoaded {
 
 /** Prints every error and returns the exit code for invalid input. */
 export function refuseQueues(refused: QueuesRefused, io: Io): number {
-  if ("message" in refused) return complain(io, refused.message);
-  io.stderr.write(renderFound(refused.file, refused.issues));
-  return exitCodes.misuse;
+  if ("message" in refused) return printError(io, refused.message);
+  io.stderr.write(renderIssues(refused.file, refused.issues));
+  return exitCodes.usage;
 }

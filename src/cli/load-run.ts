@@ -11,7 +11,7 @@ import type { RunSettings } from "./run-settings.js";
 import type { WorkloadArguments } from "./workload-arguments.js";
 
 /** The description of a run. It is plain data, so that it can be sent to a worker thread. */
-export interface RunOrder {
+export interface RunSpec {
   readonly workload: WorkloadArguments;
   readonly settings: RunSettings;
   /** Undefined: that of the workload. */
@@ -32,7 +32,7 @@ type RunLoaded =
   | QueuesRefused;
 
 /** Reads the files of a run. Options override the files, which override the defaults. */
-export function loadRun(order: RunOrder): RunLoaded {
+export function loadRun(order: RunSpec): RunLoaded {
   const { workload: given, settings: asked, seed } = order;
   const loaded = loadWorkload(given, seed);
   if (!loaded.ok) return loaded;
@@ -68,7 +68,7 @@ function warnOfOtherRows(original: Workload, { rows, resource }: Workload): stri
 }
 
 /** The files that a run needs, which no output of it may overwrite. */
-export function sourcesOf({ workload, settings }: Omit<RunOrder, "seed">): Sources {
+export function sourcesOf({ workload, settings }: Omit<RunSpec, "seed">): Sources {
   return [
     ["the scenario", sourceOf(workload.file)],
     ["the nodes", workload.nodes],

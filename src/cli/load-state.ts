@@ -3,11 +3,11 @@ import type { SchedulerState } from "../core/model/state.js";
 import { restore } from "../protocol/restore.js";
 import { callbacksFor } from "../sim/run/callbacks.js";
 import { stateAt } from "../sim/run/simulate.js";
+import { errorAt } from "./error-at.js";
 import type { QueuesRefused } from "./load-queues.js";
 import { loadRun } from "./load-run.js";
 import { instantOf, type Moment } from "./moment.js";
 import { play, type Recording, readRecording } from "./recording.js";
-import { refuseAt } from "./refuse-at.js";
 import { asItIs } from "./run-settings.js";
 import { openSource } from "./source-file.js";
 
@@ -48,7 +48,7 @@ function readSnapshot(file: string, text: string, at: Moment | undefined): State
     return { ok: false, message: `${file}: ${message}` };
   }
   const restored = restore(text);
-  return restored.ok ? { ...restored, host: {} } : refuseAt(file, restored.issues[0]);
+  return restored.ok ? { ...restored, host: {} } : errorAt(file, restored.issues[0]);
 }
 
 /** Replays from the latest snapshot before `at`. */

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { reasonOf } from "./files.js";
 import { main } from "./ganger.js";
-import { complain, type Io } from "./io.js";
+import { type Io, printError } from "./io.js";
 
 const io: Io = {
   stdout: process.stdout,
@@ -9,13 +9,13 @@ const io: Io = {
   now: () => performance.now(),
 };
 
-// A reader that has seen enough, as in `ganger simulate | head`, is no failure.
+// A closed pipe, as in `ganger simulate | head`, is not a failure.
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {
   if (error.code === "EPIPE") return;
-  process.exitCode = complain(io, `cannot write the output: ${reasonOf(error)}`);
+  process.exitCode = printError(io, `cannot write the output: ${reasonOf(error)}`);
 });
 
-// Where complaints cannot be written either, the exit code is all that is left.
+// If stderr fails too, only the exit code can report an error.
 process.stderr.on("error", () => undefined);
 
 process.exitCode = await main(process.argv.slice(2), io);

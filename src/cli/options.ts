@@ -2,7 +2,7 @@ import { type Command, CommanderError, type Option } from "commander";
 import { createProgram } from "./program.js";
 
 /** An invalid command line. The message is one sentence without a full stop. */
-export class Misuse extends Error {}
+export class UsageError extends Error {}
 
 /** The values of the options that take one, by long name. */
 export type OptionValues = ReadonlyMap<string, string>;
@@ -43,7 +43,7 @@ export function parseOptions(command: Command, args: readonly string[]): Options
   for (const option of command.options) {
     const name = option.name();
     command.on(`option:${name}`, (value?: string) => {
-      if (flags.has(name) || texts.has(name)) throw new Misuse(`--${name} is given twice`);
+      if (flags.has(name) || texts.has(name)) throw new UsageError(`--${name} is given twice`);
       if (value === undefined) flags.add(name);
       else texts.set(name, checkValue(option, value, args));
     });
@@ -52,10 +52,10 @@ export function parseOptions(command: Command, args: readonly string[]): Options
     command.parse(args, { from: "user" });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
-    throw new Misuse(error.message.replace(/^error: |\.$/g, "").replace("\n(Did", " (did"));
+    throw new UsageError(error.message.replace(/^error: |\.$/g, "").replace("\n(Did", " (did"));
   }
   if (command.args.includes("")) {
-    throw new Misuse(`argument '${command.registeredArguments[0]?.name()}' is empty`);
+    throw new UsageError(`argument '${command.registeredArguments[0]?.name()}' is empty`);
   }
   return { flags, texts, positionals: command.args };
 }
@@ -69,12 +69,12 @@ export function choiceOf<Choice extends string>(
   const choice = choices.find((known) => known === text);
   if (choice !== undefined) return choice;
   const list = new Intl.ListFormat("en-GB", { type: "disjunction" }).format(choices);
-  throw new Misuse(`${name} must be ${list}, not '${text}'`);
+  throw new UsageError(`${name} must be ${list}, not '${text}'`);
 }
 
 /** Keeps `--trace --json` from writing a file named "--json". `--trace=--json` is allowed. */
 function checkValue(option: Option, value: string, args: readonly string[]): string {
   const isOption = /^-+[^0-9]/.test(value) && !args.includes(`${option.long}=${value}`);
-  if (value === "" || isOption) throw new Misuse(`option '${option.flags}' argument missing`);
+  if (value === "" || isOption) throw new UsageError(`option '${option.flags}' argument missing`);
   return value;
 }

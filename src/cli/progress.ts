@@ -3,9 +3,9 @@ import type { Progress } from "../sim/run/simulate.js";
 import type { Io } from "./io.js";
 import { StatusLine } from "./status-line.js";
 
-const pause = 100;
+const intervalMs = 100;
 
-/** Says on a terminal how far a run has come. */
+/** Shows the progress of a simulation on a terminal. */
 export class ProgressLine {
   private readonly line: StatusLine;
   private shownAt = Number.NEGATIVE_INFINITY;
@@ -14,17 +14,17 @@ export class ProgressLine {
     this.line = new StatusLine(io);
   }
 
-  /** Shows how far it is, a few times a second at most. */
+  /** Updates the line, at most ten times a second. */
   show({ now: at, settled, jobs }: Progress): void {
-    if (!this.line.isSeen) return;
+    if (!this.line.isTerminal) return;
     const now = this.io.now();
-    if (now - this.shownAt < pause) return;
+    if (now - this.shownAt < intervalMs) return;
     this.shownAt = now;
     const percent = Math.floor((100 * settled) / Math.max(1, jobs));
     this.line.show(`${percent} %  ${settled} of ${jobs} jobs done  at ${renderSpan(at)}`);
   }
 
-  /** Takes the line away. */
+  /** Erases the line. */
   clear(): void {
     this.line.clear();
   }

@@ -6,8 +6,8 @@ import { MalformedCall, type RecordedCall, Replayer } from "../protocol/replay/r
 import { restore } from "../protocol/restore.js";
 import { type DecodedTrace, decodeTrace, type TraceLine } from "../protocol/trace.js";
 import { type History, readHistory, StoreFault } from "../sqlite/index.js";
+import { errorAt, type FileError } from "./error-at.js";
 import { renderInstant } from "./moment.js";
-import { type Refused, refuseAt } from "./refuse-at.js";
 import type { RecordingFile } from "./source-file.js";
 
 /** A recorded state and the calls after it. */
@@ -29,11 +29,11 @@ export function readRecording<Answer>(
   name: string,
   file: RecordingFile,
   use: (recording: Recording) => Answer,
-): { readonly ok: true; readonly answer: Answer } | Refused {
+): { readonly ok: true; readonly answer: Answer } | FileError {
   try {
     if (file.kind === "trace") {
       const trace = decodeTrace(file.text);
-      return trace.ok ? { ok: true, answer: use(inTrace(trace)) } : refuseAt(name, trace.issues[0]);
+      return trace.ok ? { ok: true, answer: use(inTrace(trace)) } : errorAt(name, trace.issues[0]);
     }
     const history = readHistory(name);
     try {
@@ -97,7 +97,7 @@ function inStore(path: string, history: History): Recording {
 
 function stateIn(path: string, snapshot: Iterable<string>, instant: Millis): SchedulerState {
   const restored = restore(snapshot);
-  if (!restored.ok) throw new StoreFault(refuseAt(path, restored.issues[0]).message);
+  if (!restored.ok) throw new StoreFault(errorAt(path, restored.issues[0]).message);
   const { now } = restored.state;
   if (now <= instant) return restored.state;
   throw new StoreFault(`${path} goes back to ${renderInstant(now)} and no further`);

@@ -5,9 +5,9 @@ import type { Standing } from "../kubernetes/exports/standing.js";
 import { count } from "../query/render-amount.js";
 import { renderMessage } from "../report/render-message.js";
 import { countStates } from "../watch/records/count-states.js";
-import { standingsOf } from "./asked.js";
 import { renderInstant } from "./moment.js";
-import { renderStanding } from "./render-standing.js";
+import { statusesOf } from "./query/context.js";
+import { renderStatus } from "./query/render-status.js";
 
 /** An effect and the time of its call. */
 export interface TimedEffect {
@@ -32,7 +32,7 @@ export function overviewOf(state: SchedulerState): Overview {
     now: state.now,
     nodes: state.partitions.reduce((sum, { nodes }) => sum + nodes.size, 0),
     applications: countStates(apps),
-    waiting: standingsOf({ state, host: {}, cluster: null }).filter(
+    waiting: statusesOf({ state, host: {}, cluster: null }).filter(
       ({ outcome }) => outcome !== "runs",
     ),
   };
@@ -49,6 +49,6 @@ export function renderReplay(
     ...emitted.map(({ at, effect }) => `${renderInstant(at)} ${renderMessage(effect)}`),
     "",
     `${renderInstant(now)}: ${count(nodes, "node")}${counts.join("")}`,
-    ...waiting.map(renderStanding),
+    ...waiting.map(renderStatus),
   ];
 }

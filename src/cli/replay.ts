@@ -4,9 +4,9 @@ import { isRecordedEffect } from "../protocol/replay/recorded-effect.js";
 import { snapshot } from "../protocol/snapshot.js";
 import { filesOf } from "../sqlite/store-files.js";
 import { renderDifference } from "./difference.js";
-import { complain, exitCodes, type Io, tell } from "./io.js";
+import { exitCodes, type Io, printError, printResult } from "./io.js";
 import { instantOf, type Moment } from "./moment.js";
-import { OutputFault, openOutput } from "./output-file.js";
+import { OutputError, openOutput } from "./output-file.js";
 import { play, type Recording, readRecording } from "./recording.js";
 import { overviewOf, renderReplay, type TimedEffect } from "./render-replay.js";
 import { openSource } from "./source-file.js";
@@ -34,26 +34,26 @@ interface Replayed {
 /** Prints the recorded effects up to a time and the state then. Returns the exit code. */
 export function runReplay({ file, until, snapshot, json, force }: ReplayArguments, io: Io): number {
   const source = openSource(file);
-  if (!source.ok) return complain(io, source.message);
+  if (!source.ok) return printError(io, source.message);
   if (source.kind !== "store" && source.kind !== "trace") {
-    return complain(io, `${file} is a ${source.kind}; only a store or a trace can be replayed`);
+    return printError(io, `${file} is a ${source.kind}; only a store or a trace can be replayed`);
   }
   const read = readRecording(file, source, (recording) => replay(recording, until));
-  if (!read.ok) return complain(io, read.message);
+  if (!read.ok) return printError(io, read.message);
   const { emitted, state, difference } = read.answer;
   const sources = source.kind === "store" ? filesOf(file) : [file];
   try {
     if (snapshot !== undefined) writeSnapshot(snapshot, sources, state, force);
   } catch (fault) {
-    if (!(fault instanceof OutputFault)) throw fault;
-    return complain(io, fault.message);
+    if (!(fault instanceof OutputError)) throw fault;
+    return printError(io, fault.message);
   }
 
   const overview = overviewOf(state);
   const messages = emitted.map(({ at, effect }) => ({ at, ...effect }));
-  tell(io, json, { messages, state: overview, difference }, renderReplay(emitted, overview));
+  printResult(io, json, { messages, state: overview, difference }, renderReplay(emitted, overview));
   if (difference === null) return exitCodes.ok;
-  complain(io, renderDifference(difference));
+  printError(io, renderDifference(difference));
   return exitCodes.incomplete;
 }
 

@@ -9,43 +9,43 @@ import { mainResource, typesOn } from "../sim/main-resource.js";
 import { filesOf } from "../sqlite/store-files.js";
 import type { SimulateArguments } from "./arguments.js";
 import { renderDifference } from "./difference.js";
-import { complain, exitCodes, type Io } from "./io.js";
-import { OutputFault, type OutputFile, openOutput } from "./output-file.js";
+import { exitCodes, type Io, printError } from "./io.js";
+import { OutputError, type OutputFile, openOutput } from "./output-file.js";
 import { play, type Recording, readRecording } from "./recording.js";
 import { renderWritten, runSimulation } from "./simulate.js";
 import { openSource } from "./source-file.js";
 
-/** What is to be reported on, and where the page goes. */
+/** The arguments of `report`. */
 export interface ReportArguments {
   /** A store, a trace, or a workload. */
   readonly file: string;
   readonly out: string;
-  /** How it is played where it is a workload. */
+  /** Used if the file is a workload. */
   readonly simulation: SimulateArguments;
-  /** The options that only mean something then. */
+  /** The given options that apply only to a workload. */
   readonly settings: readonly string[];
 }
 
 /** Later than any call. */
 const end = Number.MAX_SAFE_INTEGER;
 
-/** What came of a recording. */
+/** The outcome of reading a recording. */
 interface Reported {
   readonly summary: Summary;
-  /** The first answer that is another one today. */
+  /** The first call that this version would decide differently. */
   readonly difference: Difference | null;
 }
 
-/** Writes the page of a run or of a recording, and returns the exit code. */
+/** Runs `report` and returns the exit code. */
 export function runReport({ file, out, simulation, settings }: ReportArguments, io: Io): number {
   const source = openSource(file);
-  if (!source.ok) return complain(io, source.message);
+  if (!source.ok) return printError(io, source.message);
   if (source.kind === "scenario") return runSimulation(simulation, io, "out");
   if (source.kind === "snapshot") {
-    return complain(io, `${file} is a snapshot, which has no history to report on`);
+    return printError(io, `${file} is a snapshot, which has no history to report on`);
   }
-  const [idle] = settings;
-  if (idle !== undefined) return complain(io, `--${idle} does not apply to a ${source.kind}`);
+  const [unused] = settings;
+  if (unused !== undefined) return printError(io, `--${unused} does not apply to a ${source.kind}`);
   try {
     const files = source.kind === "store" ? filesOf(file) : [file];
     const read = readRecording(file, source, (recording) => {
@@ -53,17 +53,17 @@ export function runReport({ file, out, simulation, settings }: ReportArguments, 
       const target = { option: "out", path: out, kind: "report", force: simulation.force } as const;
       return report(file, recording, openOutput(target, sources));
     });
-    return read.ok ? tell(read.answer, out, io) : complain(io, read.message);
-  } catch (fault) {
-    if (!(fault instanceof OutputFault)) throw fault;
-    return complain(io, fault.message);
+    return read.ok ? printSummary(read.answer, out, io) : printError(io, read.message);
+  } catch (error) {
+    if (!(error instanceof OutputError)) throw error;
+    return printError(io, error.message);
   }
 }
 
-function tell({ summary, difference }: Reported, out: string, io: Io): number {
+function printSummary({ summary, difference }: Reported, out: string, io: Io): number {
   io.stdout.write(`${renderSummary(summary)}${renderWritten(out)}`);
   if (difference === null) return exitCodes.ok;
-  complain(io, renderDifference(difference));
+  printError(io, renderDifference(difference));
   return exitCodes.incomplete;
 }
 
@@ -90,7 +90,7 @@ function followFrom(state: SchedulerState, recording: Recording): Follower {
   return new Follower(state, resource, beginsAt < end ? beginsAt : state.now);
 }
 
-/** What all nodes have that were there at the beginning, or have come since. */
+/** The capacities of all nodes that appear in a recording. */
 function nodesIn(state: SchedulerState, recording: Recording) {
   const capacities = [...(findPartition(state, undefined)?.nodes.rows() ?? [])].map(
     ({ total }) => total,

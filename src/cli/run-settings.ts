@@ -3,11 +3,11 @@ import type { Choices, ProfileName } from "../core/model/profile/profile.js";
 import { splitSettings } from "../report/comparison/settings-text.js";
 import { namesNodes } from "../sim/logs/nodes.js";
 import { type JobOrder, jobOrders } from "../sim/order-jobs.js";
-import { choiceOf, Misuse, type OptionValues } from "./options.js";
+import { choiceOf, type OptionValues, UsageError } from "./options.js";
 
-/** What a run is to have in place of what its workload says; absent: nothing. */
+/** Overrides for one run. An absent field leaves the workload as it is. */
 export interface RunSettings {
-  /** As it was written: what the run goes by in tables and files. */
+  /** The settings as the user wrote them; the run's name in tables and files. */
   readonly text: string;
   /** The path of a queues.yaml. */
   readonly queues?: string;
@@ -29,7 +29,7 @@ export interface RunSettings {
 /** The settings that change nothing. */
 export const asItIs: RunSettings = Object.freeze({ text: "as-is" });
 
-/** Reads one of them; its name is for messages. */
+/** Parses one setting. `name` is for error messages. */
 type Setting = (value: string, name: string) => Omit<RunSettings, "text">;
 
 const profiles: readonly ProfileName[] = ["classic", "modern", "batch"];
@@ -47,18 +47,18 @@ const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
   ["load", (text) => ({ load: factorOf(text) })],
 ]);
 
-/** The settings that have options of their own, too. */
+/** The settings that are also command-line options. */
 const settingOptions = ["queues", "profile", "start-gate"] as const;
 
 /**
- * Reads settings that are joined by `+`: `key=value`, a profile, or the name of a file with queues;
- * or `as-is`. Throws a `Misuse`.
+ * Parses `as-is`, or settings joined by `+`: `key=value`, a profile name or a queue file. Throws a
+ * `UsageError`.
  */
 export function readRunSettings(text: string): RunSettings {
   return text === asItIs.text ? asItIs : { text, ...read(text, assignmentsIn(text)) };
 }
 
-/** Reads what `--set` says, and what options of their own do. Throws a `Misuse`. */
+/** Combines `--set` with the options for single settings. Throws a `UsageError`. */
 export function settingsFrom(texts: OptionValues): RunSettings {
   const set = texts.get("set");
   const own = settingOptions.flatMap((key): Assignment[] => {
@@ -77,18 +77,18 @@ function topologyOf(text: string): TopologyRequest {
   if (/^(required:[^,:]+(,preferred:[^,:]+)?|preferred:[^,:]+(,required:[^,:]+)?)$/.test(text)) {
     return Object.fromEntries(text.split(",").map((part) => part.split(":")));
   }
-  throw new Misuse(`topology must be none, required:LEVEL or preferred:LEVEL, not '${text}'`);
+  throw new UsageError(`topology must be none, required:LEVEL or preferred:LEVEL, not '${text}'`);
 }
 
 function factorOf(text: string): number {
   const factor = Number(text);
   if (factor >= 0.01 && factor <= 100) return factor;
-  throw new Misuse(`load must be a factor from 0.01 to 100, such as 1.2, not '${text}'`);
+  throw new UsageError(`load must be a factor from 0.01 to 100, such as 1.2, not '${text}'`);
 }
 
 function countOf(digits: string, name: string): number {
   if (/^[1-9][0-9]{0,3}$/.test(digits)) return Number(digits);
-  throw new Misuse(`${name} must be a whole number from 1 to 9999, not '${digits}'`);
+  throw new UsageError(`${name} must be a whole number from 1 to 9999, not '${digits}'`);
 }
 
 interface Assignment {
@@ -99,7 +99,7 @@ interface Assignment {
 
 function assignmentsIn(text: string): readonly Assignment[] {
   return splitSettings(text).map(({ key: written, value }) => {
-    if (value === "") throw new Misuse(`a setting is empty in '${text}'`);
+    if (value === "") throw new UsageError(`a setting is empty in '${text}'`);
     const usual = profiles.some((name) => name === value) ? "profile" : "queues";
     const key = written === "" ? usual : written;
     return { key, value, name: key };
@@ -111,9 +111,9 @@ function read(text: string, assignments: readonly Assignment[]): Omit<RunSetting
   const found = assignments.map(({ key, value, name }) => {
     const setting = settings.get(key);
     if (setting === undefined) {
-      throw new Misuse(`unknown setting '${key}'; use ${[...settings.keys()].join(", ")}`);
+      throw new UsageError(`unknown setting '${key}'; use ${[...settings.keys()].join(", ")}`);
     }
-    if (seen.size === seen.add(key).size) throw new Misuse(`${key} is set twice in '${text}'`);
+    if (seen.size === seen.add(key).size) throw new UsageError(`${key} is set twice in '${text}'`);
     return setting(value, name);
   });
   return Object.assign({}, ...found);

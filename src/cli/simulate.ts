@@ -13,26 +13,26 @@ import type { Workload } from "../sim/workload.js";
 import type { SimulateArguments } from "./arguments.js";
 import { writeRun } from "./compare/write-run.js";
 import { isSameFile } from "./files.js";
-import { complain, exitCodes, type Io, warn } from "./io.js";
+import { exitCodes, type Io, printError, warn } from "./io.js";
 import { refuseQueues } from "./load-queues.js";
 import { loadRun, sourcesOf } from "./load-run.js";
-import { OutputFault, type OutputFile, openOutput, writing } from "./output-file.js";
+import { OutputError, type OutputFile, openOutput, writing } from "./output-file.js";
 import { ProgressLine } from "./progress.js";
 import { traceInto } from "./tracer.js";
 
-/** What is simulated and how it is shown. */
-interface Play {
+/** A simulation to run, and its output format. */
+interface Simulation {
   readonly workload: Workload;
   readonly settings: SimulationSettings;
   readonly json: boolean;
 }
 
-/** What came of it. */
-interface Played {
+/** The outcome of a run. */
+interface Outcome {
   readonly run: RunRecord;
   readonly summary: Summary;
   readonly cost: RunCost;
-  /** Where its report is. Absent: nobody wanted one. */
+  /** The path of the report, if one was written. */
   readonly report?: string;
 }
 
@@ -50,12 +50,16 @@ export function runSimulation(command: SimulateArguments, io: Io, reportOption =
   const { workload, settings } = loaded;
   const { queues } = command.settings;
   const name = queues === undefined ? workload.name : `${workload.name}, queues of ${queues}`;
-  const asked = { workload: { ...workload, name }, settings, json };
+  const simulation = { workload: { ...workload, name }, settings, json };
   try {
-    return tell(playInto(asked, openOutputs(command, reportOption), io), asked, io);
-  } catch (fault) {
-    if (!(fault instanceof OutputFault)) throw fault;
-    return complain(io, fault.message);
+    return printSummary(
+      runWithOutputs(simulation, openOutputs(command, reportOption), io),
+      simulation,
+      io,
+    );
+  } catch (error) {
+    if (!(error instanceof OutputError)) throw error;
+    return printError(io, error.message);
   }
 }
 
@@ -67,7 +71,7 @@ interface Outputs {
 function openOutputs(command: SimulateArguments, reportOption: string): Outputs {
   const { trace, report, force } = command;
   if (trace && report && writing(report, () => isSameFile(report, trace))) {
-    throw new OutputFault(`--report ${report} would overwrite the trace`);
+    throw new OutputError(`--report ${report} would overwrite the trace`);
   }
   const open = (kind: keyof Outputs, option: string): OutputFile | undefined => {
     const path = command[kind];
@@ -77,45 +81,53 @@ function openOutputs(command: SimulateArguments, reportOption: string): Outputs 
   return { trace: open("trace", "trace"), report: open("report", reportOption) };
 }
 
-function playInto(asked: Play, { trace, report }: Outputs, io: Io): Played {
+function runWithOutputs(simulation: Simulation, { trace, report }: Outputs, io: Io): Outcome {
   try {
-    const witness = trace === undefined ? {} : traceInto(trace, asked.workload, asked.settings);
-    const played =
-      report === undefined ? play(asked, io, witness) : playReported(asked, io, witness, report);
+    const observer =
+      trace === undefined ? {} : traceInto(trace, simulation.workload, simulation.settings);
+    const outcome =
+      report === undefined
+        ? runWithProgress(simulation, io, observer)
+        : runWithReport(simulation, io, observer, report);
     trace?.close();
-    return played;
+    return outcome;
   } finally {
     trace?.discard();
   }
 }
 
-/** Plays and writes the report of it. */
-function playReported(asked: Play, io: Io, witness: Witness, file: OutputFile): Played {
-  const recorder = new Recorder(asked.workload);
-  const sampler = new Sampler(asked.workload);
-  const played = play(asked, io, {
-    ...witness,
+/** Simulates and writes the report. */
+function runWithReport(
+  simulation: Simulation,
+  io: Io,
+  observer: Witness,
+  file: OutputFile,
+): Outcome {
+  const recorder = new Recorder(simulation.workload);
+  const sampler = new Sampler(simulation.workload);
+  const outcome = runWithProgress(simulation, io, {
+    ...observer,
     onCall: (at, requests, response) => {
       recorder.onCall(at, requests);
-      witness.onCall?.(at, requests, response);
+      observer.onCall?.(at, requests, response);
     },
     onStay: recorder.onStay,
     onProgress: (moment) => sampler.onProgress(moment),
   });
-  file.write(writeReport(played.run, recorder, sampler.samples));
+  file.write(writeReport(outcome.run, recorder, sampler.samples));
   file.close();
-  return { ...played, report: file.path };
+  return { ...outcome, report: file.path };
 }
 
-function play({ workload, settings }: Play, io: Io, witness: Witness): Played {
+function runWithProgress({ workload, settings }: Simulation, io: Io, observer: Witness): Outcome {
   const progress = new ProgressLine(io);
   const startedAt = io.now();
   try {
     const run = simulate(workload, settings, {
-      ...witness,
+      ...observer,
       onProgress: (moment) => {
         progress.show(moment);
-        witness.onProgress?.(moment);
+        observer.onProgress?.(moment);
       },
     });
     const cost = costOf(run, Math.round(io.now() - startedAt));
@@ -125,13 +137,19 @@ function play({ workload, settings }: Play, io: Io, witness: Witness): Played {
   }
 }
 
-function tell({ summary, cost, report }: Played, { json, workload }: Play, io: Io): number {
+function printSummary(
+  { summary, cost, report }: Outcome,
+  { json, workload }: Simulation,
+  io: Io,
+): number {
   io.stdout.write(json ? asJson(summary, cost, workload) : asText(summary, cost, workload));
   if (report !== undefined && !json) {
     io.stdout.write(renderWritten(report));
   }
-  const kept = keepsPromises(summary, io);
-  return kept && summary.done === summary.total.applications ? exitCodes.ok : exitCodes.incomplete;
+  const areGangsWhole = checkGangsWhole(summary, io);
+  return areGangsWhole && summary.done === summary.total.applications
+    ? exitCodes.ok
+    : exitCodes.incomplete;
 }
 
 /** Names the report that was written. */
@@ -149,7 +167,7 @@ function asText(summary: Summary, cost: RunCost, { rows }: Workload): string {
 }
 
 /** Under the gate `fit` a gang is placed as a whole or not at all. */
-function keepsPromises(summary: Summary, io: Io): boolean {
+function checkGangsWhole(summary: Summary, io: Io): boolean {
   const { partlyPlaced } = summary.gangs;
   if (summary.startGate !== "fit" || partlyPlaced === 0) return true;
   io.stderr.write(`ganger: ${count(partlyPlaced, "gang")} partly placed under start gate fit\n`);

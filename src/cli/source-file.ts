@@ -4,19 +4,19 @@ import { isSacct } from "../sim/logs/slurm/sacct.js";
 import { isDatabase, readText, sizeLimits } from "./files.js";
 import { sourceOf } from "./load-workload.js";
 
-/** A store, or a trace, by its text. */
+/** A store, or a trace with its text. */
 export type RecordingFile =
   | { readonly ok: true; readonly kind: "store" }
   | { readonly ok: true; readonly kind: "trace"; readonly text: string };
 
-/** What a file is that holds states, by how it begins, or why it cannot be read. */
+/** The detected kind of a file, or a one-line error. */
 type SourceFile =
   | RecordingFile
   | { readonly ok: true; readonly kind: "snapshot"; readonly text: string }
   | { readonly ok: true; readonly kind: "scenario" }
   | { readonly ok: false; readonly message: string };
 
-/** Looks into a file, or into a built-in scenario. */
+/** Detects the kind of a file or built-in workload. */
 export function openSource(file: string): SourceFile {
   const source = sourceOf(file);
   if (isDatabase(source)) return { ok: true, kind: "store" };

@@ -2,25 +2,25 @@ import type { Io } from "./io.js";
 
 const eraseLine = "\r\x1b[K";
 
-/** A line on a terminal that changes while something goes on. Silent where there is no terminal. */
+/** A self-overwriting line on stderr. Silent unless stderr is a terminal. */
 export class StatusLine {
   private isShown = false;
 
   constructor(private readonly io: Io) {}
 
-  /** Whether somebody looks at it. */
-  get isSeen(): boolean {
+  /** Whether stderr is a terminal. */
+  get isTerminal(): boolean {
     return this.io.stderr.isTTY === true;
   }
 
-  /** Shows this, and nothing of what was there. */
+  /** Replaces the line. */
   show(text: string): void {
-    if (!this.isSeen) return;
+    if (!this.isTerminal) return;
     this.isShown = true;
     this.io.stderr.write(`${eraseLine}${text}`);
   }
 
-  /** Takes the line away. */
+  /** Erases the line. */
   clear(): void {
     if (this.isShown) this.io.stderr.write(eraseLine);
     this.isShown = false;

@@ -5,7 +5,7 @@ import type { SimulationSettings } from "../sim/settings.js";
 import type { Workload } from "../sim/workload.js";
 import type { OutputFile } from "./output-file.js";
 
-/** Writes the header of a trace, and then each call: what the scheduler was told and answered. */
+/** Writes a trace header, and returns an observer that writes each call's requests and effects. */
 export function traceInto(
   file: OutputFile,
   workload: Workload,

@@ -5,17 +5,17 @@ import {
 } from "../protocol/config/index.js";
 import type { ValidateArguments } from "./arguments.js";
 import { readText } from "./files.js";
-import { complain, exitCodes, type Io } from "./io.js";
-import { renderFound } from "./render-found.js";
+import { exitCodes, type Io, printError } from "./io.js";
+import { renderIssues } from "./render-issues.js";
 
-/** What was found in one file. */
+/** The issues of one file. */
 interface Validated {
   readonly file: string;
   readonly errors: readonly ConfigIssue[];
   readonly warnings: readonly ConfigWarning[];
 }
 
-/** Says what is wrong with files of queues, and returns the exit code. */
+/** Runs `validate` and returns the exit code. */
 export function runValidation({ files, json, strict }: ValidateArguments, io: Io): number {
   const validated: Validated[] = [];
   let unreadable = false;
@@ -24,11 +24,11 @@ export function runValidation({ files, json, strict }: ValidateArguments, io: Io
     if (read.ok) validated.push(validate(file, read.text));
     else {
       unreadable = true;
-      complain(io, read.message);
+      printError(io, read.message);
     }
   }
   io.stdout.write(json ? asJson(validated) : validated.map(asText).join(""));
-  if (unreadable) return exitCodes.misuse;
+  if (unreadable) return exitCodes.usage;
   const counted = validated.flatMap(({ errors, warnings }) => [
     ...errors,
     ...(strict ? warnings : []),
@@ -44,7 +44,7 @@ function validate(file: string, text: string): Validated {
 }
 
 function asText({ file, errors, warnings }: Validated): string {
-  return renderFound(file, [...errors, ...warnings]);
+  return renderIssues(file, [...errors, ...warnings]);
 }
 
 function asJson(validated: readonly Validated[]): string {

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { playAll } from "../../src/cli/compare/play-all.js";
+import { executeAll } from "../../src/cli/compare/execute-all.js";
 import { readRunSettings } from "../../src/cli/run-settings.js";
 import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
@@ -39,7 +39,7 @@ test("a worker failure names its run", async () => {
     run: () => Promise.reject(new Error("out of memory")),
     destroy: () => Promise.resolve(),
   };
-  await expect(playAll([order], pool, () => undefined)).rejects.toThrow(
+  await expect(executeAll([order], pool, () => undefined)).rejects.toThrow(
     "the run with start-gate=fit and seed 3 failed: out of memory",
   );
 });

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { matchesReason } from "../../src/cli/match-reason.js";
+import { matchesReason } from "../../src/cli/query/match-reason.js";
 import { type Obstacle, renderObstacle } from "../../src/index.js";
 
 /** Every form of pending reason, with the text that version 0.1.0 printed for it. */

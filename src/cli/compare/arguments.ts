@@ -1,23 +1,23 @@
-import { Misuse, type OptionValues } from "../options.js";
+import { type OptionValues, UsageError } from "../options.js";
 import { type RunSettings, readRunSettings } from "../run-settings.js";
 import { type WorkloadArguments, workloadArguments } from "../workload-arguments.js";
 
-/** How a comparison was asked for: runs to be made, or results of runs that were made elsewhere. */
+/** The arguments of `compare`: runs to simulate, or a folder of saved results. */
 export interface CompareArguments {
   readonly source: Runs | { readonly from: string };
   readonly json: boolean;
 }
 
-/** Runs of one workload: each settings with each seed. */
+/** The runs of one workload: every setting with every seed. */
 export interface Runs {
   readonly workload: WorkloadArguments;
   /** At least two. */
   readonly settings: readonly RunSettings[];
-  /** Seeds go from 1 to this. */
+  /** The number of seeds, counted from 1. */
   readonly seeds: number;
-  /** How many runs go on at once; undefined: as many as the machine has processors. */
+  /** The number of parallel runs. Default: one per processor. */
   readonly threads: number | undefined;
-  /** Where a line for each job is written; undefined: nowhere. */
+  /** The path of the per-job CSV, if any. */
   readonly csv: string | undefined;
   /** Whether outputs may replace any existing file. */
   readonly force: boolean;
@@ -25,7 +25,7 @@ export interface Runs {
   readonly exact: boolean;
 }
 
-/** Reads what follows `compare`. */
+/** Parses the arguments of `compare`. */
 export function compareArguments(
   settings: readonly string[],
   flags: ReadonlySet<string>,
@@ -35,13 +35,13 @@ export function compareArguments(
   const from = texts.get("from");
   if (from !== undefined) {
     const other = [...texts.keys(), ...flags].find((name) => name !== "from" && name !== "json");
-    if (other !== undefined) throw new Misuse(`--${other} cannot be used with --from`);
-    if (settings.length > 0) throw new Misuse("--from takes no settings");
+    if (other !== undefined) throw new UsageError(`--${other} cannot be used with --from`);
+    if (settings.length > 0) throw new UsageError("--from takes no settings");
     return { source: { from }, json };
   }
-  if (settings.length < 2) throw new Misuse("compare needs at least two settings");
-  const twin = settings.find((text, place) => settings.indexOf(text) < place);
-  if (twin !== undefined) throw new Misuse(`'${twin}' is given twice`);
+  if (settings.length < 2) throw new UsageError("compare needs at least two settings");
+  const duplicate = settings.find((text, index) => settings.indexOf(text) < index);
+  if (duplicate !== undefined) throw new UsageError(`'${duplicate}' is given twice`);
   const runs = {
     workload: workloadArguments(texts.get("workload"), texts),
     settings: settings.map(readRunSettings),
@@ -58,5 +58,5 @@ function numberOf(option: string, texts: OptionValues): number | undefined {
   const text = texts.get(option);
   if (text === undefined) return undefined;
   if (/^[1-9][0-9]{0,3}$/.test(text)) return Number(text);
-  throw new Misuse(`--${option} must be a whole number from 1 to 9999, not '${text}'`);
+  throw new UsageError(`--${option} must be a whole number from 1 to 9999, not '${text}'`);
 }

@@ -1,17 +1,17 @@
-import { complain, type Io, warn } from "../io.js";
+import { type Io, printError, warn } from "../io.js";
 import { refuseQueues } from "../load-queues.js";
 import { loadRun } from "../load-run.js";
 import { loadWorkload } from "../load-workload.js";
 import type { Runs } from "./arguments.js";
 
 /**
- * Says what is wrong with a file that runs need, once for all of them and before the first.
+ * Checks all inputs and settings before the first run.
  *
- * @returns the exit code; undefined: all is well
+ * @returns the exit code, or undefined if they are valid
  */
 export function checkFiles({ workload, settings }: Runs, io: Io): number | undefined {
   const loaded = loadWorkload(workload, undefined);
-  if (!loaded.ok) return complain(io, loaded.message);
+  if (!loaded.ok) return printError(io, loaded.message);
   const warnings = new Set<string>();
   for (const own of settings) {
     const run = loadRun({ workload, settings: own, seed: undefined });

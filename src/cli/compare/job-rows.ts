@@ -1,12 +1,12 @@
 import { stringify } from "csv-stringify/sync";
 import type { JobRecord, RunRecord } from "../../sim/run/run-record.js";
 
-/** The titles of the columns of `renderJobRows`, as a line of CSV. */
+/** The header line for `renderJobRows`. */
 export const jobRowTitles =
   "settings,seed,job,queue,user,gang,members,amount,outcome," +
   "submitted_s,wait_s,run_s,attempts,timeouts,broken\n";
 
-/** A line of CSV for each job of a run; times in seconds, empty where there is none. */
+/** One CSV row per job. Times are in seconds, and empty if unknown. */
 export function renderJobRows(settings: string, { seed, jobs }: RunRecord): string {
   const rows = jobs.map((job) => [settings, seed, ...cellsOf(job)]);
   return stringify(rows, {

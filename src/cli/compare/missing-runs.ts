@@ -1,7 +1,7 @@
 import { renderSome } from "../../query/render-amount.js";
 import type { RunResult } from "../../report/result.js";
 
-/** A line for each settings that lack a seed which others have, so that it cannot be compared. */
+/** One warning for each setting that lacks a seed which another setting has. */
 export function missingRuns(results: readonly RunResult[]): string[] {
   const seeds = [...new Set(results.map(({ seed }) => seed))].sort((a, b) => a - b);
   const seedsOf = new Map<string, Set<number>>();

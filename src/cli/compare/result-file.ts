@@ -2,25 +2,25 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import * as z from "zod";
 import type { RunResult } from "../../report/result.js";
-import { isFileFault, readText, reasonOf } from "../files.js";
+import { isSystemError, readText, reasonOf } from "../files.js";
 import { resultSchema } from "./result-schema.js";
 
 const format = "ganger-result";
 const version = 1;
 
-/** A result as text: one object of JSON that says what it is. */
+/** Encodes a result as one JSON object, with its format and version. */
 export function encodeResult(result: RunResult): string {
   return `${JSON.stringify({ format, version, ...result })}\n`;
 }
 
-/** The results of a folder, or what is wrong with a file there, in one line. */
+/** The results in a folder, or a one-line error. */
 export type ResultsRead =
   | { readonly ok: true; readonly results: readonly RunResult[] }
   | { readonly ok: false; readonly message: string };
 
 /**
- * Reads every `.json` of a folder: all have to be results of one workload, and none may be there
- * twice. They come by name, `2.json` before `10.json`.
+ * Reads every `.json` file in a folder, in numeric name order. All must be distinct runs of one
+ * workload.
  */
 export function readResults(folder: string): ResultsRead {
   const results: RunResult[] = [];
@@ -31,19 +31,19 @@ export function readResults(folder: string): ResultsRead {
       const read = readResult(file);
       if (typeof read === "string") return { ok: false, message: `${file}: ${read}` };
       const { settings, seed } = read;
-      const stranger = results[0] && strangeness(read, results[0]);
-      if (stranger) return { ok: false, message: `${file}: ${stranger}` };
+      const mismatch = results[0] && findMismatch(read, results[0]);
+      if (mismatch) return { ok: false, message: `${file}: ${mismatch}` };
       const run = `${settings} with seed ${seed}`;
-      const twin = fileOf.get(run);
-      if (twin !== undefined) {
-        return { ok: false, message: `${file}: ${run} is also in ${twin}` };
+      const duplicate = fileOf.get(run);
+      if (duplicate !== undefined) {
+        return { ok: false, message: `${file}: ${run} is also in ${duplicate}` };
       }
       fileOf.set(run, name);
       results.push(read);
     }
-  } catch (fault) {
-    if (!isFileFault(fault)) throw fault;
-    return { ok: false, message: `cannot read ${folder}: ${reasonOf(fault)}` };
+  } catch (error) {
+    if (!isSystemError(error)) throw error;
+    return { ok: false, message: `cannot read ${folder}: ${reasonOf(error)}` };
   }
   if (results.length > 0) return { ok: true, results };
   return { ok: false, message: `${folder}: contains no .json files` };
@@ -58,7 +58,7 @@ function listResults(folder: string): string[] {
 
 const header = z.object({ format: z.literal(format), version: z.int() });
 
-/** A result, or why there is none in the file. */
+/** Returns the result, or an error message. */
 function readResult(file: string): RunResult | string {
   const read = readText(file);
   if (!read.ok) return read.message;
@@ -81,8 +81,8 @@ function parse(text: string): unknown {
   }
 }
 
-/** Why a result cannot be compared with the first one; undefined: it can. */
-function strangeness(result: RunResult, first: RunResult): string | undefined {
+/** Why a result cannot be compared with the first one; undefined if it can. */
+function findMismatch(result: RunResult, first: RunResult): string | undefined {
   if (result.workload !== first.workload) {
     return `has the workload '${result.workload}', but other results have '${first.workload}'`;
   }

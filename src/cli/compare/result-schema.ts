@@ -32,7 +32,7 @@ const metrics = z.object({
   gangsTimedOut: figure,
 });
 
-/** A result as it stands in a file, apart from what says that it is one. */
+/** The content of a result file, without its format and version. */
 export const resultSchema = z.object({
   workload: z.string(),
   nodes: figure,

@@ -4,7 +4,7 @@ import { StatusLine } from "../status-line.js";
 
 const width = 30;
 
-/** A bar on a terminal that says how many of some runs are done. */
+/** A terminal progress bar for a number of runs. */
 export class RunsBar {
   private readonly line: StatusLine;
   private readonly startedAt: number;
@@ -18,7 +18,7 @@ export class RunsBar {
     this.show(0);
   }
 
-  /** Shows how many are done, and how long the others may take. */
+  /** Shows the finished runs and the estimated time left. */
   show(done: number): void {
     const full = Math.round((width * done) / this.runs);
     const bar = `${"#".repeat(full)}${"-".repeat(width - full)}`;
@@ -27,7 +27,7 @@ export class RunsBar {
     this.line.show(`[${bar}] ${done} of ${this.runs} runs${rest}`);
   }
 
-  /** Takes the bar away. */
+  /** Erases the bar. */
   clear(): void {
     this.line.clear();
   }

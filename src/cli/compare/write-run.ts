@@ -3,18 +3,18 @@ import { dirname } from "node:path";
 import type { RunResult } from "../../report/result.js";
 import { renderShortDuration } from "../../report/short-duration.js";
 import type { SimulateArguments } from "../arguments.js";
-import { complain, exitCodes, type Io, warn } from "../io.js";
+import { exitCodes, type Io, printError, warn } from "../io.js";
 import { refuseQueues } from "../load-queues.js";
 import { loadRun, sourcesOf } from "../load-run.js";
-import { OutputFault, openOutput, writing } from "../output-file.js";
-import { judge } from "./play-run.js";
+import { OutputError, openOutput, writing } from "../output-file.js";
+import { measureRun } from "./execute-run.js";
 import { encodeResult } from "./result-file.js";
 
-/** Makes a run and writes its result for `compare --from`; returns the exit code. */
+/** Runs `simulate --out` and returns the exit code. */
 export function writeRun(path: string, order: SimulateArguments, io: Io): number {
   const { text } = order.settings;
   if (order.seed === undefined) {
-    return complain(io, "--out needs a --seed, because compare pairs runs by seed");
+    return printError(io, "--out needs a --seed, because compare pairs runs by seed");
   }
   const loaded = loadRun(order);
   if (!loaded.ok) return refuseQueues(loaded, io);
@@ -23,14 +23,14 @@ export function writeRun(path: string, order: SimulateArguments, io: Io): number
     writing(path, () => mkdirSync(dirname(path), { recursive: true }));
     const target = { option: "out", path, kind: "result", force: order.force } as const;
     const file = openOutput(target, sourcesOf(order));
-    const { result } = judge(order, loaded);
+    const { result } = measureRun(order, loaded);
     file.write(encodeResult(result));
     file.close();
     io.stdout.write(`${path}: ${text}, seed ${order.seed}: ${outcomeOf(result)}\n`);
     return exitCodes.ok;
-  } catch (fault) {
-    if (!(fault instanceof OutputFault)) throw fault;
-    return complain(io, fault.message);
+  } catch (error) {
+    if (!(error instanceof OutputError)) throw error;
+    return printError(io, error.message);
   }
 }
 

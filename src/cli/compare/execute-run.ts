@@ -7,11 +7,11 @@ import type { RunRecord } from "../../sim/run/run-record.js";
 import { simulate } from "../../sim/run/simulate.js";
 import { perturb } from "../../sim/vary-jobs.js";
 import { capacityOf } from "../../sim/workload.js";
-import { type LoadedRun, loadRun, type RunOrder } from "../load-run.js";
+import { type LoadedRun, loadRun, type RunSpec } from "../load-run.js";
 import { renderJobRows } from "./job-rows.js";
 
-/** One run of a comparison, and whether its jobs are wanted one by one. */
-export interface ComparedRun extends RunOrder {
+/** One run of a comparison. */
+export interface ComparedRun extends RunSpec {
   readonly seed: number;
   readonly wantsJobs: boolean;
   /** Whether compared runs use the workload as it is, without perturbing it. */
@@ -20,26 +20,26 @@ export interface ComparedRun extends RunOrder {
   readonly levels?: readonly string[];
 }
 
-/** What came of it. */
-export interface PlayedRun {
+/** The outcome of a run. */
+export interface RunOutcome {
   readonly result: RunResult;
-  /** Lines of CSV; empty where they are not wanted. */
+  /** CSV rows; empty unless requested. */
   readonly jobs: string;
 }
 
-/** Makes a run. Its files have been read before and are good, unless somebody changes them. */
-export function playRun(order: ComparedRun): PlayedRun {
+/** Loads and simulates a run. Throws if an input became invalid after the initial check. */
+export function executeRun(order: ComparedRun): RunOutcome {
   const loaded = loadRun(order);
   if (!loaded.ok) {
     throw new Error("message" in loaded ? loaded.message : `${loaded.file} has errors now`);
   }
   const { text } = order.settings;
-  const { run, result } = judge(order, loaded);
+  const { run, result } = measureRun(order, loaded);
   return { result, jobs: order.wantsJobs ? renderJobRows(text, run) : "" };
 }
 
 /** Simulates one run of a comparison and measures it. */
-export function judge(
+export function measureRun(
   {
     settings: { text, topology },
     exact,

@@ -1,6 +1,6 @@
 import type { TestResult } from "./test.js";
 
-/** Results as CI systems read them: the XML of JUnit. */
+/** Renders test results as JUnit XML. */
 export function asJunit(suite: string, results: readonly TestResult[]): string {
   const failures = results.filter(({ passed }) => !passed).length;
   const counts = `tests="${results.length}" failures="${failures}"`;
@@ -23,7 +23,7 @@ function testCase(suite: string, { name, expected, found, passed }: TestResult):
   return `    <testcase ${names}>${failure}</testcase>`;
 }
 
-/** What XML cannot hold at all becomes a question mark. */
+/** Characters that XML cannot represent become question marks. */
 function escapeXml(text: string): string {
   return text
     .replaceAll(/(?![\t\n\r])\p{Cc}|\p{Cs}|[\uFFFE\uFFFF]/gu, "?")

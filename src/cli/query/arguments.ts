@@ -1,56 +1,56 @@
-import type { Millis } from "../core/base/time.js";
-import { parseDuration } from "../protocol/duration.js";
-import { type Moment, parseMoment } from "./moment.js";
-import { Misuse, type OptionValues } from "./options.js";
+import type { Millis } from "../../core/base/time.js";
+import { parseDuration } from "../../protocol/duration.js";
+import { type Moment, parseMoment } from "../moment.js";
+import { type OptionValues, UsageError } from "../options.js";
 
-/** The files that say what a cluster looks like. */
+/** The exported files of a cluster. */
 export interface ClusterFiles {
   readonly nodes: string;
-  /** Null: there are none. */
+  /** Null for a cluster without pods. */
   readonly pods: string | null;
   readonly queues: string;
-  /** Whose pods are meant; undefined: the one that they name. */
+  /** Default: detected from the pods. */
   readonly schedulerName: string | undefined;
 }
 
-/** How a live cluster is reached, and what is meant there. */
+/** How to read a live cluster. */
 export interface ClusterAccess {
   readonly kubeconfig: string;
-  /** Where the queues are; undefined: the namespace of the kubeconfig. */
+  /** The namespace of the queue ConfigMap. Default: from the kubeconfig. */
   readonly namespace: string | undefined;
   readonly schedulerName: string | undefined;
 }
 
-/** What a question is about. */
+/** Where a query gets its scheduler state. */
 export type Source =
   | { readonly kind: "files"; readonly files: ClusterFiles }
   | { readonly kind: "cluster"; readonly access: ClusterAccess }
-  /** A store, a trace, a scenario or a snapshot; undefined: its end. */
+  /** A store, trace, scenario or snapshot. `at` defaults to its end. */
   | { readonly kind: "state"; readonly file: string; readonly at: Moment | undefined };
 
-/** What is to be explained. */
+/** The arguments of `explain`. */
 export interface ExplainArguments {
   readonly source: Source;
-  /** An application or a pod; undefined: all that wait. */
+  /** An application or pod. Default: all that are pending. */
   readonly name: string | undefined;
-  /** A manifest whose objects are not there yet. */
+  /** A manifest to submit as a dry run. */
   readonly job: string | undefined;
-  /** How long each pod runs, to say when others start; undefined: that is left open. */
+  /** The assumed run time of each pod, for start estimates. */
   readonly runTime: Millis | undefined;
   readonly json: boolean;
 }
 
-/** Which expectations are to be tested. */
+/** The arguments of `test`. */
 export interface TestArguments {
   readonly file: string;
-  /** Where the results go for a CI system. */
+  /** The path of the JUnit file, if any. */
   readonly junit: string | undefined;
   /** Whether outputs may replace any existing file. */
   readonly force: boolean;
   readonly json: boolean;
 }
 
-/** Reads what follows `test`. */
+/** Parses the arguments of `test`. */
 export function testArguments(
   [file = ""]: readonly string[],
   flags: ReadonlySet<string>,
@@ -59,7 +59,7 @@ export function testArguments(
   return { file, junit: texts.get("junit"), force: flags.has("force"), json: flags.has("json") };
 }
 
-/** Reads what follows `explain`. */
+/** Parses the arguments of `explain`. */
 export function explainArguments(
   [name]: readonly string[],
   flags: ReadonlySet<string>,
@@ -67,22 +67,22 @@ export function explainArguments(
 ): ExplainArguments {
   const job = texts.get("job");
   if (name !== undefined && job !== undefined) {
-    throw new Misuse(`explain takes either '${name}' or --job`);
+    throw new UsageError(`explain takes either '${name}' or --job`);
   }
-  const runTime = spanOf("run-time", texts.get("run-time"));
+  const runTime = durationOption("run-time", texts.get("run-time"));
   return { source: sourceOf(texts), name, job, runTime, json: flags.has("json") };
 }
 
-/** Of a queue. */
+/** The arguments of `entitlement`. */
 export interface EntitlementArguments {
   readonly source: Source;
   readonly queue: string;
-  /** Whose limits matter; undefined: nobody's. */
+  /** The user whose limits to list, if any. */
   readonly user: string | undefined;
   readonly json: boolean;
 }
 
-/** Reads what follows `entitlement`. */
+/** Parses the arguments of `entitlement`. */
 export function entitlementArguments(
   [queue = ""]: readonly string[],
   flags: ReadonlySet<string>,
@@ -91,7 +91,7 @@ export function entitlementArguments(
   return { source: sourceOf(texts), queue, user: texts.get("user"), json: flags.has("json") };
 }
 
-/** What somebody thinks of doing, and whom that would hit. */
+/** The arguments of `what-if`. */
 export interface WhatIfArguments {
   readonly source: Source;
   readonly job: string | undefined;
@@ -99,20 +99,20 @@ export interface WhatIfArguments {
   readonly newQueues: string | undefined;
   readonly addNodes: { readonly like: string; readonly count: number } | undefined;
   readonly removeNode: string | undefined;
-  /** An application that ends. */
+  /** An application to end. */
   readonly end: string | undefined;
-  /** How long things go on. */
+  /** How long to simulate after the change. */
   readonly span: Millis;
   readonly json: boolean;
 }
 
-/** What can be thought of: at least one of them. */
+/** The options that describe a change. At least one is required. */
 const whatIfOptions = ["job", "new-queues", "add-nodes", "remove-node", "end"] as const;
 
-/** Reads what follows `what-if`. */
+/** Parses the arguments of `what-if`. */
 export function whatIfArguments(flags: ReadonlySet<string>, texts: OptionValues): WhatIfArguments {
   if (!whatIfOptions.some((option) => texts.has(option))) {
-    throw new Misuse(`what-if needs one of --${whatIfOptions.join(", --")}`);
+    throw new UsageError(`what-if needs one of --${whatIfOptions.join(", --")}`);
   }
   return {
     source: sourceOf(texts),
@@ -121,7 +121,7 @@ export function whatIfArguments(flags: ReadonlySet<string>, texts: OptionValues)
     addNodes: nodesOf(texts.get("add-nodes")),
     removeNode: texts.get("remove-node"),
     end: texts.get("end"),
-    span: spanOf("for", texts.get("for")) ?? 60_000,
+    span: durationOption("for", texts.get("for")) ?? 60_000,
     json: flags.has("json"),
   };
 }
@@ -130,10 +130,10 @@ function nodesOf(text: string | undefined): WhatIfArguments["addNodes"] {
   if (text === undefined) return undefined;
   const [, like, digits] = /^(.+)=([1-9][0-9]{0,3})$/.exec(text) ?? [];
   if (like !== undefined) return { like, count: Number(digits) };
-  throw new Misuse(`--add-nodes must be NODE=COUNT, such as n1=3, not '${text}'`);
+  throw new UsageError(`--add-nodes must be NODE=COUNT, such as n1=3, not '${text}'`);
 }
 
-/** The options that say what a question is about. */
+/** The options that select the source of a query. */
 const sourceOptions = [
   ...["nodes", "pods", "queues", "scheduler-name"],
   ...["kubeconfig", "namespace"],
@@ -145,7 +145,7 @@ function sourceOf(texts: OptionValues): Source {
   const [file, kubeconfig] = [texts.get("state"), texts.get("kubeconfig")];
   if (file !== undefined) {
     refuseOthers(texts, "--state", ["at"]);
-    return { kind: "state", file, at: momentOf("at", texts.get("at")) };
+    return { kind: "state", file, at: timeOption("at", texts.get("at")) };
   }
   if (kubeconfig !== undefined) {
     refuseOthers(texts, "--kubeconfig", ["kubeconfig", "namespace", "scheduler-name"]);
@@ -166,22 +166,22 @@ function refuseOthers(texts: OptionValues, source: string, allowed: readonly str
   const other = sourceOptions.find(
     (option) => option !== "state" && texts.has(option) && !allowed.includes(option),
   );
-  if (other !== undefined) throw new Misuse(`--${other} cannot be used with ${source}`);
+  if (other !== undefined) throw new UsageError(`--${other} cannot be used with ${source}`);
 }
 
-/** Reads an option that is a span of time. */
-export function spanOf(option: string, text: string | undefined): Millis | undefined {
+/** Parses a duration option. */
+export function durationOption(option: string, text: string | undefined): Millis | undefined {
   if (text === undefined) return undefined;
   const span = parseDuration(text);
   if (span !== undefined) return span;
-  throw new Misuse(`--${option} must be a duration such as 90s or 1h30m, not '${text}'`);
+  throw new UsageError(`--${option} must be a duration such as 90s or 1h30m, not '${text}'`);
 }
 
-/** Reads an option that names a moment. */
-export function momentOf(option: string, text: string | undefined): Moment | undefined {
+/** Parses an option that takes an offset or a timestamp. */
+export function timeOption(option: string, text: string | undefined): Moment | undefined {
   if (text === undefined) return undefined;
   const moment = parseMoment(text);
   if (moment !== undefined) return moment;
   const good = "a duration such as 1h30m or a timestamp such as 2026-01-31T08:30:00Z";
-  throw new Misuse(`--${option} must be ${good}, not '${text}'`);
+  throw new UsageError(`--${option} must be ${good}, not '${text}'`);
 }

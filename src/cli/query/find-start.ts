@@ -1,20 +1,19 @@
-import type { Millis } from "../core/base/time.js";
-import type { RunTimes } from "../query/estimate-start/run-times.js";
-import { estimateStart } from "../query/estimate-start.js";
-import type { Asked } from "./asked.js";
+import type { Millis } from "../../core/base/time.js";
+import type { RunTimes } from "../../query/estimate-start/run-times.js";
+import { estimateStart } from "../../query/estimate-start.js";
+import type { QueryContext } from "./context.js";
 
 /**
- * How long it takes until all that an application asks for is placed; null: that never happens as
- * things are.
+ * The time until all asks of an application are placed; null if they never are.
  *
- * @param runTime  how long each pod runs; undefined: nobody ends who does not have to go
+ * @param runTime  of each pod; if undefined, pods end only by preemption
  */
 export function findStart(
-  { state, host, cluster }: Asked,
+  { state, host, cluster }: QueryContext,
   applicationID: string,
   runTime: Millis | undefined,
 ): Millis | null {
-  // Whoever ran before the cluster was exported has had a part of its time.
+  // Pods that were running at the time of the export have used part of their run time.
   const runtimes: RunTimes = ({ allocationKey }) => {
     const facts = cluster?.shim.book.pods.get(allocationKey)?.facts;
     if (cluster === null || runTime === undefined || facts?.nodeName == null) return runTime;

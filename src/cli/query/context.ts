@@ -1,28 +1,32 @@
-import { ascending } from "../core/base/order.js";
-import type { HostCallbacks } from "../core/contract/host.js";
-import type { Application } from "../core/model/application/application.js";
-import type { SchedulerState } from "../core/model/state.js";
-import type { OfflineCluster } from "../kubernetes/exports/offline-cluster.js";
-import { listStandings, type PodStanding, type Standing } from "../kubernetes/exports/standing.js";
-import { obstacles } from "../query/obstacles.js";
-import { renderObstacle } from "../query/render-obstacle.js";
+import { ascending } from "../../core/base/order.js";
+import type { HostCallbacks } from "../../core/contract/host.js";
+import type { Application } from "../../core/model/application/application.js";
+import type { SchedulerState } from "../../core/model/state.js";
+import type { OfflineCluster } from "../../kubernetes/exports/offline-cluster.js";
+import {
+  listStandings,
+  type PodStanding,
+  type Standing,
+} from "../../kubernetes/exports/standing.js";
+import { obstacles } from "../../query/obstacles.js";
+import { renderObstacle } from "../../query/render-obstacle.js";
 
-/** What a question is about, wherever it comes from. */
-export interface Asked {
+/** The scheduler state that a query runs against. */
+export interface QueryContext {
   readonly state: SchedulerState;
   readonly host: HostCallbacks;
-  /** The cluster behind it; null: a host that may be anything. */
+  /** Null if the state does not come from Kubernetes. */
   readonly cluster: OfflineCluster | null;
 }
 
-/** A cluster as something that can be asked. */
-export function askedOf(cluster: OfflineCluster): Asked {
+/** The query context of a cluster. */
+export function contextOf(cluster: OfflineCluster): QueryContext {
   const { state, host } = cluster.shim;
   return { state, host, cluster };
 }
 
-/** How the applications stand that have not ended. */
-export function standingsOf({ state, host, cluster }: Asked): readonly Standing[] {
+/** The status of each application that has not ended. */
+export function statusesOf({ state, host, cluster }: QueryContext): readonly Standing[] {
   if (cluster !== null) return listStandings(cluster.shim, cluster.now);
   const waiting = new Map(
     obstacles(state, host).map(({ partitionName, applicationID, allocationKey, obstacle }) => [
@@ -33,12 +37,12 @@ export function standingsOf({ state, host, cluster }: Asked): readonly Standing[
   return state.partitions.flatMap(({ name, applications }) =>
     [...applications.rows()]
       .sort(ascending(({ id }) => id))
-      .map((app) => standingOf(app, (key) => waiting.get(nameOf(name, app.id, key)) ?? next)),
+      .map((app) => statusOf(app, (key) => waiting.get(nameOf(name, app.id, key)) ?? next)),
   );
 }
 
-/** An application goes by its id or the end of it, and by the name of each of its pods. */
-export function isCalled({ applicationID, pods }: Standing, name: string): boolean {
+/** Matches an application's id, the id without its namespace, or the name of one of its pods. */
+export function hasName({ applicationID, pods }: Standing, name: string): boolean {
   const isItsID = applicationID === name || applicationID.endsWith(`/${name}`);
   return isItsID || pods.some((pod) => pod.name === name);
 }
@@ -47,7 +51,7 @@ type Cause = NonNullable<PodStanding["waitsFor"]>;
 
 const next: Cause = { kind: "gathering", sentence: "resources are being freed for it" };
 
-function standingOf(app: Application, causeOf: (key: string) => Cause): Standing {
+function statusOf(app: Application, causeOf: (key: string) => Cause): Standing {
   const placed = [...app.allocations.rows()].map(({ key, nodeID }): PodStanding => {
     return { name: key, nodeName: nodeID, waitsFor: null };
   });

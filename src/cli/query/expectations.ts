@@ -1,8 +1,8 @@
 import { dirname, isAbsolute, join } from "node:path";
 import * as z from "zod";
-import { decodeYaml } from "../sim/scenario/decode-yaml.js";
-import { readText } from "./files.js";
-import type { ClusterFiles } from "./question-arguments.js";
+import { decodeYaml } from "../../sim/scenario/decode-yaml.js";
+import { readText } from "../files.js";
+import type { ClusterFiles } from "./arguments.js";
 
 const file = z.string().min(1);
 
@@ -24,25 +24,25 @@ const expectation = z.strictObject({
 
 const expectations = z.strictObject({ ...cluster, tests: z.array(expectation).min(1) });
 
-/** What shall become of a submission, given a cluster. */
+/** The expected outcome of submitting a manifest to a cluster. */
 export interface Expectation {
   readonly name: string;
   readonly cluster: ClusterFiles;
-  /** Manifests that come before it. */
+  /** Manifests to submit first. */
   readonly after: readonly string[];
   readonly submit: string;
   /** `accepted`: it starts or waits. */
   readonly expect: "accepted" | "refused" | "starts" | "waits";
-  /** The kind of the reason, or words of it; undefined: any will do. */
+  /** The kind of the pending reason, or a part of its text. Undefined matches any reason. */
   readonly because: string | undefined;
 }
 
-/** The expectations of a file, or what is wrong with it, in one line. */
+/** The expectations of a file, or a one-line error. */
 export type ExpectationsRead =
   | { readonly ok: true; readonly expectations: readonly Expectation[] }
   | { readonly ok: false; readonly message: string };
 
-/** Reads a file of expectations. The files that it names are looked for beside it. */
+/** Reads an expectations file. Paths in it are relative to the file. */
 export function loadExpectations(path: string): ExpectationsRead {
   const read = readText(path);
   if (!read.ok) return read;

@@ -1,35 +1,35 @@
-import { OfflineCluster } from "../kubernetes/exports/offline-cluster.js";
-import type { Standing } from "../kubernetes/exports/standing.js";
-import { type Asked, askedOf, standingsOf } from "./asked.js";
+import { OfflineCluster } from "../../kubernetes/exports/offline-cluster.js";
+import type { Standing } from "../../kubernetes/exports/standing.js";
+import { exitCodes, type Io, printError, printResult, warn } from "../io.js";
+import { type ClusterRead, loadObjects, readCluster } from "../load-cluster.js";
+import { type QueuesRefused, refuseQueues } from "../load-queues.js";
+import { OutputError, openOutput, type Sources } from "../output-file.js";
+import type { TestArguments } from "./arguments.js";
+import { contextOf, type QueryContext, statusesOf } from "./context.js";
 import { type Expectation, loadExpectations } from "./expectations.js";
 import { findStart } from "./find-start.js";
-import { complain, exitCodes, type Io, tell, warn } from "./io.js";
 import { asJunit } from "./junit.js";
-import { type ClusterRead, loadObjects, readCluster } from "./load-cluster.js";
-import { type QueuesRefused, refuseQueues } from "./load-queues.js";
 import { matchesReason } from "./match-reason.js";
-import { OutputFault, openOutput, type Sources } from "./output-file.js";
-import type { TestArguments } from "./question-arguments.js";
-import { renderStanding } from "./render-standing.js";
+import { renderStatus } from "./render-status.js";
 
-/** What has become of an expectation. */
+/** The result of one expectation. */
 export interface TestResult {
   readonly name: string;
   readonly expected: string;
-  /** What became of the submission, an application a line. */
+  /** The actual outcome, one line per application. */
   readonly found: string;
   readonly passed: boolean;
 }
 
-/** What takes longer is no start any more. */
-const soon = 5 * 60_000;
+/** A job that is placed within this time counts as starting. */
+const startDeadlineMs = 5 * 60_000;
 
 type Tested = { readonly ok: true; readonly result: TestResult } | QueuesRefused;
 
-/** Tests what a file expects of queues; returns the exit code. */
+/** Runs `test` and returns the exit code. */
 export function runTests({ file, junit, json, force }: TestArguments, io: Io): number {
   const loaded = loadExpectations(file);
-  if (!loaded.ok) return complain(io, loaded.message);
+  if (!loaded.ok) return printError(io, loaded.message);
   const results: TestResult[] = [];
   const clusters = new Map<string, ClusterRead>();
   for (const expectation of loaded.expectations) {
@@ -44,16 +44,16 @@ export function runTests({ file, junit, json, force }: TestArguments, io: Io): n
       output.write(asJunit(file, results));
       output.close();
     }
-  } catch (fault) {
-    if (!(fault instanceof OutputFault)) throw fault;
-    return complain(io, fault.message);
+  } catch (error) {
+    if (!(error instanceof OutputError)) throw error;
+    return printError(io, error.message);
   }
   warn(io, new Set([...clusters.values()].flatMap((read) => (read.ok ? read.warnings : []))));
-  tell(io, json, { tests: results }, linesOf(results));
+  printResult(io, json, { tests: results }, linesOf(results));
   return results.every(({ passed }) => passed) ? exitCodes.ok : exitCodes.incomplete;
 }
 
-/** @param clusters  those that were read already, by their files */
+/** @param clusters  a cache, keyed by the cluster's files */
 function runTest(expectation: Expectation, clusters: Map<string, ClusterRead>): Tested {
   const { cluster: files, after, submit, name } = expectation;
   const key = JSON.stringify(files);
@@ -69,26 +69,26 @@ function runTest(expectation: Expectation, clusters: Map<string, ClusterRead>): 
     if (!submitted.ok) return { ok: false, message: `${manifest}: ${submitted.message}` };
     ids = submitted.applicationIDs;
   }
-  const asked = askedOf(cluster);
-  const standings = standingsOf(asked).filter(({ applicationID }) => ids.includes(applicationID));
+  const context = contextOf(cluster);
+  const statuses = statusesOf(context).filter(({ applicationID }) => ids.includes(applicationID));
   const { expect, because } = expectation;
   const result = {
     name,
     expected: because === undefined ? expect : `${expect} because of ${because}`,
-    found: standings.map(renderStanding).join("\n"),
-    passed: standings.every((standing) => isAsExpected(asked, standing, expectation)),
+    found: statuses.map(renderStatus).join("\n"),
+    passed: statuses.every((status) => isAsExpected(context, status, expectation)),
   };
   return { ok: true, result };
 }
 
 function isAsExpected(
-  asked: Asked,
+  context: QueryContext,
   { applicationID, outcome, pods }: Standing,
   { expect, because }: Expectation,
 ): boolean {
   if (expect === "starts" && outcome === "waits") {
-    // Others may have to go for it, which takes a while.
-    return (findStart(asked, applicationID, undefined) ?? soon + 1) <= soon;
+    // It may start after preemption, which takes time.
+    return (findStart(context, applicationID, undefined) ?? startDeadlineMs + 1) <= startDeadlineMs;
   }
   const isMet = expect === "accepted" ? outcome !== "refused" : outcome === expect;
   if (because === undefined) return isMet;

@@ -3,29 +3,29 @@ import {
   noResources,
   type ResourceType,
   typesOf,
-} from "../core/model/resources/resources.js";
-import type { Sparse } from "../core/model/resources/sparse/sparse.js";
-import type { LimitStanding } from "../query/entitlement/list-limits.js";
-import type { Loan } from "../query/entitlement/list-loans.js";
-import { type Entitlement, entitlement } from "../query/entitlement.js";
-import { quote, renderAmount, renderResources } from "../query/render-amount.js";
-import { boundOf } from "../query/render-obstacle.js";
-import { renderTable } from "../report/table.js";
-import { ask } from "./ask.js";
-import type { Asked } from "./asked.js";
-import { complain, exitCodes, type Io, tell } from "./io.js";
-import type { EntitlementArguments } from "./question-arguments.js";
+} from "../../core/model/resources/resources.js";
+import type { Sparse } from "../../core/model/resources/sparse/sparse.js";
+import type { LimitStanding } from "../../query/entitlement/list-limits.js";
+import type { Loan } from "../../query/entitlement/list-loans.js";
+import { type Entitlement, entitlement } from "../../query/entitlement.js";
+import { quote, renderAmount, renderResources } from "../../query/render-amount.js";
+import { boundOf } from "../../query/render-obstacle.js";
+import { renderTable } from "../../report/table.js";
+import { exitCodes, type Io, printError, printResult } from "../io.js";
+import type { EntitlementArguments } from "./arguments.js";
+import type { QueryContext } from "./context.js";
+import { runQuery } from "./run-query.js";
 
-/** Says what a queue may have and has; returns the exit code. */
+/** Runs `entitlement` and returns the exit code. */
 export function runEntitlement(
-  { source, ...question }: EntitlementArguments,
+  { source, ...query }: EntitlementArguments,
   io: Io,
 ): number | Promise<number> {
-  return ask(source, io, (asked) => answer(asked, question, io));
+  return runQuery(source, io, (context) => answer(context, query, io));
 }
 
 function answer(
-  { state }: Asked,
+  { state }: QueryContext,
   { queue, user, json }: Omit<EntitlementArguments, "source">,
   io: Io,
 ): number {
@@ -34,9 +34,9 @@ function answer(
   if (found === undefined) {
     const paths = state.partitions.flatMap(({ queues }) => [...queues.rows()].map(pathOf)).sort();
     const some = `${paths.slice(0, 20).join(", ")}${paths.length > 20 ? " and others" : ""}`;
-    return complain(io, `there is no queue ${quote(queue)}, only ${some}`);
+    return printError(io, `there is no queue ${quote(queue)}, only ${some}`);
   }
-  tell(io, json, found, renderEntitlement(found));
+  printResult(io, json, found, renderEntitlement(found));
   return exitCodes.ok;
 }
 
@@ -64,7 +64,7 @@ function renderEntitlement(found: Entitlement): readonly string[] {
   ];
 }
 
-/** What is left never looks like more than it is. */
+/** Headroom is rounded down, so that it is never overstated. */
 function cellOf(title: string, amounts: Sparse, type: ResourceType): string {
   const amount = amounts?.[type];
   if (amount === undefined) return "-";

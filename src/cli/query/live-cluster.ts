@@ -1,17 +1,17 @@
-import { OfflineCluster } from "../kubernetes/exports/offline-cluster.js";
-import { readItems } from "../kubernetes/exports/read-objects.js";
-import { decodeConfig, defaultConfig } from "../protocol/config/index.js";
-import { type Asked, askedOf } from "./asked.js";
-import { reasonOf } from "./files.js";
-import type { QueuesRefused } from "./load-queues.js";
-import type { ClusterAccess } from "./question-arguments.js";
+import { OfflineCluster } from "../../kubernetes/exports/offline-cluster.js";
+import { readItems } from "../../kubernetes/exports/read-objects.js";
+import { decodeConfig, defaultConfig } from "../../protocol/config/index.js";
+import { reasonOf } from "../files.js";
+import type { QueuesRefused } from "../load-queues.js";
+import type { ClusterAccess } from "./arguments.js";
+import { contextOf, type QueryContext } from "./context.js";
 
-/** Reads a live cluster once, as something that can be asked. Changes nothing there. */
-export async function askCluster(
+/** Fetches a read-only copy of a live cluster. */
+export async function readLiveCluster(
   access: ClusterAccess,
-): Promise<{ readonly ok: true; readonly asked: Asked } | QueuesRefused> {
-  // Its room is large, and no question about files needs it.
-  const { connect, fetchCluster, openConfig } = await import("../kubernetes/index.js");
+): Promise<{ readonly ok: true; readonly context: QueryContext } | QueuesRefused> {
+  // Imported lazily: the module is large, and queries on files do not need it.
+  const { connect, fetchCluster, openConfig } = await import("../../kubernetes/index.js");
   try {
     const { config, namespace: home } = await openConfig(access.kubeconfig);
     const api = connect(config);
@@ -27,7 +27,7 @@ export async function askCluster(
     }
     const tree = decoded?.config ?? defaultConfig();
     const cluster = new OfflineCluster(tree, read.objects, access.schedulerName);
-    return { ok: true, asked: askedOf(cluster) };
+    return { ok: true, context: contextOf(cluster) };
   } catch (fault) {
     return { ok: false, message: `${access.kubeconfig}: ${reasonOf(fault)}` };
   }

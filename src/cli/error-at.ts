@@ -1,5 +1,5 @@
-/** What is wrong with a file, in one line. */
-export interface Refused {
+/** A one-line error about a file. */
+export interface FileError {
   readonly ok: false;
   readonly message: string;
 }
@@ -12,8 +12,8 @@ interface Found {
 
 const nothing: Found = { line: null, path: "", message: "" };
 
-/** Says where in a file something is wrong. */
-export function refuseAt(file: string, { line, path, message }: Found = nothing): Refused {
+/** An error with its file, line and key path. */
+export function errorAt(file: string, { line, path, message }: Found = nothing): FileError {
   const parts = [file, line === null ? "" : `line ${line}`, path, message];
   return { ok: false, message: parts.filter((part) => part !== "").join(": ") };
 }

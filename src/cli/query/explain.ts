@@ -1,0 +1,124 @@
+import type { Millis } from "../../core/base/time.js";
+import type { Standing } from "../../kubernetes/exports/standing.js";
+import { explain } from "../../query/explain.js";
+import { count, quote } from "../../query/render-amount.js";
+import { exitCodes, type Io, printError, printResult } from "../io.js";
+import { loadObjects } from "../load-cluster.js";
+import type { ExplainArguments } from "./arguments.js";
+import { contextOf, hasName, type QueryContext, statusesOf } from "./context.js";
+import { findStart } from "./find-start.js";
+import {
+  type Explained,
+  renderExplained,
+  renderWithStart,
+  type StatusWithStart,
+} from "./render-status.js";
+import { runQuery } from "./run-query.js";
+
+/** Runs `explain` and returns the exit code. */
+export function runExplain(
+  { source, ...query }: ExplainArguments,
+  io: Io,
+): number | Promise<number> {
+  return runQuery(source, io, (context) => answer(context, query, io));
+}
+
+type Query = Omit<ExplainArguments, "source">;
+
+function answer(context: QueryContext, query: Query, io: Io): number {
+  const { name, job, json } = query;
+  if (job !== undefined) return explainJob(context, job, query, io);
+  const statuses = statusesOf(context);
+  if (name === undefined) {
+    const estimated = statuses.map((status) => withStart(context, status, query.runTime));
+    printResult(io, json, { applications: estimated }, overview(context, estimated, query.runTime));
+    return exitCodes.ok;
+  }
+  const matching = statuses.filter((status) => hasName(status, name));
+  if (matching.length === 0) return printError(io, notFound(context, statuses, name));
+  return explainAll(context, matching, query, io);
+}
+
+function explainJob({ cluster }: QueryContext, job: string, query: Query, io: Io): number {
+  if (cluster === null) return printError(io, "--job needs a Kubernetes cluster, not --state");
+  const read = loadObjects(job);
+  if (!read.ok) return printError(io, read.message);
+  const submitted = cluster.submit(read.objects);
+  if (!submitted.ok) return printError(io, `${job}: ${submitted.message}`);
+  const ids = new Set(submitted.applicationIDs);
+  const context = contextOf(cluster);
+  const matching = statusesOf(context).filter(({ applicationID }) => ids.has(applicationID));
+  return explainAll(context, matching, query, io);
+}
+
+function explainAll(
+  context: QueryContext,
+  statuses: readonly Standing[],
+  { runTime, json }: Query,
+  io: Io,
+): number {
+  const { state, host } = context;
+  const explained = statuses.map((status): Explained => {
+    const { applicationID, outcome } = status;
+    const found = outcome === "waits" ? explain(state, { applicationID }, host) : undefined;
+    const startsIn = outcome === "waits" ? findStart(context, applicationID, runTime) : null;
+    return { ...status, explanation: found ?? null, startsIn };
+  });
+  const lines = explained.map((one) => renderExplained(one, runTime));
+  printResult(io, json, { applications: explained }, lines);
+  return exitCodes.ok;
+}
+
+/** Estimates the start only if a run time is given, because that is slow with a long backlog. */
+function withStart(
+  context: QueryContext,
+  status: Standing,
+  runTime: Millis | undefined,
+): StatusWithStart {
+  const isEstimated = runTime !== undefined && status.outcome === "waits";
+  const startsIn = isEstimated ? findStart(context, status.applicationID, runTime) : null;
+  return { ...status, startsIn };
+}
+
+/** Lists the pending applications and counts the running ones. */
+function overview(
+  { cluster }: QueryContext,
+  statuses: readonly StatusWithStart[],
+  runTime: Millis | undefined,
+): readonly string[] {
+  const others = statuses.filter(({ outcome }) => outcome !== "runs");
+  const running = count(statuses.length - others.length, "application");
+  if (cluster?.shim.book.pods.size === 0) {
+    return ["There are no pods. Export them with: kubectl get pods --all-namespaces -o yaml"];
+  }
+  if (cluster !== null && statuses.length === 0) {
+    return [`No pod names ${cluster.schedulerName} as its scheduler. Try --scheduler-name.`];
+  }
+  return [
+    ...others.map((one) => renderWithStart(one, runTime)),
+    `${running} running, ${others.length} pending.`,
+  ];
+}
+
+function notFound(context: QueryContext, statuses: readonly Standing[], name: string): string {
+  const waiting = statuses.filter(({ outcome }) => outcome !== "runs");
+  const ids = waiting.slice(0, 5).map(({ applicationID }) => applicationID);
+  const rest = ids.length === 0 ? "nothing is pending" : `pending: ${ids.join(", ")}`;
+  return findPast(context, name) ?? `there is no application or pod ${quote(name)}; ${rest}`;
+}
+
+/** Describes an application or pod that has ended or belongs to another scheduler. */
+function findPast({ state, cluster }: QueryContext, name: string): string | undefined {
+  const records = state.partitions.flatMap(({ finished, rejected }) => [
+    ...finished.rows(),
+    ...rejected.rows(),
+  ]);
+  const record = records.find(({ id }) => id === name);
+  if (record !== undefined) return `${quote(name)} is ${record.state}: ${record.message}`;
+  const pods = [...(cluster?.shim.book.pods.values() ?? [])];
+  const pod = pods.find(({ facts }) => facts.name === name || facts.uid === name);
+  if (pod === undefined) return undefined;
+  if (pod.facts.hasEnded) return `pod ${quote(name)} has ended`;
+  const others = pod.facts.schedulerName;
+  return `pod ${quote(name)} uses the scheduler ${others}; add --scheduler-name ${others}`;
+}

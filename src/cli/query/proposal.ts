@@ -1,0 +1,84 @@
+import type { Request } from "../../core/contract/input.js";
+import { quote } from "../../query/render-amount.js";
+import type { Proposal } from "../../query/what-if.js";
+import { loadObjects } from "../load-cluster.js";
+import { loadQueues, type QueuesRefused } from "../load-queues.js";
+import type { WhatIfArguments } from "./arguments.js";
+import { hasName, type QueryContext, statusesOf } from "./context.js";
+
+/** A change to simulate, or why it is invalid. */
+export type ProposalRead = { readonly ok: true; readonly proposal: Proposal } | QueuesRefused;
+
+type Part = { readonly ok: true; readonly requests: readonly Request[] } | QueuesRefused;
+
+/** Combines the options of `what-if` into one proposal. */
+export function readProposal(context: QueryContext, what: WhatIfArguments): ProposalRead {
+  const queues = what.newQueues === undefined ? undefined : loadQueues(what.newQueues);
+  if (queues?.ok === false) return queues;
+  const requests: Request[] = [];
+  for (const read of [endApplication, removeNode, addNodes, submitJob]) {
+    const part = read(context, what);
+    if (!part.ok) return part;
+    requests.push(...part.requests);
+  }
+  const config = queues === undefined ? {} : { config: queues.config };
+  const asking = new Set(
+    requests.flatMap((request) => (request.kind === "ask" ? [request.applicationID] : [])),
+  );
+  const explain = [...asking].map((applicationID) => ({ applicationID }));
+  return { ok: true, proposal: { requests, advanceBy: what.span, explain, ...config } };
+}
+
+function endApplication(context: QueryContext, { end }: WhatIfArguments): Part {
+  if (end === undefined) return nothing;
+  const matching = statusesOf(context).filter((status) => hasName(status, end));
+  if (matching.length === 0) return reject(`there is no application or pod ${quote(end)}`);
+  return accept(
+    matching.map(({ applicationID }) => ({ kind: "removeApplication", applicationID })),
+  );
+}
+
+function removeNode({ state }: QueryContext, { removeNode: nodeID }: WhatIfArguments): Part {
+  if (nodeID === undefined) return nothing;
+  const partition = state.partitions.find(({ nodes }) => nodes.has(nodeID));
+  if (partition === undefined) return reject(`there is no node ${quote(nodeID)}`);
+  return accept([{ kind: "node", nodeID, action: "DECOMISSION", partitionName: partition.name }]);
+}
+
+function addNodes({ state, cluster }: QueryContext, { addNodes: more }: WhatIfArguments): Part {
+  if (more === undefined) return nothing;
+  const { like, count } = more;
+  const changes = cluster?.planNodes(like, count);
+  if (cluster !== null && changes !== undefined) return accept(cluster.ask(changes));
+  for (const { name: partitionName, nodes } of state.partitions) {
+    const node = nodes.get(like);
+    if (node === undefined) continue;
+    const { attributes, total: schedulableResource } = node;
+    const shape = { partitionName, attributes, schedulableResource };
+    return accept(
+      Array.from({ length: count }, (_, i) => {
+        return { kind: "node", nodeID: `${like}-new-${i + 1}`, action: "CREATE", ...shape };
+      }),
+    );
+  }
+  return reject(`there is no node ${quote(like)}`);
+}
+
+function submitJob({ cluster }: QueryContext, { job }: WhatIfArguments): Part {
+  if (job === undefined) return nothing;
+  if (cluster === null) return reject("--job needs a Kubernetes cluster, not --state");
+  const read = loadObjects(job);
+  if (!read.ok) return read;
+  const planned = cluster.plan(read.objects);
+  return planned.ok ? accept(cluster.ask(planned.changes)) : reject(`${job}: ${planned.message}`);
+}
+
+const nothing: Part = { ok: true, requests: [] };
+
+function accept(requests: readonly Request[]): Part {
+  return { ok: true, requests };
+}
+
+function reject(message: string): Part {
+  return { ok: false, message };
+}

@@ -1,0 +1,73 @@
+import type { Millis } from "../../core/base/time.js";
+import type { PodStanding, Standing } from "../../kubernetes/exports/standing.js";
+import type { Explanation } from "../../query/explain/explanation.js";
+import { isForItself } from "../../query/explain/find-ask.js";
+import { count, quote, renderDuration, renderSome } from "../../query/render-amount.js";
+import { renderExplanation } from "../../query/render-explanation.js";
+
+/** An application's status with its estimated start. */
+export interface StatusWithStart extends Standing {
+  /** The time until it starts; null if unknown or never. */
+  readonly startsIn: Millis | null;
+}
+
+/** An application's status with its explanation, which is null unless it is pending. */
+export interface Explained extends StatusWithStart {
+  readonly explanation: Explanation | null;
+}
+
+/**
+ * One line on where an application runs or why it is pending. If its pods wait for each other, the
+ * line gives the root cause.
+ */
+export function renderStatus({ applicationID, queue, outcome, pods }: Standing): string {
+  const causes = pods.flatMap(({ waitsFor }) => waitsFor ?? []);
+  const first = causes.find(({ kind }) => isForItself(kind)) ?? causes[0];
+  const where = queue === "" ? "" : ` in queue ${queue}`;
+  switch (outcome) {
+    case "runs":
+      return `${quote(applicationID)} runs${where}: ${renderPlaces(pods)}.`;
+    case "starts":
+      return `${quote(applicationID)} starts at once${where}: ${renderPlaces(pods)}.`;
+    case "waits":
+      return `${quote(applicationID)} waits${where}: ${first?.sentence}.`;
+    case "refused":
+      return `${quote(applicationID)} is rejected: ${first?.sentence.replace(/\.$/, "")}.`;
+  }
+}
+
+/**
+ * The status line with the estimated start.
+ *
+ * @param runTime  if given, an application without an estimate is known never to start
+ */
+export function renderWithStart(dated: StatusWithStart, runTime: Millis | undefined): string {
+  return `${renderStatus(dated)}${renderStart(dated, runTime)}`;
+}
+
+/** The full explanation, with the largest consumers and the remedies. */
+export function renderExplained(explained: Explained, runTime: Millis | undefined): string {
+  const { explanation, pods } = explained;
+  if (explanation === null) return renderStatus(explained);
+  const waiting = pods.filter(({ nodeName }) => nodeName === null);
+  // Show a pod's name instead of the internal key of a placeholder.
+  const allocationKey = waiting[0]?.name ?? explanation.allocationKey;
+  const placed = pods.length - waiting.length;
+  const others = placed === 0 ? "" : ` Placed: ${placed} of ${count(pods.length, "pod")}.`;
+  const why = renderExplanation({ ...explanation, allocationKey });
+  return `${why}${others}${renderStart(explained, runTime)}`;
+}
+
+function renderStart({ outcome, startsIn }: StatusWithStart, runTime: Millis | undefined): string {
+  if (startsIn !== null)
+    return ` Without further submissions, it starts in ${renderDuration(startsIn)}.`;
+  const neverStarts = runTime !== undefined && outcome === "waits";
+  return neverStarts ? " It cannot start even after all running pods end." : "";
+}
+
+const maxListed = 8;
+
+function renderPlaces(pods: readonly PodStanding[]): string {
+  const places = pods.map(({ name, nodeName }) => `${name} on ${nodeName}`);
+  return renderSome(places, maxListed);
+}

@@ -1,0 +1,71 @@
+import type { Millis } from "../../core/base/time.js";
+import type { Explanation } from "../../query/explain/explanation.js";
+import { quote, renderDuration, renderSome } from "../../query/render-amount.js";
+import { renderExplanation } from "../../query/render-explanation.js";
+import type { NamedMember, Outcome } from "../../query/what-if/outcome.js";
+import { whatIf } from "../../query/what-if.js";
+import { exitCodes, type Io, printResult } from "../io.js";
+import { refuseQueues } from "../load-queues.js";
+import type { WhatIfArguments } from "./arguments.js";
+import type { QueryContext } from "./context.js";
+import { readProposal } from "./proposal.js";
+import { runQuery } from "./run-query.js";
+
+/** Runs `what-if` and returns the exit code. */
+export function runWhatIf(query: WhatIfArguments, io: Io): number | Promise<number> {
+  return runQuery(query.source, io, (context) => answer(context, query, io));
+}
+
+function answer(context: QueryContext, query: WhatIfArguments, io: Io): number {
+  const { state, host } = context;
+  const read = readProposal(context, query);
+  if (!read.ok) return refuseQueues(read, io);
+  const outcome = whatIf(state, read.proposal, host);
+  printResult(io, query.json, outcome, renderOutcome(context, outcome, query.span));
+  return exitCodes.ok;
+}
+
+function renderOutcome(context: QueryContext, outcome: Outcome, span: Millis): readonly string[] {
+  const { placed, delayed, evicted, refused, explanations } = outcome;
+  const lines = [
+    ...byApplication(context, placed, ({ nodeID }) => ` on ${nodeID}`).map(
+      ([id, members]) => `${quote(id)} would start earlier: ${members}.`,
+    ),
+    ...byApplication(context, delayed, () => "").map(
+      ([id, members]) => `${quote(id)} would start later: ${members}.`,
+    ),
+    ...byApplication(context, evicted, () => "").map(
+      ([id, members]) => `${quote(id)} would be evicted: ${members}.`,
+    ),
+    ...refused.map(({ reason }) => `Rejected: ${reason}.`),
+    ...explanations.map((explanation) => renderWaiting(context, explanation)),
+  ];
+  return lines.length > 0 ? lines : [`Nothing would change within ${renderDuration(span)}.`];
+}
+
+/** Show a pod's name instead of the internal key of a placeholder. */
+function renderWaiting({ cluster }: QueryContext, explanation: Explanation): string {
+  const { applicationID, allocationKey } = explanation;
+  const [pod] = cluster?.shim.book.applications.get(applicationID)?.members ?? [];
+  return renderExplanation({ ...explanation, allocationKey: pod?.facts.name ?? allocationKey });
+}
+
+const maxListed = 8;
+
+/** Lists members by application. Omits a gang's placeholders if its pods are known. */
+function byApplication<Member extends Omit<NamedMember, "partitionName">>(
+  { cluster }: QueryContext,
+  members: readonly Member[],
+  where: (member: Member) => string,
+): readonly (readonly [id: string, members: string])[] {
+  const ids = new Set(members.map(({ applicationID }) => applicationID));
+  return [...ids].map((id) => {
+    const all = members.filter(({ applicationID }) => applicationID === id);
+    const pods = all.filter((member) => cluster?.shim.book.pods.has(member.allocationKey));
+    const named = pods.length > 0 ? pods : all;
+    const names = named.map(
+      (member) => `${member.allocationKey.replace(/^.*\//, "")}${where(member)}`,
+    );
+    return [id, renderSome(names, maxListed)];
+  });
+}
