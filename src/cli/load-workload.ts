@@ -121,5 +121,9 @@ function decode(text: string, options: Options): WorkloadRead {
   const keys = ["nodes", "columns", "runTime"] as const;
   const unused = keys.find((key) => options[key] !== undefined && !takes.includes(key));
   if (unused === undefined) return read(text, options);
+  if (read === readScenario && !text.includes("applications")) {
+    const formats = "sacct --parsable2 output, a table with a header, SWF or Kubernetes manifests";
+    return { ok: false, message: `has an unknown format; expected ${formats}` };
+  }
   return { ok: false, message: `is ${name}, for which ${optionOf[unused]} means nothing` };
 }

@@ -93,6 +93,7 @@ describe("L-25 misuse gives one line that names the file", () => {
       [log, `--nodes=${folder.file("n.yaml", manifest)}`],
       "n.yaml: there is",
     ],
+    ["prose", [folder.file("p.txt", "1 job ran"), "--nodes=1xgpu=1"], "has an unknown format"],
     ["no columns", [log, "--columns=a"], "--columns: columns are written like submit=COLUMN"],
   ])("%s", (_, args, message) => {
     const { code, stdout, stderr } = ganger("simulate", ...args);

@@ -65,7 +65,10 @@ export function findHeader(text: string, expected: readonly string[]): HeaderLin
 
 /** A column name as it is compared. */
 export function foldName(name: string): string {
-  return name.normalize().toLowerCase();
+  return name
+    .normalize()
+    .toLowerCase()
+    .replace(/^# ?(?=.)/, "");
 }
 
 /** Whether a text is a table with all these columns. */
@@ -155,7 +158,10 @@ function openFixedWidth(body: string, header: Row, ruler: string): Table {
     forEachRow: (visit) => {
       for (const [at, content] of body.split("\n").entries()) {
         if (at === 0 || !/[^\s-]/.test(content)) continue;
-        visit({ line: header.line + at, fields: cut(content) });
+        visit({
+          line: header.line + at,
+          fields: content.startsWith("```") ? [content] : cut(content),
+        });
       }
     },
   };
@@ -167,10 +173,19 @@ function cutter(ruler: string): (line: string) => string[] {
     from: index,
     to: index + dashes.length,
   }));
-  const cut = (line: string): string[] | undefined =>
-    spans.every(({ to }) => (line[to] ?? " ") === " ")
-      ? spans.map(({ from, to }) => line.slice(from, to))
-      : undefined;
+  const cut = (line: string): string[] | undefined => {
+    const fields: string[] = [];
+    let shift = 0;
+    for (const { from, to } of spans) {
+      const start = from + shift;
+      // A number or duration that is too wide pushes the rest of the line to the right.
+      const wide = /^[\d:.-]+/.exec(line.slice(start))?.[0].length ?? 0;
+      shift += Math.max(0, wide - (to - from));
+      if ((line[to + shift] ?? " ") !== " ") return undefined;
+      fields.push(line.slice(start, to + shift));
+    }
+    return fields;
+  };
   return (line) => {
     // C programs pad to a number of bytes, other programs to a number of characters.
     const byBytes = /[^ -~]/.test(line) ? cut(Buffer.from(line).toString("latin1")) : undefined;

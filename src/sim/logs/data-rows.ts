@@ -22,6 +22,8 @@ export function forEachDataRow(table: Table, tally: RowTally, visit: (row: Row) 
     const isShort = fields.length < named;
     if (isShort ? isRemark(row) : fields.every((field, at) => field.trim() === names[at])) {
       tally.skip("not-a-job", line);
+    } else if (isShort && table.separator === "") {
+      throw new InputError("is not aligned with the header; with sacct, use --parsable2", line);
     } else if (isShort || fields.some((field, at) => at >= names.length && field.trim() !== "")) {
       const counts = `has ${plural(fields.length, "field")}, the header ${names.length}`;
       const remedy = isShort ? "complete or delete the row" : "quote fields with a separator";

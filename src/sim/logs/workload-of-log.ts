@@ -41,7 +41,9 @@ export function workloadOf(log: JobLog, nodes: readonly NodePlan[]): WorkloadRea
   const ordered = [...log.jobs].sort((a, b) => a.submitAt - b.submitAt);
   const startAt = Math.floor((ordered[0]?.submitAt ?? 0) / day) * day;
   const { root, paths, warnings } = queuesOf(log.jobs);
-  const resource = mainResource(typesOn(nodes));
+  const resource = mainResource(
+    typesOn(nodes).filter((type) => ordered.some(({ size }) => amountOf(size, type) > 0)),
+  );
   const partitions = new Partitions(nodes);
   const jobs = jobsOf(ordered, { partitions, paths, resource, tally, startAt });
   // Bin packing keeps whole nodes free for wide gangs.

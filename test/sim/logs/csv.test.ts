@@ -22,6 +22,7 @@ test.each([
   ["blank rows", "a,b\n\n , \n  \n1,2\n\n", ["5:1/2"]],
   ["a title", 'Jobs, "March, April\n\na;b\n1;2', ["4:1/2"]],
   ["a declared separator", "\ufeffsep=^\na^b\n1^2", ["3:1/2"]],
+  ["a duration wider than its column", "  a   b\n--- ---\n10:00   2", ["3:10:00/2"]],
   ["fixed widths", "a      b\n--- ----\nx y    2\né     3", ["3:x y/2", "4:é/3"]],
 ])("%s", (_, text, rows) => {
   expect(rowsOf(text)).toEqual(rows);

@@ -56,6 +56,12 @@ describe("sacct", () => {
     expect(readLog(text, "priority=Priority").jobs.map((job) => job.priority)).toEqual([1, 2, 0]);
   });
 
+  test("a log without GPU jobs counts cores, and mixed clusters get a warning", () => {
+    const { resource, warnings, jobs } = readLog(`#${sacct("NCPUS|Cluster", "1|a", "1|b")}`);
+    expect([resource, jobs[0]?.id]).toEqual(["vcore", "1"]);
+    expect(warnings.join()).toContain("several clusters");
+  });
+
   test("joined exports with requeued, held, running and cancelled jobs", () => {
     const header = "JobID|Submit|Eligible|Start|End|AllocCPUS|State";
     const first = `7|${at(1)}|${at(1)}|${at(2)}|${at(3)}|1|REQUEUED`;

@@ -37,6 +37,7 @@ export class SacctJobs extends TableJobs {
   private readonly columns: ReadonlyMap<(typeof consulted)[number], Column>;
   private readonly id: Column | undefined;
   private readonly seen = new Set<string>();
+  private readonly clusters = new Set<string>();
   private lastJobID = "";
   private isHeld = false;
 
@@ -65,6 +66,11 @@ export class SacctJobs extends TableJobs {
     if (this.isDuplicate(row, id)) return "duplicate";
     const reason = super.add(row);
     if (reason !== undefined) return reason;
+    if (this.clusters.add(this.text(row, "Cluster")).size > 1) {
+      this.cells.warnings.add(
+        "jobs of several clusters share the nodes; use sacct --clusters NAME",
+      );
+    }
     if (this.isHeld) this.tally.adjust("held", row.line);
     if (/\+\d/.test(id)) this.tally.adjust("heterogeneous", row.line);
     // Elapsed is the run time so far. Without it, the base class finds and counts running jobs.

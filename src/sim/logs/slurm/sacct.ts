@@ -45,7 +45,8 @@ export function isSacct(text: string): boolean {
 function findSacctHeader(text: string): HeaderLine | undefined {
   const header = findHeader(text, known);
   // A comment in a scenario or manifest can list the same names.
-  if (header === undefined || /^[#{]|: /.test(header.fields[0] ?? "")) return undefined;
+  if (header === undefined || /^(?:applications|kind):/m.test(text.slice(0, 65_536)))
+    return undefined;
   const isSlurm =
     findColumn(header, ...slurmOnly) !== undefined ||
     typical.filter((name) => header.fields.includes(name)).length >= 2;
