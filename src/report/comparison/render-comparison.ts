@@ -24,7 +24,7 @@ export function renderComparison(comparison: Comparison): string {
   const cluster = `${count(nodes, "node")} with ${renderUnits(comparison, capacity)} ${resource}`;
   const lines = [
     workload,
-    `${cluster}, ${seeds.length === 1 ? "seed" : "seeds"} ${renderSeeds(seeds)}; figures are means over the runs`,
+    `${cluster}, ${seeds.length === 1 ? "seed" : "seeds"} ${renderSeeds(seeds)}; mean values`,
     "",
     ...waitTable(comparison, labels),
     "",

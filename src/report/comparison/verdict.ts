@@ -106,8 +106,8 @@ function describeOverall(change: Change | undefined): string {
   const { mean, before, isInsignificant, isSmall } = change;
   if (isInsignificant) return "the change in the mean wait is not significant";
   const percent = before < 1000 ? "" : ` (${Math.round((100 * Math.abs(mean)) / before)} %)`;
-  const size = `${renderShortDuration(Math.abs(mean))}${percent}${isSmall ? ", a small change" : ""}`;
-  return `the mean wait ${mean < 0 ? "falls" : "rises"} by ${size}`;
+  const size = `${renderShortDuration(Math.abs(mean))}${percent}`;
+  return `the mean wait ${mean < 0 ? "falls" : "rises"} by ${size}${isSmall ? ", a small change" : ""}`;
 }
 
 const maxListed = 2;
