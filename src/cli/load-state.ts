@@ -1,5 +1,6 @@
 import type { HostCallbacks } from "../core/contract/host.js";
 import type { SchedulerState } from "../core/model/state.js";
+import { MalformedCall } from "../protocol/replay/replayer.js";
 import { restore } from "../protocol/restore.js";
 import { callbacksFor } from "../sim/run/callbacks.js";
 import { stateAt } from "../sim/run/simulate.js";
@@ -55,7 +56,9 @@ function readSnapshot(file: string, text: string, at: Moment | undefined): State
 function stateIn(recording: Recording, at: Moment | undefined): SchedulerState {
   const [last] = recording.until(instantOf(at, recording.beginsAt)).slice(-1);
   if (last === undefined) throw new Error("a recording has a beginning");
-  return play(last).state;
+  const { state, unapplied } = play(last);
+  if (unapplied.length === 0) return state;
+  throw new MalformedCall(`an effect cannot be applied: ${JSON.stringify(unapplied[0])}`);
 }
 
 function playScenario(file: string, at: Moment | undefined): StateLoaded {

@@ -118,6 +118,13 @@ describe("release e8eb393", () => {
     expect(waiting.filter((id) => stdout.includes(id))).toHaveLength(5);
   });
 
+  test("explain refuses its trace if an allocation names an unknown node", () => {
+    const trace = unpack("e8eb393", "trace.jsonl");
+    const text = readFileSync(trace, "utf8");
+    writeFileSync(trace, text.replace('"newAllocation","nodeID":"', "$&lost-"));
+    expect(ganger("explain", "--state", trace).stderr).toContain("an effect cannot be applied");
+  });
+
   test("its snapshot is restored and can be advanced", () => {
     const restored = restore(readFileSync(join(releases, "e8eb393/snapshot.jsonl"), "utf8"));
     if (!restored.ok) throw new Error(JSON.stringify(restored.issues));

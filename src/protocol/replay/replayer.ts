@@ -14,7 +14,7 @@ export interface RecordedCall extends Input {
   readonly effects: readonly unknown[] | undefined;
 }
 
-/** A recorded call has requests that no version could have applied. */
+/** A recorded call has requests or effects that no version could have written. */
 export class MalformedCall extends Error {}
 
 /**
