@@ -22,6 +22,8 @@ const layers: readonly (readonly string[])[] = [
   ["core/flow/queue"],
   ["core/flow/application"],
   ["core/flow/member"],
+  ["core/flow/planner"],
+  ["core/flow/reservation"],
   ["core/flow/preemption"],
   ["core/flow"],
   ["core"],

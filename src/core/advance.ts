@@ -5,6 +5,7 @@ import type { SchedulerEvent } from "./contract/event.js";
 import type { HostCallbacks } from "./contract/host.js";
 import type { Input } from "./contract/input.js";
 import type { UpdateResponse } from "./contract/response.js";
+import { reconcileGangs } from "./flow/application/reconcile-gangs.js";
 import { runCycle } from "./flow/cycle/run-cycle.js";
 import { noteHeld, noteWaiting } from "./flow/cycle/waiting-notes.js";
 import { applyRequests } from "./flow/request/apply-requests.js";
@@ -63,6 +64,7 @@ export function advance(
 
 /** Commits the view of a call and collects its response. */
 export function finishCall(view: View, more: boolean): Advance {
+  for (const partition of view.partitions) reconcileGangs(view, partition);
   const next = commit(view);
   if (view.lookout !== null) view.index.lookouts.set(next, view.lookout);
   keepIndex(next, view.index);

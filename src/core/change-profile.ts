@@ -1,5 +1,6 @@
 import type { StartOptions } from "./create-state.js";
 import { awaitAsks } from "./flow/application/await-start.js";
+import { reconcileGangs } from "./flow/application/reconcile-gangs.js";
 import type { ApplicationEntry } from "./index/entries.js";
 import { makeClaim } from "./ledger/claims.js";
 import { commit } from "./ledger/commit.js";
@@ -36,6 +37,10 @@ export function changeProfile(state: SchedulerState, settings: ProfileSettings):
   const view = openView(withProfile(state, profile, settings), {});
   for (const { applications } of view.partitions) {
     for (const app of applications.values()) adapt(view, app, old);
+  }
+  for (const partition of view.partitions) {
+    partition.reservations.invalidateAll();
+    reconcileGangs(view, partition);
   }
   const next = commit(view);
   const [conflict] = checkInvariants(next);
@@ -83,7 +88,8 @@ function listChanges(old: Profile, next: Profile): string[] {
 /** Updates the timers of the start gate and the placeholder replacements in progress. */
 function adapt(view: View, app: ApplicationEntry, old: Profile): void {
   const { startGate, takeoverNode } = view.profile.choices;
-  if (startGate !== old.choices.startGate) awaitAsks(view, app);
+  app.gangState?.noteChange();
+  if (startGate !== old.choices.startGate || old.choices.gangDisruption) awaitAsks(view, app);
   if (takeoverNode === old.choices.takeoverNode) return;
   for (const { claim } of app.members.values()) {
     if (claim?.kind !== "takeover") continue;

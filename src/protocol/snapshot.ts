@@ -48,6 +48,7 @@ function* linesOf(state: SchedulerState): Iterable<string> {
     for (const usage of partition.users.rows()) yield encode("user", usage);
     for (const usage of partition.groups.rows()) yield encode("group", usage);
     for (const timer of partition.timers.rows()) yield encode("timer", timer);
+    for (const history of partition.runTimes?.rows() ?? []) yield encode("runTimes", history);
   }
 }
 
@@ -65,6 +66,7 @@ export function partitionLine(partition: Partition): string {
     placeholderCount: partition.placeholderCount,
     changedAt: partition.changedAt,
     gangClaim: partition.gangClaim,
+    ...optional("reservations", partition.reservations),
   });
 }
 

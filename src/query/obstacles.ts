@@ -4,7 +4,7 @@ import { Gatekeeper } from "../core/flow/cycle/gatekeeper.js";
 import { isStop, type Stop } from "../core/flow/cycle/stop.js";
 import { findVictims } from "../core/flow/cycle/try-preemption.js";
 import type { NoEviction } from "../core/flow/preemption/plan-preemption.js";
-import { courseOf } from "../core/index/course.js";
+import { courseOf, usesStartGate } from "../core/index/course.js";
 import type {
   ApplicationEntry,
   Bundle,
@@ -17,7 +17,7 @@ import type { View } from "../core/ledger/view.js";
 import type { Obstacle } from "../core/model/obstacle.js";
 import type { SchedulerState } from "../core/model/state.js";
 import { lookInto } from "./look-into.js";
-import { findCommon, findObstacle, Known } from "./obstacles/find-obstacle.js";
+import { askGang, findCommon, findObstacle, Known } from "./obstacles/find-obstacle.js";
 
 /** A pending ask and the first thing in its way. */
 export interface WaitingAsk {
@@ -105,7 +105,8 @@ function askGate(
   const held = new Map<ApplicationEntry, Stop>();
   const gangs = bundles.filter((bundle) => courseOf(bundle) === "gang").sort(leaf.order);
   for (const bundle of gangs) {
-    const outcome = keeper.ask(bundle);
+    if (held.has(bundle.app) && !usesStartGate(bundle.app)) continue;
+    const outcome = askGang(view, keeper, bundle);
     if (!isStop(outcome)) break;
     if (!held.has(bundle.app)) held.set(bundle.app, outcome);
   }

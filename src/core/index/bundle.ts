@@ -2,7 +2,7 @@ import { ascending, compare, inOrder, type Order } from "../base/order.js";
 import type { Size } from "../model/resources/amounts.js";
 import type { ApplicationRank } from "../policy/application-order.js";
 import { askOrder } from "../policy/ask-order.js";
-import { courseOf, holdOf } from "./course.js";
+import { courseOf, holdOf, usesStartGate } from "./course.js";
 import { goOn, leaveDoors } from "./door.js";
 import type { ApplicationEntry, AskStanding, Bundle, GroupEntry, MemberEntry } from "./entries.js";
 import { isWay, Line, type Way } from "./line.js";
@@ -131,7 +131,11 @@ function bundleFor(ask: MemberEntry): Bundle {
   const standing = standingOf(ask);
   // Room is kept for one at a time, so whoever has a claim is alone.
   const apart =
-    standing === "claim" ? ` claim ${shape.arrival}` : apartness(standing, requiredNode);
+    standing === "claim"
+      ? ` claim ${shape.arrival}`
+      : standing === "nominated"
+        ? ` nominated on ${ask.claim?.node?.id}`
+        : apartness(standing, requiredNode);
   const key = withConditions(conditions, `${size.key} ${kind}${apart}`);
   const known = app.bundles.get(key);
   if (known !== undefined) return known;
@@ -144,7 +148,7 @@ function bundleFor(ask: MemberEntry): Bundle {
 }
 
 function standingOf({ claim, isRipe }: MemberEntry): AskStanding {
-  if (claim !== null) return "claim";
+  if (claim !== null) return claim.nominated ? "nominated" : "claim";
   return isRipe ? "ripe" : "fresh";
 }
 
@@ -179,10 +183,11 @@ function lineFor(bundle: Bundle): Line | null {
   const known = queue.lines.get(key);
   if (known !== undefined) {
     // A gang that was out of reach may have changed since.
-    if (course === "gang" && known.stays.length > 0) goOn(known);
+    if ((course === "gang" || isAlone(bundle)) && known.stays.length > 0) goOn(known);
     return known;
   }
-  const line = new Line(key, queue.order, course === "gang" ? queue.gate : queue[course]);
+  const gangs = usesStartGate(bundle.app) ? queue.gate : queue.placement;
+  const line = new Line(key, queue.order, course === "gang" ? gangs : queue[course]);
   queue.lines.set(key, line);
   return line;
 }
@@ -194,13 +199,21 @@ function sharedKey(bundle: Bundle, course: Way | "gang"): string {
   if (course === "takeover") return `takeover ${app.submission.id}`;
   if (course === "placement") {
     if (app.queue.settings.backoff > 0) return wholeKey(app.submission.id);
-    return keyFor(bundle, bundle.conditions);
+    return isAlone(bundle)
+      ? `alone ${app.submission.id} ${app.stance} ${bundle.key}`
+      : keyFor(bundle, bundle.conditions);
+  }
+  if (app.gangState !== null && !usesStartGate(app)) {
+    const { live, conditions, demand } = app.gangState;
+    if (live + app.nominatedCount > 0) return `members of ${app.submission.id}`;
+    return withConditions(conditions, `members ${demand.key} ${app.stance} ${app.payer}`);
   }
   const { wholeGang, pendingPlaceholders, stance, payer } = app;
   const kind = `${wholeGang.key} ${size.key} ${stance} ${payer}`;
   if (app.partition.choices.startGate === "quota") return `gang ${kind}`;
   // Under `fit` it starts as a whole, so members of another size make it one of its own kind.
-  if (hasOtherPlaceholders(app, size)) return `gang of ${app.submission.id}`;
+  if (app.nominatedCount > 0 || hasOtherPlaceholders(app, size))
+    return `gang of ${app.submission.id}`;
   return `gang ${pendingPlaceholders} x ${kind}`;
 }
 
@@ -208,6 +221,7 @@ function sharedKey(bundle: Bundle, course: Way | "gang"): string {
 export function placementKey(ask: MemberEntry, conditions: string): string {
   const { app, size, shape } = ask;
   const { requiredNode } = shape;
+  if (ask.bundle !== null && isAlone(ask.bundle)) return `ask ${shape.arrival}`;
   return keyFor({ app, size, standing: standingOf(ask), requiredNode }, conditions);
 }
 
@@ -231,4 +245,12 @@ function dropLine({ queue }: ApplicationEntry, line: Line): void {
   leaveDoors(line);
   // While all of them are placed anew, another one may have taken its name.
   if (queue.lines.get(line.key) === line) queue.lines.delete(line.key);
+}
+
+/** Whether asks fare unlike others of their size: by a nominated node, a domain or a repair. */
+function isAlone({ standing, app: { gangState } }: Bundle): boolean {
+  return (
+    standing === "nominated" ||
+    (gangState !== null && (gangState.topologyKey !== "" || gangState.isBelowMinimum))
+  );
 }

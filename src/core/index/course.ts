@@ -1,3 +1,5 @@
+import { must } from "../base/fail.js";
+import { type Demand, demandOfAsk } from "./demand.js";
 import type { ApplicationEntry, Bundle, GroupEntry } from "./entries.js";
 
 /**
@@ -24,6 +26,12 @@ export function courseOf({
   standing,
 }: Pick<Bundle, "app" | "placeholder" | "group" | "standing">): Course {
   if (app.life.doomed || app.life.announced !== null) return "ending";
+  const { gangState: gang } = app;
+  if (gang?.needsAllOrNothing && !isBeforeGate(app)) {
+    const isMissing = gang.surplusOf(group) < 0 && app.groups.get(group ?? "")?.hold !== "takeover";
+    if (placeholder || gang.live === 0 || isMissing)
+      return gang.isComplete ? "gang" : "incomplete-gang";
+  }
   if (standing === "claim") return "claim";
   const freely = isBeforeGate(app) ? "gang" : isPaused(app) ? "paused" : "placement";
   if (placeholder) return freely === "gang" && !isStartable(app) ? "incomplete-gang" : freely;
@@ -56,7 +64,8 @@ export function stanceOf(app: ApplicationEntry): number {
     16 * Number(isAccepted && !app.life.counted) +
     32 * Number(isAccepted) +
     64 * Number(app.partition.choices.startGate !== "off" && isBuilding(app)) +
-    128 * Number(isPaused(app))
+    128 * Number(isPaused(app)) +
+    256 * Number(app.gangState?.isBelowMinimum === true)
   );
 }
 
@@ -115,4 +124,35 @@ function waitsForPlaceholders(app: ApplicationEntry): boolean {
     app.pendingPlaceholders > 0 &&
     app.gang.types.length > 0
   );
+}
+
+/** Whether a gang starts through the gate of its leaf, with head-of-line blocking. Source: B-25. */
+export function usesStartGate(app: ApplicationEntry): boolean {
+  const { backfill, startGate } = app.partition.choices;
+  return isBeforeGate(app) && (!backfill || startGate === "quota");
+}
+
+/** False for a gang under the gate `quota`, which starts with its first placeholder. */
+export function needsNodesAtOnce({ app, isGang }: Demand): boolean {
+  return !(isGang && app.partition.choices.startGate === "quota" && isBeforeGate(app));
+}
+
+/** The demand of a gang that is complete and waits for its start or its repair. */
+export function findGangDemand(app: ApplicationEntry): Demand | undefined {
+  const { gangState: gang, life } = app;
+  if (gang === null || life.doomed || life.announced !== null) return undefined;
+  const isWaiting = isBeforeGate(app) ? isWhole(app) : gang.needsAllOrNothing && gang.isComplete;
+  return isWaiting ? gang.demand : undefined;
+}
+
+/** What is placed when a bundle has its turn: its gang, or its first ask. */
+export function demandOf(bundle: Bundle): Demand {
+  const { gangState } = bundle.app;
+  if (gangState !== null && courseOf(bundle) === "gang") return gangState.demand;
+  return demandOfAsk(must(bundle.asks.first, "a bundle has an ask"));
+}
+
+/** Whether the gang planner chooses the victims of an application. */
+export function usesGangPreemption({ partition, submission }: ApplicationEntry): boolean {
+  return partition.choices.gangPreemption === true || submission.gang !== undefined;
 }

@@ -1,5 +1,5 @@
 import { ascending, inOrder } from "../base/order.js";
-import type { Size } from "../model/resources/amounts.js";
+import type { Sum } from "../model/resources/amounts.js";
 import type { MemberEntry } from "./entries.js";
 import { OrderedList } from "./ordered.js";
 
@@ -23,7 +23,7 @@ export interface Stay {
   readonly waiter: Waiter;
   readonly need: number;
   /** Of nodes: what has to fit on one. */
-  readonly size: Size | null;
+  readonly size: Sum | null;
   /** Of the host: who may change its mind. */
   readonly heeds: Heeds;
   /** The order of arrival; unique at its door. */
@@ -39,7 +39,7 @@ export class Door {
   private arrivals = 0;
 
   /** Lets somebody wait until there is enough. */
-  wait(waiter: Waiter, need: number, size: Size | null = null, heeds = heedsNobody): void {
+  wait(waiter: Waiter, need: number, size: Sum | null = null, heeds = heedsNobody): void {
     this.arrivals += 1;
     const stay = { door: this, waiter, need, size, heeds, arrival: this.arrivals };
     this.stays.insert(stay);

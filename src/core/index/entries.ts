@@ -15,6 +15,7 @@ import type { TaskGroup } from "../model/application/task-group.js";
 import type { NodeID } from "../model/node/node.js";
 import type { NodeSort, PreemptionSwitches } from "../model/partition/partition.js";
 import type { PlacementRule } from "../model/partition/placement-rule.js";
+import type { RunHistory } from "../model/partition/run-times.js";
 import type { Choices, Profile } from "../model/profile/profile.js";
 import type { Queue, QueueSettings } from "../model/queue/queue.js";
 import type { QueueState } from "../model/queue/queue-state.js";
@@ -25,15 +26,19 @@ import type { SchedulerState } from "../model/state.js";
 import type { Timer } from "../model/timer/timer.js";
 import type { ApplicationRank } from "../policy/application-order.js";
 import type { Alarm } from "./alarms.js";
+import type { HolderCandidate, HolderCandidates } from "./candidates.js";
 import type { Door } from "./door.js";
 import type { DueTimers } from "./due-timers.js";
-import type { GangClaim, Impatient } from "./gang-claim.js";
+import type { ExpectedEnds } from "./expected-ends.js";
+import type { GangState } from "./gang-state.js";
 import type { Gate, Line, Work } from "./line.js";
 import type { Lookout } from "./lookout.js";
 import type { NamedTypes } from "./named-types.js";
-import type { NodeIndex } from "./node-index.js";
+import type { EmptyCluster, NodePool } from "./node-pool.js";
 import type { OrderedList } from "./ordered.js";
 import type { PriorityCount } from "./priority-count.js";
+import type { ReservationEntry } from "./reservation-entry.js";
+import type { Reservations } from "./reservations.js";
 import type { Scarce } from "./scarcity.js";
 import type { Search, Seekers } from "./seekers.js";
 import type { NodeSite, PartitionSites } from "./sites.js";
@@ -82,6 +87,7 @@ export interface MemberEntry extends Entry {
   /** Allocated: the claim for which it was told to go. */
   makesRoomFor: ClaimEntry | null;
   released: TerminationType | null;
+  releasedAt: Millis | null;
   order: number;
   placedAt: Millis;
   placeholderCreatedAt: Millis | null;
@@ -103,6 +109,8 @@ export interface ClaimEntry {
   readonly node: NodeEntry | null;
   /** The node counts the ask already. */
   readonly counted: boolean;
+  /** Node and quotas set the size of the ask aside, and the node stays open. Source: B-12. */
+  readonly nominated?: boolean;
   /** Those who have yet to go. */
   readonly releases: MemberEntry[];
   readonly madeAt: Millis;
@@ -112,7 +120,7 @@ export interface ClaimEntry {
  * Whether a pending ask just waits, is old enough to keep a node for itself, or has room kept for
  * it.
  */
-export type AskStanding = "fresh" | "ripe" | "claim";
+export type AskStanding = "fresh" | "ripe" | "claim" | "nominated";
 
 /** Pending asks of one application that are alike: only the first of them is ever tried. */
 export interface Bundle {
@@ -170,8 +178,10 @@ export interface Account extends Entry {
   placesTaken: number;
   /** How many may; 0: any number. Source: Q-91, Q-189. */
   readonly maxApplications: number;
-  /** It takes nobody else until that gang has started. Source: L-15. */
-  keptFor: GangClaim | null;
+  /** Set aside for preemptors that wait for their victims. Root has none: its nodes do. */
+  readonly nominated: Amounts;
+  /** The reservations that hold headroom or a slot here, oldest first. At root: those with nodes. */
+  reservations: readonly ReservationEntry[];
 }
 
 /** An application with everything that is pending, parked or placed. */
@@ -190,6 +200,11 @@ export interface ApplicationEntry extends Entry {
   readonly gang: Size;
   /** What makes it whole: that, less what was withdrawn or never came. */
   wholeGang: Size;
+  /** Null: it is no gang. */
+  gangState: GangState | null;
+  reservation: ReservationEntry | null;
+  candidate: HolderCandidate | null;
+  nominatedCount: number;
   gone: boolean;
   readonly pending: Amounts;
   readonly allocated: Amounts;
@@ -278,6 +293,10 @@ export interface QueueEntry extends Account {
   readonly gate: Gate;
   /** Of a leaf: who stands where, once somebody may take from it; null until then. */
   tenants: Tenants | null;
+  /** Of a leaf, built on first use: its allocations by cost, its applications by rank. */
+  victims: readonly MemberEntry[] | null;
+  candidates: HolderCandidates | null;
+  readonly rankOrder: Order<ApplicationRank>;
 }
 
 /** A node with what stands on it. */
@@ -297,8 +316,11 @@ export interface NodeEntry extends Entry {
   readonly members: Set<MemberEntry>;
   /** Those who wait for room here: it takes nobody else. */
   readonly claims: Set<MemberEntry>;
-  /** It takes nobody else until that gang has started. Source: L-15. */
-  keptFor: GangClaim | null;
+  /** The part of `allocated` that is only set aside for preemptors; null: there never was any. */
+  nominated: Amounts | null;
+  /** For the node pool: its position by id, and whether it changed since it was last sorted. */
+  ordinal: number;
+  isUnsorted: boolean;
   /** What the host is shown of it. */
   site: NodeSite;
 }
@@ -338,7 +360,7 @@ export interface PartitionEntry {
   readonly nodes: Map<string, NodeEntry>;
   /** Where each foreign allocation stands, by key. */
   readonly foreign: Map<string, NodeEntry>;
-  readonly nodeIndex: NodeIndex<NodeEntry>;
+  readonly nodeIndex: NodePool;
   readonly applications: Map<string, ApplicationEntry>;
   readonly users: Map<string, UsageEntry>;
   readonly groups: Map<string, UsageEntry>;
@@ -351,11 +373,16 @@ export interface PartitionEntry {
   /** Who may look for victims, now or later. */
   readonly search: Search;
   readonly waiting: WaitingAsks;
-  /** Whether gangs of a kind would fit if nothing stood on the nodes. */
-  couldFit: Map<string, boolean>;
-  /** The gang that has waited longest, and what is kept for it; and all that have waited long. */
-  gangClaim: GangClaim | null;
-  readonly impatient: Impatient;
+  /** Null after the nodes have changed. */
+  emptyCluster: EmptyCluster | null;
+  readonly reservations: Reservations;
+  readonly ends: ExpectedEnds;
+  runTimes: Table<RunHistory>;
+  /** The gangs whose members have changed, and those that are degraded. */
+  readonly gangs: {
+    readonly changed: ApplicationEntry[];
+    readonly degraded: Set<ApplicationEntry>;
+  };
 
   /** What the host was shown of its nodes in this call; null: nothing. */
   sites: PartitionSites | null;

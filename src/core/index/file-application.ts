@@ -1,8 +1,8 @@
 import { compareShares, sharesOf } from "../model/resources/share.js";
-import type { ApplicationRank } from "../policy/application-order.js";
+import { type ApplicationRank, dueDelayOf } from "../policy/application-order.js";
 import { enlist, loosen, placeBundles, retryWhole } from "./bundle.js";
+import { listCandidate } from "./candidates.js";
 import { isBeforeGate, stanceOf } from "./course.js";
-import { goOn } from "./door.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry, QueueEntry } from "./entries.js";
 import { noPriority } from "./priority-count.js";
 
@@ -14,14 +14,10 @@ export function noteApplication(app: ApplicationEntry): void {
 }
 
 /** Files every application that was noted under what it wants, holds and may do now. */
-export function fileMoved({ waiting: { moved }, gangClaim, impatient }: PartitionEntry): void {
+export function fileMoved({ waiting: { moved } }: PartitionEntry): void {
   for (const app of moved) {
     app.moved = false;
     fileApplication(app);
-    if (app.life.impatientSince === null) continue;
-    // Of a gang that has waited for long more may be asked for now, or less.
-    if (gangClaim !== null) gangClaim.isCovered = false;
-    goOn(gangClaim ?? impatient);
   }
   moved.length = 0;
 }
@@ -48,12 +44,18 @@ function fileApplication(app: ApplicationEntry): void {
   const { queue, rank: old } = app;
   const rank = rankOf(app);
   const stance = stanceOf(app);
-  if (rank !== old || stance !== app.stance || isBeforeGate(app)) {
+  const { gangState: gang } = app;
+  const isGangChanged = isBeforeGate(app)
+    ? app.nominatedCount === 0 || gang?.isUnfiled
+    : gang?.isUnfiled && gang.isBelowMinimum;
+  if (gang !== null) gang.isUnfiled = false;
+  if (rank !== old || stance !== app.stance || isGangChanged) {
     for (const bundle of app.bundles.values()) loosen(bundle);
   }
   app.rank = rank;
   app.stance = stance;
   placeBundles(app);
+  listCandidate(app);
   retryWhole(app);
   if (old?.priority === rank?.priority) return;
   if (old !== null) queue.priorities.remove(old.priority);
@@ -66,14 +68,20 @@ function rankOf(app: ApplicationEntry): ApplicationRank | null {
   const { settings, guaranteed } = app.queue;
   const shares =
     settings.applicationSortPolicy === "fair" ? sharesOf(app.allocated, guaranteed) : [];
-  const { rank } = app;
-  const { submittedAt } = app.life;
+  const { rank, submission, gangState } = app;
+  const submittedAt =
+    (submission.sortKey ?? app.life.submittedAt) +
+    (settings.applicationSortPolicy === "due" ? dueDelayOf(submission) : 0);
+  const tier =
+    gangState === null ? 0 : Number(gangState.wantsOnlySurplus) - Number(gangState.isUnderRepair);
+  const arrival = app.partition.choices.backfill ? submission.sequence : 0;
   const priority = app.priorities.highest;
   const same =
     rank?.priority === priority &&
     rank.submittedAt === submittedAt &&
+    rank.tier === tier &&
     compareShares(rank.shares, shares) === 0;
-  return same ? rank : { id: app.submission.id, priority, submittedAt, shares };
+  return same ? rank : { id: submission.id, priority, tier, submittedAt, arrival, shares };
 }
 
 /** Files the effective priority of a queue with its parents. Source. */

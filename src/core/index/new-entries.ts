@@ -19,9 +19,11 @@ import type {
   PartitionEntry,
   QueueEntry,
 } from "./entries.js";
+import { GangState } from "./gang-state.js";
 import { Gate, noteWork, Work } from "./line.js";
 import { OrderedList } from "./ordered.js";
 import { noPriority, PriorityCount } from "./priority-count.js";
+import { noReservations } from "./reservations.js";
 import { NodeSite } from "./sites.js";
 import { WaitingQueues } from "./waiting-queues.js";
 
@@ -42,7 +44,9 @@ export function newNode(names: TypeNames, row: Omit<Node, "allocated" | "occupie
     gone: false,
     members: new Set(),
     claims: new Set(),
-    keptFor: null,
+    nominated: null,
+    ordinal: 0,
+    isUnsorted: false,
     touched: false,
   };
   return Object.assign(node, { site: new NodeSite(node) });
@@ -55,7 +59,8 @@ export function newQueue(
   settings: QueueSettings,
   parent: QueueEntry | null,
 ): QueueEntry {
-  const order = bundleOrder(applicationOrder(settings, choices));
+  const rankOrder = applicationOrder(settings, choices);
+  const order = bundleOrder(rankOrder);
   const notePlacement = () => noteWork(queue, "placement");
   const queue: QueueEntry = {
     kind: "queue",
@@ -64,7 +69,8 @@ export function newQueue(
     isCluster: parent === null,
     maxApplications: settings.maxApplications,
     placesTaken: 0,
-    keptFor: null,
+    nominated: [],
+    reservations: noReservations,
     parent,
     children: [],
     waiting: new WaitingQueues(settings),
@@ -97,6 +103,9 @@ export function newQueue(
     placement: new Work(order, notePlacement),
     gate: new Gate(order, notePlacement),
     tenants: null,
+    victims: null,
+    candidates: null,
+    rankOrder,
     touched: false,
   };
   if (parent !== null) insertChild(parent.children, queue);
@@ -120,7 +129,7 @@ export function newApplication(
   life: ApplicationLife,
 ): ApplicationEntry {
   const gang = names.sizeOf(submission.placeholderAsk);
-  return {
+  const app: ApplicationEntry = {
     submission,
     partition,
     queue,
@@ -130,6 +139,10 @@ export function newApplication(
     life: { ...life },
     gang,
     wholeGang: gang,
+    gangState: null,
+    reservation: null,
+    candidate: null,
+    nominatedCount: 0,
     gone: false,
     pending: [],
     allocated: [],
@@ -157,6 +170,8 @@ export function newApplication(
     allocations: emptyTable(),
     taskGroups: emptyTable(),
   };
+  if (submission.gang !== undefined || gang.types.length > 0) app.gangState = new GangState(app);
+  return app;
 }
 
 /** A member that stands nowhere yet. */
@@ -176,6 +191,7 @@ export function newMember(app: ApplicationEntry, shape: MemberShape, size: Size)
     alarm: null,
     makesRoomFor: null,
     released: null,
+    releasedAt: null,
     order: 0,
     placedAt: 0,
     placeholderCreatedAt: null,

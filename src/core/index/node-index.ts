@@ -12,13 +12,11 @@ export interface IndexedNode {
   readonly schedulable: boolean;
   /** Those for whom it is kept: it is not answered either then. */
   readonly claims: { readonly size: number };
-  /** The gang for which it is kept, likewise. */
-  readonly keptFor: object | null;
 }
 
 /** Whether a node takes whoever comes. */
-export function isOpen({ schedulable, claims, keptFor }: IndexedNode): boolean {
-  return schedulable && claims.size === 0 && keptFor === null;
+export function isOpen({ schedulable, claims }: IndexedNode): boolean {
+  return schedulable && claims.size === 0;
 }
 
 /**

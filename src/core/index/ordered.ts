@@ -14,6 +14,8 @@ export class OrderedList<T extends Keys, Keys = T> {
   private readonly chunks: T[][] = [];
   private count = 0;
   private changes = 0;
+  /** By chunk and measure, its first item with the lowest value; null until that is asked for. */
+  private least: Map<T[], Map<(item: T) => number, T>> | null = null;
 
   /** @param order  total: no two items of the list ever tie */
   constructor(order: Order<Keys>) {
@@ -37,6 +39,22 @@ export class OrderedList<T extends Keys, Keys = T> {
     return this.ties(found, keys) ? found : undefined;
   }
 
+  /** The first item whose value is at most `bound`. The value of an item must never change. */
+  findAtMost(measure: (item: T) => number, bound: number): T | undefined {
+    const chunk = this.chunks.find((each) => measure(this.leastIn(each, measure)) <= bound);
+    return chunk?.find((item) => measure(item) <= bound);
+  }
+
+  /** The first item with the lowest value. The value of an item must never change. */
+  findLeast(measure: (item: T) => number): T | undefined {
+    return this.count === 0
+      ? undefined
+      : leastOf(
+          this.chunks.map((chunk) => this.leastIn(chunk, measure)),
+          measure,
+        );
+  }
+
   /** Adds an item in its place. */
   insert(item: T): void {
     const at = this.chunkOf(item);
@@ -49,6 +67,7 @@ export class OrderedList<T extends Keys, Keys = T> {
     }
     const place = this.placeIn(chunk, item);
     invariant(!this.ties(chunk[place], item), "no two items of an ordered list tie");
+    this.least?.delete(chunk);
     if (place === chunk.length) chunk.push(item);
     else chunk.splice(place, 0, item);
     if (chunk.length > largestChunk) this.cut(at, chunk);
@@ -64,6 +83,7 @@ export class OrderedList<T extends Keys, Keys = T> {
     invariant(this.ties(chunk[place], item), "what is removed from an ordered list is in it");
     this.changes++;
     this.count--;
+    this.least?.delete(chunk);
     if (place === 0) chunk.shift();
     else chunk.splice(place, 1);
     if (chunk.length === 0) this.chunks.splice(at, 1);
@@ -84,8 +104,12 @@ export class OrderedList<T extends Keys, Keys = T> {
   *from(keys: Keys): IterableIterator<T> {
     const at = this.chunkOf(keys);
     const chunk = this.chunks[at] ?? [];
-    yield* chunk.slice(this.placeIn(chunk, keys));
-    for (const later of this.chunks.slice(at + 1)) yield* later;
+    let place = this.placeIn(chunk, keys);
+    for (let i = at; i < this.chunks.length; i++) {
+      const items = this.chunks[i] ?? [];
+      for (let item = items[place]; item !== undefined; item = items[++place]) yield item;
+      place = 0;
+    }
   }
 
   /** The chunk in which an item stands or would stand: the last, if it goes behind them all. */
@@ -117,6 +141,14 @@ export class OrderedList<T extends Keys, Keys = T> {
     return low;
   }
 
+  private leastIn(chunk: T[], measure: (item: T) => number): T {
+    this.least ??= new Map();
+    const known = this.least.get(chunk) ?? new Map<(item: T) => number, T>();
+    const least = known.get(measure) ?? leastOf(chunk, measure);
+    this.least.set(chunk, known.set(measure, least));
+    return least;
+  }
+
   private ties(other: T | undefined, item: Keys): boolean {
     return other !== undefined && this.order(other, item) === 0;
   }
@@ -124,4 +156,8 @@ export class OrderedList<T extends Keys, Keys = T> {
   private cut(at: number, chunk: T[]): void {
     this.chunks.splice(at + 1, 0, chunk.splice(chunk.length >>> 1));
   }
+}
+
+function leastOf<T>(items: readonly T[], measure: (item: T) => number): T {
+  return items.reduce((least, item) => (measure(item) < measure(least) ? item : least));
 }

@@ -4,10 +4,9 @@ import type { Account, ApplicationEntry, NodeEntry, PartitionEntry } from "./ent
 
 /**
  * What may be short at an account: a resource type by its number, a place among those that may
- * run, the end of another application's start (StateAware), or that of another gang's, or anything
- * at all while it is kept for a gang.
+ * run, the end of another application's start (StateAware), or that of another gang's.
  */
-export type Scarce = number | "place" | "start" | "gang" | "kept";
+export type Scarce = number | "place" | "start" | "gang";
 
 /** How much of something an account still has, owed or not. */
 export function roomAt(account: Account, what: Scarce): number {
@@ -16,9 +15,9 @@ export function roomAt(account: Account, what: Scarce): number {
     return account.maxApplications === 0 ? free : account.maxApplications - account.placesTaken;
   }
   if (what === "start") return account.starting === 0 ? free : 0;
-  if (what === "kept") return account.keptFor === null ? free : 0;
+
   if (what === "gang") return isEmpty(account.owed) ? free : 0;
-  return ceilingOf(account, what) - (account.allocated[what] ?? 0);
+  return ceilingOf(account, what) - (account.allocated[what] ?? 0) - (account.nominated[what] ?? 0);
 }
 
 /** How much of a type an account may hold; root's ceiling is the cluster, which names them all. */
@@ -58,10 +57,10 @@ export function easeNode(partition: PartitionEntry, node: NodeEntry): void {
 }
 
 /** Notes that more may be had than before, or less: who was out of reach is looked at again. */
-export function changeReach({ couldFit, gangClaim, waiting }: PartitionEntry): void {
-  couldFit.clear();
-  if (gangClaim !== null) gangClaim.isCovered = false;
-  waiting.forClusterChange.open(0);
+export function changeReach(partition: PartitionEntry): void {
+  partition.emptyCluster = null;
+  partition.reservations.invalidateAll();
+  partition.waiting.forClusterChange.open(0);
 }
 
 /** True when a node has the room, whether or not it takes anything new. Source: C-01. */

@@ -1,4 +1,5 @@
 import type { Millis } from "../base/time.js";
+import { usesGangPreemption } from "./course.js";
 import type { MemberEntry, QueueEntry } from "./entries.js";
 import { OrderedList } from "./ordered.js";
 
@@ -140,7 +141,8 @@ export class Search {
  */
 function entitledAt({ app, shape, claim, preemptedAt }: MemberEntry): Millis {
   if (shape.requiredNode !== null) return claim?.madeAt ?? 0;
-  if (preemptedAt === null) return shape.createdAt + app.queue.settings.preemptionDelay;
+  if (preemptedAt === null || usesGangPreemption(app))
+    return shape.createdAt + app.queue.settings.preemptionDelay;
   return preemptedAt + app.partition.profile.timing.preemptionAgain;
 }
 
@@ -157,9 +159,13 @@ const arrivalOf = ({ asks }: Seekers) => asks.first?.shape.arrival ?? 0;
 function isSeeker({ app, shape, claim, preemptedAt }: MemberEntry): boolean {
   const { partition } = app;
   if (shape.requiredNode !== null) return claim?.kind === "reservation";
+  if (!shape.preemptionPolicy.allowPreemptOther || !partition.preemption.enabled) return false;
+  if (usesGangPreemption(app)) {
+    const hasRule =
+      isPromisedAnything(app.queue) || app.queue.settings.preemptsWithinQueue === true;
+    return hasRule && claim?.kind !== "preemption";
+  }
   return (
-    shape.preemptionPolicy.allowPreemptOther &&
-    partition.preemption.enabled &&
     (preemptedAt === null || partition.profile.timing.preemptionAgain > 0) &&
     isPromisedAnything(app.queue)
   );

@@ -11,6 +11,7 @@ import type { TypeNames } from "../model/resources/amounts.js";
 import type { Account, ApplicationEntry, PartitionEntry, UsageEntry } from "./entries.js";
 import { queuesUp } from "./find-up.js";
 import { ceilingsOf } from "./new-entries.js";
+import { noReservations } from "./reservations.js";
 
 /** Charges an application to its queues and to its user there. Source: Q-187. */
 export function chargeUser(names: TypeNames, app: ApplicationEntry): void {
@@ -103,7 +104,8 @@ function newUsage(
     allocated: [],
     owed: [],
     placesTaken: 0,
-    keptFor: null,
+    nominated: [],
+    reservations: noReservations,
     starting: 0,
     doors: new Map(),
     sharers: 0,

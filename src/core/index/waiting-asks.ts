@@ -23,6 +23,8 @@ export class WaitingAsks {
   readonly forClusterChange = new Door();
   /** Asks that the host refused, until the next call or a placement that matches their hint. */
   readonly forHost = new Door();
+  /** Asks that a reservation blocks, until it changes or the next call. */
+  readonly forReservation = new Door();
   /** Asks that a host predicate refused one by one. */
   readonly refused: MemberEntry[] = [];
   /** When asks are tried again although nothing else has happened. */
@@ -32,12 +34,18 @@ export class WaitingAsks {
   /** Applications to be indexed again before the next scheduling attempt. */
   readonly moved: ApplicationEntry[] = [];
   private readonly byResource = new Map<number, Door>();
+  private readonly byNode = new Map<NodeEntry, Door>();
   private readonly freedAccounts = new Set<Account>();
   private readonly freedNodes = new Set<NodeEntry>();
 
   /** Where asks wait that lack one resource type on every node. */
   forResource(type: number): Door {
     return doorIn(this.byResource, type);
+  }
+
+  /** Where preemptors wait for any change on their nominated node. */
+  forNode(node: NodeEntry): Door {
+    return doorIn(this.byNode, node);
   }
 
   /** Notes that a quota scope may have more headroom. */
@@ -48,6 +56,10 @@ export class WaitingAsks {
   /** Notes that a node may have more free capacity. */
   freeNode(node: NodeEntry): void {
     this.forAnyNodeChange.open(0);
+    if (this.byNode.size > 0) {
+      this.byNode.get(node)?.open(0);
+      this.byNode.delete(node);
+    }
     if (this.byResource.size > 0 || !isOpen(node)) this.freedNodes.add(node);
   }
 
@@ -62,7 +74,6 @@ export class WaitingAsks {
     }
     if (freedNodes.size > 0) {
       for (const node of freedNodes) {
-        if (node.keptFor !== null) goOn(node.keptFor);
         if (node.claims.size > 0) requeueClaimants(node);
         else if (node.schedulable) this.requeueFor(node);
       }

@@ -1,4 +1,5 @@
-import { isBeforeGate, isBuilding } from "../index/course.js";
+import { isBeforeGate, needsNodesAtOnce } from "../index/course.js";
+import type { Demand } from "../index/demand.js";
 import type { Account, ApplicationEntry, MemberEntry } from "../index/entries.js";
 import { ceilingOf, easeAccounts, roomAt, type Scarce } from "../index/scarcity.js";
 import { type Amounts, isEmpty, listOf, type Sum, shift } from "../model/resources/amounts.js";
@@ -36,7 +37,7 @@ export function findShortageFor({ app, size, shape }: MemberEntry): Shortage | u
  * bounded, one gang of a leaf is built after the other. Source: G-20, S-20, L-17.
  */
 export function findGangShortage(app: ApplicationEntry): Shortage | undefined {
-  const entry = findKept(app) ?? findNoEntry(app);
+  const entry = findNoEntry(app);
   if (entry !== undefined) return entry;
   const { queue, partition } = app;
   const { accounts, size } = wantedToStart(app);
@@ -47,23 +48,37 @@ export function findGangShortage(app: ApplicationEntry): Shortage | undefined {
   return isEmpty(queue.owed) ? undefined : { at: "account", account: queue, what: "gang", need: 1 };
 }
 
-/** Where a gang waits to start whole: for a place or a turn, or else for room. */
-export interface GangDoors {
+/** The same for any demand. */
+export function findDemandShortage({ app, isGang, total }: Demand): Shortage | undefined {
+  return isGang && isBeforeGate(app) ? findGangShortage(app) : findShortage(app, total);
+}
+
+/** Where a demand lacks an application slot or its turn; or else headroom, the cluster apart. */
+export interface ShortAccounts {
   readonly places: readonly Account[];
   readonly accounts: readonly Account[];
 }
 
-/** All accounts at which a gang waits to start whole. Source: L-15. */
-export function findGangDoors(app: ApplicationEntry): GangDoors {
+/** All quota scopes in which a demand is blocked. Source: B-21. */
+export function findShortAccounts(demand: Demand): ShortAccounts {
+  const { app, total } = demand;
   const places = app.accounts.filter((account) => lacksPlace(app, account));
-  // Whoever has to end before there is a place must find the room to go on until then.
+  // The applications that have to end first must be able to get resources until then.
   if (places.length > 0) return { places, accounts: [] };
-  const { accounts, size } = wantedToStart(app);
-  const full = accounts.filter(
-    (account) => !account.isCluster && findFull([account], size, owedAt) !== undefined,
+  if (!needsNodesAtOnce(demand) && findGangShortage(app)?.what === "gang")
+    return { places: [app.queue], accounts: [] };
+  const owed = isBeforeGate(app) ? owedAt : noneOwed;
+  const isShort = (account: Account): boolean =>
+    account.max !== null && !account.isCluster && findFull([account], total, owed) !== undefined;
+  return { places, accounts: app.accounts.filter(isShort) };
+}
+
+/** Whether an application would take the last slot of an account, or its only turn to start. */
+export function takesLastPlace(app: ApplicationEntry, account: Account): boolean {
+  return (
+    needsPlace(app, account) &&
+    (account.maxApplications === 0 || isStateAware(app) || roomAt(account, "place") <= 1)
   );
-  const first = findGangShortage(app);
-  return { places, accounts: first?.what === "gang" ? [first.account] : full };
 }
 
 /** Whether an account holds an application back, as no more of them may run or start there. */
@@ -78,23 +93,10 @@ function needsPlace({ life }: ApplicationEntry, { kind }: Account): boolean {
   return life.state === "Accepted" && !(kind === "queue" ? life.started : life.counted);
 }
 
-/**
- * Where an ask needs what is kept for a gang that has waited long. Gangs that have started may go
- * on, and under `quota` so may whoever is no gang. Source: L-15, S-21.
- */
-export function findKept(app: ApplicationEntry): Shortage | undefined {
-  const { gangClaim, choices } = app.partition;
-  if (gangClaim === null || gangClaim.app === app || isBuilding(app)) return undefined;
-  if (choices.startGate === "quota" && !isBeforeGate(app)) return undefined;
-  const account = app.accounts.find(
-    (one) => one.keptFor !== null && (gangClaim.accounts.has(one) || needsPlace(app, one)),
-  );
-  return account === undefined ? undefined : { at: "account", account, what: "kept", need: 1 };
-}
-
 /** Where an account may never have as much as a gang needs to start whole. Source: L-16. */
-export function findOutOfReach(app: ApplicationEntry): Shortage | undefined {
-  const { accounts, size } = wantedToStart(app);
+export function findOutOfReach({ app, isGang, total }: Demand): Shortage | undefined {
+  const { accounts, size } =
+    isGang && isBeforeGate(app) ? wantedToStart(app) : { accounts: app.accounts, size: total };
   for (const account of accounts) {
     for (const [i, what] of size.types.entries()) {
       const need = size.amounts[i] ?? 0;
@@ -129,10 +131,11 @@ function isStateAware({ partition, queue }: ApplicationEntry): boolean {
   return partition.choices.stateAware && queue.settings.applicationSortPolicy === "stateaware";
 }
 
-function findFull(
+/** The first account without headroom for a size. */
+export function findFull(
   accounts: readonly Account[],
   { types, amounts }: Sum,
-  owed: (account: Account, type: number) => number,
+  owed: (account: Account, type: number) => number = noneOwed,
 ): Shortage | undefined {
   for (const account of accounts) {
     if (account.max === null) continue;

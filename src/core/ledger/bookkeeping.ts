@@ -1,4 +1,5 @@
 import { must } from "../base/fail.js";
+import type { Millis } from "../base/time.js";
 import { delist, enlist, offerPlaceholder, withdrawPlaceholder } from "../index/bundle.js";
 import type {
   ClaimEntry,
@@ -15,6 +16,7 @@ import type { TerminationType } from "../model/application/allocation.js";
 import { type Amounts, addTo, type Size, takeFrom } from "../model/resources/amounts.js";
 import { refreshCounted } from "./count-state.js";
 import { noteClaims } from "./notes.js";
+import { endReservation, updateReservations } from "./reservations.js";
 import { groupOf, touchMember, touchNode, touchQueue, touchUsage } from "./view.js";
 
 /** Where a member is to stand. */
@@ -61,7 +63,10 @@ export function moveMember(member: MemberEntry, to: Standing): void {
   const reached = siteOf(member);
   if (left !== null) refreshNode(app.partition, left);
   if (reached !== null && reached !== left) refreshNode(app.partition, reached);
-  if (before === "allocated") easeAccounts(app);
+  if (before === "allocated" || ended?.nominated) easeAccounts(app);
+  if (before === "allocated" && left !== null) updateReservations(member, left, -1);
+  if (to.node !== null) updateReservations(member, to.node, 1);
+  if (holdsAmount(ended) || holdsAmount(to.claim)) app.partition.reservations.invalidateAll();
   touchAround(member);
   if (app.partition.note !== null) noteClaims(member, ended);
 }
@@ -76,14 +81,20 @@ export function resizeMember(member: MemberEntry, size: Size): void {
   count(member, addTo, 1);
   file(member);
   if (node !== null) refreshNode(app.partition, node);
+  if (node !== null) app.partition.reservations.invalidateAll();
   easeAccounts(app);
   touchAround(member);
 }
 
 /** Notes that the core has asked for the release of an allocation. It stays counted. */
-export function markReleased(member: MemberEntry, type: TerminationType): void {
+export function markReleased(member: MemberEntry, type: TerminationType, now: Millis): void {
+  const { partition } = member.app;
   if (isFreePlaceholder(member)) withdrawPlaceholder(groupOf(member), member);
+  track(member, -1);
   member.released = type;
+  if (partition.choices.gangPreemption) member.releasedAt = now;
+  track(member, 1);
+  if (type !== "PLACEHOLDER_REPLACED") partition.reservations.invalidateAll();
   touchMember(member);
   if (isPreempted(member)) countPreempting(member, addTo);
 }
@@ -104,11 +115,27 @@ export function count(
   if (member.place === "allocated") countAllocated(member, change, one);
   const node = countedOn(member);
   if (node !== null) change(node.allocated, member.size);
+  if (node === null || !member.claim?.nominated) return;
+  member.app.nominatedCount += one;
+  node.nominated ??= [];
+  change(node.nominated, member.size);
+  for (const account of member.app.accounts)
+    if (!account.isCluster) change(account.nominated, member.size);
 }
 
 /** The node that counts a member: where it stands, or where a takeover will lead it. */
 function countedOn({ node, claim }: MemberEntry): NodeEntry | null {
-  return claim?.counted === true ? claim.node : node;
+  return claim !== null && holdsAmount(claim) ? claim.node : node;
+}
+
+function holdsAmount(claim: ClaimEntry | null): boolean {
+  return claim !== null && (claim.counted || claim.nominated === true);
+}
+
+/** Counts a member for its gang and, once it is allocated, among the expected ends. */
+function track(member: MemberEntry, one: 1 | -1): void {
+  member.app.gangState?.count(member, one);
+  if (member.place === "allocated") member.app.partition.ends.count(member, one);
 }
 
 /** The node where a member stands, or where room is kept for it. */
@@ -118,19 +145,27 @@ function siteOf({ node, claim }: MemberEntry): NodeEntry | null {
 
 /** Files a member where it is looked for: among those like it, in its task group, its node. */
 export function file(member: MemberEntry): void {
+  track(member, 1);
   if (member.place === "pending") {
+    const { reservations } = member.app.partition;
+    reservations.oldestAskAt = Math.min(reservations.oldestAskAt, member.shape.createdAt);
     enlist(member);
     member.app.partition.waiting.alarms.set(member);
     member.app.partition.search.enter(member);
   }
   if (isFreePlaceholder(member)) offerPlaceholder(groupOf(member), member);
-  if (member.place === "allocated") member.app.queue.tenants?.enter(member);
+  if (member.place === "allocated") {
+    member.app.queue.tenants?.enter(member);
+    member.app.queue.victims = null;
+  }
   const node = countedOn(member);
   if (node !== null) enterNode(member, node);
 }
 
 function unfile(member: MemberEntry): void {
+  track(member, -1);
   if (member.place === "pending") {
+    if (member.app.reservation?.row.allocationKey === member.shape.key) endReservation(member.app);
     delist(member);
     member.app.partition.waiting.alarms.clear(member);
     member.app.partition.search.leave(member);
@@ -138,7 +173,6 @@ function unfile(member: MemberEntry): void {
   if (isFreePlaceholder(member)) withdrawPlaceholder(groupOf(member), member);
   if (member.place === "allocated") {
     member.app.queue.tenants?.leave(member);
-    member.app.partition.impatient.noteLeaving(member);
   }
   const node = countedOn(member);
   if (node !== null) leaveNode(member, node);
@@ -149,13 +183,20 @@ function unfile(member: MemberEntry): void {
  * one who still has to find it: a takeover has found its own.
  */
 function setClaim(ask: MemberEntry, claim: ClaimEntry | null): void {
-  const { node, kind, releases } = must(claim ?? ask.claim ?? undefined, "there is a claim");
-  if (kind !== "takeover") {
+  const { node, kind, releases, nominated } = must(
+    claim ?? ask.claim ?? undefined,
+    "there is a claim",
+  );
+  if (nominated) ask.isRipe = false;
+  else if (kind !== "takeover") {
+    const { claimed } = ask.app.partition.nodeIndex;
     if (claim === null) {
       node?.claims.delete(ask);
+      if (node?.claims.size === 0) claimed.delete(node);
       ask.app.partition.waiting.forUnreservedNode.open(0);
     } else {
       node?.claims.add(ask);
+      if (node !== null) claimed.add(node);
       ask.isRipe = false;
     }
   }

@@ -1,11 +1,12 @@
 import { must } from "../base/fail.js";
 import { compare } from "../base/order.js";
-import type { Table } from "../base/table.js";
+import { emptyTable, type Table } from "../base/table.js";
 import { setPause } from "../index/alarms.js";
 import { refreshHold } from "../index/bundle.js";
+import { findGangDemand } from "../index/course.js";
+import { demandOfAsk } from "../index/demand.js";
 import { DueTimers } from "../index/due-timers.js";
 import type {
-  Account,
   ApplicationEntry,
   ClaimEntry,
   Index,
@@ -14,24 +15,26 @@ import type {
   PartitionEntry,
   QueueEntry,
 } from "../index/entries.js";
+import { ExpectedEnds } from "../index/expected-ends.js";
 import { refreshFairBase } from "../index/fair-base.js";
 import { noteApplication } from "../index/file-application.js";
-import { GangClaim, Impatient } from "../index/gang-claim.js";
+import type { GangState } from "../index/gang-state.js";
 import { NamedTypes } from "../index/named-types.js";
 import { newApplication, newGroup, newMember, newNode, newQueue } from "../index/new-entries.js";
-import { NodeIndex } from "../index/node-index.js";
+import { NodePool } from "../index/node-pool.js";
+import { ReservationEntry } from "../index/reservation-entry.js";
+import { Reservations } from "../index/reservations.js";
 import { Search } from "../index/seekers.js";
-import { accountName, chargeGroup } from "../index/usage.js";
+import { chargeGroup } from "../index/usage.js";
 import { WaitingAsks } from "../index/waiting-asks.js";
 import type { Allocation } from "../model/application/allocation.js";
 import { type Application, lifeOf } from "../model/application/application.js";
 import type { Ask } from "../model/application/ask.js";
 import type { Claim } from "../model/application/claim.js";
 import { defaultNodeSort, isDefaultNodeSort } from "../model/partition/default-node-sort.js";
-import type { GangClaim as GangClaimRow } from "../model/partition/gang-claim.js";
 import type { NodeSort, Partition } from "../model/partition/partition.js";
+import { type Reservation, reservationsIn } from "../model/partition/reservation.js";
 import type { Choices, Profile } from "../model/profile/profile.js";
-import type { AccountName } from "../model/queue/account-name.js";
 import { rootPath } from "../model/queue/tree.js";
 import { type Amounts, addTo, TypeNames } from "../model/resources/amounts.js";
 import type { SchedulerState } from "../model/state.js";
@@ -43,6 +46,7 @@ import { countState, setCounted } from "./count-state.js";
 import { enroll, joinApplication } from "./enroll.js";
 import { loadUsageHistories } from "./past-usage.js";
 import { countQueue } from "./queues.js";
+import { clearTimer } from "./timers.js";
 
 /** Derives the whole index from a state: every entry linked, every total summed anew. */
 export function buildIndex(state: SchedulerState): Index {
@@ -71,34 +75,39 @@ function buildPartition(names: TypeNames, profile: Profile, row: Partition): Par
   const applications = [...row.applications.rows()];
   for (const app of applications) buildApplication(names, partition, app);
   for (const app of applications) linkClaims(partition, app);
-  if (row.gangClaim !== null) buildGangClaim(partition, row.gangClaim);
+  partition.gangs.changed.length = 0;
   for (const node of partition.nodes.values()) partition.nodeIndex.insert(node);
   for (const timer of row.timers.rows()) partition.due.insert(timer);
   refreshFairBase(partition);
   for (const app of partition.applications.values()) noteApplication(app);
   forgetTouched(partition);
+  for (const each of reservationsIn(row, profile.timing)) buildReservation(names, partition, each);
   return partition;
 }
 
-function buildGangClaim(partition: PartitionEntry, row: GangClaimRow): void {
-  const app = must(partition.applications.get(row.applicationID), "a claim has its gang");
-  const claim = new GangClaim(app, row.madeAt);
-  partition.gangClaim = claim;
-  for (const name of row.accounts) claim.accounts.add(accountOf(app, name));
-  for (const name of row.places) claim.places.add(accountOf(app, name));
-  for (const account of [...claim.accounts, ...claim.places]) account.keptFor = claim;
-  for (const nodeID of row.nodes) {
-    const node = must(partition.nodes.get(nodeID), "a node that is kept is there");
-    node.keptFor = claim;
-    claim.nodes.add(node);
-  }
+function buildReservation(names: TypeNames, partition: PartitionEntry, row: Reservation): void {
+  const app = must(partition.applications.get(row.applicationID), "a reservation has its holder");
+  const ask = row.allocationKey === null ? undefined : app.members.get(row.allocationKey);
+  const demand = ask === undefined ? findGangDemand(app) : demandOfAsk(ask);
+  // After a change of profile the gang may wait no more.
+  if (demand === undefined) clearTimer(partition, "claim", row.applicationID);
+  else partition.reservations.put(new ReservationEntry(names, demand, row));
 }
 
-function accountOf(app: ApplicationEntry, { kind, path, name }: AccountName): Account {
-  const account = app.accounts.find(
-    (one) => one.kind === kind && one.path === path && accountName(one).name === name,
-  );
-  return must(account, "what is kept for a gang is on its way");
+/** A gang that started in a profile without minimums takes them from its placeholders. */
+function buildGang(app: ApplicationEntry, gang: GangState, { gang: status }: Application): void {
+  if (status !== undefined && gang.keepsMinimum) {
+    gang.clearMinimums();
+    for (const { name, minMember } of status.minimums) gang.setMinimum(name, minMember);
+    gang.lostTo = status.lostTo;
+    gang.degradedSince = status.degradedSince;
+    if (gang.degradedSince !== null) app.partition.gangs.degraded.add(app);
+  } else if (app.submission.gang === undefined) {
+    for (const { name, count } of app.groups.values())
+      if (Number.isFinite(gang.surplusOf(name)))
+        gang.setMinimum(name, Math.min(count, gang.surplusOf(name)));
+  }
+  gang.isUnreconciled = false;
 }
 
 /** What was counted here stands in the rows already. */
@@ -121,6 +130,7 @@ function bare(names: TypeNames, profile: Profile, row: Partition): PartitionEntr
   // One list: what the cluster has is what root may use.
   const total: Amounts = [];
   root.max = total;
+  const nodes = new Map<string, NodeEntry>();
   return {
     name: row.name,
     state: row.state,
@@ -138,9 +148,9 @@ function bare(names: TypeNames, profile: Profile, row: Partition): PartitionEntr
     dynamicQueues: 0,
     configuredTypes: new NamedTypes(types),
     inventedTypes: new NamedTypes(),
-    nodes: new Map(),
+    nodes,
     foreign: new Map(),
-    nodeIndex: new NodeIndex<NodeEntry>(score, types),
+    nodeIndex: new NodePool(score, types),
     applications: new Map(),
     users: new Map(),
     groups: new Map(),
@@ -152,12 +162,14 @@ function bare(names: TypeNames, profile: Profile, row: Partition): PartitionEntr
     choices: profile.choices,
     search: new Search(row.changedAt, profile.timing.preemptionRetry),
     waiting: new WaitingAsks(),
-    gangClaim: null,
-    impatient: new Impatient(),
+    reservations: new Reservations(),
+    ends: new ExpectedEnds(nodes),
+    runTimes: row.runTimes ?? emptyTable(),
+    gangs: { changed: [], degraded: new Set() },
 
     sites: null,
     note: null,
-    couldFit: new Map(),
+    emptyCluster: null,
     touched: false,
     dirty: { queues: [], timers: new Set(), nodes: [], applications: [], users: [], groups: [] },
   };
@@ -188,21 +200,21 @@ function buildApplication(names: TypeNames, partition: PartitionEntry, row: Appl
   addTo(app.placeholdersPlaced, names.sizeOf(row.placeholdersPlaced));
   countState(app, 1);
   if (row.counted) setCounted(app, true);
-  if (row.impatientSince !== null) partition.impatient.gangs.insert(app);
-  partition.impatient.enter();
+  if (row.impatientSince !== null) partition.reservations.starvingGangs += 1;
   setPause(app, row.pausedUntil);
   for (const group of row.taskGroups.rows()) app.groups.set(group.name, newGroup(group));
   for (const allocation of row.allocations.rows()) buildAllocation(names, app, allocation);
   for (const ask of row.asks.rows()) buildAsk(names, app, ask);
   for (const group of app.groups.values()) refreshHold(app, group);
   refreshOwed(app);
+  if (app.gangState !== null) buildGang(app, app.gangState, row);
 }
 
 function buildAllocation(names: TypeNames, app: ApplicationEntry, row: Allocation): void {
   const member = newMember(app, row.shape, names.sizeOf(row.resources));
-  const { order, placedAt, placeholderCreatedAt, released } = row;
+  const { order, placedAt, placeholderCreatedAt, released, releasedAt = null } = row;
   const node = must(app.partition.nodes.get(row.nodeID), "an allocation stands on a node");
-  Object.assign(member, { order, placedAt, placeholderCreatedAt, released });
+  Object.assign(member, { order, placedAt, placeholderCreatedAt, released, releasedAt });
   Object.assign(member, { place: "allocated", node, written: "allocations" });
   stand(member);
 }
@@ -217,10 +229,24 @@ function buildAsk(names: TypeNames, app: ApplicationEntry, row: Ask): void {
 }
 
 /** Those who are told to go may belong to applications that are built later: see `linkClaims`. */
-function buildClaim(ask: MemberEntry, { kind, nodeID, counted, madeAt }: Claim): ClaimEntry {
+function buildClaim(
+  ask: MemberEntry,
+  { kind, nodeID, counted, madeAt, nominated }: Claim,
+): ClaimEntry {
   const node = nodeID === null ? undefined : ask.app.partition.nodes.get(nodeID);
-  if (kind !== "takeover") node?.claims.add(ask);
-  return { kind, ask, node: node ?? null, counted, releases: [], madeAt };
+  if (kind !== "takeover" && !nominated && node !== undefined) {
+    node.claims.add(ask);
+    ask.app.partition.nodeIndex.claimed.add(node);
+  }
+  return {
+    kind,
+    ask,
+    node: node ?? null,
+    counted,
+    nominated: nominated === true,
+    releases: [],
+    madeAt,
+  };
 }
 
 /** Links claims with those who go for them, in the order in which they were told to. */

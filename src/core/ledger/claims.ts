@@ -6,11 +6,14 @@ import type { View } from "./view.js";
 /** Keeps room for an ask until it moves in or its claim is ended. Source: S-47. */
 export function makeClaim(
   view: View,
-  { kind, ask, node, counted }: Omit<ClaimEntry, "releases" | "madeAt">,
+  { kind, ask, node, counted, nominated = false }: Omit<ClaimEntry, "releases" | "madeAt">,
   releases: readonly MemberEntry[] = [],
 ): void {
   const { now: madeAt } = view;
-  moveMember(ask, claiming({ kind, ask, node, counted, releases: [...releases], madeAt }));
+  moveMember(
+    ask,
+    claiming({ kind, ask, node, counted, nominated, releases: [...releases], madeAt }),
+  );
 }
 
 /**
@@ -35,4 +38,9 @@ export function endVainClaims(node: NodeEntry): void {
   for (const { claim, size } of [...node.claims]) {
     if (claim !== null && !couldHold(node, size)) endClaim(claim);
   }
+}
+
+/** Gives up the nominated nodes of some asks. */
+export function endNominations(asks: Iterable<MemberEntry>): void {
+  for (const { claim } of asks) if (claim?.nominated) endClaim(claim);
 }

@@ -17,7 +17,6 @@ import {
   allocationRow,
   applicationRow,
   askRow,
-  gangClaimRow,
   groupRow,
   nodeRow,
   queueRow,
@@ -64,7 +63,7 @@ function partitionRow(base: Partition, partition: PartitionEntry, names: TypeNam
     allocationCount: partition.allocationCount,
     placeholderCount: partition.placeholderCount,
     changedAt: partition.search.changedAt,
-    gangClaim: partition.gangClaim === null ? null : gangClaimRow(partition.gangClaim),
+    ...partition.reservations.rows,
     applications: writeApplications(base.applications, partition, names),
     queues: writeEach(base.queues, partition.dirty.queues, (queue, edit) => {
       if (queue.gone) edit.delete(queue.path);
@@ -79,6 +78,7 @@ function partitionRow(base: Partition, partition: PartitionEntry, names: TypeNam
     users: writeUsages(base.users, partition.dirty.users, names),
     groups: writeUsages(base.groups, partition.dirty.groups, names),
     timers: writeTimers(base.timers, partition),
+    ...optional("runTimes", partition.runTimes.size === 0 ? undefined : partition.runTimes),
   });
 }
 

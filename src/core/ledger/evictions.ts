@@ -1,3 +1,4 @@
+import { groupBy } from "../base/group-by.js";
 import type { Millis } from "../base/time.js";
 import type { MemberEntry, QueueEntry } from "../index/entries.js";
 import { touchQueue, type View } from "./view.js";
@@ -39,11 +40,9 @@ function isWithin(
   const { perCall, perQueueAndMinute } = profile.evictions;
   if (perCall > 0 && before + victims.length > perCall) return false;
   if (perQueueAndMinute === 0) return true;
-  const leaves = victims.map(({ app }) => app.queue);
-  return leaves.every((leaf) => {
-    const count = leaves.filter((other) => other === leaf).length;
-    return beforeAt(leaf) + count <= perQueueAndMinute;
-  });
+  return [...groupBy(victims, ({ app }) => app.queue)].every(
+    ([leaf, own]) => beforeAt(leaf) + own.length <= perQueueAndMinute,
+  );
 }
 
 /**
@@ -79,4 +78,9 @@ export function countEvictions(view: View, victims: readonly MemberEntry[]): voi
 
 function countAt({ evictions }: QueueEntry, now: Millis): number {
   return evictions === null || now - evictions.since >= minute ? 0 : evictions.count;
+}
+
+/** Whether nothing counts against the eviction limits yet, in this call or in a leaf. */
+export function isFirstEviction(view: View, leaf: QueueEntry): boolean {
+  return view.evicted === 0 && countAt(leaf, view.now) === 0;
 }

@@ -1,10 +1,10 @@
-import { goOn } from "../index/door.js";
 import type { NodeEntry, PartitionEntry } from "../index/entries.js";
 import { refreshFairBase } from "../index/fair-base.js";
 import { changeReach, easeNode, refreshPlace } from "../index/scarcity.js";
 import { NodeSite } from "../index/sites.js";
 import { addTo, takeFrom } from "../model/resources/amounts.js";
 import { isSame, noResources, type Resources } from "../model/resources/resources.js";
+import { unreserveNode } from "./reservations.js";
 import { touchNode, touchQueue, type View } from "./view.js";
 
 /** Adds an empty node, and its capacity to the cluster. */
@@ -138,7 +138,8 @@ function refreshReach(partition: PartitionEntry, node: NodeEntry): void {
 }
 
 /** Takes a node out of sight, with what others hold there. The rest still counts. Source: C-118. */
-export function withdrawNode(partition: PartitionEntry, node: NodeEntry): void {
+export function withdrawNode(view: View, partition: PartitionEntry, node: NodeEntry): void {
+  unreserveNode(view, partition, node);
   partition.nodes.delete(node.id);
   node.schedulable = false;
   noteSchedulable(partition, node);
@@ -149,10 +150,7 @@ export function withdrawNode(partition: PartitionEntry, node: NodeEntry): void {
   partition.sites = null;
   partition.nodeIndex.remove(node);
   node.gone = true;
-  if (node.keptFor !== null) {
-    node.keptFor.nodes.delete(node);
-    goOn(node.keptFor);
-  }
+  partition.waiting.freeNode(node);
   touchNode(partition, node);
 }
 
@@ -180,6 +178,7 @@ function resizeCluster(
   addTo(partition.total, view.names.sizeOf(capacity));
   partition.capacity = view.names.resourcesOf(partition.total);
   refreshFairBase(partition);
+  for (const queue of partition.queues.values()) queue.victims = null;
   changeReach(partition);
   partition.waiting.freeAccount(partition.root);
   touchQueue(partition, partition.root);

@@ -20,6 +20,7 @@ export function openView(state: SchedulerState, host: HostCallbacks, wantsEvents
     partition.sites = null;
     // What the host refused in the last call it may accept in this one.
     askHostAgain(partition);
+    partition.waiting.forReservation.open(0);
   }
   const view: View = {
     index,

@@ -60,6 +60,7 @@ export function changeBounds(
     for (const ask of app.members.values()) partition.search.refile(ask);
   }
   partition.search.hasChanged = true;
+  partition.reservations.invalidateAll();
   partition.waiting.freeAccount(leaf);
   partition.waiting.forClusterChange.open(0);
   touchQueue(partition, leaf);

@@ -1,6 +1,6 @@
 import { must } from "../base/fail.js";
 import { optional } from "../base/optional.js";
-import { ascending, compare, inOrder } from "../base/order.js";
+import { ascending, inOrder } from "../base/order.js";
 import type {
   ApplicationEntry,
   ClaimEntry,
@@ -10,15 +10,12 @@ import type {
   QueueEntry,
   UsageEntry,
 } from "../index/entries.js";
-import type { GangClaim as GangClaimEntry } from "../index/gang-claim.js";
-import { accountName } from "../index/usage.js";
 import type { Allocation } from "../model/application/allocation.js";
 import type { Application } from "../model/application/application.js";
 import type { Ask } from "../model/application/ask.js";
 import type { Claim, MemberName } from "../model/application/claim.js";
 import type { TaskGroup } from "../model/application/task-group.js";
 import type { Node } from "../model/node/node.js";
-import type { GangClaim } from "../model/partition/gang-claim.js";
 import type { Queue } from "../model/queue/queue.js";
 import type { Usage } from "../model/queue/usage.js";
 import type { TypeNames } from "../model/resources/amounts.js";
@@ -37,13 +34,14 @@ export function askRow(member: MemberEntry): Ask {
   });
 }
 
-function claimRow({ kind, node, counted, releases, madeAt }: ClaimEntry): Claim {
+function claimRow({ kind, node, counted, releases, madeAt, nominated }: ClaimEntry): Claim {
   return Object.freeze({
     kind,
     nodeID: node === null ? null : node.id,
     counted,
     releases: Object.freeze(releases.map(nameOf).sort(nameOrder)),
     madeAt,
+    ...optional("nominated", nominated || undefined),
   });
 }
 
@@ -70,6 +68,7 @@ export function allocationRow(member: MemberEntry): Allocation {
     released: member.released,
     makesRoomFor: makesRoomFor === null ? null : nameOf(makesRoomFor.ask),
     placeholderCreatedAt: member.placeholderCreatedAt,
+    ...optional("releasedAt", member.releasedAt ?? undefined),
   });
 }
 
@@ -104,17 +103,7 @@ export function applicationRow(names: TypeNames, app: ApplicationEntry): Applica
     taskGroups,
     asks,
     allocations,
-  });
-}
-
-/** The row of what is kept for a gang. */
-export function gangClaimRow(claim: GangClaimEntry): GangClaim {
-  return Object.freeze({
-    applicationID: claim.app.submission.id,
-    madeAt: claim.madeAt,
-    accounts: Object.freeze([...claim.accounts].map(accountName)),
-    places: Object.freeze([...claim.places].map(accountName)),
-    nodes: Object.freeze([...claim.nodes].map(({ id }) => id).sort(compare)),
+    ...optional("gang", app.gangState?.status),
   });
 }
 
@@ -139,7 +128,11 @@ export function nodeRow(names: TypeNames, node: NodeEntry): Node {
     id: node.id,
     attributes: node.attributes,
     total: node.capacity,
-    allocated: names.resourcesOf(node.allocated),
+    allocated: names.resourcesOf(
+      node.nominated === null
+        ? node.allocated
+        : node.allocated.map((amount, type) => amount - (node.nominated?.[type] ?? 0)),
+    ),
     foreign: node.foreign,
     occupied: names.resourcesOf(node.occupied),
     schedulable: node.schedulable,

@@ -3,7 +3,7 @@ import { emptyTable } from "../base/table.js";
 import type { ApplicationEntry, MemberEntry, NodeEntry, PartitionEntry } from "../index/entries.js";
 import { queuesUp } from "../index/find-up.js";
 import { newNode } from "../index/new-entries.js";
-import type { NodeIndex } from "../index/node-index.js";
+import type { NodePool } from "../index/node-pool.js";
 import { enterNode, leaveNode } from "../index/sites.js";
 import {
   type Amounts,
@@ -37,7 +37,7 @@ export class Transaction {
   /** @param nodes  the nodes of the partition, or copies of them, which the host does not see */
   constructor(
     readonly partition: PartitionEntry,
-    readonly nodes: NodeIndex<NodeEntry> = partition.nodeIndex,
+    readonly nodes: NodePool = partition.nodeIndex,
   ) {}
 
   checkpoint(): number {
@@ -47,6 +47,11 @@ export class Transaction {
   /** Undoes the changes since a checkpoint, by default all of them. */
   rollback(checkpoint = 0): void {
     while (this.undo.length > checkpoint) this.undo.pop()?.();
+  }
+
+  /** Registers how to undo a change that the caller has made. */
+  onRollback(undo: () => void): void {
+    this.undo.push(undo);
   }
 
   /** Puts a member on a node. Quotas are checked per job, so `charge` is separate. */
@@ -88,6 +93,28 @@ export class Transaction {
     });
   }
 
+  /** Frees what is set aside for some preemptors, so that they can be placed or planned again. */
+  liftNominations(asks: readonly MemberEntry[]): void {
+    for (const ask of asks) {
+      const { claim, app, size } = ask;
+      if (!claim?.nominated || !claim.node?.nominated) continue;
+      this.deallocate(ask, claim.node);
+      this.charge(claim.node.nominated, size, -1);
+      for (const account of app.accounts)
+        if (!account.isCluster) this.charge(account.nominated, size, -1);
+      for (const queue of queuesUp(app.queue)) this.charge(queue.reclaiming, size, -1);
+    }
+  }
+
+  /** Opens the nodes that single asks have reserved whole. */
+  reopenClaimedNodes(): void {
+    for (const node of this.nodes.claimed) {
+      this.onRollback(() => this.nodes.refresh(node));
+      this.set(node, "claims", new Set());
+      this.nodes.refresh(node);
+    }
+  }
+
   /** Removes an application from its nodes, quotas and application slots. */
   endApplication(app: ApplicationEntry): void {
     for (const member of app.members.values()) if (member.place === "allocated") this.evict(member);
@@ -117,7 +144,7 @@ export class Transaction {
       schedulable: true,
     });
     this.charge(partition.total, names.sizeOf(total), 1);
-    this.set(partition, "couldFit", new Map());
+    this.set(partition, "emptyCluster", null);
     partition.nodes.set(id, node);
     this.nodes.insert(node);
     partition.sites = null;
@@ -141,6 +168,7 @@ export class Transaction {
     add(node.allocated, member.size, sign);
     this.nodes.refresh(node);
 
+    if (this.nodes !== this.partition.nodeIndex) return;
     if (sign > 0) enterNode(member, node);
     else leaveNode(member, node);
   }

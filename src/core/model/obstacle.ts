@@ -1,5 +1,6 @@
 import type { Millis } from "../base/time.js";
 import type { ApplicationID } from "./application/application.js";
+import type { GangMinimum } from "./application/gang.js";
 import type { NodeID } from "./node/node.js";
 import type { ApplicationState } from "./profile/life-cycle.js";
 import type { AccountName } from "./queue/account-name.js";
@@ -36,7 +37,12 @@ export type Obstacle =
   /** An earlier gang of the queue is held and needs the same. Source: S-23. */
   | { readonly kind: "earlier-gang"; readonly applicationID: ApplicationID }
   /** Not all placeholder asks of its gang are there. Source: L-13. */
-  | { readonly kind: "gang-incomplete"; readonly missing: Resources }
+  | {
+      readonly kind: "gang-incomplete";
+      readonly missing: Resources;
+      /** For a gang with minimums: how many members of each task group have yet to be asked for. */
+      readonly members?: readonly GangMinimum[];
+    }
   /** The gang would not fit whole, besides what others are `owed`. Source: G-20. */
   | ({ readonly kind: "start-gate"; readonly owed: Quantity } & Lack)
   /** So many placeholders of its application come first. Source: G-21. */

@@ -64,6 +64,8 @@ export function reconfigure(
     else draft.topologyLevels = castDraft(configured.topologyLevels);
     // Quotas, limits and groups may be others now: what a gang lacks is found out anew.
     if (draft.gangClaim !== null) Object.assign(draft.gangClaim, { accounts: [], places: [] });
+    for (const each of draft.reservations ?? [])
+      Object.assign(each, { accounts: [], places: [], isStale: true });
     draft.queues = queues;
     draft.timers = quotaTimersUnder(partition, { queues, preemption }, now);
   });

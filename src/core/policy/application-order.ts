@@ -1,5 +1,6 @@
 import { compare, type Order } from "../base/order.js";
 import type { Millis } from "../base/time.js";
+import type { Submission } from "../model/application/application.js";
 import type { Choices } from "../model/profile/profile.js";
 import type { QueueSettings } from "../model/queue/queue.js";
 import { compareShares } from "../model/resources/share.js";
@@ -9,21 +10,35 @@ export interface ApplicationRank {
   readonly id: string;
   /** The highest priority among its pending asks. */
   readonly priority: number;
+  /** At equal priority: -1 for the repair of a gang, 1 for its surplus. Source: B-03, B-05. */
+  readonly tier: number;
+  /** Its submission time or sort key, or its due time in a `due` leaf. Source: B-32, B-33. */
   readonly submittedAt: Millis;
+  /** Breaks ties in the order of submission; 0 where the id does, as in YuniKorn. */
+  readonly arrival: number;
   /** What it holds against the leaf's guarantee, largest share first; empty unless FAIR. */
   readonly shares: readonly number[];
 }
 
 // Written out for speed: every filing compares with these. Ids are unique, so none ever ties.
+const tie: Order<ApplicationRank> = (a, b) =>
+  a.arrival === 0 ? compare(a.id, b.id) : a.submittedAt - b.submittedAt || a.arrival - b.arrival;
 const oldest: Order<ApplicationRank> = (a, b) =>
-  a.submittedAt - b.submittedAt || compare(a.id, b.id);
+  a.tier - b.tier || a.submittedAt - b.submittedAt || tie(a, b);
 const urgentFirst: Order<ApplicationRank> = (a, b) => b.priority - a.priority || oldest(a, b);
 const urgentLast: Order<ApplicationRank> = (a, b) =>
-  a.submittedAt - b.submittedAt || b.priority - a.priority || compare(a.id, b.id);
+  a.tier - b.tier || a.submittedAt - b.submittedAt || b.priority - a.priority || tie(a, b);
 const fairUrgentFirst: Order<ApplicationRank> = (a, b) =>
-  b.priority - a.priority || compareShares(a.shares, b.shares) || compare(a.id, b.id);
+  b.priority - a.priority || compareShares(a.shares, b.shares) || tie(a, b);
 const fairUrgentLast: Order<ApplicationRank> = (a, b) =>
-  compareShares(a.shares, b.shares) || b.priority - a.priority || compare(a.id, b.id);
+  compareShares(a.shares, b.shares) || b.priority - a.priority || tie(a, b);
+
+const longestDueDelayMs = 86_400_000;
+
+/** How long after its submission an application is due: ten times its limit, a day at most. */
+export function dueDelayOf({ runTimeLimitMs = longestDueDelayMs }: Submission): Millis {
+  return Math.min(longestDueDelayMs, 10 * runTimeLimitMs);
+}
 
 /**
  * The order in which a leaf offers room to its applications. Where one may start at a time, age

@@ -2,7 +2,7 @@ import * as z from "zod";
 import type { FinishedApplication, Submission } from "../../core/model/application/application.js";
 import type { MemberShape, PreemptionPolicy } from "../../core/model/application/ask.js";
 import type { Claim, MemberName } from "../../core/model/application/claim.js";
-import type { GangSpec, TopologyRequest } from "../../core/model/application/gang.js";
+import type { GangSpec, GangStatus, TopologyRequest } from "../../core/model/application/gang.js";
 import type { TaskGroup } from "../../core/model/application/task-group.js";
 import { applicationState } from "../application-state.js";
 import type { Fields } from "../input/records.js";
@@ -76,6 +76,11 @@ export const application = z.strictObject({
   pending: amounts,
   allocated: amounts,
   allocatedPlaceholder: amounts,
+  gang: frozen({
+    minimums: z.array(frozen({ name: z.string(), minMember: count })).readonly(),
+    lostTo: z.enum(["node", "preemption", "grace-period"]).nullable(),
+    degradedSince: whole.nullable(),
+  } satisfies Fields<GangStatus>).exactOptional(),
   taskGroups: z.array(taskGroup),
 } satisfies Fields<SnapshotRows["application"]>);
 
@@ -113,6 +118,7 @@ const claim = frozen({
   counted: z.boolean(),
   releases: z.array(memberName).readonly(),
   madeAt: whole,
+  nominated: z.literal(true).exactOptional(),
 } satisfies Fields<Claim>);
 
 /** Decodes an ask. */
@@ -135,6 +141,7 @@ export const allocation = z.strictObject({
   released: terminationType.nullable(),
   makesRoomFor: memberName.nullable(),
   placeholderCreatedAt: whole.nullable(),
+  releasedAt: whole.exactOptional(),
 } satisfies Fields<SnapshotRows["allocation"]>);
 
 /** Decodes the record of an application that ended. */

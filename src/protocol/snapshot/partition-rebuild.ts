@@ -7,6 +7,7 @@ import type { Ask, MemberShape } from "../../core/model/application/ask.js";
 import type { TaskGroup } from "../../core/model/application/task-group.js";
 import type { Node } from "../../core/model/node/node.js";
 import type { Partition } from "../../core/model/partition/partition.js";
+import type { RunHistory } from "../../core/model/partition/run-times.js";
 import type { Queue } from "../../core/model/queue/queue.js";
 import { nameIn, parentPath } from "../../core/model/queue/tree.js";
 import { type Usage, usageKey } from "../../core/model/queue/usage.js";
@@ -41,6 +42,7 @@ export class PartitionRebuild {
   private readonly users = emptyTable<Usage>().edit();
   private readonly groups = emptyTable<Usage>().edit();
   private readonly timers = emptyTable<Timer>().edit();
+  private readonly runTimes = emptyTable<RunHistory>().edit();
 
   /** @param sizes  interns equal amounts */
   constructor(
@@ -102,6 +104,7 @@ export class PartitionRebuild {
       released: row.released,
       makesRoomFor: row.makesRoomFor,
       placeholderCreatedAt: row.placeholderCreatedAt,
+      ...optional("releasedAt", row.releasedAt),
     };
     return put(app.allocations, allocation.key, allocation, "shape.key");
   }
@@ -122,12 +125,17 @@ export class PartitionRebuild {
     return put(this.groups, usageKey(usage.name, usage.path), usage, "name");
   }
 
+  addRunTimes(history: RunHistory): Conflict | undefined {
+    return put(this.runTimes, history.user, history, "user");
+  }
+
   addTimer(timer: Timer): Conflict | undefined {
     return put(this.timers, timerKey(timer.kind, timer.subject), timer, "subject");
   }
 
   /** The whole partition. Nothing can be added afterwards. */
   done(): Partition {
+    const runTimes = this.runTimes.done();
     const applications = [...this.applications].map(
       ([id, app]) => [id, applicationOf(app)] as const,
     );
@@ -141,6 +149,7 @@ export class PartitionRebuild {
       users: this.users.done(),
       groups: this.groups.done(),
       timers: this.timers.done(),
+      ...optional("runTimes", runTimes.size === 0 ? undefined : runTimes),
     });
   }
 }

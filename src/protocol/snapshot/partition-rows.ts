@@ -1,5 +1,7 @@
 import * as z from "zod";
 import type { GangClaim } from "../../core/model/partition/gang-claim.js";
+import type { Reservation } from "../../core/model/partition/reservation.js";
+import type { RunHistory } from "../../core/model/partition/run-times.js";
 import { resolveProfile } from "../../core/model/profile/profiles.js";
 import type { AccountName } from "../../core/model/queue/account-name.js";
 import type { Acl } from "../../core/model/queue/acl.js";
@@ -47,13 +49,28 @@ const account = frozen({
   name: z.string().nullable(),
 } satisfies Fields<AccountName>);
 
-const gangClaim = frozen({
+const holder = {
   applicationID: z.string(),
   madeAt: whole,
   accounts: z.array(account).readonly(),
   places: z.array(account).readonly(),
   nodes: names,
-} satisfies Fields<GangClaim>);
+} satisfies Fields<GangClaim>;
+
+const reservation = frozen({
+  ...holder,
+  plannedAt: whole,
+  timeoutMs: count,
+  limitsOnly: z.boolean(),
+  allocationKey: z.string().nullable(),
+  waitsFor: z.enum(["slot", "quota", "nodes"]),
+  startAt: whole.nullable(),
+  isFirm: z.boolean(),
+  amounts: z.array(amounts).readonly(),
+  spare: count,
+  refused: count,
+  isStale: z.boolean(),
+} satisfies Fields<Reservation>);
 
 /** Decodes a partition row. Placement rules nest, so the depth is checked first. */
 export const partition = z
@@ -71,7 +88,8 @@ export const partition = z
       allocationCount: count,
       placeholderCount: count,
       changedAt: whole,
-      gangClaim: gangClaim.nullable(),
+      gangClaim: frozen(holder).nullable(),
+      reservations: z.array(reservation).readonly().exactOptional(),
     } satisfies Fields<SnapshotRows["partition"]>),
   );
 
@@ -161,6 +179,7 @@ const timerKind = z.enum({
   rejection: "rejection",
   cleanup: "cleanup",
   quota: "quota",
+  grace: "grace",
 } satisfies { [Kind in TimerKind]: Kind });
 
 /** Decodes a timer. */
@@ -170,3 +189,10 @@ export const timer = frozen({
   dueAt: whole,
   sequence: count,
 } satisfies Fields<Timer>);
+
+/** Decodes the recent run times of a user. */
+export const runTimes = frozen({
+  user: z.string(),
+  updatedAt: whole,
+  runs: z.array(frozen({ limitMs: count, runMs: count })).readonly(),
+} satisfies Fields<RunHistory>);

@@ -26,6 +26,7 @@ const readers: Readonly<Record<RowKind, Reader>> = {
   user: inside(ofPartitions.usage, (row, partition) => partition.addUser(row)),
   group: inside(ofPartitions.usage, (row, partition) => partition.addGroup(row)),
   timer: inside(ofPartitions.timer, (row, partition) => partition.addTimer(row)),
+  runTimes: inside(ofPartitions.runTimes, (row, partition) => partition.addRunTimes(row)),
   end: reader(ofPartitions.end, (row, rebuild) => rebuild.end(row)),
 };
 

@@ -4,6 +4,7 @@ import type { Ask } from "../../core/model/application/ask.js";
 import type { TaskGroup } from "../../core/model/application/task-group.js";
 import type { Node } from "../../core/model/node/node.js";
 import type { Partition } from "../../core/model/partition/partition.js";
+import type { RunHistory } from "../../core/model/partition/run-times.js";
 import type { Queue, QueueSettings } from "../../core/model/queue/queue.js";
 import type { Usage } from "../../core/model/queue/usage.js";
 import type { Resources } from "../../core/model/resources/resources.js";
@@ -19,7 +20,15 @@ export interface ForeignRow {
 /** A partition without its tables. */
 export type PartitionRow = Omit<
   Partition,
-  "queues" | "nodes" | "applications" | "finished" | "rejected" | "users" | "groups" | "timers"
+  | "queues"
+  | "nodes"
+  | "applications"
+  | "finished"
+  | "rejected"
+  | "users"
+  | "groups"
+  | "timers"
+  | "runTimes"
 >;
 
 /** A queue. Its name and parent follow from its path. */
@@ -56,6 +65,7 @@ export interface SnapshotRows {
   readonly user: Usage;
   readonly group: Usage;
   readonly timer: Timer;
+  readonly runTimes: RunHistory;
   /** The last line: how many there are before it. */
   readonly end: { readonly lines: number };
 }

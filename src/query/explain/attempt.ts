@@ -5,7 +5,7 @@ import { courseOf } from "../../core/index/course.js";
 import { heedsNobody } from "../../core/index/door.js";
 import type { MemberEntry } from "../../core/index/entries.js";
 import type { View } from "../../core/ledger/view.js";
-import { firstOfGang, Known, mayTakeOver } from "../obstacles/find-obstacle.js";
+import { askGang, firstOfGang, Known, mayTakeOver } from "../obstacles/find-obstacle.js";
 
 /** What stops an ask, or its gang, where nobody is ahead of it; undefined: nothing. */
 export function attempt(view: View, ask: MemberEntry): Stop | undefined {
@@ -13,7 +13,7 @@ export function attempt(view: View, ask: MemberEntry): Stop | undefined {
     return mayTakeOver(view, ask.bundle, new Known()) ? undefined : refused;
   }
   const outcome = isWithGang(ask)
-    ? new Gatekeeper(view).ask(firstOfGang(ask.app))
+    ? askGang(view, new Gatekeeper(view), firstOfGang(ask.app))
     : tryAsk(view, ask);
   return isStop(outcome) ? outcome : undefined;
 }

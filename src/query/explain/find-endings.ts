@@ -87,7 +87,7 @@ function holdsEnough(other: ApplicationEntry, { account, what, need }: Shortage)
   if (what === "place") return account.kind === "queue" ? takesPlace(other) : other.life.counted;
   if (what === "start") return other.life.state === "Starting";
   if (what === "gang") return !isEmpty(other.owed);
-  if (what === "kept") return false;
+
   return heldBy(other, what) + (other.owed[what] ?? 0) >= need - roomAt(account, what);
 }
 

@@ -1,8 +1,9 @@
 import { unreachable } from "../../core/base/fail.js";
-import { couldFit } from "../../core/flow/cycle/plan-gang.js";
 import type { Stop } from "../../core/flow/cycle/stop.js";
 import { tallyRefusals } from "../../core/flow/member/tally-refusals.js";
-import { courseOf, isBeforeGate } from "../../core/index/course.js";
+import { isInfeasible } from "../../core/flow/planner/feasibility.js";
+import type { Reserved } from "../../core/flow/reservation/backfill.js";
+import { courseOf, demandOf, needsNodesAtOnce } from "../../core/index/course.js";
 import type { ApplicationEntry, MemberEntry } from "../../core/index/entries.js";
 import { isOpen } from "../../core/index/node-index.js";
 import { ceilingOf, couldHold, fitsOn, freeOn } from "../../core/index/scarcity.js";
@@ -15,7 +16,7 @@ import type { Resources } from "../../core/model/resources/resources.js";
 
 /** What stopped an ask, with its numbers. Source: L-01, L-16. */
 export function describeStop(view: View, ask: MemberEntry, stop: Stop): Obstacle {
-  const always = findNever(ask, stop);
+  const always = findNever(view, ask, stop);
   if (always === undefined) return describe(view, ask, stop);
   return { kind: "never", because: Object.freeze(describe(view, ask, always)) };
 }
@@ -26,6 +27,14 @@ function describe(view: View, ask: MemberEntry, stop: Stop): Obstacle {
       return describeShortage(view, ask, stop);
     case "nodes":
       return describeKept(ask) ?? describeNodes(view, ask);
+    case "reserved":
+      return describeReserved(ask, stop);
+    case "victims": {
+      const members = membersWith(ask);
+      const releases = members.reduce((sum, { claim }) => sum + (claim?.releases.length ?? 0), 0);
+      const node = (ask.claim ?? members.find(({ claim }) => claim !== null)?.claim)?.node;
+      return { kind: "room-kept", nodeID: node?.id ?? "", releases };
+    }
     case "gang":
       return { kind: "earlier-gang", applicationID: stop.ahead.submission.id };
     case "unknown-node":
@@ -40,13 +49,14 @@ function describe(view: View, ask: MemberEntry, stop: Stop): Obstacle {
 }
 
 /** What would stop it even if nobody else held anything, nor was ahead of it. */
-function findNever({ app, size, bundle }: MemberEntry, stop: Stop): Stop | undefined {
+function findNever(view: View, { app, size, bundle }: MemberEntry, stop: Stop): Stop | undefined {
   if (stop.at === "host" || stop.at === "unknown-node") return undefined;
   if (stop.at === "account" && typeof stop.what !== "number") return undefined;
   const isFit = app.partition.choices.startGate === "fit";
   const atNodes: Stop = stop.at === "order" ? stop : { at: "nodes", size };
   if (bundle !== null && courseOf(bundle) === "gang") {
-    return findOutOfReach(app) ?? (isFit && !couldFit(app) ? atNodes : undefined);
+    const demand = demandOf(bundle);
+    return findOutOfReach(demand) ?? (isInfeasible(view, demand) ? atNodes : undefined);
   }
   if (stop.at === "account" && typeof stop.what === "number" && !stop.account.isCluster) {
     return stop.need > ceilingOf(stop.account, stop.what) ? stop : undefined;
@@ -54,8 +64,8 @@ function findNever({ app, size, bundle }: MemberEntry, stop: Stop): Stop | undef
   return isFit && emptyNodesFor(app, size) === 0 ? stop : undefined;
 }
 
-function describeOrder({ app }: MemberEntry): Obstacle {
-  return { kind: "gang-does-not-pack", members: app.pendingPlaceholders };
+function describeOrder(ask: MemberEntry): Obstacle {
+  return { kind: "gang-does-not-pack", members: membersWith(ask).length };
 }
 
 /** Members of a gang may be in each other's way only, where each alone would be accepted. */
@@ -64,13 +74,11 @@ function describeRefusals(view: View, ask: MemberEntry): Obstacle {
   return reasons.length === 0 ? describeOrder(ask) : { kind: "refused", reasons };
 }
 
-function describeShortage(view: View, { app }: MemberEntry, shortage: Shortage): Obstacle {
+function describeShortage(view: View, { bundle }: MemberEntry, shortage: Shortage): Obstacle {
   const { account, what, need: wanted } = shortage;
   const { path, placesTaken, maxApplications, owed } = account;
   const at = accountName(account);
-  if (what === "kept") {
-    return { kind: "kept-for-gang", at, applicationID: account.keptFor?.app.submission.id ?? "" };
-  }
+
   if (what === "start") return { kind: "another-starts", path };
   if (what === "gang") {
     return { kind: "another-gang-builds", path, missing: view.names.resourcesOf(owed) };
@@ -86,8 +94,9 @@ function describeShortage(view: View, { app }: MemberEntry, shortage: Shortage):
     wanted,
   };
   // The gate `quota` does not look at the cluster: there the ask itself was stopped.
-  const isGate = !account.isCluster || app.partition.choices.startGate === "fit";
-  if (!isBeforeGate(app) || !isGate) return { kind: "account-full", ...lack };
+  const demand = bundle && demandOf(bundle);
+  const isGate = demand?.isGang && (!account.isCluster || needsNodesAtOnce(demand));
+  if (!isGate) return { kind: "account-full", ...lack };
   return { kind: "start-gate", owed: owed[what] ?? 0, ...lack };
 }
 
@@ -96,20 +105,18 @@ function describeKept({ app, size }: MemberEntry): Obstacle | undefined {
   const kept = [...app.partition.nodes.values()].filter(
     (node) => node.schedulable && !isOpen(node) && fitsOn(node, size),
   );
-  const [claimant] = kept.flatMap(
-    ({ claims, keptFor }) => keptFor?.app ?? [...claims].map(({ app }) => app),
-  );
+  const [claimant] = kept.flatMap(({ claims }) => [...claims].map(({ app }) => app));
   if (claimant === undefined) return undefined;
   const { id: applicationID } = claimant.submission;
   return { kind: "kept-for-others", nodes: kept.length, applicationID };
 }
 
-function describeNodes(view: View, { app, size, bundle }: MemberEntry): Obstacle {
-  const isWhole = bundle !== null && courseOf(bundle) === "gang";
+function describeNodes(view: View, ask: MemberEntry): Obstacle {
+  const { app, size } = ask;
   return {
     kind: "no-node",
     wanted: size.resources,
-    members: isWhole ? app.pendingPlaceholders : 1,
+    members: membersWith(ask).length,
     emptyNodes: emptyNodesFor(app, size),
     mostFree: mostFree(view, app, size.types),
   };
@@ -136,4 +143,16 @@ function mostFree(
     for (const type of types) most[type] = Math.max(most[type] ?? 0, freeOn(node, type));
   }
   return view.names.resourcesOf(most);
+}
+
+/** The asks that are placed in one step with an ask. */
+export function membersWith(ask: MemberEntry): readonly MemberEntry[] {
+  return ask.bundle === null ? [ask] : demandOf(ask.bundle).asks;
+}
+
+function describeReserved({ size }: MemberEntry, { reservation, account }: Reserved): Obstacle {
+  const { applicationID } = reservation.row;
+  if (account !== null) return { kind: "kept-for-gang", at: accountName(account), applicationID };
+  const nodes = [...reservation.nodes.keys()].filter((node) => fitsOn(node, size)).length;
+  return { kind: "kept-for-others", nodes, applicationID };
 }

@@ -1,6 +1,7 @@
 import { unreachable } from "../../core/base/fail.js";
+import { optional } from "../../core/base/optional.js";
 import { tallyRefusals } from "../../core/flow/member/tally-refusals.js";
-import type { Course } from "../../core/index/course.js";
+import { type Course, isBeforeGate } from "../../core/index/course.js";
 import type { ApplicationEntry, Bundle, MemberEntry } from "../../core/index/entries.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
@@ -17,7 +18,11 @@ export function describeWait(
     case "ending":
       return { kind: "application-ending", state: app.life.announced ?? app.life.state };
     case "incomplete-gang":
-      return { kind: "gang-incomplete", missing: view.names.resourcesOf(missingOf(app)) };
+      return {
+        kind: "gang-incomplete",
+        missing: view.names.resourcesOf(missingOf(app)),
+        ...optional("members", isBeforeGate(app) ? undefined : app.gangState?.unasked),
+      };
     case "placeholders-first":
       return { kind: "placeholders-first", pending: app.pendingPlaceholders };
     case "confirmation":

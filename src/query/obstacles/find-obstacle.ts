@@ -1,13 +1,15 @@
 import { must } from "../../core/base/fail.js";
+import type { Decision } from "../../core/flow/cycle/decision.js";
 import { gangsInOrder } from "../../core/flow/cycle/gate-walk.js";
 import { Gatekeeper } from "../../core/flow/cycle/gatekeeper.js";
 import { isStop, type Stop } from "../../core/flow/cycle/stop.js";
 import { tryAsk } from "../../core/flow/cycle/try-ask.js";
 import { canMoveIn } from "../../core/flow/cycle/try-claim.js";
+import { tryDemand } from "../../core/flow/cycle/try-demand.js";
 import { tryEach } from "../../core/flow/cycle/try-takeover.js";
 import { termsOf } from "../../core/flow/member/terms.js";
 import { placementKey } from "../../core/index/bundle.js";
-import { courseOf } from "../../core/index/course.js";
+import { courseOf, demandOf, usesStartGate } from "../../core/index/course.js";
 import type {
   ApplicationEntry,
   Bundle,
@@ -44,7 +46,7 @@ export function askGateFor(
   const keeper = new Gatekeeper(view);
   const refused = new Set<Line>();
   const own = firstOfGang(app);
-  for (const rival of gangsInOrder(leaf, refused)) {
+  for (const rival of usesStartGate(app) ? gangsInOrder(leaf, refused) : []) {
     if (keeper.first !== undefined || leaf.order(rival, own) >= 0) break;
     const outcome = without.has(rival.app) ? undefined : keeper.ask(rival);
     if (outcome !== undefined && !isStop(outcome)) return undefined;
@@ -52,7 +54,7 @@ export function askGateFor(
     const isPassed = outcome === undefined || outcome.at === "host";
     if (isPassed && rival.line !== null) refused.add(rival.line);
   }
-  const outcome = keeper.ask(own);
+  const outcome = askGang(view, keeper, own);
   return isStop(outcome) ? outcome : undefined;
 }
 
@@ -120,4 +122,9 @@ export function mayTakeOver(view: View, { line }: Bundle, { takeovers }: Known):
   const may = takeovers.get(line) ?? tryEach(view, asksOf(line)) !== undefined;
   takeovers.set(line, may);
   return may;
+}
+
+/** Tries a gang as the cycle does: through the start gate of its leaf, or on its own. */
+export function askGang(view: View, keeper: Gatekeeper, bundle: Bundle): Decision | Stop {
+  return usesStartGate(bundle.app) ? keeper.ask(bundle) : tryDemand(view, demandOf(bundle));
 }

@@ -1,8 +1,8 @@
 import { memberOrder } from "../../core/index/bundle.js";
-import { courseOf, isBeforeGate } from "../../core/index/course.js";
+import { courseOf, demandOf, isBeforeGate } from "../../core/index/course.js";
 import type { Bundle, MemberEntry, QueueEntry } from "../../core/index/entries.js";
 import { accountName } from "../../core/index/usage.js";
-import { findGangShortage, findShortage } from "../../core/ledger/accounts.js";
+import { findDemandShortage, findShortage } from "../../core/ledger/accounts.js";
 import type { AccountName } from "../../core/model/queue/account-name.js";
 
 /**
@@ -40,7 +40,9 @@ export function unitsOf({ applications, order }: QueueEntry): Unit[] {
 /** @param units  those listed so far, to be added to */
 function listUnits(bundles: readonly Bundle[], units: Unit[]): void {
   const own: Unit[] = [];
-  const gang = bundles.filter((bundle) => bundle.placeholder && isBeforeGate(bundle.app));
+  const gang = bundles.filter((bundle) =>
+    isBeforeGate(bundle.app) ? bundle.placeholder : courseOf(bundle) === "gang",
+  );
   const [first] = gang;
   if (first !== undefined) {
     const asks = gang.flatMap((bundle) => [...bundle.asks]).sort(memberOrder);
@@ -67,7 +69,8 @@ function findReason(bundle: Bundle): LeftOutReason | undefined {
     return { kind: "own-application" };
   }
   if (nodeID !== null) return { kind: "required-node", nodeID };
-  const shortage = course === "gang" ? findGangShortage(app) : findShortage(app, size);
+  const shortage =
+    course === "gang" ? findDemandShortage(demandOf(bundle)) : findShortage(app, size);
   if (shortage === undefined || shortage.account.isCluster) return undefined;
   return { kind: "held", at: accountName(shortage.account) };
 }

@@ -1,6 +1,6 @@
 import { Gatekeeper } from "../../core/flow/cycle/gatekeeper.js";
 import { isStop, type Stop } from "../../core/flow/cycle/stop.js";
-import { courseOf } from "../../core/index/course.js";
+import { courseOf, usesStartGate } from "../../core/index/course.js";
 import type {
   ApplicationEntry,
   Bundle,
@@ -11,7 +11,7 @@ import type { Line } from "../../core/index/line.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import { describeStop } from "../obstacles/describe-stop.js";
-import { findCommon, findObstacle, Known } from "../obstacles/find-obstacle.js";
+import { askGang, findCommon, findObstacle, Known } from "../obstacles/find-obstacle.js";
 
 /** What is in the way of asks; undefined: nothing. */
 type Kind = Obstacle["kind"] | undefined;
@@ -95,9 +95,9 @@ class Gate {
     const { line } = bundle;
     const known = this.stops.get(line);
     if (known !== undefined) return known;
-    const outcome = this.keeper.ask(bundle);
+    const outcome = askGang(this.view, this.keeper, bundle);
     if (!isStop(outcome)) return undefined;
-    if (this.lines.has(line)) this.stops.set(line, outcome);
+    if (this.lines.has(line) || !usesStartGate(bundle.app)) this.stops.set(line, outcome);
     else this.stops.clear();
     this.lines.add(line);
     return outcome;

@@ -2,7 +2,7 @@ import type { Millis } from "../../base/time.js";
 import { isBeforeGate, isWhole } from "../../index/course.js";
 import type { ApplicationEntry } from "../../index/entries.js";
 import { countIn } from "../../ledger/gang.js";
-import { endGangClaim, setImpatient } from "../../ledger/gang-claims.js";
+import { endReservation } from "../../ledger/reservations.js";
 import { clearTimer, hasTimer, setTimer } from "../../ledger/timers.js";
 import { touchApplication, type View } from "../../ledger/view.js";
 
@@ -21,10 +21,18 @@ export function awaitAsks(view: View, app: ApplicationEntry): void {
 
 /** Nothing is missing any more: if a gate holds the gang, its patience runs. Source: L-15. */
 export function awaitStart(view: View, app: ApplicationEntry): void {
-  const { partition, submission, life } = app;
-  const { id: subject } = submission;
-  clearTimer(partition, "asks", subject);
-  if (!isBeforeGate(app)) return endPatience(app);
+  clearTimer(app.partition, "asks", app.submission.id);
+  if (isBeforeGate(app)) awaitStarvation(view, app);
+  else if (!app.gangState?.keepsMinimum) endPatience(app);
+}
+
+/** Starts the starvation threshold of a gang, unless it runs or has passed. Source: B-20. */
+export function awaitStarvation(view: View, app: ApplicationEntry): void {
+  const {
+    partition,
+    submission: { id: subject },
+    life,
+  } = app;
   if (life.impatientSince !== null || hasTimer(partition, "patience", subject)) return;
   const { gangPatienceMs } = view.profile.timing;
   if (gangPatienceMs === 0) endureNoLonger(view, app);
@@ -55,10 +63,17 @@ export function giveUpGangClaim(view: View, app: ApplicationEntry): void {
   startPatience(view, app, Math.max(1, view.profile.timing.gangPatienceMs));
 }
 
-function endPatience(app: ApplicationEntry): void {
+/** A gang waits no more, or waits anew: it is not starving and holds no reservation. */
+export function endPatience(app: ApplicationEntry): void {
   clearTimer(app.partition, "patience", app.submission.id);
-  endGangClaim(app);
+  if (app.reservation?.demand.isGang) endReservation(app);
   if (app.life.impatientSince === null) return;
   setImpatient(app, null);
   touchApplication(app);
+}
+
+function setImpatient({ life, partition }: ApplicationEntry, since: Millis | null): void {
+  partition.reservations.starvingGangs +=
+    Number(since !== null) - Number(life.impatientSince !== null);
+  life.impatientSince = since;
 }

@@ -12,6 +12,7 @@ import type { FinishedApplication, Submission } from "../../model/application/ap
 import { armCleanup } from "../queue/arm-cleanup.js";
 import { endWait } from "./await-start.js";
 import { leaveState } from "./leave-state.js";
+import { endDegradation } from "./reconcile-gangs.js";
 
 /**
  * Takes an application that ended out of its queue and partition, and keeps a record of it
@@ -50,6 +51,7 @@ export function takeOut(view: View, app: ApplicationEntry): void {
     dropMember(member, "STOPPED_BY_RM");
   clearTimer(partition, "placeholder", submission.id);
   endWait(app);
+  endDegradation(app);
   clearTimer(partition, "start", submission.id);
   setPause(app, null);
   app.gone = true;

@@ -1,17 +1,20 @@
 import { unreachable } from "../../base/fail.js";
 import { setPause } from "../../index/alarms.js";
 import type { MemberEntry } from "../../index/entries.js";
-import { endClaim, makeClaim } from "../../ledger/claims.js";
-import { keepForGang, startGangClaim } from "../../ledger/gang-claims.js";
+import { endClaim, endNominations, makeClaim } from "../../ledger/claims.js";
 import { noteRequest } from "../../ledger/notes.js";
+import { endReservation } from "../../ledger/reservations.js";
 import { touchApplication, type View } from "../../ledger/view.js";
 import { renderResources } from "../../model/resources/resources.js";
-import { giveUpGangClaim } from "../application/await-start.js";
 import { placeMember } from "../member/place-member.js";
 import { requestRelease } from "../member/request-release.js";
 import { startTakeover } from "../member/takeover.js";
+import type { Placement } from "../planner/packing.js";
 import { seekLater, startPreemption } from "../preemption/carry-out-preemption.js";
-import type { Decision, Placement } from "./decision.js";
+import { releaseGang } from "../preemption/degraded-gangs.js";
+import { nominate } from "../preemption/nominate.js";
+import { applyReservation } from "../reservation/renew.js";
+import type { Decision } from "./decision.js";
 import { noteGoingOn } from "./waiting-notes.js";
 
 /** Writes what one step has decided. */
@@ -27,20 +30,23 @@ export function carryOut(view: View, decision: Decision): void {
       makeClaim(view, { kind: "reservation", ...decision.placement, counted: false });
       return;
     case "startGang":
+      endReservation(decision.demand.app);
       for (const { ask, node } of decision.placements) placeMember(view, ask, node);
       return;
     case "takeOver":
       startTakeover(view, decision.takeover);
       return;
-    case "claimForGang":
-      startGangClaim(view, decision.app);
-      return;
-    case "keepForGang":
-      keepForGang(decision.claim, decision.doors, decision.nodes);
-      return;
-    case "giveUpForGang":
-      giveUpGangClaim(view, decision.app);
-      return;
+    case "setReservation":
+      return applyReservation(view, decision.plan);
+    case "endReservation":
+      return endReservation(decision.app);
+    case "nominate":
+      return nominate(view, decision.nomination);
+    case "endNomination":
+      endNominations(decision.demand.asks);
+      return seekLater(view, decision.demand.asks, true);
+    case "releaseGang":
+      return releaseGang(view, decision.app);
     case "preempt":
       startPreemption(view, decision.eviction);
       return;

@@ -1,33 +1,30 @@
 import { unreachable } from "../../base/fail.js";
-import type { ApplicationEntry, MemberEntry, NodeEntry } from "../../index/entries.js";
-import type { GangClaim } from "../../index/gang-claim.js";
-import type { GangDoors } from "../../ledger/accounts.js";
+import { type Demand, demandOfAsk } from "../../index/demand.js";
+import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import type { Takeover } from "../member/takeover.js";
+import type { Placement } from "../planner/packing.js";
+import type { Nomination } from "../preemption/plan-nomination.js";
 import type { Eviction } from "../preemption/plan-preemption.js";
-
-/** An ask and the node that takes it. */
-export interface Placement {
-  readonly ask: MemberEntry;
-  readonly node: NodeEntry;
-}
+import type { ReservationPlan } from "../reservation/plan-reservation.js";
 
 /** What one step is to do. Nothing of it is written yet. */
 export type Decision =
   | { readonly kind: "place"; readonly placement: Placement }
   /** Keeps a node for an ask that finds room on none. */
   | { readonly kind: "reserve"; readonly placement: Placement }
-  | { readonly kind: "startGang"; readonly placements: readonly Placement[] }
-  | { readonly kind: "takeOver"; readonly takeover: Takeover }
-  /** A gang has waited long enough: what it needs is to be kept for it. */
-  | { readonly kind: "claimForGang"; readonly app: ApplicationEntry }
   | {
-      readonly kind: "keepForGang";
-      readonly claim: GangClaim;
-      readonly doors: GangDoors;
-      readonly nodes: readonly NodeEntry[];
+      readonly kind: "startGang";
+      readonly demand: Demand;
+      readonly placements: readonly Placement[];
     }
-  /** It is in vain. */
-  | { readonly kind: "giveUpForGang"; readonly app: ApplicationEntry }
+  | { readonly kind: "takeOver"; readonly takeover: Takeover }
+  | { readonly kind: "setReservation"; readonly plan: ReservationPlan }
+  | { readonly kind: "endReservation"; readonly app: ApplicationEntry }
+  /** Evicts victim units for a gang or an ask. */
+  | { readonly kind: "nominate"; readonly nomination: Nomination }
+  | { readonly kind: "endNomination"; readonly demand: Demand }
+  /** A gang has stayed degraded for its grace period. */
+  | { readonly kind: "releaseGang"; readonly app: ApplicationEntry }
   /** Others go for an ask. */
   | { readonly kind: "preempt"; readonly eviction: Eviction }
   /** Asks that looked for victims and found none; time alone may help them. */
@@ -57,10 +54,13 @@ export function membersOf(decision: Decision): readonly MemberEntry[] {
       return [decision.takeover.ask, decision.takeover.placeholder];
     case "preempt":
       return [decision.eviction.ask];
+    case "nominate":
+      return decision.nomination.demand.asks;
     case "seekLater":
-    case "claimForGang":
-    case "keepForGang":
-    case "giveUpForGang":
+    case "setReservation":
+    case "endReservation":
+    case "endNomination":
+    case "releaseGang":
     case "pause":
       return [];
     case "cancel":
@@ -73,4 +73,10 @@ export function membersOf(decision: Decision): readonly MemberEntry[] {
 /** Whether a decision is one of those that a budget counts. Source: C-09, G-95. */
 export function isStep(decision: Decision): boolean {
   return decision.kind !== "cancel" && membersOf(decision).length > 0;
+}
+
+/** The demand that a decision places. */
+export function placedBy(decision: Decision): Demand | undefined {
+  if (decision.kind === "startGang") return decision.demand;
+  return decision.kind === "place" ? demandOfAsk(decision.placement.ask) : undefined;
 }

@@ -2,7 +2,7 @@ import type { MemberEntry, NodeEntry } from "../../index/entries.js";
 import { couldHold } from "../../index/scarcity.js";
 import { spareRoom } from "../../policy/node-order/spare-room.js";
 import type { Terms } from "../member/terms.js";
-import type { Placement } from "./decision.js";
+import type { Placement } from "../planner/packing.js";
 
 /**
  * The node that is to be kept for an ask which finds room on none. Where the host refuses it on
@@ -19,10 +19,12 @@ export function findToKeep(
 
 /** One that could hold the ask if it were empty, and has the least room left. */
 function findTightest({ app, size }: MemberEntry): NodeEntry | undefined {
+  if (app.gangState?.topologyKey) return undefined;
+  const { reservations } = app.partition.root;
   let tightest: NodeEntry | undefined;
   let least = Number.POSITIVE_INFINITY;
   app.partition.nodeIndex.firstFit(anySize, (node) => {
-    if (!couldHold(node, size)) return false;
+    if (!couldHold(node, size) || reservations.some(({ nodes }) => nodes.has(node))) return false;
     const spare = spareRoom(node, size);
     if (spare < least) {
       tightest = node;

@@ -1,13 +1,16 @@
+import { demandOf, needsNodesAtOnce } from "../../index/course.js";
 import type { Heeds } from "../../index/door.js";
 import type { Account, ApplicationEntry, Bundle } from "../../index/entries.js";
 import type { Line } from "../../index/line.js";
-import { findGangShortage, findOutOfReach, type Shortage } from "../../ledger/accounts.js";
+import { findGangShortage, type Shortage } from "../../ledger/accounts.js";
 import type { View } from "../../ledger/view.js";
 import { anyOf, termsOf } from "../member/terms.js";
+import { isInfeasible } from "../planner/feasibility.js";
+import { findReservedHeadroom, reservationsInWay } from "../reservation/backfill.js";
 import type { Decision } from "./decision.js";
-import { couldFit, planGang } from "./plan-gang.js";
 import { isStop, type Stop } from "./stop.js";
 import { tryAsk } from "./try-ask.js";
+import { tryDemand } from "./try-demand.js";
 
 /**
  * Says to the gangs of one leaf, asked in order, whether they may start. One that is held where
@@ -41,9 +44,13 @@ export class Gatekeeper {
     const { app } = bundle;
     const ahead = this.held.get(null) ?? this.findAhead(app);
     if (ahead !== undefined) return { at: "gang", ahead };
+    const demand = demandOf(bundle);
+    const isFit = needsNodesAtOnce(demand);
+    if (isFit && app.nominatedCount > 0) return tryDemand(this.view, demand);
     const shortage = findGangShortage(app);
     if (shortage !== undefined) return this.stop(bundle, shortage);
-    const isFit = app.partition.choices.startGate === "fit";
+    const reserved = findReservedHeadroom(demand, reservationsInWay(this.view, demand));
+    if (reserved?.account) return reserved;
     return isFit ? this.askForAll(bundle) : this.askForOne(bundle);
   }
 
@@ -58,8 +65,9 @@ export class Gatekeeper {
     return shortage;
   }
 
-  private hold(at: Account | null, { app, line }: Bundle): void {
-    if (canNeverStart(app)) {
+  private hold(at: Account | null, bundle: Bundle): void {
+    const { app, line } = bundle;
+    if (isInfeasible(this.view, demandOf(bundle))) {
       if (line !== null) this.never.add(line);
       return;
     }
@@ -80,10 +88,10 @@ export class Gatekeeper {
   private askForAll(bundle: Bundle): Decision | Stop {
     const known = this.refused.size === 0 ? undefined : this.refused.get(this.kindOf(bundle));
     if (known !== undefined) return known;
-    const outcome = planGang(this.view, bundle.app);
+    const outcome = tryDemand(this.view, demandOf(bundle));
     if (!isStop(outcome)) return outcome;
     if (outcome.at === "host") this.refused.set(this.kindOf(bundle), outcome);
-    else this.hold(null, bundle);
+    else if (outcome.at !== "reserved") this.hold(null, bundle);
     return outcome;
   }
 
@@ -110,12 +118,4 @@ export class Gatekeeper {
     }
     return { at: "host", heeds: anyOf(stops) };
   }
-}
-
-/** True for a gang that could not start if nobody else held anything. Source: L-16. */
-export function canNeverStart(app: ApplicationEntry): boolean {
-  return (
-    findOutOfReach(app) !== undefined ||
-    (app.partition.choices.startGate === "fit" && !couldFit(app))
-  );
 }

@@ -1,5 +1,7 @@
 import { askHostAgain } from "../../index/file-application.js";
 import type { View } from "../../ledger/view.js";
+import { reconcileGangs } from "../application/reconcile-gangs.js";
+import { reviewReservations } from "../reservation/renew.js";
 import { carryOut } from "./carry-out.js";
 import { decide } from "./decide.js";
 import { isStep, membersOf } from "./decision.js";
@@ -15,6 +17,8 @@ export function runCycle(view: View, maxSteps: number): boolean {
   const isHostAsked = predicate !== undefined || conditionsOf !== undefined;
   let steps = 0;
   for (const partition of view.partitions) {
+    reconcileGangs(view, partition);
+    reviewReservations(view, partition);
     while (steps < maxSteps) {
       const decision = decide(view, partition);
       if (decision === undefined) break;

@@ -1,11 +1,13 @@
 import { unreachable } from "../../base/fail.js";
-import type { Heeds, Waiter } from "../../index/door.js";
+import type { Waiter } from "../../index/door.js";
 import type { ApplicationEntry, PartitionEntry } from "../../index/entries.js";
 import type { Line } from "../../index/line.js";
 import { doorAt } from "../../index/scarcity.js";
 import type { Shortage } from "../../ledger/accounts.js";
 import type { NodeID } from "../../model/node/node.js";
-import type { Size } from "../../model/resources/amounts.js";
+import type { PlanFailure } from "../planner/plan.js";
+import type { AwaitingVictims } from "../preemption/nominate.js";
+import type { Reserved } from "../reservation/backfill.js";
 import type { Decision } from "./decision.js";
 
 /**
@@ -15,14 +17,13 @@ import type { Decision } from "./decision.js";
  */
 export type Stop =
   | Shortage
-  | { readonly at: "nodes"; readonly size: Size }
-  | { readonly at: "order" }
+  | PlanFailure
+  | Reserved
+  | AwaitingVictims
   /** An earlier gang of its leaf is held, and both need the same. */
   | { readonly at: "gang"; readonly ahead: ApplicationEntry }
   /** The only node that it can run on is not there. */
-  | { readonly at: "unknown-node"; readonly nodeID: NodeID }
-  /** Refused on every node with room; heeds others: maybe not once somebody else is placed. */
-  | { readonly at: "host"; readonly heeds: Heeds };
+  | { readonly at: "unknown-node"; readonly nodeID: NodeID };
 
 /** Whether a try has come to nothing. */
 export function isStop(outcome: Decision | Stop): outcome is Stop {
@@ -52,6 +53,18 @@ export function waitAt(partition: PartitionEntry, waiter: Waiter, stop: Stop): v
       partition.waiting.forResource(scarcest).wait(waiter, need, stop.size);
       return;
     }
+    case "reserved":
+      partition.waiting.forReservation.wait(waiter, 0);
+      if (stop.heeds !== undefined) waitAt(partition, waiter, { at: "host", heeds: stop.heeds });
+      return;
+    case "victims":
+      if (stop.on === null) {
+        partition.waiting.forAnyNodeChange.wait(waiter, 0);
+        partition.waiting.forReservation.wait(waiter, 0);
+        return;
+      }
+      partition.waiting.forNode(stop.on.node).wait(waiter, 0);
+      return waitAt(partition, waiter, { at: "nodes", size: stop.on.size });
     case "gang":
       // It waits with the one that holds it back.
       return;

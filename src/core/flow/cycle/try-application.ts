@@ -69,7 +69,8 @@ function tryOnce(view: View, ask: MemberEntry, stops: Map<string, Stop>): Decisi
   const kind = `${ask.bundle?.key} ${alike}`;
   const known = stops.get(kind);
   if (known !== undefined) return known;
-  const outcome = ask.claim === null ? tryAsk(view, ask, terms) : stopOfClaimant(ask);
+  const outcome =
+    ask.claim === null || ask.claim.nominated ? tryAsk(view, ask, terms) : stopOfClaimant(ask);
   if (!isStop(outcome)) return outcome;
   const kept = ask.isRipe && isAtNodes(outcome) ? findToKeep(ask, terms) : undefined;
   if (kept !== undefined && kept !== "refused") return { kind: "reserve", placement: kept };

@@ -1,10 +1,17 @@
-import { courseOf } from "../../index/course.js";
+import {
+  courseOf,
+  findGangDemand,
+  needsNodesAtOnce,
+  usesGangPreemption,
+} from "../../index/course.js";
+import { type Demand, demandOfAsk } from "../../index/demand.js";
 import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { findStopped } from "../../index/find-up.js";
 import { roomAt } from "../../index/scarcity.js";
 import { findGangShortage } from "../../ledger/accounts.js";
 import type { View } from "../../ledger/view.js";
 import { inTurn } from "../preemption/in-turn.js";
+import { type Nomination, planNomination } from "../preemption/plan-nomination.js";
 import { type Eviction, type NoEviction, planPreemption } from "../preemption/plan-preemption.js";
 import { planOnOnlyNode } from "../preemption/plan-required-node.js";
 import type { Decision } from "./decision.js";
@@ -25,16 +32,23 @@ export function tryPreemption(view: View, partition: PartitionEntry): Decision |
     if (typeof eviction === "string") {
       vain.push(ask);
       isHopeful ||= eviction === "later";
-    } else if (vain.length === 0) return { kind: "preempt", eviction };
-    else break;
+    } else if (vain.length === 0) {
+      return "units" in eviction
+        ? { kind: "nominate", nomination: eviction }
+        : { kind: "preempt", eviction };
+    } else break;
   }
   return vain.length === 0 ? undefined : { kind: "seekLater", asks: vain, isHopeful };
 }
 
 /** Who has to go for an ask as things are, or why nobody does. */
-export function findVictims(view: View, ask: MemberEntry): Eviction | NoEviction {
+export function findVictims(view: View, ask: MemberEntry): Eviction | Nomination | NoEviction {
   if (findStopped(ask.app.queue) !== undefined) return "no-help";
   if (ask.shape.requiredNode !== null) return planOnOnlyNode(view, ask);
+  if (usesGangPreemption(ask.app)) {
+    const demand = findPreemptingDemand(ask);
+    return demand === undefined ? "no-help" : planNomination(view, demand);
+  }
   if (!isFree(ask) || !isWithinLimits(ask)) return "no-help";
   const stop = tryAsk(view, ask);
   if (!isStop(stop)) return "no-help";
@@ -65,4 +79,12 @@ function isWithinLimits({ app, size }: MemberEntry): boolean {
       account.kind === "queue" ||
       size.types.every((type, i) => (size.amounts[i] ?? 0) <= roomAt(account, type)),
   );
+}
+
+/** The whole minimum of an ask's gang, or the ask alone. Source: B-12. */
+function findPreemptingDemand(ask: MemberEntry): Demand | undefined {
+  const gang = findGangDemand(ask.app);
+  if (gang === undefined || !needsNodesAtOnce(gang))
+    return isFree(ask) ? demandOfAsk(ask) : undefined;
+  return gang.asks.some(({ claim }) => claim === null) ? gang : undefined;
 }

@@ -35,7 +35,7 @@ function tryLeaf(view: View, partition: PartitionEntry, leaf: QueueEntry): Decis
 export function tryEach(view: View, asks: Iterable<MemberEntry>): Decision | undefined {
   let usable: { ask: MemberEntry; placeholder: MemberEntry } | undefined;
   for (const ask of asks) {
-    for (const placeholder of ask.app.groups.get(ask.shape.taskGroupName ?? "")?.free ?? []) {
+    for (const placeholder of placeholdersFor(ask)) {
       if (!fitsPlaceholder(ask, placeholder)) return { kind: "cancel", placeholder, ask };
       if (view.profile.choices.takeoverNode === "at-confirmation") {
         return { kind: "takeOver", takeover: { ask, placeholder, node: null } };
@@ -57,4 +57,12 @@ function tryOtherNode(
   const node = pickOtherNode(ask, placeholder.node, termsOf(view, ask, placeholder));
   if (node === undefined) return undefined;
   return { kind: "takeOver", takeover: { ask, placeholder, node } };
+}
+
+/** Under a topology request, the placeholder of the same rank comes first. */
+function* placeholdersFor({ app, shape }: MemberEntry): Generator<MemberEntry> {
+  const free = app.groups.get(shape.taskGroupName ?? "")?.free ?? [];
+  if (app.gangState?.topologyKey)
+    for (const each of free) if (each.shape.rank === shape.rank) yield each;
+  yield* free;
 }

@@ -1,3 +1,4 @@
+import { keysDownTo } from "../../index/domain.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
 import type { NodeIndex } from "../../index/node-index.js";
 import type { Terms } from "./terms.js";
@@ -26,12 +27,22 @@ export function pickNode(
   return first ?? best;
 }
 
-/** The same among all nodes but one. */
+/** The same among the other nodes in the required domains of `own`. */
 export function pickOtherNode(
   ask: MemberEntry,
   own: NodeEntry | null,
   terms: Terms,
 ): NodeEntry | undefined {
-  const refuse = (node: NodeEntry) => (node === own ? "its own" : terms.refuse(node));
+  const { gang } = ask.app.submission;
+  const group = gang?.taskGroups.find(({ name }) => name === ask.shape.taskGroupName);
+  const keys = [gang?.topology, group?.topology]
+    .flatMap((request) => [request?.required, request?.segment?.required])
+    .flatMap((level) =>
+      level === undefined ? [] : keysDownTo(ask.app.partition.topologyLevels, level),
+    );
+  const isExcluded = (node: NodeEntry): boolean =>
+    node === own || keys.some((key) => node.attributes[key] !== own?.attributes[key]);
+  const refuse = (node: NodeEntry): string | undefined =>
+    isExcluded(node) ? "excluded" : terms.refuse(node);
   return pickNode(ask.app.partition.nodeIndex, ask, { ...terms, refuse });
 }

@@ -4,7 +4,7 @@ import { allocatedOn, moveMember } from "../../ledger/bookkeeping.js";
 import { markStarted } from "../../ledger/count-state.js";
 import { noteAllocated, noteOnNode } from "../../ledger/notes.js";
 import { clearTimer } from "../../ledger/timers.js";
-import { nextSequence, type View } from "../../ledger/view.js";
+import { groupOf, nextSequence, type View } from "../../ledger/view.js";
 import { type Size, shift } from "../../model/resources/amounts.js";
 import { armPlaceholderTimer } from "../application/arm-placeholder-timer.js";
 import { endWait } from "../application/await-start.js";
@@ -40,15 +40,20 @@ function bookOnNode(view: View, member: MemberEntry, node: NodeEntry): void {
   const { app } = member;
   member.order = nextSequence(view);
   member.placedAt = view.now;
-  if (!app.life.started) start(app);
+  if (!app.life.started) start(member);
   moveMember(member, allocatedOn(node));
   noteOnNode(member, node, "add");
   if (!member.shape.placeholder) return;
   countPlaced(app, member.size);
+  if (app.gangState !== null && app.submission.gang === undefined) {
+    const { name, free } = groupOf(member);
+    app.gangState.setMinimum(name, Math.max(app.gangState.minimumOf(name), free.size));
+  }
   refreshOwed(app);
 }
 
-function start(app: ApplicationEntry): void {
+function start({ app, shape }: MemberEntry): void {
+  if (shape.placeholder && app.submission.gang === undefined) app.gangState?.clearMinimums();
   markStarted(app);
   clearTimer(app.partition, "start", app.submission.id);
   if (app.gang.types.length > 0) endWait(app);
@@ -70,5 +75,6 @@ function runCompleteGang(view: View, app: ApplicationEntry): void {
   const placed = app.allocatedPlaceholder;
   const named = types.every((type, i) => placed[type] === amounts[i]);
   const complete = named && placed.every((amount, type) => amount === 0 || types.includes(type));
-  if (complete && types.length > 0) changeState(view, app, "run");
+  const isDeclaredWhole = app.submission.gang !== undefined && !app.gangState?.isBelowMinimum;
+  if (isDeclaredWhole || (complete && types.length > 0)) changeState(view, app, "run");
 }

@@ -36,7 +36,7 @@ export function takeAwayAsk(view: View, member: MemberEntry, type: TerminationTy
   // Else G-31 would withhold the members of its group for ever.
   countEnd(member, "timedOut");
   countOut(view, app, size);
-  if (app.pendingPlaceholders === 0) endWait(app);
+  if (app.pendingPlaceholders === 0 && app.submission.gang === undefined) endWait(app);
   endTimeout(app);
 }
 

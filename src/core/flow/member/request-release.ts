@@ -5,6 +5,7 @@ import { countEvictions } from "../../ledger/evictions.js";
 import { noteRequest } from "../../ledger/notes.js";
 import type { View } from "../../ledger/view.js";
 import type { TerminationType } from "../../model/application/allocation.js";
+import { lowerMinimum, noteLoss } from "../application/reconcile-gangs.js";
 import { tellReleased } from "../messages/release-messages.js";
 
 /** Asks the shim, in one message, to let allocations go. They stay counted. Source: G-54. */
@@ -14,7 +15,12 @@ export function requestRelease(
   type: TerminationType,
   message: string,
 ): void {
-  for (const member of members) markReleased(member, type);
+  for (const member of members) {
+    // Where the placeholders set the minimum, one that was never used does not count.
+    if (type === "TIMEOUT" && member.shape.placeholder && member.app.submission.gang === undefined)
+      lowerMinimum(member);
+    markReleased(member, type, view.now);
+  }
   tellReleased(view, members, type, message);
 }
 
@@ -27,14 +33,16 @@ export function preempt(
 ): void {
   countEvictions(view, victims);
   for (const victim of victims) {
-    markReleased(victim, "PREEMPTED_BY_SCHEDULER");
+    noteLoss(victim, why.rule === "degraded-gang" ? "grace-period" : "preemption");
+    markReleased(victim, "PREEMPTED_BY_SCHEDULER", view.now);
     if (view.events !== null) noteRequest(victim, `Preempted by ${preemptorOf(victim, why)}`);
   }
   tellReleased(view, victims, "PREEMPTED_BY_SCHEDULER", message, why);
 }
 
 /** Source: C-184, C-196, C-214. */
-function preemptorOf({ app }: MemberEntry, { ask, queue }: Preemption): string {
+function preemptorOf({ app }: MemberEntry, { ask, queue, rule }: Preemption): string {
+  if (rule === "degraded-gang") return "the end of the grace period of its gang";
   if (ask === null) return `Quota change enforcement process in ${app.queue.path}`;
   return `${ask.allocationKey} from application ${ask.applicationID} in ${queue}`;
 }

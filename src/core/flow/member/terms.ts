@@ -11,6 +11,8 @@ export interface Terms {
   readonly key: string | undefined;
   /** Who may turn a refusal by being placed. */
   readonly heeds: Heeds;
+  /** The host gave a requeue hint, as it does for pod affinity and topology spread. */
+  readonly hasAffinity: boolean;
   /** Why it may not stand on a node. */
   readonly refuse: (node: NodeEntry) => string | undefined;
   /** Why a node that has no room yet may not be kept for it. Source: C-57. */
@@ -23,6 +25,7 @@ export interface Terms {
 export const anyNode: Terms = {
   key: "",
   heeds: heedsNobody,
+  hasAffinity: false,
   refuse: () => undefined,
   refuseToKeep: () => undefined,
   score: undefined,
@@ -74,6 +77,7 @@ function termsBy({ key, heeds, refuse, score }: Conditions): Terms {
   return {
     key,
     heeds: heeds === undefined ? heedsNobody : (member) => heeds(askedMember(member)),
+    hasAffinity: heeds !== undefined,
     refuse: ({ site }) => refuse(site),
     refuseToKeep: ({ site }) => refuse(site),
     score: score === undefined ? undefined : ({ site }) => score(site),

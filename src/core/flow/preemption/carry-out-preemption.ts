@@ -1,5 +1,6 @@
+import { findGangDemand } from "../../index/course.js";
 import type { MemberEntry } from "../../index/entries.js";
-import { makeClaim } from "../../ledger/claims.js";
+import { endNominations, makeClaim } from "../../ledger/claims.js";
 import { noteRequest } from "../../ledger/notes.js";
 import { touchMember, type View } from "../../ledger/view.js";
 import { preempt } from "../member/request-release.js";
@@ -32,6 +33,9 @@ export function startPreemption(view: View, { ask, node, victims }: Eviction): v
 export function seekLater(view: View, asks: readonly MemberEntry[], isHopeful: boolean): void {
   for (const ask of asks) {
     if (view.events !== null) noteNobody(view, ask);
+    // A gang that lost a nominated node and finds no other gives up the rest.
+    const gang = ask.app.nominatedCount > 0 ? findGangDemand(ask.app) : undefined;
+    if (gang?.asks.includes(ask)) endNominations(gang.asks);
     const { search } = ask.app.partition;
     search.refile(ask, () => {
       ask.soughtAt = view.now;

@@ -1,4 +1,5 @@
 import { must } from "../../base/fail.js";
+import { groupBy } from "../../base/group-by.js";
 import { ascending } from "../../base/order.js";
 import type { MemberEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
 import { readyToGo } from "../../ledger/evictions.js";
@@ -10,7 +11,8 @@ import { noResources, renderResources } from "../../model/resources/resources.js
 import { quotaTimer } from "../../model/timer/quota-timer.js";
 import { preempt } from "../member/request-release.js";
 import { isAboveMax } from "../queue/watch-quotas.js";
-import { planForQuota, type QuotaPlan } from "./plan-quota.js";
+import { excessOf, planForQuota, type QuotaPlan } from "./plan-quota.js";
+import { unitsForQuota } from "./unit-victims.js";
 
 /** When a queue is looked at again of which no more may go for now. */
 const pause = 60_000;
@@ -23,6 +25,7 @@ export function enforceQuota(view: View, partition: PartitionEntry, path: string
   const queue = must(partition.queues.get(path), "a timer goes with its queue");
   if (!isAboveMax(queue)) return;
   postponeBelow(view, partition, queue);
+  if (view.profile.choices.gangPreemption) return evictUnits(view, partition, queue);
   const plans = planForQuota(queue);
   const told: MemberEntry[] = [];
   for (const { leaf, victims } of plans) {
@@ -33,6 +36,15 @@ export function enforceQuota(view: View, partition: PartitionEntry, path: string
     setTimer(partition, quotaTimer(path, view.now + pause, view.now));
   }
   if (view.events !== null) noteResult(view, partition, queue, plans, told);
+}
+
+function evictUnits(view: View, partition: PartitionEntry, queue: QueueEntry): void {
+  const { victims, isPostponed } = unitsForQuota(view, partition, queue);
+  const plan = { leaf: queue, amount: excessOf(queue), victims };
+  for (const [leaf, own] of groupBy(victims, ({ app }) => app.queue))
+    tellToGo(view, queue, leaf, own);
+  if (isPostponed) setTimer(partition, quotaTimer(queue.path, view.now + pause, view.now));
+  if (view.events !== null) noteResult(view, partition, queue, [plan], victims);
 }
 
 /** Source: C-215. */

@@ -55,7 +55,7 @@ function costOf(victims: readonly MemberEntry[]): number {
 
 /** Whether a node may be emptied for an ask: it is kept for nobody else, and large enough. */
 function isOpenTo(ask: MemberEntry, node: NodeEntry): boolean {
-  if (!node.schedulable || node.keptFor !== null || !couldHold(node, ask.size)) return false;
+  if (!node.schedulable || !couldHold(node, ask.size)) return false;
   for (const other of node.claims) if (other !== ask) return false;
   return true;
 }

@@ -1,3 +1,4 @@
+import { groupBy } from "../../base/group-by.js";
 import { memberOrder } from "../../index/bundle.js";
 import type { MemberEntry, QueueEntry } from "../../index/entries.js";
 import { applicationOrder } from "../../policy/application-order.js";
@@ -7,11 +8,7 @@ export function* inTurn(queue: QueueEntry, asks: readonly MemberEntry[]): Genera
   if (asks.length < 2) yield* asks;
   else if (queue.settings.kind === "leaf") yield* inTurnAt(queue, asks);
   else {
-    const below = new Map<QueueEntry, MemberEntry[]>();
-    for (const ask of asks) {
-      const child = childAbove(queue, ask.app.queue);
-      below.set(child, [...(below.get(child) ?? []), ask]);
-    }
+    const below = groupBy(asks, (ask) => childAbove(queue, ask.app.queue));
     const children = below.size === 1 ? below.keys() : queue.waiting;
     for (const child of children) yield* inTurn(child, below.get(child) ?? []);
   }

@@ -23,7 +23,7 @@ export function planForQuota(queue: QueueEntry): readonly QuotaPlan[] {
 }
 
 /** How much is to be freed, by type: what is not named does not matter, and 0 is to stay. */
-function excessOf(queue: QueueEntry): Ceilings {
+export function excessOf(queue: QueueEntry): Ceilings {
   return (queue.max ?? []).map((max, type) => {
     const above = held(queue, type) - (max ?? Number.POSITIVE_INFINITY);
     if (above <= 0) return undefined;

@@ -10,6 +10,7 @@ import { termsOf } from "../member/terms.js";
 import { keyOrder } from "../messages/release-messages.js";
 import { Lack, withoutSpare } from "./lack.js";
 import type { Eviction, NoEviction } from "./plan-preemption.js";
+import { unitsForRequiredNode } from "./unit-victims.js";
 
 /**
  * Who has to go for an ask from the only node that it can run on, which is kept for it. Source:
@@ -19,6 +20,10 @@ export function planOnOnlyNode(view: View, ask: MemberEntry): Eviction | NoEvict
   const node = ask.claim?.node ?? null;
   if (node === null || findShortageFor(ask) !== undefined) return "no-help";
   if (termsOf(view, ask).refuse(node) !== undefined) return "no-help";
+  if (view.profile.choices.gangPreemption) {
+    const victims = unitsForRequiredNode(view, ask, node, comingOn(node, ask));
+    return typeof victims === "string" ? victims : { ask, node, victims };
+  }
   const victims = planForRequiredNode(ask, node, (member) => hasRunEnough(view, member));
   if (victims === undefined) {
     return planForRequiredNode(ask, node) === undefined ? "short" : "later";

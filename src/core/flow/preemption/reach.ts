@@ -10,19 +10,28 @@ export type Reach = ReadonlyMap<QueueEntry, number>;
  * or that is full by itself: only what goes below that one helps. Source: C-155 to C-157.
  */
 export function reachOf({ app, shape, size }: MemberEntry): Reach {
+  return reachFrom(app.queue, shape.priority, (queue) => isFull(queue, size));
+}
+
+/** The other leaves in reach of a priority, up to a preemption fence or the queue that `isTop`. */
+export function reachFrom(
+  leaf: QueueEntry,
+  priority: number,
+  isTop: (queue: QueueEntry) => boolean = () => false,
+): Reach {
   const urgency = new Map<QueueEntry, number>();
-  let above = shape.priority;
-  let top = app.queue;
-  for (let queue: QueueEntry | null = app.queue; queue !== null; queue = queue.parent) {
+  let above = priority;
+  let top = leaf;
+  for (let queue: QueueEntry | null = leaf; queue !== null; queue = queue.parent) {
     const { priorityPolicy, priorityOffset, preemptionPolicy } = queue.settings;
     above = priorityPolicy === "fence" ? priorityOffset : above + priorityOffset;
     urgency.set(queue, above);
     top = queue;
-    if (preemptionPolicy === "fence" || isFull(queue, size)) break;
+    if (preemptionPolicy === "fence" || isTop(queue)) break;
   }
   const reach = new Map<QueueEntry, number>();
   addLeaves(reach, top, above, urgency);
-  reach.delete(app.queue);
+  reach.delete(leaf);
   return reach;
 }
 

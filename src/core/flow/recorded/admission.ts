@@ -1,3 +1,4 @@
+import { groupBy } from "../../base/group-by.js";
 import type {
   AddApplication,
   AllocationAsk,
@@ -24,7 +25,7 @@ import { type Applicant, decideLeaf } from "../request/decide-leaf.js";
 import { keepRejected } from "../request/keep-rejected.js";
 import { registerExisting } from "../request/members.js";
 import { acceptNode } from "../request/nodes.js";
-import { findNamedApplication, groupBy, memberKey } from "./outcomes.js";
+import { findNamedApplication, memberKey } from "./outcomes.js";
 
 /** Applies the requests that the record accepted and no others, whatever today's checks say. */
 export function applyAcceptedRequests(

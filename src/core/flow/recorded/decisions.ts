@@ -1,5 +1,7 @@
+import { groupBy } from "../../base/group-by.js";
 import { ascending, inOrder } from "../../base/order.js";
 import type { NewAllocation, Release } from "../../contract/response.js";
+import { findGangDemand, needsNodesAtOnce, usesGangPreemption } from "../../index/course.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
 import { fitsOn, freeOn } from "../../index/scarcity.js";
 import { endClaim, makeClaim } from "../../ledger/claims.js";
@@ -12,7 +14,7 @@ import { preempt, requestRelease } from "../member/request-release.js";
 import { fitsPlaceholder, startTakeover } from "../member/takeover.js";
 import { termsOf } from "../member/terms.js";
 import { tellDroppedAsks, tellReleased } from "../messages/release-messages.js";
-import { findNamedMember, groupBy, memberKey, missingOutcomes, type Outcome } from "./outcomes.js";
+import { findNamedMember, memberKey, missingOutcomes, type Outcome } from "./outcomes.js";
 
 /**
  * Takes the place of the scheduling cycle: makes the recorded allocations and releases that timers
@@ -140,7 +142,9 @@ function findPreemptor(view: View, recorded: Release): MemberEntry | undefined {
  * to the next cycle, because the record names only one of its asks.
  */
 function nominateNode(view: View, ask: MemberEntry, victims: readonly MemberEntry[]): void {
-  if (ask.shape.taskGroupName !== null && view.profile.choices.startGate === "fit") return;
+  const gang = findGangDemand(ask.app);
+  if ((gang !== undefined && needsNodesAtOnce(gang)) || ask.app.gangState?.topologyKey) return;
+  const nominated = usesGangPreemption(ask.app) && ask.shape.requiredNode === null;
   const awaited = victims.filter(
     ({ released, makesRoomFor }) => released === "PREEMPTED_BY_SCHEDULER" && makesRoomFor === null,
   );
@@ -150,7 +154,7 @@ function nominateNode(view: View, ask: MemberEntry, victims: readonly MemberEntr
     ask.app.partition.search.refile(ask, () => {
       ask.preemptedAt = view.now;
     });
-    return makeClaim(view, { kind: "preemption", ask, node, counted: false }, awaited);
+    return makeClaim(view, { kind: "preemption", ask, node, counted: false, nominated }, awaited);
   }
 }
 

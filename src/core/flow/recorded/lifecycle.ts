@@ -1,3 +1,4 @@
+import { groupBy } from "../../base/group-by.js";
 import type { Millis } from "../../base/time.js";
 import type { ApplicationEntry, PartitionEntry } from "../../index/entries.js";
 import { clearTimer, hasTimer } from "../../ledger/timers.js";
@@ -11,19 +12,14 @@ import { endStart } from "../timers/end-start.js";
 import { endState } from "../timers/end-state.js";
 import { fireTimers } from "../timers/fire-timers.js";
 import { freePlaceholders } from "../timers/time-up.js";
-import {
-  applicationKey,
-  findNamedApplication,
-  groupBy,
-  missingOutcomes,
-  type Outcome,
-} from "./outcomes.js";
+import { applicationKey, findNamedApplication, missingOutcomes, type Outcome } from "./outcomes.js";
 
 /** Timers that never emit an effect, so that they cannot contradict a record. */
 const silentTimers: readonly string[] = [
   "asks",
   "patience",
   "claim",
+  "grace",
   "expiry",
   "rejection",
   "cleanup",
@@ -58,7 +54,7 @@ function agreesWithRecord(app: ApplicationEntry, timer: Timer, own: readonly Out
     case "placeholder":
       return timedOut || doomed || (releasesNothing && state !== "Accepted");
     case "start": {
-      const isSoftGang = app.submission.style === "Soft" && app.gang.types.length > 0;
+      const isSoftGang = app.submission.style === "Soft" && app.gangState !== null;
       return timedOut || reached("Completed") || (isSoftGang && state === "New");
     }
     case "state":

@@ -1,3 +1,4 @@
+import { groupBy } from "../../base/group-by.js";
 import type { Effect, Release } from "../../contract/response.js";
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import type { View } from "../../ledger/view.js";
@@ -58,19 +59,4 @@ export function findNamedApplication(view: View, subject: Subject): ApplicationE
 /** The ask or allocation that a request or effect names. */
 export function findNamedMember(view: View, subject: Subject): MemberEntry | undefined {
   return findNamedApplication(view, subject)?.members.get(subject.allocationKey ?? "");
-}
-
-/** Groups items by key and keeps their order. */
-export function groupBy<Item, Key>(
-  items: readonly Item[],
-  keyOf: (item: Item) => Key,
-): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
 }

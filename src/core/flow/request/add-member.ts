@@ -1,3 +1,4 @@
+import { optional } from "../../base/optional.js";
 import type { Millis } from "../../base/time.js";
 import type { Member } from "../../contract/input.js";
 import { addGroup } from "../../index/bundle.js";
@@ -6,7 +7,6 @@ import { newGroup, newMember } from "../../index/new-entries.js";
 import { chargeGroup, groupFor } from "../../index/usage.js";
 import { moveMember, type Standing } from "../../ledger/bookkeeping.js";
 import { joinApplication } from "../../ledger/enroll.js";
-import { setImpatient } from "../../ledger/gang-claims.js";
 import { nextSequence, touchApplication, touchGroup, type View } from "../../ledger/view.js";
 import type { MemberShape, PreemptionPolicy } from "../../model/application/ask.js";
 import { isIdleState } from "../../model/profile/life-cycle.js";
@@ -36,7 +36,7 @@ export function addMember(
   standing: Standing | undefined,
 ): MemberEntry {
   const size = view.names.sizeOf(details.resources);
-  const member = newMember(app, shapeOf(view, request, details), size);
+  const member = newMember(app, shapeOf(view, app, request, details), size);
   if (app.life.state === "New") begin(view, app);
   else if (standing !== undefined && isIdleState(app.life.state)) changeState(view, app, "run");
   joinApplication(member);
@@ -56,10 +56,8 @@ function begin(view: View, app: ApplicationEntry): void {
 
 /** Its place among the applications of its leaf changes, and with it who waits for whom. */
 function moveForward(app: ApplicationEntry, createdAt: Millis): void {
-  const { impatientSince } = app.life;
-  setImpatient(app, null);
   app.life.submittedAt = createdAt;
-  setImpatient(app, impatientSince);
+
   touchApplication(app);
 }
 
@@ -68,7 +66,12 @@ const neither: PreemptionPolicy = Object.freeze({
   allowPreemptOther: false,
 });
 
-function shapeOf(view: View, request: Member, details: MemberDetails): MemberShape {
+function shapeOf(
+  view: View,
+  app: ApplicationEntry,
+  request: Member,
+  details: MemberDetails,
+): MemberShape {
   const { taskGroupName = "" } = request;
   const placeholder = request.placeholder === true && taskGroupName !== "";
   return Object.freeze({
@@ -84,6 +87,7 @@ function shapeOf(view: View, request: Member, details: MemberDetails): MemberSha
     requiredNode: requiredNodeOf(details.tags),
     tags: keepTags(details.tags),
     executionTimeoutMs: details.executionTimeoutMs,
+    ...optional("rank", request.rank ?? app.gangState?.defaultRank(taskGroupName, placeholder)),
   });
 }
 

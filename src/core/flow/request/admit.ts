@@ -7,6 +7,7 @@ import { type Refusal, refusal } from "../messages/refusal.js";
 import { refuseTypes } from "../queue/caps.js";
 import { inexact } from "./check-amounts.js";
 import { type Applicant, decideLeaf } from "./decide-leaf.js";
+import { refuseBatchFields } from "./gang-spec.js";
 import { partitionFor, stopped } from "./partition-for.js";
 import { findTag, isTrueTag } from "./tags.js";
 
@@ -44,7 +45,8 @@ export function admit(view: View, request: AddApplication): Admitted | Refusal {
   if (!Number.isInteger(deadline)) {
     return refusal("INVALID_RESOURCE", `invalid start deadline of ${deadline} ms`);
   }
-  const refused = refuseTypes(view, partition, typesIn(placeholderAsk));
+  const refused =
+    refuseBatchFields(partition, request) ?? refuseTypes(view, partition, typesIn(placeholderAsk));
   return refused ?? { partition, applicant, path };
 }
 

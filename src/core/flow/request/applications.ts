@@ -1,3 +1,4 @@
+import { optional } from "../../base/optional.js";
 import type { Millis } from "../../base/time.js";
 import type { AddApplication, RemoveApplication } from "../../contract/input.js";
 import type { ApplicationEntry, QueueEntry } from "../../index/entries.js";
@@ -11,6 +12,7 @@ import type { GangStyle } from "../../model/profile/profile.js";
 import { longestTimeout } from "../../model/profile/timing.js";
 import { copyOf, noResources } from "../../model/resources/resources.js";
 import { noteState } from "../application/note-state.js";
+import { predictRunTime } from "../application/run-history.js";
 import {
   tellAcceptedApplication,
   tellRejectedApplication,
@@ -22,9 +24,9 @@ import { createQueues } from "../queue/create-queues.js";
 import { nearestQueue } from "../queue/nearest-queue.js";
 import { type Admitted, admit } from "./admit.js";
 import { checkGang } from "./check-gang.js";
-import type { Applicant } from "./decide-leaf.js";
 import { endApplication, statesToFailure } from "./end-application.js";
 import { findApplication } from "./find-application.js";
+import { keepGangSpec } from "./gang-spec.js";
 import { keepRejected } from "./keep-rejected.js";
 import { keepTags, secondsTag } from "./tags.js";
 
@@ -46,8 +48,8 @@ export function acceptApplication(
   leaf: QueueEntry,
   request: AddApplication,
 ): void {
-  const { partition, applicant } = admitted;
-  const submission = submissionOf(view, leaf, applicant, request);
+  const { partition } = admitted;
+  const submission = submissionOf(view, leaf, admitted, request);
   const app = newApplication(view.names, partition, leaf, submission, newLife(view.now));
   enroll(view.names, app);
   touchApplication(app);
@@ -80,13 +82,14 @@ export function removeApplication(view: View, request: RemoveApplication): void 
 function openLeaf(
   view: View,
   { partition, applicant, path }: Admitted,
-  { placeholderAsk = noResources }: AddApplication,
+  { placeholderAsk = noResources, gang }: AddApplication,
 ): QueueEntry | Refusal {
   const nearest = nearestQueue(partition, path);
   const leaf = nearest.path === path ? nearest : createQueues(view, partition, nearest, path);
   if ("code" in leaf) return leaf;
   const unfit =
-    applyNamespaceTags(view, partition, leaf, applicant.findTag) ?? checkGang(leaf, placeholderAsk);
+    applyNamespaceTags(view, partition, leaf, applicant.findTag) ??
+    checkGang(leaf, placeholderAsk, gang !== undefined);
   if (unfit !== undefined) armCleanup(partition, leaf, view.now);
   return unfit ?? leaf;
 }
@@ -102,9 +105,11 @@ function reject(view: View, request: AddApplication, refused: Refusal): void {
 function submissionOf(
   view: View,
   leaf: QueueEntry,
-  { user, groups }: Applicant,
+  { partition, applicant: { user, groups } }: Omit<Admitted, "path">,
   request: AddApplication,
 ): Submission {
+  const { gang, placeholderAsk = noResources, runTimeLimitMs = 0, sortKey } = request;
+  const limitMs = isSpan(runTimeLimitMs) ? runTimeLimitMs : undefined;
   return Object.freeze({
     id: request.applicationID,
     sequence: nextSequence(view),
@@ -113,9 +118,13 @@ function submissionOf(
     groups: Object.freeze([...groups]),
     addedAt: view.now,
     tags: keepTags(request.tags),
-    placeholderAsk: copyOf(request.placeholderAsk ?? noResources),
+    placeholderAsk: gang === undefined ? copyOf(placeholderAsk) : noResources,
     placeholderTimeoutMs: timeoutOf(view, request),
     style: styleOf(view, request),
+    ...optional("gang", gang && keepGangSpec(gang)),
+    ...optional("runTimeLimitMs", limitMs),
+    ...optional("sortKey", sortKey),
+    ...optional("predictedRunTimeMs", predictRunTime(partition, leaf, user, limitMs)),
   });
 }
 
@@ -133,10 +142,12 @@ function isSpan(ms: Millis): boolean {
   return ms > 0 && ms <= longestTimeout;
 }
 
-function styleOf(view: View, { gangSchedulingStyle }: AddApplication): GangStyle {
+function styleOf(view: View, { gangSchedulingStyle, gang }: AddApplication): GangStyle {
   const { defaultStyle, heedsStyle } = view.profile.choices;
   if (!heedsStyle) return defaultStyle;
   return gangSchedulingStyle === "Hard" || gangSchedulingStyle === "Soft"
     ? gangSchedulingStyle
-    : defaultStyle;
+    : gang === undefined
+      ? defaultStyle
+      : "Hard";
 }

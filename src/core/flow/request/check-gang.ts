@@ -4,11 +4,16 @@ import { isZero, type Resources, renderResources } from "../../model/resources/r
 import { type Refusal, refusal } from "../messages/refusal.js";
 
 /** Why a leaf cannot take a gang, or undefined. Source: G-03 to G-05, Q-122. */
-export function checkGang(queue: QueueEntry, placeholderAsk: Resources): Refusal | undefined {
-  if (isZero(placeholderAsk)) return undefined;
+export function checkGang(
+  queue: QueueEntry,
+  placeholderAsk: Resources,
+  isDeclared: boolean,
+): Refusal | undefined {
+  if (isZero(placeholderAsk) && !isDeclared) return undefined;
   const asked = renderResources(placeholderAsk);
   if (queue.settings.applicationSortPolicy === "fair") {
-    const detail = `queue ${queue.path} has the unsupported sort type fair for a gang of ${asked}`;
+    const gang = isDeclared ? "a gang" : `a gang of ${asked}`;
+    const detail = `queue ${queue.path} has the unsupported sort type fair for ${gang}`;
     return refusal("QUEUE_SORT_UNSUPPORTED", detail);
   }
   const quota = quotaAbove(queue);

@@ -5,6 +5,7 @@ import { reopen } from "../../ledger/open-view.js";
 import type { View } from "../../ledger/view.js";
 import type { Partition } from "../../model/partition/partition.js";
 import { partitionsUnder } from "../../model/reconfigure.js";
+import { reconcileGangs } from "../application/reconcile-gangs.js";
 import { tellAcceptedConfig, tellRejectedConfig } from "../messages/config-messages.js";
 import { armCleanup } from "../queue/arm-cleanup.js";
 import { noteReload } from "./note-reload.js";
@@ -20,6 +21,7 @@ export function configure(view: View, request: Configure): void {
   if (checksum !== null && checksum === view.state.checksum) {
     return tellAcceptedConfig(view, checksum);
   }
+  for (const partition of view.partitions) reconcileGangs(view, partition);
   const written = commit(view);
   const partitions = partitionsUnder(
     request.config,

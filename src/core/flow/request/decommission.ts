@@ -2,6 +2,7 @@ import type { ClaimEntry, MemberEntry, NodeEntry, PartitionEntry } from "../../i
 import { endClaim } from "../../ledger/claims.js";
 import { dropCapacity, withdrawNode } from "../../ledger/nodes.js";
 import type { View } from "../../ledger/view.js";
+import { noteLoss } from "../application/reconcile-gangs.js";
 import { removeAllocation } from "../member/remove-member.js";
 import { finishTakeover } from "../member/takeover.js";
 import { tellNew } from "../messages/allocation-messages.js";
@@ -12,7 +13,7 @@ import { keyOrder, tellReleased } from "../messages/release-messages.js";
  * wrong in between. Source: G-75 to G-79, C-114 to C-116.
  */
 export function decommission(view: View, partition: PartitionEntry, node: NodeEntry): void {
-  withdrawNode(partition, node);
+  withdrawNode(view, partition, node);
   const members = [...node.members].sort(keyOrder);
   const placed = members.filter((member) => member.place === "allocated");
   for (const { claim } of [...members, ...node.claims]) if (claim !== null) loseClaim(claim);
@@ -37,6 +38,7 @@ function clear(view: View, member: MemberEntry, node: NodeEntry): readonly Membe
   const { makesRoomFor: claim } = member;
   const target = claim?.kind === "takeover" ? claim.node : null;
   if (target === null || target === node) {
+    noteLoss(member, "node");
     removeAllocation(view, member, "UNKNOWN_TERMINATION_TYPE");
     return [];
   }

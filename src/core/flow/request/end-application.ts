@@ -4,6 +4,7 @@ import { type ApplicationState, pathToEnd } from "../../model/profile/life-cycle
 import { finishApplication, takeOut } from "../application/finish-application.js";
 import { leaveState } from "../application/leave-state.js";
 import { noteState } from "../application/note-state.js";
+import { recordRun } from "../application/run-history.js";
 import { membersIn } from "../member/members-in.js";
 import { tellState } from "../messages/application-messages.js";
 import { tellReleased } from "../messages/release-messages.js";
@@ -25,6 +26,7 @@ export interface Ending {
 export function endApplication(view: View, app: ApplicationEntry, ending: Ending): void {
   const { states, cause, message } = ending;
   const placed = membersIn(app.members.values(), "allocated");
+  recordRun(view, app, placed);
   const end = states.at(-1);
   if (end === undefined) {
     takeOut(view, app);

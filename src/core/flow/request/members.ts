@@ -38,6 +38,11 @@ export function applyAsk(view: View, request: AllocationAsk): void {
 
 /** The host may say something else of an ask that is sent again, whatever it has said before. */
 function askAnew(member: MemberEntry): void {
+  if (member.place === "pending" && member.app.gangState?.conditions) {
+    member.app.gangState.conditions = "";
+    member.app.gangState.isUnfiled = true;
+    noteApplication(member.app);
+  }
   if (member.conditions === "" || member.bundle === null) return;
   sortBy("", member);
   noteApplication(member.app);
@@ -113,7 +118,9 @@ function refuseAsk(request: AllocationAsk): Refusal | undefined {
 }
 
 /** A release without a key means everything, so no member can go without one. */
-function refuseMember({ allocationKey, priority = 0 }: Member): Refusal | undefined {
+function refuseMember({ allocationKey, priority = 0, rank = 0 }: Member): Refusal | undefined {
+  if ((rank | 0) !== rank || rank < 0)
+    return refusal("INVALID_ASK", `rank must be a 32-bit integer of at least 0, got ${rank}`);
   if (allocationKey === "") return refusal("INVALID_ASK", "an ask needs a key");
   if ((priority | 0) === priority) return undefined;
   return refusal("INVALID_ASK", `priority ${priority} is not a 32-bit integer`);

@@ -4,6 +4,8 @@ import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import { endClaim } from "../../ledger/claims.js";
 import { ignore, type View } from "../../ledger/view.js";
 import { isIdleState } from "../../model/profile/life-cycle.js";
+import { lowerMinimum } from "../application/reconcile-gangs.js";
+import { recordRun } from "../application/run-history.js";
 import { settle } from "../application/settle.js";
 import { membersIn } from "../member/members-in.js";
 import { removeAllocation, takeAway, takeAwayAsk } from "../member/remove-member.js";
@@ -22,6 +24,7 @@ export function releaseAllocation(view: View, request: ReleaseAllocation): void 
   const member = app.members.get(allocationKey);
   if (member === undefined) return ignore(view, request, "UNKNOWN_KEY");
   if (member.place !== "allocated") return releaseMereAsk(view, member, request);
+  if (request.succeeded === true && !member.shape.placeholder) lowerMinimum(member);
   switch (type) {
     case "PLACEHOLDER_REPLACED":
       if (member.makesRoomFor?.kind === "takeover") return confirmTakeover(view, member);
@@ -31,6 +34,7 @@ export function releaseAllocation(view: View, request: ReleaseAllocation): void 
       return removeAllocation(view, member, type);
     case "STOPPED_BY_RM":
     case "UNKNOWN_TERMINATION_TYPE":
+      recordRun(view, app, [member]);
       removeAllocation(view, member, "STOPPED_BY_RM");
       return tellReleased(view, [member], "STOPPED_BY_RM", byShim);
     default:
@@ -78,6 +82,9 @@ function releaseMereAsk(view: View, member: MemberEntry, request: ReleaseAllocat
 function releaseEverything(view: View, app: ApplicationEntry, request: ReleaseAllocation): void {
   const members = [...app.members.values()];
   const placed = membersIn(members, "allocated");
+  recordRun(view, app, placed);
+  if (request.succeeded === true)
+    for (const member of placed) if (!member.shape.placeholder) lowerMinimum(member);
   for (const { claim } of membersIn(members, "parked")) if (claim !== null) endClaim(claim);
   const asks = view.profile.choices.releaseAllTakesAsks ? membersIn(members, "pending") : [];
   for (const ask of asks) takeAwayAsk(view, ask, "STOPPED_BY_RM");

@@ -19,7 +19,7 @@ export function removePartition(view: View, partition: PartitionEntry): void {
     });
   }
   for (const node of [...partition.nodes.values()].sort(ascending(({ id }) => id))) {
-    withdrawNode(partition, node);
+    withdrawNode(view, partition, node);
     dropCapacity(view, partition, node);
   }
   for (const queue of [...partition.queues.values()].sort(descending(({ path }) => path))) {

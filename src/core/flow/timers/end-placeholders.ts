@@ -26,6 +26,7 @@ export function endPlaceholders(view: View, app: ApplicationEntry): void {
   const finding = findOut(view, app);
   app.life.timedOut = true;
   endWait(app);
+  app.gangState?.noteChange();
   refreshOwed(app);
   touchApplication(app);
   if (finding === "left-overs") releaseLeftOvers(view, app);

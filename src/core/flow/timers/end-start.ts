@@ -17,9 +17,10 @@ const timeUp: TimeUp = {
  */
 export function endStart(view: View, app: ApplicationEntry): void {
   if (isIdleState(app.life.state)) return changeState(view, app, "complete");
-  const isSoft = app.submission.style === "Soft" && app.gang.types.length > 0;
+  const isSoft = app.submission.style === "Soft" && app.gangState !== null;
   if (!isSoft) return failApplication(view, app, timeUp);
   app.life.timedOut = true;
+  app.gangState?.clearMinimums();
   endWait(app);
   refreshOwed(app);
   touchApplication(app);

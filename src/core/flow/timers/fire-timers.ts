@@ -8,9 +8,12 @@ import { clearTimer, setTimer } from "../../ledger/timers.js";
 import type { View } from "../../ledger/view.js";
 import type { FinishedApplication } from "../../model/application/application.js";
 import { firingOrder, type Timer } from "../../model/timer/timer.js";
-import { awaitStart, endureNoLonger, giveUpGangClaim } from "../application/await-start.js";
+import { awaitStart, endureNoLonger } from "../application/await-start.js";
+import { reconcileGangs } from "../application/reconcile-gangs.js";
+import { extendGraceTimer } from "../preemption/degraded-gangs.js";
 import { enforceQuota } from "../preemption/enforce-quota.js";
 import { cleanQueues } from "../queue/clean-queues.js";
+import { expireReservation } from "../reservation/renew.js";
 import { endPlaceholders } from "./end-placeholders.js";
 import { endStart } from "./end-start.js";
 import { endState } from "./end-state.js";
@@ -33,6 +36,7 @@ export function fireTimers(
     advanceClock(view, due.timer.dueAt);
     clearTimer(due.partition, due.timer.kind, due.timer.subject);
     fire(view, due.partition, due.timer);
+    reconcileGangs(view, due.partition);
   }
   advanceClock(view, now);
 }
@@ -79,7 +83,10 @@ function fire(view: View, partition: PartitionEntry, timer: Timer): void {
       endureNoLonger(view, applicationOf(partition, timer));
       return;
     case "claim":
-      giveUpGangClaim(view, applicationOf(partition, timer));
+      expireReservation(view, applicationOf(partition, timer));
+      return;
+    case "grace":
+      extendGraceTimer(view, applicationOf(partition, timer), timer);
       return;
     case "start":
       endStart(view, applicationOf(partition, timer));

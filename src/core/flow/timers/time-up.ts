@@ -22,6 +22,7 @@ export interface TimeUp {
  * confirm it goes on without its gang at once. Source: G-52.
  */
 export function giveUpGang(view: View, app: ApplicationEntry, why: TimeUp): void {
+  app.gangState?.clearMinimums();
   changeState(view, app, "resume", why.cause);
   tellGiveBack(view, freePlaceholders(app), dropAsks(view, app, "placeholders"), why);
   if (app.placeholderCount === 0) settle(view, app, "placeholder");

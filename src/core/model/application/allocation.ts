@@ -27,4 +27,6 @@ export interface Allocation {
   readonly makesRoomFor: MemberName | null;
   /** When the placeholder that this real allocation took over was created; null: it took none. */
   readonly placeholderCreatedAt: Millis | null;
+  /** When its release was requested. Only gang-aware preemption records it. */
+  readonly releasedAt?: Millis;
 }

@@ -5,7 +5,7 @@ import type { GangStyle } from "../profile/profile.js";
 import type { Resources } from "../resources/resources.js";
 import type { Allocation } from "./allocation.js";
 import type { Ask } from "./ask.js";
-import type { GangSpec } from "./gang.js";
+import type { GangSpec, GangStatus } from "./gang.js";
 import type { TaskGroup } from "./task-group.js";
 
 /** The name of an application; unique among the active ones of its partition. */
@@ -97,6 +97,8 @@ export interface Application extends ApplicationLife {
   readonly allocated: Resources;
   /** Invariant I-02: the sum over placeholders that are placed. */
   readonly allocatedPlaceholder: Resources;
+  /** Absent: it is no gang, or its minimums are as declared and it has lost nothing. */
+  readonly gang?: GangStatus;
   readonly taskGroups: Table<TaskGroup>;
   /** Pending and parked, by key. */
   readonly asks: Table<Ask>;
@@ -119,7 +121,7 @@ export interface FinishedApplication {
 
 /** The life of an application, apart from all that it holds and wants. */
 export function lifeOf(app: Application): ApplicationLife {
-  const { id, submission, wholeGang, placeholdersPlaced, ...rest } = app;
+  const { id, submission, wholeGang, placeholdersPlaced, gang, ...rest } = app;
   const { pending, allocated, allocatedPlaceholder, taskGroups, asks, allocations, ...life } = rest;
   return life;
 }

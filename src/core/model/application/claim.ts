@@ -23,4 +23,6 @@ export interface Claim {
   /** The allocations that have yet to go. */
   readonly releases: readonly MemberName[];
   readonly madeAt: Millis;
+  /** It holds only the size of its ask, and the node stays open to other work. Source: B-12. */
+  readonly nominated?: true;
 }

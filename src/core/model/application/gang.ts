@@ -38,7 +38,7 @@ export interface GangSpec {
 }
 
 /** Why a gang lost members against its will. */
-export type GangLoss = "node" | "preemption";
+export type GangLoss = "node" | "preemption" | "grace-period";
 
 /** What the scheduler tracks of a gang beyond its members. Source: B-05, B-06. */
 export interface GangStatus {
@@ -47,6 +47,7 @@ export interface GangStatus {
   /** Why it is below its minimum; null: it is not, or the shim released the members. */
   readonly lostTo: GangLoss | null;
   readonly degradedSince: Millis | null;
-  /** Since when its minimum has been complete and pending. */
-  readonly waitingSince: Millis | null;
 }
+
+/** The grace period of a gang that sets none. Source: B-06. */
+export const defaultGracePeriodMs: Millis = 300_000;

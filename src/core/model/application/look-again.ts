@@ -6,7 +6,7 @@ import type { Claim } from "./claim.js";
 /** All by which the instants of a pending ask go. */
 export interface Patience extends Pick<Ask, "gaveUpAt"> {
   readonly shape: Pick<Ask["shape"], "createdAt" | "requiredNode">;
-  readonly claim: Pick<Claim, "madeAt"> | null;
+  readonly claim: Pick<Claim, "madeAt" | "kind"> | null;
 }
 
 /**
@@ -17,6 +17,9 @@ export function nextLook(
   { shape, claim, gaveUpAt }: Patience,
   { choices, timing }: Profile,
 ): Millis | null {
+  // Left over from a profile that reserved whole nodes.
+  if (claim?.kind === "reservation" && !choices.reservesNodes && shape.requiredNode === null)
+    return claim.madeAt;
   if (claim !== null) return claim.madeAt + timing.reservationWaitTimeout + 1;
   if (!choices.reservesNodes || shape.requiredNode !== null) return null;
   return Math.max(shape.createdAt, gaveUpAt ?? 0) + timing.reservationDelay + 1;

@@ -54,6 +54,7 @@ function* reservationsMatch(partition: Partition): Iterable<string> {
       yield `C-256 ${app.id} ${ask.key} keeps no room`;
       continue;
     }
+    if (claim.nominated) continue;
     const other = keptOn.get(nodeID);
     keptOn.set(nodeID, ask);
     if (other === undefined || (isBound(other) && isBound(ask))) continue;

@@ -1,6 +1,8 @@
 import type { Application } from "../application/application.js";
 import { isParked } from "../application/ask.js";
+import type { GangClaim } from "../partition/gang-claim.js";
 import type { Partition } from "../partition/partition.js";
+import type { Reservation } from "../partition/reservation.js";
 import type { Profile } from "../profile/profile.js";
 import { isBelow } from "../queue/tree.js";
 import { sumOf } from "../resources/amounts.js";
@@ -49,17 +51,40 @@ function* missingAsksAreGivenUp(partition: Partition, profile: Profile): Iterabl
 function* impatienceHasCause(partition: Partition): Iterable<string> {
   for (const app of partition.applications.rows()) {
     const loses = app.impatientSince !== null || hasTimer(partition, "patience", app);
-    if (loses && !waitsToStart(app)) yield `L-15 ${app.id} is impatient and waits for no start`;
+    if (loses && !waitsToStart(app) && !(hasMinimum(app) && app.asks.size > 0))
+      yield `L-15 ${app.id} is impatient and waits for no start`;
   }
 }
 
 /** L-15: what is kept for a gang is there, and on its way. */
 function* gangClaimMakesSense(partition: Partition): Iterable<string> {
-  const { gangClaim: claim, applications, nodes } = partition;
-  if (claim === null) return;
+  const holders = holdersIn(partition);
+  if (new Set(holders.map(({ applicationID }) => applicationID)).size < holders.length)
+    yield "B-20 an application holds two reservations";
+  for (const claim of holders) yield* flawsOfReservation(partition, claim);
+}
+
+/** The reservations of a partition, also where an older snapshot has only `gangClaim`. */
+export function holdersIn({
+  reservations,
+  gangClaim,
+}: Partition): readonly (GangClaim & Partial<Reservation>)[] {
+  return reservations ?? (gangClaim === null ? [] : [gangClaim]);
+}
+
+/** Whether the scheduler tracks the minimums of an application's task groups. */
+export function hasMinimum({ submission, gang }: Application): boolean {
+  return submission.gang !== undefined || gang !== undefined;
+}
+
+function* flawsOfReservation(
+  partition: Partition,
+  claim: GangClaim & Partial<Reservation>,
+): Iterable<string> {
+  const { applications, nodes } = partition;
   const { applicationID: id, accounts, places } = claim;
   const app = applications.get(id);
-  if (app === undefined || app.impatientSince === null) {
+  if (app === undefined || !isHolderWaiting(app, claim)) {
     yield `L-15 room is kept for ${id}, which does not wait`;
     return;
   }
@@ -98,4 +123,9 @@ function waitsToStart(app: Application): boolean {
 
 function askedPlaceholders({ asks }: Application): Resources[] {
   return [...asks.rows()].filter((ask) => ask.shape.placeholder).map(({ resources }) => resources);
+}
+
+function isHolderWaiting(app: Application, { allocationKey }: Partial<Reservation>): boolean {
+  if (allocationKey === undefined) return app.impatientSince !== null;
+  return allocationKey === null ? app.asks.size > 0 : app.asks.has(allocationKey);
 }

@@ -3,6 +3,7 @@ import type { Partition } from "../partition/partition.js";
 import { rootPath } from "../queue/tree.js";
 import { isZero } from "../resources/resources.js";
 import { type Timer, type TimerKind, timerKey } from "../timer/timer.js";
+import { hasMinimum, holdersIn } from "./gangs.js";
 import type { Rule } from "./rule.js";
 
 /** a timer is filed under its own key and is about something that exists. */
@@ -19,8 +20,8 @@ function* timersAreThere(partition: Partition): Iterable<string> {
   for (const app of partition.applications.rows()) {
     if (needsStateTimer(app)) yield* unlessTimer(partition, "state", app.id);
   }
-  const { gangClaim } = partition;
-  if (gangClaim !== null) yield* unlessTimer(partition, "claim", gangClaim.applicationID);
+  for (const { applicationID } of holdersIn(partition))
+    yield* unlessTimer(partition, "claim", applicationID);
   for (const { key } of partition.finished.rows()) yield* unlessTimer(partition, "expiry", key);
   for (const { key } of partition.rejected.rows()) yield* unlessTimer(partition, "rejection", key);
 }
@@ -54,8 +55,10 @@ function hasSubject(partition: Partition, timer: Timer): boolean {
   const app = partition.applications.get(timer.subject);
   if (app === undefined || app.submission.sequence !== timer.sequence) return false;
   if (timer.kind === "start") return !app.started;
-  if (timer.kind === "patience") return !app.started && app.impatientSince === null;
-  if (timer.kind === "claim") return partition.gangClaim?.applicationID === app.id;
+  if (timer.kind === "patience")
+    return (!app.started || hasMinimum(app)) && app.impatientSince === null;
+  if (timer.kind === "claim")
+    return holdersIn(partition).some(({ applicationID }) => applicationID === app.id);
   return timer.kind !== "state" || passes(app);
 }
 

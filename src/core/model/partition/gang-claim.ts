@@ -3,16 +3,13 @@ import type { ApplicationID } from "../application/application.js";
 import type { NodeID } from "../node/node.js";
 import type { AccountName } from "../queue/account-name.js";
 
-/**
- * What is kept for a gang that has waited long enough: it takes nobody else until the gang has
- * started. Source: L-15.
- */
+/** The holder of a reservation, and where it holds capacity. Source: B-21. */
 export interface GangClaim {
   readonly applicationID: ApplicationID;
   readonly madeAt: Millis;
-  /** These take nothing new. */
+  /** The quotas and limits in which it holds headroom. */
   readonly accounts: readonly AccountName[];
-  /** Here no other application starts; those that have started go on. */
+  /** Where it holds the next application slot. */
   readonly places: readonly AccountName[];
   readonly nodes: readonly NodeID[];
 }

@@ -9,6 +9,8 @@ import type { Resources, ResourceType } from "../resources/resources.js";
 import type { Timer } from "../timer/timer.js";
 import type { GangClaim } from "./gang-claim.js";
 import type { PlacementRule } from "./placement-rule.js";
+import type { Reservation } from "./reservation.js";
+import type { RunHistory } from "./run-times.js";
 
 /** The partition that is meant where none is named. */
 export const defaultPartition = "default";
@@ -55,8 +57,10 @@ export interface Partition {
    * victims in vain. Source: C-154.
    */
   readonly changedAt: Millis;
-  /** What is kept for the gang that has waited longest; null: no gang has waited for long. */
+  /** The oldest of `reservations` that a gang holds; null: there is none. */
   readonly gangClaim: GangClaim | null;
+  /** Oldest first. Absent: none. */
+  readonly reservations?: readonly Reservation[];
   readonly queues: Table<Queue>;
   readonly nodes: Table<Node>;
   readonly applications: Table<Application>;
@@ -66,4 +70,6 @@ export interface Partition {
   readonly users: Table<Usage>;
   readonly groups: Table<Usage>;
   readonly timers: Table<Timer>;
+  /** Recent run times by user, for predictions. Absent: none. */
+  readonly runTimes?: Table<RunHistory>;
 }

@@ -142,13 +142,13 @@ export function sumOf(parts: Iterable<Resources>): Resources {
 }
 
 /** Adds a size to totals. */
-export function addTo(totals: Amounts, size: Size): void {
+export function addTo(totals: Amounts, size: Sum): void {
   for (let i = 0; i < size.types.length; i++)
     shift(totals, size.types[i] ?? 0, size.amounts[i] ?? 0);
 }
 
 /** Takes a size off totals. */
-export function takeFrom(totals: Amounts, size: Size): void {
+export function takeFrom(totals: Amounts, size: Sum): void {
   for (let i = 0; i < size.types.length; i++)
     shift(totals, size.types[i] ?? 0, -(size.amounts[i] ?? 0));
 }
@@ -185,4 +185,10 @@ export function listOf(totals: Amounts): Sum {
 /** True when nothing is left in any type. */
 export function isEmpty(totals: Amounts): boolean {
   return totals.every((amount) => amount === 0);
+}
+
+/** How much of a type a sum holds. */
+export function amountIn({ types, amounts }: Sum, type: number): number {
+  const at = types.indexOf(type);
+  return at < 0 ? 0 : (amounts[at] ?? 0);
 }

@@ -17,7 +17,8 @@ export type TimerKind =
   | "expiry"
   | "rejection"
   | "cleanup"
-  | "quota";
+  | "quota"
+  | "grace";
 
 /** A promise kept in the state: at `dueAt` something happens to the subject. */
 export interface Timer {
@@ -40,6 +41,7 @@ const rank: Readonly<Record<TimerKind, number>> = {
   rejection: 7,
   cleanup: 8,
   quota: 9,
+  grace: 10,
 };
 
 /** The key of a timer in its table; a kind has no blank, so no two timers share one. */

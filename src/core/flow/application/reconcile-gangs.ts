@@ -1,0 +1,90 @@
+import { must } from "../../base/fail.js";
+import type { Millis } from "../../base/time.js";
+import { findGangDemand, isBeforeGate, usesGangPreemption } from "../../index/course.js";
+import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
+import { type GangState, isLive } from "../../index/gang-state.js";
+import { endNominations } from "../../ledger/claims.js";
+import { endReservation } from "../../ledger/reservations.js";
+import { clearTimer, setTimer } from "../../ledger/timers.js";
+import { touchApplication, type View } from "../../ledger/view.js";
+import { defaultGracePeriodMs, type GangLoss } from "../../model/application/gang.js";
+import { awaitStarvation, endPatience } from "./await-start.js";
+
+/** Brings timers, reservations and nominations in line with the members of each changed gang. */
+export function reconcileGangs(view: View, { gangs: { changed } }: PartitionEntry): void {
+  if (changed.length === 0) return;
+  for (const app of changed) {
+    const gang = must(app.gangState ?? undefined, "only gangs are reconciled");
+    if (!app.gone) {
+      reconcileWait(view, app, gang);
+      reconcileDegradation(view, app, gang);
+      touchApplication(app);
+    }
+    gang.isUnreconciled = false;
+  }
+  changed.length = 0;
+}
+
+function reconcileWait(view: View, app: ApplicationEntry, gang: GangState): void {
+  const { partition } = app;
+  const demand = findGangDemand(app);
+  if (
+    app.nominatedCount > 0 &&
+    demand === undefined &&
+    (gang.needsAllOrNothing || isBeforeGate(app))
+  )
+    endNominations(app.members.values());
+  if (gang.keepsMinimum && !isBeforeGate(app)) {
+    if (demand === undefined) endPatience(app);
+    else awaitStarvation(view, app);
+  }
+  if (demand !== undefined && usesGangPreemption(app)) partition.search.hasChanged = true;
+  const { reservation } = app;
+  if (reservation === null) return;
+  if (reservation.demand.isGang !== (demand !== undefined)) return endReservation(app);
+  if (demand !== undefined) reservation.demand = demand;
+  partition.reservations.invalidate(reservation);
+}
+
+function reconcileDegradation(view: View, app: ApplicationEntry, gang: GangState): void {
+  const { partition, submission } = app;
+  if (!gang.isBelowMinimum) gang.lostTo = null;
+  if (gang.isDegraded === (gang.degradedSince !== null)) return;
+  if (gang.degradedSince !== null) return endDegradation(app);
+  gang.degradedSince = view.now;
+  partition.gangs.degraded.add(app);
+  if (gang.disruption === "member") return;
+  const dueAt = graceDeadlineOf(app);
+  setTimer(partition, {
+    kind: "grace",
+    subject: submission.id,
+    dueAt: dueAt > view.now ? dueAt : dueAt + defaultGracePeriodMs,
+    sequence: submission.sequence,
+  });
+}
+
+/** A gang is whole again, or has no member left. */
+export function endDegradation(app: ApplicationEntry): void {
+  if (app.gangState === null || !app.partition.gangs.degraded.delete(app)) return;
+  app.gangState.degradedSince = null;
+  clearTimer(app.partition, "grace", app.submission.id);
+}
+
+/** When a degraded gang is released; infinite: never. Source: B-06. */
+export function graceDeadlineOf({ gangState, submission }: ApplicationEntry): Millis {
+  if (gangState?.disruption !== "gang" || gangState.degradedSince === null)
+    return Number.POSITIVE_INFINITY;
+  return gangState.degradedSince + (submission.gang?.gracePeriodMs ?? defaultGracePeriodMs);
+}
+
+/** Notes why a gang loses a live member. */
+export function noteLoss(member: MemberEntry, loss: GangLoss): void {
+  const { gangState } = member.app;
+  if (!gangState?.keepsMinimum || !isLive(member)) return;
+  if (gangState.surplusOf(member.shape.taskGroupName) <= 0) gangState.lostTo = loss;
+}
+
+/** Lowers the minimum of a member's task group by one. Source: B-05. */
+export function lowerMinimum({ app: { gangState }, shape: { taskGroupName } }: MemberEntry): void {
+  gangState?.setMinimum(taskGroupName, gangState.minimumOf(taskGroupName) - 1);
+}

@@ -1,0 +1,72 @@
+import { candidatesOf } from "../../index/candidates.js";
+import { usesStartGate } from "../../index/course.js";
+import type { PartitionEntry } from "../../index/entries.js";
+import { askHostAgain, fileMoved } from "../../index/file-application.js";
+import type { ReservationEntry } from "../../index/reservation-entry.js";
+import type { View } from "../../ledger/view.js";
+import { chooseHolder, leavesInOrder, mayAnyReserve } from "../reservation/choose-holder.js";
+import { renewReservation } from "../reservation/renew.js";
+import { type Decision, placedBy } from "./decision.js";
+import { Gatekeeper } from "./gatekeeper.js";
+import { isStop } from "./stop.js";
+import { tryDemand } from "./try-demand.js";
+import { tryPlacement } from "./try-placement.js";
+
+/** Plans the oldest stale reservation again, so that placements are checked against valid ones. */
+export function tryRenewal(view: View, { reservations }: PartitionEntry): Decision | undefined {
+  const stale =
+    reservations.staleCount === 0 ? undefined : reservations.all.find(({ row }) => row.isStale);
+  if (stale === undefined) return undefined;
+  const start = isFirstInOrder(stale) ? tryHolder(view, stale) : undefined;
+  if (start !== undefined) return start;
+  const plan = renewReservation(view, stale);
+  return plan === undefined
+    ? { kind: "endReservation", app: stale.app }
+    : { kind: "setReservation", plan };
+}
+
+/** Such a holder starts as soon as it fits, which saves planning its reservation once more. */
+function isFirstInOrder({ app, demand }: ReservationEntry): boolean {
+  const { choices, gangs, root, reservations, state } = app.partition;
+  if (!choices.backfill || !demand.isGang || state === "Stopped") return false;
+  if (gangs.degraded.size + root.claim.below.size > 0 || reservations.all.length > 1) return false;
+  return (
+    candidatesOf(app.queue).first?.app === app && leavesInOrder(root).next().value === app.queue
+  );
+}
+
+function tryHolder(view: View, { demand }: ReservationEntry): Decision | undefined {
+  const { bundle } = demand.first;
+  if (bundle === null) return undefined;
+  const outcome = usesStartGate(demand.app)
+    ? new Gatekeeper(view).ask(bundle)
+    : tryDemand(view, demand);
+  return isStop(outcome) ? undefined : outcome;
+}
+
+/** The next placement, unless a blocked demand that comes before it gets a reservation first. */
+export function tryPlacementOrReservation(
+  view: View,
+  partition: PartitionEntry,
+): Decision | undefined {
+  const next = tryPlacement(view, partition) ?? tryGatedHolders(view, partition);
+  if (!mayAnyReserve(view, partition)) return next;
+  const demand = next && placedBy(next);
+  if (next !== undefined && demand === undefined) return next;
+  if (partition.waiting.refused.length > 0) {
+    askHostAgain(partition, []);
+    fileMoved(partition);
+  }
+  const plan = chooseHolder(view, partition, demand);
+  return plan === undefined ? next : { kind: "setReservation", plan };
+}
+
+/** A holder is not held back by an earlier gang that could get no reservation itself. */
+function tryGatedHolders(view: View, { reservations }: PartitionEntry): Decision | undefined {
+  for (const entry of reservations.all) {
+    const decision =
+      entry.startAt <= view.now && usesStartGate(entry.app) ? tryHolder(view, entry) : undefined;
+    if (decision !== undefined) return decision;
+  }
+  return undefined;
+}

@@ -1,0 +1,31 @@
+import type { NodeEntry } from "../../index/entries.js";
+import type { Packing, Shape } from "./packing.js";
+
+/**
+ * The domains to which a required affinity would confine a gang. The host's rules are opaque, so
+ * each is found by placing one member and asking where the others may then run. Source: B-11.
+ */
+export function* affinityDomains(
+  packing: Packing,
+  shapes: readonly Shape[],
+  nodes: readonly NodeEntry[],
+): Generator<ReadonlySet<NodeEntry>> {
+  if (!shapes.some(({ hasAffinity }) => hasAffinity)) return;
+  const uncovered = new Set(nodes);
+  for (const node of uncovered) {
+    const anchor = shapes.find(({ first }) => packing.termsFor(first).refuse(node) === undefined);
+    if (anchor === undefined) continue;
+    const mark = packing.mark();
+    packing.place(anchor.first, node);
+    const domain = new Set([node]);
+    for (const { asks, hasAffinity } of shapes) {
+      const ask = asks.at(-1);
+      if (!hasAffinity || ask === undefined) continue;
+      const { refuse } = packing.termsFor(ask);
+      for (const other of uncovered) if (refuse(other) === undefined) domain.add(other);
+    }
+    packing.rollback(mark);
+    for (const member of domain) uncovered.delete(member);
+    yield domain;
+  }
+}

@@ -1,0 +1,184 @@
+import { must } from "../../base/fail.js";
+import { groupBy } from "../../base/group-by.js";
+import { totalOf } from "../../index/demand.js";
+import { type Domain, keysDownTo } from "../../index/domain.js";
+import type { MemberEntry, NodeEntry } from "../../index/entries.js";
+import { amountIn, type Sum } from "../../model/resources/amounts.js";
+import { anyNode } from "../member/terms.js";
+import type { Cohort } from "./cohort.js";
+import type { Packing } from "./packing.js";
+
+/** A domain or node, and how many units it has capacity for. */
+interface Bin<Item> {
+  readonly item: Item;
+  readonly capacity: number;
+}
+
+/** One more domain of a wider level costs more than any number of narrower ones. */
+const levelWeight = 4096;
+
+/**
+ * Spreads a cohort over the fewest domains, level by level: the largest are filled first, and the
+ * remainder goes to the tightest that holds it. The unit is a segment if the cohort has segments,
+ * and otherwise its most frequent member. Source: B-41.
+ */
+export class BestFit {
+  /** How many units the cohort needs. */
+  readonly need: number;
+  private readonly sample: MemberEntry;
+  /** Whether free capacity alone decides, so that the counts of the node pool apply. */
+  private readonly isPlain: boolean;
+  private readonly capacities = new Map<Domain, number>();
+
+  /** @param near  nodes whose domains the gang already uses, and which are filled first */
+  constructor(
+    private readonly packing: Packing,
+    private readonly cohort: Cohort,
+    private readonly near: readonly NodeEntry[],
+  ) {
+    const { asks, bounds, segment, parts } = cohort;
+    this.sample = must(
+      asks.find(({ size }) => size.key === bounds[0]?.size.key),
+      "the first bound is a member's size",
+    );
+    this.isPlain =
+      packing.options.limitOn === undefined && packing.termsFor(this.sample) === anyNode;
+    this.need = segment === undefined ? unitsIn(cohort, this.sample.size) : parts.length;
+  }
+
+  capacityOf(domain: Domain): number {
+    const capacity = this.capacities.get(domain) ?? this.countUnits(domain);
+    this.capacities.set(domain, capacity);
+    return capacity;
+  }
+
+  /** A measure of how many domains of the levels `keys` it takes to hold `need` in a scope. */
+  costOf(scope: Domain, keys: readonly string[], need: number = this.need): number {
+    const [key, ...narrower] = keys;
+    if (key === undefined) return 0;
+    const weight = narrower.reduce((product) => product * levelWeight, 1);
+    let cost = 0;
+    let left = need;
+    for (const { item, capacity } of this.partsOf(scope, key, narrower, need)) {
+      if (left <= 0) break;
+      const share = Math.min(left, capacity);
+      cost +=
+        weight * (item.labels.get(key) === undefined ? share : 1) +
+        this.costOf(item, narrower, share);
+      left -= share;
+    }
+    return cost;
+  }
+
+  /** The parts of a scope at the last of `keys` in the order of filling, each with its share. */
+  *spread(
+    scope: Domain,
+    keys: readonly string[],
+    need: number = this.need,
+  ): Generator<readonly [Domain, number]> {
+    const [key, ...narrower] = keys;
+    if (key === undefined) return yield [scope, need];
+    let left = need;
+    for (const { item, capacity } of this.partsOf(scope, key, narrower, need)) {
+      const share = Math.min(left, capacity);
+      yield* this.spread(item, narrower, share);
+      left -= share;
+    }
+  }
+
+  /** The nodes of a scope in the order of filling. Those that should not be needed come last. */
+  nodesOf(scope: Domain, keys: readonly string[]): NodeEntry[] {
+    const nodes: NodeEntry[] = [];
+    for (const [domain, share] of this.spread(scope, keys)) {
+      const sorted =
+        share === 0
+          ? domain.nodes
+          : sortForFilling(this.binsOf(domain), share, () => 0).map(({ item }) => item);
+      for (const node of sorted) nodes.push(node);
+    }
+    return nodes;
+  }
+
+  private partsOf(
+    scope: Domain,
+    key: string,
+    narrower: readonly string[],
+    need: number,
+  ): Bin<Domain>[] {
+    const parts = scope.split(key);
+    if (need === 0) return parts.map((item) => ({ item, capacity: 0 }));
+    const bins = parts.map((item) => ({ item, capacity: this.capacityOf(item) }));
+    if (bins.length === 1) return bins;
+    const path = [...scope.labels.keys(), key];
+    const used = new Set(this.near.map((node) => scope.findPart(path, node)));
+    const tiers = groupBy(bins, ({ item }) =>
+      item.labels.get(key) === undefined ? "unlabelled" : used.has(item) ? "used" : "new",
+    );
+    let left = need;
+    return (["used", "new", "unlabelled"] as const).flatMap((tier) => {
+      const sorted = sortForFilling(tiers.get(tier) ?? [], left, (part, share) =>
+        this.costOf(part, narrower, share),
+      );
+      for (const { capacity } of sorted) left -= capacity;
+      return sorted;
+    });
+  }
+
+  private countUnits(domain: Domain): number {
+    const { segment } = this.cohort;
+    if (segment === undefined) return this.countMembers(domain);
+    const keys = keysDownTo(this.packing.transaction.partition.topologyLevels, segment.required);
+    return domain
+      .domainsAt(keys)
+      .reduce((sum, part) => sum + Math.floor(this.countMembers(part) / segment.size), 0);
+  }
+
+  private countMembers(domain: Domain): number {
+    if (this.isPlain) return this.packing.transaction.nodes.countSlots(this.sample.size, domain);
+    return this.binsOf(domain).reduce((sum, { capacity }) => sum + capacity, 0);
+  }
+
+  private binsOf({ nodes }: Domain): Bin<NodeEntry>[] {
+    const { packing, sample } = this;
+    const terms = packing.termsFor(sample);
+    return nodes.map((item) => ({
+      item,
+      capacity:
+        this.isPlain || packing.accepts(sample, terms, item) ? packing.slotsFor(sample, item) : 0,
+    }));
+  }
+}
+
+/** How many members of one size the asks of a cohort amount to, rounded up. */
+function unitsIn({ asks, bounds }: Cohort, size: Sum): number {
+  if (bounds.length === 1) return asks.length;
+  const total = totalOf(asks);
+  return Math.max(
+    ...size.types.map((type) => -Math.floor(-amountIn(total, type) / amountIn(size, type))),
+  );
+}
+
+/** Largest first, but the remainder of `need` goes to the cheapest, then tightest, that holds it. */
+function sortForFilling<Item>(
+  bins: Bin<Item>[],
+  need: number,
+  costOf: (item: Item, share: number) => number,
+): Bin<Item>[] {
+  bins.sort((a, b) => b.capacity - a.capacity);
+  let [filled, left] = [0, need];
+  for (const { capacity } of bins) {
+    if (capacity >= left) break;
+    filled += 1;
+    left -= capacity;
+  }
+  let best: { at: number; cost: number; capacity: number } | undefined;
+  for (let at = filled; left > 0; at++) {
+    const bin = bins[at];
+    if (bin === undefined || bin.capacity < left) break;
+    const cost = costOf(bin.item, left);
+    if (best === undefined || (cost - best.cost || bin.capacity - best.capacity) < 0)
+      best = { at, cost, capacity: bin.capacity };
+  }
+  if (best !== undefined) bins.splice(filled, 0, ...bins.splice(best.at, 1));
+  return bins;
+}

@@ -1,0 +1,97 @@
+import { needsNodesAtOnce } from "../../index/course.js";
+import type { Demand, SlotBound } from "../../index/demand.js";
+import type { MemberEntry, NodeEntry, PartitionEntry } from "../../index/entries.js";
+import { type EmptyCluster, NodePool, slotsIn } from "../../index/node-pool.js";
+import { couldHold } from "../../index/scarcity.js";
+import { findOutOfReach } from "../../ledger/accounts.js";
+import { Transaction } from "../../ledger/transaction.js";
+import type { View } from "../../ledger/view.js";
+import { termsOf } from "../member/terms.js";
+import { Packing } from "./packing.js";
+import { conditionsKeyOf, isPlan, planPlacement } from "./plan.js";
+
+const maxRememberedDemands = 1000;
+
+/** Whether it is proven that a demand could not start even on the empty cluster. Source: L-16. */
+export function isInfeasible(view: View, demand: Demand): boolean {
+  return (
+    findOutOfReach(demand) !== undefined ||
+    (needsNodesAtOnce(demand) && !fitsEmptyCluster(view, demand))
+  );
+}
+
+/** False only with a proof. The host's conditions are left out. Source: B-11. */
+export function fitsEmptyCluster(view: View, demand: Demand): boolean {
+  const { verdicts } = emptyClusterOf(demand.app.partition);
+  const known = verdicts.get(demand.key);
+  if (known !== undefined) return known;
+  const fits =
+    demand.bounds.every((bound) => holdsWhenEmpty(demand.app.partition.nodes.values(), bound)) &&
+    (isCountable(demand) || mayBePlanned(view, demand));
+  if (verdicts.size >= maxRememberedDemands) verdicts.clear();
+  verdicts.set(demand.key, fits);
+  return fits;
+}
+
+/** The nodes that could take a member of a demand if they were empty. */
+export function eligibleNodes(view: View, demand: Demand): ReadonlySet<NodeEntry> {
+  const { partition } = demand.app;
+  const { eligible } = emptyClusterOf(partition);
+  const key =
+    conditionsKeyOf(view, demand) !== ""
+      ? undefined
+      : demand.bounds.length === 1
+        ? demand.first.size.key
+        : demand.key;
+  const known = key === undefined ? undefined : eligible.get(key);
+  if (known !== undefined) return known;
+  const nodes = new Set<NodeEntry>();
+  for (const { first } of new Packing(view, new Transaction(partition)).shapesOf(demand.asks)) {
+    const { refuseToKeep } = termsOf(view, first);
+    for (const node of partition.nodes.values()) {
+      if (node.schedulable && couldHold(node, first.size) && refuseToKeep(node) === undefined)
+        nodes.add(node);
+    }
+  }
+  if (eligible.size >= 64) eligible.clear();
+  if (key !== undefined) eligible.set(key, nodes);
+  return nodes;
+}
+
+function emptyClusterOf(partition: PartitionEntry): EmptyCluster {
+  partition.emptyCluster ??= { nodes: null, verdicts: new Map(), eligible: new Map() };
+  return partition.emptyCluster;
+}
+
+function isCountable({ bounds, app, asks }: Demand): boolean {
+  return (
+    bounds.length === 1 &&
+    !app.gangState?.topologyKey &&
+    asks.every(({ shape }) => shape.requiredNode === null)
+  );
+}
+
+/** Whether some nodes would meet a bound if only foreign allocations ran on them. */
+export function holdsWhenEmpty(nodes: Iterable<NodeEntry>, { size, count }: SlotBound): boolean {
+  let slots = 0;
+  for (const { schedulable, total, occupied } of nodes) {
+    if (schedulable) slots += slotsIn((type) => (total[type] ?? 0) - (occupied[type] ?? 0), size);
+    if (slots >= count) return true;
+  }
+  return false;
+}
+
+function mayBePlanned(view: View, demand: Demand): boolean {
+  const { partition } = demand.app;
+  const empty = emptyClusterOf(partition);
+  if (empty.nodes === null) {
+    empty.nodes = new NodePool(() => 0);
+    const claims = new Set<MemberEntry>();
+    for (const node of partition.nodes.values())
+      empty.nodes.insert({ ...node, allocated: [], claims, isUnsorted: false });
+  }
+  const plan = planPlacement(view, new Transaction(partition, empty.nodes), demand, {
+    isHypothetical: true,
+  });
+  return isPlan(plan) || (plan.at === "order" && plan.isExhausted === true);
+}

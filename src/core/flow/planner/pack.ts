@@ -1,0 +1,58 @@
+import type { MemberEntry, NodeEntry } from "../../index/entries.js";
+import type { Packing, Placement, Shape } from "./packing.js";
+import { searchPlacement } from "./search.js";
+
+/**
+ * Places asks by first fit, largest first, and by a backtracking search where that fails.
+ *
+ * @param nodes  the only nodes to use, in order; absent: all, by the node sort policy
+ */
+export function pack(
+  packing: Packing,
+  asks: readonly MemberEntry[],
+  nodes?: readonly NodeEntry[],
+): boolean {
+  const shapes = packing.shapesOf(asks);
+  if (packing.attempt(() => shapes.every((shape) => placeFirstFit(packing, shape, nodes))))
+    return true;
+  const isFirstFitOptimal = asks.length === 1 || (shapes.length === 1 && !packing.hasConditions);
+  if (isFirstFitOptimal) return false;
+  const all = nodes ?? packing.transaction.nodes.everywhere.nodes;
+  return searchPlacement(
+    packing,
+    shapes.map((shape) => ({ ...shape, nodes: all })),
+  );
+}
+
+function placeFirstFit(
+  packing: Packing,
+  { asks, hasAffinity }: Shape,
+  only: readonly NodeEntry[] | undefined,
+): boolean {
+  const listed = only ?? packing.options.preferred ?? [];
+  let at = 0;
+  for (const ask of asks) {
+    const terms = packing.termsFor(ask);
+    if (hasAffinity) at = 0;
+    let node = listed[at];
+    while (node !== undefined && !packing.accepts(ask, terms, node)) node = listed[++at];
+    if (only === undefined) node ??= packing.pick(ask, terms);
+    if (node === undefined) return false;
+    packing.place(ask, node);
+  }
+  return true;
+}
+
+/** Places each ask on its planned node. One that the host refuses is tried again after the others. */
+export function placeAsPlanned(packing: Packing, placements: readonly Placement[]): boolean {
+  for (let open = placements; open.length > 0; ) {
+    const refused = open.filter(({ ask, node }) => {
+      const isAccepted = packing.accepts(ask, packing.termsFor(ask), node);
+      if (isAccepted) packing.place(ask, node);
+      return !isAccepted;
+    });
+    if (refused.length === open.length) return false;
+    open = refused;
+  }
+  return true;
+}

@@ -1,0 +1,147 @@
+import { compare } from "../../base/order.js";
+import type { MemberEntry, NodeEntry } from "../../index/entries.js";
+import { slotsOn } from "../../index/node-pool.js";
+import type { Transaction } from "../../ledger/transaction.js";
+import type { View } from "../../ledger/view.js";
+import type { Sum } from "../../model/resources/amounts.js";
+import { shareOf } from "../../policy/node-order/packing.js";
+import { pickNode } from "../member/pick-node.js";
+import { anyNode, type Terms, termsOf } from "../member/terms.js";
+
+/** An ask and the node that takes it. */
+export interface Placement {
+  readonly ask: MemberEntry;
+  readonly node: NodeEntry;
+}
+
+/** What distinguishes one use of the planner from another, besides the state of the transaction. */
+export interface PlanOptions {
+  /** How many members of a size a node may take at most. Default: as many as fit. */
+  readonly limitOn?: ((node: NodeEntry, size: Sum) => number) | undefined;
+  /** Nodes to fill first, where there is no topology request. */
+  readonly preferred?: readonly NodeEntry[];
+  /** Ignores the host's conditions and the members that already run. */
+  readonly isHypothetical?: boolean;
+}
+
+/** Asks that can be exchanged for each other. */
+export interface Shape {
+  readonly asks: readonly MemberEntry[];
+  readonly first: MemberEntry;
+  /** Placing another member may make the host accept a node that it refuses now. */
+  readonly hasAffinity: boolean;
+}
+
+/** A point to which a packing can be rolled back. */
+export interface PackingMark {
+  readonly checkpoint: number;
+  readonly placed: number;
+}
+
+/** Above this, asks under a host predicate are assumed to be alike if their tags are. */
+const maxDistinctAsks = 32;
+
+/** One run of the planner: the placements so far, the steps spent, and what was in the way. */
+export class Packing {
+  readonly placements: Placement[] = [];
+  /** The conditions that refused a node, one for each key. */
+  readonly refusals = new Map<string | undefined, Terms>();
+  /** The host has conditions for one of the asks. */
+  hasConditions = false;
+  steps = 0;
+  /** The search was cut short, so a failure proves nothing. */
+  isExhausted = false;
+
+  constructor(
+    readonly view: View,
+    readonly transaction: Transaction,
+    readonly options: PlanOptions = {},
+  ) {}
+
+  mark(): PackingMark {
+    return { checkpoint: this.transaction.checkpoint(), placed: this.placements.length };
+  }
+
+  rollback({ checkpoint, placed }: PackingMark): void {
+    this.transaction.rollback(checkpoint);
+    this.placements.length = placed;
+  }
+
+  /** Runs a step that places asks, and rolls it back if it fails. */
+  attempt(step: () => boolean): boolean {
+    const mark = this.mark();
+    if (step()) return true;
+    this.rollback(mark);
+    return false;
+  }
+
+  place(ask: MemberEntry, node: NodeEntry): void {
+    this.steps += 1;
+    this.transaction.allocate(ask, node);
+    this.placements.push({ ask, node });
+  }
+
+  /** Whether the search may go back on a choice. Source: B-11. */
+  mayBacktrack(budget: number): boolean {
+    this.isExhausted ||= this.steps > budget;
+    return this.steps <= budget;
+  }
+
+  /** The host's conditions for an ask. They hold until the next change or question. */
+  termsFor(ask: MemberEntry): Terms {
+    const terms = this.options.isHypothetical ? anyNode : termsOf(this.view, ask);
+    this.hasConditions ||= terms !== anyNode;
+    return terms;
+  }
+
+  /** How many asks like this one a node has capacity for. */
+  slotsFor({ size, shape }: MemberEntry, node: NodeEntry): number {
+    if ((shape.requiredNode ?? node.id) !== node.id) return 0;
+    const slots = slotsOn(node, size);
+    const { limitOn } = this.options;
+    return slots === 0 || limitOn === undefined ? slots : Math.min(slots, limitOn(node, size));
+  }
+
+  accepts(ask: MemberEntry, terms: Terms, node: NodeEntry): boolean {
+    if (this.slotsFor(ask, node) === 0) return false;
+    if (terms.refuse(node) === undefined) return true;
+    this.refusals.set(terms.key, terms);
+    return false;
+  }
+
+  /** The best node for an ask by the host's score and the node sort policy. */
+  pick(ask: MemberEntry, terms: Terms): NodeEntry | undefined {
+    const { nodes } = this.transaction;
+    if (terms.score === undefined)
+      return nodes.firstFit(ask.size, (node) => this.accepts(ask, terms, node));
+    return pickNode(nodes, ask, {
+      ...terms,
+      refuse: (node) => (this.accepts(ask, terms, node) ? undefined : ""),
+    });
+  }
+
+  /** Groups asks into shapes, largest first, in an order that does not depend on their arrival. */
+  shapesOf(asks: readonly MemberEntry[]): Shape[] {
+    const shapes = new Map<string, Shape & { asks: MemberEntry[]; conditions: string }>();
+    for (const ask of asks) {
+      const { key, hasAffinity } = this.termsFor(ask);
+      const { requiredNode, taskGroupName, tags } = ask.shape;
+      const own =
+        key ??
+        (asks.length > maxDistinctAsks ? JSON.stringify([taskGroupName, tags]) : ask.shape.key);
+      const conditions = requiredNode === null ? own : `${own} on ${requiredNode}`;
+      const name = conditions === "" ? ask.size.key : `${ask.size.key} ${conditions}`;
+      const known = shapes.get(name);
+      if (known === undefined)
+        shapes.set(name, { asks: [ask], first: ask, hasAffinity, conditions });
+      else known.asks.push(ask);
+    }
+    const { total } = this.transaction.partition;
+    return [...shapes.values()].sort(
+      ({ first: { size: a }, conditions }, { first: { size: b }, conditions: other }) =>
+        shareOf(b, total) - shareOf(a, total) ||
+        compare(JSON.stringify(b.resources), JSON.stringify(a.resources)) ||
+        compare(conditions, other),
+    );
+  }
+}

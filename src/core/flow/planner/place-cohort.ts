@@ -1,0 +1,177 @@
+import { boundsOf } from "../../index/demand.js";
+import { type Domain, keysDownTo } from "../../index/domain.js";
+import type { NodeEntry } from "../../index/entries.js";
+import type { Transaction } from "../../ledger/transaction.js";
+import { BestFit } from "./best-fit.js";
+import { allowedDomains, type Cohort } from "./cohort.js";
+import { pack } from "./pack.js";
+import type { Packing } from "./packing.js";
+import { type ScopedShape, searchPlacement } from "./search.js";
+
+/** Limits of the search over all assignments of cohorts to domains. */
+const maxJointCohorts = 16;
+const jointBudget = 20_000;
+
+/** Places a cohort in the best domain of a scope that holds it. Source: B-41. */
+export function placeCohort(
+  packing: Packing,
+  cohort: Cohort,
+  scope: Domain,
+  near: readonly NodeEntry[] = cohort.anchors,
+): boolean {
+  const fit = new BestFit(packing, cohort, near);
+  for (const domain of candidateDomains(packing, cohort, scope, fit, near.length > 0)) {
+    if (placeInside(packing, cohort, domain, fit)) return true;
+  }
+  return false;
+}
+
+/** Whether the free capacity of a domain meets the necessary conditions of a cohort. */
+export function mayHold(
+  { nodes }: Transaction,
+  { bounds }: Pick<Cohort, "bounds">,
+  domain: Domain,
+): boolean {
+  return bounds.every(({ size, count }) => nodes.countSlots(size, domain) >= count);
+}
+
+/** Single domains from the preferred level up to the required one, each level best first. */
+function* candidateDomains(
+  packing: Packing,
+  cohort: Cohort,
+  scope: Domain,
+  fit: BestFit,
+  isAnchored: boolean,
+): Generator<Domain> {
+  const { transaction } = packing;
+  const holds = (domain: Domain): boolean => mayHold(transaction, cohort, domain);
+  const allowed = allowedDomains(transaction.partition, cohort, scope).filter(holds);
+  const keys = preferredKeys(packing, cohort);
+  const tried = new Set<Domain>();
+  // Next to members that are placed, their domains come before a new one that holds all the rest.
+  for (let depth = isAnchored ? 0 : keys.length; depth >= 0; depth--) {
+    const level =
+      depth === 0 ? allowed : allowed.flatMap((domain) => domain.domainsAt(keys.slice(0, depth)));
+    const domains = level.filter((domain) => !tried.has(domain) && holds(domain));
+    for (const domain of domains) tried.add(domain);
+    if (domains.length < 2) {
+      yield* domains;
+      continue;
+    }
+    yield* domains
+      .map((domain) => ({
+        domain,
+        capacity: fit.capacityOf(domain),
+        cost: fit.costOf(domain, keys.slice(depth)),
+      }))
+      .sort(
+        (a, b) =>
+          Number(a.capacity < fit.need) - Number(b.capacity < fit.need) ||
+          a.cost - b.cost ||
+          a.capacity - b.capacity,
+      )
+      .map(({ domain }) => domain);
+  }
+}
+
+function preferredKeys({ transaction }: Packing, { preferred }: Cohort): readonly string[] {
+  return preferred === undefined ? [] : keysDownTo(transaction.partition.topologyLevels, preferred);
+}
+
+function placeInside(packing: Packing, cohort: Cohort, domain: Domain, fit: BestFit): boolean {
+  const { parts, segment, asks, bounds, anchors } = cohort;
+  if (parts.length === 0) {
+    const { topologyLevels = [] } = packing.transaction.partition;
+    const keys = cohort.preferred === undefined ? topologyLevels : preferredKeys(packing, cohort);
+    return pack(packing, asks, fit.nodesOf(domain, keys));
+  }
+  const isPlaced = packing.attempt(() =>
+    segment === undefined
+      ? placeGroups(packing, cohort, domain)
+      : placeSegments(packing, cohort, segment.required, domain, fit),
+  );
+  if (isPlaced) return true;
+  const areEqual =
+    segment !== undefined &&
+    bounds.length === 1 &&
+    anchors.length === 0 &&
+    packing.shapesOf(asks).length === 1;
+  if (areEqual || (parts.length === 1 && segment === undefined)) return false;
+  const count = parts.reduce((sum, part) => sum + Math.max(1, part.parts.length), 0);
+  if (count > maxJointCohorts) return packing.mayBacktrack(-1);
+  return assignDomains(
+    packing,
+    parts.map((part) => [part, domain]),
+    [],
+  );
+}
+
+function placeGroups(
+  packing: Packing,
+  { parts, preferred, anchors }: Cohort,
+  domain: Domain,
+): boolean {
+  return parts.every((part) => {
+    const isShared = preferred !== undefined && part.preferred === preferred;
+    const near = isShared
+      ? [...anchors, ...packing.placements.map(({ node }) => node)]
+      : part.anchors;
+    return placeCohort(packing, part, domain, near);
+  });
+}
+
+function placeSegments(
+  packing: Packing,
+  cohort: Cohort,
+  level: string,
+  scope: Domain,
+  fit: BestFit,
+): boolean {
+  const keys = keysDownTo(packing.transaction.partition.topologyLevels, level);
+  const preferred = preferredKeys(packing, cohort);
+  const wider = preferred.includes(level) ? [] : preferred;
+  const domains = [...fit.spread(scope, [...wider, ...keys])].map(([domain]) => domain);
+  let at = 0;
+  return cohort.parts.every((segment) => {
+    if (segment.anchors.length === 0) {
+      for (let domain = domains[at]; domain !== undefined; domain = domains[++at]) {
+        if (placeCohort(packing, segment, domain)) return true;
+      }
+    }
+    return placeCohort(packing, segment, scope);
+  });
+}
+
+/** Tries every choice of required domains for the `open` cohorts, and packs all members together. */
+function assignDomains(
+  packing: Packing,
+  open: readonly (readonly [Cohort, Domain])[],
+  shapes: readonly ScopedShape[],
+): boolean {
+  const [next, ...rest] = open;
+  if (next === undefined) return searchPlacement(packing, shapes);
+  const [cohort, scope] = next;
+  const { transaction } = packing;
+  const own = cohort.parts.length > 0 ? [] : packing.shapesOf(cohort.asks);
+  for (const domain of allowedDomains(transaction.partition, cohort, scope)) {
+    const { nodes } = domain;
+    if (!mayHold(transaction, cohort, domain)) continue;
+    const sharing = [
+      ...cohort.asks,
+      ...shapes.flatMap((shape) => (shape.nodes === nodes ? shape.asks : [])),
+    ];
+    packing.steps += 1 + Math.floor((sharing.length + nodes.length) / 8);
+    if (!mayHold(transaction, { bounds: boundsOf(sharing) }, domain)) continue;
+    const parts = cohort.parts.map((part) => [part, domain] as const);
+    if (
+      assignDomains(
+        packing,
+        [...parts, ...rest],
+        [...shapes, ...own.map((shape) => ({ ...shape, nodes }))],
+      )
+    )
+      return true;
+    if (!packing.mayBacktrack(jointBudget)) break;
+  }
+  return false;
+}

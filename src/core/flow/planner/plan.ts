@@ -1,0 +1,74 @@
+import type { Demand } from "../../index/demand.js";
+import type { Heeds } from "../../index/door.js";
+import type { NodePool } from "../../index/node-pool.js";
+import type { Transaction } from "../../ledger/transaction.js";
+import type { View } from "../../ledger/view.js";
+import type { Sum } from "../../model/resources/amounts.js";
+import { anyOf, hasHostSay, termsOf } from "../member/terms.js";
+import { cohortOf } from "./cohort.js";
+import { pack } from "./pack.js";
+import { Packing, type Placement, type PlanOptions } from "./packing.js";
+import { placeCohort } from "./place-cohort.js";
+
+/** Why the planner found no placement. */
+export type PlanFailure =
+  /** Too few members of this size fit. */
+  | { readonly at: "nodes"; readonly size: Sum }
+  /** The members fit one by one, but not together; or the search ran out of steps. */
+  | { readonly at: "order"; readonly isExhausted?: boolean }
+  /** The host refused nodes with free capacity. */
+  | { readonly at: "host"; readonly heeds: Heeds; readonly isExhausted?: boolean };
+
+/**
+ * The gang planner: a node for each ask of a demand, in the state that the transaction shows, which
+ * it leaves unchanged. Start, repair, feasibility, reservation and preemption differ only in what
+ * the transaction has removed, and in the options. Quotas are not checked. Source: B-10.
+ */
+export function planPlacement(
+  view: View,
+  transaction: Transaction,
+  demand: Demand,
+  options: PlanOptions = {},
+): readonly Placement[] | PlanFailure {
+  const short = findShortBound(transaction.nodes, demand);
+  if (short !== undefined) return short;
+  const { gangState } = demand.app;
+  const packing = new Packing(view, transaction, options);
+  const checkpoint = transaction.checkpoint();
+  const isPlaced = gangState?.topologyKey
+    ? placeCohort(packing, cohortOf(demand, !options.isHypothetical), transaction.nodes.everywhere)
+    : pack(packing, demand.asks);
+  transaction.rollback(checkpoint);
+  if (isPlaced) return packing.placements;
+  const { refusals, isExhausted } = packing;
+  if (refusals.size > 0) return { at: "host", heeds: anyOf([...refusals.values()]), isExhausted };
+  const isAnchored = Boolean(gangState?.topologyKey && gangState.live > 0);
+  if (demand.bounds.length > 1 || isExhausted || isAnchored) return { at: "order", isExhausted };
+  return { at: "nodes", size: demand.first.size };
+}
+
+/** A proof by counting that a demand does not fit. */
+export function findShortBound(nodes: NodePool, { bounds }: Demand): PlanFailure | undefined {
+  for (const { size, count } of bounds) if (!nodes.holds(size, count)) return { at: "nodes", size };
+  return undefined;
+}
+
+/** Equal for demands that the host treats alike; empty: no conditions; undefined: unknown. */
+export function conditionsKeyOf(view: View, { asks }: Demand): string | undefined {
+  if (!hasHostSay(view)) return "";
+  let [text, last] = ["", ""];
+  for (const [i, ask] of asks.entries()) {
+    const { key } = termsOf(view, ask);
+    if (key === undefined) return undefined;
+    if (key !== last) text += `${i} ${key.length} ${key}`;
+    last = key;
+  }
+  return text;
+}
+
+/** Whether the planner succeeded. */
+export function isPlan(
+  outcome: readonly Placement[] | { readonly at: string },
+): outcome is readonly Placement[] {
+  return Array.isArray(outcome);
+}

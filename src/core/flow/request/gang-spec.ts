@@ -1,0 +1,135 @@
+import { optional } from "../../base/optional.js";
+import type { AddApplication } from "../../contract/input.js";
+import type { RejectionCode } from "../../contract/reasons.js";
+import type { PartitionEntry } from "../../index/entries.js";
+import type { GangSpec, TopologyRequest } from "../../model/application/gang.js";
+import { type Refusal, refusal } from "../messages/refusal.js";
+
+/** Why the gang, run-time limit or sort key of a submission is invalid. Source: B-02, B-30, B-40. */
+export function refuseBatchFields(
+  partition: PartitionEntry,
+  { gang, runTimeLimitMs = 0, sortKey = 0 }: AddApplication,
+): Refusal | undefined {
+  if (!isCount(runTimeLimitMs))
+    return notCount("INVALID_RUN_TIME_LIMIT", "runTimeLimitMs", runTimeLimitMs);
+  if (!Number.isFinite(sortKey))
+    return refusal("INVALID_SORT_KEY", `sortKey must be a finite number, got ${sortKey}`);
+  return gang === undefined
+    ? undefined
+    : (refuseGang(partition, gang) ?? refuseTopologies(partition.topologyLevels ?? [], gang));
+}
+
+function isCount(value: number): boolean {
+  return Number.isSafeInteger(value) && value >= 0;
+}
+
+function notCount(code: RejectionCode, field: string, value: number): Refusal {
+  return refusal(code, `${field} must be an integer of at least 0, got ${value}`);
+}
+
+function isName(value: unknown): boolean {
+  return typeof value === "string" && value !== "";
+}
+
+function refuseGang({ profile }: PartitionEntry, gang: GangSpec): Refusal | undefined {
+  if (!Array.isArray(gang?.taskGroups) || gang.taskGroups.length === 0)
+    return refusal("INVALID_GANG", "gang.taskGroups must list at least one task group");
+  const { taskGroups, disruption = "gang", gracePeriodMs = 0 } = gang;
+  if (taskGroups.length > profile.caps.taskGroups) {
+    return refusal(
+      "TOO_MANY_TASK_GROUPS",
+      `gang.taskGroups has ${taskGroups.length} entries; the limit is ${profile.caps.taskGroups}`,
+    );
+  }
+  if (disruption !== "gang" && disruption !== "member")
+    return refusal(
+      "INVALID_GANG",
+      `gang.disruption must be "gang" or "member", got "${disruption}"`,
+    );
+  if (!isCount(gracePeriodMs)) return notCount("INVALID_GANG", "gang.gracePeriodMs", gracePeriodMs);
+  const names = new Set<string>();
+  for (const [i, { name, minMember }] of taskGroups.entries()) {
+    const field = `gang.taskGroups[${i}]`;
+    if (!isName(name) || names.has(name))
+      return refusal("INVALID_GANG", `${field}.name must be unique and not empty, got "${name}"`);
+    if (!isCount(minMember)) return notCount("INVALID_GANG", `${field}.minMember`, minMember);
+    names.add(name);
+  }
+  return undefined;
+}
+
+function refuseTopologies(
+  levels: readonly string[],
+  { taskGroups, topology }: GangSpec,
+): Refusal | undefined {
+  const shared = taskGroups.reduce((sum, group) => sum + (group.topology ? 0 : group.minMember), 0);
+  const own = findTopologyError(levels, topology ?? {}, shared);
+  if (own !== undefined) return refusal("INVALID_TOPOLOGY", `gang.topology${own}`);
+  for (const [i, group] of taskGroups.entries()) {
+    if (!group.topology) continue;
+    const error =
+      findTopologyError(levels, group.topology, group.minMember) ??
+      findSegmentError(group.topology.segment ?? topology?.segment, group.minMember);
+    if (error !== undefined)
+      return refusal("INVALID_TOPOLOGY", `gang.taskGroups[${i}].topology${error}`);
+  }
+  return undefined;
+}
+
+function findTopologyError(
+  levels: readonly string[],
+  topology: TopologyRequest,
+  members: number,
+): string | undefined {
+  const { required, preferred, segment, ...unknown } = topology;
+  if (Object.keys(unknown).length > 0)
+    return ` has only the fields required, preferred and segment, got ${JSON.stringify(topology)}`;
+  const named = { required, preferred, "segment.required": segment && (segment.required ?? "") };
+  for (const [field, level] of Object.entries(named)) {
+    if (level === undefined) continue;
+    if (!isName(level)) return `.${field} must be a node attribute key, got "${level}"`;
+    if (levels.includes(level) && levels.indexOf(level) < levels.indexOf(required ?? ""))
+      return `.${field} "${level}" is wider than the required level "${required}"`;
+  }
+  return findSegmentError(segment, members);
+}
+
+function findSegmentError(
+  segment: TopologyRequest["segment"],
+  members: number,
+): string | undefined {
+  if (segment === undefined || (isCount(segment.size) && members % segment.size === 0))
+    return undefined;
+  return `.segment.size must be a positive integer that divides ${members}, got ${segment.size}`;
+}
+
+/** A frozen copy without empty or unknown fields. */
+export function keepGangSpec({
+  taskGroups,
+  topology,
+  disruption,
+  gracePeriodMs,
+}: GangSpec): GangSpec {
+  const groups = taskGroups.map(({ name, minMember, topology }) =>
+    Object.freeze({ name, minMember, ...optional("topology", keepTopology(topology)) }),
+  );
+  return Object.freeze({
+    taskGroups: Object.freeze(groups),
+    ...optional("topology", keepTopology(topology)),
+    ...optional("disruption", disruption),
+    ...optional("gracePeriodMs", gracePeriodMs),
+  });
+}
+
+function keepTopology(topology: TopologyRequest | undefined): TopologyRequest | undefined {
+  const { required, preferred, segment } = topology ?? {};
+  if ((required ?? preferred ?? segment) === undefined) return undefined;
+  return Object.freeze({
+    ...optional("required", required),
+    ...optional("preferred", preferred),
+    ...optional(
+      "segment",
+      segment && Object.freeze({ size: segment.size, required: segment.required }),
+    ),
+  });
+}

@@ -1,0 +1,110 @@
+import { groupBy } from "../../base/group-by.js";
+import { optional } from "../../base/optional.js";
+import { type Demand, totalOf } from "../../index/demand.js";
+import { type Heeds, heedsNobody } from "../../index/door.js";
+import type { Account, NodeEntry } from "../../index/entries.js";
+import { slotsIn } from "../../index/node-pool.js";
+import type { ReservationEntry } from "../../index/reservation-entry.js";
+import { takesLastPlace } from "../../ledger/accounts.js";
+import { Transaction } from "../../ledger/transaction.js";
+import type { View } from "../../ledger/view.js";
+import { amountIn, type Sum } from "../../model/resources/amounts.js";
+import type { Placement } from "../planner/packing.js";
+import {
+  conditionsKeyOf,
+  findShortBound,
+  isPlan,
+  type PlanFailure,
+  planPlacement,
+} from "../planner/plan.js";
+import { canRelocate } from "./forecast.js";
+import { reservationsAhead } from "./precedence.js";
+import { runTimeAgainst } from "./run-time.js";
+
+/** A demand would delay the holder of a reservation. */
+export interface Reserved {
+  readonly at: "reserved";
+  readonly reservation: ReservationEntry;
+  /** The quota or limit in which it would; null: on the nodes. */
+  readonly account: Account | null;
+  /** Set if the host refused nodes as well, so that an equal demand may still fit. */
+  readonly heeds?: Heeds;
+}
+
+/** The reservations ahead of a demand that start before it is expected to end. Source: B-31. */
+export function reservationsInWay(view: View, demand: Demand): readonly ReservationEntry[] {
+  const ahead = reservationsAhead(demand);
+  return ahead.length === 0
+    ? ahead
+    : ahead.filter((entry) => view.now + runTimeAgainst(view, entry)(demand) > entry.startAt);
+}
+
+/** The first reservation whose headroom or application slot a demand would take. */
+export function findReservedHeadroom(
+  { app, total }: Demand,
+  inWay: readonly ReservationEntry[],
+): Reserved | undefined {
+  for (const account of app.accounts) {
+    for (const reservation of inWay) {
+      const takesSlot = reservation.places.includes(account) && takesLastPlace(app, account);
+      if (takesSlot) return { at: "reserved", reservation, account };
+      if (!reservation.accounts.includes(account) || reservation.hasHeadroomFor(account, total))
+        continue;
+      return { at: "reserved", reservation, account: account.isCluster ? null : account };
+    }
+  }
+  return undefined;
+}
+
+/** Places a demand so that each holder still fits at its start time. Source: B-22, B-31. */
+export function planAround(
+  view: View,
+  demand: Demand,
+  inWay: readonly ReservationEntry[],
+): readonly Placement[] | PlanFailure | Reserved {
+  const transaction = new Transaction(demand.app.partition);
+  if (inWay.length === 0) return planPlacement(view, transaction, demand);
+  const stop = findShortBound(transaction.nodes, demand) ?? findReservedHeadroom(demand, inWay);
+  if (stop !== undefined) return stop;
+  const met = new Set<ReservationEntry>();
+  const limitOn = (node: NodeEntry, size: Sum): number => {
+    const holder = inWay.find(({ nodes }) => nodes.has(node));
+    if (holder === undefined) return Number.POSITIVE_INFINITY;
+    met.add(holder);
+    return holder.spareSlotsOn(node, size);
+  };
+  const plan = planPlacement(view, transaction, demand, { limitOn });
+  const [reservation] = met;
+  if (isPlan(plan) || reservation === undefined) return plan;
+  const blocked: Reserved = {
+    at: "reserved",
+    reservation,
+    account: null,
+    ...optional("heeds", plan.at === "host" ? plan.heeds : undefined),
+  };
+  if (inWay.every(({ row }) => row.spare === 0)) return blocked;
+  const free = planPlacement(view, transaction, demand);
+  if (!isPlan(free)) return free;
+  if (inWay.every((entry) => isUndelayed(view, entry, free))) return free;
+  return conditionsKeyOf(view, demand) === "" ? blocked : { heeds: heedsNobody, ...blocked };
+}
+
+function isUndelayed(
+  view: View,
+  entry: ReservationEntry,
+  placements: readonly Placement[],
+): boolean {
+  if (!placements.some(({ node }) => entry.nodes.has(node))) return true;
+  const losses = entry.demand.bounds.map(() => 0);
+  for (const [node, local] of groupBy(placements, ({ node }) => node)) {
+    const free = entry.freeAt(node);
+    const taken = totalOf(local.map(({ ask }) => ask));
+    entry.demand.bounds.forEach(({ size }, i) => {
+      losses[i] =
+        (losses[i] ?? 0) +
+        slotsIn(free, size) -
+        slotsIn((type) => free(type) - amountIn(taken, type), size);
+    });
+  }
+  return losses.every((loss) => loss <= entry.row.spare) && canRelocate(view, entry, placements);
+}

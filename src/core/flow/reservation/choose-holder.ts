@@ -1,0 +1,179 @@
+import { groupBy } from "../../base/group-by.js";
+import { memberOrder } from "../../index/bundle.js";
+import { candidatesOf, gangsUnderRepair } from "../../index/candidates.js";
+import { courseOf, findGangDemand } from "../../index/course.js";
+import { type Demand, demandOfAsk } from "../../index/demand.js";
+import type { ApplicationEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
+import { findUp } from "../../index/find-up.js";
+import type { ReservationEntry } from "../../index/reservation-entry.js";
+import type { LeafScan } from "../../index/reservations.js";
+import type { View } from "../../ledger/view.js";
+import { eligibleNodes, isInfeasible } from "../planner/feasibility.js";
+import { conditionsKeyOf } from "../planner/plan.js";
+import { planReservation, type ReservationPlan } from "./plan-reservation.js";
+import { comparePriority, findOwnReservation, isRepair, yieldsTo } from "./precedence.js";
+import { isStarving } from "./run-time.js";
+
+/**
+ * How deep one cycle looks for holders in a leaf, and what each denial costs of that. Demands that
+ * can get no reservation at all cost little, so that they do not hide those behind them.
+ */
+const leafBudget = 64;
+const costs = {
+  unreservable: 1 / 64,
+  "nodes-taken": 1,
+  "quota-taken": 8,
+  "not-starving": 32,
+} as const;
+
+/** Once nodes are reserved, only so many leaves are searched, besides that of the next placement. */
+const maxLeaves = 32;
+
+/**
+ * The first blocked demand in scheduling order that gets a reservation. Source: B-20, B-31.
+ *
+ * @param next  the demand that is about to be placed; only those before it are considered
+ */
+export function chooseHolder(
+  view: View,
+  partition: PartitionEntry,
+  next: Demand | undefined,
+): ReservationPlan | undefined {
+  const { reservations, root } = partition;
+  if (next === undefined && reservations.isScanOutdated) reservations.restartScan();
+  reservations.isScanOutdated ||= next !== undefined;
+  const repair = chooseRepair(view, partition, next);
+  if (repair !== undefined || (next !== undefined && isRepair(next))) return repair;
+  let searched = 0;
+  for (const leaf of leavesInOrder(root)) {
+    if (leaf === next?.app.queue || (++searched > maxLeaves && root.reservations.length > 0)) break;
+    const plan = scanLeaf(view, leaf, undefined);
+    if (plan !== undefined) return plan;
+  }
+  return next && scanLeaf(view, next.app.queue, next);
+}
+
+/** False where it is known that no demand can get a reservation. */
+export function mayAnyReserve(
+  { now, profile }: View,
+  { reservations, ends, gangs }: PartitionEntry,
+): boolean {
+  if (reservations.starvingGangs + gangs.degraded.size > 0) return true;
+  if (!profile.choices.backfill) return false;
+  return ends.limitedCount > 0 || now - reservations.oldestAskAt >= profile.timing.gangPatienceMs;
+}
+
+/** The leaves with pending asks, in the order in which they are offered capacity. */
+export function* leavesInOrder(queue: QueueEntry): Generator<QueueEntry> {
+  if (queue.state === "Stopped") return;
+  if (queue.settings.kind === "leaf") yield queue;
+  else
+    for (const child of queue.children.length === 1 ? queue.children : queue.waiting)
+      yield* leavesInOrder(child);
+}
+
+function chooseRepair(
+  view: View,
+  partition: PartitionEntry,
+  next: Demand | undefined,
+): ReservationPlan | undefined {
+  for (const app of gangsUnderRepair(partition)) {
+    if (app === next?.app) break;
+    const demand = findGangDemand(app);
+    if (demand === undefined || app.nominatedCount > 0 || isInfeasible(view, demand)) continue;
+    if (next !== undefined && comparePriority(demand, next) < 0) continue;
+    const plan = consider(view, demand, scanOf(app.queue, partition));
+    if (typeof plan !== "number") return plan;
+  }
+  return undefined;
+}
+
+function scanOf(leaf: QueueEntry, { reservations: { scans } }: PartitionEntry): LeafScan {
+  const scan = scans.get(leaf) ?? { from: null, budget: leafBudget, denied: new Map() };
+  scans.set(leaf, scan);
+  return scan;
+}
+
+function scanLeaf(
+  view: View,
+  leaf: QueueEntry,
+  next: Demand | undefined,
+): ReservationPlan | undefined {
+  const candidates = candidatesOf(leaf);
+  if (candidates.first === undefined) return undefined;
+  const scan = scanOf(leaf, candidates.first.app.partition);
+  if (scan.budget <= 0) return undefined;
+  for (const { app, rank } of scan.from === null
+    ? candidates
+    : candidates.from({ rank: scan.from })) {
+    if (next?.app.rank && leaf.rankOrder(rank, next.app.rank) > 0) return undefined;
+    scan.from = rank;
+    if (app === next?.app && (next.isGang || app.bundles.size === 1)) return undefined;
+    for (const demand of demandsOf(app)) {
+      if (app === next?.app && memberOrder(demand.first, next.first) >= 0) return undefined;
+      const outcome = consider(view, demand, scan);
+      if (typeof outcome !== "number") return outcome;
+      scan.budget -= outcome;
+      if (scan.budget <= 0) return undefined;
+    }
+  }
+  scan.budget = 0;
+  return undefined;
+}
+
+/** The gang of an application, or else its first ask of each size. */
+function demandsOf(app: ApplicationEntry): Demand[] {
+  const gang = findGangDemand(app);
+  if (gang !== undefined) return app.nominatedCount > 0 ? [] : [gang];
+  const bundles = [...app.bundles.values()].filter(
+    (bundle) =>
+      bundle.requiredNode === null &&
+      bundle.standing !== "nominated" &&
+      courseOf(bundle) === "placement",
+  );
+  const bySize = groupBy(bundles.sort(app.queue.order), ({ size }) => size.key);
+  return [...bySize.values()].flatMap(([bundle]) =>
+    bundle?.asks.first ? [demandOfAsk(bundle.asks.first)] : [],
+  );
+}
+
+/** A reservation for a demand, or what its denial costs of the budget of the leaf. */
+function consider(view: View, demand: Demand, { denied }: LeafScan): ReservationPlan | number {
+  const { app } = demand;
+  const own = findOwnReservation(demand);
+  if (isBehindLastHolder(view, demand, own)) return leafBudget;
+  if (own !== undefined && (own.nodes.size > 0 || own.row.waitsFor !== "nodes")) return 0;
+  const starving = isStarving(view, demand);
+  if (isInfeasible(view, demand)) return costs.unreservable;
+  if (!starving && app.partition.ends.limitedCount === 0) return costs["quota-taken"];
+  const sibling = own === undefined ? app.reservation : null;
+  if (sibling !== null && !yieldsTo(sibling, demand)) return costs["nodes-taken"];
+  const conditions =
+    own !== undefined || app.gangState?.live ? undefined : conditionsKeyOf(view, demand);
+  const kind = `${demand.key} ${starving} ${app.payer} ${conditions ?? app.submission.id}`;
+  const plan = denied.get(kind) ?? planReservation(view, demand);
+  if (typeof plan === "number") return plan;
+  if (typeof plan !== "string") return own === undefined || plan.row.nodes.length > 0 ? plan : 0;
+  const cost = costs[plan !== "no-start-time" ? plan : starving ? "unreservable" : "not-starving"];
+  denied.set(kind, cost);
+  return cost;
+}
+
+/** Whether nothing is left to reserve from this demand on: one holder competes for every node. */
+function isBehindLastHolder(
+  view: View,
+  demand: Demand,
+  own: ReservationEntry | undefined,
+): boolean {
+  const { partition, queue } = demand.app;
+  const holder = partition.root.reservations.find(({ nodes }) => nodes.size > 0);
+  if (holder === undefined || findUp(queue, hasBounds) !== undefined) return false;
+  if (holder !== own && yieldsTo(holder, demand)) return false;
+  return eligibleNodes(view, holder.demand).size === partition.nodes.size;
+}
+
+function hasBounds({
+  settings: { max, guaranteed, maxApplications, limits },
+}: QueueEntry): boolean {
+  return max !== null || guaranteed !== null || maxApplications > 0 || limits.length > 0;
+}

@@ -1,0 +1,267 @@
+import { groupBy } from "../../base/group-by.js";
+import type { Millis } from "../../base/time.js";
+import { needsNodesAtOnce } from "../../index/course.js";
+import type { Demand } from "../../index/demand.js";
+import type { Account, NodeEntry } from "../../index/entries.js";
+import type { ReservationEntry } from "../../index/reservation-entry.js";
+import { accountName } from "../../index/usage.js";
+import { findShortAccounts, type ShortAccounts } from "../../ledger/accounts.js";
+import type { View } from "../../ledger/view.js";
+import type { Horizon, Reservation } from "../../model/partition/reservation.js";
+import { type Amounts, addTo } from "../../model/resources/amounts.js";
+import type { Resources } from "../../model/resources/resources.js";
+import { anyNode, hasHostSay, termsOf } from "../member/terms.js";
+import { eligibleNodes } from "../planner/feasibility.js";
+import type { Placement } from "../planner/packing.js";
+import { conditionsKeyOf } from "../planner/plan.js";
+import { findReservedHeadroom, reservationsInWay } from "./backfill.js";
+import { type Forecast, forecastNodes, forecastQuota, outside } from "./forecast.js";
+import { findOwnReservation, passesTo } from "./precedence.js";
+import { horizonFor } from "./run-time.js";
+
+/** A new or renewed reservation, and those that pass to its holder. */
+export interface ReservationPlan {
+  readonly demand: Demand;
+  readonly row: Reservation;
+  readonly displaced: readonly ReservationEntry[];
+}
+
+/** Another holder has the quota or the nodes; or no start time can be expected. */
+export type NoReservation = "quota-taken" | "nodes-taken" | "no-start-time";
+
+/** What a demand lacks first. */
+export function waitsFor({ places, accounts }: ShortAccounts): Reservation["waitsFor"] {
+  if (places.length > 0) return "slot";
+  return accounts.length > 0 ? "quota" : "nodes";
+}
+
+/** Plans a reservation of only what a blocked demand is waiting for. Source: B-20, B-21. */
+export function planReservation(view: View, demand: Demand): ReservationPlan | NoReservation {
+  return new ReservationPlanner(view, demand).plan();
+}
+
+/** How many of some nodes the host refuses for a demand as they are now. */
+export function countRefused(
+  view: View,
+  { first, asks }: Demand,
+  nodes: ReadonlyMap<NodeEntry, unknown>,
+): number {
+  if (!hasHostSay(view)) return 0;
+  let refused = 0;
+  for (const ask of new Set([first, asks.at(-1) ?? first])) {
+    const terms = termsOf(view, ask);
+    if (terms !== anyNode)
+      for (const node of nodes.keys()) refused += Number(terms.refuseToKeep(node) !== undefined);
+  }
+  return refused;
+}
+
+const maxUnplannable = 1000;
+
+class ReservationPlanner {
+  private readonly own: ReservationEntry | undefined;
+  private readonly short: ShortAccounts;
+  private readonly horizon: Horizon;
+
+  constructor(
+    private readonly view: View,
+    private readonly demand: Demand,
+  ) {
+    this.own = findOwnReservation(demand);
+    this.short = findShortAccounts(demand);
+    this.horizon = horizonFor(view, demand);
+  }
+
+  plan(): ReservationPlan | NoReservation {
+    const { own, short, demand } = this;
+    if (short.places.length > 0) return this.planSlot();
+    const held = (own?.accounts ?? []).filter(({ isCluster }) => !isCluster);
+    if (short.accounts.length > 0 || !needsNodesAtOnce(demand)) {
+      const holdsNodes = own !== undefined && own.nodes.size > 0;
+      const plan = this.planQuota([...new Set([...short.accounts, ...(holdsNodes ? [] : held)])]);
+      // Backfilled work may fill the quota for a while without costing the holder its nodes.
+      if (typeof plan === "string" || !holdsNodes || (plan.row.startAt ?? 0) > own.startAt)
+        return plan;
+    }
+    const plan = this.planNodes();
+    if (plan !== "nodes-taken" || own === undefined || own.nodes.size > 0) return plan;
+    // It keeps its headroom until its turn for the nodes, or it would lack the two in turns.
+    return this.planQuota(
+      held,
+      Math.max(0, ...this.rivalsForNodes().map(({ startAt }) => startAt)),
+    );
+  }
+
+  private planSlot(): ReservationPlan | NoReservation {
+    if (this.horizon.limitsOnly) return "no-start-time";
+    const rivals = this.rivalsIn(this.short.places, "places");
+    if (rivals.some((rival) => this.isBehind(rival))) return "quota-taken";
+    return this.hasEligibleNodes() ? this.finish(null, [], rivals) : "no-start-time";
+  }
+
+  private planQuota(
+    accounts: readonly Account[],
+    notBefore: Millis = 0,
+  ): ReservationPlan | NoReservation {
+    if (accounts.length + (this.own?.places.length ?? 0) === 0) return "nodes-taken";
+    const rivals = this.rivalsIn(accounts, "accounts");
+    if (rivals.some((rival) => this.isBehind(rival))) return "quota-taken";
+    const scope = accounts.map(({ kind, path }) => `${kind} ${path}`).join();
+    const forecast = this.remembering(scope, () =>
+      this.hasEligibleNodes() ? forecastQuota(this.demand, accounts, this.horizon) : undefined,
+    );
+    if (forecast === undefined) return "no-start-time";
+    return this.finish(
+      { ...forecast, startAt: Math.max(forecast.startAt, notBefore) },
+      accounts,
+      rivals,
+    );
+  }
+
+  /** Behind other holders, it can reserve only among the nodes that are of no use to them. */
+  private planNodes(): ReservationPlan | NoReservation {
+    const { view, demand, horizon } = this;
+    if (
+      this.own === undefined &&
+      findReservedHeadroom(demand, reservationsInWay(view, demand))?.account
+    )
+      return "quota-taken";
+    const rivals = this.rivalsForNodes();
+    const ahead = rivals.filter((rival) => this.isBehind(rival, (this.own?.nodes.size ?? 0) > 0));
+    const taken = ahead.map((rival) => eligibleNodes(view, rival.demand));
+    if (taken.length > 0 && isCovered(eligibleNodes(view, demand), taken)) return "nodes-taken";
+    const isPlain = ahead.every((rival) => conditionsKeyOf(view, rival.demand) === "");
+    const forecast = this.remembering(
+      isPlain ? `nodes ${ahead.map((rival) => rival.demand.key).join()}` : undefined,
+      () =>
+        this.hasEligibleNodes() || this.own !== undefined || this.mayBeRefusedForNeighbours()
+          ? forecastNodes(
+              view,
+              demand,
+              horizon,
+              outside([...taken, ...ahead.map(({ nodes }) => nodes)]),
+            )
+          : undefined,
+    );
+    if (forecast === undefined) return ahead.length > 0 ? "nodes-taken" : "no-start-time";
+    const competes = ({ nodes }: ReservationEntry): boolean => {
+      const eligible = eligibleNodes(view, demand);
+      return (
+        [...nodes.keys()].some((node) => eligible.has(node)) ||
+        forecast.placements.some(({ node }) => nodes.has(node))
+      );
+    };
+    const bounded = demand.app.accounts.filter(({ max, isCluster }) => max !== null && !isCluster);
+    return this.finish(
+      forecast,
+      bounded,
+      rivals.filter((rival) => !ahead.includes(rival) && competes(rival)),
+    );
+  }
+
+  private rivalsForNodes(): ReservationEntry[] {
+    return this.rivalsIn([this.demand.app.partition.root], "accounts");
+  }
+
+  private rivalsIn(accounts: readonly Account[], held: "accounts" | "places"): ReservationEntry[] {
+    const rivals = accounts.flatMap((account) =>
+      account.reservations.filter((entry) => entry !== this.own && entry[held].includes(account)),
+    );
+    return [...new Set(rivals)];
+  }
+
+  /** @param bySeniority  whether a holder goes before younger ones that do not outrank it */
+  private isBehind(rival: ReservationEntry, bySeniority = true): boolean {
+    const { own, demand } = this;
+    if (bySeniority && own !== undefined && own.seniority < rival.seniority)
+      return passesTo(own, rival.demand);
+    return demand.app.partition.reservations.displaced.has(demand.app) || !passesTo(rival, demand);
+  }
+
+  private hasEligibleNodes(): boolean {
+    return eligibleNodes(this.view, this.demand).size > 0;
+  }
+
+  /** A gang may be refused everywhere only because of what runs now, as with host ports. */
+  private mayBeRefusedForNeighbours(): boolean {
+    return this.demand.isGang && !this.horizon.limitsOnly;
+  }
+
+  /** Skips a forecast that has failed before, unless the host may have changed its mind. */
+  private remembering(
+    scope: string | undefined,
+    forecast: () => Forecast | undefined,
+  ): Forecast | undefined {
+    const { view, demand, horizon } = this;
+    const {
+      partition: { reservations },
+      queue,
+      payer,
+      gangState,
+    } = demand.app;
+    const failed = horizon.limitsOnly ? reservations.unplannableByLimits : reservations.unplannable;
+    const keyOf = (): string | undefined => {
+      const isPlain =
+        scope !== undefined && !gangState?.live && conditionsKeyOf(view, demand) === "";
+      return isPlain
+        ? `${demand.key} ${horizon.timeoutMs} ${queue.path} ${payer} ${scope}`
+        : undefined;
+    };
+    if (failed.size > 0 && failed.has(keyOf() ?? "")) return undefined;
+    const found = forecast();
+    const key = found === undefined && failed.size < maxUnplannable ? keyOf() : undefined;
+    if (key === undefined) return found;
+    failed.add(key);
+    reservations.unplannableAt = view.now;
+    return undefined;
+  }
+
+  private finish(
+    forecast: Forecast | null,
+    accounts: readonly Account[],
+    rivals: readonly ReservationEntry[],
+  ): ReservationPlan {
+    const { view, demand, own, short, horizon } = this;
+    const byNode = groupBy(forecast?.placements ?? [], ({ node }) => node);
+    const row: Reservation = Object.freeze({
+      applicationID: demand.app.submission.id,
+      madeAt: own?.row.madeAt ?? view.now,
+      accounts: Object.freeze(accounts.map(accountName)),
+      places: Object.freeze(
+        [...new Set([...(own?.places ?? []), ...short.places])].map(accountName),
+      ),
+      nodes: Object.freeze([...byNode.keys()].map(({ id }) => id)),
+      plannedAt: horizon.plannedAt,
+      timeoutMs: horizon.timeoutMs,
+      limitsOnly: horizon.limitsOnly,
+      allocationKey: demand.isGang ? null : demand.first.shape.key,
+      waitsFor: byNode.size > 0 ? "nodes" : waitsFor(short),
+      startAt: forecast?.startAt ?? null,
+      isFirm: forecast?.isFirm ?? false,
+      amounts: Object.freeze([...byNode.values()].map((local) => amountOn(view, local))),
+      spare: forecast?.spare ?? 0,
+      refused: countRefused(view, demand, byNode),
+      isStale: false,
+    });
+    // A younger holder that it does not outrank keeps its nodes, and respects this headroom.
+    const displaced = byNode.size > 0 ? rivals : rivals.filter((rival) => passesTo(rival, demand));
+    return { demand, row, displaced };
+  }
+}
+
+function amountOn({ names }: View, local: readonly Placement[]): Resources {
+  const [only] = local;
+  if (only !== undefined && local.length === 1) return only.ask.size.resources;
+  const sum: Amounts = [];
+  for (const { ask } of local) addTo(sum, ask.size);
+  return names.resourcesOf(sum);
+}
+
+function isCovered(
+  nodes: ReadonlySet<NodeEntry>,
+  taken: readonly ReadonlySet<NodeEntry>[],
+): boolean {
+  if (taken.includes(nodes)) return true;
+  for (const node of nodes) if (!taken.some((other) => other.has(node))) return false;
+  return true;
+}

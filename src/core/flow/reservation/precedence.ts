@@ -1,0 +1,84 @@
+import { compare } from "../../base/order.js";
+import { memberOrder } from "../../index/bundle.js";
+import { isBuilding, needsNodesAtOnce } from "../../index/course.js";
+import type { Demand } from "../../index/demand.js";
+import type { ReservationEntry } from "../../index/reservation-entry.js";
+import { noReservations } from "../../index/reservations.js";
+import { branchOf, isGuaranteedAgainst } from "../../ledger/guarantees.js";
+
+/** Whether a demand replaces lost members, and so comes before new work. Source: B-05. */
+export function isRepair({ app: { gangState }, first }: Demand): boolean {
+  return gangState?.isUnderRepair === true && gangState.surplusOf(first.shape.taskGroupName) < 0;
+}
+
+/** Compares priorities where two leaves branch, after the offsets and fences on the way. */
+export function comparePriority(a: Demand, b: Demand): number {
+  return priorityAgainst(a, b) - priorityAgainst(b, a);
+}
+
+function priorityAgainst({ app, priority }: Demand, other: Demand): number {
+  return branchOf(app.queue, other.app.queue).reduce(
+    (below, { settings }) =>
+      settings.priorityOffset + (settings.priorityPolicy === "fence" ? 0 : below),
+    priority,
+  );
+}
+
+/** Whether a reservation yields to a demand. Queue shares play no part. Source: B-23. */
+export function yieldsTo({ demand: holder }: ReservationEntry, demand: Demand): boolean {
+  if (holder.app.queue === demand.app.queue) return isEarlierInLeaf(demand, holder);
+  const precedence =
+    comparePriority(demand, holder) || Number(isRepair(demand)) - Number(isRepair(holder));
+  return precedence > 0 || hasBetterGuarantee(demand, holder);
+}
+
+/** Whether a reservation passes to a demand. Against priority, a guarantee wins. */
+export function passesTo(reservation: ReservationEntry, demand: Demand): boolean {
+  return yieldsTo(reservation, demand) && !hasBetterGuarantee(reservation.demand, demand);
+}
+
+function hasBetterGuarantee(a: Demand, b: Demand): boolean {
+  return isGuaranteedAgainst(a, b.app.queue) && !isGuaranteedAgainst(b, a.app.queue);
+}
+
+function isEarlierInLeaf({ app, first, isGang }: Demand, holder: Demand): boolean {
+  if (app === holder.app)
+    return isGang || (!holder.isGang && memberOrder(first, holder.first) <= 0);
+  return (
+    app.rank !== null &&
+    holder.app.rank !== null &&
+    app.queue.rankOrder(app.rank, holder.app.rank) < 0
+  );
+}
+
+/** The reservation that a demand holds. */
+export function findOwnReservation({
+  app: { reservation },
+  isGang,
+  first,
+}: Demand): ReservationEntry | undefined {
+  const isOwn =
+    reservation?.demand.isGang === isGang && (isGang || reservation.demand.first === first);
+  return isOwn ? reservation : undefined;
+}
+
+/**
+ * The reservations that a demand must not delay, the latest start first. A holder respects only
+ * older ones, so that two never wait for each other. Source: B-23, S-21.
+ */
+export function reservationsAhead(demand: Demand): readonly ReservationEntry[] {
+  const { app } = demand;
+  if (app.partition.reservations.all.length === 0) return noReservations;
+  if (!demand.isGang && demand.first.shape.requiredNode !== null) return noReservations;
+  if (!app.gangState?.keepsMinimum && isBuilding(app)) return noReservations;
+  const seniority = findOwnReservation(demand)?.seniority ?? Number.POSITIVE_INFINITY;
+  const ahead: ReservationEntry[] = [];
+  for (const account of app.accounts) {
+    for (const entry of account.reservations) {
+      if (entry.seniority >= seniority || ahead.includes(entry)) continue;
+      if ((demand.isGang || needsNodesAtOnce(entry.demand)) && !yieldsTo(entry, demand))
+        ahead.push(entry);
+    }
+  }
+  return ahead.sort((a, b) => compare(b.startAt, a.startAt));
+}

@@ -1,0 +1,80 @@
+import { must } from "../../base/fail.js";
+import { courseOf } from "../../index/course.js";
+import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
+import { findStopped } from "../../index/find-up.js";
+import type { ReservationEntry } from "../../index/reservation-entry.js";
+import { findShortAccounts } from "../../ledger/accounts.js";
+import { moveMember, pending } from "../../ledger/bookkeeping.js";
+import { endReservation, lapseTimeOf, setReservation } from "../../ledger/reservations.js";
+import type { View } from "../../ledger/view.js";
+import { giveUpGangClaim } from "../application/await-start.js";
+import { eligibleNodes, isInfeasible } from "../planner/feasibility.js";
+import {
+  countRefused,
+  planReservation,
+  type ReservationPlan,
+  waitsFor,
+} from "./plan-reservation.js";
+import { findOwnReservation } from "./precedence.js";
+import { isStarving } from "./run-time.js";
+
+/** Finds the reservations that time, requests or the host have outdated since the last cycle. */
+export function reviewReservations(view: View, { reservations, root }: PartitionEntry): void {
+  reservations.restartScan();
+  if (reservations.displaced.size > 0) reservations.displaced.clear();
+  if (root.pendingCount === 0) reservations.oldestAskAt = Number.POSITIVE_INFINITY;
+  for (const entry of reservations.all)
+    if (!entry.row.isStale && isOutdated(view, entry)) reservations.invalidate(entry);
+}
+
+function isOutdated(view: View, { row, demand, nodes, accounts, app }: ReservationEntry): boolean {
+  const { ends, allocationCount, state } = app.partition;
+  if (state === "Stopped" || findStopped(app.queue) !== undefined) return true;
+  if (row.limitsOnly && allocationCount > ends.limitedCount && isStarving(view, demand))
+    return true;
+  if (
+    nodes.size === 0 &&
+    (waitsFor(findShortAccounts(demand)) !== row.waitsFor || eligibleNodes(view, demand).size === 0)
+  )
+    return true;
+  const isCharged = (member: MemberEntry): boolean =>
+    accounts.some((account) => member.app.accounts.includes(account));
+  return (
+    ends.hasOverrun(row.plannedAt, view.now, isCharged) ||
+    countRefused(view, demand, nodes) !== row.refused
+  );
+}
+
+/** A new plan for a stale reservation; undefined: it ends. */
+export function renewReservation(
+  view: View,
+  { demand, app }: ReservationEntry,
+): ReservationPlan | undefined {
+  if (app.partition.state === "Stopped" || findStopped(app.queue) !== undefined) return undefined;
+  const isWaiting =
+    demand.isGang || demand.first.bundle === null || courseOf(demand.first.bundle) === "placement";
+  if (!isWaiting || isInfeasible(view, demand)) return undefined;
+  const plan = planReservation(view, demand);
+  return typeof plan === "string" ? undefined : plan;
+}
+
+/** Applies a plan. */
+export function applyReservation(view: View, { demand, row, displaced }: ReservationPlan): void {
+  for (const { app } of displaced) {
+    app.partition.reservations.displaced.add(app);
+    endReservation(app);
+  }
+  if (findOwnReservation(demand) === undefined) endReservation(demand.app);
+  setReservation(view, demand, row);
+}
+
+/** The timer of a reservation: its start time has passed, or it lapses. Source: B-24. */
+export function expireReservation(view: View, app: ApplicationEntry): void {
+  const { row, demand } = must(app.reservation ?? undefined, "a timer goes with its reservation");
+  if (view.now < lapseTimeOf(row))
+    return setReservation(view, demand, Object.freeze({ ...row, isStale: true }));
+  if (demand.isGang) return giveUpGangClaim(view, app);
+  endReservation(app);
+  demand.first.gaveUpAt = view.now;
+  moveMember(demand.first, pending);
+}

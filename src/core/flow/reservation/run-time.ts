@@ -1,0 +1,63 @@
+import type { Millis } from "../../base/time.js";
+import type { Demand } from "../../index/demand.js";
+import type { ApplicationEntry } from "../../index/entries.js";
+import type { ReservationEntry } from "../../index/reservation-entry.js";
+import type { View } from "../../ledger/view.js";
+import type { Horizon } from "../../model/partition/reservation.js";
+import { findOwnReservation, isRepair } from "./precedence.js";
+
+/** How long the allocations of an application are assumed to run if they start now. */
+export type RunTime = (waiting: { readonly app: ApplicationEntry }) => Millis;
+
+/** The most likely run time. Only a `due` leaf has predictions for work with a limit. */
+export const likelyRunTime: RunTime = ({ app: { submission, partition } }) =>
+  submission.predictedRunTimeMs ??
+  submission.runTimeLimitMs ??
+  partition.profile.timing.gangClaimTimeoutMs;
+
+const limitOrLikely: RunTime = (waiting) =>
+  waiting.app.submission.runTimeLimitMs ?? likelyRunTime(waiting);
+
+const limitOrPredicted: RunTime = ({ app: { submission } }) =>
+  submission.runTimeLimitMs ?? submission.predictedRunTimeMs ?? Number.POSITIVE_INFINITY;
+
+const limitOnly: RunTime = ({ app }) => app.submission.runTimeLimitMs ?? Number.POSITIVE_INFINITY;
+
+const endless: RunTime = () => Number.POSITIVE_INFINITY;
+
+/** After this many timeouts a holder trusts no prediction, so wrong ones cannot starve it. */
+const timeoutsUntilLimitsOnly = 7;
+
+/** The timeout stops doubling here, which bounds the wait for a service that never ends. */
+const maxTimeoutFactor = 32;
+
+/** What is assumed of work that wants to pass a holder: less, the longer that waits. Source: B-31. */
+export function runTimeAgainst({ now, profile }: View, { demand, app }: ReservationEntry): RunTime {
+  if (!profile.choices.backfill) return endless;
+  const waitedMs = now - demand.createdAt;
+  const { gangClaimTimeoutMs } = profile.timing;
+  if (waitedMs >= timeoutsUntilLimitsOnly * gangClaimTimeoutMs) return limitOnly;
+  if (waitedMs >= gangClaimTimeoutMs) return limitOrPredicted;
+  return app.queue.settings.applicationSortPolicy === "due" ? likelyRunTime : limitOrLikely;
+}
+
+/** Whether a demand has waited long enough to reserve against work without limits. Source: B-20. */
+export function isStarving({ now, profile }: View, demand: Demand): boolean {
+  const { app, isGang, first, createdAt } = demand;
+  if (isGang) return app.life.impatientSince !== null || isRepair(demand);
+  const { gangPatienceMs } = profile.timing;
+  return (
+    now - createdAt >= gangPatienceMs &&
+    (first.gaveUpAt === null || now - first.gaveUpAt > gangPatienceMs)
+  );
+}
+
+/** The assumptions for a plan made now. The timeout doubles each time it has passed. Source: B-24. */
+export function horizonFor(view: View, demand: Demand): Horizon {
+  const base = view.profile.timing.gangClaimTimeoutMs;
+  let factor = 1;
+  while (factor < maxTimeoutFactor && view.now - demand.createdAt >= (2 * factor - 1) * base)
+    factor *= 2;
+  const timeoutMs = findOwnReservation(demand)?.row.timeoutMs ?? factor * base;
+  return { plannedAt: view.now, timeoutMs, limitsOnly: !isStarving(view, demand) };
+}

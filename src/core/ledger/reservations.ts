@@ -1,0 +1,148 @@
+import type { Millis } from "../base/time.js";
+import type { Demand } from "../index/demand.js";
+import type {
+  Account,
+  ApplicationEntry,
+  MemberEntry,
+  NodeEntry,
+  PartitionEntry,
+} from "../index/entries.js";
+import { expectedEndOf } from "../index/expected-ends.js";
+import { slotsIn } from "../index/node-pool.js";
+import { ReservationEntry } from "../index/reservation-entry.js";
+import type { Reservation } from "../model/partition/reservation.js";
+import { amountIn, type Sum } from "../model/resources/amounts.js";
+import { clearTimer, setTimer } from "./timers.js";
+import type { View } from "./view.js";
+
+/** How soon a reservation is checked again whose start time has already come. */
+const recheckMs = 60_000;
+
+/** Gives a demand a reservation, or a new plan for the one that it holds. */
+export function setReservation(view: View, demand: Demand, row: Reservation): void {
+  const { partition, submission } = demand.app;
+  partition.reservations.put(new ReservationEntry(view.names, demand, row));
+  const startAt = row.startAt ?? Number.POSITIVE_INFINITY;
+  const missedAt = startAt > view.now ? startAt + 1 : view.now + recheckMs;
+  const dueAt = Math.max(
+    view.now + 1,
+    Math.min(row.isStale ? view.now + row.timeoutMs + recheckMs : missedAt, lapseTimeOf(row)),
+  );
+  setTimer(partition, {
+    kind: "claim",
+    subject: submission.id,
+    dueAt,
+    sequence: submission.sequence,
+  });
+  requeueBlocked(partition);
+}
+
+/** Only a reservation that waits for work without limits lapses. Source: B-24. */
+export function lapseTimeOf({ isFirm, madeAt, timeoutMs }: Reservation): Millis {
+  return isFirm ? Number.POSITIVE_INFINITY : madeAt + timeoutMs;
+}
+
+/** Ends the reservation of an application, if it has one. */
+export function endReservation({ reservation, partition, submission }: ApplicationEntry): void {
+  if (reservation === null) return;
+  partition.reservations.remove(reservation);
+  clearTimer(partition, "claim", submission.id);
+  requeueBlocked(partition);
+}
+
+/** Takes a node that is being removed out of the reservations. */
+export function unreserveNode(
+  view: View,
+  { root, reservations }: PartitionEntry,
+  node: NodeEntry,
+): void {
+  for (const { nodes, demand, row } of root.reservations) {
+    if (!nodes.has(node)) continue;
+    const remains = (_: unknown, i: number): boolean => row.nodes[i] !== node.id;
+    const rest = {
+      nodes: Object.freeze(row.nodes.filter(remains)),
+      amounts: Object.freeze(row.amounts.filter(remains)),
+    };
+    reservations.put(
+      new ReservationEntry(view.names, demand, Object.freeze({ ...row, ...rest, isStale: true })),
+    );
+  }
+}
+
+function requeueBlocked(partition: PartitionEntry): void {
+  partition.touched = true;
+  partition.waiting.forReservation.open(0);
+  partition.waiting.forUnreservedNode.open(0);
+}
+
+/**
+ * Updates the reservations after an allocation was added to a node or removed from it. One is
+ * planned again only if its start time or its nodes may have changed.
+ */
+export function updateReservations(member: MemberEntry, node: NodeEntry, one: 1 | -1): void {
+  const { accounts, partition } = member.app;
+  const { reservations } = partition;
+  if (one < 0) forgetUnplannable(member);
+  if (reservations.all.length === 0) return;
+  for (const account of accounts) {
+    for (const entry of account.reservations) {
+      const endAt = expectedEndOf(member, entry.row);
+      if (endAt <= entry.startAt) entry.countRelease(account, member.size, one);
+      if (entry.row.isStale || !entry.accounts.includes(account)) continue;
+      const matters =
+        one > 0
+          ? endAt > entry.startAt && mayDelay(entry, account, node, member.size)
+          : endAt >= entry.startAt && mayAdvance(entry, account, node, member.size);
+      if (matters) reservations.invalidate(entry);
+    }
+  }
+}
+
+/** The end of an allocation that was not waited for may make a start time possible. */
+function forgetUnplannable(member: MemberEntry): void {
+  const {
+    unplannable,
+    unplannableByLimits,
+    unplannableAt: plannedAt,
+  } = member.app.partition.reservations;
+  if (unplannable.size + unplannableByLimits.size === 0) return;
+  const timeoutMs = member.app.partition.profile.timing.gangClaimTimeoutMs;
+  const wasAwaited = (limitsOnly: boolean): boolean =>
+    Number.isFinite(expectedEndOf(member, { plannedAt, timeoutMs, limitsOnly }));
+  if (!wasAwaited(false)) unplannable.clear();
+  if (!wasAwaited(true)) unplannableByLimits.clear();
+}
+
+function mayDelay(entry: ReservationEntry, account: Account, node: NodeEntry, size: Sum): boolean {
+  if (!account.isCluster) return !entry.hasHeadroomFor(account, { types: size.types, amounts: [] });
+  const held = entry.nodes.get(node);
+  if (held === undefined && entry.row.spare === 0) return false;
+  const free = entry.freeAt(node);
+  if (held !== undefined && slotsIn(free, held) === 0) return true;
+  return (
+    entry.row.spare > 0 &&
+    isUsableBy(entry.demand, size, (type) => free(type) + amountIn(size, type))
+  );
+}
+
+function mayAdvance(
+  entry: ReservationEntry,
+  account: Account,
+  node: NodeEntry,
+  size: Sum,
+): boolean {
+  if (account.isCluster)
+    return isUsableBy(entry.demand, size, entry.freeAt(node, entry.startAt - 1));
+  return size.types.some(
+    (type) => account.max?.[type] !== undefined && amountIn(entry.demand.total, type) > 0,
+  );
+}
+
+/** Whether fewer members of a demand might fit in the capacity `free` without `size` of it. */
+function isUsableBy({ bounds }: Demand, size: Sum, free: (type: number) => number): boolean {
+  return size.types.some((type, i) => {
+    let usable = 0;
+    for (const bound of bounds) usable += slotsIn(free, bound.size) * amountIn(bound.size, type);
+    return usable > 0 && free(type) - (size.amounts[i] ?? 0) < usable;
+  });
+}

@@ -1,0 +1,64 @@
+import type { Millis } from "../../base/time.js";
+import type { Timing } from "../profile/timing.js";
+import type { Resources } from "../resources/resources.js";
+import type { GangClaim } from "./gang-claim.js";
+
+/** The assumptions under which the ends of running allocations are estimated. Source: B-24. */
+export interface Horizon {
+  readonly plannedAt: Millis;
+  /** An allocation without a limit is not waited for once it has run this long. */
+  readonly timeoutMs: Millis;
+  /** Only allocations with a declared limit are waited for. */
+  readonly limitsOnly: boolean;
+}
+
+/**
+ * Capacity that a blocked gang or ask will find at `startAt`. Other work may start if it is expected
+ * to end by then, or leaves that capacity free. Source: B-20 to B-24, B-31.
+ */
+export interface Reservation extends GangClaim, Horizon {
+  /** The ask that holds it; null: the gang of the application. */
+  readonly allocationKey: string | null;
+  readonly waitsFor: "slot" | "quota" | "nodes";
+  /** Null: unknown, because it waits for an application slot. */
+  readonly startAt: Millis | null;
+  /** `startAt` follows from declared limits alone. */
+  readonly isFirm: boolean;
+  /** What it needs on each of `nodes`. They are provisional: it starts wherever it fits first. */
+  readonly amounts: readonly Resources[];
+  /** How many more members would fit at `startAt`; above 0 the nodes may be exchanged. */
+  readonly spare: number;
+  /** How many of `nodes` the host refused at `plannedAt`. A change triggers a new plan. */
+  readonly refused: number;
+  /** It is planned again before the next placement. */
+  readonly isStale: boolean;
+}
+
+/** The reservations of a partition, oldest first. Older snapshots have only `gangClaim`. */
+export function reservationsIn(
+  {
+    reservations,
+    gangClaim,
+  }: { readonly reservations?: readonly Reservation[]; readonly gangClaim: GangClaim | null },
+  timing: Timing,
+): readonly Reservation[] {
+  if (reservations !== undefined || gangClaim === null) return reservations ?? [];
+  const none = Object.freeze([]);
+  return [
+    Object.freeze({
+      ...gangClaim,
+      nodes: none,
+      plannedAt: gangClaim.madeAt,
+      timeoutMs: timing.gangClaimTimeoutMs,
+      limitsOnly: false,
+      allocationKey: null,
+      waitsFor: "nodes",
+      startAt: null,
+      isFirm: false,
+      amounts: none,
+      spare: 0,
+      refused: 0,
+      isStale: true,
+    }),
+  ];
+}

@@ -1,0 +1,57 @@
+import type { Order } from "../../base/order.js";
+
+/** What it costs to evict a victim unit, or several. Lower is cheaper. Source: B-13. */
+export interface VictimCost {
+  /** Reasons to be chosen last, as a sum of `penalties`. */
+  readonly penalty: number;
+  readonly priority: number;
+  /** How far its queue is above its guarantee, as a share of the cluster. */
+  readonly excess: number;
+  readonly isSurplus: boolean;
+  /** The resources disrupted, as a share of the cluster. */
+  readonly disrupted: number;
+  /** Its place in the order of allocation; unique. */
+  readonly order: number;
+}
+
+/** Each outweighs all those after it. */
+export const penalties = Object.freeze({
+  violatesBudget: 16,
+  originator: 8,
+  optedOut: 4,
+  breaksGuarantee: 2,
+  ownQueue: 1,
+});
+
+/** The order among the victims of one leaf. */
+export const costOrderInLeaf: Order<VictimCost> = (a, b) =>
+  a.penalty - b.penalty ||
+  a.priority - b.priority ||
+  Number(b.isSurplus) - Number(a.isSurplus) ||
+  a.disrupted - b.disrupted ||
+  b.order - a.order;
+
+/** The order among all victims, cheapest first. */
+export const costOrder: Order<VictimCost> = (a, b) =>
+  a.penalty - b.penalty || a.priority - b.priority || b.excess - a.excess || costOrderInLeaf(a, b);
+
+/** Several units cost the worst of each criterion, and the sum of what they disrupt. */
+export function totalCost(units: readonly { readonly cost: VictimCost }[]): VictimCost {
+  const total = {
+    penalty: 0,
+    priority: -Number.MAX_SAFE_INTEGER,
+    excess: 0,
+    isSurplus: true,
+    disrupted: 0,
+    order: Number.MAX_SAFE_INTEGER,
+  };
+  for (const { cost } of units) {
+    total.penalty |= cost.penalty;
+    total.priority = Math.max(total.priority, cost.priority);
+    total.excess = Math.max(total.excess, cost.excess);
+    total.isSurplus &&= cost.isSurplus;
+    total.disrupted += cost.disrupted;
+    total.order = Math.min(total.order, cost.order);
+  }
+  return total;
+}
