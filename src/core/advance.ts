@@ -36,7 +36,7 @@ export const defaultMaxSteps = 1000;
  *
  * @param now  logical time in ms, at or after `state.now`
  * @param host  node filters and scores: pure functions that are not stored in the state
- * @throws RangeError if `now` or `input.maxSteps` is invalid; `state` remains usable
+ * @throws RangeError if an argument is malformed; `state` remains usable
  */
 export function advance(
   state: SchedulerState,
@@ -44,14 +44,8 @@ export function advance(
   now: Millis,
   host: HostCallbacks = {},
 ): Advance {
+  checkArguments(state, input, now);
   const { requests = [], maxSteps = defaultMaxSteps, events: wantsEvents = false } = input;
-  if (!Number.isSafeInteger(now) || now < state.now) {
-    const rule = `an integer (ms) of at least state.now (${state.now})`;
-    throw argumentError("advance", "now", rule, now);
-  }
-  if (!Number.isSafeInteger(maxSteps) || maxSteps < 0) {
-    throw argumentError("advance", "input.maxSteps", "a non-negative integer", maxSteps);
-  }
 
   const view = openView(state, host, wantsEvents);
   if (wantsEvents) noteHeld(view);
@@ -74,4 +68,25 @@ export function finishCall(view: View, more: boolean): Advance {
   const response = collect({ effects, ignored, more, wakeAt: nextDueAt(view) });
   const events = view.events === null ? noEvents : Object.freeze(view.events);
   return { state: next, response, events };
+}
+
+function checkArguments(state: SchedulerState, input: Input, now: Millis): void {
+  if (!Array.isArray(state?.partitions)) {
+    throw argumentError("advance", "state", "a scheduler state", state);
+  }
+  // A bare list of requests would otherwise be dropped silently.
+  if (typeof input !== "object" || input === null || 0 in input) {
+    throw argumentError("advance", "input", "an object such as { requests: [...] }", input);
+  }
+  const { requests = [], maxSteps = defaultMaxSteps } = input;
+  if (typeof requests?.[Symbol.iterator] !== "function") {
+    throw argumentError("advance", "input.requests", "an array", requests);
+  }
+  if (!Number.isSafeInteger(now) || now < state.now) {
+    const rule = `an integer (ms) of at least state.now (${state.now})`;
+    throw argumentError("advance", "now", rule, now);
+  }
+  if (!Number.isSafeInteger(maxSteps) || maxSteps < 0) {
+    throw argumentError("advance", "input.maxSteps", "a non-negative integer", maxSteps);
+  }
 }

@@ -1,3 +1,4 @@
+import { argumentError } from "./base/fail.js";
 import type { SchedulerConfig } from "./model/config.js";
 import type { Caps } from "./model/profile/caps.js";
 import type { Evictions } from "./model/profile/evictions.js";
@@ -34,6 +35,13 @@ export interface StartOptions {
 export function createState(options: StartOptions): SchedulerState {
   const { config, checksum, profile = "classic", ...replaced } = options;
   const resolved = resolveProfile(profile, replaced);
+  if (!Array.isArray(config?.partitions)) {
+    throw argumentError("createState", "config", "an object with `partitions`", config);
+  }
+  const gate = replaced.choices?.startGate;
+  if (gate !== undefined && !["off", "quota", "fit"].includes(gate)) {
+    throw argumentError("createState", "choices.startGate", "one of off, quota, fit", gate);
+  }
   const partitions = partitionsUnder(config, [], 0, resolved.choices);
   if ("code" in partitions) {
     const { code, message, path } = partitions;

@@ -18,6 +18,11 @@ export function must<T>(value: T | undefined, promise: string): T {
 
 /** The error for a caller's mistake. Names the function, argument, rule and value. */
 export function argumentError(caller: string, name: string, rule: string, value: unknown): Error {
-  const shown = typeof value === "string" ? JSON.stringify(value) : String(value);
-  return new RangeError(`${caller}: \`${name}\` must be ${rule}, got ${shown}`);
+  return new RangeError(`${caller}: \`${name}\` must be ${rule}, got ${describe(value)}`);
+}
+
+function describe(value: unknown): string {
+  if (typeof value === "string") return JSON.stringify(value.slice(0, 100));
+  if (typeof value !== "object" || value === null) return String(value);
+  return Array.isArray(value) ? "an array" : `{ ${Object.keys(value).slice(0, 5).join(", ")} }`;
 }

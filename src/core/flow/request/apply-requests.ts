@@ -1,4 +1,4 @@
-import { unreachable } from "../../base/fail.js";
+import { argumentError } from "../../base/fail.js";
 import type { Request } from "../../contract/input.js";
 import type { View } from "../../ledger/view.js";
 import { addApplication, removeApplication } from "./applications.js";
@@ -34,7 +34,9 @@ function apply(view: View, request: Request): void {
       return releaseAllocation(view, request);
     case "node":
       return applyNode(view, request);
-    default:
-      return unreachable(request);
+    default: {
+      const { kind }: { kind: unknown } = request satisfies never;
+      throw argumentError("advance", "request.kind", "a known kind of request", kind);
+    }
   }
 }
