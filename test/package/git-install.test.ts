@@ -24,6 +24,8 @@ test("installed from a git URL into a path with a space, the command runs", () =
   ]) {
     cpSync(join(root, name), join(repository, name), { recursive: true });
   }
+  // Saves compiling SQLite, a dev dependency that the build does not need.
+  folder.file("ganger/.npmrc", "ignore-scripts=true\n");
   const identity = ["-c", "user.name=test", "-c", "user.email=test@example.com"];
   run(repository, "git", "init");
   run(repository, "git", "add", ".");
@@ -40,4 +42,4 @@ test("installed from a git URL into a path with a space, the command runs", () =
     `git+${pathToFileURL(repository)}`,
   );
   expect(run(project, "npx", "--no", "ganger", "simulate")).toContain("0 unfinished");
-}, 1_200_000);
+});
