@@ -83,8 +83,8 @@ export function totalOf(members: readonly MemberEntry[]): Sum {
 const maxBoundSizes = 6;
 
 /**
- * For each size, and for the lower bound of each pair and of all: how many members are at least that
- * large. The most frequent size comes first.
+ * For each size, and for the lower bound of each pair and of all: how many members are at least
+ * that large. The most frequent size comes first.
  */
 export function boundsOf(asks: readonly MemberEntry[]): readonly SlotBound[] {
   const { size: only } = must(asks[0], "a demand has asks");

@@ -180,7 +180,9 @@ export interface Account extends Entry {
   readonly maxApplications: number;
   /** Set aside for preemptors that wait for their victims. Root has none: its nodes do. */
   readonly nominated: Amounts;
-  /** The reservations that hold headroom or a slot here, oldest first. At root: those with nodes. */
+  /**
+   * The reservations that hold headroom or a slot here, oldest first. At root: those with nodes.
+   */
   reservations: readonly ReservationEntry[];
 }
 

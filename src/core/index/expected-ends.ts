@@ -29,8 +29,8 @@ export function isOverdue({ app, releasedAt }: MemberEntry, now: Millis): boolea
 }
 
 /**
- * When an allocation is expected to end, never in the past; infinite: it is not waited for. One that
- * is past its limit is expected to overrun by as much again. Source: B-24, B-30, B-31.
+ * When an allocation is expected to end, never in the past; infinite: it is not waited for. One
+ * that is past its limit is expected to overrun by as much again. Source: B-24, B-30, B-31.
  */
 export function expectedEndOf(
   member: MemberEntry,

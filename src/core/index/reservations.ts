@@ -102,7 +102,8 @@ function rowsOf(rows: readonly Reservation[]): Pick<Partition, "gangClaim" | "re
   const reservations = Object.freeze(rows);
   const gang = rows.find(({ allocationKey }) => allocationKey === null);
   if (gang === undefined) return { gangClaim: null, reservations };
-  const { applicationID, madeAt, accounts, places, nodes } = gang;
+  const { applicationID, madeAt, accounts, places } = gang;
+  const nodes = Object.freeze([...gang.nodes].sort());
   return {
     gangClaim: Object.freeze({ applicationID, madeAt, accounts, places, nodes }),
     reservations,

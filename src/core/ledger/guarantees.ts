@@ -10,7 +10,9 @@ export function settledUsage(
   return (allocated[type] ?? 0) - (preempting[type] ?? 0) + (reclaiming[type] ?? 0);
 }
 
-/** The lowest queue that guarantees a type of a demand, if the demand stays within it. Source: B-14. */
+/**
+ * The lowest queue that guarantees a type of a demand, if the demand stays within it. Source: B-14.
+ */
 export function findGuarantor({ app, total }: Demand): QueueEntry | undefined {
   const queue = findUp(
     app.queue,

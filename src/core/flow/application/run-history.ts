@@ -8,7 +8,9 @@ import type {
 import type { View } from "../../ledger/view.js";
 import { predictWithLimit, predictWithoutLimit, withRun } from "../../model/partition/run-times.js";
 
-/** Predicts the run time of a new application from the last runs of its user. Source: B-31, B-32. */
+/**
+ * Predicts the run time of a new application from the last runs of its user. Source: B-31, B-32.
+ */
 export function predictRunTime(
   { runTimes, profile }: PartitionEntry,
   leaf: QueueEntry,

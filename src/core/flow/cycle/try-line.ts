@@ -54,7 +54,9 @@ export function tryLine(view: View, line: Line, first: Bundle): Placeable | unde
   return undefined;
 }
 
-/** Undefined: the host refused it, and it has left its line, whose other bundles may fare better. */
+/**
+ * Undefined: the host refused it, and it has left its line, whose other bundles may fare better.
+ */
 function tryBundle(view: View, bundle: Bundle): Decision | Stop | undefined {
   const { app } = bundle;
   const outcome =

@@ -158,7 +158,9 @@ function unitsIn({ asks, bounds }: Cohort, size: Sum): number {
   );
 }
 
-/** Largest first, but the remainder of `need` goes to the cheapest, then tightest, that holds it. */
+/**
+ * Largest first, but the remainder of `need` goes to the cheapest, then tightest, that holds it.
+ */
 function sortForFilling<Item>(
   bins: Bin<Item>[],
   need: number,

@@ -13,10 +13,12 @@ export function pack(
   nodes?: readonly NodeEntry[],
 ): boolean {
   const shapes = packing.shapesOf(asks);
+  const { steps } = packing;
   if (packing.attempt(() => shapes.every((shape) => placeFirstFit(packing, shape, nodes))))
     return true;
-  const isFirstFitOptimal = asks.length === 1 || (shapes.length === 1 && !packing.hasConditions);
-  if (isFirstFitOptimal) return false;
+  // Where the first member has no node, only another shape could have helped it, by affinity.
+  const isHopeless = packing.steps === steps && (shapes.length === 1 || !shapes[0]?.hasAffinity);
+  if (isHopeless || (shapes.length === 1 && !packing.hasConditions)) return false;
   const all = nodes ?? packing.transaction.nodes.everywhere.nodes;
   return searchPlacement(
     packing,
@@ -43,7 +45,9 @@ function placeFirstFit(
   return true;
 }
 
-/** Places each ask on its planned node. One that the host refuses is tried again after the others. */
+/**
+ * Places each ask on its planned node. One that the host refuses is tried again after the others.
+ */
 export function placeAsPlanned(packing: Packing, placements: readonly Placement[]): boolean {
   for (let open = placements; open.length > 0; ) {
     const refused = open.filter(({ ask, node }) => {

@@ -142,7 +142,9 @@ function placeSegments(
   });
 }
 
-/** Tries every choice of required domains for the `open` cohorts, and packs all members together. */
+/**
+ * Tries every choice of required domains for the `open` cohorts, and packs all members together.
+ */
 function assignDomains(
   packing: Packing,
   open: readonly (readonly [Cohort, Domain])[],

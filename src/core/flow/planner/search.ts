@@ -18,7 +18,9 @@ const exhaustiveBudget = 100_000;
 const maxShapes = 128;
 const maxShapeOrders = 24;
 
-/** Places shapes by backtracking, the most constrained first, within a step budget. Source: B-11. */
+/**
+ * Places shapes by backtracking, the most constrained first, within a step budget. Source: B-11.
+ */
 export function searchPlacement(packing: Packing, scoped: readonly ScopedShape[]): boolean {
   if (scoped.length > maxShapes) return packing.mayBacktrack(-1);
   const shapes = scoped
@@ -84,7 +86,9 @@ class Backtracking {
     private readonly isSymmetric: boolean,
   ) {}
 
-  /** Under affinity a shape may need another to be placed before it, so several orders are tried. */
+  /**
+   * Under affinity a shape may need another to be placed before it, so several orders are tried.
+   */
   run(shapes: readonly ScopedShape[]): boolean {
     const plain = shapes.filter(({ hasAffinity }) => !hasAffinity);
     const dependent = shapes.filter(({ hasAffinity }) => hasAffinity);

@@ -59,7 +59,9 @@ export function releaseGang(view: View, app: ApplicationEntry): void {
   );
 }
 
-/** The grace timer only wakes the cycle: at the deadline, and when the wait for another gang ends. */
+/**
+ * The grace timer only wakes the cycle: at the deadline, and when the wait for another gang ends.
+ */
 export function extendGraceTimer({ now }: View, app: ApplicationEntry, timer: Timer): void {
   const dueAt = graceDeadlineOf(app) + defaultGracePeriodMs;
   if (dueAt > now && Number.isSafeInteger(dueAt)) setTimer(app.partition, { ...timer, dueAt });

@@ -20,7 +20,8 @@ export function nominate(view: View, { demand, placements, units }: Nomination):
   endNominations(asks);
   if (isGang) endReservation(app);
   const name = { applicationID: app.submission.id, allocationKey: first.shape.key };
-  const message = `preempting allocations to free up resources to run ${isGang ? `gang: ${name.applicationID}` : `ask: ${name.allocationKey}`}`;
+  const preemptor = isGang ? `gang: ${name.applicationID}` : `ask: ${name.allocationKey}`;
+  const message = `preempting allocations to free up resources to run ${preemptor}`;
   for (const [rule, same] of groupBy(units, (unit) => unit.rule)) {
     preempt(
       view,

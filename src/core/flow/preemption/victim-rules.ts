@@ -50,7 +50,9 @@ export function victimRulesFor(demand: Demand): VictimRules | undefined {
 
 const nothing: Sum = { types: [], amounts: [] };
 
-/** Whether a queue is above its guarantee in a wanted type or, if none is named, in the victim's. */
+/**
+ * Whether a queue is above its guarantee in a wanted type or, if none is named, in the victim's.
+ */
 function isBorrowing(queue: QueueEntry, wanted: readonly number[], victim: Sum): boolean {
   const { guaranteed } = queue;
   if (guaranteed === null) return true;

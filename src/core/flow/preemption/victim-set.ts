@@ -20,7 +20,9 @@ import {
 } from "../../policy/victim-order/unit-order.js";
 import { excessOver, type VictimRules } from "./victim-rules.js";
 
-/** What is evicted together: a task, a member that its gang can lose, or a whole gang. Source: B-13. */
+/**
+ * What is evicted together: a task, a member that its gang can lose, or a whole gang. Source: B-13.
+ */
 export interface VictimUnit {
   readonly app: ApplicationEntry;
   readonly members: readonly MemberEntry[];

@@ -5,7 +5,9 @@ import type { PartitionEntry } from "../../index/entries.js";
 import type { GangSpec, TopologyRequest } from "../../model/application/gang.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
 
-/** Why the gang, run-time limit or sort key of a submission is invalid. Source: B-02, B-30, B-40. */
+/**
+ * Why the gang, run-time limit or sort key of a submission is invalid. Source: B-02, B-30, B-40.
+ */
 export function refuseBatchFields(
   partition: PartitionEntry,
   { gang, runTimeLimitMs = 0, sortKey = 0 }: AddApplication,

@@ -26,7 +26,9 @@ const costs = {
   "not-starving": 32,
 } as const;
 
-/** Once nodes are reserved, only so many leaves are searched, besides that of the next placement. */
+/**
+ * Once nodes are reserved, only so many leaves are searched, besides that of the next placement.
+ */
 const maxLeaves = 32;
 
 /**

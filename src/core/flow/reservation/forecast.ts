@@ -9,6 +9,7 @@ import { findFull } from "../../ledger/accounts.js";
 import { type Transaction, tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import type { Horizon } from "../../model/partition/reservation.js";
+import { fairShare } from "../../model/resources/share.js";
 import type { Placement, PlanOptions } from "../planner/packing.js";
 import { mayHold } from "../planner/place-cohort.js";
 import { isPlan, planPlacement } from "../planner/plan.js";
@@ -125,6 +126,8 @@ export function forecastNodes(
     transaction.reopenClaimedNodes();
     const timeline = new Timeline(transaction, horizon);
     const { everywhere } = transaction.nodes;
+    // Without backfill no end is predicted, so the holder keeps the nodes that are closest to free.
+    const emptiest = view.profile.choices.backfill ? undefined : sortByUse(everywhere.nodes);
     while (
       findFull(app.accounts, total) !== undefined ||
       !mayHold(transaction, demand, everywhere)
@@ -134,7 +137,7 @@ export function forecastNodes(
     const placements = findEarliest(timeline, () => {
       const plan = planPlacement(view, transaction, demand, {
         limitOn,
-        preferred: timeline.freedNodes,
+        preferred: emptiest ?? timeline.freedNodes,
       });
       return isPlan(plan) ? plan : undefined;
     });
@@ -142,8 +145,20 @@ export function forecastNodes(
     const spare = Math.max(
       ...demand.bounds.map(({ size, count }) => transaction.nodes.countSlots(size) - count),
     );
-    return { startAt: timeline.now, isFirm: timeline.isFirm, placements, spare };
+    return {
+      startAt: timeline.now,
+      isFirm: timeline.isFirm,
+      placements,
+      spare: emptiest ? 0 : spare,
+    };
   });
+}
+
+function sortByUse(nodes: readonly NodeEntry[]): NodeEntry[] {
+  return nodes
+    .map((node) => ({ node, use: fairShare(node.allocated, null, node.total) }))
+    .sort((a, b) => a.use - b.use)
+    .map(({ node }) => node);
 }
 
 /** Leaves the timeline at the first position at which `attempt` succeeds. */
@@ -169,7 +184,9 @@ function findEarliest<Result>(
   return result;
 }
 
-/** Whether a holder would find other nodes at its start time, after some placements. Source: B-22. */
+/**
+ * Whether a holder would find other nodes at its start time, after some placements. Source: B-22.
+ */
 export function canRelocate(
   view: View,
   entry: ReservationEntry,

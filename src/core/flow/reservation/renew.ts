@@ -32,11 +32,11 @@ function isOutdated(view: View, { row, demand, nodes, accounts, app }: Reservati
   if (state === "Stopped" || findStopped(app.queue) !== undefined) return true;
   if (row.limitsOnly && allocationCount > ends.limitedCount && isStarving(view, demand))
     return true;
-  if (
-    nodes.size === 0 &&
-    (waitsFor(findShortAccounts(demand)) !== row.waitsFor || eligibleNodes(view, demand).size === 0)
-  )
-    return true;
+  if (nodes.size === 0) {
+    const short = findShortAccounts(demand);
+    if (waitsFor(short) !== row.waitsFor || eligibleNodes(view, demand).size === 0) return true;
+    if (short.accounts.some((account) => !accounts.includes(account))) return true;
+  }
   const isCharged = (member: MemberEntry): boolean =>
     accounts.some((account) => member.app.accounts.includes(account));
   return (

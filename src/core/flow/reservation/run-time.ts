@@ -31,7 +31,9 @@ const timeoutsUntilLimitsOnly = 7;
 /** The timeout stops doubling here, which bounds the wait for a service that never ends. */
 const maxTimeoutFactor = 32;
 
-/** What is assumed of work that wants to pass a holder: less, the longer that waits. Source: B-31. */
+/**
+ * What is assumed of work that wants to pass a holder: less, the longer that waits. Source: B-31.
+ */
 export function runTimeAgainst({ now, profile }: View, { demand, app }: ReservationEntry): RunTime {
   if (!profile.choices.backfill) return endless;
   const waitedMs = now - demand.createdAt;
@@ -52,7 +54,9 @@ export function isStarving({ now, profile }: View, demand: Demand): boolean {
   );
 }
 
-/** The assumptions for a plan made now. The timeout doubles each time it has passed. Source: B-24. */
+/**
+ * The assumptions for a plan made now. The timeout doubles each time it has passed. Source: B-24.
+ */
 export function horizonFor(view: View, demand: Demand): Horizon {
   const base = view.profile.timing.gangClaimTimeoutMs;
   let factor = 1;

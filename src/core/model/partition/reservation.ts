@@ -13,8 +13,8 @@ export interface Horizon {
 }
 
 /**
- * Capacity that a blocked gang or ask will find at `startAt`. Other work may start if it is expected
- * to end by then, or leaves that capacity free. Source: B-20 to B-24, B-31.
+ * Capacity that a blocked gang or ask will find at `startAt`. Other work may start if it is
+ * expected to end by then, or leaves that capacity free. Source: B-20 to B-24, B-31.
  */
 export interface Reservation extends GangClaim, Horizon {
   /** The ask that holds it; null: the gang of the application. */

@@ -54,9 +54,9 @@ describe("L-15 what is kept for a gang", () => {
 
   test.each<[string, Request, readonly string[]]>([
     ["goes", aNode("n1", "", { action: "DECOMISSION" }), ["n2", "n3"]],
-    ["drains", aNode("n1", "", { action: "DRAIN_NODE" }), ["n1", "n2", "n3"]],
-    ["shrinks", aNode("n1", "m=3", { action: "UPDATE" }), ["n1", "n2", "n3"]],
-    ["fills with foreign load", aForeign("f", "m=1", "n1"), ["n1", "n2", "n3"]],
+    ["drains", aNode("n1", "", { action: "DRAIN_NODE" }), ["n2", "n3"]],
+    ["shrinks", aNode("n1", "m=3", { action: "UPDATE" }), ["n2", "n3"]],
+    ["fills with foreign load", aForeign("f", "m=1", "n1"), ["n2", "n3"]],
   ])("is another node where one %s", (_, change, kept) => {
     const world = claimed().at(11 * second, change);
     expect(keptOf(world)).toEqual(kept);
@@ -106,13 +106,16 @@ describe("L-15 the claim of a gang ends", () => {
     expect(isOpen(world)).toEqual(["k-1"]);
   });
 
-  test("when its queue stops, and its patience begins anew", () => {
+  test("when its queue stops", () => {
     const world = claimed()
       .setQueue("root.a", "Stopped")
       .at(11 * second);
     expect(world.partition.gangClaim).toBeNull();
-    expect(world.partition.timers.has("patience g")).toBe(true);
+
     expect(world.at(60 * second).partition.gangClaim).toBeNull();
+    expect(
+      world.setQueue("root.a", "Active").at(61 * second).partition.gangClaim?.applicationID,
+    ).toBe("g");
   });
 
   test("when its partition stops", () => {
@@ -161,11 +164,12 @@ test("L-15 what fills up only later is kept as well", () => {
   expect(world.partition.gangClaim?.accounts).toMatchObject([{ path: "root.p.a" }]);
   const other = { queueName: "root.p.b" };
   world.at(21 * second, anApplication("k", other), anAsk("k", "k-1", "m=1"));
+  expect(placedAfter(world, anAsk("k", "k-2", "m=3"))).toEqual(["k-2"]);
   expect(world.partition.gangClaim?.accounts).toMatchObject([
     { path: "root.p.a" },
     { path: "root.p" },
   ]);
-  expect(placedAfter(world, anAsk("k", "k-2", "m=1"))).toEqual([]);
+  expect(placedAfter(world, aRelease("j", "j-1"), anAsk("k", "k-3", "m=1"))).toEqual(["g-1"]);
 });
 
 test("L-15 a gang that the host wants nowhere leaves the claim to the next one", () => {
