@@ -24,12 +24,12 @@ export {
   largestBatch,
 } from "./event-ring.js";
 export type { Amounts } from "./pool/amounts.js";
+export { notRunning, type Workplace } from "./pool/executor.js";
 export type { Job, JobChange, JobState } from "./pool/job.js";
-export type { JobOptions } from "./pool/job-plan.js";
+export type { JobOptions } from "./pool/job-spec.js";
 export type { Capacity, Machine, Room } from "./pool/machines.js";
 export type { Member } from "./pool/member.js";
 export { openPool, type PoolOptions } from "./pool/open-pool.js";
 export type { Pool } from "./pool/pool.js";
-export { notRunning, type Workplace } from "./pool/work.js";
 export { Scheduler, type SchedulerEvents, type SchedulerOptions } from "./scheduler.js";
 export type { Call, Kept, Notes, Store } from "./store.js";

@@ -1,5 +1,5 @@
-// What a pool costs beside the scheduler alone. Jobs come a hundred at once, and their members end
-// as soon as they have begun; then `advance` is told the very same things. `node test/bench/pool.mjs`
+// The cost of a pool compared with `advance` on the same calls. Jobs are submitted 100 at a time,
+// and their members end at once. Run with `node test/bench/pool.mjs`.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -14,8 +14,8 @@ const machines = Array.from({ length: 100 }, (_, i) => ({
   capacity: { vcore: 64 },
 }));
 
-/** Plays all jobs on a pool; returns microseconds of processor time for each member. */
-async function playPool(members, store) {
+/** Runs all jobs on a pool; returns microseconds of processor time for each member. */
+async function runPool(members, store) {
   const pool = await openPool({ machines, start: async () => undefined, ...(store && { store }) });
   const from = performance.now();
   const begun = process.cpuUsage();
@@ -31,7 +31,7 @@ async function playPool(members, store) {
   return { us: (ms * 1000) / (jobs * members), perSecond, profile };
 }
 
-/** Keeps what the scheduler was told. */
+/** A store that records the calls. */
 class Recorder {
   calls = [];
   load = () => ({ snapshot: null, calls: [], untold: 0, notes: new Map() });
@@ -41,7 +41,7 @@ class Recorder {
   close = () => undefined;
 }
 
-function playAdvance(calls, profile, members) {
+function replayCalls(calls, profile, members) {
   const root = { name: "root", submitAcl: "*", queues: [{ name: "jobs" }] };
   const config = { partitions: [{ name: "default", root }] };
   let state = createState({ config, profile: profile.name, choices: profile.choices });
@@ -52,29 +52,29 @@ function playAdvance(calls, profile, members) {
 
 const median = (values) => values.sort((a, b) => a - b)[Math.floor(values.length / 2)];
 
-/** The same with a store on the disk, as members by the clock. */
-async function playStore(members) {
+/** Runs all jobs with an SQLite store. */
+async function runWithStore(members) {
   const folder = mkdtempSync(join(tmpdir(), "ganger-"));
-  const { us, perSecond } = await playPool(members, sqliteStore(join(folder, "pool.db")));
+  const { us, perSecond } = await runPool(members, sqliteStore(join(folder, "pool.db")));
   rmSync(folder, { recursive: true });
   return { us, perSecond };
 }
 
 for (const members of [1, 8]) {
   const recorder = new Recorder();
-  const { profile } = await playPool(members, recorder);
+  const { profile } = await runPool(members, recorder);
   const ratios = [];
   const costs = [];
   for (let run = 0; run < 9; run++) {
-    const { us } = await playPool(members);
-    const alone = playAdvance(recorder.calls, profile, members);
+    const { us } = await runPool(members);
+    const alone = replayCalls(recorder.calls, profile, members);
     ratios.push(us / alone);
     costs.push(us);
   }
   const ratio = median(ratios).toFixed(2);
   console.log(`${members} a job: ${median(costs).toFixed(1)} us a member, ${ratio} times advance`);
   const stored = [];
-  for (let run = 0; run < 5; run++) stored.push(await playStore(members));
+  for (let run = 0; run < 5; run++) stored.push(await runWithStore(members));
   const us = median(stored.map((run) => run.us)).toFixed(1);
   const rate = Math.round(median(stored.map((run) => run.perSecond)));
   console.log(`  with a store: ${us} us a member, ${rate} members/s`);

@@ -1,5 +1,5 @@
-// Runs commands on this computer, no more at once than it has cores for. Commands that run go on when
-// this program is killed, and the next start takes them up:
+// Runs commands on this computer, one per core. They keep running if this program is killed, and
+// its next run reconnects to them:
 //
 //   node docs/examples/pool/commands.mjs runs "make all" "sleep 60; date"
 import { spawn } from "node:child_process";
@@ -13,8 +13,8 @@ import { notRunning, openPool } from "ganger/host";
 import { sqliteStore } from "ganger/sqlite";
 
 /**
- * The shell that runs a command notes its own number, what is printed, and how it ends. Only the first
- * one that is started under a key gets to note its number; any other one does nothing.
+ * Wraps a command, and writes its process id, output and exit code to files. The pid file is
+ * created exclusively, so a second start with the same key does nothing.
  */
 const script = `set -C; echo $$ > "$0.pid" || exit
   set +C; sh -c "$1" > "$0.log" 2>&1; echo $? > "$0.tmp"; mv "$0.tmp" "$0.end"`;
@@ -40,7 +40,7 @@ export function openCommands(folder, cores = availableParallelism()) {
   });
 }
 
-/** Resolves when a command has done its work; rejects when it has failed, or is gone. */
+/** Resolves when a command succeeds; rejects when it fails or was killed. */
 async function watch(path, signal) {
   for (let lost = 0; lost < 20; ) {
     const end = read(`${path}.end`);
@@ -54,7 +54,7 @@ async function watch(path, signal) {
   throw new Error("it was killed");
 }
 
-/** Signals a shell and all that it runs; false: nobody is there any more. */
+/** Signals a process group. Returns false if it no longer exists. */
 function signalGroup(pid, signal) {
   try {
     return process.kill(-pid, signal);

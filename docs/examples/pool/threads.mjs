@@ -7,7 +7,7 @@ import { pathToFileURL } from "node:url";
 import { isMainThread, Worker, workerData } from "node:worker_threads";
 import { openPool } from "ganger/host";
 
-/** A pool whose members are threads: each runs the module `data.file`, and is told `data`. */
+/** A pool whose members are threads: each runs the module `data.file`, and receives `data`. */
 export function openThreads(cores = availableParallelism()) {
   return openPool({
     machines: [{ name: "here", capacity: { vcore: cores } }],

@@ -4,29 +4,29 @@ import {
   resourcesOf,
 } from "../../core/model/resources/resources.js";
 import { parseQuantity } from "../../protocol/config/quantities.js";
+import { checkOption, isRecord } from "./option-checks.js";
 
 /**
- * Amounts by type, as people write them: `{ vcore: 2, memory: "8Gi", gpu: 1 }`. Numbers count
- * cores, bytes and pieces; texts may have a suffix, as in a queues.yaml.
+ * Resource quantities: `{ vcore: 2, memory: "8Gi", gpu: 1 }`. Numbers are cores, bytes or units;
+ * strings may have a suffix, as in queues.yaml.
  */
 export type Amounts = Readonly<Record<string, number | string>>;
 
-/** The same in whole base units. Throws a RangeError that names what is no amount. */
-export function readAmounts(amounts: Amounts, whose: string): Resources {
-  if (typeof amounts !== "object" || amounts === null) {
-    throw new RangeError(`${whose} has no amounts such as { vcore: 2 }`);
-  }
+/** Converts to integer base units. Throws a RangeError that starts with `name`. */
+export function decodeAmounts(amounts: Amounts, name: string): Resources {
+  checkOption(isRecord(amounts), name, "an object such as { vcore: 2 }", amounts);
   return resourcesOf(
     Object.entries(amounts).map(([type, written]) => {
       const quantity = typeof written === "number" ? inUnits(type, written) : parse(type, written);
-      if (Number.isSafeInteger(quantity) && quantity >= 0) return [type, quantity] as const;
-      throw new RangeError(`${JSON.stringify(written)} ${type} of ${whose} is no amount`);
+      const isValid = Number.isSafeInteger(quantity) && quantity >= 0;
+      checkOption(isValid, `${name}.${type}`, 'a quantity such as 2 or "8Gi"', written);
+      return [type, quantity] as const;
     }),
   );
 }
 
-/** Base units as numbers that `readAmounts` takes again: vcore in cores. */
-export function writeAmounts(resources: Resources): Record<string, number> {
+/** The inverse of `decodeAmounts`: vcore is in cores. */
+export function encodeAmounts(resources: Resources): Record<string, number> {
   const entries = Object.entries(resources);
   return Object.fromEntries(
     entries.map(([type, quantity]) => [type, type === "vcore" ? quantity / 1000 : quantity]),

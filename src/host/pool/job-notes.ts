@@ -1,41 +1,56 @@
-import { type JobLife, newLife } from "./job-life.js";
-import type { JobPlan } from "./job-plan.js";
+import type { Millis } from "../../core/base/time.js";
+import type { CrashRecord } from "./crash-guard.js";
+import { type JobProgress, noProgress } from "./job-progress.js";
+import type { JobSpec } from "./job-spec.js";
+import type { FailureHistory } from "./retries.js";
 
-/** A text to keep under a key; null ends it. */
-export type Note = readonly [key: string, text: string | null];
+/** A value to persist as JSON beside the scheduler's state; null deletes the key. */
+export type Note = readonly [key: string, value: unknown];
 
-/** A job as it was kept. */
-export interface KeptJob {
-  readonly plan: JobPlan;
-  readonly life: JobLife;
+/** What is stored per job. The names are the first segment of the stored keys. */
+interface JobNotes {
+  readonly plan: JobSpec;
+  readonly life: JobProgress;
+  readonly crashes: CrashRecord;
+  readonly failures: FailureHistory;
+  /** When the retry is due. */
+  readonly backoff: Millis;
 }
 
-/** Keeps what was asked for. */
-export function notePlan(plan: JobPlan): Note {
-  return [`plan/${plan.id}`, JSON.stringify(plan)];
+/** A job as it is read from the store. */
+export interface StoredJob {
+  readonly spec: JobSpec;
+  progress: JobProgress;
+  crashes?: CrashRecord;
+  readonly failures: Map<string, FailureHistory>;
+  readonly backoffs: Map<string, Millis>;
 }
 
-/** Keeps what has become of it. */
-export function noteLife(id: string, life: JobLife): Note {
-  return [`life/${id}`, JSON.stringify(life)];
+/** A note on a job. `path` is the job's id, followed by `/<scope>` for failures and backoffs. */
+export function jobNote<Kind extends keyof JobNotes>(
+  kind: Kind,
+  path: string,
+  value: JobNotes[Kind] | null,
+): Note {
+  return [`${kind}/${path}`, value];
 }
 
-/** Forgets a job. */
-export function noteNothing(id: string): readonly Note[] {
-  return [
-    [`plan/${id}`, null],
-    [`life/${id}`, null],
-  ];
-}
-
-/** All jobs that were kept, in the order of submission. */
-export function readNotes(notes: ReadonlyMap<string, string>): KeptJob[] {
-  const jobs: KeptJob[] = [];
+/** The stored jobs, in submission order. */
+export function decodeJobs(notes: ReadonlyMap<string, string>): StoredJob[] {
+  const jobs = new Map<string, StoredJob>();
   for (const [key, text] of notes) {
     if (!key.startsWith("plan/")) continue;
-    const plan: JobPlan = JSON.parse(text);
-    const life = notes.get(`life/${plan.id}`);
-    jobs.push({ plan, life: life === undefined ? newLife : JSON.parse(life) });
+    const spec: JobSpec = JSON.parse(text);
+    jobs.set(spec.id, { spec, progress: noProgress, failures: new Map(), backoffs: new Map() });
   }
-  return jobs.sort((a, b) => a.plan.number - b.plan.number);
+  for (const [key, text] of notes) {
+    const [kind, id = "", scope = ""] = key.split("/");
+    const job = jobs.get(id);
+    if (job === undefined) continue;
+    if (kind === "life") job.progress = JSON.parse(text);
+    if (kind === "crashes") job.crashes = JSON.parse(text);
+    if (kind === "failures") job.failures.set(scope, JSON.parse(text));
+    if (kind === "backoff") job.backoffs.set(scope, JSON.parse(text));
+  }
+  return [...jobs.values()].sort((a, b) => a.spec.number - b.spec.number);
 }

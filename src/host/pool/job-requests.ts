@@ -1,3 +1,4 @@
+import { optional } from "../../core/base/optional.js";
 import type {
   AddApplication,
   AllocationAsk,
@@ -5,111 +6,114 @@ import type {
   ReleaseAllocation,
   ReleaseAsk,
   RemoveApplication,
-  Request,
 } from "../../core/contract/input.js";
-import type { TerminationType } from "../../core/model/application/allocation.js";
-import { resourcesOf } from "../../core/model/resources/resources.js";
-import type { JobPlan } from "./job-plan.js";
+import type { Allocation, TerminationType } from "../../core/model/application/allocation.js";
+import type { PreemptionPolicy } from "../../core/model/application/ask.js";
+import type { TopologyRequest } from "../../core/model/application/gang.js";
+import type { JobSpec } from "./job-spec.js";
 
 const taskGroupName = "members";
+const preemptible: PreemptionPolicy = { allowPreemptSelf: true, allowPreemptOther: true };
+const neverPreempted: PreemptionPolicy = {
+  allowPreemptSelf: false,
+  allowPreemptOther: true,
+  neverPreempt: true,
+};
 
-/**
- * Submits a job with all its members. A gang has a placeholder for each, so that all start or none.
- *
- * @param round  how often all of it was submitted, from 1: keys are never used again
- */
-export function submitAll(plan: JobPlan, round: number): Request[] {
-  const requests: Request[] = [addApplication(plan)];
-  for (let index = 0; index < plan.members; index++) {
-    if (plan.gang) requests.push(askForRoom(plan, `p${index}.${round}`));
-    const group = plan.gang ? { taskGroupName } : {};
-    requests.push(askFor(plan, `${index}.${round}.1`, { ...group, ...placeOf(plan, round) }));
-  }
-  return requests;
+/** The allocation keys of a round's first attempts: `<index>.<round>.<attempt in the round>`. */
+export function firstKeys({ members }: JobSpec, round: number): string[] {
+  const keys: string[] = [];
+  for (let index = 0; index < members; index++) keys.push(`${index}.${round}.1`);
+  return keys;
 }
 
-/** Asks for other room for a member that lost its own. */
-export function askAnew(plan: JobPlan, key: string): AllocationAsk {
-  return askFor(plan, keyAfter(key), {});
-}
-
-/** Lets a member start once more where it stood: nobody else comes in between. */
-export function startAnew(plan: JobPlan, key: string, nodeID: string): PlacedAllocation {
-  return {
-    kind: "allocation",
-    ...memberOf(plan, keyAfter(key)),
-    nodeID,
-    resourcePerAlloc: plan.each,
-  };
-}
-
-/** Says that a member, or a placeholder, is gone. */
-export function release(
-  { id }: JobPlan,
-  allocationKey: string,
-  terminationType: TerminationType = "STOPPED_BY_RM",
-): ReleaseAllocation {
-  return { kind: "releaseAllocation", applicationID: id, allocationKey, terminationType };
-}
-
-/** Takes back what a job still asks for. */
-export function withdraw({ id }: JobPlan): ReleaseAsk {
-  return { kind: "releaseAsk", applicationID: id, terminationType: "STOPPED_BY_RM" };
-}
-
-/** Forgets a job, with all that it still asks for. */
-export function remove({ id }: JobPlan): RemoveApplication {
-  return { kind: "removeApplication", applicationID: id };
-}
-
-/** Whether a key is that of a placeholder, which is in the books alone. */
-export function isPlaceholder(key: string): boolean {
-  return key.startsWith("p");
-}
-
-/** Which member a key means, from 0, and how often it was started so far. */
-export function readKey(key: string): { readonly index: number; readonly attempt: number } {
-  const [index = 0, round = 0, run = 0] = key.split(".").map(Number);
-  return { index, attempt: round + run - 1 };
-}
-
-function keyAfter(key: string): string {
+/** The key of the same member's next attempt. No two attempts share a key. */
+export function nextKey(key: string): string {
   const dot = key.lastIndexOf(".") + 1;
   return `${key.slice(0, dot)}${Number(key.slice(dot)) + 1}`;
 }
 
-function addApplication(plan: JobPlan): AddApplication {
-  const { id, queue, user, groups, gang, each, members } = plan;
-  const whole = Object.entries(each).map(([type, one]) => [type, one * members] as const);
-  return {
+/** The member's index, from 0. */
+export function indexOf(key: string): number {
+  return Number.parseInt(key, 10);
+}
+
+/** The member's attempt, from 1. */
+export function attemptOf(key: string): number {
+  const [, round, inRound] = key.split(".");
+  return Number(round) + Number(inRound) - 1;
+}
+
+/** Registers a job of which `remaining` members have not succeeded yet. */
+export function addApplication(spec: JobSpec, remaining: number): AddApplication {
+  const { id, queue, user, groups, topology } = spec;
+  const request: AddApplication = {
     kind: "addApplication",
     applicationID: id,
     queueName: queue,
     ugi: { user, groups },
-    ...(gang ? { placeholderAsk: resourcesOf(whole), gangSchedulingStyle: "Hard" } : {}),
+    sortKey: spec.sortKey ?? spec.submittedAt,
+    ...optional("runTimeLimitMs", spec.runTimeLimitMs),
   };
-}
-
-function askForRoom(plan: JobPlan, key: string): AllocationAsk {
-  return askFor(plan, key, { taskGroupName, placeholder: true });
-}
-
-function askFor(plan: JobPlan, key: string, more: Partial<AllocationAsk>): AllocationAsk {
-  const { each, ...member } = { each: plan.each, ...memberOf(plan, key) };
-  return { kind: "ask", ...member, resourceAsk: each, ...more };
-}
-
-function memberOf({ id, priority, evictable }: JobPlan, allocationKey: string) {
+  if (!spec.gang) return request;
+  const isWhole = remaining === spec.members;
   return {
-    applicationID: id,
-    allocationKey,
-    priority,
-    preemptionPolicy: { allowPreemptSelf: evictable, allowPreemptOther: true },
+    ...request,
+    gang: {
+      taskGroups: [{ name: taskGroupName, minMember: remaining }],
+      disruption: spec.restart === "all" ? "gang" : "member",
+      ...optional("topology", topology && (isWhole ? topology : withoutSegments(topology))),
+    },
   };
 }
 
-/** A job that is submitted anew keeps its place in the queue, to the second. */
-function placeOf({ submittedAt }: JobPlan, round: number): Partial<AllocationAsk> {
-  const seconds = Math.ceil(submittedAt / 1000);
-  return round === 1 ? {} : { tags: { creationTime: String(seconds) } };
+/** The rest of a gang need not divide into segments, so their level becomes a preference. */
+function withoutSegments({ segment, ...levels }: TopologyRequest): TopologyRequest {
+  return { ...optional("preferred", segment?.required), ...levels };
+}
+
+/** Asks for one attempt of a member. */
+export function ask(spec: JobSpec, key: string, tags?: AllocationAsk["tags"]): AllocationAsk {
+  return {
+    kind: "ask",
+    applicationID: spec.id,
+    allocationKey: key,
+    resourceAsk: spec.each,
+    priority: spec.priority,
+    preemptionPolicy: spec.evictable ? preemptible : neverPreempted,
+    ...(spec.gang && { taskGroupName }),
+    ...(spec.topology && { rank: indexOf(key) }),
+    ...(tags && { tags }),
+  };
+}
+
+/** Reports a member that is already running. */
+export function existingAllocation(spec: JobSpec, { key, nodeID }: Allocation): PlacedAllocation {
+  const { resourceAsk, ...member } = ask(spec, key);
+  return { ...member, kind: "allocation", nodeID, resourcePerAlloc: resourceAsk };
+}
+
+/** Releases an allocation, or confirms a release that the scheduler requested. */
+export function release(
+  { id: applicationID }: Pick<JobSpec, "id">,
+  allocationKey: string,
+  terminationType: TerminationType = "STOPPED_BY_RM",
+  succeeded = false,
+): ReleaseAllocation {
+  return { kind: "releaseAllocation", applicationID, allocationKey, terminationType, succeeded };
+}
+
+/** Withdraws one pending ask, or all of them. */
+export function withdraw({ id }: JobSpec, key?: string): ReleaseAsk {
+  return {
+    kind: "releaseAsk",
+    applicationID: id,
+    terminationType: "STOPPED_BY_RM",
+    ...optional("allocationKey", key),
+  };
+}
+
+/** Removes a job's application with all its asks and allocations. */
+export function remove({ id }: JobSpec): RemoveApplication {
+  return { kind: "removeApplication", applicationID: id };
 }

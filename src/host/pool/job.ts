@@ -1,46 +1,42 @@
 import type { Millis } from "../../core/base/time.js";
-import type { Chapter, Story } from "./story.js";
+import type { StatusLink, StatusStream } from "./status-stream.js";
 
-/** Where a job stands: it waits for room, at least one member runs, or it is over. */
+/** The state of a job. The last three are final. */
 export type JobState = "waiting" | "running" | "succeeded" | "failed" | "cancelled";
 
-/** What has become of a job. */
+/** A status change of a job. */
 export interface JobChange {
   readonly state: JobState;
-  /** A sentence without a full stop: what it waits for, what went wrong, or how it came to this. */
+  /**
+   * The pending reason, the error, or the cause of the change. Text for people; do not parse it.
+   */
   readonly why: string;
   readonly at: Millis;
 }
 
-/** What a job can ask its pool. */
-export interface JobDesk {
-  /** What it waits for at present; undefined: nothing stands in its way. */
-  readonly obstacle: () => string | undefined;
-  readonly explain: () => string;
+/** What a job handle needs from its controller. */
+export interface JobControl {
+  readonly why: () => string;
+  readonly explain: () => string | undefined;
   readonly cancel: () => void;
 }
 
-/**
- * A job of a pool. To go through it with `for await` gives how it stands, and then each change,
- * until it is over.
- */
+/** A submitted job. `for await` yields its current status, then each change until it ends. */
 export class Job implements AsyncIterable<JobChange> {
-  /** The pool makes them; `pool.submit` and `pool.job` give them out. */
+  /** Use `pool.submit` or `pool.job`. */
   constructor(
     readonly id: string,
-    private readonly story: Story,
-    private readonly desk: JobDesk,
+    private readonly statuses: StatusStream,
+    private readonly control: JobControl,
   ) {}
 
   get state(): JobState {
-    return this.story.latest.change.state;
+    return this.statuses.latest.change.state;
   }
 
-  /** Why it stands like that, as of now. */
+  /** The current reason for the state, including the reserved start time of a waiting job. */
   get why(): string {
-    const { state, why } = this.story.latest.change;
-    const obstacle = state === "waiting" ? this.desk.obstacle() : undefined;
-    return [why, obstacle].filter((text) => text).join("; ") || "nothing stands in its way";
+    return this.control.why();
   }
 
   /** True once it has succeeded, failed or been cancelled. */
@@ -48,36 +44,36 @@ export class Job implements AsyncIterable<JobChange> {
     return isOver(this.state);
   }
 
-  /** How it ends. Rejects where the pool is closed before. */
+  /** Resolves to the final status. Rejects if the pool is closed first. */
   get ended(): Promise<JobChange> {
     return this.awaitEnd();
   }
 
-  /** Why it waits in full: the numbers, who holds the room, and what would help. */
+  /** The pending reason in full: the numbers, the largest consumers, and what would help. */
   explain(): string {
-    return this.state === "waiting" ? this.desk.explain() : this.why;
+    return (this.state === "waiting" ? this.control.explain() : undefined) ?? this.why;
   }
 
-  /** Ends it: members that run are told to, and it is over when they are gone. */
+  /** Aborts the signals of running members. The job is `cancelled` once they have stopped. */
   cancel(): void {
-    this.desk.cancel();
+    this.control.cancel();
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<JobChange, void, undefined> {
-    let chapter: Chapter | null = this.story.latest;
-    for (; chapter !== null; chapter = await chapter.next) {
-      const { change } = chapter;
-      yield chapter === this.story.latest ? { ...change, why: this.why } : change;
+    let link: StatusLink | null = this.statuses.latest;
+    for (; link !== null; link = await link.next) {
+      const { change } = link;
+      yield link === this.statuses.latest ? { ...change, why: this.why } : change;
       if (isOver(change.state)) return;
     }
   }
 
   private async awaitEnd(): Promise<JobChange> {
-    let chapter: Chapter | null = this.story.latest;
-    for (; chapter !== null; chapter = await chapter.next) {
-      if (isOver(chapter.change.state)) return chapter.change;
+    let link: StatusLink | null = this.statuses.latest;
+    for (; link !== null; link = await link.next) {
+      if (isOver(link.change.state)) return link.change;
     }
-    throw new Error(`the pool was closed before job ${this.id} was over`);
+    throw new Error(`the pool was closed before job "${this.id}" ended`);
   }
 }
 

@@ -1,58 +1,103 @@
+import { optional } from "../../core/base/optional.js";
 import type { NodeAction, NodeRequest } from "../../core/contract/input.js";
 import { availableOn, type Node } from "../../core/model/node/node.js";
 import { sumOf } from "../../core/model/resources/amounts.js";
 import { isSame, type Resources } from "../../core/model/resources/resources.js";
-import { type Amounts, readAmounts, writeAmounts } from "./amounts.js";
+import { canonicalJson } from "../../query/canonical.js";
+import { type Amounts, decodeAmounts, encodeAmounts } from "./amounts.js";
+import { checkOption, isRecord, isStringArray, type UnknownOptions } from "./option-checks.js";
 
-/** A place where members can run. */
+/** A machine that runs members. */
 export interface Machine {
   /** Unique in its pool. */
   readonly name: string;
-  /** What it has for members, such as `{ vcore: 8, memory: "32Gi" }`. */
+  /** Its allocatable resources, such as `{ vcore: 8, memory: "32Gi" }`. */
   readonly capacity: Amounts;
+  /** Its position in the topology, such as `{ rack: "r1" }`. Absent: unchanged, or none. */
+  readonly labels?: Readonly<Record<string, string>>;
 }
 
-/** What there is, and what of it is free: cores, bytes, pieces. */
+/** Total and free resources, in cores, bytes or units. */
 export interface Room {
   readonly total: Readonly<Record<string, number>>;
   readonly free: Readonly<Record<string, number>>;
 }
 
-/** The room of a pool, and of each machine by name. */
+/** The resources of a pool, and of each machine in name order. `isOpen` is false if drained. */
 export interface Capacity extends Room {
   readonly machines: readonly (Room & { readonly name: string; readonly isOpen: boolean })[];
 }
 
-/** What makes the scheduler know a machine as it is now. */
-export function register({ name, capacity }: Machine, known: Node | undefined): NodeRequest[] {
-  if (typeof name !== "string" || name === "") throw new RangeError("a machine has no name");
-  const schedulableResource = readAmounts(capacity, `machine ${name}`);
-  if (known === undefined) return [{ ...change(name, "CREATE"), schedulableResource }];
-  const isKnown = isSame(known.total, schedulableResource);
-  return isKnown ? [] : [{ ...change(name, "UPDATE"), schedulableResource }];
+/** A validated machine. */
+export interface MachineSpec {
+  readonly name: string;
+  readonly total: Resources;
+  readonly labels: Machine["labels"];
 }
 
-/** Changes how a machine is used, or takes it away. */
-export function change(nodeID: string, action: NodeAction): NodeRequest {
+/** Validates a machine. Throws a RangeError that names the field. */
+export function decodeMachine(machine: Machine, unknown: UnknownOptions): MachineSpec {
+  checkOption(isRecord(machine), "a machine", "{ name, capacity }", machine);
+  unknown.check("machine", machine, { name: true, capacity: true, labels: true });
+  const { name, capacity, labels } = machine;
+  const isName = typeof name === "string" && name !== "";
+  checkOption(isName, "a machine's name", "a non-empty string", name);
+  const subject = `machine ${JSON.stringify(name)}`;
+  const areLabels =
+    labels === undefined || (isRecord(labels) && isStringArray(Object.values(labels)));
+  checkOption(areLabels, `${subject}: labels`, "an object of strings", labels);
+  const total = decodeAmounts(capacity, `${subject}: capacity`);
+  return { name, total, labels: labels && { ...labels } };
+}
+
+/** Validates the machines of a pool. */
+export function decodeMachines(
+  machines: readonly Machine[],
+  unknown: UnknownOptions,
+): MachineSpec[] {
+  checkOption(Array.isArray(machines), "machines", "an array", machines);
+  const names = new Set<string>();
+  return machines.map((machine) => {
+    const spec = decodeMachine(machine, unknown);
+    checkOption(!names.has(spec.name), "a machine's name", "unique", spec.name);
+    names.add(spec.name);
+    return spec;
+  });
+}
+
+/** The request that creates or updates the machine's node; none if it is up to date. */
+export function register(
+  { name, total, labels }: MachineSpec,
+  known: Node | undefined,
+): NodeRequest[] {
+  const fields = { schedulableResource: total, ...optional("attributes", labels) };
+  if (known === undefined) return [{ ...nodeRequest(name, "CREATE"), ...fields }];
+  const hasLabels = !labels || canonicalJson(labels) === canonicalJson(known.attributes);
+  if (hasLabels && isSame(known.total, total)) return [];
+  return [{ ...nodeRequest(name, "UPDATE"), ...fields }];
+}
+
+/** A request that applies `action` to a machine's node. */
+export function nodeRequest(nodeID: string, action: NodeAction): NodeRequest {
   return { kind: "node", nodeID, action };
 }
 
-/** The room on these nodes. What is free on a machine that is not open is free for nobody. */
+/** Sums up the nodes. Free capacity on drained nodes does not count as free in the pool. */
 export function capacityOf(nodes: Iterable<Node>): Capacity {
   const sorted = [...nodes].sort((a, b) => (a.id < b.id ? -1 : 1));
   const open = sorted.filter((node) => node.schedulable);
   return {
-    ...roomOf(sumOf(sorted.map(({ total }) => total)), sumOf(open.map(availableOn))),
+    ...totalAndFree(sumOf(sorted.map(({ total }) => total)), sumOf(open.map(availableOn))),
     machines: sorted.map((node) => ({
       name: node.id,
       isOpen: node.schedulable,
-      ...roomOf(node.total, availableOn(node)),
+      ...totalAndFree(node.total, availableOn(node)),
     })),
   };
 }
 
-/** What is used up is free in an amount of 0. */
-function roomOf(total: Resources, free: Resources): Room {
+/** Lists exhausted resources as 0 instead of omitting them. */
+function totalAndFree(total: Resources, free: Resources): Room {
   const none = Object.fromEntries(Object.keys(total).map((type) => [type, 0]));
-  return { total: writeAmounts(total), free: { ...none, ...writeAmounts(free) } };
+  return { total: encodeAmounts(total), free: { ...none, ...encodeAmounts(free) } };
 }

@@ -1,72 +1,78 @@
-import { writeAmounts } from "./amounts.js";
-import type { JobPlan } from "./job-plan.js";
-import { readKey } from "./job-requests.js";
+import type { Millis } from "../../core/base/time.js";
+import { encodeAmounts } from "./amounts.js";
+import { attemptOf, indexOf } from "./job-requests.js";
+import type { JobSpec } from "./job-spec.js";
 
-/** One start of one member of a job, on the machine that has room for it. */
+/** One attempt of one member of a job, as `start` and `attach` receive it. */
 export interface Member<Data> {
   /**
-   * Names this start and no other one, in letters, digits, `-`, `_` and `.`. After a crash a start
-   * may be asked for twice: a machine that knows the key has it running, or over, already.
+   * Identifies this attempt, in letters, digits, `-`, `_` and `.`. After a crash `start` may be
+   * called again with the same key, so use it as an idempotency key.
    */
   readonly key: string;
-  /** The id of its job. */
+  /** The job's id. */
   readonly job: string;
-  /** Which one it is, from 0. */
+  /** The member's rank in its job, from 0. */
   readonly index: number;
-  /** How many its job has. */
+  /** The number of members in the job. */
   readonly members: number;
-  /** 1 at the first start, and one more at each later one. */
+  /** Counts from 1. */
   readonly attempt: number;
   readonly machine: string;
-  /** What it was given: cores, bytes, pieces. */
+  /** The allocated resources, in cores, bytes or units. */
   readonly room: Readonly<Record<string, number>>;
-  /** What the job was submitted with. */
+  /** A copy of the job's `data`. */
   readonly data: Data;
-  /** Aborted when it has to end: cancelled, too late, evicted, or a sibling has failed. */
+  /** Aborted when the member must stop: cancellation, timeout, preemption or a failed sibling. */
   readonly signal: AbortSignal;
 }
 
-/** A member that runs, as its job sees it. */
-export class Run {
-  /** Others were promised its room. */
-  isEvicted = false;
-  /** Its machine is gone, or its room. */
+/** The pool's record of a member that has an allocation. */
+export class Attempt {
+  isPreempted = false;
+  /** Its machine or its allocation is gone. */
   isLost = false;
+  /** Set as soon as the pool decides to stop it; `abort` follows once that is persisted. */
+  stopReason: string | undefined;
   private controller: AbortController | undefined;
-  private reason: Error | undefined;
 
-  /** @param key  that of its allocation */
+  /**
+   * @param key  the allocation key
+   * @param recoveredAgeMs  the age of an allocation recovered from the store; absent for a new one
+   */
   constructor(
+    readonly spec: JobSpec,
     readonly key: string,
     readonly machine: string,
+    readonly recoveredAgeMs?: Millis,
   ) {}
 
-  /** Made when somebody asks for it: most members are never told to end. */
+  /** Created on demand, because an AbortController is expensive. */
   get signal(): AbortSignal {
     this.controller ??= new AbortController();
-    if (this.reason !== undefined) this.controller.abort(this.reason);
     return this.controller.signal;
   }
 
-  /** Tells it to end. */
-  stop(why: string): void {
-    this.reason ??= new Error(why);
-    this.controller?.abort(this.reason);
+  abort(): void {
+    this.controller ??= new AbortController();
+    this.controller.abort(new Error(this.stopReason));
   }
 }
 
-/** What a host hears of a run. */
-export function memberFor<Data>(plan: JobPlan, run: Run): Member<Data> {
+/** The view of an attempt that the executor gets. */
+export function memberFor<Data>(attempt: Attempt): Member<Data> {
+  const { spec, key, machine } = attempt;
   return {
-    key: `${plan.id}.${run.key}.${plan.number}`,
-    job: plan.id,
-    ...readKey(run.key),
-    members: plan.members,
-    machine: run.machine,
-    room: writeAmounts(plan.each),
-    data: plan.data === null ? undefined : JSON.parse(plan.data),
+    key: `${spec.id}.${key}.${spec.number}`,
+    job: spec.id,
+    index: indexOf(key),
+    attempt: attemptOf(key),
+    members: spec.members,
+    machine,
+    room: encodeAmounts(spec.each),
+    data: spec.data === null ? undefined : JSON.parse(spec.data),
     get signal() {
-      return run.signal;
+      return attempt.signal;
     },
   };
 }

@@ -1,85 +1,144 @@
 import { optional } from "../../core/base/optional.js";
-import { decodeConfig } from "../../protocol/config/decode-config.js";
-import { decodeConfigFile } from "../../protocol/config/decode-file.js";
+import type { Millis } from "../../core/base/time.js";
 import { type Clock, systemClock } from "../clock.js";
 import type { Store } from "../store.js";
-import { throwToNobody } from "./faults.js";
-import type { Machine } from "./machines.js";
-import { Pool } from "./pool.js";
-import type { Workplace } from "./work.js";
+import { avoidFailedMachines } from "./avoid-machines.js";
+import type { Workplace } from "./executor.js";
+import { decodeMachines, type Machine } from "./machines.js";
+import {
+  checkOption,
+  decodeDuration,
+  isStringArray,
+  type OptionNames,
+  UnknownOptions,
+} from "./option-checks.js";
+import { Pool, type PoolSettings, throwUncaught } from "./pool.js";
+import { decodeQueues, defaultQueues, withLevels } from "./queues.js";
 
-/** What a pool is made of. */
+/** The options of `openPool`. */
 export interface PoolOptions<Data> extends Workplace<Data> {
-  /** All that there are now. Who is known from an earlier start and not among them is gone. */
+  /** All current machines. A machine in the store that is not listed here is removed. */
   readonly machines: readonly Machine[];
-  /**
-   * The path of a queues.yaml, or an object of the same form. Default: one queue, `root.jobs`, in
-   * which all stand in line.
-   */
+  /** The path of a queues.yaml, or an object of the same form. Default: one queue, `root.jobs`. */
   readonly queues?: string | object;
-  /** Where it keeps what must outlive the process. Default: nowhere. */
+  /** Machine label keys, widest first, such as `["block", "rack"]`, unless `queues` has them. */
+  readonly topologyLevels?: readonly string[];
+  /** Default `batch`, also for an existing store. `modern` lacks gang preemption and backfill. */
+  readonly profile?: "batch" | "modern";
+  /** Persists jobs across restarts. The pool closes it, even if opening fails. Default: none. */
   readonly store?: Store;
-  /** How many calls of the scheduler there are between two snapshots there. Default 10,000. */
+  /** Scheduler calls between two snapshots in the store. Default 10,000. */
   readonly snapshotEvery?: number;
-  /** How many jobs that are over are remembered. Default 10,000. */
+  /** How many ended jobs are retained. Default 10,000. */
   readonly keepEnded?: number;
-  /** Default: the clock of this machine. */
+  /**
+   * How long a member may take to stop after its signal is aborted. The pool then warns and
+   * releases its resources. Default `"5m"`; `Infinity` waits indefinitely.
+   */
+  readonly gracePeriod?: string | Millis;
+  /** Default: the system clock. */
   readonly clock?: Required<Clock>;
   /**
-   * Hears why the pool cannot go on, such as a store that is full. It is closed then, and may be
-   * opened anew. Default: the fault ends the process.
+   * Receives a fatal error, such as a full disk. The pool is closed by then and can be opened
+   * again. Default: the error is thrown as an uncaught exception.
    */
   readonly fail?: (fault: unknown) => void;
+  /** Reports unknown options, hung members and jobs that crash the host. Default: the console. */
+  readonly warn?: (message: string) => void;
 }
 
-/** Whoever names another queue than this one is refused, as no `default` takes in the lost. */
-const oneQueue = {
-  partitions: [
-    {
-      name: "default",
-      queues: [{ name: "root", submitacl: "*", queues: [{ name: "jobs" }] }],
-    },
-  ],
+const poolOptionNames: OptionNames<PoolOptions<unknown>> = {
+  machines: true,
+  start: true,
+  attach: true,
+  queues: true,
+  topologyLevels: true,
+  profile: true,
+  store: true,
+  snapshotEvery: true,
+  keepEnded: true,
+  gracePeriod: true,
+  clock: true,
+  fail: true,
+  warn: true,
 };
 
-/** Gangs start whole, their members take over at once, and nobody is evicted without need. */
-const choices = {
-  startGate: "fit",
-  realAsksWaitForPlaceholders: true,
-  keepsGuarantees: true,
-  sparesGangs: true,
+const profiles = {
+  batch: { profile: "batch" },
+  modern: {
+    profile: "modern",
+    choices: {
+      startGate: "fit",
+      realAsksWaitForPlaceholders: true,
+      keepsGuarantees: true,
+      sparesGangs: true,
+      updatesAttributes: true,
+    },
+  },
 } as const;
 
 /**
- * Opens a pool on these machines. With a store it takes up what was there when the process ended,
- * however that was. Rejects where the queues or the machines are no good.
+ * Opens a job pool, and recovers the jobs in its store. Rejects if an option is invalid.
+ *
+ * @example
+ * ```ts
+ * const pool = await openPool({
+ *   machines: [{ name: "m1", capacity: { vcore: 8 } }],
+ *   start: async ({ index, machine }) => console.log(`member ${index} runs on ${machine}`),
+ * });
+ * const job = await pool.submit({ members: 4, each: { vcore: 2 } });
+ * await job.ended;
+ * await pool.close();
+ * ```
  */
 export async function openPool<Data = unknown>(options: PoolOptions<Data>): Promise<Pool<Data>> {
-  const { machines, queues = oneQueue, keepEnded = 10_000 } = options;
-  const { clock = systemClock, fail = throwToNobody, store, snapshotEvery } = options;
-  const source = typeof queues === "string" ? await readText(queues) : queues;
-  const { config, checksum } = decode(source);
-  return new Pool<Data>({
-    start: { config, checksum, profile: "modern", choices },
-    queues: { kind: "configure", config, checksum },
-    machines,
-    workplace: options,
-    clock,
-    keeping: { ...optional("store", store), ...optional("snapshotEvery", snapshotEvery) },
-    keepEnded,
-    fail,
+  const settings = await decodePoolOptions(options).catch((error: unknown) => {
+    options.store?.close();
+    throw error;
   });
+  return new Pool(settings);
 }
 
-/** A program that runs in a browser has no files, and gives an object. */
+/** Validates the options and fills in the defaults, without touching the store. */
+export async function decodePoolOptions<Data>(
+  options: PoolOptions<Data>,
+): Promise<PoolSettings<Data>> {
+  const { queues = defaultQueues, keepEnded = 10_000, profile = "batch" } = options;
+  const { clock = systemClock, fail = throwUncaught, warn = warnOnConsole, start } = options;
+  const { store, snapshotEvery, gracePeriod = "5m", topologyLevels } = options;
+  checkOption(typeof warn === "function", "warn", "a function", warn);
+  const unknownOptions = new UnknownOptions(warn);
+  unknownOptions.check("openPool", options, poolOptionNames);
+  checkOption(typeof start === "function", "start", "a function", start);
+  checkOption(Object.hasOwn(profiles, profile), "profile", '"batch" or "modern"', profile);
+  checkOption(keepEnded >= 0, "keepEnded", "0 or more", keepEnded);
+  const levels = topologyLevels ?? [];
+  const areLevels = isStringArray(levels) && new Set(["", ...levels]).size > levels.length;
+  checkOption(areLevels, "topologyLevels", "an array of distinct label keys", levels);
+  const source = typeof queues === "string" ? await readText(queues) : queues;
+  return {
+    profile: profiles[profile],
+    queues: withLevels(decodeQueues(source), topologyLevels),
+    topologyLevels,
+    machines: decodeMachines(options.machines, unknownOptions),
+    executor: options,
+    callbacks: avoidFailedMachines,
+    clock,
+    persistence: { ...optional("store", store), ...optional("snapshotEvery", snapshotEvery) },
+    keepEnded,
+    gracePeriodMs: gracePeriod === Infinity ? Infinity : decodeDuration("gracePeriod", gracePeriod),
+    fail,
+    warn,
+    unknownOptions,
+  };
+}
+
+function warnOnConsole(message: string): void {
+  console.warn(`ganger: ${message}`);
+}
+
+/** Imports the file system on demand, so that the pool also loads in a browser. */
 async function readText(path: string): Promise<string> {
   const { readFile } = await import("node:fs/promises");
   return readFile(path, "utf8");
-}
-
-function decode(source: string | object) {
-  const decoded = typeof source === "string" ? decodeConfigFile(source) : decodeConfig(source);
-  if (decoded.ok) return decoded;
-  const faults = decoded.issues.map(({ path, message }) => `${path}: ${message}`);
-  throw new Error(`the queues are no good: ${faults.join("; ")}`);
 }

@@ -1,302 +1,350 @@
 import { must } from "../../core/base/fail.js";
 import { emptyTable, type Table } from "../../core/base/table.js";
-import type { Configure } from "../../core/contract/input.js";
+import type { Millis } from "../../core/base/time.js";
+import type { HostCallbacks } from "../../core/contract/host.js";
+import type { NewConfig } from "../../core/contract/input.js";
+import type { UpdateResponse } from "../../core/contract/response.js";
 import type { StartOptions } from "../../core/create-state.js";
-import { availableOn, type Node } from "../../core/model/node/node.js";
-import type { Partition } from "../../core/model/partition/partition.js";
-import { hasNegative } from "../../core/model/resources/resources.js";
-import { configureRequest } from "../../protocol/config/configure-request.js";
+import type { Node } from "../../core/model/node/node.js";
+import { findPartition, type Partition } from "../../core/model/partition/partition.js";
+import type { SchedulerState } from "../../core/model/state.js";
 import { explain } from "../../query/explain.js";
 import { obstacleFor } from "../../query/obstacle-for.js";
 import { renderExplanation } from "../../query/render-explanation.js";
 import { renderObstacle } from "../../query/render-obstacle.js";
 import type { Clock } from "../clock.js";
 import { Scheduler, type SchedulerOptions } from "../scheduler.js";
-import { Batch } from "./batch.js";
-import type { Crew } from "./crew.js";
-import { guarded, throwToNobody } from "./faults.js";
+import { CrashGuard } from "./crash-guard.js";
+import type { Workplace } from "./executor.js";
 import type { Job } from "./job.js";
-import { type JobOptions, planJob } from "./job-plan.js";
-import { type Capacity, capacityOf, change, type Machine, register } from "./machines.js";
-import { memberFor } from "./member.js";
-import { Roster } from "./roster.js";
-import { type Workplace, work } from "./work.js";
+import type { JobController } from "./job-controller.js";
+import { decodeJobs } from "./job-notes.js";
+import { JobRegistry } from "./job-registry.js";
+import { decodeJobSpec, type JobOptions } from "./job-spec.js";
+import { Launcher } from "./launcher.js";
+import {
+  type Capacity,
+  capacityOf,
+  decodeMachine,
+  type Machine,
+  type MachineSpec,
+  nodeRequest,
+  register,
+} from "./machines.js";
+import { migrateJobs } from "./migrate.js";
+import { checkOption, decodeDuration, isRecord, type UnknownOptions } from "./option-checks.js";
+import { Outbox } from "./outbox.js";
+import { decodeQueues, findOnlyLeaf, withLevels } from "./queues.js";
+import { Timers } from "./timers.js";
 
-/** What a pool stands on; `openPool` brings it together. */
-export interface PoolParts<Data> {
-  readonly start: StartOptions;
-  /** The same queues, for a store in which others may be in force. */
-  readonly queues: Configure;
-  readonly machines: readonly Machine[];
-  readonly workplace: Workplace<Data>;
+/** The validated options of a pool. */
+export interface PoolSettings<Data> {
+  readonly profile: Pick<StartOptions, "profile" | "choices">;
+  readonly queues: NewConfig;
+  readonly topologyLevels: readonly string[] | undefined;
+  readonly machines: readonly MachineSpec[];
+  readonly executor: Workplace<Data>;
+  readonly callbacks: HostCallbacks;
   readonly clock: Required<Clock>;
-  readonly keeping: Pick<SchedulerOptions, "store" | "snapshotEvery">;
-  /** How many jobs that are over are remembered. */
+  readonly persistence: Pick<SchedulerOptions, "store" | "snapshotEvery">;
   readonly keepEnded: number;
-  /** Hears why the pool cannot go on. */
-  readonly fail: (fault: unknown) => void;
+  readonly gracePeriodMs: Millis;
+  readonly fail: (error: unknown) => void;
+  readonly warn: (message: string) => void;
+  readonly unknownOptions: UnknownOptions;
 }
 
-/** Machines that take jobs: it says who runs where and when, and lets them run. */
+/** The note that lists the machines drained by `close`, which the next `openPool` reopens. */
+const drainedNote = "drained-by-close";
+/** Separates the sort keys of jobs from one millisecond; exact when added to a timestamp. */
+const sortKeyStep = 1 / 1024;
+
+/** Schedules jobs on a set of machines, and runs their members through your executor. */
 export class Pool<Data = unknown> {
-  /** What decides. Listen to it and ask it questions; only the pool tells it things. */
+  /** The underlying scheduler, for listeners and queries. Only the pool may submit to it. */
   readonly scheduler: Scheduler;
-  private readonly roster: Roster;
-  private readonly batch: Batch;
-  /** Whoever lets members run may need the pool, which nobody has before it is open. */
-  private opening: Promise<void> | undefined = new Promise((resolve) => {
-    setTimeout(() => {
-      this.opening = undefined;
-      resolve();
-    });
-  });
-  /** What was told by itself so far; the next has to wait for it. */
-  private turn: Promise<void> = Promise.resolve();
-  private lastNumber = 0;
+  private readonly timers: Timers;
+  private readonly outbox: Outbox;
+  private readonly crashGuard: CrashGuard;
+  private readonly launcher: Launcher<Data>;
+  private readonly registry: JobRegistry;
+  /** Serializes changes of machines and queues. */
+  private lastChange: Promise<void> = Promise.resolve();
+  private drained: Promise<void> | undefined;
+  /** The state from the store, until the first new call. Responses before that are redelivered. */
+  private recovered: SchedulerState | undefined;
   private isClosed = false;
 
-  /** Takes up earlier jobs, where there is a store. `openPool` is the way to make one. */
-  constructor(private readonly parts: PoolParts<Data>) {
-    const { start, clock, keeping, workplace, keepEnded } = parts;
-    const fail = (fault: unknown) => this.fail(fault);
-    const scheduler = new Scheduler(start, {
-      ...keeping,
-      clock: guarded(clock, fail),
-      complain: throwToNobody,
-    });
-    this.scheduler = scheduler;
-    this.batch = new Batch(scheduler, fail);
-    this.roster = new Roster(
+  /** Use `openPool`. */
+  constructor(private readonly settings: PoolSettings<Data>) {
+    const { clock, persistence, executor, callbacks, warn } = settings;
+    const fail = (error: unknown): void => this.fail(error);
+    const { config, checksum = null } = settings.queues;
+    this.timers = new Timers(clock, fail);
+    this.scheduler = new Scheduler(
+      { ...settings.profile, config, checksum },
+      { ...persistence, clock: this.timers, callbacks, complain: throwUncaught },
+    );
+    this.outbox = new Outbox(this.scheduler, persistence.store !== undefined, fail);
+    this.crashGuard = new CrashGuard(this.outbox, this.timers);
+    this.launcher = new Launcher(executor, this.timers, this.crashGuard, settings.gracePeriodMs);
+    const { timers, outbox, launcher, crashGuard } = this;
+    this.registry = new JobRegistry(
       {
-        clock,
-        say: (requests, notes) => this.batch.add(requests, keeping.store && notes?.()),
-        afterwards: (deed) => this.batch.afterwards(deed),
-        work: async (plan, run, isKnown) => {
-          if (this.opening !== undefined) await this.opening;
-          if (this.isClosed || run.isLost) return null;
-          return work(workplace, memberFor<Data>(plan, run), isKnown);
-        },
-        hasRoom: (machine) => this.hasRoom(machine),
-        obstacle: (id) => this.findObstacle(id),
+        timers,
+        outbox,
+        launcher,
+        crashGuard,
+        warn,
+        partition: () => this.partition,
+        pendingReason: (id) => this.pendingReason(id),
         explain: (id) => this.explain(id),
       },
-      keepEnded,
+      settings.keepEnded,
     );
     this.listen();
     try {
       this.open();
-    } catch (fault) {
-      this.letGo();
-      throw fault;
+    } catch (error) {
+      this.dispose();
+      throw error;
     }
   }
 
-  /** Every job that is remembered, in the order of submission. */
+  /** Active and retained jobs, in submission order. */
   get jobs(): readonly Job[] {
-    return [...this.roster.jobs.values()];
+    return [...this.registry.controllers.values()].map(({ job }) => job);
   }
 
-  /** The job of this id; undefined: there is none, or it was over long ago. */
+  /** The job with this id, if it is active or retained. */
   job(id: string): Job | undefined {
-    return this.roster.jobs.get(id);
+    return this.registry.controllers.get(id)?.job;
   }
 
-  /**
-   * Submits a job, and resolves when it is kept. Rejects where something is wrong with it, or the
-   * queues do not let it in.
-   */
+  /** Resolves once the job is persisted. Rejects if it is invalid or its queue rejects it. */
   async submit(options: JobOptions<Data>): Promise<Job> {
     this.expectOpen();
+    checkOption(isRecord(options), "a job", "an object such as { each: { vcore: 1 } }", options);
     const known = options.id === undefined ? undefined : this.job(options.id);
-    const crew = known ? this.roster.crewOf(known.id) : this.enter(options);
-    await this.batch.settled();
-    if (crew?.refusal !== undefined) throw new Error(crew.refusal);
-    return known ?? must(crew, "whoever is not known is new").job;
+    const controller = known ? this.registry.active.get(known.id) : this.submitNew(options);
+    await this.outbox.settled();
+    if (controller?.rejection !== undefined) throw new Error(controller.rejection);
+    return known ?? must(controller, "a new job has a controller").job;
   }
 
-  /** What there is, and what of it is free. */
+  /** Total and free resources, overall and per machine. */
   capacity(): Capacity {
     return capacityOf(this.nodes.rows());
   }
 
-  /** Adds a machine, or changes what it has. */
+  /** Adds a machine, or changes its capacity or labels. */
   async setMachine(machine: Machine): Promise<void> {
-    await this.tell(() => this.batch.add(register(machine, this.nodes.get(machine.name))));
+    const spec = decodeMachine(machine, this.settings.unknownOptions);
+    await this.change(() => this.outbox.send(register(spec, this.nodes.get(spec.name))));
   }
 
-  /** Lets nobody new onto a machine. Who runs there goes on. */
+  /** Places no new members on a machine. Running members continue. */
   async drainMachine(name: string): Promise<void> {
-    await this.tell(() => this.batch.add([change(name, "DRAIN_NODE")]));
+    await this.change(() => this.outbox.send([nodeRequest(name, "DRAIN_NODE")]));
   }
 
-  /** Opens a machine again that was drained. */
+  /** Makes a drained machine schedulable again. */
   async reopenMachine(name: string): Promise<void> {
-    await this.tell(() => this.batch.add([change(name, "DRAIN_TO_SCHEDULABLE")]));
+    await this.change(() => this.outbox.send([nodeRequest(name, "DRAIN_TO_SCHEDULABLE")]));
   }
 
-  /** Says that a machine is gone. Who ran there starts anew elsewhere, which costs no retry. */
+  /** Removes a machine. Its members restart elsewhere without using a retry. */
   async removeMachine(name: string): Promise<void> {
-    await this.tell(() => {
-      this.batch.add([change(name, "DECOMISSION")]);
-      this.roster.loseMachine(name);
-    });
+    await this.change(() => this.decommission(name));
   }
 
-  /** Puts other queues in force: the text of a queues.yaml, or an object of the same form. */
+  /** Reloads the queues from the text of a queues.yaml, or an object of the same form. */
   async setQueues(queues: string | object): Promise<void> {
-    await this.tell(() => this.batch.add([configureRequest(queues)]));
+    const request = withLevels(decodeQueues(queues), this.settings.topologyLevels);
+    await this.change(() => this.outbox.send([request]));
   }
 
-  /** Resolves when no job waits or runs. */
+  /** Resolves when no job is waiting or running. */
   async idle(): Promise<void> {
-    for (;;) {
-      const { open } = this.roster;
-      if (open.length === 0) return;
-      await Promise.all(open.map(({ ended }) => ended));
-    }
+    const { active } = this.registry;
+    while (active.size > 0) await Promise.all([...active.values()].map(({ job }) => job.ended));
   }
 
   /**
-   * Lets go of everything: no timer is left, and the store is closed. Members that run are left
-   * alone; whoever opens the same store takes them up.
+   * Cancels all timers and closes the store. Members that are still running are not stopped; the
+   * next `openPool` on the store recovers them, and the waiting jobs.
+   *
+   * @param options.wait  first place no more members, and wait for the running ones: `true`, or at
+   * most a duration such as `"30s"`. Default false.
    */
-  async close(): Promise<void> {
+  async close(options?: { readonly wait?: boolean | string | Millis }): Promise<void> {
     if (this.isClosed) return;
-    await this.batch.settled();
-    this.letGo();
+    // As a signal handler or a promise callback, `close` receives arbitrary arguments.
+    if (isRecord(options)) this.settings.unknownOptions.check("close", options, { wait: true });
+    const wait = options?.wait ?? false;
+    if (wait !== false) {
+      const timeoutMs = wait === true ? Infinity : decodeDuration("wait", wait, 0);
+      this.drained ??= this.drain();
+      const timeout = new Promise<void>((resolve) => this.timers.after(timeoutMs, resolve));
+      await Promise.race([this.drained, timeout]);
+    }
+    await this.outbox.settled();
+    if (this.isClosed) return;
+    this.outbox.batch(() => this.crashGuard.clearAll());
+    this.dispose();
+  }
+
+  private async drain(): Promise<void> {
+    await this.lastChange;
+    if (this.isClosed) return;
+    const names = [...this.nodes.rows()].filter((node) => node.schedulable).map(({ id }) => id);
+    this.outbox.send(names.map((name) => nodeRequest(name, "DRAIN_NODE")));
+    this.outbox.persist([drainedNote, names]);
+    await this.outbox.settled();
+    await this.launcher.idle();
   }
 
   private listen(): void {
+    this.recovered = this.scheduler.state;
     this.scheduler.on("response", ({ effects }) => {
+      const isRedelivery = this.scheduler.state === this.recovered;
+      if (!isRedelivery) this.recovered = undefined;
+      this.launcher.countCall();
       try {
-        this.batch.during(() => {
-          this.batch.confirm();
-          for (const effect of effects) this.roster.heed(effect);
+        this.outbox.batch(() => {
+          if (!isRedelivery) this.outbox.confirm();
+          for (const effect of effects) this.registry.handle(effect, isRedelivery);
         });
-      } catch (fault) {
-        this.fail(fault);
+      } catch (error) {
+        this.fail(error);
       }
     });
   }
 
-  /** Goes on with what there was, on the machines that there are now. */
+  /** Recovers the stored jobs and applies the current queues and machines, in one call. */
   private open(): void {
-    const { queues, machines } = this.parts;
+    const { outbox, nodes } = this;
+    const { state, notes } = this.scheduler;
+    const { machines, queues } = this.settings;
     const names = new Set(machines.map(({ name }) => name));
-    const gone = [...this.nodes.keys()].filter((name) => !names.has(name)).sort();
-    this.say(() => {
-      if (isOther(queues, this.scheduler.state.checksum)) this.batch.add([queues]);
-      this.batch.add(gone.map((name) => change(name, "DECOMISSION")));
-      this.lastNumber = this.roster.recall(this.scheduler.notes, this.partition);
-      for (const name of gone) this.roster.loseMachine(name);
-      for (const machine of machines) {
-        this.batch.add(register(machine, this.nodes.get(machine.name)));
-      }
+    const drained: readonly string[] = JSON.parse(notes.get(drainedNote) ?? "[]");
+    const jobs = decodeJobs(notes);
+    this.apply(() => {
+      migrateJobs(jobs, state, outbox);
+      if (queues.checksum === null || queues.checksum !== state.checksum) outbox.send([queues]);
+      outbox.send(drained.map((name) => nodeRequest(name, "DRAIN_TO_SCHEDULABLE")));
+      outbox.persist([drainedNote, null]);
+      this.registry.recover(jobs, Math.max(state.now, this.timers.now()));
+      for (const name of [...nodes.keys()].sort()) if (!names.has(name)) this.decommission(name);
+      for (const machine of machines) outbox.send(register(machine, nodes.get(machine.name)));
     });
     this.scheduler.tick();
   }
 
-  /** Ends the pool where it cannot go on: another start from its store finds all that was kept. */
-  private fail(fault: unknown): void {
+  private decommission(name: string): void {
+    this.outbox.send([nodeRequest(name, "DECOMISSION")]);
+    for (const controller of this.registry.active.values()) controller.onMachineRemoved(name);
+  }
+
+  private fail(error: unknown): void {
     if (this.isClosed) return;
     try {
-      this.letGo();
+      this.dispose();
     } finally {
-      this.parts.fail(fault);
+      this.settings.fail(error);
     }
   }
 
-  private letGo(): void {
+  private dispose(): void {
     this.isClosed = true;
-    this.roster.close();
+    this.timers.close();
+    this.launcher.close();
+    this.registry.close();
     this.scheduler.stop();
   }
 
   private get partition(): Partition | undefined {
-    return this.scheduler.state.partitions.find(({ name }) => name === "default");
+    return findPartition(this.scheduler.state, undefined);
   }
 
   private get nodes(): Table<Node> {
     return this.partition?.nodes ?? emptyTable();
   }
 
-  /** Where the queues have one leaf only, everybody means that one. */
-  private onlyQueue(): string | undefined {
-    let only: string | undefined;
-    for (const { path, settings, state } of this.partition?.queues.rows() ?? []) {
-      if (settings.kind !== "leaf" || state === "Draining") continue;
-      if (only !== undefined) return undefined;
-      only = path;
-    }
-    return only;
-  }
-
-  private hasRoom(machine: string): boolean {
-    const node = this.nodes.get(machine);
-    return node?.schedulable === true && !hasNegative(availableOn(node));
-  }
-
-  private findObstacle(id: string): string | undefined {
-    const obstacle = obstacleFor(this.scheduler.state, { applicationID: id });
+  private pendingReason(applicationID: string): string | undefined {
+    const obstacle = obstacleFor(this.scheduler.state, { applicationID }, this.settings.callbacks);
     return obstacle && renderObstacle(obstacle);
   }
 
-  private explain(id: string): string {
-    const explanation = explain(this.scheduler.state, { applicationID: id });
-    return explanation === undefined ? "nothing stands in its way" : renderExplanation(explanation);
+  private explain(applicationID: string): string | undefined {
+    const explanation = explain(this.scheduler.state, { applicationID }, this.settings.callbacks);
+    return explanation && renderExplanation(explanation);
   }
 
-  private enter(options: JobOptions<Data>): Crew {
-    const queue = options.queue ?? this.onlyQueue() ?? "";
-    const number = Math.max(this.lastNumber, this.scheduler.state.sequence) + 1;
-    // Made-up ids ascend, as equals in a queue go by id.
-    const id = options.id ?? `job-${String(number).padStart(10, "0")}`;
-    this.lastNumber = number;
-    if (this.roster.jobs.has(id)) return this.enter(options);
-    const { clock } = this.parts;
-    return this.roster.submit(planJob({ id, number, queue }, options, clock.now()));
+  private submitNew(options: JobOptions<Data>): JobController {
+    const { latest, controllers } = this.registry;
+    let number = Math.max(latest?.number ?? 0, this.scheduler.state.sequence);
+    let id: string;
+    do {
+      number += 1;
+      id = options.id ?? `job-${String(number).padStart(10, "0")}`;
+    } while (controllers.has(id));
+    const queue = options.queue ?? findOnlyLeaf(this.partition) ?? "";
+    const submittedAt = this.timers.now();
+    const previousKey = latest?.sortKey ?? latest?.submittedAt ?? -Infinity;
+    const sortKey = Math.max(submittedAt, previousKey + sortKeyStep);
+    const assigned = { id, number, queue, submittedAt, sortKey };
+    return this.registry.submit(decodeJobSpec(assigned, options, this.settings.unknownOptions));
   }
 
-  /** Says something in a call of its own, when nothing else is under way. */
-  private tell(act: () => void): Promise<void> {
-    const said = this.turn.then(async () => {
-      this.expectOpen();
-      // Not while the scheduler tells something: whoever is about to start would be overlooked.
-      await this.batch.settled();
-      this.expectOpen();
-      this.batch.say();
-      this.say(act);
+  /** Applies a change of machines or queues in a call of its own, after all earlier changes. */
+  private change(fill: () => void): Promise<void> {
+    this.expectOpen();
+    const applied = this.lastChange.then(async () => {
+      // During a response, the controllers do not know all the new allocations yet.
+      await this.outbox.settled();
+      if (this.isClosed) throw new Error("this pool was closed");
+      this.outbox.flush();
+      this.apply(fill);
     });
-    this.turn = said.catch(() => undefined);
-    return said;
+    this.lastChange = applied.catch(() => undefined);
+    return applied;
   }
 
-  /** Says something at once, and throws what comes to nothing. */
-  private say(act: () => void): void {
-    const refusals: string[] = [];
-    const ends = [
-      this.scheduler.on("rejectedNode", ({ reason }) => refusals.push(reason)),
-      this.scheduler.on("rejectedConfig", ({ reason }) => refusals.push(reason)),
-      this.scheduler.on("ignored", ({ request, code }) => {
-        if (code === "UNKNOWN_NODE" && request.kind === "node") {
-          refusals.push(`there is no machine ${request.nodeID}`);
-        }
-      }),
-    ];
+  /** Submits a change at once, and throws if the scheduler rejects a part of it. */
+  private apply(fill: () => void): void {
+    const rejections: string[] = [];
+    const unsubscribe = this.scheduler.on("response", (response) => {
+      if (this.recovered === undefined) rejections.push(...rejectionsIn(response));
+    });
     try {
-      this.batch.during(act);
+      this.outbox.batch(fill);
     } finally {
-      for (const end of ends) end();
+      unsubscribe();
     }
-    if (refusals.length > 0) throw new Error(refusals.join("; "));
+    if (rejections.length > 0) throw new Error(rejections.join("; "));
+    this.outbox.batch(() => {
+      for (const controller of this.registry.active.values()) controller.onMachinesChanged();
+    });
   }
 
   private expectOpen(): void {
-    if (this.isClosed) throw new Error("this pool was closed");
+    if (this.isClosed || this.drained !== undefined) throw new Error("this pool was closed");
   }
 }
 
-/** Whether queues differ from those in force; of an object nobody knows. */
-function isOther(queues: Configure, checksum: string | null): boolean {
-  return "refused" in queues || queues.checksum === null || queues.checksum !== checksum;
+function rejectionsIn({ rejectedConfigs, rejectedNodes, ignored }: UpdateResponse): string[] {
+  const reasons = [...rejectedConfigs, ...rejectedNodes].map(({ reason }) => reason);
+  for (const { request, code } of ignored) {
+    if (code !== "UNKNOWN_NODE" || request.kind !== "node") continue;
+    reasons.push(`there is no machine ${JSON.stringify(request.nodeID)}`);
+  }
+  return reasons;
+}
+
+/** Throws outside any caller, which ends the process unless it handles uncaught exceptions. */
+export function throwUncaught(error: unknown): void {
+  queueMicrotask(() => {
+    throw error;
+  });
 }

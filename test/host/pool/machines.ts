@@ -1,9 +1,11 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import {
   type Job,
   type Member,
   notRunning,
   openPool,
   type PoolOptions,
+  type Store,
 } from "../../../src/host/index.js";
 import { ManualClock } from "../../../src/testing/index.js";
 
@@ -13,7 +15,7 @@ export const two = [
   { name: "m2", capacity: { vcore: 2, memory: "4Gi" } },
 ];
 
-/** What fills one of them. */
+/** A member that fills one of them. */
 export const each = { vcore: 2, memory: "1Gi" };
 
 /** Machines on which members run until a test ends them. They outlive a pool. */
@@ -46,12 +48,12 @@ export class Machines {
     return run === undefined ? notRunning : run;
   };
 
-  /** Who runs, in the order of starts. */
+  /** The keys of the running members, in start order. */
   get runningKeys(): readonly string[] {
     return [...this.ends.keys()];
   }
 
-  /** Ends the start whose key begins so, and lets the pool hear of it. */
+  /** Ends the attempt with this key prefix, and waits for the pool to react. */
   async end(start: string, fault?: string): Promise<void> {
     const key = this.runningKeys.find((known) => known.startsWith(`${start}.`));
     this.ends.get(key ?? "")?.(fault);
@@ -59,18 +61,66 @@ export class Machines {
   }
 }
 
-/** Resolves when everybody has had a turn. */
-export function quiet(): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, 2));
+/** Waits for two turns of the event loop, because a retry starts in the next one. */
+export async function quiet(): Promise<void> {
+  await sleep();
+  await sleep();
+}
+
+/** Advances the clock in steps, so that the pool reacts on the way. */
+export async function pass(clock: ManualClock, ms: number, steps = 1): Promise<void> {
+  await quiet();
+  for (let step = 0; step < steps; step++) {
+    clock.moveTo(clock.now() + ms / steps);
+    await quiet();
+  }
+}
+
+/** One minute in ms. */
+export const minute = 60_000;
+
+/** A member that never ends and ignores its signal. */
+export const hang = (): Promise<void> => new Promise(() => undefined);
+
+/** Machines `m1`, `m2`, ... that each hold one member of the size `each`. */
+export function machinesOf(count: number) {
+  return Array.from({ length: count }, (_, i) => ({ name: `m${i + 1}`, capacity: each }));
+}
+
+/** A configuration with these queues below root. */
+export function queuesOf(...queues: object[]) {
+  return { partitions: [{ name: "default", queues: [{ name: "root", submitacl: "*", queues }] }] };
+}
+
+/** A store whose process can be killed: every later write throws and leaves `store` unchanged. */
+export function killable(store: Store, writes = Infinity): Store & { kill(): void } {
+  let left = writes;
+  const write = (run: () => void): void => {
+    if (left === 0) throw new Error("killed");
+    left -= 1;
+    run();
+  };
+  return {
+    load: () => store.load(),
+    append: (call, notes) => write(() => store.append(call, notes)),
+    markTold: () => write(() => store.markTold()),
+    saveSnapshot: (pieces) => write(() => store.saveSnapshot(pieces)),
+    close: () => undefined,
+    kill: () => {
+      left = 0;
+    },
+  };
 }
 
 /** A pool on these machines. */
 export async function open(more: Partial<PoolOptions<unknown>> = {}) {
   const machines = new Machines();
   const clock = new ManualClock(1000);
-  const pool = await openPool({ machines: two, clock, start: machines.start, ...more });
+  const warnings: string[] = [];
+  const warn = (message: string) => warnings.push(message);
+  const pool = await openPool({ machines: two, clock, start: machines.start, warn, ...more });
   await quiet();
-  return { machines, clock, pool };
+  return { machines, clock, pool, warnings };
 }
 
 /** Notes each change of a job, as `state: why`. */

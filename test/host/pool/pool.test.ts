@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { each, follow, open, quiet, two } from "./machines.js";
 
 describe("a pool", () => {
-  test("starts a gang when all its members have room", async () => {
+  test("starts a gang when all its members fit", async () => {
     const { pool, machines } = await open();
     const first = await pool.submit({ id: "a", each });
     const gang = await pool.submit({ id: "b", members: 2, each });
@@ -21,13 +21,13 @@ describe("a pool", () => {
     await machines.end("b.1.1.1");
     expect(heard).toEqual([
       expect.stringMatching(/^waiting: the cluster has insufficient/),
-      "running: there is room",
-      "succeeded: all members did their work",
+      "running: resources were allocated",
+      "succeeded: all members succeeded",
     ]);
     expect(pool.capacity().free).toEqual({ memory: 8 * 2 ** 30, vcore: 4 });
   });
 
-  test("members that are no gang start one by one", async () => {
+  test("members of a job without a gang start one by one", async () => {
     const { pool, machines } = await open();
     const job = await pool.submit({ id: "sweep", members: 5, gang: false, each });
     expect(machines.started).toEqual(["sweep/0.1@m1", "sweep/1.1@m2"]);
@@ -35,14 +35,14 @@ describe("a pool", () => {
     expect(job.state).toBe("succeeded");
   });
 
-  test("jobs of one instant start in the order in which they came", async () => {
+  test("jobs of one millisecond start in submission order", async () => {
     const { pool, machines } = await open({ machines: two.slice(0, 1) });
     const jobs = await Promise.all(Array.from({ length: 12 }, () => pool.submit({ each })));
     for (const { id } of jobs) await machines.end(`${id}.0.1.1`);
     expect(machines.started).toEqual(jobs.map(({ id }) => `${id}/0.1@m1`));
   });
 
-  test("an id that is known gives back that very job", async () => {
+  test("a known id returns the existing job", async () => {
     const { pool, machines } = await open();
     const [once, twice] = await Promise.all([
       pool.submit({ id: "a", each }),
@@ -53,7 +53,7 @@ describe("a pool", () => {
     expect(machines.started).toHaveLength(1);
   });
 
-  test("members get what their job was submitted with, each a copy of its own", async () => {
+  test("members get their job's data and resources", async () => {
     const seen: unknown[] = [];
     const data = { files: ["a"] };
     const { pool } = await open({
@@ -70,28 +70,35 @@ describe("a pool", () => {
   });
 
   test.each([
-    [{ each: {} }, "each member needs something"],
-    [{ each: { vcore: 0.0001 } }, "0.0001 vcore of each member is no amount"],
-    [{ each: { memory: "8Gb" } }, '"8Gb" memory of each member is no amount'],
-    [{ each, members: 0 }, "there cannot be 0 members"],
-    [{ each, retries: Number.NaN }, "there cannot be NaN retries"],
-    [{ each, deadline: "soon" }, 'the deadline "soon" is no time like 90s or 2h'],
-    [{ each, id: "a/b" }, 'the id "a/b" has other characters'],
-    [JSON.parse("{}"), "each member has no amounts"],
-    [JSON.parse('{"each":{"vcore":2},"groups":"staff"}'), "the groups are a list of texts"],
-    [JSON.parse('{"each":{"vcore":2},"queue":5}'), "queue and user are texts"],
-    [JSON.parse('{"each":{"vcore":2},"id":42}'), "the id 42 has other characters"],
-    [JSON.parse('{"each":{"vcore":2},"evictable":"no"}'), "evictable are true or false"],
+    [{ each: {} }, "each must be above 0 in at least one resource, got {}"],
+    [{ each: { vcore: 0.0001 } }, /each.vcore must be a quantity .* got 0.0001/],
+    [{ each: { memory: "8Gb" } }, /each.memory must be a quantity .* got "8Gb"/],
+    [{ each, members: 0 }, "members must be an integer from 1 to 1000000, got 0"],
+    [{ each, retries: Number.NaN }, /retries must be an integer .* got NaN/],
+    [{ each, deadline: "soon" }, /deadline must be a positive duration .* got "soon"/],
+    [{ each, runTimeLimit: -1 }, /runTimeLimit must be a positive duration .* got -1/],
+    [{ each, runTimeLimit: 1.5 }, /runTimeLimit must be a positive duration .* got 1.5/],
+    [{ each, retryDelay: "1 s" }, /retryDelay must be a duration .* got "1 s"/],
+    [{ each, gang: false, topology: { required: "rack" } }, "gang must be true"],
+    [{ each, topology: "rack" }, /topology must be an object .* got "rack"/],
+    [{ each, topology: { required: 1 } }, "topology.required must be a label key, got 1"],
+    [{ each, members: 3, topology: { segment: { size: 2, required: "r" } } }, /INVALID_TOPOLOGY/],
+    [{ each, id: "a/b" }, /id must be .* got "a\/b"/],
+    [JSON.parse("{}"), "each must be an object"],
+    [JSON.parse('{"each":{"vcore":2},"groups":"staff"}'), "groups must be an array of strings"],
+    [JSON.parse('{"each":{"vcore":2},"queue":5}'), "queue must be a string, got 5"],
+    [JSON.parse('{"each":{"vcore":2},"id":42}'), /id must be .* got 42/],
+    [JSON.parse('{"each":{"vcore":2},"evictable":"no"}'), "evictable must be true or false"],
     [{ each, queue: "root.none" }, /PLACEMENT_FAILED.*root\.none/],
     [{ each, user: "no body" }, /USER_UNRESOLVED/],
-  ])("refuses %j", async (options, message) => {
+  ])("rejects %j", async (options, message) => {
     const { pool } = await open();
     await expect(pool.submit(options)).rejects.toThrow(message);
     expect(pool.jobs).toEqual([]);
   });
 });
 
-test("one ask that is refused leaves nothing of its job", async () => {
+test("a job with a rejected ask is forgotten", async () => {
   const { pool } = await open();
   const types = Array.from({ length: 300 }, (_, i) => [`type-${i}`, 1]);
   const odd = { id: "a", each: Object.fromEntries(types) };
@@ -118,7 +125,7 @@ test("a listener that throws stops neither the pool nor the submission", async (
   expect(faults).toHaveLength(2);
 });
 
-test("who came first starts first, whatever his name is", async () => {
+test("jobs start in submission order, whatever their ids", async () => {
   const { pool, machines, clock } = await open({ machines: two.slice(0, 1) });
   for (let i = 1; i <= 12; i++) {
     clock.setTo(1000 + i);
@@ -128,8 +135,8 @@ test("who came first starts first, whatever his name is", async () => {
   expect(machines.started).toEqual(Array.from({ length: 12 }, (_, i) => `job-${i + 1}/0.1@m1`));
 });
 
-describe("what fails", () => {
-  test("starts anew where it stood, as often as it may", async () => {
+describe("a failed member", () => {
+  test("is retried ahead of later jobs until no retry is left", async () => {
     const { pool, machines } = await open({ machines: two.slice(0, 1) });
     const job = await pool.submit({ id: "a", each, retries: 1 });
     const other = await pool.submit({ id: "b", each });
@@ -138,25 +145,26 @@ describe("what fails", () => {
     expect(machines.started).toEqual(["a/0.1@m1", "a/0.2@m1"]);
     await machines.end("a.0.1.2", "exit 2");
     expect(heard).toEqual([
-      "running: there is room",
-      "running: member 0 failed on m1: exit 1 (1 of 1 retries)",
+      "running: resources were allocated",
+      "waiting: member 0 failed on m1: exit 1 (retry 1 of 1)",
+      "running: resources were allocated",
       "failed: member 0 failed on m1: exit 2",
     ]);
     expect(other.state).toBe("running");
   });
 
-  test("takes its gang with it, and all start anew together", async () => {
+  test("restarts its whole gang", async () => {
     const { pool, machines } = await open();
     const job = await pool.submit({ id: "a", members: 2, each, retries: 3 });
     await machines.end("a.1.1.1", "lost its peer");
-    expect(job.why).toBe("there is room");
+    expect(job.why).toBe("resources were allocated");
     expect(machines.started.slice(2)).toEqual(["a/0.2@m1", "a/1.2@m2"]);
     await machines.end("a.0.2.1");
     await machines.end("a.1.2.1");
     expect(job.state).toBe("succeeded");
   });
 
-  test("leaves the others alone where members restart alone", async () => {
+  test("restarts alone with restart: member", async () => {
     const { pool, machines } = await open();
     const job = await pool.submit({ id: "a", members: 2, each, retries: 1, restart: "member" });
     await machines.end("a.1.1.1", "out of memory");
@@ -181,7 +189,7 @@ describe("what fails", () => {
 });
 
 describe("machines", () => {
-  test("changes come into force in the order in which they were asked for", async () => {
+  test("changes apply in order", async () => {
     const { pool } = await open();
     const capacity = { vcore: 1 };
     await Promise.all([
@@ -191,19 +199,19 @@ describe("machines", () => {
     expect(pool.capacity().total).toMatchObject({ vcore: 3 });
   });
 
-  test("one that is gone costs no retry, and its member starts elsewhere", async () => {
+  test("a member of a removed machine restarts elsewhere without using a retry", async () => {
     const { pool, machines } = await open();
     const job = await pool.submit({ id: "a", members: 2, each, restart: "member" });
     await pool.removeMachine("m2");
     expect(job.state).toBe("running");
-    expect(job.why).toBe("machine m2 is gone");
+    expect(job.why).toBe('machine "m2" was removed');
     await machines.end("a.0.1.1");
     expect(machines.started).toEqual(["a/0.1@m1", "a/1.1@m2", "a/1.2@m1"]);
     await machines.end("a.1.1.2");
     expect(job.state).toBe("succeeded");
   });
 
-  test("a gang that loses one waits until all of it has room again", async () => {
+  test("a gang that loses one waits until all of it fits again", async () => {
     const { pool, machines } = await open();
     const job = await pool.submit({ id: "a", members: 2, each });
     await pool.removeMachine("m2");
@@ -223,7 +231,7 @@ describe("machines", () => {
     expect(machines.started).toEqual(["a/0.1@m1", "a/0.2@m2"]);
   });
 
-  test("one that drains keeps who runs there and takes nobody new", async () => {
+  test("a drained one gets no new members until it is reopened", async () => {
     const { pool, machines } = await open({ machines: two.slice(0, 1) });
     await pool.submit({ id: "a", each, retries: 1 });
     await pool.drainMachine("m1");
@@ -234,17 +242,17 @@ describe("machines", () => {
     expect(machines.started).toEqual(["a/0.1@m1", "a/0.2@m1"]);
   });
 
-  test("one that cannot be is refused, and the pool goes on", async () => {
+  test("an invalid one is rejected, and the pool continues", async () => {
     const { pool } = await open();
     const capacity = { vcore: -1 };
-    await expect(pool.setMachine({ name: "m3", capacity })).rejects.toThrow("machine m3");
-    await expect(pool.drainMachine("typo")).rejects.toThrow("there is no machine typo");
+    await expect(pool.setMachine({ name: "m3", capacity })).rejects.toThrow('machine "m3"');
+    await expect(pool.drainMachine("typo")).rejects.toThrow('there is no machine "typo"');
     expect(pool.capacity().machines.map(({ name }) => name)).toEqual(["m1", "m2"]);
   });
 });
 
 describe("queues", () => {
-  const queuesWith = (promised: object) => ({
+  const queuesWith = (guaranteed: object) => ({
     partitions: [
       {
         name: "default",
@@ -252,14 +260,14 @@ describe("queues", () => {
           {
             name: "root",
             submitacl: "*",
-            queues: [{ name: "science", resources: { guaranteed: promised } }, { name: "rest" }],
+            queues: [{ name: "science", resources: { guaranteed } }, { name: "rest" }],
           },
         ],
       },
     ],
   });
 
-  test("whoever holds room that others are promised makes way, and starts anew later", async () => {
+  test("a borrower is preempted for a guarantee, and restarts later", async () => {
     const queues = queuesWith({ vcore: 2 });
     const { pool, machines, clock } = await open({ queues, machines: two.slice(0, 1) });
     const rest = await pool.submit({ id: "rest", queue: "root.rest", each });
@@ -272,12 +280,10 @@ describe("queues", () => {
     await machines.end("science.0.1.1");
     expect(machines.started).toEqual(["rest/0.1@m1", "science/0.1@m1", "rest/0.2@m1"]);
     expect(heard.map((line) => line.split(":")[0])).toEqual(["running", "waiting", "running"]);
-    expect(heard[1]).toMatch(
-      /^waiting: others were promised its room; the cluster has insufficient/,
-    );
+    expect(heard[1]).toMatch(/^waiting: preempted by the scheduler; the cluster has insufficient/);
   });
 
-  test("other queues come into force while jobs run, and faulty ones do not", async () => {
+  test("a valid configuration is reloaded, an invalid one rejected", async () => {
     const { pool } = await open({ queues: queuesWith({}) });
     await expect(pool.submit({ queue: "root.new", each })).rejects.toThrow("PLACEMENT_FAILED");
     await expect(pool.setQueues("partitions: [{}]")).rejects.toThrow("CFG_NO_QUEUES");
@@ -289,15 +295,15 @@ describe("queues", () => {
     expect([named.state, unnamed.state]).toEqual(["running", "running"]);
   });
 
-  test("whoever names no queue means the only one there is", async () => {
+  test("the only leaf is the default queue", async () => {
     const queues = { partitions: [{ queues: [{ name: "all", submitacl: "*" }] }] };
     const { pool } = await open({ queues });
     expect((await pool.submit({ each })).state).toBe("running");
   });
 
-  test("a file of queues that is wrong says where", async () => {
+  test("an error in the configuration names its path", async () => {
     const queues = { partitions: [{ name: "default", queues: [{ nam: "a" }] }] };
-    await expect(open({ queues })).rejects.toThrow("the queues are no good: partitions.0");
+    await expect(open({ queues })).rejects.toThrow("invalid queue configuration: partitions.0");
   });
 });
 
@@ -324,7 +330,7 @@ describe("ends", () => {
     expect(runs).toMatchObject({ state: "failed", why: "its deadline has passed" });
   });
 
-  test("only so many jobs that are over are remembered", async () => {
+  test("keepEnded bounds the retained jobs", async () => {
     const { pool } = await open({ keepEnded: 2, start: async () => undefined });
     for (const id of ["a", "b", "c"]) await pool.submit({ id, each });
     await pool.idle();
@@ -332,14 +338,14 @@ describe("ends", () => {
     expect(pool.jobs.map(({ id }) => id)).toEqual(["b", "c"]);
   });
 
-  test("a pool that is closed tells nobody anything, and leaves no timer", async () => {
+  test("close ends the status streams and leaves no timer", async () => {
     const { pool, clock } = await open();
     const job = await pool.submit({ each, deadline: "1h" });
     const heard = follow(job);
     await pool.close();
     await expect(job.ended).rejects.toThrow("the pool was closed");
     expect(clock.waiting).toBe(0);
-    expect(heard).toEqual(["running: there is room"]);
+    expect(heard).toEqual(["running: resources were allocated"]);
     await expect(pool.submit({ each })).rejects.toThrow("closed");
   });
 });

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { type JobOptions, openPool, type PoolOptions } from "../../../src/host/index.js";
 import type { Store } from "../../../src/host/store.js";
 import { ManualClock, MemoryStore } from "../../../src/testing/index.js";
-import { each, Machines, quiet, two } from "./machines.js";
+import { each, killable, Machines, quiet, two } from "./machines.js";
 
 const jobs: readonly JobOptions<unknown>[] = [
   { id: "single", each },
@@ -12,27 +12,8 @@ const jobs: readonly JobOptions<unknown>[] = [
   { id: "refused", queue: "root.none", each },
 ];
 
-/** Which starts fail, whoever asks for them. */
+/** The attempts that fail. */
 const failing = new Set(["gang.1.1.1", "sweep.2.1.1", "doomed.0.1.1"]);
-
-/** Nothing can be kept any more after so many steps: the process might as well have been killed. */
-function crashingAfter(steps: number, store: MemoryStore): Store {
-  let left = steps;
-  const step =
-    <Arguments extends unknown[]>(run: (...given: Arguments) => void) =>
-    (...given: Arguments) => {
-      if (left === 0) throw new Error("crashed");
-      left -= 1;
-      run(...given);
-    };
-  return {
-    load: () => store.load(),
-    append: step((call, notes) => store.append(call, notes)),
-    markTold: step(() => store.markTold()),
-    saveSnapshot: step((pieces) => store.saveSnapshot(pieces)),
-    close: () => store.close(),
-  };
-}
 
 /** Goes on with all jobs until they are over or the store has crashed. */
 async function live(store: Store, machines: Machines): Promise<Record<string, string> | undefined> {
@@ -50,6 +31,7 @@ async function live(store: Store, machines: Machines): Promise<Record<string, st
       });
     }
     for (let turn = 0; turn < 40 && !hasCrashed; turn++) {
+      if (pool.jobs.every(({ isOver }) => isOver)) break;
       const start = machines.runningKeys[0]?.replace(/\.\d+$/, "") ?? "";
       await machines.end(start, failing.has(start) ? "exit 1" : undefined);
       await quiet();
@@ -88,7 +70,7 @@ describe("a pool that is opened again", () => {
   const open = (store: MemoryStore, more: Partial<PoolOptions<unknown>> = {}) =>
     openPool({ machines: two, clock: new ManualClock(1000), start, store, ...more });
 
-  test("lets nobody run where a machine is gone, which costs no retry", async () => {
+  test("moves members off a missing machine without using a retry", async () => {
     const store = new MemoryStore();
     await open(store).then((pool) => pool.submit({ id: "a", each }));
     await quiet();
@@ -99,7 +81,7 @@ describe("a pool that is opened again", () => {
     expect(pool.job("a")?.state).toBe("running");
   });
 
-  test("starts nobody whose job was cancelled", async () => {
+  test("starts no member of a cancelled job", async () => {
     const store = new MemoryStore();
     const deaf = { start: () => new Promise(() => undefined) };
     const first = await open(store, deaf);
@@ -113,7 +95,7 @@ describe("a pool that is opened again", () => {
     expect(machines.started).toHaveLength(known);
   });
 
-  test("makes up no id that a job has", async () => {
+  test("generates no id twice", async () => {
     const store = new MemoryStore();
     const first = await open(store);
     for (let i = 0; i < 20; i++) await first.submit({ each: {} }).catch(() => undefined);
@@ -123,28 +105,28 @@ describe("a pool that is opened again", () => {
     expect(new Set([id, ...others.map((job) => job.id)]).size).toBe(31);
   });
 
-  test("holds nothing open where it cannot be opened", async () => {
+  test("closes the store if a machine is invalid", async () => {
     const store = new MemoryStore();
     const machines = [{ name: "m1", capacity: { vcore: "two" } }];
-    await expect(open(store, { machines })).rejects.toThrow('"two" vcore of machine m1');
+    await expect(open(store, { machines })).rejects.toThrow('machine "m1": capacity.vcore');
     expect(() => store.markTold()).toThrow("closed");
   });
 });
 
 describe("a pool that is killed", () => {
-  test("goes on from its store as if nothing had happened, wherever that was", async () => {
+  test("reaches the same outcomes, whichever write was the last", async () => {
     const expected = await live(new MemoryStore(), new Machines());
     expect(expected).toEqual({
-      single: "succeeded: all members did their work",
-      gang: "succeeded: all members did their work",
-      sweep: "succeeded: all members did their work",
+      single: "succeeded: all members succeeded",
+      gang: "succeeded: all members succeeded",
+      sweep: "succeeded: all members succeeded",
       doomed: "failed: member 0 failed: exit 1",
     });
     let crashes = 0;
     for (let steps = 0; ; steps++) {
       const store = new MemoryStore();
       const machines = new Machines();
-      const first = await live(crashingAfter(steps, store), machines);
+      const first = await live(killable(store, steps), machines);
       if (first !== undefined) break;
       crashes += 1;
       const second = await live(store, machines);

@@ -21,6 +21,7 @@ function jobsOf(seed: number, count: number): JobOptions<Task>[] {
       restart: gang && upTo(1) === 0 ? "all" : "member",
       each: { vcore: 1 + upTo(1) },
       retries: upTo(4),
+      retryDelay: 5,
       data: { takesMs: upTo(30), failures },
     };
   });

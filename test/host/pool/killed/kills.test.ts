@@ -9,7 +9,7 @@ import { Random } from "../../../../src/sim/random.js";
 import { bundle } from "../../../support/bundle.js";
 import { Folder } from "../../../support/folder.js";
 
-/** How often it is killed: 20 times in the suite, and more where somebody wants to know. */
+/** How often it is killed: 20 times in the suite, or as often as KILLS says. */
 const kills = Number(process.env["KILLS"] ?? 20);
 
 type Outcome = readonly [id: string, state: string];
@@ -48,7 +48,7 @@ function startsIn(name: string, outcomes: readonly Outcome[]): string[] {
   return own.map((key) => key.replace(/\.\d+$/, "")).sort();
 }
 
-test(`a pool that is killed ${kills} times loses no job and starts nobody twice`, async () => {
+test(`a pool that is killed ${kills} times loses no job and starts no member twice`, async () => {
   const expected = await runToEnd("whole");
   expect(new Set(expected.map(([, state]) => state))).toEqual(new Set(["succeeded", "failed"]));
 
@@ -57,7 +57,7 @@ test(`a pool that is killed ${kills} times loses no job and starts nobody twice`
   while (killed < kills) {
     const { child, lines } = startChild("killed");
     const closed = once(child, "close");
-    // Every third one dies while it starts, or goes through what was kept.
+    // Every third one dies while it starts, or recovers.
     const isEarly = random.within({ min: 0, max: 2 }) === 0;
     while (!isEarly && !lines.includes("open") && child.exitCode === null) await sleep(2);
     await sleep(random.within({ min: 0, max: isEarly ? 150 : 60 }));

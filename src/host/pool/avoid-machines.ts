@@ -1,0 +1,93 @@
+import type { HostCallbacks } from "../../core/contract/host.js";
+import type { Node } from "../../core/model/node/node.js";
+import type { Partition } from "../../core/model/partition/partition.js";
+import { amountOf } from "../../core/model/resources/resources.js";
+import type { JobSpec } from "./job-spec.js";
+
+/** The ask tag that holds an `Avoidance` as JSON. */
+export const avoidTag = "ganger/avoid";
+
+/** The machines that a retry stays away from. */
+interface Avoidance {
+  /** In order of failure, latest last. */
+  readonly machines: readonly string[];
+  /** True: wait for another machine. False: prefer another, then the least recently failed. */
+  readonly required: boolean;
+}
+
+/** Makes the scheduler honor `avoidTag`. */
+export const avoidFailedMachines: HostCallbacks = {
+  conditionsOf: ({ tags }) => {
+    const key = tags[avoidTag];
+    if (key === undefined) return null;
+    const { machines, required }: Avoidance = JSON.parse(key);
+    if (!required) {
+      return { key, refuse: () => undefined, score: ({ id }) => -1 - machines.indexOf(id) };
+    }
+    const reason = "the job has already failed on this machine";
+    return { key, refuse: ({ id }) => (machines.includes(id) ? reason : undefined) };
+  },
+};
+
+/** What a retry needs of the machines. */
+export interface RetryDemand {
+  readonly spec: JobSpec;
+  /** The members that must run at the same time, including those that are running. */
+  readonly members: number;
+  /** The machine of each of them that is running. */
+  readonly runningOn: readonly string[];
+}
+
+/** The value of `avoidTag`. A retry waits for other machines only if they could hold it. */
+export function encodeAvoidance(
+  machines: readonly string[],
+  demand: RetryDemand,
+  partition: Partition | undefined,
+): string {
+  const required = partition !== undefined && fitsElsewhere(new Set(machines), demand, partition);
+  return JSON.stringify({ machines, required } satisfies Avoidance);
+}
+
+/** Whether the schedulable machines outside `avoided` would hold the members if they were idle. */
+function fitsElsewhere(
+  avoided: ReadonlySet<string>,
+  { spec, members, runningOn }: RetryDemand,
+  partition: Partition,
+): boolean {
+  const { required, segment } = spec.topology ?? {};
+  // A replacement is confined to its segment's domain, which only the scheduler knows.
+  if (segment !== undefined && runningOn.length > 0) return false;
+  const sibling = partition.nodes.get(runningOn[0] ?? "");
+  const home = sibling && domainOf(sibling, required, partition);
+  const segmentSize = segment?.size ?? 1;
+  const usableSlots = new Map<string, number>();
+  const leftoverSlots = new Map<string, number>();
+  for (const node of partition.nodes.rows()) {
+    const domain = domainOf(node, required, partition);
+    const segmentDomain = domainOf(node, segment?.required, partition);
+    if (domain === undefined || segmentDomain === undefined || (home ?? domain) !== domain)
+      continue;
+    const isUsable = node.schedulable && !avoided.has(node.id);
+    const own = isUsable ? slotsOn(node, spec) : runningOn.filter((id) => id === node.id).length;
+    const slots = own + (leftoverSlots.get(domain + segmentDomain) ?? 0);
+    const usable = (usableSlots.get(domain) ?? 0) + slots - (slots % segmentSize);
+    if (usable >= members) return true;
+    usableSlots.set(domain, usable);
+    leftoverSlots.set(domain + segmentDomain, slots % segmentSize);
+  }
+  return false;
+}
+
+function slotsOn({ total }: Node, { each }: JobSpec): number {
+  const needed = Object.entries(each).filter(([, amount]) => amount > 0);
+  return Math.min(...needed.map(([type, amount]) => Math.floor(amountOf(total, type) / amount)));
+}
+
+/** The path of the node's domain at a level; undefined if the node lacks a label of the path. */
+function domainOf(node: Node, level: string | undefined, partition: Partition): string | undefined {
+  if (level === undefined) return "";
+  const levels = partition.topologyLevels ?? [];
+  const keys = levels.includes(level) ? levels.slice(0, levels.indexOf(level) + 1) : [level];
+  const path = keys.map((key) => node.attributes[key]);
+  return path.includes(undefined) ? undefined : JSON.stringify(path);
+}

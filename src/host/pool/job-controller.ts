@@ -1,0 +1,362 @@
+import type { Millis } from "../../core/base/time.js";
+import type { Application } from "../../core/model/application/application.js";
+import type { Partition } from "../../core/model/partition/partition.js";
+import { renderDuration } from "../../query/render-amount.js";
+import { avoidTag, encodeAvoidance } from "./avoid-machines.js";
+import type { CrashGuard } from "./crash-guard.js";
+import { Job, type JobChange, type JobState } from "./job.js";
+import { jobNote, type StoredJob } from "./job-notes.js";
+import { type Ending, type JobProgress, noProgress } from "./job-progress.js";
+import {
+  addApplication,
+  ask,
+  firstKeys,
+  indexOf,
+  nextKey,
+  release,
+  remove,
+  withdraw,
+} from "./job-requests.js";
+import type { JobSpec } from "./job-spec.js";
+import type { AttemptListener, Launcher } from "./launcher.js";
+import { Attempt } from "./member.js";
+import type { Outbox } from "./outbox.js";
+import { Retries, wholeJob } from "./retries.js";
+import { StatusStream } from "./status-stream.js";
+import type { Timers } from "./timers.js";
+
+/** What job controllers need from their pool. */
+export interface JobContext {
+  readonly timers: Timers;
+  readonly outbox: Outbox;
+  readonly launcher: Pick<Launcher<unknown>, "launch" | "abort">;
+  readonly crashGuard: CrashGuard;
+  readonly warn: (message: string) => void;
+  readonly partition: () => Partition | undefined;
+  readonly pendingReason: (id: string) => string | undefined;
+  readonly explain: (id: string) => string | undefined;
+  readonly onEnded: (id: string) => void;
+  readonly onRejected: (id: string) => void;
+}
+
+const preempted = "preempted by the scheduler";
+
+/**
+ * Drives one job through its attempts. A member has an allocation, an ask or a backoff note; with
+ * none of them it has succeeded. Recovery relies on that, so every change that ends an attempt
+ * persists the next step in the same scheduler call.
+ */
+export class JobController implements AttemptListener {
+  readonly job: Job;
+  /** Why the scheduler rejected the submission. */
+  rejection: string | undefined;
+  private readonly statuses: StatusStream;
+  private readonly attempts = new Map<string, Attempt>();
+  /** Created at the first failure. */
+  private retries: Retries | undefined;
+  /** The members that have not succeeded yet. */
+  private remaining: number;
+  private cancelDeadline: (() => void) | undefined;
+  /** Runs ahead of `job.state`, which changes only once the change is persisted. */
+  private state: JobState;
+  /** Reports a member that was abandoned while the job was being stopped. */
+  private abandoned: string | undefined;
+  private isClosed = false;
+
+  constructor(
+    readonly spec: JobSpec,
+    private readonly context: JobContext,
+    private progress: JobProgress = noProgress,
+  ) {
+    const { ending, endedAt } = progress;
+    const first: JobChange =
+      endedAt === null || ending === null
+        ? { state: "waiting", why: "", at: spec.submittedAt }
+        : { ...ending, at: endedAt };
+    this.remaining = spec.members;
+    this.state = first.state;
+    this.statuses = new StatusStream(first);
+    this.job = new Job(spec.id, this.statuses, {
+      why: () => this.why(),
+      explain: () => context.explain(spec.id),
+      cancel: () => this.stop({ state: "cancelled", why: "it was cancelled" }),
+    });
+  }
+
+  /** Submits a new job. */
+  submit(): void {
+    this.context.outbox.persist(jobNote("plan", this.spec.id, this.spec));
+    this.submitRound();
+    this.watchDeadline();
+  }
+
+  /** Continues from the store. Without an application, the job is in backoff or was rejected. */
+  recover(stored: StoredJob, now: Millis): void {
+    const app = this.application;
+    const placed = [...(app?.allocations.rows() ?? [])].filter(({ shape }) => !shape.placeholder);
+    const pending = [...(app?.asks.rows() ?? [])].filter(({ shape }) => !shape.placeholder);
+    if (stored.failures.size > 0) this.getRetries().recover(stored);
+    this.remaining = placed.length + pending.length + (this.retries?.membersInBackoff ?? 0);
+    for (const { key, nodeID, released, placedAt } of placed) {
+      this.launch(new Attempt(this.spec, key, nodeID, now - placedAt));
+      if (released !== null) this.onPreempted(key);
+    }
+    if (this.progress.ending !== null) this.stopMembers(this.progress.ending);
+    this.watchDeadline();
+  }
+
+  /** The scheduler rejected the job or one of its asks. A job that never ran is forgotten. */
+  onRejected(reason: string): void {
+    const { round, failures } = this.progress;
+    const isNew = round === 1 && failures === 0 && this.state === "waiting";
+    if (!isNew) return this.stop({ state: "failed", why: reason });
+    this.rejection = reason;
+    this.isClosed = true;
+    this.cancelDeadline?.();
+    this.context.outbox.send([remove(this.spec)]);
+    this.publish("failed", reason);
+    this.context.onRejected(this.spec.id);
+  }
+
+  /** A member was placed. The same call may have removed the allocation again. */
+  onAllocated(key: string, machine: string): void {
+    if (this.attempts.has(key) || !this.isAllocated(key)) return;
+    if (this.progress.ending === null) this.launch(new Attempt(this.spec, key, machine));
+    else this.context.outbox.send([release(this.spec, key)]);
+  }
+
+  /** A gang that lost a member while it was being started must not start without it. */
+  onAllocatedBeforeCrash(key: string): void {
+    const { spec, progress, remaining } = this;
+    const isStarting = remaining === spec.members && key.endsWith(`.${progress.round}.1`);
+    if (!spec.gang || !isStarting || progress.ending !== null || this.attempts.has(key)) return;
+    this.stop({ state: "waiting", why: "a machine was removed before the gang had started" });
+  }
+
+  /** The scheduler wants an allocation back. The release is confirmed when the member exits. */
+  onPreempted(key: string): void {
+    const attempt = this.attempts.get(key);
+    if (attempt === undefined) return;
+    attempt.isPreempted = true;
+    this.stopAttempt(attempt, preempted);
+  }
+
+  /** The scheduler removed an allocation, usually because this controller released it. */
+  onReleased(key: string): void {
+    const attempt = this.attempts.get(key);
+    if (attempt && !this.isAllocated(key)) this.lose([attempt], "its allocation was removed");
+  }
+
+  /** Call in the batch that removes the machine. */
+  onMachineRemoved(name: string): void {
+    const lost = [...this.attempts.values()].filter(({ machine }) => machine === name);
+    if (lost.length > 0) this.lose(lost, `machine ${JSON.stringify(name)} was removed`);
+  }
+
+  /** Decides again whether pending retries should wait for machines they have not failed on. */
+  onMachinesChanged(): void {
+    if (this.retries === undefined || this.progress.ending !== null) return;
+    let avoidance: string | undefined;
+    for (const { key, shape } of this.application?.asks.rows() ?? []) {
+      if (avoidance === undefined || !this.spec.gang) avoidance = this.avoidanceOf(key);
+      if (avoidance === undefined || avoidance === shape.tags[avoidTag]) continue;
+      const tags = { [avoidTag]: avoidance };
+      this.context.outbox.send([withdraw(this.spec, key), ask(this.spec, key, tags)]);
+    }
+  }
+
+  onExit(attempt: Attempt, failure: string | null): void {
+    const { key, isPreempted } = attempt;
+    if (this.attempts.get(key) !== attempt) return;
+    this.attempts.delete(key);
+    const { ending } = this.progress;
+    const type = isPreempted ? "PREEMPTED_BY_SCHEDULER" : "STOPPED_BY_RM";
+    this.context.outbox.send([release(this.spec, key, type, ending === null && failure === null)]);
+    if (ending !== null) return this.concludeIfStopped(ending);
+    if (failure !== null) {
+      return isPreempted ? this.replace([attempt], preempted) : this.retry(attempt, failure);
+    }
+    this.remaining -= 1;
+    if (this.remaining === 0) this.conclude({ state: "succeeded", why: "all members succeeded" });
+    else if (this.remaining === this.retries?.membersInBackoff) this.publish("waiting", "");
+  }
+
+  onOverrun({ key }: Attempt, limitMs: Millis): void {
+    const why = `member ${indexOf(key)} exceeded the run-time limit of ${renderDuration(limitMs)}`;
+    this.stop({ state: "failed", why });
+  }
+
+  onAbandoned(message: string): void {
+    if (this.progress.ending !== null) this.abandoned ??= message;
+    this.context.warn(`job "${this.spec.id}": ${message}`);
+  }
+
+  /** Stops all members. The job enters `ending.state` when the last one has exited. */
+  stop(ending: Ending): void {
+    const earlier = this.progress.ending;
+    if (this.isClosed || (earlier !== null && earlier.state !== "waiting")) return;
+    if (ending.state !== "waiting") this.retries?.clear();
+    this.update({ ending });
+    this.context.outbox.send([withdraw(this.spec)]);
+    this.stopMembers(ending);
+  }
+
+  /** Stops tracking the job. Running members continue. */
+  close(): void {
+    this.isClosed = true;
+    this.attempts.clear();
+    if (!this.job.isOver) this.statuses.push(null);
+  }
+
+  private get application(): Application | undefined {
+    return this.context.partition()?.applications.get(this.spec.id);
+  }
+
+  private isAllocated(key: string): boolean {
+    return this.application?.allocations.get(key) !== undefined;
+  }
+
+  private getRetries(): Retries {
+    this.retries ??= new Retries(this.spec, this.context, (key) => this.endBackoff(key));
+    return this.retries;
+  }
+
+  private submitRound(): void {
+    this.context.outbox.send([addApplication(this.spec, this.remaining)]);
+    this.sendAsks(firstKeys(this.spec, this.progress.round));
+  }
+
+  /** @param keys  of members that share their failure history */
+  private sendAsks(keys: readonly string[]): void {
+    const avoidance = this.avoidanceOf(keys[0] ?? "");
+    const tags = avoidance === undefined ? undefined : { [avoidTag]: avoidance };
+    this.context.outbox.send(keys.map((key) => ask(this.spec, key, tags)));
+  }
+
+  private avoidanceOf(key: string): string | undefined {
+    const machines = this.retries?.failedMachines(key) ?? [];
+    if (machines.length === 0) return undefined;
+    const { spec } = this;
+    const runningOn = spec.gang ? [...this.attempts.values()].map(({ machine }) => machine) : [];
+    const demand = { spec, members: spec.gang ? this.remaining : 1, runningOn };
+    return encodeAvoidance(machines, demand, this.context.partition());
+  }
+
+  private launch(attempt: Attempt): void {
+    this.attempts.set(attempt.key, attempt);
+    if (this.state !== "running") this.publish("running", "resources were allocated");
+    this.context.launcher.launch(attempt, this);
+  }
+
+  /** Restarts a failed member or its whole job, or fails the job if no retry is left. */
+  private retry({ key, machine }: Attempt, failure: string): void {
+    const { retries, restart } = this.spec;
+    const failures = this.progress.failures + 1;
+    this.update({ failures });
+    const what = `member ${indexOf(key)} failed on ${machine}: ${failure}`;
+    if (failures > retries) return this.stop({ state: "failed", why: what });
+    const why = `${what} (retry ${failures} of ${retries})`;
+    const backoffMs = this.getRetries().recordFailure(key, machine);
+    if (restart === "all") return this.stop({ state: "waiting", why, backoffMs });
+    if (backoffMs === 0) this.sendAsks([nextKey(key)]);
+    else this.getRetries().backOff(nextKey(key), backoffMs);
+    this.publish(this.attempts.size > 0 ? "running" : "waiting", why);
+  }
+
+  private endBackoff(key: string): void {
+    if (key === wholeJob) return this.submitRound();
+    const { spec, remaining } = this;
+    // The scheduler completes an application that has been left without asks and allocations.
+    const wasIdle = this.getRetries().membersInBackoff === remaining - 1;
+    if (wasIdle) this.context.outbox.send([remove(spec), addApplication(spec, remaining)]);
+    this.sendAsks([key]);
+  }
+
+  private lose(lost: readonly Attempt[], why: string): void {
+    for (const attempt of lost) {
+      attempt.isLost = true;
+      this.attempts.delete(attempt.key);
+      this.stopAttempt(attempt, why);
+    }
+    this.replace(lost, why);
+  }
+
+  /** Restarts members that were preempted or lost, which uses no retry. */
+  private replace(lost: readonly Attempt[], why: string): void {
+    const { ending } = this.progress;
+    if (ending !== null) return this.concludeIfStopped(ending);
+    if (this.spec.restart === "all") return this.stop({ state: "waiting", why });
+    for (const { key } of lost) this.sendAsks([nextKey(key)]);
+    this.publish(this.attempts.size > 0 ? "running" : "waiting", why);
+  }
+
+  private stopAttempt(attempt: Attempt, why: string): void {
+    if (attempt.stopReason !== undefined) return;
+    attempt.stopReason = why;
+    this.context.outbox.afterCommit(() => this.context.launcher.abort(attempt));
+  }
+
+  private stopMembers(ending: Ending): void {
+    for (const attempt of this.attempts.values()) this.stopAttempt(attempt, ending.why);
+    this.concludeIfStopped(ending);
+  }
+
+  private concludeIfStopped(ending: Ending): void {
+    if (this.attempts.size === 0) this.conclude(ending);
+  }
+
+  private conclude({ state, why: cause, backoffMs = 0 }: Ending): void {
+    const why = this.abandoned === undefined ? cause : `${cause}; ${this.abandoned}`;
+    this.abandoned = undefined;
+    this.context.outbox.send([remove(this.spec)]);
+    this.publish(state, why);
+    if (state === "waiting") {
+      this.update({ round: this.progress.round + 1, ending: null });
+      this.remaining = this.spec.members;
+      return backoffMs === 0 ? this.submitRound() : this.getRetries().backOff(wholeJob, backoffMs);
+    }
+    this.cancelDeadline?.();
+    this.retries?.clear();
+    this.update({ ending: { state, why }, endedAt: this.context.timers.now() });
+    this.context.onEnded(this.spec.id);
+  }
+
+  private update(change: Partial<JobProgress>): void {
+    this.progress = { ...this.progress, ...change };
+    this.context.outbox.persist(jobNote("life", this.spec.id, this.progress));
+  }
+
+  private publish(state: JobState, why: string): void {
+    this.state = state;
+    const change = { state, why, at: this.context.timers.now() };
+    this.context.outbox.afterCommit(() => this.statuses.push(change));
+  }
+
+  /** The reason of the last change, brought up to date. */
+  private why(): string {
+    const { state, why } = this.statuses.latest.change;
+    const { crashGuard, timers, pendingReason } = this.context;
+    if (state === "waiting") {
+      const backoffMs = Math.max(0, (this.retries?.nextDueAt ?? Infinity) - timers.now());
+      const backoff = backoffMs < Infinity && `next retry in ${renderDuration(backoffMs)}`;
+      const reasons = [why, backoff, pendingReason(this.spec.id)];
+      return reasons.filter(Boolean).join("; ") || "waiting to be scheduled";
+    }
+    const stopping = [...this.attempts.values()].find(({ stopReason }) => stopReason !== undefined);
+    if (stopping !== undefined) {
+      const cause = this.progress.ending?.why ?? stopping.stopReason;
+      return `${cause}; waiting for member ${indexOf(stopping.key)} to stop`;
+    }
+    if (!crashGuard.isHolding(this.spec.id)) return why;
+    return "the host crashed repeatedly, so recovered jobs are restarted in turn";
+  }
+
+  /** Reads the clock again when the timer fires, in case it has been set back. */
+  private watchDeadline(): void {
+    const { deadlineAt } = this.spec;
+    if (deadlineAt === null) return;
+    const ms = deadlineAt - this.context.timers.now();
+    if (ms <= 0) this.stop({ state: "failed", why: "its deadline has passed" });
+    else this.cancelDeadline = this.context.timers.after(ms, () => this.watchDeadline());
+  }
+}

@@ -1,0 +1,25 @@
+import type { Millis } from "../../core/base/time.js";
+import type { JobState } from "./job.js";
+
+/** The state that a job enters once all its members have stopped. */
+export interface Ending {
+  /** `waiting`: the whole job restarts. */
+  readonly state: Exclude<JobState, "running">;
+  readonly why: string;
+  /** The delay before the restart. Absent: none. */
+  readonly backoffMs?: Millis;
+}
+
+/** What the scheduler's state does not record about a job. Persisted as JSON. */
+export interface JobProgress {
+  /** How often the whole job has been submitted. */
+  readonly round: number;
+  /** Failed attempts, over all members. */
+  readonly failures: number;
+  /** Null unless the job is being stopped or has ended. */
+  readonly ending: Ending | null;
+  readonly endedAt: Millis | null;
+}
+
+/** The progress of a new job. */
+export const noProgress: JobProgress = { round: 1, failures: 0, ending: null, endedAt: null };

@@ -1,0 +1,122 @@
+import type { Millis } from "../../core/base/time.js";
+import type { Effect, Release } from "../../core/contract/response.js";
+import { type JobContext, JobController } from "./job-controller.js";
+import { jobNote, type StoredJob } from "./job-notes.js";
+import { release } from "./job-requests.js";
+import type { JobSpec } from "./job-spec.js";
+
+/** The jobs of a pool. Routes the scheduler's effects to their controllers. */
+export class JobRegistry {
+  /** Active and retained jobs, in submission order. */
+  readonly controllers = new Map<string, JobController>();
+  /** The controllers of the jobs that are waiting or running. */
+  readonly active = new Map<string, JobController>();
+  /** The job that was submitted last. */
+  latest: JobSpec | undefined;
+  /** Ids of ended jobs, oldest first. The first `forgotten` of them are no longer retained. */
+  private readonly ended: string[] = [];
+  private forgotten = 0;
+  private readonly context: JobContext;
+
+  /** @param keepEnded  how many ended jobs are retained */
+  constructor(
+    context: Omit<JobContext, "onEnded" | "onRejected">,
+    private readonly keepEnded: number,
+  ) {
+    this.context = {
+      ...context,
+      onEnded: (id) => this.retire(id),
+      onRejected: (id) => this.forget(id),
+    };
+  }
+
+  /** Submits a new job. */
+  submit(spec: JobSpec): JobController {
+    const controller = this.add(new JobController(spec, this.context));
+    controller.submit();
+    return controller;
+  }
+
+  /** Continues with the jobs of a store. `now` is the scheduler's time. */
+  recover(stored: readonly StoredJob[], now: Millis): void {
+    for (const { spec, progress } of stored)
+      this.add(new JobController(spec, this.context, progress));
+    const ended = stored.filter(({ progress }) => progress.endedAt !== null);
+    ended.sort(({ progress: a }, { progress: b }) => Number(a.endedAt) - Number(b.endedAt));
+    for (const { spec } of ended) this.retire(spec.id);
+    const cause = this.context.crashGuard.recover(
+      stored.flatMap(({ spec, crashes }) => (crashes ? [[spec.id, crashes] as const] : [])),
+    );
+    for (const job of stored) this.active.get(job.spec.id)?.recover(job, now);
+    if (cause === undefined) return;
+    const why = "the host crashed repeatedly, each time shortly after this job was started";
+    this.active.get(cause)?.stop({ state: "failed", why });
+    this.context.warn(`job "${cause}" is not started again: ${why}`);
+  }
+
+  /**
+   * Handles one effect of the scheduler.
+   *
+   * @param isRedelivery  it predates the restart. `recover` has read the members from the state,
+   * and may have replaced them already
+   */
+  handle(effect: Effect, isRedelivery: boolean): void {
+    switch (effect.kind) {
+      case "newAllocation": {
+        const { applicationID, allocationKey, nodeID, placeholder } = effect;
+        const controller = placeholder ? undefined : this.active.get(applicationID);
+        if (isRedelivery) return controller?.onAllocatedBeforeCrash(allocationKey);
+        return controller?.onAllocated(allocationKey, nodeID);
+      }
+      case "releasedAllocations":
+        for (const released of effect.releases) this.handleRelease(released, isRedelivery);
+        return;
+      case "rejectedApplication":
+      case "rejectedAllocation":
+        return this.active.get(effect.applicationID)?.onRejected(effect.reason);
+    }
+  }
+
+  /** Ends the status streams, including those of jobs whose end could not be persisted. */
+  close(): void {
+    for (const controller of this.controllers.values()) controller.close();
+  }
+
+  private handleRelease(released: Release, isRedelivery: boolean): void {
+    const { applicationID: id, allocationKey: key, terminationType: type } = released;
+    const controller = isRedelivery ? undefined : this.active.get(id);
+    const isFinal = type === "STOPPED_BY_RM" || type === "UNKNOWN_TERMINATION_TYPE";
+    // Only a job that `migrateJobs` had to skip has placeholders.
+    const isPlaceholder = key.startsWith("p");
+    if (isFinal) controller?.onReleased(key);
+    else if (isPlaceholder) this.context.outbox.send([release({ id }, key, type)]);
+    else controller?.onPreempted(key);
+  }
+
+  private add(controller: JobController): JobController {
+    this.latest = controller.spec;
+    this.controllers.set(controller.spec.id, controller);
+    this.active.set(controller.spec.id, controller);
+    return controller;
+  }
+
+  private retire(id: string): void {
+    this.context.crashGuard.clear(id);
+    this.active.delete(id);
+    this.ended.push(id);
+    const oldest = this.ended[this.forgotten];
+    if (oldest === undefined || this.ended.length - this.forgotten <= this.keepEnded) return;
+    this.forget(oldest);
+    this.forgotten += 1;
+    if (this.forgotten <= this.keepEnded) return;
+    this.ended.splice(0, this.forgotten);
+    this.forgotten = 0;
+  }
+
+  private forget(id: string): void {
+    this.controllers.delete(id);
+    this.active.delete(id);
+    this.context.outbox.persist(jobNote("plan", id, null));
+    this.context.outbox.persist(jobNote("life", id, null));
+  }
+}

@@ -1,0 +1,61 @@
+import type { Millis } from "../../core/base/time.js";
+import { parseDuration } from "../../protocol/duration.js";
+
+/** Throws a RangeError that names the option, its rule and the value, unless `isValid`. */
+export function checkOption(
+  isValid: boolean,
+  name: string,
+  rule: string,
+  value: unknown,
+): asserts isValid {
+  if (isValid) return;
+  const isJson = typeof value === "string" || typeof value === "object";
+  const shown = isJson ? JSON.stringify(value) : String(value);
+  throw new RangeError(`${name} must be ${rule}, got ${shown}`);
+}
+
+/** True for an object that is neither null nor an array. */
+export function isRecord(value: unknown): boolean {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** True for an array of strings. */
+export function isStringArray(value: unknown): boolean {
+  return Array.isArray(value) && value.every((item) => typeof item === "string");
+}
+
+/** Decodes `"90s"` or a number of milliseconds. */
+export function decodeDuration(name: string, value: string | Millis, minMs: 0 | 1 = 1): Millis {
+  const ms = typeof value === "string" ? parseDuration(value) : value;
+  const rule = `a ${minMs > 0 ? "positive " : ""}duration ("90s", "2h" or whole milliseconds)`;
+  checkOption(ms !== undefined && Number.isSafeInteger(ms) && ms >= minMs, name, rule, value);
+  return ms;
+}
+
+/** The option names of a type; the compiler keeps the list complete. */
+export type OptionNames<Options> = Readonly<Record<keyof Options, true>>;
+
+/** Bounds the memory and the log volume if callers keep making up names. */
+const maxReportedNames = 1000;
+
+/** Warns about unknown options, once per name. */
+export class UnknownOptions {
+  private readonly reported = new Set<string>();
+
+  constructor(private readonly warn: (message: string) => void) {}
+
+  check<Options extends object>(
+    subject: string,
+    options: Options | undefined,
+    known: OptionNames<Options>,
+  ): void {
+    if (options === undefined) return;
+    for (const name of Object.keys(options)) {
+      if (Object.hasOwn(known, name)) continue;
+      const message = `${subject}: unknown option ${JSON.stringify(name)} is ignored`;
+      if (this.reported.has(message) || this.reported.size >= maxReportedNames) continue;
+      this.reported.add(message);
+      this.warn(`${message} (known: ${Object.keys(known).join(", ")})`);
+    }
+  }
+}

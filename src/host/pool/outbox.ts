@@ -1,0 +1,104 @@
+import type { Request } from "../../core/contract/input.js";
+import type { Scheduler } from "../scheduler.js";
+import type { Note } from "./job-notes.js";
+
+/**
+ * Collects requests and the notes that belong to them, and submits them in one scheduler call in
+ * the next microtask. The store persists a call atomically.
+ */
+export class Outbox {
+  private requests: Request[] = [];
+  private notes = new Map<string, string | null>();
+  private callbacks: (() => void)[] = [];
+  /** The callbacks of the call that has been submitted and not answered yet. */
+  private inFlight: (() => void)[] | undefined;
+  private scheduledFlush: Promise<void> | undefined;
+  private isBatching = false;
+  private error: unknown;
+
+  /** @param fail  receives the error of a failed call; no call succeeds after that */
+  constructor(
+    private readonly scheduler: Scheduler,
+    private readonly hasStore: boolean,
+    private readonly fail: (error: unknown) => void,
+  ) {}
+
+  /** Adds requests to the next call. */
+  send(requests: readonly Request[]): void {
+    for (const request of requests) this.requests.push(request);
+    this.scheduleFlush();
+  }
+
+  /** Persists a note with the next call. */
+  persist([key, value]: Note): void {
+    if (!this.hasStore) return;
+    this.notes.set(key, value === null ? null : JSON.stringify(value));
+    this.scheduleFlush();
+  }
+
+  /** Runs `callback` once everything added so far is persisted, and never if that fails. */
+  afterCommit(callback: () => void): void {
+    this.callbacks.push(callback);
+    this.scheduleFlush();
+  }
+
+  /** Resolves when the outbox is empty; rejects if a call has failed. */
+  async settled(): Promise<void> {
+    while (this.scheduledFlush !== undefined) await this.scheduledFlush;
+    if (this.error !== undefined) throw this.error;
+  }
+
+  /** Runs `fill`, and submits what it added without waiting for a microtask. */
+  batch(fill: () => void): void {
+    this.isBatching = true;
+    try {
+      fill();
+    } catch (error) {
+      // Half of a change must not be persisted.
+      this.clear();
+      throw error;
+    } finally {
+      this.isBatching = false;
+    }
+    this.flush();
+  }
+
+  /** Call when the scheduler has answered, which means that the call is persisted. */
+  confirm(): void {
+    const callbacks = this.inFlight ?? [];
+    this.inFlight = undefined;
+    for (const callback of callbacks) callback();
+  }
+
+  /** Submits the contents now. */
+  flush(): void {
+    const { requests, notes, callbacks } = this;
+    this.scheduledFlush = undefined;
+    this.clear();
+    if (this.error !== undefined) return;
+    const isEmpty = requests.length === 0 && notes.size === 0;
+    if (isEmpty && this.inFlight === undefined) return callbacks.forEach((run) => void run());
+    this.inFlight = [...(this.inFlight ?? []), ...callbacks];
+    if (isEmpty) return;
+    try {
+      this.scheduler.submit(requests, notes);
+    } catch (error) {
+      this.error = error;
+      this.fail(error);
+      throw error;
+    }
+  }
+
+  private clear(): void {
+    this.requests = [];
+    this.notes = new Map();
+    this.callbacks = [];
+  }
+
+  private scheduleFlush(): void {
+    if (this.isBatching || this.scheduledFlush !== undefined) return;
+    this.scheduledFlush = Promise.resolve().then(() => this.flush());
+    // The error reaches `fail` and the callers of `settled`.
+    this.scheduledFlush.catch(() => undefined);
+  }
+}

@@ -1,0 +1,46 @@
+import type { NewConfig } from "../../core/contract/input.js";
+import type { Partition } from "../../core/model/partition/partition.js";
+import { decodeConfig } from "../../protocol/config/decode-config.js";
+import { decodeConfigFile } from "../../protocol/config/decode-file.js";
+
+/** One leaf. It is not named `default`, so that a job with a misspelled queue is rejected. */
+export const defaultQueues = {
+  partitions: [
+    { name: "default", queues: [{ name: "root", submitacl: "*", queues: [{ name: "jobs" }] }] },
+  ],
+};
+
+/** Decodes the text of a queues.yaml, or an object of the same form. Throws if it is invalid. */
+export function decodeQueues(source: string | object): NewConfig {
+  const decoded = typeof source === "string" ? decodeConfigFile(source) : decodeConfig(source);
+  if (decoded.ok) return { kind: "configure", config: decoded.config, checksum: decoded.checksum };
+  const issues = decoded.issues.map(({ code, path, message, line }) => {
+    return `${path}: ${message} (${code}${line === undefined ? "" : `, line ${line}`})`;
+  });
+  throw new Error(`invalid queue configuration: ${issues.join("; ")}`);
+}
+
+/** Sets the topology levels of the partitions that have none. */
+export function withLevels(
+  queues: NewConfig,
+  topologyLevels: readonly string[] | undefined,
+): NewConfig {
+  if (topologyLevels === undefined) return queues;
+  const partitions = queues.config.partitions.map((partition) => ({
+    topologyLevels,
+    ...partition,
+  }));
+  // The file's checksum would make the scheduler skip a reload that changes only the levels.
+  return { kind: "configure", config: { partitions }, checksum: null };
+}
+
+/** The path of the only leaf that accepts jobs; undefined if there are several. */
+export function findOnlyLeaf(partition: Partition | undefined): string | undefined {
+  let only: string | undefined;
+  for (const { path, settings, state } of partition?.queues.rows() ?? []) {
+    if (settings.kind !== "leaf" || state === "Draining") continue;
+    if (only !== undefined) return undefined;
+    only = path;
+  }
+  return only;
+}
