@@ -25,7 +25,7 @@ export interface Applied extends Advance {
  * are accepted, which timeouts expire, where asks are allocated and which victims are preempted.
  * Reservations and backoffs emit no effect, so they are left to the next scheduling cycle.
  *
- * @param host  only consulted for the target node of a placeholder replacement
+ * @param host  only consulted for the target nodes of placeholder replacements and preemptors
  */
 export function applyRecorded(
   state: SchedulerState,

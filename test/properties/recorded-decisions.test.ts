@@ -5,11 +5,11 @@ import { applyRecorded } from "../../src/core/apply-recorded.js";
 import { changeProfile, type ProfileSettings } from "../../src/core/change-profile.js";
 import type { Effect } from "../../src/core/contract/response.js";
 import { checkInvariants } from "../../src/core/model/invariants.js";
-import type { SchedulerState } from "../../src/core/model/state.js";
 import { Replayer } from "../../src/protocol/replay/replayer.js";
 import { hash } from "../../src/query/hash.js";
 import { Script } from "../reference/script.js";
 import { contestedCommands, contestedWorldsOf } from "../support/contested-worlds.js";
+import { hostView } from "../support/host-view.js";
 import { livelyCommands, livelyWays } from "../support/lively-worlds.js";
 
 const commands = fc.oneof(...contestedCommands, ...livelyCommands);
@@ -22,22 +22,6 @@ const scripts = fc.sample(
     .map(([world, chosen]) => new Script(world, chosen)),
   { numRuns: 24, seed: 19 },
 );
-
-/** What a host can know from its requests and the effects. */
-function hostView({ partitions }: SchedulerState): string {
-  const lines = partitions.flatMap(({ applications, nodes }) => [
-    ...nodes.keys(),
-    ...[...applications.rows()].flatMap(({ id, state, submission, asks, allocations }) => [
-      `${id} #${submission.sequence} ${state}`,
-      ...[...asks.keys()].map((key) => `${id} ${key} pending`),
-      ...[...allocations.rows()].map(
-        ({ key, shape, nodeID, released }) =>
-          `${id} ${key} #${shape.arrival} ${nodeID} ${released}`,
-      ),
-    ]),
-  ]);
-  return lines.sort().join("\n");
-}
 
 function reworded(effects: readonly Effect[]): Effect[] {
   return JSON.parse(JSON.stringify(effects), (key, value) =>

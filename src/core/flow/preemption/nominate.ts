@@ -16,9 +16,7 @@ import type { Nomination } from "./plan-nomination.js";
 
 /** Asks the shim to stop the victims, and holds their capacity for the preemptor. Source: B-12. */
 export function nominate(view: View, { demand, placements, units }: Nomination): void {
-  const { app, first, asks, isGang } = demand;
-  endNominations(asks);
-  if (isGang) endReservation(app);
+  const { app, first, isGang } = demand;
   const name = { applicationID: app.submission.id, allocationKey: first.shape.key };
   const preemptor = isGang ? `gang: ${name.applicationID}` : `ask: ${name.allocationKey}`;
   const message = `preempting allocations to free up resources to run ${preemptor}`;
@@ -30,13 +28,23 @@ export function nominate(view: View, { demand, placements, units }: Nomination):
       message,
     );
   }
+  const victims = units.flatMap(({ members }) => members);
+  holdNominatedNodes(view, demand, placements, victims);
+}
+
+/** Replaces the reservation and earlier nominations of a preemptor with its planned nodes. */
+export function holdNominatedNodes(
+  view: View,
+  { app, first, asks, isGang }: Demand,
+  placements: readonly Placement[],
+  victims: readonly MemberEntry[],
+): void {
+  endNominations(asks);
+  if (isGang) endReservation(app);
   const askOn = new Map<NodeEntry | null, MemberEntry>(
     placements.map(({ ask, node }) => [node, ask]),
   );
-  const victimsOf = groupBy(
-    units.flatMap(({ members }) => members),
-    ({ node }) => askOn.get(node) ?? first,
-  );
+  const victimsOf = groupBy(victims, ({ node }) => askOn.get(node) ?? first);
   for (const { ask, node } of placements) {
     makeClaim(
       view,

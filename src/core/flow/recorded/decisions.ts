@@ -1,10 +1,9 @@
 import { groupBy } from "../../base/group-by.js";
 import { ascending, inOrder } from "../../base/order.js";
 import type { NewAllocation, Release } from "../../contract/response.js";
-import { findGangDemand, needsNodesAtOnce, usesGangPreemption } from "../../index/course.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
-import { fitsOn, freeOn } from "../../index/scarcity.js";
-import { endClaim, makeClaim } from "../../ledger/claims.js";
+import { fitsOn } from "../../index/scarcity.js";
+import { endClaim } from "../../ledger/claims.js";
 import type { View } from "../../ledger/view.js";
 import { settle } from "../application/settle.js";
 import { pickOtherNode } from "../member/pick-node.js";
@@ -14,6 +13,7 @@ import { preempt, requestRelease } from "../member/request-release.js";
 import { fitsPlaceholder, startTakeover } from "../member/takeover.js";
 import { termsOf } from "../member/terms.js";
 import { tellDroppedAsks, tellReleased } from "../messages/release-messages.js";
+import { restoreNominations } from "./nominations.js";
 import { findNamedMember, memberKey, missingOutcomes, type Outcome } from "./outcomes.js";
 
 /**
@@ -33,12 +33,10 @@ export function applyDecisions(view: View, recorded: readonly Outcome[]): NewAll
     if (outcome.terminationType === "STOPPED_BY_RM") unknown.delete(memberKey(outcome));
     release(view, outcome);
   }
-  const releases = missing.filter((outcome) => outcome.kind === "release");
-  for (const [ask, own] of groupBy(releases, (each) => findPreemptor(view, each))) {
-    if (ask?.place !== "pending") continue;
-    const victims = own.flatMap((each) => findNamedMember(view, each) ?? []);
-    nominateNode(view, ask, victims);
-  }
+  restoreNominations(
+    view,
+    missing.filter((outcome) => outcome.kind === "release"),
+  );
   return [...unknown.values()];
 }
 
@@ -130,39 +128,4 @@ function findReplacement(placeholder: MemberEntry, message: string): MemberEntry
   const named = members.get(message.slice(message.indexOf(": ") + 2));
   if (named !== undefined && canReplace(named)) return named;
   return [...members.values()].filter(canReplace).sort(schedulingOrder)[0];
-}
-
-function findPreemptor(view: View, recorded: Release): MemberEntry | undefined {
-  const ask = recorded.preemption?.ask ?? undefined;
-  return ask && findNamedMember(view, { ...ask, partitionName: recorded.partitionName });
-}
-
-/**
- * Reserves a node that the victims free for their preemptor. A gang that starts all at once is left
- * to the next cycle, because the record names only one of its asks.
- */
-function nominateNode(view: View, ask: MemberEntry, victims: readonly MemberEntry[]): void {
-  const gang = findGangDemand(ask.app);
-  if ((gang !== undefined && needsNodesAtOnce(gang)) || ask.app.gangState?.topologyKey) return;
-  const nominated = usesGangPreemption(ask.app) && ask.shape.requiredNode === null;
-  const awaited = victims.filter(
-    ({ released, makesRoomFor }) => released === "PREEMPTED_BY_SCHEDULER" && makesRoomFor === null,
-  );
-  for (const [node, local] of groupBy(awaited, (victim) => victim.node)) {
-    if (node === null || !fitsWithout(node, local, ask)) continue;
-    for (const { claim } of [...node.claims]) if (claim !== null) endClaim(claim);
-    ask.app.partition.search.refile(ask, () => {
-      ask.preemptedAt = view.now;
-    });
-    return makeClaim(view, { kind: "preemption", ask, node, counted: false, nominated }, awaited);
-  }
-}
-
-function fitsWithout(node: NodeEntry, victims: readonly MemberEntry[], ask: MemberEntry): boolean {
-  if ((ask.shape.requiredNode ?? node.id) !== node.id) return false;
-  return ask.size.types.every((type, i) => {
-    let free = freeOn(node, type);
-    for (const { size } of victims) free += size.amounts[size.types.indexOf(type)] ?? 0;
-    return (ask.size.amounts[i] ?? 0) <= free;
-  });
 }

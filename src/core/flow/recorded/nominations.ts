@@ -1,0 +1,71 @@
+import { groupBy } from "../../base/group-by.js";
+import type { Release } from "../../contract/response.js";
+import { findGangDemand, needsNodesAtOnce, usesGangPreemption } from "../../index/course.js";
+import { demandOfAsk } from "../../index/demand.js";
+import type { MemberEntry, NodeEntry } from "../../index/entries.js";
+import { freeOn } from "../../index/scarcity.js";
+import { endClaim, makeClaim } from "../../ledger/claims.js";
+import { tentatively } from "../../ledger/transaction.js";
+import type { View } from "../../ledger/view.js";
+import { reconcileGangs } from "../application/reconcile-gangs.js";
+import { isPlan, planPlacement } from "../planner/plan.js";
+import { holdNominatedNodes } from "../preemption/nominate.js";
+import { findNamedMember } from "./outcomes.js";
+
+/**
+ * Holds the capacity of recorded victims for their preemptors, which would otherwise preempt again.
+ * Effects do not name the nominated nodes, so they are chosen anew.
+ */
+export function restoreNominations(view: View, releases: readonly Release[]): void {
+  for (const [ask, own] of groupBy(releases, (each) => findPreemptor(view, each))) {
+    if (ask?.place !== "pending") continue;
+    const victims = own
+      .flatMap((each) => findNamedMember(view, each) ?? [])
+      .filter(
+        ({ released, makesRoomFor }) => released === "PREEMPTED_BY_SCHEDULER" && !makesRoomFor,
+      );
+    if (usesGangPreemption(ask.app) && ask.shape.requiredNode === null)
+      planNodes(view, ask, victims);
+    else reserveNode(view, ask, victims);
+  }
+}
+
+function findPreemptor(view: View, recorded: Release): MemberEntry | undefined {
+  const ask = recorded.preemption?.ask ?? undefined;
+  return ask && findNamedMember(view, { ...ask, partitionName: recorded.partitionName });
+}
+
+function planNodes(view: View, ask: MemberEntry, victims: readonly MemberEntry[]): void {
+  const { partition } = ask.app;
+  reconcileGangs(view, partition);
+  const demand = findGangDemand(ask.app) ?? demandOfAsk(ask);
+  const plan = tentatively(partition, (transaction) => {
+    transaction.liftNominations(demand.asks);
+    for (const member of partition.ends.releasing) transaction.evict(member);
+    return planPlacement(view, transaction, demand);
+  });
+  if (isPlan(plan)) holdNominatedNodes(view, demand, plan, victims);
+}
+
+function reserveNode(view: View, ask: MemberEntry, victims: readonly MemberEntry[]): void {
+  // A member of a gang that starts all at once must not be placed alone.
+  const gang = findGangDemand(ask.app);
+  if (gang !== undefined && needsNodesAtOnce(gang)) return;
+  for (const [node, local] of groupBy(victims, (victim) => victim.node)) {
+    if (node === null || !fitsWithout(node, local, ask)) continue;
+    for (const { claim } of [...node.claims]) if (claim !== null) endClaim(claim);
+    ask.app.partition.search.refile(ask, () => {
+      ask.preemptedAt = view.now;
+    });
+    return makeClaim(view, { kind: "preemption", ask, node, counted: false }, victims);
+  }
+}
+
+function fitsWithout(node: NodeEntry, victims: readonly MemberEntry[], ask: MemberEntry): boolean {
+  if ((ask.shape.requiredNode ?? node.id) !== node.id) return false;
+  return ask.size.types.every((type, i) => {
+    let free = freeOn(node, type);
+    for (const { size } of victims) free += size.amounts[size.types.indexOf(type)] ?? 0;
+    return (ask.size.amounts[i] ?? 0) <= free;
+  });
+}
