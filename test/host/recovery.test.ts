@@ -155,7 +155,9 @@ describe.each(storePlaces())("recovery from a store %s", (_, makePlace) => {
     ]) {
       expect(() => first.submit([request])).toThrow(TypeError);
     }
-    expect(() => first.submit([], new Map(JSON.parse('[["a", {}]]')))).toThrow("`notes`");
+    expect(() => first.submit([], new Map<string, string>(JSON.parse('[["a", {}]]')))).toThrow(
+      "`notes`",
+    );
     const notes = new Map([["\uD83D", "\uFDD0\0"]]);
     first.submit([], notes);
     first.stop();
