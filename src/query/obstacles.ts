@@ -4,7 +4,6 @@ import { Gatekeeper } from "../core/flow/cycle/gatekeeper.js";
 import { isStop, type Stop } from "../core/flow/cycle/stop.js";
 import { findVictims } from "../core/flow/cycle/try-preemption.js";
 import type { NoEviction } from "../core/flow/preemption/plan-preemption.js";
-import { courseOf, usesStartGate } from "../core/index/course.js";
 import type {
   ApplicationEntry,
   Bundle,
@@ -17,7 +16,7 @@ import type { View } from "../core/ledger/view.js";
 import type { Obstacle } from "../core/model/obstacle.js";
 import type { SchedulerState } from "../core/model/state.js";
 import { lookInto } from "./look-into.js";
-import { askGang, findCommon, findObstacle, Known } from "./obstacles/find-obstacle.js";
+import { findCommon, isGated, ObstacleFinder } from "./obstacles/find-obstacle.js";
 
 /** A pending ask and the first thing in its way. */
 export interface WaitingAsk {
@@ -56,11 +55,11 @@ function obstaclesIn(view: View, partition: PartitionEntry, leaf: QueueEntry): W
   const bundles = [...leaf.applications].flatMap((app) => [...app.bundles.values()]);
   const common = findCommon(partition, leaf);
   const held = common === undefined ? askGate(view, bundles, leaf) : new Map();
-  const others = new Known();
+  const finder = new ObstacleFinder(view);
   const known = new Map<Seekers, NoEviction | undefined>();
   return bundles.flatMap((bundle) =>
     [...bundle.asks].flatMap((ask) => {
-      const obstacle = common ?? findObstacle(view, bundle, ask, held.get(bundle.app), others);
+      const obstacle = common ?? finder.find(bundle, ask, held.get(bundle.app));
       return obstacle === undefined ? [] : [nameOf(ask, obstacle, whyNobodyGoes(view, ask, known))];
     }),
   );
@@ -103,10 +102,9 @@ function askGate(
 ): ReadonlyMap<ApplicationEntry, Stop> {
   const keeper = new Gatekeeper(view);
   const held = new Map<ApplicationEntry, Stop>();
-  const gangs = bundles.filter((bundle) => courseOf(bundle) === "gang").sort(leaf.order);
+  const gangs = bundles.filter(isGated).sort(leaf.order);
   for (const bundle of gangs) {
-    if (held.has(bundle.app) && !usesStartGate(bundle.app)) continue;
-    const outcome = askGang(view, keeper, bundle);
+    const outcome = keeper.ask(bundle);
     if (!isStop(outcome)) break;
     if (!held.has(bundle.app)) held.set(bundle.app, outcome);
   }

@@ -76,6 +76,15 @@ export function renderDuration(durationMs: Millis): string {
   return parts.filter((part) => !part.startsWith("0")).join(" ");
 }
 
+/** The years 2001 to 9999 in Unix time. Other timestamps are taken to come from a logical clock. */
+const [firstDate, lastDate] = [978_307_200_000, 253_402_300_799_000];
+
+/** Formats a timestamp as "2026-03-01 14:30:00 UTC" or "t=1h 30m", rounded up to seconds. */
+export function renderTime(at: Millis): string {
+  if (at < firstDate || at > lastDate) return `t=${renderDuration(at)}`;
+  return `${new Date(at + 999).toISOString().slice(0, 19).replace("T", " ")} UTC`;
+}
+
 const units = ["", "Ki", "Mi", "Gi", "Ti", "Pi", "Ei"];
 
 function countsBytes(type: ResourceType): boolean {

@@ -10,7 +10,7 @@ import {
   renderResources,
   renderSome,
 } from "./render-amount.js";
-import { boundOf, queue, renderObstacle } from "./render-obstacle.js";
+import { boundOf, queue, renderObstacleAt } from "./render-obstacle.js";
 
 /**
  * Describes why an ask is pending, which application uses most of what it needs, and what would
@@ -21,7 +21,7 @@ export function renderExplanation(explanation: Explanation): string {
   const ask = `Ask ${quote(allocationKey)} of application ${quote(applicationID)}`;
   if (obstacle === null) return `${ask} is schedulable: ${renderPosition(explanation)}.`;
   const sentences = [
-    `${ask} is pending: ${renderObstacle(obstacle)}.`,
+    `${ask} is pending: ${renderObstacleAt(obstacle, explanation.now)}.`,
     renderQueueHeadroom(explanation),
     renderLargestConsumer(explanation),
     renderRemedies(explanation),

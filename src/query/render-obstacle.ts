@@ -1,8 +1,18 @@
 import { unreachable } from "../core/base/fail.js";
+import type { Millis } from "../core/base/time.js";
+import type { MemberName } from "../core/model/application/claim.js";
 import type { Obstacle } from "../core/model/obstacle.js";
 import type { AccountName } from "../core/model/queue/account-name.js";
 import { amountOf, typesOf } from "../core/model/resources/resources.js";
-import { count, quote, renderAmount, renderResources } from "./render-amount.js";
+import {
+  count,
+  quote,
+  renderAmount,
+  renderDuration,
+  renderResources,
+  renderSome,
+  renderTime,
+} from "./render-amount.js";
 
 type OfKind<Kind extends Obstacle["kind"]> = Extract<Obstacle, { kind: Kind }>;
 type Shortage = OfKind<"account-full"> | OfKind<"start-gate">;
@@ -10,9 +20,95 @@ type Shortage = OfKind<"account-full"> | OfKind<"start-gate">;
 /**
  * Describes a pending reason in one clause, such as "queue root.lab has insufficient headroom: 60
  * of 64 vcore in use, 8 requested". The text starts in lower case and has no full stop.
- * Source: L-01.
+ * Times are absolute, so the text does not change as time passes. Source: L-01.
  */
 export function renderObstacle(obstacle: Obstacle): string {
+  return renderObstacleAt(obstacle, undefined);
+}
+
+/** Like `renderObstacle`, with times relative to `now` if that is given. */
+export function renderObstacleAt(obstacle: Obstacle, now: Millis | undefined): string {
+  const { reservation, backfillUntil, releaseAt } = obstacle;
+  const when = (at: Millis): string =>
+    now === undefined
+      ? `at ${renderTime(at)}`
+      : at > now
+        ? `in ${renderDuration(at - now)}`
+        : "shortly";
+  const clauses = [renderReason(obstacle)];
+  if (reservation !== undefined) {
+    const { startAt, isFirm, waitsFor } = reservation;
+    const start =
+      startAt === null
+        ? ""
+        : isFirm
+          ? ` to start ${when(startAt)} at the latest`
+          : ` with an estimated start ${when(startAt)}`;
+    const awaited = waitsFor.length === 0 ? "" : `, and waits for ${renderOwners(waitsFor)}`;
+    clauses.push(`it holds a reservation${start}${awaited}`);
+  }
+  if (backfillUntil !== undefined)
+    clauses.push(`it would start now with a run-time limit ${renderLimit(backfillUntil, now)}`);
+  if (releaseAt !== undefined)
+    clauses.push(
+      `its gang is below its minimum and is released ${when(releaseAt)} unless repaired`,
+    );
+  return clauses.join("; ");
+}
+
+/** Rounds down, so that the limit shown is short enough. */
+function renderLimit(endAt: Millis, now: Millis | undefined): string {
+  const floor = (ms: Millis): Millis => (ms < 1000 ? ms : ms - (ms % 1000));
+  return now === undefined
+    ? `that ends by ${renderTime(floor(endAt))}`
+    : `of at most ${renderDuration(floor(endAt - now))}`;
+}
+
+/** Names the first applications of some allocations. */
+export function renderOwners(allocations: readonly MemberName[]): string {
+  const names = [...new Set(allocations.map(({ applicationID }) => quote(applicationID)))];
+  return `${names.slice(0, 3).join(", ")}${names.length > 3 ? " and others" : ""}`;
+}
+
+/** The part of a gang that has no asks yet: its members if they are declared, else its resources. */
+export function renderMissing({
+  missing,
+  members = [],
+}: Pick<OfKind<"gang-incomplete">, "missing" | "members">): string {
+  if (members.length === 0) return renderResources(missing);
+  return renderSome(
+    members.map(
+      ({ name, minMember }) => `${count(minMember, "member")} of task group ${quote(name)}`,
+    ),
+    3,
+  );
+}
+
+/** Names a topology domain by its path: `rack r2 of block b1`. */
+export function renderDomain(domain: Readonly<Record<string, string>>): string {
+  return Object.entries(domain)
+    .reverse()
+    .map((label) => label.map(renderLabel).join(" "))
+    .join(" of ");
+}
+
+function renderLabel(text: string): string {
+  return /^[\w./-]+$/.test(text) ? text : quote(text);
+}
+
+function renderNoDomain({
+  level,
+  domain,
+  fits,
+  members,
+  segmentSize,
+}: OfKind<"no-domain">): string {
+  const closest = `${renderDomain(domain) || "the cluster"} fits ${fits} of ${count(members, "member")}`;
+  const subject = segmentSize === undefined ? "its members" : `each segment of ${segmentSize}`;
+  return `${subject} must be in one ${renderLabel(level)}, and at best ${closest}`;
+}
+
+function renderReason(obstacle: Obstacle): string {
   switch (obstacle.kind) {
     case "stopped":
       return `${queue(obstacle.path)} is stopped`;
@@ -29,7 +125,7 @@ export function renderObstacle(obstacle: Obstacle): string {
     case "earlier-gang":
       return `gang ${quote(obstacle.applicationID)} is ahead and needs the same resources`;
     case "gang-incomplete":
-      return `its gang is incomplete: ${renderResources(obstacle.missing)} not yet requested`;
+      return `its gang is incomplete: ${renderMissing(obstacle)} not yet requested`;
     case "start-gate":
       return renderShortage(obstacle);
     case "placeholders-first":
@@ -52,6 +148,12 @@ export function renderObstacle(obstacle: Obstacle): string {
       return `its required node ${quote(obstacle.nodeID)} is not registered`;
     case "gang-does-not-pack":
       return `each gang member fits alone, but all ${obstacle.members} do not fit together`;
+    case "search-exhausted":
+      return `the search for a placement of its ${count(obstacle.members, "member")} reached its step limit`;
+    case "no-domain":
+      return renderNoDomain(obstacle);
+    case "unknown-level":
+      return `no node has the attribute ${quote(obstacle.level)} that its topology requires`;
     case "refused":
       return renderRefusals(obstacle);
     case "never":
@@ -81,8 +183,10 @@ function renderNever(because: Obstacle): string {
     }
     case "gang-does-not-pack":
       return `the nodes cannot hold its gang of ${because.members}, even when they are empty`;
+    case "no-domain":
+      return `${renderNoDomain(because)}, even when it is empty`;
     default:
-      return renderObstacle(because);
+      return renderReason(because);
   }
 }
 
@@ -118,13 +222,14 @@ function renderOtherGang({ path, missing }: OfKind<"another-gang-builds">): stri
 }
 
 function renderShortage(shortage: Shortage): string {
-  const { at, resource, used, max, wanted } = shortage;
+  const { at, resource, used, max, wanted, nominated } = shortage;
   const isGang = shortage.kind === "start-gate";
   const reserved = isGang ? shortage.owed : 0;
   const figures = [
     `${renderAmount(resource, used)} of ${renderAmount(resource, max, "down")} ${resource} in use`,
     ...(reserved > 0 ? [`${renderAmount(resource, reserved)} reserved for other gangs`] : []),
     `${renderAmount(resource, wanted)} requested`,
+    ...(nominated ? [`${renderAmount(resource, nominated)} set aside for preemptors`] : []),
   ];
   const scope = isGang ? " for the whole gang" : "";
   return `${boundOf(at)} has insufficient headroom${scope}: ${figures.join(", ")}`;

@@ -9,7 +9,7 @@ import {
   type Standing,
 } from "../../kubernetes/exports/standing.js";
 import { obstacles } from "../../query/obstacles.js";
-import { renderObstacle } from "../../query/render-obstacle.js";
+import { renderObstacleAt } from "../../query/render-obstacle.js";
 
 /** The scheduler state that a query runs against. */
 export interface QueryContext {
@@ -31,7 +31,7 @@ export function statusesOf({ state, host, cluster }: QueryContext): readonly Sta
   const waiting = new Map(
     obstacles(state, host).map(({ partitionName, applicationID, allocationKey, obstacle }) => [
       nameOf(partitionName, applicationID, allocationKey),
-      { kind: obstacle.kind, sentence: renderObstacle(obstacle) },
+      { kind: obstacle.kind, sentence: renderObstacleAt(obstacle, state.now) },
     ]),
   );
   return state.partitions.flatMap(({ name, applications }) =>

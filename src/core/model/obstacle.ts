@@ -1,5 +1,6 @@
 import type { Millis } from "../base/time.js";
 import type { ApplicationID } from "./application/application.js";
+import type { MemberName } from "./application/claim.js";
 import type { GangMinimum } from "./application/gang.js";
 import type { NodeID } from "./node/node.js";
 import type { ApplicationState } from "./profile/life-cycle.js";
@@ -13,10 +14,33 @@ interface Lack {
   readonly used: Quantity;
   readonly max: Quantity;
   readonly wanted: Quantity;
+  /** Set aside for preemptors, in addition to `used`. */
+  readonly nominated?: Quantity;
 }
 
-/** The first thing that keeps a pending ask from being placed, with its numbers. Source: L-01. */
-export type Obstacle =
+/** The reservation that a pending ask or its gang holds. Source: B-24, B-31. */
+interface ReservedStart {
+  /** Null: unknown, or as soon as pending releases are confirmed. */
+  readonly startAt: Millis | null;
+  /** It holds nodes, and `startAt` follows from declared run-time limits. Otherwise an estimate. */
+  readonly isFirm: boolean;
+  /** The allocations in its way, the last to end first; ten at most. */
+  readonly waitsFor: readonly MemberName[];
+}
+
+/** Facts that may accompany any kind of pending reason. */
+interface Details {
+  readonly reservation?: ReservedStart;
+  /** A reservation blocks it, but it would start now if its run-time limit ended by this time. */
+  readonly backfillUntil?: Millis;
+  /** Its gang is degraded, and is released whole at this time unless repaired. Source: B-06. */
+  readonly releaseAt?: Millis;
+}
+
+/** The first check that a pending ask fails, with its figures. Source: L-01. */
+export type Obstacle = Reason & Details;
+
+type Reason =
   /** The queue, or `root` for the whole partition, is stopped. */
   | { readonly kind: "stopped"; readonly path: string }
   /** No node of the partition has any capacity. */
@@ -80,6 +104,22 @@ export type Obstacle =
   | { readonly kind: "unknown-node"; readonly nodeID: NodeID }
   /** The members of the gang would fit one by one, and not together. Source: L-16. */
   | { readonly kind: "gang-does-not-pack"; readonly members: number }
+  /** The planner ran out of steps, so a placement may exist. Source: B-11. */
+  | { readonly kind: "search-exhausted"; readonly members: number }
+  /** No domain of a required topology level holds the members. Source: B-41. */
+  | {
+      readonly kind: "no-domain";
+      readonly level: string;
+      /** The attributes of the closest domain; with `segmentSize`, of the one around the segments. */
+      readonly domain: Readonly<Record<string, string>>;
+      /** How many of `members` fit there; an upper bound if they differ from each other. */
+      readonly fits: number;
+      readonly members: number;
+      /** Set if the level is required of each segment. */
+      readonly segmentSize?: number;
+    }
+  /** No node has the attribute of a required topology level. Source: B-40. */
+  | { readonly kind: "unknown-level"; readonly level: string }
   /** The host refused every node that has room. */
   | { readonly kind: "refused"; readonly reasons: readonly HostRefusal[] }
   /** It would not go if nobody else held anything. Source: L-16. */

@@ -122,6 +122,9 @@ function isAboutNodes(obstacle: Obstacle): boolean {
     case "no-capacity":
     case "no-node":
     case "gang-does-not-pack":
+    case "search-exhausted":
+    case "no-domain":
+    case "unknown-level":
     case "refused":
     case "kept-for-others":
       return true;

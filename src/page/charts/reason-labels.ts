@@ -21,6 +21,9 @@ export const reasonLabels: Readonly<Record<Obstacle["kind"], string>> = {
   "kept-for-others": "nodes reserved for other asks",
   "unknown-node": "required node missing",
   "gang-does-not-pack": "the gang does not fit as a whole",
+  "search-exhausted": "placement search cut short",
+  "no-domain": "no topology domain fits",
+  "unknown-level": "topology level missing",
   refused: "placement constraints",
   never: "can never fit",
 };

@@ -10,7 +10,7 @@ import {
   resourcesOf,
   typesOf,
 } from "../../core/model/resources/resources.js";
-import { membersWith } from "../obstacles/describe-stop.js";
+import { demandFor } from "../obstacles/describe-stop.js";
 import { attempt, isWithGang } from "./attempt.js";
 import type { Change } from "./explanation.js";
 
@@ -71,7 +71,7 @@ function growCluster(view: View, ask: MemberEntry, transaction: Transaction): Ch
     addNodes(count);
     return attempt(view, ask) === undefined;
   };
-  let high = membersWith(ask).length;
+  let high = demandFor(ask).asks.length;
   // The cluster may hold more than it has.
   for (let tries = 0; !isEnough(high); tries++) {
     if (tries === mostDoublings) return undefined;
@@ -91,7 +91,7 @@ const mostDoublings = 4;
 /** What holds any member of its gang, or the ask itself. */
 function shapeFor(ask: MemberEntry): Resources {
   if (!isWithGang(ask)) return ask.size.resources;
-  const sizes = [...new Set(membersWith(ask).map(({ size }) => size.resources))];
+  const sizes = [...new Set(demandFor(ask).asks.map(({ size }) => size.resources))];
   const types = new Set(sizes.flatMap(typesOf));
   return resourcesOf(
     [...types].map((type) => [type, Math.max(...sizes.map((size) => amountOf(size, type)))]),

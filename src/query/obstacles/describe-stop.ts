@@ -1,24 +1,52 @@
 import { unreachable } from "../../core/base/fail.js";
-import type { Stop } from "../../core/flow/cycle/stop.js";
+import { optional } from "../../core/base/optional.js";
+import { isStop, type Stop } from "../../core/flow/cycle/stop.js";
+import { tryDemand } from "../../core/flow/cycle/try-demand.js";
 import { tallyRefusals } from "../../core/flow/member/tally-refusals.js";
-import { isInfeasible } from "../../core/flow/planner/feasibility.js";
-import type { Reserved } from "../../core/flow/reservation/backfill.js";
+import { holdsWhenEmpty, isInfeasible } from "../../core/flow/planner/feasibility.js";
 import { courseOf, demandOf, needsNodesAtOnce } from "../../core/index/course.js";
+import { type Demand, demandOfAsk, type SlotBound } from "../../core/index/demand.js";
 import type { ApplicationEntry, MemberEntry } from "../../core/index/entries.js";
 import { isOpen } from "../../core/index/node-index.js";
 import { ceilingOf, couldHold, fitsOn, freeOn } from "../../core/index/scarcity.js";
 import { accountName } from "../../core/index/usage.js";
 import { findOutOfReach, type Shortage } from "../../core/ledger/accounts.js";
+import { tentatively } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
-import type { Amounts } from "../../core/model/resources/amounts.js";
+import { type Amounts, addTo, amountIn, type Sum } from "../../core/model/resources/amounts.js";
 import type { Resources } from "../../core/model/resources/resources.js";
+import { describeReserved } from "./reservations.js";
+import { describeDomains, findUnknownLevel } from "./topology.js";
 
-/** What stopped an ask, with its numbers. Source: L-01, L-16. */
+/** Turns a failed scheduling attempt into a pending reason. Source: L-01, L-16. */
 export function describeStop(view: View, ask: MemberEntry, stop: Stop): Obstacle {
-  const always = findNever(view, ask, stop);
-  if (always === undefined) return describe(view, ask, stop);
-  return { kind: "never", because: Object.freeze(describe(view, ask, always)) };
+  const demand = demandFor(ask);
+  const cause = stop.at === "reserved" ? (findUnreservedStop(view, demand) ?? stop) : stop;
+  const permanent = findUnknownLevel(demand) ?? findNever(view, ask, cause);
+  if (permanent !== undefined) return permanent;
+  const lacksNodes = cause.at === "nodes" || cause.at === "order";
+  const reserved = lacksNodes ? describeClaimedNodes(view, ask) : undefined;
+  if (reserved !== undefined) return reserved;
+  if (lacksNodes || cause.at === "host" || isClusterFull(cause)) {
+    const closest = describeDomains(view, demand, false);
+    if (closest !== undefined && (lacksNodes || closest.fits > 0)) return closest;
+  }
+  return describe(view, ask, cause);
+}
+
+/** What would block a demand if there were no reservations. */
+function findUnreservedStop(view: View, demand: Demand): Stop | undefined {
+  const outcome = tryDemand(
+    view,
+    needsNodesAtOnce(demand) ? demand : demandOfAsk(demand.first),
+    [],
+  );
+  return isStop(outcome) ? outcome : undefined;
+}
+
+function isClusterFull(stop: Stop): boolean {
+  return stop.at === "account" && stop.account.isCluster && typeof stop.what === "number";
 }
 
 function describe(view: View, ask: MemberEntry, stop: Stop): Obstacle {
@@ -26,11 +54,11 @@ function describe(view: View, ask: MemberEntry, stop: Stop): Obstacle {
     case "account":
       return describeShortage(view, ask, stop);
     case "nodes":
-      return describeKept(ask) ?? describeNodes(view, ask);
+      return describeNodes(view, ask, stop.size);
     case "reserved":
-      return describeReserved(ask, stop);
+      return describeReserved(view, demandFor(ask), stop);
     case "victims": {
-      const members = membersWith(ask);
+      const members = demandFor(ask).asks;
       const releases = members.reduce((sum, { claim }) => sum + (claim?.releases.length ?? 0), 0);
       const node = (ask.claim ?? members.find(({ claim }) => claim !== null)?.claim)?.node;
       return { kind: "room-kept", nodeID: node?.id ?? "", releases };
@@ -40,32 +68,54 @@ function describe(view: View, ask: MemberEntry, stop: Stop): Obstacle {
     case "unknown-node":
       return { kind: "unknown-node", nodeID: stop.nodeID };
     case "order":
-      return describeOrder(ask);
     case "host":
-      return describeRefusals(view, ask);
+      if (stop.isExhausted)
+        return { kind: "search-exhausted", members: demandFor(ask).asks.length };
+      return stop.at === "order" ? describeOrder(ask) : describeRefusals(view, ask);
     default:
       return unreachable(stop);
   }
 }
 
-/** What would stop it even if nobody else held anything, nor was ahead of it. */
-function findNever(view: View, { app, size, bundle }: MemberEntry, stop: Stop): Stop | undefined {
+/** The reason that would remain in an idle cluster, if there is one. */
+function findNever(view: View, ask: MemberEntry, stop: Stop): Obstacle | undefined {
   if (stop.at === "host" || stop.at === "unknown-node") return undefined;
   if (stop.at === "account" && typeof stop.what !== "number") return undefined;
-  const isFit = app.partition.choices.startGate === "fit";
-  const atNodes: Stop = stop.at === "order" ? stop : { at: "nodes", size };
-  if (bundle !== null && courseOf(bundle) === "gang") {
-    const demand = demandOf(bundle);
-    return findOutOfReach(demand) ?? (isInfeasible(view, demand) ? atNodes : undefined);
-  }
-  if (stop.at === "account" && typeof stop.what === "number" && !stop.account.isCluster) {
-    return stop.need > ceilingOf(stop.account, stop.what) ? stop : undefined;
-  }
-  return isFit && emptyNodesFor(app, size) === 0 ? stop : undefined;
+  const because = demandFor(ask).isGang
+    ? describeInfeasibleGang(view, ask)
+    : isTooLarge(ask, stop)
+      ? describe(view, ask, isOverMaximum(stop) ? stop : { at: "nodes", size: ask.size })
+      : undefined;
+  return because && { kind: "never", because: Object.freeze(because) };
+}
+
+function describeInfeasibleGang(view: View, ask: MemberEntry): Obstacle | undefined {
+  const demand = demandFor(ask);
+  const shortage = findOutOfReach(demand);
+  if (shortage !== undefined) return describeShortage(view, ask, shortage);
+  if (!isInfeasible(view, demand)) return undefined;
+  const bound = demand.bounds.find(
+    (each) => !holdsWhenEmpty(ask.app.partition.nodes.values(), each),
+  );
+  if (bound !== undefined) return describeNodes(view, ask, bound.size);
+  return describeDomains(view, demand, true) ?? describeOrder(ask);
+}
+
+function isTooLarge({ app, size }: MemberEntry, stop: Stop): boolean {
+  if (stop.at === "account" && !stop.account.isCluster) return isOverMaximum(stop);
+  return app.partition.choices.startGate === "fit" && emptyNodesFor(app, size) === 0;
+}
+
+function isOverMaximum(stop: Stop): boolean {
+  return (
+    stop.at === "account" &&
+    typeof stop.what === "number" &&
+    stop.need > ceilingOf(stop.account, stop.what)
+  );
 }
 
 function describeOrder(ask: MemberEntry): Obstacle {
-  return { kind: "gang-does-not-pack", members: membersWith(ask).length };
+  return { kind: "gang-does-not-pack", members: demandFor(ask).asks.length };
 }
 
 /** Members of a gang may be in each other's way only, where each alone would be accepted. */
@@ -92,6 +142,7 @@ function describeShortage(view: View, { bundle }: MemberEntry, shortage: Shortag
     used: account.allocated[what] ?? 0,
     max: ceilingOf(account, what),
     wanted,
+    ...optional("nominated", account.nominated[what] || undefined),
   };
   // The gate `quota` does not look at the cluster: there the ask itself was stopped.
   const demand = bundle && demandOf(bundle);
@@ -100,30 +151,45 @@ function describeShortage(view: View, { bundle }: MemberEntry, shortage: Shortag
   return { kind: "start-gate", owed: owed[what] ?? 0, ...lack };
 }
 
-/** Nodes that would take it if they were not kept for others. Source: C-60. */
-function describeKept({ app, size }: MemberEntry): Obstacle | undefined {
-  const kept = [...app.partition.nodes.values()].filter(
-    (node) => node.schedulable && !isOpen(node) && fitsOn(node, size),
+/** The reason of a demand that would fit on nodes that single asks have reserved. Source: C-60. */
+function describeClaimedNodes(view: View, ask: MemberEntry): Obstacle | undefined {
+  const { partition } = ask.app;
+  const reserved = [...partition.nodeIndex.claimed].filter(
+    (node) => node.schedulable && !isOpen(node) && fitsOn(node, ask.size),
   );
-  const [claimant] = kept.flatMap(({ claims }) => [...claims].map(({ app }) => app));
-  if (claimant === undefined) return undefined;
-  const { id: applicationID } = claimant.submission;
-  return { kind: "kept-for-others", nodes: kept.length, applicationID };
+  const [applicationID] = reserved
+    .flatMap(({ claims }) => [...claims].map(({ app }) => app.submission.id))
+    .sort();
+  if (applicationID === undefined || ask.shape.requiredNode !== null) return undefined;
+  const wouldFit =
+    !demandFor(ask).isGang ||
+    tentatively(partition, (transaction) => {
+      transaction.reopenClaimedNodes();
+      return findUnreservedStop(view, demandFor(ask)) === undefined;
+    });
+  return wouldFit ? { kind: "kept-for-others", nodes: reserved.length, applicationID } : undefined;
 }
 
-function describeNodes(view: View, ask: MemberEntry): Obstacle {
-  const { app, size } = ask;
+/** @param size  of which too few fit; in a mixed gang it need not be the size of the ask */
+function describeNodes(view: View, ask: MemberEntry, size: Sum): Obstacle {
+  const { app, bounds, asks } = demandFor(ask);
+  const isSize = (bound: SlotBound): boolean =>
+    [...bound.size.types, ...size.types].every(
+      (type) => amountIn(bound.size, type) === amountIn(size, type),
+    );
+  const wanted: Amounts = [];
+  addTo(wanted, size);
   return {
     kind: "no-node",
-    wanted: size.resources,
-    members: membersWith(ask).length,
+    wanted: view.names.resourcesOf(wanted),
+    members: bounds.find(isSize)?.count ?? asks.length,
     emptyNodes: emptyNodesFor(app, size),
     mostFree: mostFree(view, app, size.types),
   };
 }
 
 /** How many nodes would hold a size if nothing stood on them. */
-function emptyNodesFor({ partition }: ApplicationEntry, size: MemberEntry["size"]): number {
+function emptyNodesFor({ partition }: ApplicationEntry, size: Sum): number {
   let count = 0;
   for (const node of partition.nodes.values()) {
     if (node.schedulable && couldHold(node, size)) count += 1;
@@ -145,14 +211,9 @@ function mostFree(
   return view.names.resourcesOf(most);
 }
 
-/** The asks that are placed in one step with an ask. */
-export function membersWith(ask: MemberEntry): readonly MemberEntry[] {
-  return ask.bundle === null ? [ask] : demandOf(ask.bundle).asks;
-}
-
-function describeReserved({ size }: MemberEntry, { reservation, account }: Reserved): Obstacle {
-  const { applicationID } = reservation.row;
-  if (account !== null) return { kind: "kept-for-gang", at: accountName(account), applicationID };
-  const nodes = [...reservation.nodes.keys()].filter((node) => fitsOn(node, size)).length;
-  return { kind: "kept-for-others", nodes, applicationID };
+/** What is placed in one step when an ask has its turn: the minimum of its gang, or the ask. */
+export function demandFor(ask: MemberEntry): Demand {
+  return ask.bundle !== null && courseOf(ask.bundle) === "gang"
+    ? demandOf(ask.bundle)
+    : demandOfAsk(ask);
 }

@@ -1,5 +1,6 @@
 import { must } from "../../core/base/fail.js";
-import type { Decision } from "../../core/flow/cycle/decision.js";
+import { optional } from "../../core/base/optional.js";
+import { graceDeadlineOf } from "../../core/flow/application/reconcile-gangs.js";
 import { gangsInOrder } from "../../core/flow/cycle/gate-walk.js";
 import { Gatekeeper } from "../../core/flow/cycle/gatekeeper.js";
 import { isStop, type Stop } from "../../core/flow/cycle/stop.js";
@@ -8,8 +9,11 @@ import { canMoveIn } from "../../core/flow/cycle/try-claim.js";
 import { tryDemand } from "../../core/flow/cycle/try-demand.js";
 import { tryEach } from "../../core/flow/cycle/try-takeover.js";
 import { termsOf } from "../../core/flow/member/terms.js";
+import { conditionsKeyOf } from "../../core/flow/planner/plan.js";
+import { findOwnReservation } from "../../core/flow/reservation/precedence.js";
 import { placementKey } from "../../core/index/bundle.js";
 import { courseOf, demandOf, usesStartGate } from "../../core/index/course.js";
+import { type Demand, demandOfAsk } from "../../core/index/demand.js";
 import type {
   ApplicationEntry,
   Bundle,
@@ -19,16 +23,19 @@ import type {
 } from "../../core/index/entries.js";
 import { findStopped } from "../../core/index/find-up.js";
 import { asksOf, type Line } from "../../core/index/line.js";
+import type { ReservationEntry } from "../../core/index/reservation-entry.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
-import { describeStop } from "./describe-stop.js";
+import { cached } from "../cached.js";
+import { demandFor, describeStop } from "./describe-stop.js";
 import { describeWait } from "./describe-wait.js";
+import { describeReservation, reservationsKey } from "./reservations.js";
 
 /** The same for one ask, at the cost of that one; undefined: nothing, or others go first now. */
 export function obstacleOf(view: View, bundle: Bundle, ask: MemberEntry): Obstacle | undefined {
   const { partition, queue } = bundle.app;
-  const held = courseOf(bundle) === "gang" ? askGateFor(view, bundle.app) : undefined;
-  return findCommon(partition, queue) ?? findObstacle(view, bundle, ask, held, new Known());
+  const held = isGated(bundle) ? askGateFor(view, bundle.app) : undefined;
+  return findCommon(partition, queue) ?? new ObstacleFinder(view).find(bundle, ask, held);
 }
 
 /**
@@ -46,7 +53,7 @@ export function askGateFor(
   const keeper = new Gatekeeper(view);
   const refused = new Set<Line>();
   const own = firstOfGang(app);
-  for (const rival of usesStartGate(app) ? gangsInOrder(leaf, refused) : []) {
+  for (const rival of gangsInOrder(leaf, refused)) {
     if (keeper.first !== undefined || leaf.order(rival, own) >= 0) break;
     const outcome = without.has(rival.app) ? undefined : keeper.ask(rival);
     if (outcome !== undefined && !isStop(outcome)) return undefined;
@@ -54,7 +61,7 @@ export function askGateFor(
     const isPassed = outcome === undefined || outcome.at === "host";
     if (isPassed && rival.line !== null) refused.add(rival.line);
   }
-  const outcome = askGang(view, keeper, own);
+  const outcome = keeper.ask(own);
   return isStop(outcome) ? outcome : undefined;
 }
 
@@ -74,57 +81,101 @@ export function findCommon(partition: PartitionEntry, leaf: QueueEntry): Obstacl
   return partition.total.some((amount) => amount > 0) ? undefined : { kind: "no-capacity" };
 }
 
-/**
- * The first thing in the way of an ask, apart from what is common to its leaf; undefined: nothing.
- *
- * @param held  what the gate says to its gang, where that has yet to start
- * @param known  what was found out about others, to be added to
- */
-export function findObstacle(
-  view: View,
-  bundle: Bundle,
-  ask: MemberEntry,
-  held: Stop | undefined,
-  known: Known,
-): Obstacle | undefined {
-  const course = isPauseOver(view, bundle) ? "placement" : courseOf(bundle);
-  if (course === "gang") return held === undefined ? undefined : describeStop(view, ask, held);
-  if (course === "claim" && canMoveIn(view, ask)) return undefined;
-  if (course === "takeover" && mayTakeOver(view, bundle, known)) return undefined;
-  if (course !== "placement") return describeWait(view, bundle, ask, course);
-  const terms = termsOf(view, ask);
-  const kind = terms.key === undefined ? undefined : placementKey(ask, terms.key);
-  const same = kind === undefined ? undefined : known.refused.get(kind);
-  if (same !== undefined) return same;
-  const outcome = tryAsk(view, ask, terms);
-  if (!isStop(outcome)) return undefined;
-  const obstacle = describeStop(view, ask, outcome);
-  if (outcome.at === "host" && kind !== undefined) known.refused.set(kind, obstacle);
-  return obstacle;
+/** Whether asks wait at the start gate of their leaf, where earlier gangs may block them. */
+export function isGated(bundle: Bundle): boolean {
+  return usesStartGate(bundle.app) && courseOf(bundle) === "gang";
 }
 
-/** The next cycle begins with that. */
-function isPauseOver({ now }: View, bundle: Bundle): boolean {
+/** Finds the pending reasons within one leaf. Equivalent asks and gangs are evaluated once. */
+export class ObstacleFinder {
+  private readonly stopsByClass = new Map<string, Stop | undefined>();
+  private readonly stopsByGang = new Map<Demand, Stop | undefined>();
+  private readonly reasons = new Map<Stop, Map<string, Obstacle>>();
+  private readonly reservations = new Map<ReservationEntry, Obstacle["reservation"]>();
+  private readonly replacements = new Map<Line, boolean>();
+
+  constructor(private readonly view: View) {}
+
+  /**
+   * The pending reason of an ask, apart from those common to its leaf; undefined: it is schedulable.
+   *
+   * @param atGate  the result of the start gate, if its gang waits there
+   */
+  find(bundle: Bundle, ask: MemberEntry, atGate?: Stop): Obstacle | undefined {
+    const reason = this.findReason(bundle, ask, atGate);
+    const own = ask.app.reservation === null ? undefined : findOwnReservation(demandFor(ask));
+    const releaseAt = graceDeadlineOf(ask.app);
+    if (reason === undefined || (own === undefined && !Number.isFinite(releaseAt))) return reason;
+    return {
+      ...reason,
+      ...optional(
+        "reservation",
+        own && cached(this.reservations, own, () => describeReservation(this.view, own)),
+      ),
+      ...optional("releaseAt", Number.isFinite(releaseAt) ? releaseAt : undefined),
+    };
+  }
+
+  /** Whether the next cycle starts a placeholder replacement for a bundle or one ahead of it. */
+  mayReplace({ line }: Bundle): boolean {
+    return (
+      line !== null &&
+      cached(this.replacements, line, () => tryEach(this.view, asksOf(line)) !== undefined)
+    );
+  }
+
+  private findReason(bundle: Bundle, ask: MemberEntry, atGate?: Stop): Obstacle | undefined {
+    const { view } = this;
+    const course = isBackoffOver(view, bundle) ? "placement" : courseOf(bundle);
+    if (course === "claim" && canMoveIn(view, ask)) return undefined;
+    if (course === "takeover" && this.mayReplace(bundle)) return undefined;
+    if (course !== "placement" && course !== "gang") return describeWait(view, bundle, ask, course);
+    const stop =
+      course === "placement"
+        ? this.trySingle(ask)
+        : isGated(bundle)
+          ? atGate
+          : this.tryGang(demandOf(bundle));
+    if (stop === undefined) return undefined;
+    const conditions = stop.at === "host" || stop.at === "reserved" ? termsOf(view, ask).key : "";
+    const reasons = cached(this.reasons, stop, () => new Map<string, Obstacle>());
+    return cached(reasons, `${bundle.key} ${conditions ?? ask.shape.arrival}`, () =>
+      describeStop(view, ask, stop),
+    );
+  }
+
+  private trySingle(ask: MemberEntry): Stop | undefined {
+    const { key } = termsOf(this.view, ask);
+    return this.tryOnce(demandOfAsk(ask), key === undefined ? undefined : placementKey(ask, key));
+  }
+
+  private tryGang(demand: Demand): Stop | undefined {
+    return cached(this.stopsByGang, demand, () => {
+      const { gangState, nominatedCount, stance, payer } = demand.app;
+      const conditions =
+        gangState?.live || nominatedCount > 0 ? undefined : conditionsKeyOf(this.view, demand);
+      return this.tryOnce(
+        demand,
+        conditions === undefined
+          ? undefined
+          : `gang ${demand.key} ${stance} ${payer} ${conditions}`,
+      );
+    });
+  }
+
+  /** @param key  its equivalence class; undefined: it has none */
+  private tryOnce(demand: Demand, key: string | undefined): Stop | undefined {
+    const { view } = this;
+    const run = (): Stop | undefined => {
+      const outcome = demand.isGang ? tryDemand(view, demand) : tryAsk(view, demand.first);
+      return isStop(outcome) ? outcome : undefined;
+    };
+    return key === undefined
+      ? run()
+      : cached(this.stopsByClass, `${reservationsKey(view, demand)} ${key}`, run);
+  }
+}
+
+function isBackoffOver({ now }: View, bundle: Bundle): boolean {
   return courseOf(bundle) === "paused" && (bundle.app.life.pausedUntil ?? 0) <= now;
-}
-
-/** What one question has found out about those who fare alike. */
-export class Known {
-  /** What the host said, by kind. */
-  readonly refused = new Map<string, Obstacle>();
-  /** Whether any ask of a line can take over a placeholder: one that cannot holds up the others. */
-  readonly takeovers = new Map<Line, boolean>();
-}
-
-/** Whether the next cycle begins a takeover for a bundle, or for others before it. */
-export function mayTakeOver(view: View, { line }: Bundle, { takeovers }: Known): boolean {
-  if (line === null) return false;
-  const may = takeovers.get(line) ?? tryEach(view, asksOf(line)) !== undefined;
-  takeovers.set(line, may);
-  return may;
-}
-
-/** Tries a gang as the cycle does: through the start gate of its leaf, or on its own. */
-export function askGang(view: View, keeper: Gatekeeper, bundle: Bundle): Decision | Stop {
-  return usesStartGate(bundle.app) ? keeper.ask(bundle) : tryDemand(view, demandOf(bundle));
 }

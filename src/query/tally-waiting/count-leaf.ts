@@ -1,6 +1,6 @@
 import { Gatekeeper } from "../../core/flow/cycle/gatekeeper.js";
 import { isStop, type Stop } from "../../core/flow/cycle/stop.js";
-import { courseOf, usesStartGate } from "../../core/index/course.js";
+import { demandOf } from "../../core/index/course.js";
 import type {
   ApplicationEntry,
   Bundle,
@@ -10,8 +10,10 @@ import type {
 import type { Line } from "../../core/index/line.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
+import { cached } from "../cached.js";
 import { describeStop } from "../obstacles/describe-stop.js";
-import { askGang, findCommon, findObstacle, Known } from "../obstacles/find-obstacle.js";
+import { findCommon, isGated, ObstacleFinder } from "../obstacles/find-obstacle.js";
+import { reservationsKey } from "../obstacles/reservations.js";
 
 /** What is in the way of asks; undefined: nothing. */
 type Kind = Obstacle["kind"] | undefined;
@@ -28,39 +30,34 @@ export function countLeaf(
 ): void {
   const common = findCommon(partition, leaf);
   const gangs: Bundle[] = [];
-  const seen = new Seen(view, leaf);
+  const kindOf = kindsByClass(view, leaf);
   for (const { bundles } of leaf.applications) {
     for (const bundle of bundles.values()) {
       if (common !== undefined) count(bundle, common.kind);
-      else if (courseOf(bundle) === "gang") gangs.push(bundle);
-      else count(bundle, seen.kindOf(bundle));
+      else if (isGated(bundle)) gangs.push(bundle);
+      else count(bundle, kindOf(bundle));
     }
   }
   countGangs(view, gangs.sort(leaf.order), count);
 }
 
-/** What is in the way of those who are no gang that has yet to start: the same for a line. */
-class Seen {
-  private readonly kinds = new Map<Line, Kind>();
-  private readonly known = new Known();
-
-  constructor(
-    private readonly view: View,
-    private readonly leaf: QueueEntry,
-  ) {}
-
-  kindOf(bundle: Bundle): Kind {
-    const { line } = bundle;
-    // Where applications may pause, a line is all that one wants, of any size.
-    if (line === null || this.leaf.settings.backoff > 0) return this.find(bundle);
-    if (!this.kinds.has(line)) this.kinds.set(line, this.find(bundle));
-    return this.kinds.get(line);
-  }
-
-  private find(bundle: Bundle): Kind {
-    const { first } = bundle.asks;
-    return first && findObstacle(this.view, bundle, first, undefined, this.known)?.kind;
-  }
+/** Evaluates one bundle for all of its equivalence class that face the same reservations. */
+function kindsByClass(view: View, leaf: QueueEntry): (bundle: Bundle) => Kind {
+  const kinds = new Map<Line, Map<string, Kind>>();
+  const finder = new ObstacleFinder(view);
+  return (bundle) => {
+    const { line, asks, app } = bundle;
+    const find = (): Kind => asks.first && finder.find(bundle, asks.first)?.kind;
+    // With backoff, a line holds all asks of one application, whatever their size.
+    if (line === null || leaf.settings.backoff > 0) return find();
+    const key =
+      app.partition.reservations.all.length === 0 ? "" : reservationsKey(view, demandOf(bundle));
+    return cached(
+      cached(kinds, line, () => new Map<string, Kind>()),
+      key,
+      find,
+    );
+  };
 }
 
 /** Counts gangs that have yet to start by what the gate says to them, asked in their order. */
@@ -95,9 +92,9 @@ class Gate {
     const { line } = bundle;
     const known = this.stops.get(line);
     if (known !== undefined) return known;
-    const outcome = askGang(this.view, this.keeper, bundle);
+    const outcome = this.keeper.ask(bundle);
     if (!isStop(outcome)) return undefined;
-    if (this.lines.has(line) || !usesStartGate(bundle.app)) this.stops.set(line, outcome);
+    if (this.lines.has(line)) this.stops.set(line, outcome);
     else this.stops.clear();
     this.lines.add(line);
     return outcome;

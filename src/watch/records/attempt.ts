@@ -62,6 +62,7 @@ const preemptionMessages: Readonly<Record<NoEviction, readonly string[]>> = {
 function messagesOf(obstacle: Obstacle): readonly string[] {
   switch (obstacle.kind) {
     case "account-full":
+    case "start-gate":
       return [`Not enough ${obstacle.at.kind === "queue" ? "queue" : "user"} quota`];
     case "refused":
       return obstacle.reasons.map(({ reason }) => reason);
@@ -85,6 +86,9 @@ function isTried(obstacle: Obstacle): boolean {
     case "kept-for-others":
     case "unknown-node":
     case "gang-does-not-pack":
+    case "search-exhausted":
+    case "no-domain":
+    case "unknown-level":
     case "refused":
       return true;
     default:

@@ -1,0 +1,133 @@
+import { optional } from "../../core/base/optional.js";
+import { ascending } from "../../core/base/order.js";
+import type { Millis } from "../../core/base/time.js";
+import { isStop } from "../../core/flow/cycle/stop.js";
+import { tryDemand } from "../../core/flow/cycle/try-demand.js";
+import { eligibleNodes, isInfeasible } from "../../core/flow/planner/feasibility.js";
+import { type Reserved, reservationsInWay } from "../../core/flow/reservation/backfill.js";
+import { forecastNodes } from "../../core/flow/reservation/forecast.js";
+import { horizonFor, isStarving } from "../../core/flow/reservation/run-time.js";
+import { needsNodesAtOnce } from "../../core/index/course.js";
+import type { Demand } from "../../core/index/demand.js";
+import type { MemberEntry } from "../../core/index/entries.js";
+import { expectedEndOf } from "../../core/index/expected-ends.js";
+import { isLive } from "../../core/index/gang-state.js";
+import type { ReservationEntry } from "../../core/index/reservation-entry.js";
+import { fitsOn, freeOn, roomAt } from "../../core/index/scarcity.js";
+import { accountName } from "../../core/index/usage.js";
+import { findShortAccounts } from "../../core/ledger/accounts.js";
+import type { View } from "../../core/ledger/view.js";
+import type { MemberName } from "../../core/model/application/claim.js";
+import type { Obstacle } from "../../core/model/obstacle.js";
+import { amountIn } from "../../core/model/resources/amounts.js";
+
+const maxNamed = 10;
+
+/** The start time of a holder and the allocations that it waits for. Source: B-24, B-31. */
+export function describeReservation(
+  { now }: View,
+  entry: ReservationEntry,
+): NonNullable<Obstacle["reservation"]> {
+  const { row, nodes, startAt } = entry;
+  const awaited: MemberEntry[] = [];
+  for (const { at, member } of entry.app.partition.ends.inOrder(row)) {
+    if (at > startAt) break;
+    if (isInWay(member, entry)) awaited.push(member);
+  }
+  const isKnown = startAt > now;
+  const keepsLimit = (member: MemberEntry): boolean =>
+    !isLive(member) || member.placedAt + (member.app.submission.runTimeLimitMs ?? 0) >= now;
+  return Object.freeze({
+    startAt: isKnown ? startAt : null,
+    isFirm: isKnown && row.isFirm && !row.isStale && nodes.size > 0 && awaited.every(keepsLimit),
+    waitsFor: namesOf(awaited.reverse()),
+  });
+}
+
+/** Whether an allocation uses a resource that the holder lacks on its node or in its quota. */
+function isInWay(
+  { node, app, size }: MemberEntry,
+  { nodes, accounts, demand }: ReservationEntry,
+): boolean {
+  const held = node === null ? undefined : nodes.get(node);
+  return size.types.some(
+    (type) =>
+      (node !== null && held !== undefined && amountIn(held, type) > freeOn(node, type)) ||
+      accounts.some(
+        (account) =>
+          !account.isCluster &&
+          app.accounts.includes(account) &&
+          amountIn(demand.total, type) > roomAt(account, type),
+      ),
+  );
+}
+
+/** The pending reason of a demand that only a reservation blocks. */
+export function describeReserved(
+  view: View,
+  demand: Demand,
+  { reservation, account }: Reserved,
+): Obstacle {
+  const { applicationID } = reservation.row;
+  const backfill = optional("backfillUntil", findBackfillEnd(view, demand));
+  if (account !== null)
+    return { kind: "kept-for-gang", at: accountName(account), applicationID, ...backfill };
+  const usable = [...reservation.nodes.keys()].filter((node) =>
+    demand.bounds.some(({ size }) => fitsOn(node, size)),
+  );
+  return { kind: "kept-for-others", nodes: usable.length, applicationID, ...backfill };
+}
+
+/** The latest end with which a demand could start now. Source: B-31. */
+function findBackfillEnd(view: View, demand: Demand): Millis | undefined {
+  if (!view.profile.choices.backfill) return undefined;
+  const inWay = reservationsInWay(view, demand);
+  return inWay.find(({ startAt }) => {
+    const earlier = inWay.filter((other) => other.startAt < startAt);
+    return startAt > view.now && !isStop(tryDemand(view, demand, earlier));
+  })?.startAt;
+}
+
+/** Equal for demands that the same reservations may block. */
+export function reservationsKey(view: View, demand: Demand): string {
+  return reservationsInWay(view, demand)
+    .map(({ seniority }) => seniority)
+    .join();
+}
+
+/** The allocations that deny a starving demand a reservation, oldest first. Source: B-24. */
+export function findLongRunning(view: View, demand: Demand): readonly MemberName[] | undefined {
+  const { app, total } = demand;
+  const mayReserve = demand.isGang ? needsNodesAtOnce(demand) : view.profile.choices.backfill;
+  if (
+    !mayReserve ||
+    app.reservation !== null ||
+    app.nominatedCount > 0 ||
+    !isStarving(view, demand)
+  )
+    return undefined;
+  if (isInfeasible(view, demand) || findShortAccounts(demand).accounts.length > 0) return undefined;
+  const horizon = horizonFor(view, demand);
+  const endless = [...eligibleNodes(view, demand)].flatMap(({ members }) =>
+    [...members].filter(
+      (member) =>
+        member.place === "allocated" &&
+        member.app !== app &&
+        !Number.isFinite(expectedEndOf(member, horizon)) &&
+        member.size.types.some((type) => total.types.includes(type)),
+    ),
+  );
+  if (endless.length === 0 || forecastNodes(view, demand, horizon, undefined) !== undefined)
+    return undefined;
+  return namesOf(endless.sort(ascending(({ order }) => order)));
+}
+
+function namesOf(members: readonly MemberEntry[]): readonly MemberName[] {
+  return Object.freeze(
+    members
+      .slice(0, maxNamed)
+      .map(({ shape }) =>
+        Object.freeze({ applicationID: shape.applicationID, allocationKey: shape.key }),
+      ),
+  );
+}

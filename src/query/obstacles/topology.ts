@@ -1,0 +1,163 @@
+import { anyNode, hasHostSay, termsOf } from "../../core/flow/member/terms.js";
+import { allowedDomains, type Cohort, cohortOf } from "../../core/flow/planner/cohort.js";
+import { Packing } from "../../core/flow/planner/packing.js";
+import type { Demand } from "../../core/index/demand.js";
+import { type Domain, keysDownTo } from "../../core/index/domain.js";
+import type { NodeEntry, PartitionEntry } from "../../core/index/entries.js";
+import { type KeyedSum, slotsIn, slotsOn } from "../../core/index/node-pool.js";
+import { Transaction } from "../../core/ledger/transaction.js";
+import type { View } from "../../core/ledger/view.js";
+import type { Obstacle } from "../../core/model/obstacle.js";
+
+/** The domain that comes closest to satisfying a required level. */
+interface ClosestDomain {
+  readonly level: string;
+  readonly domain: Domain;
+  readonly fits: number;
+  readonly members: number;
+  readonly segmentSize?: number;
+}
+
+/** The pending reason of a demand that requires a level which no node has. Source: B-40. */
+export function findUnknownLevel(demand: Demand): Obstacle | undefined {
+  if (!demand.app.gangState?.topologyKey) return undefined;
+  const { nodes } = demand.app.partition.nodeIndex.everywhere;
+  const level = requiredLevels(cohortOf(demand)).find((key) =>
+    nodes.every(({ attributes }) => attributes[key] === undefined),
+  );
+  return level === undefined ? undefined : { kind: "unknown-level", level };
+}
+
+/**
+ * The pending reason of a demand that no required domain holds. Source: B-41.
+ *
+ * @param isIdle  counts as if the nodes were empty
+ */
+export function describeDomains(
+  view: View,
+  demand: Demand,
+  isIdle: boolean,
+): Extract<Obstacle, { kind: "no-domain" }> | undefined {
+  if (!demand.app.gangState?.topologyKey) return undefined;
+  const closest = new DomainSearch(view, demand.app.partition, isIdle).find(
+    cohortOf(demand, !isIdle),
+  );
+  if (closest === undefined) return undefined;
+  const labels = [...closest.domain.labels].flatMap(([key, value]) =>
+    value === undefined ? [] : [[key, value] as const],
+  );
+  return { kind: "no-domain", ...closest, domain: Object.freeze(Object.fromEntries(labels)) };
+}
+
+/**
+ * The attributes that put new nodes in the domain where a demand lacks least; undefined: it requires
+ * no level. The value for a domain that does not exist yet is "new".
+ *
+ * @param near  a node whose domain to use instead
+ */
+export function domainToGrow(
+  view: View,
+  demand: Demand,
+  near?: NodeEntry,
+): Readonly<Record<string, string>> | undefined {
+  const { partition, gangState } = demand.app;
+  if (!gangState?.topologyKey) return undefined;
+  const cohort = cohortOf(demand);
+  const levels = requiredLevels(cohort);
+  if (levels.length === 0) return undefined;
+  const nodes = near
+    ? [near]
+    : (new DomainSearch(view, partition, false).find(cohort)?.domain.nodes ?? [
+        ...cohort.anchors,
+        ...partition.nodeIndex.everywhere.nodes,
+      ]);
+  const model =
+    nodes.find(({ attributes }) => levels.every((key) => attributes[key] !== undefined)) ??
+    nodes[0];
+  const labels = levels
+    .flatMap((level) => keysDownTo(partition.topologyLevels, level))
+    .flatMap((key) => {
+      const value = model?.attributes[key] ?? (levels.includes(key) ? "new" : undefined);
+      return value === undefined ? [] : [[key, value] as const];
+    });
+  return Object.freeze(Object.fromEntries(labels));
+}
+
+function requiredLevels({ required, parts }: Cohort): string[] {
+  return [
+    ...new Set([...(required === undefined ? [] : [required]), ...parts.flatMap(requiredLevels)]),
+  ];
+}
+
+/** Finds the first topology requirement that counting alone proves unsatisfiable. */
+class DomainSearch {
+  constructor(
+    private readonly view: View,
+    private readonly partition: PartitionEntry,
+    private readonly isIdle: boolean,
+  ) {}
+
+  find(cohort: Cohort): ClosestDomain | undefined {
+    const { required, segment, asks, parts } = cohort;
+    const domains = allowedDomains(this.partition, cohort, this.partition.nodeIndex.everywhere);
+    const countIn = this.counterFor(cohort);
+    const closest = (
+      level: string,
+      fitsIn: (domain: Domain) => number,
+    ): ClosestDomain | undefined => {
+      const [best] = domains
+        .map((domain) => ({ domain, fits: fitsIn(domain) }))
+        .sort((a, b) => b.fits - a.fits);
+      return best && best.fits < asks.length ? { level, ...best, members: asks.length } : undefined;
+    };
+    const whole = required === undefined ? undefined : closest(required, countIn);
+    if (whole !== undefined) return whole;
+    if (segment !== undefined && parts.every((part) => part.asks.length === segment.size)) {
+      const keys = keysDownTo(this.partition.topologyLevels, segment.required);
+      const inSegments = closest(segment.required, (domain) =>
+        domain
+          .domainsAt(keys)
+          .reduce((sum, part) => sum + segment.size * Math.floor(countIn(part) / segment.size), 0),
+      );
+      return inSegments && { ...inSegments, segmentSize: segment.size };
+    }
+    for (const part of parts) {
+      const found = this.find(part);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+
+  /** Counts how many members of a cohort fit in a domain at most. */
+  private counterFor({ asks, bounds }: Cohort): (domain: Domain) => number {
+    const { view, partition, isIdle } = this;
+    const shapes =
+      isIdle || !hasHostSay(view)
+        ? []
+        : new Packing(view, new Transaction(partition)).shapesOf(asks);
+    return (domain) => {
+      let missing = 0;
+      for (const { size, count } of bounds)
+        missing = Math.max(missing, count - this.countSlots(size, domain));
+      for (const { first, asks: same, hasAffinity } of shapes) {
+        const terms = termsOf(view, first);
+        if (hasAffinity || terms === anyNode) continue;
+        const accepted = domain.nodes.filter((node) => terms.refuse(node) === undefined);
+        missing = Math.max(
+          missing,
+          accepted.reduce((left, node) => left - slotsOn(node, first.size), same.length),
+        );
+      }
+      return asks.length - missing;
+    };
+  }
+
+  private countSlots(size: KeyedSum, domain: Domain): number {
+    if (!this.isIdle) return this.partition.nodeIndex.countSlots(size, domain);
+    let slots = 0;
+    for (const { schedulable, total, occupied } of domain.nodes) {
+      if (schedulable) slots += slotsIn((type) => (total[type] ?? 0) - (occupied[type] ?? 0), size);
+    }
+    return slots;
+  }
+}
