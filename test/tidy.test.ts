@@ -48,7 +48,7 @@ const packages: readonly (readonly [folder: string, name: RegExp])[] = [
   ["wire", /^zod$/],
   ["testing", /^fast-check$/],
   ["constraints", /^$/],
-  ["kubernetes/mapping", /^$/],
+  ["kubernetes/mapping", /^zod$/],
   ["watch", /^$/],
   ["kubernetes", /^(@kubernetes\/client-node|node:.*)$/],
   ["sim", /^(zod|csv-parse\/sync|node:.*)$/],

@@ -1,4 +1,4 @@
-# Where ganger lives, and what it may do. Each right is used; what for stands beside it.
+# The namespace, service account and RBAC rules of ganger.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -17,35 +17,54 @@ kind: ClusterRole
 metadata:
   name: ganger
 rules:
-  # What there is.
+  # Required.
   - apiGroups: [""]
-    resources: [pods, nodes, namespaces, persistentvolumes]
+    resources: [pods, nodes, namespaces]
     verbs: [list, watch]
-  # Gangs of Kubernetes' own, where the cluster has them.
-  - apiGroups: [scheduling.k8s.io]
+  # Gang declarations. The API groups need not be installed.
+  - apiGroups: [scheduling.k8s.io, scheduling.x-k8s.io, scheduling.volcano.sh, scheduling.run.ai]
     resources: [podgroups]
     verbs: [list, watch]
-  # Whose pods would rather not go for others.
   - apiGroups: [scheduling.k8s.io]
-    resources: [priorityclasses]
+    resources: [compositepodgroups, priorityclasses]
     verbs: [list, watch]
-  # Gives a pod its node.
+  - apiGroups: [scheduling.k8s.io]
+    resources: [podgroups/status]
+    verbs: [patch]
+  - apiGroups: [kai.scheduler]
+    resources: [topologies]
+    verbs: [list, watch]
+  # Run-time limits for backfill.
+  - apiGroups: [batch]
+    resources: [jobs]
+    verbs: [list, watch]
+  # The choice of preemption victims.
+  - apiGroups: [policy]
+    resources: [poddisruptionbudgets]
+    verbs: [list, watch]
+  # Volume binding.
+  - apiGroups: [""]
+    resources: [persistentvolumes, persistentvolumeclaims]
+    verbs: [list, watch, patch]
+  - apiGroups: [storage.k8s.io]
+    resources: [storageclasses, csidrivers, csistoragecapacities]
+    verbs: [list, watch]
+  # Pod binding.
   - apiGroups: [""]
     resources: [pods/binding]
     verbs: [create]
-  # Says why a pod waits or has to go, and ends the pods of a gang that has failed.
+  # Pending and eviction reasons, nominated nodes, and failing the pods of a failed gang.
   - apiGroups: [""]
     resources: [pods/status]
     verbs: [patch]
   - apiGroups: [""]
     resources: [events]
     verbs: [create, patch]
-  # Placeholder pods hold the room of members that come later. Without this verb gangs whose members
-  # are all there still work.
+  # Placeholder pods. Gangs whose members all exist do not need this.
   - apiGroups: [""]
     resources: [pods]
     verbs: [create]
-  # Ends placeholder pods, and pods that have to go for others.
+  # Preemption, and the removal of placeholder pods.
   - apiGroups: [""]
     resources: [pods]
     verbs: [delete]
@@ -69,12 +88,12 @@ metadata:
   name: ganger
   namespace: ganger
 rules:
-  # Its queues.
+  # The queue configuration.
   - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [yunikorn-defaults, yunikorn-configs]
     verbs: [list, watch]
-  # Which replica schedules. A lease that is yet to be made has no name that a rule could give.
+  # Leader election. RBAC cannot restrict create by name.
   - apiGroups: [coordination.k8s.io]
     resources: [leases]
     verbs: [create]

@@ -71,6 +71,8 @@ export interface KubernetesArguments {
   /** The namespace of the queue ConfigMap and the Lease. Default: from the kubeconfig. */
   readonly namespace: string | undefined;
   readonly startGate: "quota" | "fit";
+  readonly placeholderImage: string | undefined;
+  readonly sharedApplicationIDs: boolean;
   readonly listen: { readonly address: string; readonly port: number };
 }
 
@@ -114,7 +116,7 @@ function commandOf(name: string, { flags, texts, positionals: rest }: Options): 
     case "validate":
       return validateCommand(rest, flags);
     case "kubernetes":
-      return kubernetesCommand(texts);
+      return kubernetesCommand(texts, flags);
     case "entitlement":
       return { kind: "entitlement", ...entitlementArguments(rest, flags, texts) };
     case "what-if":
@@ -128,13 +130,15 @@ function commandOf(name: string, { flags, texts, positionals: rest }: Options): 
   }
 }
 
-function kubernetesCommand(texts: OptionValues): Command {
+function kubernetesCommand(texts: OptionValues, flags: ReadonlySet<string>): Command {
   return {
     kind: "kubernetes",
     kubeconfig: texts.get("kubeconfig"),
     schedulerName: texts.get("scheduler-name") ?? "ganger",
     namespace: texts.get("namespace"),
     startGate: choiceOf("--start-gate", ["quota", "fit"], texts.get("start-gate") ?? "fit"),
+    placeholderImage: texts.get("placeholder-image"),
+    sharedApplicationIDs: flags.has("shared-application-ids"),
     listen: listenOf(texts.get("listen") ?? "127.0.0.1:9180"),
   };
 }

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { gunzipSync } from "node:zlib";
 
 /** A file's text, or a one-line error. */
-type FileRead =
+export type FileRead =
   | { readonly ok: true; readonly text: string }
   | { readonly ok: false; readonly message: string };
 

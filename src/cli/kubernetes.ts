@@ -14,27 +14,37 @@ export async function runKubernetes(settings: KubernetesArguments, io: Io): Prom
   const { openConfig, runScheduler } = await import("../kubernetes/index.js");
   const stop = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => stop.abort());
-  const say = (text: string): void => {
+  const log = (text: string): void => {
     io.stderr.write(`${new Date().toISOString()} ${escapeControls(text)}\n`);
   };
   try {
     const { config, namespace: home } = await openConfig(settings.kubeconfig);
-    const { schedulerName, startGate, listen, namespace = home } = settings;
+    const {
+      schedulerName,
+      startGate,
+      listen,
+      placeholderImage,
+      sharedApplicationIDs,
+      namespace = home,
+    } = settings;
     // Another replica may hold the lease.
-    say(`waits for its turn at ${config.getCurrentCluster()?.server} as ${schedulerName}`);
+    log(
+      `waiting for the leader lease at ${config.getCurrentCluster()?.server} as ${schedulerName}`,
+    );
     await runScheduler(
       config,
       {
-        ...{ schedulerName, startGate, gatherMs, listen },
+        ...{ schedulerName, startGate, gatherMs, listen, placeholderImage, sharedApplicationIDs },
         queues: { namespace, names: ["yunikorn-defaults", "yunikorn-configs"] },
         lease: { namespace, name: schedulerName },
         // With a stable identity, a restarted pod need not wait for its own lease to expire.
         identity: process.env["POD_NAME"] ?? `${hostname()}_${randomUUID()}`,
       },
       {
-        onReady: () => say("schedules"),
-        onReport: (reason) => say(reason),
-        onFault: ({ message }, action) => say(`${action?.kind ?? "API server"}: ${message}`),
+        onReady: () => log("this replica is the leader and schedules pods"),
+        onReport: (reason) => log(reason),
+        onNotice: log,
+        onFault: ({ message }, action) => log(`${action?.kind ?? "API server"}: ${message}`),
       },
       stop.signal,
     );

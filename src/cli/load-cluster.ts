@@ -32,8 +32,8 @@ export type ClusterLoaded =
 export function loadCluster(files: ClusterFiles): ClusterLoaded {
   const read = readCluster(files);
   if (!read.ok) return read;
-  const cluster = new OfflineCluster(read.config, read.objects, files.schedulerName);
-  return { ok: true, cluster, warnings: read.warnings };
+  const cluster = new OfflineCluster(read.config, read.objects, files.schedulerName, files);
+  return { ok: true, cluster, warnings: [...read.warnings, ...cluster.warnings] };
 }
 
 /** Reads the files of a cluster. */

@@ -1,9 +1,11 @@
+import { findQueueFile } from "../kubernetes/control/queue-file.js";
+import { type KubernetesObject, readObjects } from "../kubernetes/exports/read-objects.js";
 import {
   type ConfigIssue,
   decodeConfigFile,
   type SchedulerConfig,
 } from "../protocol/config/index.js";
-import { readText } from "./files.js";
+import { type FileRead, readText } from "./files.js";
 import { exitCodes, type Io, printError } from "./io.js";
 import { renderIssues } from "./render-issues.js";
 
@@ -17,7 +19,7 @@ type QueuesLoaded = { readonly ok: true; readonly config: SchedulerConfig } | Qu
 
 /** Reads a queues.yaml, or the ConfigMap that holds one. */
 export function loadQueues(file: string): QueuesLoaded {
-  const read = readText(file);
+  const read = readQueueFile(file);
   if (!read.ok) return read;
   const decoded = decodeConfigFile(read.text);
   if (!decoded.ok) return { ok: false, file, issues: decoded.issues };
@@ -30,4 +32,16 @@ export function refuseQueues(refused: QueuesRefused, io: Io): number {
   if ("message" in refused) return printError(io, refused.message);
   io.stderr.write(renderIssues(refused.file, refused.issues));
   return exitCodes.usage;
+}
+
+/** Reads a queue file. A ConfigMap with a compressed queues.yaml is replaced by its content. */
+export function readQueueFile(file: string): FileRead {
+  const read = readText(file);
+  if (!read.ok || !read.text.includes("queues.yaml.gz")) return read;
+  const parsed = readObjects(read.text);
+  if (!parsed.ok) return read;
+  const maps: readonly KubernetesObject[] = parsed.objects.filter((map) => "binaryData" in map);
+  const [text] = maps.flatMap((map) => findQueueFile(map) ?? []);
+  if (text instanceof Error) return { ok: false, message: `${file}: ${text.message}` };
+  return typeof text === "string" ? { ok: true, text } : read;
 }

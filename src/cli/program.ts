@@ -127,6 +127,7 @@ function addSourceOptions(command: Command): void {
     .option("--pods <file>", "output of kubectl get pods -A -o yaml (default: pods.yaml)")
     .option("--queues <file>", "a queues.yaml or its ConfigMap (default: queues.yaml)")
     .option("--scheduler-name <name>", "the pods' schedulerName (default: detected from the pods)")
+    .option("--shared-application-ids", "as for ganger kubernetes")
     .option("--kubeconfig <file>", "read a live cluster, without changing it")
     .option("--namespace <name>", "namespace of the queue ConfigMap (default: from the kubeconfig)")
     .option("--state <file>", "read a store, snapshot, trace or scenario")
@@ -241,6 +242,11 @@ function addKubernetesCommand(program: Command): void {
     .option(
       "--namespace <name>",
       "namespace of the yunikorn-configs ConfigMap and the Lease (default: from the kubeconfig)",
+    )
+    .option("--placeholder-image <image>", "image of placeholder pods (default: the pause image)")
+    .option(
+      "--shared-application-ids",
+      "equal application IDs in different namespaces are one application",
     )
     .option("--listen <host:port>", "serve /healthz, /readyz, /metrics (default: 127.0.0.1:9180)");
 }

@@ -4,8 +4,8 @@ import {
   decodeConfigFile,
 } from "../protocol/config/index.js";
 import type { ValidateArguments } from "./arguments.js";
-import { readText } from "./files.js";
 import { exitCodes, type Io, printError } from "./io.js";
+import { readQueueFile } from "./load-queues.js";
 import { renderIssues } from "./render-issues.js";
 
 /** The issues of one file. */
@@ -20,7 +20,7 @@ export function runValidation({ files, json, strict }: ValidateArguments, io: Io
   const validated: Validated[] = [];
   let unreadable = false;
   for (const file of files) {
-    const read = readText(file);
+    const read = readQueueFile(file);
     if (read.ok) validated.push(validate(file, read.text));
     else {
       unreadable = true;

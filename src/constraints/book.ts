@@ -1,6 +1,7 @@
 import type { AskedMember } from "../core/contract/host.js";
 import type { NodeID } from "../core/model/node/node.js";
 import type { Constraints, Labels, Taint } from "./constraints.js";
+import type { HostPort } from "./host-ports.js";
 
 /** What matters of a pod to itself and to its neighbours. */
 export interface Pod {
@@ -9,6 +10,7 @@ export interface Pod {
   readonly labels?: Labels | undefined;
   /** Null: none. */
   readonly constraints?: Constraints | null | undefined;
+  readonly hostPorts?: readonly HostPort[] | undefined;
   /** What it needs and nobody can give, in words: then every node refuses it. Null: nothing. */
   readonly unsupported?: string | null | undefined;
   /** It is about to end: it does not count where pods are spread. */

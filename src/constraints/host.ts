@@ -2,6 +2,7 @@ import type { Conditions } from "../core/contract/host.js";
 import type { Book, Pod } from "./book.js";
 import type { Constraints } from "./constraints.js";
 import { firstAnswer } from "./first-answer.js";
+import { refusePorts } from "./host-ports.js";
 import {
   affinityScoreOf,
   antiAffinitiesAgainst,
@@ -44,7 +45,7 @@ export function constraintsHost(book: Book = podsInTags()): ConditionsHost {
       if (hasPodRules) topology.trackPods();
       topology.update(sites);
       // To most pods it does not matter who stands there.
-      const matters = hasPodRules || topology.antiAffinities.size > 0;
+      const matters = hasPodRules || topology.antiAffinities.size > 0 || pod.hostPorts != null;
       if (replaced !== null && matters) topology.leaveOut(replaced.member, replaced.site);
       return conditionsOf(pod, topology, book);
     },
@@ -60,16 +61,17 @@ function conditionsOf(pod: Pod, topology: TopologyCounts, book: Book): Condition
   const { constraints, together, spread } = rules;
   const banned = antiAffinitiesAgainst(pod, topology);
   const isAlone = banned.length === 0 && !hasInterPodRules(rules);
-  if (isAlone && topology.tainted === 0 && !choosesNodes(constraints)) return null;
+  const ports = pod.hostPorts ?? [];
+  if (isAlone && topology.tainted + ports.length === 0 && !choosesNodes(constraints)) return null;
   let checks: readonly Check[] | undefined;
   const refuse = (node: NodeInfo) => {
-    const reason = refuseNode(constraints, node);
+    const reason = refuseNode(constraints, node) ?? refusePorts(ports, node.pods);
     if (reason !== undefined || isAlone) return reason;
     checks ??= checksOf(pod, rules, banned, topology);
     return firstAnswer(checks, (check) => check(node));
   };
   return {
-    key: JSON.stringify([rules.text, banned]),
+    key: JSON.stringify([rules.text, banned, ...ports]),
     heeds: requeueHintOf([...together, ...spread], book),
     refuse: ({ id }) => {
       const node = topology.nodes.get(id);

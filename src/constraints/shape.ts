@@ -71,6 +71,7 @@ const pod: Shape = {
   fields: {
     namespace: "string",
     labels,
+    hostPorts: each({ fields: { "hostPort!": "number", protocol: "string", hostIP: "string" } }),
     constraints: {
       fields: {
         nodeSelector: labels,

@@ -6,7 +6,7 @@ const tag = "ganger/pod";
 
 /** The tags of an ask or an allocation that say what its pod is. */
 export function podTags(
-  pod: Pick<Pod, "namespace" | "labels" | "constraints">,
+  pod: Pick<Pod, "namespace" | "labels" | "constraints" | "hostPorts">,
 ): Readonly<Record<string, string>> {
   return { [tag]: JSON.stringify(pod) };
 }
@@ -29,8 +29,8 @@ function readPod(text: string | undefined): Pod {
   try {
     const pod: Pod = JSON.parse(text);
     const fault = findPodFault(pod);
-    const { namespace, labels, constraints } = pod;
-    if (fault === undefined) return { namespace, labels, constraints };
+    const { namespace, labels, constraints, hostPorts } = pod;
+    if (fault === undefined) return { namespace, labels, constraints, hostPorts };
     return { unsupported: `the tag ${tag} is no pod at ${fault === "" ? "all" : fault}` };
   } catch {
     return { unsupported: `the tag ${tag} is not JSON` };

@@ -140,7 +140,7 @@ spec:
 `);
     expect(stdout).toBe(
       '"default/Job/small" starts at once in queue root.research.speech: ' +
-        "small-0 on gpu-3, small-1 on gpu-3.\n",
+        "small-0 on gpu-2, small-1 on gpu-3.\n",
     );
   });
 

@@ -110,7 +110,7 @@ describe("ganger what-if", () => {
   test("shows the effect of removing a node, also as JSON", () => {
     const { stdout } = ganger("what-if", "--remove-node", "gpu-1", "--json", ...files);
     expect(JSON.parse(stdout)).toMatchObject({
-      placed: [{ applicationID: "lab/Job/depth", nodeID: "gpu-3" }],
+      placed: [{ applicationID: "lab/Job/depth", nodeID: "gpu-2" }],
       evicted: [{ applicationID: "lab/Job/segment" }],
     });
   });
@@ -158,7 +158,7 @@ describe("--kubeconfig", () => {
       },
     };
     const server = await startFake(({ url = "" }, response) => {
-      const answer = answers[url];
+      const answer = answers[url.replace(/\?.*/, "")];
       response.writeHead(answer === undefined ? 404 : 200);
       response.end(JSON.stringify(answer ?? { kind: "Status", message: "not found" }));
     });

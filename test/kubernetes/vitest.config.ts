@@ -5,7 +5,8 @@ export default defineConfig({
   test: {
     include: ["test/kubernetes/live/**/*.test.ts"],
     fileParallelism: false,
-    testTimeout: 120_000,
-    hookTimeout: 120_000,
+    testTimeout: 300_000,
+    // The first start of a test cluster builds its programs.
+    hookTimeout: 1_800_000,
   },
 });

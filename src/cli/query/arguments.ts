@@ -11,6 +11,7 @@ export interface ClusterFiles {
   readonly queues: string;
   /** Default: detected from the pods. */
   readonly schedulerName: string | undefined;
+  readonly sharedApplicationIDs?: boolean;
 }
 
 /** How to read a live cluster. */
@@ -19,6 +20,7 @@ export interface ClusterAccess {
   /** The namespace of the queue ConfigMap. Default: from the kubeconfig. */
   readonly namespace: string | undefined;
   readonly schedulerName: string | undefined;
+  readonly sharedApplicationIDs?: boolean;
 }
 
 /** Where a query gets its scheduler state. */
@@ -70,7 +72,7 @@ export function explainArguments(
     throw new UsageError(`explain takes either '${name}' or --job`);
   }
   const runTime = durationOption("run-time", texts.get("run-time"));
-  return { source: sourceOf(texts), name, job, runTime, json: flags.has("json") };
+  return { source: sourceOf(texts, flags), name, job, runTime, json: flags.has("json") };
 }
 
 /** The arguments of `entitlement`. */
@@ -88,7 +90,12 @@ export function entitlementArguments(
   flags: ReadonlySet<string>,
   texts: OptionValues,
 ): EntitlementArguments {
-  return { source: sourceOf(texts), queue, user: texts.get("user"), json: flags.has("json") };
+  return {
+    source: sourceOf(texts, flags),
+    queue,
+    user: texts.get("user"),
+    json: flags.has("json"),
+  };
 }
 
 /** The arguments of `what-if`. */
@@ -115,7 +122,7 @@ export function whatIfArguments(flags: ReadonlySet<string>, texts: OptionValues)
     throw new UsageError(`what-if needs one of --${whatIfOptions.join(", --")}`);
   }
   return {
-    source: sourceOf(texts),
+    source: sourceOf(texts, flags),
     job: texts.get("job"),
     newQueues: texts.get("new-queues"),
     addNodes: nodesOf(texts.get("add-nodes")),
@@ -140,7 +147,8 @@ const sourceOptions = [
   ...["state", "at"],
 ] as const;
 
-function sourceOf(texts: OptionValues): Source {
+function sourceOf(texts: OptionValues, flags: ReadonlySet<string>): Source {
+  const sharing = flags.has("shared-application-ids") && { sharedApplicationIDs: true };
   const schedulerName = texts.get("scheduler-name");
   const [file, kubeconfig] = [texts.get("state"), texts.get("kubeconfig")];
   if (file !== undefined) {
@@ -150,7 +158,7 @@ function sourceOf(texts: OptionValues): Source {
   if (kubeconfig !== undefined) {
     refuseOthers(texts, "--kubeconfig", ["kubeconfig", "namespace", "scheduler-name"]);
     const namespace = texts.get("namespace");
-    return { kind: "cluster", access: { kubeconfig, namespace, schedulerName } };
+    return { kind: "cluster", access: { kubeconfig, namespace, schedulerName, ...sharing } };
   }
   refuseOthers(texts, "exported files", ["nodes", "pods", "queues", "scheduler-name"]);
   const files = {
@@ -158,6 +166,7 @@ function sourceOf(texts: OptionValues): Source {
     pods: texts.get("pods") ?? "pods.yaml",
     queues: texts.get("queues") ?? "queues.yaml",
     schedulerName,
+    ...sharing,
   };
   return { kind: "files", files };
 }

@@ -2,7 +2,7 @@ import type { Millis } from "../../core/base/time.js";
 import type { Standing } from "../../kubernetes/exports/standing.js";
 import { explain } from "../../query/explain.js";
 import { count, quote } from "../../query/render-amount.js";
-import { exitCodes, type Io, printError, printResult } from "../io.js";
+import { exitCodes, type Io, printError, printResult, warn } from "../io.js";
 import { loadObjects } from "../load-cluster.js";
 import type { ExplainArguments } from "./arguments.js";
 import { contextOf, hasName, type QueryContext, statusesOf } from "./context.js";
@@ -45,6 +45,7 @@ function explainJob({ cluster }: QueryContext, job: string, query: Query, io: Io
   if (!read.ok) return printError(io, read.message);
   const submitted = cluster.submit(read.objects);
   if (!submitted.ok) return printError(io, `${job}: ${submitted.message}`);
+  warn(io, submitted.warnings);
   const ids = new Set(submitted.applicationIDs);
   const context = contextOf(cluster);
   const matching = statusesOf(context).filter(({ applicationID }) => ids.has(applicationID));
@@ -88,7 +89,7 @@ function overview(
 ): readonly string[] {
   const others = statuses.filter(({ outcome }) => outcome !== "runs");
   const running = count(statuses.length - others.length, "application");
-  if (cluster?.shim.book.pods.size === 0) {
+  if (cluster?.pods.length === 0) {
     return ["There are no pods. Export them with: kubectl get pods --all-namespaces -o yaml"];
   }
   if (cluster !== null && statuses.length === 0) {
@@ -115,10 +116,9 @@ function findPast({ state, cluster }: QueryContext, name: string): string | unde
   ]);
   const record = records.find(({ id }) => id === name);
   if (record !== undefined) return `${quote(name)} is ${record.state}: ${record.message}`;
-  const pods = [...(cluster?.shim.book.pods.values() ?? [])];
-  const pod = pods.find(({ facts }) => facts.name === name || facts.uid === name);
+  const pod = cluster?.pods.find((each) => each.name === name || each.uid === name);
   if (pod === undefined) return undefined;
-  if (pod.facts.hasEnded) return `pod ${quote(name)} has ended`;
-  const others = pod.facts.schedulerName;
+  if (pod.hasEnded) return `pod ${quote(name)} has ended`;
+  const others = pod.schedulerName;
   return `pod ${quote(name)} uses the scheduler ${others}; add --scheduler-name ${others}`;
 }

@@ -26,7 +26,10 @@ export async function readLiveCluster(
       return { ok: false, file: `${namespace}/queues.yaml`, issues: decoded.issues };
     }
     const tree = decoded?.config ?? defaultConfig();
-    const cluster = new OfflineCluster(tree, read.objects, access.schedulerName);
+    const cluster = new OfflineCluster(tree, read.objects, access.schedulerName, {
+      isComplete: true,
+      sharedApplicationIDs: access.sharedApplicationIDs,
+    });
     return { ok: true, context: contextOf(cluster) };
   } catch (fault) {
     return { ok: false, message: `${access.kubeconfig}: ${reasonOf(fault)}` };

@@ -2,57 +2,34 @@ import { hashOf } from "../../core/base/hash.js";
 import type { Action, Subject } from "../mapping/action.js";
 import { placeholderPod } from "../mapping/placeholder-pod.js";
 import type { PodFacts } from "../mapping/read-pod.js";
+import { selectedNodeKey } from "../mapping/volumes/read-storage.js";
 import { type Api, ApiError } from "./api.js";
 import { timeOf, warningAbout } from "./event.js";
-import { retry } from "./retry.js";
-import type { Semaphore } from "./semaphore.js";
 
 type Eviction = Extract<Action, { readonly kind: "evict" }>;
 
-/** What carrying out needs besides the server. */
-export interface ExecuteOptions {
-  /** Whether an action still has to be done; asked right before each try. */
-  readonly isWanted: (action: Action) => boolean;
-  /** Hears what went wrong before it is tried again. */
-  readonly onFault: (fault: ApiError, action: Action) => void;
-  readonly signal: AbortSignal;
-  /** Those of all actions: what queued for a connection could not be called back. */
-  readonly semaphore: Semaphore;
-}
-
 /**
- * Does what is to be done in the cluster, again and again until it is done or nobody wants it any
- * more. True if it was done here.
+ * Sends the requests of one action. Throws an `ApiError`.
+ *
+ * @param isDryRun  a binding passes admission, but is not stored
  */
-export async function execute(api: Api, action: Action, options: ExecuteOptions): Promise<boolean> {
-  const { isWanted, signal, semaphore } = options;
-  const performIfWanted = async (): Promise<boolean> => {
-    if (signal.aborted || !isWanted(action)) return false;
-    await perform(api, action);
-    return true;
-  };
-  const onFault = (fault: ApiError): void => {
-    // Somebody was faster. The watch will tell, and then it is not wanted any more.
-    if (fault.status !== 404 && fault.status !== 409) options.onFault(fault, action);
-  };
-  return (await retry(() => semaphore.take(performIfWanted), { onFault, signal })) ?? false;
-}
-
-async function perform(api: Api, action: Action): Promise<void> {
+export async function execute(api: Api, action: Action, isDryRun = false): Promise<void> {
   switch (action.kind) {
     case "bind": {
       const { pod, nodeName } = action;
       const target = { apiVersion: "v1", kind: "Node", name: nodeName };
       const metadata = { name: pod.name, namespace: pod.namespace, uid: pod.uid };
       const binding = { apiVersion: "v1", kind: "Binding", metadata, target };
-      await api.request("POST", `${pathOf(pod)}/binding`, binding);
+      await api.request("POST", `${pathOf(pod)}/binding${isDryRun ? "?dryRun=All" : ""}`, binding);
       return;
     }
+    case "bindClaim":
+      return await bindClaim(api, action);
     case "createPlaceholder": {
-      const { owner, gang, seat, nodeName } = action;
+      const { owner, gang, seat, nodeName, image } = action;
       const group = gang.taskGroups.find(({ name }) => name === seat.taskGroupName);
       if (group === undefined) return;
-      const pod = placeholderPod(owner, gang, group, seat.name, nodeName);
+      const pod = placeholderPod(owner, gang, group, seat.name, nodeName, image);
       await api.request("POST", `/api/v1/namespaces/${owner.namespace}/pods`, pod);
       return;
     }
@@ -83,7 +60,8 @@ async function evict(api: Api, { pod, cause, reason: message }: Eviction): Promi
   const { uid, namespace, name } = pod;
   await warn(api, { kind: "Pod", namespace, name, uid }, cause, message);
   const lastTransitionTime = timeOf(Date.now());
-  const why = { status: "True", reason: cause, message, lastTransitionTime };
+  const reason = cause === "Preempted" ? "PreemptionByScheduler" : cause;
+  const why = { status: "True", reason, message, lastTransitionTime };
   const status = { conditions: [{ type: "DisruptionTarget", ...why }] };
   const contentType = "application/strategic-merge-patch+json";
   await api.request(
@@ -95,6 +73,39 @@ async function evict(api: Api, { pod, cause, reason: message }: Eviction): Promi
   await deletePod(api, pod);
 }
 
+/** The volume controller or the provisioner completes the binding. */
+async function bindClaim(
+  api: Api,
+  { claim, volume, nodeName }: Extract<Action, { kind: "bindClaim" }>,
+): Promise<void> {
+  const { namespace, name, uid } = claim;
+  if (volume === null) {
+    const metadata = {
+      resourceVersion: claim.resourceVersion,
+      annotations: { [selectedNodeKey]: nodeName },
+    };
+    await api.request(
+      "PATCH",
+      `/api/v1/namespaces/${namespace}/persistentvolumeclaims/${name}`,
+      { metadata },
+      mergePatch,
+    );
+    return;
+  }
+  // The resource version makes the write fail if another scheduler has taken the volume.
+  const metadata = {
+    resourceVersion: volume.resourceVersion,
+    annotations: { "pv.kubernetes.io/bound-by-controller": "yes" },
+  };
+  const claimRef = { apiVersion: "v1", kind: "PersistentVolumeClaim", namespace, name, uid };
+  await api.request(
+    "PATCH",
+    `/api/v1/persistentvolumes/${volume.name}`,
+    { metadata, spec: { claimRef } },
+    mergePatch,
+  );
+}
+
 async function deletePod(api: Api, pod: PodFacts, options: object = {}): Promise<void> {
   const preconditions = { uid: pod.uid };
   const how = { apiVersion: "v1", kind: "DeleteOptions", preconditions, ...options };
@@ -104,7 +115,7 @@ async function deletePod(api: Api, pod: PodFacts, options: object = {}): Promise
 /** After a restart it is there already; and where it cannot be written, nobody waits for it. */
 async function warn(api: Api, about: Subject, reason: string, message: string): Promise<void> {
   const { namespace, name } = about;
-  const hash = (hashOf(message) >>> 0).toString(36);
+  const hash = (hashOf(`${about.uid ?? ""}${message}`) >>> 0).toString(36);
   const metadata = { namespace, name: `${name.slice(0, 200)}.${hash}` };
   const event = { ...warningAbout(about, reason, message, Date.now()), metadata };
   try {

@@ -1,50 +1,59 @@
+import { type ApiObject, type Resource, resources } from "../mapping/resources.js";
 import { type Api, ApiError } from "./api.js";
-import { resourcePaths } from "./resource-paths.js";
+import { endpointsOf, isUnavailable, listPages } from "./list.js";
+import { type ConfigMapObject, findQueueFile } from "./queue-file.js";
 import type { QueueMaps } from "./watch-cluster.js";
 
-/** What a cluster looks like now: its objects as raw JSON, each with its kind. */
+/** A snapshot of a cluster. */
 export interface FetchedCluster {
+  /** Its objects as raw JSON, each with `apiVersion` and `kind`, without `managedFields`. */
   readonly items: readonly object[];
-  /** The file of queues that counts; undefined: there is none. */
+  /** The queue file that applies, if there is one. */
   readonly queues: string | undefined;
 }
 
-interface List {
-  readonly items?: readonly object[] | null;
-}
-
-/** Reads a cluster once. What we may not see, or what there is not, counts as absent. */
+/** Reads a cluster once. Except for nodes and pods, what cannot be listed counts as absent. */
 export async function fetchCluster(
   api: Api,
   { namespace, names }: QueueMaps,
 ): Promise<FetchedCluster> {
-  const lists = Object.entries(resourcePaths).map(async ([kind, path]) => {
-    // Without these two there is nothing to ask about.
-    const isNeeded = kind === "Node" || kind === "Pod";
-    const list = await find<List>(api, path, isNeeded ? [] : [403, 404]);
-    return (list?.items ?? []).map((item) => ({ ...item, kind }));
-  });
-  const maps = names.map(async (name) => {
-    const path = `/api/v1/namespaces/${namespace}/configmaps/${name}`;
-    const map = await find<{ readonly data?: Readonly<Record<string, string>> }>(api, path, [404]);
-    return map?.data?.["queues.yaml"];
-  });
-  const files = await Promise.all(maps);
-  return {
-    items: (await Promise.all(lists)).flat(),
-    queues: files.filter((file) => file !== undefined).at(-1),
-  };
+  const [lists, maps] = await Promise.all([
+    Promise.all(resources.map((resource) => listAll(api, resource))),
+    Promise.all(names.map((name) => getConfigMap(api, namespace, name))),
+  ]);
+  const queues = maps.flatMap((map) => findQueueFile(map) ?? []).at(-1);
+  if (queues instanceof Error) throw queues;
+  return { items: lists.flat(), queues };
 }
 
-async function find<Answer extends object>(
-  api: Api,
-  path: string,
-  absent: readonly number[],
-): Promise<Answer | undefined> {
+async function listAll(api: Api, resource: Resource): Promise<readonly object[]> {
+  const { kind } = resource;
+  for await (const { apiVersion, path } of endpointsOf(api, resource)) {
+    try {
+      const objects: object[] = [];
+      for await (const { items } of listPages<ApiObject>(api, path)) {
+        for (const item of items ?? []) {
+          objects.push({
+            ...item,
+            apiVersion,
+            kind,
+            metadata: { ...item.metadata, managedFields: undefined },
+          });
+        }
+      }
+      return objects;
+    } catch (error) {
+      if (kind === "Node" || kind === "Pod" || !isUnavailable(error)) throw error;
+    }
+  }
+  return [];
+}
+
+async function getConfigMap(api: Api, namespace: string, name: string): Promise<ConfigMapObject> {
   try {
-    return await api.request<Answer>("GET", path);
-  } catch (fault) {
-    if (fault instanceof ApiError && absent.includes(fault.status ?? 0)) return undefined;
-    throw fault;
+    return await api.request("GET", `/api/v1/namespaces/${namespace}/configmaps/${name}`);
+  } catch (error) {
+    if (error instanceof ApiError && error.status === 404) return {};
+    throw error;
   }
 }

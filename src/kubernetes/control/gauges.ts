@@ -24,7 +24,7 @@ export function waitingGangs({ state }: GaugeSource): readonly Sample[] {
   const tally = new Tally();
   for (const { applications } of state.partitions) {
     for (const { submission, started } of applications.rows()) {
-      if (started || isZero(submission.placeholderAsk)) continue;
+      if (started || (!submission.gang && isZero(submission.placeholderAsk))) continue;
       tally.add({ queue: submission.queue });
     }
   }

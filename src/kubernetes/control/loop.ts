@@ -13,6 +13,9 @@ export interface LoopOptions {
   readonly onReaction?: ((ms: Millis) => void) | undefined;
 }
 
+/** A long reaction is split, so that lease renewals, probes and bindings go on meanwhile. */
+const sliceMs = 50;
+
 /** Lets a shim react to what has changed, all of it at once, and whenever it wants to. */
 export class Loop {
   private readonly changes: Change[] = [];
@@ -27,7 +30,7 @@ export class Loop {
   ) {}
 
   /** Takes a change. The shim hears of it soon, once the loop has started. */
-  tell(change: Change): void {
+  push(change: Change): void {
     this.changes.push(change);
     this.scheduleReaction();
   }
@@ -56,8 +59,9 @@ export class Loop {
     // The clock of a machine may be set back, that of the core may not.
     this.latest = Math.max(this.latest, Date.now());
     const begunAt = performance.now();
+    const shouldYield = () => performance.now() - begunAt > sliceMs;
     try {
-      this.options.act(this.shim.react(this.changes.splice(0), this.latest));
+      this.options.act(this.shim.react(this.changes.splice(0), this.latest, shouldYield));
     } catch (fault) {
       this.stop();
       return this.options.fail(fault);

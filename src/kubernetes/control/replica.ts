@@ -9,6 +9,7 @@ import { ApiFailures } from "./api-failures.js";
 import type { GaugeSource } from "./gauges.js";
 import { Metrics } from "./metrics.js";
 import { pauseFor } from "./pause.js";
+import { PodGroupStatusWriter } from "./pod-group-status.js";
 import { writeQueueEvent } from "./queue-event.js";
 import { type ScheduleListener, scheduleCluster } from "./schedule-cluster.js";
 import { StatusWriter } from "./status-writer.js";
@@ -26,8 +27,10 @@ const maxTimeShare = 0.05;
 
 /** One of the processes that could schedule a cluster: it does so, or waits for its turn. */
 export class Replica {
-  private role: "standby" | "beginner" | "leader" = "standby";
+  private role: "standby" | "syncing" | "leader" = "standby";
   private shim: Shim;
+  /** As of the last time that the core was up to date. */
+  private waiting: readonly WaitingPod[] = [];
   private readonly failures = new ApiFailures();
   /** Counts what happens, and says how things stand. */
   readonly metrics = new Metrics(() => this.snapshot());
@@ -42,7 +45,7 @@ export class Replica {
 
   /** False while it has its turn and does not know the cluster yet. */
   get isReady(): boolean {
-    return this.role !== "beginner";
+    return this.role !== "syncing";
   }
 
   /** Something could not be done in the cluster, and is tried again. */
@@ -58,7 +61,7 @@ export class Replica {
    * @param mayAct  whether it still has its turn; asked before each act
    */
   async lead(mayAct: () => boolean, signal: AbortSignal): Promise<void> {
-    this.role = "beginner";
+    this.role = "syncing";
     const { queues } = this.settings;
     const scheduling = scheduleCluster(this.api, this.shim, {
       ...{ queues, mayAct, signal, onFault: this.onFault },
@@ -73,6 +76,7 @@ export class Replica {
         }
         this.listener.onReport?.(reason, about);
       },
+      onNotice: (message) => this.listener.onNotice?.(message),
       onReaction: (ms) => this.countReaction(ms),
     });
     await Promise.all([scheduling, this.writeStatuses(signal)]);
@@ -91,7 +95,9 @@ export class Replica {
   }
 
   private listWaiting(): readonly WaitingPod[] {
-    return this.failures.addTo(waitingPods(this.shim, Date.now()), this.shim);
+    if (!this.shim.isBusy)
+      this.waiting = this.failures.addTo(waitingPods(this.shim, Date.now()), this.shim);
+    return this.waiting;
   }
 
   private count(action: Action): void {
@@ -108,11 +114,15 @@ export class Replica {
 
   private async writeStatuses(signal: AbortSignal): Promise<void> {
     const writer = new StatusWriter(this.api, this.onFault);
+    const groups = new PodGroupStatusWriter(this.api, this.onFault);
     while (!signal.aborted) {
       const begin = performance.now();
       const waiting = this.listWaiting();
       const tookMs = performance.now() - begin;
-      await writer.tell(waiting, Date.now());
+      await Promise.all([
+        writer.update(waiting, Date.now()),
+        groups.update(this.shim.book, waiting, Date.now()),
+      ]);
       await pauseFor(Math.max(statusPeriodMs, tookMs / maxTimeShare), signal);
     }
   }

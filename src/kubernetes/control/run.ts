@@ -32,7 +32,16 @@ export async function runScheduler(
   const leaseApi = connect(config, 1);
   const { identity, listen } = settings;
   const lease = new Lease(leaseApi, { ...settings.lease, identity, onFault: replica.onFault });
-  const lead = (term: AbortSignal) => replica.lead(() => lease.isHeld, term);
+  const onTermEnd = (): void => {
+    if (!signal.aborted && !lease.isHeld)
+      listener.onNotice?.(
+        `lost the lease "${settings.lease.name}"; scheduling stops until it is acquired again`,
+      );
+  };
+  const lead = (term: AbortSignal) => {
+    term.addEventListener("abort", onTermEnd);
+    return replica.lead(() => lease.isHeld, term);
+  };
   const isReady = () => replica.isReady;
   const server = await serve({ ...listen, isReady, metrics: replica.metrics });
   try {

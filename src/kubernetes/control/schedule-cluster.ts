@@ -1,11 +1,9 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Action, ReportSubject } from "../mapping/action.js";
-import { isWanted } from "../mapping/is-wanted.js";
 import type { Shim } from "../mapping/shim.js";
-import { type Api, type ApiError, defaultConnections } from "./api.js";
-import { execute } from "./execute.js";
+import type { Api, ApiError } from "./api.js";
+import { Dispatcher } from "./dispatcher.js";
 import { Loop } from "./loop.js";
-import { Semaphore } from "./semaphore.js";
 import { type QueueMaps, watchCluster } from "./watch-cluster.js";
 
 /** Whoever wants to know what goes on. */
@@ -18,6 +16,8 @@ export interface ScheduleListener {
   readonly onFault?: (fault: ApiError, action?: Action) => void;
   /** Something is wrong that only people can mend. */
   readonly onReport?: (reason: string, about: ReportSubject) => void;
+  /** Receives a line for the log, such as a lost lease or a missing permission. */
+  readonly onNotice?: (message: string) => void;
   /** The scheduler has taken so long to react to what had changed. */
   readonly onReaction?: (ms: Millis) => void;
 }
@@ -41,59 +41,55 @@ export async function scheduleCluster(
   shim: Shim,
   options: ScheduleOptions,
 ): Promise<void> {
-  const { queues, mayAct, onReady, onDone, onReport, onReaction } = options;
-  const onFault = options.onFault ?? (() => {});
+  const {
+    queues,
+    mayAct,
+    onReaction,
+    onDone = ignore,
+    onFault = ignore,
+    onNotice = ignore,
+  } = options;
   const broken = new AbortController();
   const signal = AbortSignal.any([options.signal, broken.signal]);
   const fail = (fault: unknown): void => broken.abort(fault);
-  const isStillWanted = (action: Action) => mayAct() && isWanted(shim.book, action);
-  const execution = {
-    isWanted: isStillWanted,
-    onFault,
-    signal,
-    semaphore: new Semaphore(defaultConnections),
-  };
-  const perform = async (action: Action): Promise<void> => {
-    if (await execute(api, action, execution)) onDone?.(action);
-  };
-  const underWay = new Set<Promise<void>>();
+  const inFlight = new Set<Promise<void>>();
   const act = (actions: readonly Action[]): void => {
     for (const action of actions) {
-      if (action.kind === "report") onReport?.(action.reason, action.about);
+      if (action.kind === "report") options.onReport?.(action.reason, action.about);
     }
-    const all = executeAll(actions, perform)
+    const all = dispatcher
+      .dispatch(actions)
       .catch(fail)
-      .finally(() => underWay.delete(all));
-    underWay.add(all);
+      .finally(() => inFlight.delete(all));
+    inFlight.add(all);
   };
   const loop = new Loop(shim, { act, fail, onReaction });
-  const start = (): void => {
+  const onChange = loop.push.bind(loop);
+  const dispatcher = new Dispatcher(api, shim.book, {
+    mayAct,
+    onDone,
+    onFault,
+    onDenied: onChange,
+    signal,
+  });
+  const onReady = (): void => {
     loop.start();
-    onReady?.();
+    options.onReady?.();
   };
-  const tell = loop.tell.bind(loop);
-  await watchCluster(api, { queues, tell, onReady: start, onFault, signal }).catch(fail);
+  const onNoQueues = (message: string) => options.onReport?.(message, "queues");
+  await watchCluster(api, {
+    queues,
+    onChange,
+    onReady,
+    onFault,
+    onNotice,
+    onNoQueues,
+    signal,
+  }).catch(fail);
   loop.stop();
-  // Whoever schedules next must not meet what we have begun.
-  await Promise.all(underWay);
+  // The next leader must not race with requests of this one.
+  await Promise.all(inFlight);
   if (broken.signal.aborted) throw broken.signal.reason;
 }
 
-/** The placeholder pods of a gang are there before its first member is bound. */
-async function executeAll(
-  actions: readonly Action[],
-  perform: (action: Action) => Promise<void>,
-): Promise<void> {
-  const made = new Map<string, Promise<unknown>>();
-  for (const action of actions) {
-    if (action.kind !== "createPlaceholder") continue;
-    const { applicationID } = action.owner;
-    made.set(applicationID, Promise.all([made.get(applicationID), perform(action)]));
-  }
-  const others = actions.filter(({ kind }) => kind !== "createPlaceholder" && kind !== "report");
-  const performAfter = async (action: Action): Promise<void> => {
-    if (action.kind === "bind") await made.get(action.pod.applicationID);
-    await perform(action);
-  };
-  await Promise.all([...others.map(performAfter), ...made.values()]);
-}
+function ignore(): void {}

@@ -14,7 +14,7 @@ export interface StatusUpdate {
 /** What people were last told of a pod. */
 interface WriteRecord {
   /** Null: nothing yet. */
-  written: Pick<WaitingPod, "kind" | "wantsNode" | "sentence"> | null;
+  written: Pick<WaitingPod, "kind" | "wantsNode" | "sentence" | "nominatedNodeName"> | null;
   /** When; before the first time: since when it waits. */
   writtenAt: Millis;
   /** When it was last seen waiting. */
@@ -31,6 +31,8 @@ interface Due {
 
 /** Why to write about a pod, the most urgent first, and how long after the last time at least. */
 const reasons: readonly { readonly is: Reason; readonly afterMs: Millis }[] = [
+  // Other schedulers must know of a nomination before the victims are gone.
+  { is: (pod, written) => written?.nominatedNodeName !== pod.nominatedNodeName, afterMs: 0 },
   // Most pods are placed at once, and nobody needs to read why they waited.
   { is: (_, written) => written === null, afterMs: 1_000 },
   { is: (pod, written) => written?.kind !== pod.kind, afterMs: 5_000 },
@@ -111,11 +113,11 @@ export class StatusThrottle {
 
 /** Remembers that something is told. */
 function note({ pod, record }: Due, now: Millis): StatusUpdate {
-  const { kind, wantsNode, sentence } = pod;
+  const { kind } = pod;
   const isFirst = record.written === null;
   const times = (record.timesByKind.get(kind) ?? 0) + 1;
   record.timesByKind.set(kind, times);
-  record.written = { kind, wantsNode, sentence };
+  record.written = pod;
   record.writtenAt = now;
   return { pod, times, isFirst };
 }

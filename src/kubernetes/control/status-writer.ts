@@ -31,7 +31,7 @@ export class StatusWriter {
    * @param pods  all that wait
    * @param now  of the wall clock
    */
-  async tell(pods: Iterable<WaitingPod>, now: Millis): Promise<void> {
+  async update(pods: Iterable<WaitingPod>, now: Millis): Promise<void> {
     if (this.isWriting) return;
     this.isWriting = true;
     try {
@@ -58,7 +58,11 @@ export class StatusWriter {
     // An autoscaler adds nodes for whoever is unschedulable.
     const reason = pod.wantsNode ? "Unschedulable" : "SchedulingSkipped";
     const why = { reason, message: pod.sentence };
-    const after = await this.patchCondition(pod, { status: "False", ...why, ...since });
+    const after = await this.patchCondition(
+      pod,
+      { status: "False", ...why, ...since },
+      pod.nominatedNodeName,
+    );
     if (after.spec?.nodeName === undefined) return;
     // It was bound meanwhile, and this has written over what the server said then.
     const bound = { reason: null, message: null, lastTransitionTime: timeOf(now) };
@@ -68,10 +72,11 @@ export class StatusWriter {
   private patchCondition(
     { uid, namespace, name }: WaitingPod,
     change: object,
+    nominatedNodeName: string | null = null,
   ): Promise<{ readonly spec?: { readonly nodeName?: string } }> {
     const conditions = [{ type: "PodScheduled", ...change }];
     const path = `/api/v1/namespaces/${namespace}/pods/${name}/status`;
-    const patch = { metadata: { uid }, status: { conditions } };
+    const patch = { metadata: { uid }, status: { conditions, nominatedNodeName } };
     const contentType = "application/strategic-merge-patch+json";
     return this.api.request("PATCH", path, patch, { contentType });
   }

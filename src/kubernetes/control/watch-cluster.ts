@@ -1,20 +1,16 @@
+import { setMaxListeners } from "node:events";
+import type { Configure } from "../../core/contract/input.js";
 import { configureRequest } from "../../protocol/config/index.js";
 import type { Change } from "../mapping/apply-change.js";
-import type { PersistentVolumeObject } from "../mapping/free-claim.js";
-import type { ObjectMeta } from "../mapping/object-meta.js";
-import type { PodObject } from "../mapping/pod-object.js";
-import { PodReader } from "../mapping/pod-reader.js";
-import { type NamespaceObject, readNamespace } from "../mapping/read-namespace.js";
-import { type NodeObject, readNode } from "../mapping/read-node.js";
-import type { PodFacts } from "../mapping/read-pod.js";
-import { type PodGroupObject, readPodGroup } from "../mapping/read-pod-group.js";
-import { type PriorityClassObject, readPriorityClass } from "../mapping/read-priority-class.js";
-import { type Api, ApiError } from "./api.js";
-import { podGroupsApi, resourcePaths } from "./resource-paths.js";
-import { retry } from "./retry.js";
+import { InvalidObject } from "../mapping/parse-object.js";
+import { type ApiObject, type Resource, resources } from "../mapping/resources.js";
+import type { Api, ApiError } from "./api.js";
+import { endpointsOf, isUnavailable } from "./list.js";
+import { pauseFor } from "./pause.js";
+import { type ConfigMapObject, findQueueFile } from "./queue-file.js";
 import { type WatchEvent, watchResource } from "./watch-resource.js";
 
-/** The ConfigMaps that may hold the queues, the most important last. */
+/** The ConfigMaps that may hold the queues. The last one with a queue file applies. */
 export interface QueueMaps {
   readonly namespace: string;
   readonly names: readonly string[];
@@ -23,172 +19,158 @@ export interface QueueMaps {
 /** How a cluster is watched. */
 export interface ClusterWatchOptions {
   readonly queues: QueueMaps;
-  /** Takes each change, in order. */
-  readonly tell: (change: Change) => void;
-  /** All that there was at the start has been told. */
+  /** Receives each change, in order. */
+  readonly onChange: (change: Change) => void;
+  /** The initial lists are complete. */
   readonly onReady: () => void;
-  /** Hears what went wrong before it is tried again. */
+  /** Called before a failed request is retried. */
   readonly onFault: (fault: ApiError) => void;
-  /** Ends the watch. */
+  /** Receives a line for the log. */
+  readonly onNotice: (message: string) => void;
+  /** A ConfigMap exists, but none holds a queue file. */
+  readonly onNoQueues: (message: string) => void;
   readonly signal: AbortSignal;
 }
 
-/** Objects of one kind, and what the shim hears of them. */
-interface Source<Item> {
-  readonly path: string;
-  readonly keyOf: (item: Item) => string;
-  readonly put: (item: Item) => readonly Change[];
-  readonly gone: (key: string) => readonly Change[];
-}
+/** How often a missing CRD or a missing permission is checked again. */
+const rediscoverMs = 15_000;
+/** An optional resource that fails this often no longer delays the start. */
+const maxStartFailures = 4;
 
-interface ConfigMapObject {
-  readonly metadata?: ObjectMeta;
-  readonly data?: Readonly<Record<string, string>>;
-}
-
-function podsBy(reader: PodReader): Source<PodObject> {
-  return {
-    path: resourcePaths.Pod,
-    keyOf: ({ metadata }) => metadata?.uid ?? "",
-    put: (pod) => tellPods([reader.read(pod)]),
-    gone: (uid) => {
-      reader.forget(uid);
-      return [{ kind: "podGone", uid }];
-    },
-  };
-}
-
-/** Volumes matter to the pods that have a claim to them. */
-function volumesFor(reader: PodReader): Source<PersistentVolumeObject> {
-  return {
-    path: resourcePaths.PersistentVolume,
-    keyOf: nameOf,
-    put: (volume) => tellPods(reader.learnVolume(volume)),
-    gone: (name) => tellPods(reader.forgetVolume(name)),
-  };
-}
-
-const nodes: Source<NodeObject> = {
-  path: resourcePaths.Node,
-  keyOf: nameOf,
-  put: (node) => [{ kind: "node", node: readNode(node) }],
-  gone: (name) => [{ kind: "nodeGone", name }],
-};
-
-const namespaces: Source<NamespaceObject> = {
-  path: resourcePaths.Namespace,
-  keyOf: nameOf,
-  put: (namespace) => [{ kind: "namespace", namespace: readNamespace(namespace) }],
-  gone: () => [],
-};
-
-const priorityClasses: Source<PriorityClassObject> = {
-  path: resourcePaths.PriorityClass,
-  keyOf: nameOf,
-  put: (item) => [{ kind: "priorityClass", priorityClass: readPriorityClass(item) }],
-  gone: (name) => [{ kind: "priorityClass", priorityClass: { name, isSpared: false } }],
-};
-
-const podGroups: Source<PodGroupObject> = {
-  path: resourcePaths.PodGroup,
-  keyOf: ({ metadata }) => `${metadata?.namespace}/${metadata?.name}`,
-  put: (group) => [{ kind: "podGroup", podGroup: readPodGroup(group) }],
-  gone: (key) => [{ kind: "podGroupGone", key }],
-};
-
-/**
- * One source for each map, as the rights of a scheduler need not reach further. The last one that
- * has a file of queues counts.
- */
-function queuesIn({ namespace, names }: QueueMaps): readonly Source<ConfigMapObject>[] {
-  const files = new Map<string, string>();
-  const tellQueues = (): readonly Change[] => {
-    const file = names.flatMap((name) => files.get(name) ?? []).at(-1);
-    return [{ kind: "queues", request: file === undefined ? null : configureRequest(file) }];
-  };
-  return names.map((name) => ({
-    path: `/api/v1/namespaces/${namespace}/configmaps?fieldSelector=metadata.name=${name}`,
-    keyOf: nameOf,
-    put: ({ data }) => {
-      const file = data?.["queues.yaml"];
-      if (file === undefined) files.delete(name);
-      else files.set(name, file);
-      return tellQueues();
-    },
-    gone: () => {
-      files.delete(name);
-      return tellQueues();
-    },
-  }));
-}
-
-function nameOf({ metadata }: { readonly metadata?: ObjectMeta }): string {
-  return metadata?.name ?? "";
-}
-
-function tellPods(pods: readonly PodFacts[]): readonly Change[] {
-  return pods.map((pod) => ({ kind: "pod", pod }));
-}
-
-/** Watches all that the shim has to know of a cluster, until the signal fires. */
+/** Lists and watches everything that the shim reads, until the signal fires. */
 export async function watchCluster(api: Api, options: ClusterWatchOptions): Promise<void> {
-  const { queues, onReady } = options;
-  const hasGroups = await retry(() => isServed(api, podGroupsApi), options);
-  const maps = queuesIn(queues);
-  const reader = new PodReader();
-  let missing = maps.length + (hasGroups ? 6 : 5);
-  const onList = (): void => {
-    missing -= 1;
-    if (missing === 0) onReady();
+  // Each watch and each retry listens to the signal.
+  setMaxListeners(0, options.signal);
+  const unsynced = new Set<Resource | QueueMaps>([...resources, options.queues]);
+  const onSynced = (source: Resource | QueueMaps) => (): void => {
+    if (unsynced.delete(source) && unsynced.size === 0) options.onReady();
   };
   await Promise.all([
-    ...maps.map((map) => follow(api, map, options, onList)),
-    follow(api, namespaces, options, onList),
-    follow(api, nodes, options, onList),
-    follow(api, priorityClasses, options, onList),
-    hasGroups && follow(api, podGroups, options, onList),
-    follow(api, volumesFor(reader), options, onList),
-    follow(api, podsBy(reader), options, onList),
+    watchQueues(api, options, onSynced(options.queues)),
+    ...resources.map((resource) => watchAnyVersion(api, resource, options, onSynced(resource))),
   ]);
 }
 
-async function isServed(api: Api, path: string): Promise<boolean> {
-  try {
-    await api.request("GET", path);
-    return true;
-  } catch (fault) {
-    if (fault instanceof ApiError && fault.status === 404) return false;
-    throw fault;
+/** Watches a resource in whichever version is served, also if that changes. */
+async function watchAnyVersion(
+  api: Api,
+  resource: Resource,
+  options: ClusterWatchOptions,
+  onSynced: () => void,
+): Promise<void> {
+  const { signal, onNotice } = options;
+  const informer = new Informer(resource, options, onSynced);
+  let failures = 0;
+  let wasForbidden = false;
+  const onFault = (fault: ApiError): void => {
+    const isServerError = (fault.status ?? 0) >= 500;
+    if (!resource.isRequired && isUnavailable(fault)) throw fault;
+    if (!resource.isRequired && isServerError && ++failures >= maxStartFailures) onSynced();
+    options.onFault(fault);
+  };
+  for (; !signal.aborted; await pauseFor(rediscoverMs, signal)) {
+    for await (const { apiVersion, path } of endpointsOf(api, resource, { signal })) {
+      try {
+        const report = (event: WatchEvent<ApiObject>) => informer.apply(event, apiVersion);
+        return await watchResource(api, path, { report, onFault, signal });
+      } catch (error) {
+        if (!isUnavailable(error)) throw error;
+        if (error.status === 403 && !wasForbidden)
+          onNotice(`continuing without ${resource.plural}: ${error.message}`);
+        wasForbidden ||= error.status === 403;
+      }
+    }
+    if (!signal.aborted) onSynced();
   }
 }
 
-/**
- * Tells of each object that has changed or gone, also where that happened in a gap of the watch.
- */
-function follow<Item extends object>(
+/** Turns the events of one resource into changes, including those missed in a gap of the watch. */
+class Informer {
+  /** The resource version of each known object. */
+  private readonly versions = new Map<string, string | undefined>();
+  /** Known objects that the list in progress has not returned yet. */
+  private unlisted = new Set<string>();
+
+  constructor(
+    private readonly resource: Resource,
+    private readonly options: ClusterWatchOptions,
+    private readonly onSynced: () => void,
+  ) {}
+
+  apply(event: WatchEvent<ApiObject>, apiVersion: string): void {
+    if (event.type === "deleted") return this.delete(this.resource.keyOf(event.item));
+    if (event.type !== "list") return this.set(event.item, apiVersion);
+    if (event.isFirst) this.unlisted = new Set(this.versions.keys());
+    for (const item of event.items) this.set(item, apiVersion);
+    if (!event.isLast) return;
+    for (const key of this.unlisted) this.delete(key);
+    this.onSynced();
+  }
+
+  private set(item: ApiObject, apiVersion: string): void {
+    const { kind, keyOf, changed } = this.resource;
+    const key = keyOf(item);
+    const version = item.metadata?.resourceVersion;
+    const isUnchanged = this.unlisted.delete(key) && version && version === this.versions.get(key);
+    // A PodGroup records the API version that it was read in.
+    if (isUnchanged && apiVersion === "v1") return;
+    this.versions.set(key, version);
+    try {
+      this.options.onChange(changed({ ...item, apiVersion, kind }, key));
+    } catch (error) {
+      if (!(error instanceof InvalidObject)) throw error;
+      this.options.onNotice(`ignoring ${kind} "${key}": ${error.message}`);
+    }
+  }
+
+  private delete(key: string): void {
+    this.versions.delete(key);
+    this.unlisted.delete(key);
+    const change = this.resource.deleted(key);
+    if (change !== undefined) this.options.onChange(change);
+  }
+}
+
+/** One watch for each ConfigMap, so that the scheduler's role can be limited to their names. */
+async function watchQueues(
   api: Api,
-  { path, keyOf, put, gone }: Source<Item>,
-  { tell, onFault, signal }: ClusterWatchOptions,
-  onFirstList: () => void,
+  options: ClusterWatchOptions,
+  onSynced: () => void,
 ): Promise<void> {
-  const there = new Set<string>();
-  let isListed = false;
-  const set = (item: Item): void => {
-    there.add(keyOf(item));
-    put(item).forEach(tell);
+  const {
+    queues: { namespace, names },
+    onFault,
+    signal,
+  } = options;
+  const maps = new Map<string, ConfigMapObject | undefined>();
+  const update = (): void => {
+    if (!names.every((name) => maps.has(name))) return;
+    const existing = names.filter((name) => maps.get(name) !== undefined);
+    const file = existing.flatMap((name) => findQueueFile(maps.get(name) ?? {}) ?? []).at(-1);
+    if (file === undefined && existing.length > 0) {
+      const keys = 'data["queues.yaml"] nor binaryData["queues.yaml.gz"]';
+      options.onNoQueues(
+        `ConfigMap "${existing.at(-1)}" defines no queues: it has neither ${keys}`,
+      );
+    }
+    options.onChange({ kind: "queues", request: file === undefined ? null : requestFor(file) });
+    onSynced();
   };
-  const drop = (key: string): void => {
-    there.delete(key);
-    gone(key).forEach(tell);
-  };
-  const report = (event: WatchEvent<Item>): void => {
-    if (event.type === "deleted") return drop(keyOf(event.item));
-    if (event.type !== "list") return set(event.item);
-    const now = new Set(event.items.map(keyOf));
-    for (const key of [...there]) if (!now.has(key)) drop(key);
-    event.items.forEach(set);
-    if (!isListed) onFirstList();
-    isListed = true;
-  };
-  return watchResource(api, path, { report, onFault, signal });
+  update();
+  await Promise.all(
+    names.map((name) => {
+      const report = (event: WatchEvent<ConfigMapObject>): void => {
+        if (event.type === "list") maps.set(name, event.items[0]);
+        else maps.set(name, event.type === "deleted" ? undefined : event.item);
+        update();
+      };
+      const path = `/api/v1/namespaces/${namespace}/configmaps?fieldSelector=metadata.name=${name}`;
+      return watchResource(api, path, { report, onFault, signal });
+    }),
+  );
+}
+
+function requestFor(file: string | Error): Configure {
+  if (typeof file === "string") return configureRequest(file);
+  return { kind: "configure", refused: { code: "CFG_YAML", path: "", message: file.message } };
 }

@@ -1,12 +1,18 @@
 import { type Api, ApiError } from "./api.js";
 import { BackOff } from "./back-off.js";
 import { linesOf } from "./lines.js";
+import { listPages, withQuery } from "./list.js";
 import { pauseFor } from "./pause.js";
 
 /** What is there, or what has become of one object: raw JSON, as the server wrote it. */
 export type WatchEvent<Item> =
-  /** Everything there is now: what is absent has gone. Comes first, and after every gap. */
-  | { readonly type: "list"; readonly items: readonly Item[] }
+  /** A page of the full list, which comes first and after each gap. Unlisted objects are gone. */
+  | {
+      readonly type: "list";
+      readonly items: readonly Item[];
+      readonly isFirst: boolean;
+      readonly isLast: boolean;
+    }
   | { readonly type: "added" | "modified" | "deleted"; readonly item: Item };
 
 /** How a resource is watched. */
@@ -15,7 +21,7 @@ export interface WatchOptions<Item> {
   readonly report: (event: WatchEvent<Item>) => void;
   /** Ends the watch. */
   readonly signal: AbortSignal;
-  /** Hears what went wrong before it is tried again. */
+  /** Called before each retry. If it throws, the watch ends with that error. */
   readonly onFault?: (fault: ApiError) => void;
   /** Waits; ends early when the signal fires. */
   readonly pause?: typeof pauseFor;
@@ -25,10 +31,6 @@ interface Versioned {
   readonly metadata?: { readonly resourceVersion?: string };
 }
 
-interface List<Item> extends Versioned {
-  readonly items?: readonly Item[] | null;
-}
-
 interface Line<Item> {
   readonly type: string;
   readonly object: Item & Versioned;
@@ -36,7 +38,6 @@ interface Line<Item> {
 
 /** The server ends each watch after about this time, so a dead connection is found out too. */
 const watchSeconds = 180;
-const listTimeoutMs = 120_000;
 
 /**
  * Reports all objects at a path and every change of them, until the signal fires. It goes on where
@@ -93,17 +94,22 @@ class ListWatcher<Item extends object> {
 
   private async list(): Promise<string> {
     const { report, signal } = this.options;
-    const list = await this.api.request<List<Item>>("GET", this.path, undefined, {
-      signal,
-      timeoutMs: listTimeoutMs,
-    });
-    report({ type: "list", items: list.items ?? [] });
-    return list.metadata?.resourceVersion ?? "0";
+    let version: string | undefined;
+    for await (const { items, metadata } of listPages<Item>(this.api, this.path, { signal })) {
+      report({
+        type: "list",
+        items: items ?? [],
+        isFirst: version === undefined,
+        isLast: !metadata?.continue,
+      });
+      version ??= metadata?.resourceVersion ?? "0";
+    }
+    return version ?? "0";
   }
 
   private async *openWatch(version: string): AsyncGenerator<readonly string[]> {
     const query = `watch=true&allowWatchBookmarks=true&timeoutSeconds=${watchSeconds}`;
-    const path = `${this.path}${this.path.includes("?") ? "&" : "?"}${query}`;
+    const path = withQuery(this.path, query);
     const stream = await this.api.open(`${path}&resourceVersion=${version}`, {
       signal: this.options.signal,
       timeoutMs: (watchSeconds + 15) * 1000,

@@ -3,11 +3,14 @@ import type { Millis } from "../../core/base/time.js";
 import type { Request } from "../../core/contract/input.js";
 import type { SchedulerConfig } from "../../core/model/config.js";
 import type { Change } from "../mapping/apply-change.js";
+import type { PodFacts } from "../mapping/read-pod.js";
 import { Shim } from "../mapping/shim.js";
 import { toRequests } from "../mapping/to-requests.js";
+import { applicationIDIn } from "../mapping/update-pod.js";
 import { expandWorkload } from "./expand-workload.js";
+import { withClaims, withPodGroup } from "./implied-objects.js";
 import type { KubernetesObject } from "./read-objects.js";
-import { toChanges } from "./to-changes.js";
+import { toChanges, uncheckedClaims } from "./to-changes.js";
 
 /** The name by which pods are ours where nothing else is said. */
 const defaultName = "ganger";
@@ -21,7 +24,13 @@ interface Refused {
 }
 
 /** The applications of a manifest, or what is wrong with it. */
-export type Submitted = { readonly ok: true; readonly applicationIDs: readonly string[] } | Refused;
+export type Submitted =
+  | {
+      readonly ok: true;
+      readonly applicationIDs: readonly string[];
+      readonly warnings: readonly string[];
+    }
+  | Refused;
 
 /** The same, with the changes that bring them. */
 export type Planned =
@@ -32,6 +41,13 @@ export type Planned =
     }
   | Refused;
 
+/** How exported objects are interpreted. */
+export interface OfflineOptions {
+  /** They come from a live cluster, so a missing claim or volume really does not exist. */
+  readonly isComplete?: boolean;
+  readonly sharedApplicationIDs?: boolean | undefined;
+}
+
 /** A cluster that exists on paper, at the instant at which it was exported. */
 export class OfflineCluster {
   readonly shim: Shim;
@@ -41,13 +57,23 @@ export class OfflineCluster {
   readonly schedulerName: string;
   private readonly priorities: ReadonlyMap<string, number>;
 
-  /** @param schedulerName  undefined: `ganger`, or whom most pods name that name somebody */
+  private readonly storage: readonly KubernetesObject[];
+  /** The warning events that the live scheduler would record. */
+  readonly warnings: readonly string[];
+  /** All exported pods, including finished ones. */
+  readonly pods: readonly PodFacts[];
+
+  /** @param schedulerName  default: `ganger`, or else the most common custom name */
   constructor(
     config: SchedulerConfig,
     objects: readonly KubernetesObject[],
     schedulerName: string | undefined,
+    private readonly options: OfflineOptions = {},
   ) {
-    const changes = toChanges(objects);
+    this.storage = objects.filter(
+      ({ kind }) => kind === "StorageClass" || kind.startsWith("PersistentVolume"),
+    );
+    const changes = this.changesFor(objects);
     const pods = changes.flatMap((change) => (change.kind === "pod" ? change.pod : []));
     this.now = pods.reduce((latest, { createdAt }) => Math.max(latest, createdAt), 0);
     this.schedulerName = schedulerName ?? mostNamed(pods.map((pod) => pod.schedulerName));
@@ -57,40 +83,62 @@ export class OfflineCluster {
       ),
     );
     const settings = { schedulerName: this.schedulerName, gatherMs: 0, startGate: "fit" } as const;
-    this.shim = new Shim(settings, config);
-    this.shim.react(changes, this.now);
+    this.shim = new Shim(
+      { ...settings, sharedApplicationIDs: options.sharedApplicationIDs },
+      config,
+    );
+    this.pods = pods;
+    this.warnings = this.react(changes);
   }
 
   /** Makes the pods of objects that are not there yet, all at once. */
   submit(objects: readonly KubernetesObject[]): Submitted {
     const planned = this.plan(objects);
-    if (planned.ok) this.shim.react(planned.changes, this.now);
-    return planned;
+    if (!planned.ok) return planned;
+    const warnings = this.react(planned.changes);
+    return { ok: true, applicationIDs: this.applicationsIn(planned.changes), warnings };
   }
 
   /** What `submit` would tell the cluster. */
   plan(objects: readonly KubernetesObject[]): Planned {
     const createdAt = new Date(this.now).toISOString();
     const { schedulerName, priorities } = this;
-    const changes: Change[] = [];
-    for (const object of objects) {
-      if (!isWork(object)) {
-        changes.push(...toChanges([object]));
-        continue;
-      }
+    const created = objects.filter(({ kind }) => kind !== "Pod");
+    for (const object of objects.filter(isWork)) {
       const pods = expandWorkload(object, { schedulerName, createdAt, priorities });
       if (!pods.ok) return pods;
-      changes.push(...toChanges(pods.objects));
+      created.push(...withPodGroup(object, pods.objects));
     }
-    const ids = changes.flatMap((change) =>
-      change.kind === "pod" ? change.pod.applicationID : [],
+    const changes = this.changesFor(created);
+    const applicationIDs = this.applicationsIn(changes);
+    const duplicate = applicationIDs.find((id) => this.shim.book.applications.has(id));
+    if (duplicate !== undefined) {
+      return { ok: false, message: `there is an application ${duplicate} in the cluster already` };
+    }
+    if (applicationIDs.length === 0) return { ok: false, message: "nothing in it makes pods" };
+    return { ok: true, changes, applicationIDs };
+  }
+
+  private changesFor(objects: readonly KubernetesObject[]): readonly Change[] {
+    const all = withClaims(objects, this.storage);
+    return toChanges(
+      all,
+      this.options.isComplete ? () => false : uncheckedClaims([...this.storage, ...all]),
     );
-    const twin = ids.find((id) => this.shim.book.applications.has(id));
-    if (twin !== undefined) {
-      return { ok: false, message: `there is an application ${twin} in the cluster already` };
-    }
-    if (ids.length === 0) return { ok: false, message: "nothing in it makes pods" };
-    return { ok: true, changes, applicationIDs: [...new Set(ids)] };
+  }
+
+  private applicationsIn(changes: readonly Change[]): readonly string[] {
+    const ids = changes.flatMap((change) =>
+      change.kind === "pod" ? applicationIDIn(this.shim.book, change.pod) : [],
+    );
+    return [...new Set(ids)];
+  }
+
+  /** Returns each distinct warning once. */
+  private react(changes: readonly Change[]): readonly string[] {
+    const warnings = this.shim.react(changes, this.now).filter((action) => action.kind === "warn");
+    const subjects = new Map(warnings.map(({ message, about }) => [message, about]));
+    return [...subjects].map(([message, { kind, name }]) => `${kind} "${name}": ${message}`);
   }
 
   /** More nodes like one that is there; undefined: there is no such node. */

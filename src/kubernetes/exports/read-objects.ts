@@ -1,22 +1,15 @@
 import { readDocuments } from "../../protocol/documents.js";
 import { isPlainObject } from "../../protocol/plain-object.js";
-import type { PersistentVolumeObject } from "../mapping/free-claim.js";
 import type { ObjectMeta } from "../mapping/object-meta.js";
-import type { PodObject } from "../mapping/pod-object.js";
-import type { NodeObject } from "../mapping/read-node.js";
-import type { PodGroupObject } from "../mapping/read-pod-group.js";
+import { InvalidObject } from "../mapping/parse-object.js";
+import { type ApiObject, findResource } from "../mapping/resources.js";
 import { either, fieldsOf, maybe, number, recordOf, type Shape, text } from "../mapping/shape.js";
 
-/** An object of Kubernetes as a file holds it. Which fields mean something, its kind says. */
+/** An object from a manifest or an export. */
 export type KubernetesObject = {
   readonly kind: string;
   readonly metadata?: ObjectMeta & { readonly generateName?: string };
-  /** Of a PriorityClass. */
-  readonly value?: number;
-} & PodObject &
-  NodeObject &
-  PersistentVolumeObject &
-  PodGroupObject;
+} & ApiObject;
 
 /** The objects of a file, or what is wrong with it, in one line. */
 export type ObjectsRead =
@@ -29,7 +22,7 @@ export function readObjects(file: string): ObjectsRead {
   return read.ok ? readItems(read.documents.flatMap(itemsOf)) : read;
 }
 
-/** The same of plain data. */
+/** Validates objects that are already parsed. */
 export function readItems(items: readonly unknown[]): ObjectsRead {
   const objects: KubernetesObject[] = [];
   for (const item of items) {
@@ -54,7 +47,7 @@ export function itemsOf(document: unknown): readonly unknown[] {
   return items.map((item: unknown) => (isPlainObject(item) ? { ...implied, ...item } : item));
 }
 
-/** A field that is read, of which kinds, and what the API server wants there. */
+/** A field that is read, its type, and that type in words. */
 type Rule = readonly [
   part: "metadata" | "spec",
   field: string,
@@ -73,7 +66,12 @@ const demand = maybe(
 );
 const containers: Shape<unknown> = (value): value is unknown =>
   Array.isArray(value) &&
-  value.every(fieldsOf<{ readonly resources: unknown }>({ resources: demand }));
+  value.every(
+    fieldsOf<{ readonly resources: unknown; readonly ports: unknown }>({
+      resources: demand,
+      ports: (ports): ports is unknown => ports == null || records(ports),
+    }),
+  );
 
 const textsByName = "texts by name (true and 5 need quotes)";
 const metadata: readonly Rule[] = [
@@ -91,20 +89,26 @@ const spec: readonly Rule[] = [
   ...lists.map((field): Rule => ["spec", field, records, "a list"]),
 ];
 
-/** What is wrong with an object that is read; others may look as they like below their metadata. */
+/** The first invalid field of an object. Of unknown kinds only the metadata is checked. */
 function findFault(item: unknown): string | undefined {
   if (!isPlainObject(item) || typeof item["kind"] !== "string") {
     return "expected objects of Kubernetes, each with its kind";
   }
   const { kind, metadata: meta = {} } = item;
-  const who = isPlainObject(meta) && "name" in meta ? `${kind} ${meta["name"]}` : kind;
+  const subject = isPlainObject(meta) && "name" in meta ? `${kind} ${meta["name"]}` : kind;
   const isRead = kind === "Pod" || kind === "Node";
   for (const [part, field, shape, words] of isRead ? [...metadata, ...spec] : metadata) {
     const { [part]: fields = {} } = item;
-    if (!isPlainObject(fields)) return `${who}: ${part} must have fields`;
-    if (!maybe(shape)(fields[field])) return `${who}: ${part}.${field} must be ${words}`;
+    if (!isPlainObject(fields)) return `${subject}: ${part} must have fields`;
+    if (!maybe(shape)(fields[field])) return `${subject}: ${part}.${field} must be ${words}`;
   }
-  return undefined;
+  try {
+    if (!isRead) findResource(item)?.changed(item, "");
+    return undefined;
+  } catch (error) {
+    if (error instanceof InvalidObject) return `${subject}: ${error.message}`;
+    throw error;
+  }
 }
 
 const isObject: Shape<KubernetesObject> = (value): value is KubernetesObject =>

@@ -55,7 +55,10 @@ function podStanding({ facts, held }: Pod, waiting: ReadonlyMap<string, WaitingP
 }
 
 /** Somebody has gated it, or it is being deleted. */
-const heldBack = { kind: "gathering", sentence: "it is held back" } as const;
+const heldBack = {
+  kind: "gathering",
+  sentence: "it has scheduling gates or is being deleted",
+} as const;
 
 function outcomeOf(members: readonly Pod[], pods: readonly PodStanding[]): Standing["outcome"] {
   const causes = pods.flatMap(({ waitsFor }) => waitsFor?.kind ?? []);

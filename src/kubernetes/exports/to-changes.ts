@@ -1,47 +1,56 @@
 import type { Change } from "../mapping/apply-change.js";
-import { freeClaimOf } from "../mapping/free-claim.js";
-import { readNamespace } from "../mapping/read-namespace.js";
-import { readNode } from "../mapping/read-node.js";
+import { findController, findText } from "../mapping/object-meta.js";
 import { type PodFacts, readPod } from "../mapping/read-pod.js";
-import { readPodGroup } from "../mapping/read-pod-group.js";
-import { readPriorityClass } from "../mapping/read-priority-class.js";
+import { findResource } from "../mapping/resources.js";
 import type { KubernetesObject } from "./read-objects.js";
 
-/** What a shim has to hear of the objects of a cluster; of those that it does not know, nothing. */
-export function toChanges(objects: readonly KubernetesObject[]): readonly Change[] {
-  const volumes = objects.filter(({ kind }) => kind === "PersistentVolume");
-  const freeClaims = new Set(volumes.map(freeClaimOf));
-  // Few people export volumes, and few of their pods are tied to a place by one.
-  const isFree = (claim: string) => volumes.length === 0 || freeClaims.has(claim);
-  return objects.flatMap((object) => changeOf(object, isFree) ?? []);
+/** Whether the claim with the key `namespace/name` is assumed to be usable from every node. */
+export type IsUnchecked = (key: string) => boolean;
+
+/** The changes that add objects to a shim. Kinds that ganger does not read are skipped. */
+export function toChanges(
+  objects: readonly KubernetesObject[],
+  isUnchecked: IsUnchecked,
+): readonly Change[] {
+  return objects.map(withNamespace).flatMap((object): Change | readonly Change[] => {
+    if (object.kind === "Pod") return { kind: "pod", pod: readByName(object, isUnchecked) };
+    const resource = findResource(object);
+    return resource?.changed(object, resource.keyOf(object)) ?? [];
+  });
 }
 
-function changeOf(
-  object: KubernetesObject,
-  isFree: (claim: string) => boolean,
-): Change | undefined {
-  switch (object.kind) {
-    case "Node":
-      return { kind: "node", node: readNode(object) };
-    case "Namespace":
-      return { kind: "namespace", namespace: readNamespace(object) };
-    case "PriorityClass":
-      return { kind: "priorityClass", priorityClass: readPriorityClass(object) };
-    case "PodGroup":
-      return { kind: "podGroup", podGroup: readPodGroup(object) };
-    case "Pod":
-      return { kind: "pod", pod: readPlainly(object, isFree) };
-    default:
-      return undefined;
-  }
+/** Most exports leave out storage. A claim is checked only if the objects for that are there. */
+export function uncheckedClaims(objects: readonly KubernetesObject[]): IsUnchecked {
+  const kinds = new Set(objects.map(({ kind }) => kind));
+  const claims = new Map(
+    objects
+      .filter(({ kind }) => kind === "PersistentVolumeClaim")
+      .map(({ metadata }) => [
+        `${metadata?.namespace ?? "default"}/${metadata?.name}`,
+        metadata?.annotations,
+      ]),
+  );
+  return (key) => {
+    if (kinds.has("PersistentVolume")) return false;
+    return (
+      !kinds.has("StorageClass") ||
+      findText(claims.get(key), "pv.kubernetes.io/bind-completed") !== null
+    );
+  };
 }
 
-/** At one instant names are unique, and people know them: they stand for the UIDs. */
-function readPlainly(pod: KubernetesObject, isFree: (claim: string) => boolean): PodFacts {
-  const { ownerReferences = [], uid = "" } = pod.metadata ?? {};
-  const facts = readPod(pod, (claim) => isFree(`${pod.metadata?.namespace}/${claim}`));
+function withNamespace(object: KubernetesObject): KubernetesObject {
+  return object.metadata?.namespace
+    ? object
+    : { ...object, metadata: { ...object.metadata, namespace: "default" } };
+}
+
+/** Within one export names are unique, and more readable than UIDs, so they replace them. */
+function readByName(pod: KubernetesObject, isUnchecked: IsUnchecked): PodFacts {
+  const { metadata = {} } = pod;
+  const facts = readPod(pod, (claim) => isUnchecked(`${metadata.namespace}/${claim}`));
   const { namespace, name, applicationID: id } = facts;
-  const ending = `/${ownerReferences.find(({ controller }) => controller === true)?.uid ?? uid}`;
+  const ending = `/${findController(metadata)?.uid ?? metadata.uid ?? ""}`;
   const applicationID = id.endsWith(ending) ? id.slice(0, -ending.length) : id;
   return { ...facts, uid: `${namespace}/${name}`, applicationID };
 }

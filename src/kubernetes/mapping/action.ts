@@ -1,6 +1,7 @@
+import type { Resources } from "../../core/model/resources/resources.js";
 import type { Gang } from "./gang.js";
-import type { Seat } from "./gang-seats.js";
 import type { PodFacts } from "./read-pod.js";
+import type { VolumeChoice } from "./volumes/volume-plan.js";
 
 /** The object that an event is about. */
 export interface Subject {
@@ -10,34 +11,50 @@ export interface Subject {
   readonly uid?: string;
 }
 
-/** Something to be done in the cluster. */
+/** A placeholder for one gang member that does not exist yet. */
+export interface PlaceholderSlot {
+  /** The allocation key of the placeholder, and the name of its pod. */
+  readonly name: string;
+  readonly taskGroupName: string;
+  readonly size: Resources;
+}
+
+/** A write to the cluster, or a message for its administrator. */
 export type Action =
   | { readonly kind: "bind"; readonly pod: PodFacts; readonly nodeName: string }
-  /** Makes a pod that holds the seat of a member until that is there. */
+  /** Reserves a volume for a claim of the pod, or asks the provisioner for one on its node. */
+  | ({
+      readonly kind: "bindClaim";
+      readonly pod: PodFacts;
+      readonly nodeName: string;
+    } & VolumeChoice)
+  /** Creates a pod that reserves resources for a member that does not exist yet. */
   | {
       readonly kind: "createPlaceholder";
-      /** The first pod of the application, which says all else, and with which it goes. */
+      /** The oldest pod of the application. The placeholder is garbage-collected with it. */
       readonly owner: PodFacts;
       readonly gang: Gang;
-      readonly seat: Seat;
-      /** Null: wherever there will be room. */
+      readonly seat: PlaceholderSlot;
+      /** Null: it is created pending, for an autoscaler to see. */
       readonly nodeName: string | null;
+      /** Default: the pause image. */
+      readonly image?: string | undefined;
     }
   /** Deletes a placeholder pod. */
   | { readonly kind: "delete"; readonly pod: PodFacts }
-  /** Deletes a pod that may run, and tells people why. */
+  /** Records the reason on a pod, then deletes it. */
   | {
       readonly kind: "evict";
       readonly pod: PodFacts;
       readonly cause: "Preempted" | "GangFailed";
       readonly reason: string;
     }
-  /** Ends a pod that never ran and never will, as its gang has failed. */
+  /** Marks an unbound pod as Failed because its gang has failed. */
   | { readonly kind: "fail"; readonly pod: PodFacts; readonly reason: string }
-  /** Something was wrong with an object, did no harm, and is not as its owner wanted it. */
+  /** Records a warning event about a setting that is ignored. */
   | { readonly kind: "warn"; readonly about: Subject; readonly message: string }
-  /** Something that people who run the cluster should know. */
+  /** Logs a problem that the administrator must fix. */
   | { readonly kind: "report"; readonly about: ReportSubject; readonly reason: string };
 
-/** What people have to mend. */
+/** What a report is about. */
 export type ReportSubject = "queues" | "node";

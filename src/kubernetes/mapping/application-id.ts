@@ -4,13 +4,14 @@ import { findText, type ObjectMeta } from "./object-meta.js";
 /** Stands for the UID of the pod, for whoever writes a pod that has none yet. */
 const uniqueSuffix = "-uniqueautogen";
 
-/**
- * The id of the application that a pod belongs to. Each group of pods of Kubernetes' own is one,
- * as it starts by itself. Else what the manifest says comes first; then pods that one controller
- * owns, such as a Job, belong together, and a pod without one stands alone.
- */
-export function applicationIDOf(pod: ObjectMeta, podGroup: string | null): string {
-  if (podGroup !== null) return `${pod.namespace}/PodGroup/${podGroup}`;
+/** Prefixes an ID with its namespace, except that a plain ID in `default` stays as it is. */
+export function scopeToNamespace(id: string, namespace: string): string {
+  const isScoped = id.startsWith(`${namespace}/`) || (namespace === "default" && !id.includes("/"));
+  return isScoped ? id : `${namespace}/${id}`;
+}
+
+/** The application of a pod outside any PodGroup: as labelled, else its controller, else itself. */
+export function applicationIDOf(pod: ObjectMeta): string {
   const given = givenID(pod);
   if (given === null) return ownID(pod);
   return given.endsWith(uniqueSuffix)

@@ -1,131 +1,184 @@
 import { must } from "../../core/base/fail.js";
 import type { Millis } from "../../core/base/time.js";
+import type { AskedMember } from "../../core/contract/host.js";
 import type { ReleaseAllocation, Request } from "../../core/contract/input.js";
+import type { Partition } from "../../core/model/partition/partition.js";
 import type { Action } from "./action.js";
-import type { Seat } from "./gang-seats.js";
+import type { PendingBinding } from "./bindings.js";
+import { groupKey } from "./declarations/pod-group-spec.js";
+import type { DeniedNodes } from "./denials.js";
+import { DisruptionBudgets } from "./disruption-budgets.js";
+import type { CompositeUnit } from "./gangs/composites.js";
+import type { GangStart } from "./gangs/start-deadline.js";
+import { MultiMap } from "./multi-map.js";
 import type { NamespaceFacts } from "./read-namespace.js";
 import type { NodeFacts } from "./read-node.js";
 import type { PodFacts } from "./read-pod.js";
 import type { PodGroupFacts } from "./read-pod-group.js";
+import type { JobFacts } from "./resources.js";
+import type { Submission } from "./submission.js";
+import { Storage } from "./volumes/storage.js";
 
-/**
- * What the core has of a pod: nothing, its ask, its allocation on a node, or only that somebody
- * takes room there.
- */
+/** How the core knows a pod: not at all, as an ask, as an allocation or as a foreign allocation. */
 export type Held =
   | { readonly as: "nothing" }
   | { readonly as: "ask" }
   | { readonly as: "allocation" | "foreign"; readonly nodeName: string };
 
-/** The core has nothing of it. */
+/** The core does not know the pod. */
 export const nothing: Held = Object.freeze({ as: "nothing" });
 
-/** A pod, and how much of it the core has. */
+/** A pod and its state in the core. */
 export interface Pod {
   facts: PodFacts;
-  /** Null: another scheduler's. */
+  /** Null: it belongs to another scheduler. */
   readonly application: Application | null;
   held: Held;
-  /** By what it asked last, or was reported. */
-  told: PodFacts;
-  /** Why the core wants it to go, which is confirmed when it is gone; null: it may stay. */
-  leaves: ReleaseAllocation["terminationType"] | null;
-  /** Why the core does not take it; null: it does. */
+  /** The version that was last sent to the core. */
+  sent: PodFacts;
+  /** Its ask must be sent again, because its feasible nodes changed for an outside reason. */
+  isStale: boolean;
+  /** Set while ganger deletes it. The release is confirmed when the pod is gone. */
+  releaseType: ReleaseAllocation["terminationType"] | null;
+  /** Why the core rejected it. */
   refusal: string | null;
 }
 
-/** Pods that belong together, and whether the core has them as an application. */
+/** Pods that are scheduled and charged together. */
 export interface Application {
   readonly id: string;
-  /** Who wants a node or has one, placeholder pods apart. */
+  /** Pods that have not finished, other than placeholder pods. */
   readonly members: Set<Pod>;
-  /** By name: pods that hold a seat for a member that is not there. */
+  /** Placeholder pods by name. */
   readonly placeholders: Map<string, Pod>;
-  /** Who has ended and is still to be seen in the cluster. */
-  readonly past: Set<Pod>;
-  /** By name: the seats of its gang that the core has, with a pod or without. */
-  readonly seats: Map<string, Seat>;
-  /** By name: where the core has placed a seat whose pod is still being made. */
-  readonly early: Map<string, string>;
-  /** From `nameKinds`, for a gang whose members differ. */
-  kinds: ReadonlyMap<string, string>;
-  /** New: the core does not have it (yet). Open: it takes its asks. Refused: it does not. */
+  /** `new`: not in the core. `open`: submitted. `refused`: rejected by the core. */
   state: "new" | "open" | "refused";
-  /** Why it is refused. */
   refusal: string;
-  /** When the latest pod joined it. */
+  /** What the core was sent; null unless the application is open. */
+  submission: Submission | null;
+  /** Until the core answers a resubmission, its effects concern the previous submission. */
+  isResubmitted: boolean;
+  /** An object on which the submission depends has changed. */
+  isStale: boolean;
+  /** When the latest pod joined. */
   joinedAt: Millis;
-  /** Whether one of its pods has got a node: then its gang, if it is one, has started. */
+  /** When ganger last evicted a member. */
+  evictedAt: Millis;
+  /** Whether a member is bound. */
   hasStarted: boolean;
-  /** Whether its pods start together or not at all. */
+  /** Whether a member declares a gang or names a PodGroup. */
   isGang: boolean;
+  /** Set on the application that holds the former members of a gang: the gang's oldest pod. */
+  detachedFrom: PodFacts | null;
 }
 
-/** A node, and the pods that stand on it. */
+/** A node and its pods. */
 export interface Node {
   readonly name: string;
-  /** Null: it is not there, yet or any more, and a pod says that it stands on it. */
+  /** Null: a pod names the node, but it does not exist. */
   facts: NodeFacts | null;
   readonly pods: Set<Pod>;
-  /** Pods that were made for it and have yet to get there. */
+  /** Unbound DaemonSet pods for this node. */
   readonly awaited: Set<Pod>;
-  /** Who stands there and is no member of any application that the core has. */
-  strangers: readonly PodFacts[];
-  /** What the core was told last; null: it does not have the node. */
-  told: NodeFacts | null;
+  /** Its pods that are not allocations of an application in the core. */
+  foreignPods: readonly PodFacts[];
+  /** What was last sent to the core, with the attributes as `labels`; null: not registered. */
+  sent: NodeFacts | null;
 }
 
 /** How pods become applications. */
 export interface MappingSettings {
-  /** Pods with this `schedulerName` are ours. */
+  /** The `spec.schedulerName` of the pods to schedule. */
   readonly schedulerName: string;
-  /** How long a gang waits for its next member before placeholder pods stand in. */
+  /** How long a gang waits for its next member before placeholder pods are used. */
   readonly gatherMs: Millis;
-  /**
-   * `fit`: a gang starts when there is room for all of it. `quota`: an autoscaler makes the room,
-   * for which it has to see a pod for each member.
-   */
+  /** `quota` creates placeholder pods before the gang fits, so that an autoscaler sees them. */
   readonly startGate: "fit" | "quota";
+  /** Default: the pause image of registry.k8s.io. */
+  readonly placeholderImage?: string | undefined;
+  /** Whether equal application IDs in different namespaces are one application. Default: false. */
+  readonly sharedApplicationIDs?: boolean | undefined;
 }
 
 /**
- * What the cluster looks like, and how much of it the core has. `learn` notes what has changed in
- * the cluster, `toRequests` says the difference to the core, `toActions` notes what that answers.
+ * A cache of the cluster, with the state that each object has in the core. `toRequests` applies
+ * changes and returns the difference for the core; `toActions` applies the core's effects.
  */
 export class ClusterBook {
-  /** By UID. */
+  /** By UID. Finished pods are dropped, except gang members that succeeded. */
   readonly pods = new Map<string, Pod>();
   readonly nodes = new Map<string, Node>();
   readonly applications = new Map<string, Application>();
   readonly namespaces = new Map<string, NamespaceFacts>();
-  /** By namespace and name, with a stroke between. */
+  /** By `groupKey`. */
   readonly podGroups = new Map<string, PodGroupFacts>();
-  /** Names of the priority classes whose pods would rather not go for others. */
+  /** For each PodGroup below a CompositePodGroup, by `groupKey`. */
+  readonly compositeUnits = new Map<string, CompositeUnit>();
+  /** Jobs with scheduling settings, by `namespace/name`. */
+  readonly jobs = new Map<string, JobFacts>();
+  /** The levels of each KAI Topology. */
+  readonly hierarchies = new Map<string, readonly string[]>();
+  /** The values of the priority classes. */
+  readonly priorities = new Map<string, number>();
+  /** Priority classes whose pods are preempted last. */
   readonly sparedClasses = new Set<string>();
-  /** Who has to be looked at, as something about them has changed. */
-  readonly restless = {
+  readonly storage = new Storage();
+  readonly budgets = new DisruptionBudgets();
+
+  readonly podsByClaim = new MultiMap<string, Pod>();
+  readonly podsByGroup = new MultiMap<string, Pod>();
+  /** Unbound pods only. */
+  readonly podsByJob = new MultiMap<string, Pod>();
+  /** By node: pods nominated by another scheduler, or by the previous leader. */
+  readonly nominated = new MultiMap<string, Pod>();
+  /** Gang members that succeeded, by application ID. */
+  readonly succeeded = new MultiMap<string, Pod>();
+
+  /** Pods that the core has placed and whose binding waits for volumes. */
+  readonly bindings = new Map<Pod, PendingBinding>();
+  /** Hard gangs that the core has placed and that are not completely bound yet. */
+  readonly starts = new Map<Application, GangStart>();
+  readonly deniedNodes = new WeakMap<Application | Pod, DeniedNodes>();
+  /** Applications that are not submitted for a while because a placeholder pod was denied. */
+  readonly backoffs = new WeakMap<
+    Application,
+    { readonly reason: string; readonly until: Millis }
+  >();
+  /** When applications must be reconciled even if nothing changes. */
+  readonly timers = new MultiMap<Application, Millis>();
+
+  /** Objects to reconcile. */
+  readonly dirty = {
     pods: new Set<Pod>(),
     nodes: new Set<Node>(),
     applications: new Set<Application>(),
+    /** Namespaces in which composite groups have changed. */
+    composites: new Set<string>(),
   };
-  /** Whether the core measures by the right queues: from the start on, unless their file is bad. */
+  /** @deprecated Use `dirty`. */
+  readonly restless = this.dirty;
+  /** The time of the latest `toRequests`. */
+  now: Millis = 0;
+  /** The core's partition after its latest response, for queue names and topology levels. */
+  partition: Partition | undefined;
+  /** Whether the core has the right queues. False from the start while their file is invalid. */
   hasQueues = false;
-  /** What is wrong with the only file of queues that was ever seen; null: nothing. */
+  /** Why the queue file was rejected, if no valid one has been seen. */
   queuesFault: string | null = null;
-  /** What the core has yet to hear, word for word. */
+  /** Requests to send before any others. */
   readonly answers: Request[] = [];
-  /** What the cluster has yet to see. */
+  /** Actions that `toActions` has yet to return. */
   readonly actions: Action[] = [];
 
   constructor(readonly settings: MappingSettings) {}
 }
 
-/** What the core calls a pod: a placeholder pod by the seat that it holds. */
+/** The allocation key of a pod. A placeholder is allocated before its pod has a UID. */
 export function keyOf({ facts: { isPlaceholder, name, uid } }: Pod): string {
   return isPlaceholder ? name : uid;
 }
 
-/** The pod that the core means; undefined for a seat without one, and for who is gone. */
+/** The pod behind an allocation key; undefined if it is gone or has not been created yet. */
 export function findPod(
   { pods, applications }: ClusterBook,
   { applicationID, allocationKey }: { applicationID: string; allocationKey: string },
@@ -135,17 +188,35 @@ export function findPod(
   return applications.get(applicationID)?.placeholders.get(allocationKey);
 }
 
-/** The node of that name; made where nothing was known of it. */
+/** The pod that a host callback is asked about. */
+export function findMember(
+  book: ClusterBook,
+  { applicationID, key }: AskedMember,
+): Pod | undefined {
+  return findPod(book, { applicationID, allocationKey: key });
+}
+
+/** The key of the PodGroup that a pod names; empty if it names none. */
+export function groupKeyOf({ namespace, podGroup, podGroupFormat }: PodFacts): string {
+  return podGroup === null ? "" : groupKey(namespace, podGroup, podGroupFormat);
+}
+
+/** The key of the Job that controls a pod; empty if none does. */
+export function jobKeyOf({ namespace, controller }: PodFacts): string {
+  return controller?.startsWith("Job/") ? `${namespace}/${controller.split("/")[1]}` : "";
+}
+
+/** The entry of a node, created on first use. */
 export function nodeOf({ nodes }: ClusterBook, name: string): Node {
   const known = nodes.get(name);
   if (known !== undefined) return known;
   const [pods, awaited] = [new Set<Pod>(), new Set<Pod>()];
-  const node: Node = { name, facts: null, pods, awaited, strangers: [], told: null };
+  const node: Node = { name, facts: null, pods, awaited, foreignPods: [], sent: null };
   nodes.set(name, node);
   return node;
 }
 
-/** The application of that id; made for its first pod. */
+/** The entry of an application, created on first use. */
 export function applicationOf({ applications }: ClusterBook, id: string): Application {
   const known = applications.get(id);
   if (known !== undefined) return known;
@@ -153,40 +224,70 @@ export function applicationOf({ applications }: ClusterBook, id: string): Applic
     id,
     members: new Set(),
     placeholders: new Map(),
-    past: new Set(),
-    seats: new Map(),
-    early: new Map(),
-    kinds: new Map(),
     state: "new",
     refusal: "",
+    submission: null,
+    isResubmitted: false,
+    isStale: false,
     joinedAt: 0,
+    evictedAt: 0,
     hasStarted: false,
     isGang: false,
+    detachedFrom: null,
   };
   applications.set(id, app);
   return app;
 }
 
-/** The member that was made first speaks for its application, which has one. */
+/** Marks a pod and its application for reconciliation. */
+export function markDirty({ dirty }: ClusterBook, pod: Pod): void {
+  dirty.pods.add(pod);
+  if (pod.application !== null) dirty.applications.add(pod.application);
+}
+
+/** Has the asks of the unbound ones among these pods evaluated again. */
+export function markStale(book: ClusterBook, pods: Iterable<Pod>): void {
+  for (const pod of pods) {
+    if (pod.facts.nodeName !== null) continue;
+    pod.isStale = true;
+    markDirty(book, pod);
+  }
+}
+
+/** Queues a warning event on a pod, if there are warnings. */
+export function warnPod(
+  book: ClusterBook,
+  { uid, namespace, name }: PodFacts,
+  warnings: readonly string[],
+): void {
+  if (warnings.length === 0) return;
+  book.actions.push({
+    kind: "warn",
+    about: { kind: "Pod", namespace, name, uid },
+    message: warnings.join(" "),
+  });
+}
+
+/** The oldest member, which decides the queue and the user of its application. */
 export function firstOf(app: Application): PodFacts {
   return must(
-    findFirst(app, () => true),
-    "an application speaks by a member",
+    findFirst(app, ({ isLeaving }) => !isLeaving) ?? findFirst(app, () => true),
+    "the application has a member",
   );
 }
 
-/** The first of the members that are like that, by when they were made. */
+/** The oldest member that matches. */
 export function findFirst(
   { members }: Application,
-  isMeant: (facts: PodFacts) => boolean,
+  matches: (facts: PodFacts) => boolean,
 ): PodFacts | undefined {
   let first: PodFacts | undefined;
   for (const { facts } of members) {
-    if (isMeant(facts) && (first === undefined || isOlder(facts, first))) first = facts;
+    if (matches(facts) && (first === undefined || isOlder(facts, first))) first = facts;
   }
   return first;
 }
 
 function isOlder(a: PodFacts, b: PodFacts): boolean {
-  return a.createdAt < b.createdAt || (a.createdAt === b.createdAt && a.uid < b.uid);
+  return a.createdAt < b.createdAt || (a.createdAt === b.createdAt && a.name < b.name);
 }

@@ -15,6 +15,9 @@ export const fieldKeys = Object.freeze({
   taskGroups: `${domain}task-groups`,
   policy: `${domain}schedulingPolicyParameters`,
   placeholder: `internal.${domain}placeholder`,
+  disruption: "ganger/disruption",
+  gracePeriod: "ganger/grace-period-seconds",
+  runTimeLimit: "ganger/run-time-limit-seconds",
   /** Of a priority class. */
   allowPreemption: `${domain}allow-preemption`,
   /** Of a namespace. */

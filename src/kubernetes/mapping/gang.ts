@@ -1,10 +1,36 @@
 import type { Constraints } from "../../constraints/index.js";
 import type { Millis } from "../../core/base/time.js";
-import { type Resources, resourcesOf } from "../../core/model/resources/resources.js";
+import type { TopologyRequest as Topology } from "../../core/model/application/gang.js";
+import { noResources, type Resources, resourcesOf } from "../../core/model/resources/resources.js";
 import type { Texts } from "./object-meta.js";
 
-/** Pods of one application that start together or not at all. */
-export interface Gang {
+export type { Topology };
+
+/** A topology request whose levels may refer to other objects (see `resolveTopology`). */
+export interface TopologyRequest extends Topology {
+  /** The KAI Topology that lists the levels. */
+  readonly hierarchy?: string;
+  /** A Volcano network tier, by number or by name. */
+  readonly tier?: { readonly level: number | string; readonly isHard: boolean };
+}
+
+/** What happens to a gang that loses members. */
+export interface DisruptionPolicy {
+  /** `gang`: preempted as a unit, and evicted when it stays below its minimum. Default: member. */
+  readonly disruption?: "gang" | "member";
+  readonly gracePeriodMs?: Millis;
+}
+
+/** A subset of a task group with a minimum of its own: a Volcano task or a KAI subgroup. */
+export interface Role {
+  readonly name: string;
+  readonly minMember: number;
+  readonly topology?: TopologyRequest;
+}
+
+/** Pods that start together or not at all. Every supported declaration is read into this model. */
+export interface Gang extends DisruptionPolicy {
+  readonly topology?: TopologyRequest;
   readonly taskGroups: readonly TaskGroup[];
   /** What happens when they do not come together in time: `Soft` starts those that are there. */
   readonly style: "Hard" | "Soft";
@@ -13,9 +39,8 @@ export interface Gang {
 }
 
 /** Members of a gang that are alike. */
-export interface TaskGroup {
-  readonly name: string;
-  readonly minMember: number;
+export interface TaskGroup extends Role {
+  readonly roles?: readonly Role[];
   /** What one member needs, `pods: 1` included. Empty: what the pods themselves ask for. */
   readonly minResource: Resources;
   /** Null: any node will do. */
@@ -37,4 +62,16 @@ export function totalOf(taskGroups: readonly TaskGroup[]): Resources {
     }
   }
   return resourcesOf(total);
+}
+
+/** A task group that does not declare the size of its members, and so gets no placeholders. */
+export function unsizedGroup(name: string, minMember: number): TaskGroup {
+  return {
+    name,
+    minMember,
+    minResource: noResources,
+    constraints: null,
+    labels: {},
+    annotations: {},
+  };
 }

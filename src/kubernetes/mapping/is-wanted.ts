@@ -1,20 +1,24 @@
 import type { Action } from "./action.js";
 import type { ClusterBook } from "./cluster-book.js";
 
-/**
- * Whether an action still has to be done: nobody has done it, and nothing has become of its pod.
- */
+/** Whether an action is still needed: it has not been done, and no later change has voided it. */
 export function isWanted(book: ClusterBook, action: Action): boolean {
   switch (action.kind) {
-    case "bind": {
+    case "bind":
+    case "bindClaim": {
       const pod = book.pods.get(action.pod.uid);
       if (pod === undefined || pod.facts.nodeName !== null || pod.facts.hasEnded) return false;
-      return pod.held.as === "allocation" && pod.held.nodeName === action.nodeName;
+      if (pod.held.as !== "allocation" || pod.held.nodeName !== action.nodeName) return false;
+      if (action.kind === "bind") return !book.bindings.has(pod);
+      const claim = book.storage.claims.get(action.claim.key);
+      if (claim === undefined || claim.isBound || claim.selectedNode !== null) return false;
+      return book.storage.volumes.get(action.volume?.name ?? "")?.claimKey === undefined;
     }
     case "createPlaceholder": {
       const app = book.applications.get(action.owner.applicationID);
-      const { name } = action.seat;
-      return app?.seats.has(name) === true && !app.placeholders.has(name);
+      const slot = app?.submission?.placeholders?.get(action.seat.name);
+      if (slot === undefined || app?.placeholders.has(slot.name)) return false;
+      return action.nodeName === null || action.nodeName === slot.nodeName;
     }
     case "delete":
     case "evict":

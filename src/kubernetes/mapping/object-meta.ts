@@ -6,6 +6,7 @@ export interface ObjectMeta {
   readonly name?: string;
   readonly namespace?: string;
   readonly uid?: string;
+  readonly resourceVersion?: string;
   readonly labels?: Texts;
   readonly annotations?: Texts;
   /** An instant in RFC 3339. */
@@ -30,4 +31,9 @@ export interface OwnerReference {
 export function findText(texts: Texts | undefined, name: string): string | null {
   if (texts === undefined || !Object.hasOwn(texts, name)) return null;
   return texts[name] || null;
+}
+
+/** The owner that manages an object, such as the Job of a pod. */
+export function findController({ ownerReferences }: ObjectMeta): OwnerReference | undefined {
+  return ownerReferences?.find(({ controller }) => controller === true);
 }

@@ -42,6 +42,7 @@ export function placeholderPod(
       ...group.constraints,
       schedulerName: first.schedulerName,
       ...(first.priorityClassName !== null && { priorityClassName: first.priorityClassName }),
+      ...(first.imagePullSecrets && { imagePullSecrets: first.imagePullSecrets }),
       restartPolicy: "Never",
       terminationGracePeriodSeconds: 0,
       automountServiceAccountToken: false,

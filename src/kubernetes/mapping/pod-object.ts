@@ -1,3 +1,4 @@
+import type { HostPort } from "../../constraints/host-ports.js";
 import type { Constraints } from "../../constraints/index.js";
 import type { ObjectMeta } from "./object-meta.js";
 
@@ -12,6 +13,9 @@ export interface PodObject {
 export interface PodSpec extends Constraints {
   readonly schedulerName?: string;
   readonly nodeName?: string;
+  readonly hostNetwork?: boolean;
+  readonly activeDeadlineSeconds?: number;
+  readonly imagePullSecrets?: readonly { readonly name?: string }[];
   readonly priority?: number;
   readonly priorityClassName?: string;
   /** `Never`, or `PreemptLowerPriority`. */
@@ -46,19 +50,21 @@ export interface ContainerObject {
   readonly resources?: ResourceRequirements;
   /** `Always` makes an init container a sidecar, which goes on running. */
   readonly restartPolicy?: string;
-  readonly ports?: readonly { readonly hostPort?: number }[];
+  readonly ports?: readonly (Partial<HostPort> & { readonly containerPort?: number })[];
 }
 
 /** A volume: its name, and one field named after its kind. */
 export interface VolumeObject {
   readonly name?: string;
   readonly persistentVolumeClaim?: { readonly claimName?: string };
+  readonly ephemeral?: { readonly volumeClaimTemplate?: { readonly spec?: object } };
   readonly [kind: string]: unknown;
 }
 
 /** What has become of it. */
 export interface PodStatus {
   readonly phase?: string;
+  readonly nominatedNodeName?: string;
   readonly conditions?: readonly { readonly type?: string; readonly reason?: string }[];
   readonly containerStatuses?: readonly ContainerStatus[];
   readonly initContainerStatuses?: readonly ContainerStatus[];

@@ -1,66 +1,110 @@
 import type { Member, Request } from "../../core/contract/input.js";
-import type { PreemptionPolicy } from "../../core/model/application/ask.js";
-import { type ClusterBook, keyOf, type Pod } from "./cluster-book.js";
-import { groupInCore } from "./kinds.js";
-import type { PodFacts } from "./read-pod.js";
+import type { PlaceholderSlot } from "./action.js";
+import { type ClusterBook, groupKeyOf, keyOf, type Pod } from "./cluster-book.js";
+import { coreGroupOf } from "./gangs/find-gang.js";
+import { isAwaitingVictims } from "./nominations.js";
+import { hasSucceeded, type PodFacts } from "./read-pod.js";
 
-/** Asks the core for a node, or tells it that the pod has changed. */
+/** Asks the core for a node, or updates a pending ask. */
 export function ask(book: ClusterBook, pod: Pod): Request {
   const { resources: resourceAsk } = pod.facts;
-  return { kind: "ask", ...member(book, pod), resourceAsk, tags: tagsOf(pod) };
+  return { kind: "ask", ...member(book, pod), resourceAsk, tags: tagsOf(pod.facts) };
 }
 
-/** Tells the core that a member of an application stands on a node. */
+/** Asks for a placeholder whose pod does not exist yet. */
+export function placeholderAsk(book: ClusterBook, owner: PodFacts, slot: PlaceholderSlot): Request {
+  const { name: allocationKey, taskGroupName, size: resourceAsk } = slot;
+  const { applicationID, mayPreempt } = owner;
+  return {
+    kind: "ask",
+    applicationID,
+    allocationKey,
+    taskGroupName,
+    placeholder: true,
+    resourceAsk,
+    ...priorityOf(book, owner, mayPreempt),
+  };
+}
+
+/** Reports a bound pod as an allocation of its application. */
 export function allocation(book: ClusterBook, pod: Pod, nodeID: string): Request {
   const { resources: resourcePerAlloc } = pod.facts;
-  const allocationTags = tagsOf(pod);
-  return { kind: "allocation", ...member(book, pod), nodeID, resourcePerAlloc, allocationTags };
+  return {
+    kind: "allocation",
+    ...member(book, pod),
+    nodeID,
+    resourcePerAlloc,
+    allocationTags: tagsOf(pod.facts),
+  };
 }
 
-/** Confirms what the core has asked for, or tells it what has happened without it. */
+/** Releases the ask or allocation of a pod, or confirms a release that the core asked for. */
 export function release(pod: Pod): Request {
-  const { applicationID } = pod.facts;
-  const terminationType = pod.leaves ?? "STOPPED_BY_RM";
-  return { kind: "releaseAllocation", applicationID, allocationKey: keyOf(pod), terminationType };
+  return {
+    kind: "releaseAllocation",
+    applicationID: pod.application?.id ?? "",
+    allocationKey: keyOf(pod),
+    terminationType: pod.releaseType ?? "STOPPED_BY_RM",
+    ...(pod.releaseType === null && hasSucceeded(pod.facts) && { succeeded: true }),
+  };
 }
 
-/** Tells the core that somebody takes room on a node who is none of its business. */
+const foreignTags = { foreign: "default" };
+
+/** Reports a pod that uses a node's resources but is charged to no queue. */
 export function foreign({ facts }: Pod, nodeID: string): Request {
   const { uid: allocationKey, resources: resourcePerAlloc } = facts;
-  const allocationTags = { foreign: "default" };
-  const placed = { applicationID: "", allocationKey, nodeID, resourcePerAlloc, allocationTags };
-  return { kind: "allocation", ...placed };
+  return {
+    kind: "allocation",
+    applicationID: "",
+    allocationKey,
+    nodeID,
+    resourcePerAlloc,
+    allocationTags: foreignTags,
+  };
 }
 
-/** Ends that. */
+/** Releases a foreign allocation. */
 export function releaseForeign({ facts: { uid: allocationKey } }: Pod): Request {
   const terminationType = "STOPPED_BY_RM";
   return { kind: "releaseAllocation", applicationID: "", allocationKey, terminationType };
 }
 
 function member(book: ClusterBook, pod: Pod): Member {
-  const { applicationID, priority, isPlaceholder, isOriginator: originator } = pod.facts;
-  const taskGroupName = groupInCore(pod.application, pod.facts);
+  const { facts, application } = pod;
+  const { isPlaceholder, rank } = facts;
+  const gang = application?.submission?.plan?.gang;
+  const taskGroupName =
+    gang && !isPlaceholder ? coreGroupOf(gang, facts).name : facts.taskGroupName;
   return {
     allocationKey: keyOf(pod),
-    applicationID,
-    priority,
-    originator,
-    preemptionPolicy: preemptionPolicyOf(book, pod.facts),
-    ...(taskGroupName === null ? {} : { taskGroupName, placeholder: isPlaceholder }),
+    applicationID: application?.id ?? "",
+    originator: facts.isOriginator,
+    ...priorityOf(book, facts, facts.mayPreempt && !isAwaitingVictims(book, pod)),
+    ...(taskGroupName !== null && { taskGroupName, placeholder: isPlaceholder }),
+    ...(rank !== undefined && { rank }),
   };
 }
 
-/** Whether a pod offers its room, and may ask for that of others. */
-export function preemptionPolicyOf(
-  { sparedClasses }: ClusterBook,
-  { priorityClassName, mayPreempt: allowPreemptOther }: PodFacts,
-): PreemptionPolicy {
-  return { allowPreemptSelf: !sparedClasses.has(priorityClassName ?? ""), allowPreemptOther };
+/** The priority class of a PodGroup takes precedence over those of its pods. */
+function priorityOf(
+  book: ClusterBook,
+  pod: PodFacts,
+  allowPreemptOther: boolean,
+): Pick<Member, "priority" | "preemptionPolicy"> {
+  const { priorityClassName = "", mayPreempt = true } = book.podGroups.get(groupKeyOf(pod)) ?? {};
+  const isSpared = book.sparedClasses.has(priorityClassName || (pod.priorityClassName ?? ""));
+  return {
+    priority: book.priorities.get(priorityClassName) ?? pod.priority,
+    preemptionPolicy: {
+      allowPreemptSelf: !isSpared,
+      allowPreemptOther: allowPreemptOther && mayPreempt,
+    },
+  };
 }
 
-/** The core keeps the order in which pods were made, also over a restart. */
-function tagsOf({ facts: { createdAt, requiredNode } }: Pod): Readonly<Record<string, string>> {
+/** The creation time keeps the order of the pods across a restart. */
+function tagsOf({ createdAt, requiredNode }: PodFacts): Readonly<Record<string, string>> {
   const creationTime = String(Math.floor(createdAt / 1000));
   return {
     creationTime,

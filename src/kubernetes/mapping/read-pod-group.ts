@@ -1,61 +1,116 @@
-import { noResources } from "../../core/model/resources/resources.js";
-import { type Gang, maxMembers, type TaskGroup } from "./gang.js";
+import type { Millis } from "../../core/base/time.js";
+import type { Resources } from "../../core/model/resources/resources.js";
+import { readKaiSpec, readKaiTopology } from "./declarations/kai.js";
+import { readNativeSpec } from "./declarations/native.js";
+import type { GroupFormat, PodGroupSpec, SpecReader } from "./declarations/pod-group-spec.js";
+import { readSchedulerPluginsSpec } from "./declarations/scheduler-plugins.js";
+import { readVolcanoSpec } from "./declarations/volcano.js";
+import { type Gang, unsizedGroup } from "./gang.js";
 import type { ObjectMeta } from "./object-meta.js";
-import { readPolicy } from "./read-policy.js";
+import { InvalidObject } from "./parse-object.js";
+import { type Report, readAmounts } from "./read-amounts.js";
+import { readDisruption, readPolicy, readRunTimeLimit } from "./read-policy.js";
 
-/** A PodGroup of scheduling.k8s.io/v1alpha2 as raw JSON: the fields that are read. */
+/** A PodGroup of any supported API group, or a CompositePodGroup, as raw JSON. */
 export interface PodGroupObject {
+  /** Selects the format. Default: scheduling.k8s.io. */
+  readonly apiVersion?: string;
+  readonly kind?: string;
   readonly metadata?: ObjectMeta;
-  readonly spec?: {
-    /** Without `gang`, its pods are placed one by one. */
-    readonly schedulingPolicy?: { readonly gang?: { readonly minCount?: number } };
-    readonly schedulingConstraints?: { readonly topology?: readonly unknown[] };
-    readonly resourceClaims?: readonly unknown[];
+  readonly spec?: object;
+  readonly status?: {
+    readonly conditions?: readonly { readonly type?: string; readonly status?: string }[];
   };
 }
 
-/** What a PodGroup says about the pods that name it. */
+/** What a PodGroup declares for the pods that name it. */
 export interface PodGroupFacts {
   readonly namespace: string;
   readonly name: string;
-  /** Null: its pods need not start together. */
+  readonly uid?: string | undefined;
+  readonly apiVersion?: string | undefined;
+  /** Default: native. */
+  readonly format?: GroupFormat | undefined;
+  /** Null: its pods need not start together. A composite group counts child groups as members. */
   readonly gang: Gang | null;
-  /** As for a pod: none of its pods is ever placed then. */
+  readonly queue?: string | undefined;
+  readonly priorityClassName?: string | undefined;
+  readonly mayPreempt?: boolean | undefined;
+  readonly minResources?: Resources | undefined;
+  readonly runTimeLimitMs?: Millis | undefined;
+  /** The CompositePodGroup that it belongs to. */
+  readonly parent?: string | undefined;
+  /** Whether its status already records that it was scheduled. */
+  readonly isScheduled?: boolean | undefined;
+  /** As for a pod: none of its pods is bound while this is set. */
   readonly unsupported: string | null;
   readonly warnings: readonly string[];
 }
 
-/** Reads a gang of Kubernetes' own, which does not say how large its members are. */
-export function readPodGroup({ metadata = {}, spec = {} }: PodGroupObject): PodGroupFacts {
-  const { namespace = "", name = "", annotations } = metadata;
+const otherFormats = new Map<string, readonly [GroupFormat, SpecReader]>([
+  ["scheduling.volcano.sh", ["volcano", readVolcanoSpec]],
+  ["scheduling.x-k8s.io", ["scheduler-plugins", readSchedulerPluginsSpec]],
+  ["scheduling.run.ai", ["kai", readKaiSpec]],
+]);
+
+/** Reads a PodGroup. Problems are returned in `unsupported` and `warnings`, never thrown. */
+export function readPodGroup(object: PodGroupObject): PodGroupFacts {
+  const { apiVersion, kind, metadata = {}, status } = object;
+  const { namespace = "", name = "", uid, annotations } = metadata;
   const faults: string[] = [];
   const warnings: string[] = [];
-  const { schedulingPolicy = {}, schedulingConstraints = {}, resourceClaims = [] } = spec;
-  const minMember = schedulingPolicy.gang?.minCount ?? 0;
-  if (minMember > maxMembers) faults.push(`${minMember} members are more than ${maxMembers}.`);
-  if ((schedulingConstraints.topology ?? []).length > 0) {
-    faults.push("Topology constraints of a PodGroup are not supported.");
+  const warn = (warning: string) => warnings.push(warning);
+  const [format, readSpec = readNativeSpec] =
+    otherFormats.get(apiVersion?.split("/")[0] ?? "") ?? [];
+  let spec: PodGroupSpec = { minMember: 0 };
+  try {
+    spec = readSpec(object.spec ?? {}, (fault) => faults.push(fault), warn);
+  } catch (error) {
+    if (!(error instanceof InvalidObject)) throw error;
+    faults.push(`The PodGroup has an invalid spec.${error.message}.`);
   }
-  if (resourceClaims.length > 0) faults.push("Resource claims are not supported.");
-
-  const policy = readPolicy(annotations, "Hard", (warning) => warnings.push(warning));
-  const isGang = minMember > 0 && faults.length === 0;
+  const type = scheduledConditionOf(apiVersion);
   return {
     namespace,
     name,
-    gang: isGang ? { taskGroups: [membersOf(name, minMember)], ...policy } : null,
+    uid,
+    apiVersion,
+    format: kind === "CompositePodGroup" ? "composite" : format,
+    gang: faults.length === 0 ? gangOf(metadata, spec, warn) : null,
+    queue: spec.queue || undefined,
+    priorityClassName: spec.priorityClassName,
+    mayPreempt: spec.mayPreempt,
+    minResources: spec.minResources && readAmounts(spec.minResources, "spec.minResources", warn),
+    runTimeLimitMs: readRunTimeLimit(annotations, undefined, warn),
+    parent: spec.parent || undefined,
+    isScheduled: status?.conditions?.some((each) => each.type === type && each.status === "True"),
     unsupported: faults.length === 0 ? null : faults.join(" "),
     warnings,
   };
 }
 
-function membersOf(name: string, minMember: number): TaskGroup {
+/** The type of the condition that a scheduler sets on a native PodGroup. */
+export function scheduledConditionOf(apiVersion: string | undefined): string {
+  return apiVersion?.endsWith("/v1alpha2") ? "PodGroupScheduled" : "PodGroupInitiallyScheduled";
+}
+
+function gangOf(
+  { name = "", annotations }: ObjectMeta,
+  spec: PodGroupSpec,
+  warn: Report,
+): Gang | null {
+  const { minMember, roles = [], disruption, topology = readKaiTopology(annotations) } = spec;
+  // A topology request binds the pods together even without a minimum.
+  if (minMember === 0 && topology === undefined) return null;
+  const { style, timeoutMs } = readPolicy(annotations, "Hard", warn);
   return {
-    name,
-    minMember,
-    minResource: noResources,
-    constraints: null,
-    labels: {},
-    annotations: {},
+    taskGroups: [
+      { ...unsizedGroup(name, Math.max(1, minMember)), ...(roles.length > 0 && { roles }) },
+    ],
+    style,
+    timeoutMs: timeoutMs || (spec.timeoutMs ?? 0),
+    ...readDisruption(annotations, warn),
+    ...(disruption && { disruption }),
+    ...(topology && { topology }),
   };
 }

@@ -1,67 +1,84 @@
+import type { HostPort } from "../../constraints/host-ports.js";
 import type { Constraints } from "../../constraints/index.js";
 import type { Millis } from "../../core/base/time.js";
 import type { UserGroupInformation } from "../../core/contract/input.js";
 import type { Resources } from "../../core/model/resources/resources.js";
-import { applicationIDOf } from "./application-id.js";
 import { constraintsOf } from "./constraints-of.js";
+import { type Membership, readMembership } from "./declarations/membership.js";
 import { fieldKeys } from "./field-keys.js";
-import type { Gang } from "./gang.js";
-import { findText, type ObjectMeta, type Texts } from "./object-meta.js";
-import type { PodObject } from "./pod-object.js";
-import { podResourcesOf } from "./pod-resources.js";
-import { readGang } from "./read-gang.js";
+import { interner } from "./intern.js";
+import { findController, findText, type ObjectMeta, type Texts } from "./object-meta.js";
+import type { PodObject, PodSpec } from "./pod-object.js";
+import { isSidecar, podResourcesOf } from "./pod-resources.js";
+import { readRunTimeLimit } from "./read-policy.js";
 import { readUser } from "./read-user.js";
-import { type FindFreeClaim, reportUnsupported } from "./report-unsupported.js";
+import { reportUnsupported } from "./report-unsupported.js";
 import { requiredNodeOf } from "./required-node.js";
 
-/** What a pod says, in the words of the core. */
-export interface PodFacts {
+/** The fields of a pod that matter for scheduling, in the units of the core. */
+export interface PodFacts extends Membership {
   readonly uid: string;
   readonly namespace: string;
   readonly name: string;
-  /** The node it stands on; null: none yet. */
+  /** Null: not bound yet. */
   readonly nodeName: string | null;
-  /** Succeeded or failed: it holds nothing any more. */
+  /** Succeeded or Failed: it holds no resources. */
   readonly hasEnded: boolean;
-  /** Somebody has asked for its deletion. */
+  readonly hasFailed?: boolean | undefined;
+  /** Terminating: it has a deletion timestamp. */
   readonly isLeaving: boolean;
-  /** Somebody holds it back on purpose: it is not to be placed yet. */
+  /** It has scheduling gates. */
   readonly isGated: boolean;
   readonly schedulerName: string;
-  /** Base units of the core: vcore in thousandths, memory in bytes, pods: 1, others in pieces. */
+  /** vcore in thousandths, memory in bytes, `pods: 1`, other types in whole units. */
   readonly resources: Resources;
   readonly priority: number;
   readonly priorityClassName: string | null;
-  /** Others may have to go for it. */
   readonly mayPreempt: boolean;
-  /** It makes the other pods of its application, which are lost without it. */
+  /** A driver: it creates the other pods of its application, which cannot run without it. */
   readonly isOriginator: boolean;
-  /** The only node that it is for; null: it was not made for one. */
+  /** The node of a DaemonSet pod. */
   readonly requiredNode: string | null;
+  readonly nominatedNodeName?: string | undefined;
   readonly createdAt: Millis;
-  readonly applicationID: string;
-  /** Null: the placement rules decide. */
+  /** The controlling owner, as `kind/name/uid`. */
+  readonly controller?: string | undefined;
+  /** Null: its PodGroup or the placement rules decide. */
   readonly queueName: string | null;
   readonly ugi: UserGroupInformation;
-  readonly taskGroupName: string | null;
-  /** Null: it announces no gang. */
-  readonly gang: Gang | null;
-  /** The object of its namespace that defines its gang (`readPodGroup`); null: none does. */
-  readonly podGroup: string | null;
   readonly isPlaceholder: boolean;
   readonly labels: Texts;
   /** Null: any node will do. */
   readonly constraints: Constraints | null;
-  /** What it needs and ganger cannot give, in sentences; null: nothing. It is never placed then. */
+  readonly hostPorts?: readonly HostPort[] | undefined;
+  readonly claims?: readonly PodClaim[] | undefined;
+  readonly runTimeLimitMs?: Millis | undefined;
+  /** Kept only for task group members, whose placeholder pods inherit them. */
+  readonly imagePullSecrets?: PodSpec["imagePullSecrets"];
+  /** Requirements that ganger cannot meet, in sentences. Such a pod is never bound. */
   readonly unsupported: string | null;
-  /** What was wrong with it and did no harm, in sentences. */
+  /** Settings that are ignored, in sentences. */
   readonly warnings: readonly string[];
 }
 
+/** A PersistentVolumeClaim that a pod mounts. */
+export interface PodClaim {
+  readonly name: string;
+  /** For an ephemeral volume: the UID of the pod that must own the claim. */
+  readonly ownerUID?: string;
+}
+
+/** Whether a claim in the pod's namespace is known to be usable from every node. */
+export type FindFreeClaim = (claimName: string) => boolean;
+
+const sharedResources = interner<Resources>();
+const sharedConstraints = interner<Constraints | null>();
+const sharedLabels = interner<Texts>();
+
 /**
- * Reads a pod. Whatever is wrong with it, there is an answer.
+ * Reads a pod. Problems are returned in `unsupported` and `warnings`, never thrown.
  *
- * @param isFree  without it, pods with claims are not supported
+ * @param isFree  claims that it accepts are not checked against the cluster's volumes
  */
 export function readPod(pod: PodObject, isFree: FindFreeClaim = () => false): PodFacts {
   const { metadata = {}, spec = {}, status = {} } = pod;
@@ -71,13 +88,12 @@ export function readPod(pod: PodObject, isFree: FindFreeClaim = () => false): Po
   const refuse = (fault: string) => faults.push(fault);
   const warn = (fault: string) => warnings.push(fault);
 
-  const gang = readGang(annotations, refuse, warn);
-  const taskGroupName = findText(annotations, fieldKeys.taskGroup);
-  const isOwnGang = gang !== null || taskGroupName !== null;
-  const podGroup = isOwnGang ? null : (spec.schedulingGroup?.podGroupName ?? null);
-  const resources = podResourcesOf(pod, refuse);
+  const membership = readMembership(pod, refuse, warn);
+  const { gang, taskGroupName } = membership;
+  const resources = sharedResources(podResourcesOf(pod, refuse));
   const isDriver = findText(labels, fieldKeys.sparkRole) === "driver";
-  reportUnsupported(spec, isFree, refuse);
+  const owner = findController(metadata);
+  reportUnsupported(pod, refuse);
 
   return {
     uid: metadata.uid ?? "",
@@ -85,6 +101,7 @@ export function readPod(pod: PodObject, isFree: FindFreeClaim = () => false): Po
     name: metadata.name ?? "",
     nodeName: spec.nodeName || null,
     hasEnded: status.phase === "Succeeded" || status.phase === "Failed",
+    hasFailed: status.phase === "Failed" || undefined,
     isLeaving: Boolean(metadata.deletionTimestamp),
     isGated: (spec.schedulingGates ?? []).length > 0,
     schedulerName: spec.schedulerName ?? "",
@@ -94,19 +111,48 @@ export function readPod(pod: PodObject, isFree: FindFreeClaim = () => false): Po
     mayPreempt: spec.preemptionPolicy !== "Never",
     isOriginator: isDriver || (gang !== null && taskGroupName === null),
     requiredNode: requiredNodeOf(metadata, spec),
+    nominatedNodeName: status.nominatedNodeName || undefined,
     createdAt: Date.parse(metadata.creationTimestamp ?? "") || 0,
-    applicationID: applicationIDOf(metadata, podGroup),
+    controller: owner && [owner.kind, owner.name, owner.uid].join("/"),
     queueName: queueOf(metadata),
     ugi: readUser(annotations, warn),
-    taskGroupName: taskGroupName ?? podGroup,
-    gang,
-    podGroup,
     isPlaceholder: taskGroupName !== null && isPlaceholder(metadata),
-    labels,
-    constraints: constraintsOf(spec),
+    labels: sharedLabels(labels),
+    constraints: sharedConstraints(constraintsOf(spec)),
+    hostPorts: unlessEmpty(hostPortsOf(spec)),
+    claims: unlessEmpty(claimsOf(pod).filter(({ name }) => !isFree(name))),
+    runTimeLimitMs: readRunTimeLimit(annotations, spec.activeDeadlineSeconds, warn),
+    imagePullSecrets: gang === null && taskGroupName === null ? undefined : spec.imagePullSecrets,
     unsupported: faults.length === 0 ? null : faults.join(" "),
     warnings,
+    ...membership,
   };
+}
+
+/** A pod that exits cleanly because it is being deleted has not completed its work. */
+export function hasSucceeded({ hasEnded, hasFailed, isLeaving }: PodFacts): boolean {
+  return hasEnded && !hasFailed && !isLeaving;
+}
+
+/** Init containers other than sidecars do not count, as in kube-scheduler. */
+function hostPortsOf({ containers = [], initContainers = [], hostNetwork }: PodSpec): HostPort[] {
+  return [...containers, ...initContainers.filter(isSidecar)]
+    .flatMap(({ ports }) => ports ?? [])
+    .flatMap(({ hostPort: declared, containerPort, protocol, hostIP }) => {
+      const hostPort = declared || (hostNetwork ? containerPort : undefined);
+      return hostPort ? [{ hostPort, protocol, hostIP }] : [];
+    });
+}
+
+function claimsOf({ metadata = {}, spec = {} }: PodObject): readonly PodClaim[] {
+  return (spec.volumes ?? []).flatMap(({ name, ephemeral, persistentVolumeClaim }): PodClaim[] => {
+    if (ephemeral) return [{ name: `${metadata.name}-${name}`, ownerUID: metadata.uid ?? "" }];
+    return persistentVolumeClaim ? [{ name: persistentVolumeClaim.claimName ?? "" }] : [];
+  });
+}
+
+function unlessEmpty<Item>(items: readonly Item[]): readonly Item[] | undefined {
+  return items.length === 0 ? undefined : items;
 }
 
 /** One that a scheduler made goes with another pod; a copied annotation alone means nothing. */

@@ -1,5 +1,6 @@
+import type { Millis } from "../../core/base/time.js";
 import { fieldKeys } from "./field-keys.js";
-import type { Gang } from "./gang.js";
+import type { DisruptionPolicy, Gang } from "./gang.js";
 import { findText, type Texts } from "./object-meta.js";
 import { quote } from "./quote.js";
 import type { Report } from "./read-amounts.js";
@@ -27,4 +28,41 @@ export function readPolicy(
   if (!isStyle) warn(`${styleKey} ${quote(style)} is not known; it is ${defaultStyle} now.`);
   if (!isTime) warn(`${timeoutKey} ${quote(seconds)} is no time; it is the default now.`);
   return { style: isStyle ? style : defaultStyle, timeoutMs: isTime ? Number(seconds) * 1000 : 0 };
+}
+
+/** Reads the annotations with which a pod or a PodGroup opts in to disruption as a unit. */
+export function readDisruption(annotations: Texts | undefined, warn: Report): DisruptionPolicy {
+  const disruption = findText(annotations, fieldKeys.disruption);
+  const isValid = disruption === "gang" || disruption === "member";
+  if (disruption !== null && !isValid) {
+    warn(
+      `${fieldKeys.disruption} is ignored: expected "gang" or "member", got ${quote(disruption)}.`,
+    );
+  }
+  const gracePeriodMs = readSeconds(annotations, fieldKeys.gracePeriod, warn);
+  return { ...(isValid && { disruption }), ...(gracePeriodMs && { gracePeriodMs }) };
+}
+
+/** The shorter of an object's `activeDeadlineSeconds` and its run-time limit annotation. */
+export function readRunTimeLimit(
+  annotations: Texts | undefined,
+  deadlineSeconds: number | undefined,
+  warn: Report,
+): Millis | undefined {
+  const annotated = readSeconds(annotations, fieldKeys.runTimeLimit, warn);
+  const deadline = (deadlineSeconds ?? 0) * 1000;
+  if (!Number.isSafeInteger(deadline) || deadline <= 0) return annotated;
+  return Math.min(deadline, annotated ?? deadline);
+}
+
+function readSeconds(
+  annotations: Texts | undefined,
+  key: string,
+  warn: Report,
+): Millis | undefined {
+  const text = findText(annotations, key);
+  if (text === null) return undefined;
+  if (/^[1-9][0-9]{0,8}$/.test(text)) return Number(text) * 1000;
+  warn(`${key} is ignored: expected a positive integer, got ${quote(text)}.`);
+  return undefined;
 }

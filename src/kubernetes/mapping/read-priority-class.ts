@@ -4,6 +4,7 @@ import { findText, type ObjectMeta } from "./object-meta.js";
 /** A PriorityClass as raw JSON of the API server: the fields that are read. */
 export interface PriorityClassObject {
   readonly metadata?: ObjectMeta;
+  readonly value?: number;
 }
 
 /** What a priority class says beyond the priority, which the API server writes into its pods. */
@@ -11,10 +12,19 @@ export interface PriorityClassFacts {
   readonly name: string;
   /** Its pods would rather not go for others. */
   readonly isSpared: boolean;
+  /** Applies to the pods of a PodGroup that names the class. */
+  readonly value?: number;
 }
 
 /** Reads a priority class. */
-export function readPriorityClass({ metadata = {} }: PriorityClassObject): PriorityClassFacts {
+export function readPriorityClass({
+  metadata = {},
+  value,
+}: PriorityClassObject): PriorityClassFacts {
   const allowed = findText(metadata.annotations, fieldKeys.allowPreemption);
-  return { name: metadata.name ?? "", isSpared: allowed?.toLowerCase() === "false" };
+  return {
+    name: metadata.name ?? "",
+    isSpared: allowed?.toLowerCase() === "false",
+    ...(value !== undefined && { value }),
+  };
 }

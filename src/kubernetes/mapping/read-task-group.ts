@@ -29,7 +29,7 @@ interface GivenGroup extends Constraints {
 
 const name: Shape<string> = (value): value is string => text(value) && value !== "";
 const count: Shape<number> = (value): value is number =>
-  Number.isSafeInteger(value) && Number(value) > 0;
+  Number.isSafeInteger(value) && Number(value) >= 0;
 
 const fields: FieldsOf<GivenGroup> = {
   name,
@@ -53,7 +53,7 @@ function constraint<Name extends keyof Constraints>(name: Name): Shape<Constrain
 /** What people are told to write. The form of the others is that of a pod's spec. */
 const expected: Readonly<Record<string, string>> = {
   name: "a text",
-  minMember: "a whole number from 1 on",
+  minMember: "a non-negative integer",
   minResource: 'amounts by name, such as {"cpu": "1"}',
   labels: "texts by name",
   annotations: "texts by name",

@@ -1,38 +1,41 @@
+import { hasAll } from "../../constraints/selectors.js";
 import type { NodeRequest } from "../../core/contract/input.js";
 import { isSame } from "../../core/model/resources/resources.js";
-import type { Node } from "./cluster-book.js";
+import type { ClusterBook, Node } from "./cluster-book.js";
+import { attributesOf } from "./gangs/topology.js";
 
-/** What the core has to hear of a node itself. Who stands there is told pod by pod. */
-export function reconcileNode(node: Node): readonly NodeRequest[] {
-  const { name: nodeID, facts, told } = node;
-  refreshStrangers(node);
-  node.told = facts;
-  // Nearly always, as it was only looked at because somebody came or went.
-  if (facts === told) return [];
-  if (facts === null) return [{ kind: "node", nodeID, action: "DECOMISSION" }];
-  const { isSchedulable, allocatable: schedulableResource } = facts;
-  if (told === null) {
+/** The requests that bring the core's view of a node up to date. Its pods are sent separately. */
+export function reconcileNode(book: ClusterBook, node: Node): readonly NodeRequest[] {
+  const { name: nodeID, facts, sent } = node;
+  refreshForeignPods(node);
+  node.sent = facts && { ...facts, labels: attributesOf(book, facts.labels) };
+  if (node.sent === null)
+    return sent === null ? [] : [{ kind: "node", nodeID, action: "DECOMISSION" }];
+  const { isSchedulable, allocatable: schedulableResource, labels: attributes } = node.sent;
+  if (sent === null) {
     const action = isSchedulable ? "CREATE" : "CREATE_DRAIN";
-    return [{ kind: "node", nodeID, action, schedulableResource }];
+    return [{ kind: "node", nodeID, action, schedulableResource, attributes }];
   }
   const requests: NodeRequest[] = [];
-  if (!isSame(told.allocatable, schedulableResource)) {
-    requests.push({ kind: "node", nodeID, action: "UPDATE", schedulableResource });
+  const hasSameLabels =
+    attributes === sent.labels ||
+    (hasAll(attributes, sent.labels) && hasAll(sent.labels, attributes));
+  if (!hasSameLabels || !isSame(sent.allocatable, schedulableResource)) {
+    requests.push({ kind: "node", nodeID, action: "UPDATE", schedulableResource, attributes });
   }
-  if (told.isSchedulable !== isSchedulable) {
+  if (sent.isSchedulable !== isSchedulable) {
     const action = isSchedulable ? "DRAIN_TO_SCHEDULABLE" : "DRAIN_NODE";
     requests.push({ kind: "node", nodeID, action });
   }
   return requests;
 }
 
-/** Whoever knows this list by heart need not read it again while it is the same. */
-function refreshStrangers(node: Node): void {
-  const strangers = [...node.pods]
+/** An unchanged list keeps its identity, by which the constraints skip the node. */
+function refreshForeignPods(node: Node): void {
+  const pods = [...node.pods]
     .filter(({ held }) => held.as !== "allocation" || held.nodeName !== node.name)
     .map(({ facts }) => facts);
-  const { length } = strangers;
   const isSameList =
-    length === node.strangers.length && strangers.every((pod, i) => pod === node.strangers[i]);
-  if (!isSameList) node.strangers = strangers;
+    pods.length === node.foreignPods.length && pods.every((pod, i) => pod === node.foreignPods[i]);
+  if (!isSameList) node.foreignPods = pods;
 }

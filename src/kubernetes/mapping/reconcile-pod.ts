@@ -1,74 +1,71 @@
 import type { Request } from "../../core/contract/input.js";
 import { isSame } from "../../core/model/resources/resources.js";
 import { type ClusterBook, type Held, nodeOf, nothing, type Pod } from "./cluster-book.js";
-import { mayBePlaced } from "./gather.js";
 import { findNodeRefusal } from "./node-refusal.js";
 import { allocation, ask, foreign, release, releaseForeign } from "./pod-requests.js";
+import { isSchedulable } from "./pod-state.js";
 import type { PodFacts } from "./read-pod.js";
 
-/** What the core has to hear of a pod, so that it has of it what it should. */
+/** The requests that bring the core's view of a pod up to date. */
 export function reconcilePod(book: ClusterBook, pod: Pod): readonly Request[] {
   const { facts } = pod;
-  if (facts.nodeName !== null) book.restless.nodes.add(nodeOf(book, facts.nodeName));
-  if (isStray(pod)) dismiss(book, pod);
-  bindIfEarly(book, pod);
-  const due = dueOf(book, pod);
+  if (facts.nodeName !== null) book.dirty.nodes.add(nodeOf(book, facts.nodeName));
+  if (facts.isPlaceholder && !facts.hasEnded) adoptOrDelete(book, pod);
+  const due = desiredState(book, pod);
   const requests = differenceTo(book, pod, due);
-  if (requests.length === 0) return [];
-  // A stranger's room is its own until the core has taken it as a member.
-  if (pod.held.as === "foreign" && due.as === "allocation") return requests;
-  pod.held = due;
-  pod.told = facts;
+  pod.isStale = false;
+  pod.sent = facts;
+  // A foreign allocation is released only once the core has accepted the pod as a member.
+  if (requests.length > 0 && !(pod.held.as === "foreign" && due.as === "allocation"))
+    pod.held = due;
   return requests;
 }
 
-/** The core may have placed a placeholder before it heard that its pod is there. */
-function bindIfEarly(book: ClusterBook, pod: Pod): void {
+/** Connects a placeholder pod with its allocation, or deletes it if its gang has no use for it. */
+function adoptOrDelete(book: ClusterBook, pod: Pod): void {
   const { application: app, facts } = pod;
-  const nodeName = facts.isPlaceholder ? app?.early.get(facts.name) : undefined;
-  if (nodeName === undefined) return;
-  app?.early.delete(facts.name);
-  bind(book, pod, nodeName);
+  if (app === null || pod.releaseType !== null) return;
+  const slot = app.submission?.placeholders?.get(facts.name);
+  if (slot?.nodeName !== undefined) {
+    notePlacement(book, pod, slot.nodeName);
+    delete slot.nodeName;
+  } else if (slot === undefined && !book.dirty.applications.has(app)) {
+    pod.releaseType = "STOPPED_BY_RM";
+    book.actions.push({ kind: "delete", pod: facts });
+  }
 }
 
-/** The core has placed a pod, or taken one that was placed. */
-export function bind(book: ClusterBook, pod: Pod, nodeName: string): void {
-  if (pod.held.as === "foreign") book.answers.push(releaseForeign(pod));
+/** Records that the core has placed a pod, or has accepted a bound one. */
+export function notePlacement(book: ClusterBook, pod: Pod, nodeName: string): void {
+  if (pod.held.as === "foreign") {
+    book.answers.push(releaseForeign(pod));
+    book.dirty.nodes.add(nodeOf(book, nodeName));
+  }
   pod.held = { as: "allocation", nodeName };
-  pod.told = pod.facts;
-  if (pod.facts.nodeName === null) book.actions.push({ kind: "bind", pod: pod.facts, nodeName });
+  if (pod.facts.nodeName === null) book.bindings.set(pod, { nodeName, placedAt: book.now });
 }
 
-/** What the core should have of a pod. */
-function dueOf(book: ClusterBook, pod: Pod): Held {
-  const { facts, application, refusal, leaves } = pod;
+function desiredState(book: ClusterBook, pod: Pod): Held {
+  const { facts, application, refusal, releaseType } = pod;
   const { nodeName, hasEnded } = facts;
   if (hasEnded) return nothing;
-  const isDismissed = leaves === "STOPPED_BY_RM";
-  const isMember = application?.state === "open" && refusal === null && !isDismissed;
-  if (nodeName === null) {
-    const isBeingBound = pod.held.as === "allocation";
-    const isRefused = !isBeingBound && findNodeRefusal(book, facts) !== undefined;
-    return isMember && mayBePlaced(pod) && !isRefused ? { as: "ask" } : nothing;
+  const isMember =
+    application?.state === "open" && refusal === null && releaseType !== "STOPPED_BY_RM";
+  if (nodeName !== null) {
+    if (nodeOf(book, nodeName).facts === null) return nothing;
+    return { as: isMember ? "allocation" : "foreign", nodeName };
   }
-  if (nodeOf(book, nodeName).facts === null) return nothing;
-  return { as: isMember ? "allocation" : "foreign", nodeName };
-}
-
-/** A placeholder pod that holds a seat of nobody: it came too late, or its application is gone. */
-function isStray({ facts, application: app, leaves }: Pod): boolean {
-  if (app === null || !facts.isPlaceholder || facts.hasEnded || leaves !== null) return false;
-  return app.members.size === 0 || (app.state === "open" && !app.seats.has(facts.name));
-}
-
-function dismiss(book: ClusterBook, pod: Pod): void {
-  pod.leaves = "STOPPED_BY_RM";
-  book.actions.push({ kind: "delete", pod: pod.facts });
+  if (!isMember) return nothing;
+  // The binding may already be on its way.
+  if (pod.held.as === "allocation") return facts.isLeaving ? nothing : { as: "ask" };
+  if (application.submission?.isDraining || findNodeRefusal(book, facts) !== undefined)
+    return nothing;
+  return isSchedulable(book, pod) ? { as: "ask" } : nothing;
 }
 
 function differenceTo(book: ClusterBook, pod: Pod, due: Held): readonly Request[] {
-  const { held, told, facts } = pod;
-  const isSameSize = isSame(told.resources, facts.resources);
+  const { held, sent, facts } = pod;
+  const isSameSize = isSame(sent.resources, facts.resources);
   switch (due.as) {
     case "nothing":
       if (held.as === "foreign") return [releaseForeign(pod)];
@@ -81,7 +78,11 @@ function differenceTo(book: ClusterBook, pod: Pod, due: Held): readonly Request[
     case "ask":
       // With a node in the core, the binding is under way.
       if ("nodeName" in held) return [];
-      return held.as === "ask" && isSameSize && isAlike(told, facts) ? [] : [ask(book, pod)];
+      if (held.as === "nothing") return [ask(book, pod)];
+      // The core does not update the preemption policy of an ask (see `isAwaitingVictims`).
+      if (pod.isStale && book.nominated.get(facts.nominatedNodeName ?? "").has(pod))
+        return [release(pod), ask(book, pod)];
+      return !pod.isStale && isSameSize && isAlike(sent, facts) ? [] : [ask(book, pod)];
     case "allocation": {
       const isElsewhere = held.as === "allocation" && held.nodeName !== due.nodeName;
       if (held.as === "allocation" && !isElsewhere && isSameSize) return [];

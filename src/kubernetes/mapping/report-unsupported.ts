@@ -1,40 +1,26 @@
-import type { PodSpec, VolumeObject } from "./pod-object.js";
-import { isSidecar } from "./pod-resources.js";
+import { findText } from "./object-meta.js";
+import type { PodObject, VolumeObject } from "./pod-object.js";
 import { quote } from "./quote.js";
 import type { Report } from "./read-amounts.js";
 
-/** Whether pods with this claim of their namespace may stand on any node (`freeClaimOf`). */
-export type FindFreeClaim = (claimName: string) => boolean;
-
-/**
- * Says what a pod needs of its node and ganger does not look at. Such a pod would stand on a node
- * where it cannot run.
- */
-export function reportUnsupported(spec: PodSpec, isFree: FindFreeClaim, refuse: Report): void {
-  const ports = hostPortsOf(spec);
-  if (ports.length > 0) refuse(`Host ports are not supported (${ports.join(", ")}).`);
+/** Reports requirements that ganger cannot check: the pod might be bound where it cannot run. */
+export function reportUnsupported({ metadata, spec = {} }: PodObject, refuse: Report): void {
   for (const volume of spec.volumes ?? []) {
-    const claim = volume.persistentVolumeClaim?.claimName;
-    if (claim !== undefined) {
-      if (isFree(claim)) continue;
-      refuse(`Claim ${quote(claim)} has no volume that is known to be within reach of all nodes.`);
-    } else if (!isWithinReach(volume)) {
+    if (!isSupported(volume))
       refuse(`Volume ${quote(volume.name)} is of a kind that is not supported.`);
-    }
   }
+  const fraction = gpuFractionKeys.find((key) => findText(metadata?.annotations, key) !== null);
+  if (fraction) refuse(`GPU fractions are not supported (annotation ${fraction}).`);
   if ((spec.resourceClaims ?? []).length > 0) refuse("Resource claims are not supported.");
   if (spec.workloadRef) refuse("Workloads are supported from Kubernetes 1.36 on.");
 }
 
-/** Init containers other than sidecars are gone before anybody could mind. */
-function hostPortsOf({ containers = [], initContainers = [] }: PodSpec): readonly number[] {
-  return [...containers, ...initContainers.filter(isSidecar)]
-    .flatMap(({ ports = [] }) => ports)
-    .flatMap(({ hostPort }) => hostPort || []);
-}
+const gpuFractionKeys = ["gpu-fraction", "gpu-memory", "gpu-fraction-num-devices"];
 
-/** Files that each node has, makes or fetches. Disks are none: they hang on one node at a time. */
-const kindsWithinReach: ReadonlySet<string> = new Set([
+/** Claims, and volumes that any node can mount. Inline disks attach to one node at a time. */
+const supportedKinds: ReadonlySet<string> = new Set([
+  "persistentVolumeClaim",
+  "ephemeral",
   "azureFile",
   "cephfs",
   "configMap",
@@ -50,6 +36,6 @@ const kindsWithinReach: ReadonlySet<string> = new Set([
   "secret",
 ]);
 
-function isWithinReach(volume: VolumeObject): boolean {
-  return Object.keys(volume).every((field) => field === "name" || kindsWithinReach.has(field));
+function isSupported(volume: VolumeObject): boolean {
+  return Object.keys(volume).every((field) => field === "name" || supportedKinds.has(field));
 }

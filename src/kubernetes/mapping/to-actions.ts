@@ -1,33 +1,54 @@
 import type { Effect, NewAllocation, Release } from "../../core/contract/response.js";
-import type { TerminationType } from "../../core/model/application/allocation.js";
 import { isTerminal } from "../../core/model/profile/life-cycle.js";
-import type { Action } from "./action.js";
+import type { Action, PlaceholderSlot } from "./action.js";
 import { retryRefused } from "./apply-change.js";
-import { type Application, type ClusterBook, findPod, nothing, type Pod } from "./cluster-book.js";
-import { forget, loseRoom, makePod } from "./reconcile-application.js";
-import { bind } from "./reconcile-pod.js";
+import { flushBindings } from "./bindings.js";
+import {
+  type Application,
+  type ClusterBook,
+  findPod,
+  firstOf,
+  groupKeyOf,
+  markDirty,
+  nothing,
+  type Pod,
+  warnPod,
+} from "./cluster-book.js";
+import { quote } from "./quote.js";
+import { forgetSubmission } from "./reconcile-application.js";
+import { notePlacement } from "./reconcile-pod.js";
+import { flatQueueOf } from "./submission.js";
 import { whyEvicted } from "./why-evicted.js";
 
-/** What the cluster has to see after these answers of the core, in their order. */
+/** Applies the core's effects in order, and returns what must be done in the cluster. */
 export function toActions(book: ClusterBook, effects: readonly Effect[]): readonly Action[] {
-  for (const effect of effects) hear(book, effect);
+  for (const effect of effects) applyEffect(book, effect);
+  flushBindings(book);
   return book.actions.splice(0);
 }
 
-function hear(book: ClusterBook, effect: Effect): void {
+function applyEffect(book: ClusterBook, effect: Effect): void {
+  const app = "applicationID" in effect ? book.applications.get(effect.applicationID) : undefined;
   switch (effect.kind) {
+    case "acceptedApplication":
+      return app && onAccepted(book, app);
     case "rejectedApplication":
-      return refuse(book.applications.get(effect.applicationID), effect.reason);
+      return app && onRejected(book, app, effect.reason);
     case "updatedApplication":
-      if (!isTerminal(effect.state)) return;
-      return end(book, book.applications.get(effect.applicationID));
+      if (!isCurrent(app) || !isTerminal(effect.state)) return;
+      book.dirty.applications.add(app);
+      return forgetSubmission(book, app);
     case "newAllocation":
-      return take(book, effect);
-    case "rejectedAllocation":
-      return refusePod(book, findPod(book, effect), effect.reason);
+      return isCurrent(app) ? onAllocated(book, app, effect) : undefined;
+    case "rejectedAllocation": {
+      const pod = findPod(book, effect);
+      if (pod === undefined || !isCurrent(app)) return;
+      pod.refusal = effect.reason;
+      return forgetAllocation(book, pod);
+    }
     case "releasedAllocations":
     case "releasedAllocationAsks":
-      for (const release of effect.releases) letGo(book, release);
+      for (const release of effect.releases) onReleased(book, release);
       return;
     case "acceptedConfig":
       book.hasQueues = true;
@@ -40,76 +61,112 @@ function hear(book: ClusterBook, effect: Effect): void {
     case "rejectedNode":
       book.actions.push({ kind: "report", about: "node", reason: effect.reason });
       return;
-    case "acceptedApplication":
-      return showMembers(book, book.applications.get(effect.applicationID));
     case "acceptedNode":
       return;
   }
 }
 
-/** An autoscaler has to see a pod for each member. */
-function showMembers(book: ClusterBook, app: Application | undefined): void {
-  if (app === undefined || book.settings.startGate !== "quota") return;
-  for (const seat of app.seats.values()) {
-    if (seat.needsPod && !app.placeholders.has(seat.name)) makePod(book, app, seat, null);
+/** Whether the core's effects concern the application's present submission. */
+function isCurrent(app: Application | undefined): app is Application {
+  return app?.state === "open" && !app.isResubmitted;
+}
+
+function onAccepted(book: ClusterBook, app: Application): void {
+  app.isResubmitted = false;
+  if (app.hasStarted) return;
+  const first = firstOf(app);
+  const named = flatQueueOf(book, first);
+  const actual = book.partition?.applications.get(app.id)?.submission.queue;
+  if (named && actual && !`.${actual}`.endsWith(`.${named.toLowerCase()}`)) {
+    warnPod(book, first, [
+      `Queue ${quote(named)} is ignored: the placement rules chose ${actual}.`,
+    ]);
+  }
+  if (book.settings.startGate !== "quota") return;
+  // An autoscaler must see a pod for each member.
+  for (const slot of app.submission?.placeholders?.values() ?? []) {
+    if (!app.placeholders.has(slot.name)) createPlaceholder(book, app, slot, null);
   }
 }
 
-function refuse(app: Application | undefined, reason: string): void {
-  if (app === undefined) return;
+function onRejected(book: ClusterBook, app: Application, reason: string): void {
+  forgetSubmission(book, app);
+  app.isResubmitted = false;
   app.state = "refused";
   app.refusal = reason;
-  app.seats.clear();
 }
 
-/** Whoever is left of it, or comes, starts anew. */
-function end(book: ClusterBook, app: Application | undefined): void {
-  if (app === undefined) return;
-  forget(book, app);
-  book.restless.applications.add(app);
-}
-
-function take(book: ClusterBook, allocation: NewAllocation): void {
-  const { applicationID, allocationKey, nodeID: nodeName } = allocation;
+function onAllocated(book: ClusterBook, app: Application, allocation: NewAllocation): void {
+  const { allocationKey, nodeID } = allocation;
   const pod = findPod(book, allocation);
-  if (pod !== undefined) return bind(book, pod, nodeName);
-  const app = book.applications.get(applicationID);
-  const seat = app?.seats.get(allocationKey);
-  if (app === undefined || !seat?.needsPod) return;
-  if (book.settings.startGate === "fit") makePod(book, app, seat, nodeName);
-  else app.early.set(seat.name, nodeName);
+  if (app.submission !== null && pod?.facts.isPlaceholder === false) app.submission.isSpent = true;
+  // Further children of a composite group may start now.
+  if (pod && book.compositeUnits.has(groupKeyOf(pod.facts)))
+    book.dirty.composites.add(pod.facts.namespace);
+  if (pod !== undefined) return notePlacement(book, pod, nodeID);
+  const slot = app.submission?.placeholders?.get(allocationKey);
+  if (slot === undefined) return;
+  slot.nodeName = nodeID;
+  if (book.settings.startGate === "fit") createPlaceholder(book, app, slot, nodeID);
 }
 
-function refusePod(book: ClusterBook, pod: Pod | undefined, reason: string): void {
-  if (pod === undefined) return;
-  // Where the whole application is refused, that is the reason.
-  if (pod.application?.state === "open") pod.refusal = reason;
-  loseRoom(book, pod);
+function createPlaceholder(
+  book: ClusterBook,
+  app: Application,
+  seat: PlaceholderSlot,
+  nodeName: string | null,
+): void {
+  const gang = app.submission?.plan?.gang;
+  if (gang === undefined) return;
+  const image = book.settings.placeholderImage;
+  book.actions.push({
+    kind: "createPlaceholder",
+    owner: firstOf(app),
+    gang,
+    seat,
+    nodeName,
+    image,
+  });
 }
 
-/** The core wants something to go, or says that it has let it go. */
-function letGo(book: ClusterBook, release: Release): void {
+/** The core asks for a release, or confirms one. */
+function onReleased(book: ClusterBook, release: Release): void {
   const { applicationID, allocationKey, terminationType } = release;
+  const app = book.applications.get(applicationID);
+  if (!isCurrent(app)) return;
   const pod = findPod(book, release);
-  if (terminationType === "STOPPED_BY_RM") {
-    if (pod !== undefined) loseRoom(book, pod);
-    return;
-  }
+  if (pod === undefined) app.submission?.placeholders?.delete(allocationKey);
+  if (terminationType === "STOPPED_BY_RM") return pod && forgetAllocation(book, pod);
   if (pod === undefined) {
-    // A seat in the books alone goes as soon as it is to go.
-    book.applications.get(applicationID)?.seats.delete(allocationKey);
-    const answer = { applicationID, allocationKey, terminationType };
-    book.answers.push({ kind: "releaseAllocation", ...answer });
+    book.answers.push({ kind: "releaseAllocation", applicationID, allocationKey, terminationType });
     return;
   }
-  pod.leaves = terminationType;
+  pod.releaseType = terminationType;
   if (pod.held.as === "ask") pod.held = nothing;
-  book.actions.push(farewell(pod, terminationType, whyEvicted(book, release)));
+  if (!pod.facts.isPlaceholder) app.evictedAt = book.now;
+  book.dirty.applications.add(app);
+  book.actions.push(removalOf(pod, release, whyEvicted(book, release)));
 }
 
-function farewell({ facts: pod }: Pod, type: TerminationType, reason: string): Action {
-  // It may be on its way to its node.
-  if (type === "PREEMPTED_BY_SCHEDULER") return { kind: "evict", pod, cause: "Preempted", reason };
+function forgetAllocation(book: ClusterBook, pod: Pod): void {
+  if (pod.held.as !== "foreign") pod.held = nothing;
+  markDirty(book, pod);
+}
+
+function removalOf(
+  { facts: pod }: Pod,
+  { terminationType, preemption }: Release,
+  reason: string,
+): Action {
+  // Also for a pod that is not bound yet, as its binding may be on its way.
+  if (terminationType === "PREEMPTED_BY_SCHEDULER") {
+    return {
+      kind: "evict",
+      pod,
+      cause: preemption?.rule === "degraded-gang" ? "GangFailed" : "Preempted",
+      reason,
+    };
+  }
   if (pod.isPlaceholder) return { kind: "delete", pod };
   if (pod.nodeName === null) return { kind: "fail", pod, reason };
   return { kind: "evict", pod, cause: "GangFailed", reason };

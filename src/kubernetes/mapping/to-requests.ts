@@ -1,50 +1,72 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Request } from "../../core/contract/input.js";
 import { applyChange, type Change } from "./apply-change.js";
-import type { Application, ClusterBook, Pod } from "./cluster-book.js";
-import { mayBePlaced } from "./gather.js";
+import { type Application, type ClusterBook, markStale, type Pod } from "./cluster-book.js";
+import { regroupComposites } from "./gangs/composites.js";
+import { detachFormerMembers } from "./gangs/detach.js";
+import { isSchedulable } from "./pod-state.js";
 import { reconcileApplication } from "./reconcile-application.js";
 import { reconcileNode } from "./reconcile-node.js";
 import { reconcilePod } from "./reconcile-pod.js";
 
 /**
- * What the core has to hear, after these changes in the cluster and after what it said itself. Call
- * it, and `toActions` with the answer of the core, until there is nothing to say.
+ * Applies cluster changes, and returns the requests that bring the core up to date. Alternate
+ * with `toActions` on the core's effects until it returns none.
  */
 export function toRequests(
   book: ClusterBook,
   changes: readonly Change[],
   now: Millis,
 ): readonly Request[] {
+  const { dirty } = book;
+  book.now = now;
   for (const change of changes) applyChange(book, change, now);
+  if (!knowsQueues(book)) return book.answers.splice(0);
+  fireTimers(book);
+  for (const namespace of dirty.composites) regroupComposites(book, namespace);
+  dirty.composites.clear();
+  for (const app of dirty.applications) if (app.isGang) detachFormerMembers(book, app);
   const answers = book.answers.splice(0);
-  if (!knowsQueues(book, answers)) return answers;
-  // Gangs that have started go first, and alone while a member of theirs wants a node, so that
-  // nobody takes the room that it needs: after a restart, or where a member is made anew.
-  const started = reconcileApplications(book, now, ({ hasStarted }) => hasStarted);
-  const isLate = [...book.restless.pods].some(isLateMember);
-  const others = isLate ? [] : reconcileApplications(book, now, () => true);
-  const members = reconcilePods(book, isLate ? isLateMember : () => true);
-  const nodes = reconcileNodes(book);
-  return [...answers, ...nodes, ...started, ...others, ...members];
+  // Unbound members of started gangs get a round of their own. After a restart in the middle of
+  // binding, not even a pod of higher priority may take the capacity that was meant for them.
+  const started = reconcileApplications(
+    book,
+    ({ hasStarted, state }) => hasStarted || state === "open",
+  );
+  const isLate = (pod: Pod) => isLateMember(book, pod);
+  const hasLateMembers = [...dirty.pods].some(isLate);
+  const others = hasLateMembers ? [] : reconcileApplications(book, () => true);
+  const pods = reconcilePods(book, hasLateMembers ? isLate : () => true);
+  return [...answers, ...reconcileNodes(book), ...started, ...others, ...pods];
 }
 
-/** Of a node that has gone, and that nobody stands on or waits for, nothing is kept. */
-function reconcileNodes({ nodes, restless }: ClusterBook): readonly Request[] {
-  const requests = [...restless.nodes].flatMap(reconcileNode);
-  for (const { name, facts, pods, awaited } of restless.nodes) {
+function fireTimers(book: ClusterBook): void {
+  for (const [app, times] of book.timers.entries()) {
+    const due = [...times].filter((at) => at <= book.now);
+    if (due.length === 0) continue;
+    for (const at of due) book.timers.delete(app, at);
+    book.dirty.applications.add(app);
+    markStale(book, app.members);
+  }
+}
+
+/** A deleted node is dropped once no pod refers to it. */
+function reconcileNodes(book: ClusterBook): readonly Request[] {
+  const { nodes, dirty } = book;
+  const requests = [...dirty.nodes].flatMap((node) => reconcileNode(book, node));
+  for (const { name, facts, pods, awaited } of dirty.nodes) {
     if (facts === null && pods.size + awaited.size === 0) nodes.delete(name);
   }
-  restless.nodes.clear();
+  dirty.nodes.clear();
   return requests;
 }
 
 /**
- * The first file of queues goes ahead of all that is measured by it. Whoever begins with a bad one
- * does not know the good one before it, and would exceed every quota.
+ * The first queue file is sent before anything else. A scheduler that starts with an invalid file
+ * does not know the previous valid one, and would exceed every quota.
  */
-function knowsQueues(book: ClusterBook, answers: readonly Request[]): boolean {
-  const isFirst = !book.hasQueues && answers.some(({ kind }) => kind === "configure");
+function knowsQueues(book: ClusterBook): boolean {
+  const isFirst = !book.hasQueues && book.answers.some(({ kind }) => kind === "configure");
   if (isFirst || book.queuesFault !== null) return false;
   book.hasQueues = true;
   return true;
@@ -52,35 +74,34 @@ function knowsQueues(book: ClusterBook, answers: readonly Request[]): boolean {
 
 function reconcileApplications(
   book: ClusterBook,
-  now: Millis,
-  hasTurn: (app: Application) => boolean,
+  isDue: (app: Application) => boolean,
 ): readonly Request[] {
-  const turn = [...book.restless.applications].filter(hasTurn);
-  return turn.flatMap((app) => reconcileApplication(book, app, now));
+  return [...book.dirty.applications]
+    .filter(isDue)
+    .flatMap((app) => reconcileApplication(book, app));
 }
 
-/** @param mayAsk  who may ask for a node now; the others stay restless */
+/** @param mayAsk  which pods may send their first ask now; the others stay dirty */
 function reconcilePods(book: ClusterBook, mayAsk: (pod: Pod) => boolean): readonly Request[] {
-  const { pods } = book.restless;
-  const turn = [...pods].filter((pod) => !wantsNode(pod) || mayAsk(pod));
-  for (const pod of turn) pods.delete(pod);
-  return turn.flatMap((pod) => reconcilePod(book, pod));
+  const { pods } = book.dirty;
+  const due = [...pods].filter((pod) => mayAsk(pod) || !needsAsk(book, pod));
+  for (const pod of due) pods.delete(pod);
+  return due.flatMap((pod) => reconcilePod(book, pod));
 }
 
-function isLateMember(pod: Pod): boolean {
-  const { application: app } = pod;
-  return app?.state === "open" && app.isGang && app.hasStarted && wantsNode(pod);
+function isLateMember(book: ClusterBook, pod: Pod): boolean {
+  const { application: app, facts } = pod;
+  if (!app?.isGang || !app.hasStarted || app.submission?.isDraining !== false) return false;
+  return !facts.isPlaceholder && facts.requiredNode === null && needsAsk(book, pod);
 }
 
-/** Whoever may not be placed keeps nobody waiting. */
-function wantsNode(pod: Pod): boolean {
-  return pod.held.as === "nothing" && mayBePlaced(pod);
+function needsAsk(book: ClusterBook, pod: Pod): boolean {
+  return pod.held.as === "nothing" && isSchedulable(book, pod);
 }
 
-/** When `toRequests` has something to say though nothing changes; null: never. */
-export function nextReconcileAt(book: ClusterBook): Millis | null {
-  if (book.queuesFault !== null) return null;
-  const { gatherMs } = book.settings;
-  const instants = [...book.restless.applications].map(({ joinedAt }) => joinedAt + gatherMs);
-  return instants.length === 0 ? null : Math.min(...instants);
+/** When `toRequests` must be called even if nothing changes; null: never. */
+export function nextReconcileAt({ timers }: ClusterBook): Millis | null {
+  let next: Millis | null = null;
+  for (const [, times] of timers.entries()) for (const at of times) next = Math.min(next ?? at, at);
+  return next;
 }

@@ -1,54 +1,84 @@
+import { firstAnswer } from "../../constraints/first-answer.js";
 import type { Millis } from "../../core/base/time.js";
-import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { obstacles } from "../../query/obstacles.js";
+import { outstanding } from "../../query/outstanding.js";
 import { renderObstacle } from "../../query/render-obstacle.js";
 import { type Application, type ClusterBook, keyOf, type Pod } from "./cluster-book.js";
-import { gather } from "./gather.js";
+import { findDeniedNodes } from "./denials.js";
 import { findNodeRefusal } from "./node-refusal.js";
+import { isAwaitingVictims } from "./nominations.js";
+import { quote } from "./quote.js";
 import type { PodFacts } from "./read-pod.js";
 import type { Shim } from "./shim.js";
+import { planSubmission } from "./submission.js";
 
-/** A pod that wants a node and has none, and why. */
+/** An unbound pod and the reason why it is pending. */
 export interface WaitingPod {
   readonly uid: string;
   readonly namespace: string;
   readonly name: string;
   /** From `findQueue`. */
   readonly queue: string;
-  /** Of what it waits for: while it stays the same, only details of the sentence differ. */
-  readonly kind: Obstacle["kind"] | "unsupported" | "rejected" | "gathering" | "api-refusal";
-  /** Plain words with the numbers; begins small, without a full stop. */
+  /** While this stays the same, only details of the sentence change. */
+  readonly kind:
+    | Obstacle["kind"]
+    | "unsupported"
+    | "rejected"
+    | "gathering"
+    | "api-refusal"
+    | "volume";
+  /** Begins in lower case and has no full stop. */
   readonly sentence: string;
-  /** Whether another node could help, so that an autoscaler should hear of it. */
+  /** Whether another node would let it run, so that an autoscaler should act. */
   readonly wantsNode: boolean;
+  /** The node on which victims are being preempted for it. */
+  readonly nominatedNodeName?: string;
 }
 
-/** All pods of ours that wait, but for those that somebody holds back on purpose. */
-export function waitingPods({ book, state, host }: Shim, now: Millis): readonly WaitingPod[] {
-  let known: Obstacles | undefined;
-  // Most often nobody waits whom the core knows, and then it need not be asked.
-  const inCore = (): Obstacles => {
-    known ??= readObstacles(state, host);
-    return known;
+type Cause = Pick<WaitingPod, "kind" | "sentence" | "wantsNode">;
+
+/** The pending pods of this scheduler, except gated and terminating ones. */
+export function waitingPods(shim: Shim, _now: Millis): readonly WaitingPod[] {
+  const { book, state } = shim;
+  let causes: ReadonlyMap<string, Cause> | undefined;
+  // Often no ask is pending, and the core need not be queried.
+  const inCore = (app: Application, key: string): Cause | undefined => {
+    causes ??= readCauses(shim);
+    return causes.get(nameOf(app.id, key));
   };
   return [...book.applications.values()].flatMap((app) => {
-    const waiting = [...app.members, ...app.placeholders.values()].filter(isWaiting);
-    if (waiting.length === 0) return [];
-    const common = findCommon(book, app, now) ?? findGangObstacle(app, inCore);
+    const waiting = [...app.members, ...app.placeholders.values()].filter((pod) =>
+      isWaiting(book, pod),
+    );
+    if (waiting.length === 0 || app.members.size === 0) return [];
+    const slots = app.submission?.placeholders?.keys() ?? [];
+    // Members wait for the placeholders of their gang.
+    const common = findCommon(book, app) ?? firstAnswer(slots, (name) => inCore(app, name));
     return waiting.flatMap((pod) => {
+      const cause = findOwn(book, pod) ?? common ?? inCore(app, keyOf(pod));
+      if (cause === undefined) return [];
       const { uid, namespace, name } = pod.facts;
-      const cause = findOwn(book, pod) ?? common ?? inCore().get(nameOf(app.id, keyOf(pod)));
       const queue = findQueue(state, pod.facts);
-      return cause === undefined ? [] : [{ uid, namespace, name, queue, ...inWords(cause) }];
+      const nominatedNodeName = findNominatedNode(book, app, pod);
+      return [
+        {
+          uid,
+          namespace,
+          name,
+          queue,
+          ...withDenial(book, pod, cause),
+          ...(nominatedNodeName && { nominatedNodeName }),
+        },
+      ];
     });
   });
 }
 
 /**
- * The queue of a pod's application; where the core has none, the one it asks for, if that is there.
- * Anybody can ask for any text, and that shall not become a label of the metrics.
+ * The queue of a pod's application or, before its submission, the requested queue if it exists.
+ * Arbitrary text from a pod must not become a metric label.
  */
 export function findQueue(
   { partitions: [partition] }: SchedulerState,
@@ -58,63 +88,85 @@ export function findQueue(
   return leaf ?? partition?.queues.get(queueName ?? "")?.path ?? "";
 }
 
-/** By application and key. */
-type Obstacles = ReadonlyMap<string, Obstacle>;
-
-function readObstacles(state: SchedulerState, host: HostCallbacks): Obstacles {
+/** The pending reason of each ask. Only asks that fit their quotas together ask for nodes. */
+function readCauses({ state, host }: Shim): ReadonlyMap<string, Cause> {
+  const overQuota = new Set(
+    outstanding(state, undefined, host)
+      .leftOut.filter(({ because }) => because.kind === "held")
+      .map(({ applicationID, allocationKey }) => nameOf(applicationID, allocationKey)),
+  );
   return new Map(
-    obstacles(state, host).map(({ applicationID, allocationKey, obstacle }) => [
-      nameOf(applicationID, allocationKey),
-      obstacle,
-    ]),
+    obstacles(state, host).map(({ applicationID, allocationKey, obstacle }) => {
+      const name = nameOf(applicationID, allocationKey);
+      const wantsNode = isAboutNodes(obstacle) && !overQuota.has(name);
+      return [name, { kind: obstacle.kind, sentence: renderObstacle(obstacle), wantsNode }];
+    }),
   );
 }
 
-type Cause = Pick<WaitingPod, "kind" | "sentence" | "wantsNode">;
-
-function isWaiting({ facts, held }: Pod): boolean {
-  return facts.nodeName === null && !facts.isGated && !facts.isLeaving && held.as !== "allocation";
+function isWaiting(book: ClusterBook, pod: Pod): boolean {
+  const { nodeName, isGated, isLeaving } = pod.facts;
+  return (
+    nodeName === null &&
+    !isGated &&
+    !isLeaving &&
+    (pod.held.as !== "allocation" || book.bindings.has(pod))
+  );
 }
 
-/** What is wrong with a pod itself. */
-function findOwn(book: ClusterBook, { facts, refusal }: Pod): Cause | undefined {
-  if (facts.unsupported !== null) return keptOut("unsupported", facts.unsupported);
-  if (refusal !== null) return keptOut("rejected", refusal);
+/** A reason that concerns the pod alone. */
+function findOwn(book: ClusterBook, pod: Pod): Cause | undefined {
+  const { facts, refusal } = pod;
+  if (facts.unsupported !== null) return skipped("unsupported", facts.unsupported);
+  if (refusal !== null) return skipped("rejected", refusal);
+  const volumes = book.storage.resolve(facts);
+  if (typeof volumes === "string") return skipped("volume", volumes);
+  if (book.bindings.has(pod)) {
+    const [claim] = volumes.unbound;
+    return skipped(
+      "volume",
+      `waiting for ${claim ? `claim ${quote(claim.name)}` : "the claims of its gang"} to be bound`,
+    );
+  }
   const ofNode = findNodeRefusal(book, facts);
-  return ofNode === undefined ? undefined : keptOut("refused", ofNode);
+  return ofNode === undefined ? undefined : skipped("refused", ofNode);
 }
 
-/** What keeps a whole application from the core. */
-function findCommon(book: ClusterBook, app: Application, now: Millis): Cause | undefined {
-  const { queuesFault } = book;
-  if (queuesFault !== null) {
-    return keptOut("rejected", `no queues are known, as their file is refused: ${queuesFault}`);
-  }
+/** A reason that keeps the whole application out of the core. */
+function findCommon(book: ClusterBook, app: Application): Cause | undefined {
+  if (book.queuesFault !== null)
+    return skipped("rejected", `the queue configuration is invalid: ${book.queuesFault}`);
+  if (app.submission?.isDraining)
+    return skipped("gathering", "evicted members of its gang are still terminating");
   if (app.state === "open") return undefined;
-  if (app.state === "refused") return keptOut("rejected", app.refusal);
-  const gathering = gather(book, app, now);
-  return "until" in gathering ? keptOut("gathering", gathering.reason) : undefined;
+  if (app.state === "refused") return skipped("rejected", app.refusal);
+  const wait = planSubmission(book, app);
+  if (!("until" in wait)) return undefined;
+  return skipped(wait === book.backoffs.get(app) ? "api-refusal" : "gathering", wait.reason);
 }
 
-/** Members wait for the seats of their gang, so they wait for what these wait for. */
-function findGangObstacle(
-  { id, seats }: Application,
-  inCore: () => Obstacles,
-): Obstacle | undefined {
-  for (const name of seats.keys()) {
-    const obstacle = inCore().get(nameOf(id, name));
-    if (obstacle !== undefined) return obstacle;
-  }
-  return undefined;
+/** The core's reason for a gang need not name the nodes that were ruled out. */
+function withDenial(book: ClusterBook, pod: Pod, cause: Cause): Cause {
+  const [denied] = findDeniedNodes(book, pod) ?? [];
+  if (denied === undefined || cause.kind === "volume") return cause;
+  return skipped(
+    "api-refusal",
+    `${denied[1]} (node ${quote(denied[0])}), and no other node is available`,
+  );
 }
 
-function keptOut(kind: WaitingPod["kind"], sentence: string): Cause {
+function findNominatedNode(
+  book: ClusterBook,
+  app: Application,
+  pod: Pod,
+): string | null | undefined {
+  const claim = book.partition?.applications.get(app.id)?.asks.get(keyOf(pod))?.claim;
+  if (claim?.kind === "preemption") return claim.nodeID;
+  return isAwaitingVictims(book, pod) ? pod.facts.nominatedNodeName : undefined;
+}
+
+function skipped(kind: WaitingPod["kind"], sentence: string): Cause {
   return { kind, sentence, wantsNode: false };
-}
-
-function inWords(cause: Cause | Obstacle): Cause {
-  if ("sentence" in cause) return cause;
-  return { kind: cause.kind, sentence: renderObstacle(cause), wantsNode: isAboutNodes(cause) };
 }
 
 function isAboutNodes(obstacle: Obstacle): boolean {
@@ -132,6 +184,7 @@ function isAboutNodes(obstacle: Obstacle): boolean {
       // Unless others are going for it already.
       return obstacle.releases === 0;
     case "account-full":
+    case "kept-for-gang":
     case "start-gate":
       // What the root queue may have is what the nodes offer.
       return obstacle.at.kind === "queue" && obstacle.at.path === "root";

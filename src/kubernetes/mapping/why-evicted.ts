@@ -1,20 +1,24 @@
 import type { Preemption, Release } from "../../core/contract/response.js";
 import { type ClusterBook, findPod } from "./cluster-book.js";
 
-/** Why a pod has to go: for whom, in which queue, and by which rule, where others need its room. */
+const causes: Readonly<Record<Preemption["rule"], string>> = {
+  guarantee: "its queue is below its guarantee",
+  "fair-share": "its queue is below its fair share",
+  priority: "it has a higher priority",
+  "required-node": "it can run only on this node",
+  quota: "the queue is above its maximum",
+  "degraded-gang": "the gang stayed below its minimum for its whole grace period",
+};
+
+/** The message for an evicted pod: the preemptor, the queue and the rule. */
 export function whyEvicted(book: ClusterBook, { message, preemption }: Release): string {
   if (preemption === undefined) return message;
-  const { rule, queue } = preemption;
-  return `${whyPreempted(book, preemption)} (queue ${queue}, rule ${rule})`;
-}
-
-function whyPreempted(book: ClusterBook, { rule, ask }: Preemption): string {
-  if (ask === null) return "its queue, or one above it, holds more than its max";
+  const { rule, queue, ask } = preemption;
+  const cause = `${causes[rule]} (queue ${queue}, rule ${rule})`;
+  if (ask === null) return cause;
   const pod = findPod(book, ask)?.facts;
-  const whom =
-    pod === undefined ? `application ${ask.applicationID}` : `${pod.namespace}/${pod.name}`;
-  const forWhom = `it makes room for ${whom}`;
-  return rule === "required-node"
-    ? `${forWhom}, which can run on this node only`
-    : `${forWhom}, whose queue is guaranteed more than it has`;
+  const preemptor = pod
+    ? `pod "${pod.namespace}/${pod.name}"`
+    : `application "${ask.applicationID}"`;
+  return `preempted by ${preemptor}: ${cause}`;
 }

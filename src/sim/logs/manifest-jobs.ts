@@ -4,7 +4,7 @@ import { isWork, OfflineCluster } from "../../kubernetes/exports/offline-cluster
 import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
 import type { Change } from "../../kubernetes/mapping/apply-change.js";
 import { type Application, applicationOf, firstOf } from "../../kubernetes/mapping/cluster-book.js";
-import { gangOf, gather } from "../../kubernetes/mapping/gather.js";
+import { planSubmission } from "../../kubernetes/mapping/submission.js";
 import { defaultConfig } from "../../protocol/config/index.js";
 import type { Job } from "../workload.js";
 import type { LogFault } from "./input-error.js";
@@ -44,8 +44,7 @@ export function jobsIn(
     const app = applicationOf(cluster.shim.book, id);
     const request = submitted.get(id);
     if (request === undefined) return { message: `${id} never starts: ${reasonOf(cluster, app)}` };
-    const gang = gangOf(cluster.shim.book, app);
-    const groups = groupsOf(app, typeof gang === "string" ? null : gang, times.runsForMs);
+    const groups = groupsOf(app, times.runsForMs);
     jobs.push(jobOf(request, app, times.submitAt - beginning, groups));
   }
   return jobs.sort((a, b) => a.submitAt - b.submitAt);
@@ -88,8 +87,8 @@ function withoutNode(object: KubernetesObject): KubernetesObject {
 }
 
 /** Why the core would never hear of an application. */
-function reasonOf({ shim, now }: OfflineCluster, app: Application): string {
-  const gathered = gather(shim.book, app, now);
+function reasonOf({ shim }: OfflineCluster, app: Application): string {
+  const gathered = planSubmission(shim.book, app);
   return "until" in gathered ? gathered.reason : "it has no pods that may be placed";
 }
 
@@ -107,7 +106,10 @@ function jobOf(
     tags,
     priority: firstOf(app).priority,
     submitAt,
-    gang: app.isGang,
+    gang: request.gang !== undefined,
+    ...(request.gang?.topology && { topology: request.gang.topology }),
+    ...(request.gang?.disruption && { disruption: request.gang.disruption }),
+    ...(request.runTimeLimitMs && { runTimeLimitMs: request.runTimeLimitMs }),
     groups,
     placeholderTimeoutMs: request.executionTimeoutMilliSeconds || null,
     style: request.gangSchedulingStyle === "Hard" ? "Hard" : "Soft",

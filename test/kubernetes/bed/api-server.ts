@@ -1,11 +1,13 @@
+import { execFile } from "node:child_process";
 import { generateKeyPairSync, randomBytes } from "node:crypto";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { type Access, openApi } from "./api.js";
 import { findPorts, type Processes, waitFor } from "./processes.js";
 import { getProgram } from "./programs.js";
 
-/** Pod groups of Kubernetes itself (`scheduling.k8s.io/v1alpha2`), which are off by default. */
+/** Enables native PodGroups, which are off by default. */
 export const podGroups = "--feature-gates=GenericWorkload=true";
 
 /** Starts etcd and the API server on free ports, and waits until they answer. */
@@ -31,10 +33,9 @@ export async function startApiServer(processes: Processes): Promise<Access> {
     `--service-account-issuer=${url}`,
     `--service-account-key-file=${join(folder, "accounts.pub")}`,
     `--service-account-signing-key-file=${join(folder, "accounts.key")}`,
-    // Nobody here makes default service accounts, or takes the taint of a new node away.
-    "--disable-admission-plugins=ServiceAccount,TaintNodesByCondition",
-    "--runtime-config=scheduling.k8s.io/v1alpha2=true",
-    podGroups,
+    // These need controllers that the test cluster does not run.
+    "--disable-admission-plugins=ServiceAccount,TaintNodesByCondition,StorageObjectInUseProtection",
+    ...(await podGroupArgs()),
   ]);
   const readAccess = async () => {
     const ca = await readFile(join(folder, "certificates", "apiserver.crt"), "utf8");
@@ -45,6 +46,21 @@ export async function startApiServer(processes: Processes): Promise<Access> {
     return (await api.get("/readyz").finally(api.close)) === "ok";
   });
   return readAccess();
+}
+
+/** The API versions and feature gates for PodGroups differ between releases. */
+async function podGroupArgs(): Promise<readonly string[]> {
+  const { stdout } = await promisify(execFile)(await getProgram("kube-apiserver"), ["--version"]);
+  const gates = `${podGroups},TopologyAwareWorkloadScheduling=true`;
+  return stdout.includes("v1.36.")
+    ? [
+        "--runtime-config=scheduling.k8s.io/v1alpha2=true",
+        `${gates},GangScheduling=true,WorkloadAwarePreemption=true`,
+      ]
+    : [
+        "--runtime-config=scheduling.k8s.io/v1beta1=true,scheduling.k8s.io/v1alpha3=true",
+        `${gates},CompositePodGroup=true`,
+      ];
 }
 
 async function startEtcd(processes: Processes): Promise<string> {

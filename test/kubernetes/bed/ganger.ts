@@ -10,13 +10,18 @@ const program = resolve(import.meta.dirname, "../../../dist/cli/main.js");
  *
  * @param name  the replica; one that starts again by the same name takes over at once
  */
-export function startGanger(bed: Bed, name = "ganger", ...args: string[]): ChildProcess {
+export function startGanger(
+  bed: Pick<Bed, "kubeconfig" | "start">,
+  name = "ganger",
+  ...args: string[]
+): ChildProcess {
   const all = [program, "kubernetes", "--kubeconfig", bed.kubeconfig, "--listen", "127.0.0.1:0"];
   return bed.start(name, "/usr/bin/env", [`POD_NAME=${name}`, process.execPath, ...all, ...args]);
 }
 
 /** Ends a process, and returns when it is gone. */
 export async function end(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
+  if (child.exitCode !== null || child.signalCode !== null) return;
   const gone = once(child, "exit");
   child.kill(signal);
   await gone;

@@ -49,7 +49,7 @@ Logs of its programs: ${bed.folder}`);
 
 async function check(): Promise<void> {
   try {
-    const bed = await startBed({ hasControllers: true });
+    const bed = await startBed({ hasControllers: true, hasScheduler: true });
     await bed.kubectl("version").finally(bed.stop);
   } catch (error) {
     console.log(String(error).trim().split("\n").at(-1));

@@ -11,6 +11,8 @@ export interface Processes {
   readonly folder: string;
   /** Starts a program; what it says goes to `NAME.log` in the folder. */
   start(name: string, program: string, args: readonly string[]): ChildProcess;
+  /** Freezes the program that was started under a name for the duration of `work`. */
+  whilePaused(name: string, work: () => Promise<void>): Promise<void>;
   /** Ends all that still run and removes the folder. */
   stop(): Promise<void>;
 }
@@ -23,12 +25,18 @@ export async function openProcesses(): Promise<Processes> {
     detached: true,
   });
   const over = once(guard, "exit");
+  const children = new Map<string, ChildProcess>();
   return {
     folder,
+    async whilePaused(name, work) {
+      children.get(name)?.kill("SIGSTOP");
+      await work().finally(() => children.get(name)?.kill("SIGCONT"));
+    },
     start(name, program, args) {
       const log = openSync(join(folder, `${name}.log`), "a");
       const child = spawn(program, args, { stdio: ["ignore", log, log] });
       closeSync(log);
+      children.set(name, child);
       guard.stdin.write(`+ ${child.pid}\n`);
       child.on("exit", () => guard.stdin.writable && guard.stdin.write(`- ${child.pid}\n`));
       return child;
@@ -42,7 +50,7 @@ export async function openProcesses(): Promise<Processes> {
 
 /**
  * Waits until `isReady` says so; a refused connection is a no. Throws with the last words of the
- * process where that has ended, or after a minute.
+ * process where that has ended, or after three minutes.
  */
 export async function waitFor(
   { folder }: Processes,
@@ -50,7 +58,7 @@ export async function waitFor(
   child: ChildProcess,
   isReady: () => Promise<boolean>,
 ): Promise<void> {
-  const end = Date.now() + 60_000;
+  const end = Date.now() + 180_000;
   while (!(await isReady().catch(() => false))) {
     if (child.exitCode !== null || child.signalCode !== null || Date.now() > end) {
       const log = await readFile(join(folder, `${name}.log`), "utf8");

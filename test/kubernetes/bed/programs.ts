@@ -25,17 +25,33 @@ function ofKubernetes(name: string) {
   return { module: "kubernetes", source: `k8s.io/kubernetes/cmd/${name}` };
 }
 
-/** Where a program is. Builds it where this version never was: 10 minutes for the API server. */
+/** The path of a program: in the folder `GANGER_BED_BIN`, or else built once and cached. */
 export async function getProgram(name: Program): Promise<string> {
+  const folder = process.env["GANGER_BED_BIN"];
+  if (folder && existsSync(join(folder, name))) return join(folder, name);
   const { module, source } = programs[name];
   const file = join(await cacheOf(module), name);
   if (existsSync(file)) return file;
   console.error(`Building ${name} for the test bed, once.`);
   const unfinished = `${file}.${process.pid}`;
   const flags = `-s -w -X k8s.io/component-base/version.gitVersion=${await readVersion()}`;
-  await run("go", ["build", "-trimpath", "-ldflags", flags, "-o", unfinished, source], {
-    cwd: pinsOf(module),
-  });
+  await run(
+    "go",
+    [
+      "build",
+      "-trimpath",
+      "-gcflags=all=-dwarf=false",
+      "-ldflags",
+      flags,
+      "-o",
+      unfinished,
+      source,
+    ],
+    {
+      cwd: pinsOf(module),
+      env: { GOGC: "300", CGO_ENABLED: "0", ...process.env },
+    },
+  );
   await rename(unfinished, file);
   return file;
 }

@@ -7,7 +7,7 @@ import { openProcesses, type Processes } from "./processes.js";
 import { getProgram, getStages, type Program } from "./programs.js";
 
 /** A cluster with a real API server, whose nodes and pods are simulated. */
-export interface Bed extends Access {
+export interface Bed extends Access, Pick<Processes, "whilePaused"> {
   /** A file for clients: its user may do everything. */
   readonly kubeconfig: string;
   /** The same user at once. */
@@ -81,6 +81,8 @@ const controllers = [
   "namespace",
   "garbage-collector",
   "podgroup-protection",
+  "persistentvolume-binder",
+  "ephemeral-volume",
 ];
 const controllerArgs = [
   ...schedulerArgs,
@@ -91,7 +93,7 @@ const controllerArgs = [
 
 function makeBed(processes: Processes, access: Access, kubeconfig: string): Bed {
   const api = openApi(access);
-  const { folder, start } = processes;
+  const { folder, start, whilePaused } = processes;
   let nodes = 0;
   return {
     ...access,
@@ -99,6 +101,7 @@ function makeBed(processes: Processes, access: Access, kubeconfig: string): Bed 
     kubeconfig,
     api,
     start,
+    whilePaused,
     async startProgram(program, args) {
       const all = [`--kubeconfig=${kubeconfig}`, ...args];
       return start(program, await getProgram(program), all);

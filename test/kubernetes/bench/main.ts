@@ -1,9 +1,11 @@
+import type { ChildProcess } from "node:child_process";
 import { cpus } from "node:os";
 import { parseArgs } from "node:util";
 import { end } from "../bed/ganger.js";
 import { type Bed, startBed } from "../bed/start-bed.js";
-import { measureBindings, measurePods, removePods } from "./measure.js";
+import { measureBindings, measureExisting, measurePods, removePods } from "./measure.js";
 import { type Side, sides } from "./sides.js";
+import { measureStartup } from "./startup.js";
 import { podsOf, type Workload, workloads } from "./workloads.js";
 
 const usage = `Measures how fast pods are bound: a real API server, 100 simulated nodes of 32 cores.
@@ -11,6 +13,8 @@ const usage = `Measures how fast pods are bound: a real API server, 100 simulate
 npm run bench:kubernetes -- [options]
   --runs N      how often each is measured; the median counts (default 3)
   --only TEXT   only the schedulers whose name has this text
+  --case TEXT   only the cases whose name has this text
+  --startup     instead: memory and lease renewals at a start with 150,000 pods, on a mock server
 `;
 
 /** Prints pods per second, counted from the first pod's creation until the last one is bound. */
@@ -20,17 +24,20 @@ export async function main(args: string[]): Promise<void> {
     options: {
       runs: { type: "string", default: "3" },
       only: { type: "string", default: "" },
+      case: { type: "string", default: "" },
+      startup: { type: "boolean", default: false },
       help: { type: "boolean", default: false },
     },
   });
   if (values.help) return console.log(usage);
+  if (values.startup) return measureStartup();
   const chosen = sides.filter(({ name }) => name.includes(values.only));
   const bed = await startBed();
   try {
     await bed.addNodes(100, { cpu: 32 });
     console.log(`Pods bound per second, everything on ${cpus().length} cores:\n`);
     print("", [...chosen.map(({ name }) => name), "bindings alone"]);
-    for (const workload of workloads) {
+    for (const workload of workloads.filter(({ name }) => name.includes(values.case))) {
       const rates = await measureAll(bed, workload, chosen, Number(values.runs));
       print(
         workload.name,
@@ -56,14 +63,20 @@ async function measureAll(bed: Bed, workload: Workload, chosen: readonly Side[],
 }
 
 async function measureSide(bed: Bed, workload: Workload, side: Side): Promise<number> {
-  const scheduler = await side.start(bed);
+  let scheduler: ChildProcess | undefined;
+  const start = async (): Promise<void> => {
+    scheduler = await side.start(bed);
+  };
   try {
+    if (workload.exists)
+      return await measureExisting(bed.api, podsOf(workload, side.schedulerName), start);
+    await start();
     // The first pod waits until the scheduler has read the cluster.
     await measurePods(bed.api, podsOf({ name: "", gangs: 1, members: 1 }, side.schedulerName));
     await removePods(bed.api);
     return await measurePods(bed.api, podsOf(workload, side.schedulerName));
   } finally {
-    await end(scheduler, "SIGKILL");
+    if (scheduler) await end(scheduler, "SIGKILL");
     await removePods(bed.api);
   }
 }
@@ -73,5 +86,5 @@ function median(rates: readonly number[]): number {
 }
 
 function print(name: string, cells: readonly string[]): void {
-  console.log([name.padEnd(18), ...cells.map((cell) => cell.padStart(24))].join(""));
+  console.log([name.padEnd(26), ...cells.map((cell) => cell.padStart(24))].join(""));
 }

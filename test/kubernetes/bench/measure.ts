@@ -17,8 +17,21 @@ export async function measurePods(api: Api, manifests: readonly object[]): Promi
   const { bound, stop } = await watchBindings(api, manifests.length);
   const start = performance.now();
   await forEach(manifests, (pod) => api.post(pods, pod));
-  const end = await bound;
+  const { end } = await bound;
   stop();
+  return (manifests.length / (end - start)) * 1000;
+}
+
+/** Creates pods, then starts their scheduler. The rate counts from the first binding. */
+export async function measureExisting(
+  api: Api,
+  manifests: readonly object[],
+  startScheduler: () => Promise<void>,
+): Promise<number> {
+  await forEach(manifests, (pod) => api.post(pods, pod));
+  const { bound, stop } = await watchBindings(api, manifests.length);
+  await startScheduler();
+  const { start, end } = await bound.finally(stop);
   return (manifests.length / (end - start)) * 1000;
 }
 
@@ -45,21 +58,23 @@ export async function removePods(api: Api): Promise<void> {
 }
 
 interface Bindings {
-  /** The instant at which the last of them was bound. */
-  readonly bound: Promise<number>;
+  /** When the first and the last pod were bound. */
+  readonly bound: Promise<{ readonly start: number; readonly end: number }>;
   stop(): void;
 }
 
-/** Waits for a number of pods to be bound that do not exist yet. */
+/** Waits for a number of pods to be bound. */
 async function watchBindings(api: Api, count: number): Promise<Bindings> {
   const { metadata } = await api.get(`${pods}?limit=1`);
   const names = new Set<string>();
-  const { promise, resolve, reject } = defer<number>();
+  const { promise, resolve, reject } = defer<Awaited<Bindings["bound"]>>();
+  let start = 0;
   const late = setTimeout(() => reject(new Error(`${names.size} of ${count} are bound`)), 120_000);
   const from = `watch=true&resourceVersion=${metadata.resourceVersion}`;
   const stop = await api.watch(`${pods}?${from}`, (_, pod) => {
+    if (names.size === 0) start = performance.now();
     if (pod.spec.nodeName !== undefined) names.add(pod.metadata.name);
-    if (names.size === count) resolve(performance.now());
+    if (names.size === count) resolve({ start, end: performance.now() });
   });
   return {
     bound: promise.finally(() => clearTimeout(late)),

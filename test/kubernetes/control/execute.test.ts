@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { execute } from "../../../src/kubernetes/control/execute.js";
-import { Semaphore } from "../../../src/kubernetes/control/semaphore.js";
 import type { Action } from "../../../src/kubernetes/mapping/action.js";
 import { aPod } from "../support/fake-kubernetes.js";
 import { fakeApi } from "./fake-api.js";
@@ -9,8 +8,7 @@ test("who has to go is told why before it is deleted, and may end in its own tim
   const api = fakeApi(() => undefined);
   const pod = aPod("p", "vcore=1", { nodeName: "n1" });
   const action: Action = { kind: "evict", pod, cause: "Preempted", reason: "it makes room." };
-  const options = { isWanted: () => true, onFault: () => {}, semaphore: new Semaphore(1) };
-  await execute(api, action, { ...options, signal: new AbortController().signal });
+  await execute(api, action);
   const path = "/api/v1/namespaces/default/pods/p";
   const why = { type: "DisruptionTarget", status: "True", message: "it makes room." };
   expect(api.asked).toMatchObject([

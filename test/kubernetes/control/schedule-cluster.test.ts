@@ -22,7 +22,7 @@ function aCluster(pods: number, answer: (asked: Asked) => unknown) {
     })),
   };
   return fakeApi(
-    (asked) => answer(asked) ?? { items: lists[asked.path] ?? [] },
+    (asked) => answer(asked) ?? { items: lists[asked.path.replace(/\?.*/, "")] ?? [] },
     async (_, { signal } = {}) => {
       const stream = new Readable({ read: () => {} });
       signal?.addEventListener("abort", () => stream.destroy(new Error("stopped")));
@@ -90,7 +90,8 @@ test("a pod goes for one whose queue is guaranteed its room", async () => {
   const file = { partitions: [{ name: "default", queues: [root] }] };
   const map = { metadata: { name: "q" }, data: { "queues.yaml": JSON.stringify(file) } };
   const api = aCluster(0, ({ method, path }) => {
-    if (path === "/api/v1/pods") return { items: [podIn("lab", "a", "n1"), podIn("prod", "b")] };
+    if (path.startsWith("/api/v1/pods?"))
+      return { items: [podIn("lab", "a", "n1"), podIn("prod", "b")] };
     if (path.includes("configmaps")) return { items: [map] };
     return method === "GET" ? undefined : {};
   });

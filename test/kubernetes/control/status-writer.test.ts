@@ -99,21 +99,21 @@ describe("what is written", () => {
     const api = fakeApi(answer);
     const faults: (number | null)[] = [];
     const writer = new StatusWriter(api, ({ status }) => faults.push(status));
-    const tell = async (second: number, ...pods: readonly string[]) => {
+    const update = async (second: number, ...pods: readonly string[]) => {
       const before = api.asked.length;
-      await writer.tell(pods.map(waiting), second * 1000);
+      await writer.update(pods.map(waiting), second * 1000);
       return api.asked.slice(before);
     };
-    return { tell, faults };
+    return { update, faults };
   }
 
   const brief = (asked: readonly Asked[]) =>
     asked.map(({ method, path }) => `${method} ${path.replace("/api/v1/namespaces/lab/", "")}`);
 
   test("the condition and an event", async () => {
-    const { tell } = start();
-    expect(await tell(0, "a full 1")).toEqual([]);
-    const [condition, event] = await tell(2, "a full 1");
+    const { update } = start();
+    expect(await update(0, "a full 1")).toEqual([]);
+    const [condition, event] = await update(2, "a full 1");
     const time = "1970-01-01T00:00:02Z";
     expect(condition).toEqual({
       method: "PATCH",
@@ -121,6 +121,7 @@ describe("what is written", () => {
       body: {
         metadata: { uid: "uid-a" },
         status: {
+          nominatedNodeName: null,
           conditions: [
             {
               type: "PodScheduled",
@@ -141,77 +142,77 @@ describe("what is written", () => {
   });
 
   test("a pod that was bound in the same moment is said to be scheduled again", async () => {
-    const { tell } = start(({ path }) =>
+    const { update } = start(({ path }) =>
       path.includes("pods") ? { spec: { nodeName: "n" } } : {},
     );
-    await tell(0, "a full 1");
-    const [, healed] = await tell(1, "a full 1");
+    await update(0, "a full 1");
+    const [, healed] = await update(1, "a full 1");
     const conditions = [expect.objectContaining({ type: "PodScheduled", status: "True" })];
     expect(healed?.body).toMatchObject({ status: { conditions } });
   });
 
   test("an autoscaler is asked for a node where that would help", async () => {
-    const { tell } = start();
-    await tell(0, "a node 1");
-    const [condition] = await tell(1, "a node 1");
+    const { update } = start();
+    await update(0, "a node 1");
+    const [condition] = await update(1, "a node 1");
     const conditions = [expect.objectContaining({ reason: "Unschedulable" })];
     expect(condition?.body).toMatchObject({ status: { conditions } });
   });
 
   test("an event of the same kind is counted up, one of another kind is new", async () => {
-    const { tell } = start();
-    await tell(0, "a full 1");
-    await tell(1, "a full 1");
-    const [condition, event] = await tell(40, "a full 2");
+    const { update } = start();
+    await update(0, "a full 1");
+    await update(1, "a full 1");
+    const [condition, event] = await update(40, "a full 2");
     expect(JSON.stringify(condition)).not.toContain("lastTransitionTime");
     expect(event).toEqual({
       method: "PATCH",
       path: "/api/v1/namespaces/lab/events/uid-a.account-full",
       body: { count: 2, lastTimestamp: "1970-01-01T00:00:40Z", message: "full 2" },
     });
-    expect(brief(await tell(50, "a node 2"))).toEqual(["PATCH pods/a/status", "POST events"]);
+    expect(brief(await update(50, "a node 2"))).toEqual(["PATCH pods/a/status", "POST events"]);
   });
 
   test("an event may be there already, or have expired", async () => {
     const refused = new Set([1, 4]);
     let events = 0;
-    const { tell, faults } = start(({ method, path }) => {
+    const { update, faults } = start(({ method, path }) => {
       if (!path.includes("events")) return;
       if (refused.has(events++)) throw new ApiError(method === "POST" ? 409 : 404, "");
     });
-    await tell(0, "a full 1", "b full 1");
+    await update(0, "a full 1", "b full 1");
     const first = ["PATCH pods/a/status", "POST events"];
-    expect(brief(await tell(1, "a full 1"))).toEqual(first);
+    expect(brief(await update(1, "a full 1"))).toEqual(first);
     const both = ["PATCH pods/b/status", "POST events", "PATCH events/uid-b.account-full"];
-    expect(brief(await tell(2, "b full 1"))).toEqual(both);
-    await tell(50, "a full 2");
+    expect(brief(await update(2, "b full 1"))).toEqual(both);
+    await update(50, "a full 2");
     const expired = ["PATCH pods/a/status", "PATCH events/uid-a.account-full", "POST events"];
-    expect(brief(await tell(90, "a full 3"))).toEqual(expired);
+    expect(brief(await update(90, "a full 3"))).toEqual(expired);
     expect(faults).toEqual([]);
   });
 
   test("what could not be written is written later", async () => {
     let status: number | null = 500;
-    const { tell, faults } = start(() => {
+    const { update, faults } = start(() => {
       if (status !== 200) throw new ApiError(status, "");
     });
-    await tell(0, "a full 1");
-    await tell(1, "a full 1");
+    await update(0, "a full 1");
+    await update(1, "a full 1");
     status = 404;
-    expect(await tell(30, "a full 1")).toHaveLength(0);
-    expect(await tell(31, "a full 1")).toHaveLength(1);
+    expect(await update(30, "a full 1")).toHaveLength(0);
+    expect(await update(31, "a full 1")).toHaveLength(1);
     status = 200;
-    expect(await tell(61, "a full 1")).toHaveLength(2);
+    expect(await update(61, "a full 1")).toHaveLength(2);
     expect(faults).toEqual([500]);
   });
 
   test("one at a time; who comes back after a while is new", async () => {
-    const { tell } = start();
-    await tell(0, "a full 1");
-    const [told] = await Promise.all([tell(1, "a full 1"), tell(99, "a full 2")]);
+    const { update } = start();
+    await update(0, "a full 1");
+    const [told] = await Promise.all([update(1, "a full 1"), update(99, "a full 2")]);
     expect(brief(told)).toEqual(["PATCH pods/a/status", "POST events"]);
-    await tell(99);
-    await tell(100, "a full 2");
-    expect(brief(await tell(101, "a full 2"))).toEqual(["PATCH pods/a/status", "POST events"]);
+    await update(99);
+    await update(100, "a full 2");
+    expect(brief(await update(101, "a full 2"))).toEqual(["PATCH pods/a/status", "POST events"]);
   });
 });

@@ -121,7 +121,7 @@ describe("a watch", () => {
 
   test("keeps the selector of its path", async () => {
     const { asked, heard } = await play([[a]], "/things?labelSelector=x");
-    expect(asked).toEqual(["/things?labelSelector=x"]);
+    expect(asked).toEqual(["/things?labelSelector=x&limit=500"]);
     expect(heard).toHaveLength(2);
   });
 

@@ -104,12 +104,11 @@ test("selectors and taints are heeded, and what is not supported is refused in w
     aPod("bare", "1", { spec: { nodeSelector: { disk: "ssd" } } }),
     aPod("good", "1", { spec: { nodeSelector: { disk: "ssd" }, tolerations } }),
   );
-  const containers = [{ name: "main", image: "any", ports: [{ containerPort: 80, hostPort: 80 }] }];
-  await create(aPod("port", "1", { spec: { containers } }));
+  await create(aPod("half", "1", { annotations: { "gpu-fraction": "0.5" } }));
   await until(async () => {
     expect(await standing()).toEqual(["good"]);
     expect(await whyPending("bare")).toMatch(/taint gpu=true:NoSchedule/);
-    expect(await whyPending("port")).toMatch(/Host ports are not supported/);
+    expect(await whyPending("half")).toMatch(/GPU fractions are not supported/);
   });
 });
 

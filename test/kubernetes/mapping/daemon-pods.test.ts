@@ -91,7 +91,7 @@ test("others go for a daemon pod, unless they are more urgent", () => {
   cluster.put(forNode(low, { priority: 5 }), forNode(high, { priority: 5 }));
   cluster.settle();
   expect(cluster.log.slice(2)).toEqual([
-    `evicted low: it makes room for default/agent-${low}, which can run on this node only ` +
+    `evicted low: preempted by pod "default/agent-${low}": it can run only on this node ` +
       "(queue root.a, rule required-node)",
     `agent-${low} to ${low}`,
   ]);

@@ -28,7 +28,7 @@ test("a pod goes for one to whose queue its room is guaranteed, and hears for wh
   cluster.put(aPod("p", size, prod));
   cluster.wait(60_000);
   expect(cluster.log).toEqual([
-    "evicted new: it makes room for default/p, whose queue is guaranteed more than it has " +
+    'evicted new: preempted by pod "default/p": its queue is below its guarantee ' +
       "(queue root.prod, rule guarantee)",
     "p to n1",
   ]);
@@ -79,6 +79,6 @@ partitions:
   expect(cluster.log).toEqual([]);
   cluster.wait(2 * 60_000);
   expect(cluster.log).toEqual([
-    "evicted new: its queue, or one above it, holds more than its max (queue root.a, rule quota)",
+    "evicted new: the queue is above its maximum (queue root.a, rule quota)",
   ]);
 });

@@ -21,6 +21,7 @@ describe("the files to apply", () => {
   test.each([
     ["access.yaml", 6],
     ["queues.yaml", 1],
+    ["user-info-policy.yaml", 2],
     ["deployment.yaml", 1],
     ["gang-job.yaml", 1],
   ])("%s has %i objects, and the page names it", (name, count) => {
@@ -68,7 +69,9 @@ describe("the page", () => {
     const state = createState({ config: aConfig() });
     const text = new Metrics(() => ({ state, waiting: [], isLeader: false })).render();
     const names = [...text.matchAll(/^# TYPE (\S+)/gm)].map(([, name]) => name);
-    const onPage = rows("Running it").flatMap(([cell = ""]) => cell.match(/ganger_\w+/g) ?? []);
+    const onPage = rows("Probes and metrics").flatMap(
+      ([cell = ""]) => cell.match(/ganger_\w+/g) ?? [],
+    );
     expect(onPage.sort()).toEqual(names.sort());
   });
 });

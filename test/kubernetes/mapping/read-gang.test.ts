@@ -87,10 +87,10 @@ describe("a gang that cannot be understood is refused as a whole", () => {
     ["[null]", "null is no task group."],
     ['[{"minMember": 1}]', "a task group has no name; expected a text."],
     ['[{"name": "", "minMember": 1}]', 'task group "" has name ""; expected a text.'],
-    ...["0", "-1", "1.5", '"2"', "null"].map((count): [string, string] => [
+    ...["-1", "1.5", '"2"', "null"].map((count): [string, string] => [
       `[{"name": "a", "minMember": ${count}}]`,
       `task group "a" has ${count === "null" ? "no minMember" : `minMember ${count}`}; ` +
-        "expected a whole number from 1 on.",
+        "expected a non-negative integer.",
     ]),
     ['[{"name": "a", "minMember": 1000000000}]', "1000000000 members are more than 100000."],
     [

@@ -129,9 +129,12 @@ describe("a group of pods of Kubernetes' own", () => {
   const others: readonly [string, PodGroupObject["spec"], string | null][] = [
     ["whose pods start one by one", { schedulingPolicy: {} }, null],
     [
-      "that must stand in one place",
-      { schedulingPolicy: { gang }, schedulingConstraints: { topology: [{ key: "rack" }] } },
-      "Topology constraints of a PodGroup are not supported.",
+      "with two topology levels",
+      {
+        schedulingPolicy: { gang },
+        schedulingConstraints: { topology: [{ key: "zone" }, { key: "rack" }] },
+      },
+      "More than one topology constraint is not supported.",
     ],
     [
       "that shares devices",
@@ -141,7 +144,7 @@ describe("a group of pods of Kubernetes' own", () => {
     [
       "that is too large",
       { schedulingPolicy: { gang: { minCount: 2 ** 31 - 1 } } },
-      "2147483647 members are more than 100000.",
+      "The PodGroup has an invalid spec.schedulingPolicy.gang.minCount: more than 100000 members.",
     ],
   ];
 

@@ -40,6 +40,7 @@ test("a plain pod", () => {
     requiredNode: null,
     createdAt: Date.UTC(2026, 11, 17, 10),
     applicationID: "lab/Job/train/j-1",
+    controller: "Job/train/j-1",
     queueName: null,
     ugi: { user: "nobody" },
     taskGroupName: null,
@@ -209,33 +210,28 @@ describe("constraints", () => {
   });
 });
 
+test("host ports are those of the containers and sidecars", () => {
+  const containers = [{ ports: [{ hostPort: 80 }, {}, { hostPort: 0 }] }];
+  const initContainers = [
+    { ports: [{ hostPort: 1 }] },
+    { restartPolicy: "Always", ports: [{ hostPort: 81 }] },
+  ];
+  expect(readPod(aPod({ spec: { containers, initContainers } })).hostPorts).toEqual([
+    { hostPort: 80 },
+    { hostPort: 81 },
+  ]);
+});
+
+test("claims include ephemeral volumes, but not those that the caller knows to be free", () => {
+  const named = ["data", "free"].map((claimName) => ({ persistentVolumeClaim: { claimName } }));
+  const pod = aPod({ spec: { volumes: [...named, { name: "v", ephemeral: {} }] } });
+  expect(readPod(pod, (claim) => claim === "free").claims).toEqual([
+    { name: "data" },
+    { name: "train-0-v", ownerUID: "u-1" },
+  ]);
+});
+
 const unsupported: readonly [string, PodSpec, string | null][] = [
-  [
-    "host ports",
-    {
-      containers: [{ ports: [{ hostPort: 80 }, {}, { hostPort: 0 }] }],
-      initContainers: [
-        { ports: [{ hostPort: 1 }] },
-        { restartPolicy: "Always", ports: [{ hostPort: 81 }] },
-      ],
-    },
-    "Host ports are not supported (80, 81).",
-  ],
-  [
-    "a claim",
-    { volumes: [{ name: "v", persistentVolumeClaim: { claimName: "data" } }] },
-    'Claim "data" has no volume that is known to be within reach of all nodes.',
-  ],
-  [
-    "a claim that ties it to no node",
-    { volumes: [{ name: "v", persistentVolumeClaim: { claimName: "free" } }] },
-    null,
-  ],
-  [
-    "a volume that is made for it",
-    { volumes: [{ name: "v", ephemeral: {} }] },
-    'Volume "v" is of a kind that is not supported.',
-  ],
   [
     "a disk",
     { volumes: [{ name: "v", iscsi: {} }] },
@@ -265,7 +261,7 @@ const unsupported: readonly [string, PodSpec, string | null][] = [
 ];
 
 test.each(unsupported)("a pod that needs %s", (_, spec, expected) => {
-  expect(readPod(aPod({ spec }), (claim) => claim === "free").unsupported).toBe(expected);
+  expect(readPod(aPod({ spec })).unsupported).toBe(expected);
 });
 
 test("an empty object is read too", () => {

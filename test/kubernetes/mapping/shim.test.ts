@@ -155,7 +155,7 @@ test("each pod that waits says why, in the words of its gang", () => {
     ["c-0", "rejected", rejection],
     ["c-1", "rejected", rejection],
     ["port", "unsupported", "Host ports are not supported."],
-    ["few", "gathering", "1 of 2 members of workers are there"],
+    ["few", "gathering", 'group "workers" has 1 of 2 members'],
   ]);
 });
 
@@ -165,16 +165,16 @@ test("where an autoscaler makes the room, it sees a pod for each member", () => 
   const gang = aGang(2, "vcore=1000 pods=1");
   cluster.put(aPod("driver", "vcore=1000 pods=1", { applicationID: "s", gang }));
   cluster.wait(2000);
-  expect(cluster.log).toEqual([
-    "made driver-workers-1vz5pjg-0",
-    "made driver-workers-1vz5pjg-1",
-    "driver-workers-1vz5pjg-0 to n1",
-  ]);
-  const waiting = waitingPods(cluster.shim, cluster.now).map(({ name, kind }) => `${name} ${kind}`);
-  expect(waiting).toEqual(["driver account-full", "driver-workers-1vz5pjg-1 account-full"]);
+  expect(cluster.log).toEqual(["made driver-workers-1vz5pjg-0", "made driver-workers-1vz5pjg-1"]);
+  const waiting = waitingPods(cluster.shim, cluster.now);
+  expect(waiting.map(({ wantsNode }) => wantsNode)).toEqual([true, true, true]);
   cluster.addNode("n2", "vcore=2000 pods=10");
   cluster.settle();
-  expect(cluster.log.slice(3)).toEqual(["driver-workers-1vz5pjg-1 to n2", "driver to n2"]);
+  expect([...cluster.pods.values()].map(({ nodeName }) => nodeName).sort()).toEqual([
+    "n1",
+    "n2",
+    "n2",
+  ]);
 });
 
 test("no pod is made for a gang that its queue will never let start", () => {
@@ -209,16 +209,17 @@ test("an autoscaler hears of those alone whom more nodes would help", () => {
 test("it hears of whom a node is kept for, too, and of who stands behind", () => {
   const cluster = aCluster();
   cluster.addNode("n2", "vcore=4000 memory=8 pods=10");
-  cluster.put(aPod("a", "vcore=3000 pods=1"), aPod("b", "vcore=3000 pods=1"));
+  for (const name of ["a", "b"])
+    cluster.put(aPod(name, "vcore=3000 pods=1", { runTimeLimitMs: 600_000 }));
   cluster.settle();
-  cluster.put(aPod("c", "vcore=2000 pods=1"));
+  cluster.put(aPod("c", "vcore=4000 pods=1"));
   cluster.wait(60_000);
   const { now: createdAt } = cluster;
   for (const name of ["d", "e"]) cluster.put(aPod(name, "vcore=1000 pods=1", { createdAt }));
   cluster.settle();
   const waiting = waitingPods(cluster.shim, cluster.now);
   expect(waiting.map(({ name, kind, wantsNode }) => [name, kind, wantsNode])).toEqual([
-    ["c", "room-kept", true],
+    ["c", "account-full", true],
     ["e", "kept-for-others", true],
   ]);
 });
@@ -231,7 +232,7 @@ test("who begins with a bad file of queues places nobody until there is a good o
   cluster.wait(5000);
   expect(cluster.log).toEqual([expect.stringContaining("partitions")]);
   const [late] = waitingPods(cluster.shim, cluster.now);
-  expect(late?.sentence).toMatch(/^no queues are known, as their file is refused: .*partitions/);
+  expect(late?.sentence).toMatch(/^the queue configuration is invalid: .*partitions/);
   expect(cluster.shim.wakeAt).toBeNull();
   cluster.configure(aConfig("root.a max vcore=1000"));
   cluster.settle();

@@ -11,7 +11,7 @@ test.each(Object.values(fieldKeys))("the page names %s", (key) => {
 });
 
 test("the gang on the page is one", () => {
-  const pod = readPod(load(blockIn(sectionNamed(page, "Gangs"), "yaml")) ?? {});
+  const pod = readPod(load(blockIn(sectionNamed(page, "YuniKorn task groups"), "yaml")) ?? {});
   expect(pod).toMatchObject({
     taskGroupName: "workers",
     gang: { taskGroups: [{ name: "workers", minMember: 4 }], style: "Hard", timeoutMs: 600_000 },

@@ -107,8 +107,8 @@ export class ChaosRun {
       if (!pod.isPlaceholder || pod.hasEnded) cluster.remove(pod.uid);
     }
     this.wait(3_600_000);
-    const { pods, applications, restless } = cluster.book;
-    const left = [...this.standing(), ...applications.keys(), ...restless.pods];
+    const { pods, applications, dirty } = cluster.book;
+    const left = [...this.standing(), ...applications.keys(), ...dirty.pods];
     const strangers = [...pods.values()].filter(({ application }) => application !== null);
     const rows = cluster.shim.state.partitions[0]?.applications.rows() ?? [];
     const count = left.length + strangers.length + [...rows].length;

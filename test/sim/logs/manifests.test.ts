@@ -151,7 +151,7 @@ describe("L-25 unusable manifests give a one-line error", () => {
     [
       "a gang held back",
       job("x", {}, { schedulingGates: [{}] }),
-      "lab/Job/x never starts: it is held",
+      "lab/Job/x never starts: none of its pods",
     ],
     ["what nobody gives", job("x", {}, { resourceClaims: [{}] }), "Job x: "],
   ])("%s", (_, text, message) => {

@@ -1,0 +1,140 @@
+import type { Action } from "../mapping/action.js";
+import type { ClusterBook } from "../mapping/cluster-book.js";
+import { type Denial, findDeniedNodes } from "../mapping/denials.js";
+import { isWanted } from "../mapping/is-wanted.js";
+import { MultiMap } from "../mapping/multi-map.js";
+import { type Api, ApiError, defaultConnections } from "./api.js";
+import { BackOff } from "./back-off.js";
+import { execute } from "./execute.js";
+import { pauseFor } from "./pause.js";
+import { Semaphore } from "./semaphore.js";
+
+/** What a dispatcher needs besides the API. */
+export interface DispatchOptions {
+  /** Whether the lease is still held; checked before each request. */
+  readonly mayAct: () => boolean;
+  readonly onDone: (action: Action) => void;
+  readonly onFault: (fault: ApiError, action: Action) => void;
+  /** An action is not retried, and the shim must plan again. */
+  readonly onDenied: (denial: Denial) => void;
+  readonly signal: AbortSignal;
+}
+
+type Refusal = Pick<Denial, "action" | "reason">;
+
+/** For this long after a denied binding, the bindings of each gang are dry-run first. */
+const dryRunPeriodMs = 60 * 60_000;
+/** A failing admission webhook shows as status 500, which counts as a denial if it persists. */
+const maxInternalErrors = 5;
+
+/** Executes actions concurrently, and retries each until it is done, denied or no longer wanted. */
+export class Dispatcher {
+  /** Unlike the queue of the HTTP agent, this allows a last check before a request is sent. */
+  private readonly semaphore = new Semaphore(defaultConnections);
+  private dryRunUntil = 0;
+
+  constructor(
+    private readonly api: Api,
+    private readonly book: ClusterBook,
+    private readonly options: DispatchOptions,
+  ) {}
+
+  /** Resolves when none of the actions is in progress any more. */
+  async dispatch(actions: readonly Action[]): Promise<void> {
+    const batches = new MultiMap<string | Action, Action>();
+    for (const action of actions) batches.add(this.gangOf(action) ?? action, action);
+    await Promise.all([...batches.entries()].map(([, batch]) => this.runBatch([...batch])));
+  }
+
+  private gangOf(action: Action): string | undefined {
+    if (action.kind === "createPlaceholder") return action.owner.applicationID;
+    const app =
+      action.kind === "bind" ? this.book.applications.get(action.pod.applicationID) : undefined;
+    return app?.isGang ? app.id : undefined;
+  }
+
+  /** A binding cannot be undone, so everything else that could fail for a gang comes first. */
+  private async runBatch(batch: readonly Action[]): Promise<void> {
+    const bindings = batch.filter(({ kind }) => kind === "bind");
+    const checked = batch.length > 1 && performance.now() < this.dryRunUntil ? bindings : [];
+    const outcomes = await Promise.all([
+      ...batch.filter(({ kind }) => kind !== "bind").map((action) => this.run(action)),
+      ...checked.map((action) => this.run(action, true)),
+    ]);
+    const refusals = outcomes.flatMap((refusal) => refusal ?? []);
+    if (refusals.length > 0) return this.deny(refusals, bindings);
+    await Promise.all(
+      bindings.map(async (action) => {
+        const refusal = await this.run(action);
+        if (refusal !== undefined) this.deny([refusal], []);
+      }),
+    );
+  }
+
+  private deny(refusals: readonly Refusal[], unsent: readonly Action[]): void {
+    for (const refusal of refusals) {
+      this.options.onDenied({
+        kind: "denied",
+        ...refusal,
+        unsent: refusal === refusals.at(-1) ? unsent : [],
+      });
+    }
+  }
+
+  private async run(action: Action, isDryRun = false): Promise<Refusal | undefined> {
+    const { signal, onFault } = this.options;
+    const backOff = new BackOff();
+    for (let attempt = 1; !signal.aborted; attempt++) {
+      try {
+        if (await this.semaphore.take(() => this.attempt(action, isDryRun))) break;
+        await pauseFor(backOff.fail(), signal);
+      } catch (fault) {
+        if (!(fault instanceof ApiError)) throw fault;
+        if (fault.status === 409 && action.kind === "createPlaceholder") break;
+        // The object has changed or is gone. The watch shows whether the action is still wanted.
+        if (fault.status !== 404 && fault.status !== 409) onFault(fault, action);
+        if (isDenial(action, fault, attempt)) return await this.giveUp(action, fault);
+        await pauseFor(backOff.fail(fault.retryAfterMs), signal);
+      }
+    }
+    return undefined;
+  }
+
+  /** False: the lease has lapsed for now. The action is kept in case it is renewed. */
+  private async attempt(action: Action, isDryRun: boolean): Promise<boolean> {
+    const { signal, mayAct, onDone } = this.options;
+    if (signal.aborted || !isWanted(this.book, action)) return true;
+    if (!mayAct()) return false;
+    await execute(this.api, this.withLatestVersions(action), isDryRun);
+    if (!isDryRun) onDone(action);
+    return true;
+  }
+
+  private withLatestVersions(action: Action): Action {
+    if (action.kind !== "bindClaim") return action;
+    const { claims, volumes } = this.book.storage;
+    const { claim, volume } = action;
+    return {
+      ...action,
+      claim: claims.get(claim.key) ?? claim,
+      volume: volume && (volumes.get(volume.name) ?? volume),
+    };
+  }
+
+  /** Slows down a pod that is denied on node after node. */
+  private async giveUp(action: Action, { message }: ApiError): Promise<Refusal> {
+    if (action.kind === "bind") this.dryRunUntil = performance.now() + dryRunPeriodMs;
+    const pod = "pod" in action ? this.book.pods.get(action.pod.uid) : undefined;
+    const denials = (pod && findDeniedNodes(this.book, pod)?.size) ?? 0;
+    await pauseFor(Math.min(5000, 50 * denials), this.options.signal);
+    return { action, reason: message };
+  }
+}
+
+function isDenial({ kind }: Action, { status }: ApiError, attempt: number): boolean {
+  if (kind !== "bind" && kind !== "bindClaim" && kind !== "createPlaceholder") return false;
+  return (
+    [400, 401, 403, 413, 422].includes(status ?? 0) ||
+    (status === 500 && attempt >= maxInternalErrors)
+  );
+}

@@ -1,0 +1,97 @@
+import type { Millis } from "../../core/base/time.js";
+import type { ClusterBook } from "../mapping/cluster-book.js";
+import { type PodGroupFacts, scheduledConditionOf } from "../mapping/read-pod-group.js";
+import type { WaitingPod } from "../mapping/waiting-pods.js";
+import { type Api, ApiError } from "./api.js";
+import { timeOf } from "./event.js";
+
+interface Condition {
+  readonly status: "True" | "False";
+  readonly reason: string;
+  readonly message: string;
+}
+
+const maxWritesPerCall = 20;
+/** The least time between two writes of the same status. */
+const rewriteMs = 30_000;
+
+/** Maintains the scheduling condition of native PodGroups. Once true, it stays true. */
+export class PodGroupStatusWriter {
+  /** By group key. */
+  private readonly written = new Map<string, Condition & { uid: string | undefined; at: Millis }>();
+
+  constructor(
+    private readonly api: Api,
+    private readonly onFault: (fault: ApiError) => void,
+  ) {}
+
+  /** Writes some of the conditions that are out of date. Call it about once a second. */
+  async update(book: ClusterBook, waiting: readonly WaitingPod[], now: Millis): Promise<void> {
+    const reasons = new Map(waiting.map(({ uid, sentence }) => [uid, sentence]));
+    for (const [key, { uid }] of this.written) {
+      if (book.podGroups.get(key)?.uid !== uid) this.written.delete(key);
+    }
+    const writes: Promise<void>[] = [];
+    for (const [key, group] of book.podGroups) {
+      if (group.format !== undefined || group.isScheduled) continue;
+      const condition = conditionOf(book, key, reasons);
+      if (condition === undefined || !this.isDue(key, condition, now)) continue;
+      if (writes.push(this.write(key, group, condition, now)) >= maxWritesPerCall) break;
+    }
+    await Promise.all(writes);
+  }
+
+  private isDue(key: string, { status, message }: Condition, now: Millis): boolean {
+    const last = this.written.get(key);
+    if (last?.status !== status) return last?.status !== "True";
+    return last.message !== message && now - last.at >= rewriteMs;
+  }
+
+  private async write(
+    key: string,
+    group: PodGroupFacts,
+    condition: Condition,
+    now: Millis,
+  ): Promise<void> {
+    const { apiVersion, namespace, name, uid } = group;
+    const last = this.written.get(key);
+    const isTransition = last?.status !== condition.status || last.message === "";
+    const conditions = [
+      {
+        type: scheduledConditionOf(apiVersion),
+        ...condition,
+        ...(isTransition && { lastTransitionTime: timeOf(now) }),
+      },
+    ];
+    const path = `/apis/${apiVersion}/namespaces/${namespace}/podgroups/${name}/status`;
+    const contentType = "application/strategic-merge-patch+json";
+    try {
+      await this.api.request(
+        "PATCH",
+        path,
+        { metadata: { uid }, status: { conditions } },
+        { contentType },
+      );
+      this.written.set(key, { ...condition, uid, at: now });
+    } catch (fault) {
+      if (!(fault instanceof ApiError)) throw fault;
+      // The empty message makes it due again later.
+      this.written.set(key, { ...condition, message: "", uid, at: now });
+      if (fault.status !== 404 && fault.status !== 409) this.onFault(fault);
+    }
+  }
+}
+
+function conditionOf(
+  book: ClusterBook,
+  key: string,
+  reasons: ReadonlyMap<string, string>,
+): Condition | undefined {
+  const pods = [...book.podsByGroup.get(key)].map(({ facts }) => facts);
+  const bound = pods.filter(({ nodeName, isLeaving }) => nodeName !== null && !isLeaving);
+  if (bound.length >= (book.podGroups.get(key)?.gang?.taskGroups[0]?.minMember ?? 1)) {
+    return { status: "True", reason: "Scheduled", message: "the minimum number of pods is bound" };
+  }
+  const [message] = pods.flatMap(({ uid }) => reasons.get(uid) ?? []);
+  return message === undefined ? undefined : { status: "False", reason: "Unschedulable", message };
+}

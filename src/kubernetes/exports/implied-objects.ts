@@ -1,0 +1,81 @@
+import { isPlainObject } from "../../protocol/plain-object.js";
+import { findText } from "../mapping/object-meta.js";
+import { readPod } from "../mapping/read-pod.js";
+import type { KubernetesObject } from "./read-objects.js";
+
+/**
+ * Adds what Kubernetes would add for storage: the claims of ephemeral volumes, and the default
+ * StorageClass on claims that name none.
+ *
+ * @param existing  the storage objects that the cluster already has
+ */
+export function withClaims(
+  objects: readonly KubernetesObject[],
+  existing: readonly KubernetesObject[],
+): readonly KubernetesObject[] {
+  const storageClassName = [...objects, ...existing].find(
+    ({ kind, metadata }) =>
+      kind === "StorageClass" &&
+      findText(metadata?.annotations, "storageclass.kubernetes.io/is-default-class") === "true",
+  )?.metadata?.name;
+  // An exported claim comes later, and so replaces the implied one.
+  return [...objects.flatMap(ephemeralClaimsOf), ...objects].map((object) =>
+    object.kind === "PersistentVolumeClaim"
+      ? { ...object, spec: { ...{ storageClassName }, ...object.spec } }
+      : object,
+  );
+}
+
+function ephemeralClaimsOf({
+  kind,
+  metadata = {},
+  spec,
+}: KubernetesObject): readonly KubernetesObject[] {
+  if (kind !== "Pod" || spec?.nodeName) return [];
+  const { namespace = "default", name = "", uid = "" } = metadata;
+  const ownerReferences = [{ apiVersion: "v1", kind, name, uid, controller: true }];
+  return (spec?.volumes ?? [])
+    .filter(({ ephemeral }) => ephemeral)
+    .map((volume) => ({
+      kind: "PersistentVolumeClaim",
+      metadata: { namespace, name: `${name}-${volume.name}`, ownerReferences },
+      spec: volume.ephemeral?.volumeClaimTemplate?.spec ?? {},
+    }));
+}
+
+/** Adds the PodGroup that the controller of a Volcano Job or of a Kubeflow job would create. */
+export function withPodGroup(
+  workload: KubernetesObject,
+  pods: readonly KubernetesObject[],
+): readonly KubernetesObject[] {
+  const spec: Readonly<Record<string, unknown>> = { ...workload.spec };
+  const { runPolicy } = spec;
+  const isVolcano = String(workload.apiVersion).startsWith("batch.volcano.sh/");
+  const policy = isVolcano ? spec : isPlainObject(runPolicy) && runPolicy["schedulingPolicy"];
+  if (!isPlainObject(policy) || pods.some((pod) => readPod(pod).taskGroupName !== null))
+    return pods;
+  const {
+    minAvailable: minMember = pods.length,
+    queue,
+    networkTopology,
+    priorityClass,
+    priorityClassName = priorityClass,
+  } = policy;
+  const name = pods[0]?.metadata?.ownerReferences?.[0]?.name ?? "";
+  const groupSpec: object = { minMember, queue, networkTopology, priorityClassName };
+  return [
+    {
+      apiVersion: "scheduling.volcano.sh/v1beta1",
+      kind: "PodGroup",
+      metadata: { ...workload.metadata, name },
+      spec: groupSpec,
+    },
+    ...pods.map(({ metadata, ...pod }) => ({
+      ...pod,
+      metadata: {
+        ...metadata,
+        annotations: { ...metadata?.annotations, "scheduling.k8s.io/group-name": name },
+      },
+    })),
+  ];
+}

@@ -1,0 +1,67 @@
+import { type Gang, maxMembers, type Topology, unsizedGroup } from "../gang.js";
+import { findText, type ObjectMeta, type Texts } from "../object-meta.js";
+import { quote } from "../quote.js";
+import type { Report } from "../read-amounts.js";
+
+const prefix = "kueue.x-k8s.io/";
+
+/** The pods of a gang that come from one template and share a topology request. */
+export interface PodSet {
+  readonly name: string;
+  readonly topology: Topology;
+}
+
+/** The name of a pod's Kueue pod group, if its pods are to start together. */
+export function findKueueGroup({ labels, annotations }: ObjectMeta, warn: Report): string | null {
+  const key = `${prefix}pod-group-name`;
+  const name = findText(labels, key) ?? findText(annotations, key);
+  if (name === null || findText(annotations, `${prefix}pod-group-fast-admission`) !== "true")
+    return name;
+  // A StatefulSet creates each pod only when the previous one is ready.
+  warn(`Pod group ${quote(name)} asks for fast admission, so its pods start one by one.`);
+  return null;
+}
+
+/** The gang of a Kueue pod group, which has no object of its own. */
+export function readKueueGang(
+  name: string,
+  annotations: Texts | undefined,
+  refuse: Report,
+): Gang | null {
+  const count = readCount(annotations, `${prefix}pod-group-total-count`, refuse);
+  return count === null
+    ? null
+    : { taskGroups: [unsizedGroup(name, count)], style: "Hard", timeoutMs: 0 };
+}
+
+/** Reads Kueue's topology annotations, which apply to a gang of any format. */
+export function readPodSet(
+  { labels, annotations }: ObjectMeta,
+  refuse: Report,
+): PodSet | undefined {
+  const required = findText(annotations, `${prefix}podset-required-topology`);
+  const preferred = findText(annotations, `${prefix}podset-preferred-topology`);
+  const slice = findText(annotations, `${prefix}podset-slice-required-topology`);
+  if (!required && !preferred && !slice) return undefined;
+  const size = slice && readCount(annotations, `${prefix}podset-slice-size`, refuse);
+  const topology = {
+    ...(required && { required }),
+    ...(preferred && { preferred }),
+    ...(slice && size && { segment: { size, required: slice } }),
+  };
+  const template =
+    findText(annotations, `${prefix}podset-group-name`) ??
+    findText(labels, `${prefix}podset`) ??
+    findText(labels, "jobset.sigs.k8s.io/replicatedjob-name");
+  return {
+    name: template ?? [required, preferred, slice, size].filter(Boolean).join(" "),
+    topology,
+  };
+}
+
+function readCount(annotations: Texts | undefined, key: string, refuse: Report): number | null {
+  const text = findText(annotations, key) ?? "";
+  if (/^[1-9][0-9]*$/.test(text) && Number(text) <= maxMembers) return Number(text);
+  refuse(`${key}: expected an integer from 1 to ${maxMembers}, got ${quote(text)}.`);
+  return null;
+}

@@ -1,0 +1,64 @@
+import * as z from "zod";
+import type { LabelSelector } from "../../constraints/index.js";
+import { matchesLabels } from "../../constraints/selectors.js";
+import { parseObject } from "./parse-object.js";
+import type { PodFacts } from "./read-pod.js";
+import { labelSelector } from "./selector-schemas.js";
+
+/** A PodDisruptionBudget. */
+export interface Budget {
+  readonly selector: LabelSelector | undefined;
+  readonly disruptionsAllowed: number;
+  /** Names of the pods that `disruptionsAllowed` already accounts for. */
+  readonly disruptedPods: readonly string[];
+}
+
+const schema = z
+  .object({
+    spec: z.object({ selector: labelSelector }).partial(),
+    status: z
+      .object({ disruptionsAllowed: z.int(), disruptedPods: z.record(z.string(), z.unknown()) })
+      .partial(),
+  })
+  .partial();
+
+/** Reads a PodDisruptionBudget. Throws `InvalidObject`. */
+export function readBudget(object: unknown): Budget {
+  const { spec, status: { disruptionsAllowed = 0, disruptedPods = {} } = {} } = parseObject(
+    schema,
+    object,
+  );
+  return {
+    selector: spec?.selector,
+    disruptionsAllowed,
+    disruptedPods: Object.keys(disruptedPods),
+  };
+}
+
+/** The PodDisruptionBudgets of a cluster. */
+export class DisruptionBudgets {
+  private readonly byNamespace = new Map<string, Map<string, Budget>>();
+
+  /** Stores the budget with the key `namespace/name`; null deletes it. */
+  set(key: string, budget: Budget | null): void {
+    const [namespace = ""] = key.split("/");
+    const budgets = this.byNamespace.get(namespace) ?? new Map<string, Budget>();
+    if (budget === null) budgets.delete(key);
+    else budgets.set(key, budget);
+    if (budgets.size === 0) this.byNamespace.delete(namespace);
+    else this.byNamespace.set(namespace, budgets);
+  }
+
+  /** How many of the victims would be evicted in violation of a budget. */
+  countViolations(victims: readonly PodFacts[]): number {
+    const used = new Map<Budget, number>();
+    return victims.filter(({ namespace, name, labels, isLeaving }) => {
+      const covering = [...(this.byNamespace.get(namespace)?.values() ?? [])].filter(
+        ({ selector, disruptedPods }) =>
+          !isLeaving && matchesLabels(selector, labels) && !disruptedPods.includes(name),
+      );
+      for (const budget of covering) used.set(budget, (used.get(budget) ?? 0) + 1);
+      return covering.some((budget) => (used.get(budget) ?? 0) > budget.disruptionsAllowed);
+    }).length;
+  }
+}

@@ -1,0 +1,43 @@
+import {
+  type Application,
+  applicationOf,
+  type ClusterBook,
+  firstOf,
+  type Pod,
+} from "../cluster-book.js";
+import { isBinding, isRunning, isSchedulable } from "../pod-state.js";
+import { addPod, removePod } from "../update-pod.js";
+
+/** How long a new attempt waits for the evicted pods of the previous one to terminate. */
+const terminationWaitMs = 2 * 60_000;
+
+/**
+ * Moves pods that hold resources but are no longer members, such as terminating ones, to an
+ * application of their own in the same queue. Otherwise the core would count them towards the
+ * minimum, and place their replacements one by one as surplus members.
+ */
+export function detachFormerMembers(book: ClusterBook, app: Application): void {
+  const members = [...app.members];
+  const bound = members.filter(({ facts }) => facts.nodeName !== null);
+  if (bound.length === 0 || !members.some((pod) => isSchedulable(book, pod))) return;
+  const isAlive = members.some((pod) => isInGang(pod) && (isRunning(book, pod) || isBinding(pod)));
+  const deadline = app.evictedAt + terminationWaitMs;
+  const former = bound.filter((pod) => {
+    // Moving a victim confirms its release, and the preemptor would look for further victims.
+    if (pod.releaseType !== null) return deadline <= book.now;
+    return pod.facts.isLeaving || !isAlive;
+  });
+  if (bound.some(({ releaseType }) => releaseType !== null) && deadline > book.now)
+    book.timers.add(app, deadline);
+  if (former.length === 0) return;
+  const target = applicationOf(book, `${app.id}#detached`);
+  target.detachedFrom ??= firstOf(app);
+  for (const { facts } of former) {
+    removePod(book, facts.uid);
+    addPod(book, facts, target);
+  }
+}
+
+function isInGang({ facts }: Pod): boolean {
+  return facts.taskGroupName !== null || facts.gang !== null;
+}

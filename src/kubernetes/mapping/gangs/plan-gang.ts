@@ -1,0 +1,174 @@
+import type { Millis } from "../../../core/base/time.js";
+import type { AddApplication } from "../../../core/contract/input.js";
+import {
+  amountOf,
+  isZero,
+  noResources,
+  plus,
+  type Resources,
+  typesOf,
+} from "../../../core/model/resources/resources.js";
+import type { PlaceholderSlot } from "../action.js";
+import { type Application, type ClusterBook, firstOf, groupKeyOf } from "../cluster-book.js";
+import type { Gang, TaskGroup } from "../gang.js";
+import { placeholderName } from "../placeholder-pod.js";
+import { isSchedulable } from "../pod-state.js";
+import { quote } from "../quote.js";
+import type { Report } from "../read-amounts.js";
+import { type CoreGroup, coreGroupOf } from "./find-gang.js";
+import { type Minimum, type Shortfall, selectMinimum } from "./minimum.js";
+import { resolveTopology } from "./topology.js";
+
+/** Why an application is not submitted to the core yet. */
+export interface Wait {
+  readonly reason: string;
+  /** When to look again; null: only a change in the cluster helps. */
+  readonly until: Millis | null;
+}
+
+/** A declared gang, translated for the core in view of the pods that exist. */
+export interface GangPlan {
+  readonly gang: Gang;
+  readonly declaration: NonNullable<AddApplication["gang"]>;
+  readonly slots: readonly PlaceholderSlot[];
+  /** The resources of the minimum. */
+  readonly total: Resources;
+  /** How many pods must be bound for the gang to have started; 0 if it has. */
+  readonly startSize: number;
+}
+
+/** YuniKorn's default placeholder timeout. */
+const softTimeoutMs = 15 * 60_000;
+
+/** Plans the submission of a gang. Null: its pods are scheduled one by one. */
+export function planGang(
+  book: ClusterBook,
+  app: Application,
+  gang: Gang,
+  warn: Report,
+): GangPlan | Wait | null {
+  const minimum = selectMinimum(book, app, gang);
+  const { pods, shortfalls, hasStarted } = minimum;
+  const wait = hasStarted ? undefined : waitForMembers(book, app, gang, minimum);
+  if (wait !== undefined) return wait;
+  const slots = hasStarted ? existingSlots(app) : shortfalls.flatMap((each) => slotsFor(app, each));
+  const faults: string[] = [];
+  const withTopology = (request: CoreGroup["topology"]) => {
+    const topology = resolveTopology(book, request, (fault) => faults.push(fault), warn);
+    return topology && { topology };
+  };
+  const { disruption = "member", gracePeriodMs } = gang;
+  const taskGroups = countGroups(app, gang, minimum).map(({ topology, ...group }) => ({
+    ...group,
+    ...withTopology(topology),
+  }));
+  const declaration = {
+    taskGroups,
+    disruption,
+    ...(gracePeriodMs && { gracePeriodMs }),
+    ...withTopology(gang.topology),
+  };
+  if (faults.length > 0 && !hasStarted) return { reason: faults.join("; "), until: null };
+  if (taskGroups.every(({ minMember }) => minMember === 0)) return null;
+  const total = [...pods.map((pod) => pod.resources), ...slots.map(({ size }) => size)].reduce(
+    plus,
+    noResources,
+  );
+  const { minResources = noResources } = book.podGroups.get(groupKeyOf(firstOf(app))) ?? {};
+  if (typesOf(total).some((type) => amountOf(minResources, type) > amountOf(total, type))) {
+    warn("spec.minResources of the PodGroup is ignored: its minMember pods request less.");
+  }
+  return { gang, declaration, slots, total, startSize: hasStarted ? 0 : pods.length };
+}
+
+/** Undefined: the gang can be submitted. Null: a Soft gang has timed out. */
+function waitForMembers(
+  book: ClusterBook,
+  app: Application,
+  gang: Gang,
+  { pods, shortfalls }: Minimum,
+): Wait | null | undefined {
+  const incomplete = shortfalls.filter(({ missing }) => missing > 0);
+  const blocked = [...app.members].find(
+    (pod) =>
+      !pod.facts.isLeaving &&
+      !isSchedulable(book, pod) &&
+      incomplete.some(({ group }) => group.name === pod.facts.taskGroupName),
+  );
+  if (blocked)
+    return {
+      reason: `gang member ${quote(blocked.facts.name)} cannot be scheduled yet`,
+      until: null,
+    };
+  const [first] = [...incomplete, ...shortfalls];
+  if (first === undefined) return undefined;
+  const { name, minMember } = first.role ?? first.group;
+  const reason = `group ${quote(name)} has ${first.present} of ${minMember} members`;
+  const isSoft = gang.style === "Soft";
+  // A driver creates the missing members only once it runs.
+  const hasDriver = isSoft && pods.some(({ isOriginator }) => isOriginator);
+  if (
+    incomplete.every(({ group }) => hasSize(group) || (hasDriver && !isZero(group.minResource)))
+  ) {
+    const until = app.joinedAt + book.settings.gatherMs;
+    return until <= book.now || app.placeholders.size > 0 ? undefined : { reason, until };
+  }
+  const until = isSoft ? app.joinedAt + (gang.timeoutMs || softTimeoutMs) : null;
+  return until !== null && until <= book.now ? null : { reason, until };
+}
+
+/** Whether a placeholder would reserve more than a pod slot. */
+function hasSize({ minResource }: TaskGroup): boolean {
+  return typesOf(minResource).some((type) => type !== "pods");
+}
+
+/** The core's task groups with their minimums, sorted by name. */
+function countGroups(app: Application, gang: Gang, { pods, shortfalls }: Minimum) {
+  const groups = new Map<string, CoreGroup & { readonly minMember: number }>();
+  const add = ({ name, topology }: CoreGroup, count: number): void => {
+    const known = groups.get(name);
+    groups.set(name, {
+      name,
+      topology: known?.topology ?? topology,
+      minMember: (known?.minMember ?? 0) + count,
+    });
+  };
+  for (const pod of pods) add(coreGroupOf(gang, pod), 1);
+  for (const { group, role, missing } of shortfalls) {
+    const unseen = { taskGroupName: group.name, ...(role && { role: role.name }) };
+    const peers = pods.filter(
+      (pod) => pod.taskGroupName === group.name && (!role || pod.role === role.name),
+    );
+    add(coreGroupOf(gang, peers.at(-1) ?? unseen), missing);
+  }
+  for (const { facts } of app.members) add(coreGroupOf(gang, facts), 0);
+  return [...groups.keys()].sort().flatMap((name) => groups.get(name) ?? []);
+}
+
+/** The placeholders whose pods exist. */
+export function existingSlots({ placeholders }: Application): readonly PlaceholderSlot[] {
+  return [...placeholders.values()]
+    .filter(({ facts, releaseType }) => releaseType === null && !facts.isLeaving)
+    .map(({ facts }) => ({
+      name: facts.name,
+      taskGroupName: facts.taskGroupName ?? "",
+      size: facts.resources,
+    }));
+}
+
+/** Existing placeholder pods are used first. */
+function slotsFor(
+  app: Application,
+  { group, present, missing }: Shortfall,
+): readonly PlaceholderSlot[] {
+  const { name: taskGroupName, minResource: size } = group;
+  const slots = existingSlots(app)
+    .filter((slot) => slot.taskGroupName === taskGroupName)
+    .slice(0, missing);
+  const owner = firstOf(app);
+  for (let number = present; slots.length < missing; number++) {
+    const name = placeholderName(owner, group, number);
+    if (!app.placeholders.has(name)) slots.push({ name, taskGroupName, size });
+  }
+  return slots;
+}

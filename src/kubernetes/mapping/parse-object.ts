@@ -1,0 +1,13 @@
+import type * as z from "zod";
+import { parseJson } from "./parse-json.js";
+
+/** An object that the API server would have rejected. */
+export class InvalidObject extends Error {}
+
+/** Keeps the fields that a schema names; null counts as absent. Throws `InvalidObject`. */
+export function parseObject<Value>(schema: z.ZodType<Value>, object: unknown): Value {
+  const parsed = schema.safeParse(parseJson(JSON.stringify(object)));
+  if (parsed.success) return parsed.data;
+  const [issue] = parsed.error.issues;
+  throw new InvalidObject(`${issue?.path.join(".")}: ${issue?.message}`);
+}

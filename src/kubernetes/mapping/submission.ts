@@ -1,0 +1,126 @@
+import type { Millis } from "../../core/base/time.js";
+import type { AddApplication } from "../../core/contract/input.js";
+import { noResources, plus } from "../../core/model/resources/resources.js";
+import type { PlaceholderSlot } from "./action.js";
+import {
+  type Application,
+  type ClusterBook,
+  firstOf,
+  groupKeyOf,
+  jobKeyOf,
+} from "./cluster-book.js";
+import { findGang } from "./gangs/find-gang.js";
+import { existingSlots, type GangPlan, planGang, type Wait } from "./gangs/plan-gang.js";
+import { isSchedulable } from "./pod-state.js";
+import { quote } from "./quote.js";
+import type { Report } from "./read-amounts.js";
+import type { PodFacts } from "./read-pod.js";
+
+/** One submission of an application to the core. */
+export interface Submission {
+  readonly request: AddApplication;
+  /** Null: its pods are scheduled one by one. */
+  readonly plan: GangPlan | null;
+  /** Its placeholders in the core by name, each with its node once it is placed. */
+  readonly placeholders: Map<string, PlaceholderSlot & { nodeName?: string }> | null;
+  /** It has placed a member or lost a placeholder, so a new attempt needs a new submission. */
+  isSpent: boolean;
+  /** Whether the binding of a member has been observed. */
+  hasBound: boolean;
+  /** All its placed members are being evicted; their replacements wait for the next attempt. */
+  isDraining: boolean;
+}
+
+/** What the core should be sent for an application as it is now, or what it waits for. */
+export function planSubmission(
+  book: ClusterBook,
+  app: Application,
+  warn: Report = () => {},
+): Submission | Wait {
+  const first = app.detachedFrom ?? firstOf(app);
+  const key = groupKeyOf(first);
+  for (const warning of (book.compositeUnits.get(key) ?? book.podGroups.get(key))?.warnings ?? []) {
+    warn(`PodGroup ${quote(first.podGroup)}: ${warning}`);
+  }
+  const outcome = planStart(book, app, warn);
+  const isWait = outcome !== null && "until" in outcome;
+  // Bound pods are charged to their queue in any case.
+  if (isWait && !app.hasStarted) return outcome;
+  const plan = isWait ? null : outcome;
+  const slots = plan?.slots ?? (app.hasStarted ? existingSlots(app) : []);
+  const queueName = first.queueName ?? resolveFlatQueue(book, first);
+  const runTimeLimitMs = runTimeLimitOf(book, app);
+  const { namespace, ugi } = first;
+  const request: AddApplication = {
+    kind: "addApplication",
+    applicationID: app.id,
+    ugi,
+    tags: {
+      ...book.namespaces.get(namespace)?.tags,
+      namespace,
+      ...(app.hasStarted && { "application.create.force": "true" }),
+    },
+    ...(queueName && { queueName }),
+    ...(runTimeLimitMs && { runTimeLimitMs }),
+    // The core rejects a total above the queue's maximum. Other schedulers let such a gang wait.
+    placeholderAsk:
+      plan !== null && !app.hasStarted && first.podGroupFormat === undefined && !first.flatQueueName
+        ? plan.total
+        : slots.map(({ size }) => size).reduce(plus, noResources),
+    ...(plan && {
+      gang: plan.declaration,
+      executionTimeoutMilliSeconds: plan.gang.timeoutMs,
+      gangSchedulingStyle: plan.gang.style,
+    }),
+  };
+  const placeholders =
+    slots.length === 0 ? null : new Map(slots.map((slot) => [slot.name, { ...slot }]));
+  return {
+    request,
+    plan,
+    placeholders,
+    isSpent: app.hasStarted,
+    hasBound: app.hasStarted,
+    isDraining: false,
+  };
+}
+
+function planStart(book: ClusterBook, app: Application, warn: Report): GangPlan | Wait | null {
+  const backoff = book.backoffs.get(app);
+  if (backoff !== undefined && backoff.until > book.now) return backoff;
+  const gang = findGang(book, app);
+  if (typeof gang === "string") return { reason: gang, until: null };
+  if (!app.hasStarted && ![...app.members].some((pod) => isSchedulable(book, pod))) {
+    return { reason: "none of its pods can be scheduled yet", until: null };
+  }
+  return gang && planGang(book, app, gang, warn);
+}
+
+/** The queue that a pod or its PodGroup names in the way of Volcano, KAI or Kueue. */
+export function flatQueueOf(book: ClusterBook, pod: PodFacts): string | undefined {
+  const declared = book.podGroups.get(groupKeyOf(pod))?.queue;
+  // Volcano fills in "default" where the user names no queue.
+  return declared === "default" ? pod.flatQueueName : (declared ?? pod.flatQueueName);
+}
+
+/** Such names have no path: they mean the one queue of that name, at any depth. */
+function resolveFlatQueue(book: ClusterBook, pod: PodFacts): string | undefined {
+  const name = flatQueueOf(book, pod);
+  if (name === undefined) return undefined;
+  const suffix = `.${name.toLowerCase()}`;
+  const paths = [...(book.partition?.queues.keys() ?? [])].filter((path) => path.endsWith(suffix));
+  return paths.length === 1 ? paths[0] : name;
+}
+
+/** The longest limit among the members, provided that each has one. */
+function runTimeLimitOf(book: ClusterBook, { members }: Application): Millis | undefined {
+  let longest = 0;
+  for (const { facts } of members) {
+    const sources = [facts, book.jobs.get(jobKeyOf(facts)), book.podGroups.get(groupKeyOf(facts))];
+    const limits = sources.flatMap((source) => source?.runTimeLimitMs ?? []);
+    // A driver's limit covers the pods that it creates.
+    if (facts.isOriginator && limits.length > 0) return Math.min(...limits);
+    longest = Math.max(longest, Math.min(...limits));
+  }
+  return Number.isFinite(longest) ? longest : undefined;
+}

@@ -1,0 +1,138 @@
+import { scopeToNamespace } from "./application-id.js";
+import {
+  type Application,
+  applicationOf,
+  type ClusterBook,
+  groupKeyOf,
+  jobKeyOf,
+  markDirty,
+  markStale,
+  nodeOf,
+  nothing,
+  type Pod,
+  warnPod,
+} from "./cluster-book.js";
+import { groupApplicationID } from "./declarations/pod-group-spec.js";
+import { noteBound } from "./gangs/start-deadline.js";
+import { release } from "./pod-requests.js";
+import { hasSucceeded, type PodFacts } from "./read-pod.js";
+
+/** Stores a new or changed pod in the book and its indexes. */
+export function updatePod(book: ClusterBook, given: PodFacts): void {
+  const isOurs = given.schedulerName === book.settings.schedulerName;
+  const applicationID = isOurs ? applicationIDIn(book, given) : given.applicationID;
+  const facts = applicationID === given.applicationID ? given : { ...given, applicationID };
+  const former = book.pods.get(facts.uid)?.facts;
+  // A relabelled pod leaves one application and joins another.
+  if (former?.applicationID !== applicationID || former.isPlaceholder !== facts.isPlaceholder) {
+    removePod(book, facts.uid);
+  }
+  const known = book.pods.get(facts.uid);
+  const countsAsSuccess =
+    isOurs && hasSucceeded(facts) && facts.taskGroupName !== null && !facts.isPlaceholder;
+  if (facts.hasEnded && !countsAsSuccess) return removePod(book, facts.uid);
+  if (known === undefined) {
+    if (isOurs && facts.nodeName === null) warnPod(book, facts, facts.warnings);
+    return addPod(book, facts, isOurs ? applicationOf(book, applicationID) : null);
+  }
+  if (known.facts.nodeName === null && facts.nodeName !== null) noteBound(book, known);
+  const wasNominated = book.nominated.get(facts.nominatedNodeName ?? "").has(known);
+  index(book, known, "delete");
+  known.facts = facts;
+  if (known.releaseType === null) known.refusal = null;
+  index(book, known, "add");
+  // The core tracks the nominations that it makes itself.
+  if (!isOurs || wasNominated) indexNomination(book, known);
+  updateMembership(book, known);
+}
+
+/** Adds a pod that the core does not know yet. */
+export function addPod(book: ClusterBook, facts: PodFacts, application: Application | null): void {
+  const pod: Pod = {
+    facts,
+    application,
+    held: nothing,
+    sent: facts,
+    isStale: false,
+    releaseType: null,
+    refusal: null,
+  };
+  if (application !== null && !facts.isPlaceholder) application.joinedAt = book.now;
+  book.pods.set(facts.uid, pod);
+  index(book, pod, "add");
+  indexNomination(book, pod);
+  updateMembership(book, pod);
+}
+
+/** Drops a pod. Its resources are released at the next reconciliation. */
+export function removePod(book: ClusterBook, uid: string): void {
+  const pod = book.pods.get(uid);
+  if (pod === undefined) return;
+  index(book, pod, "delete");
+  if (!pod.facts.hasEnded) pod.facts = { ...pod.facts, hasEnded: true, hasFailed: true };
+  book.pods.delete(uid);
+  updateMembership(book, pod);
+}
+
+/** The application of a pod, after namespace scoping and composite groups. */
+export function applicationIDIn(book: ClusterBook, facts: PodFacts): string {
+  const { applicationID, namespace, podGroup, podGroupFormat } = facts;
+  if (podGroup !== null) {
+    return (
+      book.compositeUnits.get(groupKeyOf(facts))?.applicationID ??
+      groupApplicationID(namespace, podGroup, podGroupFormat)
+    );
+  }
+  return book.settings.sharedApplicationIDs
+    ? applicationID
+    : scopeToNamespace(applicationID, namespace);
+}
+
+function updateMembership(book: ClusterBook, pod: Pod): void {
+  const { application: app, facts } = pod;
+  markDirty(book, pod);
+  if (app === null) return;
+  if (facts.isPlaceholder) {
+    if (!facts.hasEnded) app.placeholders.set(facts.name, pod);
+    else if (app.placeholders.get(facts.name) === pod) removePlaceholder(book, app, pod);
+  } else if (facts.hasEnded) app.members.delete(pod);
+  else {
+    app.members.add(pod);
+    app.hasStarted ||= facts.nodeName !== null;
+    app.isGang ||= app.detachedFrom === null && (facts.gang !== null || facts.podGroup !== null);
+  }
+}
+
+/** The release goes first, because a resubmission may use the same key again. */
+function removePlaceholder(book: ClusterBook, app: Application, pod: Pod): void {
+  app.placeholders.delete(pod.facts.name);
+  if (!app.submission?.placeholders?.delete(pod.facts.name)) return;
+  app.submission.isSpent ||= pod.releaseType === null;
+  book.answers.push(release(pod));
+  if (pod.held.as !== "foreign") pod.held = nothing;
+}
+
+function index(book: ClusterBook, pod: Pod, operation: "add" | "delete"): void {
+  const { facts, application } = pod;
+  const { namespace, nodeName, requiredNode, claims = [] } = facts;
+  if (application !== null && facts.podGroup !== null) {
+    book.podsByGroup[operation](groupKeyOf(facts), pod);
+    if (book.compositeUnits.has(groupKeyOf(facts))) book.dirty.composites.add(namespace);
+  }
+  if (facts.hasEnded) return book.succeeded[operation](facts.applicationID, pod);
+  for (const { name } of claims) book.podsByClaim[operation](`${namespace}/${name}`, pod);
+  if (application !== null && nodeName === null) book.podsByJob[operation](jobKeyOf(facts), pod);
+  if (operation === "delete") book.nominated.delete(facts.nominatedNodeName ?? "", pod);
+  const name = nodeName ?? requiredNode;
+  if (name === null) return;
+  const node = nodeOf(book, name);
+  (nodeName === null ? node.awaited : node.pods)[operation](pod);
+  book.dirty.nodes.add(node);
+  if (facts.isLeaving) markStale(book, book.nominated.get(name));
+}
+
+function indexNomination(book: ClusterBook, pod: Pod): void {
+  const { nominatedNodeName, nodeName, hasEnded, isLeaving } = pod.facts;
+  if (nominatedNodeName && nodeName === null && !hasEnded && !isLeaving)
+    book.nominated.add(nominatedNodeName, pod);
+}

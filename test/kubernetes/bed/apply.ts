@@ -1,0 +1,56 @@
+import type { Json } from "./api.js";
+import type { Bed } from "./start-bed.js";
+
+const namespaced =
+  /^(Pod|Job|ConfigMap|PersistentVolumeClaim|CompositePodGroup|CSIStorageCapacity)/;
+
+/** The collection of an object. Namespaced kinds default to the namespace `default`. */
+export function collectionOf({ apiVersion, kind, metadata }: Json): string {
+  const plural = `${kind.toLowerCase().replace(/y$/, "ie").replace(/ss$/, "sse")}s`;
+  const scope = namespaced.test(kind) ? `/namespaces/${metadata.namespace ?? "default"}` : "";
+  return `${apiVersion === "v1" ? "/api" : "/apis"}/${apiVersion}${scope}/${plural}`;
+}
+
+/** The path of an object. */
+export function pathOf(object: Json): string {
+  return `${collectionOf(object)}/${object.metadata.name}`;
+}
+
+/** Creates objects in order. */
+export async function create({ api }: Bed, ...objects: readonly Json[]): Promise<void> {
+  for (const object of objects) await api.post(collectionOf(object), object);
+}
+
+/** Deletes objects without a grace period, if they exist. */
+export async function remove({ api }: Bed, ...objects: readonly Json[]): Promise<void> {
+  for (const object of objects) {
+    await api
+      .delete(`${pathOf(object)}?gracePeriodSeconds=0&propagationPolicy=Background`)
+      .catch((error) => {
+        if (error.status !== 404) throw error;
+      });
+  }
+}
+
+/** An admission policy, with its binding, that denies the creations for which a rule is false. */
+export function admissionPolicy(name: string, resource: string, expression: string): Json[] {
+  const common = { apiVersion: "admissionregistration.k8s.io/v1", metadata: { name } };
+  const rule = {
+    apiGroups: [""],
+    apiVersions: ["v1"],
+    operations: ["CREATE"],
+    resources: [resource],
+  };
+  const spec = {
+    matchConstraints: { resourceRules: [rule] },
+    validations: [{ expression, message: "denied by test" }],
+  };
+  return [
+    { ...common, kind: "ValidatingAdmissionPolicy", spec },
+    {
+      ...common,
+      kind: "ValidatingAdmissionPolicyBinding",
+      spec: { policyName: name, validationActions: ["Deny"] },
+    },
+  ];
+}

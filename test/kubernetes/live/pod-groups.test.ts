@@ -1,0 +1,102 @@
+import { beforeAll, expect, test } from "vitest";
+import type { Json } from "../bed/api.js";
+import { pathOf, remove } from "../bed/apply.js";
+import { until } from "../bed/until.js";
+import { InstalledCluster } from "../support/installed-cluster.js";
+import {
+  inPodGroup,
+  inQueue,
+  inVolcano,
+  node,
+  nodes,
+  object,
+  pod,
+  podGroup,
+  pods,
+  rack,
+  volcanoGroup,
+} from "../support/objects.js";
+
+// This file also runs against later releases of the API server: see GANGER_BED_BIN in the README.
+const cluster = new InstalledCluster();
+let version = "";
+beforeAll(async () => {
+  const { versions } = await cluster.bed.api.get("/apis/scheduling.k8s.io");
+  version = versions.find((each: Json) => each.version !== "v1").version;
+});
+
+test("a native gang waits for its rack, then starts, and its status shows both", async () => {
+  const group = podGroup(
+    "ring",
+    3,
+    { schedulingConstraints: { topology: [{ key: rack }] } },
+    version,
+  );
+  const type = version === "v1alpha2" ? "PodGroupScheduled" : "PodGroupInitiallyScheduled";
+  const untilStatus = (status: string) =>
+    until(async () =>
+      expect((await cluster.bed.api.get(pathOf(group))).status.conditions).toMatchObject([
+        { type, status },
+      ]),
+    );
+  await cluster.start();
+  await cluster.add(...nodes("a1 b1 b2"), ...pods("ring", 3, inPodGroup("ring")), group);
+  await untilStatus("False");
+  expect(await cluster.nodesOf("")).toEqual([]);
+  await cluster.add(node("b3"));
+  await untilStatus("True");
+  expect(await cluster.nodesOf("")).toEqual(["b1", "b2", "b3"]);
+  expect(cluster.log().trim().split("\n")).toHaveLength(2);
+  expect(await cluster.bed.kubectl("get", "events")).not.toContain("Misunderstood");
+});
+
+test("a waiting gang that loses members binds and reserves nothing", async () => {
+  const members = pods("train", 4, inPodGroup("train"));
+  await cluster.add(...nodes("a1 b1 b2"), podGroup("train", 4, {}, version), ...members);
+  await cluster.start();
+  await cluster.untilPending("train-0", /^Unschedulable/);
+  await remove(cluster.bed, ...members.slice(1));
+  await cluster.untilPending("train-0", /has 1 of 4 members/);
+  await cluster.add(node("c1"), ...pods("other", 4));
+  await cluster.untilBound("other", 4);
+  expect(await cluster.nodesOf("train")).toEqual([]);
+});
+
+test("disruptionMode makes a gang be preempted as a unit", async () => {
+  const disruptionMode = version === "v1alpha2" ? "PodGroup" : { all: {} };
+  await cluster.add(
+    ...nodes("a1 a2 b1 b2"),
+    podGroup("unit", 4, { disruptionMode }, version),
+    ...pods("unit", 4, inPodGroup("unit")),
+  );
+  await cluster.start();
+  await cluster.untilBound("unit", 4);
+  await cluster.add(pod("urgent", inQueue("org.prod")));
+  await cluster.untilBound("urgent", 1);
+  await cluster.untilBound("unit", 0);
+});
+
+test("a CRD that is installed later is discovered", async () => {
+  await cluster.add(...nodes("a1 b1 b2"), ...pods("train", 4, inVolcano));
+  await cluster.start();
+  await cluster.untilPending("train-0", /there is no PodGroup train/);
+  const schema = {
+    openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true },
+  };
+  const spec = {
+    group: "scheduling.volcano.sh",
+    scope: "Namespaced",
+    names: { kind: "PodGroup", plural: "podgroups" },
+    versions: [{ name: "v1beta1", served: true, storage: true, schema }],
+  };
+  await cluster.add(
+    object("apiextensions.k8s.io/v1", "CustomResourceDefinition", `podgroups.${spec.group}`, {
+      spec,
+    }),
+  );
+  await until(() => cluster.add(volcanoGroup({ minMember: 4 })));
+  await cluster.untilPending("train-0", /^Unschedulable/);
+  expect(await cluster.nodesOf("")).toEqual([]);
+  await cluster.add(node("c1"));
+  await cluster.untilBound("train", 4);
+});

@@ -1,0 +1,81 @@
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { beforeAll, expect, test } from "vitest";
+import type { Json } from "../bed/api.js";
+import { until } from "../bed/until.js";
+import { InstalledCluster } from "../support/installed-cluster.js";
+import { annotated, container, merge, object, pod, yunikorn } from "../support/objects.js";
+
+const cluster = new InstalledCluster();
+const key = `${yunikorn}/user.info`;
+const naming = (info: string) => annotated({ [key]: info });
+const asBob = naming('{"user":"bob"}');
+const denial = /must name the requesting user/;
+
+async function submit(manifest: Json, user = "ada"): Promise<string> {
+  const file = join(cluster.bed.folder, "manifest.json");
+  await writeFile(file, JSON.stringify(manifest));
+  return cluster.bed.kubectl(
+    `--as=${user}`,
+    "--as-group=lab",
+    "--as-group=ml",
+    "create",
+    "--dry-run=server",
+    "-f",
+    file,
+  );
+}
+
+beforeAll(async () => {
+  await cluster.bed.kubectl(
+    "create",
+    "rolebinding",
+    "lab",
+    "--clusterrole=cluster-admin",
+    "--group=lab",
+  );
+  await until(() => expect(submit(pod("p", asBob))).rejects.toThrow(denial));
+});
+
+test.each([
+  '{"user":"ada"}',
+  '{"user":"nobody"}',
+  '{"user":"ada","groups":[]}',
+  '{ "user": "ada", "groups": ["ml", "lab"] }\n',
+  '{"groups":["lab"],"user":"ada"}',
+])("ada may write %j", async (info) =>
+  expect(await submit(pod("p", naming(info)))).toContain("created"),
+);
+
+test.each([
+  '{"user":"ada","groups":["lab","admins"]}',
+  '{"user":"nobody","groups":["admins"]}',
+  '{"user":"lab","groups":["ada"]}',
+  '{"groups":["lab"],"user":"bob"}',
+  '{"user":"ada","user":"bob"}',
+  '{"user":"ada","\\u0075ser":"bob"}',
+  "ada",
+])("ada may not write %j", (info) =>
+  expect(submit(pod("p", naming(info)))).rejects.toThrow(denial),
+);
+
+test("templates are checked, so that their controllers can be trusted", async () => {
+  const jobOf = (info: Json) => ({
+    spec: { template: merge(container(0), info, { spec: { restartPolicy: "Never" } }) },
+  });
+  await expect(submit(object("batch/v1", "Job", "j", jobOf(asBob)))).rejects.toThrow(denial);
+  const cron = { spec: { schedule: "@daily", jobTemplate: jobOf(asBob) } };
+  await expect(submit(object("batch/v1", "CronJob", "j", cron))).rejects.toThrow(denial);
+  expect(await submit(object("batch/v1", "Job", "j", jobOf({})))).toContain("created");
+  expect(
+    await submit(pod("p", asBob), "system:serviceaccount:kube-system:job-controller"),
+  ).toContain("created");
+});
+
+test("an update may keep the annotation of another user, but not change it", async () => {
+  await cluster.add(pod("p", naming('{"user":"admin"}')));
+  const annotate = (text: string) =>
+    cluster.bed.kubectl("--as=ada", "--as-group=lab", "annotate", "--overwrite", "pod", "p", text);
+  expect(await annotate("note=x")).toContain("annotated");
+  await expect(annotate(`${key}={"user":"bob"}`)).rejects.toThrow(denial);
+});

@@ -1,0 +1,153 @@
+import type { Action } from "../../../src/kubernetes/mapping/action.js";
+import type { Change } from "../../../src/kubernetes/mapping/apply-change.js";
+import type { MappingSettings } from "../../../src/kubernetes/mapping/cluster-book.js";
+import { isWanted } from "../../../src/kubernetes/mapping/is-wanted.js";
+import { placeholderPod } from "../../../src/kubernetes/mapping/placeholder-pod.js";
+import { findResource } from "../../../src/kubernetes/mapping/resources.js";
+import { Shim } from "../../../src/kubernetes/mapping/shim.js";
+import { selectedNodeKey } from "../../../src/kubernetes/mapping/volumes/read-storage.js";
+import { type WaitingPod, waitingPods } from "../../../src/kubernetes/mapping/waiting-pods.js";
+import { configureRequest, defaultConfig } from "../../../src/protocol/config/index.js";
+import type { Json } from "../bed/api.js";
+import { annotated, merge, queueFile, runningOn, terminating } from "./objects.js";
+
+/** An in-memory API server of raw objects, which the shim reads as it does a live one. */
+export class ObjectCluster {
+  /** By `Kind/name`. */
+  readonly objects = new Map<string, Json>();
+  readonly evicted: string[] = [];
+  readonly warnings: string[] = [];
+  isDenied: (action: Action) => boolean = () => false;
+  shim: Shim;
+  private now = 0;
+  private changes: Change[] = [];
+
+  constructor(
+    objects: readonly Json[],
+    private readonly settings: Partial<MappingSettings> = {},
+    private readonly queues = queueFile,
+  ) {
+    this.shim = this.newShim();
+    this.add(...objects);
+  }
+
+  add(...objects: readonly Json[]): this {
+    for (const object of objects) this.store(object);
+    return this.wait(0);
+  }
+
+  patch(key: string, ...parts: readonly Json[]): this {
+    return this.add(merge(this.objects.get(key), ...parts));
+  }
+
+  delete(...keys: readonly string[]): this {
+    for (const key of keys) this.drop(key);
+    return this.wait(0);
+  }
+
+  restart(): this {
+    this.shim = this.newShim();
+    return this.add(...this.objects.values());
+  }
+
+  wait(ms: number): this {
+    const end = this.now + ms;
+    for (let round = 0; round < 10_000; round++) {
+      // Yielding after every call of the core must not change any result.
+      const actions = this.shim.react(this.changes.splice(0), this.now, () => true);
+      for (const action of actions) if (isWanted(this.shim.book, action)) this.execute(action);
+      if (this.changes.length > 0 || this.shim.isBusy) continue;
+      if (this.now === end) return this;
+      this.now = Math.min(end, this.shim.wakeAt ?? end);
+    }
+    throw new Error("the scheduler does not settle");
+  }
+
+  /** The sorted nodes of the bound pods whose names start with a prefix. */
+  nodesOf(prefix: string): string {
+    const pods = [...this.objects].filter(([key]) => key.startsWith(`Pod/${prefix}`));
+    return pods
+      .flatMap(([, pod]) => pod.spec.nodeName ?? [])
+      .sort()
+      .join(" ");
+  }
+
+  pending(name: string): WaitingPod | undefined {
+    return waitingPods(this.shim, this.now).find((pod) => pod.name === name);
+  }
+
+  private newShim(): Shim {
+    this.changes = [{ kind: "queues", request: configureRequest(this.queues) }];
+    return new Shim(
+      { schedulerName: "ganger", gatherMs: 2000, startGate: "fit", ...this.settings },
+      defaultConfig(),
+    );
+  }
+
+  private store(given: Json): void {
+    const key = `${given.kind}/${given.metadata.name}`;
+    const creationTimestamp = new Date(this.now).toISOString();
+    const object = merge(
+      {
+        metadata: {
+          namespace: "default",
+          uid: `${given.metadata.name}-${this.now}`,
+          creationTimestamp,
+        },
+      },
+      given,
+    );
+    const resource = findResource(object);
+    this.objects.set(key, object);
+    if (resource) this.changes.push(resource.changed(object, resource.keyOf(object)));
+  }
+
+  private drop(key: string): void {
+    const object = this.objects.get(key);
+    const resource = findResource(object);
+    const change = resource?.deleted(resource.keyOf(object));
+    this.objects.delete(key);
+    if (change) this.changes.push(change);
+  }
+
+  private execute(action: Action): void {
+    const update = (key: string, patch: Json) => this.store(merge(this.objects.get(key), patch));
+    if (this.isDenied(action)) {
+      this.changes.push({ kind: "denied", action, reason: "denied by policy", unsent: [] });
+      return;
+    }
+    switch (action.kind) {
+      case "bind":
+        return update(`Pod/${action.pod.name}`, runningOn(action.nodeName));
+      case "bindClaim": {
+        const {
+          claim: { namespace, name },
+          volume,
+          nodeName,
+        } = action;
+        if (volume)
+          return update(`PersistentVolume/${volume.name}`, {
+            spec: { claimRef: { namespace, name } },
+          });
+        return update(`PersistentVolumeClaim/${name}`, annotated({ [selectedNodeKey]: nodeName }));
+      }
+      case "createPlaceholder": {
+        const { owner, gang, seat, nodeName, image } = action;
+        const group = gang.taskGroups.find(({ name }) => name === seat.taskGroupName);
+        return group && this.store(placeholderPod(owner, gang, group, seat.name, nodeName, image));
+      }
+      case "delete":
+        return this.drop(`Pod/${action.pod.name}`);
+      case "evict":
+        this.evicted.push(action.pod.name);
+        return update(`Pod/${action.pod.name}`, terminating);
+      case "fail":
+        return update(`Pod/${action.pod.name}`, { status: { phase: "Failed" } });
+      case "warn":
+        this.warnings.push(action.message);
+        return;
+      case "report":
+        throw new Error(action.reason);
+    }
+  }
+}
