@@ -31,7 +31,7 @@ const editions: readonly Edition[] = [
     columns: columnsOf("submit_s", "duration_s", "gpus", "virtual_cluster"),
     servers: 48,
     // The built-in sample keeps the default pod delays.
-    settings: {},
+    settings: { profile: "batch" },
   },
   {
     header: "timestamp,duration,num_gpus,gpu_time,cluster",

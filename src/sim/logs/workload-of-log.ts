@@ -14,6 +14,7 @@ import { Partitions } from "./partitions.js";
 
 /** A log is simulated without pod start-up and shutdown delays: its run times include them. */
 export const logSettings: Partial<SimulationSettings> = Object.freeze({
+  profile: "batch",
   startGate: "fit",
   confirmDelay: Object.freeze({ min: 0, max: 0 }),
   createDelay: Object.freeze({ min: 0, max: 0 }),

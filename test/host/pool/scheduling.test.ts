@@ -80,9 +80,11 @@ test("B-31 a short job backfills, a long one waits, and the gang knows its start
   await pool.submit({ id: "first", each, runTimeLimit: "1h" });
   const gang = await pool.submit({ members: 2, each, runTimeLimit: "1h" });
   const long = await pool.submit({ each, runTimeLimit: "2h" });
+  expect(long.explain()).toMatch(/run-time limit/);
   const short = await pool.submit({ id: "short", each, runTimeLimit: "30m" });
   expect([gang.state, long.state, short.state]).toEqual(["waiting", "waiting", "running"]);
   await pass(clock, 20 * minute);
+  expect(gang.why).toMatch(/start at .*(01:00:01|1h)/);
   await machines.end("short");
   await pass(clock, 40 * minute);
   expect([gang.state, long.state]).toEqual(["running", "waiting"]);
@@ -104,7 +106,7 @@ describe("topology", () => {
   test("B-41 a gang waits until a change of labels gives it a rack", async () => {
     const { pool, machines } = await open({ machines: inRacks("r1", "r2", "r3") });
     const job = await pool.submit(gang);
-    expect(job.state).toBe("waiting");
+    expect(job.why).toMatch(/rack.* 1 of 2/);
     await pool.setMachine({ name: "m3", capacity: each, labels: { rack: "r1" } });
     expect(machinesIn(machines.started)).toEqual(["m1", "m3"]);
   });

@@ -23,7 +23,7 @@ const someQueues = fc
     guaranteed: fc.array(bound("guaranteed"), { minLength: 4, maxLength: 4 }),
     max: fc.array(bound("max"), { minLength: 4, maxLength: 4 }),
     more: fc.array(
-      fc.constantFrom("", " sort=fair", " fence", " offset=5", " backoff=2 pause=30s"),
+      fc.constantFrom("", " sort=fair", " sort=due", " fence", " offset=5", " backoff=2 pause=30s"),
       {
         minLength: 4,
         maxLength: 4,
@@ -51,6 +51,14 @@ const someJob = fc.record({
   groups: fc.array(someGroup, { minLength: 1, maxLength: 2 }),
   placeholderTimeoutMs: fc.constantFrom(null, 500, 5 * second, 3 * minute),
   style: fc.constantFrom("Hard" as const, "Soft" as const),
+  extras: fc.record(
+    {
+      runTimeLimitMs: span(second, 7 * minute, 120 * minute),
+      disruption: fc.constantFrom("gang" as const, "member" as const),
+      topology: fc.constantFrom({ required: "rack" }, { preferred: "rack" }),
+    },
+    { requiredKeys: [] },
+  ),
   after: fc.option(
     fc.record({
       jobs: fc.array(fc.nat(7), { minLength: 1, maxLength: 2 }),
@@ -91,10 +99,15 @@ const someWorkload = fc
       name: "any",
       config: aConfig(...lines),
       resource: "gpu",
-      nodes: nodes.map((capacity, at) => ({ id: `n-${at}`, capacity })),
+      nodes: nodes.map((capacity, at) => ({
+        id: `n-${at}`,
+        capacity,
+        attributes: { rack: `r${at % 2}` },
+      })),
       jobs: jobs.map(
-        ({ after, groups, ...job }, place): Job => ({
+        ({ after, groups, extras, ...job }, place): Job => ({
           ...job,
+          ...extras,
           id: idOf(place),
           groups: groups.map((group, at) => ({ ...group, name: `g${at}` })),
           ...(after === null
@@ -123,7 +136,12 @@ const delay = fc.constantFrom(
 );
 
 const someSettings: fc.Arbitrary<SimulationSettings> = fc.record({
-  profile: fc.constantFrom("classic" as const, "modern" as const),
+  profile: fc.constantFrom(
+    "classic" as const,
+    "modern" as const,
+    "batch" as const,
+    "batch" as const,
+  ),
   startGate: fc.constantFrom(null, "off" as const, "quota" as const, "fit" as const),
   seed: fc.nat(1000),
   confirmDelay: delay,

@@ -52,7 +52,7 @@ function complaintsOf(workload: Workload, settings: SimulationSettings): string[
 }
 
 const gates = ["off", "quota", "fit"] as const;
-const profiles = ["classic", "modern"] as const;
+const profiles = ["classic", "modern", "batch"] as const;
 
 test.each(gates.flatMap((startGate) => profiles.map((profile) => ({ startGate, profile }))))(
   "every state and step of a crowded cluster is sound: $startGate, $profile",
