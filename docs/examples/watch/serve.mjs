@@ -1,4 +1,4 @@
-// A scheduler that can be watched: records and metrics over HTTP, for this machine alone.
+// Serves a scheduler's records and metrics over HTTP on localhost.
 import { createServer } from "node:http";
 import { Scheduler } from "ganger/host";
 import {
@@ -22,14 +22,14 @@ const scheduler = new Scheduler({ config: { partitions: [{ name: "default", root
 const metrics = new SchedulerMetrics(scheduler);
 const history = new ApplicationHistory(scheduler);
 
-/** Hands requests to the scheduler, and notes how long it took. */
+/** Submits requests and records the duration of the call. */
 function submit(requests) {
   const begin = performance.now();
   scheduler.submit(requests);
   metrics.took((performance.now() - begin) / 1000);
 }
 
-/** What a path names; undefined where there is no such thing. */
+/** The record at a path; undefined if there is none. */
 function find(path) {
   const { state } = scheduler;
   const [kind, partitionName, what, name] = path.split("/").map(decodeURIComponent);
@@ -78,7 +78,7 @@ server.listen(Number(process.env.PORT ?? 9190), "127.0.0.1", () => {
   console.log(`http://127.0.0.1:${server.address().port}/ws/v1/partitions`);
 });
 
-// Something to look at: one of these runs, and the other one waits for it.
+// Sample data: one application runs and the other is pending.
 const vcore = { resourceAsk: { vcore: 5000 } };
 submit([
   { kind: "node", nodeID: "n1", action: "CREATE", schedulableResource: { vcore: 16000 } },
