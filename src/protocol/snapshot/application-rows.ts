@@ -78,7 +78,7 @@ export const application = z.strictObject({
   allocatedPlaceholder: amounts,
   gang: frozen({
     minimums: z.array(frozen({ name: z.string(), minMember: count })).readonly(),
-    lostTo: z.enum(["node", "preemption", "grace-period"]).nullable(),
+    lostTo: z.enum(["node", "preemption", "timeout", "grace-period"]).nullable(),
     degradedSince: whole.nullable(),
   } satisfies Fields<GangStatus>).exactOptional(),
   taskGroups: z.array(taskGroup),

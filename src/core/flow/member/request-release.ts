@@ -16,9 +16,11 @@ export function requestRelease(
   message: string,
 ): void {
   for (const member of members) {
-    // Where the placeholders set the minimum, one that was never used does not count.
-    if (type === "TIMEOUT" && member.shape.placeholder && member.app.submission.gang === undefined)
-      lowerMinimum(member);
+    if (type === "TIMEOUT" && member.shape.placeholder) {
+      // Where the placeholders set the minimum, one that was never used does not count.
+      if (member.app.submission.gang === undefined) lowerMinimum(member);
+      else noteLoss(member, "timeout");
+    }
     markReleased(member, type, view.now);
   }
   tellReleased(view, members, type, message);

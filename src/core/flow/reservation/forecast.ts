@@ -1,98 +1,32 @@
+import { must } from "../../base/fail.js";
+import { descending } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/demand.js";
-import type { Account, MemberEntry, NodeEntry } from "../../index/entries.js";
-import type { ExpectedEnd } from "../../index/expected-ends.js";
-import { isLive } from "../../index/gang-state.js";
-import { Head } from "../../index/head.js";
+import type { Domain } from "../../index/domain.js";
+import type { Account, NodeEntry } from "../../index/entries.js";
 import type { ReservationEntry } from "../../index/reservation-entry.js";
 import { findFull } from "../../ledger/accounts.js";
-import { type Transaction, tentatively } from "../../ledger/transaction.js";
+import { tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import type { Horizon } from "../../model/partition/reservation.js";
 import { fairShare } from "../../model/resources/share.js";
+import { allowedDomains, cohortOf } from "../planner/cohort.js";
+import { holdsWhenEmpty } from "../planner/feasibility.js";
 import type { Placement, PlanOptions } from "../planner/packing.js";
 import { mayHold } from "../planner/place-cohort.js";
 import { isPlan, planPlacement } from "../planner/plan.js";
+import { Timeline } from "./timeline.js";
 
 /** When a demand will fit, and where. */
 export interface Forecast {
   readonly startAt: Millis;
   /** It waits only for allocations with a declared limit. */
   readonly isFirm: boolean;
+  /** `startAt` is only the timeout of work with neither a limit nor a prediction. */
+  readonly isGuess?: boolean;
   readonly placements: readonly Placement[];
   /** How many more members would fit at that time. */
   readonly spare: number;
-}
-
-/** Moves a transaction through the expected ends of running work, one instant per step. */
-class Timeline {
-  position = 0;
-  private readonly instants: { at: Millis; members: MemberEntry[]; checkpoint: number }[] = [];
-  private readonly ends: Head<ExpectedEnd>;
-
-  constructor(
-    private readonly transaction: Transaction,
-    private readonly horizon: Horizon,
-    private readonly matters: (member: MemberEntry) => boolean = () => true,
-  ) {
-    this.ends = new Head(transaction.partition.ends.inOrder(horizon));
-  }
-
-  get now(): Millis {
-    return this.instants[this.position - 1]?.at ?? this.horizon.plannedAt;
-  }
-
-  get isFirm(): boolean {
-    return this.instants
-      .slice(0, this.position)
-      .every(({ members }) =>
-        members.every(
-          (member) => member.app.submission.runTimeLimitMs !== undefined || !isLive(member),
-        ),
-      );
-  }
-
-  /** The nodes on which anything has ended, the latest first: holding these idles the least. */
-  get freedNodes(): NodeEntry[] {
-    const nodes = new Set<NodeEntry>();
-    for (let at = this.position - 1; at >= 0; at--) {
-      for (const { node } of this.instants[at]?.members ?? []) if (node !== null) nodes.add(node);
-    }
-    return [...nodes];
-  }
-
-  /** Stops early at the last instant, or before the first one after `until`. */
-  moveTo(position: number, until: Millis = Number.POSITIVE_INFINITY): void {
-    if (position < this.position) {
-      this.transaction.rollback(this.instants[position]?.checkpoint);
-      this.position = position;
-    }
-    while (this.position < position) {
-      if (this.position === this.instants.length) this.readInstant();
-      const instant = this.instants[this.position];
-      if (instant === undefined || instant.at > until) return;
-      instant.checkpoint = this.transaction.checkpoint();
-      for (const member of instant.members) this.transaction.evict(member);
-      this.position += 1;
-    }
-  }
-
-  /** Moves on by some instants. False if there are no more. */
-  advance(steps = 1): boolean {
-    const before = this.position;
-    this.moveTo(before + steps);
-    return this.position > before;
-  }
-
-  private readInstant(): void {
-    const { ends } = this;
-    while (ends.item !== undefined && !this.matters(ends.item.member)) ends.step();
-    const at = ends.item?.at;
-    if (at === undefined) return;
-    const members: MemberEntry[] = [];
-    for (; ends.item?.at === at; ends.step()) members.push(ends.item.member);
-    this.instants.push({ at, members: members.filter(this.matters), checkpoint: 0 });
-  }
 }
 
 /** The earliest time at which some quotas have headroom for a demand. Source: B-21. */
@@ -111,11 +45,48 @@ export function forecastQuota(
   });
 }
 
+/** So many of the emptiest domains are tried where the ends of running work are unknown. */
+const maxGuessedDomains = 3;
+
 /**
- * The earliest time at which a demand fits its quotas and the nodes. Counting finds the first
- * candidate; where that is not enough, the planner is asked in a galloping search. Source: B-31.
+ * The earliest time at which a demand fits its quotas and the nodes. Where that is a mere guess, a
+ * gang that needs one domain waits for the emptiest instead. Source: B-31, B-42.
  */
 export function forecastNodes(
+  view: View,
+  demand: Demand,
+  horizon: Horizon,
+  limitOn: PlanOptions["limitOn"],
+): Forecast | undefined {
+  const earliest = forecastEarliest(view, demand, horizon, limitOn);
+  if (!earliest?.isGuess || !demand.app.gangState?.topologyKey) return earliest;
+  for (const { nodes } of emptiestDomains(demand).slice(0, maxGuessedDomains)) {
+    const inside = new Set(nodes);
+    const confined = forecastEarliest(view, demand, horizon, (node, size) =>
+      inside.has(node) ? (limitOn?.(node, size) ?? Number.POSITIVE_INFINITY) : 0,
+    );
+    if (confined !== undefined) return { ...confined, spare: 0 };
+  }
+  return earliest;
+}
+
+/** The required domains that are large enough for a demand; none if it needs no single one. */
+function emptiestDomains(demand: Demand): Domain[] {
+  const { partition } = demand.app;
+  const { nodeIndex } = partition;
+  const whole = cohortOf(demand);
+  const cohort = whole.required === undefined && whole.parts.length === 1 ? whole.parts[0] : whole;
+  if (cohort?.required === undefined) return [];
+  const { size } = must(cohort.bounds[0], "a cohort has a bound");
+  return allowedDomains(partition, cohort, nodeIndex.everywhere)
+    .filter(({ nodes }) => cohort.bounds.every((bound) => holdsWhenEmpty(nodes, bound)))
+    .sort(descending((domain) => nodeIndex.countSlots(size, domain)));
+}
+
+/**
+ * Counting finds the first candidate time; from there the planner is asked in a galloping search.
+ */
+function forecastEarliest(
   view: View,
   demand: Demand,
   horizon: Horizon,
@@ -148,6 +119,7 @@ export function forecastNodes(
     return {
       startAt: timeline.now,
       isFirm: timeline.isFirm,
+      isGuess: timeline.isGuess,
       placements,
       spare: emptiest ? 0 : spare,
     };

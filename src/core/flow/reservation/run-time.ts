@@ -62,6 +62,11 @@ export function horizonFor(view: View, demand: Demand): Horizon {
   let factor = 1;
   while (factor < maxTimeoutFactor && view.now - demand.createdAt >= (2 * factor - 1) * base)
     factor *= 2;
-  const timeoutMs = findOwnReservation(demand)?.row.timeoutMs ?? factor * base;
-  return { plannedAt: view.now, timeoutMs, limitsOnly: !isStarving(view, demand) };
+  const own = findOwnReservation(demand);
+  const timeoutMs = own?.row.timeoutMs ?? factor * base;
+  return {
+    plannedAt: view.now,
+    timeoutMs,
+    limitsOnly: own === undefined && !isStarving(view, demand),
+  };
 }

@@ -38,7 +38,7 @@ export interface GangSpec {
 }
 
 /** Why a gang lost members against its will. */
-export type GangLoss = "node" | "preemption" | "grace-period";
+export type GangLoss = "node" | "preemption" | "timeout" | "grace-period";
 
 /** What the scheduler tracks of a gang beyond its members. Source: B-05, B-06. */
 export interface GangStatus {

@@ -68,8 +68,10 @@ describe("L-15 what is kept for a gang", () => {
     const bound = { tags: { "yunikorn.apache.org/requiredNode": "n1" } };
     const world = claimed().at(11 * second, aRelease("j", "j-1"));
     expect(placedAfter(world, anApplication("k"), anAsk("k", "k-1", "m=1"))).toEqual([]);
+    // With d-1 on it, n1 is the last node to become free, so the reservation moves and k-1 starts.
     expect(placedAfter(world, anApplication("d"), anAsk("d", "d-1", "m=1", bound))).toEqual([
       "d-1",
+      "k-1",
     ]);
     world.at(20 * second, anAllocation("d", "d-2", "m=1", "n1"));
     expect(world.partition.applications.get("d")?.allocations.has("d-2")).toBe(true);

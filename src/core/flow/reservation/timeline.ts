@@ -1,0 +1,87 @@
+import type { Millis } from "../../base/time.js";
+import type { MemberEntry, NodeEntry } from "../../index/entries.js";
+import type { ExpectedEnd } from "../../index/expected-ends.js";
+import { isLive } from "../../index/gang-state.js";
+import { Head } from "../../index/head.js";
+import type { Transaction } from "../../ledger/transaction.js";
+import type { Horizon } from "../../model/partition/reservation.js";
+
+/** Moves a transaction through the expected ends of running work, one instant per step. */
+export class Timeline {
+  position = 0;
+  private readonly instants: { at: Millis; members: MemberEntry[]; checkpoint: number }[] = [];
+  private readonly ends: Head<ExpectedEnd>;
+
+  constructor(
+    private readonly transaction: Transaction,
+    private readonly horizon: Horizon,
+    private readonly matters: (member: MemberEntry) => boolean = () => true,
+  ) {
+    this.ends = new Head(transaction.partition.ends.inOrder(horizon));
+  }
+
+  get now(): Millis {
+    return this.instants[this.position - 1]?.at ?? this.horizon.plannedAt;
+  }
+
+  get isFirm(): boolean {
+    return this.instants
+      .slice(0, this.position)
+      .every(({ members }) =>
+        members.every(
+          (member) => member.app.submission.runTimeLimitMs !== undefined || !isLive(member),
+        ),
+      );
+  }
+
+  /** Whether the present instant is only the timeout of work about which nothing is known. */
+  get isGuess(): boolean {
+    return (this.instants[this.position - 1]?.members ?? []).some(
+      ({ app, placedAt }) =>
+        app.submission.runTimeLimitMs === undefined &&
+        placedAt + this.horizon.timeoutMs === this.now,
+    );
+  }
+
+  /** The nodes on which anything has ended, the latest first: holding these idles the least. */
+  get freedNodes(): NodeEntry[] {
+    const nodes = new Set<NodeEntry>();
+    for (let at = this.position - 1; at >= 0; at--) {
+      for (const { node } of this.instants[at]?.members ?? []) if (node !== null) nodes.add(node);
+    }
+    return [...nodes];
+  }
+
+  /** Stops early at the last instant, or before the first one after `until`. */
+  moveTo(position: number, until: Millis = Number.POSITIVE_INFINITY): void {
+    if (position < this.position) {
+      this.transaction.rollback(this.instants[position]?.checkpoint);
+      this.position = position;
+    }
+    while (this.position < position) {
+      if (this.position === this.instants.length) this.readInstant();
+      const instant = this.instants[this.position];
+      if (instant === undefined || instant.at > until) return;
+      instant.checkpoint = this.transaction.checkpoint();
+      for (const member of instant.members) this.transaction.evict(member);
+      this.position += 1;
+    }
+  }
+
+  /** Moves on by some instants. False if there are no more. */
+  advance(steps = 1): boolean {
+    const before = this.position;
+    this.moveTo(before + steps);
+    return this.position > before;
+  }
+
+  private readInstant(): void {
+    const { ends } = this;
+    while (ends.item !== undefined && !this.matters(ends.item.member)) ends.step();
+    const at = ends.item?.at;
+    if (at === undefined) return;
+    const members: MemberEntry[] = [];
+    for (; ends.item?.at === at; ends.step()) members.push(ends.item.member);
+    this.instants.push({ at, members: members.filter(this.matters), checkpoint: 0 });
+  }
+}

@@ -1,0 +1,274 @@
+import { expect, test } from "vitest";
+import { describeBothForms, expectStart } from "./both-forms.js";
+import {
+  day,
+  guaranteed,
+  hour,
+  inOneRack,
+  minute,
+  nodesOf,
+  owner,
+  racks,
+  range,
+  second,
+  stopMs,
+} from "./cluster.js";
+
+describeBothForms("B-12, B-14 reclaim", (clusterOf) => {
+  test("R1 a gang reclaims its guarantee from tasks", () => {
+    const cluster = clusterOf(nodesOf(2, 4), owner(4));
+    cluster.tasks("borrower", "b", 8, 1);
+    cluster.gang("g", "a", [[2, 2]]);
+    expectStart(cluster, "g", 5 * minute);
+    expect(cluster.evicted.length).toBe(4);
+  });
+
+  test("R2 a gang reclaims from a gang", () => {
+    const cluster = clusterOf(nodesOf(2, 4), owner(8));
+    cluster.gang("borrower", "b", [[2, 4]]);
+    cluster.gang("g", "a", [[2, 4]]);
+    expectStart(cluster, "g", 5 * minute);
+  });
+
+  test("R3 an elastic gang reclaims only its minimum", () => {
+    const cluster = clusterOf(nodesOf(1, 4), { a: guaranteed(2), b: guaranteed(2) });
+    cluster.tasks("borrower", "b", 4, 1);
+    cluster.gang("g", "a", [[2, 1]], { extra: 2 });
+    expectStart(cluster, "g", 5 * minute);
+    expect(cluster.evicted.length).toBe(2);
+  });
+
+  test("R4 a victim may be larger than the guarantee", () => {
+    const cluster = clusterOf(nodesOf(1, 8), owner(4));
+    cluster.tasks("borrower", "b", 1, 8);
+    cluster.tasks("t", "a", 1, 2);
+    expectStart(cluster, "t", 5 * minute);
+  });
+
+  test("R5 a borrower's node reservations do not stop reclaim", () => {
+    const cluster = clusterOf(nodesOf(4, 8), owner(16));
+    cluster.tasks("borrower", "b", 12, 3);
+    cluster.wait(minute);
+    cluster.tasks("t", "a", 1, 3);
+    expectStart(cluster, "t", 5 * minute);
+  });
+
+  test("G1 no eviction for a gang that still would not fit", () => {
+    const cluster = clusterOf(nodesOf(2, 4), owner(8));
+    cluster.tasks("borrower", "b", 1, 4);
+    cluster.tasks("high", "b", 1, 4, { priority: 9 });
+    cluster.gang("g", "a", [[2, 4]]);
+    cluster.wait(hour);
+    expect(cluster.evicted.length).toBe(0);
+  });
+
+  test("G2 no eviction for a gang above its guarantee", () => {
+    const cluster = clusterOf(nodesOf(2, 4), { a: guaranteed(4), b: guaranteed(4) });
+    cluster.tasks("borrower", "b", 8, 1);
+    cluster.gang("g", "a", [[3, 2]]);
+    cluster.wait(hour);
+    expect(cluster.evicted.length).toBe(0);
+  });
+
+  test("G3 no eviction when no single rack can be freed", () => {
+    const cluster = clusterOf(racks(2, 2), owner(16), { constraints: true });
+    cluster.tasks("high", "b", 2, 8, { on: [1, 3], priority: 9 });
+    cluster.tasks("borrower", "b", 2, 8);
+    cluster.gang("g", "a", [[2, 8, inOneRack("g")]]);
+    cluster.wait(hour);
+    expect(cluster.evicted.length).toBe(0);
+  });
+
+  test("P4 victims are taken from one rack", () => {
+    const cluster = clusterOf(racks(2, 2), owner(16), { constraints: true });
+    cluster.tasks("high", "b", 1, 8, { on: [2], priority: 9 });
+    cluster.tasks("borrower", "b", 3, 8);
+    cluster.gang("g", "a", [[2, 8, inOneRack("g")]]);
+    expectStart(cluster, "g", 5 * minute);
+    expect(cluster.evicted.length).toBe(2);
+  });
+
+  test("freed capacity is the preemptor's, also against a higher priority", () => {
+    const cluster = clusterOf(nodesOf(2, 8), owner(16));
+    cluster.tasks("quick", "b", 1, 8);
+    cluster.tasks("slow", "b", 1, 8, { stopsAfter: 5 * minute });
+    cluster.gang("g", "a", [[2, 8]]);
+    cluster.wait(minute);
+    cluster.tasks("late", "b", 1, 8, { priority: 9 });
+    expectStart(cluster, "g", 5 * minute);
+    expect(cluster.running("late")).toBe(0);
+  });
+
+  test("a gang that loses a nominated node is planned again", () => {
+    const cluster = clusterOf(nodesOf(3, 8), owner(16));
+    cluster.tasks("borrower", "b", 3, 8, { on: [1, 2, 3] });
+    cluster.gang("g", "a", [[2, 8]]);
+    cluster.wait(31 * second);
+    cluster.loseNode(3);
+    expectStart(cluster, "g", stopMs);
+    expect(cluster.evicted).toHaveLength(3);
+  });
+
+  test("a victim that never stops is overdue, and another is chosen", () => {
+    const cluster = clusterOf(nodesOf(2, 8), owner(8));
+    cluster.tasks("old", "b", 1, 8);
+    cluster.tasks("hung", "b", 1, 8, { stopsAfter: 9 * day });
+    cluster.gang("g", "a", [[1, 8]]);
+    expectStart(cluster, "g", 3 * hour);
+    expect(cluster.evicted).toEqual(["hung", "old"]);
+  });
+
+  test("a gang reclaims headroom under a full parent", () => {
+    const cluster = clusterOf(nodesOf(4, 8), { p: { max: { gpu: 16 }, queues: owner(8) } });
+    cluster.tasks("borrower", "p.b", 4, 4, { retry: true });
+    cluster.gang("g", "p.a", [[2, 4]]);
+    expectStart(cluster, "g", minute);
+    expect(cluster.evicted).toHaveLength(2);
+  });
+
+  test("a unit larger than an eviction limit is evicted alone", () => {
+    const cluster = clusterOf(nodesOf(4, 8), owner(8), { evictions: { perCall: 2 } });
+    cluster.gang("v", "b", [[4, 8]]);
+    cluster.tasks("t", "a", 1, 8);
+    expectStart(cluster, "t", minute);
+    expect(cluster.evicted).toHaveLength(4);
+  });
+});
+
+describeBothForms("B-13 victim units", (clusterOf) => {
+  test("V1 one victim is enough for eight small tasks", () => {
+    const cluster = clusterOf(nodesOf(8, 8), owner(32));
+    cluster.tasks("borrower", "b", 8, 8);
+    cluster.tasks("t", "a", 8, 1);
+    expectStart(cluster, "t", 5 * minute);
+    expect(cluster.evicted.length).toBe(1);
+  });
+
+  test("V2 one gang is evicted, not a member of each", () => {
+    const cluster = clusterOf(nodesOf(16, 8), owner(32));
+    for (const i of range(4))
+      cluster.gang(`v${i}`, "b", [[4, 8]], { on: range(4).map((k) => 4 * k + i + 1) });
+    cluster.wait(minute);
+    cluster.tasks("t", "a", 4, 8);
+    expectStart(cluster, "t", 5 * minute);
+    expect(new Set(cluster.evicted).size).toBe(1);
+  });
+
+  test("V3 a lone task is evicted before a gang on other nodes", () => {
+    const cluster = clusterOf(nodesOf(5, 8), owner(8));
+    cluster.gang("v", "b", [[4, 8]], { on: [1, 2, 3, 4] });
+    cluster.wait(minute);
+    cluster.tasks("lone", "b", 1, 8);
+    cluster.tasks("t", "a", 1, 8);
+    expectStart(cluster, "t", 5 * minute);
+    expect(cluster.evicted.join()).toBe("lone");
+  });
+
+  test("V4 preemption leaves no gang below its minimum", () => {
+    const cluster = clusterOf(nodesOf(2, 4), owner(4));
+    cluster.gang("v", "b", [[2, 4]]);
+    cluster.tasks("t", "a", 1, 4);
+    expectStart(cluster, "t", 5 * minute);
+    expect(cluster.running("v")).toBe(0);
+  });
+
+  test("V5 the lowest priority is evicted first", () => {
+    const cluster = clusterOf(nodesOf(1, 4), owner(2));
+    cluster.tasks("low", "b", 1, 2, { priority: 1 });
+    cluster.wait(minute);
+    cluster.tasks("middle", "b", 1, 2, { priority: 5 });
+    cluster.tasks("t", "a", 1, 2, { priority: 9 });
+    expectStart(cluster, "t", 5 * minute);
+    expect(cluster.evicted.join()).toBe("low");
+  });
+
+  test("V6 the largest borrower gives first", () => {
+    const cluster = clusterOf(nodesOf(1, 9), {
+      a: guaranteed(3),
+      b: guaranteed(2),
+      c: guaranteed(2),
+    });
+    cluster.tasks("large", "b", 6, 1);
+    cluster.wait(minute);
+    cluster.tasks("small", "c", 3, 1);
+    cluster.tasks("t", "a", 1, 1);
+    expectStart(cluster, "t", 5 * minute);
+    expect(cluster.evicted.join()).toBe("large");
+  });
+
+  test("a victim that violates a disruption budget is chosen last", () => {
+    const budgetViolations = (victims) =>
+      victims.filter(({ applicationID }) => applicationID === "covered").length;
+    const cluster = clusterOf(nodesOf(2, 8), owner(8), { host: { budgetViolations } });
+    cluster.tasks("other", "b", 1, 8);
+    cluster.tasks("covered", "b", 1, 8);
+    cluster.gang("g", "a", [[1, 8]]);
+    cluster.wait(minute);
+    expect(cluster.evicted).toEqual(["other"]);
+  });
+
+  test("an originator is chosen last", () => {
+    const cluster = clusterOf(nodesOf(2, 8), owner(8));
+    cluster.tasks("other", "b", 1, 8);
+    cluster.tasks("driver", "b", 1, 8, { ask: { originator: true } });
+    cluster.gang("g", "a", [[1, 8]]);
+    cluster.wait(minute);
+    expect(cluster.evicted).toEqual(["other"]);
+  });
+
+  test("required-node preemption evicts a gang whole", () => {
+    const cluster = clusterOf(nodesOf(2, 8));
+    cluster.gang("v", "a", [[2, 8]]);
+    cluster.tasks("daemon", "a", 1, 1, { tags: { "yunikorn.apache.org/requiredNode": "n1" } });
+    expectStart(cluster, "daemon", minute);
+    expect(cluster.evicted).toEqual(["v", "v"]);
+  });
+
+  test("quota preemption evicts a gang whole", () => {
+    const queue = { max: { gpu: 32 }, properties: { "quota.preemption.delay": "1m" } };
+    const cluster = clusterOf(
+      nodesOf(4, 8),
+      { a: queue },
+      { partition: { preemption: { enabled: true, quotaEnabled: true } } },
+    );
+    for (const id of ["old", "new"]) cluster.gang(id, "a", [[2, 8]]);
+    const config = structuredClone(cluster.config);
+    config.partitions[0].root.queues[0].max = { gpu: 24 };
+    cluster.send([{ kind: "configure", config }]);
+    cluster.wait(hour);
+    expect(cluster.evicted).toEqual(["new", "new"]);
+  });
+
+  test("B-16 N6 a never-preemptible gang is no victim", () => {
+    const cluster = clusterOf(nodesOf(2, 8), owner(16));
+    cluster.gang("v", "b", [[2, 8]], { policy: { neverPreempt: true } });
+    cluster.gang("g", "a", [[2, 8]]);
+    cluster.wait(day);
+    expect(cluster.running("v")).toBe(2);
+  });
+});
+
+describeBothForms("B-15 preemption within a queue", (clusterOf) => {
+  const queues = { a: { properties: { "preemption.withinqueue": "enabled" } } };
+
+  test.each([
+    [queues, 100, 2],
+    [queues, 0, 0],
+    [{ a: {} }, 100, 0],
+  ])("N1 with %j, priority %i evicts %i", (config, priority, count) => {
+    const cluster = clusterOf(nodesOf(2, 4), config);
+    cluster.gang("v", "a", [[2, 4]]);
+    cluster.gang("g", "a", [[2, 4]], { priority });
+    cluster.wait(hour);
+    expect([cluster.evicted.length, cluster.running("g")]).toEqual([count, count]);
+  });
+
+  test("N2 only the surplus member is evicted", () => {
+    const cluster = clusterOf(nodesOf(3, 4), queues);
+    cluster.gang("v", "a", [[2, 4]], { extra: 1 });
+    cluster.gang("g", "a", [[1, 4]], { priority: 100 });
+    expectStart(cluster, "g", minute);
+    expect(cluster.running("v")).toBe(2);
+    expect(cluster.evictions[0].preemption.rule).toBe("priority");
+  });
+});
