@@ -81,6 +81,8 @@ test.each([
   ["nodes=2xvcore=8", "have no 'gpu'"],
   ["load=2", "all jobs arrive at the same time"],
   ["load=120%", "load must be a factor"],
+  ["topology=required:rack", "no node has the label 'rack'"],
+  ["topology=rack", "topology must be none"],
 ])("%s is rejected", async (setting, message) => {
   const { code, stderr } = await gangerLater("compare", "as-is", setting, ...log("0,60,1,a\n", 2));
   expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
@@ -105,4 +107,20 @@ test("recorded and simulated waits of the same jobs are shown side by side", asy
   const args = ["as-is", "add-nodes=1", "--workload", file, "--threads=1"];
   const { stdout } = await gangerLater("compare", ...args);
   expect(stdout).toMatch(/recorded in the log +2.5 h.*\nsimulated \(as-is\) +30 min/);
+});
+
+test("a required level trades waiting time for fewer domains", async () => {
+  // Two gangs of three nodes leave one node free in each rack of four.
+  const rows = "0,36000,24,a\n0,36000,24,a\n0,36000,16,a\n";
+  const args = log(rows, 8).map((arg) => arg.replace("xgpu=8", "xgpu=8,rack:4"));
+  const { winner, verdict, settings } = await compare(
+    "topology=preferred:rack",
+    "topology=required:rack",
+    ...args,
+  );
+  expect(settings).toMatchObject(
+    [1.33, 1].map((mean) => ({ domains: [{ level: "rack", mean: expect.closeTo(mean) }] })),
+  );
+  expect(verdict).toContain("rises by 3.3 h. Gangs span 1.00 rack domains instead of 1.33.");
+  expect(winner).toBeNull();
 });
