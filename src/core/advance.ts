@@ -16,17 +16,17 @@ import { openView } from "./ledger/open-view.js";
 import type { View } from "./ledger/view.js";
 import type { SchedulerState } from "./model/state.js";
 
-/** The state after a call, and what the shim has to do about it. */
+/** The result of `advance`: the next state and the effects for the shim. */
 export interface Advance {
   readonly state: SchedulerState;
   readonly response: UpdateResponse;
-  /** What happened, in that order; none where the input does not ask for them. Source: C-234. */
+  /** Events in causal order; empty unless `input.events` is set. Source: C-234. */
   readonly events: readonly SchedulerEvent[];
 }
 
 const noEvents: readonly SchedulerEvent[] = Object.freeze([]);
 
-/** How many scheduling steps a call may run where the input does not say. */
+/** The default of `input.maxSteps`. */
 export const defaultMaxSteps = 1000;
 
 /**

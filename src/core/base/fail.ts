@@ -1,6 +1,4 @@
-/**
- * Throws when something that this library promised itself is not so: a bug here, not in the caller.
- */
+/** Throws if an internal invariant is broken, which is a bug in this library. */
 export function invariant(condition: boolean, promise: string): asserts condition {
   if (!condition) throw new Error(`broken invariant: ${promise}`);
 }
@@ -10,7 +8,7 @@ export function unreachable(value: never): never {
   throw new Error(`unreachable: ${JSON.stringify(value)}`);
 }
 
-/** The value, which the caller knows to be there. */
+/** Asserts that a value is defined and returns it. */
 export function must<T>(value: T | undefined, promise: string): T {
   if (value === undefined) throw new Error(`broken invariant: ${promise}`);
   return value;

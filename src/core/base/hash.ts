@@ -1,7 +1,6 @@
 /**
- * A well mixed number of 32 bits for a text, the same in every engine and every run. Bit 31 is the
- * sign; `hash >>> 0` is the unsigned form. FNV-1a over the code units, then a last round that
- * spreads each bit over all others, since the trie reads the top bits first.
+ * A signed 32-bit string hash, identical in every engine and run. FNV-1a over the code units,
+ * followed by a finalizer, because the trie reads the top bits first.
  */
 export function hashOf(text: string): number {
   let hash = 0x811c9dc5 | 0;

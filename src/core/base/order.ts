@@ -1,6 +1,4 @@
-/**
- * Negative when `a` goes first, positive when `b` does, 0 when the key does not tell them apart.
- */
+/** A comparator: negative if `a` comes first, positive if `b` does, 0 for a tie. */
 export type Order<T> = (a: T, b: T) => number;
 
 type Comparable = number | string;

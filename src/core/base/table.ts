@@ -3,7 +3,7 @@ import { hashOf } from "./hash.js";
 import { Change, dropRow, findLeaf, putRow, type Trie, Walk } from "./trie.js";
 import { Leaf } from "./twig.js";
 
-/** An immutable map from text to rows. A change gives a new table and leaves this one as it was. */
+/** An immutable map from strings to rows. Every change returns a new table. */
 export interface Table<Row> {
   readonly size: number;
   get(key: string): Row | undefined;
@@ -16,7 +16,7 @@ export interface Table<Row> {
   entries(): IterableIterator<[string, Row]>;
 }
 
-/** A bulk change of one table: what it writes is seen by nobody until `done`. */
+/** A batch of changes to a table, invisible until `done`. */
 export interface TableEdit<Row> {
   get(key: string): Row | undefined;
   set(key: string, row: Row): void;
@@ -36,7 +36,7 @@ export function tableOf<Row>(entries: Iterable<readonly [string, Row]>): Table<R
   return edit.done();
 }
 
-/** Lists by unsigned hash of the key, then key. No plain object, so immer takes it as one value. */
+/** Iterates by unsigned key hash, then key. As a class instance, it is opaque to immer. */
 class TrieTable<Row> implements Table<Row> {
   constructor(
     private readonly root: Trie<Row> | undefined,
@@ -83,7 +83,7 @@ class TrieTable<Row> implements Table<Row> {
     for (let leaf = walk.next(); leaf !== undefined; leaf = walk.next()) yield [leaf.key, leaf.row];
   }
 
-  /** The table that a change led to: this one when it changed nothing. */
+  /** The table after a change; this one if nothing changed. */
   after(root: Trie<Row> | undefined, change: Change): Table<Row> {
     return root === this.root ? this : new TrieTable(root, this.size + change.growth);
   }

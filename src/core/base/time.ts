@@ -1,4 +1,2 @@
-/**
- * A span or an instant in whole milliseconds. Instants count from the epoch; the caller gives them.
- */
+/** A duration or an epoch timestamp, in integer milliseconds. */
 export type Millis = number;

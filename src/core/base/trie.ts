@@ -1,20 +1,19 @@
 import { dropLeaf, Leaf, type Leaves, leafFor, putLeaf, Twig } from "./twig.js";
 
 /**
- * The tree inside a table. Each branch looks at five more bits of the hash, the top ones first, so
- * a walk from left to right lists by unsigned hash, then key. Equal rows make equal trees, whatever
- * was set and deleted on the way there. Only where three keys or more have one hash may the form
- * tell how they came; the order never does (decision 26).
+ * The hash trie inside a table. Each branch consumes five hash bits, top bits first, so iteration
+ * is by unsigned hash, then key. The shape depends on history only where three or more keys
+ * collide; the order never does (decision 26).
  */
 export type Trie<Row> = Branch<Row> | Leaves<Row>;
 
-/** Who may write a branch in place: the one change that made it, while it goes on. */
+/** Identifies the change that created a branch and may still mutate it. */
 class Owner {}
 
 /** One change of a tree, of one row or in bulk. */
 export class Change {
   readonly owner = new Owner();
-  /** How many rows there are more than before; negative when there are fewer. */
+  /** The change in row count. */
   growth = 0;
 }
 
@@ -45,7 +44,7 @@ export function findLeaf<Row>(
   return node !== undefined && node.hash === hash && node.key === key ? node : undefined;
 }
 
-/** The tree with a row put in or replaced; the same tree where that row is there already. */
+/** Inserts or replaces a row. Returns the same tree if nothing changes. */
 export function putRow<Row>(
   node: Trie<Row> | undefined,
   leaf: Leaf<Row>,
@@ -83,7 +82,7 @@ export function dropRow<Row>(
   const rest = dropRow(child, hash, key, change, used + bitsPerBranch);
   if (rest === child) return node;
   if (rest === undefined) return removeChild(node, slot, at, change);
-  // What needs no branch moves up to the first one that tells it from something else.
+  // Collapse a branch that has only one leaf left.
   if (node.children.length === 1 && !(rest instanceof Branch)) return rest;
   return replaceChild(node, at, rest, change);
 }
@@ -130,7 +129,7 @@ function isTaken(map: number, slot: number): boolean {
   return ((map >>> slot) & 1) !== 0;
 }
 
-/** How many children stand left of a slot: the bits below it, counted in parallel. */
+/** The number of children before a slot: a population count of the lower bits. */
 function indexOf(map: number, slot: number): number {
   const below = map & ~(-1 << slot);
   const pairs = below - ((below >>> 1) & 0x55555555);
@@ -138,7 +137,7 @@ function indexOf(map: number, slot: number): number {
   return Math.imul((fours + (fours >>> 4)) & 0x0f0f0f0f, 0x01010101) >>> 24;
 }
 
-/** Two hashes that differ, in the branches it takes to tell them apart. */
+/** Creates the branches that separate two different hashes. */
 function fork<Row>(a: Leaves<Row>, b: Leaf<Row>, change: Change, used: number): Branch<Row> {
   const slotA = slotOf(a.hash, used);
   const slotB = slotOf(b.hash, used);
@@ -178,7 +177,7 @@ function insertChild<Row>(
   child: Trie<Row>,
   change: Change,
 ): Branch<Row> {
-  // Made at its exact length: an array that grows by itself reserves room for 16 more.
+  // Allocate the exact length: a growing array reserves 16 extra slots.
   const children = new Array<Trie<Row>>(branch.children.length + 1);
   let to = 0;
   for (const old of branch.children) {

@@ -1,7 +1,7 @@
-/** All leaves whose keys have one hash: a single one, mostly. */
+/** All leaves with one hash; usually a single leaf. */
 export type Leaves<Row> = Leaf<Row> | Twig<Row>;
 
-/** One row with its key and the hash of that. Never written. */
+/** An immutable row with its key and hash. */
 export class Leaf<Row> {
   constructor(
     readonly hash: number,
@@ -11,8 +11,8 @@ export class Leaf<Row> {
 }
 
 /**
- * Two or more leaves whose keys have one hash. The heights of its sides differ by one at most, so
- * that it stays shallow whatever keys somebody chooses. Never written.
+ * An immutable tree of leaves whose hashes collide. It is height-balanced, so adversarial keys
+ * cannot make it deep.
  */
 export class Twig<Row> {
   readonly hash: number;
@@ -64,7 +64,7 @@ function heightOf<Row>(node: Leaves<Row>): number {
   return node instanceof Twig ? node.height : 0;
 }
 
-/** Two sides, one of which may have become higher by one than it should be. */
+/** Joins two subtrees, rebalancing if their heights differ by two. */
 function join<Row>(left: Leaves<Row>, from: string, right: Leaves<Row>): Twig<Row> {
   const lean = heightOf(left) - heightOf(right);
   if (lean > 1 && left instanceof Twig) {

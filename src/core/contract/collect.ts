@@ -2,7 +2,7 @@ import { unreachable } from "../base/fail.js";
 import type { Millis } from "../base/time.js";
 import type { Effect, Ignored, UpdateResponse } from "./response.js";
 
-/** What the phases of one `advance` have said together. */
+/** The combined output of one `advance` call. */
 export interface Said {
   readonly effects: readonly Effect[];
   readonly ignored: readonly Ignored[];
@@ -15,7 +15,7 @@ type Growing<T> = {
   -readonly [Name in keyof T]: T[Name] extends readonly (infer E)[] ? E[] : never;
 };
 
-/** Sorts messages into the lists of a response; the objects stay the very same. Source: S-36. */
+/** Groups effects into the lists of a response, without copying them. Source: S-36. */
 export function collect(said: Said): UpdateResponse {
   const lists: Growing<Lists> = {
     acceptedConfigs: [],

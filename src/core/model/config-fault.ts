@@ -4,7 +4,7 @@ import { parseAcl } from "./queue/acl.js";
 import { isQueueName, recoveryName } from "./queue/names.js";
 import { rootPath } from "./queue/tree.js";
 
-/** What can be wrong with a configuration. Source: Q-219. */
+/** All configuration error codes. Source: Q-219. */
 export const configCodes = [
   "CFG_YAML",
   "CFG_PARTITION_DUPLICATE",
@@ -52,24 +52,20 @@ export const configCodes = [
   "QTY_SUFFIX",
 ] as const;
 
-/** What is wrong with a configuration. */
+/** The code of a configuration error. */
 export type ConfigCode = (typeof configCodes)[number];
 
-/** One thing that is wrong with a configuration. */
+/** A configuration error. */
 export interface ConfigFault {
   readonly code: ConfigCode;
-  /**
-   * Where it stands: `partitions.0.queues.1` in a file; without a file the path of a queue, or the
-   * name of a partition.
-   */
+  /** The location: `partitions.0.queues.1` in a file, otherwise a queue path or partition name. */
   readonly path: string;
   readonly message: string;
 }
 
 /**
- * The first thing that keeps a configuration from being a tree of queues with names of their own,
- * access lists and whole numbers, or undefined. Everything else that `decodeConfig` checks is
- * trusted here.
+ * The first structural error: an invalid or duplicate name, a malformed ACL or a non-integer. The
+ * other checks of `decodeConfig` are not repeated.
  */
 export function findFault({ partitions }: SchedulerConfig): ConfigFault | undefined {
   const names = partitions.map(({ name }) => (name === "" ? defaultPartition : name));
@@ -132,7 +128,7 @@ function firstOf<Item>(
   return undefined;
 }
 
-/** The first number that is not whole, however deep it stands. */
+/** The first non-integer number at any depth. */
 function findBroken(value: unknown): number | undefined {
   if (typeof value === "number") return Number.isInteger(value) ? undefined : value;
   if (typeof value !== "object" || value === null) return undefined;
@@ -143,7 +139,7 @@ function findBroken(value: unknown): number | undefined {
   return undefined;
 }
 
-/** The first name that was there before. */
+/** The first duplicate name. */
 function findTwin(names: readonly string[]): string | undefined {
   const seen = new Set<string>();
   return names.find((name) => seen.size === seen.add(name).size);

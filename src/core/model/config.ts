@@ -5,7 +5,7 @@ import type { ApplicationSortPolicy, PriorityPolicy } from "./queue/queue.js";
 import type { QueueTemplate } from "./queue/template.js";
 import type { Resources } from "./resources/resources.js";
 
-/** What a scheduler is made from: its partitions and their queue trees. */
+/** A scheduler's partitions and their queue trees. */
 export interface SchedulerConfig {
   readonly partitions: readonly PartitionConfig[];
 }
@@ -32,10 +32,10 @@ export interface QueueConfig {
   /** Makes a queue without children a parent. */
   readonly parent?: boolean;
   readonly queues?: readonly QueueConfig[];
-  /** Absent: no ceiling. In a ceiling, an absent type is unlimited and 0 lets nothing in. */
+  /** The quota. An absent type is unlimited, and 0 forbids that type. */
   readonly max?: Resources;
   readonly guaranteed?: Resources;
-  /** How many applications may run below at once; absent or 0: no ceiling. */
+  /** The maximum number of running applications in the subtree; absent or 0: unlimited. */
   readonly maxApplications?: number;
   /** Absent: `fifo`. */
   readonly applicationSortPolicy?: ApplicationSortPolicy;
@@ -46,13 +46,13 @@ export interface QueueConfig {
   /** All properties, inherited ones included, by name. The four above are read from them. */
   readonly properties?: Readonly<Record<string, string>>;
   /**
-   * Who may submit here and below: `*`, or `user,user group,group`. Absent or empty: nobody,
-   * unless this queue's `adminAcl` or a list above allows it. Source: Q-127, Q-130.
+   * The submit ACL for the subtree: `*`, or `user,user group,group`. It adds to `adminAcl` and the
+   * ancestors' ACLs. Source: Q-127, Q-130.
    */
   readonly submitAcl?: string;
-  /** Who may administer this queue and all below, written like `submitAcl`. */
+  /** The admin ACL for the subtree, written like `submitAcl`. */
   readonly adminAcl?: string;
-  /** What leaves made at run time below start with. Absent: the template above, if any. */
+  /** The settings of dynamic leaves below it. Default: the nearest ancestor's template. */
   readonly template?: QueueTemplate;
   readonly limits?: readonly Limit[];
 }

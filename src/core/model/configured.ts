@@ -17,19 +17,19 @@ import type { QueueSettings } from "./queue/queue.js";
 import type { QueueTemplate } from "./queue/template.js";
 import { childPath, rootPath } from "./queue/tree.js";
 
-/** What a configuration makes of a partition, apart from what goes on in it. */
+/** The settings of a partition, without its run-time state. */
 export interface ConfiguredPartition
   extends Pick<
     Partition,
     "name" | "nodeSort" | "placementRules" | "preemption" | "topologyLevels"
   > {
-  /** Each queue after the one above it. */
+  /** Parents come before their children. */
   readonly queues: readonly QueueSettings[];
 }
 
 const defaultPreemption: PreemptionSwitches = { enabled: true, quotaEnabled: false };
 
-/** What counts where no rule is configured. Source: Q-156. */
+/** The default placement rule. Source: Q-156. */
 const implicitRule: PlacementRule = {
   name: "provided",
   create: false,
@@ -38,7 +38,7 @@ const implicitRule: PlacementRule = {
   value: "",
 };
 
-/** What a configuration comes to, as frozen values of the state's own. */
+/** Resolves a partition's configuration into frozen settings with defaults applied. */
 export function configuredPartition(
   config: PartitionConfig,
   choices: NodeSortChoices = {},

@@ -25,12 +25,10 @@ const rules: readonly Rule[] = [
 ];
 
 /**
- * Sums every stored total anew and looks for what must never be. Empty when the state is sound;
- * otherwise each entry names the rule it breaks: `I-05 root.a allocated memory=4, sum memory=2`.
- * A partition other than `default` is named at the end. Slow on purpose: for tests and reports.
- *
- * I-08 needs the step that led to the state; `checkStep` holds it, and the other rules that
- * speak of a change. Source: I-01 to I-27.
+ * Recomputes every total and checks all invariants. Returns one entry per violation, such as `I-05
+ * root.a allocated memory=4, sum memory=2`, followed by the partition unless it is `default`. Slow:
+ * meant for tests and diagnostics. `checkStep` covers the rules about transitions, such as I-08.
+ * Source: I-01 to I-27.
  */
 export function checkInvariants(state: SchedulerState): readonly string[] {
   const found = [...numbersAreUnique(state)];

@@ -5,7 +5,7 @@ import type { Partition } from "./partition/partition.js";
 import type { Queue, QueueSettings } from "./queue/queue.js";
 import { noResources } from "./resources/resources.js";
 
-/** A partition in which nothing has happened yet. */
+/** An empty partition. */
 export function newPartition(configured: ConfiguredPartition): Partition {
   const { name, nodeSort, placementRules, preemption, queues } = configured;
   return Object.freeze<Partition>({
@@ -31,7 +31,7 @@ export function newPartition(configured: ConfiguredPartition): Partition {
   });
 }
 
-/** A queue that nothing stands in. */
+/** An empty queue. */
 export function newQueueRow(settings: QueueSettings): Queue {
   return Object.freeze<Queue>({
     path: settings.path,

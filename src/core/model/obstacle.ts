@@ -7,7 +7,7 @@ import type { ApplicationState } from "./profile/life-cycle.js";
 import type { AccountName } from "./queue/account-name.js";
 import type { Quantity, Resources, ResourceType } from "./resources/resources.js";
 
-/** One type of which an account has too little. */
+/** A shortage of one resource type in a quota scope. */
 interface Lack {
   readonly at: AccountName;
   readonly resource: ResourceType;
@@ -45,62 +45,65 @@ type Reason =
   | { readonly kind: "stopped"; readonly path: string }
   /** No node of the partition has any capacity. */
   | { readonly kind: "no-capacity" }
-  /** Its application can only end. */
+  /** Its application is failing or completed. */
   | { readonly kind: "application-ending"; readonly state: ApplicationState }
-  /** So many applications run there, and no more may. */
+  /** The scope has no free application slot. */
   | {
       readonly kind: "applications-full";
       readonly at: AccountName;
       readonly running: number;
       readonly max: number;
     }
-  /** One application of the queue starts after the other. Source: G-16. */
+  /** The queue starts one application at a time. Source: G-16. */
   | { readonly kind: "another-starts"; readonly path: string }
-  /** One gang of the queue is built after the other, as nothing bounds them. Source: L-17. */
+  /** The queue has no quota, so it starts one gang at a time. Source: L-17. */
   | { readonly kind: "another-gang-builds"; readonly path: string; readonly missing: Resources }
-  /** An earlier gang of the queue is held and needs the same. Source: S-23. */
+  /** An earlier gang of the queue is blocked on the same resources. Source: S-23. */
   | { readonly kind: "earlier-gang"; readonly applicationID: ApplicationID }
-  /** Not all placeholder asks of its gang are there. Source: L-13. */
+  /** Some members of its gang have not been requested. Source: L-13. */
   | {
       readonly kind: "gang-incomplete";
       readonly missing: Resources;
       /** For a gang with minimums: how many members of each task group have yet to be asked for. */
       readonly members?: readonly GangMinimum[];
     }
-  /** The gang would not fit whole, besides what others are `owed`. Source: G-20. */
+  /**
+   * The whole gang exceeds the headroom left after the quota reserved (`owed`) for other gangs.
+   * Source: G-20.
+   */
   | ({ readonly kind: "start-gate"; readonly owed: Quantity } & Lack)
-  /** So many placeholders of its application come first. Source: G-21. */
+  /** Its application has pending placeholders, which are placed first. Source: G-21. */
   | { readonly kind: "placeholders-first"; readonly pending: number }
-  /** Placeholders of its task group are on their way out. Source: G-31. */
+  /** Placeholders of its task group are terminating. Source: G-31. */
   | { readonly kind: "confirmation"; readonly taskGroupName: string }
-  /** Too many asks of its application found no node, so it pauses. Source: C-24. */
+  /** Its application is in backoff. Source: C-24. */
   | { readonly kind: "paused"; readonly until: Millis }
   | ({ readonly kind: "account-full" } & Lack)
-  /** No node has room: so many would hold it empty, and this is the most that any has free. */
+  /** No node has enough free capacity. */
   | {
       readonly kind: "no-node";
       readonly wanted: Resources;
-      /** How many have to find room at once: the whole gang, or one. */
+      /** The number of members that must fit at once. */
       readonly members: number;
       readonly emptyNodes: number;
       readonly mostFree: Resources;
     }
-  /** What it needs there is kept for a gang that has waited for long. Source: L-15. */
+  /** The headroom that it needs is reserved for another application. Source: L-15. */
   | {
       readonly kind: "kept-for-gang";
       readonly at: AccountName;
       readonly applicationID: ApplicationID;
     }
-  /** Room is kept for it there, and so many allocations have to go before. */
+  /** The node is reserved for it, and `releases` allocations must terminate first. */
   | { readonly kind: "room-kept"; readonly nodeID: NodeID; readonly releases: number }
-  /** So many nodes have room, and are kept for others who came first. */
+  /** The nodes with enough free capacity are reserved for other work. */
   | {
       readonly kind: "kept-for-others";
       readonly nodes: number;
-      /** The application of one of them. */
+      /** One of the reservation holders. */
       readonly applicationID: ApplicationID;
     }
-  /** The only node that it can run on is not there. */
+  /** Its required node is not registered. */
   | { readonly kind: "unknown-node"; readonly nodeID: NodeID }
   /** The members of the gang would fit one by one, and not together. Source: L-16. */
   | { readonly kind: "gang-does-not-pack"; readonly members: number }
@@ -120,12 +123,12 @@ type Reason =
     }
   /** No node has the attribute of a required topology level. Source: B-40. */
   | { readonly kind: "unknown-level"; readonly level: string }
-  /** The host refused every node that has room. */
+  /** The host filtered out every node with enough free capacity. */
   | { readonly kind: "refused"; readonly reasons: readonly HostRefusal[] }
-  /** It would not go if nobody else held anything. Source: L-16. */
+  /** It would not fit even in an idle cluster. Source: L-16. */
   | { readonly kind: "never"; readonly because: Obstacle };
 
-/** Why the host refused, and how many nodes for that reason. */
+/** A filter reason, and the number of nodes that it excluded. */
 export interface HostRefusal {
   readonly reason: string;
   readonly nodes: number;

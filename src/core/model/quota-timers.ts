@@ -9,12 +9,12 @@ import { hasType } from "./resources/sparse/sparse.js";
 import { quotaTimer } from "./timer/quota-timer.js";
 import { type Timer, timerKey } from "./timer/timer.js";
 
-/** What says how long the queues of a partition may stay above their ceilings. */
+/** The settings that govern quota preemption in a partition. */
 type Rules = Pick<Partition, "queues" | "preemption">;
 
 /**
- * The timers of a partition under other rules: that of a queue starts where its ceiling is lowered
- * below what it uses, moves with the delay, and ends where it is not above its ceiling any more.
+ * The quota preemption timers after a reload. A timer starts when a maximum falls below usage,
+ * moves with the delay, and is cancelled when usage fits.
  */
 export function quotaTimersUnder(before: Partition, after: Rules, now: Millis): Table<Timer> {
   const edit = before.timers.edit();
@@ -33,7 +33,7 @@ export function quotaTimersUnder(before: Partition, after: Rules, now: Millis): 
 
 interface Terms {
   readonly max: Quota | null;
-  /** How long a queue may be above that; 0: for ever. */
+  /** How long the queue may exceed its maximum; 0: indefinitely. */
   readonly delay: Millis;
 }
 
@@ -41,12 +41,12 @@ function termsOf({ preemption }: Rules, { max, quotaPreemptionDelay }: QueueSett
   return { max, delay: preemption.quotaEnabled ? quotaPreemptionDelay : 0 };
 }
 
-/** Only as long as this is so does a timer mean anything. Source: C-216. */
+/** A timer is needed only while this is true. Source: C-216. */
 function isAbove({ allocated }: Queue, { max, delay }: Terms): boolean {
   return delay > 0 && max !== null && !fitsQuota(max, allocated);
 }
 
-/** From when on a queue may be brought back below its ceiling; undefined: never. Source: Q-115. */
+/** The earliest time for quota preemption; undefined: never. Source: Q-115. */
 function dueFromUnder(
   old: Terms,
   next: Terms,
@@ -59,7 +59,7 @@ function dueFromUnder(
   return starts ? now + next.delay : undefined;
 }
 
-/** Whether some type may be used less than before, or was not bounded at all. Source: Q-116. */
+/** Whether any type has a lower maximum than before, or is newly limited. Source: Q-116. */
 function isLowered(old: Quota | null, next: Quota | null): boolean {
   const max = next?.max ?? {};
   return typesOf(max).some(

@@ -7,13 +7,12 @@ import { pathToRoot } from "./queue/tree.js";
 import { type Usage, usageKey } from "./queue/usage.js";
 import { sumOf } from "./resources/amounts.js";
 
-/** Who is charged for what in a partition. */
+/** A partition's applications and group usage. */
 export type Charges = Pick<Partition, "applications" | "groups">;
 
 /**
- * The charges under other limits: an application whose group is named nowhere on its way to root
- * any more is charged anew, and with it all it holds; every other decision stays. Source:
- * Q-201, Q-202.
+ * After a reload, chooses a new group for each application whose group has no limit left on its
+ * path, and moves its usage. Source: Q-201, Q-202.
  */
 export function recharge({ applications, groups }: Charges, queues: Table<Queue>): Charges {
   const edit = applications.edit();
@@ -37,7 +36,7 @@ function groupOf({ group, submission }: Application, queues: Table<Queue>): stri
   return chargedGroup(levels, submission.groups);
 }
 
-/** What every group holds at every queue, summed anew. */
+/** Recomputes every group's usage at every queue. */
 function usageOfGroups(applications: Table<Application>): Table<Usage> {
   const charged = new Map<string, Charged>();
   for (const app of applications.rows()) {

@@ -16,10 +16,9 @@ import { quotaTimersUnder } from "./quota-timers.js";
 import { recharge } from "./recharge.js";
 
 /**
- * The partitions under a configuration, ascending by name; or the first thing that speaks against
- * it.
+ * Applies a configuration to all partitions. Returns them sorted by name, or the first error.
  *
- * @param known  those that there are: what goes on in them goes on
+ * @param known  the existing partitions, whose run-time state is preserved
  */
 export function partitionsUnder(
   config: SchedulerConfig,
@@ -40,10 +39,10 @@ export function partitionsUnder(
 }
 
 /**
- * A partition under another configuration: applications, nodes and usage stay, what is set is
- * replaced, and what is not configured any more drains. Source: Q-105 to Q-109.
+ * Replaces a partition's settings. Applications, nodes and usage stay, and removed queues drain.
+ * Source: Q-105 to Q-109.
  *
- * @param partition  undefined where there was none of that name
+ * @param partition  undefined for a new partition
  */
 export function reconfigure(
   partition: Partition | undefined,
@@ -62,7 +61,7 @@ export function reconfigure(
     draft.preemption = preemption;
     if (configured.topologyLevels === undefined) delete draft.topologyLevels;
     else draft.topologyLevels = castDraft(configured.topologyLevels);
-    // Quotas, limits and groups may be others now: what a gang lacks is found out anew.
+    // Quotas, limits and groups may have changed, so gang reservations are planned again.
     if (draft.gangClaim !== null) Object.assign(draft.gangClaim, { accounts: [], places: [] });
     for (const each of draft.reservations ?? [])
       Object.assign(each, { accounts: [], places: [], isStale: true });
@@ -94,7 +93,7 @@ function reconfigureQueues(
   const kinds = new Map(configured.map(({ path, kind }) => [path, kind]));
   for (const queue of known.rows()) {
     if (kinds.has(queue.path)) continue;
-    // What is empty below a queue that becomes a leaf goes at once: leaves have no children.
+    // Delete the empty descendants of a queue that becomes a leaf.
     if (pathToRoot(queue.path).some((path) => kinds.get(path) === "leaf")) edit.delete(queue.path);
     else if (queue.settings.managed) edit.set(queue.path, drained(queue));
   }
@@ -105,12 +104,12 @@ function reconfigureQueues(
   return edit.done();
 }
 
-/** Active again, whatever it was. Source. */
+/** Makes a queue Active from any state. Source. */
 function reopened(queue: Queue, settings: QueueSettings): Queue {
   return rowOf(queue, settings, stateAfter(queue.state, "start"));
 }
 
-/** On its way out. What is stopped is started first: no move leads from there to the end. */
+/** Makes a queue Draining. A Stopped queue has to become Active first. */
 function drained(queue: Queue): Queue {
   const state = stateAfter(stateAfter(queue.state, "start"), "remove");
   return rowOf(queue, queue.settings, state);

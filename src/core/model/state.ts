@@ -2,14 +2,14 @@ import type { Millis } from "../base/time.js";
 import type { Partition } from "./partition/partition.js";
 import type { Profile } from "./profile/profile.js";
 
-/** Everything that a scheduler knows at one instant. A frozen tree; advance it, never write it. */
+/** The complete, immutable state of a scheduler. `advance` returns the next one. */
 export interface SchedulerState {
-  /** The instant of the last `advance`. */
+  /** The time of the last `advance`. */
   readonly now: Millis;
-  /** The last sequence number given. New ids, and things of one instant, take the next. */
+  /** The last sequence number issued. */
   readonly sequence: number;
   readonly profile: Profile;
-  /** That of the configuration in force; null where it was not given with one. */
+  /** The checksum of the current configuration; null if none was given. */
   readonly checksum: string | null;
   /** Ascending by name. */
   readonly partitions: readonly Partition[];

@@ -5,7 +5,7 @@ import type { Choices } from "../model/profile/profile.js";
 import type { QueueSettings } from "../model/queue/queue.js";
 import { compareShares } from "../model/resources/share.js";
 
-/** The keys by which applications of one leaf are ordered, frozen while they are filed. */
+/** The sort keys of an application in its leaf. They must not change while it is indexed. */
 export interface ApplicationRank {
   readonly id: string;
   /** The highest priority among its pending asks. */
@@ -16,11 +16,11 @@ export interface ApplicationRank {
   readonly submittedAt: Millis;
   /** Breaks ties in the order of submission; 0 where the id does, as in YuniKorn. */
   readonly arrival: number;
-  /** What it holds against the leaf's guarantee, largest share first; empty unless FAIR. */
+  /** Its usage relative to the leaf's guarantee, largest share first; empty unless `fair`. */
   readonly shares: readonly number[];
 }
 
-// Written out for speed: every filing compares with these. Ids are unique, so none ever ties.
+// Inlined for speed. Ids are unique, so there are no ties.
 const tie: Order<ApplicationRank> = (a, b) =>
   a.arrival === 0 ? compare(a.id, b.id) : a.submittedAt - b.submittedAt || a.arrival - b.arrival;
 const oldest: Order<ApplicationRank> = (a, b) =>
@@ -41,8 +41,8 @@ export function dueDelayOf({ runTimeLimitMs = longestDueDelayMs }: Submission): 
 }
 
 /**
- * The order in which a leaf offers room to its applications. Where one may start at a time, age
- * alone decides, so that no stream of urgent ones keeps the oldest out. Source: Q-145, G-15, L-18.
+ * The order of a leaf's applications. `stateaware` uses only age, so that a stream of high-priority
+ * applications cannot starve the oldest. Source: Q-145, G-15, L-18.
  */
 export function applicationOrder(
   { applicationSortPolicy: policy, prioritySort }: QueueSettings,

@@ -4,7 +4,7 @@ import type { Resources } from "../resources/resources.js";
 import type { AllocationKey, MemberShape } from "./ask.js";
 import type { MemberName } from "./claim.js";
 
-/** Why an allocation or ask ends; the receiver confirms with the same word. Source: S-50. */
+/** Why an allocation or ask ends. A confirmation uses the same type. Source: S-50. */
 export type TerminationType =
   | "UNKNOWN_TERMINATION_TYPE"
   | "STOPPED_BY_RM"
@@ -21,11 +21,11 @@ export interface Allocation {
   readonly placedAt: Millis;
   /** The order in which allocations were made; unique. */
   readonly order: number;
-  /** The release that the core has asked for and nobody confirmed yet. Source: I-12. */
+  /** The type of a requested release that is not confirmed yet. Source: I-12. */
   readonly released: TerminationType | null;
-  /** The ask for which it goes. */
+  /** The ask that preempts or replaces it. */
   readonly makesRoomFor: MemberName | null;
-  /** When the placeholder that this real allocation took over was created; null: it took none. */
+  /** The creation time of the placeholder that it replaced, if any. */
   readonly placeholderCreatedAt: Millis | null;
   /** When its release was requested. Only gang-aware preemption records it. */
   readonly releasedAt?: Millis;

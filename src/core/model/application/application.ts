@@ -11,19 +11,19 @@ import type { TaskGroup } from "./task-group.js";
 /** The name of an application; unique among the active ones of its partition. */
 export type ApplicationID = string;
 
-/** What was submitted and never changes. */
+/** The immutable fields of an application. */
 export interface Submission {
   readonly id: ApplicationID;
-  /** Orders timers of one instant; unique. */
+  /** A unique number that orders timers with equal due times. */
   readonly sequence: number;
   /** The leaf queue, lower case. */
   readonly queue: string;
   readonly user: string;
-  /** As given. Which of them is charged, the application itself says. */
+  /** The submitted groups. The application's `group` is the charged one. */
   readonly groups: readonly string[];
   readonly addedAt: Millis;
   readonly tags: Readonly<Record<string, string>>;
-  /** The whole gang; empty for an application that is no gang. */
+  /** The total resources of the gang; empty if none was given. */
   readonly placeholderAsk: Resources;
   readonly placeholderTimeoutMs: Millis;
   readonly style: GangStyle;
@@ -34,35 +34,34 @@ export interface Submission {
   readonly predictedRunTimeMs?: Millis;
 }
 
-/** What happened to an application so far, its members apart. */
+/** The lifecycle fields of an application. */
 export interface ApplicationLife {
   readonly state: ApplicationState;
   /**
-   * The one group that is charged, `*` among them; null for none, and in New, while that is
-   * open. Source: Q-195, Q-196.
+   * The charged group, possibly `*`. Null if there is none, or in state New. Source: Q-195, Q-196.
    */
   readonly group: string | null;
-  /** It counts among the applications of its user and group. Source: Q-189. */
+  /** Whether it counts towards its user's and group's application limits. Source: Q-189. */
   readonly counted: boolean;
-  /** When it was added, moved back to its oldest ask. Source: Q-146. */
+  /** The submission time, or the creation time of its oldest ask if earlier. Source: Q-146. */
   readonly submittedAt: Millis;
   /**
-   * A member of it was placed, and it has not lost all it had since, Accepted. Source: G-20, L-11.
+   * Whether a member was allocated. Reset when a gang loses all its members. Source: G-20, L-11.
    */
   readonly started: boolean;
-  /** A gang that a gate holds: when its patience ended; null: it still has some. Source: L-15. */
+  /** When a blocked gang reached the starvation threshold; null if it has not. Source: L-15. */
   readonly impatientSince: Millis | null;
-  /** Its placeholder time-out has struck, or it was given up at its start deadline. */
+  /** Whether its placeholder timeout or start deadline has expired. */
   readonly timedOut: boolean;
-  /** It can only fail now: it takes no asks and waits for confirmations. Source: G-53. */
+  /** Whether it is failing: it rejects asks and awaits release confirmations. Source: G-53. */
   readonly doomed: boolean;
-  /** The terminal state that was told ahead of the change. Source: A-05. */
+  /** The terminal state that was announced before the transition. Source: A-05. */
   readonly announced: ApplicationState | null;
-  /** Until when nothing new is placed of it, as too many asks found no node. Source: C-24. */
+  /** The end of its backoff. Source: C-24. */
   readonly pausedUntil: Millis | null;
 }
 
-/** The life of an application that has just been submitted. */
+/** The lifecycle fields of a new application. */
 export function newLife(submittedAt: Millis): ApplicationLife {
   return {
     state: "New",
@@ -78,20 +77,18 @@ export function newLife(submittedAt: Millis): ApplicationLife {
   };
 }
 
-/**
- * What a user submits: one leaf queue, asks, allocations and a state. Only active ones are kept.
- */
+/** An active application with its asks, allocations and state. */
 export interface Application extends ApplicationLife {
   readonly id: ApplicationID;
   readonly submission: Submission;
   /**
-   * What makes its gang whole: `placeholderAsk` less what was withdrawn or waited for in vain.
-   * Source: L-13.
+   * The size of the complete gang: `placeholderAsk` less withdrawn and timed-out asks. Source:
+   * L-13.
    */
   readonly wholeGang: Resources;
   /** The sum over the placeholders placed since it last started, never above `placeholderAsk`. */
   readonly placeholdersPlaced: Resources;
-  /** Invariant I-03: the sum over asks that are not parked. */
+  /** Invariant I-03: the sum over asks, except those awaiting replacement. */
   readonly pending: Resources;
   /** Invariant I-01: the sum over real allocations. */
   readonly allocated: Resources;
@@ -100,12 +97,12 @@ export interface Application extends ApplicationLife {
   /** Absent: it is no gang, or its minimums are as declared and it has lost nothing. */
   readonly gang?: GangStatus;
   readonly taskGroups: Table<TaskGroup>;
-  /** Pending and parked, by key. */
+  /** Pending asks and those awaiting replacement, by key. */
   readonly asks: Table<Ask>;
   readonly allocations: Table<Allocation>;
 }
 
-/** What is remembered of an application that ended, until it expires. Source: G-66. */
+/** The record of a finished application, retained until it expires. Source: G-66. */
 export interface FinishedApplication {
   /** `<id>-<unix seconds>`, and its sequence number where that is taken; rejected: its id. */
   readonly key: string;
@@ -119,7 +116,7 @@ export interface FinishedApplication {
   readonly message: string;
 }
 
-/** The life of an application, apart from all that it holds and wants. */
+/** Extracts the lifecycle fields of an application. */
 export function lifeOf(app: Application): ApplicationLife {
   const { id, submission, wholeGang, placeholdersPlaced, gang, ...rest } = app;
   const { pending, allocated, allocatedPlaceholder, taskGroups, asks, allocations, ...life } = rest;

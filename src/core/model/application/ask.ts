@@ -6,7 +6,7 @@ import type { Claim } from "./claim.js";
 /** The key of an ask and of the allocation it becomes; unique in its application. */
 export type AllocationKey = string;
 
-/** Whether a member may preempt others and offers itself as a victim. Absent policy: neither. */
+/** Whether a member may preempt, and whether it is a preferred victim. Default: neither. */
 export interface PreemptionPolicy {
   readonly allowPreemptSelf: boolean;
   readonly allowPreemptOther: boolean;
@@ -14,7 +14,7 @@ export interface PreemptionPolicy {
   readonly neverPreempt?: boolean;
 }
 
-/** What never changes of a member, from ask to release. */
+/** The immutable fields of a member. */
 export interface MemberShape {
   readonly applicationID: string;
   readonly key: AllocationKey;
@@ -27,7 +27,7 @@ export interface MemberShape {
   readonly createdAt: Millis;
   /** The order of arrival; unique. */
   readonly arrival: number;
-  /** The driver of its application: a flag that preemption heeds. Source: G-88. */
+  /** Marks the application's driver, which is preempted last. Source: G-88. */
   readonly originator: boolean;
   readonly preemptionPolicy: PreemptionPolicy;
   /** The only node that it can run on, from its tag; null: any. Source: C-70. */
@@ -39,18 +39,18 @@ export interface MemberShape {
   readonly rank?: number;
 }
 
-/** One member that is wanted: pending, or parked while a placeholder makes room for it. */
+/** A requested member: pending, or awaiting the release of the placeholder that it replaces. */
 export interface Ask {
   readonly key: AllocationKey;
   readonly shape: MemberShape;
   readonly resources: Resources;
-  /** The room that is kept for it. Source: S-47, S-80. */
+  /** Its reservation, placeholder replacement or nominated node. Source: S-47, S-80. */
   readonly claim: Claim | null;
-  /** When it last gave up room that was kept for it in vain; null: never. Source: C-64. */
+  /** When its last reservation expired; null: never. Source: C-64. */
   readonly gaveUpAt: Millis | null;
-  /** When others were last told to go for it; null: never. Source: C-184. */
+  /** When it last preempted; null: never. Source: C-184. */
   readonly preemptedAt: Millis | null;
-  /** When it last looked for victims in vain; null: never. Source: C-154. */
+  /** When its last search for victims failed; null: never. Source: C-154. */
   readonly soughtAt: Millis | null;
 }
 
@@ -59,7 +59,7 @@ export function isParked({ claim }: Ask): boolean {
   return claim?.kind === "takeover";
 }
 
-/** The node that counts the ask already, before it has moved in. Source: G-36. */
+/** The node that already holds capacity for the ask. Source: G-36. */
 export function heldOn({ claim }: Ask): NodeID | null {
   return claim?.counted === true ? claim.nodeID : null;
 }

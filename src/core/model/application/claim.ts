@@ -8,19 +8,19 @@ export interface MemberName {
 }
 
 /**
- * Why room is kept: no node had any (reservation), a placeholder makes way for its member
- * (takeover), or others were told to go (preemption).
+ * Why capacity is held for an ask: a node reservation, a placeholder replacement (`takeover`) or a
+ * preemption.
  */
 export type ClaimKind = "reservation" | "takeover" | "preemption";
 
-/** Room that is kept for an ask, and the releases to be confirmed before it moves in. */
+/** Capacity held for an ask, and the releases that must be confirmed before it is placed. */
 export interface Claim {
   readonly kind: ClaimKind;
-  /** Where the ask will go; null where that is decided at the confirmation. */
+  /** The target node; null if it is chosen on confirmation. */
   readonly nodeID: NodeID | null;
-  /** The node counts the ask already, beside the placeholder that it takes over. Source: G-36. */
+  /** Whether the node's usage already includes the ask. Source: G-36. */
   readonly counted: boolean;
-  /** The allocations that have yet to go. */
+  /** The unconfirmed releases. */
   readonly releases: readonly MemberName[];
   readonly madeAt: Millis;
   /** It holds only the size of its ask, and the node stays open to other work. Source: B-12. */

@@ -3,15 +3,15 @@ import type { Profile } from "../profile/profile.js";
 import type { Ask } from "./ask.js";
 import type { Claim } from "./claim.js";
 
-/** All by which the instants of a pending ask go. */
+/** The fields that determine an ask's reservation deadline. */
 export interface Patience extends Pick<Ask, "gaveUpAt"> {
   readonly shape: Pick<Ask["shape"], "createdAt" | "requiredNode">;
   readonly claim: Pick<Claim, "madeAt" | "kind"> | null;
 }
 
 /**
- * When a pending ask is to be tried again though nothing else has happened: it may keep a node for
- * itself now, or has kept one for too long. Null: never. Source: C-54, C-64.
+ * When a pending ask becomes eligible for a reservation, or its reservation expires. Null: never.
+ * Source: C-54, C-64.
  */
 export function nextLook(
   { shape, claim, gaveUpAt }: Patience,

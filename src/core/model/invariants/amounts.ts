@@ -7,7 +7,7 @@ function* nothingIsNegative(partition: Partition): Iterable<string> {
   yield* brokenIn("I-26", everything(partition), hasNegative);
 }
 
-/** Q-06: all that is added up is whole and no larger than a double holds exactly. */
+/** Q-06: every summed quantity is a safe integer. */
 function* everyPartIsExact(partition: Partition): Iterable<string> {
   yield* brokenIn("Q-06", parts(partition), (amounts) => !areExact(amounts));
 }
@@ -15,7 +15,7 @@ function* everyPartIsExact(partition: Partition): Iterable<string> {
 /** The rules about amounts. */
 export const amounts: readonly Rule[] = [nothingIsNegative, everyPartIsExact];
 
-/** Equal amounts are mostly one object, and what is good is looked at once. */
+/** Equal resources usually share one object, which is checked only once. */
 function* brokenIn(
   rule: string,
   amounts: Iterable<[string, Resources]>,
@@ -55,7 +55,7 @@ function* everything(partition: Partition): Iterable<[string, Resources]> {
   }
 }
 
-/** What the totals are made of. */
+/** The quantities that totals are summed from. */
 function* parts(partition: Partition): Iterable<[string, Resources]> {
   for (const node of partition.nodes.rows()) {
     yield [`${node.id} total`, node.total];

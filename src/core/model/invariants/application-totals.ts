@@ -19,7 +19,7 @@ function* allocatedPlaceholderIsSum(partition: Partition): Iterable<string> {
   }
 }
 
-/** I-03: an application's pending total is that of its asks that are not parked. */
+/** I-03: an application's pending total sums its asks, except those awaiting replacement. */
 function* pendingIsSum(partition: Partition): Iterable<string> {
   for (const app of partition.applications.rows()) {
     const pending = [...app.asks.rows()].filter((ask) => !isParked(ask));

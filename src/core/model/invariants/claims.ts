@@ -7,7 +7,7 @@ import type { Profile } from "../profile/profile.js";
 import { amountOf, typesOf } from "../resources/resources.js";
 import type { Rule } from "./rule.js";
 
-/** I-11, C-257: a claim waits for allocations that make room for its ask. */
+/** I-11, C-257: every release that an ask awaits refers back to that ask. */
 function* releasesMatch(partition: Partition): Iterable<string> {
   for (const { app, ask, claim } of claimsIn(partition)) {
     const own = { applicationID: app.id, allocationKey: ask.key };
@@ -20,7 +20,7 @@ function* releasesMatch(partition: Partition): Iterable<string> {
   }
 }
 
-/** I-11, C-257: whoever makes room for an ask is waited for. */
+/** I-11, C-257: an allocation released for an ask is awaited by it. */
 function* roomIsWanted(partition: Partition): Iterable<string> {
   for (const app of partition.applications.rows()) {
     for (const { key, makesRoomFor: name } of app.allocations.rows()) {
@@ -33,7 +33,7 @@ function* roomIsWanted(partition: Partition): Iterable<string> {
   }
 }
 
-/** I-11: a takeover has one placeholder, and leads where profile and placeholder say. G-36. */
+/** I-11, G-36: a replacement has one placeholder and the node that the profile prescribes. */
 function* takeoversMatch(partition: Partition, profile: Profile): Iterable<string> {
   const early = profile.choices.takeoverNode === "before-release";
   for (const { app, ask, claim } of claimsIn(partition)) {
@@ -44,7 +44,7 @@ function* takeoversMatch(partition: Partition, profile: Profile): Iterable<strin
   }
 }
 
-/** C-256: room is kept on a node; for one at a time, but for those that can run nowhere else. */
+/** C-256: a reserved node exists and has one holder, except for required-node asks. */
 function* reservationsMatch(partition: Partition): Iterable<string> {
   const keptOn = new Map<string, Ask>();
   for (const { app, ask, claim } of claimsIn(partition)) {
@@ -66,7 +66,7 @@ function isBound({ shape }: Ask): boolean {
   return shape.requiredNode !== null;
 }
 
-/** I-12: what is released waits for one confirmation that only the shim can give. */
+/** I-12: a released allocation awaits one valid confirmation. */
 function* releasesMakeSense(partition: Partition): Iterable<string> {
   for (const app of partition.applications.rows()) {
     for (const allocation of app.allocations.rows()) {
@@ -85,7 +85,7 @@ function* askOrAllocation(partition: Partition): Iterable<string> {
   }
 }
 
-/** The rules about claims, and about allocations that were told to go. */
+/** The invariants of reservations, replacements and requested releases. */
 export const claims: readonly Rule[] = [
   releasesMatch,
   roomIsWanted,
@@ -141,7 +141,7 @@ function isBoundRightly(app: Application, { nodeID, counted, releases }: Claim):
   return nodeID !== null && counted === (nodeID !== placeholder.nodeID);
 }
 
-/** Only takeovers are confirmed as replaced, and only preemptions make room otherwise. */
+/** The termination type must match the reason for the release. */
 function flawOfRelease({ released, makesRoomFor, shape }: Allocation): string | undefined {
   if (released === "STOPPED_BY_RM" || released === "UNKNOWN_TERMINATION_TYPE") {
     return `waits for a confirmation of ${released}`;

@@ -10,7 +10,7 @@ import { fits, isZero, type Resources } from "../resources/resources.js";
 import { type TimerKind, timerKey } from "../timer/timer.js";
 import type { Rule } from "./rule.js";
 
-/** L-10: a placeholder stands only while a time-out will end it, or its release was asked for. */
+/** L-10: every allocated placeholder has a timeout or a requested release. */
 function* placeholdersEnd(partition: Partition): Iterable<string> {
   for (const app of partition.applications.rows()) {
     if (hasTimer(partition, "placeholder", app)) continue;
@@ -20,7 +20,7 @@ function* placeholdersEnd(partition: Partition): Iterable<string> {
   }
 }
 
-/** L-11: an Accepted gang that holds nothing has not started. Given up, it is none any more. */
+/** L-11: an Accepted gang without allocations has not started, unless it was abandoned. */
 function* startedGangsHoldSomething(partition: Partition): Iterable<string> {
   for (const app of partition.applications.rows()) {
     if (app.state !== "Accepted" || !app.started || app.timedOut) continue;
@@ -29,7 +29,7 @@ function* startedGangsHoldSomething(partition: Partition): Iterable<string> {
   }
 }
 
-/** L-12, I-23: a placeholder time-out runs only while placeholders are placed or pending. */
+/** L-12, I-23: a placeholder timeout runs only while placeholders are placed or pending. */
 function* timeoutsHaveCause(partition: Partition): Iterable<string> {
   for (const app of partition.applications.rows()) {
     if (!hasTimer(partition, "placeholder", app)) continue;
@@ -38,7 +38,7 @@ function* timeoutsHaveCause(partition: Partition): Iterable<string> {
   }
 }
 
-/** L-13: what is missing of a gang that a gate holds is waited for up to an instant. */
+/** L-13: the wait for a gang's missing asks has a deadline. */
 function* missingAsksAreGivenUp(partition: Partition, profile: Profile): Iterable<string> {
   for (const app of partition.applications.rows()) {
     const waits = profile.choices.startGate !== "off" && isIncomplete(app);
@@ -47,7 +47,7 @@ function* missingAsksAreGivenUp(partition: Partition, profile: Profile): Iterabl
   }
 }
 
-/** L-15: only a gang that waits to start loses its patience. */
+/** L-15: only a gang that waits to start can be starving. */
 function* impatienceHasCause(partition: Partition): Iterable<string> {
   for (const app of partition.applications.rows()) {
     const loses = app.impatientSince !== null || hasTimer(partition, "patience", app);
@@ -56,7 +56,7 @@ function* impatienceHasCause(partition: Partition): Iterable<string> {
   }
 }
 
-/** L-15: what is kept for a gang is there, and on its way. */
+/** L-15: a gang reservation refers to existing nodes and quota scopes on its path. */
 function* gangClaimMakesSense(partition: Partition): Iterable<string> {
   const holders = holdersIn(partition);
   if (new Set(holders.map(({ applicationID }) => applicationID)).size < holders.length)
@@ -99,7 +99,7 @@ function* flawsOfReservation(
   }
 }
 
-/** The rules about gangs that come together, or do not. */
+/** The invariants of gangs. */
 export const gangs: readonly Rule[] = [
   placeholdersEnd,
   startedGangsHoldSomething,

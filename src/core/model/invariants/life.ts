@@ -55,7 +55,7 @@ function* statesAreKnown(partition: Partition, profile: Profile): Iterable<strin
   }
 }
 
-/** The rules about the lives of applications. */
+/** The invariants of the application lifecycle. */
 export const life: readonly Rule[] = [emptyHoldsNothing, idleIsIdle, endedHaveLeft, statesAreKnown];
 
 function endsAs({ state, announced }: Application, profile: Profile): boolean {

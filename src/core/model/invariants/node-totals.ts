@@ -3,7 +3,7 @@ import type { Partition } from "../partition/partition.js";
 import type { Resources } from "../resources/resources.js";
 import { type Rule, unlessEqual, unlessSame } from "./rule.js";
 
-/** I-06: a node's allocated is what stands on it and the room held for asks that move there. */
+/** I-06: a node's usage is its allocations plus the capacity held for replacements. */
 function* allocatedIsSum(partition: Partition): Iterable<string> {
   const parts = sizesByNode(partition);
   for (const node of partition.nodes.rows()) {
@@ -11,7 +11,7 @@ function* allocatedIsSum(partition: Partition): Iterable<string> {
   }
 }
 
-/** C-127: a node's occupied is what others have placed there, and that stands nowhere else. */
+/** C-127: `occupied` is the sum of a node's foreign allocations, each on only one node. */
 function* occupiedIsSum(partition: Partition): Iterable<string> {
   const places = new Map<string, string>();
   for (const { id, occupied, foreign } of partition.nodes.rows()) {
@@ -32,7 +32,7 @@ function* allocationsAreCounted(partition: Partition): Iterable<string> {
   yield* unlessEqual("I-09 placeholder count", partition.placeholderCount, placeholders.length);
 }
 
-/** I-10: whatever is placed or held stands on a node that exists. */
+/** I-10: every allocation and held capacity is on an existing node. */
 function* nothingIsOrphaned(partition: Partition): Iterable<string> {
   for (const app of partition.applications.rows()) {
     for (const { key, nodeID } of app.allocations.rows()) {
@@ -46,7 +46,7 @@ function* nothingIsOrphaned(partition: Partition): Iterable<string> {
   }
 }
 
-/** Q-70: the capacity of a partition, the ceiling of root, is that of its nodes. */
+/** Q-70: a partition's capacity is the sum over its nodes. */
 function* totalIsSum(partition: Partition): Iterable<string> {
   const capacities = [...partition.nodes.rows()].map((node) => node.total);
   yield* unlessSame(`Q-70 partition ${partition.name} total`, partition.total, capacities);
@@ -61,7 +61,7 @@ export const nodeTotals: readonly Rule[] = [
   totalIsSum,
 ];
 
-/** The sizes of everything that is placed on each node, or held there for a parked ask. */
+/** The sizes allocated or held on each node. */
 export function sizesByNode(partition: Partition): Map<string, Resources[]> {
   const sizes = new Map<string, Resources[]>();
   for (const app of partition.applications.rows()) {

@@ -1,6 +1,6 @@
 import type { SchedulerState } from "../state.js";
 
-/** I-27: whoever is told apart by a number has one of its own, which was given before. */
+/** I-27: sequence numbers are unique and were already issued. */
 export function* numbersAreUnique({ partitions, sequence }: SchedulerState): Iterable<string> {
   const seen = new Set<number>();
   for (const [name, number] of numbersIn(partitions)) {

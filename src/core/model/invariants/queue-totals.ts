@@ -6,21 +6,21 @@ import { sumOf } from "../resources/amounts.js";
 import type { Resources } from "../resources/resources.js";
 import { placedSizes, type Rule, unlessEqual, unlessSame } from "./rule.js";
 
-/** I-04: a queue's pending is all that the applications below it still want. */
+/** I-04: a queue's pending total is the sum over its subtree. */
 function* pendingIsSum(partition: Partition): Iterable<string> {
   for (const { path, pending } of partition.queues.rows()) {
     yield* unlessSame(`I-04 ${path} pending`, pending, pendingBelow(partition, path));
   }
 }
 
-/** I-05: a queue's allocated is all that the applications below it hold. */
+/** I-05: a queue's allocated total is the sum over its subtree. */
 function* allocatedIsSum(partition: Partition): Iterable<string> {
   for (const { path, allocated } of partition.queues.rows()) {
     yield* unlessSame(`I-05 ${path} allocated`, allocated, heldBelow(partition, path));
   }
 }
 
-/** C-225: a queue's preempting is all below it that was told to go for others. */
+/** C-225: a queue's preempting total is the sum of the victims in its subtree. */
 function* preemptingIsSum(partition: Partition): Iterable<string> {
   for (const { path, preempting } of partition.queues.rows()) {
     const sizes = [...partition.applications.rows()]
@@ -41,7 +41,7 @@ function* everyoneHasALeaf(partition: Partition): Iterable<string> {
   }
 }
 
-/** Q-69: every queue but root stands below a parent, and root is one. */
+/** Q-69: root is a parent, and every other queue has one. */
 function* everyQueueHasAParent({ queues }: Partition): Iterable<string> {
   if (!queues.has(rootPath)) yield "Q-69 there is no root";
   for (const { path, settings } of queues.rows()) {
@@ -50,7 +50,7 @@ function* everyQueueHasAParent({ queues }: Partition): Iterable<string> {
   }
 }
 
-/** I-07: nodes hold what root holds, and the room held for asks that move to another node. */
+/** I-07: node usage equals root's usage plus the capacity held for cross-node replacements. */
 function* nodesMatchRoot(partition: Partition): Iterable<string> {
   const inTree = [...heldBelow(partition, rootPath), ...heldElsewhere(partition)];
   const onNodes = sumOf([...partition.nodes.rows()].map((node) => node.allocated));
@@ -77,7 +77,7 @@ export const queueTotals: readonly Rule[] = [
   runningIsCounted,
 ];
 
-/** The room held for parked asks on nodes other than their placeholder's: `elsewhere` of I-06. */
+/** The capacity held for cross-node replacements (I-06). */
 function heldElsewhere(partition: Partition): Resources[] {
   return [...partition.applications.rows()]
     .flatMap((app) => [...app.asks.rows()])
@@ -85,14 +85,14 @@ function heldElsewhere(partition: Partition): Resources[] {
     .map((ask) => ask.resources);
 }
 
-/** The sizes of all that the applications below a queue hold. */
+/** The allocated sizes in a queue's subtree. */
 export function heldBelow(partition: Partition, path: string): Resources[] {
   return [...partition.applications.rows()]
     .filter((app) => isBelow(app.submission.queue, path))
     .flatMap(placedSizes);
 }
 
-/** The sizes of all that the applications below a queue still want. */
+/** The pending sizes in a queue's subtree. */
 export function pendingBelow(partition: Partition, path: string): Resources[] {
   return [...partition.applications.rows()]
     .filter((app) => isBelow(app.submission.queue, path))

@@ -4,10 +4,10 @@ import type { Profile } from "../profile/profile.js";
 import { sumOf } from "../resources/amounts.js";
 import { isSame, type Resources, renderResources } from "../resources/resources.js";
 
-/** One check of a partition: a complaint for each thing that breaks its rule. */
+/** Checks one invariant of a partition, yielding a message per violation. */
 export type Rule = (partition: Partition, profile: Profile) => Iterable<string>;
 
-/** A complaint when a stored total is not the sum of its parts. */
+/** Yields a violation if a stored total differs from the sum of its parts. */
 export function* unlessSame(
   label: string,
   stored: Resources,
@@ -18,7 +18,7 @@ export function* unlessSame(
     yield `${label} ${renderResources(stored)}, sum ${renderResources(sum)}`;
 }
 
-/** A complaint when a stored count is not what counting anew gives. */
+/** Yields a violation if a stored count differs from a recount. */
 export function* unlessEqual(label: string, stored: number, count: number): Iterable<string> {
   if (stored !== count) yield `${label} ${stored}, counted ${count}`;
 }

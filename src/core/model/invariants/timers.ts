@@ -6,7 +6,7 @@ import { type Timer, type TimerKind, timerKey } from "../timer/timer.js";
 import { hasMinimum, holdersIn } from "./gangs.js";
 import type { Rule } from "./rule.js";
 
-/** A-03: a timer is filed under its own key and is about something that exists. */
+/** A-03: a timer is stored under its own key, and its subject exists. */
 function* timersHaveSubjects(partition: Partition): Iterable<string> {
   for (const [key, timer] of partition.timers.entries()) {
     const name = `A-03 timer ${timer.kind} of ${timer.subject}`;
@@ -15,7 +15,7 @@ function* timersHaveSubjects(partition: Partition): Iterable<string> {
   }
 }
 
-/** A-03: each state that passes by itself has its timer, and so has each record. */
+/** A-03: every transient state and every record has a timer. */
 function* timersAreThere(partition: Partition): Iterable<string> {
   for (const app of partition.applications.rows()) {
     if (needsStateTimer(app)) yield* unlessTimer(partition, "state", app.id);
@@ -26,7 +26,7 @@ function* timersAreThere(partition: Partition): Iterable<string> {
   for (const { key } of partition.rejected.rows()) yield* unlessTimer(partition, "rejection", key);
 }
 
-/** Q-103: whatever may go is going to be cleaned up. */
+/** Q-103: a cleanup is scheduled whenever a queue can be deleted. */
 function* emptyQueuesAreCleanedUp(partition: Partition): Iterable<string> {
   const cleanup = timerKey("cleanup", "");
   const occupied = new Set<string>([rootPath]);

@@ -6,17 +6,17 @@ import { type Usage, usageKey } from "../queue/usage.js";
 import { isZero } from "../resources/resources.js";
 import { placedSizes, type Rule, unlessEqual, unlessSame } from "./rule.js";
 
-/** I-16: a user holds at each queue what its applications below hold, and counts them. */
+/** I-16: a user's usage and application count at each queue are sums over its subtree. */
 function* userUsageIsSum(partition: Partition): Iterable<string> {
   yield* usageIsSum(partition, "user", partition.users, (app) => app.submission.user);
 }
 
-/** I-16: a group holds at each queue what the applications charged to it hold there. */
+/** I-16: the same for the applications charged to a group. */
 function* groupUsageIsSum(partition: Partition): Iterable<string> {
   yield* usageIsSum(partition, "group", partition.groups, (app) => app.group);
 }
 
-/** Q-189, Q-205: whoever holds something counts, and who has nothing does not. */
+/** Q-189, Q-205: an application with allocations is counted, and an empty one is not. */
 function* whoHoldsCounts(partition: Partition): Iterable<string> {
   for (const { id, counted, asks, allocations } of partition.applications.rows()) {
     if (allocations.size > 0 && !counted) yield `Q-189 ${id} has allocations and does not count`;
@@ -24,14 +24,14 @@ function* whoHoldsCounts(partition: Partition): Iterable<string> {
   }
 }
 
-/** Q-195: in New it is open which group is charged. */
+/** Q-195: a New application has no charged group. */
 function* groupsAreOpenInNew(partition: Partition): Iterable<string> {
   for (const { id, state, group } of partition.applications.rows()) {
     if (state === "New" && group !== null) yield `Q-195 ${id} is New and charged to ${group}`;
   }
 }
 
-/** The rules about what users and groups hold. */
+/** The invariants of user and group usage. */
 export const usageTotals: readonly Rule[] = [
   userUsageIsSum,
   groupUsageIsSum,
@@ -59,7 +59,7 @@ function* usageIsSum(
   }
 }
 
-/** The applications that count at each queue for somebody, by `usageKey`. */
+/** The counted applications of each user or group at each queue, by `usageKey`. */
 function chargedBy(
   partition: Partition,
   nameOf: (app: Application) => string | null,

@@ -12,7 +12,7 @@ import type { PlacementRule } from "./placement-rule.js";
 import type { Reservation } from "./reservation.js";
 import type { RunHistory } from "./run-times.js";
 
-/** The partition that is meant where none is named. */
+/** The name of the default partition. */
 export const defaultPartition = "default";
 
 /** The partition of that name; an empty or missing name is the default one. */
@@ -31,31 +31,28 @@ export interface NodeSort {
   readonly weights: Readonly<Record<ResourceType, number>>;
 }
 
-/** Which ways of preemption a partition allows. Source: Q-36. */
+/** The kinds of preemption that a partition allows. Source: Q-36. */
 export interface PreemptionSwitches {
   readonly enabled: boolean;
   readonly quotaEnabled: boolean;
 }
 
-/** A cluster view of its own: nodes, queue tree and applications. */
+/** An independent set of nodes, queues and applications. */
 export interface Partition {
   readonly name: string;
   readonly state: QueueState;
   readonly nodeSort: NodeSort;
-  /** How the queue of an application is found: the first rule with an answer. At least one. */
+  /** Tried in order. Never empty. */
   readonly placementRules: readonly PlacementRule[];
   readonly preemption: PreemptionSwitches;
   /** Node attribute keys that form the topology, widest first. */
   readonly topologyLevels?: readonly string[];
-  /** The capacity of all nodes together, draining ones included: the ceiling of root. */
+  /** The capacity of all nodes, including draining ones. This is root's maximum. */
   readonly total: Resources;
-  /** Invariant I-09: everything placed, and how much of it are placeholders. */
+  /** Invariant I-09: the number of allocations, and of placeholders among them. */
   readonly allocationCount: number;
   readonly placeholderCount: number;
-  /**
-   * When somebody last came or went on its nodes, or they changed, while an ask had looked for
-   * victims in vain. Source: C-154.
-   */
+  /** The last change of nodes or allocations since a search for victims failed. Source: C-154. */
   readonly changedAt: Millis;
   /** The oldest of `reservations` that a gang holds; null: there is none. */
   readonly gangClaim: GangClaim | null;

@@ -7,7 +7,10 @@ export function isExpression(entry: string): boolean {
   return /[$^*+?()[{}|]/.test(entry);
 }
 
-/** True where an entry can stand alone in a filter: a name or an expression. Source: Q-176. */
+/**
+ * Whether an entry is valid as a filter's only entry: a name or a regular expression. Source:
+ * Q-176.
+ */
 export function canStandAlone(entry: string, isName: (entry: string) => boolean): boolean {
   return isExpression(entry) ? compileExpression(entry) !== undefined : isName(entry);
 }

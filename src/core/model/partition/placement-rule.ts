@@ -1,4 +1,4 @@
-/** Who a rule is for. Source. */
+/** The users and groups that a rule applies to. Source. */
 export interface PlacementFilter {
   readonly type: "allow" | "deny";
   readonly users: readonly string[];
@@ -8,9 +8,9 @@ export interface PlacementFilter {
 /** One way to find the queue of an application; tried in the order given. Source. */
 export interface PlacementRule {
   readonly name: "provided" | "user" | "fixed" | "tag";
-  /** Whether a queue that does not exist is made. */
+  /** Whether to create a missing queue. */
   readonly create: boolean;
-  /** Null: for everybody. */
+  /** Null: applies to all users. */
   readonly filter: PlacementFilter | null;
   /** Finds the queue above; null: root. */
   readonly parent: PlacementRule | null;

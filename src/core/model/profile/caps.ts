@@ -1,20 +1,18 @@
 /**
- * How much there may be of what outsiders can invent, and of what has ended. Whoever would go
- * beyond is refused by itself, with a code of its own; of records the oldest goes instead. All of
- * them can be replaced in `createState`. Source: L-21, S-64.
+ * Limits on what users can create and on retained records. A request beyond a cap is rejected; for
+ * records, the oldest is dropped. Override them in `createState`. Source: L-21, S-64.
  */
 export interface Caps {
   /**
-   * Resource types that the applications of a partition name, in all; and those that its nodes
-   * have. What a node has, or the configuration names, can always be asked for.
-   * `TOO_MANY_RESOURCE_TYPES`.
+   * Resource types per partition, for applications and nodes separately. Types that a node or the
+   * configuration names can always be requested. `TOO_MANY_RESOURCE_TYPES`.
    */
   readonly resourceTypes: number;
-  /** Levels of a queue that is made at run time, root included. `QUEUE_TOO_DEEP`. */
+  /** The depth of a dynamic queue, including root. `QUEUE_TOO_DEEP`. */
   readonly queueLevels: number;
   /** Queues that one submission may make. `TOO_MANY_NEW_QUEUES`. */
   readonly newQueues: number;
-  /** Queues in a partition that were made at run time, in all. `TOO_MANY_QUEUES`. */
+  /** Dynamic queues per partition. `TOO_MANY_QUEUES`. */
   readonly dynamicQueues: number;
   /** Task groups of one application. `TOO_MANY_TASK_GROUPS`. */
   readonly taskGroups: number;
@@ -24,7 +22,7 @@ export interface Caps {
   readonly rejectedRecords: number;
 }
 
-/** The caps of both generations. */
+/** The default caps of all profiles. */
 export const defaultCaps: Caps = Object.freeze({
   resourceTypes: 256,
   queueLevels: 20,

@@ -1,7 +1,7 @@
 import type { LifeCycle } from "./life-cycle.js";
 import type { ProfileTable } from "./profile.js";
 
-/** Every legal move of the classic profile; a pair that is missing is refused. Source: A-01. */
+/** The state transitions of the classic profile. Source: A-01. */
 const moves = {
   New: { run: "Accepted", kill: "Killed" },
   Accepted: { run: "Starting", wait: "Waiting", kill: "Killed" },
@@ -10,7 +10,7 @@ const moves = {
   Waiting: { run: "Running", complete: "Completed", kill: "Killed" },
 } as const satisfies LifeCycle;
 
-/** The design of 2021 and the default. */
+/** The default profile, after YuniKorn's 2021 gang scheduling design. */
 export const classic: ProfileTable = {
   moves,
   idleEvent: "wait",

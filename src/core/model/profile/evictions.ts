@@ -1,19 +1,16 @@
 import type { Millis } from "../../base/time.js";
 
-/**
- * How much may be taken from those who run, whatever for. All of it can be replaced in
- * `createState`. Source: C-150.
- */
+/** Limits on preemption. Override them in `createState`. Source: C-150. */
 export interface Evictions {
-  /** How many allocations one call may tell to go for others; 0: any number. */
+  /** Victims per call; 0: unlimited. */
   readonly perCall: number;
-  /** How many of one leaf queue within a minute; 0: any number. */
+  /** Victims per leaf queue and minute; 0: unlimited. */
   readonly perQueueAndMinute: number;
-  /** How long an allocation runs before it may be told to go. */
+  /** How long an allocation runs before it can be preempted. */
   readonly minimumRunMs: Millis;
 }
 
-/** The bounds of both generations: none. */
+/** The default: no limits. */
 export const defaultEvictions: Evictions = Object.freeze({
   perCall: 0,
   perQueueAndMinute: 0,

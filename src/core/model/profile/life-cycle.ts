@@ -1,4 +1,4 @@
-/** Every state of both profiles; a name means the same wherever it occurs. Source: A-01. */
+/** The application states of all profiles. Source: A-01. */
 export type ApplicationState =
   | "New"
   | "Accepted"
@@ -13,16 +13,16 @@ export type ApplicationState =
   | "Failed"
   | "Rejected";
 
-/** What may happen to an application as a whole. */
+/** An event in an application's lifecycle. */
 export type LifeEvent = "run" | "wait" | "complete" | "resume" | "fail" | "kill";
 
-/** Where each event leads from one state; an event that is missing is refused without effect. */
+/** The transitions from one state. A missing event is ignored. */
 export type Moves = Readonly<Partial<Record<LifeEvent, ApplicationState>>>;
 
-/** A whole life cycle: the moves of each state that a profile knows. */
+/** The transitions of every state of a profile. */
 export type LifeCycle = Readonly<Partial<Record<ApplicationState, Moves>>>;
 
-/** Where an event leads, or undefined where it is refused. */
+/** The state after an event; undefined if there is no such transition. */
 export function nextState(
   moves: LifeCycle,
   from: ApplicationState,
@@ -31,7 +31,7 @@ export function nextState(
   return moves[from]?.[event];
 }
 
-/** The states through which an event leads to a terminal one, that last; empty if it does not. */
+/** The states that repeating an event passes to reach a terminal one; empty if it does not. */
 export function pathToEnd(
   moves: LifeCycle,
   from: ApplicationState,

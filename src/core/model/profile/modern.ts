@@ -1,7 +1,7 @@
 import type { LifeCycle } from "./life-cycle.js";
 import type { ProfileTable } from "./profile.js";
 
-/** Every legal move of the modern profile; a pair that is missing is refused. Source: A-01. */
+/** The state transitions of the modern profile. Source: A-01. */
 const moves = {
   New: { run: "Accepted", resume: "Resuming", fail: "Failing" },
   Accepted: { run: "Running", complete: "Completing", resume: "Resuming", fail: "Failing" },
@@ -11,7 +11,7 @@ const moves = {
   Failing: { fail: "Failed" },
 } as const satisfies LifeCycle;
 
-/** What the same family of schedulers does today. */
+/** The profile that follows current Apache YuniKorn. */
 export const modern: ProfileTable = {
   moves,
   idleEvent: "complete",

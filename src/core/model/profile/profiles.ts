@@ -9,12 +9,12 @@ import { defaultTiming, type Timing } from "./timing.js";
 
 const tables: Readonly<Record<ProfileName, ProfileTable>> = { classic, modern, batch };
 
-/** The table of moves and events that goes with a profile. */
+/** The lifecycle and default options of a profile. */
 export function profileTable(profile: Profile): ProfileTable {
   return tables[profile.name];
 }
 
-/** What replaces single parts of a profile. */
+/** Overrides for a profile's settings. */
 export interface Replacements {
   readonly choices?: Partial<Choices> | undefined;
   readonly timing?: Partial<Timing> | undefined;
@@ -22,7 +22,7 @@ export interface Replacements {
   readonly evictions?: Partial<Evictions> | undefined;
 }
 
-/** A profile with single parts replaced; all but the choices are whole numbers. */
+/** Applies overrides to a profile. Throws if a number is not a non-negative integer. */
 export function resolveProfile(name: ProfileName, replaced: Replacements = {}): Profile {
   if (!Object.hasOwn(tables, name)) {
     throw argumentError("createState", "profile", `one of ${Object.keys(tables).join(", ")}`, name);

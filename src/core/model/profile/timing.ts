@@ -1,24 +1,27 @@
 import type { Millis } from "../../base/time.js";
 
-/** Every delay of the core, in ms. All of them can be replaced in `createState`. Source: A-03. */
+/** The delays and timeouts of the core, in ms. Override them in `createState`. Source: A-03. */
 export interface Timing {
-  /** Placeholder time-out of an application that names none. */
+  /** The default placeholder timeout. */
   readonly placeholderTimeout: Millis;
   /** Classic: how long an application with one real allocation stays Starting. */
   readonly starting: Millis;
   /** How long an idle application stays Waiting or Completing. */
   readonly waiting: Millis;
-  /** How old an ask that finds no node has to be before it keeps one for itself. */
+  /** How long an unschedulable ask waits before it reserves a node. */
   readonly reservationDelay: Millis;
-  /** How long a node is kept for an ask at most, whoever has to go first. */
+  /** The maximum lifetime of a node reservation or nomination. */
   readonly reservationWaitTimeout: Millis;
-  /** How long an ask that looked for victims in vain waits before it looks again. */
+  /** The minimum interval between failed searches for victims. */
   readonly preemptionRetry: Millis;
-  /** How long after others went for it in vain an ask may look for victims again; 0: never. */
+  /** How long after a preemption a still pending ask may preempt again; 0: never. */
   readonly preemptionAgain: Millis;
-  /** How long a whole gang waits to start before room is kept for it. Source: L-15. */
+  /**
+   * The starvation threshold: how long a complete gang waits before it gets a reservation. Source:
+   * L-15.
+   */
   readonly gangPatienceMs: Millis;
-  /** How long that is kept at most. */
+  /** How long a reservation initially waits for work without a run-time limit. */
   readonly gangClaimTimeoutMs: Millis;
   /** How long the record of a finished application is kept. */
   readonly expiry: Millis;
@@ -28,7 +31,7 @@ const second = 1000;
 const minute = 60 * second;
 const day = 24 * 60 * minute;
 
-/** The delays of both generations. */
+/** The default delays of all profiles. */
 export const defaultTiming: Timing = Object.freeze({
   placeholderTimeout: 15 * minute,
   starting: 5 * minute,
@@ -42,5 +45,5 @@ export const defaultTiming: Timing = Object.freeze({
   expiry: 3 * day,
 });
 
-/** The longest span that the wire's int64 nanoseconds can hold; above it the default counts. */
+/** The longest duration that fits int64 nanoseconds. Longer timeouts take the default. */
 export const longestTimeout: Millis = 9_223_372_036_854;

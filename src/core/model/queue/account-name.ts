@@ -1,4 +1,4 @@
-/** Where something is bounded: a queue, or what one user or group may have there. */
+/** A quota scope: a queue, or the limit of one user or group in a queue. */
 export interface AccountName {
   readonly kind: "queue" | "user" | "group";
   /** The queue. */

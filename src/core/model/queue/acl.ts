@@ -1,14 +1,14 @@
 import { wildcard } from "./limit.js";
 import { isGroupName, isUserName } from "./names.js";
 
-/** Who is let in. */
+/** A parsed access control list. */
 export interface Acl {
   readonly everybody: boolean;
   readonly users: readonly string[];
   readonly groups: readonly string[];
 }
 
-/** Nobody. */
+/** The ACL that allows no user. */
 export const noAcl: Acl = Object.freeze({
   everybody: false,
   users: Object.freeze([]),
@@ -16,8 +16,8 @@ export const noAcl: Acl = Object.freeze({
 });
 
 /**
- * Reads `users[ groups]`, both with commas. Items that are no names are left out; undefined where
- * there are more than two fields. Source: Q-130, Q-131.
+ * Parses `users[ groups]`, both comma-separated. Ignores invalid names. Undefined if there are more
+ * than two fields. Source: Q-130, Q-131.
  */
 export function parseAcl(text: string): Acl | undefined {
   // Most queues have none.
@@ -31,13 +31,13 @@ export function parseAcl(text: string): Acl | undefined {
   });
 }
 
-/** True when the list lets a user of these groups in. Source: Q-129. */
+/** Whether the ACL allows a user with these groups. Source: Q-129. */
 export function allows(acl: Acl, user: string, groups: readonly string[]): boolean {
   if (acl.everybody || acl.users.includes(user)) return true;
   return groups.some((group) => acl.groups.includes(group));
 }
 
-/** The items that are neither empty nor names nor a wildcard that counts. Source: Q-130. */
+/** The non-empty entries that parsing ignores. Source: Q-130. */
 export function strangersIn(text: string): readonly string[] {
   if (isWildcard(text)) return [];
   const [users = "", groups = ""] = text.split(" ");
@@ -53,7 +53,7 @@ function odd(field: string, isName: (item: string) => boolean): string[] {
   return field.split(",").filter((item) => !isBlank(item) && !isName(item));
 }
 
-/** A byte order mark is no white space, unlike for `trim`. */
+/** Unlike `trim`, this does not treat a byte order mark as white space. */
 function isWildcard(text: string): boolean {
   return /^\p{White_Space}*\*\p{White_Space}*$/u.test(text);
 }

@@ -3,12 +3,11 @@ import { longestTimeout } from "../profile/timing.js";
 
 const whole = /^([+-]?)((?:(?:[0-9]+\.?[0-9]*|\.[0-9]+)(?:ns|us|\u00b5s|\u03bcs|ms|s|m|h))+)$/;
 const part = /([0-9.]+)([^0-9.]+)/g;
-/** No span needs more characters. */
+/** The maximum length of a duration. */
 const longestText = 100;
 
 /**
- * A span above 0 such as `1h30m`, rounded up to whole ms; undefined for anything else, also for 0.
- * Source: Q-42.
+ * Parses a positive duration such as `1h30m`, rounded up to ms; otherwise undefined. Source: Q-42.
  */
 export function parseDelay(text: string): Millis | undefined {
   if (text.length > longestText) return undefined;

@@ -8,15 +8,12 @@ import { nameIn, parentPath } from "./tree.js";
 
 const noLimits: QueueSettings["limits"] = Object.freeze([]);
 
-/** A ceiling or a promise without any positive amount counts as not set. Source. */
+/** A maximum or guarantee without a positive quantity counts as unset. Source. */
 export function boundOf(resources: Resources | null): Quota | null {
   return resources !== null && isPositive(resources) ? quotaOf(resources) : null;
 }
 
-/**
- * The settings of a leaf that a placement rule makes: what the template in force says, and
- * nothing of the queues above. Source: Q-99.
- */
+/** The settings of a dynamic leaf, which come only from the template. Source: Q-99. */
 export function dynamicLeaf(path: string, template: QueueTemplate | null): QueueSettings {
   const settings = settingsOf(template?.properties ?? {});
   const { applicationSortPolicy, prioritySort, priorityPolicy, priorityOffset } = settings;
@@ -39,7 +36,7 @@ export function dynamicLeaf(path: string, template: QueueTemplate | null): Queue
   });
 }
 
-/** The settings of a queue that is made on the way to a dynamic leaf: none. Source: Q-99. */
+/** The default settings of a dynamic parent queue. Source: Q-99. */
 export function dynamicParent(path: string): QueueSettings {
   return Object.freeze<QueueSettings>({
     path,

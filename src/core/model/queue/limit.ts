@@ -1,42 +1,44 @@
 import { frozenCopy } from "../../base/frozen-copy.js";
 import { isPositive, type Resources } from "../resources/resources.js";
 
-/** The name that stands for everybody who is not named. */
+/** The name that matches all unlisted users or groups. */
 export const wildcard = "*";
 
 /**
- * A ceiling for the usage and the running applications of each listed user, and of each listed
- * group as a whole, below the queue it stands on. Source: Q-184, Q-185.
+ * Limits the usage and running applications of each listed user, and of each listed group as a
+ * whole, in a queue's subtree. Source: Q-184, Q-185.
  */
 export interface Limit {
   /** A free description. */
   readonly description: string;
   readonly users: readonly string[];
   readonly groups: readonly string[];
-  /** Null: no ceiling. A type that is absent is unlimited; 0 blocks it. */
+  /** Null: unlimited. An absent type is unlimited, and 0 forbids it. */
   readonly maxResources: Resources | null;
-  /** 0: no ceiling. */
+  /** 0: unlimited. */
   readonly maxApplications: number;
 }
 
-/** Finds, among the limits of one queue, what holds there for somebody; undefined: nothing. */
+/** Finds the limit of one queue that applies to a name. */
 export type FindLimit = (limits: readonly Limit[], name: string) => Limit | undefined;
 
-/** What holds for a user: the entry that names it, else that of the wildcard. Source: Q-186. */
+/** The limit that names a user, or else the wildcard's. Source: Q-186. */
 export const findUserLimit: FindLimit = (limits, user) =>
   limits.find(({ users }) => users.includes(user)) ??
   limits.find(({ users }) => users.includes(wildcard));
 
-/** What holds for a group; the wildcard is a group of that name. Source. */
+/**
+ * The limit that names a group. The wildcard is an ordinary group name here. Source: Q-185, Q-197.
+ */
 export const findGroupLimit: FindLimit = (limits, group) =>
   limits.find(({ groups }) => groups.includes(group));
 
 /**
- * The one group that an application is charged to, the wildcard among them, or null for none:
- * the first that the lowest queue with an answer lists and the user is in. Source: Q-195 to Q-197.
+ * The group to charge: from the leaf up, the first listed group of the user, or the wildcard. Null
+ * if none matches. Source: Q-195 to Q-197.
  *
  * @param levels  the limits of each queue, from the leaf up to root
- * @param groups  those of the user; their order does not matter
+ * @param groups  the user's groups, in any order
  */
 export function chargedGroup(
   levels: readonly (readonly Limit[])[],
@@ -52,7 +54,9 @@ export function chargedGroup(
   return null;
 }
 
-/** A frozen copy of limits. Resources without a positive amount are no ceiling. Source: Q-191. */
+/**
+ * A frozen copy of limits. Resources without a positive quantity become unlimited. Source: Q-191.
+ */
 export function keepLimits(limits: readonly Limit[]): readonly Limit[] {
   return Object.freeze(limits.map(keepLimit));
 }
@@ -64,7 +68,7 @@ function keepLimit(limit: Limit): Limit {
     description,
     users: Object.freeze([...users]),
     groups: Object.freeze([...groups]),
-    // Amounts of 0 stay: they let nothing in.
+    // Keep zeros: they forbid a type.
     maxResources: bounds ? frozenCopy(maxResources) : null,
     maxApplications,
   });

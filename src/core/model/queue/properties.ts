@@ -3,13 +3,13 @@ import type { Millis } from "../../base/time.js";
 import { parseDelay } from "./duration.js";
 import type { ApplicationSortPolicy, BatchSettings, PriorityPolicy } from "./queue.js";
 
-/** Properties by name, as written. Unknown ones are kept and mean nothing. */
+/** Properties by name, as written. Unknown ones are kept and ignored. */
 export type Properties = Readonly<Record<string, string>>;
 
-/** Whether asks from outside may preempt here (`default`, `disabled`: never, `fence`: stay in). */
+/** `disabled` protects a queue's allocations; `fence` confines its asks to its subtree. */
 export type QueuePreemption = "default" | "fence" | "disabled";
 
-/** What the properties of a queue come to. */
+/** The parsed properties of a queue. */
 export interface PropertySettings {
   readonly applicationSortPolicy: ApplicationSortPolicy;
   /** Whether priorities come before everything else. */
@@ -19,9 +19,9 @@ export interface PropertySettings {
   readonly preemptionPolicy: QueuePreemption;
   /** How long an ask waits before it preempts. */
   readonly preemptionDelay: Millis;
-  /** How long a queue may stay above its max; 0: for ever. */
+  /** How long a queue may exceed its maximum; 0: indefinitely. */
   readonly quotaPreemptionDelay: Millis;
-  /** After how many asks that found no node an application pauses; 0: never. */
+  /** The number of unschedulable asks that triggers backoff; 0: never. */
   readonly backoff: number;
   readonly backoffDelay: Millis;
 }
@@ -29,9 +29,9 @@ export interface PropertySettings {
 /** How one property is read. */
 interface Property<Value> {
   readonly name: string;
-  /** What counts where the property is absent or bad. */
+  /** The value if the property is absent or invalid. */
   readonly absent: Value;
-  /** What a text says; undefined where it is bad. */
+  /** Returns undefined for an invalid value. */
   readonly parse: (text: string) => Value | undefined;
 }
 
@@ -81,13 +81,13 @@ const batchTable = {
   halfLife: { name: "fairshare.halflife", absent: 0, parse: parseHalfLife },
 } satisfies Record<string, Property<unknown>>;
 
-/** Every property that means something. */
+/** The supported properties. */
 const known: readonly Property<unknown>[] = Object.values({ ...table, ...batchTable });
 
-/** The names of all properties that mean something. */
+/** The names of the supported properties. */
 export const propertyNames: readonly string[] = Object.freeze(known.map(({ name }) => name));
 
-/** What properties say; a bad value counts as absent. Source: Q-41. */
+/** Parses properties. An invalid value counts as absent. Source: Q-41. */
 export function settingsOf(properties: Properties): PropertySettings {
   const read = <Value>(property: Property<Value>): Value =>
     findValue(properties, property) ?? property.absent;
@@ -137,7 +137,7 @@ function findValue<Value>(
   return text === undefined ? undefined : parse(text);
 }
 
-/** What counts in place of a value, as text; undefined where the value is good or means nothing. */
+/** The default that replaces an invalid value; undefined if it is valid or the name is unknown. */
 export function fallbackOf(name: string, text: string): string | undefined {
   const property = known.find((each) => each.name === name);
   if (property === undefined || property.parse(text) !== undefined) return undefined;
@@ -147,7 +147,7 @@ export function fallbackOf(name: string, text: string): string | undefined {
     : String(property.absent);
 }
 
-/** What the children of a queue with these effective properties start from. Source: Q-43. */
+/** The properties that a queue's children inherit. Source: Q-43. */
 export function passedOn(effective: Properties): Properties {
   const passed: Record<string, string> = Object.assign(Object.create(null), effective);
   if ("priority.policy" in passed) passed["priority.policy"] = "default";

@@ -11,7 +11,7 @@ import type { QueueTemplate } from "./template.js";
 /** How a leaf orders its applications. */
 export type ApplicationSortPolicy = "fifo" | "fair" | "stateaware" | "due";
 
-/** Whether a queue's priority is its own offset alone or what its applications want plus that. */
+/** With `fence`, a queue's priority is only its offset; otherwise the offset is added. */
 export type PriorityPolicy = "default" | "fence";
 
 /** Queue settings that YuniKorn does not have. Each is absent unless its property turns it on. */
@@ -28,7 +28,7 @@ export interface BatchSettings {
   readonly fairShareHalfLifeMs?: Millis;
 }
 
-/** What is set for one queue, with everything inherited filled in. */
+/** The effective settings of a queue, including inherited ones. */
 export interface QueueSettings extends BatchSettings {
   /** Lower case, `root.lab.batch`. */
   readonly path: string;
@@ -37,36 +37,40 @@ export interface QueueSettings extends BatchSettings {
   readonly parent: string | null;
   /** Only leaves hold applications. */
   readonly kind: "leaf" | "parent";
-  /** False for a queue that a placement rule made: it goes when it is empty. Source: Q-68. */
+  /** False for a dynamic queue, which is deleted when empty. Source: Q-68. */
   readonly managed: boolean;
-  /** Null: no ceiling. Root has none of its own: its ceiling is the cluster. */
+  /** Null: unlimited. Root is limited by the cluster's capacity instead. */
   readonly max: Quota | null;
-  /** How long it may stay above its ceiling; 0: for ever, as every dynamic one. Source: Q-114. */
+  /**
+   * How long it may exceed its maximum; 0 (always for dynamic queues): indefinitely. Source: Q-114.
+   */
   readonly quotaPreemptionDelay: Millis;
-  /** Null: nothing is promised. */
+  /** Null: no guarantee. */
   readonly guaranteed: Quota | null;
   readonly applicationSortPolicy: ApplicationSortPolicy;
   /** Whether priorities come before everything else. */
   readonly prioritySort: boolean;
   readonly priorityPolicy: PriorityPolicy;
   readonly priorityOffset: number;
-  /** Whether others may take from here, and how far up its own asks may look. Source: C-152. */
+  /**
+   * Whether its allocations can be preempted, and where its asks may find victims. Source: C-152.
+   */
   readonly preemptionPolicy: QueuePreemption;
-  /** How old an ask has to be before others go for it. Source: C-154. */
+  /** How long an ask waits before it preempts. Source: C-154. */
   readonly preemptionDelay: Millis;
-  /** After how many asks that found no node an application of a leaf pauses; 0: never. */
+  /** The number of unschedulable asks that triggers an application's backoff; 0: never. */
   readonly backoff: number;
-  /** For how long. Source: Q-90. */
+  /** The duration of the backoff. Source: Q-90. */
   readonly backoffDelay: Millis;
-  /** Who may submit here and below. Source: Q-127. */
+  /** Allows submission to the subtree. Source: Q-127. */
   readonly submitAcl: Acl;
-  /** Who may administer this queue and all below, and so submit there. */
+  /** Allows administration of the subtree, including submission. */
   readonly adminAcl: Acl;
-  /** How many applications may run below at once; 0: no ceiling. Source: Q-91. */
+  /** The maximum number of running applications in the subtree; 0: unlimited. Source: Q-91. */
   readonly maxApplications: number;
-  /** Its own template for leaves made below; null: that of the queue above. Source: Q-98. */
+  /** Its template for dynamic leaves; null: the nearest ancestor's. Source: Q-98. */
   readonly template: QueueTemplate | null;
-  /** What single users and groups may have here and below. Source: Q-184. */
+  /** User and group limits for the subtree. Source: Q-184. */
   readonly limits: readonly Limit[];
 }
 
@@ -77,11 +81,11 @@ export interface Queue {
   readonly state: QueueState;
   /** Invariant I-05: everything placed by the applications below, placeholders included. */
   readonly allocated: Resources;
-  /** Invariant I-04: everything that applications below still want. */
+  /** Invariant I-04: the pending resources of the subtree. */
   readonly pending: Resources;
-  /** What of that was told to go for others and is still there. Source: C-225. */
+  /** The resources of victims that are still terminating. Source: C-225. */
   readonly preempting: Resources;
-  /** How many of a leaf were told to go for others since an instant; null: that is not counted. */
+  /** A leaf's victim count in the current rate-limit window; null if it is not tracked. */
   readonly evictions: { readonly since: Millis; readonly count: number } | null;
   /** Invariant I-25: how many applications below are running. */
   readonly running: number;

@@ -22,7 +22,7 @@ export function parseTagResources(text: string): SparseResources | undefined {
   return sparseOf([...amounts.keys()], (type) => amounts.get(type) ?? 0);
 }
 
-/** The value behind a text, its numbers as they are written, so that none is rounded. */
+/** Parses JSON with numbers kept as strings, so that none is rounded. */
 function parseJson(text: string): unknown {
   try {
     JSON.parse(text);
@@ -34,7 +34,7 @@ function parseJson(text: string): unknown {
   }
 }
 
-/** Undefined where the text is no integer of 64 bits, or none that a double holds. */
+/** Undefined unless the text is an int64 that a double represents exactly. */
 function int64Of(text: unknown): Quantity | undefined {
   if (typeof text !== "string" || !int64.test(text)) return undefined;
   const value = BigInt(text);

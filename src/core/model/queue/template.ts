@@ -1,8 +1,8 @@
 import type { Resources } from "../resources/resources.js";
 
-/** What a leaf that is made at run time starts with. Source. */
+/** The initial settings of a dynamic leaf. Source. */
 export interface QueueTemplate {
-  /** 0: no ceiling. */
+  /** 0: unlimited. */
   readonly maxApplications: number;
   /** Properties as configured, by name. */
   readonly properties: Readonly<Record<string, string>>;

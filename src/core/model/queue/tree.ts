@@ -3,7 +3,7 @@ import { recoveryName } from "./names.js";
 /** The path of the top queue. */
 export const rootPath = "root";
 
-/** The path of the queue that takes what was forced in. Source: Q-181. */
+/** The path of the recovery queue. Source: Q-181. */
 export const recoveryPath = childPath(rootPath, recoveryName);
 
 /** The path of a child. */

@@ -8,12 +8,11 @@ import {
 } from "./resources.js";
 
 /**
- * Working totals by interned type: the scheduler's own fast form of Resources. A hole is 0. However
- * large a total gets, nothing of it is lost: it is the number nearest to the sum, whatever was
- * added and taken off, and in which order (decision 27).
+ * Mutable totals indexed by interned type: the fast form of Resources. A hole is 0. Each value is
+ * the double nearest to the exact sum, regardless of the order of updates (decision 27).
  */
 export interface Amounts extends Array<number> {
-  /** By type, what the number of a total beyond 2^53 cannot hold. Only `shift` reads it. */
+  /** The rounding error of totals above 2^53, by type. Only `shift` reads it. */
   rest?: number[];
 }
 
@@ -21,7 +20,7 @@ export interface Amounts extends Array<number> {
 export interface Size {
   readonly types: readonly number[];
   readonly amounts: readonly number[];
-  /** The same as a frozen record, as it stands in the rows. */
+  /** The same as a frozen record, for state rows. */
   readonly resources: Resources;
   /** The same as a text: equal sizes have equal keys. */
   readonly key: string;
@@ -30,9 +29,7 @@ export interface Size {
 /** Amounts by interned type, without a record of them. */
 export type Sum = Pick<Size, "types" | "amounts">;
 
-/**
- * Gives each resource type a small number, in order of first sight. Numbers never reach a result.
- */
+/** Interns resource types as small numbers. The numbers never affect a result. */
 export class TypeNames {
   private readonly numbers = new Map<ResourceType, number>();
   private readonly names: ResourceType[] = [];
@@ -68,10 +65,7 @@ export class TypeNames {
     return this.names[number] ?? "";
   }
 
-  /**
-   * Resources as a size; zero amounts are left out, so "absent" and 0 are one. Most members are of
-   * few sizes, so equal ones are one object.
-   */
+  /** Converts resources to a size without zeros. Equal sizes usually share one object. */
   sizeOf(resources: Resources): Size {
     const types: number[] = [];
     const amounts: number[] = [];
@@ -111,7 +105,7 @@ export class TypeNames {
     return Object.freeze(record);
   }
 
-  /** Where a name stands, or would stand, among those that are sorted. */
+  /** The index, or insertion point, of a name in the sorted list. */
   private placeOf(name: ResourceType): number {
     let low = 0;
     let high = this.sorted.length;
@@ -124,10 +118,10 @@ export class TypeNames {
   }
 }
 
-/** How many sizes are remembered before they are forgotten. */
+/** The capacity of the size cache. */
 const mostSizes = 10_000;
 
-/** The sum of many resources, with nothing lost on the way. */
+/** Sums resources without intermediate rounding. */
 export function sumOf(parts: Iterable<Resources>): Resources {
   const names = new TypeNames();
   const totals: Amounts = [];
@@ -164,7 +158,7 @@ export function shift(totals: Amounts, type: number, amount: number): void {
 
 const mostExact = Number.MAX_SAFE_INTEGER;
 
-/** Adds where a sum may be rounded: what was rounded off is found exactly and kept for later. */
+/** Compensated addition: computes the exact rounding error and stores it. */
 function shiftFar(totals: Amounts, type: number, amount: number): void {
   totals.rest ??= [];
   const old = totals[type] ?? 0;
@@ -176,7 +170,7 @@ function shiftFar(totals: Amounts, type: number, amount: number): void {
   totals.rest[type] = lost - (total - sum);
 }
 
-/** Totals as a list of what is not zero. */
+/** The non-zero entries of totals. */
 export function listOf(totals: Amounts): Sum {
   const types = totals.flatMap((amount, type) => (amount === 0 ? [] : [type]));
   return { types, amounts: types.map((type) => totals[type] ?? 0) };

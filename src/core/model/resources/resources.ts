@@ -3,13 +3,13 @@ import { compare } from "../../base/order.js";
 /** The name of a kind of resource: `vcore`, `memory`, `nvidia.com/gpu` ... */
 export type ResourceType = string;
 
-/** Whole base units: vcore in thousandths, memory in bytes, anything else in pieces. Exact. */
+/** An integer in base units: millicores for vcore, bytes for memory, otherwise a count. */
 export type Quantity = number;
 
-/** What something holds or wants, by type. A type that is absent counts as 0. */
+/** Quantities by resource type. An absent type counts as 0. */
 export type Resources = Readonly<Record<ResourceType, Quantity>>;
 
-/** Nothing of anything. */
+/** The empty resources. */
 export const noResources: Resources = Object.freeze(Object.create(null));
 
 /** Freezes amounts by type; zero amounts are left out. Later entries of one type win. */
@@ -28,7 +28,7 @@ export function typesOf(resources: Resources): ResourceType[] {
   return types.length > 1 ? types.sort(compare) : types;
 }
 
-/** The types of which there is something, in no order that means anything. */
+/** The types with a non-zero quantity, in no particular order. */
 export function typesIn(resources: Resources): ResourceType[] {
   return Object.keys(resources).filter((type) => amountOf(resources, type) !== 0);
 }
@@ -63,10 +63,7 @@ export function hasNegative(resources: Resources): boolean {
   return Object.keys(resources).some((type) => amountOf(resources, type) < 0);
 }
 
-/**
- * True when every amount is a whole number that a double holds exactly, with all between it and 0.
- * Nothing else may be added up. Source: Q-01, Q-06.
- */
+/** Whether every quantity is a safe integer. Only those may be summed. Source: Q-01, Q-06. */
 export function areExact(resources: Resources): boolean {
   return Object.keys(resources).every((type) => Number.isSafeInteger(amountOf(resources, type)));
 }
@@ -88,7 +85,7 @@ export function fits(limit: Resources, wanted: Resources): boolean {
   );
 }
 
-/** Text for people, types ascending: `memory=4 vcore=1000`; `nothing` when empty. */
+/** Formats resources by type name: `memory=4 vcore=1000`, or `nothing`. */
 export function renderResources(resources: Resources): string {
   const parts = typesOf(resources).map((type) => `${type}=${amountOf(resources, type)}`);
   return parts.length === 0 ? "nothing" : parts.join(" ");

@@ -2,9 +2,8 @@ import { compare } from "../../base/order.js";
 import type { Amounts } from "./amounts.js";
 
 /**
- * How much of its fair base a queue uses: the largest share over all types it holds. A type
- * counts against `guaranteed` where that names it, else against `fairMax`, else not at all.
- * Source: Q-26.
+ * A queue's dominant share. Each type is measured against `guaranteed`, or else `fairMax`, and is
+ * ignored if neither names it. Source: Q-26.
  */
 export function fairShare(
   allocated: Amounts,
@@ -22,7 +21,7 @@ export function fairShare(
   return largest;
 }
 
-/** Ceilings or guarantees by interned type; a hole or undefined is a type that is not named. */
+/** Maximums or guarantees by interned type. A hole or undefined means unset. */
 export type Ceilings = readonly (number | undefined)[];
 
 /** The shares of `total` that are really held, largest first; a raw amount where none is set. */

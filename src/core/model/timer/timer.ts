@@ -1,12 +1,7 @@
 import { compare, type Order } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 
-/**
- * What a timer is about: the placeholders of an application, the placeholder asks that its gang
- * still waits for, the deadline of its start, its patience, what is kept for it, its state, the
- * record of one that ended, or that of one that was rejected, the queues that are to go, or one
- * that has more than its max. At most one of each kind exists per subject.
- */
+/** The kind of a timer. Each subject has at most one timer of each kind. */
 export type TimerKind =
   | "placeholder"
   | "asks"
@@ -20,13 +15,13 @@ export type TimerKind =
   | "quota"
   | "grace";
 
-/** A promise kept in the state: at `dueAt` something happens to the subject. */
+/** A timer, stored in the state, that fires for its subject at `dueAt`. */
 export interface Timer {
   readonly kind: TimerKind;
-  /** An application id, the key of a finished record, or a queue; empty for the clean-up. */
+  /** An application id, the key of a finished record, or a queue; empty for the cleanup. */
   readonly subject: string;
   readonly dueAt: Millis;
-  /** That of the application: who was added first fires first. Queues, 0, are before all. */
+  /** The application's sequence number, which breaks ties. Queue timers have 0 and fire first. */
   readonly sequence: number;
 }
 

@@ -1,11 +1,11 @@
 import type { NodeSort } from "../../model/partition/partition.js";
 import type { Amounts } from "../../model/resources/amounts.js";
 
-/** A node as far as its score goes. */
+/** The node fields that determine its score. */
 export interface ScoredNode {
   readonly total: Amounts;
   readonly allocated: Amounts;
-  /** What others hold there. */
+  /** The sum of foreign allocations. */
   readonly occupied: Amounts;
 }
 

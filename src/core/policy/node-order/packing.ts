@@ -1,7 +1,7 @@
 import type { Amounts, Sum } from "../../model/resources/amounts.js";
 import type { ScoredNode } from "./index.js";
 
-/** How large something is: its largest share of what the whole cluster has. */
+/** The dominant share of a size, relative to the cluster's capacity. */
 export function shareOf({ types, amounts }: Sum, cluster: Amounts): number {
   let largest = 0;
   types.forEach((type, i) => {
@@ -11,7 +11,7 @@ export function shareOf({ types, amounts }: Sum, cluster: Amounts): number {
   return largest;
 }
 
-/** What a node would have left, as a sum of shares of its own capacity. */
+/** A node's free capacity after a placement, as a sum of fractions of its capacity. */
 export function leftOver(
   { total, allocated, occupied }: ScoredNode,
   { types, amounts }: Sum,

@@ -2,8 +2,8 @@ import type { Sum } from "../../model/resources/amounts.js";
 import type { ScoredNode } from "./index.js";
 
 /**
- * How much of what a node has free an ask would leave, summed over the types: 0 where it has no
- * more than the ask wants. The node with the least is kept for it. Source: C-55, Q-215.
+ * The fraction of a node's free capacity that an ask would leave, summed over types. The ask
+ * reserves the node with the smallest value. Source: C-55, Q-215.
  */
 export function spareRoom(
   { total, allocated, occupied }: ScoredNode,

@@ -1,7 +1,7 @@
 import type { PlacementRule } from "../../model/partition/placement-rule.js";
 import { rootPath } from "../../model/queue/tree.js";
 
-/** Who submits and what was asked for, as far as placement rules look at it. */
+/** The fields of a submission that placement rules read. */
 export interface Submitter {
   readonly user: string;
   readonly groups: readonly string[];
@@ -11,16 +11,16 @@ export interface Submitter {
   readonly findTag: (name: string) => string | undefined;
 }
 
-/** The way from a queue down to the one that is meant, its names not checked yet. */
+/** A relative queue path whose names are not validated yet. */
 export interface Descent {
-  /** Where it begins: at root, or at what the parent rule finds. Source: Q-161, Q-162. */
+  /** The starting point: root, or the parent rule's result. Source: Q-161, Q-162. */
   readonly from: "root" | "parent";
   readonly names: readonly string[];
 }
 
-/** What sets one kind of rule apart from the others: where its value is from, how it is read. */
+/** How a kind of rule obtains and parses its value. */
 export interface RuleKind {
-  /** Undefined where the rule has nothing to go by, whoever submits. */
+  /** Undefined if the submission provides no value. */
   readonly findValue: (rule: PlacementRule, submitter: Submitter) => string | undefined;
   readonly read: (value: string) => Descent;
 }
@@ -37,12 +37,12 @@ function unlessEmpty(value: string | undefined): string | undefined {
   return value === "" ? undefined : value;
 }
 
-/** One name, whatever it looks like: its dots separate nothing. Source: Q-160. */
+/** Reads a value as a single queue name, escaping dots. Source: Q-160. */
 function readName(value: string): Descent {
   return { from: "parent", names: [value.replaceAll(".", "_dot_")] };
 }
 
-/** Names with dots between them. One that begins with root is meant from there. Source: Q-168. */
+/** Reads a dot-separated path, which is absolute if it starts with root. Source: Q-168. */
 function readPath(value: string): Descent {
   const names = value.split(".");
   return names[0] === rootPath
@@ -50,7 +50,10 @@ function readPath(value: string): Descent {
     : { from: "parent", names };
 }
 
-/** A path where it says so by `root.`, in exactly these letters, else one name. Source: Q-161. */
+/**
+ * Reads a path if the value starts with `root.` (case-sensitive), otherwise a single name. Source:
+ * Q-161.
+ */
 function readPathOrName(value: string): Descent {
   return value.startsWith(`${rootPath}.`) ? readPath(value) : readName(value);
 }

@@ -4,10 +4,10 @@ import { isQueueName } from "../../model/queue/names.js";
 import { childPath, recoveryPath, rootPath } from "../../model/queue/tree.js";
 import { ruleKinds, type Submitter } from "./rule-kinds.js";
 
-/** What stands at a path, which is in lower case; undefined where nothing does. */
+/** The kind of the queue at a lower-case path; undefined if it does not exist. */
 export type KindOf = (path: string) => "leaf" | "parent" | undefined;
 
-/** What a rule says: a path in lower case, nothing, or that placement is over. Source: Q-151. */
+/** A rule's result: a lower-case path, no match, or an error. Source: Q-151. */
 export type RuleAnswer =
   | { readonly kind: "path"; readonly path: string }
   | { readonly kind: "nothing" }
@@ -17,8 +17,8 @@ const nothing: RuleAnswer = { kind: "nothing" };
 const root: RuleAnswer = { kind: "path", path: rootPath };
 
 /**
- * Where one rule leads. A rule takes a value, reads the names of queues out of it, and goes down
- * by them from root or from what its parent rule finds. Source: Q-158 to Q-169.
+ * Evaluates a placement rule: parses its value into queue names and appends them to root or to the
+ * parent rule's result. Source: Q-158 to Q-169.
  */
 export function runRule(rule: PlacementRule, submitter: Submitter, kindOf: KindOf): RuleAnswer {
   const { findValue, read } = ruleKinds[rule.name];
@@ -38,7 +38,7 @@ export function runRule(rule: PlacementRule, submitter: Submitter, kindOf: KindO
   return { kind: "path", path };
 }
 
-/** The queue to go down from: root, where no rule is there to find another. Source: Q-162. */
+/** The parent rule's result, or root if there is none. Source: Q-162. */
 function runParent(rule: PlacementRule | null, submitter: Submitter, kindOf: KindOf): RuleAnswer {
   if (rule === null) return root;
   const answer = runRule(rule, submitter, kindOf);

@@ -1,10 +1,10 @@
 import { compare, type Order } from "../../base/order.js";
 import type { Amounts } from "../../model/resources/amounts.js";
 
-/** The keys that decide about a queue's turn among its siblings, its name apart. */
+/** The sort keys of a queue among its siblings, except its name. */
 export interface QueueStanding {
   readonly priority: number;
-  /** Use by fair base. Source: Q-26. */
+  /** Its usage relative to its fair base. Source: Q-26. */
   readonly share: number;
   readonly pending: Amounts;
 }
@@ -21,9 +21,9 @@ export function queueOrder(parent: { readonly prioritySort: boolean }): Order<Qu
 }
 
 /**
- * The larger amount of the first type that differs goes first. Whoever has strictly more thus
- * goes before whoever has less, and a queue need only be compared with those before it. Types come
- * in the order in which they were first seen, so it decides nothing between others.
+ * Orders pending totals lexicographically, largest first. A queue then precedes all that it
+ * dominates, so it need only be compared with earlier ones. The order of types is arbitrary and
+ * must not decide anything else.
  */
 export const pendingOrder: Order<QueueStanding> = (a, b) => {
   const types = Math.max(a.pending.length, b.pending.length);

@@ -8,7 +8,7 @@ import {
   typesOfBoth,
 } from "./sparse.js";
 
-/** The lower of both, type by type; what one side does not name is unlimited. Source: Q-17. */
+/** The minimum per type. An absent type is unlimited. Source: Q-17. */
 export function minimumOf(a: Sparse, b: Sparse): Sparse {
   if (a === null && b === null) return null;
   return sparseOf(typesOfBoth(a, b), (type) => Math.min(ceilingOf(a, type), ceilingOf(b, type)));

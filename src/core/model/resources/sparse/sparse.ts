@@ -8,10 +8,10 @@ import {
   typesOf,
 } from "../resources.js";
 
-/** Amounts by type, where "absent" and 0 are two things. Source: Q-08. */
+/** Quantities by type, where absent differs from 0. Source: Q-08. */
 export type SparseResources = Readonly<Record<ResourceType, Quantity>>;
 
-/** The same, or null: nothing was said at all, which is not always the same as no type. */
+/** Sparse resources, or null for unset, which can differ from empty. */
 export type Sparse = SparseResources | null;
 
 /** An amount for each of these types, frozen and ascending; an amount of 0 keeps its type. */
@@ -24,17 +24,17 @@ export function sparseOf(
   return Object.freeze(record);
 }
 
-/** What stands there, where null counts as no type. */
+/** Converts null to empty resources. */
 export function orNone(sparse: Sparse): SparseResources {
   return sparse ?? noResources;
 }
 
-/** True when the type is named, be it with 0. */
+/** Whether the type is present, even with 0. */
 export function hasType(sparse: Sparse, type: ResourceType): boolean {
   return Object.hasOwn(orNone(sparse), type);
 }
 
-/** The types that either side names; one that both name may stand there twice. */
+/** The types of either side, possibly with duplicates. */
 export function typesOfBoth(a: Sparse, b: Sparse): ResourceType[] {
   return [...typesOf(orNone(a)), ...typesOf(orNone(b))];
 }
