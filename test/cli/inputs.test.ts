@@ -73,6 +73,12 @@ test("partitions that are not tied to different nodes get a warning", () => {
   expect(stdout).toContain("3 read, 3 simulated, 0 skipped");
 });
 
+test("a CPU job leaves the cores of a GPU node to GPU jobs", () => {
+  const log = folder.file("mixed.csv", "submit,seconds,gpus,c\n0,900,1,8\n1,900,0,56\n2,900,1,8\n");
+  const line = `${T},vcore=c ${gpus},vcore=64+1xvcore=64 --profile batch --json`;
+  expect(JSON.parse(ganger("simulate", log, ...words(line)).stdout).total.wait.max).toBe(0);
+});
+
 test("compare warns once about a quota that never applies", async () => {
   const line = `compare as-is vendor-quota.yaml --workload three-jobs.csv ${T},queue=team ${gpus}`;
   const { stderr } = await gangerLater(...words(line), "--threads=1", "--seeds=2");

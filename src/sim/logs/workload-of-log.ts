@@ -1,5 +1,6 @@
 import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
+import type { NodeSort } from "../../core/model/partition/partition.js";
 import { amountOf, type ResourceType } from "../../core/model/resources/resources.js";
 import { mainResource, typesOn } from "../main-resource.js";
 import { plural, type RowTally, renderRowWarnings } from "../row-account.js";
@@ -47,18 +48,32 @@ export function workloadOf(log: JobLog, nodes: readonly NodePlan[]): WorkloadRea
   );
   const partitions = new Partitions(nodes);
   const jobs = jobsOf(ordered, { partitions, paths, resource, tally, startAt });
-  // Bin packing keeps whole nodes free for wide gangs.
-  const nodeSort = { policy: "binpacking", weights: { [resource]: 1 } } as const;
+  const nodeSort = optional("nodeSort", nodeSortFor(ordered, nodes, resource));
   const title = jobs.length === 1 ? log.title.replace(/\bjobs\b/, "job") : log.title;
   const workload: Workload = {
     name: `${jobs.length} ${title} on ${plural(nodes.length, "server")}`,
-    config: { partitions: [{ name: "default", nodeSort, root }] },
+    config: { partitions: [{ name: "default", ...nodeSort, root }] },
     nodes,
     jobs,
     resource,
     ...optional("calendarStartAt", originAt === undefined ? undefined : originAt + startAt),
   };
   return withAccount(workload, tally, [...log.warnings, ...warnings, ...partitions.warnings()]);
+}
+
+/**
+ * Bin packing keeps whole nodes free for wide gangs. Packing by GPUs would draw CPU jobs to the GPU
+ * nodes, so a mixed cluster keeps the default of the batch profile, which fills CPU nodes first.
+ */
+function nodeSortFor(
+  jobs: readonly LoggedJob[],
+  nodes: readonly NodePlan[],
+  resource: ResourceType,
+): NodeSort | undefined {
+  const isMixed =
+    nodes.some(({ capacity }) => amountOf(capacity, resource) === 0) &&
+    jobs.some(({ size }) => amountOf(size, resource) === 0);
+  return isMixed ? undefined : { policy: "binpacking", weights: { [resource]: 1 } };
 }
 
 /** The result of a log reader, with the account of its rows. An error if no job is left. */
