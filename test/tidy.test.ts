@@ -49,6 +49,7 @@ const packages: readonly (readonly [folder: string, name: RegExp])[] = [
   ["testing", /^fast-check$/],
   ["constraints", /^$/],
   ["kubernetes/mapping", /^zod$/],
+  ["kubernetes/exports", /^zod$/],
   ["watch", /^$/],
   ["kubernetes", /^(@kubernetes\/client-node|node:.*)$/],
   ["sim", /^(zod|csv-parse\/sync|node:.*)$/],

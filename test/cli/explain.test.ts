@@ -185,10 +185,10 @@ spec: ${gpus(1)}
   test.each([
     ["kind: Job\nspec: [\n", "job.yaml: line 3: "],
     ["kind: Service\nmetadata: { name: s }\n", "job.yaml: nothing in it makes pods"],
-    ["a: b\n", "job.yaml: expected objects of Kubernetes, each with its kind"],
+    ["a: b\n", "job.yaml: expected Kubernetes objects, each with a kind"],
     [
       "kind: Pod\nmetadata: { name: p, labels: { a: 5 } }\n",
-      "Pod p: metadata.labels must be texts by",
+      "Pod p: metadata.labels.a must be a string",
     ],
     ["kind: Pod\nspec: { containers: {} }\n", "Pod: spec.containers must be a list of"],
     ["kind: Pod\nspec: { containers: [], volumes: x }\n", "spec.volumes must be a list"],

@@ -60,6 +60,8 @@ type Sample = readonly [name: string, text: string, args: readonly string[]];
 
 const objects: readonly Sample[] = [
   ["pods", textOf(example("pods.yaml")), [...explain, ...onNodes, "--pods"]],
+  ["pod fields", textOf(input("detailed-pod.yaml")), [...explain, ...onNodes, "--pods"]],
+  ["simulated pods", textOf(input("detailed-pod.yaml")), ["simulate", ...onNodes]],
   ["nodes", textOf(example("nodes.yaml")), [...explain, "--pods", example("pods.yaml"), "--nodes"]],
   ["simulated nodes", textOf(example("nodes.yaml")), ["simulate", input("sacct.json"), "--nodes"]],
   ["manifests", textOf(example("train.yaml")), ["simulate", ...onNodes, "--run-time=1h"]],

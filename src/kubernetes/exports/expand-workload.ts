@@ -79,7 +79,8 @@ function replicasOf({ replicas, parallelism, completions }: Fields): number {
 }
 
 function completeSpec(spec: Fields, { schedulerName, priorities }: PodDefaults): Fields {
-  const priority = priorities.get(String(spec["priorityClassName"]));
+  const { priorityClassName: name } = spec;
+  const priority = typeof name === "string" ? priorities.get(name) : undefined;
   return {
     ...spec,
     schedulerName,

@@ -4,20 +4,20 @@ import type { Resources } from "../../core/model/resources/resources.js";
 import type { Application } from "../../kubernetes/mapping/cluster-book.js";
 import type { MemberPlan } from "../workload.js";
 
-/** A member, there or yet to come. */
-interface Wanted {
+/** An existing or announced member. */
+interface Member {
   readonly group: string;
   readonly size: Resources;
   readonly tags: Readonly<Record<string, string>>;
 }
 
 /**
- * The members of an application, those that are alike together: its pods, and those that its gang
- * announces and others will make, such as the executors of a driver.
+ * Groups the identical members of an application: its pods, and the members that its gang
+ * announces, such as a driver's executors.
  */
 export function groupsOf(app: Application, runsForMs: Millis): readonly MemberPlan[] {
-  const kinds = new Map<string, Wanted & { members: number }>();
-  for (const member of [...podsOf(app), ...toComeIn(app)]) {
+  const kinds = new Map<string, Member & { members: number }>();
+  for (const member of [...podsOf(app), ...announcedIn(app)]) {
     const key = JSON.stringify(member);
     const kind = kinds.get(key) ?? { ...member, members: 0 };
     kind.members += 1;
@@ -31,7 +31,7 @@ export function groupsOf(app: Application, runsForMs: Millis): readonly MemberPl
   });
 }
 
-function podsOf({ members }: Application): readonly Wanted[] {
+function podsOf({ members }: Application): readonly Member[] {
   return [...members].map(({ facts }) => {
     const { taskGroupName, resources: size, namespace, labels, constraints, hostPorts } = facts;
     const tags = podTags({ namespace, labels, constraints, hostPorts });
@@ -39,7 +39,7 @@ function podsOf({ members }: Application): readonly Wanted[] {
   });
 }
 
-function toComeIn({ members, submission }: Application): readonly Wanted[] {
+function announcedIn({ members, submission }: Application): readonly Member[] {
   const [first] = members;
   const namespace = first?.facts.namespace;
   const { gang, slots = [] } = submission?.plan ?? {};

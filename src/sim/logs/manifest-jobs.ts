@@ -11,17 +11,15 @@ import type { LogFault } from "./input-error.js";
 import { groupsOf } from "./manifest-groups.js";
 import { type Times, timesOf, together } from "./manifest-times.js";
 
-/** Pods that are to come, and when those of each application do. */
+/** The pods to create, and the times of each application. */
 interface Pods {
   readonly changes: readonly Change[];
   readonly timesByID: ReadonlyMap<string, Times>;
 }
 
 /**
- * The applications that these objects would be in a cluster, as the shim for Kubernetes would
- * submit them.
- *
- * @param runTime  how long each pod runs; undefined: as long as its deadline allows
+ * The applications that the Kubernetes shim would submit for these objects. Without `runTime`, each
+ * pod runs until its deadline.
  */
 export function jobsIn(
   objects: readonly KubernetesObject[],
@@ -62,12 +60,12 @@ function podsOf(
     const { kind, metadata = {} } = object;
     const name = `${kind} ${metadata.name ?? metadata.generateName}`;
     if (names.size === names.add(`${metadata.namespace} ${name}`).size) {
-      return { message: `${name} comes twice` };
+      return { message: `${name} is defined twice` };
     }
     if (kind === "CronJob")
-      return { message: `${name} makes no pods itself, but a Job now and then` };
+      return { message: `${name} makes no pods itself; give the Job that it creates` };
     const times = timesOf(object, runTime);
-    if (times === undefined) return { message: `nothing says how long ${name} runs` };
+    if (times === undefined) return { message: `${name} has no run time; add --run-time` };
     const planned = cluster.plan([withoutNode(object)]);
     if (!planned.ok) return planned;
     for (const id of planned.applicationIDs) timesByID.set(id, together(times, timesByID.get(id)));
@@ -80,13 +78,13 @@ function podsOf(
   return { changes, timesByID };
 }
 
-/** A pod that was exported may have had a node. */
+/** An exported pod may already be bound. */
 function withoutNode(object: KubernetesObject): KubernetesObject {
   const { nodeName, ...spec } = object.spec ?? {};
   return nodeName === undefined ? object : { ...object, spec };
 }
 
-/** Why the core would never hear of an application. */
+/** Why the shim would never submit an application. */
 function reasonOf({ shim }: OfflineCluster, app: Application): string {
   const gathered = planSubmission(shim.book, app);
   return "until" in gathered ? gathered.reason : "it has no pods that may be placed";

@@ -91,7 +91,7 @@ describe("manifests", () => {
     const alone = "message" in nodes ? {} : { nodes };
     expect(readManifests(all(limited, pod), alone)).toMatchObject({ ok: true });
     expect(readManifests(job("c"), alone)).toMatchObject({
-      message: "nothing says how long Job c runs",
+      message: "Job c has no run time; add --run-time",
     });
   });
 
@@ -138,11 +138,11 @@ describe("manifests", () => {
 describe("L-25 unusable manifests give a one-line error", () => {
   const cron = job("x").replace('"Job"', '"CronJob"');
   test.each([
-    ["no object", "kind: 5", "expected objects of Kubernetes"],
+    ["no object", "kind: 5", "expected Kubernetes objects"],
     ["no YAML", "kind: [", "line 1: "],
     ["nothing that runs", "kind: Service", "nothing in it makes pods"],
     ["a job by the clock", cron, "CronJob x makes no pods itself"],
-    ["one name twice", all(job("x"), job("x")), "Job x comes twice"],
+    ["one name twice", all(job("x"), job("x")), "Job x is defined twice"],
     [
       "too large",
       job("x", {}, { containers: [{ resources: { requests: { cpu: 9 } } }] }),

@@ -1,0 +1,131 @@
+import * as z from "zod";
+import { isPlainObject } from "../../protocol/plain-object.js";
+import { InvalidObject } from "../mapping/parse-object.js";
+import { findResource } from "../mapping/resources.js";
+
+// No API server has validated a file, so the types of the fields that are read are checked here.
+// Every field is optional, and unknown fields are allowed.
+
+function fields(shape: Readonly<Record<string, z.ZodType>>): z.ZodType {
+  return z.object(shape, "a mapping").partial();
+}
+
+function listOf(shape: Readonly<Record<string, z.ZodType>>): z.ZodType {
+  return z.array(fields(shape), "a list of mappings");
+}
+
+const text = z.string("a string (true and 5 need quotes)");
+const integer = z.int("an integer");
+const flag = z.boolean("true or false");
+const texts = z.array(text, "a list of strings");
+const labels = z.record(text, text, "a mapping");
+const amounts = z.record(text, z.union([text, z.number()], "an amount such as 1Gi"), "a mapping");
+const resources = fields({ requests: amounts, limits: amounts });
+
+const expressions = listOf({ key: text, operator: text, values: texts });
+const selector = fields({ matchLabels: labels, matchExpressions: expressions });
+const nodeTerm = { matchExpressions: expressions, matchFields: expressions };
+const topologyTerm = { labelSelector: selector, topologyKey: text, matchLabelKeys: texts };
+const podTerm = {
+  ...topologyTerm,
+  namespaces: texts,
+  namespaceSelector: selector,
+  mismatchLabelKeys: texts,
+};
+const required = "requiredDuringSchedulingIgnoredDuringExecution";
+const preferred = "preferredDuringSchedulingIgnoredDuringExecution";
+const podAffinity = fields({
+  [required]: listOf(podTerm),
+  [preferred]: listOf({ weight: integer, podAffinityTerm: fields(podTerm) }),
+});
+const nodeAffinity = fields({
+  [required]: fields({ nodeSelectorTerms: listOf(nodeTerm) }),
+  [preferred]: listOf({ weight: integer, preference: fields(nodeTerm) }),
+});
+const taints = listOf({ key: text, operator: text, value: text, effect: text });
+const ports = listOf({ hostPort: integer, containerPort: integer, hostIP: text, protocol: text });
+const containers = listOf({ name: text, resources, allocatedResources: amounts, ports });
+
+const common = {
+  apiVersion: text,
+  metadata: fields({
+    name: text,
+    generateName: text,
+    namespace: text,
+    uid: text,
+    creationTimestamp: text,
+    deletionTimestamp: text,
+    labels,
+    annotations: labels,
+    ownerReferences: listOf({ apiVersion: text, kind: text, name: text, uid: text }),
+  }),
+};
+
+const pod = fields({
+  ...common,
+  spec: fields({
+    schedulerName: text,
+    nodeName: text,
+    priority: z.int32("a 32-bit integer"),
+    priorityClassName: text,
+    activeDeadlineSeconds: integer,
+    containers,
+    initContainers: containers,
+    resources,
+    overhead: amounts,
+    volumes: listOf({ name: text, persistentVolumeClaim: fields({ claimName: text }) }),
+    imagePullSecrets: listOf({ name: text }),
+    resourceClaims: listOf({}),
+    schedulingGates: listOf({}),
+    schedulingGroup: fields({ podGroupName: text }),
+    nodeSelector: labels,
+    tolerations: taints,
+    affinity: fields({ nodeAffinity, podAffinity, podAntiAffinity: podAffinity }),
+    topologySpreadConstraints: listOf({ ...topologyTerm, maxSkew: integer, minDomains: integer }),
+  }),
+  status: fields({
+    phase: text,
+    nominatedNodeName: text,
+    conditions: listOf({ type: text, reason: text }),
+    containerStatuses: containers,
+    initContainerStatuses: containers,
+    resources,
+    allocatedResources: amounts,
+  }),
+});
+
+const node = fields({
+  ...common,
+  spec: fields({ unschedulable: flag, taints }),
+  status: fields({ allocatable: amounts }),
+});
+
+const schemas: ReadonlyMap<string, z.ZodType> = new Map([
+  ["Pod", pod],
+  ["Node", node],
+  ["PriorityClass", fields({ ...common, value: integer })],
+]);
+const anyKind = fields(common);
+
+/** The first invalid field of an object. Of unknown kinds only the metadata is checked. */
+export function findObjectError(item: unknown): string | undefined {
+  if (!isPlainObject(item) || typeof item["kind"] !== "string") {
+    return "expected Kubernetes objects, each with a kind";
+  }
+  const { kind, metadata } = item;
+  if (!/^[A-Z][A-Za-z0-9-]*$/.test(kind) || /^(?:POD|NODE)$/.test(kind)) {
+    return `kind must be a name such as Pod or Node, not ${JSON.stringify(kind.slice(0, 60))}`;
+  }
+  const name = isPlainObject(metadata) ? metadata["name"] : undefined;
+  const subject = typeof name === "string" ? `${kind} ${name}` : kind;
+  const issue = (schemas.get(kind) ?? anyKind).safeParse(item).error?.issues[0];
+  if (issue !== undefined) return `${subject}: ${issue.path.join(".")} must be ${issue.message}`;
+  try {
+    // The readers of the other kinds have their own schemas.
+    if (!schemas.has(kind)) findResource(item)?.changed(item, "");
+    return undefined;
+  } catch (error) {
+    if (error instanceof InvalidObject) return `${subject}: ${error.message}`;
+    throw error;
+  }
+}
