@@ -9,13 +9,15 @@ import type { Call, Notes } from "./store.js";
  * state that `restore` would refuse, such as a numeric id from a JavaScript caller.
  */
 export function storableCall(requests: readonly Request[], { state, response }: Advance): Call {
+  const isLossless = survivesJson(requests, maxDepth);
   for (const [index, request] of requests.entries()) {
+    if (isLossless && isWellTyped(request)) continue;
     const problem = findUnreadableRow(state, request);
     if (problem === undefined) continue;
     throw new TypeError(`submit: request ${index} (${request.kind}) cannot be stored: ${problem}`);
   }
   const call = { at: state.now, requests, effects: response.effects };
-  if (survivesJson(requests, maxDepth)) return call;
+  if (isLossless) return call;
   // JSON would turn Infinity into null, which the core reads as 0. As text it is rejected again.
   return JSON.parse(JSON.stringify(call, (_, value) => (isLossy(value) ? String(value) : value)));
 }
@@ -36,12 +38,39 @@ export function checkNotes(notes: Notes): void {
   }
 }
 
+/**
+ * A fast path for the most frequent requests, as the schemas cost a tenth of a pool's throughput.
+ * It covers the fields that the core stores without checking them.
+ */
+function isWellTyped(request: Request): boolean {
+  if (request.kind === "addApplication") {
+    const { applicationID, ugi, gang } = request;
+    return (
+      gang === undefined && areAll("string", [applicationID, ugi?.user, ...(ugi?.groups ?? [])])
+    );
+  }
+  if (request.kind !== "ask") return false;
+  const { allocationKey, taskGroupName = "", tags, preemptionPolicy } = request;
+  return (
+    areAll("string", [allocationKey, taskGroupName, ...Object.values(tags ?? {})]) &&
+    areAll("boolean", Object.values(preemptionPolicy ?? {}))
+  );
+}
+
+function areAll(type: "string" | "boolean", values: readonly unknown[]): boolean {
+  return values.every((value) => typeof value === type);
+}
+
 /** Deeper values may be circular, which `JSON.stringify` reports. */
 const maxDepth = 8;
 
 function survivesJson(value: unknown, depth: number): boolean {
   if (typeof value !== "object" || value === null) return !isLossy(value);
-  return depth > 0 && Object.values(value).every((field) => survivesJson(field, depth - 1));
+  if (depth === 0) return false;
+  for (const field of Object.values(value)) {
+    if (typeof field !== "string" && !survivesJson(field, depth - 1)) return false;
+  }
+  return true;
 }
 
 function isLossy(value: unknown): boolean {

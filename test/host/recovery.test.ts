@@ -180,6 +180,37 @@ describe.each(storePlaces())("recovery from a store %s", (_, makePlace) => {
   });
 });
 
+test("no value in any field of a request makes the store unreadable", () => {
+  const gang = { taskGroups: [{ name: "w", minMember: 1 }] };
+  const limits = { runTimeLimitMs: 5, sortKey: 1, startDeadlineMilliSeconds: 5 };
+  const common = { tags: {}, executionTimeoutMilliSeconds: 5 };
+  const member = { rank: 1, priority: 1, taskGroupName: "w", placeholder: false, originator: true };
+  const requests = [
+    anApplication("b", { ...common, ...limits }),
+    anApplication("b", { gang }),
+    anAsk("app", "x", "m=1", { ...common, ...member }),
+  ];
+  const cases = requests.flatMap((request) =>
+    Object.keys(request).flatMap((field) =>
+      [null, -1, 0.5, "1", Number.POSITIVE_INFINITY, {}].map((value) =>
+        untyped(request, { [field]: value }),
+      ),
+    ),
+  );
+  for (const request of cases) {
+    const store = new MemoryStore();
+    const first = open(store, { profile: "batch" });
+    first.submit([...nodes, ...job]);
+    try {
+      first.submit([request]);
+    } catch {
+      expect(placements(first)).toEqual(["k@n1"]);
+    }
+    first.stop();
+    expect(() => open(store), JSON.stringify(request)).not.toThrow();
+  }
+});
+
 test("settings that cannot be applied or stored are refused by name", () => {
   const store = new MemoryStore();
   open(store).submit([...nodes, ...job]);
