@@ -118,6 +118,8 @@ function renderReason(obstacle: Obstacle): string {
       return `its application is ${obstacle.state} and accepts no new allocations`;
     case "applications-full":
       return renderApplications(obstacle);
+    case "never-preempt-limit":
+      return renderNeverPreemptLimit(obstacle);
     case "another-starts":
       return `${queue(obstacle.path)} starts one application at a time, and another is starting`;
     case "another-gang-builds":
@@ -219,6 +221,19 @@ function renderApplications({ at, running, max }: OfKind<"applications-full">): 
 function renderOtherGang({ path, missing }: OfKind<"another-gang-builds">): string {
   const other = `another gang still needs ${renderResources(missing)}`;
   return `${other}, and ${queue(path)} starts one gang at a time`;
+}
+
+function renderNeverPreemptLimit({
+  at,
+  resource,
+  used,
+  max,
+  wanted,
+}: OfKind<"never-preempt-limit">): string {
+  const [inUse, requested] = [used, wanted].map((amount) => renderAmount(resource, amount));
+  const guarantee = `${renderAmount(resource, max, "down")} ${resource}`;
+  const figures = `${inUse} of ${guarantee} in use, ${requested} requested`;
+  return `never-preemptible work must fit in the guarantee of ${queue(at.path)}: ${figures}`;
 }
 
 function renderShortage(shortage: Shortage): string {

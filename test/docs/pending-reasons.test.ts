@@ -19,6 +19,7 @@ const kinds: Readonly<Record<Obstacle["kind"], boolean>> = {
   "no-capacity": true,
   "application-ending": false,
   "applications-full": true,
+  "never-preempt-limit": true,
   "another-starts": true,
   "another-gang-builds": true,
   "earlier-gang": true,

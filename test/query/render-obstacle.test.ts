@@ -39,6 +39,20 @@ const rowsByKind: Readonly<Record<Obstacle["kind"], readonly [Row, ...Row[]]>> =
       { kind: "applications-full", at: ann, running: 1, max: 1 },
     ],
   ],
+  "never-preempt-limit": [
+    [
+      "never-preemptible work must fit in the guarantee of queue root.lab: " +
+        "3 of 4 gpu in use, 2 requested",
+      {
+        kind: "never-preempt-limit",
+        at: { kind: "queue", path: "root.lab", name: null },
+        resource: "gpu",
+        used: 3,
+        max: 4,
+        wanted: 2,
+      },
+    ],
+  ],
   "another-starts": [
     [
       "queue root.lab starts one application at a time, and another is starting",

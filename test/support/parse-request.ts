@@ -96,6 +96,9 @@ function memberDetails(words: Words) {
     ...(priority === undefined ? {} : { priority: Number(priority) }),
     ...(words.flags.has("placeholder") ? { placeholder: true } : {}),
     ...(words.flags.has("originator") ? { originator: true } : {}),
+    ...(words.flags.has("never-preempt") && {
+      preemptionPolicy: { allowPreemptSelf: true, allowPreemptOther: false, neverPreempt: true },
+    }),
   };
 }
 

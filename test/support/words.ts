@@ -18,7 +18,7 @@ const optionNames = [
 
 type OptionName = (typeof optionNames)[number];
 
-const flagNames: readonly string[] = ["drained", "originator", "placeholder"];
+const flagNames: readonly string[] = ["drained", "never-preempt", "originator", "placeholder"];
 
 /** A line of a story, taken apart. */
 export interface Words {

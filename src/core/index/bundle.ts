@@ -2,7 +2,7 @@ import { ascending, compare, inOrder, type Order } from "../base/order.js";
 import type { Size } from "../model/resources/amounts.js";
 import type { ApplicationRank } from "../policy/application-order.js";
 import { askOrder } from "../policy/ask-order.js";
-import { courseOf, holdOf, usesStartGate } from "./course.js";
+import { confinedKey, courseOf, holdOf, isConfined, usesStartGate } from "./course.js";
 import { goOn, leaveDoors } from "./door.js";
 import type { ApplicationEntry, AskStanding, Bundle, GroupEntry, MemberEntry } from "./entries.js";
 import { isWay, Line, type Way } from "./line.js";
@@ -136,7 +136,7 @@ function bundleFor(ask: MemberEntry): Bundle {
       : standing === "nominated"
         ? ` nominated on ${ask.claim?.node?.id}`
         : apartness(standing, requiredNode);
-  const key = withConditions(conditions, `${size.key} ${kind}${apart}`);
+  const key = withConditions(conditions, `${confinedKey(ask)}${size.key} ${kind}${apart}`);
   const known = app.bundles.get(key);
   if (known !== undefined) return known;
   const asks = new OrderedList(memberOrder);
@@ -201,7 +201,10 @@ function sharedKey(bundle: Bundle, course: Way | "gang"): string {
     if (app.queue.settings.backoff > 0) return wholeKey(app.submission.id);
     return isAlone(bundle)
       ? `alone ${app.submission.id} ${app.stance} ${bundle.key}`
-      : keyFor(bundle, bundle.conditions);
+      : confinedKey(bundle.asks.first) + keyFor(bundle, bundle.conditions);
+  }
+  if (app.queue.settings.confinesNeverPreempt && app.gangState?.demand.asks.some(isConfined)) {
+    return `confined ${app.submission.id}`;
   }
   if (app.gangState !== null && !usesStartGate(app)) {
     const { live, conditions, demand } = app.gangState;
@@ -222,7 +225,9 @@ export function placementKey(ask: MemberEntry, conditions: string): string {
   const { app, size, shape } = ask;
   const { requiredNode } = shape;
   if (ask.bundle !== null && isAlone(ask.bundle)) return `ask ${shape.arrival}`;
-  return keyFor({ app, size, standing: standingOf(ask), requiredNode }, conditions);
+  return (
+    confinedKey(ask) + keyFor({ app, size, standing: standingOf(ask), requiredNode }, conditions)
+  );
 }
 
 function keyFor(

@@ -1,6 +1,6 @@
 import { must } from "../base/fail.js";
 import { type Demand, demandOfAsk } from "./demand.js";
-import type { ApplicationEntry, Bundle, GroupEntry } from "./entries.js";
+import type { ApplicationEntry, Bundle, GroupEntry, MemberEntry } from "./entries.js";
 
 /**
  * What the application of a pending ask lets it do: move in where room is kept for it, try to be
@@ -155,4 +155,16 @@ export function demandOf(bundle: Bundle): Demand {
 /** Whether the gang planner chooses the victims of an application. */
 export function usesGangPreemption({ partition, submission }: ApplicationEntry): boolean {
   return partition.choices.gangPreemption === true || submission.gang !== undefined;
+}
+
+/** Whether an ask may only run within the guarantee of its queue. Source: B-16. */
+export function isConfined({ app, shape }: Pick<MemberEntry, "app" | "shape">): boolean {
+  return (
+    shape.preemptionPolicy.neverPreempt === true && app.queue.settings.confinesNeverPreempt === true
+  );
+}
+
+/** The part of a key that sets confined asks apart from otherwise equivalent ones. */
+export function confinedKey(ask: Pick<MemberEntry, "app" | "shape"> | undefined): string {
+  return ask !== undefined && isConfined(ask) ? "!" : "";
 }

@@ -281,6 +281,8 @@ export interface QueueEntry extends Account {
   usageHistory: UsageHistory | null;
   /** Like `pendingCount`, with each gang counted once. */
   pendingJobs: number;
+  /** What never-preemptible members hold here and below; null until there is one. */
+  neverPreempt: Map<ApplicationEntry, Amounts> | null;
   /** The order in which a leaf tries bundles: their applications, then their first asks. */
   readonly order: Order<Bundle>;
   /** By key, waiting or not. */

@@ -95,6 +95,7 @@ export function newQueue(
     sharesByWeight: false,
     usageHistory: null,
     pendingJobs: 0,
+    neverPreempt: null,
     doors: new Map(),
     order,
     lines: new Map(),

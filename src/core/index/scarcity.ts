@@ -4,9 +4,10 @@ import type { Account, ApplicationEntry, NodeEntry, PartitionEntry } from "./ent
 
 /**
  * What may be short at an account: a resource type by its number, a place among those that may
- * run, the end of another application's start (StateAware), or that of another gang's.
+ * run, the end of another application's start (StateAware), that of another gang's, or the
+ * guarantee that confines never-preemptible work.
  */
-export type Scarce = number | "place" | "start" | "gang";
+export type Scarce = number | "place" | "start" | "gang" | "guarantee";
 
 /** How much of something an account still has, owed or not. */
 export function roomAt(account: Account, what: Scarce): number {
@@ -15,7 +16,8 @@ export function roomAt(account: Account, what: Scarce): number {
     return account.maxApplications === 0 ? free : account.maxApplications - account.placesTaken;
   }
   if (what === "start") return account.starting === 0 ? free : 0;
-
+  // Checked again whenever the queue releases anything.
+  if (what === "guarantee") return free;
   if (what === "gang") return isEmpty(account.owed) ? free : 0;
   return ceilingOf(account, what) - (account.allocated[what] ?? 0) - (account.nominated[what] ?? 0);
 }

@@ -1,6 +1,7 @@
 import type { Millis } from "../base/time.js";
-import { usesGangPreemption } from "./course.js";
+import { confinedKey, usesGangPreemption } from "./course.js";
 import type { MemberEntry, QueueEntry } from "./entries.js";
+import { findUp } from "./find-up.js";
 import { OrderedList } from "./ordered.js";
 
 /**
@@ -162,7 +163,9 @@ function isSeeker({ app, shape, claim, preemptedAt }: MemberEntry): boolean {
   if (!shape.preemptionPolicy.allowPreemptOther || !partition.preemption.enabled) return false;
   if (usesGangPreemption(app)) {
     const hasRule =
-      isPromisedAnything(app.queue) || app.queue.settings.preemptsWithinQueue === true;
+      isPromisedAnything(app.queue) ||
+      app.queue.settings.preemptsWithinQueue === true ||
+      findUp(app.queue, ({ parent }) => parent?.settings.reclaimsFairShare === true) !== undefined;
     return hasRule && claim?.kind !== "preemption";
   }
   return (
@@ -181,7 +184,7 @@ function isPromisedAnything(leaf: QueueEntry): boolean {
 /** All by which it is decided who may go for an ask, as far as it does not change. */
 function keyOf({ app, shape, size }: MemberEntry): string {
   const group = shape.taskGroupName === null ? "" : ` ${shape.taskGroupName}`;
-  const kind = shape.placeholder ? "placeholder" : "real";
+  const kind = `${shape.placeholder ? "placeholder" : "real"}${confinedKey({ app, shape })}`;
   const where = shape.requiredNode === null ? "" : ` on ${shape.requiredNode}`;
   return `${app.submission.sequence} ${size.key} ${shape.priority} ${kind}${group}${where}`;
 }

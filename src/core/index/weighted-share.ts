@@ -1,4 +1,4 @@
-import type { Amounts } from "../model/resources/amounts.js";
+import { type Amounts, isEmpty } from "../model/resources/amounts.js";
 import { fairShare } from "../model/resources/share.js";
 import { fillLevel } from "../policy/queue-order/fill-level.js";
 import type { QueueEntry } from "./entries.js";
@@ -6,8 +6,16 @@ import type { QueueEntry } from "./entries.js";
 /** Shares that differ by less than this are equal. */
 export const tolerance = 1e-12;
 
-/** How much more the moving average counts than current usage; it divides a lasting error. */
-const historyFactor = 50;
+/** How much more a past deviation counts than current usage; it divides a lasting error. */
+const deviationFactor = 1000;
+
+/**
+ * How much more past usage counts than current usage: the half-life in hours, from 1 to 50. Running
+ * work so counts for over an hour ahead, which a reservation needs: it is made before that ends.
+ */
+function pastUsageFactor(halfLifeMs: number): number {
+  return Math.max(1, Math.min(50, halfLifeMs / 3_600_000));
+}
 
 /** Whether the children of a queue are ordered by weight rather than as in YuniKorn. */
 export function hasWeightedChildren({ settings, children }: QueueEntry): boolean {
@@ -29,9 +37,14 @@ export function weightOf({ settings }: QueueEntry): number {
  * guarantee; from 1 up it grows with the usage beyond the guarantee. Source: B-34, B-35.
  */
 export function weightedShare(queue: QueueEntry): number {
-  const used = fairShare(queue.allocated, queue.guaranteed, null);
+  const { allocated, reclaiming } = queue;
+  // Preemptors count from their nomination, or one queue would take every turn until they start.
+  const held = isEmpty(reclaiming)
+    ? allocated
+    : (queue.fairMax ?? []).map((_, type) => (allocated[type] ?? 0) + (reclaiming[type] ?? 0));
+  const used = fairShare(held, queue.guaranteed, null);
   if (used < 1 && wantsGuaranteedType(queue)) return used;
-  return 1 + usagePerWeight(queue, borrowedShare(queue, queue.allocated));
+  return 1 + usagePerWeight(queue, borrowedShare(queue, held));
 }
 
 /** A borrowed share plus the charge for the queue's history, per unit of weight. */
@@ -45,22 +58,26 @@ export function usagePerWeight(queue: QueueEntry, borrowed: number): number {
  * for less than one job: enough for queues to take turns where jobs cannot be divided by weight.
  */
 function historyCharge({ parent, path, pending, pendingJobs }: QueueEntry): number {
-  const charge = historyFactor * (parent?.usageHistory?.averageOf(path) ?? 0);
-  if (parent === null || charge <= 0) return 0;
-  if (parent.settings.fairShareHalfLifeMs !== undefined) return charge;
+  const average = parent?.usageHistory?.averageOf(path) ?? 0;
+  if (parent === null || average <= 0) return 0;
+  const { fairShareHalfLifeMs: halfLifeMs } = parent.settings;
+  if (halfLifeMs !== undefined) return average * pastUsageFactor(halfLifeMs);
+  const charge = average * deviationFactor;
   const job = fairShare(pending, null, parent.fairMax) / Math.max(1, pendingJobs);
   // Approaches `job` without reaching it, so that different charges stay different.
   return (charge * job) / (charge + job);
 }
 
 /** What each child would borrow if all that is borrowed now were divided by weight and demand. */
-export function listFairParts({ children, fairMax }: QueueEntry): number[] {
+export function listFairParts(
+  { children }: QueueEntry,
+  shareOf = (child: QueueEntry): number => borrowedShare(child, child.allocated),
+): number[] {
   let borrowed = 0;
   const demands = children.map((child) => {
-    const held = borrowedShare(child, child.allocated);
+    const held = shareOf(child);
     borrowed += held;
-    const wanted =
-      child.pendingCount === 0 ? [] : (fairMax ?? []).map((_, type) => demandOf(child, type));
+    const wanted = child.pendingCount === 0 ? [] : cappedDemand(child);
     return { weight: weightOf(child), demand: Math.max(held, borrowedShare(child, wanted)) };
   });
   const level = fillLevel(borrowed, demands);
@@ -98,11 +115,18 @@ function wantsGuaranteedType({ guaranteed, pending, pendingCount }: QueueEntry):
   );
 }
 
-/** How much of a type a queue holds or waits for, as far as the maximums in its subtree allow. */
-export function demandOf({ children, allocated, pending, max }: QueueEntry, type: number): number {
-  const wanted =
-    children.length === 0
-      ? (allocated[type] ?? 0) + (pending[type] ?? 0)
-      : children.reduce((sum, child) => sum + demandOf(child, type), 0);
-  return Math.min(wanted, max?.[type] ?? wanted);
+/** What a queue holds or waits for. A maximum on one type limits the other types in proportion. */
+export function cappedDemand({ children, allocated, pending, max }: QueueEntry): Amounts {
+  const parts = children.length === 0 ? [allocated, pending] : children.map(cappedDemand);
+  const wanted: Amounts = [];
+  for (const part of parts)
+    for (const [type, amount] of part.entries()) wanted[type] = (wanted[type] ?? 0) + amount;
+  if (max === null) return wanted;
+  const held = (type: number): number => allocated[type] ?? 0;
+  let fraction = 1;
+  wanted.forEach((amount, type) => {
+    const headroom = Math.max(0, (max[type] ?? amount) - held(type));
+    if (amount > held(type)) fraction = Math.min(fraction, headroom / (amount - held(type)));
+  });
+  return wanted.map((amount, type) => held(type) + fraction * (amount - held(type)));
 }

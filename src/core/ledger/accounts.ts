@@ -1,15 +1,18 @@
-import { isBeforeGate, needsNodesAtOnce } from "../index/course.js";
+import { isBeforeGate, isConfined, needsNodesAtOnce } from "../index/course.js";
 import type { Demand } from "../index/demand.js";
 import type { Account, ApplicationEntry, MemberEntry } from "../index/entries.js";
 import { ceilingOf, easeAccounts, roomAt, type Scarce } from "../index/scarcity.js";
 import { type Amounts, isEmpty, listOf, type Sum, shift } from "../model/resources/amounts.js";
+import { findGuaranteeShortage, type GuaranteeShortage } from "./never-preempt.js";
 import { hasTimer } from "./timers.js";
 
 /** What an account has too little of. */
-export interface Shortage {
+export type Shortage = QuotaShortage | GuaranteeShortage;
+
+interface QuotaShortage {
   readonly at: "account";
   readonly account: Account;
-  readonly what: Scarce;
+  readonly what: Exclude<Scarce, "guarantee">;
   readonly need: number;
 }
 
@@ -25,7 +28,10 @@ export function findShortage(app: ApplicationEntry, size: Sum): Shortage | undef
  * The same for one ask. Whoever can run on one node only is not kept out by a full cluster: its
  * node says whether there is room, and others may go there. Source: C-71.
  */
-export function findShortageFor({ app, size, shape }: MemberEntry): Shortage | undefined {
+export function findShortageFor(ask: MemberEntry): Shortage | undefined {
+  const { app, size, shape } = ask;
+  const confined = isConfined(ask) ? findGuaranteeShortage(app, [ask]) : undefined;
+  if (confined !== undefined) return confined;
   if (shape.requiredNode === null) return findShortage(app, size);
   const quotas = app.accounts.filter(({ isCluster }) => !isCluster);
   return findNoEntry(app) ?? findFull(quotas, size, noneOwed);
@@ -49,8 +55,11 @@ export function findGangShortage(app: ApplicationEntry): Shortage | undefined {
 }
 
 /** The same for any demand. */
-export function findDemandShortage({ app, isGang, total }: Demand): Shortage | undefined {
-  return isGang && isBeforeGate(app) ? findGangShortage(app) : findShortage(app, total);
+export function findDemandShortage({ app, asks, isGang, total }: Demand): Shortage | undefined {
+  return (
+    findGuaranteeShortage(app, asks) ??
+    (isGang && isBeforeGate(app) ? findGangShortage(app) : findShortage(app, total))
+  );
 }
 
 /** Where a demand lacks an application slot or its turn; or else headroom, the cluster apart. */

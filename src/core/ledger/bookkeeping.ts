@@ -15,6 +15,7 @@ import { enterNode, leaveNode } from "../index/sites.js";
 import type { TerminationType } from "../model/application/allocation.js";
 import { type Amounts, addTo, type Size, takeFrom } from "../model/resources/amounts.js";
 import { refreshCounted } from "./count-state.js";
+import { countNeverPreempt } from "./never-preempt.js";
 import { noteClaims } from "./notes.js";
 import { endReservation, updateReservations } from "./reservations.js";
 import { groupOf, touchMember, touchNode, touchQueue, touchUsage } from "./view.js";
@@ -63,7 +64,7 @@ export function moveMember(member: MemberEntry, to: Standing): void {
   const reached = siteOf(member);
   if (left !== null) refreshNode(app.partition, left);
   if (reached !== null && reached !== left) refreshNode(app.partition, reached);
-  if (before === "allocated" || ended?.nominated) easeAccounts(app);
+  if (before === "allocated" || before === "parked" || ended?.nominated) easeAccounts(app);
   if (before === "allocated" && left !== null) updateReservations(member, left, -1);
   if (to.node !== null) updateReservations(member, to.node, 1);
   if (holdsAmount(ended) || holdsAmount(to.claim)) app.partition.reservations.invalidateAll();
@@ -113,6 +114,7 @@ export function count(
   if (member.place === "pending") countPending(member, change, one);
   if (member.place === "parked") member.app.parkedCount += one;
   if (member.place === "allocated") countAllocated(member, change, one);
+  if (member.shape.preemptionPolicy.neverPreempt) countNeverPreempt(member, change);
   const node = countedOn(member);
   if (node !== null) change(node.allocated, member.size);
   if (node === null || !member.claim?.nominated) return;

@@ -7,7 +7,7 @@ import type { Partition } from "../model/partition/partition.js";
 import { touchQueue, type View } from "./view.js";
 
 /** Without `fairshare.halflife`, a deviation from the fair share fades with this half-life. */
-const deviationHalfLifeMs = 24 * 3_600_000;
+const deviationHalfLifeMs = 7 * 24 * 3_600_000;
 
 /** Loads the histories of the parents that share by weight, while the index is built. */
 export function loadUsageHistories(partition: PartitionEntry, row: Partition, now: Millis): void {

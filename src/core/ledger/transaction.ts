@@ -123,6 +123,10 @@ export class Transaction {
       const isCounted = account.kind === "queue" ? takesPlace(app) : app.life.counted;
       if (isCounted) this.set(account, "placesTaken", account.placesTaken - 1);
     }
+    for (const { neverPreempt } of queuesUp(app.queue)) {
+      const held = neverPreempt?.get(app);
+      if (held !== undefined) this.charge(held, listOf(held), -1);
+    }
     if (app.life.state === "Starting") this.set(app.queue, "starting", app.queue.starting - 1);
   }
 

@@ -79,6 +79,8 @@ type Reason =
   /** Its application is in backoff. Source: C-24. */
   | { readonly kind: "paused"; readonly until: Millis }
   | ({ readonly kind: "account-full" } & Lack)
+  /** Never-preemptible work is confined to the guarantee, which is `max` here. Source: B-16. */
+  | ({ readonly kind: "never-preempt-limit" } & Lack)
   /** No node has enough free capacity. */
   | {
       readonly kind: "no-node";

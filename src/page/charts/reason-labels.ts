@@ -6,6 +6,7 @@ export const reasonLabels: Readonly<Record<Obstacle["kind"], string>> = {
   "no-capacity": "no cluster capacity",
   "application-ending": "job ending",
   "applications-full": "application limit reached",
+  "never-preempt-limit": "never-preemptible work fills the guarantee",
   "another-starts": "another job is starting",
   "another-gang-builds": "another gang is partly placed",
   "earlier-gang": "behind an earlier gang",

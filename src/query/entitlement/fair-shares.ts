@@ -1,5 +1,5 @@
 import type { PartitionEntry, QueueEntry } from "../../core/index/entries.js";
-import { demandOf, weightOf } from "../../core/index/weighted-share.js";
+import { cappedDemand, weightOf } from "../../core/index/weighted-share.js";
 import type { Amounts, TypeNames } from "../../core/model/resources/amounts.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import { fillLevel } from "../../core/policy/queue-order/fill-level.js";
@@ -44,7 +44,7 @@ export function listFairShares(
 
 function divideByWeight({ children }: QueueEntry, type: number, capacity: number): number[] {
   const demands = children.map((child) => {
-    const wanted = demandOf(child, type);
+    const wanted = cappedDemand(child)[type] ?? 0;
     const guaranteed = Math.min(wanted, child.guaranteed?.[type] ?? 0);
     return { weight: weightOf(child), guaranteed, demand: wanted - guaranteed };
   });
@@ -65,6 +65,6 @@ function divideByUsage(
   const free = Math.max(0, capacity - (allocated[type] ?? 0));
   return children.map((child) => {
     const available = Math.max((child.allocated[type] ?? 0) + free, child.guaranteed?.[type] ?? 0);
-    return Math.min(available, capacity, demandOf(child, type));
+    return Math.min(available, capacity, cappedDemand(child)[type] ?? 0);
   });
 }

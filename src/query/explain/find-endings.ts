@@ -85,6 +85,7 @@ export function findAhead(view: View, ask: MemberEntry): Ahead | undefined {
 function holdsEnough(other: ApplicationEntry, { account, what, need }: Shortage): boolean {
   if (!other.accounts.includes(account)) return false;
   if (what === "place") return account.kind === "queue" ? takesPlace(other) : other.life.counted;
+  if (what === "guarantee") return account.neverPreempt?.has(other) === true;
   if (what === "start") return other.life.state === "Starting";
   if (what === "gang") return !isEmpty(other.owed);
 

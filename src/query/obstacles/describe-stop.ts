@@ -129,6 +129,17 @@ function describeShortage(view: View, { bundle }: MemberEntry, shortage: Shortag
   const { path, placesTaken, maxApplications, owed } = account;
   const at = accountName(account);
 
+  if (what === "guarantee") {
+    const { type, used, guaranteed: max } = shortage;
+    return {
+      kind: "never-preempt-limit",
+      at,
+      resource: view.names.nameOf(type),
+      used,
+      max,
+      wanted,
+    };
+  }
   if (what === "start") return { kind: "another-starts", path };
   if (what === "gang") {
     return { kind: "another-gang-builds", path, missing: view.names.resourcesOf(owed) };

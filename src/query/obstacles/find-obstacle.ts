@@ -12,7 +12,7 @@ import { termsOf } from "../../core/flow/member/terms.js";
 import { conditionsKeyOf } from "../../core/flow/planner/plan.js";
 import { findOwnReservation } from "../../core/flow/reservation/precedence.js";
 import { placementKey } from "../../core/index/bundle.js";
-import { courseOf, demandOf, usesStartGate } from "../../core/index/course.js";
+import { courseOf, demandOf, isConfined, usesStartGate } from "../../core/index/course.js";
 import { type Demand, demandOfAsk } from "../../core/index/demand.js";
 import type {
   ApplicationEntry,
@@ -24,6 +24,7 @@ import type {
 import { findStopped } from "../../core/index/find-up.js";
 import { asksOf, type Line } from "../../core/index/line.js";
 import type { ReservationEntry } from "../../core/index/reservation-entry.js";
+import { findReplacementShortage } from "../../core/ledger/never-preempt.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import { cached } from "../cached.js";
@@ -129,6 +130,8 @@ export class ObstacleFinder {
     const course = isBackoffOver(view, bundle) ? "placement" : courseOf(bundle);
     if (course === "claim" && canMoveIn(view, ask)) return undefined;
     if (course === "takeover" && this.mayReplace(bundle)) return undefined;
+    const confined = course === "takeover" ? findReplacementShortage(ask) : undefined;
+    if (confined !== undefined) return describeStop(view, ask, confined);
     if (course !== "placement" && course !== "gang") return describeWait(view, bundle, ask, course);
     const stop =
       course === "placement"
@@ -153,7 +156,9 @@ export class ObstacleFinder {
     return cached(this.stopsByGang, demand, () => {
       const { gangState, nominatedCount, stance, payer } = demand.app;
       const conditions =
-        gangState?.live || nominatedCount > 0 ? undefined : conditionsKeyOf(this.view, demand);
+        gangState?.live || nominatedCount > 0 || demand.asks.some(isConfined)
+          ? undefined
+          : conditionsKeyOf(this.view, demand);
       return this.tryOnce(
         demand,
         conditions === undefined

@@ -2,7 +2,7 @@ import { memberOrder } from "../../core/index/bundle.js";
 import { courseOf, demandOf, isBeforeGate } from "../../core/index/course.js";
 import type { Bundle, MemberEntry, QueueEntry } from "../../core/index/entries.js";
 import { accountName } from "../../core/index/usage.js";
-import { findDemandShortage, findShortage } from "../../core/ledger/accounts.js";
+import { findDemandShortage } from "../../core/ledger/accounts.js";
 import type { AccountName } from "../../core/model/queue/account-name.js";
 
 /**
@@ -63,14 +63,13 @@ function byFirst({ asks: [a] }: Unit, { asks: [b] }: Unit): number {
 
 /** What new nodes would not change. */
 function findReason(bundle: Bundle): LeftOutReason | undefined {
-  const { app, size, requiredNode: nodeID } = bundle;
+  const { requiredNode: nodeID } = bundle;
   const course = courseOf(bundle);
   if (course !== "placement" && course !== "paused" && course !== "gang") {
     return { kind: "own-application" };
   }
   if (nodeID !== null) return { kind: "required-node", nodeID };
-  const shortage =
-    course === "gang" ? findDemandShortage(demandOf(bundle)) : findShortage(app, size);
+  const shortage = findDemandShortage(demandOf(bundle));
   if (shortage === undefined || shortage.account.isCluster) return undefined;
   return { kind: "held", at: accountName(shortage.account) };
 }

@@ -62,6 +62,7 @@ const preemptionMessages: Readonly<Record<NoEviction, readonly string[]>> = {
 function messagesOf(obstacle: Obstacle): readonly string[] {
   switch (obstacle.kind) {
     case "account-full":
+    case "never-preempt-limit":
     case "start-gate":
       return [`Not enough ${obstacle.at.kind === "queue" ? "queue" : "user"} quota`];
     case "refused":

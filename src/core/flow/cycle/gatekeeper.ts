@@ -3,6 +3,7 @@ import type { Heeds } from "../../index/door.js";
 import type { Account, ApplicationEntry, Bundle } from "../../index/entries.js";
 import type { Line } from "../../index/line.js";
 import { findGangShortage, type Shortage } from "../../ledger/accounts.js";
+import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
 import type { View } from "../../ledger/view.js";
 import { anyOf, termsOf } from "../member/terms.js";
 import { isInfeasible } from "../planner/feasibility.js";
@@ -47,6 +48,8 @@ export class Gatekeeper {
     const demand = demandOf(bundle);
     const isFit = needsNodesAtOnce(demand);
     if (isFit && app.nominatedCount > 0) return tryDemand(this.view, demand);
+    const confined = findGuaranteeShortage(app, demand.asks);
+    if (confined !== undefined) return confined;
     const shortage = findGangShortage(app);
     if (shortage !== undefined) return this.stop(bundle, shortage);
     const reserved = findReservedHeadroom(demand, reservationsInWay(this.view, demand));

@@ -1,6 +1,7 @@
 import { must } from "../../base/fail.js";
 import type { MemberEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
 import { asksOf } from "../../index/line.js";
+import { findReplacementShortage } from "../../ledger/never-preempt.js";
 import type { View } from "../../ledger/view.js";
 import { pickOtherNode } from "../member/pick-node.js";
 import { fitsPlaceholder } from "../member/takeover.js";
@@ -35,6 +36,7 @@ function tryLeaf(view: View, partition: PartitionEntry, leaf: QueueEntry): Decis
 export function tryEach(view: View, asks: Iterable<MemberEntry>): Decision | undefined {
   let usable: { ask: MemberEntry; placeholder: MemberEntry } | undefined;
   for (const ask of asks) {
+    if (findReplacementShortage(ask) !== undefined) continue;
     for (const placeholder of placeholdersFor(ask)) {
       if (!fitsPlaceholder(ask, placeholder)) return { kind: "cancel", placeholder, ask };
       if (view.profile.choices.takeoverNode === "at-confirmation") {

@@ -5,6 +5,7 @@ import type { MemberEntry, NodeEntry } from "../../index/entries.js";
 import { isOverdue } from "../../index/expected-ends.js";
 import { findFull, findShortage, type Shortage } from "../../ledger/accounts.js";
 import { isFirstEviction, mayGoNow } from "../../ledger/evictions.js";
+import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
 import { type Transaction, tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { cohortOf } from "../planner/cohort.js";
@@ -36,6 +37,7 @@ const maxExhaustiveSets = 2000;
 export function planNomination(view: View, demand: Demand): Nomination | NoEviction {
   const { partition } = demand.app;
   if (!demand.asks.every(({ shape }) => shape.preemptionPolicy.allowPreemptOther)) return "no-help";
+  if (findGuaranteeShortage(demand.app, demand.asks) !== undefined) return "guarantee";
   return tentatively(partition, (transaction) => {
     transaction.liftNominations(demand.asks);
     const rules = victimRulesFor(demand);

@@ -2,6 +2,7 @@ import type { Preemption } from "../../contract/response.js";
 import type { Demand } from "../../index/demand.js";
 import type { ApplicationEntry, QueueEntry } from "../../index/entries.js";
 import { queuesUp } from "../../index/find-up.js";
+import { findFairShareRule } from "../../ledger/fair-share-reclaim.js";
 import { branchOf, findGuarantor } from "../../ledger/guarantees.js";
 import { isEmpty, type Sum } from "../../model/resources/amounts.js";
 import { reachFrom } from "./reach.js";
@@ -28,7 +29,8 @@ export function victimRulesFor(demand: Demand): VictimRules | undefined {
   const { queue: ownLeaf } = app;
   const guarantor = findGuarantor(demand);
   const { preemptsWithinQueue, preemptionPolicy } = ownLeaf.settings;
-  if (guarantor === undefined && !preemptsWithinQueue) return undefined;
+  const fairShare = findFairShareRule(demand);
+  if (guarantor === undefined && fairShare === undefined && !preemptsWithinQueue) return undefined;
   const priority = asks.reduce(
     (lowest, { shape }) => Math.min(lowest, shape.priority),
     demand.priority,
@@ -36,9 +38,10 @@ export function victimRulesFor(demand: Demand): VictimRules | undefined {
   const ruleFor: VictimRules["ruleFor"] = (leaf, size) => {
     if (leaf === ownLeaf) return "priority";
     const reclaims = guarantor !== undefined && !queuesUp(leaf).includes(guarantor);
-    return reclaims && branchOf(leaf, ownLeaf).every((queue) => isBorrowing(queue, types, size))
-      ? "guarantee"
-      : undefined;
+    const branch = branchOf(leaf, ownLeaf);
+    if (!branch.every((queue) => isBorrowing(queue, types, size))) return undefined;
+    if (reclaims) return "guarantee";
+    return fairShare?.(branch.at(-1) ?? leaf, size) ? "fair-share" : undefined;
   };
   const reach = [...reachFrom(ownLeaf, priority)];
   const leaves = new Map(

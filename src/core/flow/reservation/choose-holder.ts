@@ -7,6 +7,7 @@ import type { ApplicationEntry, PartitionEntry, QueueEntry } from "../../index/e
 import { findUp } from "../../index/find-up.js";
 import type { ReservationEntry } from "../../index/reservation-entry.js";
 import type { LeafScan } from "../../index/reservations.js";
+import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
 import type { View } from "../../ledger/view.js";
 import { eligibleNodes, isInfeasible } from "../planner/feasibility.js";
 import { conditionsKeyOf } from "../planner/plan.js";
@@ -146,7 +147,8 @@ function consider(view: View, demand: Demand, { denied }: LeafScan): Reservation
   if (isBehindLastHolder(view, demand, own)) return leafBudget;
   if (own !== undefined && (own.nodes.size > 0 || own.row.waitsFor !== "nodes")) return 0;
   const starving = isStarving(view, demand);
-  if (isInfeasible(view, demand)) return costs.unreservable;
+  if (isInfeasible(view, demand) || findGuaranteeShortage(app, demand.asks))
+    return costs.unreservable;
   if (!starving && app.partition.ends.limitedCount === 0) return costs["quota-taken"];
   const sibling = own === undefined ? app.reservation : null;
   if (sibling !== null && !yieldsTo(sibling, demand)) return costs["nodes-taken"];

@@ -4,6 +4,7 @@ import { isBuilding, needsNodesAtOnce } from "../../index/course.js";
 import type { Demand } from "../../index/demand.js";
 import type { ReservationEntry } from "../../index/reservation-entry.js";
 import { noReservations } from "../../index/reservations.js";
+import { couldReclaimFrom } from "../../ledger/fair-share-reclaim.js";
 import { branchOf, isGuaranteedAgainst } from "../../ledger/guarantees.js";
 
 /** Whether a demand replaces lost members, and so comes before new work. Source: B-05. */
@@ -24,12 +25,15 @@ function priorityAgainst({ app, priority }: Demand, other: Demand): number {
   );
 }
 
-/** Whether a reservation yields to a demand. Queue shares play no part. Source: B-23. */
+/** Whether a reservation yields to a demand. Shares count only under reclaim. Source: B-23. */
 export function yieldsTo({ demand: holder }: ReservationEntry, demand: Demand): boolean {
   if (holder.app.queue === demand.app.queue) return isEarlierInLeaf(demand, holder);
   const precedence =
     comparePriority(demand, holder) || Number(isRepair(demand)) - Number(isRepair(holder));
-  return precedence > 0 || hasBetterGuarantee(demand, holder);
+  if (precedence > 0 || hasBetterGuarantee(demand, holder)) return true;
+  return (
+    precedence === 0 && couldReclaimFrom(holder, demand) && !hasBetterGuarantee(holder, demand)
+  );
 }
 
 /** Whether a reservation passes to a demand. Against priority, a guarantee wins. */

@@ -5,6 +5,7 @@ import { findStopped } from "../../index/find-up.js";
 import type { ReservationEntry } from "../../index/reservation-entry.js";
 import { findShortAccounts } from "../../ledger/accounts.js";
 import { moveMember, pending } from "../../ledger/bookkeeping.js";
+import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
 import { endReservation, lapseTimeOf, setReservation } from "../../ledger/reservations.js";
 import type { View } from "../../ledger/view.js";
 import { giveUpGangClaim } from "../application/await-start.js";
@@ -30,6 +31,7 @@ export function reviewReservations(view: View, { reservations, root }: Partition
 function isOutdated(view: View, { row, demand, nodes, accounts, app }: ReservationEntry): boolean {
   const { ends, allocationCount, state } = app.partition;
   if (state === "Stopped" || findStopped(app.queue) !== undefined) return true;
+  if (findGuaranteeShortage(app, demand.asks) !== undefined) return true;
   if (row.limitsOnly && allocationCount > ends.limitedCount && isStarving(view, demand))
     return true;
   if (nodes.size === 0) {
@@ -54,6 +56,7 @@ export function renewReservation(
   const isWaiting =
     demand.isGang || demand.first.bundle === null || courseOf(demand.first.bundle) === "placement";
   if (!isWaiting || isInfeasible(view, demand)) return undefined;
+  if (findGuaranteeShortage(app, demand.asks) !== undefined) return undefined;
   const plan = planReservation(view, demand);
   return typeof plan === "string" ? undefined : plan;
 }

@@ -1,0 +1,91 @@
+import { isConfined } from "../index/course.js";
+import { totalOf } from "../index/demand.js";
+import type { ApplicationEntry, MemberEntry, QueueEntry } from "../index/entries.js";
+import { findUp, queuesUp } from "../index/find-up.js";
+import { type Amounts, amountIn, isEmpty, type Size } from "../model/resources/amounts.js";
+
+/** Never-preemptible work would exceed the guarantee of a queue in one type. Source: B-16. */
+export interface GuaranteeShortage {
+  readonly at: "account";
+  readonly account: QueueEntry;
+  readonly what: "guarantee";
+  readonly type: number;
+  readonly need: number;
+  readonly used: number;
+  readonly guaranteed: number;
+}
+
+/** Counts a never-preemptible member in or out, if it holds capacity or is about to. */
+export function countNeverPreempt(
+  { app, size, place, claim }: MemberEntry,
+  change: (totals: Amounts, size: Size) => void,
+): void {
+  if (place !== "allocated" && place !== "parked" && !claim?.nominated) return;
+  for (const queue of queuesUp(app.queue)) {
+    queue.neverPreempt ??= new Map();
+    const held = queue.neverPreempt.get(app) ?? [];
+    change(held, size);
+    if (isEmpty(held)) queue.neverPreempt.delete(app);
+    else queue.neverPreempt.set(app, held);
+  }
+}
+
+/**
+ * Checks asks that start together against `preemption.neverpreempt: guaranteed`. The guarantee is
+ * that of the lowest queue that names one of their types; without one, nothing fits.
+ */
+export function findGuaranteeShortage(
+  app: ApplicationEntry,
+  asks: readonly MemberEntry[],
+): GuaranteeShortage | undefined {
+  if (!app.queue.settings.confinesNeverPreempt || !asks.some(isConfined)) return undefined;
+  // Nominated asks have passed this check, and are counted already.
+  if (asks.some(({ claim }) => claim?.nominated)) return undefined;
+  const total = totalOf(isEvictedWhole(app) ? asks : asks.filter(isConfined));
+  const guarantor = findUp(app.queue, ({ guaranteed }) =>
+    total.types.some((type) => guaranteed?.[type] !== undefined),
+  );
+  const account = guarantor ?? app.queue;
+  for (const type of total.types) {
+    const guaranteed = guarantor === undefined ? 0 : guarantor.guaranteed?.[type];
+    if (guaranteed === undefined) continue;
+    const [need, used] = [amountIn(total, type), neverPreemptUsage(account, type)];
+    if (used + need <= guaranteed) continue;
+    return { at: "account", account, what: "guarantee", type, need, used, guaranteed };
+  }
+  return undefined;
+}
+
+/** The same for an ask that would replace a preemptible placeholder. */
+export function findReplacementShortage(ask: MemberEntry): GuaranteeShortage | undefined {
+  if (!isConfined(ask)) return undefined;
+  const { app, shape } = ask;
+  if (!isEvictedWhole(app)) {
+    const placeholder = app.groups.get(shape.taskGroupName ?? "")?.free.first;
+    return placeholder && isConfined(placeholder) ? undefined : findGuaranteeShortage(app, [ask]);
+  }
+  if (app.queue.neverPreempt?.has(app)) return undefined;
+  const replaced = app.groups.get(shape.taskGroupName ?? "")?.free.first;
+  const rest = [...app.members.values()].filter(
+    (member) => member.place === "allocated" && member !== replaced,
+  );
+  return findGuaranteeShortage(app, [ask, ...rest]);
+}
+
+function neverPreemptUsage({ neverPreempt }: QueueEntry, type: number): number {
+  let used = 0;
+  for (const [app, marked] of neverPreempt ?? []) {
+    // Empty while a transaction has ended the application.
+    if (isEmpty(marked)) continue;
+    if (isEvictedWhole(app)) {
+      const nominated = app.nominatedCount > 0 ? (app.pending[type] ?? 0) : 0;
+      used += (app.allocated[type] ?? 0) + (app.allocatedPlaceholder[type] ?? 0) + nominated;
+    } else used += marked[type] ?? 0;
+  }
+  return used;
+}
+
+/** One never-preemptible member protects all of such a gang, so all of it counts. */
+function isEvictedWhole({ gangState }: ApplicationEntry): boolean {
+  return gangState?.disruption === "gang";
+}
