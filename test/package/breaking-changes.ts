@@ -31,21 +31,24 @@ export class BreakingChanges {
 
   /** @param modules  the files of each module, in the old and the new version */
   between(modules: readonly (readonly [old: string, next: string])[]): string[] {
-    const pairs = modules.flatMap(([oldFile, newFile]) => {
+    const pairs: { name: string; old: ts.Symbol; next: ts.Symbol }[] = [];
+    for (const [oldFile, newFile] of modules) {
       const current = this.exportsOf(newFile);
-      return [...this.exportsOf(oldFile)].map(([name, old]) => ({
-        name,
-        old,
-        next: current.get(name),
-      }));
-    });
-    for (const { name, old, next } of pairs) {
-      if (next === undefined) this.found.add(`${name} is removed`);
-      else if (old.flags & ts.SymbolFlags.Value) this.compareSymbols(name, old, next, "output");
+      for (const [name, exported] of this.exportsOf(oldFile)) {
+        const isValue = this.isValue(oldFile, name);
+        const match = current.get(name);
+        if (match === undefined || (isValue && !this.isValue(newFile, name))) {
+          this.found.add(`${name} is removed`);
+          continue;
+        }
+        const [old, next] = [this.resolve(exported), this.resolve(match)];
+        if (isValue) this.compareSymbols(name, old, next, "output");
+        pairs.push({ name, old, next });
+      }
     }
     const ofInputs = [...this.inputChanges].filter(([, type]) => !this.seen.output.has(type));
     for (const { name, old, next } of pairs) {
-      if (next === undefined || !(old.flags & ts.SymbolFlags.Type)) continue;
+      if (!(old.flags & ts.SymbolFlags.Type)) continue;
       const declared = (symbol: ts.Symbol): ts.Type => this.checker.getDeclaredTypeOfSymbol(symbol);
       this.compare(
         name,
@@ -57,15 +60,25 @@ export class BreakingChanges {
     return [...this.found, ...ofInputs.map(([change]) => change)].sort();
   }
 
-  private exportsOf(path: string): Map<string, ts.Symbol> {
+  private moduleAt(path: string): ts.Symbol {
     const file = this.program.getSourceFile(path);
     const module = file && this.checker.getSymbolAtLocation(file);
     if (module === undefined) throw new Error(`${path} is not a module`);
-    const resolve = (symbol: ts.Symbol): ts.Symbol =>
-      symbol.flags & ts.SymbolFlags.Alias ? this.checker.getAliasedSymbol(symbol) : symbol;
-    return new Map(
-      this.checker.getExportsOfModule(module).map((each) => [each.name, resolve(each)]),
-    );
+    return module;
+  }
+
+  private exportsOf(path: string): Map<string, ts.Symbol> {
+    const module = this.moduleAt(path);
+    return new Map(this.checker.getExportsOfModule(module).map((each) => [each.name, each]));
+  }
+
+  private resolve(symbol: ts.Symbol): ts.Symbol {
+    return symbol.flags & ts.SymbolFlags.Alias ? this.checker.getAliasedSymbol(symbol) : symbol;
+  }
+
+  /** False for a class that is exported only as a type: its constructor is not public. */
+  private isValue(path: string, name: string): boolean {
+    return this.checker.getTypeOfSymbol(this.moduleAt(path)).getProperty(name) !== undefined;
   }
 
   private compareSymbols(path: string, old: ts.Symbol, next: ts.Symbol, way: Direction): void {
