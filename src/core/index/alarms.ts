@@ -5,8 +5,8 @@ import type { ApplicationEntry, MemberEntry } from "./entries.js";
 import { OrderedList } from "./ordered.js";
 
 /**
- * An instant at which pending asks are tried again though nothing else has happened. Nearly every
- * ask has one and is placed before, so whoever has left is only counted out.
+ * A reservation deadline shared by pending asks. Most asks are placed before it, so removal only
+ * decrements a count.
  */
 export class Alarm {
   private asks: MemberEntry[] = [];
@@ -19,14 +19,14 @@ export class Alarm {
     return this.count === 0;
   }
 
-  /** Those who wait for it, in the order of their arrival. */
+  /** The asks still waiting for it, by arrival. */
   get waiting(): readonly MemberEntry[] {
     const waiting = new Set(this.asks.filter(({ alarm }) => alarm === this));
     return [...waiting].sort(ascending(({ shape }) => shape.arrival));
   }
 
   enter(ask: MemberEntry): void {
-    // Those who have left are forgotten as soon as they are the most.
+    // Compact the list once most of its asks have left.
     if (this.asks.length > 2 * this.count + 100) this.asks = [...this.waiting];
     this.asks.push(ask);
     this.count += 1;
@@ -39,13 +39,13 @@ export class Alarm {
   }
 }
 
-/** Applications that pause, by how long. Source: C-24, C-38. */
+/** Orders applications by the end of their backoff. Source: C-24, C-38. */
 export const pauseOrder: Order<ApplicationEntry> = inOrder(
   ascending(({ life }) => life.pausedUntil ?? 0),
   ascending(({ submission }) => submission.sequence),
 );
 
-/** Lets an application pause until an instant, or no longer. */
+/** Starts or ends an application's backoff. */
 export function setPause(app: ApplicationEntry, until: Millis | null): void {
   const { paused } = app.partition.waiting;
   if (app.life.pausedUntil !== null) paused.remove(app);
@@ -53,19 +53,19 @@ export function setPause(app: ApplicationEntry, until: Millis | null): void {
   if (until !== null) paused.insert(app);
 }
 
-/** When the next pause ends; infinite: nobody pauses. */
+/** When the next backoff ends; infinite if there is none. */
 export function endOfPause(paused: Iterable<ApplicationEntry>, now: Millis): Millis {
   for (const { life } of paused)
     if ((life.pausedUntil ?? now) > now) return life.pausedUntil ?? now;
   return Number.POSITIVE_INFINITY;
 }
 
-/** The alarms of a partition. */
+/** The reservation deadlines of a partition. */
 export class Alarms {
   private readonly byInstant = new Map<Millis, Alarm>();
   private readonly inOrder = new OrderedList<Alarm>(ascending(({ at }) => at));
 
-  /** Sets the alarm of a pending ask, if it has one. */
+  /** Registers a pending ask's deadline, if it has one. */
   set(ask: MemberEntry): void {
     const at = nextLook(ask, ask.app.partition.profile);
     if (at === null) return;
@@ -77,7 +77,7 @@ export class Alarms {
     this.inOrder.insert(alarm);
   }
 
-  /** Takes the alarm of an ask off. */
+  /** Cancels an ask's deadline. */
   clear(ask: MemberEntry): void {
     const { alarm } = ask;
     if (alarm === null) return;
@@ -87,15 +87,15 @@ export class Alarms {
     this.inOrder.remove(alarm);
   }
 
-  /** Those of the first instant that has come; none: nobody's time has. */
+  /** The asks of the earliest deadline that is due. */
   due(now: Millis): readonly MemberEntry[] {
     const { first } = this.inOrder;
     return first === undefined || first.at > now ? [] : first.waiting;
   }
 
-  /** When the next one rings; infinite: none will. */
+  /** The next deadline; infinite if there is none. */
   nextAfter(now: Millis): Millis {
-    // Those that have rung already are only left where the budget of the call ran out.
+    // Past deadlines remain only if the call's budget ran out.
     for (const { at } of this.inOrder) if (at > now) return at;
     return Number.POSITIVE_INFINITY;
   }

@@ -11,11 +11,11 @@ import { OrderedList } from "./ordered.js";
 /** The order in which asks are tried. Source: Q-147. */
 export const memberOrder: Order<MemberEntry> = (a, b) => askOrder(a.shape, b.shape);
 
-/** The order in which placeholders of a group are taken over. Source: G-30. */
+/** The order in which a task group's placeholders are replaced. Source: G-30. */
 export const placeholderOrder: Order<MemberEntry> = (a, b) =>
   a.order - b.order || compare(a.shape.key, b.shape.key);
 
-/** The order in which a leaf tries bundles: by their applications, then by their first asks. */
+/** The order of a leaf's ask sets: by application, then by first ask. */
 export function bundleOrder(order: Order<ApplicationRank>): Order<Bundle> {
   return (a, b) => {
     if (a.app !== b.app)
@@ -25,17 +25,14 @@ export function bundleOrder(order: Order<ApplicationRank>): Order<Bundle> {
   };
 }
 
-/**
- * The order in which those are tried for whom room is kept, whatever their place in the queue.
- * Source: C-18.
- */
+/** The order of reserved asks, which is independent of the queue's order. Source: C-18. */
 export const claimOrder: Order<Bundle> = inOrder(
   ascending((bundle) => bundle.asks.first?.claim?.madeAt ?? 0),
   ascending((bundle) => bundle.asks.first?.shape.key ?? ""),
   ascending((bundle) => bundle.app.submission.id),
 );
 
-/** Puts a pending ask with those of its application that are alike. */
+/** Adds a pending ask to its ask set. */
 export function enlist(ask: MemberEntry): void {
   const bundle = bundleFor(ask);
   loosen(bundle);
@@ -43,7 +40,7 @@ export function enlist(ask: MemberEntry): void {
   ask.bundle = bundle;
 }
 
-/** Takes out an ask that is not pending any more, or that is to be passed over. */
+/** Removes an ask that is no longer pending, or is to be skipped, from its ask set. */
 export function delist(ask: MemberEntry): void {
   const { bundle } = ask;
   if (bundle === null) return;
@@ -52,19 +49,19 @@ export function delist(ask: MemberEntry): void {
   ask.bundle = null;
 }
 
-/** What an application has yet to place of its gang, by size. */
+/** An application's pending placeholders, by size. */
 export function placeholdersOf({ bundles }: ApplicationEntry): Bundle[] {
   return [...bundles.values()].filter(({ placeholder, asks }) => placeholder && asks.size > 0);
 }
 
-/** Puts an ask with those to which the host says the same; an empty key: it has yet to speak. */
+/** Moves an ask to the set with the same node filter key. Empty: not known yet. */
 export function sortBy(conditions: string, ask: MemberEntry): void {
   delist(ask);
   ask.conditions = conditions;
   enlist(ask);
 }
 
-/** Takes a bundle out of its line, before something changes by which its place goes. */
+/** Unindexes an ask set from its class, before its sort keys change. */
 export function loosen(bundle: Bundle): void {
   if (bundle.isLoose) return;
   bundle.isLoose = true;
@@ -72,7 +69,7 @@ export function loosen(bundle: Bundle): void {
   bundle.line?.part(bundle);
 }
 
-/** Gives every loose bundle of an application its place: in a line, or beside them all. */
+/** Indexes an application's unindexed ask sets, adding the eligible ones to their classes. */
 export function placeBundles(app: ApplicationEntry): void {
   for (const bundle of app.loose) {
     const { line: old } = bundle;
@@ -85,19 +82,19 @@ export function placeBundles(app: ApplicationEntry): void {
   app.loose.length = 0;
 }
 
-/** Notes that a placeholder can be taken over from now on. */
+/** Marks a placeholder as replaceable. */
 export function offerPlaceholder(group: GroupEntry, placeholder: MemberEntry): void {
   group.free.insert(placeholder);
   refreshHold(placeholder.app, group);
 }
 
-/** Notes that a placeholder cannot be taken over any more. */
+/** Marks a placeholder as no longer replaceable. */
 export function withdrawPlaceholder(group: GroupEntry, placeholder: MemberEntry): void {
   group.free.remove(placeholder);
   refreshHold(placeholder.app, group);
 }
 
-/** Looks anew at what keeps the members of a task group from being placed the normal way. */
+/** Recomputes whether a task group's members must wait for placeholders. */
 export function refreshHold(app: ApplicationEntry, group: GroupEntry): void {
   const hold = holdOf(app, group);
   if (hold === group.hold) return;
@@ -105,7 +102,7 @@ export function refreshHold(app: ApplicationEntry, group: GroupEntry): void {
   for (const bundle of group.bundles) loosen(bundle);
 }
 
-/** Counts a new task group in, with the members of it that were there before. */
+/** Adds a task group and links its existing members. */
 export function addGroup(app: ApplicationEntry, group: GroupEntry): void {
   app.groups.set(group.name, group);
   for (const bundle of app.bundles.values()) {
@@ -113,14 +110,14 @@ export function addGroup(app: ApplicationEntry, group: GroupEntry): void {
   }
 }
 
-/** Lets an application that is tried as a whole be tried again: something of it has changed. */
+/** Requeues a changed application that is scheduled as a whole. */
 export function retryWhole({ queue, submission }: ApplicationEntry): void {
   if (queue.settings.backoff === 0) return;
   const line = queue.lines.get(wholeKey(submission.id));
   if (line !== undefined && line.stays.length > 0) goOn(line);
 }
 
-/** Where applications may pause, all that one wants to place is tried in one go. Source: C-38. */
+/** In a leaf with backoff, all asks of an application form one class. Source: C-38. */
 const wholeKey = (applicationID: string) => `placement ${applicationID}`;
 
 function bundleFor(ask: MemberEntry): Bundle {
@@ -129,7 +126,7 @@ function bundleFor(ask: MemberEntry): Bundle {
   const group = placeholder ? null : shape.taskGroupName;
   const kind = placeholder ? "placeholder" : group === null ? "plain" : `member ${group}`;
   const standing = standingOf(ask);
-  // Room is kept for one at a time, so whoever has a claim is alone.
+  // Reservations are per ask, so a reserved ask has its own set.
   const apart =
     standing === "claim"
       ? ` claim ${shape.arrival}`
@@ -152,18 +149,18 @@ function standingOf({ claim, isRipe }: MemberEntry): AskStanding {
   return isRipe ? "ripe" : "fresh";
 }
 
-/** What sets asks apart from others of their size; nothing for most of them. */
+/** The key suffix that separates asks of equal size; usually empty. */
 function apartness(standing: AskStanding, requiredNode: string | null): string {
   if (requiredNode !== null) return ` on ${requiredNode}`;
   return standing === "fresh" ? "" : ` ${standing}`;
 }
 
-/** Other keys begin with a size or a word, so none of them is like this one. */
+/** Other keys start with a size or a word, so they cannot collide with this one. */
 function withConditions(conditions: string, key: string): string {
   return conditions === "" ? key : `(${conditions.length} ${conditions}) ${key}`;
 }
 
-/** Whether those of its leaf that are like it, and have these conditions, wait at a door. */
+/** Whether the class of equivalent asks with this node filter is on a wait list. */
 export function isHeld(ask: MemberEntry, conditions: string): boolean {
   const line = ask.app.queue.lines.get(placementKey(ask, conditions));
   return line !== undefined && line.stays.length > 0;
@@ -174,7 +171,7 @@ function dropBundle(bundle: Bundle): void {
   if (bundle.group !== null) bundle.app.groups.get(bundle.group)?.bundles.delete(bundle);
 }
 
-/** The line of those that meet the same obstacles; null: it waits for something of its own. */
+/** The class of an ask set; null if its own application makes it ineligible. */
 function lineFor(bundle: Bundle): Line | null {
   const { queue } = bundle.app;
   const course = courseOf(bundle);
@@ -182,7 +179,7 @@ function lineFor(bundle: Bundle): Line | null {
   const key = sharedKey(bundle, course);
   const known = queue.lines.get(key);
   if (known !== undefined) {
-    // A gang that was out of reach may have changed since.
+    // An infeasible gang may have changed since.
     if ((course === "gang" || isAlone(bundle)) && known.stays.length > 0) goOn(known);
     return known;
   }
@@ -192,7 +189,7 @@ function lineFor(bundle: Bundle): Line | null {
   return line;
 }
 
-/** All by which it is decided whether a bundle finds a way, and which; its place in order apart. */
+/** The class key: everything that decides an ask set's outcome, except its position. */
 function sharedKey(bundle: Bundle, course: Way | "gang"): string {
   const { app, size } = bundle;
   if (course === "claim") return `claim ${app.submission.id} ${app.stance} ${bundle.key}`;
@@ -214,13 +211,13 @@ function sharedKey(bundle: Bundle, course: Way | "gang"): string {
   const { wholeGang, pendingPlaceholders, stance, payer } = app;
   const kind = `${wholeGang.key} ${size.key} ${stance} ${payer}`;
   if (app.partition.choices.startGate === "quota") return `gang ${kind}`;
-  // Under `fit` it starts as a whole, so members of another size make it one of its own kind.
+  // Under `fit` a gang starts whole, so one with mixed sizes has its own class.
   if (app.nominatedCount > 0 || hasOtherPlaceholders(app, size))
     return `gang of ${app.submission.id}`;
   return `gang ${pendingPlaceholders} x ${kind}`;
 }
 
-/** What those of one leaf share who are placed, or not, for the same reasons. */
+/** The key shared by a leaf's asks that succeed or fail for the same reasons. */
 export function placementKey(ask: MemberEntry, conditions: string): string {
   const { app, size, shape } = ask;
   const { requiredNode } = shape;
@@ -248,7 +245,7 @@ function hasOtherPlaceholders({ bundles }: ApplicationEntry, { key }: Size): boo
 
 function dropLine({ queue }: ApplicationEntry, line: Line): void {
   leaveDoors(line);
-  // While all of them are placed anew, another one may have taken its name.
+  // During reindexing, another class may already have this key.
   if (queue.lines.get(line.key) === line) queue.lines.delete(line.key);
 }
 

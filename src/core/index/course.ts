@@ -3,9 +3,8 @@ import { type Demand, demandOfAsk } from "./demand.js";
 import type { ApplicationEntry, Bundle, GroupEntry, MemberEntry } from "./entries.js";
 
 /**
- * What the application of a pending ask lets it do: move in where room is kept for it, try to be
- * placed, take over a placeholder, or start with its gang, where that is let in; or what of its own
- * it has to wait for.
+ * A pending ask's eligibility: the stage that may schedule it, or what it waits for in its own
+ * application.
  */
 export type Course =
   | "claim"
@@ -18,7 +17,7 @@ export type Course =
   | "confirmation"
   | "ending";
 
-/** Where the asks of a bundle stand. Source: C-24, G-20, G-21, G-30, G-31, G-53, L-13. */
+/** The eligibility of an ask set. Source: C-24, G-20, G-21, G-30, G-31, G-53, L-13. */
 export function courseOf({
   app,
   placeholder,
@@ -43,17 +42,16 @@ function isPaused({ life }: ApplicationEntry): boolean {
   return life.pausedUntil !== null;
 }
 
-/** What keeps the members of a task group from being placed the normal way. Source: G-30, G-31. */
+/**
+ * The placeholder state that defers normal placement of a task group's members. Source: G-30, G-31.
+ */
 export function holdOf(app: ApplicationEntry, group: GroupEntry): GroupEntry["hold"] {
   if (group.free.size > 0) return "takeover";
   if (app.partition.choices.membersWaitFor === "free-placeholder") return null;
   return group.count > group.replaced + group.timedOut ? "confirmation" : null;
 }
 
-/**
- * Everything about an application by which the places of all its asks go, in one number. Where it
- * stays the same, so do they.
- */
+/** An application's eligibility flags. Its asks need reindexing only when these change. */
 export function stanceOf(app: ApplicationEntry): number {
   const isAccepted = app.life.state === "Accepted";
   return (
@@ -70,8 +68,8 @@ export function stanceOf(app: ApplicationEntry): number {
 }
 
 /**
- * True for a gang that has yet to start: a gate may hold it back. One without a pending placeholder
- * ask is no such gang, nor one whose time-out has struck. Source: L-13.
+ * Whether a gang is subject to the start gate: unstarted, with pending asks, and not timed out.
+ * Source: L-13.
  */
 function waitsToStart(app: ApplicationEntry): boolean {
   return (
@@ -82,15 +80,12 @@ function waitsToStart(app: ApplicationEntry): boolean {
   );
 }
 
-/** True when the placeholder asks that are pending make a gang whole. Source: L-13. */
+/** Whether the pending asks complete the gang. Source: L-13. */
 export function isWhole({ wholeGang, placeholdersAsked: asked }: ApplicationEntry): boolean {
   return wholeGang.types.every((type, i) => (asked[type] ?? 0) >= (wholeGang.amounts[i] ?? 0));
 }
 
-/**
- * Whether a gang has started and has yet to place some of its placeholders, or others for those
- * that it has lost.
- */
+/** Whether a started gang still has placeholders to place, including replacements. */
 export function isBuilding(app: ApplicationEntry): boolean {
   const { life, gang, placeholdersPlaced: placed } = app;
   if (!life.started || life.timedOut) return false;
@@ -102,19 +97,19 @@ export function isBuilding(app: ApplicationEntry): boolean {
   });
 }
 
-/** Whether a gate has yet to let a gang in. Source: G-20. */
+/** Whether a gang has yet to pass the start gate. Source: G-20. */
 export function isBeforeGate(app: ApplicationEntry): boolean {
   return app.partition.choices.startGate !== "off" && waitsToStart(app);
 }
 
-/** Under `fit` a gang starts as a whole, so all of it has to be there. */
+/** Under `fit` a gang must be complete to start. */
 function isStartable(app: ApplicationEntry): boolean {
   return app.partition.choices.startGate !== "fit" || isWhole(app);
 }
 
 /**
- * Whether real asks of a gang must wait until its placeholders are placed: also where all of these
- * are to start in one step. Source: G-20, G-21.
+ * Whether a gang's real asks must wait for its placeholders, as they do if those start in one step.
+ * Source: G-20, G-21.
  */
 function waitsForPlaceholders(app: ApplicationEntry): boolean {
   if (app.partition.choices.startGate === "fit" && waitsToStart(app)) return true;

@@ -3,42 +3,42 @@ import type { Sum } from "../model/resources/amounts.js";
 import type { MemberEntry } from "./entries.js";
 import { OrderedList } from "./ordered.js";
 
-/** Whoever waits until something changes: a line of asks, or the gangs of a leaf. */
+/** A subject of wait lists: an ask class, or the unstarted gangs of a leaf. */
 export interface Waiter {
-  /** Where it waits; none while it may be tried. */
+  /** Its wait list entries; empty while it is active. */
   readonly stays: Stay[];
-  /** Takes its place among those that may be tried. */
+  /** Adds it to the active list. */
   enter(): void;
 }
 
-/** Whether it may help somebody that a member has found its place. */
+/** A requeue hint: whether placing a member could unblock the waiter. */
 export type Heeds = (placed: MemberEntry) => boolean;
 
-/** Nobody who is placed helps. */
+/** The hint that no placement helps. */
 export const heedsNobody: Heeds = () => false;
 
-/** One that waits at a door, and how much it needs there. */
+/** A wait list entry: a waiter and the amount that it needs. */
 export interface Stay {
   readonly door: Door;
   readonly waiter: Waiter;
   readonly need: number;
-  /** Of nodes: what has to fit on one. */
+  /** For node wait lists: the size that must fit on one node. */
   readonly size: Sum | null;
-  /** Of the host: who may change its mind. */
+  /** For node filter wait lists: the requeue hint. */
   readonly heeds: Heeds;
-  /** The order of arrival; unique at its door. */
+  /** The order of arrival; unique within its wait list. */
   readonly arrival: number;
 }
 
 /**
- * Where those wait who found too little of one thing, by how much they need: whoever needs more
- * than there is costs nothing when some of it is given back. Source: L-03.
+ * A wait list of asks blocked on one resource, sorted by the amount they need. A release visits
+ * only those that could now fit. Source: L-03.
  */
 export class Door {
   private readonly stays = new OrderedList<Stay>(leastNeed);
   private arrivals = 0;
 
-  /** Lets somebody wait until there is enough. */
+  /** Adds a waiter. */
   wait(waiter: Waiter, need: number, size: Sum | null = null, heeds = heedsNobody): void {
     this.arrivals += 1;
     const stay = { door: this, waiter, need, size, heeds, arrival: this.arrivals };
@@ -46,7 +46,7 @@ export class Door {
     waiter.stays.push(stay);
   }
 
-  /** Lets those go on who need no more than there is and find it to be enough. */
+  /** Requeues the waiters that need at most the available amount and pass the check. */
   open(room: number, isEnough: (stay: Stay) => boolean = () => true): void {
     const { first } = this.stays;
     if (first === undefined || first.need > room) return;
@@ -55,11 +55,11 @@ export class Door {
       if (stay.need > room) break;
       if (isEnough(stay)) gone.push(stay);
     }
-    // One may wait here for several things.
+    // A waiter may have several entries in this list.
     for (const { waiter } of gone) if (waiter.stays.length > 0) goOn(waiter);
   }
 
-  /** Ends a stay. */
+  /** Removes an entry. */
   leave(stay: Stay): void {
     this.stays.remove(stay);
   }
@@ -70,13 +70,13 @@ const leastNeed = inOrder<Stay>(
   ascending((stay) => stay.arrival),
 );
 
-/** Somebody may be tried again, wherever it waited. */
+/** Requeues a waiter. */
 export function goOn(waiter: Waiter): void {
   leaveDoors(waiter);
   waiter.enter();
 }
 
-/** Somebody waits nowhere any more. */
+/** Removes a waiter from all wait lists. */
 export function leaveDoors({ stays }: Waiter): void {
   for (const stay of stays) stay.door.leave(stay);
   stays.length = 0;

@@ -27,7 +27,7 @@ export class DueTimers {
     list.insert(timer);
   }
 
-  /** Takes out one that is there. */
+  /** Removes an armed timer. */
   remove(timer: Timer): void {
     this.byKind.get(timer.kind)?.remove(timer);
   }

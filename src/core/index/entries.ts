@@ -48,18 +48,17 @@ import type { WaitingAsks } from "./waiting-asks.js";
 import type { WaitingQueues } from "./waiting-queues.js";
 
 /**
- * The entries are the working form of the rows: the same facts, linked to each other and with
- * totals as plain numbers. They are a cache that travels from state to state; `commit.ts`
- * builds the rows of those that were touched.
+ * Entries are the mutable, linked form of the state's rows, with numeric totals. They are a cache
+ * passed from state to state. `commit.ts` rebuilds the rows of dirty entries.
  */
 interface Entry {
-  /** Waits for its row to be built in this phase. */
+  /** Dirty: its row must be rebuilt at the next commit. */
   touched: boolean;
 }
 
 type Mutable<Row> = { -readonly [Field in keyof Row]: Row[Field] };
 
-/** Where a member stands; everything it counts in follows from this. */
+/** A member's status, which determines the totals that it counts in. */
 export type Place = "pending" | "parked" | "allocated" | "gone";
 
 /** One member: an ask, or the allocation that came of it. */
@@ -68,23 +67,23 @@ export interface MemberEntry extends Entry {
   readonly shape: MemberShape;
   size: Size;
   place: Place;
-  /** Allocated: where. */
+  /** Its node, if allocated. */
   node: NodeEntry | null;
-  /** Pending or parked: the room that is kept for it. */
+  /** Its reservation, replacement or nominated node. */
   claim: ClaimEntry | null;
-  /** When it last gave up such room in vain. */
+  /** When its last reservation expired. */
   gaveUpAt: Millis | null;
-  /** Pending: it is old enough to keep a node for itself. */
+  /** Whether it is old enough to reserve a node. */
   isRipe: boolean;
-  /** When others were last told to go for it; null: never. */
+  /** When it last preempted; null: never. */
   preemptedAt: Millis | null;
-  /** When it last looked for victims in vain; null: never. */
+  /** When its last search for victims failed; null: never. */
   soughtAt: Millis | null;
-  /** Pending: those with whom it may look for victims. */
+  /** Its preemptor set, if it may preempt. */
   seekers: Seekers | null;
-  /** Pending: when it is tried again though nothing else has happened. */
+  /** Its reservation deadline. */
   alarm: Alarm | null;
-  /** Allocated: the claim for which it was told to go. */
+  /** The claim of the ask that preempts or replaces it. */
   makesRoomFor: ClaimEntry | null;
   released: TerminationType | null;
   releasedAt: Millis | null;
@@ -93,36 +92,33 @@ export interface MemberEntry extends Entry {
   placeholderCreatedAt: Millis | null;
   /** Which table has its row, as last written. */
   written: "asks" | "allocations" | null;
-  /** Pending: the asks like it; null while it is passed over, as the host refused it. */
+  /** Its ask set; null while it is skipped because of its node filter. */
   bundle: Bundle | null;
-  /** The key of what the host said of it last; empty: no conditions, or never asked. */
+  /** Its last node filter key; empty if it has none or it is not known yet. */
   conditions: string;
-  /** What the host is shown of it; null until then. */
+  /** Its cached form for host callbacks. */
   asked: AskedMember | null;
 }
 
-/** Room that is kept for an ask, and the releases to be confirmed before it moves in. */
+/** Capacity held for an ask, and the releases that must be confirmed before it is placed. */
 export interface ClaimEntry {
   readonly kind: ClaimKind;
   readonly ask: MemberEntry;
-  /** Where it will go; null while that is open. */
+  /** The target node; null if not chosen yet. */
   readonly node: NodeEntry | null;
-  /** The node counts the ask already. */
+  /** Whether the node's usage already includes the ask. */
   readonly counted: boolean;
   /** Node and quotas set the size of the ask aside, and the node stays open. Source: B-12. */
   readonly nominated?: boolean;
-  /** Those who have yet to go. */
+  /** The unconfirmed releases. */
   readonly releases: MemberEntry[];
   readonly madeAt: Millis;
 }
 
-/**
- * Whether a pending ask just waits, is old enough to keep a node for itself, or has room kept for
- * it.
- */
+/** Whether a pending ask is too young to reserve, eligible for a reservation, or has one. */
 export type AskStanding = "fresh" | "ripe" | "claim" | "nominated";
 
-/** Pending asks of one application that are alike: only the first of them is ever tried. */
+/** An ask set: equivalent pending asks of one application. Only the first is tried. */
 export interface Bundle {
   readonly app: ApplicationEntry;
   /** Unique in its application. */
@@ -134,12 +130,12 @@ export interface Bundle {
   readonly requiredNode: NodeID | null;
   /** The task group of real members; null: none. */
   readonly group: string | null;
-  /** The host's conditions, by their key. */
+  /** The key of their node filter. */
   readonly conditions: string;
   readonly asks: OrderedList<MemberEntry>;
-  /** Null: they wait for something of their own application. */
+  /** Their ask class; null while their application makes them ineligible. */
   line: Line | null;
-  /** It is in no line until its application is filed anew. */
+  /** Whether it awaits reindexing, and so is in no class. */
   isLoose: boolean;
 }
 
@@ -150,33 +146,33 @@ export interface GroupEntry extends Entry {
   count: number;
   replaced: number;
   timedOut: number;
-  /** Those that may be taken over, in order of allocation, then key. */
+  /** The replaceable placeholders, by allocation order, then key. */
   readonly free: OrderedList<MemberEntry>;
-  /** What keeps its members from being placed the normal way; null: nothing. */
+  /** Why its members cannot be placed normally; null if they can. */
   hold: "takeover" | "confirmation" | null;
   /** The pending members. */
   readonly bundles: Set<Bundle>;
 }
 
-/** What is used, owed and allowed at a queue, or there by one user or by one group. */
+/** A quota scope: the usage and limits of a queue, or of one user or group in it. */
 export interface Account extends Entry {
   readonly kind: "queue" | "user" | "group";
   /** The queue. */
   readonly path: string;
-  /** What may be used, by type; null: everything. Source: Q-79, Q-186. */
+  /** The maximum per type; null: unlimited. Source: Q-79, Q-186. */
   readonly max: Ceilings | null;
-  /** It is root, whose ceiling is the cluster: what no node has is not to be had there. */
+  /** True for root, where a type that no node has is unavailable. */
   readonly isCluster: boolean;
   readonly allocated: Amounts;
-  /** What gangs that have started may still claim. Source: G-20. */
+  /** The quota reserved for started gangs. Source: G-20. */
   readonly owed: Amounts;
   /** How many of its applications are Starting. Counted at leaves. */
   starting: number;
-  /** Those who found too little of something here. */
+  /** The wait lists, by blocking resource. */
   readonly doors: Map<Scarce, Door>;
-  /** How many applications run here, or are on their way with something placed. */
+  /** The occupied application slots: running applications and Accepted ones with allocations. */
   placesTaken: number;
-  /** How many may; 0: any number. Source: Q-91, Q-189. */
+  /** The number of application slots; 0: unlimited. Source: Q-91, Q-189. */
   readonly maxApplications: number;
   /** Set aside for preemptors that wait for their victims. Root has none: its nodes do. */
   readonly nominated: Amounts;
@@ -186,21 +182,21 @@ export interface Account extends Entry {
   reservations: readonly ReservationEntry[];
 }
 
-/** An application with everything that is pending, parked or placed. */
+/** An application with its asks and allocations. */
 export interface ApplicationEntry extends Entry {
   readonly submission: Submission;
   readonly life: Mutable<ApplicationLife>;
   readonly partition: PartitionEntry;
   readonly queue: QueueEntry;
-  /** All that it is charged to: queues from the leaf up, its user, its group, and last root. */
+  /** Its quota scopes: queues from the leaf up, its user, its group, and root last. */
   accounts: readonly Account[];
-  /** What its user and its group hold at each of these queues. */
+  /** The usage of its user and group at each of these queues. */
   usages: readonly UsageEntry[];
-  /** Those of these that have a ceiling, as a text: whoever shares it is held back alike. */
+  /** The limit key. Applications with equal keys are subject to the same user and group limits. */
   payer: string;
-  /** What its gang asks for, by type. */
+  /** The announced size of its gang. */
   readonly gang: Size;
-  /** What makes it whole: that, less what was withdrawn or never came. */
+  /** The announced size, less withdrawn and timed-out asks. */
   wholeGang: Size;
   /** Null: it is no gang. */
   gangState: GangState | null;
@@ -212,9 +208,9 @@ export interface ApplicationEntry extends Entry {
   readonly allocated: Amounts;
   readonly allocatedPlaceholder: Amounts;
   readonly placeholdersPlaced: Amounts;
-  /** What its pending placeholder asks add up to. */
+  /** The sum of its pending placeholder asks. */
   readonly placeholdersAsked: Amounts;
-  /** What its gang may still claim of the quotas above. Source: G-20. */
+  /** The quota reserved for the rest of its gang. Source: G-20. */
   owed: Amounts;
   pendingCount: number;
   pendingPlaceholders: number;
@@ -223,15 +219,15 @@ export interface ApplicationEntry extends Entry {
   placeholderCount: number;
   readonly members: Map<string, MemberEntry>;
   readonly bundles: Map<string, Bundle>;
-  /** Those whose place is to be found anew. */
+  /** The ask sets that await reindexing. */
   readonly loose: Bundle[];
-  /** What is said of all its asks, as they are filed. */
+  /** Its eligibility flags when it was last indexed. */
   stance: number;
-  /** It is to be filed anew before the next question. */
+  /** Whether it must be reindexed before the next lookup. */
   moved: boolean;
   readonly groups: Map<string, GroupEntry>;
   readonly priorities: PriorityCount;
-  /** The keys it is filed under in its leaf; null while nothing is pending. */
+  /** Its sort keys in its leaf; null while nothing is pending. */
   rank: ApplicationRank | null;
   readonly touchedMembers: MemberEntry[];
   readonly touchedGroups: GroupEntry[];
@@ -241,28 +237,28 @@ export interface ApplicationEntry extends Entry {
   taskGroups: Table<TaskGroup>;
 }
 
-/** A queue with what is pending below it. */
+/** A queue with the totals and pending asks of its subtree. */
 export interface QueueEntry extends Account {
   readonly kind: "queue";
   settings: QueueSettings;
   readonly parent: QueueEntry | null;
   /** Ascending by name. */
   readonly children: QueueEntry[];
-  /** The children that want something, in the order in which they are offered room. */
+  /** The children with pending asks, in scheduling order. */
   readonly waiting: WaitingQueues<QueueEntry>;
   state: QueueState;
   gone: boolean;
   max: Ceilings | null;
   guaranteed: Ceilings | null;
-  /** Null: nothing bounds its fair base. Source: Q-100. */
+  /** The maximum that its share is measured against; null: none. Source: Q-100. */
   fairMax: Ceilings | null;
   maxApplications: number;
   readonly pending: Amounts;
-  /** What was told to go for others and is still there. Source: C-225. */
+  /** The resources of victims that are still terminating. Source: C-225. */
   readonly preempting: Amounts;
-  /** Of a leaf: who of it was told to go for others of late; null: that is not counted. */
+  /** A leaf's recent victim count; null if it is not tracked. */
   evictions: Queue["evictions"];
-  /** What asks below want for which others were told to go. Source: C-188. */
+  /** The resources of pending asks in its subtree that have preempted. Source: C-188. */
   readonly reclaiming: Amounts;
   /** How many of its applications are running. Source: I-25. */
   running: number;
@@ -272,9 +268,9 @@ export interface QueueEntry extends Account {
   readonly applications: Set<ApplicationEntry>;
   /** Of its applications, or of its children. */
   readonly priorities: PriorityCount;
-  /** Its effective priority, as filed with its parent. Source: Q-136. */
+  /** Its effective priority, as indexed in its parent. Source: Q-136. */
   priority: number;
-  /** Use by fair base. Source: Q-26. */
+  /** Its usage relative to its fair base. Source: Q-26. */
   share: number;
   /** Its children are ordered by `weightedShare`. */
   sharesByWeight: boolean;
@@ -283,19 +279,16 @@ export interface QueueEntry extends Account {
   pendingJobs: number;
   /** What never-preemptible members hold here and below; null until there is one. */
   neverPreempt: Map<ApplicationEntry, Amounts> | null;
-  /** The order in which a leaf tries bundles: their applications, then their first asks. */
+  /** The order of a leaf's ask sets: by application, then by first ask. */
   readonly order: Order<Bundle>;
-  /** By key, waiting or not. */
+  /** Its ask classes by key, active or waiting. */
   readonly lines: Map<string, Line>;
-  /**
-   * Who may move in where room is kept here or below, who may take over a placeholder, and who may
-   * be placed where there is room.
-   */
+  /** The active lists of the stages: reserved asks, replacements and ordinary placements. */
   readonly claim: Work;
   readonly takeover: Work;
   readonly placement: Work;
   readonly gate: Gate;
-  /** Of a leaf: who stands where, once somebody may take from it; null until then. */
+  /** A leaf's victim candidates; null until first needed. */
   tenants: Tenants | null;
   /** Of a leaf, built on first use: its allocations by cost, its applications by rank. */
   victims: readonly MemberEntry[] | null;
@@ -303,7 +296,7 @@ export interface QueueEntry extends Account {
   readonly rankOrder: Order<ApplicationRank>;
 }
 
-/** A node with what stands on it. */
+/** A node and its members. */
 export interface NodeEntry extends Entry {
   readonly id: string;
   attributes: Readonly<Record<string, string>>;
@@ -311,28 +304,28 @@ export interface NodeEntry extends Entry {
   capacity: Resources;
   total: Amounts;
   readonly allocated: Amounts;
-  /** What others have placed here, by key, and its sum: mostly nothing. */
+  /** Foreign allocations by key, and their sum. */
   foreign: Table<Resources>;
   readonly occupied: Amounts;
   schedulable: boolean;
   gone: boolean;
   /** Placed here, or held here. */
   readonly members: Set<MemberEntry>;
-  /** Those who wait for room here: it takes nobody else. */
+  /** The reservations on this node, which exclude other asks. */
   readonly claims: Set<MemberEntry>;
   /** The part of `allocated` that is only set aside for preemptors; null: there never was any. */
   nominated: Amounts | null;
   /** For the node pool: its position by id, and whether it changed since it was last sorted. */
   ordinal: number;
   isUnsorted: boolean;
-  /** What the host is shown of it. */
+  /** Its form for host callbacks. */
   site: NodeSite;
 }
 
-/** What a user or a group holds at one queue and below. */
+/** A user's or group's usage in a queue's subtree. */
 export interface UsageEntry extends Account {
   readonly kind: "user" | "group";
-  /** That of its row. */
+  /** The key of its row. */
   readonly key: string;
   readonly name: string;
   /** How many active applications it has there, whether they count or not. */
@@ -355,14 +348,14 @@ export interface PartitionEntry {
   readonly root: QueueEntry;
   readonly queues: Map<string, QueueEntry>;
   readonly queuesWithHistory: Set<QueueEntry>;
-  /** How many queues were made at run time. */
+  /** The number of dynamic queues. */
   dynamicQueues: number;
-  /** Those that its configuration names: the weights of nodes, the bounds of queues. */
+  /** The resource types in node weights and configured quotas. */
   readonly configuredTypes: NamedTypes;
-  /** Those that its applications name: in gangs, asks, allocations, bounds of dynamic queues. */
+  /** The resource types in gangs, members and dynamic queues' quotas. */
   readonly inventedTypes: NamedTypes;
   readonly nodes: Map<string, NodeEntry>;
-  /** Where each foreign allocation stands, by key. */
+  /** The node of each foreign allocation, by key. */
   readonly foreign: Map<string, NodeEntry>;
   readonly nodeIndex: NodePool;
   readonly applications: Map<string, ApplicationEntry>;
@@ -374,7 +367,7 @@ export interface PartitionEntry {
   readonly due: DueTimers;
   readonly profile: Profile;
   readonly choices: Choices;
-  /** Who may look for victims, now or later. */
+  /** The preemption queue. */
   readonly search: Search;
   readonly waiting: WaitingAsks;
   /** Null after the nodes have changed. */
@@ -388,11 +381,11 @@ export interface PartitionEntry {
     readonly degraded: Set<ApplicationEntry>;
   };
 
-  /** What the host was shown of its nodes in this call; null: nothing. */
+  /** The nodes as passed to the host in this call; null until needed. */
   sites: PartitionSites | null;
-  /** Takes down what happens here; null: nobody wants to know in this call. Source: C-231. */
+  /** Records an event; null if events were not requested. Source: C-231. */
   note: ((event: EventNote) => void) | null;
-  /** Something of it must be written in this phase. */
+  /** Whether it has dirty entries. */
   touched: boolean;
   readonly dirty: DirtyEntries;
 }
@@ -408,16 +401,16 @@ export interface DirtyEntries {
   readonly groups: UsageEntry[];
 }
 
-/** What is derived from a state and travels with it from call to call. */
+/** The cache that is derived from a state and passed on from call to call. */
 export interface Index {
   readonly names: TypeNames;
-  /** How many resource types it knew when it was built, and the last number given by then. */
+  /** The number of resource types and the sequence number when it was built. */
   readonly typesAtFirst: number;
   readonly sequenceAtFirst: number;
   /** Ascending by name. */
   readonly partitions: readonly PartitionEntry[];
-  /** The host's answers by which its asks are sorted; undefined: none. */
+  /** The callback whose keys group its asks, if any. */
   conditionsOf: HostCallbacks["conditionsOf"];
-  /** What events have told of those who wait, up to the state that it describes, if they have. */
+  /** The blocked-ask tracker of the current state, if events were requested. */
   readonly lookouts: WeakMap<SchedulerState, Lookout>;
 }

@@ -2,18 +2,18 @@ import { type Ceilings, fairShare } from "../model/resources/share.js";
 import type { PartitionEntry, QueueEntry } from "./entries.js";
 import { hasWeightedChildren, weightedShare } from "./weighted-share.js";
 
-/** Works out what every queue is measured against; root's base is the cluster. Source: Q-100. */
+/** Recomputes every queue's fair base. Root's is the cluster's capacity. Source: Q-100. */
 export function refreshFairBase(partition: PartitionEntry): void {
   const cluster = partition.total.map((amount) => (amount === 0 ? undefined : amount));
   spread(partition.root, cluster.some((amount) => amount !== undefined) ? cluster : null);
 }
 
-/** Works out the same for one queue below root and all below it. */
+/** Recomputes the fair bases of one subtree. */
 export function refreshQueueBase(queue: QueueEntry): void {
   spread(queue, withOwn(queue.parent?.fairMax ?? null, queue.max));
 }
 
-/** Measures the use of a queue anew, after its allocated total moved. Source: Q-26. */
+/** Recomputes a queue's share after its usage changed. Source: Q-26. */
 export function refreshShare(queue: QueueEntry): void {
   queue.share = queue.parent?.sharesByWeight
     ? weightedShare(queue)
@@ -34,7 +34,7 @@ function spread(queue: QueueEntry, base: Ceilings | null): void {
   for (const child of queue.children) spread(child, withOwn(base, child.max));
 }
 
-/** The parent's base with the queue's own ceilings over it; no base at all stays so. */
+/** The parent's base, overridden by the queue's own maximums. A null base stays null. */
 function withOwn(base: Ceilings | null, own: Ceilings | null): Ceilings | null {
   if (base === null || own === null) return base;
   const merged = [...base];

@@ -6,14 +6,14 @@ import { isBeforeGate, stanceOf } from "./course.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry, QueueEntry } from "./entries.js";
 import { noPriority } from "./priority-count.js";
 
-/** Notes that something by which an application is filed may have changed. */
+/** Marks an application for reindexing. */
 export function noteApplication(app: ApplicationEntry): void {
   if (app.moved) return;
   app.moved = true;
   app.partition.waiting.moved.push(app);
 }
 
-/** Files every application that was noted under what it wants, holds and may do now. */
+/** Reindexes all marked applications. */
 export function fileMoved({ waiting: { moved } }: PartitionEntry): void {
   for (const app of moved) {
     app.moved = false;
@@ -23,9 +23,9 @@ export function fileMoved({ waiting: { moved } }: PartitionEntry): void {
 }
 
 /**
- * Lets those be tried again whom only the host has refused.
+ * Requeues asks that are blocked only by node filters.
  *
- * @param placed  who has just found a place; absent: anything may have happened
+ * @param placed  the members just placed; absent: requeue all
  */
 export function askHostAgain(
   { waiting: { refused, forHost } }: PartitionEntry,
@@ -84,7 +84,7 @@ function rankOf(app: ApplicationEntry): ApplicationRank | null {
   return same ? rank : { id: submission.id, priority, tier, submittedAt, arrival, shares };
 }
 
-/** Files the effective priority of a queue with its parents. Source. */
+/** Propagates a queue's effective priority to its ancestors. Source. */
 function filePriority(queue: QueueEntry): void {
   const priority = effectivePriority(queue);
   if (priority === queue.priority) return;

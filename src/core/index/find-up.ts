@@ -1,6 +1,6 @@
 import type { QueueEntry } from "./entries.js";
 
-/** The lowest queue on the way to root, the first one included, of which something is true. */
+/** The nearest queue, from this one up to root, that passes a test. */
 export function findUp(
   lowest: QueueEntry,
   isTrue: (queue: QueueEntry) => boolean,
@@ -11,12 +11,12 @@ export function findUp(
   return undefined;
 }
 
-/** The lowest queue on the way to root that is stopped: nothing below it is tried. Source: Q-72. */
+/** The nearest stopped queue, from this one up to root. Source: Q-72. */
 export function findStopped(leaf: QueueEntry): QueueEntry | undefined {
   return findUp(leaf, ({ state }) => state === "Stopped");
 }
 
-/** The queues on the way to root, the lowest first, that one included. */
+/** This queue and its ancestors, nearest first. */
 export function queuesUp(lowest: QueueEntry): QueueEntry[] {
   const queues: QueueEntry[] = [];
   findUp(lowest, (queue) => {

@@ -1,6 +1,6 @@
-/** How far a list has been read. */
+/** A cursor over a list. */
 export class Head<Item> {
-  /** What comes next; undefined at the end. */
+  /** The current item; undefined at the end. */
   item: Item | undefined;
   private readonly rest: Iterator<Item>;
 
@@ -9,7 +9,7 @@ export class Head<Item> {
     this.step();
   }
 
-  /** Reads one item on. */
+  /** Advances to the next item. */
   step(): void {
     const { done, value } = this.rest.next();
     this.item = done === true ? undefined : value;

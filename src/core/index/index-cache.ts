@@ -1,12 +1,12 @@
 import type { SchedulerState } from "../model/state.js";
 import type { Index, PartitionEntry } from "./entries.js";
 
-/** The only thing outside a state that is remembered; it never changes a result. Source: X-01. */
+/** The only cache outside a state. It never affects a result. Source: X-01. */
 const indexes = new WeakMap<SchedulerState, Index>();
 
 /**
- * Takes the index of a state out of the cache, if it is there. Whoever fails half way leaves
- * nothing behind: the next call on that state finds none and builds a new one.
+ * Removes and returns a state's cached index. If the caller throws, no half-updated index remains,
+ * and the next call builds a new one.
  */
 export function takeIndex(state: SchedulerState): Index | undefined {
   const index = indexes.get(state);
@@ -19,15 +19,14 @@ export function peekIndex(state: SchedulerState): Index | undefined {
   return indexes.get(state);
 }
 
-/** Hands the index to the state that it describes now, if it is worth keeping. */
+/** Caches an index for its new state, unless it is due for a rebuild. */
 export function keepIndex(state: SchedulerState, index: Index): void {
   if (!isLaden(index, state)) indexes.set(state, index);
 }
 
 /**
- * Each resource type that is remembered makes every row a little dearer, also when nothing names it
- * any more. So an index is built anew when most types may be of that sort, and as much has come
- * since it was built as there is to build: then that costs little beside it.
+ * Whether the index is due for a rebuild. Unused resource types slow every row, so it is rebuilt
+ * once most types may be unused and enough requests have passed to amortize the cost.
  */
 function isLaden(
   { names, typesAtFirst, sequenceAtFirst, partitions }: Index,
@@ -38,7 +37,7 @@ function isLaden(
   return fresh > 1000 || sequence - sequenceAtFirst > sum(partitions.map(sizeOf));
 }
 
-/** How many entries there are that take long to build. */
+/** The number of entries, as a measure of the rebuild cost. */
 function sizeOf({ root, nodes, allocationCount, placeholderCount }: PartitionEntry): number {
   return nodes.size + root.pendingCount + allocationCount + placeholderCount;
 }

@@ -4,25 +4,23 @@ import { leaveDoors, type Stay, type Waiter } from "./door.js";
 import type { Bundle, MemberEntry, QueueEntry } from "./entries.js";
 import { OrderedList } from "./ordered.js";
 
-/**
- * How asks are tried: where room is kept, in the place of a placeholder, or where there is room.
- */
+/** A scheduling stage: reserved asks, placeholder replacements or ordinary placements. */
 export type Way = "claim" | "takeover" | "placement";
 
-/** Whether what its application lets an ask do is one of these. */
+/** Whether an eligibility names a stage. */
 export function isWay(course: string): course is Way {
   return course === "claim" || course === "takeover" || course === "placement";
 }
 
 /**
- * Bundles of one leaf that meet the same obstacles: only the first is ever tried, and when it
- * finds no way, all of them wait.
+ * An ask class: the ask sets of one leaf that fail for the same reasons. Only the first is tried,
+ * and if it fails they all wait.
  */
 export class Line implements Waiter {
   readonly stays: Stay[] = [];
   readonly bundles: OrderedList<Bundle>;
 
-  /** @param home  where it is listed while it waits nowhere */
+  /** @param home its active list */
   constructor(
     readonly key: string,
     private readonly order: Order<Bundle>,
@@ -31,7 +29,7 @@ export class Line implements Waiter {
     this.bundles = new OrderedList(order);
   }
 
-  /** Adds a bundle in its place. */
+  /** Adds an ask set. */
   join(bundle: Bundle): void {
     const isLater = this.isLater(bundle);
     if (!isLater) this.leave();
@@ -39,7 +37,7 @@ export class Line implements Waiter {
     if (!isLater) this.enter();
   }
 
-  /** Takes out a bundle whose keys are still those that it was added with. */
+  /** Removes an ask set. Its sort keys must be unchanged since it was added. */
   part(bundle: Bundle): void {
     const isLater = this.isLater(bundle);
     if (!isLater) this.leave();
@@ -51,7 +49,7 @@ export class Line implements Waiter {
     if (this.isListed()) this.home.list(this);
   }
 
-  /** Takes it from those that may be tried: it is about to wait, or to change its place. */
+  /** Removes the class from its active list. */
   leave(): void {
     if (this.isListed()) this.home.strike(this);
   }
@@ -60,27 +58,27 @@ export class Line implements Waiter {
     return this.stays.length === 0 && this.bundles.size > 0;
   }
 
-  /** A line is listed by its first bundle, so it has to leave before another one is that. */
+  /** A class is sorted by its first ask set, so it must be unlisted before that changes. */
   private isLater(bundle: Bundle): boolean {
     const { first } = this.bundles;
     return first !== undefined && first !== bundle && this.order(first, bundle) < 0;
   }
 }
 
-/** Where lines are listed, by their first bundles. */
+/** A list of ask classes, sorted by their first ask sets. */
 interface Home {
   list(line: Line): void;
   strike(line: Line): void;
 }
 
-/** What may be tried one way at a queue or below it. */
+/** The active list of one stage in a queue's subtree. */
 export class Work implements Home {
-  /** Of a leaf: its lines that wait nowhere. */
+  /** In a leaf: the classes that are on no wait list. */
   readonly lines: OrderedList<Line>;
-  /** Of a parent: the children that have work. */
+  /** In a parent: the children with active classes. */
   readonly below = new Set<QueueEntry>();
 
-  /** @param note  called when there may be work for the first time, or none any more */
+  /** @param note called when the list may have become empty or non-empty */
   constructor(
     order: Order<Bundle>,
     private readonly note: () => void,
@@ -100,13 +98,13 @@ export class Work implements Home {
 }
 
 /**
- * The gangs of a leaf that have yet to start. One that is held holds back others behind it, so
- * they are looked at together, from the first, and wait together. Source: S-23.
+ * A leaf's unstarted gangs. Because of head-of-line blocking, they are checked in order and wait
+ * together. Source: S-23.
  */
 export class Gate implements Waiter, Home {
   readonly stays: Stay[] = [];
   readonly lines: OrderedList<Line>;
-  /** Somebody may find the gate open now. */
+  /** Whether the gangs should be checked again. */
   isOpen = false;
 
   /** @param note  called when it opens or closes */
@@ -132,20 +130,20 @@ export class Gate implements Waiter, Home {
     this.note();
   }
 
-  /** Nobody gets through for now: they are about to wait. */
+  /** Deactivates the gangs before they join wait lists. */
   close(): void {
     this.isOpen = false;
     this.note();
   }
 
-  /** Whoever comes or goes may change who is held, and by whom. */
+  /** Adding or removing a gang may change which gangs are blocked. */
   private goOn(): void {
     leaveDoors(this);
     this.enter();
   }
 }
 
-/** Tells the queues above whether there is work below; as far as that is news. */
+/** Propagates a change of activity to the ancestors. */
 export function noteWork(queue: QueueEntry, way: Way): void {
   const { parent } = queue;
   if (parent === null) return;
@@ -170,7 +168,7 @@ function byFirst(order: Order<Bundle>): Order<Line> {
   };
 }
 
-/** The asks of a line in ask order; only who wants more than the first pays for the order. */
+/** The asks of a class in order. Merging is deferred until the second is needed. */
 export function* asksOf({ bundles }: Line): Generator<MemberEntry> {
   const first = bundles.first?.asks.first;
   if (first === undefined) return;

@@ -4,7 +4,7 @@ import type { Account, MemberEntry, PartitionEntry, QueueEntry } from "./entries
 import { OrderedList } from "./ordered.js";
 import { ceilingOf, roomAt, type Scarce } from "./scarcity.js";
 
-/** Where an ask stands on a scale. */
+/** An ask's position on a scale. */
 interface Mark {
   readonly scale: Scale;
   readonly value: number;
@@ -21,7 +21,7 @@ const byValue = inOrder<Pick<Mark, "value" | "arrival">>(
 class Scale {
   private readonly marks = new OrderedList<Mark, Pick<Mark, "value" | "arrival">>(byValue);
 
-  /** @param level  the room that there was when somebody last looked */
+  /** @param level the headroom at the last check */
   constructor(public level = 0) {}
 
   add(ask: MemberEntry, value: number): Mark {
@@ -34,7 +34,7 @@ class Scale {
     this.marks.remove(mark);
   }
 
-  /** Those above one number and not above another. */
+  /** The asks above one value and at most another. */
   *between(low: number, high: number): Generator<MemberEntry> {
     if (low >= high) return;
     for (const { value, ask } of this.marks.from({ value: low, arrival: Number.MAX_VALUE })) {
@@ -44,29 +44,29 @@ class Scale {
   }
 }
 
-/** An ask that is looked after, and where it is marked. */
+/** A tracked ask and its marks. */
 interface Post {
   readonly ask: MemberEntry;
   readonly marks: readonly Mark[];
 }
 
-/** How often it is told that the host refuses an ask. */
+/** The minimum interval between an ask's node filter events. */
 export const period: Millis = 15_000;
 
 /**
- * What events tell of asks that wait, from call to call: of those in a leaf that are alike the
- * first is looked after. A call has to look only where it has changed something, and where an
- * account that others share has now enough for somebody, or too little. Source: L-03.
+ * Tracks blocked and unblocked asks across calls, for events. Only the first ask of each class is
+ * tracked. A call rechecks only changed leaves, and asks whose need a shared scope's headroom has
+ * crossed. Source: L-03.
  */
 export class Lookout {
-  /** Whatever was told to hold somebody back, and not to be over. */
+  /** The blocks that were reported and have not ended. */
   readonly held = new Set<string>();
   private readonly posts = new Map<QueueEntry, ReadonlyMap<string, Post>>();
   private readonly scales = new WeakMap<Account, Map<Scarce, Scale>>();
-  /** By when, in each period, their own begins. */
+  /** Asks by the phase of their reporting period. */
   private readonly phases = new Scale();
 
-  /** The leaves where somebody may be held who was not, or the other way round. */
+  /** The leaves in which an ask may have become blocked or unblocked. */
   findChanged(partitions: readonly PartitionEntry[]): ReadonlySet<QueueEntry> {
     const leaves = new Set<QueueEntry>();
     const accounts = new Set<Account>();
@@ -87,7 +87,7 @@ export class Lookout {
     return leaves;
   }
 
-  /** Looks after other asks of a leaf, by their kind; gives those of before. */
+  /** Replaces a leaf's tracked asks and returns the previous ones. */
   replace(leaf: QueueEntry, asks: ReadonlyMap<string, MemberEntry>): readonly MemberEntry[] {
     const before = this.posts.get(leaf) ?? new Map<string, Post>();
     for (const [kind, post] of before) {
@@ -102,12 +102,12 @@ export class Lookout {
     return [...before.values()].map(({ ask }) => ask);
   }
 
-  /** Looks after nobody any more; gives those of before. */
+  /** Stops tracking all asks and returns them. */
   clear(): readonly MemberEntry[] {
     return [...this.posts.keys()].flatMap((leaf) => this.replace(leaf, new Map()));
   }
 
-  /** Those for whom a period has begun after one instant and up to another. */
+  /** The asks whose reporting period began within a time interval. */
   *findDue(after: Millis, now: Millis): Generator<MemberEntry> {
     const [start, end] = [after % period, now % period];
     if (now - after >= period) yield* this.phases.between(-1, period);
@@ -118,7 +118,7 @@ export class Lookout {
     }
   }
 
-  /** What happens in its own leaf is looked at anyway. */
+  /** Changes in the ask's own leaf are checked anyway. */
   private mark(ask: MemberEntry): readonly Mark[] {
     const { app, size, shape } = ask;
     const marks = [this.phases.add(ask, shape.createdAt % period)];

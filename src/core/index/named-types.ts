@@ -1,9 +1,9 @@
-/** The resource types that something in a partition names, each with how often. */
+/** Reference counts of the resource types used in a partition. */
 export class NamedTypes {
   private readonly uses: number[] = [];
   private named = 0;
 
-  /** @param types  those that are named from the start, and for good */
+  /** @param types the types that are always present */
   constructor(types: readonly number[] = []) {
     this.count(types, 1);
   }
@@ -17,7 +17,7 @@ export class NamedTypes {
     return (this.uses[type] ?? 0) > 0;
   }
 
-  /** Counts something that names these types in, or out. */
+  /** Increments or decrements the counts of these types. */
   count(types: readonly number[], one: 1 | -1): void {
     for (const type of types) {
       while (this.uses.length <= type) this.uses.push(0);

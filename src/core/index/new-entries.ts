@@ -52,7 +52,7 @@ export function newNode(names: TypeNames, row: Omit<Node, "allocated" | "occupie
   return Object.assign(node, { site: new NodeSite(node) });
 }
 
-/** A queue without applications, which takes its place among the children of its parent. */
+/** Creates an empty queue and links it to its parent. */
 export function newQueue(
   names: TypeNames,
   choices: Choices,
@@ -113,7 +113,7 @@ export function newQueue(
   return queue;
 }
 
-/** Gives a queue other settings; its order of applications stays what it was. */
+/** Replaces a queue's settings, except for its application order. */
 export function setSettings(names: TypeNames, queue: QueueEntry, settings: QueueSettings): void {
   queue.settings = settings;
   queue.max = ceilingsOf(names, settings.max);
@@ -121,7 +121,7 @@ export function setSettings(names: TypeNames, queue: QueueEntry, settings: Queue
   queue.guaranteed = ceilingsOf(names, settings.guaranteed);
 }
 
-/** An application without members, charged to nobody yet. */
+/** An application without members or quota scopes. */
 export function newApplication(
   names: TypeNames,
   partition: PartitionEntry,
@@ -175,7 +175,7 @@ export function newApplication(
   return app;
 }
 
-/** A member that stands nowhere yet. */
+/** A member that counts in no total yet. */
 export function newMember(app: ApplicationEntry, shape: MemberShape, size: Size): MemberEntry {
   return {
     app,
@@ -204,7 +204,7 @@ export function newMember(app: ApplicationEntry, shape: MemberShape, size: Size)
   };
 }
 
-/** A task group without placeholders, however many there were. */
+/** A task group with its counters, but no linked placeholders. */
 export function newGroup(group: TaskGroup): GroupEntry {
   return {
     ...group,
@@ -226,7 +226,7 @@ function insertChild(children: QueueEntry[], queue: QueueEntry): void {
   children.splice(low, 0, queue);
 }
 
-/** A ceiling by interned type. */
+/** Converts a quota to interned types. */
 export function ceilingsOf(names: TypeNames, quota: Quota | null): Ceilings | null {
   if (quota === null) return null;
   const ceilings: (number | undefined)[] = [];

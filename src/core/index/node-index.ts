@@ -2,33 +2,33 @@ import { invariant, must } from "../base/fail.js";
 import type { Amounts, Sum } from "../model/resources/amounts.js";
 import { NodeTree } from "./node-tree.js";
 
-/** What the index needs to know of a node. */
+/** The node fields that the index reads. */
 export interface IndexedNode {
   readonly id: string;
   readonly total: Amounts;
   readonly allocated: Amounts;
   readonly occupied: Amounts;
-  /** False while the node drains: it is listed, but never answered by `firstFit`. */
+  /** False while the node is draining. It stays listed, but `firstFit` skips it. */
   readonly schedulable: boolean;
-  /** Those for whom it is kept: it is not answered either then. */
+  /** Its reservations. `firstFit` skips reserved nodes. */
   readonly claims: { readonly size: number };
 }
 
-/** Whether a node takes whoever comes. */
+/** Whether a node is schedulable and unreserved. */
 export function isOpen({ schedulable, claims }: IndexedNode): boolean {
   return schedulable && claims.size === 0;
 }
 
 /**
- * Nodes by (score, id), lowest first, and the first of them that has room. It keeps what a node
- * was filed under: whoever changes a node's amounts calls `refresh` before the next question.
+ * Nodes sorted by (score, id), with a first-fit search. Call `refresh` after changing a node's
+ * resources and before the next search.
  */
 export class NodeIndex<N extends IndexedNode> {
   private readonly score: (node: N) => number;
   private readonly weighted: readonly number[];
   private readonly tree = new NodeTree<N>(firstFree);
   private readonly slots = new Map<string, number>();
-  /** By type: its column and its scale; no column where no node has room of that type. */
+  /** The column and scale of each type that some node has free. */
   private readonly columns: (number | undefined)[] = [];
   private readonly scales: number[] = [];
   /** Scratch: the row of the node, or the need of the size, at hand. Column 0 is the tightest. */
@@ -43,20 +43,20 @@ export class NodeIndex<N extends IndexedNode> {
     this.weighted = weighted;
   }
 
-  /** Files a node under its score and its free amounts of now. */
+  /** Indexes a node by its current score and free capacity. */
   insert(node: N): void {
     invariant(!this.slots.has(node.id), `node ${node.id} is filed once`);
     this.fillRow(node);
     this.slots.set(node.id, this.tree.insert(node, this.score(node), this.row));
   }
 
-  /** Takes a node out, whatever its amounts are by now. */
+  /** Removes a node, even if its resources have changed. */
   remove(node: N): void {
     this.tree.remove(this.slotOf(node));
     this.slots.delete(node.id);
   }
 
-  /** Files a node anew: its amounts, its score or its draining changed. */
+  /** Reindexes a node after its resources, score or schedulability changed. */
   refresh(node: N): void {
     const slot = this.slotOf(node);
     this.fillRow(node);
@@ -64,15 +64,15 @@ export class NodeIndex<N extends IndexedNode> {
   }
 
   /**
-   * The first schedulable node that has room for `size` and is accepted.
+   * The first schedulable node that fits `size` and is accepted.
    *
-   * @param accepts  asked in order, of nodes with room only; must not change or ask the index
+   * @param accepts  called in order for nodes that fit; must not use the index
    */
   firstFit(size: Sum, accepts: (node: N) => boolean): N | undefined {
     return this.fillNeed(size) ? this.tree.find(this.row, accepts) : undefined;
   }
 
-  /** The type of a size that is scarcest: the one of which the most that a node has helps least. */
+  /** The type for which the largest free amount on any node covers the least of a size. */
   scarcestOf({ types, amounts }: Sum): number {
     let scarcest = types[0] ?? 0;
     let least = Number.POSITIVE_INFINITY;
@@ -113,7 +113,7 @@ export class NodeIndex<N extends IndexedNode> {
     this.row[0] = this.tightest();
   }
 
-  /** Writes what a node's row must reach; false when no node has room of some type. */
+  /** Fills in the required row. False if no node has any of some type free. */
   private fillNeed(size: Sum): boolean {
     this.row.fill(0);
     for (let i = 0; i < size.types.length; i++) {
@@ -128,8 +128,8 @@ export class NodeIndex<N extends IndexedNode> {
   }
 
   /**
-   * The smallest share that the row holds of a weighted type. What fits a node is at most as large
-   * in each type, so also in this, and whole subtrees of lopsided nodes are ruled out by it.
+   * The row's smallest share among weighted types. A size that fits is no larger in this value
+   * either, which prunes whole subtrees of unevenly used nodes.
    */
   private tightest(): number {
     let least = Number.MAX_VALUE;
@@ -155,8 +155,8 @@ export class NodeIndex<N extends IndexedNode> {
   }
 
   /**
-   * The column of a type of which no node has any room now, or else a new one: types come and go
-   * with the machines of a generation, and every event costs as much as there are columns.
+   * Reuses the column of a type that no node has free, or adds one. Types come and go with
+   * hardware, and every update costs O(columns).
    */
   private takeColumn(): number {
     const type = this.columns.findIndex(

@@ -1,14 +1,13 @@
-/** Some items of a tree that hang together, and the maxima that the tree keeps for them. */
+/** The items of a subtree and its stored maxima. */
 export interface Subtree<T> {
   readonly items: readonly T[];
   readonly best: readonly number[];
 }
 
 /**
- * Items ordered by (score, id), each with a row of numbers. Every subtree knows its maximum in
- * each column, so the first item whose row is high enough is found in O(log n). The heights of the
- * two sides of a subtree differ by one at most, whatever ids and scores somebody chooses. Items are
- * named by a slot; slot 0 is "none".
+ * A height-balanced tree of items ordered by (score, id), each with a row of numbers. Subtrees
+ * store their column maxima, which prunes the search for the first sufficient row. Items are
+ * addressed by slot; slot 0 means none.
  */
 export class NodeTree<T extends { readonly id: string }> {
   /** By slot. A row starts at `slot * columns`. */
@@ -66,7 +65,7 @@ export class NodeTree<T extends { readonly id: string }> {
     this.spare.push(slot);
   }
 
-  /** Moves an item to where its new score belongs; quick when that is where it stands. */
+  /** Repositions an item for its new score. Fast if its position is unchanged. */
   update(slot: number, item: T, score: number, row: Float64Array): void {
     this.items[slot] = item;
     if (this.staysWith(slot, score)) {
@@ -88,7 +87,7 @@ export class NodeTree<T extends { readonly id: string }> {
     return this.items[this.seek(this.root, need, accepts)];
   }
 
-  /** The most that any row has in a column. */
+  /** The maximum of a column. */
   most(column: number): number {
     return this.best[this.root * this.columns + column] ?? 0;
   }
@@ -148,7 +147,7 @@ export class NodeTree<T extends { readonly id: string }> {
     return (this.items[slot]?.id ?? "") < id;
   }
 
-  /** Hangs a slot in as a leaf. */
+  /** Inserts a slot as a leaf. */
   private link(slot: number): void {
     const above = this.leafParent(slot);
     this.left[slot] = 0;
@@ -158,7 +157,7 @@ export class NodeTree<T extends { readonly id: string }> {
     this.renewUpwards(above);
   }
 
-  /** Finds the parent of a new leaf, tells it so, and joins the leaf to its neighbours. */
+  /** Attaches a new leaf to its parent and its neighbours. */
   private leafParent(slot: number): number {
     const score = this.scores[slot] ?? 0;
     const id = this.items[slot]?.id ?? "";
@@ -205,7 +204,7 @@ export class NodeTree<T extends { readonly id: string }> {
     this.renewUpwards(above);
   }
 
-  /** Puts a slot that hangs nowhere in the place of another one. */
+  /** Replaces a slot with a detached one. */
   private replaceWith(old: number, slot: number): void {
     const left = this.left[old] ?? 0;
     const right = this.right[old] ?? 0;
@@ -214,14 +213,14 @@ export class NodeTree<T extends { readonly id: string }> {
     this.parent[left] = slot;
     this.parent[right] = slot;
     this.replaceChild(this.parent[old] ?? 0, old, slot);
-    // What was there stays the measure of what changes above.
+    // Keep the old values, so that changes are detected on the way up.
     this.heights[slot] = this.heights[old] ?? 0;
     const { columns } = this;
     this.best.copyWithin(slot * columns, old * columns, (old + 1) * columns);
     this.renewUpwards(slot);
   }
 
-  /** Turns a slot and its parent about each other; the order of the items stays. */
+  /** Rotates a slot above its parent. */
   private lift(slot: number): void {
     const above = this.parent[slot] ?? 0;
     const isLeft = this.left[above] === slot;
@@ -244,7 +243,7 @@ export class NodeTree<T extends { readonly id: string }> {
     this.parent[slot] = above;
   }
 
-  /** Renews all subtrees from a slot on upwards, as far as something changes. */
+  /** Updates ancestors until one is unchanged. */
   private renewUpwards(slot: number): void {
     let at = slot;
     while (at !== 0) {
@@ -262,7 +261,7 @@ export class NodeTree<T extends { readonly id: string }> {
     return (heights[left[slot] ?? 0] ?? 0) - (heights[right[slot] ?? 0] ?? 0);
   }
 
-  /** Lifts the higher side of a subtree, or its inner half; returns what is on top then. */
+  /** Rebalances a subtree with a single or double rotation, and returns its new root. */
   private turn(slot: number, near: Int32Array, far: Int32Array): number {
     const { heights } = this;
     const child = near[slot] ?? 0;

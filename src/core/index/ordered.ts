@@ -5,8 +5,8 @@ import type { Order } from "../base/order.js";
 const largestChunk = 512;
 
 /**
- * A list that is always sorted, kept in chunks so that adding and taking away cost about the
- * same anywhere in it. Keys of an item do not change while it is in here.
+ * A sorted list, chunked so that inserts and removals cost about the same anywhere. An item's keys
+ * must not change while it is listed.
  */
 export class OrderedList<T extends Keys, Keys = T> {
   private readonly order: Order<Keys>;
@@ -75,7 +75,7 @@ export class OrderedList<T extends Keys, Keys = T> {
 
   /** Takes out the item that ties with this one, which must be there. */
   remove(item: T): void {
-    // What goes is most often the first.
+    // The first item is the one removed most often.
     const isFirst = this.first === item;
     const at = isFirst ? 0 : this.chunkOf(item);
     const chunk = this.chunks[at] ?? [];
@@ -100,7 +100,7 @@ export class OrderedList<T extends Keys, Keys = T> {
     }
   }
 
-  /** Those that do not go before these keys, in order; the list must not change meanwhile. */
+  /** Iterates from the first item at or after these keys. The list must not change meanwhile. */
   *from(keys: Keys): IterableIterator<T> {
     const at = this.chunkOf(keys);
     const chunk = this.chunks[at] ?? [];
@@ -112,7 +112,7 @@ export class OrderedList<T extends Keys, Keys = T> {
     }
   }
 
-  /** The chunk in which an item stands or would stand: the last, if it goes behind them all. */
+  /** The chunk that contains an item or would receive it. */
   private chunkOf(item: Keys): number {
     let low = 0;
     let high = Math.max(0, this.chunks.length - 1);
@@ -126,7 +126,7 @@ export class OrderedList<T extends Keys, Keys = T> {
     return low;
   }
 
-  /** Where the first item of a chunk stands that does not go before this one. */
+  /** The lower bound of an item within a chunk. */
   private placeIn(chunk: readonly T[], item: Keys): number {
     const last = chunk[chunk.length - 1];
     if (last !== undefined && this.order(last, item) < 0) return chunk.length;

@@ -1,7 +1,7 @@
-/** The priority of something that wants nothing. Source: Q-133. */
+/** The priority of an application or queue without pending asks. Source: Q-133. */
 export const noPriority = -2147483648;
 
-/** Counts priorities, so that the highest is known when one of them goes. */
+/** A multiset of priorities that tracks its maximum. */
 export class PriorityCount {
   private readonly counts = new Map<number, number>();
 

@@ -9,7 +9,7 @@ import type { Account, ApplicationEntry, NodeEntry, PartitionEntry } from "./ent
  */
 export type Scarce = number | "place" | "start" | "gang" | "guarantee";
 
-/** How much of something an account still has, owed or not. */
+/** A scope's remaining amount of a resource, ignoring quota reserved for gangs. */
 export function roomAt(account: Account, what: Scarce): number {
   const free = Number.POSITIVE_INFINITY;
   if (what === "place") {
@@ -22,12 +22,12 @@ export function roomAt(account: Account, what: Scarce): number {
   return ceilingOf(account, what) - (account.allocated[what] ?? 0) - (account.nominated[what] ?? 0);
 }
 
-/** How much of a type an account may hold; root's ceiling is the cluster, which names them all. */
+/** A scope's maximum for a type. Root limits every type to the cluster's capacity. */
 export function ceilingOf({ max, isCluster }: Account, type: number): number {
   return max?.[type] ?? (isCluster ? 0 : Number.POSITIVE_INFINITY);
 }
 
-/** The door at an account for those who lack one thing there. */
+/** A scope's wait list for one blocking resource. */
 export function doorAt(account: Account, what: Scarce): Door {
   return doorIn(account.doors, what);
 }
@@ -41,31 +41,31 @@ export function doorIn<Key>(doors: Map<Key, Door>, key: Key): Door {
   return door;
 }
 
-/** Notes the same of all accounts of an application. */
+/** Marks resources as freed in all of an application's scopes. */
 export function easeAccounts({ partition, accounts }: ApplicationEntry): void {
   for (const account of accounts) partition.waiting.freeAccount(account);
 }
 
-/** Files a node under the room that it has now, and notes that it may be more than before. */
+/** Reindexes a node and marks its capacity as freed. */
 export function refreshPlace(partition: PartitionEntry, node: NodeEntry): void {
   partition.nodeIndex.refresh(node);
   easeNode(partition, node);
 }
 
-/** Notes that a node may have more room than before. */
+/** Marks a node's capacity as freed. */
 export function easeNode(partition: PartitionEntry, node: NodeEntry): void {
   partition.search.hasChanged = true;
   partition.waiting.freeNode(node);
 }
 
-/** Notes that more may be had than before, or less: who was out of reach is looked at again. */
+/** Marks a change of capacity or quotas, so that infeasible work is checked again. */
 export function changeReach(partition: PartitionEntry): void {
   partition.emptyCluster = null;
   partition.reservations.invalidateAll();
   partition.waiting.forClusterChange.open(0);
 }
 
-/** True when a node has the room, whether or not it takes anything new. Source: C-01. */
+/** Whether a size fits a node's free capacity, even if the node is unschedulable. Source: C-01. */
 export function fitsOn(node: NodeEntry, { types, amounts }: Sum): boolean {
   for (let i = 0; i < types.length; i++) {
     if ((amounts[i] ?? 0) > freeOn(node, types[i] ?? 0)) return false;
@@ -73,7 +73,7 @@ export function fitsOn(node: NodeEntry, { types, amounts }: Sum): boolean {
   return true;
 }
 
-/** True when a node could hold a size if nothing but foreign load stood on it. */
+/** Whether a size would fit a node with only its foreign allocations. */
 export function couldHold(
   { total, occupied }: Pick<NodeEntry, "total" | "occupied">,
   { types, amounts }: Sum,
@@ -81,7 +81,7 @@ export function couldHold(
   return types.every((type, i) => (amounts[i] ?? 0) <= (total[type] ?? 0) - (occupied[type] ?? 0));
 }
 
-/** How much of a type a node has free; negative where it holds more than it has. */
+/** A node's free amount of a type; negative if it is overcommitted. */
 export function freeOn({ total, allocated, occupied }: NodeEntry, type: number): number {
   return (total[type] ?? 0) - (allocated[type] ?? 0) - (occupied[type] ?? 0);
 }

@@ -5,8 +5,8 @@ import { findUp } from "./find-up.js";
 import { OrderedList } from "./ordered.js";
 
 /**
- * Pending asks of one application that may look for victims, and find the same: only the first of
- * them ever looks, and when it finds none, the others wait with it. Source: C-154.
+ * A preemptor set: pending asks of one application that would find the same victims. Only the first
+ * searches, and if it fails they all wait. Source: C-154.
  */
 export class Seekers {
   readonly asks = new OrderedList<MemberEntry>(
@@ -15,7 +15,7 @@ export class Seekers {
 
   constructor(readonly key: string) {}
 
-  /** When the first of them last looked in vain; null: it has yet to look. */
+  /** When the first ask's last search failed; null if it has not searched. */
   get soughtAt(): Millis | null {
     return this.asks.first?.soughtAt ?? null;
   }
@@ -26,9 +26,9 @@ interface Look {
   readonly ask: MemberEntry;
 }
 
-/** All who may look for victims in a partition, now or later. */
+/** The preemption queue: a partition's current and future preemptors. */
 export class Search {
-  /** Somebody came or went on a node, or it changed, since that was last dated. */
+  /** Whether nodes or allocations changed since the last `dateChange`. */
   hasChanged = false;
   private readonly byKey = new Map<string, Seekers>();
   private readonly fresh = new OrderedList<Seekers>(
@@ -39,23 +39,22 @@ export class Search {
   );
 
   /**
-   * @param changedAt  when anything last changed while somebody who had looked in vain waited for
-   * that
-   * @param retry      how long such a one waits at least
+   * @param changedAt the last change since a failed search
+   * @param retry  the minimum interval between searches
    */
   constructor(
     public changedAt: Millis,
     private readonly retry: Millis,
   ) {}
 
-  /** Dates what has changed, as long as somebody waits for that. */
+  /** Records the time of a change, if a preemptor is waiting for one. */
   dateChange(now: Millis): void {
     if (this.stalled.size === 0) this.changedAt = 0;
     else if (this.hasChanged) this.changedAt = now;
     this.hasChanged = false;
   }
 
-  /** Counts a pending ask in, if it may ever look. */
+  /** Adds a pending ask, if it can preempt. */
   enter(ask: MemberEntry): void {
     if (!isSeeker(ask)) return;
     const key = keyOf(ask);
@@ -65,7 +64,7 @@ export class Search {
     ask.seekers = seekers;
   }
 
-  /** Takes it out again, before anything changes by which it is filed. */
+  /** Removes an ask. Call this before its sort keys change. */
   leave(ask: MemberEntry): void {
     const { seekers } = ask;
     if (seekers === null) return;
@@ -75,9 +74,9 @@ export class Search {
   }
 
   /**
-   * Files an ask anew, if it is pending.
+   * Reindexes a pending ask.
    *
-   * @param change  changes what it is filed by; absent: whether it may look has changed already
+   * @param change  updates its sort keys; absent if only its eligibility has changed
    */
   refile(ask: MemberEntry, change: () => void = () => {}): void {
     this.leave(ask);
@@ -85,7 +84,7 @@ export class Search {
     if (ask.place === "pending") this.enter(ask);
   }
 
-  /** Those who may look now, by how long they could. */
+  /** The preemptors that may search now, longest due first. */
   due(now: Millis): readonly MemberEntry[] {
     const due: MemberEntry[] = [];
     for (const looks of [this.firstLooks(), this.otherLooks()]) {
@@ -97,7 +96,7 @@ export class Search {
     return due;
   }
 
-  /** When somebody may look next; infinite: nobody will. */
+  /** The time of the next search; infinite if there is none. */
   nextAfter(now: Millis): Millis {
     let next = Number.POSITIVE_INFINITY;
     for (const looks of [this.firstLooks(), this.otherLooks()]) {
@@ -109,14 +108,14 @@ export class Search {
     return next;
   }
 
-  /** Those who have yet to look. */
+  /** Preemptors that have not searched yet. */
   private *firstLooks(): Generator<Look> {
     for (const { asks } of this.fresh) {
       if (asks.first !== undefined) yield { at: entitledAt(asks.first), ask: asks.first };
     }
   }
 
-  /** The others, as soon as anything has changed since they did. */
+  /** Preemptors that have seen a change since their failed search. */
   private *otherLooks(): Generator<Look> {
     for (const { asks, soughtAt } of this.stalled) {
       if (asks.first === undefined || soughtAt === null || soughtAt > this.changedAt) return;
@@ -137,8 +136,8 @@ export class Search {
 }
 
 /**
- * From when on an ask may look: it is old enough, or others have gone for it in vain; one that can
- * run on one node only, as soon as that is kept for it. Source: C-187, C-191.
+ * When an ask may first search: after the preemption delay or `preemptionAgain`. A required-node
+ * ask may once it has reserved its node. Source: C-187, C-191.
  */
 function entitledAt({ app, shape, claim, preemptedAt }: MemberEntry): Millis {
   if (shape.requiredNode !== null) return claim?.madeAt ?? 0;
@@ -153,9 +152,8 @@ const firstEntitledAt = ({ asks: { first } }: Seekers) =>
 const arrivalOf = ({ asks }: Seekers) => asks.first?.shape.arrival ?? 0;
 
 /**
- * Whether an ask may ever make others go: its policy, and a guarantee on its way. One that can run
- * on one node only needs neither, and does so once while that is kept for it. Source: C-154, C-191,
- * C-196.
+ * Whether an ask's policy and queue allow it to preempt. A required-node ask needs neither, and
+ * preempts once per reservation. Source: C-154, C-191, C-196.
  */
 function isSeeker({ app, shape, claim, preemptedAt }: MemberEntry): boolean {
   const { partition } = app;
@@ -181,7 +179,7 @@ function isPromisedAnything(leaf: QueueEntry): boolean {
   return false;
 }
 
-/** All by which it is decided who may go for an ask, as far as it does not change. */
+/** The immutable fields that determine an ask's victims. */
 function keyOf({ app, shape, size }: MemberEntry): string {
   const group = shape.taskGroupName === null ? "" : ` ${shape.taskGroupName}`;
   const kind = `${shape.placeholder ? "placeholder" : "real"}${confinedKey({ app, shape })}`;

@@ -4,7 +4,7 @@ import type { NodeID } from "../model/node/node.js";
 import type { Resources } from "../model/resources/resources.js";
 import type { MemberEntry, NodeEntry, PartitionEntry } from "./entries.js";
 
-/** What a host is shown of a node. Who stands there is listed when it looks. */
+/** A node as passed to host callbacks. Its members are listed lazily. */
 export class NodeSite implements Site {
   readonly id: NodeID;
   readonly attributes: Readonly<Record<string, string>>;
@@ -24,7 +24,7 @@ export class NodeSite implements Site {
     return this.list;
   }
 
-  /** Notes that somebody came or went. */
+  /** Invalidates the member list. */
   renew(): void {
     this.list = null;
   }
@@ -32,7 +32,7 @@ export class NodeSite implements Site {
 
 const byArrival = ascending<AskedMember>(({ arrival }) => arrival);
 
-/** What a host is shown of a partition in one call. */
+/** A partition's nodes as passed to host callbacks in one call. */
 export class PartitionSites implements Sites {
   readonly changed: Site[] = [];
 
@@ -46,7 +46,7 @@ export class PartitionSites implements Sites {
   }
 }
 
-/** What a host is shown of a member. */
+/** A member as passed to host callbacks. */
 export function askedMember(member: MemberEntry): AskedMember {
   const { resources } = member.size;
   if (member.asked?.resources !== resources) {
@@ -55,19 +55,19 @@ export function askedMember(member: MemberEntry): AskedMember {
   return member.asked;
 }
 
-/** The nodes of a partition as the host is shown them in this call. */
+/** A partition's nodes for host callbacks, cached for this call. */
 export function sitesOf(partition: PartitionEntry): Sites {
   partition.sites ??= new PartitionSites(partition.name, partition.nodes);
   return partition.sites;
 }
 
-/** Lets a member count among those on a node. */
+/** Adds a member to a node's members. */
 export function enterNode(member: MemberEntry, node: NodeEntry): void {
   node.members.add(member);
   noteSite(member.app.partition, node);
 }
 
-/** Ends that. */
+/** Removes a member from a node's members. */
 export function leaveNode(member: MemberEntry, node: NodeEntry): void {
   if (node.members.delete(member)) noteSite(member.app.partition, node);
 }

@@ -3,20 +3,20 @@ import { byWorth } from "../policy/victim-order/victim-order.js";
 import type { MemberEntry, NodeEntry, QueueEntry } from "./entries.js";
 import { OrderedList } from "./ordered.js";
 
-/** Who stands where of one leaf. Only a leaf from which others may take has such a list. */
+/** A leaf's victim candidates by node. Built only for leaves that can be preempted. */
 export class Tenants {
-  /** Whoever may go first for others in front. */
+  /** Cheapest victim first. */
   readonly members = new OrderedList<MemberEntry>((a, b) => byWorth(a.shape, b.shape));
   readonly nodes = new OrderedList<NodeEntry>(byNodeID);
   private readonly counts = new Map<NodeEntry, number>();
 
-  /** Adds one that has been placed. */
+  /** Adds an allocation. */
   enter(member: MemberEntry): void {
     this.members.insert(member);
     this.count(member, 1);
   }
 
-  /** Takes out one whose node is still that on which it was placed. */
+  /** Removes an allocation, before its node is cleared. */
   leave(member: MemberEntry): void {
     this.members.remove(member);
     this.count(member, -1);
@@ -33,10 +33,10 @@ export class Tenants {
   }
 }
 
-/** The order of nodes where nothing else tells them apart. */
+/** The tie-breaking order of nodes. */
 export const byNodeID: Order<NodeEntry> = (a, b) => (a.id < b.id ? -1 : Number(a.id > b.id));
 
-/** Who stands where of a leaf; listed when that is asked for the first time. */
+/** A leaf's victim candidates, built on first use. */
 export function tenantsOf(leaf: QueueEntry): Tenants {
   if (leaf.tenants !== null) return leaf.tenants;
   leaf.tenants = new Tenants();

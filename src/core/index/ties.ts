@@ -4,7 +4,7 @@ import { wantsMore } from "../policy/queue-order/queue-order.js";
 import { Head } from "./head.js";
 import { OrderedList } from "./ordered.js";
 
-/** Siblings that only their names tell apart. */
+/** Siblings that differ only by name. */
 export interface Peers<Q> {
   readonly pending: Amounts;
   /** Ascending by path; never empty. */
@@ -12,10 +12,10 @@ export interface Peers<Q> {
 }
 
 /**
- * The first by name of those than which nobody has strictly more pending. Source: Q-141.
+ * The first queue by name whose pending resources no other dominates. Source: Q-141.
  *
- * @param tied  in `pendingOrder`, no two with the same pending
- * @returns undefined only where there are none
+ * @param tied  in `pendingOrder`, with distinct pending resources
+ * @returns undefined only for an empty list
  */
 export function firstOfTied<Q extends { readonly path: string }>(
   tied: Iterable<Peers<Q>>,
@@ -37,10 +37,10 @@ function isBeaten(pending: Amounts, unbeaten: readonly Amounts[]): boolean {
 }
 
 /**
- * Tied queues in their order: again and again the first by name than which nobody left has
- * strictly more pending. Source: Q-141.
+ * Repeatedly yields the first queue by name whose pending resources no remaining one dominates.
+ * Source: Q-141.
  *
- * @param tied  in `pendingOrder`, no two with the same pending
+ * @param tied  in `pendingOrder`, with distinct pending resources
  */
 export function* tiesInOrder<Q extends { readonly path: string }>(
   tied: readonly Peers<Q>[],
@@ -71,7 +71,7 @@ function openAt<Q extends { readonly path: string }>(
   if (peers !== undefined) open.insert(new PeersHead(index, peers.queues));
 }
 
-/** How far some peers have been read, with their place among the tied. */
+/** A cursor over peers, with their index among the tied queues. */
 class PeersHead<Q> extends Head<Q> {
   constructor(
     readonly index: number,
@@ -88,11 +88,11 @@ const byPath: Order<PeersHead<{ readonly path: string }>> = ascending(
 const nobody = -1;
 
 /**
- * Who waits for whom. Each of the tied waits for one that has strictly more and is still there,
- * its leader; when that one leaves, its followers look for another among those before it.
+ * Tracks dominance among tied queues. Each follows one remaining queue that dominates it, its
+ * leader. When a leader is removed, its followers search the earlier queues for another.
  */
 class Leaders {
-  /** Those that wait for nobody at first. */
+  /** The queues that are initially undominated. */
   readonly free: number[] = [];
   private readonly gone = new Set<number>();
   private readonly firstFollower: number[] = [];
@@ -103,12 +103,12 @@ class Leaders {
     tied.forEach(({ pending }, index) => {
       this.firstFollower.push(nobody);
       this.nextFollower.push(nobody);
-      // Whoever has the most of something so far has nobody above.
+      // A queue that sets a new maximum of some type is undominated.
       if (raises(most, pending) || !this.follow(index, index - 1)) this.free.push(index);
     });
   }
 
-  /** One is not there any more; returns those that wait for nobody now. */
+  /** Removes a queue and returns those that become undominated. */
   leave(index: number): number[] {
     const freed: number[] = [];
     this.gone.add(index);
@@ -134,7 +134,7 @@ class Leaders {
   }
 }
 
-/** Lifts the most to what is above it; true when something was. */
+/** Updates the running maxima and returns whether any rose. */
 function raises(most: number[], pending: Amounts): boolean {
   let raised = false;
   for (let type = 0; type < pending.length; type++) {

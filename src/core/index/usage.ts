@@ -41,13 +41,13 @@ function noteLink(
   });
 }
 
-/** The group that the limits on an application's way to root choose for it. Source: Q-196. */
+/** The group to charge, by the limits on an application's path. Source: Q-196. */
 export function groupFor({ queue, submission }: ApplicationEntry): string | null {
   const levels = queuesUp(queue).map(({ settings }) => settings.limits);
   return chargedGroup(levels, submission.groups);
 }
 
-/** Charges an application that has nothing placed any more to nobody. Source: Q-203. */
+/** Detaches an application without allocations from its quota scopes. Source: Q-203. */
 export function discharge(app: ApplicationEntry): void {
   const { partition, usages, life } = app;
   for (const usage of usages) {
@@ -57,7 +57,7 @@ export function discharge(app: ApplicationEntry): void {
   if (life.group !== null) noteLink(app, life.group, "remove");
 }
 
-/** What users hold in a partition, or what groups do, by key. */
+/** A partition's user or group usage entries, by key. */
 function usagesOf({ users, groups }: PartitionEntry, kind: UsageEntry["kind"]) {
   return kind === "user" ? users : groups;
 }
@@ -79,7 +79,7 @@ function charge(
     return usage;
   });
   app.usages = [...app.usages, ...joined];
-  // Root stays last: whoever lacks nothing but the cluster would be helped by more nodes.
+  // Root stays last, so a shortage there means that more nodes would help.
   app.accounts = [...app.accounts.slice(0, -1), ...joined, ...app.accounts.slice(-1)];
   app.payer = app.usages.filter(isBounded).map(nameOf).join(" ");
 }
@@ -113,7 +113,7 @@ function newUsage(
   };
 }
 
-/** How people call an account. */
+/** The public name of a quota scope. */
 export function accountName(account: Account): AccountName {
   const { kind, path } = account;
   return Object.freeze({ kind, path, name: "name" in account ? String(account.name) : null });

@@ -5,7 +5,7 @@ import { pendingOrder, type QueueStanding, queueOrder } from "../policy/queue-or
 import { OrderedList } from "./ordered.js";
 import { firstOfTied, type Peers, tiesInOrder } from "./ties.js";
 
-/** A queue as far as its turn among its siblings goes. */
+/** The queue fields that determine its order among siblings. */
 export interface WaitingQueue extends QueueStanding {
   readonly path: string;
   readonly state: QueueState;
@@ -13,7 +13,7 @@ export interface WaitingQueue extends QueueStanding {
   readonly pendingCount: number;
 }
 
-/** Siblings that are filed under the same keys, which are those of when they were filed. */
+/** Siblings that had equal keys when they were indexed. */
 interface FiledPeers<Q> extends Peers<Q> {
   priority: number;
   share: number;
@@ -22,12 +22,12 @@ interface FiledPeers<Q> extends Peers<Q> {
 }
 
 /**
- * The children of one parent below which something is pending, in the order in which they are
- * offered room. Whoever moves a key of one `note`s it; it is filed anew when the order is next
- * asked for, so that many changes between two questions cost one. Source: Q-138 to Q-142.
+ * A parent's children with pending asks, in scheduling order. Call `note` when a child's key
+ * changes. Reindexing is deferred to the next iteration, so repeated changes cost one update.
+ * Source: Q-138 to Q-142.
  */
 export class WaitingQueues<Q extends WaitingQueue> {
-  /** Those of which a key may have moved since they were filed. */
+  /** The children that await reindexing. */
   private readonly moved = new Set<Q>();
   private readonly peersOf = new Map<Q, FiledPeers<Q>>();
   private readonly firstKeys: Order<QueueStanding>;
@@ -40,18 +40,18 @@ export class WaitingQueues<Q extends WaitingQueue> {
     this.filed = new OrderedList(this.keys);
   }
 
-  /** Notes that a key of a child may have moved. */
+  /** Marks a child for reindexing. */
   note(queue: Q): void {
     this.moved.add(queue);
   }
 
-  /** Forgets a child that is gone: nobody may ask for the order for a long time. */
+  /** Drops a deleted child at once, since the next iteration may be far off. */
   forget(queue: Q): void {
     this.moved.delete(queue);
     this.takeOut(queue, this.peersOf.get(queue));
   }
 
-  /** The children in order. Nothing may move until the walk is over or given up. */
+  /** The children in order. No key may change during the iteration. */
   *[Symbol.iterator](): IterableIterator<Q> {
     this.fileMoved();
     const first = firstOfTied(this.firstTied());
@@ -60,7 +60,7 @@ export class WaitingQueues<Q extends WaitingQueue> {
     for (const queue of this.all()) if (queue !== first) yield queue;
   }
 
-  /** Those that the first two keys put before all others. */
+  /** The leading children that tie in the first two keys. */
   private *firstTied(): Generator<FiledPeers<Q>> {
     const head = this.filed.first;
     for (const peers of this.filed) {
@@ -109,7 +109,7 @@ export class WaitingQueues<Q extends WaitingQueue> {
     this.peersOf.set(queue, peers);
   }
 
-  /** Whoever is filed alone, and will be, takes its place with it. */
+  /** A child without peers before and after reuses its entry. */
   private move(queue: Q, peers: FiledPeers<Q>): void {
     if (peers.queues.size > 1 || this.filed.find(queue) !== undefined) {
       this.takeOut(queue, peers);

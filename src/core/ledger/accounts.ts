@@ -6,7 +6,7 @@ import { type Amounts, isEmpty, listOf, type Sum, shift } from "../model/resourc
 import { findGuaranteeShortage, type GuaranteeShortage } from "./never-preempt.js";
 import { hasTimer } from "./timers.js";
 
-/** What an account has too little of. */
+/** A quota scope and the resource that it lacks. */
 export type Shortage = QuotaShortage | GuaranteeShortage;
 
 interface QuotaShortage {
@@ -17,16 +17,16 @@ interface QuotaShortage {
 }
 
 /**
- * The first thing that an ask of an application lacks on its way, the lowest queue first, or
- * undefined where there is room. Source: C-02, G-16, G-17, Q-80, Q-189, Q-191, Q-198.
+ * The first shortage for a size in an application's scopes, from the leaf up. Source: C-02, G-16,
+ * G-17, Q-80, Q-189, Q-191, Q-198.
  */
 export function findShortage(app: ApplicationEntry, size: Sum): Shortage | undefined {
   return findNoEntry(app) ?? findFull(app.accounts, size, noneOwed);
 }
 
 /**
- * The same for one ask. Whoever can run on one node only is not kept out by a full cluster: its
- * node says whether there is room, and others may go there. Source: C-71.
+ * The same for one ask. A required-node ask ignores root's headroom, because it can preempt on its
+ * node. Source: C-71.
  */
 export function findShortageFor(ask: MemberEntry): Shortage | undefined {
   const { app, size, shape } = ask;
@@ -38,9 +38,9 @@ export function findShortageFor(ask: MemberEntry): Shortage | undefined {
 }
 
 /**
- * The first thing that a gang lacks to start whole, besides what gangs that have started may still
- * claim. Under `quota` the cluster may grow, so it does not count; and where nothing else is
- * bounded, one gang of a leaf is built after the other. Source: G-20, S-20, L-17.
+ * The first shortage for a whole gang, counting quota reserved for started gangs. The `quota` gate
+ * ignores root because the cluster may grow; without any quota, a leaf starts one gang at a time.
+ * Source: G-20, S-20, L-17.
  */
 export function findGangShortage(app: ApplicationEntry): Shortage | undefined {
   const entry = findNoEntry(app);
@@ -90,19 +90,19 @@ export function takesLastPlace(app: ApplicationEntry, account: Account): boolean
   );
 }
 
-/** Whether an account holds an application back, as no more of them may run or start there. */
+/** Whether a scope has no application slot for an application. */
 export function lacksPlace(app: ApplicationEntry, account: Account): boolean {
   if (!needsPlace(app, account)) return false;
   const isTurn = account === app.queue && isStateAware(app);
   return roomAt(account, "place") <= 0 || (isTurn && roomAt(account, "start") <= 0);
 }
 
-/** Whether an application has yet to take its place among those that may run. */
+/** Whether an application still needs an application slot. */
 function needsPlace({ life }: ApplicationEntry, { kind }: Account): boolean {
   return life.state === "Accepted" && !(kind === "queue" ? life.started : life.counted);
 }
 
-/** Where an account may never have as much as a gang needs to start whole. Source: L-16. */
+/** A scope whose maximum is too small for the whole gang. Source: L-16. */
 export function findOutOfReach({ app, isGang, total }: Demand): Shortage | undefined {
   const { accounts, size } =
     isGang && isBeforeGate(app) ? wantedToStart(app) : { accounts: app.accounts, size: total };
@@ -115,14 +115,14 @@ export function findOutOfReach({ app, isGang, total }: Demand): Shortage | undef
   return undefined;
 }
 
-/** What a gang has to find, and where, before a gate lets it in. */
+/** The resources that the start gate requires, and the scopes that it checks. */
 function wantedToStart(app: ApplicationEntry): { accounts: readonly Account[]; size: Sum } {
   const { accounts, wholeGang, placeholdersAsked, partition } = app;
   if (partition.choices.startGate === "fit") return { accounts, size: listOf(placeholdersAsked) };
   return { accounts: accounts.filter(({ isCluster }) => !isCluster), size: wholeGang };
 }
 
-/** Whether an application that holds nothing yet may get anything. Whoever is not Accepted may. */
+/** Why an Accepted application may not get its first allocation, if anything prevents it. */
 function findNoEntry(app: ApplicationEntry): Shortage | undefined {
   if (app.life.state !== "Accepted") return undefined;
   if (isStateAware(app) && app.queue.starting > 0) {
@@ -135,7 +135,7 @@ function findNoEntry(app: ApplicationEntry): Shortage | undefined {
   return full === undefined ? undefined : { at: "account", account: full, what: "place", need: 1 };
 }
 
-/** One application of such a leaf starts after the other. Source: G-16. */
+/** Such a leaf starts one application at a time. Source: G-16. */
 function isStateAware({ partition, queue }: ApplicationEntry): boolean {
   return partition.choices.stateAware && queue.settings.applicationSortPolicy === "stateaware";
 }
@@ -160,12 +160,12 @@ export function findFull(
 
 const noneOwed = () => 0;
 
-/** Nobody is owed anything of the cluster: it is what the nodes have. */
+/** No quota is reserved for gangs at root. */
 const owedAt = ({ owed, isCluster }: Account, type: number) => (isCluster ? 0 : (owed[type] ?? 0));
 
 /**
- * Works out anew what a started gang may still claim of the accounts on its way, so that no other
- * gang starts into the same room. Source: L-12.
+ * Recomputes the quota reserved for the rest of a started gang, so that no other gang starts into
+ * the same headroom. Source: L-12.
  */
 export function refreshOwed(app: ApplicationEntry): void {
   if (app.gang.types.length === 0) return;
@@ -178,7 +178,7 @@ export function refreshOwed(app: ApplicationEntry): void {
   app.owed = owed;
 }
 
-/** What is missing of it still, as long as its placeholder timer runs. */
+/** The unplaced part of a gang, while its placeholder timer runs. */
 function owedBy(app: ApplicationEntry): Amounts {
   const missing: Amounts = [];
   if (!app.life.started || app.life.timedOut || app.gone) return missing;

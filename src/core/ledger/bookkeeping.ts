@@ -20,18 +20,18 @@ import { noteClaims } from "./notes.js";
 import { endReservation, updateReservations } from "./reservations.js";
 import { groupOf, touchMember, touchNode, touchQueue, touchUsage } from "./view.js";
 
-/** Where a member is to stand. */
+/** The target status of a member. */
 export interface Standing {
   readonly place: Place;
   readonly node: NodeEntry | null;
-  /** The room that is kept for it, where it is not placed. */
+  /** The capacity held for it, if it is not allocated. */
   readonly claim: ClaimEntry | null;
 }
 
-/** Nowhere: out of every total. */
+/** Removed from every total. */
 export const gone: Standing = { place: "gone", node: null, claim: null };
 
-/** Wanted and not placed. */
+/** Pending, without a reservation. */
 export const pending: Standing = { place: "pending", node: null, claim: null };
 
 /** Placed on a node. */
@@ -39,15 +39,17 @@ export function allocatedOn(node: NodeEntry): Standing {
   return { place: "allocated", node, claim: null };
 }
 
-/** Not placed, with room kept for it; in a takeover it is wanted no more. Source: G-38. */
+/**
+ * Unallocated, with capacity held. An ask awaiting replacement does not count as pending. Source:
+ * G-38.
+ */
 export function claiming(claim: ClaimEntry): Standing {
   return { place: claim.kind === "takeover" ? "parked" : "pending", node: null, claim };
 }
 
 /**
- * Moves a member from where it stands to somewhere else, and with it every total it counts in:
- * application, queues, user, group, node, partition. Nothing else moves a used total, and nothing
- * else makes a claim or ends one: it ends when its ask is moved. Source: I-01 to I-09, I-16.
+ * Changes a member's status and updates the totals of its application, queues, user, group, node
+ * and partition. This is also where its claim is created or ended. Source: I-01 to I-09, I-16.
  */
 export function moveMember(member: MemberEntry, to: Standing): void {
   const { app, place: before, claim: ended } = member;
@@ -72,7 +74,7 @@ export function moveMember(member: MemberEntry, to: Standing): void {
   if (app.partition.note !== null) noteClaims(member, ended);
 }
 
-/** Gives a member another size where it stands. */
+/** Resizes a member in place. */
 export function resizeMember(member: MemberEntry, size: Size): void {
   const { app } = member;
   const node = siteOf(member);
@@ -100,12 +102,12 @@ export function markReleased(member: MemberEntry, type: TerminationType, now: Mi
   if (isPreempted(member)) countPreempting(member, addTo);
 }
 
-/** Whether an allocation was told to go for others. */
+/** Whether an allocation is a terminating victim. */
 function isPreempted({ place, released }: MemberEntry): boolean {
   return place === "allocated" && released === "PREEMPTED_BY_SCHEDULER";
 }
 
-/** Adds up one member in all it counts in, or takes it out; `one` is 1 or -1. */
+/** Adds a member to all its totals (`one` is 1) or subtracts it (-1). */
 export function count(
   member: MemberEntry,
   change: (totals: Amounts, size: Size) => void,
@@ -125,7 +127,7 @@ export function count(
     if (!account.isCluster) change(account.nominated, member.size);
 }
 
-/** The node that counts a member: where it stands, or where a takeover will lead it. */
+/** The node whose usage includes a member: its own, or the target of its replacement. */
 function countedOn({ node, claim }: MemberEntry): NodeEntry | null {
   return claim !== null && holdsAmount(claim) ? claim.node : node;
 }
@@ -140,12 +142,12 @@ function track(member: MemberEntry, one: 1 | -1): void {
   if (member.place === "allocated") member.app.partition.ends.count(member, one);
 }
 
-/** The node where a member stands, or where room is kept for it. */
+/** A member's node, or the node that holds capacity for it. */
 function siteOf({ node, claim }: MemberEntry): NodeEntry | null {
   return claim === null ? node : claim.node;
 }
 
-/** Files a member where it is looked for: among those like it, in its task group, its node. */
+/** Indexes a member in its ask set, task group and node. */
 export function file(member: MemberEntry): void {
   track(member, 1);
   if (member.place === "pending") {
@@ -181,8 +183,8 @@ function unfile(member: MemberEntry): void {
 }
 
 /**
- * Links an ask with its claim, or ends that. A node takes nobody else while room is kept there for
- * one who still has to find it: a takeover has found its own.
+ * Links or unlinks an ask's claim. Reservations and nominations close the node to other asks; a
+ * replacement already has its capacity.
  */
 function setClaim(ask: MemberEntry, claim: ClaimEntry | null): void {
   const { node, kind, releases, nominated } = must(

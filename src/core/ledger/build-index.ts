@@ -48,7 +48,7 @@ import { loadUsageHistories } from "./past-usage.js";
 import { countQueue } from "./queues.js";
 import { clearTimer } from "./timers.js";
 
-/** Derives the whole index from a state: every entry linked, every total summed anew. */
+/** Builds the index from a state, linking every entry and recomputing every total. */
 export function buildIndex(state: SchedulerState): Index {
   const names = new TypeNames();
   const partitions = state.partitions.map((row) => {
@@ -69,7 +69,7 @@ function buildPartition(names: TypeNames, profile: Profile, row: Partition): Par
     const entry = newNode(names, node);
     partition.nodes.set(node.id, entry);
     for (const key of node.foreign.keys()) partition.foreign.set(key, entry);
-    // Summed anew: beyond 2^53 the row has but the nearest number.
+    // Recompute the total: above 2^53 the row holds only an approximation.
     addTo(partition.total, names.sizeOf(node.total));
   }
   const applications = [...row.applications.rows()];
@@ -110,7 +110,7 @@ function buildGang(app: ApplicationEntry, gang: GangState, { gang: status }: App
   gang.isUnreconciled = false;
 }
 
-/** What was counted here stands in the rows already. */
+/** The rows already contain these totals. */
 function forgetTouched(partition: PartitionEntry): void {
   for (const queue of partition.dirty.queues) queue.touched = false;
   partition.dirty.queues.length = 0;
@@ -127,7 +127,7 @@ function bare(names: TypeNames, profile: Profile, row: Partition): PartitionEntr
   const types = weights.map(([type]) => type);
   const queues = buildQueues(names, profile.choices, row);
   const root = must(queues.get(rootPath), "a partition has a root");
-  // One list: what the cluster has is what root may use.
+  // Shared array: root's maximum is the cluster's capacity.
   const total: Amounts = [];
   root.max = total;
   const nodes = new Map<string, NodeEntry>();
@@ -228,7 +228,7 @@ function buildAsk(names: TypeNames, app: ApplicationEntry, row: Ask): void {
   stand(member);
 }
 
-/** Those who are told to go may belong to applications that are built later: see `linkClaims`. */
+/** Victims may belong to applications that are built later; see `linkClaims`. */
 function buildClaim(
   ask: MemberEntry,
   { kind, nodeID, counted, madeAt, nominated }: Claim,
@@ -249,7 +249,7 @@ function buildClaim(
   };
 }
 
-/** Links claims with those who go for them, in the order in which they were told to. */
+/** Links claims with their awaited releases, in request order. */
 function linkClaims({ applications }: PartitionEntry, row: Application): void {
   for (const { key, claim: claimed } of row.asks.rows()) {
     const claim = applications.get(row.id)?.members.get(key)?.claim;

@@ -24,10 +24,7 @@ import {
 } from "./rows.js";
 import type { View } from "./view.js";
 
-/**
- * Makes the state of everything that was written since the last one: the row of each touched entry,
- * built once. The very same state where nothing was written.
- */
+/** Builds the next state from the dirty entries. Returns the same state if there are none. */
 export function commit(view: View): SchedulerState {
   const { state, now, sequence } = view;
   const isTouched = view.partitions.some((partition) => partition.touched);
@@ -49,7 +46,7 @@ export function commit(view: View): SchedulerState {
   return view.state;
 }
 
-/** The row of a partition, with the rows of all that was touched in it. */
+/** A partition's row, including the rows of its dirty entries. */
 function partitionRow(base: Partition, partition: PartitionEntry, names: TypeNames): Partition {
   partition.touched = false;
   return Object.freeze({
@@ -120,7 +117,7 @@ function tableOf({ place }: MemberEntry): MemberEntry["written"] {
   return place === "allocated" ? "allocations" : "asks";
 }
 
-/** Who holds nothing, and has no application that counts, has no row. Source: Q-203. */
+/** A user or group without usage or counted applications has no row. Source: Q-203. */
 function writeUsages(table: Table<Usage>, touched: UsageEntry[], names: TypeNames): Table<Usage> {
   return writeEach(table, touched, (usage, edit) => {
     if (isEmpty(usage.allocated) && usage.placesTaken === 0) edit.delete(usage.key);
@@ -142,7 +139,7 @@ function writeTimers(table: Table<Timer>, partition: PartitionEntry): Table<Time
   return edit.done();
 }
 
-/** Writes the rows of the touched entries into a table and forgets that they were touched. */
+/** Writes the rows of dirty entries to a table and marks them clean. */
 function writeEach<Row, E extends { touched: boolean }>(
   table: Table<Row>,
   touched: E[],

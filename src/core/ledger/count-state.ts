@@ -4,8 +4,8 @@ import { isRunningState } from "../model/profile/life-cycle.js";
 import { touchQueue, touchUsage } from "./view.js";
 
 /**
- * Counts an application in, or out of, what its state makes it in the queues above: running, or
- * on its way there with something placed. Source: I-25, Q-92, Q-93.
+ * Adds an application to, or removes it from, its queues' running and slot counts. Source: I-25,
+ * Q-92, Q-93.
  */
 export function countState(app: ApplicationEntry, one: 1 | -1): void {
   if (one < 0) easeAccounts(app);
@@ -20,7 +20,7 @@ export function countState(app: ApplicationEntry, one: 1 | -1): void {
   }
 }
 
-/** Whether an application takes one of the places of its queues. Source: Q-92, Q-93. */
+/** Whether an application occupies an application slot. Source: Q-92, Q-93. */
 export function takesPlace({ life }: ApplicationEntry): boolean {
   return isRunningState(life.state) || (life.state === "Accepted" && life.started);
 }
@@ -34,8 +34,8 @@ export function markStarted(app: ApplicationEntry): void {
 }
 
 /**
- * Notes that an application has lost all that it had: it has to start anew, and takes no place
- * until then, neither in its queues nor from its user or group. Source: L-11.
+ * Marks an application that lost all allocations as unstarted, freeing its queue, user and group
+ * slots. Source: L-11.
  */
 export function markUnstarted(app: ApplicationEntry): void {
   countState(app, -1);
@@ -47,9 +47,8 @@ export function markUnstarted(app: ApplicationEntry): void {
 }
 
 /**
- * Sees to it that an application counts for its user and group from its first allocation until
- * it has neither allocations nor asks, whichever goes last, or has to start anew. Source: Q-189,
- * Q-205, Q-206, L-11.
+ * Counts an application for its user and group from its first allocation until it has neither
+ * allocations nor asks, or becomes unstarted. Source: Q-189, Q-205, Q-206, L-11.
  */
 export function refreshCounted(app: ApplicationEntry): void {
   const holds = app.realCount + app.placeholderCount > 0;
@@ -60,7 +59,7 @@ export function refreshCounted(app: ApplicationEntry): void {
   if (!counted) easeAccounts(app);
 }
 
-/** Counts an application for its user and group from now on, or does so no longer. */
+/** Adds an application to, or removes it from, its user's and group's counts. */
 export function setCounted(app: ApplicationEntry, counted: boolean): void {
   const one = Number(counted) - Number(app.life.counted);
   app.life.counted = counted;

@@ -38,7 +38,7 @@ function noteInQueue({ partition, queue, submission }: ApplicationEntry, change:
   });
 }
 
-/** Counts a member among those of its application, wherever it stands. */
+/** Adds a member to its application. */
 export function joinApplication(member: MemberEntry): void {
   member.app.members.set(member.shape.key, member);
   member.app.partition.inventedTypes.count(member.size.types, 1);

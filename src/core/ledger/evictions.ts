@@ -3,17 +3,17 @@ import type { Millis } from "../base/time.js";
 import type { MemberEntry, QueueEntry } from "../index/entries.js";
 import { touchQueue, type View } from "./view.js";
 
-/** The span for which the evictions of a queue are counted. */
+/** The window of the per-queue eviction limit. */
 const minute: Millis = 60_000;
 
-/** Whether allocations may all be told to go now; "later": at another time, "never": so many. */
+/** Whether the eviction limits allow these victims now, later or never. */
 export function mayGoNow(view: View, victims: readonly MemberEntry[]): "now" | "later" | "never" {
   if (!isWithin(view, victims, 0, () => 0)) return "never";
   const isNow = isWithin(view, victims, view.evicted, (leaf) => countAt(leaf, view.now));
   return isNow ? "now" : "later";
 }
 
-/** Those of a leaf who may be told to go now, as many as that are; the others have to wait. */
+/** The subset of a leaf's victims that the eviction limits allow now. */
 export function readyToGo(
   view: View,
   leaf: QueueEntry,
@@ -46,8 +46,8 @@ function isWithin(
 }
 
 /**
- * Whether anybody may tell a member to go: it is placed, nobody has told it yet, and it does not
- * belong on its node alone. Source: C-220, C-224.
+ * Whether a member is allocated, preemptible, not terminating, and has no required node. Source:
+ * C-220, C-224.
  */
 export function mayBeEvicted({ place, released, shape }: MemberEntry): boolean {
   return (
@@ -58,12 +58,12 @@ export function mayBeEvicted({ place, released, shape }: MemberEntry): boolean {
   );
 }
 
-/** Whether an allocation has run long enough to be told to go. */
+/** Whether an allocation has run for `minimumRunMs`. */
 export function hasRunEnough({ profile, now }: View, { placedAt }: MemberEntry): boolean {
   return now - placedAt >= profile.evictions.minimumRunMs;
 }
 
-/** Counts those who are told to go, as far as anything is bounded. */
+/** Counts victims against the eviction limits. */
 export function countEvictions(view: View, victims: readonly MemberEntry[]): void {
   view.evicted += victims.length;
   if (view.profile.evictions.perQueueAndMinute === 0) return;

@@ -3,14 +3,14 @@ import { type Amounts, type Size, type Sum, shift } from "../model/resources/amo
 import { refreshOwed } from "./accounts.js";
 import { touchApplication, type View } from "./view.js";
 
-/** A placeholder ask came: it may stand in for one that was withdrawn before. */
+/** Counts a new placeholder ask, which may replace a withdrawn one. */
 export function countIn(view: View, app: ApplicationEntry): void {
   const { gang, wholeGang } = app;
   const isLess = gang.amounts.some((amount, i) => amount !== wholeGang.amounts[i]);
   if (isLess) shrinkGang(view, app, wholeGang);
 }
 
-/** A placeholder ask was withdrawn: its gang is whole without it. Source: L-13. */
+/** Shrinks a gang by a withdrawn placeholder ask. Source: L-13. */
 export function countOut(view: View, app: ApplicationEntry, { types, amounts }: Size): void {
   if (app.life.timedOut || app.gang.types.length === 0) return;
   const left = app.wholeGang.types.map((type, i) => {
@@ -20,12 +20,12 @@ export function countOut(view: View, app: ApplicationEntry, { types, amounts }: 
   shrinkGang(view, app, { types: app.wholeGang.types, amounts: left });
 }
 
-/** What has not come is waited for no longer: a gang is whole with what is there. Source: L-13. */
+/** Stops waiting for missing asks: the gang is complete as it is. Source: L-13. */
 export function countOutMissing(view: View, app: ApplicationEntry): void {
   shrinkGang(view, app, { types: [], amounts: [] });
 }
 
-/** Says what makes a gang whole from now on: so much, and never less than what is there of it. */
+/** Lowers a gang's complete size, but not below what was already requested. */
 function shrinkGang(view: View, app: ApplicationEntry, { types, amounts }: Sum): void {
   const whole: Amounts = [];
   app.gang.types.forEach((type, i) => {

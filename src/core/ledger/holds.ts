@@ -6,17 +6,17 @@ import { lacksPlace } from "./accounts.js";
 import { noteRequest } from "./notes.js";
 import type { View } from "./view.js";
 
-/** One way in which queues, or what users and groups may have, hold back an ask. */
+/** One way in which a quota or limit blocks an ask. */
 export interface Hold {
-  /** What it is of: all asks of an application, or one. */
+  /** Whether it applies to a whole application or to one ask. */
   readonly of: "application" | "ask";
   readonly name: string;
   readonly isHeld: (ask: MemberEntry) => boolean;
-  /** Tells that an ask is held from now on, or is so no longer. */
+  /** Emits the blocked or unblocked event. */
   readonly tell: (view: View, ask: MemberEntry, isHeld: boolean) => void;
 }
 
-/** An ask that is held, and how. */
+/** A blocked ask and the kind of block. */
 export interface Held {
   readonly hold: Hold;
   readonly ask: MemberEntry;
@@ -27,7 +27,7 @@ type Concerns = (account: Account) => boolean;
 const isQueue: Concerns = ({ kind }) => kind === "queue";
 const isPayer: Concerns = ({ kind }) => kind !== "queue";
 
-/** All of them, the first to be told first. */
+/** All kinds, in reporting order. */
 export const holds: readonly Hold[] = [
   holdByPlaces("queue places", isQueue, ["APP_CANNOTRUN_QUEUE", "APP_RUNNABLE_QUEUE"]),
   holdByPlaces("quota places", isPayer, ["APP_CANNOTRUN_QUOTA", "APP_RUNNABLE_QUOTA"]),
@@ -41,7 +41,7 @@ export const holds: readonly Hold[] = [
   }),
 ];
 
-/** No more applications may run there. Source: C-23. */
+/** No application slot is free. Source: C-23. */
 function holdByPlaces(
   name: string,
   concerns: Concerns,
@@ -59,7 +59,7 @@ function holdByPlaces(
   };
 }
 
-/** It wants more than there is left. Source: C-33, C-35. */
+/** The ask exceeds the headroom. Source: C-33, C-35. */
 function holdByRoom(
   name: string,
   concerns: Concerns,

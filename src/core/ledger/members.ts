@@ -6,10 +6,10 @@ import { noteRelease } from "./notes.js";
 import { touchMember } from "./view.js";
 
 /**
- * Takes a member out of everything, without a word and without a look at its application. Whoever
- * waited for its release waits for one less.
+ * Removes a member from all totals and from the claim that awaits it, without an effect or idle
+ * check.
  *
- * @param type  why it goes; unknown: its node has gone
+ * @param type  the termination type; unknown if its node was removed
  */
 export function dropMember(member: MemberEntry, type: TerminationType): void {
   const { makesRoomFor } = member;

@@ -28,7 +28,7 @@ export function addNode(view: View, partition: PartitionEntry, node: NodeEntry):
   });
 }
 
-/** Gives a node another capacity; what no longer fits stays where it is. Source: C-111, C-112. */
+/** Changes a node's capacity. Allocations stay even if they no longer fit. Source: C-111, C-112. */
 export function resizeNode(
   view: View,
   partition: PartitionEntry,
@@ -67,7 +67,7 @@ export function relabelNode(
   refreshReach(partition, node);
 }
 
-/** Lets a node take new members, or take none while it keeps what it has. */
+/** Makes a node schedulable or draining. */
 export function steerNode(
   partition: PartitionEntry,
   node: NodeEntry,
@@ -83,7 +83,7 @@ function noteSchedulable({ note }: PartitionEntry, { id, schedulable }: NodeEntr
   note?.({ kind: "node", change: "set", detail: "NODE_SCHEDULABLE", objectID: id, message });
 }
 
-/** Lets a foreign allocation stand on a node with this size, and nowhere else. Source: C-127. */
+/** Adds, resizes or moves a foreign allocation to this node. Source: C-127. */
 export function putForeign(
   view: View,
   partition: PartitionEntry,
@@ -91,7 +91,7 @@ export function putForeign(
   key: string,
   resources: Resources,
 ): void {
-  // Another size on the same node is no news.
+  // A resize on the same node emits no event.
   const isThere = partition.foreign.get(key) === node;
   if (isThere) liftForeign(view, partition, node, key);
   else takeForeign(view, partition, key);
@@ -103,7 +103,7 @@ export function putForeign(
   if (!isThere) noteForeign(partition, node, key, "add");
 }
 
-/** Takes a foreign allocation off the node on which it stands, if it does. Source: C-128. */
+/** Removes a foreign allocation, if it exists. Source: C-128. */
 export function takeForeign(view: View, partition: PartitionEntry, key: string): void {
   const node = partition.foreign.get(key);
   if (node === undefined) return;
@@ -128,7 +128,7 @@ function liftForeign(view: View, partition: PartitionEntry, node: NodeEntry, key
   refreshReach(partition, node);
 }
 
-/** Notes that a node offers more or less than before, whatever of ours stands there. */
+/** Marks a change of the capacity that a node offers to this scheduler. */
 function refreshReach(partition: PartitionEntry, node: NodeEntry): void {
   changeReach(partition);
   partition.waiting.forUnreservedNode.open(0);
@@ -137,7 +137,10 @@ function refreshReach(partition: PartitionEntry, node: NodeEntry): void {
   touchNode(partition, node);
 }
 
-/** Takes a node out of sight, with what others hold there. The rest still counts. Source: C-118. */
+/**
+ * Unindexes a node and drops its foreign allocations. Its capacity and members still count. Source:
+ * C-118.
+ */
 export function withdrawNode(view: View, partition: PartitionEntry, node: NodeEntry): void {
   unreserveNode(view, partition, node);
   partition.nodes.delete(node.id);
@@ -167,7 +170,7 @@ export function dropCapacity(view: View, partition: PartitionEntry, node: NodeEn
   partition.waiting.forSmallerCluster.open(0);
 }
 
-/** Lets the capacity of the partition, root's ceiling, follow that of one node. Source: C-108. */
+/** Updates the partition's capacity after that of a node changed. Source: C-108. */
 function resizeCluster(
   view: View,
   partition: PartitionEntry,

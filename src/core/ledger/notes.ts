@@ -2,7 +2,7 @@ import type { ApplicationEvent, EventNote } from "../contract/event.js";
 import type { ClaimEntry, MemberEntry, NodeEntry } from "../index/entries.js";
 import type { TerminationType } from "../model/application/allocation.js";
 
-/** Tells that a member takes room on a node, or has left it. */
+/** Emits the node event for an added or removed member. */
 export function noteOnNode(
   { app, shape, size }: MemberEntry,
   node: NodeEntry,
@@ -19,7 +19,7 @@ export function noteOnNode(
   });
 }
 
-/** Tells that an application has another allocation, once it has reacted to it. Source: C-235. */
+/** Emits the events of a new allocation, after any state change that it caused. Source: C-235. */
 export function noteAllocated(member: MemberEntry): void {
   if (member.app.partition.note === null) return;
   noteUsage(member, "add");
@@ -35,8 +35,8 @@ const endings: Readonly<Record<TerminationType, ApplicationEvent["detail"]>> = {
 };
 
 /**
- * Tells that an allocation goes. A placeholder may leave its room to the one that takes it over:
- * whether it does is only known when that one has its node. Source: C-235.
+ * Emits the events of a release. Whether a replaced placeholder frees its node is known only once
+ * the real member has one. Source: C-235.
  */
 export function noteRelease(member: MemberEntry, type: TerminationType): void {
   const { app, node, makesRoomFor } = member;
@@ -48,9 +48,9 @@ export function noteRelease(member: MemberEntry, type: TerminationType): void {
 }
 
 /**
- * Tells something of an ask that waits, or of an allocation that has to go.
+ * Emits a request event.
  *
- * @param about  absent: the ask itself
+ * @param about  default: the ask itself
  */
 export function noteRequest(
   { app, shape, size }: MemberEntry,
@@ -68,7 +68,7 @@ export function noteRequest(
   });
 }
 
-/** Tells that an ask, an allocation or its end is news of its application. */
+/** Emits an application event about a member. */
 export function noteOfApplication(
   { app, shape, size }: MemberEntry,
   change: "add" | "remove",
@@ -85,10 +85,9 @@ export function noteOfApplication(
 }
 
 /**
- * Tells on which node room is kept for an ask from now on, and on which it is no longer: taken
- * already by a takeover that leads to another node, or reserved. Source: C-62, C-78.
+ * Emits the node events for a changed reservation or cross-node replacement. Source: C-62, C-78.
  *
- * @param ended  the claim that it had before it was moved
+ * @param ended  the ask's previous claim
  */
 export function noteClaims(ask: MemberEntry, ended: ClaimEntry | null): void {
   const { claim, node } = ask;
@@ -109,7 +108,7 @@ function reservedBy(claim: ClaimEntry | null): NodeEntry | null {
   return claim === null || claim.kind === "takeover" ? null : claim.node;
 }
 
-/** Tells what its user and group hold more or less, at each queue on the way. */
+/** Emits user and group usage events for each queue on the path. */
 function noteUsage({ app, size }: MemberEntry, change: "add" | "remove"): void {
   for (const { kind, name, path } of app.usages) {
     const what = { change, objectID: name, referenceID: path, resources: size.resources };

@@ -10,15 +10,15 @@ import { buildIndex } from "./build-index.js";
 import type { View } from "./view.js";
 
 /**
- * Opens the one view of a call: the index of the state, and nothing said yet.
+ * Opens the view for one call: the state's index and empty outputs.
  *
- * @param wantsEvents  whether what happens is to be taken down
+ * @param wantsEvents  whether to record events
  */
 export function openView(state: SchedulerState, host: HostCallbacks, wantsEvents = false): View {
   const index = openIndex(state, host);
   for (const partition of index.partitions) {
     partition.sites = null;
-    // What the host refused in the last call it may accept in this one.
+    // Node filters may give different results in this call.
     askHostAgain(partition);
     partition.waiting.forReservation.open(0);
   }
@@ -42,7 +42,7 @@ export function openView(state: SchedulerState, host: HostCallbacks, wantsEvents
   return view;
 }
 
-/** Goes on with the index of another state, built anew; what was said stays. */
+/** Rebuilds the index for another state, keeping the outputs so far. */
 export function reopen(view: View, state: SchedulerState): void {
   view.state = state;
   view.index = buildIndex(state);
@@ -52,7 +52,7 @@ export function reopen(view: View, state: SchedulerState): void {
   listen(view);
 }
 
-/** Has every partition say what happens there, or nothing. */
+/** Enables or disables event recording in every partition. */
 function listen(view: View): void {
   for (const partition of view.partitions) {
     partition.note = view.events === null ? null : noteIn(view, view.events, partition.name);
@@ -77,7 +77,7 @@ function openIndex(state: SchedulerState, { conditionsOf }: HostCallbacks): Inde
   return index;
 }
 
-/** One whose asks are sorted by what another host said is of no use. */
+/** An index grouped by another callback's keys cannot be reused. */
 function isStale(
   { conditionsOf: known }: Index,
   conditionsOf: HostCallbacks["conditionsOf"],

@@ -5,10 +5,10 @@ import type { QueueSettings } from "../model/queue/queue.js";
 import { noResources, type Resources } from "../model/resources/resources.js";
 import { isDeeplyEqual } from "../model/resources/sparse/equality.js";
 
-/** Where notes are taken, or not. */
+/** An optional event sink. */
 type Listener = Pick<PartitionEntry, "note">;
 
-/** Tells that a queue was made, or is gone, and with it the limits that stand on it. */
+/** Emits the events for a created or deleted queue and its limits. */
 export function noteQueue(to: Listener, queue: QueueSettings, change: "add" | "remove"): void {
   const { path, managed, limits } = queue;
   const detail = managed ? "DETAILS_NONE" : "QUEUE_DYNAMIC";
@@ -17,7 +17,7 @@ export function noteQueue(to: Listener, queue: QueueSettings, change: "add" | "r
   if (change === "add") noteLimits(to, path, [], limits);
 }
 
-/** Tells what a queue has other settings for than before, as far as there is an event for it. */
+/** Emits the events for a queue's changed settings. */
 export function noteSettings(to: Listener, before: QueueSettings, now: QueueSettings): void {
   if (to.note === null || before === now) return;
   const { path, kind, max, guaranteed } = now;
@@ -50,7 +50,7 @@ function noteLimits(
   }
 }
 
-/** @param limit  null: there is none any more */
+/** @param limit null if it was removed */
 function noteLimit(
   { note }: Listener,
   kind: "user" | "group",
@@ -69,7 +69,7 @@ function noteLimit(
   else note?.({ kind, detail: "UG_GROUP_LIMIT", ...what });
 }
 
-/** The first that names somebody is the one that holds. Source: Q-186. */
+/** The first limit that lists a name applies. Source: Q-186. */
 function limitsByName(limits: readonly Limit[], kind: "user" | "group"): Map<string, Limit> {
   const byName = new Map<string, Limit>();
   for (const limit of limits) {

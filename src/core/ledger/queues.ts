@@ -27,7 +27,7 @@ export function addQueue(
   return queue;
 }
 
-/** Counts a queue in or out: whether it was made at run time, and the types its bounds name. */
+/** Updates the dynamic queue count and the resource type counts for a queue. */
 export function countQueue(partition: PartitionEntry, queue: QueueEntry, one: 1 | -1): void {
   const { managed } = queue.settings;
   const types = managed ? partition.configuredTypes : partition.inventedTypes;
@@ -39,10 +39,10 @@ export function countQueue(partition: PartitionEntry, queue: QueueEntry, one: 1 
   }
 }
 
-/** What a queue may have, what it is promised, and how many applications may run in it. */
+/** A queue's maximum, guarantee and application limit. */
 export type Bounds = Pick<QueueSettings, "max" | "guaranteed" | "maxApplications">;
 
-/** Gives a leaf other ceilings and promises; whatever waited for them is tried anew. */
+/** Changes a leaf's quotas and requeues the asks that they blocked. */
 export function changeBounds(
   names: TypeNames,
   partition: PartitionEntry,
@@ -56,7 +56,7 @@ export function changeBounds(
   refreshQueueBase(leaf);
   for (const app of leaf.applications) {
     noteApplication(app);
-    // Whoever is promised something now may look for victims, and whoever was may not any more.
+    // A changed guarantee changes which asks may preempt.
     for (const ask of app.members.values()) partition.search.refile(ask);
   }
   partition.search.hasChanged = true;
@@ -69,7 +69,7 @@ export function changeBounds(
 
 /** Takes an empty queue out of the tree. */
 export function dropQueue(partition: PartitionEntry, queue: QueueEntry): void {
-  // Whoever has left it is filed first: that would bring it back to the mind of its parent.
+  // Reindex removed applications first; doing so later would add the queue to its parent again.
   fileMoved(partition);
   const { children, waiting } = must(queue.parent ?? undefined, "root stays");
   children.splice(children.indexOf(queue), 1);

@@ -5,7 +5,7 @@ import type { TimerKind } from "../model/timer/timer.js";
 import { clearTimer, setTimer } from "./timers.js";
 import type { View } from "./view.js";
 
-/** What there are records of: applications that ended, and those that were never taken. */
+/** Records are kept for finished and for rejected applications. */
 type RecordKind = "finished" | "rejected";
 
 const rules: Readonly<
@@ -16,10 +16,10 @@ const rules: Readonly<
 };
 
 /**
- * Keeps a record until it expires, or until there are too many: whoever would expire next then goes
- * at once. Source: A-06, S-64.
+ * Retains a record until it expires. Above the cap, the record that expires next is deleted.
+ * Source: A-06, S-64.
  *
- * @param sequence  orders records of one instant
+ * @param sequence  breaks ties between equal times
  */
 export function keepRecord(
   view: View,

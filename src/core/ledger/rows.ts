@@ -20,7 +20,7 @@ import type { Queue } from "../model/queue/queue.js";
 import type { Usage } from "../model/queue/usage.js";
 import type { TypeNames } from "../model/resources/amounts.js";
 
-/** The row of a member that is pending or parked. */
+/** The row of an ask. */
 export function askRow(member: MemberEntry): Ask {
   const { shape, size, claim } = member;
   return Object.freeze({
@@ -45,7 +45,7 @@ function claimRow({ kind, node, counted, releases, madeAt, nominated }: ClaimEnt
   });
 }
 
-/** Whoever they are, and in whatever order they were told to go. */
+/** Sorted by name, independently of the order of the release requests. */
 const nameOrder = inOrder<MemberName>(
   ascending(({ allocationKey }) => allocationKey),
   ascending(({ applicationID }) => applicationID),
@@ -139,7 +139,7 @@ export function nodeRow(names: TypeNames, node: NodeEntry): Node {
   });
 }
 
-/** The row of what a user or a group holds at a queue. */
+/** The row of a user's or group's usage in a queue. */
 export function usageRow(names: TypeNames, usage: UsageEntry): Usage {
   const { name, path, placesTaken: applications } = usage;
   return Object.freeze({

@@ -1,7 +1,7 @@
 import type { PartitionEntry } from "../index/entries.js";
 import { type Timer, type TimerKind, timerKey } from "../model/timer/timer.js";
 
-/** Arms a timer, at the end of time at the latest; one of its kind and subject is replaced. */
+/** Arms a timer, replacing one of the same kind and subject. Clamps the time to a safe integer. */
 export function setTimer(partition: PartitionEntry, timer: Timer): void {
   const { kind, subject, dueAt, sequence } = timer;
   const latest = Math.min(dueAt, Number.MAX_SAFE_INTEGER);

@@ -22,8 +22,8 @@ import type { TypeNames } from "../model/resources/amounts.js";
 import type { SchedulerState } from "../model/state.js";
 
 /**
- * The working side of one `advance`: the index with its totals, and what has been said so far.
- * Opened once a call; all three phases read and write it, and `commit` makes the rows of it.
+ * The working context of one `advance`: the index and the outputs so far. Timers, requests and
+ * scheduling all mutate it, and `commit` builds the next state from it.
  */
 export interface View {
   index: Index;
@@ -32,18 +32,18 @@ export interface View {
   readonly profile: Profile;
   readonly table: ProfileTable;
   readonly host: HostCallbacks;
-  /** As last written. */
+  /** The last committed state. */
   state: SchedulerState;
   now: Millis;
   sequence: number;
-  /** How many allocations were told to go for others in this call. */
+  /** The number of victims in this call. */
   evicted: number;
-  /** What was said so far, in the order in which it happened. */
+  /** The effects so far, in order. */
   effects: Effect[];
   ignored: Ignored[];
-  /** What has happened so far, in that order; null: nobody wants to know. */
+  /** The events so far; null if they were not requested. */
   readonly events: SchedulerEvent[] | null;
-  /** What events tell of those who wait; null: nobody wants to know. */
+  /** The blocked-ask tracker; null if events were not requested. */
   lookout: Lookout | null;
   /** Set while a recorded call is applied: the node on which the record allocates an ask. */
   recordedNodeOf?: (ask: MemberEntry) => NodeEntry | undefined;
@@ -55,7 +55,7 @@ export function nextSequence(view: View): number {
   return view.sequence;
 }
 
-/** Says one message to the shim. */
+/** Emits an effect. */
 export function tell(view: View, effect: Effect): void {
   view.effects.push(Object.freeze(effect));
 }
@@ -65,13 +65,13 @@ export function ignore(view: View, request: Request, code: IgnoredCode): void {
   view.ignored.push(Object.freeze({ request, code }));
 }
 
-/** The task group of a placeholder, which made it. */
+/** A placeholder's task group, which always exists. */
 export function groupOf(placeholder: MemberEntry): GroupEntry {
   const name = placeholder.shape.taskGroupName ?? "";
   return must(placeholder.app.groups.get(name), "a placeholder has a task group");
 }
 
-/** Notes that a member's row is to be built. */
+/** Marks a member as dirty. */
 export function touchMember(member: MemberEntry): void {
   touchApplication(member.app);
   if (member.touched) return;
@@ -79,7 +79,7 @@ export function touchMember(member: MemberEntry): void {
   member.app.touchedMembers.push(member);
 }
 
-/** Notes that a task group's row is to be built. */
+/** Marks a task group as dirty. */
 export function touchGroup(app: ApplicationEntry, group: GroupEntry): void {
   touchApplication(app);
   refreshHold(app, group);
@@ -88,23 +88,23 @@ export function touchGroup(app: ApplicationEntry, group: GroupEntry): void {
   app.touchedGroups.push(group);
 }
 
-/** Notes that an application's row is to be built, and its place in its leaf to be looked at. */
+/** Marks an application as dirty and for reindexing. */
 export function touchApplication(app: ApplicationEntry): void {
   noteApplication(app);
   enter(app.partition, app.partition.dirty.applications, app);
 }
 
-/** Notes that a queue's row is to be built. */
+/** Marks a queue as dirty. */
 export function touchQueue(partition: PartitionEntry, queue: QueueEntry): void {
   enter(partition, partition.dirty.queues, queue);
 }
 
-/** Notes that a node's row is to be built. */
+/** Marks a node as dirty. */
 export function touchNode(partition: PartitionEntry, node: NodeEntry): void {
   enter(partition, partition.dirty.nodes, node);
 }
 
-/** Notes that the rows of what an application's user and group hold are to be built. */
+/** Marks the usage entries of an application's user and group as dirty. */
 export function touchUsage({ partition, usages }: ApplicationEntry): void {
   const { users, groups } = partition.dirty;
   for (const usage of usages) {

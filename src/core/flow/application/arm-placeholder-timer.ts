@@ -3,10 +3,7 @@ import { refreshOwed } from "../../ledger/accounts.js";
 import { hasTimer, setTimer } from "../../ledger/timers.js";
 import type { View } from "../../ledger/view.js";
 
-/**
- * Starts the time-out of an application's placeholders, as one was placed, unless it runs already.
- * Source: G-50, L-10.
- */
+/** Starts an application's placeholder timeout, unless it is running. Source: G-50, L-10. */
 export function armPlaceholderTimer(view: View, app: ApplicationEntry): void {
   const { id: subject, sequence, placeholderTimeoutMs } = app.submission;
   if (hasTimer(app.partition, "placeholder", subject)) return;

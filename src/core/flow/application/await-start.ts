@@ -7,8 +7,8 @@ import { clearTimer, hasTimer, setTimer } from "../../ledger/timers.js";
 import { touchApplication, type View } from "../../ledger/view.js";
 
 /**
- * A placeholder ask came: from now on the rest of its gang is waited for, if a gate waits for it
- * and anything is missing. Source: L-13.
+ * After a placeholder ask arrives, restarts the wait for the rest of an incomplete, gated gang.
+ * Source: L-13.
  */
 export function awaitAsks(view: View, app: ApplicationEntry): void {
   countIn(view, app);
@@ -19,7 +19,7 @@ export function awaitAsks(view: View, app: ApplicationEntry): void {
   setTimer(app.partition, { kind: "asks", subject, dueAt, sequence });
 }
 
-/** Nothing is missing any more: if a gate holds the gang, its patience runs. Source: L-15. */
+/** Starts the starvation timer of a complete gang that is held at the start gate. Source: L-15. */
 export function awaitStart(view: View, app: ApplicationEntry): void {
   clearTimer(app.partition, "asks", app.submission.id);
   if (isBeforeGate(app)) awaitStarvation(view, app);
@@ -44,22 +44,22 @@ function startPatience(view: View, { partition, submission }: ApplicationEntry, 
   setTimer(partition, { kind: "patience", subject, dueAt: view.now + ms, sequence });
 }
 
-/** Nothing is waited for: the gang has started, or none of its asks is pending. */
+/** Cancels these timers once the gang has started or has no pending asks. */
 export function endWait(app: ApplicationEntry): void {
   clearTimer(app.partition, "asks", app.submission.id);
   endPatience(app);
 }
 
-/** The patience of a gang is over: it may claim. Source: L-15. */
+/** Marks a gang as starving, which entitles it to a reservation. Source: L-15. */
 export function endureNoLonger(view: View, app: ApplicationEntry): void {
   setImpatient(app, view.now);
   touchApplication(app);
 }
 
-/** A gang has claimed for too long, or in vain: its patience begins anew. Source: L-15. */
+/** Ends a gang's expired or useless reservation and restarts its starvation timer. Source: L-15. */
 export function giveUpGangClaim(view: View, app: ApplicationEntry): void {
   endPatience(app);
-  // Others have their turn before it, also where nobody has any patience.
+  // Let other work go first, even if the starvation threshold is 0.
   startPatience(view, app, Math.max(1, view.profile.timing.gangPatienceMs));
 }
 

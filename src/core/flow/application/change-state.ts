@@ -15,15 +15,14 @@ import { finishApplication } from "./finish-application.js";
 import { leaveState } from "./leave-state.js";
 import { noteState } from "./note-state.js";
 
-/** Why an application fails that could not place its gang in time. Source: A-10. */
+/** The failure cause of a gang that was not placed in time. Source: A-10. */
 export const reservationTimeout = "ResourceReservationTimeout";
 
 /**
- * Lets an event happen to an application. The table of its profile says where that leads; an
- * event that is not in the table, or that leads nowhere new, does nothing. A change is told,
- * unless it was announced before. Source: A-01.
+ * Applies a lifecycle event. Does nothing unless the profile has a transition to a new state. Emits
+ * the change unless it was already announced. Source: A-01.
  *
- * @param cause  what the shim is told; absent: the name of the event
+ * @param cause  the effect's message; default: the event's name
  */
 export function changeState(
   view: View,

@@ -15,8 +15,8 @@ import { leaveState } from "./leave-state.js";
 import { endDegradation } from "./reconcile-gangs.js";
 
 /**
- * Takes an application that ended out of its queue and partition, and keeps a record of it
- * for a while. Source: G-66, G-68, A-06.
+ * Removes a finished application from its queue and partition, and records it. Source: G-66, G-68,
+ * A-06.
  */
 export function finishApplication(view: View, app: ApplicationEntry, message: string): void {
   takeOut(view, app);
@@ -43,7 +43,7 @@ const asksFirst = inOrder<MemberEntry>(
   ascending(({ shape }) => shape.arrival),
 );
 
-/** Takes an application out of everything it counts in, without a record. Source: G-70, G-72. */
+/** Removes an application from all totals, without a record. Source: G-70, G-72. */
 export function takeOut(view: View, app: ApplicationEntry): void {
   const { partition, submission } = app;
   leaveState(app);

@@ -2,7 +2,7 @@ import type { ApplicationEvent } from "../../contract/event.js";
 import type { PartitionEntry } from "../../index/entries.js";
 import type { ApplicationState } from "../../model/profile/life-cycle.js";
 
-/** Two states of the classic profile share the event of those that took their place since. */
+/** Waiting and Killed share the events of their modern equivalents. */
 export const stateDetails: Readonly<Record<ApplicationState, ApplicationEvent["detail"]>> = {
   New: "APP_NEW",
   Accepted: "APP_ACCEPTED",
@@ -19,9 +19,9 @@ export const stateDetails: Readonly<Record<ApplicationState, ApplicationEvent["d
 };
 
 /**
- * Tells the state that an application is in from now on.
+ * Emits the event for an application's new state.
  *
- * @param message  why, where the state alone does not say it
+ * @param message  the cause, if the state does not imply it
  */
 export function noteState(
   { note }: Pick<PartitionEntry, "note">,

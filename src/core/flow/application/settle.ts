@@ -5,12 +5,12 @@ import { isIdleState } from "../../model/profile/life-cycle.js";
 import { changeState, reservationTimeout } from "./change-state.js";
 import { startAnew } from "./start-anew.js";
 
-/** What has just been removed. */
+/** The kind of member that was just removed. */
 export type Removal = "ask" | "real" | "placeholder" | "everything";
 
 /**
- * Looks whether an application has become idle, or is done waiting, after something of it was
- * removed. Nothing else looks. Source: A-02.
+ * Checks, after a removal, whether an application has become idle or can finish. This is the only
+ * idle check. Source: A-02.
  */
 export function settle(view: View, app: ApplicationEntry, removed: Removal): void {
   if (app.gone) return;
@@ -36,12 +36,12 @@ export function settle(view: View, app: ApplicationEntry, removed: Removal): voi
   changeState(view, app, view.table.idleEvent);
 }
 
-/** True with no pending ask, no parked ask and no real allocation; placeholders do not count. */
+/** Whether it has no asks and no real allocations. Allocated placeholders do not count. */
 function isIdle(app: ApplicationEntry): boolean {
   return app.pendingCount === 0 && app.parkedCount === 0 && app.realCount === 0;
 }
 
-/** The last of a failing application is gone; a state of its own has told the cause before. */
+/** Finishes a failing application after its last release. Failing already reported the cause. */
 export function endFailing(view: View, app: ApplicationEntry, cause = reservationTimeout): void {
   const { failEvent } = view.table;
   if (app.life.state === "Failing") changeState(view, app, failEvent);
@@ -49,8 +49,8 @@ export function endFailing(view: View, app: ApplicationEntry, cause = reservatio
 }
 
 /**
- * True for one whose gang was given up and is gone: all that is left of its placeholders came
- * later. A member may have made it Accepted since (A-04).
+ * Whether its gang was abandoned and all timed-out placeholders are gone. A real allocation may
+ * already have made it Accepted (A-04).
  */
 function goesOnWithoutGang(app: ApplicationEntry): boolean {
   const ordinary = app.life.state === "Accepted" && app.life.timedOut && app.realCount > 0;
@@ -61,8 +61,8 @@ function goesOnWithoutGang(app: ApplicationEntry): boolean {
 }
 
 /**
- * It is an ordinary application from now on: it runs if it holds something, else it has yet to
- * start. Source: G-52, A-04, L-11.
+ * Continues as an ordinary application: Running if it has allocations, otherwise Accepted. Source:
+ * G-52, A-04, L-11.
  */
 function goOnWithoutGang(view: View, app: ApplicationEntry): void {
   if (app.life.state === "Resuming") changeState(view, app, "run");
@@ -70,7 +70,7 @@ function goOnWithoutGang(view: View, app: ApplicationEntry): void {
   else startAnew(view, app);
 }
 
-/** Its time is up, or the profile does not wait for that. Source: G-64, G-65. */
+/** Whether its waiting time has expired, or the profile completes early. Source: G-64, G-65. */
 function mayComplete(view: View, app: ApplicationEntry): boolean {
   const waiting = hasTimer(app.partition, "state", app.submission.id);
   return view.profile.choices.completesEarly || !waiting;

@@ -6,9 +6,8 @@ import type { View } from "../../ledger/view.js";
 import { awaitAsks } from "./await-start.js";
 
 /**
- * Sees to it that a gang which has lost all its placeholders while Accepted, and has no real
- * member placed or parked, starts anew: it claims nothing, its time-out ends, and a gate may
- * hold it back again. Source: L-11.
+ * Resets an Accepted gang that has lost all its placeholders and has no real members. It reserves
+ * no quota, its timeout is cancelled, and the start gate applies again. Source: L-11.
  */
 export function startAnew(view: View, app: ApplicationEntry): void {
   if (!app.life.started || app.life.state !== "Accepted") return;

@@ -17,7 +17,7 @@ import { applyReservation } from "../reservation/renew.js";
 import type { Decision } from "./decision.js";
 import { noteGoingOn } from "./waiting-notes.js";
 
-/** Writes what one step has decided. */
+/** Applies the decision of one step. */
 export function carryOut(view: View, decision: Decision): void {
   switch (decision.kind) {
     case "place":
@@ -77,7 +77,7 @@ function cancel(view: View, placeholder: MemberEntry, ask: MemberEntry): void {
   noteRequest(placeholder, `${group}: ${asked} are not matching ${held}`, ask);
 }
 
-/** Who can run nowhere else goes before those for whom the node was kept. Source: C-72. */
+/** A required-node ask cancels the ordinary reservations on its node. Source: C-72. */
 function clearNode({ ask, node }: Placement): void {
   if (ask.shape.requiredNode === null) return;
   for (const { claim, shape } of [...node.claims]) {

@@ -10,17 +10,17 @@ import { tryPreemption } from "./try-preemption.js";
 import { tryPlacementOrReservation, tryRenewal } from "./try-reservation.js";
 import { tryTakeover } from "./try-takeover.js";
 
-/** One way to decide. It reads the view and writes nothing but the index's own memory. */
+/** A scheduling stage. It leaves nothing changed except the index's caches. */
 type Stage = (view: View, partition: PartitionEntry) => Decision | undefined;
 
-/** Tried in this order; the first answer is the step's only one. Source: G-95. */
+/** Tried in order until one returns a decision. Source: G-95. */
 const stages: readonly Stage[] = [tryClaim, tryTakeover, tryPlacementOrReservation, tryPreemption];
 
-/** What to do next in a partition, or undefined when nothing is left to do. */
+/** The next decision for a partition; undefined if there is none. */
 export function decide(view: View, partition: PartitionEntry): Decision | undefined {
   ringAlarms(view, partition);
   reconcileGangs(view, partition);
-  // Also when there is nothing to do: who has left is remembered until then.
+  // Reindex even if there is nothing to do, so that removed applications are not retained.
   fileMoved(partition);
   partition.waiting.requeue();
   const renewal = tryRenewal(view, partition);
@@ -33,9 +33,7 @@ export function decide(view: View, partition: PartitionEntry): Decision | undefi
   return app && { kind: "releaseGang", app };
 }
 
-/**
- * Without anything pending, any capacity, or while it is stopped, nothing happens. Source: C-07.
- */
+/** False if the partition is stopped, or has no pending asks or no capacity. Source: C-07. */
 function canSchedule(partition: PartitionEntry): boolean {
   return (
     partition.state !== "Stopped" &&
@@ -45,8 +43,8 @@ function canSchedule(partition: PartitionEntry): boolean {
 }
 
 /**
- * Who would be placed next, for a question: nobody is told to go and nothing is kept for anybody,
- * so nothing that a later call needs is used up. Undefined where something else comes first.
+ * The next placement, for queries. It neither preempts nor reserves, so later calls are unaffected.
+ * Undefined if another kind of decision comes first.
  */
 export function findNext(view: View, partition: PartitionEntry): Decision | undefined {
   if (!canSchedule(partition) || partition.reservations.staleCount > 0) return undefined;

@@ -7,10 +7,10 @@ import type { Nomination } from "../preemption/plan-nomination.js";
 import type { Eviction } from "../preemption/plan-preemption.js";
 import type { ReservationPlan } from "../reservation/plan-reservation.js";
 
-/** What one step is to do. Nothing of it is written yet. */
+/** The outcome of one step, not applied yet. */
 export type Decision =
   | { readonly kind: "place"; readonly placement: Placement }
-  /** Keeps a node for an ask that finds room on none. */
+  /** Reserves a node for an unschedulable ask. */
   | { readonly kind: "reserve"; readonly placement: Placement }
   | {
       readonly kind: "startGang";
@@ -25,9 +25,9 @@ export type Decision =
   | { readonly kind: "endNomination"; readonly demand: Demand }
   /** A gang has stayed degraded for its grace period. */
   | { readonly kind: "releaseGang"; readonly app: ApplicationEntry }
-  /** Others go for an ask. */
+  /** Preempts victims for an ask. */
   | { readonly kind: "preempt"; readonly eviction: Eviction }
-  /** Asks that looked for victims and found none; time alone may help them. */
+  /** Asks whose search for victims failed, and whether waiting alone may help. */
   | {
       readonly kind: "seekLater";
       readonly asks: readonly MemberEntry[];
@@ -42,7 +42,7 @@ export type Decision =
       readonly ask: MemberEntry;
     };
 
-/** Whom a decision moves. */
+/** The members that a decision affects. */
 export function membersOf(decision: Decision): readonly MemberEntry[] {
   switch (decision.kind) {
     case "place":
@@ -70,7 +70,7 @@ export function membersOf(decision: Decision): readonly MemberEntry[] {
   }
 }
 
-/** Whether a decision is one of those that a budget counts. Source: C-09, G-95. */
+/** Whether a decision counts against `maxSteps`. Source: C-09, G-95. */
 export function isStep(decision: Decision): boolean {
   return decision.kind !== "cancel" && membersOf(decision).length > 0;
 }

@@ -3,7 +3,7 @@ import { pickNode } from "../member/pick-node.js";
 import { anyNode, type Terms } from "../member/terms.js";
 import type { Stop } from "./stop.js";
 
-/** The node that an ask gets, or what stands in the way. Source: C-41 to C-45. */
+/** Selects a node for an ask, or returns why none fits. Source: C-41 to C-45. */
 export function findNode(ask: MemberEntry, terms: Terms): NodeEntry | Stop {
   const { nodeIndex } = ask.app.partition;
   const node = pickNode(nodeIndex, ask, terms);

@@ -5,8 +5,8 @@ import type { Terms } from "../member/terms.js";
 import type { Placement } from "../planner/packing.js";
 
 /**
- * The node that is to be kept for an ask which finds room on none. Where the host refuses it on
- * just that one, none is. Source: C-54 to C-57.
+ * The node to reserve for an unschedulable ask. None if the host filters out the best one. Source:
+ * C-54 to C-57.
  */
 export function findToKeep(
   ask: MemberEntry,
@@ -17,7 +17,7 @@ export function findToKeep(
   return refuseToKeep(node) === undefined ? { ask, node } : "refused";
 }
 
-/** One that could hold the ask if it were empty, and has the least room left. */
+/** The node with the least free capacity among those large enough for the ask. */
 function findTightest({ app, size }: MemberEntry): NodeEntry | undefined {
   if (app.gangState?.topologyKey) return undefined;
   const { reservations } = app.partition.root;

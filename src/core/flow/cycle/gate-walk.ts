@@ -12,16 +12,16 @@ import { Gatekeeper } from "./gatekeeper.js";
 import { isAtNodes, isStop, type Stop, waitAt } from "./stop.js";
 
 /**
- * One walk along the gangs of a leaf that have yet to start, as far as their turn has come. Where
- * nobody gets through, all wait together at what stopped them. Source: G-20.
+ * One pass over a leaf's unstarted gangs, in order. If none can start, they wait together on their
+ * blocking resources. Source: G-20.
  */
 export class GateWalk {
   private readonly keeper: Gatekeeper;
   private readonly next: Head<Bundle>;
   private readonly stops: Stop[] = [];
-  /** The kinds of which the host has refused one. */
+  /** The gang classes of which the host has filtered out a gang. */
   private readonly refused = new Set<Line>();
-  /** One of them would keep a node if it found one. */
+  /** Whether one of the gangs is eligible for a node reservation. */
   private wouldKeep = false;
 
   constructor(
@@ -33,7 +33,7 @@ export class GateWalk {
     this.next = new Head(gangsInOrder(leaf, this.refused));
   }
 
-  /** The first gang that may start, of those that go before a rival; undefined: of all. */
+  /** The first gang that can start and precedes `rival`, if one is given. */
   tryBefore(rival: Bundle | undefined): Decision | undefined {
     const { leaf, keeper, next } = this;
     if (!leaf.gate.isOpen) return undefined;
@@ -56,7 +56,7 @@ export class GateWalk {
     return undefined;
   }
 
-  /** Under `quota` the first member that finds room starts its gang, so a node is kept for it. */
+  /** Under `quota`, the first placed member starts the gang, so it may reserve a node. */
   private findToKeep({ standing, asks }: Bundle, stop: Stop): Placement | undefined {
     const isOnlyOne = this.partition.choices.startGate === "quota";
     if (!isOnlyOne || standing !== "ripe" || !isAtNodes(stop)) return undefined;
@@ -68,7 +68,7 @@ export class GateWalk {
     return undefined;
   }
 
-  /** Who is out of reach holds back nobody, and so need not be asked with the others. */
+  /** An infeasible gang blocks no other, so it waits separately. */
   private dismissNever(): void {
     for (const line of this.keeper.never) {
       line.leave();
@@ -77,10 +77,7 @@ export class GateWalk {
   }
 }
 
-/**
- * The gangs of a leaf that are asked whether they may start: one of each kind; behind one that the
- * host refused also the others, as it may accept them.
- */
+/** Yields one gang per class. If the host filters one out, also yields the rest of its class. */
 export function* gangsInOrder(
   { gate, order }: QueueEntry,
   refused: ReadonlySet<Line>,
@@ -96,7 +93,7 @@ export function* gangsInOrder(
   yield* others;
 }
 
-/** Takes out those that go before a rival. */
+/** Removes and yields the gangs that precede `rival`. */
 function* takeBefore(
   rival: Bundle,
   bundles: OrderedList<Bundle>,

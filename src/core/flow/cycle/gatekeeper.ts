@@ -14,33 +14,32 @@ import { tryAsk } from "./try-ask.js";
 import { tryDemand } from "./try-demand.js";
 
 /**
- * Says to the gangs of one leaf, asked in order, whether they may start. One that is held where
- * others have to pass holds them back as well: at a queue or by the nodes everybody, at a limit
- * those of the same user or group. One that can never start holds back nobody, nor does one that
- * finds no place among those that may run: whoever behind it has one would keep it for ever.
- * Source: S-20, S-23, G-20, L-16, L-17.
+ * Gang admission for one leaf, with gangs checked in order. Head-of-line blocking: a gang blocked
+ * by a queue or by nodes blocks all later ones, and one blocked by a limit those of its user or
+ * group. An infeasible gang blocks none. Nor does one without an application slot, because a later
+ * gang holding a slot would then never release it. Source: S-20, S-23, G-20, L-16, L-17.
  */
 export class Gatekeeper {
-  /** Who is held, by where that is; null: before the nodes. */
+  /** The blocked gang of each quota scope; null stands for the nodes. */
   private readonly held = new Map<Account | null, ApplicationEntry>();
-  /** The gang that holds back all others, or undefined while some may get through. */
+  /** The gang that blocks all others, if any. */
   first: ApplicationEntry | undefined;
-  /** The first that finds no place, by where that is: the others without one wait with it. */
+  /** The first gang without an application slot, by scope. Others without one wait with it. */
   private readonly outside = new Map<Account, ApplicationEntry>();
-  /** What the host said, by kind of gang. */
+  /** The host's filter results, by gang class. */
   private readonly refused = new Map<string, Stop>();
 
-  /** Those who could not start if nobody else held anything. Source: L-16. */
+  /** The gangs that could not start even in an idle cluster. Source: L-16. */
   readonly never = new Set<Line>();
 
   constructor(private readonly view: View) {}
 
-  /** Whether somebody waits for no other reason than that another one is held. */
+  /** Whether some gang waits only because of head-of-line blocking. */
   get holdsBack(): boolean {
     return this.held.size > 0;
   }
 
-  /** Lets a gang start, or says what stands in its way. */
+  /** Admits a gang, or returns why it is blocked. */
   ask(bundle: Bundle): Decision | Stop {
     const { app } = bundle;
     const ahead = this.held.get(null) ?? this.findAhead(app);
@@ -87,7 +86,9 @@ export class Gatekeeper {
     return undefined;
   }
 
-  /** Under `fit` a gang starts as a whole. The host's refusal may last, so it is nobody else's. */
+  /**
+   * Under `fit` a gang starts whole. A failed node filter may be permanent, so it blocks no other.
+   */
   private askForAll(bundle: Bundle): Decision | Stop {
     const known = this.refused.size === 0 ? undefined : this.refused.get(this.kindOf(bundle));
     if (known !== undefined) return known;
@@ -98,7 +99,7 @@ export class Gatekeeper {
     return outcome;
   }
 
-  /** Equal for gangs to which the host says the same of every member; else their own. */
+  /** A key shared by gangs whose members all have equal node filters. */
   private kindOf({ app, line, asks }: Bundle): string {
     const keys = new Set([...asks].map((ask) => termsOf(this.view, ask).key));
     const [key] = keys;
@@ -106,7 +107,7 @@ export class Gatekeeper {
     return isShared ? `${line.key} ${key}` : `gang of ${app.submission.id}`;
   }
 
-  /** Under `quota` the first placeholder that finds room starts it; the cluster may grow. */
+  /** Under `quota`, the first placeholder that fits starts the gang; the cluster may grow. */
   private askForOne({ asks }: Bundle): Decision | Stop {
     const refused = new Set<string>();
     const stops: { readonly heeds: Heeds }[] = [];

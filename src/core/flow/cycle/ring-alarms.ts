@@ -6,7 +6,7 @@ import { noteApplication } from "../../index/file-application.js";
 import { giveUpClaim } from "../../ledger/claims.js";
 import { touchApplication, type View } from "../../ledger/view.js";
 
-/** Lets those be tried again whose time has come. */
+/** Requeues asks whose reservation deadline or backoff has passed. */
 export function ringAlarms(view: View, { waiting: { alarms, paused } }: PartitionEntry): void {
   for (let { first: app } = paused; isOver(app, view.now); { first: app } = paused) endPause(app);
   for (let due = alarms.due(view.now); due.length > 0; due = alarms.due(view.now)) {
@@ -24,7 +24,7 @@ function endPause(app: ApplicationEntry): void {
   touchApplication(app);
 }
 
-/** It has kept a node for too long, or has waited long enough to keep one. Source: C-54, C-64. */
+/** Expires an ask's reservation, or makes the ask eligible for one. Source: C-54, C-64. */
 function ring(view: View, ask: MemberEntry): void {
   if (ask.claim !== null) {
     giveUpClaim(view, ask.claim);
@@ -37,6 +37,6 @@ function ring(view: View, ask: MemberEntry): void {
   ask.isRipe = true;
   if (isListed) enlist(ask);
   noteApplication(ask.app);
-  // The host may accept it where it has refused those who wait already.
+  // The host may accept this ask on a node that it denied to the waiting ones.
   forUnreservedNode.open(0);
 }

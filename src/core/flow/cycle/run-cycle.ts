@@ -7,8 +7,8 @@ import { decide } from "./decide.js";
 import { isStep, membersOf } from "./decision.js";
 
 /**
- * Runs steps until nothing is left to do or the budget is spent: partitions in name order,
- * each until it has nothing left. One placement or takeover is one step. Source: G-95, C-09.
+ * Runs steps until none is possible or the budget is spent, exhausting partitions in name order.
+ * Source: G-95, C-09.
  *
  * @returns whether the budget ran out
  */
@@ -23,7 +23,7 @@ export function runCycle(view: View, maxSteps: number): boolean {
       const decision = decide(view, partition);
       if (decision === undefined) break;
       carryOut(view, decision);
-      // The host sees what stands on a node and may accept there what it refused before.
+      // Node filters see a node's members, so a placement may change their result.
       if (isHostAsked) askHostAgain(partition, membersOf(decision));
       if (isStep(decision)) steps += 1;
     }

@@ -11,37 +11,36 @@ import type { Reserved } from "../reservation/backfill.js";
 import type { Decision } from "./decision.js";
 
 /**
- * What stands in the way of an ask, and where: an account lacks something, no node has room for
- * (enough of) a size, the members of a gang fit the nodes one by one and not together, or the host
- * refuses.
+ * A failed scheduling attempt: a quota shortage, too little node capacity, a gang that does not
+ * pack, or a node filter.
  */
 export type Stop =
   | Shortage
   | PlanFailure
   | Reserved
   | AwaitingVictims
-  /** An earlier gang of its leaf is held, and both need the same. */
+  /** An earlier gang of its leaf is blocked on the same resources. */
   | { readonly at: "gang"; readonly ahead: ApplicationEntry }
-  /** The only node that it can run on is not there. */
+  /** Its required node is not registered. */
   | { readonly at: "unknown-node"; readonly nodeID: NodeID };
 
-/** Whether a try has come to nothing. */
+/** Whether an attempt failed. */
 export function isStop(outcome: Decision | Stop): outcome is Stop {
   return "at" in outcome;
 }
 
-/** Whether no node takes an ask, for want of room or as the host refuses. */
+/** Whether the attempt failed at node selection, by capacity or by a filter. */
 export function isAtNodes({ at }: Stop): boolean {
   return at === "nodes" || at === "host";
 }
 
-/** Lets all who are like it wait with an ask where it was stopped. */
+/** Moves an ask's whole class to the wait list for its failure. */
 export function stopLine(partition: PartitionEntry, line: Line, stop: Stop): void {
   line.leave();
   waitAt(partition, line, stop);
 }
 
-/** Lets somebody wait where it was stopped, until that may have changed. */
+/** Adds a waiter to the wait list for a failure. */
 export function waitAt(partition: PartitionEntry, waiter: Waiter, stop: Stop): void {
   switch (stop.at) {
     case "account":
@@ -66,7 +65,7 @@ export function waitAt(partition: PartitionEntry, waiter: Waiter, stop: Stop): v
       partition.waiting.forNode(stop.on.node).wait(waiter, 0);
       return waitAt(partition, waiter, { at: "nodes", size: stop.on.size });
     case "gang":
-      // It waits with the one that holds it back.
+      // It is requeued with the gang that blocks it.
       return;
     case "unknown-node":
       partition.waiting.forNewNode.wait(waiter, 0);

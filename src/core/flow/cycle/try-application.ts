@@ -12,9 +12,9 @@ import { isAtNodes, isStop, type Stop, waitAt } from "./stop.js";
 import { tryAsk } from "./try-ask.js";
 
 /**
- * Tries all asks of one application in their order, in a leaf where it pauses once so many of them
- * have found no node and others come after these, whatever these want. Where none finds a way, all
- * wait until one of them may, or anything of the application changes. Source: C-36 to C-38, Q-90.
+ * Tries all asks of an application in order, in a leaf with backoff. The application backs off once
+ * enough asks found no node and further members follow. If none can be placed, they all wait until
+ * one is unblocked or the application changes. Source: C-36 to C-38, Q-90.
  */
 export function tryApplication(
   view: View,
@@ -39,7 +39,7 @@ export function tryApplication(
   return undefined;
 }
 
-/** The asks by bundle. Those for whom room is kept had their try, and are counted like others. */
+/** The asks by ask set. Reserved asks were already tried, but still count towards backoff. */
 function listsOf(
   { bundles }: ApplicationEntry,
   line: Line,
@@ -54,7 +54,7 @@ function isKeptFor({ standing, requiredNode }: Bundle): boolean {
   return standing === "claim" && requiredNode === null;
 }
 
-/** Those who are alike meet the same quotas. */
+/** Equivalent asks are subject to the same quotas. */
 function* asksWhile({ asks }: Bundle, isOpen: () => boolean): Generator<MemberEntry> {
   for (const ask of asks) {
     if (!isOpen()) return;
@@ -62,7 +62,7 @@ function* asksWhile({ asks }: Bundle, isOpen: () => boolean): Generator<MemberEn
   }
 }
 
-/** @param stops  what was found to stand in the way of some, to be added to */
+/** @param stops collects the failed attempts */
 function tryOnce(view: View, ask: MemberEntry, stops: Map<string, Stop>): Decision | Stop {
   const terms = termsOf(view, ask);
   const alike = terms.key === undefined ? `ask ${ask.shape.arrival}` : `all ${terms.key}`;
@@ -82,7 +82,7 @@ function stopOfClaimant({ app, size }: MemberEntry): Stop {
   return findShortage(app, size) ?? { at: "nodes", size };
 }
 
-/** Also one that is placed, or waits for something else. */
+/** Includes allocated members and asks that wait for other reasons. */
 function isAnyAfter(ask: MemberEntry): boolean {
   for (const other of ask.app.members.values()) if (memberOrder(ask, other) < 0) return true;
   return false;

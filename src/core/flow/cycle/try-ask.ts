@@ -11,9 +11,9 @@ import { tryDemand } from "./try-demand.js";
 import { tryRequiredNode } from "./try-required-node.js";
 
 /**
- * Places an ask where there is room, or says what stands in its way. Source: C-35, Q-89, Q-192.
+ * Finds a placement for an ask, or returns why there is none. Source: C-35, Q-89, Q-192.
  *
- * @param terms  absent: the host is asked, if it comes to that
+ * @param terms  its node filter; default: requested from the host if needed
  */
 export function tryAsk(view: View, ask: MemberEntry, terms?: Terms): Decision | Stop {
   const { partition, gangState } = ask.app;

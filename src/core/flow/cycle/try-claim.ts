@@ -12,15 +12,15 @@ import { type Stop, stopLine } from "./stop.js";
 import { walkQueues } from "./walk-queues.js";
 
 /**
- * The next ask that can move in where room is kept for it, or that finds room elsewhere before.
- * Whoever finds neither waits until its node, or another one, has room. Source: C-63 to C-67.
+ * The next reserved ask that fits its reserved node or another one. The others wait for node
+ * capacity. Source: C-63 to C-67.
  */
 export function tryClaim(view: View, partition: PartitionEntry): Decision | undefined {
   if (partition.root.claim.below.size === 0) return undefined;
   return walkQueues(partition.root, "claim", (leaf) => tryLeaf(view, partition, leaf));
 }
 
-/** All on the nodes that are kept for them first, then all on others. */
+/** Tries all asks on their reserved nodes first, then on other nodes. */
 function tryLeaf(view: View, partition: PartitionEntry, leaf: QueueEntry): Decision | undefined {
   const lines = [...leaf.claim.lines];
   for (const find of [findOwn, findOther]) {
@@ -38,7 +38,7 @@ function tryLeaf(view: View, partition: PartitionEntry, leaf: QueueEntry): Decis
   return undefined;
 }
 
-/** Whether an ask would move in where room is kept for it, or elsewhere, if its turn came now. */
+/** Whether a reserved ask could be placed now, on any node. */
 export function canMoveIn(view: View, ask: MemberEntry): boolean {
   const terms = termsOf(view, ask);
   const hasRoom = [findOwn, findOther].some((find) => !("at" in find(ask, terms)));
@@ -46,8 +46,8 @@ export function canMoveIn(view: View, ask: MemberEntry): boolean {
 }
 
 /**
- * Nodes come before queues and limits: these may have room whenever anybody goes, and whoever
- * waited there would be tried each time, though its node is as full as before.
+ * Checks nodes before quotas. Any release may free headroom, so an ask waiting on a quota would be
+ * retried each time although its node is still full.
  */
 function findStop(ask: MemberEntry, terms: Terms): Stop {
   const own = findOwn(ask, terms);
@@ -65,7 +65,7 @@ function claimantOf({ bundles }: Line): MemberEntry {
   return must(bundles.first?.asks.first, "a line that is listed has an ask");
 }
 
-/** The node that is kept for an ask, once it has room; also while it drains: it was promised. */
+/** The ask's reserved node if it fits now, even if the node is draining. */
 function findOwn(ask: MemberEntry, { heeds, refuse }: Terms): NodeEntry | Stop {
   const node = ask.claim?.node ?? undefined;
   if (node === undefined || !fitsOn(node, ask.size)) return atNodes(ask);

@@ -19,8 +19,8 @@ import { isStop } from "./stop.js";
 import { tryAsk } from "./try-ask.js";
 
 /**
- * The next ask for which others have to go. Nobody goes while anything can be placed, so this comes
- * last. Whoever finds nobody looks again later. Source: C-35, C-37, C-154.
+ * The next preemption. This is the last stage, so it runs only if nothing can be placed. Asks
+ * without victims retry later. Source: C-35, C-37, C-154.
  */
 export function tryPreemption(view: View, partition: PartitionEntry): Decision | undefined {
   const { root, search } = partition;
@@ -41,7 +41,7 @@ export function tryPreemption(view: View, partition: PartitionEntry): Decision |
   return vain.length === 0 ? undefined : { kind: "seekLater", asks: vain, isHopeful };
 }
 
-/** Who has to go for an ask as things are, or why nobody does. */
+/** The victims for an ask, or the reason why there are none. */
 export function findVictims(view: View, ask: MemberEntry): Eviction | Nomination | NoEviction {
   if (findStopped(ask.app.queue) !== undefined) return "no-help";
   if (ask.shape.requiredNode !== null) return planOnOnlyNode(view, ask);
@@ -61,18 +61,18 @@ export function findVictims(view: View, ask: MemberEntry): Eviction | Nomination
 }
 
 /**
- * Whether an ask waits for nothing but room. Where a gang starts with its first placeholder, others
- * may go for that as soon as the gate would let it in. Source: C-221, C-223.
+ * Whether an ask waits only for resources. A gang's first placeholder may preempt once the start
+ * gate would admit it. Source: C-221, C-223.
  */
 function isFree({ app, shape }: MemberEntry): boolean {
   const { placeholder, taskGroupName: group } = shape;
   const course = courseOf({ app, placeholder, group, standing: "fresh" });
-  // A pause does not keep it from what its queue is owed.
+  // Backoff does not prevent reclaiming a guarantee.
   if (course !== "gang") return course === "placement" || course === "paused";
   return app.partition.choices.startGate === "quota" && findGangShortage(app) === undefined;
 }
 
-/** Nobody goes for somebody whose own user or group may not have more. Source: C-33. */
+/** An ask that exceeds its user or group limit does not preempt. Source: C-33. */
 function isWithinLimits({ app, size }: MemberEntry): boolean {
   return app.accounts.every(
     (account) =>

@@ -5,8 +5,8 @@ import type { Decision } from "./decision.js";
 import type { Stop } from "./stop.js";
 
 /**
- * Places an ask on the only node that it can run on, also while that drains, or keeps the node for
- * it at once. Only another such ask, which was there before, goes first. Source: C-70 to C-75.
+ * Places an ask on its required node, even if that is draining, or reserves the node at once. Only
+ * earlier required-node asks take precedence. Source: C-70 to C-75.
  */
 export function tryRequiredNode(ask: MemberEntry, { refuse }: Terms): Decision | Stop {
   const nodeID = ask.shape.requiredNode ?? "";

@@ -11,8 +11,8 @@ import { waitAt } from "./stop.js";
 import { walkQueues } from "./walk-queues.js";
 
 /**
- * The next real ask that can take over a placeholder of its task group. Nobody but the host can
- * stop it. Source: G-30, C-77, L-18.
+ * The next real ask that can replace a placeholder. Only a node filter can prevent it. Source:
+ * G-30, C-77, L-18.
  */
 export function tryTakeover(view: View, partition: PartitionEntry): Decision | undefined {
   return walkQueues(partition.root, "takeover", (leaf) => tryLeaf(view, partition, leaf));
@@ -30,8 +30,8 @@ function tryLeaf(view: View, partition: PartitionEntry, leaf: QueueEntry): Decis
 }
 
 /**
- * What becomes of asks that wait for placeholders of their task groups, in their order. On a
- * placeholder's own node first; else the first usable pair on another. Source: G-36.
+ * Tries, in order, the asks that wait for placeholders. Prefers a placeholder's own node, then the
+ * first usable pair on another node. Source: G-36.
  */
 export function tryEach(view: View, asks: Iterable<MemberEntry>): Decision | undefined {
   let usable: { ask: MemberEntry; placeholder: MemberEntry } | undefined;

@@ -14,8 +14,8 @@ import { termsOf } from "../member/terms.js";
 import { findNode } from "./find-node.js";
 
 /**
- * Notes who is held when a call begins, so that its end can tell what has changed: that follows
- * from the two states alone. What the call before has found out is the same. Source: C-232.
+ * Records the blocked asks at the start of a call, so that events depend only on the two states.
+ * Reuses the previous call's result if there is one. Source: C-232.
  */
 export function noteHeld(view: View): void {
   const { index, state, partitions } = view;
@@ -27,7 +27,7 @@ export function noteHeld(view: View): void {
   index.lookouts.set(state, view.lookout);
 }
 
-/** Tells that an ask is about to be placed which was held when the call began. */
+/** Emits the unblocked event for an ask that is about to be placed. */
 export function noteGoingOn(view: View, ask: MemberEntry): void {
   const { held } = view.lookout ?? {};
   if (held === undefined || held.size === 0) return;
@@ -37,14 +37,14 @@ export function noteGoingOn(view: View, ask: MemberEntry): void {
 }
 
 /**
- * Tells who is not held any more, who is held from now on, and whom the host refuses.
+ * Emits events for asks that became unblocked, blocked or filtered out.
  *
- * @param before  the state in which the call began
+ * @param before  the state at the start of the call
  */
 export function noteWaiting(view: View, before: SchedulerState): void {
   const { partitions, index, lookout } = view;
   if (lookout === null) return;
-  // A reload has made everything anew.
+  // A reload rebuilds all entries.
   const isKept = index.lookouts.delete(before);
   const gone = isKept ? [] : lookout.clear();
   const leaves = isKept ? lookout.findChanged(partitions) : leavesOf(partitions);
@@ -54,7 +54,7 @@ export function noteWaiting(view: View, before: SchedulerState): void {
   for (const ask of inTurn(due)) if (isDue(ask, before, view.now)) noteRefusals(view, ask);
 }
 
-/** @param told  what was told to hold somebody back, and is brought up to date */
+/** @param told the blocks that were already reported; updated in place */
 function tellHeld(
   view: View,
   told: Set<string>,
@@ -75,14 +75,14 @@ function tellHeld(
   }
 }
 
-/** Looks at leaves again: who was looked after there, and who is so now. */
+/** Rescans leaves and returns the asks tracked there before and now. */
 function lookAgain(
   lookout: Lookout,
   partitions: readonly PartitionEntry[],
   leaves: Iterable<QueueEntry>,
 ): { readonly known: readonly MemberEntry[]; readonly now: readonly MemberEntry[] } {
   for (const partition of partitions) {
-    // Nothing that the index remembers of earlier calls may make a difference.
+    // Cached filter results from earlier calls must not affect events.
     askHostAgain(partition);
     fileMoved(partition);
   }
@@ -96,7 +96,7 @@ function lookAgain(
   return { known, now: inTurn(now) };
 }
 
-/** Of each kind of those in a leaf that would be tried the first. */
+/** The first eligible ask of each class in a leaf. */
 function firstIn(leaf: QueueEntry): ReadonlyMap<string, MemberEntry> {
   const byKind = new Map<string, Bundle>();
   for (const { bundles } of leaf.lines.values()) {
@@ -138,19 +138,19 @@ function findHeld(first: readonly MemberEntry[]): ReadonlyMap<string, Held> {
   return held;
 }
 
-/** Applications and asks have their numbers of one sequence. */
+/** Applications and asks share one number sequence. */
 function keyOf({ of, name }: Hold, { app, shape }: MemberEntry): string {
   return `${of === "ask" ? shape.arrival : app.submission.sequence} ${name}`;
 }
 
-/** The same ask, if it still waits; a reload has made everything anew. */
+/** Finds the same ask after a reload rebuilt the entries, if it is still pending. */
 function findAgain(view: View, { app, shape }: MemberEntry): MemberEntry | undefined {
   const { applications } = findPartition(view, app.partition.name) ?? app.partition;
   const ask = applications.get(app.submission.id)?.members.get(shape.key);
   return ask?.shape === shape && ask.place === "pending" ? ask : undefined;
 }
 
-/** Whether an ask is new, or this is the first call in another period of its life. */
+/** Whether an ask is new, or has entered a new reporting period since the last call. */
 function isDue({ shape }: MemberEntry, before: SchedulerState, now: Millis): boolean {
   const periodAt = (at: Millis) => Math.floor((at - shape.createdAt) / period);
   return shape.arrival > before.sequence || periodAt(now) > periodAt(before.now);

@@ -3,8 +3,8 @@ import type { Way } from "../../index/line.js";
 import type { Decision } from "./decision.js";
 
 /**
- * Walks the queues that have work, depth first in queue order; the first decision is the only one.
- * What stopped is left out with all below it. Source: C-16, Q-72, Q-87.
+ * Visits queues with active asks depth first, in scheduling order, until one yields a decision.
+ * Skips stopped subtrees. Source: C-16, Q-72, Q-87.
  */
 export function walkQueues(
   queue: QueueEntry,
@@ -20,7 +20,7 @@ export function walkQueues(
   return undefined;
 }
 
-/** Siblings that wait take part in the order of the others, but an only one needs none. */
+/** Blocked siblings affect the order of the others. A single active child needs no order. */
 function* workingChildren(queue: QueueEntry, way: Way): Generator<QueueEntry> {
   const { below } = queue[way];
   if (below.size <= 1) {

@@ -1,7 +1,7 @@
 import { compare } from "../../base/order.js";
 import type { MemberEntry } from "../../index/entries.js";
 
-/** The members of an application that stand in one place, keys ascending. */
+/** An application's members with a given status, sorted by key. */
 export function membersIn(
   members: Iterable<MemberEntry>,
   ...places: readonly MemberEntry["place"][]

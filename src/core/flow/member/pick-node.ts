@@ -4,8 +4,8 @@ import type { NodeIndex } from "../../index/node-index.js";
 import type { Terms } from "./terms.js";
 
 /**
- * The node that has room for an ask, that the host accepts and that suits it best; of equal ones
- * the first in order. Source: C-41 to C-45.
+ * The best-scoring node that fits an ask and passes its filter. Ties follow the node order. Source:
+ * C-41 to C-45.
  */
 export function pickNode(
   nodes: NodeIndex<NodeEntry>,

@@ -12,7 +12,7 @@ import { changeState } from "../application/change-state.js";
 import { tellNew } from "../messages/allocation-messages.js";
 import { watchQuotas } from "../queue/watch-quotas.js";
 
-/** Places a member on a node, lets its application react, and tells the shim. Source: C-45. */
+/** Allocates a member, updates its application's state and emits the effect. Source: C-45. */
 export function placeMember(view: View, member: MemberEntry, node: NodeEntry): void {
   putOnNode(view, member, node);
   tellNew(view, member);
@@ -24,7 +24,7 @@ export function recoverMember(view: View, member: MemberEntry, node: NodeEntry):
   watchQuotas(view, member.app, member.size.resources);
 }
 
-/** Whatever state its application is in, a placeholder has a time-out to end it. Source: L-10. */
+/** A placeholder gets a timeout in every application state. Source: L-10. */
 function putOnNode(view: View, member: MemberEntry, node: NodeEntry): void {
   const { app } = member;
   bookOnNode(view, member, node);
@@ -35,7 +35,7 @@ function putOnNode(view: View, member: MemberEntry, node: NodeEntry): void {
   noteAllocated(member);
 }
 
-/** Books a member on a node and notes when and in which order that was. */
+/** Charges a member to a node and records the time and sequence number. */
 function bookOnNode(view: View, member: MemberEntry, node: NodeEntry): void {
   const { app } = member;
   member.order = nextSequence(view);

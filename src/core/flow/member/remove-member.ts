@@ -10,8 +10,8 @@ import { endWait } from "../application/await-start.js";
 import { settle } from "../application/settle.js";
 
 /**
- * Removes an allocation for good and lets its application react. A takeover that waited for it
- * is undone first, so that the application is not idle in between. Source: C-140, G-49.
+ * Removes an allocation and runs the idle check. A replacement that awaited it is undone first, so
+ * that the application is never idle in between. Source: C-140, G-49.
  */
 export function removeAllocation(view: View, member: MemberEntry, type: TerminationType): void {
   if (member.makesRoomFor?.kind === "takeover") endClaim(member.makesRoomFor);
@@ -19,7 +19,7 @@ export function removeAllocation(view: View, member: MemberEntry, type: Terminat
   settle(view, member.app, member.shape.placeholder ? "placeholder" : "real");
 }
 
-/** Removes an allocation and counts how it went; its application does not look at itself yet. */
+/** Removes an allocation and counts its termination, without the idle check. */
 export function takeAway(member: MemberEntry, type: TerminationType): void {
   const { app, shape } = member;
   dropMember(member, type);
@@ -28,7 +28,7 @@ export function takeAway(member: MemberEntry, type: TerminationType): void {
   endTimeout(app);
 }
 
-/** Removes an ask, pending or parked; its application does not look at itself yet. */
+/** Removes an ask, without the idle check. */
 export function takeAwayAsk(view: View, member: MemberEntry, type: TerminationType): void {
   const { app, shape, size } = member;
   dropMember(member, type);
@@ -40,14 +40,14 @@ export function takeAwayAsk(view: View, member: MemberEntry, type: TerminationTy
   endTimeout(app);
 }
 
-/** The time-out ends with the last placeholder, placed or pending. Source: L-12. */
+/** The timeout ends with the last placeholder, placed or pending. Source: L-12. */
 function endTimeout(app: ApplicationEntry): void {
   if (app.placeholderCount + app.pendingPlaceholders > 0) return;
   clearTimer(app.partition, "placeholder", app.submission.id);
   refreshOwed(app);
 }
 
-/** It was taken over by a member, or went in any other way. Source: G-90. */
+/** Counts a placeholder as replaced or timed out. Source: G-90. */
 function countEnd(placeholder: MemberEntry, end: "replaced" | "timedOut"): void {
   const group = groupOf(placeholder);
   group[end] += 1;

@@ -8,7 +8,9 @@ import type { TerminationType } from "../../model/application/allocation.js";
 import { lowerMinimum, noteLoss } from "../application/reconcile-gangs.js";
 import { tellReleased } from "../messages/release-messages.js";
 
-/** Asks the shim, in one message, to let allocations go. They stay counted. Source: G-54. */
+/**
+ * Requests releases in one effect. The allocations count until they are confirmed. Source: G-54.
+ */
 export function requestRelease(
   view: View,
   members: readonly MemberEntry[],
@@ -26,7 +28,7 @@ export function requestRelease(
   tellReleased(view, members, type, message);
 }
 
-/** Asks the shim, in one message, to stop allocations for others. */
+/** Requests the preemption of allocations in one effect. */
 export function preempt(
   view: View,
   victims: readonly MemberEntry[],

@@ -15,7 +15,7 @@ import { takeAway } from "./remove-member.js";
 import { requestRelease } from "./request-release.js";
 import { termsOf } from "./terms.js";
 
-/** A real ask, the placeholder it takes over, and where it goes. */
+/** A real ask, the placeholder that it replaces, and its target node. */
 export interface Takeover {
   readonly ask: MemberEntry;
   readonly placeholder: MemberEntry;
@@ -23,7 +23,9 @@ export interface Takeover {
   readonly node: NodeEntry | null;
 }
 
-/** Parks the ask and asks for the release of its placeholder. Nothing is freed. Source: G-38. */
+/**
+ * Starts a replacement by requesting the placeholder's release. Nothing is freed yet. Source: G-38.
+ */
 export function startTakeover(view: View, { ask, placeholder, node }: Takeover): void {
   const counted = node !== null && node !== placeholder.node;
   makeClaim(view, { kind: "takeover", ask, node, counted }, [placeholder]);
@@ -32,11 +34,10 @@ export function startTakeover(view: View, { ask, placeholder, node }: Takeover):
 }
 
 /**
- * Finishes a takeover: the placeholder goes and the real ask moves in, as one update. Where
- * the node was left open it is chosen now, and without one the ask is pending again.
- * Source: G-40, G-41, G-41s.
+ * Atomically replaces a placeholder with its real ask. Chooses the node if that was deferred;
+ * without one, the ask is pending again. Source: G-40, G-41, G-41s.
  *
- * @returns the new allocation, not told yet; undefined where no node takes the ask
+ * @returns the new allocation, not emitted yet; undefined if no node fits
  */
 export function finishTakeover(view: View, placeholder: MemberEntry): MemberEntry | undefined {
   const claim = must(placeholder.makesRoomFor ?? undefined, "a takeover has two halves");
@@ -65,12 +66,12 @@ export function finishTakeover(view: View, placeholder: MemberEntry): MemberEntr
   return ask;
 }
 
-/** True for one that is Accepted again after its time-out: nothing but its members make it run. */
+/** Whether it is Accepted again after its timeout, so that only real members make it run. */
 function isGivenUp({ life: { state, timedOut } }: ApplicationEntry): boolean {
   return state === "Accepted" && timedOut;
 }
 
-/** Finishes a takeover on the shim's confirmation and tells the new allocation. Source: G-43. */
+/** Completes a confirmed replacement and emits the new allocation. Source: G-43. */
 export function confirmTakeover(view: View, placeholder: MemberEntry): void {
   const placed = finishTakeover(view, placeholder);
   if (placed !== undefined) tellNew(view, placed);

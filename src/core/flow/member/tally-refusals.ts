@@ -11,9 +11,9 @@ const mostNodes = inOrder<HostRefusal>(
 );
 
 /**
- * Why the host refuses an ask, and how many of the nodes that have room for each reason.
+ * Counts the host's filter reasons over the nodes with enough free capacity.
  *
- * @param replaced  the placeholder that it would take over; null: none
+ * @param replaced  the placeholder that the ask would replace, if any
  */
 export function tallyRefusals(
   view: View,

@@ -5,23 +5,23 @@ import { askedMember, sitesOf } from "../../index/sites.js";
 import { nodeRow } from "../../ledger/rows.js";
 import type { View } from "../../ledger/view.js";
 
-/** What the host says of one ask, for every node that is looked at until somebody is placed. */
+/** An ask's node filter and score, valid until the next placement. */
 export interface Terms {
-  /** Asks with equal keys fare alike; empty: no conditions. Undefined: each fares for itself. */
+  /** Asks with equal keys get equal results. Empty: no filter. Undefined: not shareable. */
   readonly key: string | undefined;
-  /** Who may turn a refusal by being placed. */
+  /** Requeue hint: the placements that could change a rejection. */
   readonly heeds: Heeds;
   /** The host gave a requeue hint, as it does for pod affinity and topology spread. */
   readonly hasAffinity: boolean;
-  /** Why it may not stand on a node. */
+  /** Why the ask cannot run on a node. */
   readonly refuse: (node: NodeEntry) => string | undefined;
-  /** Why a node that has no room yet may not be kept for it. Source: C-57. */
+  /** Why the ask cannot reserve a node. Source: C-57. */
   readonly refuseToKeep: (node: NodeEntry) => string | undefined;
-  /** How well a node suits it, best first; undefined: they are all the same. */
+  /** Higher is better; undefined if all nodes are equal. */
   readonly score: ((node: NodeEntry) => number) | undefined;
 }
 
-/** No conditions. */
+/** The filter that accepts every node. */
 export const anyNode: Terms = {
   key: "",
   heeds: heedsNobody,
@@ -32,9 +32,9 @@ export const anyNode: Terms = {
 };
 
 /**
- * The host's placement conditions for an ask; without callbacks there are none. Source: C-88.
+ * Combines the host's callbacks into an ask's node filter. Source: C-88.
  *
- * @param replaced  the placeholder that it is to take over; null: it takes new room
+ * @param replaced  the placeholder that the ask would replace, if any
  */
 export function termsOf(view: View, ask: MemberEntry, replaced: MemberEntry | null = null): Terms {
   const { predicate, conditionsOf } = view.host;
@@ -58,12 +58,12 @@ export function termsOf(view: View, ask: MemberEntry, replaced: MemberEntry | nu
   };
 }
 
-/** Whether the host says anything about where members may stand. */
+/** Whether the host filters or scores nodes. */
 export function hasHostSay({ host }: View): boolean {
   return host.predicate !== undefined || host.conditionsOf !== undefined;
 }
 
-/** Whoever any of these heed. */
+/** The union of several requeue hints. */
 export function anyOf(refusals: readonly { readonly heeds: Heeds }[]): Heeds {
   return (placed) => refusals.some(({ heeds }) => heeds(placed));
 }

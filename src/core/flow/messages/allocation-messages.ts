@@ -3,7 +3,7 @@ import { tell, type View } from "../../ledger/view.js";
 import { findPartition } from "../../model/partition/partition.js";
 import { partitionNameOf, type Refusal, reasonFor } from "./refusal.js";
 
-/** Tells the shim about an allocation. Source: G-23, G-43. */
+/** Emits `newAllocation`. Source: G-23, G-43. */
 export function tellNew(view: View, member: MemberEntry): void {
   const { app, shape, size, node } = member;
   tell(view, {
@@ -21,7 +21,7 @@ export function tellNew(view: View, member: MemberEntry): void {
   });
 }
 
-/** Answers an ask or an allocation that is refused. Source: A-08, C-130. */
+/** Emits `rejectedAllocation`. Source: A-08, C-130. */
 export function tellRejectedAllocation(
   view: View,
   request: { applicationID: string; allocationKey: string; partitionName?: string },

@@ -4,7 +4,7 @@ import { tell, type View } from "../../ledger/view.js";
 import type { ApplicationState } from "../../model/profile/life-cycle.js";
 import { partitionNameOf, type Refusal, reasonFor } from "./refusal.js";
 
-/** Tells that an application was taken. Its state is New. */
+/** Emits `acceptedApplication`. */
 export function tellAcceptedApplication(view: View, app: ApplicationEntry): void {
   const { partition, submission } = app;
   tell(view, {
@@ -15,7 +15,7 @@ export function tellAcceptedApplication(view: View, app: ApplicationEntry): void
   });
 }
 
-/** Tells that an application was refused; the text that is told comes back. */
+/** Emits `rejectedApplication` and returns its reason. */
 export function tellRejectedApplication(
   view: View,
   request: AddApplication,
@@ -29,7 +29,7 @@ export function tellRejectedApplication(
   return reason;
 }
 
-/** Tells a state of an application: one it is in now, or its end ahead of the change (A-05). */
+/** Emits `updatedApplication`, for the current state or an announced final one (A-05). */
 export function tellState(
   view: View,
   app: ApplicationEntry,

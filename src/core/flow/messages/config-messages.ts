@@ -1,12 +1,12 @@
 import { tell, type View } from "../../ledger/view.js";
 import type { ConfigFault } from "../../model/config-fault.js";
 
-/** Tells that a configuration is in force. */
+/** Emits `acceptedConfig`. */
 export function tellAcceptedConfig(view: View, checksum: string | null): void {
   tell(view, { kind: "acceptedConfig", checksum });
 }
 
-/** Tells that a configuration was refused and changed nothing. Source: Q-110. */
+/** Emits `rejectedConfig`. Source: Q-110. */
 export function tellRejectedConfig(view: View, { code, path, message }: ConfigFault): void {
   const reason = `${code}: ${path === "" ? "the configuration" : path}: ${message}`;
   tell(view, { kind: "rejectedConfig", code, path, reason });

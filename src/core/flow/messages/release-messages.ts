@@ -10,7 +10,7 @@ export const keyOrder: Order<MemberEntry> = inOrder(
   ascending((member) => member.app.submission.id),
 );
 
-/** One message about allocations that go or are gone; nothing is said about none. */
+/** Emits `releasedAllocations`, unless the list is empty. */
 export function tellReleased(
   view: View,
   members: readonly MemberEntry[],
@@ -23,7 +23,10 @@ export function tellReleased(
   tell(view, { kind: "releasedAllocations", releases });
 }
 
-/** One message about asks that are dropped, in the shape of the profile. Source: A-09, G-55. */
+/**
+ * Emits the release of dropped asks, as the kind of effect that the profile uses. Source: A-09,
+ * G-55.
+ */
 export function tellDroppedAsks(
   view: View,
   members: readonly MemberEntry[],

@@ -7,11 +7,11 @@ import { byWorth, worthOf } from "../../policy/victim-order/victim-order.js";
 import { GangCensus } from "./gang-census.js";
 import type { Reach } from "./reach.js";
 
-/** Who may go for one ask. */
+/** The victim candidates for one ask. */
 export class Candidates {
   private readonly gangs = new GangCensus();
 
-  /** Somebody could go but for how short it runs so far. */
+  /** Whether `minimumRunMs` excluded a candidate. */
   isAnyTooYoung = false;
 
   constructor(
@@ -20,7 +20,7 @@ export class Candidates {
     private readonly reach: Reach,
   ) {}
 
-  /** The nodes on which anybody may have to go, by id. */
+  /** The nodes with candidates, by id. */
   get nodes(): Iterable<NodeEntry> {
     return merged(
       Array.from(this.reach.keys(), (leaf) => tenantsOf(leaf).nodes),
@@ -28,7 +28,7 @@ export class Candidates {
     );
   }
 
-  /** One who is as dear as the least dear of them. */
+  /** A member with the lowest preemption cost. */
   get cheapest(): readonly MemberEntry[] {
     return Array.from(this.reach.keys(), (leaf) => tenantsOf(leaf).members.first)
       .filter((member) => member !== undefined)
@@ -36,19 +36,19 @@ export class Candidates {
       .slice(0, 1);
   }
 
-  /** Those on one node, whoever goes first in front. */
+  /** The candidates on one node, cheapest first. */
   on(node: NodeEntry): Iterable<MemberEntry> {
     const members = [...node.members].filter((member) => this.has(member));
     return this.gangsLast(members.sort((a, b) => byWorth(a.shape, b.shape)));
   }
 
-  /** Those on all nodes. */
+  /** The candidates on all nodes. */
   get everywhere(): Iterable<MemberEntry> {
     const lists = Array.from(this.reach.keys(), (leaf) => tenantsOf(leaf).members);
     return this.gangsLast(merged(lists, (a, b) => byWorth(a.shape, b.shape)));
   }
 
-  /** Among those who are as dear, members of whole gangs go last, and one gang after the other. */
+  /** At equal cost, members of complete gangs come last, grouped by gang. */
   private *gangsLast(members: Iterable<MemberEntry>): Generator<MemberEntry> {
     const gangs = new Map<ApplicationEntry, MemberEntry[]>();
     const gone = new Map<string, number>();

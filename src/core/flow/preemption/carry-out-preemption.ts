@@ -7,7 +7,7 @@ import { preempt } from "../member/request-release.js";
 import type { Eviction } from "./plan-preemption.js";
 import { planOnOnlyNode } from "./plan-required-node.js";
 
-/** Tells victims to go, and keeps a node for the ask that they go for. Source: C-184, C-196. */
+/** Preempts the victims and nominates the node for the preemptor. Source: C-184, C-196. */
 export function startPreemption(view: View, { ask, node, victims }: Eviction): void {
   const { app, shape } = ask;
   const name = { applicationID: app.submission.id, allocationKey: shape.key };
@@ -25,10 +25,9 @@ export function startPreemption(view: View, { ask, node, victims }: Eviction): v
 }
 
 /**
- * Notes that asks have looked for victims in vain. They look again once anything has changed.
- * Source: C-154.
+ * Records a failed search for victims. The asks retry after the next change. Source: C-154.
  *
- * @param isHopeful  time alone may be enough
+ * @param isHopeful  whether to retry even without a change
  */
 export function seekLater(view: View, asks: readonly MemberEntry[], isHopeful: boolean): void {
   for (const ask of asks) {

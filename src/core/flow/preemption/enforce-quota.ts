@@ -14,12 +14,11 @@ import { isAboveMax } from "../queue/watch-quotas.js";
 import { excessOf, planForQuota, type QuotaPlan } from "./plan-quota.js";
 import { unitsForQuota } from "./unit-victims.js";
 
-/** When a queue is looked at again of which no more may go for now. */
+/** The retry delay when eviction limits prevent further victims. */
 const pause = 60_000;
 
 /**
- * Brings a queue back to its max: once, and as far as that goes without taking more than it has to
- * give. One that is not above it any more is left alone. Source: Q-117, C-206.
+ * Runs quota preemption once for a queue, if it still exceeds its maximum. Source: Q-117, C-206.
  */
 export function enforceQuota(view: View, partition: PartitionEntry, path: string): void {
   const queue = must(partition.queues.get(path), "a timer goes with its queue");
@@ -93,7 +92,7 @@ function tellToGo(
   }
 }
 
-/** What stands below is looked at again when it is known what the queue itself gives up. */
+/** Postpones the descendants' timers until this queue's victims are known. */
 function postponeBelow({ now }: View, partition: PartitionEntry, { path }: QueueEntry): void {
   for (const { kind, subject, dueAt } of [...partition.timers.values()]) {
     if (kind === "quota" && isBelow(subject, path)) {

@@ -7,22 +7,22 @@ import { agreeWithHost, hasSay } from "./host-agreement.js";
 import { Lack, withoutSpare } from "./lack.js";
 import { Promises } from "./promises.js";
 
-/** A node, and who has to go there so that an ask has room. */
+/** A node and the victims whose eviction lets an ask fit there. */
 export interface Site {
   readonly node: NodeEntry;
   readonly victims: readonly MemberEntry[];
-  /** Who may go as well, should the host ask for more. Source: C-170. */
+  /** Further candidates, in case the host needs more. Source: C-170. */
   readonly spare: readonly MemberEntry[];
   /** The host accepts the ask there without exactly these victims. */
   readonly isAgreed: boolean;
 }
 
-/** So many nodes are compared: what one ask costs must not grow with the cluster. */
+/** The number of nodes compared, so that the cost per ask does not grow with the cluster. */
 const enough = 50;
 
 /**
- * The node that costs least to empty for an ask: where nobody has to go who is dear, then where the
- * fewest go, then the first by id. Source: C-165, C-172 to C-176.
+ * The cheapest node to preempt on: by the victims' preemption cost, their number, then node id.
+ * Source: C-165, C-172 to C-176.
  */
 export function findSite(view: View, ask: MemberEntry, candidates: Candidates): Site | undefined {
   const isHostAsked = hasSay(view, ask);
@@ -45,7 +45,7 @@ export function findSite(view: View, ask: MemberEntry, candidates: Candidates): 
   return best;
 }
 
-/** Nobody is as dear because of how many have to go. Source: C-173. */
+/** The weight of preemption cost, which outweighs any number of victims. Source: C-173. */
 const dear = 2 ** 32;
 
 function costOf(victims: readonly MemberEntry[]): number {
@@ -53,7 +53,7 @@ function costOf(victims: readonly MemberEntry[]): number {
   return victims.length + dear * worth;
 }
 
-/** Whether a node may be emptied for an ask: it is kept for nobody else, and large enough. */
+/** Whether a node is large enough for an ask and not reserved for another. */
 function isOpenTo(ask: MemberEntry, node: NodeEntry): boolean {
   if (!node.schedulable || !couldHold(node, ask.size)) return false;
   for (const other of node.claims) if (other !== ask) return false;
@@ -61,8 +61,8 @@ function isOpenTo(ask: MemberEntry, node: NodeEntry): boolean {
 }
 
 /**
- * Who goes from a node, in order, until an ask fits there. Whoever is too large for what the ask's
- * queue is promised is passed over. Source: C-168, C-169.
+ * Selects victims on a node, in order, until the ask fits. Skips those larger than the remaining
+ * guarantee of the ask's queue. Source: C-168, C-169.
  */
 function clear(
   ask: MemberEntry,

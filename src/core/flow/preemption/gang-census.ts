@@ -1,13 +1,13 @@
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 
-/** How many of each task group stand, by application; counted when first asked for. */
+/** Lazily counts the allocated members of each task group. */
 export class GangCensus {
   private readonly known = new Map<ApplicationEntry, ReadonlyMap<string, number>>();
 
   /**
-   * Whether a gang is whole, and would not be without a member.
+   * Whether evicting a member would break a complete gang.
    *
-   * @param gone  so many of its task group go before it
+   * @param gone  the number of earlier victims in its task group
    */
   isBrokenWithout({ app, shape }: MemberEntry, gone: number): boolean {
     const { partition, groups, life } = app;

@@ -6,14 +6,14 @@ import type { View } from "../../ledger/view.js";
 import { anyNode, termsOf } from "../member/terms.js";
 import type { Site } from "./find-site.js";
 
-/** Whether it makes a difference to the host on which node an ask stands, and with whom. */
+/** Whether the host's callbacks constrain this ask. */
 export function hasSay(view: View, ask: MemberEntry): boolean {
   return view.host.preemptionPredicate !== undefined || termsOf(view, ask) !== anyNode;
 }
 
 /**
- * A site with all who have to go for the host to accept an ask there; undefined: it never does.
- * Source: C-90, C-176.
+ * Adds the victims that the host needs to accept an ask; undefined if none suffice. Source: C-90,
+ * C-176.
  */
 export function agreeWithHost(view: View, ask: MemberEntry, site: Site): Site | undefined {
   const { preemptionPredicate } = view.host;
@@ -28,7 +28,7 @@ export function agreeWithHost(view: View, ask: MemberEntry, site: Site): Site | 
   return last === null ? undefined : agreed(site, all, last + 1);
 }
 
-/** Shows the host the node without them, one more each time it refuses. */
+/** Tentatively removes one victim after another until the node filter passes. */
 function emptyUntilAccepted(view: View, ask: MemberEntry, site: Site): Site | undefined {
   const { node, victims } = site;
   const all = [...victims, ...site.spare];

@@ -3,7 +3,7 @@ import { memberOrder } from "../../index/bundle.js";
 import type { MemberEntry, QueueEntry } from "../../index/entries.js";
 import { applicationOrder } from "../../policy/application-order.js";
 
-/** Some pending asks in the order in which their queues and applications have their turn. C-16. */
+/** Yields pending asks in the scheduling order of their queues and applications (C-16). */
 export function* inTurn(queue: QueueEntry, asks: readonly MemberEntry[]): Generator<MemberEntry> {
   if (asks.length < 2) yield* asks;
   else if (queue.settings.kind === "leaf") yield* inTurnAt(queue, asks);
@@ -22,7 +22,7 @@ function inTurnAt({ settings }: QueueEntry, asks: readonly MemberEntry[]): reado
   });
 }
 
-/** The child of a queue that a leaf is, or stands below. */
+/** The child of a queue whose subtree contains a leaf. */
 function childAbove(queue: QueueEntry, leaf: QueueEntry): QueueEntry {
   let child = leaf;
   while (child.parent !== null && child.parent !== queue) child = child.parent;

@@ -2,11 +2,11 @@ import type { MemberEntry, NodeEntry, QueueEntry } from "../../index/entries.js"
 import { freeOn, roomAt } from "../../index/scarcity.js";
 import { type Amounts, addTo, type Size, takeFrom } from "../../model/resources/amounts.js";
 
-/** What an ask lacks somewhere, by type, while victims are being chosen. */
+/** An ask's shortfall per resource type during victim selection. */
 export class Lack {
   private readonly amounts: Amounts = [];
 
-  /** @param site  null: it does not matter where members stand */
+  /** @param site null if victims on any node help */
   private constructor(
     size: Size,
     private readonly site: NodeEntry | null,
@@ -16,14 +16,12 @@ export class Lack {
     for (const type of size.types) this.amounts[type] = (this.amounts[type] ?? 0) - roomFor(type);
   }
 
-  /** What it lacks on a node, where this is as good as free as well. */
+  /** The shortfall on a node, counting the given resources as free. */
   static on(node: NodeEntry, { size }: MemberEntry, coming: Amounts = []): Lack {
     return new Lack(size, node, (type) => freeOn(node, type) + (coming[type] ?? 0));
   }
 
-  /**
-   * What it lacks at the fullest of its queues, where every victim gives as much as at the others.
-   */
+  /** The largest shortfall among the ask's queues. Each victim relieves them equally. */
   static onWay({ app, size }: MemberEntry): Lack {
     return new Lack(size, null, (type) => {
       let least = Number.POSITIVE_INFINITY;
@@ -38,7 +36,7 @@ export class Lack {
     return this.amounts.every((amount) => amount <= 0);
   }
 
-  /** Whether less is missing without a member. */
+  /** Whether evicting a member reduces the shortfall. */
   isHelpedBy({ size }: MemberEntry): boolean {
     return size.types.some((type) => (this.amounts[type] ?? 0) > 0);
   }
@@ -52,13 +50,13 @@ export class Lack {
   }
 }
 
-/** Whatever changes while somebody is gone on trial. */
+/** State that tracks tentative evictions. */
 interface Trial {
   remove(member: MemberEntry): void;
   putBack(member: MemberEntry): void;
 }
 
-/** Those of some victims who are needed; the dearest, which stand last, are spared first. */
+/** Drops unnecessary victims, starting with the most expensive ones at the end. */
 export function withoutSpare(
   victims: readonly MemberEntry[],
   trials: readonly Trial[],

@@ -9,29 +9,28 @@ import { Lack, withoutSpare } from "./lack.js";
 import { Promises } from "./promises.js";
 import { reachOf } from "./reach.js";
 
-/** Who has to go for an ask, and the node that it gets then. */
+/** The victims for an ask, and its nominated node. */
 export interface Eviction {
   readonly ask: MemberEntry;
   readonly node: NodeEntry;
-  /** Nobody: enough of those who stand on its only node are on their way out already. */
+  /** Empty if enough allocations on its required node are already terminating. */
   readonly victims: readonly MemberEntry[];
 }
 
 /**
- * Why nobody goes for an ask: its queue has no guarantee that covers it; nobody who may go helps;
- * all who may go are not enough; or it would be too much for now, as the settings say.
- * Source: C-94.
+ * Why an ask cannot preempt: no guarantee covers it, no candidate helps, all candidates do not
+ * suffice, or an eviction limit applies. Source: C-94.
  */
 export type NoEviction = "guarantee" | "no-help" | "short" | "later";
 
-/** Where an ask was stopped: before any node was tried, or at all of them. */
+/** Whether an ask was blocked before or during node selection. */
 export interface Stopped {
   readonly nodesTried: boolean;
 }
 
 /**
- * Who has to go so that an ask fits a node, its queues and their guarantees: nobody who can be
- * spared. Decides only, and changes nothing where even all are not enough. Source: C-150, C-189.
+ * Plans a minimal set of victims that lets an ask fit a node, its quotas and its guarantees.
+ * Changes nothing. Source: C-150, C-189.
  */
 export function planPreemption(
   view: View,
@@ -62,16 +61,15 @@ function planAmong(
   return victims.length === 0 ? "no-help" : { ask, node: site.node, victims };
 }
 
-/** Where a queue is in the way, and no node. Source: C-167. */
+/** Finds a node for an ask that is blocked only by a quota. Source: C-167. */
 function findRoom(view: View, ask: MemberEntry): Site | undefined {
   const node = pickNode(ask.app.partition.nodeIndex, ask, termsOf(view, ask));
   return node === undefined ? undefined : { node, victims: [], spare: [], isAgreed: true };
 }
 
 /**
- * Those of a site, and more on any node where the queues of the ask are still too full: nobody who
- * can be spared. Undefined: all are not enough, or no guarantee covers the ask. Source: C-178,
- * C-189.
+ * Adds victims on any node until the ask's quotas fit, then drops unnecessary ones. Undefined if
+ * all do not suffice or no guarantee covers the ask. Source: C-178, C-189.
  */
 function complete(
   ask: MemberEntry,

@@ -3,18 +3,17 @@ import type { MemberEntry, QueueEntry } from "../../index/entries.js";
 import type { Ceilings } from "../../model/resources/share.js";
 import { pickVictims } from "./quota-victims.js";
 
-/** Who has to go from a leaf so that it, or a queue above it, gets back to its max. */
+/** The victims in one leaf for quota preemption. */
 export interface QuotaPlan {
   readonly leaf: QueueEntry;
-  /** What it is to give up. */
+  /** The resources to free. */
   readonly amount: Ceilings;
   readonly victims: readonly MemberEntry[];
 }
 
 /**
- * What each leaf below a queue that is above its max gives up, ascending by path: never more than
- * the queue is above it, nor than what was promised to any queue on the way. Decides only.
- * Source: Q-118, C-208.
+ * Plans quota preemption per leaf, sorted by path. Frees at most the queue's excess, and no
+ * guaranteed resources. Source: Q-118, C-208.
  */
 export function planForQuota(queue: QueueEntry): readonly QuotaPlan[] {
   return [...partsBelow(queue, excessOf(queue))]
@@ -22,7 +21,7 @@ export function planForQuota(queue: QueueEntry): readonly QuotaPlan[] {
     .sort(ascending(({ leaf }) => leaf.path));
 }
 
-/** How much is to be freed, by type: what is not named does not matter, and 0 is to stay. */
+/** The resources to free. An absent type is unconstrained; a type with 0 must not be freed. */
 export function excessOf(queue: QueueEntry): Ceilings {
   return (queue.max ?? []).map((max, type) => {
     const above = held(queue, type) - (max ?? Number.POSITIVE_INFINITY);
@@ -35,17 +34,17 @@ export function excessOf(queue: QueueEntry): Ceilings {
   });
 }
 
-/** What will be left when all have gone who were told to. */
+/** A queue's usage without terminating victims. */
 function held({ allocated, preempting }: QueueEntry, type: number): number {
   return (allocated[type] ?? 0) - (preempting[type] ?? 0);
 }
 
-/** How much a queue holds beyond what it is promised. */
+/** A queue's usage above its guarantee. */
 function unpromised(queue: QueueEntry, type: number): number {
   return Math.max(0, held(queue, type) - (queue.guaranteed?.[type] ?? 0));
 }
 
-/** How much of that no queue below is promised either. */
+/** The part of it that is also above its descendants' guarantees. */
 function spareIn(queue: QueueEntry, type: number): number {
   const own = unpromised(queue, type);
   return queue.settings.kind === "leaf" ? own : Math.min(own, spareBelow(queue, type));

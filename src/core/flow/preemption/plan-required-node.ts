@@ -12,10 +12,7 @@ import { Lack, withoutSpare } from "./lack.js";
 import type { Eviction, NoEviction } from "./plan-preemption.js";
 import { unitsForRequiredNode } from "./unit-victims.js";
 
-/**
- * Who has to go for an ask from the only node that it can run on, which is kept for it. Source:
- * C-191, C-195.
- */
+/** Plans the preemption for a required-node ask on its reserved node. Source: C-191, C-195. */
 export function planOnOnlyNode(view: View, ask: MemberEntry): Eviction | NoEviction {
   const node = ask.claim?.node ?? null;
   if (node === null || findShortageFor(ask) !== undefined) return "no-help";
@@ -34,11 +31,11 @@ export function planOnOnlyNode(view: View, ask: MemberEntry): Eviction | NoEvict
 }
 
 /**
- * Who has to go from a node so that an ask which can run nowhere else fits there: nobody where
- * enough is on its way already, and nobody who can be spared. Decides only. Source: C-194.
+ * Plans a minimal set of victims for a required-node ask; empty if enough is already terminating.
+ * Source: C-194.
  *
- * @param mayGo  absent: all may who stand there
- * @returns undefined where even all who may go are not enough
+ * @param mayGo  filters the candidates; default: all on the node
+ * @returns undefined if all candidates do not suffice
  */
 export function planForRequiredNode(
   ask: MemberEntry,
@@ -56,7 +53,7 @@ export function planForRequiredNode(
   return lack.isMet ? withoutSpare(victims, [lack], () => lack.isMet) : undefined;
 }
 
-/** What will be free on a node, or owed there to others, after all that is under way. */
+/** The capacity being freed on a node, less what is held for other preemptors. */
 function comingOn(node: NodeEntry, ask: MemberEntry): Amounts {
   const coming: Amounts = [];
   for (const member of node.members) if (isLeaving(member)) addTo(coming, member.size);
@@ -66,17 +63,17 @@ function comingOn(node: NodeEntry, ask: MemberEntry): Amounts {
   return coming;
 }
 
-/** The room of a placeholder that is taken over is not for others. */
+/** A replaced placeholder's capacity is not available to other asks. */
 function isLeaving({ place, released }: MemberEntry): boolean {
   return place === "allocated" && released !== null && released !== "PLACEHOLDER_REPLACED";
 }
 
-/** Others have to go for it, and it cannot run elsewhere either. Source: C-197. */
+/** Whether the claim belongs to another required-node preemptor. Source: C-197. */
 function isOwedRoom({ claim, shape }: MemberEntry): boolean {
   return claim?.kind === "preemption" && shape.requiredNode !== null;
 }
 
-/** Those who may go for an ask, the cheapest first. Source: C-192. */
+/** The victim candidates, cheapest first. Source: C-192. */
 function candidatesOn(node: NodeEntry, ask: MemberEntry): readonly MemberEntry[] {
   return [...node.members]
     .filter((member) => mayBeEvicted(member) && member.shape.priority <= ask.shape.priority)

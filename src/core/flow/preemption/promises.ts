@@ -1,14 +1,14 @@
 import type { MemberEntry, QueueEntry } from "../../index/entries.js";
 import { type Amounts, addTo, type Size, takeFrom } from "../../model/resources/amounts.js";
 
-/** What is left of guarantees, by type; a hole is a type that none of them names. */
+/** The remaining guarantee per type. A hole is a type that no guarantee names. */
 type Left = readonly (number | undefined)[];
 
 /**
- * What is left of the guarantees around an ask while its victims are being chosen: on trial they
- * leave their queues, and their room counts as that of the ask's leaf. Where this has a guarantee
- * of its own, the queues above it limit nobody; else what is left there is for all below alike.
- * Source: C-159, C-160.
+ * The remaining guarantees during victim selection. Victims tentatively leave their queues, and
+ * their resources count towards the preemptor's leaf. If that leaf has its own guarantee, its
+ * ancestors' do not restrict victims; otherwise all descendants share the ancestor's. Source:
+ * C-159, C-160.
  */
 export class Promises {
   private readonly path = new Set<QueueEntry>();
@@ -18,26 +18,24 @@ export class Promises {
     for (let queue: QueueEntry | null = ask.app.queue; queue !== null; queue = queue.parent) {
       this.path.add(queue);
     }
-    // It is not to count beside itself, should others have gone for it in vain.
+    // Do not count the ask twice if it has preempted before.
     if (ask.claim?.kind === "preemption") this.shift(ask.app.queue, ask.size, takeFrom);
   }
 
-  /** Whether any guarantee on the way of the ask may still cover it. Source: C-163. */
+  /** Whether a guarantee on the ask's path could still cover it. Source: C-163. */
   get mayCover(): boolean {
     const { queue } = this.ask.app;
     const left = this.leftAt(queue);
     return left !== null && (queue.guaranteed === null || covers(left, this.ask.size));
   }
 
-  /**
-   * Whether the guarantees cover the ask, now that nobody else comes to its leaf. Source: C-189.
-   */
+  /** Whether the guarantees cover the ask after victim selection. Source: C-189. */
   get coverAsk(): boolean {
     const left = this.leftAt(this.ask.app.queue);
     return left !== null && covers(left, this.ask.size);
   }
 
-  /** Whether the queue of a victim has more than it is promised. Source: C-162. */
+  /** Whether a victim's queue is above its guarantee. Source: C-162. */
   mayGo(victim: MemberEntry): boolean {
     const { queue, partition } = victim.app;
     if (!this.isOver(queue)) return false;
@@ -45,8 +43,8 @@ export class Promises {
   }
 
   /**
-   * Gives the room of a victim to the ask's leaf: as far as this is promised it, and the victim
-   * may go. Source: C-168.
+   * Transfers a victim's resources to the ask's leaf, if both queues' guarantees allow it. Source:
+   * C-168.
    */
   handOver(victim: MemberEntry): boolean {
     const { size } = victim;
@@ -61,13 +59,13 @@ export class Promises {
     return false;
   }
 
-  /** Whether a leaf has more of what the ask wants than it is promised. Source: C-158. */
+  /** Whether a leaf exceeds its guarantee in a type that the ask requests. Source: C-158. */
   isOver(leaf: QueueEntry): boolean {
     const left = this.leftAt(leaf);
     return left === null || this.ask.size.types.some((type) => (left[type] ?? 0) < 0);
   }
 
-  /** Whether no queue that the ask does not belong to falls below its guarantee by a victim. */
+  /** Whether all queues outside the ask's path keep their guarantee without a victim. */
   private isKeptWithout({ app, size }: MemberEntry): boolean {
     for (
       let { queue } = app;
@@ -90,7 +88,7 @@ export class Promises {
     this.shift(app.queue, size, takeFrom);
   }
 
-  /** Undoes that. */
+  /** Undoes `remove`. */
   putBack({ app, size }: MemberEntry): void {
     this.shift(app.queue, size, addTo);
   }
@@ -103,7 +101,7 @@ export class Promises {
     }
   }
 
-  /** Null: nothing is promised there or above. */
+  /** Null if neither the queue nor an ancestor has a guarantee. */
   private leftAt(leaf: QueueEntry): Left | null {
     const { queue: own } = this.ask.app;
     const left: (number | undefined)[] = [];
@@ -119,8 +117,8 @@ export class Promises {
   }
 
   /**
-   * Whoever was told to go counts no more, and in the queues of the ask those count already for
-   * whom they go. Source: C-188.
+   * Usage without terminating victims. The ask's own queues also count pending preemptors. Source:
+   * C-188.
    */
   private usedAt(queue: QueueEntry, type: number): number {
     const { allocated, preempting, reclaiming } = queue;
@@ -130,7 +128,7 @@ export class Promises {
   }
 }
 
-/** A type that nobody was promised is not looked at. */
+/** Types without a guarantee are ignored. */
 function covers(left: Left, { types, amounts }: Size): boolean {
   return types.every((type, i) => (amounts[i] ?? 0) <= (left[type] ?? Number.POSITIVE_INFINITY));
 }

@@ -7,8 +7,8 @@ import { victimClass } from "../../policy/victim-order/victim-order.js";
 import { keyOrder } from "../messages/release-messages.js";
 
 /**
- * Who goes from a leaf so that it gives up an amount, and never more of what that names: the first
- * in order, without those who are too large for what is left of it. Source: C-213.
+ * Selects a leaf's victims in order, skipping those larger than the remaining amount to free.
+ * Source: C-213.
  */
 export function pickVictims(leaf: QueueEntry, amount: Ceilings): readonly MemberEntry[] {
   const left = [...amount];

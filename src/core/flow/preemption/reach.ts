@@ -2,12 +2,12 @@ import type { MemberEntry, QueueEntry } from "../../index/entries.js";
 import { ceilingOf } from "../../index/scarcity.js";
 import { type Amounts, addTo, type Size } from "../../model/resources/amounts.js";
 
-/** The leaves from which an ask may take, each with the highest priority that may go there. */
+/** An ask's victim queues, each with the highest priority that it may preempt there. */
 export type Reach = ReadonlyMap<QueueEntry, number>;
 
 /**
- * Where an ask may look for victims. Its way up ends at the first queue that keeps preemption in,
- * or that is full by itself: only what goes below that one helps. Source: C-155 to C-157.
+ * Finds an ask's victim queues. The search goes up to the first preemption fence or full queue,
+ * because only victims below that one help. Source: C-155 to C-157.
  */
 export function reachOf({ app, shape, size }: MemberEntry): Reach {
   return reachFrom(app.queue, shape.priority, (queue) => isFull(queue, size));
@@ -51,7 +51,7 @@ function addLeaves(
   }
 }
 
-/** Behind a priority fence all are as urgent as that; undefined: more urgent than the ask. */
+/** A priority fence gives its whole subtree one priority. Undefined if that exceeds the ask's. */
 function highestBelow({ settings }: QueueEntry, highest: number): number | undefined {
   const { priorityPolicy, priorityOffset } = settings;
   if (highest === Number.POSITIVE_INFINITY) return highest;
@@ -59,7 +59,7 @@ function highestBelow({ settings }: QueueEntry, highest: number): number | undef
   return priorityOffset > highest ? undefined : Number.POSITIVE_INFINITY;
 }
 
-/** Whether a queue would hold too much with the ask, were it alone on its way to root. */
+/** Whether the ask would exceed this queue's own maximum. */
 function isFull(queue: QueueEntry, size: Size): boolean {
   const held: Amounts = [...queue.allocated];
   addTo(held, size);

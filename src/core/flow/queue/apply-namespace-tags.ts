@@ -9,11 +9,11 @@ import type { Refusal } from "../messages/refusal.js";
 import { refuseTypes } from "./caps.js";
 
 /**
- * Gives a dynamic leaf the bounds that tags of an application ask for. One good amount sets
- * both, the other to nothing; what cannot be read changes nothing. Source: Q-102.
+ * Sets a dynamic leaf's quotas from an application's tags. One valid tag sets both quotas, clearing
+ * the other. Invalid tags are ignored. Source: Q-102.
  *
- * @param findTag  the value of a tag, whose name ignores case
- * @returns why the bounds cannot be had, or undefined
+ * @param findTag  looks up a tag, ignoring case
+ * @returns a rejection, or undefined
  */
 export function applyNamespaceTags(
   view: View,
@@ -36,7 +36,7 @@ export function applyNamespaceTags(
     guaranteed: given ? guaranteed : known.guaranteed,
     maxApplications: maxApplications > 0 ? maxApplications : known.maxApplications,
   };
-  // Most applications of a namespace say again what the last one said.
+  // Most applications of a namespace repeat the same tags.
   if (isSameBounds(bounds, known)) return undefined;
   const named = Object.keys({ ...bounds.max?.max, ...bounds.guaranteed?.max });
   const refused = refuseTypes(view, partition, named);
@@ -52,7 +52,7 @@ function isSameBounds(a: Bounds, b: Bounds): boolean {
   );
 }
 
-/** A whole number of 64 bits as text; 0 for anything else. */
+/** Parses an int64; 0 if it is invalid. */
 function countIn(text: string): number {
   const count = /^[0-9]+$/.test(text) ? Number(text) : 0;
   return count < 2 ** 64 ? count : 0;

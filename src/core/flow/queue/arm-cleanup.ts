@@ -3,10 +3,10 @@ import type { PartitionEntry, QueueEntry } from "../../index/entries.js";
 import { hasTimer, setTimer } from "../../ledger/timers.js";
 import { isRemovable } from "./clean-queues.js";
 
-/** How often queues that are to go are looked for. Source: Q-103. */
+/** The interval between queue cleanups. Source: Q-103. */
 const period = 10_000;
 
-/** Sees to it that a queue which may go now is cleaned up, at the next whole 10 s. */
+/** Schedules a cleanup at the next multiple of 10 s if a queue is removable. */
 export function armCleanup(partition: PartitionEntry, queue: QueueEntry, now: Millis): void {
   if (!isRemovable(queue) || hasTimer(partition, "cleanup", "")) return;
   const dueAt = (Math.floor(now / period) + 1) * period;

@@ -5,8 +5,8 @@ import { type Resources, type ResourceType, typesIn } from "../../model/resource
 import { type Refusal, refusal } from "../messages/refusal.js";
 
 /**
- * Why the applications of a partition cannot name these types as well, or undefined. What they name
- * already, a node has or the configuration names is never in the way. Source: L-21.
+ * Rejects new resource types beyond the cap. Types that an application, a node or the configuration
+ * already names always pass. Source: L-21.
  */
 export function refuseTypes(
   view: View,
@@ -19,9 +19,9 @@ export function refuseTypes(
 }
 
 /**
- * Why the nodes of a partition cannot have these types as well, or undefined. Source: L-21.
+ * Rejects new node resource types beyond the cap. Source: L-21.
  *
- * @param node  the one that is to have the capacity, where it is known
+ * @param node  the node being updated, if it exists
  */
 export function refuseNodeTypes(
   view: View,
@@ -34,7 +34,7 @@ export function refuseNodeTypes(
   return refuseFresh(view, others.length, typesIn(capacity), isElsewhere);
 }
 
-/** Why an application cannot have another task group, that of a new ask; or undefined. */
+/** Rejects a new task group beyond the cap. */
 export function refuseTaskGroup(
   view: View,
   { members, groups, bundles }: ApplicationEntry,

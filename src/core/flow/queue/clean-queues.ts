@@ -1,7 +1,7 @@
 import type { PartitionEntry, QueueEntry } from "../../index/entries.js";
 import { dropQueue } from "../../ledger/queues.js";
 
-/** Takes out the queues that may go, children before their parent. Source: Q-103. */
+/** Deletes removable queues, children first. Source: Q-103. */
 export function cleanQueues(partition: PartitionEntry): void {
   clean(partition, partition.root);
 }

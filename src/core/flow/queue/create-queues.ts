@@ -9,12 +9,11 @@ import { childPath, recoveryPath } from "../../model/queue/tree.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
 
 /**
- * Makes what is missing of a path below a queue that exists: dynamic parents, and a dynamic
- * leaf at the end. The recovery queue takes no template, and no cap holds for it: what runs must
- * be taken. Source: Q-101, Q-181, L-21.
+ * Creates the missing dynamic parents and leaf of a path. The recovery queue ignores templates and
+ * caps, because running work must be accepted. Source: Q-101, Q-181, L-21.
  *
- * @param nearest  the lowest queue of the path that exists
- * @param path  one that a rule led to: its parts are queue names
+ * @param nearest  the deepest existing queue on the path
+ * @param path  a path of valid queue names
  */
 export function createQueues(
   view: View,
@@ -33,7 +32,7 @@ export function createQueues(
   return addQueue(view.names, partition, dynamicLeaf(path, template));
 }
 
-/** Why nothing can be made below a queue, or undefined. Source: Q-101, Q-183. */
+/** Why no queue can be created below this one, or undefined. Source: Q-101, Q-183. */
 function refuseBelow(
   nearest: QueueEntry,
   path: string,
@@ -41,7 +40,7 @@ function refuseBelow(
 ): Refusal | undefined {
   const cannot = (why: string) => refusal("QUEUE_CREATE_FAILED", `${why}: cannot create ${path}`);
   if (nearest.settings.kind === "leaf") return cannot(`${nearest.path} is already a leaf`);
-  // Neither there nor anywhere below: Q-72, Q-107.
+  // Any draining ancestor prevents creation (Q-72, Q-107).
   const draining = findUp(nearest, ({ state }) => state === "Draining");
   if (draining !== undefined) return cannot(`${draining.path} is marked for deletion`);
   if (path !== recoveryPath && missing.includes(recoveryName)) {
@@ -50,7 +49,7 @@ function refuseBelow(
   return undefined;
 }
 
-/** Why so many queues cannot be made, or undefined. Source: L-21. */
+/** Rejects new queues beyond the caps. Source: L-21. */
 function refuseMore(
   { profile }: View,
   { dynamicQueues }: PartitionEntry,

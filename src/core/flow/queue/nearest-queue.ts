@@ -1,7 +1,7 @@
 import type { PartitionEntry, QueueEntry } from "../../index/entries.js";
 import { childPath } from "../../model/queue/tree.js";
 
-/** The lowest queue that exists on the way down to a path. Source: Q-101. */
+/** The deepest existing queue on a path. Source: Q-101. */
 export function nearestQueue(partition: PartitionEntry, path: string): QueueEntry {
   let nearest = partition.root;
   for (const name of path.split(".").slice(1)) {

@@ -6,8 +6,8 @@ import { fits, noResources, type Resources } from "../../model/resources/resourc
 import { quotaTimer } from "../../model/timer/quota-timer.js";
 
 /**
- * Notes that an application holds more than before, whatever the quotas say: a queue that is above
- * its own from now on is brought back after its delay. Source: Q-82, Q-119.
+ * After usage grew without a quota check, starts the quota preemption timer of each queue that now
+ * exceeds its maximum. Source: Q-82, Q-119.
  */
 export function watchQuotas(
   view: View,
@@ -25,7 +25,7 @@ export function watchQuotas(
   }
 }
 
-/** True where a queue holds more of something than it may, or would with less than it has now. */
+/** Whether a queue's usage exceeds its maximum in some type. */
 export function isAboveMax({ max, isCluster, allocated }: QueueEntry, less: Amounts = []): boolean {
   if (max === null || isCluster) return false;
   return max.some(

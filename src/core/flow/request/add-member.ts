@@ -15,7 +15,7 @@ import { awaitAsks } from "../application/await-start.js";
 import { changeState } from "../application/change-state.js";
 import { keepTags, secondsTag, type Tags } from "./tags.js";
 
-/** What the messages that announce a member name differently. */
+/** The fields that ask and allocation requests name differently. */
 export interface MemberDetails {
   readonly resources: Resources;
   readonly tags: Tags | undefined;
@@ -23,10 +23,10 @@ export interface MemberDetails {
 }
 
 /**
- * Adds a member to an application: its first makes it Accepted, one in an idle state makes it
- * Running, and its age may move the application forward. Source: G-11, G-12, Q-146.
+ * Adds a member. The first makes its application Accepted, one in an idle state makes it Running,
+ * and an older one moves its submission time back. Source: G-11, G-12, Q-146.
  *
- * @param standing  where it stands then; undefined leaves it nowhere, for the caller to place
+ * @param standing  its initial status; undefined if the caller allocates it
  */
 export function addMember(
   view: View,
@@ -48,13 +48,13 @@ export function addMember(
   return member;
 }
 
-/** From now on it has a group that is charged, or none; only a reload may change that. */
+/** Chooses the charged group. Only a reload changes it afterwards. */
 function begin(view: View, app: ApplicationEntry): void {
   chargeGroup(view.names, app, groupFor(app));
   changeState(view, app, "run");
 }
 
-/** Its place among the applications of its leaf changes, and with it who waits for whom. */
+/** Moves the submission time back, which changes the leaf's order and head-of-line blocking. */
 function moveForward(app: ApplicationEntry, createdAt: Millis): void {
   app.life.submittedAt = createdAt;
 

@@ -11,15 +11,15 @@ import { refuseBatchFields } from "./gang-spec.js";
 import { partitionFor, stopped } from "./partition-for.js";
 import { findTag, isTrueTag } from "./tags.js";
 
-/** An application that nothing speaks against so far, and the leaf that it goes to. */
+/** An application that passed the initial checks, and its leaf. */
 export interface Admitted {
   readonly partition: PartitionEntry;
   readonly applicant: Applicant;
-  /** The path of the leaf, which may have to be made. */
+  /** The path of the leaf, which may not exist yet. */
   readonly path: string;
 }
 
-/** Where a new application goes, or the first of the checks that fails. Source: A-07. */
+/** Validates and places a new application, or returns the first rejection. Source: A-07. */
 export function admit(view: View, request: AddApplication): Admitted | Refusal {
   const { applicationID, partitionName, placeholderAsk = noResources } = request;
   const { executionTimeoutMilliSeconds: timeout = 0 } = request;
@@ -50,7 +50,9 @@ export function admit(view: View, request: AddApplication): Admitted | Refusal {
   return refused ?? { partition, applicant, path };
 }
 
-/** Who submits; what is forced in without a user belongs to nobody. Source: Q-124, Q-125. */
+/**
+ * The submitter. A forced application without a user gets the user `nobody`. Source: Q-124, Q-125.
+ */
 export function applicantOf(request: AddApplication): Applicant {
   const { applicationID, ugi, queueName = "", tags = {} } = request;
   const forced = isTrueTag(tags, "application.create.force");

@@ -30,7 +30,7 @@ import { keepGangSpec } from "./gang-spec.js";
 import { keepRejected } from "./keep-rejected.js";
 import { keepTags, secondsTag } from "./tags.js";
 
-/** Takes an application into its leaf queue, or says why not. Source: A-07. */
+/** Admits an application to its leaf queue, or rejects it. Source: A-07. */
 export function addApplication(view: View, request: AddApplication): void {
   const asked = findPartition(view, request.partitionName);
   if (asked !== undefined) noteState(asked, request.applicationID, "New");
@@ -57,14 +57,14 @@ export function acceptApplication(
   tellAcceptedApplication(view, app);
 }
 
-/** Something of it has to be placed by then, else its time is up. Source: L-14. */
+/** Starts the timer by which the application must have an allocation. Source: L-14. */
 function armStartDeadline(view: View, app: ApplicationEntry, deadline: Millis = 0): void {
   if (!isSpan(deadline)) return;
   const { id: subject, sequence } = app.submission;
   setTimer(app.partition, { kind: "start", subject, dueAt: view.now + deadline, sequence });
 }
 
-/** Takes an application away with all it has. Source: G-70 to G-73. */
+/** Removes an application with all its asks and allocations. Source: G-70 to G-73. */
 export function removeApplication(view: View, request: RemoveApplication): void {
   const app = findApplication(view, request);
   if (app === undefined) return;
@@ -76,8 +76,8 @@ export function removeApplication(view: View, request: RemoveApplication): void 
 }
 
 /**
- * The leaf of an admitted application, made where it is missing and with the bounds that its
- * tags ask for; or why that fails. What was made or set by then stays. Source: G-06, Q-123.
+ * Finds or creates an application's leaf and applies its quota tags, or returns a rejection.
+ * Changes made before a rejection remain. Source: G-06, Q-123.
  */
 function openLeaf(
   view: View,
@@ -128,7 +128,7 @@ function submissionOf(
   });
 }
 
-/** The placeholder time-out; a restart does not start it anew where the profile says so (G-84). */
+/** The placeholder timeout, less the time before a restart if the profile counts it (G-84). */
 function timeoutOf(view: View, request: AddApplication): Millis {
   const { choices, timing } = view.profile;
   const given = request.executionTimeoutMilliSeconds ?? 0;

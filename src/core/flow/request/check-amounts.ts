@@ -1,10 +1,10 @@
 import type { Resources } from "../../model/resources/resources.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
 
-/** What is answered to an amount that could not be added up. Source: Q-06, L-20. */
+/** The rejection of a quantity that is not a safe integer. Source: Q-06, L-20. */
 export const inexact = refusal("QUANTITY_OVERFLOW", "a quantity is not an integer up to 2^53 - 1");
 
-/** Why nobody can have the size that a member is to have, or undefined. */
+/** Rejects an invalid member size. */
 export function refuseSize(resources: Resources): Refusal | undefined {
   const refused = refuseAmounts(resources);
   if (refused !== undefined) return refused;
@@ -12,7 +12,7 @@ export function refuseSize(resources: Resources): Refusal | undefined {
   return refusal("NO_RESOURCES", "allocation contains no resources");
 }
 
-/** Why nothing can hold such amounts, or undefined. */
+/** Rejects negative or inexact quantities. */
 export function refuseAmounts(resources: Resources): Refusal | undefined {
   const amounts = Object.values(resources);
   if (amounts.some((amount) => amount < 0)) {

@@ -24,7 +24,7 @@ export function checkGang(
   return refusal("PLACEHOLDER_ASK_OVER_QUOTA", detail);
 }
 
-/** The lowest configured ceiling of a queue and all above it; the cluster does not count. */
+/** The lowest configured maximum from a queue upwards, excluding the cluster's capacity. */
 function quotaAbove(leaf: QueueEntry): Quota | null {
   let quota: Quota | null = null;
   for (let queue: QueueEntry | null = leaf; queue !== null; queue = queue.parent) {

@@ -12,8 +12,8 @@ import { noteReload } from "./note-reload.js";
 import { removePartition } from "./remove-partition.js";
 
 /**
- * Takes another configuration, whole or not at all. It works on rows: what came before it is
- * written first, and the index is derived anew from what it leaves. Source: Q-105, Q-110.
+ * Reloads the configuration atomically. Commits earlier changes, updates the rows, and rebuilds the
+ * index. Source: Q-105, Q-110.
  */
 export function configure(view: View, request: Configure): void {
   if ("refused" in request) return tellRejectedConfig(view, request.refused);

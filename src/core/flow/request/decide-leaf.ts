@@ -7,19 +7,21 @@ import { runRule } from "../../policy/placement/run-rule.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
 import { nearestQueue } from "../queue/nearest-queue.js";
 
-/** Who submits, and whether the application runs already and must be taken. Source: Q-125. */
+/**
+ * The submitter, and whether the application is forced because it is already running. Source:
+ * Q-125.
+ */
 export interface Applicant extends Submitter {
   readonly applicationID: string;
   readonly forced: boolean;
 }
 
-/** Tried where no rule matched; it is never made for this. Source: Q-154. */
+/** The fallback if no rule matches. It is never created for this purpose. Source: Q-154. */
 const lastResort = childPath(rootPath, "default");
 
 /**
- * The path of the leaf that an application goes to, or why it goes nowhere: the rules of the
- * partition are asked in order, then comes the recovery queue for what is forced in, then
- * `root.default`. Source: Q-151 to Q-156.
+ * Chooses an application's leaf, or rejects it. Tries the placement rules in order, then the
+ * recovery queue for forced applications, then `root.default`. Source: Q-151 to Q-156.
  */
 export function decideLeaf(partition: PartitionEntry, applicant: Applicant): string | Refusal {
   const kindOf = (path: string) => partition.queues.get(path)?.settings.kind;
@@ -43,8 +45,8 @@ export function decideLeaf(partition: PartitionEntry, applicant: Applicant): str
 }
 
 /**
- * Why an application cannot go there, or undefined: a queue that exists is a leaf that takes new
- * ones from this user, and a missing one stands below a queue that does. Source: Q-152.
+ * Why a path is unusable, or undefined. An existing queue must be an active leaf that allows the
+ * user; a missing one needs an ancestor that allows the user. Source: Q-152.
  */
 function findObstacle(
   partition: PartitionEntry,
@@ -59,7 +61,7 @@ function findObstacle(
   return queue?.state === "Draining" ? "it is marked for deletion" : undefined;
 }
 
-/** Whether a list of a queue, or of one above it, lets somebody submit. Source: Q-127. */
+/** Whether an ACL of the queue or an ancestor allows the submitter. Source: Q-127. */
 function maySubmit(lowest: QueueEntry, { user, groups }: Applicant): boolean {
   const lets = ({ settings: { submitAcl, adminAcl } }: QueueEntry) =>
     allows(submitAcl, user, groups) || allows(adminAcl, user, groups);

@@ -9,8 +9,8 @@ import { tellNew } from "../messages/allocation-messages.js";
 import { keyOrder, tellReleased } from "../messages/release-messages.js";
 
 /**
- * Takes a node out with all that stands on it. Its capacity goes last, so that no headroom is
- * wrong in between. Source: G-75 to G-79, C-114 to C-116.
+ * Removes a node and its allocations. Its capacity is removed last, so that headroom stays
+ * consistent. Source: G-75 to G-79, C-114 to C-116.
  */
 export function decommission(view: View, partition: PartitionEntry, node: NodeEntry): void {
   withdrawNode(view, partition, node);
@@ -23,7 +23,7 @@ export function decommission(view: View, partition: PartitionEntry, node: NodeEn
   dropCapacity(view, partition, node);
 }
 
-/** Whoever made others go for room that is no more may do so again. Source: C-68, C-187. */
+/** A preemptor that loses its nominated node may preempt again. Source: C-68, C-187. */
 function loseClaim(claim: ClaimEntry): void {
   const { ask } = claim;
   ask.app.partition.search.refile(ask, () => {
@@ -33,7 +33,7 @@ function loseClaim(claim: ClaimEntry): void {
   endClaim(claim);
 }
 
-/** Removes one allocation; a takeover that leads to another node is finished by that. */
+/** Removes one allocation. This completes a replacement that targets another node. */
 function clear(view: View, member: MemberEntry, node: NodeEntry): readonly MemberEntry[] {
   const { makesRoomFor: claim } = member;
   const target = claim?.kind === "takeover" ? claim.node : null;

@@ -9,19 +9,19 @@ import { membersIn } from "../member/members-in.js";
 import { tellState } from "../messages/application-messages.js";
 import { tellReleased } from "../messages/release-messages.js";
 
-/** The end of an application that somebody has taken away, and how it is told. */
+/** The effects for an application that is removed. */
 export interface Ending {
-  /** The states that it goes through, the last one terminal; empty: it goes without a word. */
+  /** The states to emit, ending in a terminal one; may be empty. */
   readonly states: readonly ApplicationState[];
-  /** What is told with each state. */
+  /** The message of each state change. */
   readonly cause: string;
-  /** What is told with the releases. */
+  /** The message of the releases. */
   readonly message: string;
 }
 
 /**
- * Takes an application away at once with all it has; the shim need not confirm. An end that was
- * announced before is not told again. Source: G-70 to G-73.
+ * Removes an application immediately, without confirmations. A final state that was already
+ * announced is not emitted again. Source: G-70 to G-73.
  */
 export function endApplication(view: View, app: ApplicationEntry, ending: Ending): void {
   const { states, cause, message } = ending;

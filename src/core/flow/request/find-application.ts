@@ -4,7 +4,7 @@ import type { ApplicationEntry } from "../../index/entries.js";
 import { ignore, type View } from "../../ledger/view.js";
 import { findPartition } from "../../model/partition/partition.js";
 
-/** A request that names an application, as far as the two can be looked up. */
+/** The fields that identify a request's application. */
 export type ForApplication = Extract<Request, { applicationID: string }>;
 
 /** The application of a request; without it the request is listed as ignored. Source: S-53. */

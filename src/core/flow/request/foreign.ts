@@ -16,18 +16,18 @@ import { refuseAmounts } from "./check-amounts.js";
 import { openPartitionFor } from "./partition-for.js";
 import { findTag, type Tags } from "./tags.js";
 
-/** True for what others have placed, whatever the tag says beside its name. Source: C-125. */
+/** Whether the tag `foreign` is present, with any value. Source: C-125. */
 export function isForeign(tags: Tags | undefined): boolean {
   return tags !== undefined && findTag(tags, "foreign") !== undefined;
 }
 
-/** Answers an ask that is said to be foreign: what others want is none of ours. Source: C-126. */
+/** Rejects a foreign ask: only allocations can be foreign. Source: C-126. */
 export function refuseForeignAsk(view: View, request: AllocationAsk): void {
   const refused = refusal("INVALID_ASK", "trying to add a foreign request (non-allocation)");
   tellRejectedAllocation(view, request, refused);
 }
 
-/** Registers what others have placed on a node. Only a refusal is answered. Source: C-126. */
+/** Applies a foreign allocation. Only a rejection produces an effect. Source: C-126. */
 export function applyForeign(view: View, request: PlacedAllocation): void {
   const partition = openPartitionFor(view, request.partitionName);
   if ("code" in partition) return tellRejectedAllocation(view, request, partition);
@@ -42,13 +42,13 @@ export function applyForeign(view: View, request: PlacedAllocation): void {
   if (outcome === "same") ignore(view, request, "NO_CHANGE");
 }
 
-/** Why a foreign allocation cannot be taken, or undefined. One that holds nothing is fine. */
+/** Rejects an invalid foreign allocation. Empty resources are valid. */
 export function refuseForeign(request: ExistingAllocation): Refusal | undefined {
   if (request.allocationKey === "") return refusal("INVALID_ASK", "an allocation needs a key");
   return refuseAmounts(request.resourcePerAlloc);
 }
 
-/** Takes a foreign allocation: a new one, another size, or one that has moved. Source: C-127. */
+/** Adds, resizes or moves a foreign allocation. Source: C-127. */
 export function registerForeign(
   view: View,
   partition: PartitionEntry,
@@ -62,7 +62,7 @@ export function registerForeign(
   return "changed";
 }
 
-/** Ends what others had placed: it has a key, and no application. Source: C-128. */
+/** Releases a foreign allocation, which has a key but no application. Source: C-128. */
 export function releaseForeign(view: View, request: ReleaseAllocation): void {
   const { partitionName, allocationKey = "" } = request;
   const partition = findPartition(view, partitionName);

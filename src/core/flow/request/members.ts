@@ -36,7 +36,7 @@ export function applyAsk(view: View, request: AllocationAsk): void {
   if (resizeKnown(view, known, resources) === "same") ignore(view, request, "NO_CHANGE");
 }
 
-/** The host may say something else of an ask that is sent again, whatever it has said before. */
+/** A resent ask may have a different node filter, so the cached one is discarded. */
 function askAnew(member: MemberEntry): void {
   if (member.place === "pending" && member.app.gangState?.conditions) {
     member.app.gangState.conditions = "";
@@ -63,7 +63,7 @@ export function applyAllocation(view: View, request: PlacedAllocation): void {
   if (outcome === "same") ignore(view, request, "NO_CHANGE");
 }
 
-/** Why an existing allocation cannot be taken, or undefined. Source: C-132. */
+/** Rejects an invalid reported allocation. Source: C-132. */
 export function refuseExisting(
   app: ApplicationEntry,
   request: ExistingMember,
@@ -72,13 +72,10 @@ export function refuseExisting(
   return refuseMember(request) ?? refuseNew(app, known) ?? refuseSize(request.resourcePerAlloc);
 }
 
-/** What `registerExisting` takes: an allocation message, alone or with its node. */
+/** A reported allocation, sent alone or with its node. */
 export type ExistingMember = Omit<PlacedAllocation, "kind">;
 
-/**
- * Takes an existing allocation that nothing speaks against: a new one, one that the shim has
- * placed by itself, or another size of a known one.
- */
+/** Applies a validated allocation: adds it, places a pending ask, or resizes an existing one. */
 export function registerExisting(
   view: View,
   app: ApplicationEntry,
@@ -117,7 +114,7 @@ function refuseAsk(request: AllocationAsk): Refusal | undefined {
   return refuseMember(request);
 }
 
-/** A release without a key means everything, so no member can go without one. */
+/** Every member needs a key, because a release without one means all members. */
 function refuseMember({ allocationKey, priority = 0, rank = 0 }: Member): Refusal | undefined {
   if ((rank | 0) !== rank || rank < 0)
     return refusal("INVALID_ASK", `rank must be a 32-bit integer of at least 0, got ${rank}`);
@@ -126,7 +123,7 @@ function refuseMember({ allocationKey, priority = 0, rank = 0 }: Member): Refusa
   return refusal("INVALID_ASK", `priority ${priority} is not a 32-bit integer`);
 }
 
-/** An application that can only end takes nothing new. Source: G-53, A-05. */
+/** A failing or completed application accepts no new members. Source: G-53, A-05. */
 function refuseNew(app: ApplicationEntry, known: MemberEntry | undefined): Refusal | undefined {
   if (known !== undefined) return undefined;
   if (app.life.doomed) return refusal("APP_FAILING", "the application is failing");

@@ -24,7 +24,7 @@ import { partitionFor, stopped } from "./partition-for.js";
 import { recoverAll, refuseAll } from "./recovery.js";
 import { keepTags } from "./tags.js";
 
-/** Carries out what is to happen to a node. Only a creation is answered. Source: C-104. */
+/** Applies a node request. Only a creation is answered. Source: C-104. */
 export function applyNode(view: View, request: NodeRequest): void {
   const { action } = request;
   if (action === "CREATE" || action === "CREATE_DRAIN") return createNode(view, request);
@@ -45,7 +45,7 @@ export function applyNode(view: View, request: NodeRequest): void {
   }
 }
 
-/** Registers a node, with the allocations that stand on it or not at all. Source: G-85, C-106. */
+/** Registers a node and its existing allocations, all or nothing. Source: G-85, C-106. */
 function createNode(view: View, request: NodeRequest): void {
   const partition = partitionFor(view, request.partitionName);
   if ("code" in partition) return tellRejectedNode(view, request, partition);

@@ -8,9 +8,9 @@ import { pathToRoot } from "../../model/queue/tree.js";
 import { isZero, plus } from "../../model/resources/resources.js";
 
 /**
- * Tells what another configuration has changed: it works on rows, so they are compared.
+ * Emits the events of a reload by comparing rows.
  *
- * @param before  the partitions that there were
+ * @param before  the partitions before the reload
  */
 export function noteReload(view: View, before: readonly Partition[]): void {
   if (view.events === null) return;
@@ -27,7 +27,7 @@ export function noteReload(view: View, before: readonly Partition[]): void {
 
 const bySubmission = ascending<Application>((app) => app.submission.sequence);
 
-/** Children go before their parents, and come after them. */
+/** Children are removed before their parents and added after them. */
 function noteQueues(partition: PartitionEntry, old: Partition | undefined, now: Partition): void {
   const known = [...(old?.queues.keys() ?? [])].sort(compare);
   for (const path of known.reverse()) {
@@ -41,7 +41,7 @@ function noteQueues(partition: PartitionEntry, old: Partition | undefined, now: 
   }
 }
 
-/** With an application goes all that it holds from one group to another. Source: Q-201. */
+/** An application's usage moves with it to its new group. Source: Q-201. */
 function noteRecharge({ note }: PartitionEntry, old: string | null, app: Application): void {
   if (old === app.group) return;
   const held = plus(app.allocated, app.allocatedPlaceholder);

@@ -6,8 +6,7 @@ import { isForeign, refuseForeign, registerForeign } from "./foreign.js";
 import { refuseExisting, registerExisting } from "./members.js";
 
 /**
- * The first reason why one of the allocations that come with a node cannot be taken; then
- * neither the node nor any of them is. Source: G-85.
+ * The first rejection among a node's existing allocations. It rejects the node too. Source: G-85.
  */
 export function refuseAll(partition: PartitionEntry, request: NodeRequest): Refusal | undefined {
   for (const existing of request.existingAllocations ?? []) {

@@ -15,7 +15,7 @@ import { findApplication } from "./find-application.js";
 
 const byShim = "allocation remove as per RM request";
 
-/** Gives an allocation back, or confirms that it is gone. Source: S-50 to S-53, C-140. */
+/** Releases an allocation, or confirms a requested release. Source: S-50 to S-53, C-140. */
 export function releaseAllocation(view: View, request: ReleaseAllocation): void {
   const app = findApplication(view, request);
   if (app === undefined) return;
@@ -50,7 +50,7 @@ export function releaseAsk(view: View, request: ReleaseAsk): void {
   const member = app.members.get(allocationKey);
   if (allocationKey !== "" && member === undefined) return ignore(view, request, "UNKNOWN_KEY");
   if (member?.place === "allocated") return ignore(view, request, "ALREADY_ALLOCATED");
-  // The core dropped these asks when it asked for their release, so it is told nothing new.
+  // This only confirms asks that the core has already dropped.
   if (type === "TIMEOUT" || type === "PLACEHOLDER_REPLACED") {
     return ignore(view, request, "NO_CHANGE");
   }
@@ -78,7 +78,9 @@ function releaseMereAsk(view: View, member: MemberEntry, request: ReleaseAllocat
   settle(view, member.app, "ask");
 }
 
-/** Releases all that an application holds; takeovers in flight are undone. Source: G-60, S-52. */
+/**
+ * Releases all of an application's allocations and undoes pending replacements. Source: G-60, S-52.
+ */
 function releaseEverything(view: View, app: ApplicationEntry, request: ReleaseAllocation): void {
   const members = [...app.members.values()];
   const placed = membersIn(members, "allocated");

@@ -10,9 +10,8 @@ import { fitsPlaceholder } from "../member/takeover.js";
 import { watchQuotas } from "../queue/watch-quotas.js";
 
 /**
- * Gives a known member another size where it stands; no quota is asked. A takeover whose ask
- * has outgrown its placeholder, or the node that holds room for it, is undone. Source: C-130,
- * C-135, C-136, C-138.
+ * Resizes a member in place, without a quota check. Undoes a replacement whose ask outgrows its
+ * placeholder or target node. Source: C-130, C-135, C-136, C-138.
  */
 export function resizeKnown(
   view: View,
@@ -39,7 +38,7 @@ export function resizeKnown(
   return "changed";
 }
 
-/** True when the node that counts an ask already has room for what another size is larger by. */
+/** Whether the node that holds capacity for an ask can fit the increase. */
 function canGrow({ claim, size: old }: MemberEntry, { types, amounts }: Size): boolean {
   if (claim === null || !claim.counted) return true;
   const { node } = claim;

@@ -16,8 +16,8 @@ export function findTag(tags: Tags, name: string): string | undefined {
 }
 
 /**
- * An instant that a tag gives in whole seconds, as ms; undefined where it is absent or no
- * number. A negative one counts as 0. Source: G-84.
+ * Converts a tag in epoch seconds to ms; undefined if absent or invalid. Negative becomes 0.
+ * Source: G-84.
  */
 export function secondsTag(tags: Tags, name: string): Millis | undefined {
   const text = findTag(tags, name);
@@ -25,7 +25,7 @@ export function secondsTag(tags: Tags, name: string): Millis | undefined {
   return Math.max(0, Number(text)) * 1000;
 }
 
-/** True where a tag says yes in one of the ways it can be written. Source: Q-125. */
+/** Whether a tag has one of the spellings of true. Source: Q-125. */
 export function isTrueTag(tags: Tags, name: string): boolean {
   return ["1", "t", "T", "TRUE", "true", "True"].includes(findTag(tags, name) ?? "");
 }

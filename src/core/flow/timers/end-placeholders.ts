@@ -13,7 +13,7 @@ import {
   tellGiveBack,
 } from "./time-up.js";
 
-/** What the placeholder time-out finds. Source: G-51 to G-53, L-10. */
+/** The status of a gang at its placeholder timeout. Source: G-51 to G-53, L-10. */
 type Finding = "nothing" | "left-overs" | "give-up-gang" | "fail";
 
 const timeUp: TimeUp = {
@@ -21,7 +21,7 @@ const timeUp: TimeUp = {
   message: "releasing pending placeholders on placeholder timeout",
 };
 
-/** The placeholder time-out of an application has struck. Source: G-50 to G-58. */
+/** Handles an application's placeholder timeout. Source: G-50 to G-58. */
 export function endPlaceholders(view: View, app: ApplicationEntry): void {
   const finding = findOut(view, app);
   app.life.timedOut = true;
@@ -43,7 +43,7 @@ function findOut(view: View, app: ApplicationEntry): Finding {
   return app.submission.style === "Soft" ? "give-up-gang" : "fail";
 }
 
-/** The gang was complete: what nobody took over goes, everything else goes on. Source: G-51. */
+/** The gang was complete, so only its unused placeholders are released. Source: G-51. */
 function releaseLeftOvers(view: View, app: ApplicationEntry): void {
   const dropped = dropAsks(view, app, "placeholders");
   tellGiveBack(view, freePlaceholders(app), dropped, timeUp);

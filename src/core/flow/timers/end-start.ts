@@ -12,8 +12,8 @@ const timeUp: TimeUp = {
 };
 
 /**
- * Nothing of an application was placed by its start deadline. One that wants nothing any more has
- * no more to wait for. Source: L-14.
+ * Handles an expired start deadline. An application whose asks were all withdrawn completes.
+ * Source: L-14.
  */
 export function endStart(view: View, app: ApplicationEntry): void {
   if (isIdleState(app.life.state)) return changeState(view, app, "complete");
@@ -24,6 +24,6 @@ export function endStart(view: View, app: ApplicationEntry): void {
   endWait(app);
   refreshOwed(app);
   touchApplication(app);
-  // One that has not asked for anything yet is still New, and goes on as such.
+  // An application that has sent no asks stays New.
   if (app.life.state !== "New") giveUpGang(view, app, timeUp);
 }

@@ -6,7 +6,10 @@ import { membersIn } from "../member/members-in.js";
 import { requestRelease } from "../member/request-release.js";
 import { tellState } from "../messages/application-messages.js";
 
-/** The time in a state is over: Starting runs, Waiting completes. Source: A-03, G-63, G-64. */
+/**
+ * Handles a state timer: Starting becomes Running, and an idle application completes. Source: A-03,
+ * G-63, G-64.
+ */
 export function endState(view: View, app: ApplicationEntry): void {
   if (app.life.state === "Starting") {
     changeState(view, app, "run");
@@ -23,7 +26,7 @@ export function endState(view: View, app: ApplicationEntry): void {
   if (view.profile.choices.announce === "with-releases") announceEnd(view, app);
 }
 
-/** Tells the end ahead of the change, which waits for the last confirmation. Source: A-05. */
+/** Announces the final state, whose transition awaits the last confirmation. Source: A-05. */
 function announceEnd(view: View, app: ApplicationEntry): void {
   const state = nextState(view.table.moves, app.life.state, "complete");
   if (state === undefined) return;

@@ -41,10 +41,7 @@ export function fireTimers(
   advanceClock(view, now);
 }
 
-/**
- * When something happens next by itself, or null: a timer is due, or somebody who waits is tried
- * again. Source: X-03.
- */
+/** The time of the next timer or scheduled retry; null if there is none. Source: X-03. */
 export function nextDueAt(view: View): Millis | null {
   let next = nextDue(view)?.timer.dueAt ?? Number.POSITIVE_INFINITY;
   for (const { waiting, search } of view.partitions) {

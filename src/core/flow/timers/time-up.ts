@@ -9,17 +9,17 @@ import { requestRelease } from "../member/request-release.js";
 import { tellState } from "../messages/application-messages.js";
 import { tellDroppedAsks } from "../messages/release-messages.js";
 
-/** What an application had time for until now, and how its end is told. */
+/** The messages for a kind of timeout. */
 export interface TimeUp {
-  /** Told with the state. Source: A-10. */
+  /** The message of the state change. Source: A-10. */
   readonly cause: string;
-  /** Told with the asks that are dropped. */
+  /** The message of the dropped asks. */
   readonly message: string;
 }
 
 /**
- * Soft: the gang is given up, its real asks and allocations are left alone. With nothing to
- * confirm it goes on without its gang at once. Source: G-52.
+ * Soft: abandons the gang but keeps real asks and allocations. Without releases to confirm, the
+ * application continues at once. Source: G-52.
  */
 export function giveUpGang(view: View, app: ApplicationEntry, why: TimeUp): void {
   app.gangState?.clearMinimums();
@@ -28,13 +28,15 @@ export function giveUpGang(view: View, app: ApplicationEntry, why: TimeUp): void
   if (app.placeholderCount === 0) settle(view, app, "placeholder");
 }
 
-/** Hard: everything goes, and with the last confirmation the application. Source: G-53, G-56. */
+/**
+ * Hard: releases everything. The application ends with the last confirmation. Source: G-53, G-56.
+ */
 export function failApplication(view: View, app: ApplicationEntry, why: TimeUp): void {
   const { cause } = why;
   const { failEvent, moves } = view.table;
   const failing = nextState(moves, app.life.state, failEvent);
   const final = failing === undefined ? undefined : nextState(moves, failing, failEvent);
-  // Where the failure has a state of its own (Failing), that one is told first.
+  // Emit Failing first, if the profile has that state.
   if (final !== undefined) changeState(view, app, failEvent, cause);
   app.life.doomed = true;
   const dropped = dropAsks(view, app, "all");
@@ -67,7 +69,7 @@ export function tellGiveBack(
   if (!asksFirst) tellAsks();
 }
 
-/** Drops pending placeholder asks, or all asks, pending and parked, at once. Source: G-55, G-56. */
+/** Drops the pending placeholder asks, or all asks. Source: G-55, G-56. */
 export function dropAsks(
   view: View,
   app: ApplicationEntry,
@@ -80,7 +82,7 @@ export function dropAsks(
   return asks;
 }
 
-/** The placeholders whose end is not asked for yet. */
+/** The placeholders without a requested release. */
 export function freePlaceholders(app: ApplicationEntry): MemberEntry[] {
   return membersIn(app.members.values(), "allocated").filter(
     (member) => member.shape.placeholder && isUnreleased(member),
