@@ -18,7 +18,7 @@ function configOf(root: Partial<QueueConfig>) {
   return { partitions: [{ name: "default", root: { name: "root", ...root } }] };
 }
 
-describe("a configuration is refused, not half obeyed", () => {
+describe("a configuration is rejected, not half obeyed", () => {
   test("names that occur twice", () => {
     const [partition] = configOf({}).partitions;
     const twice = partition === undefined ? [] : [partition, partition];
@@ -29,7 +29,7 @@ describe("a configuration is refused, not half obeyed", () => {
     expect(() => createState({ config: configOf({ queues }) })).toThrow("duplicate queue name");
   });
 
-  test("a profile that nobody knows", () => {
+  test("an unknown profile", () => {
     const profile: string = "classik";
     expect(() =>
       createState({ config: configOf({}), ...JSON.parse(`{"profile":"${profile}"}`) }),
@@ -49,7 +49,7 @@ describe("a configuration is refused, not half obeyed", () => {
   });
 });
 
-test("C-04 every delay stands in the state, and another one counts instead", () => {
+test("C-04 every delay is in the state and can be overridden", () => {
   const timing = { placeholderTimeout: 20, starting: 30, waiting: 40, expiry: 50 };
   const requests = [
     ...[aNode("n1", "m=9"), aGang("g", "m=1"), aPlaceholder("g", "ph", "m=1", "tg")],
@@ -77,12 +77,12 @@ function accepted(queue: QueueConfig, ...requests: Request[]): string[] {
   return response.acceptedApplications.map(({ applicationID }) => applicationID);
 }
 
-describe("who may submit", () => {
+describe("submit access", () => {
   const ask = (id: string, user: string, ...groups: string[]) =>
     anApplication(id, { queueName: "root.p.a", ugi: { user, groups } });
   const everybody = [ask("1", "al"), ask("2", "bob"), ask("3", "x", "dev"), ask("4", "op", "ops")];
 
-  test("Q-127, Q-129 whom a list of the queue or of one above lets in", () => {
+  test("Q-127, Q-129 is granted by an ACL of the queue or an ancestor", () => {
     const leaf = { name: "a", submitAcl: "al", adminAcl: " ops" };
     expect(accepted({ name: "p", submitAcl: "bob dev", queues: [leaf] }, ...everybody)).toEqual([
       "1",
@@ -93,7 +93,7 @@ describe("who may submit", () => {
     expect(accepted({ name: "p", queues: [leaf] }, ...everybody)).toEqual(["1", "4"]);
   });
 
-  test("Q-127 without any list nobody", () => {
+  test("Q-127 is denied without any ACL", () => {
     expect(accepted({ name: "p", queues: [{ name: "a" }] }, ...everybody)).toEqual([]);
   });
 });
@@ -105,7 +105,7 @@ test("L-21 the caps are those of the documentation", () => {
   expect(Object.fromEntries(documented)).toEqual({ ...defaultCaps });
 });
 
-test("Q-91, Q-94, G-17 over the ceiling an application waits, until one that runs is done", () => {
+test("Q-91, Q-94, G-17 above maxapplications an application waits until another finishes", () => {
   const queues = [
     { name: "p", maxApplications: 1, queues: [{ name: "a" }, { name: "b" }] },
     { name: "c" },

@@ -5,7 +5,7 @@ import { filesOf, partitionOf, reload, treeOf } from "../support/reload.js";
 import { Watched } from "../support/watched.js";
 import { profiles } from "./policy/attempts.js";
 
-describe.each(profiles)("what %s tells of queues, users and groups", (profile) => {
+describe.each(profiles)("%s: queue, user and group events", (profile) => {
   const under = (text: string) => {
     const decoded = decodeConfig(text);
     if (!decoded.ok) throw new Error(JSON.stringify(decoded.issues));
@@ -15,7 +15,7 @@ describe.each(profiles)("what %s tells of queues, users and groups", (profile) =
   const between = (before: string, after: string) =>
     under(treeOf(before)).hear(1, reload(treeOf(after)));
 
-  test("C-230 of what a reload adds, changes and takes away", () => {
+  test("C-230 for additions, changes and removals in a reload", () => {
     expect(between("{name: a}", "{name: a}, {name: p, queues: [{name: x}]}")).toEqual([
       "queue root.p add DETAILS_NONE",
       "queue root.p.x add DETAILS_NONE",
@@ -105,7 +105,7 @@ describe.each(profiles)("what %s tells of queues, users and groups", (profile) =
     expect(end).toContain("group ops remove UG_APP_LINK x");
   });
 
-  test("C-230 of a partition that comes or goes, with all that is in it", () => {
+  test("C-230 for an added or removed partition and its contents", () => {
     const [main, lab] = [partitionOf("default", "{name: a}"), partitionOf("lab", "{name: b}")];
     const cluster = under(filesOf(main));
     expect(cluster.hear(1, reload(filesOf(main, lab)))).toEqual([
@@ -127,7 +127,7 @@ describe.each(profiles)("what %s tells of queues, users and groups", (profile) =
     ]);
   });
 
-  test("C-215 of a queue that is brought back to its max, and who has to go", () => {
+  test("C-215 for quota preemption and its victims", () => {
     const file = (max: string) =>
       treeOf(
         `{name: a, properties: {quota.preemption.delay: 5s}, resources: {max: {${max}}}}`,
@@ -150,7 +150,7 @@ describe.each(profiles)("what %s tells of queues, users and groups", (profile) =
   });
 });
 
-test("C-230 a configuration that is refused tells nothing", () => {
+test("C-230 a rejected configuration emits no events", () => {
   const cluster = new Watched({ config: aConfig() });
   expect(cluster.hear(1, reload("partitions: 5"))).toEqual([]);
 });

@@ -22,11 +22,11 @@ const newsIn = (lines: readonly string[]) => lines.filter((line) => line.include
 const ofAsk = (key: string, size: string, text: string) =>
   `request ${key} none DETAILS_NONE x [${size}] Request '${key}' ${text}`;
 
-describe.each(profiles)("what %s tells of asks that wait", (profile) => {
+describe.each(profiles)("%s: events of pending asks", (profile) => {
   const start = (...queues: readonly string[]) =>
     new Watched({ config: aConfig(...queues), profile });
 
-  test("C-35, C-232 its queue is full: told once, and once when there is room", () => {
+  test("C-35, C-232 a full queue emits one blocked and one unblocked event", () => {
     const cluster = start("root.a max m=3");
     const never = anAsk("x", "k1", "m=2");
     expect(newsIn(cluster.hear(0, aNode("n1", "m=9"), anApplication("x"), never))).toEqual([]);
@@ -39,7 +39,7 @@ describe.each(profiles)("what %s tells of asks that wait", (profile) => {
     expect(free.indexOf(told)).toBeLessThan(free.indexOf("node n1 add NODE_ALLOC k2 [m=2]"));
   });
 
-  test("C-33, C-232 its user may not have more: told once, and once when that is over", () => {
+  test("C-33, C-232 a user limit emits one blocked and one unblocked event", () => {
     const cluster = start("root.a limit users=u m=3");
     const asks = [anAsk("x", "k1", "m=2"), anAsk("x", "k2", "m=2")];
     const held = "exceeds the available user quota (requested m=2, available m=1)";
@@ -52,7 +52,7 @@ describe.each(profiles)("what %s tells of asks that wait", (profile) => {
     ]);
   });
 
-  test("C-35 it fits its queue again, and no node has room", () => {
+  test("C-35 it fits its queue again, but no node", () => {
     const cluster = start("root.a max m=3");
     const asks = [anAsk("x", "k1", "m=2"), anAsk("x", "k2", "m=2")];
     cluster.hear(0, aNode("n1", "m=2"), aNode("n2", "m=1"), anApplication("x"), ...asks);
@@ -62,7 +62,7 @@ describe.each(profiles)("what %s tells of asks that wait", (profile) => {
     ]);
   });
 
-  test("C-232 of those that are alike the first is told of, and then the next", () => {
+  test("C-232 only the first of equivalent asks is reported, then the next", () => {
     const cluster = start("root.a max m=2");
     const asks = ["k1", "k2", "k3"].map((key) => anAsk("x", key, "m=2"));
     const held = "does not fit in queue 'root.a' (requested m=2, available m=0)";
@@ -76,7 +76,7 @@ describe.each(profiles)("what %s tells of asks that wait", (profile) => {
     ["a queue", "root.p max m=8", 12, "does not fit in queue 'root.p.a'", "become schedulable"],
     ["a user", "root limit users=u m=8", 12, "exceeds the available user quota", "fits in"],
     ["places", "root limit users=u apps=1", 12, "APP_CANNOTRUN_QUOTA", "APP_RUNNABLE_QUOTA"],
-  ])("C-232 another queue takes what they share, and gives it back: %s", (...row) => {
+  ])("C-232 a sibling uses and frees shared headroom: %s", (...row) => {
     const [, shared, capacity, held, free] = row;
     const cluster = start(shared, "root.p.a", "root.p.b");
     const nodes = Array.from({ length: capacity / 4 }, (_, i) => aNode(`n${i}`, "m=4"));
@@ -111,7 +111,7 @@ describe.each(profiles)("what %s tells of asks that wait", (profile) => {
     expect(newsIn(cluster.hear(2, gone))).toEqual([`application y none APP_RUNNABLE_${word}`]);
   });
 
-  test("C-232 a question between two calls changes nothing of what they tell", () => {
+  test("C-232 a query between two calls does not change their events", () => {
     const cluster = start("root.a", "root.b");
     const nodes = [aNode("n1", "m=4"), aNode("n2", "m=4")];
     cluster.hear(0, ...nodes, anApplication("x"), anAsk("x", "large", "m=5"));
@@ -137,7 +137,7 @@ describe.each(profiles)("what %s tells of asks that wait", (profile) => {
     expect(newsIn(cluster.hear(15_001))).toEqual([]);
   });
 
-  test("C-195 nobody who may go from its only node is enough", () => {
+  test("C-195 its required node has too few victims", () => {
     const cluster = start();
     const urgent = anAllocation("x", "old", "m=4", "n1", { priority: 9 });
     cluster.hear(0, aNode("n1", "m=4"), aNode("n2", "m=4"), anApplication("x"), urgent);
@@ -147,7 +147,7 @@ describe.each(profiles)("what %s tells of asks that wait", (profile) => {
     expect(newsIn(cluster.hear(2))).toEqual([]);
   });
 
-  test("C-196 who has to go from a node, and for whom", () => {
+  test("C-196 required-node victims and their preemptor", () => {
     const cluster = start();
     cluster.hear(0, aNode("n1", "m=4"), anApplication("x"), anAllocation("x", "old", "m=4", "n1"));
     expect(newsIn(cluster.hear(1, anAsk("x", "k", "m=2", onN1)))).toEqual([
@@ -155,7 +155,7 @@ describe.each(profiles)("what %s tells of asks that wait", (profile) => {
     ]);
   });
 
-  test("C-184 who has to go for an ask whose queue is promised the room", () => {
+  test("C-184 the victims of a reclaimed guarantee", () => {
     const cluster = start("root.a", "root.b guaranteed m=4 patience=1s");
     const [offered, taker] = [
       { allowPreemptSelf: true, allowPreemptOther: false },

@@ -16,7 +16,7 @@ import {
 import { Watched } from "../support/watched.js";
 import { profiles } from "./policy/attempts.js";
 
-test("C-231, C-234 events are told to those who want them, frozen, and dated", () => {
+test("C-231, C-234 events are opt-in, frozen and timestamped", () => {
   const state = createState({ config: aConfig() });
   const requests = [aNode("n1", "m=4")];
   expect(advance(state, { requests }, 7).events).toEqual([]);
@@ -35,7 +35,7 @@ test("C-231, C-234 events are told to those who want them, frozen, and dated", (
   expect(Object.isFrozen(events) && events.every(Object.isFrozen)).toBe(true);
 });
 
-describe.each(profiles)("what %s tells", (profile) => {
+describe.each(profiles)("%s: events", (profile) => {
   const running = profile === "classic" ? "APP_STARTING" : "APP_RUNNING";
   const start = (...queues: readonly string[]) =>
     new Watched({ config: aConfig(...queues), profile });
@@ -73,7 +73,7 @@ describe.each(profiles)("what %s tells", (profile) => {
     ]);
   });
 
-  test("C-127, C-128 of what others place: when it comes, moves and goes", () => {
+  test("C-127, C-128 of a foreign allocation that is added, moved and removed", () => {
     const cluster = start();
     cluster.hear(0, aNode("n1", "m=4"), aNode("n2", "m=4"));
     expect(cluster.hear(1, aForeign("f", "m=1", "n1"))).toEqual(["node n1 add NODE_ALLOC f [m=1]"]);
@@ -85,7 +85,7 @@ describe.each(profiles)("what %s tells", (profile) => {
     expect(cluster.hear(4, aRelease("", "f"))).toEqual(["node n2 remove NODE_ALLOC f [m=2]"]);
   });
 
-  test("C-235 of an allocation: its room, the state, who pays, and then itself", () => {
+  test("C-235 of an allocation: node, state, usage, allocation", () => {
     const cluster = start("root.a limit groups=u m=9");
     cluster.hear(0, aNode("n1", "m=4"));
     expect(cluster.hear(1, anApplication("x"))).toEqual([
@@ -106,7 +106,7 @@ describe.each(profiles)("what %s tells", (profile) => {
     ]);
   });
 
-  test("C-235 of a release: the allocation, its room, its ask, and the state that follows", () => {
+  test("C-235 of a release: allocation, node, ask, state", () => {
     const cluster = start();
     cluster.hear(0, aNode("n1", "m=4"), anApplication("x"), anAsk("x", "k", "m=2"));
     expect(cluster.hear(1, aRelease("x", "k"))).toEqual([
@@ -152,7 +152,7 @@ describe.each(profiles)("what %s tells", (profile) => {
     ]);
   });
 
-  test("C-235 of a takeover on the same node: nothing about the node", () => {
+  test("C-235 of a replacement on the same node: nothing about the node", () => {
     const cluster = start();
     const gang = [aGang("g", "m=2"), aPlaceholder("g", "ph", "m=2", "t")];
     cluster.hear(0, aNode("n1", "m=4"), ...gang);
@@ -166,7 +166,7 @@ describe.each(profiles)("what %s tells", (profile) => {
     ]);
   });
 
-  test("C-230 of a takeover that leads to another node", () => {
+  test("C-230 of a replacement that leads to another node", () => {
     const refused = {
       predicate: ({ key }: { key: string }, { id }: { id: string }) =>
         key === "r" && id === "n1" ? "not here" : (true as const),
@@ -184,7 +184,7 @@ describe.each(profiles)("what %s tells", (profile) => {
     ]);
   });
 
-  test("C-62 of a node that is kept for an ask, until it moves in", () => {
+  test("C-62 of a node reservation, until its ask is placed", () => {
     const cluster = start();
     const only = { tags: { "yunikorn.apache.org/requiredNode": "n1" } };
     const full = anAllocation("x", "old", "m=4", "n1");
@@ -198,7 +198,7 @@ describe.each(profiles)("what %s tells", (profile) => {
     ]);
   });
 
-  test("C-230 of an application that is refused", () => {
+  test("C-230 of an application that is rejected", () => {
     const told = start().hear(0, anApplication("x", { queueName: "root.none" }));
     expect(told[0]).toBe("application x add APP_NEW");
     expect(told[1]).toMatch(/^application x set APP_REJECT PLACEMENT_FAILED: /);
@@ -224,7 +224,7 @@ describe.each(profiles)("what %s tells", (profile) => {
     ]);
   });
 
-  test("C-230 of a gang that has no room in time", () => {
+  test("C-230 of a gang that times out", () => {
     const cluster = start();
     const style = { gangSchedulingStyle: "Hard", executionTimeoutMilliSeconds: 1000 };
     const members = ["p1", "p2"].map((key) => aPlaceholder("g", key, "m=2", "t"));

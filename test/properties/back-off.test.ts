@@ -59,7 +59,7 @@ function kindOf(obstacle: Obstacle): string {
   return obstacle.kind === "never" ? obstacle.because.kind : obstacle.kind;
 }
 
-test("C-38, X-01 whoever should pause does, with or without what is remembered", () => {
+test("C-38, X-01 backoff is the same with and without the index", () => {
   fc.assert(
     fc.property(scripts, thresholds, ({ world, calls }, backoff) => {
       const host = hostOf(world);

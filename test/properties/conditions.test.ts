@@ -22,7 +22,7 @@ function sayingOnce({ refused }: World): HostCallbacks {
   };
 }
 
-test("C-88 a host that says its conditions once gets the same answers", () => {
+test("C-88 conditionsOf and an equivalent predicate give equal results", () => {
   fc.assert(
     fc.property(scripts, fc.boolean(), (script, isForgetful) => {
       const asked = hostOf(script.world);

@@ -126,7 +126,7 @@ function take(
   }
 }
 
-test("C-88 nobody stands where it may not, and nobody waits that may stand somewhere", () => {
+test("C-88 no allocation violates a constraint, and no schedulable ask waits", () => {
   const machines = fc.array(machine, { minLength: 1, maxLength: 5 });
   const calls = fc.array(fc.array(step, { maxLength: 4 }), { minLength: 1, maxLength: 6 });
   fc.assert(fc.property(machines, calls, play), { numRuns: 300, seed: 2026 });

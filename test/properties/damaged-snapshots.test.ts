@@ -53,7 +53,7 @@ function goOn(script: Script, from: SchedulerState, calls: Script["calls"]): voi
   if (state.now < 1e12) script.advance(state, {}, state.now + 86_400_000);
 }
 
-test("X-01 what a damaged snapshot says is refused, or is a state that can go on", () => {
+test("X-01 a damaged snapshot is rejected or gives a usable state", () => {
   const outcomes = { refused: 0, accepted: 0 };
   const many = fc.array(damages, { minLength: 20, maxLength: 20 });
   fc.assert(

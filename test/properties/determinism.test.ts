@@ -17,7 +17,7 @@ test("C-92, X-01 equal inputs give equal states and equal responses", () => {
   );
 });
 
-test("X-01 without what is remembered between calls every result is the same", () => {
+test("X-01 dropping the index changes no result", () => {
   fc.assert(
     fc.property(scripts, (script) => {
       let kept = script.start();
@@ -53,7 +53,7 @@ test("X-01 no call changes an older state", () => {
   );
 });
 
-test("X-01 one state has several successors, and each goes its own way", () => {
+test("X-01 branches of one state are independent", () => {
   fc.assert(
     fc.property(scripts, fc.nat(), (script, at) => {
       const expected = script.play();

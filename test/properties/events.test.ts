@@ -6,7 +6,7 @@ import { eventFaults } from "../support/event-book.js";
 
 const settings = { numRuns: 100, seed: 2021, endOnFailure: true };
 
-test("C-231 whoever wants events gets the same states and responses as anybody else", () => {
+test("C-231 requesting events changes no state or response", () => {
   fc.assert(
     fc.property(scripts, (script) => {
       let silent = script.start();
@@ -25,7 +25,7 @@ test("C-231 whoever wants events gets the same states and responses as anybody e
   );
 });
 
-test("C-234 whoever hears of events alone knows what there is after each call", () => {
+test("C-234 events alone reconstruct the contents of each state", () => {
   fc.assert(
     fc.property(scripts, (script) => {
       let state = script.start();

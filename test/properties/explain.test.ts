@@ -38,7 +38,7 @@ test("L-01, L-02 one ask is explained as all are, and each remedy lets it pass",
   );
 });
 
-test("L-02 whoever is said to be next is placed next", () => {
+test("L-02 the ask reported as next is placed next", () => {
   fc.assert(
     fc.property(scripts, (script) => {
       let state = script.start();

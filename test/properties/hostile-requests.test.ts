@@ -17,7 +17,7 @@ const calls = fc.array(fc.array(hostileRequests(...configs), { maxLength: 8, siz
   size: "max",
 });
 
-test("L-20 L-23 whatever requests say, no call throws, and the index shows in no result", () => {
+test("L-20 L-23 no request makes a call throw or the index affect a result", () => {
   fc.assert(
     fc.property(fc.constantFrom(...profiles), calls, (profile, all) => {
       let state = createState({ config: configs[0], profile });

@@ -5,7 +5,7 @@ import type { SchedulerState } from "../../src/core/model/state.js";
 import { missingConfirmations } from "../../src/testing/index.js";
 import { type Script, scripts } from "../reference/script.js";
 
-test("L-10 to L-13 with a shim that answers, no placeholder and no takeover is left", () => {
+test("L-10 to L-13 with a shim that answers, no placeholder and no replacement is left", () => {
   fc.assert(
     fc.property(scripts, (script) => {
       const { applications } = atRest(script).partitions[0] ?? {};

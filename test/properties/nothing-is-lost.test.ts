@@ -24,7 +24,7 @@ const bigNode: Request = {
   schedulableResource: resources("memory=1000 gpu=1000"),
 };
 
-test("G-33 with room for all and every release confirmed, no ask is left", () => {
+test("G-33 with enough capacity and all releases confirmed, no ask stays pending", () => {
   fc.assert(
     fc.property(openScripts, (script) => {
       let { state } = script.play();

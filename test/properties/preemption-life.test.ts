@@ -173,7 +173,7 @@ class Life {
   }
 }
 
-test("C-225 C-255 every state is sound, whatever happens to those who go", () => {
+test("C-225 C-255 invariants hold whatever happens to victims", () => {
   let evicted = 0;
   fc.assert(
     fc.property(someLife, ({ profile, evictions, start, commands }) => {

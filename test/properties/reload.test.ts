@@ -23,7 +23,7 @@ import {
 
 const settings = { numRuns: 60, seed: 2021 };
 
-test("Q-105, Q-106 the configuration in force, applied anew, changes nothing at any moment", () => {
+test("Q-105, Q-106 reapplying the current configuration never changes anything", () => {
   fc.assert(
     fc.property(scripts, fc.array(fc.nat(), { minLength: 1, maxLength: 9 }), (script, places) => {
       const again = { kind: "configure", config: aConfig(...script.world.queues) } as const;

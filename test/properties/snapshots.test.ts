@@ -5,7 +5,7 @@ import { hash } from "../../src/query/hash.js";
 import { scripts } from "../reference/script.js";
 import { throughText } from "../support/through-text.js";
 
-test("X-01 a state that was written and read goes on as if nothing had happened", () => {
+test("X-01 a restored state behaves like the original", () => {
   fc.assert(
     fc.property(scripts, (script) => {
       let kept = script.start();

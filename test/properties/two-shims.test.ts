@@ -7,7 +7,7 @@ import type { ScriptCall } from "../reference/run.js";
 import { scripts } from "../reference/script.js";
 import { ShimBook } from "../support/shim-book.js";
 
-test("L-24 a shim that goes by the lists ends where one ends that goes by the effects", () => {
+test("L-24 shims that read the lists and the effects end in the same state", () => {
   fc.assert(
     fc.property(scripts, fc.integer({ min: 1, max: 8 }), (script, together) => {
       const byLists = new ShimBook();

@@ -31,7 +31,7 @@ const gangs = fc
     ];
   });
 
-test("L-02, X-01 what is said of a change is what happens, and the state is as before", () => {
+test("L-02, X-01 a dry run predicts the outcome and leaves the state unchanged", () => {
   fc.assert(
     fc.property(scripts, gangs, (script, gang) => {
       const host = hostOf(script.world);

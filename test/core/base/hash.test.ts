@@ -14,7 +14,7 @@ const known: readonly (readonly [string, number])[] = [
   ["😀", 0x6a85a426],
 ];
 
-test.each(known)("the hash of %j stays what it is", (text, hash) => {
+test.each(known)("the hash of %j is stable", (text, hash) => {
   expect(hashOf(text) >>> 0).toBe(hash);
 });
 

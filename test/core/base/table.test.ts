@@ -261,7 +261,7 @@ describe("an edit", () => {
   const before = tableOf<Row>([...plain, ...colliding].map((key, n) => [key, { n }]));
   const model = new Map(before.entries());
 
-  test("reads what it wrote, and nobody else does", () => {
+  test("sees its own writes, which are invisible outside it", () => {
     const edit = before.edit();
     const other = before.edit();
     for (const key of pool) edit.set(key, { n: 99 });

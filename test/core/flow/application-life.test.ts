@@ -32,10 +32,10 @@ const told = (world: World) => world.response?.updatedApplications.map(({ state 
 
 const kinds = (world: World) => world.response?.effects.map(({ kind }) => kind);
 
-describe.each(profiles)("%s: the life of an application", (profile) => {
+describe.each(profiles)("%s: the application lifecycle", (profile) => {
   const idle = profile === "classic" ? "Waiting" : "Completing";
 
-  test("A-01 what leads to no other state is not told", () => {
+  test("A-01 an event without a state change emits nothing", () => {
     const world = start(profile).at(0, anApplication("x"));
     world.at(1, ...[1, 2].map((n) => anAsk("x", `k-${n}`, "m=1")));
     expect(told(world)?.at(-1)).toBe("Running");
@@ -59,7 +59,7 @@ describe.each(profiles)("%s: the life of an application", (profile) => {
     expect([...world.partition.timers.keys()]).toEqual([]);
   });
 
-  test.each([undefined, 0, -1])("A-07 a time-out of %s is the default", (timeout) => {
+  test.each([undefined, 0, -1])("A-07 a timeout of %s is the default", (timeout) => {
     const more = timeout === undefined ? {} : { executionTimeoutMilliSeconds: timeout };
     const world = start(profile).at(0, aGang("g", "m=2", more), aPlaceholder("g", "p", "m=2", "t"));
     expect(world.response?.wakeAt).toBe(15 * minute);
@@ -73,7 +73,7 @@ describe.each(profiles)("%s: the life of an application", (profile) => {
   test.each([
     ["nothing", "", "NO_RESOURCES"],
     ["less than nothing of one type", "m=1 c=-1", "NEGATIVE_RESOURCES"],
-  ])("A-08, A-11 an ask that wants %s is refused, and the code comes first", (_, size, code) => {
+  ])("A-08, A-11 an ask that wants %s is rejected, and the code comes first", (_, size, code) => {
     const world = start(profile).at(0, anApplication("x"), anAsk("x", "k", size));
     const [refused] = world.response?.rejectedAllocations ?? [];
     expect(refused).toMatchObject({ allocationKey: "k", code });
@@ -99,7 +99,7 @@ test("A-04 a gang that was given up is Accepted again when its last placeholder 
   expect(told(world.at(16 * minute, aRelease("g", "ph-1", "TIMEOUT")))).toEqual(["Accepted"]);
 });
 
-test("A-05, A-10 classic tells an end with the releases, and why, and then no more", () => {
+test("A-05, A-10 classic announces a final state and its cause once, with the releases", () => {
   const world = incomplete("classic").at(15 * minute);
   expect(world.response?.updatedApplications).toMatchObject([
     { state: "Killed", message: "ResourceReservationTimeout" },

@@ -113,12 +113,12 @@ describe("NodeIndex", () => {
       answer: "b",
     },
   ];
-  test.each(room)("C-01 room: $name", ({ nodes, size, answer }) => {
+  test.each(room)("C-01 fit: $name", ({ nodes, size, answer }) => {
     expect(indexOf(nodes).firstFit(size, anyone)?.id).toBe(answer);
     expect(indexOf(nodes, []).firstFit(size, anyone)?.id).toBe(answer);
   });
 
-  test("who is asked: the nodes with room, in order, until one is accepted", () => {
+  test("nodes that fit are offered in order until one is accepted", () => {
     const index = indexOf([
       aNode("a", 3, [4]),
       aNode("b", 1, [4]),
@@ -136,7 +136,7 @@ describe("NodeIndex", () => {
     expect(asked).toEqual(["b", "d", "a"]);
   });
 
-  test("a node is what it was filed as until it is refreshed", () => {
+  test("a node keeps its indexed values until it is refreshed", () => {
     const node = aNode("a", 1, [4]);
     const index = indexOf([node, aNode("b", 2, [4])]);
     node.allocated = [4];
@@ -160,7 +160,7 @@ describe("NodeIndex", () => {
     expect(index.firstFit(aSize(8), anyone)).toBe(renewed);
   });
 
-  test("a node is filed once, and only what is filed can be changed", () => {
+  test("a node is indexed once, and only indexed nodes can be changed", () => {
     const index = indexOf([aNode("a", 1, [1])]);
 
     expect(() => index.insert(aNode("a", 2, [1]))).toThrow("node a is filed once");

@@ -36,7 +36,7 @@ describe("OrderedList", () => {
     expect([...list]).toEqual([]);
   });
 
-  test("items stand in order, however they came", () => {
+  test("items are sorted regardless of insertion order", () => {
     const list = listOf(5, 1, 3, 2, 4);
     list.insert({ id: 9, rank: 1 });
 
@@ -85,7 +85,7 @@ describe("OrderedList", () => {
     expect(heldBy(list)).toBe(0);
   });
 
-  test("a queue that runs for ever holds no more than what is in it", () => {
+  test("a queue that runs forever holds no more than what is in it", () => {
     const list = new OrderedList(byRank);
     for (let id = 0; id < 5_000; id++) {
       list.insert(anItem(id));
@@ -95,7 +95,7 @@ describe("OrderedList", () => {
     expect(heldBy(list)).toBeLessThan(50);
   });
 
-  test("through any changes it is as a plain array that is sorted anew", () => {
+  test("through any changes it is as a plain array that is sorted again", () => {
     const steps = fc.array(fc.record({ id: fc.nat(300), rank: fc.nat(2) }), { maxLength: 400 });
     const check = fc.property(steps, (items) => {
       const list = new OrderedList(byRank);

@@ -67,7 +67,7 @@ const someHistory = fc.record({
 });
 
 describe("the children of a parent that want something", () => {
-  test("Q-87 Q-138 Q-139 Q-140 Q-141 stand in the order of a plain sort, whatever moves", () => {
+  test("Q-87 Q-138 Q-139 Q-140 Q-141 match a plain sort after any change", () => {
     fc.assert(
       fc.property(someHistory, ({ prioritySort, start, rounds }) => {
         const siblings = start.map((keys, i) => ({ path: `root.${i}`, ...keys }));
@@ -86,7 +86,7 @@ describe("the children of a parent that want something", () => {
     );
   });
 
-  test("Q-138 Q-141 what leaves one at a time leaves the rest in the order of a plain sort", () => {
+  test("Q-138 Q-141 match a plain sort after each removal", () => {
     const many = fc.array(someKeys, { minLength: 20, maxLength: 60 });
     fc.assert(
       fc.property(many, (start) => {

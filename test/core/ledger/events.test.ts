@@ -200,7 +200,7 @@ function movesOf({ before, event }: Row, profile: ProfileName, host: HostCallbac
   return Object.fromEntries(moves.filter(([, moved]) => moved !== 0));
 }
 
-describe.each(profiles)("%s: C-226 what an event moves, and nothing else", (profile) => {
+describe.each(profiles)("%s: C-226 each change updates only its own totals", (profile) => {
   test.each(Object.entries(rows))("C-226 %s", (_, row) => {
     expect(movesOf(row, profile)).toEqual(row.moves);
   });

@@ -43,7 +43,7 @@ function expectNoChange(world: World, ...requests: readonly Request[]): void {
   expect(world.response?.ignored.map(({ request }) => request)).toEqual(requests);
 }
 
-describe.each(profiles)("%s: what the queues hold", (profile) => {
+describe.each(profiles)("%s: queue usage", (profile) => {
   const world = () =>
     new World(config, profile)
       .at(0, aNode("n1", "m=50 c=50"), inLeaf("x"), inLeaf("y"))
@@ -84,28 +84,28 @@ describe.each(profiles)("%s: what the queues hold", (profile) => {
     },
   );
 
-  test("Q-83 a node that goes takes what stood on it off every queue, once", () => {
+  test("Q-83 removing a node subtracts its allocations from every queue once", () => {
     const gone = { kind: "node", nodeID: "n1", action: "DECOMISSION" } as const;
     const empty = world().at(2, gone);
     expect(held(empty)).toEqual(everywhere(""));
     expectNoChange(empty, gone, aRelease("x", "k-1"), aRelease("x", "k-2"));
   });
 
-  test("Q-83 what has shrunk gives back what it has now, and what has grown all of it", () => {
+  test("Q-83 a resized allocation releases its current size", () => {
     const resized = world().at(2, anAsk("x", "k-1", "m=1"), anAsk("x", "k-2", "m=30 c=4"));
     expect(held(resized)).toEqual(everywhere("m=32 c=4"));
     expect(held(resized.at(3, aRelease("x", "k-2")))).toEqual(everywhere("m=2"));
     expect(held(resized.at(4, aRelease("x", "k-1")))).toEqual(everywhere("m=1"));
   });
 
-  test("Q-83, Q-82 what was forced over a capacity comes off like anything else", () => {
+  test("Q-83, Q-82 an overcommitted allocation is released normally", () => {
     const forced = world().at(2, anAllocation("x", "r", "m=500", "n1"));
     expect(held(forced)).toEqual(everywhere("m=509 c=2"));
     expect(held(forced.at(3, aRelease("x", "r")))).toEqual(everywhere("m=9 c=2"));
   });
 });
 
-describe.each(profiles)("%s: what the queues want", (profile) => {
+describe.each(profiles)("%s: pending totals", (profile) => {
   /** Nothing fits, so what is asked for stays pending. */
   const world = () =>
     new World(config, profile)
@@ -136,7 +136,7 @@ describe.each(profiles)("%s: what the queues want", (profile) => {
     expect(wanted(resized.at(3, anAskRelease("x", "")))).toEqual(everywhere("m=2"));
   });
 
-  test("Q-84 nothing goes below zero: what is withdrawn twice is counted once", () => {
+  test("Q-84 an ask withdrawn twice is subtracted once", () => {
     const release = anAskRelease("x", "k-1");
     const once = world().at(2, release, release);
     expect(wanted(once)).toEqual(everywhere("m=5"));
@@ -155,7 +155,7 @@ describe.each(profiles)("%s: what the queues want", (profile) => {
     expectNoChange(world(), release);
   });
 
-  test("Q-84 what is placed already cannot be withdrawn from what is wanted", () => {
+  test("Q-84 withdrawing an allocated ask changes nothing", () => {
     const some = world().at(2, aNode("n2", "m=3"));
     expectNoChange(some, anAskRelease("x", "k-2"));
   });

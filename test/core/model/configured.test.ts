@@ -30,7 +30,7 @@ test("Q-68, Q-69 configured queues are managed; leaves may not have children", (
   expect(partitionOf("queues: []").queues).toMatchObject([{ path: "root", kind: "parent" }]);
 });
 
-test("Q-68 what is set for a queue stands in its settings, a bound of zeros does not", () => {
+test("Q-68 a queue's settings omit an all-zero quota", () => {
   const { queues } = partitionOf(tree);
   expect(queues.at(-1)).toMatchObject({
     max: { max: { memory: 5 } },

@@ -224,7 +224,7 @@ test("I-11 classic chooses no node before the confirmation", () => {
   expect(complaints).toContain("I-11 g r-1 is bound for n2, counted: true");
 });
 
-test("L-15 what is kept for a gang is there and on its way", () => {
+test("L-15 a gang reservation refers to existing objects on its path", () => {
   const start = createState({ config: aConfig("root.a max m=100", "root.b"), profile: "classic" });
   const waiting = advance(
     start,

@@ -137,14 +137,14 @@ describe("Q-115, C-202 a reload and the time until a queue is brought back", () 
     expect(dueAt(world)).toBe(7000);
   });
 
-  test("C-216 whoever falls below its max in the meantime has its whole time anew", () => {
+  test("C-216 falling below the max resets the delay", () => {
     const world = worldUnder(file("m: 10", "5s")).at(1000, reload(file("m: 6", "5s")));
     expect(dueAt(world)).toBe(6000);
     world.at(2000, aRelease("x", "k-1")).at(3000, reload(file("m: 4", "5s")));
     expect(dueAt(world)).toBe(8000);
   });
 
-  test("a queue that is gone from the file is brought back all the same, until it goes", () => {
+  test("quota preemption also applies to a draining queue", () => {
     const switches = "preemption: {quotapreemptionenabled: true}";
     const world = worldUnder(file("m: 10", "5s")).at(9000, reload(file("m: 4", "5s")));
     world.at(9100, reload(treeOf("{name: b}", switches)));
@@ -154,7 +154,7 @@ describe("Q-115, C-202 a reload and the time until a queue is brought back", () 
   });
 });
 
-describe("Q-119, C-203 what is placed whatever the quotas say", () => {
+describe("Q-119, C-203 unchecked allocations", () => {
   const world = () => worldUnder(file("m: 8", "5s"));
   const more = anAllocation("x", "k-5", "m=1", "n1");
 
@@ -169,7 +169,7 @@ describe("Q-119, C-203 what is placed whatever the quotas say", () => {
     expect(dueAt(world().at(1500, anAsk("x", "k-1", "m=3 g=1")))).toBe(7000);
   });
 
-  test("Q-119 the next one does not start it anew, unless it was over in between", () => {
+  test("Q-119 the next one does not start it again, unless it was over in between", () => {
     const above = world()
       .at(1500, more)
       .at(3000, anAllocation("x", "k-6", "m=1", "n1"));

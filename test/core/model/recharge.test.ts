@@ -148,10 +148,10 @@ describe("Q-201, Q-202 which group is charged under other limits", () => {
   });
 });
 
-describe("Q-201 what every group holds under other limits", () => {
+describe("Q-201 group usage after a reload", () => {
   const before = charged([`root ${devAndOthers}`], ["x", "dev,qa"], ["y", "dev"], ["b", "qa"]);
 
-  test("Q-201 what is charged anew is added to what the next group has", () => {
+  test("Q-201 moved usage is added to the new group's", () => {
     expect(linesOf(before)).toEqual([
       "* root m=2 1",
       "* root.b m=2 1",
@@ -167,7 +167,7 @@ describe("Q-201 what every group holds under other limits", () => {
     ]);
   });
 
-  test("Q-201 each goes its own way, and what nobody is charged to any more has no row", () => {
+  test("Q-201 applications move independently, and unused groups lose their rows", () => {
     const charges = recharge(before, queuesUnder("root limit groups=qa m=1"));
     expect(["x", "y", "b"].map((id) => groupIn(charges, id))).toEqual(["qa", null, "qa"]);
     expect(linesOf(charges)).toEqual([
@@ -195,7 +195,7 @@ describe("Q-201 what every group holds under other limits", () => {
     expect(charges.groups).toBe(before.groups);
   });
 
-  test("X-01 nothing is written, what is new is frozen, and who stays keeps its row", () => {
+  test("X-01 the input is unchanged, new rows are frozen, and others are reused", () => {
     const kept = linesOf(before);
     const charges = recharge(before, queuesUnder("root limit groups=qa,* m=1"));
     expect(linesOf(before)).toEqual(kept);

@@ -114,13 +114,13 @@ describe("Q-105 to Q-109 the queues of a partition under another configuration",
     expect([...after.queues.rows()].every(Object.isFrozen)).toBe(true);
   });
 
-  test("Q-73, Q-105 what a configuration does not say stays: the state of the partition", () => {
+  test("Q-73, Q-105 a reload keeps the partition's state", () => {
     const stopped: Partition = { ...under(flat), state: "Stopped" };
     expect(under(deep, stopped)).toMatchObject({ name: "default", state: "Stopped" });
   });
 });
 
-describe("Q-110 what speaks against a configuration that was not read by decodeConfig", () => {
+describe("Q-110 errors in a configuration that bypassed decodeConfig", () => {
   const config = (...partitions: SchedulerConfig["partitions"]): SchedulerConfig => ({
     partitions,
   });

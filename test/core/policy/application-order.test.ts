@@ -53,7 +53,7 @@ describe.each(profiles)("%s: the priority of an application", (profile) => {
   const tried = ({ state }: World) => triedKeys(hear(state, node));
   const urgent = anAsk("y", "y-9", "m=5", { priority: 9 });
 
-  test("Q-134 is that of its most urgent ask that is not placed yet", () => {
+  test("Q-134 is the highest among its pending asks", () => {
     expect(tried(world())).toEqual(["x-k", "y-k"]);
     expect(tried(world().at(2, urgent))).toEqual(["y-9", "y-k", "x-k"]);
     const less = anAsk("y", "y-5", "m=5", { priority: -5 });
@@ -74,7 +74,7 @@ describe.each(profiles)("%s: the priority of an application", (profile) => {
     expect(tried(elsewhere.at(3, known))).toEqual(["x-k", "y-k"]);
   });
 
-  test("Q-134 of two equally urgent asks one may go", () => {
+  test("Q-134 survives the removal of one of two equal asks", () => {
     const twice = world().at(2, urgent, anAsk("y", "y-8", "m=5", { priority: 9 }));
     expect(tried(twice.at(3, anAskRelease("y", "y-9")))).toEqual(["y-8", "y-k", "x-k"]);
   });
@@ -98,7 +98,7 @@ describe.each(profiles)("%s: the priority of an application", (profile) => {
   });
 });
 
-describe.each(profiles)("%s: who is a candidate", (profile) => {
+describe.each(profiles)("%s: candidates", (profile) => {
   test("Q-144 an application is one while something of it is pending", () => {
     const config = aConfig("root.a");
     const state = heard(config, [node, ...asking("x"), ...asking("y"), ...asking("z")], profile);
@@ -109,7 +109,7 @@ describe.each(profiles)("%s: who is a candidate", (profile) => {
     expect(triedKeys(hear(left, anAsk("x", "x-2", "m=1")))).toEqual(["x-2", "z-k"]);
   });
 
-  test("Q-144, Q-133 the least urgent priority there is counts as pending too", () => {
+  test("Q-144, Q-133 an ask of the lowest priority counts as pending", () => {
     for (const line of everyOrder) {
       const requests = [node, ...asking("x", lowest), ...asking("y", lowest + 1)];
       const state = heard(aConfig(line), requests, profile);
@@ -119,7 +119,7 @@ describe.each(profiles)("%s: who is a candidate", (profile) => {
     }
   });
 
-  test("Q-144 for a takeover only one that has a placeholder placed", () => {
+  test("Q-144 for a replacement only one that has a placeholder placed", () => {
     const gang = (id: string, size: string): Request[] => [
       aGang(id, size),
       aPlaceholder(id, `${id}-ph`, size, "tg"),
@@ -134,7 +134,7 @@ describe.each(profiles)("%s: who is a candidate", (profile) => {
   });
 });
 
-test("Q-145, Q-144 fair counts what is really held, not what placeholders hold", () => {
+test("Q-145, Q-144 fair counts real allocations, not placeholders", () => {
   const config = aConfig("root.a sort=fair guaranteed m=10");
   const held = (id: string, key: string, size: string, more = {}) =>
     anAllocation(id, key, size, "n1", more);

@@ -40,7 +40,7 @@ describe("the score of a node", () => {
     expect(score("fair", only, [10], [10])).toBe(1);
   });
 
-  test("Q-209 what others hold is no more free than what stands there of ours", () => {
+  test("Q-209 foreign allocations count as usage", () => {
     expect(score("fair", alike, [10, 10], [1, 2], [4, 3])).toBe(0.5);
     expect(score("binpacking", alike, [10, 10], [], [2, 8])).toBe(0.5);
   });
@@ -141,7 +141,7 @@ describe("the order in which nodes are tried", () => {
     expect(tried(policy("fair"), lopsided)).toEqual(byDefault);
   });
 
-  test("Q-210 configured weights stand instead of the default, all of it", () => {
+  test("Q-210 configured weights replace the defaults entirely", () => {
     expect(tried(policy("fair", "gpu: 1"), lopsided)).toEqual(["a-memory", "b-vcore", "c-gpu"]);
     expect(tried(policy("fair", "vcore: 4, memory: 1"), lopsided)).toEqual([
       ...["c-gpu", "a-memory", "b-vcore"],
@@ -180,7 +180,7 @@ describe("the order in which nodes are tried", () => {
     expect(tried(policy("binpacking"), over("z"))).toEqual(["z", "m-full", "n-half"]);
   });
 
-  test("Q-214 draining nodes and those without the type are passed over", () => {
+  test("Q-214 draining nodes and those without the type are skipped", () => {
     const requests = [
       ...cluster(["a", "vcore=9", ""], ["b", "vcore=9", ""], ["d", "vcore=9", ""]),
       aNode("c", "vcore=99 memory=99"),
@@ -195,7 +195,7 @@ describe("the order in which nodes are tried", () => {
     expect(triedNodes(heard(policy("fair"), [...requests, again]))).toEqual(["a", "b", "d"]);
   });
 
-  test("Q-214 a node that is too small is passed over, though it comes first in order", () => {
+  test("Q-214 a node that is too small is skipped, though it comes first in order", () => {
     const large = [
       ...cluster(["a", "vcore=1", ""], ["b", "vcore=9", "vcore=3"]),
       anAsk("app", "large", "vcore=2 slots=1", { priority: 9 }),

@@ -56,7 +56,7 @@ describe("Q-132 queues that tie go by name, by code unit", () => {
   });
 });
 
-describe("Q-141 the larger pending decides what else ties", () => {
+describe("Q-141 larger pending resources break ties", () => {
   const pendings = (...wanted: readonly string[]) => {
     const paths = wanted.map((_, i) => `root.q${i}`);
     const requests = wanted.map((size, i) => inQueue(`root.q${i}`, "", size));
@@ -154,7 +154,7 @@ describe("Q-150 whether priorities come first is asked of each level", () => {
     expect(tried(config, ...idle, ...busy)).toEqual(["leaf", "other"]);
   });
 
-  test("a configured queue inherits it, one that was made at run time does not", () => {
+  test("a configured queue inherits it, and a dynamic one does not", () => {
     const root = `queues: [{name: p, parent: true, properties: {${off}}, queues: [{name: leaf}]}]`;
     const config = openConfig("{name: provided, create: true}", root);
     expect(at(config, "root.p.leaf")).toEqual(["older", "urgent"]);

@@ -88,7 +88,7 @@ describe("an application of which asks find no node", () => {
     expect(world.pausedUntil).toBe(11 * second);
   });
 
-  test("C-38 counts what is placed already among those that come after", () => {
+  test("C-38 counts allocated members among the later ones", () => {
     const world = new World("backoff=1");
     const late = anAsk("x", "late", "memory=10", { priority: -1 });
     expect(world.at(second, late)).toEqual(["late"]);
@@ -96,14 +96,14 @@ describe("an application of which asks find no node", () => {
     expect(world.pausedUntil).toBe(12 * second);
   });
 
-  test("C-38 pauses before an ask that would have found room", () => {
+  test("C-38 backs off before an ask that would have fitted", () => {
     const world = new World("backoff=1");
     expect(world.at(second, ...asks(30, 20))).toEqual([]);
     expect(world.at(11 * second)).toEqual([]);
     expect(world.pausedUntil).toBe(21 * second);
   });
 
-  test("C-24 is passed over until the pause ends, whatever comes or goes; others go on", () => {
+  test("C-24 is skipped until the backoff ends, while other applications proceed", () => {
     const world = new World("backoff=1");
     world.at(second, ...asks(30, 30));
     expect(world.at(2 * second, aRelease("h", "h1"), anAsk("x", "new", "memory=10"))).toEqual([]);
@@ -115,7 +115,7 @@ describe("an application of which asks find no node", () => {
     expect(world.pausedUntil).toBeNull();
   });
 
-  test("C-26 moves in meanwhile where room is kept for it", () => {
+  test("C-26 is still placed on its reserved node", () => {
     const world = new World("backoff=2");
     world.at(second, ...asks(30));
     world.at(4 * second);
@@ -133,7 +133,7 @@ describe("an application of which asks find no node", () => {
     ]);
   });
 
-  test("a pause ends with its application", () => {
+  test("backoff ends with its application", () => {
     const world = new World("backoff=1");
     world.at(second, ...asks(30, 30));
     world.at(2 * second, { kind: "removeApplication", applicationID: "x" });

@@ -52,14 +52,14 @@ class Counting {
   }
 }
 
-describe("C-88 conditions that are said once for an ask", () => {
+describe("C-88 node filters that are requested once per ask", () => {
   test("an ask without any is one question, however many nodes there are", () => {
     const counting = new Counting(() => null);
     expect(counting.place([...nodes(100), ...asks(50, "k")])).toHaveLength(50);
     expect(counting).toMatchObject({ questions: 50, looks: 0 });
   });
 
-  test("where one is refused everywhere, those like it are not tried, whoever is placed", () => {
+  test("if one ask fails on every node, equivalent asks are not tried", () => {
     const looks = [5, 500].map((count) => {
       const counting = new Counting((key) =>
         key.startsWith("no") ? { refuse: () => "no" } : null,
@@ -72,7 +72,7 @@ describe("C-88 conditions that are said once for an ask", () => {
     expect(looks).toEqual([300, 300]);
   });
 
-  test("where others matter, the first of them is tried after each placement", () => {
+  test("with a requeue hint, the first is retried after each placement", () => {
     const refuse = ({ members }: Site) => (members.length < 2 ? "too lonely" : undefined);
     const counting = new Counting((key) =>
       key.startsWith("late") ? { refuse, heeds: () => true } : null,
@@ -81,7 +81,7 @@ describe("C-88 conditions that are said once for an ask", () => {
     expect(placed).toEqual(["soon-0@n0", "soon-1@n0", "late-0@n0", "late-1@n0", "soon-2@n0"]);
   });
 
-  test("where only some matter, nobody else who is placed costs a look", () => {
+  test("placements that the hint ignores cause no retry", () => {
     const waits = { refuse: () => "no", heeds: ({ key }: { key: string }) => key === "yes-7" };
     const looks = [10, 50].map((count) => {
       const counting = new Counting((key) => (key.startsWith("no") ? waits : null));
@@ -104,7 +104,7 @@ describe("C-88 conditions that are said once for an ask", () => {
     ]);
   });
 
-  test("where one gang is refused, those like it are not planned", () => {
+  test("where one gang is rejected, those like it are not planned", () => {
     const looks = [5, 50].map((count) => {
       const counting = new Counting(() => ({ refuse: () => "no" }));
       const gangs = times(count, (n) => [
@@ -117,7 +117,7 @@ describe("C-88 conditions that are said once for an ask", () => {
     expect(looks).toEqual([10, 10]);
   });
 
-  test("a gang's plan shows where those before stand in it, and they are gone without one", () => {
+  test("filters see a gang's tentative placements, which are rolled back", () => {
     const refuse = ({ members }: Site) => (members.length > 0 ? "taken" : undefined);
     const gang = times(3, (i) => aPlaceholder("g", `p-${i}`, "m=1", "tg"));
     const place = (count: number) =>

@@ -52,7 +52,7 @@ const worlds: readonly (readonly [string, StartOptions, typeof asks])[] = [
   ["before the gate fit", gateFit, gangs],
 ];
 
-describe.each(worlds)("L-03 who waits %s costs nobody else anything", (_, options, crowds) => {
+describe.each(worlds)("L-03 asks that wait %s add no cost", (_, options, crowds) => {
   test.each(crowds)("%s", (_, crowd) => {
     expect(costsBeside(crowd(many), options)).toEqual(costsBeside(crowd(few), options));
   });
@@ -61,7 +61,7 @@ describe.each(worlds)("L-03 who waits %s costs nobody else anything", (_, option
 test.each<[string, SchedulerConfig]>([
   ["a queue", oneMayRun()],
   ["a user", aConfig("root.a limit users=u apps=1", "root.b")],
-])("L-03 nor does who waits for a place among the applications of %s", (_, config) => {
+])("L-03 nor do applications that wait for a slot of %s", (_, config) => {
   const crowd: Crowd = (count) => times(count, (i) => asksOf(`crowd-${i}`, 1, () => 10_000)).flat();
   const elsewhere = { queueName: "root.b", ugi: { user: "v" } };
   const costs = costsBeside(crowd(many), { config }, elsewhere);
@@ -80,7 +80,7 @@ test.each<[string, Crowd]>([
   expect(one).toMatchObject({ placed: 1, vain: 1 });
 });
 
-test("L-03 a release helps the one for whom a node is kept, however many are", () => {
+test("L-03 a release retries only the holder of that node's reservation", () => {
   const [one, other] = [few, 1000].map((count) => {
     const full = times(count, (i) => [
       aNode(`n${i}`, "m=10"),
@@ -109,26 +109,31 @@ test("L-03, L-16 a gang starts past many that never can as past few", () => {
   expect(one).toMatchObject({ placed: 1 });
 });
 
-test.each(profiles)("L-03 a takeover costs the same whatever the task groups (%s)", (profile) => {
-  const [one, other] = [10, 1000].map((groups) => {
-    const placeholders = times(groups, (i) => aPlaceholder("g", `ph-${i}`, "m=1", `tg-${i}`));
-    const player = new Player(
-      { config: aConfig(), profile, caps: { taskGroups: 1000 } },
-      [aNode("n1", "m=1000"), aGang("g", `m=${groups}`), ...placeholders],
-      [],
-    );
-    const members = times(groups, (i) => anAsk("g", `r-${i}`, "m=1", { taskGroupName: `tg-${i}` }));
-    // Whoever comes is filed before the first of these steps.
-    player.cost(1, { requests: members, maxSteps: 1 });
-    const confirmed = aRelease("g", "ph-0", "PLACEHOLDER_REPLACED");
-    return [
-      player.cost(2, { maxSteps: 1 }),
-      player.cost(3, { maxSteps: 1 }),
-      player.cost(4, { requests: [confirmed], maxSteps: 0 }),
-    ];
-  });
-  expect(one).toEqual(other);
-});
+test.each(profiles)(
+  "L-03 a replacement costs the same whatever the task groups (%s)",
+  (profile) => {
+    const [one, other] = [10, 1000].map((groups) => {
+      const placeholders = times(groups, (i) => aPlaceholder("g", `ph-${i}`, "m=1", `tg-${i}`));
+      const player = new Player(
+        { config: aConfig(), profile, caps: { taskGroups: 1000 } },
+        [aNode("n1", "m=1000"), aGang("g", `m=${groups}`), ...placeholders],
+        [],
+      );
+      const members = times(groups, (i) =>
+        anAsk("g", `r-${i}`, "m=1", { taskGroupName: `tg-${i}` }),
+      );
+      // Whoever comes is filed before the first of these steps.
+      player.cost(1, { requests: members, maxSteps: 1 });
+      const confirmed = aRelease("g", "ph-0", "PLACEHOLDER_REPLACED");
+      return [
+        player.cost(2, { maxSteps: 1 }),
+        player.cost(3, { maxSteps: 1 }),
+        player.cost(4, { requests: [confirmed], maxSteps: 0 }),
+      ];
+    });
+    expect(one).toEqual(other);
+  },
+);
 
 /** What each event costs while others wait whom it does not help. */
 function costsBeside(

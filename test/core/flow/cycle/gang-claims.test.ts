@@ -47,7 +47,7 @@ const keptOf = (world: World) => world.partition.gangClaim?.nodes;
 const placedAfter = (world: World, ...requests: Request[]) =>
   world.at(world.state.now + second, ...requests).placed;
 
-describe("L-15 what is kept for a gang", () => {
+describe("L-15 a gang reservation", () => {
   test("are no more nodes than it needs", () => {
     expect(keptOf(claimed())).toEqual(["n1", "n2"]);
   });
@@ -64,7 +64,7 @@ describe("L-15 what is kept for a gang", () => {
     expect(world.partition.gangClaim).toBeNull();
   });
 
-  test("is open to who can run on that node only, and to what the shim reports", () => {
+  test("does not block required-node asks or reported allocations", () => {
     const bound = { tags: { "yunikorn.apache.org/requiredNode": "n1" } };
     const world = claimed().at(11 * second, aRelease("j", "j-1"));
     expect(placedAfter(world, anApplication("k"), anAsk("k", "k-1", "m=1"))).toEqual([]);
@@ -77,7 +77,7 @@ describe("L-15 what is kept for a gang", () => {
     expect(world.partition.applications.get("d")?.allocations.has("d-2")).toBe(true);
   });
 
-  test("names the gang to who waits, and to the gang what it waits for", () => {
+  test("appears in the pending reasons of blocked asks and of the gang", () => {
     const world = claimed().at(
       11 * second,
       aRelease("j", "j-1"),
@@ -95,7 +95,7 @@ describe("L-15 what is kept for a gang", () => {
   });
 });
 
-describe("L-15 the claim of a gang ends", () => {
+describe("L-15 a gang reservation ends", () => {
   const isOpen = (world: World) =>
     placedAfter(world, ...endOfJobs, anApplication("k"), anAsk("k", "k-1", "m=1"));
 
@@ -135,14 +135,14 @@ describe("L-15 the claim of a gang ends", () => {
     expect(isOpen(world)).toEqual(["k-1"]);
   });
 
-  test("when fewer members are enough and find room", () => {
+  test("when a smaller gang suffices and fits", () => {
     const world = claimed().at(11 * second, aRelease("j", "j-1"));
     expect(placedAfter(world, anAskRelease("g", "g-2"))).toEqual(["g-1"]);
     expect(world.partition.gangClaim).toBeNull();
   });
 });
 
-test("L-15 a gang goes on claiming when a reload charges it to another group", () => {
+test("L-15 a gang keeps reserving when a reload changes its group", () => {
   const users = { ugi: { user: "u", groups: ["one", "two"] } };
   const config = (group: string) => aConfig(`root.a limit groups=${group} m=4`);
   const world = new World(config("one"), "classic", {}, { ...fit })
@@ -156,7 +156,7 @@ test("L-15 a gang goes on claiming when a reload charges it to another group", (
   expect(placedAfter(world, aRelease("j", "j-1"))).toEqual(["g-1", "g-2"]);
 });
 
-test("L-15 what fills up only later is kept as well", () => {
+test("L-15 a scope that fills up later is reserved too", () => {
   const config = aConfig("root.p parent max m=8", "root.p.a max m=4", "root.p.b");
   const world = new World(config, "classic", {}, fit)
     .at(0, aNode("n1", "m=100"), aNode("n2", "m=100"))
@@ -174,7 +174,7 @@ test("L-15 what fills up only later is kept as well", () => {
   expect(placedAfter(world, aRelease("j", "j-1"), anAsk("k", "k-3", "m=1"))).toEqual(["g-1"]);
 });
 
-test("L-15 a gang that the host wants nowhere leaves the claim to the next one", () => {
+test("L-15 a gang that every node filter rejects leaves the reservation to the next", () => {
   const host: HostCallbacks = { predicate: ({ key }) => (key.startsWith("g") ? "never" : true) };
   const world = claimed().at(11 * second, ...gang("h", 2, 4));
   expect(world.partition.gangClaim?.applicationID).toBe("g");

@@ -10,7 +10,7 @@ function quota(memory: number) {
   return { "namespace.resourcequota": JSON.stringify({ resources }) };
 }
 
-test("L-16 a gang that a lower quota puts out of reach holds back nobody from then on", () => {
+test("L-16 a gang made infeasible by a lower quota blocks no other", () => {
   const world = new World(openConfig("{name: provided, create: true}", ""))
     .at(0, aNode("n1", "m=9 c=9"), submit("old", queueName, quota(4)), anAsk("old", "o-1", "m=3"))
     .at(1, aGang("f", "m=3", { queueName }), aPlaceholder("f", "f-1", "m=3", "tg"))

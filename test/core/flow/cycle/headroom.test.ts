@@ -30,7 +30,7 @@ describe.each(profiles)("%s: types of a request that are 0", (profile) => {
       .at(0, aNode("n1", "memory=100 vcore=100"), inLeaf("x"))
       .at(1, anAllocation("x", "large", "memory=30", "n1"));
 
-  test("Q-81 a queue over its quota still takes what wants none of that type", () => {
+  test("Q-81 a queue over its quota still places asks for other types", () => {
     const world = overQuota().at(2, anAskOf("k", withoutMemory));
     expect(world.placed).toEqual(["k"]);
     expect(world.at(3, anAsk("x", "k-2", "memory=1 vcore=1")).placed).toEqual([]);
@@ -69,7 +69,7 @@ describe.each(profiles)("%s: types of a request that are 0", (profile) => {
   });
 });
 
-describe.each(profiles)("%s: what was placed without asking goes over a quota", (profile) => {
+describe.each(profiles)("%s: unchecked allocations can exceed a quota", (profile) => {
   const config = aConfig("root.p max m=12", "root.p.a max m=10");
   const start = () =>
     new World(config, profile).at(0, aNode("n1", "m=15"), inLeaf("x"), anAsk("x", "k", "m=8"));
@@ -92,14 +92,14 @@ describe.each(profiles)("%s: what was placed without asking goes over a quota", 
     expect(world.queue("root.p").pending).toEqual({});
   });
 
-  test("Q-82 an allocation that grows where it stands", () => {
+  test("Q-82 an allocation that grows in place", () => {
     const world = start().at(1, anAsk("x", "k", "m=40"));
     expect(held(world)).toEqual([40, 40, 40]);
     world.at(2, anAllocation("x", "k", "m=11", "n1"));
     expect(held(world)).toEqual([11, 11, 11]);
   });
 
-  test("Q-82, Q-80 what has to ask waits until the use is below the quota again", () => {
+  test("Q-82, Q-80 asks wait until usage is below the quota again", () => {
     const world = start().at(1, anAllocation("x", "r", "m=9", "n1"));
     expect(world.at(2, anAsk("x", "next", "m=1")).placed).toEqual([]);
     expect(world.at(3, anAsk("x", "r", "m=2")).placed).toEqual([]);
@@ -118,7 +118,7 @@ const obstacles: readonly (readonly [name: string, ask: string])[] = [
   ["the host's conditions", "f=1"],
 ];
 
-describe.each(profiles)("%s: a request that finds no room", (profile) => {
+describe.each(profiles)("%s: an unschedulable ask", (profile) => {
   const config = aConfig("root.p max b=5", "root.p.a max a=5", "root.p.other", "root.z");
   const nodes = [aNode("n1", "a=9 b=9 c=9 e=5 f=9 m=9"), aNode("n2", "e=5")];
   const apps = [
@@ -141,7 +141,7 @@ describe.each(profiles)("%s: a request that finds no room", (profile) => {
     expect(after.partitions[0]?.applications.get("x")?.pending).toEqual(resources(size));
   });
 
-  test("Q-89 what its queue has no room for is not tried on any node", () => {
+  test("Q-89 an ask above the headroom is not tried on any node", () => {
     const asks = (size: string) => [...nodes, ...apps, anAsk("x", "first", size)];
     const tried = (size: string) => triedKeys(heard(config, asks(size), profile));
     expect(tried("a=6")).toEqual([]);
@@ -150,7 +150,7 @@ describe.each(profiles)("%s: a request that finds no room", (profile) => {
     expect(tried("e=5")).toEqual(["first", "first"]);
   });
 
-  test("Q-89 what waits for a quota is next as soon as there is room", () => {
+  test("Q-89 an ask blocked by a quota is placed as soon as it fits", () => {
     const world = new World(config, profile)
       .at(0, ...nodes, ...apps, anAsk("x", "k", "a=5"))
       .at(1, anAsk("x", "waits", "a=3"), anAsk("x", "small", "m=1"), anAsk("y", "late", "a=3"));
@@ -166,7 +166,7 @@ describe.each(profiles)("%s: an application that may not run yet", (profile) => 
   );
   const urgent = anAsk("y", "y-k", "m=1", { priority: 9 });
 
-  test("Q-88 is passed over, and those after it in order are tried", () => {
+  test("Q-88 is skipped, and those after it in order are tried", () => {
     const world = new World(config, profile)
       .at(0, aNode("n1", "m=5"), inLeaf("x"), anAsk("x", "x-k", "m=1"))
       .at(1, inLeaf("y"), urgent, anAsk("x", "x-2", "m=1"));
@@ -176,7 +176,7 @@ describe.each(profiles)("%s: an application that may not run yet", (profile) => 
     expect(world.placed).toEqual(["y-k"]);
   });
 
-  test("Q-88 is asked for anew in every step, also within one call", () => {
+  test("Q-88 is checked in every step, even within one call", () => {
     const requests = [aNode("n1", "m=5"), inLeaf("x"), inLeaf("y"), urgent];
     const state = heard(config, [...requests, anAsk("x", "x-k", "m=1")], profile);
     expect(triedKeys(state)).toEqual(["y-k", "x-k"]);

@@ -62,7 +62,7 @@ function usages(state: SchedulerState, table: "users" | "groups"): string[] {
   return rows.map(render).sort();
 }
 
-describe.each(profiles)("limits on what is used (%s)", (profile) => {
+describe.each(profiles)("resource limits (%s)", (profile) => {
   const tree = aConfig(
     "root limit users=bob m=100 apps=9",
     "root.c limit users=* m=7 c=3",
@@ -136,7 +136,7 @@ describe.each(profiles)("limits on what is used (%s)", (profile) => {
     expect(play(profile, decoded.config, requests).placed).toEqual(["1/memory=3"]);
   });
 
-  test("Q-191 several ceilings: the lowest of each type, a type that none names is free", () => {
+  test("Q-191 the lowest limit applies per type, and unnamed types are unlimited", () => {
     const config = aConfig(
       "root.p limit users=bob m=9 c=2 limit groups=dev m=5",
       "root.p.a limit users=bob c=4",
@@ -145,14 +145,14 @@ describe.each(profiles)("limits on what is used (%s)", (profile) => {
     expect(play(profile, config, requests).placed).toEqual(["1/g=50", "1/m=5 c=2 g=50"]);
   });
 
-  test("Q-192 whatever the limits say, the submission and the asks are taken", () => {
+  test("Q-192 limits reject neither submissions nor asks", () => {
     const config = aConfig("root.a limit users=bob m=1");
     const { state } = play(profile, config, wants("1", "bob", "root.a", "m=2"));
     const [partition] = state.partitions;
     expect(partition?.applications.get("1")?.asks.get("m=2")).toBeDefined();
   });
 
-  test("C-33, Q-89, Q-192 an ask that waits for a limit keeps no later ask from its turn", () => {
+  test("C-33, Q-89, Q-192 an ask blocked by a limit blocks no later ask", () => {
     const config = aConfig("root.a limit users=bob m=4");
     const requests = [
       ...wants("1", "bob", "root.a", "m=5", "m=3"),
@@ -167,7 +167,7 @@ describe.each(profiles)("limits on what is used (%s)", (profile) => {
     expect(play(profile, config, requests).placed).toEqual(["1/m=4"]);
   });
 
-  test("Q-198 the group's ceiling holds beside the user's, for others of the group too", () => {
+  test("Q-198 the group's limit applies as well as the user's, to all its users", () => {
     const config = aConfig("root.a limit users=al m=9 limit groups=dev m=4");
     const requests = [
       ...wants("1", "al[dev]", "root.a", "m=3"),
@@ -178,7 +178,7 @@ describe.each(profiles)("limits on what is used (%s)", (profile) => {
     expect(play(profile, config, requests).placed).toEqual(["1/m=3", "3/m=6"]);
   });
 
-  test("Q-191 room below a limit that is given back is used, in another leaf too", () => {
+  test("Q-191 freed limit headroom is used, also in another leaf", () => {
     const config = aConfig("root.p limit users=al m=4", "root.p.a", "root.p.b");
     const first = [...wants("1", "al", "root.p.a", "m=4"), ...wants("2", "al", "root.p.b", "m=3")];
     const played = play(profile, config, first, [aRelease("1", "m=4")]);
@@ -233,7 +233,7 @@ describe.each(profiles)("limits on applications (%s)", (profile) => {
     expect(state.partitions[0]?.applications.get("2")?.allocations.size).toBe(1);
   });
 
-  test("Q-95, Q-190 one that is not Accepted any more is not held back", () => {
+  test("Q-95, Q-190 an application past Accepted is not blocked", () => {
     const running = wants("1", "bob", "root.p.a", "m=1");
     const other = wants("2", "bob", "root.p.a", "m=1");
     // It waits for its completion; meanwhile the other runs, and then it is asked again.
@@ -263,7 +263,7 @@ describe.each(profiles)("limits on applications (%s)", (profile) => {
   });
 });
 
-describe.each(profiles)("what users and groups hold (%s)", (profile) => {
+describe.each(profiles)("user and group usage (%s)", (profile) => {
   const config = aConfig("root limit groups=dev m=90", "root.p.a", "root.p.b");
 
   test("Q-187 at each queue up to root, with or without limits, placeholders included", () => {
@@ -295,7 +295,7 @@ describe.each(profiles)("what users and groups hold (%s)", (profile) => {
     }
   });
 
-  test("Q-203 no record without usage; who only waits leaves none", () => {
+  test("Q-203 a user with only pending asks has no record", () => {
     const waiting = wants("1", "al[dev]", "root.p.a", "m=500");
     const { state } = play(
       profile,
@@ -327,7 +327,7 @@ describe.each(profiles)("what users and groups hold (%s)", (profile) => {
     ]);
   });
 
-  test("Q-207 what names nobody that is known changes nothing", () => {
+  test("Q-207 a request about an unknown object changes nothing", () => {
     const before = play(profile, config, wants("1", "al[dev]", "root.p.a", "m=2")).state;
     const requests = [
       aRelease("1", "nothing"),

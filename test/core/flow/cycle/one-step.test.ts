@@ -34,7 +34,7 @@ function told(response: UpdateResponse | undefined): readonly string[] {
 describe.each(profiles)("%s: one step after the other", (profile) => {
   const start = () => new World(config, profile).at(0, ...gang);
 
-  test("C-12 takeovers first, one a step, and each tells one thing", () => {
+  test("C-12 replacements come first, one per step, with one effect each", () => {
     const urgent = [anApplication("x"), anAsk("x", "k", "m=1", { priority: 9 })];
     const world = start();
     const all = [[...urgent, ...members], [], [], []].map((requests) =>
@@ -48,7 +48,7 @@ describe.each(profiles)("%s: one step after the other", (profile) => {
     ]);
   });
 
-  test("C-14 what is placed knows its node and instant, and counts once", () => {
+  test("C-14 an allocation records its node and time, and counts once", () => {
     const world = start().at(7, anApplication("x"), anAsk("x", "k", "m=1"));
     expect(world.app("x").allocations.get("k")).toMatchObject({ nodeID: "n1", placedAt: 7 });
     expect(world.partition.allocationCount).toBe(3);
@@ -58,7 +58,7 @@ describe.each(profiles)("%s: one step after the other", (profile) => {
     expect(world.partition).toMatchObject({ allocationCount: 3, placeholderCount: 1 });
   });
 
-  test("C-28, C-137 who asks again changes the size, and neither place nor anything else", () => {
+  test("C-28, C-137 resending an ask changes only its size", () => {
     const more = { priority: 9, ...tg, tags: { creationTime: "1" }, originator: true };
     const world = new World(config, profile).at(5000, anApplication("x"));
     world.at(5000, anAsk("x", "first", "m=1", { priority: 1 }), anAsk("x", "last", "m=1"));
@@ -68,19 +68,19 @@ describe.each(profiles)("%s: one step after the other", (profile) => {
     expect(world.at(5000, aNode("n1", "m=9")).placed).toEqual(["first", "last"]);
   });
 
-  test("C-31 what is placed is not tried again", () => {
+  test("C-31 an allocated ask is not tried again", () => {
     const world = new World(config, profile).at(0, aNode("n1", "m=9"), anApplication("x"));
     expect(world.at(1, anAsk("x", "k", "m=1"), anAsk("x", "large", "m=99")).placed).toEqual(["k"]);
     expect(world.at(2, aNode("n2", "m=9")).placed).toEqual([]);
   });
 
-  test("S-44 a confirmed takeover is one step: nobody gets the room in between", () => {
+  test("S-44 a confirmed replacement is atomic", () => {
     const world = start().at(1, anApplication("x"), anAsk("x", "greedy", "m=3", { priority: 9 }));
     world.at(2, ...members);
     expect(world.at(3, aRelease("g", "ph-1", "PLACEHOLDER_REPLACED")).placed).toEqual(["r-1"]);
   });
 
-  test("C-79 nobody takes over a placeholder that is on its way out", () => {
+  test("C-79 a terminating placeholder is not replaced", () => {
     const world = start().at(900_000);
     expect(world.response?.releasedAllocations).toHaveLength(2);
     world.at(900_001, ...members);
@@ -103,7 +103,7 @@ describe.each(profiles)("%s: at most one application may run", (profile) => {
     expect(world.at(4, { kind: "configure", config }).placed).toEqual(["y-k"]);
   });
 
-  test("C-26 who holds placeholders may always take them over", () => {
+  test("C-26 replacements need no application slot", () => {
     const world = new World(single, profile).at(0, ...gang);
     world.at(1, anApplication("x"), anAllocation("x", "runs", "m=1", "n1"));
     world.at(2, anApplication("y"), anAsk("y", "waits", "m=1"), ...members);

@@ -69,8 +69,8 @@ function full(options: Partial<StartOptions> = {}): World {
   );
 }
 
-describe("an ask that finds room on no node", () => {
-  test("C-53, C-54, C-60 has one kept after the delay, and nobody else goes there", () => {
+describe("an ask that fits no node", () => {
+  test("C-53, C-54, C-60 reserves one after the delay, excluding other asks", () => {
     const world = full();
     expect(world.kept).toEqual([]);
     expect(nextWake(world.state)).toBe(2001);
@@ -81,7 +81,7 @@ describe("an ask that finds room on no node", () => {
     expect(world.kept).toEqual([]);
   });
 
-  test("C-18, C-55, Q-148, Q-215 goes before those who have waited for less long", () => {
+  test("C-18, C-55, Q-148, Q-215 precedes asks with newer reservations", () => {
     const world = full()
       .at(1, anAsk("x", "also", "memory=7", { priority: 9 }))
       .at(3000);
@@ -107,7 +107,7 @@ describe("an ask that finds room on no node", () => {
     }
   });
 
-  test("C-64 keeps it for 120 minutes at most; then others go first for a while", () => {
+  test("C-64 reserves for at most 120 minutes, then yields for a while", () => {
     const world = full()
       .at(3000)
       .at(4000, anAsk("x", "small", "memory=4"));
@@ -120,14 +120,14 @@ describe("an ask that finds room on no node", () => {
     expect(world.at(120 * minute + 6000).kept).toEqual(["big@n1"]);
   });
 
-  test("C-47, C-67 goes to another node that has room before, and gives its own back", () => {
+  test("C-47, C-67 takes another node that fits first, and frees its reservation", () => {
     const world = full().at(3000);
     expect(world.at(3001, aRelease("x", "a1")).placed).toEqual(["big@n1"]);
     expect(world.kept).toEqual([]);
     expect(world.at(3002, anAsk("x", "small", "memory=4")).placed).toEqual(["small@n2"]);
   });
 
-  test("C-08, C-12 moves in first, then others take over placeholders, then the rest", () => {
+  test("C-08, C-12 is placed before replacements and ordinary asks", () => {
     const tg = { taskGroupName: "tg" };
     const { state } = full()
       .at(3000)
@@ -160,7 +160,7 @@ describe("an ask that finds room on no node", () => {
     expect(world.at(3001, change).kept).toEqual(kept);
   });
 
-  test("C-55 has that one kept of which others have left least, too", () => {
+  test("C-55 counts foreign allocations when choosing the tightest node", () => {
     const world = new World({ config: aConfig("root.a") }).at(
       0,
       ...["n1", "n2", "n3"].map((id) => aNode(id, "memory=4 vcore=2")),
@@ -172,7 +172,7 @@ describe("an ask that finds room on no node", () => {
     expect(world.at(3000).kept).toEqual(["k@n2"]);
   });
 
-  test("C-57 asks the host whether a node suits it, and not whether that has room", () => {
+  test("C-57 checks the node filter without allocating", () => {
     const asked: boolean[] = [];
     const predicate = (_: unknown, { allocated }: Node, allocate: boolean) => {
       asked.push(allocate);
@@ -183,7 +183,7 @@ describe("an ask that finds room on no node", () => {
     expect(state.partitions.flatMap((one) => [...claimsIn(one)])).toHaveLength(1);
   });
 
-  test("C-58 keeps none that could never hold it", () => {
+  test("C-58 does not reserve a node that is too small", () => {
     const world = full()
       .at(1, anAsk("x", "huge", "memory=11"))
       .at(9000);
@@ -195,7 +195,7 @@ describe("an ask that can run on one node only", () => {
   const only = (key: string, size: string, nodeID: string) =>
     anAsk("y", key, size, { tags: { [tag]: nodeID } });
 
-  test("C-36, C-70 waits for its node to come, and keeps nobody from his turn", () => {
+  test("C-36, C-70 waits for its node without blocking other asks", () => {
     const world = full().at(1, only("d", "memory=1", "n4"), anAsk("y", "k", "memory=4"));
     expect(world.placed).toEqual(["k@n2"]);
     expect(world.at(2, aNode("n4", "memory=1")).placed).toEqual(["d@n4"]);
@@ -208,12 +208,12 @@ describe("an ask that can run on one node only", () => {
     expect(world.placed).toEqual(["d@n2"]);
   });
 
-  test("C-72, C-75 ends the reservations of others there, and has the node kept at once", () => {
+  test("C-72, C-75 cancels ordinary reservations there and reserves at once", () => {
     const world = full().at(3000);
     expect(world.at(3001, only("d", "memory=5", "n2")).kept).toEqual(["big@n1", "d@n2"]);
   });
 
-  test("C-59, C-73 shares the node with others that wait there, and whoever fits moves in", () => {
+  test("C-59, C-73 shares the reservation, and the first ask that fits is placed", () => {
     const world = full().at(1, only("d", "memory=5", "n2"), only("e", "memory=6", "n2"));
     expect(world.kept).toEqual(["e@n2", "d@n2"]);
     expect(world.at(2, only("f", "memory=4", "n2")).placed).toEqual(["f@n2"]);

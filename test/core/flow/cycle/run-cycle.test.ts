@@ -33,21 +33,21 @@ describe("C-09 the budget never changes a result", () => {
     0,
   ).state;
 
-  test("G-95 also where a predicate goes by what stands on a node", () => {
+  test("G-95 also if a predicate depends on a node's allocations", () => {
     const predicate: HostCallbacks["predicate"] = (ask, node) =>
       ask.key !== "a" || amountOf(node.allocated, "m") > 2 || "the node is too empty";
     expect(placed(start, 1000, { predicate })).toEqual(["b", "a", "c"]);
     expect(placed(start, 1, { predicate })).toEqual(["b", "a", "c"]);
   });
 
-  test("C-09 a budget of nothing does nothing, and says that it ran out", () => {
+  test("C-09 a budget of 0 schedules nothing and sets more", () => {
     const { state, response } = advance(start, { maxSteps: 0 }, 0);
     expect(state).toBe(start);
     expect(response.effects).toEqual([]);
     expect(response.more).toBe(true);
   });
 
-  test("C-37, C-39, C-40 who finds no room, ask or application, lets others try", () => {
+  test("C-37, C-39, C-40 an unschedulable ask or application is skipped", () => {
     const more = [anApplication("late"), anAsk("late", "d", "m=2")];
     const full = [anAsk("app", "huge", "m=50", { priority: 99 })];
     const { response } = advance(start, { requests: [...full, ...more] }, 0);

@@ -56,14 +56,14 @@ describe("an ask that can run on one node only, and is larger than that", () => 
   test.each<[string, Request]>([
     ["the node grows", { ...larger, schedulableResource: { m: 12 } }],
     ["others leave it", aRelease("", "f")],
-  ])("C-58 C-75 has the node kept as soon as %s", (_, change) => {
+  ])("C-58 C-75 reserves the node as soon as %s", (_, change) => {
     const world = waiting();
     expect(keptIn(world)).toEqual([]);
     expect(keptIn(world.at(1, change))).toEqual(["d@n1"]);
   });
 });
 
-test("C-66 C-88 an ask moves in where a node is kept for it once the host does not mind", () => {
+test("C-66 C-88 an ask is placed on its reserved node once the filter passes", () => {
   const no: HostCallbacks = { predicate: () => "no" };
   const yes: HostCallbacks = { predicate: () => true };
   const world = keeping({});
@@ -78,7 +78,7 @@ test("C-66 C-88 an ask moves in where a node is kept for it once the host does n
   expect(placed(yes)).toEqual(["k"]);
 });
 
-test("C-154 an ask may look for victims once its queue is promised anything", () => {
+test("C-154 an ask may preempt once its queue gets a guarantee", () => {
   const guaranteed = JSON.stringify({ resources: { m: { value: 2 } } });
   const world = new World(openConfig("{name: provided, create: true}", ""), "modern")
     .at(0, aNode("n1", "m=1"), submit("a", "root.a"), submit("b", "root.b"))
@@ -89,7 +89,7 @@ test("C-154 an ask may look for victims once its queue is promised anything", ()
   expect(world.response?.releasedAllocations).toMatchObject([{ allocationKey: "a1" }]);
 });
 
-test("C-154 an ask looks for victims once at an instant, however short the retry", () => {
+test("C-154 an ask searches for victims at most once per timestamp", () => {
   const config = aConfig("root.a", "root.b guaranteed m=1 patience=1s");
   const options = { timing: { preemptionRetry: 0 }, evictions: { minimumRunMs: minute } };
   const world = new World(config, "modern", {}, options)
@@ -102,7 +102,7 @@ test("C-154 an ask looks for victims once at an instant, however short the retry
 describe("a gang that waits to start as a whole", () => {
   const gang = (id: string, size: string) => [aGang(id, size), aPlaceholder(id, id, size, "tg")];
 
-  test("L-16 is not out of reach because nodes are kept for others", () => {
+  test("L-16 is not infeasible because nodes are reserved", () => {
     const world = keeping({ choices: { startGate: "fit" } });
     expect(keptIn(world)).toEqual(["k@n1"]);
     world.at(4 * second, ...gang("g", "m=4"));

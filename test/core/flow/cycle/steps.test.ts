@@ -15,7 +15,7 @@ import { profiles, World } from "../queue/world.js";
 
 const tg = { taskGroupName: "tg" };
 
-describe.each(profiles)("%s: what one step looks at", (profile) => {
+describe.each(profiles)("%s: the checks of one step", (profile) => {
   /** A gang of one that stands on the only node, beside an application. */
   const start = (...queues: readonly string[]) =>
     new World(aConfig(...queues), profile).at(
@@ -26,7 +26,7 @@ describe.each(profiles)("%s: what one step looks at", (profile) => {
       aPlaceholder("g", "ph", "m=2", "tg"),
     );
 
-  test("C-08, C-13, C-81 takeovers come before all that wants new room", () => {
+  test("C-08, C-13, C-81 replacements precede new allocations", () => {
     const world = start("root.a");
     world.at(1, anAsk("a", "k", "m=1", { priority: 9 }), anAsk("g", "r", "m=2", tg));
     const [first, second] =
@@ -36,7 +36,7 @@ describe.each(profiles)("%s: what one step looks at", (profile) => {
     expect(second).toMatchObject({ kind: "newAllocation", allocationKey: "k" });
   });
 
-  test("C-15, C-80 a takeover frees nothing and counts for nothing until it is confirmed", () => {
+  test("C-15, C-80 a replacement changes no total until it is confirmed", () => {
     const world = start("root.a max m=3").at(1, anAsk("g", "r", "m=1", tg), anAsk("a", "k", "m=2"));
     expect(world.placed).toEqual([]);
     expect(world.queue("root.a").allocated).toEqual(resources("m=2"));
@@ -45,19 +45,19 @@ describe.each(profiles)("%s: what one step looks at", (profile) => {
     expect(world.placed).toEqual(["r", "k"]);
   });
 
-  test("C-32 a member waits for its placeholder, whatever room there is elsewhere", () => {
+  test("C-32 a member waits for its placeholder despite free capacity", () => {
     const world = start("root.a").at(1, aNode("n2", "m=9"), anAsk("g", "r", "m=2", tg));
     expect(world.placed).toEqual([]);
     expect(world.at(2, aRelease("g", "ph", "PLACEHOLDER_REPLACED")).placed).toEqual(["r"]);
   });
 
-  test("C-33 what a user's limit holds back makes way for what it does not", () => {
+  test("C-33 an ask blocked by a user limit is skipped", () => {
     const world = start("root.a limit users=u m=4");
     world.at(1, anAsk("a", "large", "m=3"), anAsk("a", "small", "m=2"));
     expect(world.placed).toEqual(["small"]);
   });
 
-  test("C-46 one level without room is enough, and then no level has taken anything", () => {
+  test("C-46 if one level lacks headroom, no level is charged", () => {
     const world = start("root.p max m=3", "root.p.b max m=9", "root.a");
     world.at(1, anApplication("b", { queueName: "root.p.b" }), anAsk("b", "k", "m=4"));
     expect(world.placed).toEqual([]);
@@ -73,7 +73,7 @@ describe.each(profiles)("%s: what one step looks at", (profile) => {
   });
 });
 
-test("C-78 room on another node is held at once, and no queue holds more for it", () => {
+test("C-78 capacity on another node is held without charging a queue", () => {
   const start = createState({ config: aConfig("root.a max m=2"), profile: "modern" });
   const gang = [aGang("g", "m=2"), aPlaceholder("g", "ph", "m=2", "tg")];
   const refuse = (ask: { key: string }, { id }: { id: string }) =>

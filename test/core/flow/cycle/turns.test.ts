@@ -50,14 +50,14 @@ describe.each(profiles)("%s: whose turn it is", (profile) => {
     expect(world.placed).toEqual(["x-0", "x-1", "x-2", "y-1"]);
   });
 
-  test("C-35 an ask that its quota has no room for is passed over", () => {
+  test("C-35 an ask above its quota is skipped", () => {
     const large = anAsk("x", "large", "m=1 q=2", { priority: 9 });
     const world = new World(config, profile);
     world.at(0, aNode("n1", "m=9 q=9"), anApplication("x"), large, anAsk("x", "small", "m=1 q=1"));
     expect(world.placed).toEqual(["small"]);
   });
 
-  test("C-44, C-45, C-88 the first schedulable node counts that has room and is accepted", () => {
+  test("C-44, C-45, C-88 the first schedulable node that fits and is accepted is used", () => {
     const nodes = [
       aNode("n1", "m=9", { action: "CREATE_DRAIN" }),
       ...[aNode("n2", "m=1"), aNode("n3", "m=9"), aNode("n4", "m=9"), aNode("n5", "m=9")],
@@ -77,7 +77,7 @@ describe.each(profiles)("%s: whose turn it is", (profile) => {
     ]);
   });
 
-  test("C-11, C-29, C-77 reported placeholders are taken over, in their order", () => {
+  test("C-11, C-29, C-77 reported placeholders are replaced, in their order", () => {
     const tg = { taskGroupName: "tg" };
     const reported = ["ph-2", "ph-1"].map((key) =>
       anAllocation("g", key, "m=1", "n1", { ...tg, placeholder: true }),

@@ -26,7 +26,7 @@ function placedLater(between: (state: SchedulerState) => SchedulerState): string
   return response.newAllocations.map((placed) => placed.allocationKey);
 }
 
-test("Q-141 a queue that found no room counts among the tied, remembered or not", () => {
+test("Q-141 a blocked queue takes part in ties, with or without the index", () => {
   expect(placedLater((state) => state)).toEqual(["c", "b"]);
   expect(placedLater((state) => Object.freeze({ ...state }))).toEqual(["c", "b"]);
 });

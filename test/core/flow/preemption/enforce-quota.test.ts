@@ -46,7 +46,7 @@ function lowered(members: readonly AllocationAsk[], max: string): World {
     .at(10_005_000);
 }
 
-describe("who goes from a leaf", () => {
+describe("victims in a leaf", () => {
   const ranked = (...sizes: readonly number[]) =>
     sizes.map((size, priority) => member(`k${size}`, `m=${size}`, { priority }));
 
@@ -118,7 +118,7 @@ describe("who goes from a leaf", () => {
     expect(keysIn(lowered(members, max)).join(" ")).toBe(victims);
   });
 
-  test("C-214 one message for each application says by which rule, and for which queue", () => {
+  test("C-214 one effect per application names the rule and the queue", () => {
     const world = new World(configOf(file(queue("a", ""))))
       .at(0, aNode("n1", "m=9"), submit("y", "root.a"), submit("x", "root.a"))
       .at(1, anAsk("y", "k", "m=1"), anAsk("x", "k", "m=1"), anAsk("x", "j", "m=1"))
@@ -154,8 +154,8 @@ function given(world: World, ...paths: readonly string[]): readonly number[] {
   return paths.map((path) => amountOf(world.queue(path).preempting, "m"));
 }
 
-describe("what the leaves below give up", () => {
-  test("C-208, C-209 each by what it holds above its guarantee", () => {
+describe("the shares of the leaves", () => {
+  test("C-208, C-209 are proportional to usage above the guarantee", () => {
     const tree = (max: string) =>
       queue("p", max, "", queue("a", "", "m: 20"), queue("b", ""), queue("c", "", "m: 30"));
     const world = fullTree(tree(""), { "root.p.a": 60, "root.p.b": 40, "root.p.c": 25 });
@@ -163,7 +163,7 @@ describe("what the leaves below give up", () => {
     expect(given(world, "root.p.a", "root.p.b", "root.p.c")).toEqual([22, 22, 0]);
   });
 
-  test("C-215 all is said to be for the queue that has more than its max", () => {
+  test("C-215 all releases name the queue that exceeds its maximum", () => {
     const tree = (max: string) => queue("p", max, "", queue("a", ""), queue("b", ""));
     const world = fullTree(tree(""), { "root.p.a": 3, "root.p.b": 3 });
     world.at(1000, reload(file(tree("m: 4")))).at(6000);
@@ -192,7 +192,7 @@ describe("what the leaves below give up", () => {
     expect(given(world, "root.p.a", "root.p.b")).toEqual([10, 0]);
   });
 
-  test("Q-118 nor does one below, and others give up what it keeps", () => {
+  test("Q-118 nor does a descendant, and its siblings make up the difference", () => {
     const tree = (max: string) =>
       queue(
         "p",
@@ -211,7 +211,7 @@ describe("when", () => {
   const a = (max: string) => reload(file(queue("a", max)));
   const full = () => fullTree(queue("a", "m: 8"), { "root.a": 8 });
 
-  test("Q-117 once: what could not be freed stays", () => {
+  test("Q-117 once: a remaining excess stays", () => {
     const world = new World(configOf(file(queue("a", ""))), "modern")
       .at(0, aNode("n1", "m=9"), submit("x", "root.a"), anAsk("x", "k", "m=9"))
       .at(1000, a("m: 8"))
@@ -220,18 +220,18 @@ describe("when", () => {
     expect(world.response?.wakeAt).toBeNull();
   });
 
-  test("Q-118 who was told to go before counts as gone", () => {
+  test("Q-118 terminating victims count as freed", () => {
     const world = full().at(1000, a("m: 6")).at(6000);
     expect(keysIn(world)).toEqual(["k0", "k1"]);
     expect(keysIn(world.at(7000, a("m: 5")).at(12_000))).toEqual(["k2"]);
   });
 
-  test("C-216 nobody goes where the queue is back by itself", () => {
+  test("C-216 nothing is preempted if usage fell by itself", () => {
     const world = full().at(1000, a("m: 7")).at(2000, aRelease("root.a", "k0")).at(6000);
     expect(victimsIn(world)).toEqual([]);
   });
 
-  test("C-206 a queue goes before those below, which are looked at a second later", () => {
+  test("C-206 a queue precedes its descendants, which are checked a second later", () => {
     const tree = (above: string, below: string) =>
       queue("p", above, "", queue("a", below), queue("b", ""));
     const world = fullTree(tree("", ""), { "root.p.a": 8, "root.p.b": 8 });
@@ -288,7 +288,7 @@ describe("when", () => {
     expect(world.response?.wakeAt).toBeNull();
   });
 
-  test("C-201 whatever is said about preemption for asks", () => {
+  test("C-201 regardless of the settings for reclaim", () => {
     const properties = "preemption.policy: disabled, quota.preemption.delay: 5s";
     const text = (max: string) =>
       treeOf(
@@ -308,7 +308,7 @@ describe("when", () => {
     expect(keysIn(world)).toEqual(["j"]);
   });
 
-  test("C-220, C-221, G-49b a placeholder goes like any other, unless it is taken over", () => {
+  test("C-220, C-221, G-49b a placeholder is preempted unless it is being replaced", () => {
     const world = new World(configOf(file(queue("a", "m: 2"))), "modern")
       .at(0, aNode("n1", "m=9"), submit("x", "root.a"))
       .at(1, aPlaceholder("x", "ph-1", "m=1", "tg"), aPlaceholder("x", "ph-2", "m=1", "tg"))
@@ -317,7 +317,7 @@ describe("when", () => {
     expect(keysIn(world.at(6000))).toEqual(["ph-2"]);
   });
 
-  test("C-222, G-49b a placeholder that went leaves its member the normal way", () => {
+  test("C-222, G-49b a placeholder that went leaves its member normally", () => {
     const world = new World(configOf(file(queue("a", "m: 2"))), "modern")
       .at(0, aNode("n1", "m=9"), submit("x", "root.a"))
       .at(1, aPlaceholder("x", "ph", "m=2", "tg"))
@@ -330,7 +330,7 @@ describe("when", () => {
     expect(world.app("x").taskGroups.get("tg")?.timedOut).toBe(1);
   });
 
-  test("C-186 who was told to go counts until that is confirmed, and nothing is said to it", () => {
+  test("C-186 a victim counts until its confirmation, which has no effect", () => {
     const world = full().at(1000, a("m: 7")).at(6000);
     const held = () => [world.queue("root").allocated, world.queue("root.a").preempting];
     expect(held()).toEqual([resources("m=8"), resources("m=1")]);
@@ -340,7 +340,7 @@ describe("when", () => {
   });
 });
 
-test("Q-118 no queue gives up more than it is above its max, nor what it was promised", () => {
+test("Q-118 no queue loses more than its excess, or guaranteed resources", () => {
   const amount = fc.integer({ min: 0, max: 9 });
   const leaf = fc.record({
     promised: amount,

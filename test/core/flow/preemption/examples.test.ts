@@ -199,13 +199,13 @@ const examples: readonly [string, Crowd, string][] = [
   ],
 ];
 
-describe("who has to go for an ask that finds no node", () => {
+describe("victims for an ask that fits no node", () => {
   test.each(examples)("%s", (_, crowd, plan) => {
     expect(aPlan(crowd)).toBe(plan);
   });
 });
 
-describe("who has to go for an ask that its queues have no room for", () => {
+describe("victims for an ask that exceeds its headroom", () => {
   const full: Crowd = {
     queues: ["root.p max v=10", "root.p.c1 guaranteed v=5", "root.p.c2 guaranteed v=5"],
     nodes: ["n1 v=100"],
@@ -213,11 +213,11 @@ describe("who has to go for an ask that its queues have no room for", () => {
     ask: "root.p.c2 v=5",
   };
 
-  test("C-167 C-178 K: the newest that makes room there, wherever it stands", () => {
+  test("C-167 C-178 K: the newest that frees headroom, on any node", () => {
     expect(aPlan(full, false)).toBe("n1: x1");
   });
 
-  test("C-178 C-180 who stands on another node makes room in the queue alone", () => {
+  test("C-178 C-180 a victim on another node frees only headroom", () => {
     const crowd: Crowd = {
       ...full,
       nodes: ["n1 v=5", "n2 v=4"],
@@ -230,7 +230,7 @@ describe("who has to go for an ask that its queues have no room for", () => {
     expect(aPlan(partly, false)).toBe("n1: x2");
   });
 
-  test("C-168 C-182 L: nobody, where sizes do not meet the guarantee", () => {
+  test("C-168 C-182 L: none, if their sizes do not fit the guarantee", () => {
     const crowd: Crowd = {
       queues: ["root.p max v=8", "root.p.c1 guaranteed v=2", "root.p.c2 guaranteed v=5"],
       nodes: ["n1 v=100"],

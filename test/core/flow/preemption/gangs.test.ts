@@ -28,7 +28,7 @@ function goneFrom(world: World): readonly string[] | undefined {
   return world.response?.releasedAllocations.map(({ allocationKey }) => allocationKey);
 }
 
-test("C-166 those whom no gang needs go before a whole gang, if the profile says so", () => {
+test("C-166 with sparesGangs, ordinary allocations are preempted before gangs", () => {
   expect(goneFrom(shared())).toEqual(["old-1", "old-2"]);
   expect(goneFrom(shared({ sparesGangs: false }))).toEqual(["ph-1", "ph-2"]);
 });
@@ -38,7 +38,7 @@ test("C-166 a gang that is broken already is spared no more", () => {
   expect(goneFrom(broken)).toEqual(["new", "ph-1"]);
 });
 
-test("C-166 who is more than a gang needs goes before its members", () => {
+test("C-166 surplus members are preempted before required ones", () => {
   const more = shared()
     .at(3, aRelease("plain", "old-1"), aRelease("plain", "old-2"))
     .at(4, anAsk("g", "r-1", "v=1", { taskGroupName: "tg" }))
@@ -49,7 +49,7 @@ test("C-166 who is more than a gang needs goes before its members", () => {
   expect(goneFrom(more)).toEqual(["new", "r-3"]);
 });
 
-test("C-166 where members of whole gangs have to go, they are those of one", () => {
+test("C-166 necessary gang victims come from a single gang", () => {
   const config = aConfig("root.a", "root.b guaranteed v=2 patience=1s");
   const gangs = ["x", "y"].map((id) => aGang(id, "v=2"));
   const asks = [1, 2].flatMap((i) =>

@@ -146,7 +146,7 @@ describe("laws of preemption", () => {
     });
   });
 
-  test("C-150 C-161 nobody goes from its own leaf, or for a lower priority", () => {
+  test("C-150 C-161 no victim is in the preemptor's leaf or outranks it", () => {
     holdsForPlans(({ rows, victims, leaf }) => {
       const gone = rows.filter(({ key }) => victims.includes(key));
       expect(gone.filter(({ queue }) => queue === leaf)).toEqual([]);

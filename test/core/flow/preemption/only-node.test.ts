@@ -48,14 +48,14 @@ class World {
   }
 }
 
-test("C-65, C-76, C-191 others go at once, whatever is switched off", () => {
+test("C-65, C-76, C-191 it preempts at once, even if preemption is disabled", () => {
   const world = new World();
   expect(world.at(second, daemon("k", "m=3"))).toBe("low mid");
   expect(world.at(2 * second, aRelease("x", "low", "PREEMPTED_BY_SCHEDULER"))).toBe("");
   expect(world.at(3 * second, aRelease("x", "mid", "PREEMPTED_BY_SCHEDULER"))).toBe("k@n1");
 });
 
-test("C-196 they are told for whom, and once", () => {
+test("C-196 the releases name it and are sent once", () => {
   const world = new World();
   world.at(second, daemon("k", "m=2"));
   expect(world.releases).toMatchObject([
@@ -72,21 +72,21 @@ test("C-196 they are told for whom, and once", () => {
   expect(world.at(60 * second)).toBe("");
 });
 
-test("C-71 others go also where the whole cluster is full", () => {
+test("C-71 it preempts even when the cluster is full", () => {
   const world = new World();
   world.at(0, anAllocation("x", "elsewhere", "m=10", "n2"));
   expect(world.at(second, daemon("k", "m=2"))).toBe("low");
   expect(world.at(2 * second, aRelease("x", "low", "PREEMPTED_BY_SCHEDULER"))).toBe("k@n1");
 });
 
-test("C-197 two of them get room of their own", () => {
+test("C-197 two of them do not share freed capacity", () => {
   const world = new World();
   expect(world.at(second, daemon("k", "m=2"), daemon("l", "m=2"))).toBe("low mid");
   expect(world.at(2 * second, aRelease("x", "low", "PREEMPTED_BY_SCHEDULER"))).toBe("k@n1");
   expect(world.at(3 * second, aRelease("x", "mid", "PREEMPTED_BY_SCHEDULER"))).toBe("l@n1");
 });
 
-test("C-195 nobody goes where that is not enough, until somebody else has gone", () => {
+test("C-195 it preempts only once the candidates suffice", () => {
   const world = new World();
   expect(world.at(second, daemon("k", "m=8"))).toBe("");
   expect(nextWake(world.state)).not.toBe(16 * second);
@@ -94,7 +94,7 @@ test("C-195 nobody goes where that is not enough, until somebody else has gone",
   expect(world.at(61 * second, aRelease("x", "high"))).toBe("low");
 });
 
-test("C-150 the settings that bound what may be taken hold here, too", () => {
+test("C-150 eviction limits apply", () => {
   const evictions = { perCall: 0, perQueueAndMinute: 0, minimumRunMs: 20 * second };
   const world = new World({ evictions });
   expect(world.at(second, daemon("k", "m=2"))).toBe("");

@@ -25,7 +25,7 @@ const held = (profile: (typeof profiles)[number]) =>
     .at(1, aPlaceholder("g", "ph-1", "v=1", "tg"), aPlaceholder("g", "ph-2", "v=1", "tg"));
 
 describe.each(profiles)("%s: placeholders", (profile) => {
-  test("G-49b C-220 C-221 one that was told to go for others is taken over by nobody", () => {
+  test("G-49b C-220 C-221 a preempted placeholder is not replaced", () => {
     const world = held(profile).at(2, wanted).at(2000);
     expect(gone(world)).toEqual(["ph-1 PREEMPTED_BY_SCHEDULER"]);
     world.at(3000, anAsk("g", "r-1", "v=1", member), anAsk("g", "r-2", "v=1", member));
@@ -35,7 +35,7 @@ describe.each(profiles)("%s: placeholders", (profile) => {
     expect(world.app("g").taskGroups.get("tg")).toMatchObject({ replaced: 0, timedOut: 1 });
   });
 
-  test("G-49b C-183 C-224 who is being taken over goes for nobody, nor does the member", () => {
+  test("G-49b C-183 C-224 neither side of a replacement is preempted", () => {
     const world = held(profile)
       .at(2, wanted)
       .at(3, anAsk("g", "r-1", "v=1", member), anAsk("g", "r-2", "v=1", member));
@@ -43,7 +43,7 @@ describe.each(profiles)("%s: placeholders", (profile) => {
     expect(gone(world.at(2000))).toEqual([]);
   });
 
-  test("C-223 a member that waits for its placeholder makes nobody go", () => {
+  test("C-223 a member that waits for its placeholder does not preempt", () => {
     const config = aConfig("root.a guaranteed v=2 patience=1s", "root.b");
     const world = new Cluster(config, profile)
       .at(0, aNode("n1", "v=2"), aGang("g", "v=1"), anApplication("b", { queueName: "root.b" }))
@@ -53,7 +53,7 @@ describe.each(profiles)("%s: placeholders", (profile) => {
     expect(gone(world.at(2000))).toEqual([]);
   });
 
-  test("C-221 a gang gets what its queue is promised, one placeholder after the other", () => {
+  test("C-221 a gang reclaims its guarantee one placeholder at a time", () => {
     const config = aConfig("root.a", "root.b guaranteed v=2 patience=1s");
     const world = new Cluster(config, profile)
       .at(0, aNode("n1", "v=2"), anApplication("x", { queueName: "root.a" }))

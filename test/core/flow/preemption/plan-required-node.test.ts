@@ -137,7 +137,7 @@ test.each(cases)("%s", (_, capacity, members, [size, priority], victims) => {
   ).toBe(victims);
 });
 
-test("C-197 who was told to go is no victim again, and no room is given twice", () => {
+test("C-197 victims and freed capacity are not counted twice", () => {
   const { node, ask, member } = nodeWith("v=9", [placed("a", "v=4"), placed("b", "v=4")]);
   const plan = (wanted: MemberEntry) =>
     planForRequiredNode(wanted, node)?.map(({ shape }) => shape.key);
@@ -159,7 +159,7 @@ test("C-197 who was told to go is no victim again, and no room is given twice", 
   expect(plan(ask("k-2", "v=6"))).toBeUndefined();
 });
 
-test("C-224 who is on the way to its placeholder's room is no victim", () => {
+test("C-224 an ask awaiting replacement is not a victim", () => {
   const { node, ask } = nodeWith("v=5", [placed("a", "v=1")]);
   const parked = ask("r", "v=4");
   const releases: MemberEntry[] = [];

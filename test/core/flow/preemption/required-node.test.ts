@@ -36,14 +36,14 @@ describe.each(profiles)("%s: an ask that can run on one node only", (profile) =>
       .at(0, anApplication("d", { queueName: "root.b" }))
       .at(1, ...["k1", "k2", "k3", "k4"].map((key) => anAllocation("x", key, "v=1", "n1")));
 
-  test("C-65, C-191 others go for it at once, though preemption is switched off", () => {
+  test("C-65, C-191 it preempts at once, although preemption is disabled", () => {
     const world = full().at(2, anAsk("d", "k", "v=2", onN1));
     expect(gone(world)).toEqual(["k1", "k2"]);
     expect(world.at(3, confirm("k1")).placed).toEqual([]);
     expect(world.at(4, confirm("k2")).placed).toEqual(["k"]);
   });
 
-  test("C-196 the message says for whom, and comes once", () => {
+  test("C-196 one effect names the preemptor", () => {
     const world = full().at(2, anAsk("d", "k", "v=1", onN1));
     const [release] = world.response?.releasedAllocations ?? [];
     const ask = { applicationID: "d", allocationKey: "k" };
@@ -52,7 +52,7 @@ describe.each(profiles)("%s: an ask that can run on one node only", (profile) =>
     expect(gone(world.at(60_000).at(600_000))).toEqual([]);
   });
 
-  test("nobody slips into the room that becomes free", () => {
+  test("no other ask takes the freed capacity", () => {
     const world = full()
       .at(2, anAsk("d", "k", "v=2", onN1))
       .at(3, anAsk("x", "late", "v=1"));
@@ -60,7 +60,7 @@ describe.each(profiles)("%s: an ask that can run on one node only", (profile) =>
     expect(world.at(5, confirm("k2")).placed).toEqual(["k"]);
   });
 
-  test("C-195 where all are not enough nobody goes, until it fits", () => {
+  test("C-195 nothing is preempted if all candidates do not suffice", () => {
     const urgent = anAllocation("x", "hp", "v=3", "n1", { priority: 9 });
     const world = new World(aConfig("root.a"), profile)
       .at(0, aNode("n1", "v=4"), spare, anApplication("x"))
@@ -70,7 +70,7 @@ describe.each(profiles)("%s: an ask that can run on one node only", (profile) =>
     expect(world.at(2, aRelease("x", "hp")).placed).toEqual(["k"]);
   });
 
-  test("C-195 once those who are left are enough they go, at the next look", () => {
+  test("C-195 the next search preempts once the candidates suffice", () => {
     const urgent = ["h1", "h2"].map((key) => anAllocation("x", key, "v=1", "n1", { priority: 9 }));
     const world = new World(aConfig("root.a"), profile)
       .at(0, aNode("n1", "v=3"), spare, anApplication("x"))
@@ -82,7 +82,7 @@ describe.each(profiles)("%s: an ask that can run on one node only", (profile) =>
     expect(world.at(15_002, confirm("k1")).placed).toEqual(["k"]);
   });
 
-  test("C-195 who is told to go for another reason helps, too", () => {
+  test("C-195 capacity released for another reason also counts", () => {
     const seat = { ...aPlaceholder("g", "ph", "v=1", "tg"), priority: 9 };
     const world = new World(aConfig("root.a"), profile)
       .at(0, aNode("n1", "v=2"), spare, anApplication("x"))
@@ -95,7 +95,7 @@ describe.each(profiles)("%s: an ask that can run on one node only", (profile) =>
     expect(world.placed).toEqual(["k"]);
   });
 
-  test("C-197 two of them get room of their own, one after the other", () => {
+  test("C-197 two of them get separate capacity, in turn", () => {
     const world = full().at(2, anAsk("d", "k", "v=2", onN1), anAsk("d", "l", "v=1", onN1));
     expect(gone(world)).toEqual(["k1", "k2", "k3"]);
     world.at(3, confirm("k1"), confirm("k2"), confirm("k3"));

@@ -30,8 +30,8 @@ const gone = ({ response }: World) =>
 
 const confirm = (key: string) => aRelease("a", key, "PREEMPTED_BY_SCHEDULER");
 
-describe("when an ask looks for victims", () => {
-  test("C-154 once it is old enough, and the scheduler says when that is", () => {
+describe("an ask searches for victims", () => {
+  test("C-154 after the preemption delay, which wakeAt reports", () => {
     const world = full().at(1, anAsk("b", "k", "v=1", taker));
     expect(world.response?.wakeAt).toBe(30 * second + 1);
     expect(gone(world.at(30 * second))).toEqual([]);
@@ -44,13 +44,13 @@ describe("when an ask looks for victims", () => {
     expect(gone(world.at(100 * second))).toEqual([]);
   });
 
-  test("Q-72 nobody goes for an ask whose queue is stopped", () => {
+  test("Q-72 not if its queue is stopped", () => {
     const world = full().at(1, anAsk("b", "k", "v=1", taker));
     world.setQueue("root.b", "Stopped");
     expect(gone(world.at(31 * second))).toEqual([]);
   });
 
-  test("C-151 nobody does where the partition says so", () => {
+  test("C-151 not if the partition disables preemption", () => {
     const { partitions } = aConfig("root.a", "root.b guaranteed v=2");
     const off = partitions.map((one) => ({
       ...one,
@@ -60,7 +60,7 @@ describe("when an ask looks for victims", () => {
     expect(gone(world.at(100 * second))).toEqual([]);
   });
 
-  test("C-154 one that found nobody looks again after 15 s, if anything has changed", () => {
+  test("C-154 again 15 s after a failure, if anything has changed", () => {
     const world = full({}, "1s")
       .at(1, anAsk("b", "k", "v=3", taker))
       .at(2 * second);
@@ -72,7 +72,7 @@ describe("when an ask looks for victims", () => {
     expect(world.response?.wakeAt).toBeNull();
   });
 
-  test("C-94 C-154 why it found nobody can be asked, and another configuration may help", () => {
+  test("C-94 C-154 and reports why it failed; a reload may help", () => {
     const world = full({}, "1s")
       .at(1, anAsk("b", "k", "v=3", taker))
       .at(2 * second);
@@ -85,7 +85,7 @@ describe("when an ask looks for victims", () => {
     expect(why()).toEqual([undefined]);
   });
 
-  test("C-184 C-187 it does so once, or again when the profile says", () => {
+  test("C-184 C-187 once, unless preemptionAgain is set", () => {
     const stolen = (world: World) =>
       world
         .at(1, anAsk("b", "k", "v=1", taker))
@@ -98,13 +98,13 @@ describe("when an ask looks for victims", () => {
   });
 });
 
-describe("what comes of it", () => {
+describe("the result of preemption", () => {
   const taken = () =>
     full({}, "1s")
       .at(1, anAsk("b", "k", "v=1", taker))
       .at(2 * second);
 
-  test("C-187 it does so again where the node has gone that was kept for it", () => {
+  test("C-187 an ask preempts again if its nominated node is removed", () => {
     const another = [aNode("n2", "v=1"), anAllocation("a", "a5", "v=1", "n2")];
     const world = full().at(1, anAsk("b", "k", "v=1", taker), ...another);
     expect(gone(world.at(31 * second))).toEqual(["a1"]);
@@ -112,7 +112,7 @@ describe("what comes of it", () => {
     expect(gone(world)).toContain("a5");
   });
 
-  test("C-184 those who go are told why, and the node is kept for the ask", () => {
+  test("C-184 the releases give the cause, and the node is nominated", () => {
     const world = taken().at(3 * second, anAsk("c", "late", "v=1"));
     expect(world.queue("root.a").preempting).toEqual({ v: 1 });
     world.at(4 * second, confirm("a1"));
@@ -120,7 +120,7 @@ describe("what comes of it", () => {
     expect(world.queue("root").preempting).toEqual({});
   });
 
-  test("C-64 C-184 that ends after 120 minutes, also where nobody else has nodes kept", () => {
+  test("C-64 C-184 a nomination expires after 120 minutes, even without reservesNodes", () => {
     const world = taken();
     const claim = () => world.app("b").asks.get("k")?.claim;
     expect(claim()?.kind).toBe("preemption");
@@ -142,7 +142,7 @@ describe("what comes of it", () => {
     });
   });
 
-  test("C-153 however many asks look, each looks by itself", () => {
+  test("C-153 any number of asks search independently", () => {
     const ids = Array.from({ length: 12 }, (_, i) => `x${i}`);
     const world = new World(aConfig("root.a", "root.b guaranteed v=12 patience=1s"), "modern")
       .at(0, anApplication("a", { queueName: "root.a" }))
@@ -153,7 +153,7 @@ describe("what comes of it", () => {
     expect(gone(world.at(1001))).toHaveLength(12);
   });
 
-  test("C-164 C-165 neither a node that is kept nor one that drains is emptied", () => {
+  test("C-164 C-165 reserved and draining nodes are skipped", () => {
     const drain = { kind: "node", nodeID: "n2", action: "DRAIN_NODE" } as const;
     const world = full({}, "1s")
       .at(1, aNode("n2", "v=1"), aNode("n3", "v=1"), anAllocation("a", "a2-1", "v=1", "n2"))
@@ -162,7 +162,7 @@ describe("what comes of it", () => {
     expect(gone(world.at(2 * second))).toEqual(["a1", "a3-1"]);
   });
 
-  test("C-185 another node that was kept for it is free again", () => {
+  test("C-185 the preemptor's reservation on another node is freed", () => {
     const config = aConfig("root.a", "root.b guaranteed v=8 patience=9s", "root.c guaranteed v=6");
     const world = new World(config, "modern")
       .at(0, aNode("n1", "v=8"), aNode("n2", "v=8"))
@@ -177,7 +177,7 @@ describe("what comes of it", () => {
     expect(world.at(11 * second, anAsk("c", "small", "v=2")).placed).toEqual(["small"]);
   });
 
-  test("C-188 an ask for which others go counts as if it were there", () => {
+  test("C-188 a pending preemptor counts towards its guarantee", () => {
     const world = full({}, "1s").at(
       1,
       ...["k1", "k2", "k3"].map((k) => anAsk("b", k, "v=1", taker)),
@@ -188,7 +188,7 @@ describe("what comes of it", () => {
     expect(gone(world.at(2 * second))).toHaveLength(2);
   });
 
-  test("G-47 an ask that is withdrawn leaves those who go to go", () => {
+  test("G-47 withdrawing a preemptor does not cancel its releases", () => {
     const world = taken().at(3 * second, anAskRelease("b", "k"));
     expect(world.at(4 * second, confirm("a1")).partition.nodes.get("n1")?.allocated).toEqual({
       v: 3,
@@ -196,7 +196,7 @@ describe("what comes of it", () => {
   });
 });
 
-describe("how much may go", () => {
+describe("eviction limits", () => {
   const two = ["k1", "k2"].map((key) => anAsk("b", key, "v=1", taker));
   const spread = (evictions: StartOptions["evictions"]) => {
     const world = full({ ...(evictions ? { evictions } : {}) }, "1s");
@@ -205,7 +205,7 @@ describe("how much may go", () => {
     return world.at(1, ...more, ...held, ...two);
   };
 
-  test("C-150 so many a call, and the others later", () => {
+  test("C-150 victims beyond perCall are preempted later", () => {
     const world = spread({ perCall: 1 }).at(2 * second);
     expect(gone(world)).toHaveLength(1);
     expect(world.response?.wakeAt).toBe(17 * second);
@@ -219,7 +219,7 @@ describe("how much may go", () => {
     expect(gone(world.at(65 * second))).toHaveLength(1);
   });
 
-  test("C-150 nobody who has just begun", () => {
+  test("C-150 minimumRunMs protects new allocations", () => {
     const world = spread({ minimumRunMs: 20 * second }).at(2 * second);
     expect(gone(world)).toEqual([]);
     expect(gone(world.at(17 * second))).toEqual([]);

@@ -19,7 +19,7 @@ const fenced = [
 const ownMax = ["root.a", "root.b guaranteed v=8 max v=1"];
 const urgent = ["a0 root.a n1 v=2", "a1 root.a n1 v=2 priority=1", "a2 root.a n2 v=4 priority=1"];
 
-describe("who may be a victim", () => {
+describe("victim candidates", () => {
   const rows: readonly [string, Partial<Crowd>, string][] = [
     ["C-172 the first node by id of those that need as few", {}, "n1: a1"],
     ["C-152 nobody of a leaf that is closed", { queues: closed }, "no-help"],
@@ -33,7 +33,7 @@ describe("who may be a victim", () => {
   });
 });
 
-describe("what a profile chooses", () => {
+describe("profile options", () => {
   const undercut: Crowd = {
     queues: ["root.a guaranteed v=10", "root.b guaranteed v=10"],
     nodes: ["n1 v=12"],
@@ -41,14 +41,14 @@ describe("what a profile chooses", () => {
     ask: "root.b v=2",
   };
 
-  test("C-150 classic: nobody goes where that takes a queue below its guarantee", () => {
+  test("C-150 classic: preemption takes no queue below its guarantee", () => {
     expect(aPlan({ ...undercut, profile: "classic" })).toBe("n1: a1");
     expect(aPlan({ ...undercut, ask: "root.b v=4", profile: "classic" })).toBe("no-help");
     expect(aPlan({ ...undercut, ask: "root.b v=4" })).toBe("n1: a2");
   });
 });
 
-describe("C-90 what the host says", () => {
+describe("C-90 host callbacks", () => {
   const free = (names: readonly string[]): HostCallbacks => ({
     predicate: (_, { id, allocated }) =>
       names.includes(id) && allocated["v"] !== 4 ? true : "full",
@@ -59,13 +59,13 @@ describe("C-90 what the host says", () => {
     expect(aPlan({ ...two, host: free([]) })).toBe("no-help");
   });
 
-  test("C-171 a node that had room is not emptied, whatever it says then", () => {
+  test("C-171 a filtered node with free capacity is not tried", () => {
     const host: HostCallbacks = { predicate: (_, { allocated }) => allocated["v"] !== 2 || "no" };
     const crowd = { ...two, nodes: ["n1 v=4"], held: ["a0 root.a n1 v=2"], host };
     expect(aPlan(crowd)).toBe("no-help");
   });
 
-  test("C-170 it may want more of them to go", () => {
+  test("C-170 the host may require more victims", () => {
     const host: HostCallbacks = {
       predicate: (_, { allocated }) => ((allocated["v"] ?? 0) > 0 ? "not alone" : true),
     };
@@ -91,7 +91,7 @@ describe("C-90 what the host says", () => {
   });
 });
 
-test("C-173 C-174 C-175 rather more victims than one who made others", () => {
+test("C-173 C-174 C-175 more victims are preferred to an originator", () => {
   const held = ["s1 root.a n2 v=2", "s2 root.a n2 v=2", "o1 root.a n1 v=4 made"];
   expect(aPlan({ ...two, held, ask: "root.b v=4" })).toBe("n2: s2 s1");
   const onOne = ["s1 root.a n2 v=2 made", "s2 root.a n2 v=2 stays", "o1 root.a n1 v=4 stays"];

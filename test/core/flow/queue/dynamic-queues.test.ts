@@ -13,7 +13,7 @@ const tags = (quota: string, guaranteed = "", count = "") => ({
 });
 const amount = (value: number) => `{"resources":{"m":{"value":${value}}}}`;
 
-describe("Q-102 what the tags of an application make of its dynamic leaf", () => {
+describe("Q-102 quota tags on a dynamic leaf", () => {
   const boundsAfter = (...all: ReturnType<typeof tags>[]) => {
     const world = new World(config).at(0, ...all.map((one, i) => submit(`x-${i}`, "root.q", one)));
     const { max, guaranteed, maxApplications } = world.settings("root.q");
@@ -26,7 +26,7 @@ describe("Q-102 what the tags of an application make of its dynamic leaf", () =>
     expect(boundsAfter(tags(amount(10), amount(5)), tags("", amount(7)))).toEqual([null, 7, 0]);
   });
 
-  test("what cannot be read, or has nothing positive, changes nothing", () => {
+  test("invalid or non-positive values change nothing", () => {
     const before = tags(amount(10), amount(5), "3");
     for (const bad of [
       "",
@@ -51,13 +51,13 @@ describe("Q-102 what the tags of an application make of its dynamic leaf", () =>
     expect(boundsAfter(before, tags("", "", `${"0".repeat(30)}2`))).toEqual([null, null, 2]);
   });
 
-  test("the count and the amounts stand on their own", () => {
+  test("the application count and the quotas are independent", () => {
     expect(boundsAfter(tags(amount(10), "", "3"), tags("", "", "4"))).toEqual([10, null, 4]);
     expect(boundsAfter(tags("", "", "3"), tags(amount(10)))).toEqual([10, null, 3]);
   });
 });
 
-test("L-21 bounds that name too many new types are refused, until a queue with others goes", () => {
+test("L-21 quotas with too many new types are rejected until types are freed", () => {
   const naming = (...types: string[]) =>
     tags(
       JSON.stringify({ resources: Object.fromEntries(types.map((one) => [one, { value: 1 }])) }),
@@ -70,7 +70,7 @@ test("L-21 bounds that name too many new types are refused, until a queue with o
   expect(world.refusals).toEqual([]);
 });
 
-test("L-21 what the configuration names can always be asked for", () => {
+test("L-21 configured types can always be requested", () => {
   const bounded = openConfig("{name: provided}", "queues: [{name: a, resources: {max: {gpu: 4}}}]");
   const world = new World(bounded, "classic", { resourceTypes: 0 }).at(0, submit("x", "root.a"));
   world.at(1, anAsk("x", "k-1", "gpu=1"), anAsk("x", "k-2", "memory=1 vcore=1"));
@@ -80,7 +80,7 @@ test("L-21 what the configuration names can always be asked for", () => {
 });
 
 describe.each(profiles)("%s: bounds that change while there is work", (profile) => {
-  test("Q-102 a larger quota lets in what waited, a smaller one touches nothing that runs", () => {
+  test("Q-102 a larger quota unblocks asks, and a smaller one evicts nothing", () => {
     const world = new World(config, profile)
       .at(0, aNode("n1", "m=9"), submit("x", "root.q", tags(amount(2))), anAsk("x", "k-1", "m=2"))
       .at(1, anAsk("x", "k-2", "m=2"));
@@ -103,7 +103,7 @@ describe.each(profiles)("%s: bounds that change while there is work", (profile) 
     expect(world.at(4, removal("y")).placed).toEqual(["z-k"]);
   });
 
-  test("Q-102 another promise sorts the applications of a fair leaf anew", () => {
+  test("Q-102 a new guarantee reorders the applications of a fair leaf", () => {
     const template = "childtemplate: {properties: {application.sort.policy: fair}}";
     const fair = openConfig("{name: provided, create: true}", template);
     const promise = '{"resources":{"m":{"value":1},"c":{"value":100}}}';
@@ -116,7 +116,7 @@ describe.each(profiles)("%s: bounds that change while there is work", (profile) 
     expect(world.placed).toEqual(["x-2"]);
   });
 
-  test("Q-102, G-20 a gang that its quota holds back starts when a tag lifts that", () => {
+  test("Q-102, G-20 a gang blocked by its quota starts when a tag raises it", () => {
     const world = new World(config, profile)
       .at(0, aNode("n1", "m=9"), submit("x", "root.q", tags(amount(4))), anAsk("x", "k", "m=2"))
       .at(1, aGang("g", "m=4", { queueName: "root.q" }))
@@ -127,7 +127,7 @@ describe.each(profiles)("%s: bounds that change while there is work", (profile) 
   });
 });
 
-describe.each(profiles)("%s: what a queue leaves behind", (profile) => {
+describe.each(profiles)("%s: a deleted queue", (profile) => {
   test("X-01, Q-103 nothing, after a thousand of them came and went", () => {
     const world = new World(config, profile).at(0, aNode("n1", "m=9"));
     const before = world.state;
@@ -149,7 +149,7 @@ describe.each(profiles)("%s: what a queue leaves behind", (profile) => {
     expect([sequence > 1000, now]).toEqual([true, 1e12]);
   });
 
-  test("Q-103, Q-99 one that comes back is a fresh one, without what tags had set", () => {
+  test("Q-103, Q-99 is recreated without the settings from tags", () => {
     const world = new World(config, profile)
       .at(0, submit("x", "root.q", tags(amount(3), amount(1), "2")))
       .at(1, removal("x"))
@@ -161,7 +161,7 @@ describe.each(profiles)("%s: what a queue leaves behind", (profile) => {
     });
   });
 
-  test("Q-103 one that is asked for again before the clean-up stays as it was", () => {
+  test("Q-103 one that is asked for again before the cleanup stays as it was", () => {
     const world = new World(config, profile)
       .at(0, submit("x", "root.q", tags(amount(3))))
       .at(1, removal("x"))
@@ -171,7 +171,7 @@ describe.each(profiles)("%s: what a queue leaves behind", (profile) => {
   });
 });
 
-test("X-01 what tags make of a queue is frozen, and a type may have any name", () => {
+test("X-01 settings from tags are frozen, and any type name is safe", () => {
   const odd = '{"resources":{"__proto__":{"value":5},"constructor":{"value":2}}}';
   const world = new World(config)
     .at(0, aNode("n1", "__proto__=9 constructor=9"), submit("x", "root.q", tags(odd, odd)))

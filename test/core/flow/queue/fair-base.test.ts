@@ -25,7 +25,7 @@ const config = openConfig(
       {name: child, resources: {max: {gpu: 7}}}]}]`,
 );
 
-describe("Q-100 what a queue is measured against", () => {
+describe("Q-100 a queue's fair base", () => {
   const world = new World(config).at(0, aNode("n1", "vcore=1000"));
 
   test.each([
@@ -56,7 +56,7 @@ describe("Q-100 what a queue is measured against", () => {
   });
 });
 
-describe.each(profiles)("%s: queues that share by what they are measured against", (profile) => {
+describe.each(profiles)("%s: queues share relative to their fair base", (profile) => {
   const quota = (value: number) => ({
     "namespace.resourcequota": `{"resources":{"vcore":{"value":${value}}}}`,
   });
@@ -70,7 +70,7 @@ describe.each(profiles)("%s: queues that share by what they are measured against
       .at(2, anAsk("x", "x-1", "vcore=10"), anAsk("y", "y-1", "vcore=10"))
       .placed.filter((key) => key.endsWith("-1"));
 
-  test("Q-100 without a max of their own, who has less is first", () => {
+  test("Q-100 without their own max, the smaller usage is first", () => {
     const world = new World(openConfig(provided, ""), profile);
     world.at(0, aNode("n1", "vcore=1000"), submit("x", "root.x"), submit("y", "root.y"));
     expect(share(world)).toEqual(["y-1", "x-1"]);
@@ -88,7 +88,7 @@ describe.each(profiles)("%s: queues that share by what they are measured against
     expect(share(later)).toEqual(["x-1", "y-1"]);
   });
 
-  test("Q-100 a max above is what the queues below are measured against", () => {
+  test("Q-100 an ancestor's max is the base of its descendants", () => {
     const root = `queues: [{name: p, parent: true, resources: {max: {vcore: 1}}},
       {name: q, parent: true}]`;
     const world = new World(openConfig(provided, root), profile);

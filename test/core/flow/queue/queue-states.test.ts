@@ -19,7 +19,7 @@ describe.each(profiles)("%s: queues", (profile) => {
       .at(0, aNode("n1", "m=9"), ...work("x", "root.p.a"), ...work("y", "root.c"))
       .at(1);
 
-  test("Q-72 a Stopped leaf is skipped, others go on", () => {
+  test("Q-72 a Stopped leaf is skipped, others continue", () => {
     const world = running().setQueue("root.p.a", "Stopped");
     world.at(2, anAsk("x", "x-2", "m=1"), anAsk("y", "y-2", "m=1"), ...work("z", "root.p.b"));
     expect([...world.placed].sort()).toEqual(["y-2", "z-1"]);
@@ -41,13 +41,13 @@ describe.each(profiles)("%s: queues", (profile) => {
     expect(world.placed).toEqual([]);
   });
 
-  test("Q-72 what runs in a Stopped queue goes on and can end", () => {
+  test("Q-72 allocations in a Stopped queue continue and can end", () => {
     const world = running().setQueue("root.p.a", "Stopped").at(2, aRelease("x", "x-1"));
     expect(world.queue("root.p.a").allocated).toEqual({});
     expect(world.at(3, removal("x")).partition.applications.has("x")).toBe(false);
   });
 
-  test("Q-72 a Draining leaf takes no new application, and the old ones go on", () => {
+  test("Q-72 a Draining leaf takes no new application, and the old ones continue", () => {
     const world = running().setQueue("root.p.a", "Draining");
     world.at(2, submit("z", "root.p.a"), anAsk("x", "x-2", "m=1"));
     expect(world.app("z").submission.queue).toBe("root.default");
@@ -63,7 +63,7 @@ describe.each(profiles)("%s: queues", (profile) => {
     expect(world.refusals).toEqual(["PLACEMENT_FAILED"]);
   });
 
-  test("Q-87 below a Draining parent what is there is scheduled, old and new asks", () => {
+  test("Q-87 existing queues below a Draining parent are still scheduled", () => {
     const world = running()
       .setQueue("root.p", "Draining")
       .at(2, anAsk("x", "x-2", "m=1"));
@@ -86,14 +86,14 @@ describe.each(profiles)("%s: queues", (profile) => {
     expect(world.response?.rejectedApplications[0]?.reason).toContain("already a leaf");
   });
 
-  test("Q-72, Q-103 a Draining leaf goes with its last application, its parent does not", () => {
+  test("Q-72, Q-103 a Draining leaf is deleted when empty, but not its parent", () => {
     const world = running().setQueue("root.p.a", "Draining").at(10_000);
     expect(world.paths).toContain("root.p.a");
     world.at(10_001, removal("x")).at(20_000);
     expect(world.paths).toEqual(["root.c", "root.default", "root.p", "root.p.b"]);
   });
 
-  test("Q-103 a Draining parent goes after its last child, all at one clean-up", () => {
+  test("Q-103 a Draining parent is deleted in the same cleanup as its last child", () => {
     const world = running()
       .at(2, removal("y"), ...work("z", "root.p.b"))
       .setQueue("root.p", "Draining")
@@ -152,7 +152,7 @@ describe.each(profiles)("%s: partitions", (profile) => {
     expect(world.partition.total).toEqual(resources("m=5"));
   });
 
-  test("Q-73, Q-103 the clean-up works in a Stopped one too", () => {
+  test("Q-73, Q-103 the cleanup works in a Stopped one too", () => {
     const world = running()
       .at(1, submit("y", "root.new"))
       .setPartition("Stopped")

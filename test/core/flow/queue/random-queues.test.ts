@@ -128,18 +128,21 @@ function playAll(profile: ProfileName, calls: readonly { wait: number; deeds: De
   return world;
 }
 
-test.each(profiles)("Q-103, X-01 whatever comes and goes, the tree is sound (%s)", (profile) => {
-  fc.assert(
-    fc.property(fc.array(call, { maxLength: 12 }), (calls) => {
-      const world = playAll(profile, calls);
-      const all = ["x", "y", "z", "w"].map(removal);
-      for (const path of ["root", "root.p", "root.fair.q"]) {
-        if (world.partition.queues.has(path)) world.setQueue(path, "Active");
-      }
-      world.at(world.state.now, ...all).at(world.state.now + 10_000);
-      expect(world.paths).toEqual(["root.fair", "root.p", "root.p.a"]);
-      expect(world.queue("root")).toMatchObject({ allocated: {}, pending: {}, running: 0 });
-    }),
-    { numRuns: 80 },
-  );
-});
+test.each(profiles)(
+  "Q-103, X-01 the tree stays consistent under random changes (%s)",
+  (profile) => {
+    fc.assert(
+      fc.property(fc.array(call, { maxLength: 12 }), (calls) => {
+        const world = playAll(profile, calls);
+        const all = ["x", "y", "z", "w"].map(removal);
+        for (const path of ["root", "root.p", "root.fair.q"]) {
+          if (world.partition.queues.has(path)) world.setQueue(path, "Active");
+        }
+        world.at(world.state.now, ...all).at(world.state.now + 10_000);
+        expect(world.paths).toEqual(["root.fair", "root.p", "root.p.a"]);
+        expect(world.queue("root")).toMatchObject({ allocated: {}, pending: {}, running: 0 });
+      }),
+      { numRuns: 80 },
+    );
+  },
+);

@@ -22,7 +22,7 @@ describe.each(profiles)("%s: how many may run", (profile) => {
   const counts = ({ partition }: World) =>
     ["root", "root.p", "root.p.x"].map((path) => partition.queues.get(path)?.running);
 
-  test("Q-95 an idle one with a new ask runs at once, over the ceiling, and is counted", () => {
+  test("Q-95 an idle one with a new ask runs at once, over the maximum, and is counted", () => {
     const world = start().at(1, aRelease("x", "x-1"));
     expect(counts(world)).toEqual([0, 0, 0]);
     expect(world.at(2, ...work("y")).placed).toEqual(["y-1"]);
@@ -30,7 +30,7 @@ describe.each(profiles)("%s: how many may run", (profile) => {
     expect(counts(world)).toEqual([2, 2, 1]);
   });
 
-  test("Q-95 what was over the ceiling has to go before another may start", () => {
+  test("Q-95 no application starts until the count is below the maximum", () => {
     const world = start()
       .at(1, aRelease("x", "x-1"))
       .at(2, ...work("y"))
@@ -52,7 +52,7 @@ describe.each(profiles)("%s: how many may run", (profile) => {
     expect(world.at(4, removal("x")).placed).toEqual(["w-1"]);
   });
 
-  test("Q-93, Q-95 a gang on its way counts for itself and goes on under the ceiling", () => {
+  test("Q-93, Q-95 a starting gang keeps its own slot", () => {
     const gang = [
       aGang("g", "m=2", { queueName: "root.p.g" }),
       ...["ph-1", "ph-2"].map((key) => aPlaceholder("g", key, "m=1", "tg")),

@@ -43,7 +43,7 @@ test("Q-98 below a dynamic parent that was there before it is the same template"
   expect(world.settings("root.own.made").template).toBe(null);
 });
 
-describe("Q-99 what the queues above have is not for a dynamic leaf", () => {
+describe("Q-99 a dynamic leaf inherits no settings", () => {
   const above = `queues: [{name: par, parent: true, maxapplications: 5,
     resources: {max: {m: 8}, guaranteed: {m: 2}},
     properties: {application.sort.policy: fair, application.sort.priority: disabled,
@@ -64,7 +64,7 @@ describe("Q-99 what the queues above have is not for a dynamic leaf", () => {
     expect(world.settings("root.par.a.b")).toMatchObject(nothing);
   });
 
-  test("with one it has exactly what that says, and the parent on the way nothing", () => {
+  test("with one it gets exactly its settings, and new parents none", () => {
     const template = `childtemplate: {maxapplications: 4, resources: {max: {m: 6}},
       properties: {priority.policy: fence}}`;
     const world = new World(openConfig(provided, `${above}, ${template}}]`));
@@ -85,10 +85,10 @@ describe("Q-99 what the queues above have is not for a dynamic leaf", () => {
   });
 });
 
-describe.each(profiles)("%s: what a template gives is obeyed", (profile) => {
+describe.each(profiles)("%s: template settings are enforced", (profile) => {
   const ask = (id: string, size = "m=1", more = {}) => anAsk(id, `${id}-k`, size, more);
 
-  test("Q-99, Q-91 its ceiling on applications", () => {
+  test("Q-99, Q-91 its maxapplications", () => {
     const config = openConfig(provided, "childtemplate: {maxapplications: 1}");
     const world = new World(config, profile).at(
       0,

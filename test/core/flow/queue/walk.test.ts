@@ -37,7 +37,7 @@ describe.each(profiles)("%s: one scheduling step", (profile) => {
     expect(world.partition.allocationCount).toBe(3);
   });
 
-  test("Q-86 a placeholder is taken over before anything else is placed", () => {
+  test("Q-86 a placeholder is replaced before anything else is placed", () => {
     const world = new World(config, profile)
       .at(0, aNode("n1", "m=2"), aGang("g", "m=1", { queueName: "root.z" }))
       .at(0, aPlaceholder("g", "ph", "m=1", "tg"), submit("x", "root.a"));
@@ -67,7 +67,7 @@ describe.each(profiles)("%s: an application that is removed", (profile) => {
     aPlaceholder("g", "ph-2", "m=1", "tg"),
   ];
 
-  test("Q-85 takes what it has and wants off the whole path", () => {
+  test("Q-85 subtracts its usage and pending asks at every level", () => {
     const world = new World(config, profile).at(
       0,
       aNode("n1", "m=4"),
@@ -96,7 +96,7 @@ describe.each(profiles)("%s: an application that is removed", (profile) => {
     expect(world.placed).toEqual(["z-k"]);
   });
 
-  test("Q-93, Q-85 its place among the running is free at every level", () => {
+  test("Q-93, Q-85 frees its slot at every level", () => {
     const limited = openConfig(provided, "queues: [{name: p, parent: true, maxapplications: 1}]");
     const world = new World(limited, profile)
       .at(0, aNode("n1", "m=9"), aGang("g", "m=2", { queueName: "root.p.q" }), ...gang.slice(1, 2))

@@ -47,7 +47,7 @@ describe.each(profiles)("%s: the first thing that speaks against an application"
     },
   );
 
-  test("Q-121 what refuses an application before its queues are made leaves no queue", () => {
+  test("Q-121 an early rejection creates no queue", () => {
     const world = new World(config, profile).at(0, submit("old", "root.a"));
     const { paths } = world;
     for (const more of [nobody, negative, inexact]) {
@@ -60,7 +60,7 @@ describe.each(profiles)("%s: the first thing that speaks against an application"
     expect(world.partition.timers.has("cleanup ")).toBe(false);
   });
 
-  test("Q-121 an id is free again when its application is gone, and when it was refused", () => {
+  test("Q-121 an id is free again when its application is gone, and when it was rejected", () => {
     const world = new World(config, profile)
       .at(0, anApplication("x", { ...large }), submit("x", "root.a"))
       .at(1, removal("x"), submit("x", "root.new"));
@@ -74,7 +74,7 @@ describe.each(profiles)("%s: the first thing that speaks against an application"
   });
 });
 
-test("Q-121 modern lists a refused application, with the reason, for three days", () => {
+test("Q-121 modern lists a rejected application, with the reason, for three days", () => {
   const world = new World(config, "modern").at(5, anApplication("x", { ...large }));
   const record = world.partition.rejected.get("x");
   const reason = world.response?.rejectedApplications[0]?.reason;
@@ -85,19 +85,19 @@ test("Q-121 modern lists a refused application, with the reason, for three days"
   expect(world.at(threeDays + 5).partition.rejected.size).toBe(0);
 });
 
-test("Q-121 classic keeps no list of what it refused", () => {
+test("Q-121 classic does not record rejections", () => {
   const world = new World(config, "classic").at(5, anApplication("x", { ...large }));
   expect(world.partition.rejected.size).toBe(0);
   expect(world.response?.wakeAt).toBe(null);
 });
 
-describe.each(profiles)("%s: what was made for an application that is refused", (profile) => {
+describe.each(profiles)("%s: queues created for a rejected application", (profile) => {
   const tags = {
     "namespace.resourcequota": '{"resources":{"m":{"value":1}}}',
     "Namespace.ResourceMaxApps": "2",
   };
 
-  test("G-06, Q-123 the quota of a tag stands before the gang is checked, and stays", () => {
+  test("G-06, Q-123 a tag's quota is set before the gang check, and stays", () => {
     const gang = aGang("g", "m=10", { queueName: "root.par.x", tags });
     const world = new World(config, profile).at(0, gang);
     expect(world.refusals).toEqual(["PLACEHOLDER_ASK_OVER_QUOTA"]);
@@ -108,7 +108,7 @@ describe.each(profiles)("%s: what was made for an application that is refused", 
     });
   });
 
-  test("G-06 the tag of a refused gang counts for those that are there already", () => {
+  test("G-06 the tag of a rejected gang counts for those that are there already", () => {
     const world = new World(config, profile)
       .at(0, aNode("n1", "m=9"), submit("x", "root.par.x"), anAsk("x", "k-1", "m=1"))
       .at(1, aGang("g", "m=10", { queueName: "root.par.x", tags }), anAsk("x", "k-2", "m=1"));
@@ -132,7 +132,7 @@ describe.each(profiles)("%s: what was made for an application that is refused", 
     expect(world.app("x").submission.queue).toBe("root.x");
   });
 
-  test("Q-123 the queues stay, with those above, until the next clean-up", () => {
+  test("Q-123 the queues stay, with those above, until the next cleanup", () => {
     const gang = aGang("g", "m=10", { queueName: "root.par.x.y", tags });
     const world = new World(config, profile).at(12_345, gang);
     expect(world.response?.wakeAt).toBe(20_000);
@@ -140,7 +140,7 @@ describe.each(profiles)("%s: what was made for an application that is refused", 
     expect(world.at(20_000).paths).toEqual(["root.a", "root.fair", "root.par"]);
   });
 
-  test("Q-123 what another application lives in stays for longer", () => {
+  test("Q-123 a queue with another application is not deleted", () => {
     const gang = aGang("g", "m=10", { queueName: "root.par.x.y", tags });
     const world = new World(config, profile).at(0, gang, submit("x", "root.par.x.z")).at(10_000);
     expect(world.paths).toEqual(["root.a", "root.fair", "root.par", "root.par.x", "root.par.x.z"]);

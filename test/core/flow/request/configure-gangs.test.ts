@@ -117,7 +117,7 @@ describe.each(profiles)("%s: Q-105, Q-106 the configuration in force once more",
     }
   });
 
-  test("G-36, Q-106 the story with another node has a takeover that leads there", () => {
+  test("G-36, Q-106 the story with another node has a replacement that leads there", () => {
     const { state } = playCalls(life.slice(0, 5), profile, away);
     const ask = partitionIn(state, "default").applications.get("g")?.asks.get("r-1");
     expect(ask?.claim).toMatchObject({
@@ -128,12 +128,12 @@ describe.each(profiles)("%s: Q-105, Q-106 the configuration in force once more",
   });
 });
 
-describe.each(profiles)("%s: another configuration in the middle of a gang's life", (profile) => {
+describe.each(profiles)("%s: a reload while a gang is active", (profile) => {
   const until = (count: number, ...more: readonly Call[]) => [...life.slice(0, count), ...more];
   const at = (now: number, ...requests: readonly Request[]): Call => ({ at: now, requests });
   const reloadTo = reloadWithoutChecksum;
 
-  test("Q-107 its leaf drains: its placeholders, takeovers and end go on as ever", () => {
+  test("Q-107 its leaf drains: its placeholders, replacements and end continue as ever", () => {
     const usual = playCalls(life, profile);
     const [first, second, third, ...rest] = life;
     if (first === undefined || second === undefined || third === undefined) throw new Error();
@@ -146,7 +146,7 @@ describe.each(profiles)("%s: another configuration in the middle of a gang's lif
     ]);
   });
 
-  test("Q-105 with its partition a takeover goes that leads to another node", () => {
+  test("Q-105 a cross-node replacement is removed with its partition", () => {
     const { lines } = playCalls(until(5, at(5, reloadTo("partitions: []"))), profile, away);
     const states = profile === "classic" ? ["Killed"] : ["Failing", "Failed"];
     expect(lines.slice(-1 - states.length)).toEqual([
@@ -155,7 +155,7 @@ describe.each(profiles)("%s: another configuration in the middle of a gang's lif
     ]);
   });
 
-  test("Q-113 a takeover in flight ends under a ceiling below what is there", () => {
+  test("Q-113 a pending replacement completes despite a lowered maximum", () => {
     const { lines, state } = playCalls(
       until(
         5,
@@ -169,7 +169,7 @@ describe.each(profiles)("%s: another configuration in the middle of a gang's lif
     expect(partitionIn(state, "default").applications.get("g")?.pending).toEqual({ m: 1 });
   });
 
-  test("G-50, Q-105 the time-out that is running strikes when it was due", () => {
+  test("G-50, Q-105 the timeout that is running strikes when it was due", () => {
     const calls = timeout("Hard");
     const moved = calls.map((call) =>
       call.at === 4000 ? { ...call, requests: [reloadTo(bounded(9))] } : call,
@@ -178,7 +178,7 @@ describe.each(profiles)("%s: another configuration in the middle of a gang's lif
     expect(playCalls(moved, profile).lines.some((line) => /^6000 released/.test(line))).toBe(true);
   });
 
-  test("Q-107 a time-out strikes in a leaf that drains as well", () => {
+  test("Q-107 a timeout strikes in a leaf that drains as well", () => {
     const calls = timeout("Hard");
     const moved = calls.map((call) =>
       call.at === 4000 ? { ...call, requests: [reloadTo(withoutLeaf)] } : call,
@@ -186,7 +186,7 @@ describe.each(profiles)("%s: another configuration in the middle of a gang's lif
     expect(playCalls(moved, profile).lines).toEqual(playCalls(calls, profile).lines);
   });
 
-  test("Q-113 placeholders wait below a lowered ceiling and are placed when it is raised", () => {
+  test("Q-113 placeholders wait below a lowered maximum and are placed when it is raised", () => {
     const calls = until(
       3,
       at(3, reloadTo(bounded(3))),
@@ -220,13 +220,13 @@ describe("G-20, S-20 the gate under another configuration", () => {
       line.includes("new"),
     );
 
-  test("S-20 what a started gang still claims is claimed after a reload as well", () => {
+  test("S-20 a started gang's reserved quota survives a reload", () => {
     expect(placed({ at: 2, requests: [reloadWithoutChecksum(bounded(7))] })).toEqual([
       "1 new g-1@n1",
     ]);
   });
 
-  test("S-20 a gang that was held back starts when the ceiling lets both in", () => {
+  test("S-20 a blocked gang starts when the maximum fits both", () => {
     expect(placed({ at: 2, requests: [reloadWithoutChecksum(bounded(8))] })).toEqual([
       "1 new g-1@n1",
       "2 new h-1@n1",

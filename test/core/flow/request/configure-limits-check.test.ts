@@ -3,7 +3,7 @@ import { aConfig, aNode, anApplication, anAsk, resources } from "../../../../src
 import { profiles, World } from "../queue/world.js";
 
 describe.each(profiles)("%s: a group that is named nowhere any more", (profile) => {
-  test("Q-199, Q-201 over the new group's ceilings what runs goes on", () => {
+  test("Q-199, Q-201 allocations above the new group's limits continue", () => {
     const ugi = { user: "al", groups: ["dev", "qa"] };
     const world = new World(aConfig("root.a limit groups=dev m=20"), profile).at(
       0,

@@ -66,7 +66,7 @@ describe.each(profiles)("%s: the limits of users", (profile) => {
     expect(world.response?.releasedAllocations).toEqual([]);
   });
 
-  test("Q-199 a ceiling below usage: what runs goes on, what is wanted waits for room", () => {
+  test("Q-199 a limit below usage keeps allocations and blocks asks", () => {
     const world = worldOf({}, profile).at(1, ...work("x", "al", "root.p.a", "m=4", "m=4"));
     world.at(2, to({ p: entry("users: [al]", "m: 5") }), anAsk("x", "k", "m=1"));
     expect(world.placed).toEqual([]);
@@ -76,7 +76,7 @@ describe.each(profiles)("%s: the limits of users", (profile) => {
     expect(world.at(5, anAsk("x", "more", "m=1")).placed).toEqual([]);
   });
 
-  test.each(["root", "p", "a"])("Q-199 a higher ceiling at %s counts in the same call", (at) => {
+  test.each(["root", "p", "a"])("Q-199 a higher maximum at %s counts in the same call", (at) => {
     const max = (amount: number) => ({ [at]: entry("users: [al]", `m: ${amount}`) });
     const world = worldOf(max(3), profile).at(1, ...work("x", "al", "root.p.a", "m=3", "m=2"));
     expect(world.placed).toEqual(["x/1"]);
@@ -84,7 +84,7 @@ describe.each(profiles)("%s: the limits of users", (profile) => {
     expect(world.at(3, to(max(5))).placed).toEqual(["x/2"]);
   });
 
-  test("Q-199 a lower count: those that count get more, new ones wait until there is room", () => {
+  test("Q-199 a lower count blocks only new applications", () => {
     const counts = (count: number) => ({ p: few("users: ['*']", count) });
     const world = worldOf(counts(3), profile)
       .at(1, ...work("x", "al", "root.p.a", "m=1"), ...work("y", "al", "root.p.a", "m=1"))
@@ -95,7 +95,7 @@ describe.each(profiles)("%s: the limits of users", (profile) => {
     expect(world.at(5, removal("y")).placed).toEqual(["z/1"]);
   });
 
-  test("Q-199 an Accepted one that counts is not held back by a lower count", () => {
+  test("Q-199 an Accepted one that counts is not blocked by a lower count", () => {
     const world = worldOf({}, profile).at(1, ...work("x", "al", "root.p.a", "m=1"));
     const gang = anApplication("g", { queueName: "root.p.a", ugi: { user: "al" } });
     world.at(2, gang, aPlaceholder("g", "ph-1", "m=1", "t"));
@@ -119,7 +119,7 @@ describe.each(profiles)("%s: the limits of users", (profile) => {
     expect(world.placed).toEqual(["y/1"]);
   });
 
-  test("Q-200 a wildcard that goes while its queue keeps named users binds nobody any more", () => {
+  test("Q-200 a removed wildcard no longer applies, even next to named users", () => {
     const named = entry("users: [al]", "m: 3", 1);
     const both = { p: `${named}, ${entry("users: ['*']", "m: 2", 1)}` };
     const world = worldOf(both, profile)
@@ -145,7 +145,7 @@ describe.each(profiles)("%s: the limits of users", (profile) => {
     { limits: entry("users: [bob, al, '*']", "m: 8"), al: 8, bob: 8, zed: 8 },
   ];
 
-  test.each(settings)("Q-186, Q-200 whatever held before, what holds is: $limits", (setting) => {
+  test.each(settings)("Q-186, Q-200 regardless of history, the limits are: $limits", (setting) => {
     for (const { limits } of settings) {
       const world = worldOf({ root: entry("users: ['*']", "m: 50"), p: limits }, profile).at(
         1,
@@ -170,7 +170,7 @@ const qa = (max: string, count = 0) => entry("groups: [qa]", max, count);
 const others = (max: string, count = 0) => entry("groups: ['*']", max, count);
 
 describe.each(profiles)("%s: the limits of groups that stay", (profile) => {
-  test("Q-201 a limit that changes is in force for who is charged to the group already", () => {
+  test("Q-201 a changed limit applies to applications already charged", () => {
     const world = worldOf({ p: dev("m: 5") }, profile)
       .at(1, ...work("x", "al[dev]", "root.p.a", "m=4"))
       .at(2, to({ p: dev("m: 3") }), ...work("y", "bob[dev]", "root.p.a", "m=1"));
@@ -180,7 +180,7 @@ describe.each(profiles)("%s: the limits of groups that stay", (profile) => {
     expect(held(world, "groups")).toMatchObject({ "dev root.p": "m=5, 2" });
   });
 
-  test("Q-199, Q-201 a lower count of a group: who counts goes on, who is new waits", () => {
+  test("Q-199, Q-201 a lower group count blocks only new applications", () => {
     const world = worldOf({ p: dev("m: 50", 3) }, profile)
       .at(
         1,
@@ -285,7 +285,7 @@ describe.each(profiles)("%s: a group that is named nowhere any more", (profile) 
     expect(held(world, "users")).toEqual(users);
   });
 
-  test("Q-201 what moved counts under the new group's ceilings, and binds others", () => {
+  test("Q-201 moved usage counts towards the new group's limits", () => {
     const world = worldOf(both, profile)
       .at(
         1,
@@ -358,7 +358,7 @@ describe.each(profiles)("%s: a group that is named nowhere any more", (profile) 
     expect(held(world, "groups")).toEqual(paths("dev", ...Array(3).fill("m=4, 1")));
   });
 
-  test("Q-201, Q-206 a takeover in flight: the placeholder moves, the member follows it", () => {
+  test("Q-201, Q-206 a replacement in flight: the placeholder moves, the member follows it", () => {
     const ugi = { user: "al", groups: ["dev", "qa"] };
     const world = worldOf(both, profile)
       .at(

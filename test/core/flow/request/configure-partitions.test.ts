@@ -70,7 +70,7 @@ describe.each(profiles)("%s: Q-105 a partition that is new", (profile) => {
     expect(partitionIn(world.state, "lab").total).toEqual(resources("m=2"));
   });
 
-  test("L-20 what one of them has is nothing to the other", () => {
+  test("L-20 their totals are independent", () => {
     const half = 2 ** 52 + 1;
     const world = new World(configOf(onlyMain), profile).at(0, aNode("n1", `m=${half}`));
     world.at(1, reload(both), ...inLab(aNode("n2", `m=${half}`)));
@@ -90,7 +90,7 @@ describe.each(profiles)("%s: Q-105 a partition that is configured no more", (pro
       ...inLab(anAsk("x", "x-0", "m=2"), anAsk("x", "x-9", "m=99")),
     );
 
-  test("Q-105 goes with all that is in it, and the other notices nothing", () => {
+  test("Q-105 is removed with its contents, without affecting the other", () => {
     const world = running();
     const before = world.partition;
     world.at(1, reload(onlyMain));
@@ -147,7 +147,7 @@ describe.each(profiles)("%s: Q-105 a partition that is configured no more", (pro
     expect(world.state.partitions).toEqual([]);
   });
 
-  test("S-53, Q-105 late confirmations and all else for it are refused or ignored", () => {
+  test("S-53, Q-105 late confirmations and all else for it are rejected or ignored", () => {
     const world = running().at(1, reload(onlyMain));
     const before = hash(world.state);
     world.at(
@@ -261,7 +261,7 @@ const ways: readonly Way[] = [
   ["Resuming", "modern", timedOut("Soft"), ["released ph-1 STOPPED_BY_RM"]],
 ];
 
-describe("Q-105 what the end of its partition says of an application, by state", () => {
+describe("Q-105 the effects of partition removal, by application state", () => {
   test.each(ways)("Q-105 %s, %s: with the cause PartitionRemoved", (state, profile, way, said) => {
     const world = way(new World(configOf(both), profile).at(0, ...inLab(aNode("n1", "m=3"))));
     expect(partitionIn(world.state, "lab").applications.get("g")?.state).toBe(state);
@@ -271,7 +271,7 @@ describe("Q-105 what the end of its partition says of an application, by state",
   });
 
   test.each(profiles)(
-    "Q-105 %s: a takeover in flight ends with it, told as one release",
+    "Q-105 %s: a replacement in flight ends with it, reported as one release",
     (profile) => {
       const world = new World(configOf(both), profile)
         .at(0, ...inLab(aNode("n1", "m=9"), gang("g"), ...halfPlaced("g")))

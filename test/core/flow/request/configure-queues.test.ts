@@ -27,7 +27,7 @@ describe.each(profiles)("%s: a queue that stays", (profile) => {
       resources: {max: {m: 5}, guaranteed: {m: 2}}}]}`);
   const empty = treeOf("{name: p, queues: [{name: a}]}");
 
-  test("Q-106 takes whatever is set from the new one, and keeps what it holds", () => {
+  test("Q-106 takes the new settings and keeps its usage", () => {
     const world = worldOf(empty, profile).at(
       1,
       ...work("x", "root.p.a"),
@@ -44,7 +44,7 @@ describe.each(profiles)("%s: a queue that stays", (profile) => {
     expect(world.settings("root.p")).toMatchObject({ maxApplications: 5, priorityOffset: 7 });
   });
 
-  test("Q-45, Q-106 loses what is set no more: every setting is as if it had never been", () => {
+  test("Q-45, Q-106 resets removed settings to their defaults", () => {
     const world = worldOf(full, profile).at(1, ...work("x", "root.p.a"), reload(empty));
     expect(world.settings("root.p")).toEqual(worldOf(empty, profile).settings("root.p"));
     expect(world.settings("root.p.a")).toEqual(worldOf(empty, profile).settings("root.p.a"));
@@ -142,14 +142,14 @@ describe.each(profiles)("%s: a queue that is configured no more", (profile) => {
     },
   );
 
-  test("Q-72, Q-107 its applications go on with new asks, and it takes no other", () => {
+  test("Q-72, Q-107 its applications continue with new asks, and it takes no other", () => {
     const world = running().at(2, reload(without), anAsk("x", "x-2", "m=2"));
     expect(world.placed).toEqual(["x-2"]);
     expect(world.at(3, submit("z", "root.p.b")).refusals).toEqual(["PLACEMENT_FAILED"]);
     expect(world.queue("root.p").allocated).toEqual(resources("m=3"));
   });
 
-  test("Q-103, Q-107 what is empty of it goes at the next clean-up, the rest when it is", () => {
+  test("Q-103, Q-107 its empty parts are deleted at the next cleanup, the rest later", () => {
     const world = running().at(2, reload(without));
     expect(world.response?.wakeAt).toBe(10_000);
     expect(world.at(10_000).paths).toEqual(["root.a", "root.p", "root.p.b"]);
@@ -236,7 +236,7 @@ describe.each(profiles)("%s: a dynamic queue", (profile) => {
     expect(world.at(3, submit("y", "root.p.x")).refusals).toEqual(["PLACEMENT_FAILED"]);
   });
 
-  test("Q-103, Q-104 an empty one that becomes managed outlives its clean-up", () => {
+  test("Q-103, Q-104 an empty one that becomes managed outlives its cleanup", () => {
     const world = running()
       .at(2, removal("x"), reload(tree("{name: x}")))
       .at(10_000);
@@ -252,7 +252,7 @@ describe.each(profiles)("%s: a dynamic queue", (profile) => {
   });
 });
 
-describe.each(profiles)("%s: what is set differently", (profile) => {
+describe.each(profiles)("%s: changed settings", (profile) => {
   const capped = (count: number, root = 0) =>
     `{partitions: [{name: default, queues: [{name: root, submitacl: "*", maxapplications: ${root},
       queues: [{name: a, maxapplications: ${count}}]}]}]}`;
@@ -271,7 +271,7 @@ describe.each(profiles)("%s: what is set differently", (profile) => {
     expect(world.at(4, reload(two)).placed).toEqual(["z-1"]);
   });
 
-  test("Q-113 a lower max counts for the next allocation; what runs goes on", () => {
+  test("Q-113 a lower max applies to the next allocation only", () => {
     const max = (bound: string) => treeOf(`{name: a, resources: {max: {${bound}}}}`);
     const world = worldOf(max("m: 9"), profile).at(1, ...work("x", "root.a", "m=6"));
     world.at(2, reload(max("m: 4")), anAsk("x", "x-2", "m=1"), anAsk("x", "x-3", "c=1"));
@@ -281,7 +281,7 @@ describe.each(profiles)("%s: what is set differently", (profile) => {
     expect(world.at(3, reload(max("m: 7"))).placed).toEqual(["x-2"]);
   });
 
-  test("Q-113 so it is where no ceiling was before, and where there is none any more", () => {
+  test("Q-113 the same for an added or removed max", () => {
     const max = treeOf("{name: p, resources: {max: {m: 4}}, queues: [{name: a}]}");
     const open = treeOf("{name: p, queues: [{name: a}]}");
     const world = worldOf(open, profile).at(1, ...work("x", "root.p.a", "m=6"));
@@ -327,7 +327,7 @@ describe.each(profiles)("%s: what is set differently", (profile) => {
       "type: fair, resourceweights: {c: 1}",
       ["n2", "n1"],
     ],
-  ])("Q-105, Q-213 all nodes are scored anew when %s changes", (_, one, two, expected) => {
+  ])("Q-105, Q-213 all nodes are scored again when %s changes", (_, one, two, expected) => {
     const world = new World(configOf(sorted(one)), profile).at(
       0,
       aNode("n1", "m=10 c=10 memory=10 vcore=10"),
@@ -371,7 +371,7 @@ describe.each(profiles)("%s: what is set differently", (profile) => {
     expect([next(promised(9, 1)), next(promised(1, 9))]).toEqual(["x-2", "y-2"]);
   });
 
-  test("Q-105 applications are ordered anew where the policy of their leaf changes", () => {
+  test("Q-105 applications are ordered again where the policy of their leaf changes", () => {
     const policy = (name: string) =>
       treeOf(`{name: a, properties: {application.sort.policy: ${name}}}`);
     const next = (text: string) =>

@@ -27,7 +27,7 @@ const running = (text = plain) =>
 
 const around = [submit("y", "root.b"), anAsk("x", "x-1", "m=2"), anAsk("y", "y-1", "m=99")];
 
-describe("Q-67, Q-110 a refused file leaves everything as it was", () => {
+describe("Q-67, Q-110 a rejected file leaves everything as it was", () => {
   const start = running();
   const expected = running().at(1, ...around);
 
@@ -43,7 +43,7 @@ describe("Q-67, Q-110 a refused file leaves everything as it was", () => {
     expect(others).toEqual(expected.response?.effects);
   });
 
-  test("Q-110 a refused reload and nothing else: the very same partitions", () => {
+  test("Q-110 a rejected reload and nothing else: the very same partitions", () => {
     const { state } = running();
     const after = advance(state, { requests: [reload("partitions: [")] }, 0).state;
     expect(after).toBe(state);
@@ -55,7 +55,7 @@ describe("Q-67, Q-110 a refused file leaves everything as it was", () => {
   });
 });
 
-describe.each(profiles)("%s: Q-110 what the core itself refuses", (profile) => {
+describe.each(profiles)("%s: Q-110 configurations that the core rejects", (profile) => {
   const lab = partitionOf("lab", "{name: a}, {name: b}");
   const both = filesOf(partitionOf("default", "{name: a}, {name: b}"), lab);
   const parent = "{name: a, queues: [{name: c}]}, {name: b}";
@@ -188,7 +188,7 @@ describe("S-53 hostile configurations from outside", () => {
     ["a fault without words", { refused: { code: "CFG_YAML", path: "", message: "" } }],
   ];
 
-  test.each(odd)("%s: answered once, and the scheduler goes on", (_, given) => {
+  test.each(odd)("%s: answered once, and the scheduler continues", (_, given) => {
     const decoded = decodeInput({ requests: [{ kind: "configure", ...given }] });
     expect(decoded.ok).toBe(true);
     const world = running().at(1, anAsk("x", "x-1", "m=1"));
@@ -221,7 +221,7 @@ describe("S-53 hostile configurations from outside", () => {
     ["a list of files", { config: [plain] }],
     ["a checksum that is no text", { ...partition({}), checksum: 5 }],
     ["thousands of levels", partition({ queues: [deep(5000)] })],
-  ])("%s: does not come through the door", (_, given) => {
+  ])("%s: is rejected by the decoder", (_, given) => {
     const decoded = decodeInput({ requests: [{ kind: "configure", ...given }] });
     expect(decoded.ok ? "came in" : decoded.issues[0]?.path.startsWith("requests.0")).toBe(true);
   });

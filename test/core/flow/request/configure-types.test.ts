@@ -20,7 +20,7 @@ describe.each(profiles)("%s: Q-109 a leaf that is to be a parent", (profile) => 
   test.each([
     ["with children", parent],
     ["without", bareParent],
-  ])("Q-109 is refused while it holds an application, %s", (_, text) => {
+  ])("Q-109 is rejected while it holds an application, %s", (_, text) => {
     const world = running("root.a");
     expectRefusal(world, text, "root.a");
     expect(world.at(1, submit("y", "root.a")).app("y").submission.queue).toBe("root.a");
@@ -39,7 +39,7 @@ describe.each(profiles)("%s: Q-109 a leaf that is to be a parent", (profile) => 
     expect(world.settings("root.a")).toMatchObject({ kind: "parent", managed: true });
   });
 
-  test("Q-108, Q-109 is refused as well while it drains with an application", () => {
+  test("Q-108, Q-109 is rejected as well while it drains with an application", () => {
     const world = running("root.a").at(1, reload(gone));
     expectRefusal(world, parent, "root.a");
     expect(world.queue("root.a").state).toBe("Draining");
@@ -47,7 +47,7 @@ describe.each(profiles)("%s: Q-109 a leaf that is to be a parent", (profile) => 
     expect(world.settings("root.a").kind).toBe("parent");
   });
 
-  test("Q-104, Q-109 is refused where a placement rule had made it", () => {
+  test("Q-104, Q-109 is rejected where a placement rule had made it", () => {
     const world = new World(configOf(bareParent), profile).at(0, submit("x", "root.a.dyn"));
     const deeper = treeThatGrows("{name: a, queues: [{name: dyn, queues: [{name: c}]}]}");
     expectRefusal(world, deeper, "root.a.dyn");
@@ -62,20 +62,20 @@ describe.each(profiles)("%s: Q-109 a parent that is to be a leaf", (profile) => 
   const running = (...requests: readonly Request[]) =>
     new World(configOf(deep), profile).at(0, aNode("n1", "m=9"), ...requests);
 
-  test("Q-109 is refused while an application is in a configured leaf far below", () => {
+  test("Q-109 is rejected while an application is in a configured leaf far below", () => {
     const world = running(submit("x", "root.a.b.c"), anAsk("x", "x-1", "m=1"));
     expectRefusal(world, leaf, "root.a");
     expect(world.at(1, anAsk("x", "x-2", "m=1")).placed).toEqual(["x-2"]);
     expect(world.queue("root.a.b.c").state).toBe("Active");
   });
 
-  test("Q-109 is refused while an application is in a draining leaf below", () => {
+  test("Q-109 is rejected while an application is in a draining leaf below", () => {
     const world = running(submit("x", "root.a.b.c"), reload(bareParent));
     expect(world.queue("root.a.b.c").state).toBe("Draining");
     expectRefusal(world, leaf, "root.a");
   });
 
-  test("Q-109 is refused while an application is in a dynamic leaf below", () => {
+  test("Q-109 is rejected while an application is in a dynamic leaf below", () => {
     expectRefusal(running(submit("x", "root.a.b.dyn")), leaf, "root.a");
   });
 

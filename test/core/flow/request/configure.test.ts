@@ -42,7 +42,7 @@ describe("Q-35 a reload with the checksum that is in force", () => {
     expect(world.state.checksum).toBe(checksumOf(`${plain} # the same`));
   });
 
-  test("a checksum that stands in the text does not count", () => {
+  test("an embedded checksum is ignored", () => {
     const block = "partitions:\n  - name: default\n    queues: [{name: a}]\n";
     const marked = `checksum: ${"0".repeat(64)}\n${block}`;
     const remarked = `checksum: ${"F".repeat(64)}\n${block}`;
@@ -64,7 +64,7 @@ describe("Q-35 a reload with the checksum that is in force", () => {
     expect(world.settings("root.a").max).toEqual({ max: { m: 2 } });
   });
 
-  test("Q-110 a refused one leaves the checksum of the one before", () => {
+  test("Q-110 a rejected one leaves the checksum of the one before", () => {
     const world = worldOf(plain).at(0, reload(plain), reload(bad));
     expect(world.state.checksum).toBe(checksumOf(plain));
     world.setQueue("root.a", "Stopped").at(1, reload(plain));
@@ -73,7 +73,7 @@ describe("Q-35 a reload with the checksum that is in force", () => {
 });
 
 describe("Q-105 a reload among other requests", () => {
-  test("what comes before it counts under the old one, what comes after under the new", () => {
+  test("earlier requests use the old one, later requests the new", () => {
     const world = worldOf(small).at(0, aNode("n1", "m=9"), reload(plain), reload(small));
     world.at(
       1,
@@ -109,7 +109,7 @@ describe("Q-105 a reload among other requests", () => {
     expect(world.at(2, reload(plain)).placed).toEqual(["x-2"]);
   });
 
-  test("Q-110 a refused one between two good ones changes nothing of them", () => {
+  test("Q-110 a rejected one between two good ones changes nothing of them", () => {
     const world = worldOf(plain).at(0, reload(small), reload(bad), submit("x", "root.b"));
     expect(world.settings("root.a").max).toEqual({ max: { m: 2 } });
     expect(world.app("x").submission.queue).toBe("root.b");
@@ -158,7 +158,7 @@ describe("X-01, X-02 the state and the response", () => {
     expect([placedUnder(small), placedUnder(plain), placedUnder(small)]).toEqual([1, 2, 1]);
   });
 
-  test("Q-105 what is taken is answered in its list, with the checksum of its text", () => {
+  test("Q-105 an acceptance has the checksum of the text", () => {
     const world = worldOf(plain).at(0, reload(small), reloadWithoutChecksum(plain));
     expect(world.response?.acceptedConfigs).toEqual([
       { kind: "acceptedConfig", checksum: checksumOf(small) },
@@ -167,7 +167,7 @@ describe("X-01, X-02 the state and the response", () => {
     expect(world.response?.rejectedConfigs).toEqual([]);
   });
 
-  test("Q-110 what is refused is answered in its list, with code, path and why", () => {
+  test("Q-110 a rejection has a code, a path and a reason", () => {
     const { response } = worldOf(plain).at(0, reload(bad));
     expect(response?.acceptedConfigs).toEqual([]);
     expect(response?.rejectedConfigs).toEqual([
@@ -181,7 +181,7 @@ describe("X-01, X-02 the state and the response", () => {
     expect(response?.effects).toEqual(response?.rejectedConfigs);
   });
 
-  test("Q-105 the host's scheduler tells its listeners both answers, in order", () => {
+  test("Q-105 Scheduler delivers both answers in order", () => {
     const scheduler = new Scheduler({ config: configOf(plain) }, { clock: new ManualClock() });
     const heard: string[] = [];
     scheduler.on("effect", (effect) => heard.push(effect.kind));

@@ -26,7 +26,7 @@ describe.each(profiles)("%s: rules in order", (profile) => {
     expect(place("a", "b")).toBe("root.a");
   });
 
-  test("Q-151 an error ends placement: no later rule, and no refuge for what is forced", () => {
+  test("Q-151 an error ends placement, even for a forced application", () => {
     expect(place("x y", "b")).toBe("PLACEMENT_FAILED");
     const world = new World(config, profile).at(0, submit("x", "x y", { ...forced, ns: "b" }));
     expect(outcome(world, "x")).toBe("PLACEMENT_FAILED");
@@ -94,11 +94,11 @@ describe.each(profiles)("%s: access decides where a path leads", (profile) => {
     expect(place(queueName, user)).toBe(expected);
   });
 
-  test("Q-152, Q-127 who may administer a queue may make others below it", () => {
+  test("Q-152, Q-127 a queue's administrator may create queues below it", () => {
     expect(place("root.ops.new", "al", ["ops"])).toBe("root.ops.new");
   });
 
-  test("Q-127 a queue that was made lets in who may submit above it, and nobody else", () => {
+  test("Q-127 a dynamic queue allows only the users that its ancestors allow", () => {
     const by = (id: string, user: string) =>
       anApplication(id, { queueName: "root.shut.new", ugi: { user } });
     const world = new World(config, profile).at(0, by("x", "boss"), by("y", "al"));
@@ -112,18 +112,18 @@ describe.each(profiles)("%s: the last resorts", (profile) => {
   const withDefault = openConfig(found, "queues: [{name: leaf}, {name: default}]");
   const without = openConfig(found, "queues: [{name: leaf}]");
 
-  test("Q-153 what is forced goes to the recovery queue before root.default", () => {
+  test("Q-153 a forced application uses the recovery queue before root.default", () => {
     const world = new World(withDefault, profile).at(0, submit("x", "root.gone", forced));
     expect(outcome(world, "x")).toBe("root.@recovery@");
   });
 
-  test("Q-153 what is forced and finds a queue goes there like any other", () => {
+  test("Q-153 a forced application that matches a rule is placed normally", () => {
     const world = new World(withDefault, profile).at(0, submit("x", "root.leaf", forced));
     expect(outcome(world, "x")).toBe("root.leaf");
     expect(world.paths).toEqual(["root.default", "root.leaf"]);
   });
 
-  test("Q-153 nobody asks whether it may submit there", () => {
+  test("Q-153 no ACL is checked there", () => {
     const closed = configOf("{partitions: [{name: default, queues: [{name: root}]}]}");
     const world = new World(closed, profile).at(0, submit("x", "root.leaf", forced));
     expect(outcome(world, "x")).toBe("root.@recovery@");
@@ -166,7 +166,7 @@ test.each([
   expect(outcome(world, "x")).toBe(isForced ? "root.@recovery@" : "PLACEMENT_FAILED");
 });
 
-test("Q-124, Q-125 without a user only what is forced is taken, as of nobody", () => {
+test("Q-124, Q-125 only a forced application may omit the user", () => {
   const config = openConfig("{name: user, create: true}", "queues: [{name: a}]");
   const ugi = { user: "", groups: ["g"] };
   const world = new World(config)

@@ -29,8 +29,8 @@ function load({ partition }: World) {
   );
 }
 
-describe.each(profiles)("%s: what others have placed", (profile) => {
-  test("C-100, C-129 it takes room on its node, and counts for nobody", () => {
+describe.each(profiles)("%s: a foreign allocation", (profile) => {
+  test("C-100, C-129 uses node capacity and no quota", () => {
     const world = start(profile).at(1, aForeign("f", "memory=7", "n1"));
     expect(world.response?.effects).toEqual([]);
     expect(load(world)).toEqual({ n1: resources("memory=7"), n2: resources("") });
@@ -42,14 +42,14 @@ describe.each(profiles)("%s: what others have placed", (profile) => {
     expect(world.app("x").allocations.get("k-1")?.nodeID).toBe("n2");
   });
 
-  test.each(["default", "static", ""])("C-125 the tag says it, with the value %j", (value) => {
+  test.each(["default", "static", ""])("C-125 is marked by its tag, with the value %j", (value) => {
     const request = anAllocation("nobody", "f", "memory=3", "n1", {
       allocationTags: { foreign: value },
     });
     expect(load(start(profile).at(1, request))).toMatchObject({ n1: resources("memory=3") });
   });
 
-  test("C-126 what is not placed is refused, and what is on an unknown node", () => {
+  test("C-126 is rejected without a known node", () => {
     const wanted = anAsk("x", "f", "memory=1", { tags: { foreign: "default" } });
     const world = start(profile).at(1, wanted, aForeign("f", "memory=1", "n7"));
     expect(world.response?.rejectedAllocations).toMatchObject([
@@ -63,7 +63,7 @@ describe.each(profiles)("%s: what others have placed", (profile) => {
   test.each([
     [{ m: -1 }, "NEGATIVE_RESOURCES"],
     [{ m: 0.5 }, "QUANTITY_OVERFLOW"],
-  ])("C-126 amounts that nobody can hold are refused: %j", (resourcePerAlloc, code) => {
+  ])("C-126 is rejected with invalid quantities: %j", (resourcePerAlloc, code) => {
     const world = start(profile).at(1, { ...aForeign("f", "", "n1"), resourcePerAlloc });
     expect(world.response?.rejectedAllocations).toMatchObject([{ code }]);
   });
@@ -82,7 +82,7 @@ describe.each(profiles)("%s: what others have placed", (profile) => {
     expect(world.response?.ignored).toMatchObject([{ code: "NO_CHANGE" }]);
   });
 
-  test("C-128 its end frees the room for whoever waits for it", () => {
+  test("C-128 unblocks pending asks when it is released", () => {
     const world = start(profile).at(
       1,
       ...["n1", "n2"].map((id) => aForeign(`f-${id}`, "memory=9", id)),

@@ -40,7 +40,7 @@ describe.each(profiles)("%s: members that change or go", (profile) => {
     expect(world.queue("root.a").allocated).toEqual(resources("m=3"));
   });
 
-  test("C-138 that of a parked ask counts when it is placed", () => {
+  test("C-138 that of a replacing ask counts when it is placed", () => {
     const world = inTakeover(profile).at(2, anAsk("g", "r", "m=1", tg));
     expect(world.queue("root.a").allocated).toEqual(resources("m=2"));
     world.at(3, aRelease("g", "ph", "PLACEHOLDER_REPLACED"));

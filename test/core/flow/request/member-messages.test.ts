@@ -21,7 +21,7 @@ describe.each(profiles)("%s: messages about members", (profile) => {
   const start = (...requests: readonly Request[]) =>
     new World(aConfig("root.a max m=4"), profile).at(0, aNode("n1", "m=9"), ...requests);
 
-  test("C-119 what runs already needs its partition, its application and its node", () => {
+  test("C-119 a reported allocation needs its partition, application and node", () => {
     const known = anAllocation("x", "k", "m=1", "n1");
     const world = start(anApplication("x")).at(
       1,
@@ -35,7 +35,7 @@ describe.each(profiles)("%s: messages about members", (profile) => {
     expect(world.app("x").allocated).toEqual(resources("m=1"));
   });
 
-  test("C-121, C-124 it is taken over quota and capacity, on a draining node, and stays", () => {
+  test("C-121, C-124 it is replaced quota and capacity, on a draining node, and stays", () => {
     const drained = aNode("n2", "m=3", { action: "CREATE_DRAIN" });
     const world = start(drained, anApplication("x")).at(1, anAllocation("x", "k", "m=7", "n2"));
     expect(world.at(100_000, anAsk("x", "late", "m=1")).placed).toEqual([]);
@@ -43,7 +43,7 @@ describe.each(profiles)("%s: messages about members", (profile) => {
     expect(world.queue("root.a").allocated).toEqual(resources("m=7"));
   });
 
-  test("C-123 a placeholder that runs already brings its task group, and is taken over", () => {
+  test("C-123 a placeholder that runs already brings its task group, and is replaced", () => {
     const world = start(aGang("g", "m=2")).at(1, anAllocation("g", "ph", "m=2", "n1", placeholder));
     expect(world.app("g").taskGroups.get("tg")).toMatchObject({ count: 1, minResource: { m: 2 } });
     world.at(2, anAsk("g", "r", "m=2", tg));
@@ -55,7 +55,7 @@ describe.each(profiles)("%s: messages about members", (profile) => {
     ["an ask that waits", anAsk("x", "k", "m=5")],
     ["an allocation", anAllocation("x", "k", "m=1", "n1")],
     ["a release", aRelease("x", "old")],
-  ])("C-131 to say it twice is as good as once: %s", (_, request) => {
+  ])("C-131 repeating a request changes nothing: %s", (_, request) => {
     const world = start(anApplication("x"), anAsk("x", "old", "m=1")).at(1, request);
     const once = hash(world.state);
     expect(hash(world.at(1, request).state)).toBe(once);
@@ -86,7 +86,7 @@ describe.each(profiles)("%s: messages about members", (profile) => {
     expect(world.app("x").allocated).toEqual(resources("m=1"));
   });
 
-  test("C-143, C-144 a confirmed takeover is one step: a member for its placeholder", () => {
+  test("C-143, C-144 a confirmed replacement is one step: a member for its placeholder", () => {
     const world = start(aGang("g", "m=3"), aPlaceholder("g", "ph", "m=3", "tg"))
       .at(1, anAsk("g", "r", "m=2", tg))
       .at(2, aRelease("g", "ph", "PLACEHOLDER_REPLACED"));

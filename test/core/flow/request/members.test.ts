@@ -24,7 +24,7 @@ function play(...calls: readonly (readonly Request[])[]) {
   }, first);
 }
 
-describe("amounts near the edge of what is exact", () => {
+describe("quantities near the safe integer limit", () => {
   const half = 2 ** 52 + 1;
 
   test("G-86 an allocation that is sent again changes nothing and is not counted twice", () => {
@@ -43,7 +43,7 @@ describe("amounts near the edge of what is exact", () => {
     expect(response.acceptedNodes).toHaveLength(1);
   });
 
-  test("Q-06 an ask or allocation that no double holds exactly is refused by itself", () => {
+  test("Q-06 an ask or allocation that no double holds exactly is rejected by itself", () => {
     const odd = { m: 2 ** 53 };
     const { response, state } = play(
       [anApplication("app")],
@@ -76,7 +76,7 @@ describe("amounts near the edge of what is exact", () => {
     expect(root).toMatchObject({ allocated: { m: 3 }, pending: { m: 5 } });
   });
 
-  test("what counts towards a gang never exceeds what it announced", () => {
+  test("a gang's placed total never exceeds its announced size", () => {
     const again = (n: number) => [
       aPlaceholder("g", `ph-${n}`, "m=3", "tg"),
       aRelease("g", `ph-${n}`),

@@ -31,7 +31,7 @@ function nodeOf(world: World, id: string): Node {
 }
 
 describe.each(profiles)("%s: nodes", (profile) => {
-  test("C-101, C-112 less capacity than use: nothing goes, and what is free is below 0", () => {
+  test("C-101, C-112 capacity below usage evicts nothing and makes free capacity negative", () => {
     const world = start(profile).at(1, anAsk("x", "k", "m=8"));
     world.at(2, change("n1", "UPDATE", "m=5 c=4"), anAsk("x", "late", "m=1"));
     expect(world.app("x").allocated).toEqual(resources("m=8"));
@@ -40,7 +40,7 @@ describe.each(profiles)("%s: nodes", (profile) => {
     expect(world.at(3, anAsk("x", "other", "c=1")).placed).toEqual(["other"]);
   });
 
-  test("C-103 what happens to nodes happens in the order in which it is said", () => {
+  test("C-103 node requests are applied in order", () => {
     const world = start(profile).at(
       1,
       change("n1", "DECOMISSION"),
@@ -52,7 +52,7 @@ describe.each(profiles)("%s: nodes", (profile) => {
     expect(nodeOf(world, "n1")).toMatchObject({ schedulable: false, total: resources("m=4") });
   });
 
-  test("C-103 what is said of a machine is fixed when it is created", () => {
+  test("C-103 a node's attributes are fixed at creation", () => {
     const says = (rack: string, action: NodeAction) =>
       aNode("n2", "m=1", { action, attributes: { "si/rackname": rack } });
     const world = start(profile).at(1, says("r1", "CREATE"), says("r2", "UPDATE"));
@@ -75,7 +75,7 @@ describe.each(profiles)("%s: nodes", (profile) => {
   test.each([
     ["in an unknown partition", { partitionName: "nowhere" }, "PARTITION_UNKNOWN"],
     ["of an id that is taken", {}, "NODE_EXISTS"],
-  ])("C-105 a node %s is refused", (_, more, code) => {
+  ])("C-105 a node %s is rejected", (_, more, code) => {
     const world = start(profile).at(1, aNode("n1", "m=99", more));
     expect(world.response?.rejectedNodes).toMatchObject([{ nodeID: "n1", code }]);
     expect(world.partition.total).toEqual(resources("m=10"));
@@ -94,7 +94,7 @@ describe.each(profiles)("%s: nodes", (profile) => {
     expect(world.at(3, change("n1", "DECOMISSION")).partition.total).toEqual(resources("m=5 c=2"));
   });
 
-  test("C-110 a node that drains takes nothing from what its queues may still have", () => {
+  test("C-110 draining a node does not reduce headroom", () => {
     const world = start(profile).at(1, aNode("n2", "m=5"), anAsk("x", "k", "m=2"));
     const left = () => headroom(world.partition, "root.a");
     expect(left()).toEqual({ m: 13 });
@@ -102,7 +102,7 @@ describe.each(profiles)("%s: nodes", (profile) => {
     expect(left()).toEqual({ m: 13 });
   });
 
-  test("C-113 what no node has any more root has no room for", () => {
+  test("C-113 root has no headroom for a type that no node has", () => {
     const world = start(profile).at(1, aNode("gpus", "gpu=4"), anAsk("x", "k", "gpu=1"));
     expect(world.placed).toEqual(["k"]);
     world.at(2, change("gpus", "UPDATE", "m=1"), anAsk("x", "late", "gpu=1"));
@@ -130,7 +130,7 @@ describe.each(profiles)("%s: nodes", (profile) => {
     expect(placeOf("k-3", 1)).toBe("n2");
   });
 
-  test("C-114, C-115 what stood on a removed node is gone, and may be asked for again", () => {
+  test("C-114, C-115 allocations are removed with their node, and their keys can be reused", () => {
     const world = start(profile).at(1, anAsk("x", "k", "m=8"), anAsk("x", "waits", "m=8"));
     world.at(2, change("n1", "DECOMISSION"));
     expect(world.response?.releasedAllocations).toMatchObject([{ allocationKey: "k" }]);

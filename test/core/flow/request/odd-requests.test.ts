@@ -66,7 +66,7 @@ test("L-20 a capacity beyond what a double holds comes down to the last unit", (
 
 const noWhole = [Number.NaN, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY, 0.5];
 
-describe("L-23 a number that is not whole is refused", () => {
+describe("L-23 a number that is not whole is rejected", () => {
   const app = anApplication("app");
   const { kind: _, ...existing } = anAllocation("app", "k", "m=1", "n1");
   const rows: [string, (odd: number) => Request, string][] = [
@@ -117,7 +117,7 @@ describe("L-23 a number that is not whole is refused", () => {
   });
 });
 
-test("I-22, G-60 asks that go with everything are told where asks have their messages", () => {
+test("I-22, G-60 asks dropped by a full release are reported if askReleases is apart", () => {
   const state = createState({
     config: aConfig("root.a"),
     choices: { releaseAllTakesAsks: true },

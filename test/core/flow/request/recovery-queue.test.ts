@@ -48,7 +48,7 @@ describe.each(profiles)("%s: the recovery queue", (profile) => {
     expect(world.paths).toEqual([recovery]);
   });
 
-  test("Q-181 what is in it is scheduled, and the clean-up takes it when it is empty", () => {
+  test("Q-181 it is scheduled normally and deleted when empty", () => {
     const world = new World(config, profile)
       .at(0, aNode("n1", "m=9"), submit("x", "", forced), anAsk("x", "k", "m=9"))
       .at(5, submit("y", "", forced));
@@ -61,7 +61,7 @@ describe.each(profiles)("%s: the recovery queue", (profile) => {
   });
 
   test.each([recovery, "root.@RECOVERY@", "@recovery@", "root.@recovery@.x"])(
-    "Q-128, Q-182 nobody can ask for %s, whether it exists or not",
+    "Q-128, Q-182 %s cannot be requested, whether it exists or not",
     (queueName) => {
       const open = openConfig(provided, `adminacl: "*", queues: [{name: default}]`);
       const world = new World(open, profile).at(0, submit("x", queueName));
@@ -74,7 +74,7 @@ describe.each(profiles)("%s: the recovery queue", (profile) => {
     },
   );
 
-  test("Q-128 who is let in by root is not let in there", () => {
+  test("Q-128 root's ACL does not grant access to it", () => {
     const world = new World(openConfig("{name: provided}", `adminacl: "u"`), profile);
     world.at(0, submit("f", "", forced), submit("x", recovery));
     expect(world.refusals).toEqual(["PLACEMENT_FAILED"]);

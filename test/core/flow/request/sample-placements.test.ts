@@ -53,7 +53,7 @@ describe.each(profiles)("%s: Q-218 the sample", (profile) => {
     );
   });
 
-  test("Q-218, Q-98, Q-99 what the queues of people get: the template of root", () => {
+  test("Q-218, Q-98, Q-99 user queues get root's template", () => {
     const world = new World(sample, profile).at(0, anApplication("x", { queueName: "root.nope" }));
     expect(world.settings("root.people.u")).toMatchObject({
       maxApplications: 3,
@@ -63,7 +63,7 @@ describe.each(profiles)("%s: Q-218 the sample", (profile) => {
     });
   });
 
-  test("Q-218, Q-98, Q-99 what the queues of tenants get: their own template", () => {
+  test("Q-218, Q-98, Q-99 tenant queues get their own template", () => {
     const ugi = { user: "u", groups: ["research"] };
     const request = anApplication("x", { queueName: "", tags: { namespace: "blue" }, ugi });
     expect(new World(sample, profile).at(0, request).settings("root.tenants.blue")).toMatchObject({
@@ -74,7 +74,7 @@ describe.each(profiles)("%s: Q-218 the sample", (profile) => {
     });
   });
 
-  test("Q-218, Q-155 in the other partition nothing is open to anybody", () => {
+  test("Q-218, Q-155 the other partition allows no submissions", () => {
     const request = anApplication("x", { queueName: "root.a", partitionName: "lab" });
     expect(new World(sample, profile).at(0, request).refusals).toEqual(["PLACEMENT_FAILED"]);
   });

@@ -18,7 +18,7 @@ describe.each(profiles)("%s: when queues are cleaned up", (profile) => {
     [10_000, 20_000],
     [10_001, 20_000],
     [123_456, 130_000],
-  ])("Q-103 a queue that is empty from %i on goes at %i", (now, due) => {
+  ])("Q-103 a queue that is empty from %i is deleted at %i", (now, due) => {
     const world = emptiedAt(now);
     expect(nextWake(world.state)).toBe(due);
     expect(world.response?.wakeAt).toBe(due);
@@ -27,7 +27,7 @@ describe.each(profiles)("%s: when queues are cleaned up", (profile) => {
     expect(world.response?.effects).toEqual([]);
   });
 
-  test("Q-103 no clean-up is due while no queue is empty, and none twice", () => {
+  test("Q-103 no cleanup is due while no queue is empty, and none twice", () => {
     const world = new World(config, profile).at(0, submit("x", "root.q"), submit("y", "root.p.r"));
     expect(world.response?.wakeAt).toBe(null);
     world.at(5, removal("x")).at(10_000);
@@ -41,7 +41,7 @@ describe.each(profiles)("%s: when queues are cleaned up", (profile) => {
     expect(world.at(100_000).paths).toEqual(["root.a"]);
   });
 
-  test("Q-103 children go before their parents, in the same clean-up", () => {
+  test("Q-103 children go before their parents, in the same cleanup", () => {
     const world = new World(config, profile)
       .at(0, submit("x", "root.p.q.r"), submit("y", "root.p.s"))
       .at(1, removal("x"))
@@ -50,7 +50,7 @@ describe.each(profiles)("%s: when queues are cleaned up", (profile) => {
     expect(world.at(10_001, removal("y")).at(20_000).paths).toEqual(["root.a"]);
   });
 
-  test("Q-103 a long sleep gives what being woken each time gives", () => {
+  test("Q-103 one late call equals a call at every wakeAt", () => {
     const start = () =>
       new World(config, profile)
         .at(0, aNode("n1", "m=9"), submit("x", "root.p.q"), anAsk("x", "k", "m=1"))
@@ -80,7 +80,7 @@ describe.each(profiles)("%s: when queues are cleaned up", (profile) => {
     expect(world.at(40_000).paths).toEqual(["root.a"]);
   });
 
-  test("Q-103 one that completes by itself leaves its queue to the next clean-up", () => {
+  test("Q-103 one that completes by itself leaves its queue to the next cleanup", () => {
     const world = new World(config, profile)
       .at(1, aNode("n1", "m=9"), submit("x", "root.q"), anAsk("x", "k", "m=1"))
       .at(2, aRelease("x", "k"))
@@ -102,7 +102,7 @@ describe.each(profiles)("%s: when queues are cleaned up", (profile) => {
   });
 });
 
-test("Q-103 the clean-up is the first of its instant in the order of timers", () => {
+test("Q-103 the cleanup is the first of its instant in the order of timers", () => {
   const timer = (kind: Timer["kind"], subject: string, dueAt: number, sequence: number): Timer => ({
     kind,
     subject,
@@ -116,11 +116,11 @@ test("Q-103 the clean-up is the first of its instant in the order of timers", ()
   }
 });
 
-describe("what the invariants see", () => {
+describe("the invariants detect", () => {
   const clean = "cleanup ";
   const world = () => new World(config).at(0, submit("x", "root.p.q")).at(1, removal("x"));
 
-  test("Q-103 an empty queue that nobody is going to clean up", () => {
+  test("Q-103 an empty queue without a cleanup timer", () => {
     const { state, partition } = world();
     const broken = { ...partition, timers: partition.timers.delete(clean) };
     expect(checkInvariants({ ...state, partitions: [broken] })).toEqual([
@@ -135,7 +135,7 @@ describe("what the invariants see", () => {
     expect(checkInvariants(open.state)).toEqual([]);
   });
 
-  test("Q-103 a clean-up with a subject", () => {
+  test("Q-103 a cleanup with a subject", () => {
     const { state, partition } = world();
     const odd: Timer = { kind: "cleanup", subject: "x", dueAt: 10_000, sequence: 0 };
     const broken = { ...partition, timers: partition.timers.set("cleanup x", odd) };

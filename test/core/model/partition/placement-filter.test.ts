@@ -15,7 +15,7 @@ const deny = (users: readonly string[], groups: readonly string[] = []): Placeme
   return { type: "deny", users, groups };
 };
 
-test("Q-171 a filter that names nobody means everybody", () => {
+test("Q-171 a filter without names matches all users", () => {
   expect(passesFilter(allow([]), "bob", [])).toBe(true);
   expect(passesFilter(deny([]), "bob", ["dev"])).toBe(false);
 });
@@ -50,7 +50,7 @@ test.each([
   expect(passesFilter(allow(users), user, [])).toBe(expected);
 });
 
-test("Q-174 a name with a dollar that stands alone is run as an expression", () => {
+test("Q-174 a single name with a dollar sign is a regular expression", () => {
   expect(passesFilter(allow(["host$"]), "myhost", [])).toBe(true);
   expect(passesFilter(allow(["host$"]), "host$", [])).toBe(false);
   expect(passesFilter(allow(["host$", "x"]), "host$", [])).toBe(true);
@@ -115,7 +115,7 @@ test.each([
   `${"(".repeat(300)}${")".repeat(300)}`,
   "((a{1000}){1000}){1000}",
   "x".repeat(2001),
-])("Q-175 %s is refused", (text) => {
+])("Q-175 %s is rejected", (text) => {
   expect(compileExpression(text)).toBeUndefined();
 });
 
@@ -147,7 +147,7 @@ test("Q-175 no expression takes exponential time", () => {
   }
 });
 
-test("Q-176 what can stand alone: a name, or an expression that says it is one", () => {
+test("Q-176 a single entry must be a name or a valid expression", () => {
   for (const entry of ["bob", "host$", "b.*", "a@b.c", "^x", "a|b"]) {
     expect(canStandAlone(entry, isUserName), entry).toBe(true);
   }

@@ -49,7 +49,7 @@ test.each(["bob dev,qa ", "a b c", "a  b", " a b", "a b ", "  ", "  *"])(
   (text) => expect(parseAcl(text)).toBeUndefined(),
 );
 
-test("Q-131 whoever a limit can name, an access list can name", () => {
+test("Q-131 an ACL accepts every name that a limit accepts", () => {
   const acl = parseAcl("system:serviceaccount:ns:n,a/b#c,host$ system:masters,a.b,1x");
   expect(acl).toEqual({
     everybody: false,

@@ -43,7 +43,7 @@ test("Q-68, Q-99 a dynamic leaf without a template has the defaults", () => {
 });
 
 describe("Q-99 what a dynamic leaf takes from its template", () => {
-  test("bounds and the ceiling on applications", () => {
+  test("quotas and maxapplications", () => {
     const template = aTemplate({ maxApplications: 3, max: { m: 5, c: 0 }, guaranteed: { m: 7 } });
     expect(dynamicLeaf("root.a.b", template)).toMatchObject({
       maxApplications: 3,

@@ -62,7 +62,7 @@ describe("which group is charged", () => {
   });
 });
 
-test("Q-191, Q-193 kept limits: no positive amount is no ceiling, a 0 beside one stays", () => {
+test("Q-191, Q-193 an all-zero limit is unlimited, but a 0 next to a positive value stays", () => {
   const [nothing, one] = keepLimits([aLimit("users=a m=0 apps=1"), aLimit("users=b m=4 g=0")]);
   expect(nothing?.maxResources).toBe(null);
   expect(one?.maxResources).toEqual({ m: 4, g: 0 });

@@ -90,7 +90,7 @@ test("Q-41 only YuniKorn's nine properties and the batch properties are known", 
   expect(fallbackOf("application.sort.priority", "?")).toBe("enabled");
 });
 
-test("Q-43 what children start from", () => {
+test("Q-43 inherited properties", () => {
   const above = {
     "priority.policy": "fence",
     "priority.offset": "7",

@@ -17,7 +17,7 @@ const table: readonly (readonly [QueueState, QueueEvent, QueueState | undefined]
   ["Stopped", "remove", undefined],
 ];
 
-describe("what can happen to a queue or a partition", () => {
+describe("queue and partition state transitions", () => {
   test.each(table)("Q-71 %s, %s: %s", (state, event, expected) => {
     expect(nextQueueState(state, event)).toBe(expected);
   });

@@ -71,11 +71,11 @@ describe("Q-23 resources in a tag, as JSON", () => {
     `${tagWith("10")}}`,
     '{"__proto__":{"resources":{"a":{"value":1}}}}',
     '{"resources":{"a":{"__proto__":{"value":1}}}}',
-  ])("%s says nothing", (text) => {
+  ])("%s is ignored", (text) => {
     expect(parseTagResources(text)).toBeUndefined();
   });
 
-  test("what objects inherit are types like any other, and the result is frozen", () => {
+  test("Object.prototype names are ordinary types, and the result is frozen", () => {
     const tag = parseTagResources(
       '{"resources":{"constructor":{"value":2},"__proto__":{"value":1}}}',
     );

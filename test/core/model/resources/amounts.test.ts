@@ -106,7 +106,7 @@ describe("totals", () => {
   });
 });
 
-describe("C-01 what is wanted fits by each type it names; absent and negative room is 0", () => {
+describe("C-01 a size fits per requested type; absent and negative capacity is 0", () => {
   test.each<[room: Resources, wanted: Resources, boolean]>([
     [{ a: 2 }, { a: 2 }, true],
     [{ a: 2 }, { a: 3 }, false],

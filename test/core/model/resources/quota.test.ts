@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { fitsQuota, lowerQuota, quotaOf } from "../../../../src/core/model/resources/quota.js";
 import type { Resources } from "../../../../src/core/model/resources/resources.js";
 
-describe("C-02 a quota: a type without a ceiling is unlimited, a ceiling below 0 is 0", () => {
+describe("C-02 a quota: a type without a maximum is unlimited, a maximum below 0 is 0", () => {
   test.each<[max: Resources, wanted: Resources, boolean]>([
     [{}, { a: 1 }, true],
     [{ a: 1 }, {}, true],
@@ -23,7 +23,7 @@ describe("C-02 a quota: a type without a ceiling is unlimited, a ceiling below 0
   });
 });
 
-test("a quota is a frozen copy that keeps ceilings of 0", () => {
+test("a quota is a frozen copy that keeps maximums of 0", () => {
   const max: Record<string, number> = { gpu: 0, memory: 4 };
   const quota = quotaOf(max);
   max["gpu"] = 9;
@@ -32,7 +32,7 @@ test("a quota is a frozen copy that keeps ceilings of 0", () => {
   expect(Object.getPrototypeOf(quota.max)).toBeNull();
 });
 
-describe("Q-17 the lower quota: a type that only one side names keeps that side's ceiling", () => {
+describe("Q-17 the lower quota: a type that only one side names keeps that side's maximum", () => {
   test.each<[a: Resources | null, b: Resources | null, lower: Resources | null]>([
     [{ a: 1 }, { b: 2 }, { a: 1, b: 2 }],
     [

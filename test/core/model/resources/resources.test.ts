@@ -22,7 +22,7 @@ const someResources: fc.Arbitrary<Resources> = fc
   .array(fc.tuple(fc.constantFrom("a", "b", "10", "2", "__proto__"), fc.integer()))
   .map(resourcesOf);
 
-describe("Q-12 an ask fits where each type it names does; absent and negative room is 0", () => {
+describe("Q-12 an ask fits per requested type; absent and negative capacity is 0", () => {
   test.each<[limit: Resources, wanted: Resources, boolean]>([
     [{}, { a: 0 }, true],
     [{}, { a: 1 }, false],
@@ -163,7 +163,7 @@ describe("Q-11 a record holds no zero amounts", () => {
     expect(Object.getPrototypeOf(copy)).toBeNull();
   });
 
-  test("names of what objects inherit are types like any other", () => {
+  test("Object.prototype names are ordinary types", () => {
     const record = resourcesOf([
       ["__proto__", 3],
       ["constructor", 2],

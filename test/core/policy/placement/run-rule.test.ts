@@ -106,7 +106,7 @@ test.each([
   [aRule("user", { parent: fixed("par") }), "root.par.bob.bob"],
   [aRule("user", { parent: fixed("leaf") }), "error"],
   [aRule("user", { parent: tag }), "nothing"],
-])("Q-162 what the parent rule says counts: below %j: %s", (parent, expected) => {
+])("Q-162 the parent rule's result applies: below %j: %s", (parent, expected) => {
   expect(shown(runRule(aRule("user", { parent }), submission(), kindOf))).toBe(expected);
 });
 

@@ -41,7 +41,7 @@ test.each([
   [by("zoe", "", "etl", "blue"), nothing, nothing, "root.people.zoe"],
   [by("carol", "batch.nightly"), nothing, nothing, "root.people.carol"],
   [by("admin", "default"), "root.default", nothing, "root.people.admin"],
-])("Q-218 what each rule of the sample says to %j", (submitter, ...expected) => {
+])("Q-218 each sample rule's result for %j", (submitter, ...expected) => {
   const answers = rules.map((rule) => shown(runRule(rule, submitter, kindOf)));
   expect(answers).toEqual([...expected, "root.misc"]);
 });
