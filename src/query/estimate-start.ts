@@ -1,11 +1,13 @@
 import type { Millis } from "../core/base/time.js";
 import type { HostCallbacks } from "../core/contract/host.js";
+import { findGangDemand } from "../core/index/course.js";
 import type { Application } from "../core/model/application/application.js";
 import { findPartition } from "../core/model/partition/partition.js";
 import type { SchedulerState } from "../core/model/state.js";
 import { FastForward } from "./estimate-start/fast-forward.js";
 import type { Case, RunTimes } from "./estimate-start/run-times.js";
 import type { Question } from "./explain.js";
+import { lookInto } from "./look-into.js";
 
 /** When something starts, if its guess of how long members run is right. */
 export interface StartEstimate {
@@ -31,12 +33,19 @@ export interface StartEstimate {
 export function estimateStart(
   state: SchedulerState,
   { applicationID, allocationKey, partitionName }: Question,
-  { runtimes }: { readonly runtimes: RunTimes },
+  { runtimes = () => undefined }: { readonly runtimes?: RunTimes } = {},
   host: HostCallbacks = {},
 ): StartEstimate | undefined {
   const partition = findPartition(state, partitionName);
   const app = partition?.applications.get(applicationID);
-  const keys = app === undefined ? [] : keysOf(app, allocationKey);
+  const isWholeGang = allocationKey === undefined && app?.submission.gang !== undefined;
+  const minimum = !isWholeGang
+    ? undefined
+    : lookInto(state, host, (view) => {
+        const entry = findPartition(view, partitionName)?.applications.get(applicationID);
+        return entry && findGangDemand(entry)?.asks.map(({ shape }) => shape.key);
+      });
+  const keys = minimum ?? (app === undefined ? [] : keysOf(app, allocationKey));
   if (partition === undefined || keys.length === 0) return undefined;
   const target = { partitionName: partition.name, applicationID, allocationKeys: keys };
   const startIn = (which: Case) => {

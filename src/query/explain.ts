@@ -1,6 +1,13 @@
+import { optional } from "../core/base/optional.js";
 import type { HostCallbacks } from "../core/contract/host.js";
-import type { Bundle, MemberEntry } from "../core/index/entries.js";
+import { findVictims } from "../core/flow/cycle/try-preemption.js";
+import { usesGangPreemption } from "../core/index/course.js";
+import type { Demand } from "../core/index/demand.js";
+import type { ApplicationEntry, Bundle, MemberEntry } from "../core/index/entries.js";
+import { isGuaranteedAgainst } from "../core/ledger/guarantees.js";
 import type { View } from "../core/ledger/view.js";
+import type { Obstacle } from "../core/model/obstacle.js";
+import { rootPath } from "../core/model/queue/tree.js";
 import type { SchedulerState } from "../core/model/state.js";
 import type { Explanation } from "./explain/explanation.js";
 import { findAsk } from "./explain/find-ask.js";
@@ -9,7 +16,9 @@ import { findRemedies } from "./explain/find-remedies.js";
 import { findTurn } from "./explain/find-turn.js";
 import { tallyNodes } from "./explain/tally-nodes.js";
 import { lookInto } from "./look-into.js";
+import { demandFor } from "./obstacles/describe-stop.js";
 import { obstacleOf } from "./obstacles/find-obstacle.js";
+import { findLongRunning } from "./obstacles/reservations.js";
 
 /** What somebody wants to know of: an application, or one ask of it. */
 export interface Question {
@@ -42,6 +51,7 @@ function explainAsk(view: View, ask: MemberEntry, bundle: Bundle): Explanation {
   const { app, shape } = ask;
   const obstacle = obstacleOf(view, bundle, ask) ?? null;
   const others = obstacle === null ? [] : holdersBeside(app);
+  const needsNodes = obstacle !== null && lacksNodes(obstacle);
   return Object.freeze({
     partitionName: app.partition.name,
     applicationID: app.submission.id,
@@ -53,7 +63,35 @@ function explainAsk(view: View, ask: MemberEntry, bundle: Bundle): Explanation {
     left: leftBeside(view, app, obstacle),
     nodes: tallyNodes(view, ask),
     holders: findHolders(view, ask, obstacle, others),
-    remedies: Object.freeze(obstacle === null ? [] : findRemedies(view, ask, obstacle, others)),
+    remedies: Object.freeze(obstacle === null ? [] : findRemedies(view, ask, obstacle)),
     turn: findTurn(view, ask, obstacle === null),
+    ...optional("longRunning", needsNodes ? findLongRunning(view, demandFor(ask)) : undefined),
+    ...optional(
+      "noPreemption",
+      needsNodes ? whyNoPreemption(view, demandFor(ask), others) : undefined,
+    ),
   });
+}
+
+function lacksNodes(obstacle: Obstacle): boolean {
+  if ("resource" in obstacle) return obstacle.at.kind === "queue" && obstacle.at.path === rootPath;
+  return ["no-node", "no-domain", "gang-does-not-pack"].includes(obstacle.kind);
+}
+
+function whyNoPreemption(
+  view: View,
+  demand: Demand,
+  others: readonly ApplicationEntry[],
+): Explanation["noPreemption"] {
+  if (!usesGangPreemption(demand.app)) return undefined;
+  const queues = [...new Set(others.map(({ queue }) => queue))];
+  if (!queues.some((queue) => queue !== demand.app.queue && isGuaranteedAgainst(demand, queue)))
+    return undefined;
+  if (!demand.asks.some(({ shape }) => shape.preemptionPolicy.allowPreemptOther))
+    return "not-allowed";
+  const preemptor = demand.asks.find(
+    ({ seekers }) => seekers !== null && seekers.soughtAt !== null,
+  );
+  const outcome = preemptor && findVictims(view, preemptor);
+  return typeof outcome === "string" && outcome !== "later" ? "no-victims" : undefined;
 }

@@ -1,16 +1,21 @@
 import { ascending } from "../core/base/order.js";
 import type { HostCallbacks } from "../core/contract/host.js";
+import { findReservedHeadroom, reservationsInWay } from "../core/flow/reservation/backfill.js";
+import { findOwnReservation } from "../core/flow/reservation/precedence.js";
+import { demandOfAsk } from "../core/index/demand.js";
 import type { MemberEntry, PartitionEntry, QueueEntry } from "../core/index/entries.js";
 import { findStopped } from "../core/index/find-up.js";
+import type { ReservationEntry } from "../core/index/reservation-entry.js";
 import { accountName } from "../core/index/usage.js";
 import type { View } from "../core/ledger/view.js";
-import { type Amounts, addTo, listOf, type Sum } from "../core/model/resources/amounts.js";
 import type { Resources } from "../core/model/resources/resources.js";
 import type { SchedulerState } from "../core/model/state.js";
+import { cached } from "./cached.js";
 import { lookInto } from "./look-into.js";
+import { demandFor } from "./obstacles/describe-stop.js";
 import { NewNodes, type NodeShape } from "./outstanding/new-nodes.js";
 import { Promised } from "./outstanding/promised.js";
-import { type LeftOutReason, unitsOf } from "./outstanding/units.js";
+import { type LeftOutReason, type Unit, unitsOf } from "./outstanding/units.js";
 
 /** What an autoscaler may do for a state. */
 export interface Outstanding {
@@ -36,6 +41,8 @@ export interface NewNodeCount {
   /** The name of the shape. */
   readonly shape: string;
   readonly count: number;
+  /** The attributes that put them in the topology domain that a gang requires. */
+  readonly domain?: Readonly<Record<string, string>>;
 }
 
 /** A pending ask for which new nodes would do nothing. */
@@ -73,9 +80,12 @@ class Pass {
   private readonly newNodes: NewNodes | undefined;
   private readonly asks: OutstandingAsk[] = [];
   private readonly leftOut: LeftOutAsk[] = [];
+  private readonly verdicts = new Map<Unit, LeftOutReason | undefined>();
+  /** The reservations whose holders the new nodes would start, so that they block nothing. */
+  private readonly served = new Set<ReservationEntry | undefined>();
 
   constructor(
-    view: View,
+    private readonly view: View,
     private readonly partition: PartitionEntry,
     shapes: readonly NodeShape[] | undefined,
   ) {
@@ -85,15 +95,22 @@ class Pass {
   run(): Outstanding {
     const { name: partitionName, queues } = this.partition;
     const leaves = [...queues.values()].filter(({ applications }) => applications.size > 0);
-    for (const leaf of leaves.sort(byPath)) {
-      const stopped = whyStopped(this.partition, leaf);
-      for (const { asks, because } of unitsOf(leaf)) {
-        this.list(asks, stopped ?? because ?? this.tryUnit(asks));
-      }
+    const units = leaves.sort(byPath).flatMap((leaf) => {
+      const because = whyStopped(this.partition, leaf);
+      return because === undefined
+        ? unitsOf(leaf)
+        : unitsOf(leaf).map(({ asks }): Unit => ({ asks, because }));
+    });
+    // Holders take quota first, and the minimum of a gang takes it before the surplus of another.
+    const ofHolders = units.filter(({ asks }) => asks[0]?.app.reservation);
+    for (const { demand } of this.partition.reservations.all) {
+      const holder = ofHolders.find(({ asks }) => asks.includes(demand.first));
+      if (holder !== undefined) this.verdictOf(holder);
     }
-    const counts = this.newNodes?.count() ?? new Map();
-    const nodes = [...counts].map(([shape, count]) =>
-      Object.freeze({ partitionName, shape, count }),
+    for (const unit of units) if (unit.minimum === undefined) this.verdictOf(unit);
+    for (const unit of units) this.list(unit.asks, this.verdictOf(unit));
+    const nodes = (this.newNodes?.count() ?? []).map((each) =>
+      Object.freeze({ partitionName, ...each }),
     );
     this.newNodes?.rewind();
     return { asks: this.asks, nodes, leftOut: this.leftOut };
@@ -107,16 +124,26 @@ class Pass {
     }
   }
 
-  /** Finds room for asks besides those listed before them, or says what has none. */
-  private tryUnit(asks: readonly MemberEntry[]): LeftOutReason | undefined {
-    const [first] = asks;
+  private verdictOf(unit: Unit): LeftOutReason | undefined {
+    return cached(this.verdicts, unit, () => {
+      const ofMinimum = unit.minimum && this.verdictOf(unit.minimum);
+      if (ofMinimum?.kind === "nominated") return { kind: "own-application" };
+      return unit.because ?? ofMinimum ?? this.tryUnit(unit);
+    });
+  }
+
+  /** Takes quota and nodes for a unit after those before it, or returns what it lacks. */
+  private tryUnit({ asks: [first], minimum }: Unit): LeftOutReason | undefined {
     if (first === undefined) return undefined;
-    const { app } = first;
-    const size = asks.length === 1 ? first.size : sumOf(asks);
-    const full = this.promised.findFull(app, size);
-    if (full !== undefined) return { kind: "held", at: accountName(full) };
-    if (this.newNodes?.place(asks) === false) return { kind: "no-shape" };
-    this.promised.take(app, size);
+    const demand = minimum === undefined ? demandFor(first) : demandOfAsk(first);
+    const inWay = reservationsInWay(this.view, demand).filter((entry) => !this.served.has(entry));
+    const full =
+      this.promised.findFull(first.app, demand.total) ??
+      findReservedHeadroom(demand, inWay)?.account;
+    if (full) return { kind: "held", at: accountName(full) };
+    if (this.newNodes?.place(demand, inWay) === false) return { kind: "no-shape" };
+    this.promised.take(first.app, demand.total);
+    this.served.add(findOwnReservation(demand));
     return undefined;
   }
 }
@@ -137,10 +164,4 @@ function describe({ app, shape, size }: MemberEntry): OutstandingAsk {
     allocationKey: shape.key,
     resources: size.resources,
   };
-}
-
-function sumOf(asks: readonly MemberEntry[]): Sum {
-  const sum: Amounts = [];
-  for (const { size } of asks) addTo(sum, size);
-  return listOf(sum);
 }

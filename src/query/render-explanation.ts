@@ -10,7 +10,14 @@ import {
   renderResources,
   renderSome,
 } from "./render-amount.js";
-import { boundOf, queue, renderObstacleAt } from "./render-obstacle.js";
+import {
+  boundOf,
+  queue,
+  renderDomain,
+  renderMissing,
+  renderObstacleAt,
+  renderOwners,
+} from "./render-obstacle.js";
 
 /**
  * Describes why an ask is pending, which application uses most of what it needs, and what would
@@ -24,7 +31,10 @@ export function renderExplanation(explanation: Explanation): string {
     `${ask} is pending: ${renderObstacleAt(obstacle, explanation.now)}.`,
     renderQueueHeadroom(explanation),
     renderLargestConsumer(explanation),
+    renderLongRunning(explanation),
+    renderNoPreemption(explanation),
     renderRemedies(explanation),
+    renderCaveat(explanation),
   ];
   return sentences.filter((sentence) => sentence !== "").join(" ");
 }
@@ -32,7 +42,7 @@ export function renderExplanation(explanation: Explanation): string {
 function renderPosition({ turn, queuePath }: Explanation): string {
   if (turn.isNext) return "it is next";
   if (turn.ahead === 0) return `it is first in ${queue(queuePath)}`;
-  return `it is behind ${count(turn.ahead, "application")} in ${queue(queuePath)}`;
+  return `it is behind ${count(turn.ahead, "application")}`;
 }
 
 /** Present only if a user or group limit blocks the ask while its queue has headroom. */
@@ -46,6 +56,30 @@ function renderLargestConsumer({ holders: [largest] }: Explanation): string {
   if (largest === undefined) return "";
   const { applicationID, resources } = largest;
   return `Largest consumer: ${quote(applicationID)} (${renderResources(resources)}).`;
+}
+
+function renderLongRunning({ longRunning }: Explanation): string {
+  if (longRunning === undefined) return "";
+  return `It has no reservation, because no end is expected for ${renderOwners(longRunning)}.`;
+}
+
+function renderNoPreemption({ noPreemption }: Explanation): string {
+  if (noPreemption === undefined) return "";
+  const cause =
+    noPreemption === "not-allowed"
+      ? "it is not allowed to preempt (allowPreemptOther)"
+      : "too little of the running work may be preempted";
+  return `It is within its queue's guarantee, but ${cause}.`;
+}
+
+/** Present if more capacity is proposed that other work may take first. */
+function renderCaveat({ remedies, turn: { ahead } }: Explanation): string {
+  const isUnverified = remedies.some(
+    ({ isEnough, changes }) =>
+      !isEnough && changes.some((change) => change.kind === "add-nodes" || "at" in change),
+  );
+  if (!isUnverified) return "";
+  return `${ahead === 0 ? "Other pending work" : `${count(ahead, "application")} ahead of it`} may take the capacity first.`;
 }
 
 function renderRemedies({ remedies, obstacle, now }: Explanation): string {
@@ -67,7 +101,7 @@ function renderChange(change: Change, now: Millis | undefined): string {
     case "raise-max-applications":
       return `allow ${count(change.to, "application")} ${under(change.at)}`;
     case "add-nodes":
-      return `add ${count(change.count, "node")} with ${renderResources(change.shape)}`;
+      return `add ${count(change.count, "node")} with ${renderResources(change.shape)}${inDomain(change)}`;
     case "provide-node":
       return `register node ${quote(change.nodeID)} with at least ${renderResources(change.shape)}`;
     case "end-application":
@@ -77,7 +111,7 @@ function renderChange(change: Change, now: Millis | undefined): string {
     case "start-queue":
       return `reactivate ${queue(change.path)}`;
     case "submit-asks":
-      return `request the remaining ${renderResources(change.missing)} of its gang`;
+      return `request the remaining ${renderMissing(change)}${change.members ? "" : " of its gang"}`;
     case "withdraw-asks":
       return `unblock or withdraw ${renderKeys(change.allocationKeys)}`;
     case "confirm-releases": {
@@ -89,6 +123,10 @@ function renderChange(change: Change, now: Millis | undefined): string {
     default:
       return unreachable(change);
   }
+}
+
+function inDomain({ attributes }: Extract<Change, { kind: "add-nodes" }>): string {
+  return attributes === undefined ? "" : ` in ${renderDomain(attributes)}`;
 }
 
 function renderKeys(allocationKeys: readonly string[]): string {

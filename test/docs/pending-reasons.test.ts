@@ -13,7 +13,7 @@ const path = join(import.meta.dirname, "pending-reasons.txt");
 /** `UPDATE=1` rewrites the expected explanations, to be reviewed like code. */
 const update = process.env["UPDATE"] === "1";
 
-/** Every kind there is, and whether a request can lead to it. */
+/** Every kind there is, and whether it has an example. */
 const kinds: Readonly<Record<Obstacle["kind"], boolean>> = {
   stopped: true,
   "no-capacity": true,
@@ -35,6 +35,10 @@ const kinds: Readonly<Record<Obstacle["kind"], boolean>> = {
   "kept-for-others": true,
   "unknown-node": true,
   "gang-does-not-pack": true,
+  // The scenario format declares no gangs; test/query/batch-reasons.test.ts has these three.
+  "search-exhausted": false,
+  "no-domain": false,
+  "unknown-level": false,
   refused: true,
   never: true,
 };

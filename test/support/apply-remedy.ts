@@ -35,7 +35,9 @@ export function applyRemedy(
 function requestsFor(change: Change, id: string): readonly Request[] {
   switch (change.kind) {
     case "add-nodes":
-      return Array.from({ length: change.count }, (_, i) => nodeOf(`added-${i}`, change.shape));
+      return Array.from({ length: change.count }, (_, i) =>
+        nodeOf(`added-${JSON.stringify(change)}-${i}`, change.shape, change.attributes),
+      );
     case "provide-node":
       return [nodeOf(change.nodeID, change.shape)];
     case "end-application":
@@ -58,8 +60,12 @@ function requestsFor(change: Change, id: string): readonly Request[] {
   }
 }
 
-function nodeOf(nodeID: string, schedulableResource: OfKind<"add-nodes">["shape"]): Request {
-  return { kind: "node", nodeID, action: "CREATE", schedulableResource };
+function nodeOf(
+  nodeID: string,
+  schedulableResource: OfKind<"add-nodes">["shape"],
+  attributes: Readonly<Record<string, string>> = {},
+): Request {
+  return { kind: "node", nodeID, action: "CREATE", schedulableResource, attributes };
 }
 
 function raised(queue: Queue, change: Raise): Queue {

@@ -163,3 +163,9 @@ export function isConfined({ app, shape }: Pick<MemberEntry, "app" | "shape">): 
 export function confinedKey(ask: Pick<MemberEntry, "app" | "shape"> | undefined): string {
   return ask !== undefined && isConfined(ask) ? "!" : "";
 }
+
+/** The gang that a pending ask starts with, unless a start gate admits that gang. */
+export function findUngatedGang({ app, bundle }: MemberEntry): Demand | undefined {
+  const isWaiting = bundle !== null && courseOf(bundle) === "gang" && !usesStartGate(app);
+  return isWaiting ? app.gangState?.demand : undefined;
+}

@@ -1,5 +1,6 @@
 import { ascending, inOrder } from "../base/order.js";
 import type { Millis } from "../base/time.js";
+import { findUngatedGang } from "./course.js";
 import type { Account, MemberEntry, PartitionEntry, QueueEntry } from "./entries.js";
 import { OrderedList } from "./ordered.js";
 import { ceilingOf, roomAt, type Scarce } from "./scarcity.js";
@@ -120,7 +121,8 @@ export class Lookout {
 
   /** Changes in the ask's own leaf are checked anyway. */
   private mark(ask: MemberEntry): readonly Mark[] {
-    const { app, size, shape } = ask;
+    const { app, shape } = ask;
+    const size = findUngatedGang(ask)?.total ?? ask.size;
     const marks = [this.phases.add(ask, shape.createdAt % period)];
     for (const account of app.accounts) {
       if (account === app.queue) continue;

@@ -1,6 +1,8 @@
 import type { ApplicationEvent } from "../contract/event.js";
+import { findUngatedGang } from "../index/course.js";
 import type { Account, MemberEntry } from "../index/entries.js";
 import { roomAt } from "../index/scarcity.js";
+import { type Amounts, addTo } from "../model/resources/amounts.js";
 import { renderResources } from "../model/resources/resources.js";
 import { lacksPlace } from "./accounts.js";
 import { noteRequest } from "./notes.js";
@@ -72,17 +74,23 @@ function holdByRoom(
   return {
     of: "ask",
     name,
-    isHeld: (ask) => ask.size.types.some((type, i) => (ask.size.amounts[i] ?? 0) > room(ask, type)),
+    isHeld: (ask) => {
+      const { types, amounts } = findUngatedGang(ask)?.total ?? ask.size;
+      return types.some((type, i) => (amounts[i] ?? 0) > room(ask, type));
+    },
     tell: (view, ask, isHeld) => {
-      const { app, shape, size } = ask;
+      const { app, shape } = ask;
       const text = `Request '${shape.key}' ${words[isHeld ? "held" : "free"](app.queue.path)}`;
       if (!isHeld) return noteRequest(ask, text);
+      const size = findUngatedGang(ask)?.total ?? ask.size;
       const available: Record<string, number> = Object.create(null);
       for (const type of size.types) {
         const left = room(ask, type);
         if (Number.isFinite(left)) available[view.names.nameOf(type)] = left;
       }
-      const requested = renderResources(size.resources);
+      const total: Amounts = [];
+      addTo(total, size);
+      const requested = renderResources(view.names.resourcesOf(total));
       const numbers = `requested ${requested}, available ${renderResources(available)}`;
       noteRequest(ask, `${text} (${numbers})`);
     },

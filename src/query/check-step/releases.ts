@@ -63,12 +63,23 @@ function* toldAreReleased(step: Step): Iterable<string> {
   }
 }
 
+/** B-16: an allocation marked `neverPreempt` is not a victim of another ask or of a quota. */
+function* neverPreemptIsKept(step: Step): Iterable<string> {
+  for (const { applicationID, allocationKey, preemption } of startedReleases(step)) {
+    if (preemption === undefined || preemption.rule === "degraded-gang") continue;
+    const victim = step.after.applications.get(applicationID)?.allocations.get(allocationKey);
+    if (victim?.released && victim.shape.preemptionPolicy.neverPreempt)
+      yield `B-16 ${applicationID} ${allocationKey} is never preemptible and was preempted`;
+  }
+}
+
 /** The rules about releases. */
 export const releaseRules: readonly StepRule[] = [
   staysReleased,
   releasedOnce,
   releasesAreTold,
   toldAreReleased,
+  neverPreemptIsKept,
 ];
 
 /** Ids may hold blanks, so that a blank between them would not tell two members apart. */

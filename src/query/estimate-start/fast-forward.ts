@@ -130,20 +130,28 @@ export class FastForward {
 
   private planEnd(member: NamedMember, placedAt: Millis): void {
     const { partitionName, applicationID, allocationKey } = member;
-    const runtime = this.runtimes({ partitionName, applicationID, allocationKey });
+    const app = findApplication(this.branch.state, partitionName, applicationID);
+    const limit = app?.submission.runTimeLimitMs;
+    const runtime = this.runtimes({ partitionName, applicationID, allocationKey }) ?? limit;
     if (runtime === undefined) {
       if (!this.isOfTarget(member)) this.endless.add(applicationID);
       return;
     }
     this.isRange ||= typeof runtime !== "number";
-    const at = placedAt + (typeof runtime === "number" ? runtime : runtime[this.which]);
+    const guess = typeof runtime === "number" ? runtime : runtime[this.which];
+    const at = placedAt + Math.min(guess, limit ?? guess);
     if (at < this.now) this.overdue.add(applicationID);
     const named = { partitionName, applicationID, allocationKey };
     this.planned += 1;
     this.ends.insert({
       at: Math.max(at, this.now),
       order: this.planned,
-      release: { kind: "releaseAllocation", ...named, terminationType: "STOPPED_BY_RM" },
+      release: {
+        kind: "releaseAllocation",
+        ...named,
+        terminationType: "STOPPED_BY_RM",
+        succeeded: true,
+      },
     });
   }
 }

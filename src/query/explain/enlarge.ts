@@ -1,3 +1,5 @@
+import { optional } from "../../core/base/optional.js";
+import { isBeforeGate } from "../../core/index/course.js";
 import type { MemberEntry } from "../../core/index/entries.js";
 import { ceilingOf, roomAt } from "../../core/index/scarcity.js";
 import { accountName } from "../../core/index/usage.js";
@@ -10,7 +12,9 @@ import {
   resourcesOf,
   typesOf,
 } from "../../core/model/resources/resources.js";
+import { addFewestNodes } from "../add-fewest-nodes.js";
 import { demandFor } from "../obstacles/describe-stop.js";
+import { domainToGrow } from "../obstacles/topology.js";
 import { attempt, isWithGang } from "./attempt.js";
 import type { Change } from "./explanation.js";
 
@@ -50,7 +54,7 @@ function raise(
     return Object.freeze({ kind: "raise-max-applications", at, to });
   }
   if (typeof what !== "number") return undefined;
-  const owed = isWithGang(ask) ? (account.owed[what] ?? 0) : 0;
+  const owed = isWithGang(ask) && isBeforeGate(ask.app) ? (account.owed[what] ?? 0) : 0;
   const by = need - roomAt(account, what) + owed;
   transaction.charge(account.allocated, { types: [what], amounts: [by] }, -1);
   const to = ceilingOf(account, what) + by;
@@ -62,31 +66,21 @@ function growCluster(view: View, ask: MemberEntry, transaction: Transaction): Ch
   const { requiredNode } = ask.shape;
   if (requiredNode !== null) return undefined;
   const shape = shapeFor(ask);
-  const checkpoint = transaction.checkpoint();
-  const addNodes = (count: number): void => {
-    transaction.rollback(checkpoint);
-    for (let i = 0; i < count; i++) transaction.addNode(view.names, shape);
-  };
-  const isEnough = (count: number) => {
-    addNodes(count);
-    return attempt(view, ask) === undefined;
-  };
-  let high = demandFor(ask).asks.length;
-  // The cluster may hold more than it has.
-  for (let tries = 0; !isEnough(high); tries++) {
-    if (tries === mostDoublings) return undefined;
-    high *= 2;
-  }
-  for (let low = 0; high - low > 1; ) {
-    const middle = (low + high) >>> 1;
-    if (isEnough(middle)) high = middle;
-    else low = middle;
-  }
-  addNodes(high);
-  return Object.freeze({ kind: "add-nodes", count: high, shape });
+  const demand = demandFor(ask);
+  const attributes = domainToGrow(view, demand);
+  const count = addFewestNodes(
+    transaction,
+    maxNodesPerMember * demand.asks.length,
+    () => transaction.addNode(view.names, shape, attributes),
+    () => attempt(view, ask) === undefined,
+  );
+  return count === undefined
+    ? undefined
+    : Object.freeze({ kind: "add-nodes", count, shape, ...optional("attributes", attributes) });
 }
 
-const mostDoublings = 4;
+/** More than one is needed where the cluster is overcommitted. */
+const maxNodesPerMember = 16;
 
 /** What holds any member of its gang, or the ask itself. */
 function shapeFor(ask: MemberEntry): Resources {

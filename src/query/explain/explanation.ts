@@ -1,5 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 import type { MemberName } from "../../core/model/application/claim.js";
+import type { GangMinimum } from "../../core/model/application/gang.js";
 import type { HostRefusal, Obstacle } from "../../core/model/obstacle.js";
 import type { AccountName } from "../../core/model/queue/account-name.js";
 import type { Quantity, Resources, ResourceType } from "../../core/model/resources/resources.js";
@@ -27,6 +28,10 @@ export interface Explanation {
   readonly turn: Turn;
   /** Each would help alone. */
   readonly remedies: readonly Remedy[];
+  /** Allocations with no expected end, because of which it gets no reservation; ten at most. */
+  readonly longRunning?: readonly MemberName[];
+  /** Why it does not preempt, although it is within the guarantee of its queue. */
+  readonly noPreemption?: "not-allowed" | "no-victims";
 }
 
 /** How the nodes of a partition suit one ask: each is counted once. */
@@ -55,7 +60,17 @@ export interface Holder {
 }
 
 /** Why somebody goes before somebody else. */
-export type TurnKey = "priority" | "share" | "age" | "demand" | "name";
+export type TurnKey =
+  | "priority"
+  | "share"
+  | "age"
+  | "demand"
+  | "name"
+  | "reservation"
+  | "repair"
+  | "minimum"
+  | "sort-key"
+  | "due";
 
 /** One that goes before, and by which key. */
 export interface Rival {
@@ -87,7 +102,13 @@ export type Change =
     }
   | { readonly kind: "raise-max-applications"; readonly at: AccountName; readonly to: number }
   /** New nodes that have at least that free. */
-  | { readonly kind: "add-nodes"; readonly count: number; readonly shape: Resources }
+  | {
+      readonly kind: "add-nodes";
+      readonly count: number;
+      readonly shape: Resources;
+      /** The topology domain that they must be in. */
+      readonly attributes?: Readonly<Record<string, string>>;
+    }
   /** The only node on which it can run has to be there, with that capacity at least. */
   | { readonly kind: "provide-node"; readonly nodeID: string; readonly shape: Resources }
   | { readonly kind: "end-application"; readonly applicationID: string }
@@ -95,7 +116,11 @@ export type Change =
   /** The queue, or `root` for the whole partition, has to be active again. */
   | { readonly kind: "start-queue"; readonly path: string }
   /** The rest of its gang has to be asked for. */
-  | { readonly kind: "submit-asks"; readonly missing: Resources }
+  | {
+      readonly kind: "submit-asks";
+      readonly missing: Resources;
+      readonly members?: readonly GangMinimum[];
+    }
   /** These asks of its application have to be withdrawn, or placed. */
   | { readonly kind: "withdraw-asks"; readonly allocationKeys: readonly string[] }
   /** The shim has to confirm that these are gone, which were told to go. */

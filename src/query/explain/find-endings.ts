@@ -13,7 +13,9 @@ import { takesPlace } from "../../core/ledger/count-state.js";
 import { tentatively } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
 import { isEmpty } from "../../core/model/resources/amounts.js";
+import { demandFor } from "../obstacles/describe-stop.js";
 import { askGateFor } from "../obstacles/find-obstacle.js";
+import { domainToGrow, isInDomain } from "../obstacles/topology.js";
 import { attempt, isWithGang } from "./attempt.js";
 import { heldBy } from "./find-holders.js";
 import { firstOf } from "./first-of.js";
@@ -43,10 +45,18 @@ export function findEnding(
       transaction.endApplication(other);
       return attempt(view, ask) === undefined;
     });
-  return likelyOnes(ask, stop, type, holders, smallest).slice(0, mostTries).find(isEnough);
+  return likelyOnes(view, ask, stop, type, holders, smallest).find(isEnough);
+}
+
+function runsInDomain(
+  domain: Readonly<Record<string, string>> = {},
+): (app: ApplicationEntry) => boolean {
+  return ({ members }) =>
+    [...members.values()].some(({ node }) => node !== null && isInDomain(node, domain));
 }
 
 function likelyOnes(
+  view: View,
   ask: MemberEntry,
   stop: Stop,
   type: number,
@@ -56,29 +66,32 @@ function likelyOnes(
   if (stop.at === "account") {
     return firstOf(holders, smallest, mostTries, (other) => holdsEnough(other, stop));
   }
-  if (isWithGang(ask)) return firstOf(holders, smallest, mostTries);
+  if (isWithGang(ask)) {
+    // Small applications rarely free enough, so those in the closest domain and the largest follow.
+    const largest = firstOf(holders, (a, b) => smallest(b, a), mostTries).reverse();
+    return [
+      ...new Set([
+        ...firstOf(holders, smallest, mostTries),
+        ...firstOf(holders, smallest, mostTries, runsInDomain(domainToGrow(view, demandFor(ask)))),
+        ...largest,
+      ]),
+    ];
+  }
   const need = ask.size.amounts[ask.size.types.indexOf(type)] ?? 0;
   const missing = need - mostFree(ask.app.partition, type);
   const large = firstOf(holders, smallest, mostLookedAt, (other) => heldBy(other, type) >= missing);
-  return large.filter((other) => leavesRoom(other, need, type));
-}
-
-/** Gangs that go first and are held. */
-export interface Ahead {
-  readonly gangs: readonly ApplicationEntry[];
-  /** Once they are gone, nothing stops the one behind them. */
-  readonly isAll: boolean;
+  return large.filter((other) => leavesRoom(other, need, type)).slice(0, mostTries);
 }
 
 /** The gangs that have to end before one is asked itself; undefined: too many. Source: S-23. */
-export function findAhead(view: View, ask: MemberEntry): Ahead | undefined {
+export function findAhead(view: View, ask: MemberEntry): ApplicationEntry[] {
   const ahead = new Set<ApplicationEntry>();
   while (ahead.size < mostTries) {
     const stop = askGateFor(view, ask.app, ahead);
-    if (stop?.at !== "gang") return { gangs: [...ahead], isAll: stop === undefined };
+    if (stop?.at !== "gang") return [...ahead];
     ahead.add(stop.ahead);
   }
-  return undefined;
+  return [];
 }
 
 /** Whether the end of an application gives an account back what somebody lacks there. */

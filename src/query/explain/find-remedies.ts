@@ -1,3 +1,4 @@
+import { optional } from "../../core/base/optional.js";
 import { ascending, inOrder } from "../../core/base/order.js";
 import type { Millis } from "../../core/base/time.js";
 import type { ApplicationEntry, MemberEntry } from "../../core/index/entries.js";
@@ -5,102 +6,103 @@ import type { View } from "../../core/ledger/view.js";
 import type { MemberName } from "../../core/model/application/claim.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import { timerKey } from "../../core/model/timer/timer.js";
+import { demandFor } from "../obstacles/describe-stop.js";
 import { enlarge } from "./enlarge.js";
 import type { Change, Remedy } from "./explanation.js";
 import { findAhead, findEnding } from "./find-endings.js";
+import { holdersBeside } from "./find-holders.js";
+import { isUncontended, type Propose, remedyOf, verifyRemedy } from "./verify-remedy.js";
 
 /**
- * The smallest changes that help an ask past its obstacle, of one kind each where that is enough.
- * What the production stages can be asked about, they were. Source: L-02.
- *
- * @param holders  the other applications that hold anything
+ * The smallest changes that remove an obstacle: more capacity or quota, or less other work.
+ * Source: L-02.
  */
-export function findRemedies(
-  view: View,
-  ask: MemberEntry,
-  obstacle: Obstacle,
-  holders: readonly ApplicationEntry[],
-): readonly Remedy[] {
+export function findRemedies(view: View, ask: MemberEntry, obstacle: Obstacle): readonly Remedy[] {
   switch (obstacle.kind) {
     case "never":
-      return growing(view, ask);
+    case "unknown-level":
+    case "search-exhausted":
+      return checked(view, ask, enlarge);
     case "stopped":
-      return [past({ kind: "start-queue", path: obstacle.path })];
+      return [partial({ kind: "start-queue", path: obstacle.path })];
     case "application-ending":
-      return [past({ kind: "submit-again" })];
+      return [partial({ kind: "submit-again" })];
     case "gang-incomplete":
-      return [past({ kind: "submit-asks", missing: obstacle.missing })];
+      return [
+        partial({
+          kind: "submit-asks",
+          missing: obstacle.missing,
+          ...optional("members", obstacle.members),
+        }),
+      ];
     case "placeholders-first":
-      return helpedPast(withdrawn([...ask.app.members.values()]));
+      return allOf(withdrawn([...ask.app.members.values()]));
     case "confirmation": {
       const { taskGroupName } = obstacle;
       const members = [...ask.app.members.values()].filter(
         ({ shape }) => shape.taskGroupName === taskGroupName,
       );
       const leaving = members.filter(({ released, shape }) => released && shape.placeholder);
-      return helpedPast(confirmed(leaving), withdrawn(members));
+      return allOf(confirmed(leaving), withdrawn(members));
     }
     case "room-kept": {
-      const { releases = [] } = ask.claim ?? {};
-      return [...helpedPast(confirmed([...releases])), ...growing(view, ask)];
+      const releases = demandFor(ask).asks.flatMap(({ claim }) => claim?.releases ?? []);
+      return [...allOf(confirmed(releases)), ...checked(view, ask, enlarge)];
     }
     case "unknown-node": {
       const { nodeID } = obstacle;
-      return [past({ kind: "provide-node", nodeID, shape: ask.size.resources })];
+      return [partial({ kind: "provide-node", nodeID, shape: ask.size.resources })];
     }
     case "paused":
-      return afterPause(view, ask, obstacle.until);
+      return afterBackoff(view, ask, obstacle.until);
     case "earlier-gang":
-      return withoutThoseAhead(view, ask);
+      return stopping(
+        view,
+        ask,
+        findAhead(view, ask).map(({ submission }) => submission.id),
+      );
     case "kept-for-gang":
     case "kept-for-others":
-      return [...growing(view, ask), ended(obstacle.applicationID)];
+      return [...checked(view, ask, enlarge), ...stopping(view, ask, [obstacle.applicationID])];
     case "another-starts":
-      return [...waiting(ask.app), ...ending(view, ask, holders)];
+      return [...waiting(ask.app), ...checked(view, ask, stopOne)];
     default:
-      return [...growing(view, ask), ...ending(view, ask, holders)];
+      return [...checked(view, ask, enlarge), ...checked(view, ask, stopOne)];
   }
 }
 
-function enough(...changes: readonly Change[]): Remedy {
-  return Object.freeze({ changes: Object.freeze(changes.map(frozen)), isEnough: true });
+/** A remedy that removes this obstacle, though another may follow. */
+function partial(...changes: readonly Change[]): Remedy {
+  return remedyOf(changes, false);
 }
 
-/** It helps past this obstacle; what is behind it is not known. */
-function past(...changes: readonly Change[]): Remedy {
-  return Object.freeze({ changes: Object.freeze(changes.map(frozen)), isEnough: false });
+function checked(view: View, ask: MemberEntry, propose: Propose): Remedy[] {
+  const changes = propose(view, ask);
+  if (changes === undefined || changes.length === 0) return [];
+  return isUncontended(ask) ? [remedyOf(changes, true)] : verifyRemedy(view, ask, changes, propose);
 }
 
-const frozen = (change: Change): Change => Object.freeze(change);
-
-function growing(view: View, ask: MemberEntry): Remedy[] {
+/** Backoff began because no node had capacity, so time alone may not help. Source: C-38. */
+function afterBackoff(view: View, ask: MemberEntry, until: Millis): Remedy[] {
   const changes = enlarge(view, ask);
-  return changes === undefined || changes.length === 0 ? [] : [enough(...changes)];
+  return changes === undefined
+    ? []
+    : verifyRemedy(view, ask, [...changes, { kind: "wait", until }], enlarge);
 }
 
-/** It pauses as no node had room, so time alone may not help. Source: C-38. */
-function afterPause(view: View, ask: MemberEntry, until: Millis): Remedy[] {
-  const changes = enlarge(view, ask);
-  return changes === undefined ? [] : [enough(...changes, { kind: "wait", until })];
+function stopOne(view: View, ask: MemberEntry): Change[] | undefined {
+  const other = findEnding(view, ask, holdersBeside(ask.app));
+  return other && [stop(other.submission.id)];
 }
 
-function ending(view: View, ask: MemberEntry, holders: readonly ApplicationEntry[]): Remedy[] {
-  const other = findEnding(view, ask, holders);
-  if (other === undefined) return [];
-  return [enough({ kind: "end-application", applicationID: other.submission.id })];
+function stop(applicationID: string): Change {
+  return { kind: "end-application", applicationID };
 }
 
-function ended(applicationID: string): Remedy {
-  return past({ kind: "end-application", applicationID });
-}
-
-function withoutThoseAhead(view: View, ask: MemberEntry): Remedy[] {
-  const ahead = findAhead(view, ask);
-  if (ahead === undefined) return [];
-  const changes = ahead.gangs.map(({ submission }): Change => {
-    return { kind: "end-application", applicationID: submission.id };
-  });
-  return [ahead.isAll ? enough(...changes) : past(...changes)];
+/** Stopping the applications that hold a reservation or block the start gate. */
+function stopping(view: View, ask: MemberEntry, ids: readonly string[]): Remedy[] {
+  const others = ids.filter((id) => id !== ask.app.submission.id);
+  return others.length === 0 ? [] : verifyRemedy(view, ask, others.map(stop), () => undefined);
 }
 
 /** The application that starts is told to be running after a time at the latest. Source: G-16. */
@@ -110,13 +112,13 @@ function waiting({ queue, partition }: ApplicationEntry): Remedy[] {
     ({ submission }) => partition.timers.get(timerKey("state", submission.id))?.dueAt,
   );
   const until = Math.max(...due.map((dueAt) => dueAt ?? Number.POSITIVE_INFINITY));
-  return Number.isFinite(until) ? [past({ kind: "wait", until })] : [];
+  return Number.isFinite(until) ? [partial({ kind: "wait", until })] : [];
 }
 
 /** All of these changes, as far as there are any. */
-function helpedPast(...changes: readonly (Change | undefined)[]): Remedy[] {
+function allOf(...changes: readonly (Change | undefined)[]): Remedy[] {
   const needed = changes.filter((change) => change !== undefined);
-  return needed.length === 0 ? [] : [past(...needed)];
+  return needed.length === 0 ? [] : [partial(...needed)];
 }
 
 /** The placeholders among these that have yet to be placed. */

@@ -1,10 +1,18 @@
 import type { Order } from "../../core/base/order.js";
 import { findNext } from "../../core/flow/cycle/decide.js";
 import { membersOf } from "../../core/flow/cycle/decision.js";
+import {
+  comparePriority,
+  isRepair,
+  reservationsAhead,
+} from "../../core/flow/reservation/precedence.js";
+import { gangsUnderRepair } from "../../core/index/candidates.js";
+import { findGangDemand } from "../../core/index/course.js";
+import type { Demand } from "../../core/index/demand.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../core/index/entries.js";
 import type { View } from "../../core/ledger/view.js";
-import { type ApplicationRank, applicationOrder } from "../../core/policy/application-order.js";
 import { pendingOrder, queueOrder } from "../../core/policy/queue-order/queue-order.js";
+import { demandFor } from "../obstacles/describe-stop.js";
 import type { Rival, Turn, TurnKey } from "./explanation.js";
 import { firstOf } from "./first-of.js";
 
@@ -19,39 +27,54 @@ export function findTurn(view: View, ask: MemberEntry, isFree: boolean): Turn {
   const { app } = ask;
   const next = isFree ? findNext(view, app.partition) : undefined;
   const isPlaced = next !== undefined && next.kind !== "reserve" && next.kind !== "cancel";
-  const rivals = applicationsBefore(app);
+  const privileged = findPrivileged(demandFor(ask));
+  const order = (a: ApplicationEntry, b: ApplicationEntry): number =>
+    a.rank && b.rank ? app.queue.rankOrder(a.rank, b.rank) : 0;
+  const inLeaf: ApplicationEntry[] = [];
+  for (const other of app.queue.applications)
+    if (order(other, app) < 0 && !privileged.has(other)) inLeaf.push(other);
+  const first = firstOf(inLeaf, order, mostNamed).map(
+    (other) => [other, keyInLeaf(other, app)] as const,
+  );
+  const named = [...privileged, ...first].slice(0, mostNamed);
   return Object.freeze({
     isNext: isPlaced && membersOf(next).includes(ask),
-    ahead: rivals.length,
-    applications: Object.freeze(nameFirst(app, rivals)),
+    ahead: privileged.size + inLeaf.length,
+    applications: Object.freeze(
+      named.map(([{ submission }, by]) => Object.freeze({ name: submission.id, by })),
+    ),
     queues: Object.freeze(queuesBefore(app.queue)),
   });
 }
 
-function applicationsBefore({ rank: own, queue, partition }: ApplicationEntry): ApplicationRank[] {
-  if (own === null) return [];
-  const order = applicationOrder(queue.settings, partition.choices);
-  const before: ApplicationRank[] = [];
-  for (const { rank } of queue.applications) {
-    if (rank !== null && order(rank, own) < 0) before.push(rank);
+/** The repairs and reservation holders of any queue that precede a demand. Source: B-05, B-23. */
+function findPrivileged(demand: Demand): ReadonlyMap<ApplicationEntry, TurnKey> {
+  const found = new Map<ApplicationEntry, TurnKey>();
+  for (const app of isRepair(demand) ? [] : gangsUnderRepair(demand.app.partition)) {
+    const repair = findGangDemand(app);
+    if (repair !== undefined && comparePriority(repair, demand) >= 0) found.set(app, "repair");
   }
-  return before;
+  for (const { app } of [...reservationsAhead(demand)].reverse())
+    if (!found.has(app)) found.set(app, "reservation");
+  found.delete(demand.app);
+  return found;
 }
 
-function nameFirst(
-  { rank: own, queue, partition }: ApplicationEntry,
-  rivals: readonly ApplicationRank[],
-): Rival[] {
-  const order = applicationOrder(queue.settings, partition.choices);
+function keyInLeaf(first: ApplicationEntry, other: ApplicationEntry): TurnKey {
+  if (first.rank === null || other.rank === null) return "name";
+  const { rankOrder, settings } = first.queue;
+  const hasSortKey = (first.submission.sortKey ?? other.submission.sortKey) !== undefined;
   const keys = [
     ["priority", "priority"],
-    ["submittedAt", "age"],
+    ["tier", first.rank.tier < 0 ? "repair" : "minimum"],
+    [
+      "submittedAt",
+      hasSortKey ? "sort-key" : settings.applicationSortPolicy === "due" ? "due" : "age",
+    ],
     ["shares", "share"],
+    ["arrival", "age"],
   ] as const;
-  return firstOf(rivals, order, mostNamed).map((rival) => {
-    const by = own === null ? undefined : keyBetween(rival, own, order, keys);
-    return Object.freeze({ name: rival.id, by: by ?? "name" });
-  });
+  return keyBetween(first.rank, other.rank, rankOrder, keys) ?? "name";
 }
 
 function queuesBefore(leaf: QueueEntry): Rival[] {

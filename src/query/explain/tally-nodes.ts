@@ -1,19 +1,24 @@
 import { listRefusals } from "../../core/flow/member/tally-refusals.js";
 import { termsOf } from "../../core/flow/member/terms.js";
+import { reservationsInWay } from "../../core/flow/reservation/backfill.js";
 import type { MemberEntry, NodeEntry } from "../../core/index/entries.js";
 import { isOpen } from "../../core/index/node-index.js";
-import { couldHold, fitsOn } from "../../core/index/scarcity.js";
+import type { ReservationEntry } from "../../core/index/reservation-entry.js";
+import { couldHold, fitsOn, freeOn } from "../../core/index/scarcity.js";
 import type { View } from "../../core/ledger/view.js";
+import { amountIn } from "../../core/model/resources/amounts.js";
+import { demandFor } from "../obstacles/describe-stop.js";
 import type { NodeTally } from "./explanation.js";
 
 /** Counts how the nodes suit an ask. Source: L-01. */
 export function tallyNodes(view: View, ask: MemberEntry): NodeTally {
+  const inWay = ask.claim === null ? reservationsInWay(view, demandFor(ask)) : [];
   const { refuse } = termsOf(view, ask);
   const { nodes } = ask.app.partition;
   const tally = { draining: 0, tooSmall: 0, full: 0, kept: 0, suitable: 0 };
   const refused = new Map<string, number>();
   for (const node of nodes.values()) {
-    const lack = findLack(node, ask);
+    const lack = findLack(node, ask, inWay);
     const reason = lack === undefined ? refuse(node) : undefined;
     if (reason === undefined) tally[lack ?? "suitable"] += 1;
     else refused.set(reason, (refused.get(reason) ?? 0) + 1);
@@ -23,10 +28,18 @@ export function tallyNodes(view: View, ask: MemberEntry): NodeTally {
 
 function findLack(
   node: NodeEntry,
-  { size }: MemberEntry,
+  { size, claim }: MemberEntry,
+  inWay: readonly ReservationEntry[],
 ): "draining" | "tooSmall" | "full" | "kept" | undefined {
   if (!node.schedulable) return "draining";
   if (!couldHold(node, size)) return "tooSmall";
-  if (!fitsOn(node, size)) return "full";
-  return isOpen(node) ? undefined : "kept";
+  if (!fitsOn(node, size)) {
+    const fitsButForNominees = size.types.every(
+      (type) => amountIn(size, type) <= freeOn(node, type) + (node.nominated?.[type] ?? 0),
+    );
+    return !fitsButForNominees ? "full" : claim?.node === node ? undefined : "kept";
+  }
+  return isOpen(node) && inWay.every((entry) => entry.spareSlotsOn(node, size) > 0)
+    ? undefined
+    : "kept";
 }

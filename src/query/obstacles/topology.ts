@@ -83,6 +83,14 @@ export function domainToGrow(
   return Object.freeze(Object.fromEntries(labels));
 }
 
+/** Whether a node has all the attributes of a domain. */
+export function isInDomain(
+  { attributes }: NodeEntry,
+  domain: Readonly<Record<string, string>>,
+): boolean {
+  return Object.entries(domain).every(([key, value]) => attributes[key] === value);
+}
+
 function requiredLevels({ required, parts }: Cohort): string[] {
   return [
     ...new Set([...(required === undefined ? [] : [required]), ...parts.flatMap(requiredLevels)]),

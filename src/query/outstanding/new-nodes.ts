@@ -1,11 +1,24 @@
+import { groupBy } from "../../core/base/group-by.js";
+import { optional } from "../../core/base/optional.js";
 import { pickNode } from "../../core/flow/member/pick-node.js";
-import { termsOf } from "../../core/flow/member/terms.js";
-import type { MemberEntry, NodeEntry, PartitionEntry } from "../../core/index/entries.js";
+import { hasHostSay, termsOf } from "../../core/flow/member/terms.js";
+import type { Placement, PlanOptions } from "../../core/flow/planner/packing.js";
+import { isPlan, planPlacement } from "../../core/flow/planner/plan.js";
+import type { Demand } from "../../core/index/demand.js";
+import type {
+  ApplicationEntry,
+  MemberEntry,
+  NodeEntry,
+  PartitionEntry,
+} from "../../core/index/entries.js";
+import type { ReservationEntry } from "../../core/index/reservation-entry.js";
 import { couldHold } from "../../core/index/scarcity.js";
 import { Transaction } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Amounts } from "../../core/model/resources/amounts.js";
-import type { Resources } from "../../core/model/resources/resources.js";
+import { isSame, type Resources } from "../../core/model/resources/resources.js";
+import { addFewestNodes } from "../add-fewest-nodes.js";
+import { domainToGrow, isInDomain } from "../obstacles/topology.js";
 
 /** A kind of node that an autoscaler can bring. */
 export interface NodeShape {
@@ -15,13 +28,23 @@ export interface NodeShape {
   readonly attributes?: Readonly<Record<string, string>>;
 }
 
+interface AddedNode {
+  readonly shape: string;
+  readonly domain?: Readonly<Record<string, string>>;
+}
+
+/** How many members of a size a node may take. */
+type NodeLimit = NonNullable<PlanOptions["limitOn"]>;
+
 /**
  * Where asks would stand if nodes came: in what is free first, then on new nodes. Everything is as
  * it was after `rewind`.
  */
 export class NewNodes {
   private readonly transaction: Transaction;
-  private readonly names: string[] = [];
+  private readonly added: AddedNode[] = [];
+  /** The planned minimum of each gang with a topology request, for its surplus to join. */
+  private readonly minimums = new Map<ApplicationEntry, readonly Placement[]>();
   private readonly shapes: readonly { readonly shape: NodeShape; readonly total: Amounts }[];
 
   constructor(
@@ -35,46 +58,118 @@ export class NewNodes {
     this.transaction = new Transaction(partition);
   }
 
-  /** Finds a place for all of some asks, or for none. */
-  place(asks: readonly MemberEntry[]): boolean {
-    const checkpoint = this.transaction.checkpoint();
-    const before = this.names.length;
-    const isPlaced = asks.every((ask) => {
-      const node = this.findNode(ask);
-      if (node !== undefined) this.transaction.allocate(ask, node);
-      return node !== undefined;
-    });
-    if (isPlaced) return true;
-    this.transaction.rollback(checkpoint);
-    this.names.length = before;
-    return false;
+  /** Places a whole demand or nothing of it, without delaying the holders of `inWay`. */
+  place(demand: Demand, inWay: readonly ReservationEntry[]): boolean {
+    const { view, transaction, minimums } = this;
+    const { app, first, isGang } = demand;
+    const near = minimums
+      .get(app)
+      ?.find(({ ask }) => ask.shape.taskGroupName === first.shape.taskGroupName)?.node;
+    const domain = domainToGrow(view, demand, near);
+    const limitOn: NodeLimit = (node, size) =>
+      near && domain && !isInDomain(node, domain)
+        ? 0
+        : Math.min(...inWay.map((entry) => entry.spareSlotsOn(node, size)));
+    const plan = (): readonly Placement[] | undefined => {
+      const outcome = planPlacement(
+        view,
+        transaction,
+        demand,
+        near || inWay.length > 0 ? { limitOn } : {},
+      );
+      return isPlan(outcome) ? outcome : undefined;
+    };
+    let placements =
+      demand.bounds.length > 1 || (isGang && hasHostSay(view)) || domain ? plan() : undefined;
+    if (placements === undefined && domain === undefined)
+      return this.placeOneByOne(demand, limitOn);
+    if (
+      placements === undefined &&
+      this.growDomain(demand, domain ?? {}, () => plan() !== undefined)
+    )
+      placements = plan();
+    if (placements === undefined) return false;
+    for (const { ask, node } of placements) transaction.allocate(ask, node);
+    if (isGang && domain) minimums.set(app, placements);
+    return true;
   }
 
-  /** How many new nodes that took, by the name of their shape. */
-  count(): ReadonlyMap<string, number> {
-    const counts = new Map<string, number>();
-    for (const name of this.names) counts.set(name, (counts.get(name) ?? 0) + 1);
-    return counts;
+  /** The nodes added so far, by shape and domain. */
+  count(): (AddedNode & { readonly count: number })[] {
+    const groups = groupBy(this.added, (node) => JSON.stringify(node));
+    return [...groups.values()].flatMap((same) =>
+      same[0] ? [{ ...same[0], count: same.length }] : [],
+    );
   }
 
-  /** Sets the nodes right. */
+  /** Restores the index. */
   rewind(): void {
     this.transaction.rollback();
   }
 
-  private findNode(ask: MemberEntry): NodeEntry | undefined {
-    const { nodeIndex } = this.partition;
-    const known = pickNode(nodeIndex, ask, termsOf(this.view, ask));
-    if (known !== undefined) return known;
+  /**
+   * Adds nodes of the first shape that helps. Of shapes that differ only in their attributes, such as
+   * one per rack, it takes the one that needs the fewest.
+   */
+  private growDomain(
+    { asks }: Demand,
+    closest: Readonly<Record<string, string>>,
+    fits: () => boolean,
+  ): boolean {
+    const checkpoint = this.transaction.checkpoint();
+    let best: { shape: NodeShape; count: number; add: () => void } | undefined;
+    for (const { shape } of this.shapes) {
+      if (best !== undefined && !isSame(shape.resources, best.shape.resources)) continue;
+      const labels = Object.entries(closest).map(
+        ([key, value]) => [key, shape.attributes?.[key] ?? value] as const,
+      );
+      const add = (): NodeEntry => this.addNode(shape, Object.freeze(Object.fromEntries(labels)));
+      const count = addFewestNodes(
+        this.transaction,
+        best ? best.count - 1 : asks.length,
+        add,
+        fits,
+      );
+      if (count !== undefined) best = { shape, count, add };
+      this.transaction.rollback(checkpoint);
+    }
+    for (let i = 0; best !== undefined && i < best.count; i++) best.add();
+    return best !== undefined;
+  }
+
+  private placeOneByOne({ asks }: Demand, limitOn: NodeLimit): boolean {
+    const checkpoint = this.transaction.checkpoint();
+    const isPlaced = asks.every((ask) => {
+      const node = this.findNode(ask, limitOn);
+      if (node !== undefined) this.transaction.allocate(ask, node);
+      return node !== undefined;
+    });
+    if (!isPlaced) this.transaction.rollback(checkpoint);
+    return isPlaced;
+  }
+
+  private findNode(ask: MemberEntry, limitOn: NodeLimit): NodeEntry | undefined {
+    const terms = termsOf(this.view, ask);
+    const refuse = (node: NodeEntry): string | undefined =>
+      limitOn(node, ask.size) > 0 ? terms.refuse(node) : "reserved";
+    const existing = pickNode(this.partition.nodeIndex, ask, { ...terms, refuse });
+    if (existing !== undefined) return existing;
     for (const { shape, total } of this.shapes) {
       if (!couldHold({ total, occupied: [] }, ask.size)) continue;
       const checkpoint = this.transaction.checkpoint();
-      const node = this.transaction.addNode(this.view.names, shape.resources, shape.attributes);
-      this.names.push(shape.name);
+      const node = this.addNode(shape);
       if (termsOf(this.view, ask).refuse(node) === undefined) return node;
       this.transaction.rollback(checkpoint);
-      this.names.pop();
     }
     return undefined;
+  }
+
+  private addNode(
+    { name, resources, attributes }: NodeShape,
+    domain?: AddedNode["domain"],
+  ): NodeEntry {
+    this.added.push({ shape: name, ...optional("domain", domain) });
+    this.transaction.onRollback(() => this.added.pop());
+    return this.transaction.addNode(this.view.names, resources, { ...attributes, ...domain });
   }
 }

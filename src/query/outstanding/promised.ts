@@ -1,5 +1,5 @@
 import type { Account, ApplicationEntry } from "../../core/index/entries.js";
-import { ceilingOf } from "../../core/index/scarcity.js";
+import { roomAt } from "../../core/index/scarcity.js";
 import { type Amounts, type Sum, shift } from "../../core/model/resources/amounts.js";
 
 /** What the asks listed so far would take of quotas and limits, root's cluster left out. */
@@ -12,8 +12,7 @@ export class Promised {
       if (account.max === null || account.isCluster) return false;
       const taken = this.taken.get(account);
       return types.some((type, i) => {
-        const used = (account.allocated[type] ?? 0) + (taken?.[type] ?? 0);
-        return used + (amounts[i] ?? 0) > ceilingOf(account, type);
+        return (taken?.[type] ?? 0) + (amounts[i] ?? 0) > roomAt(account, type);
       });
     });
   }

@@ -1,5 +1,5 @@
 import { memberOrder } from "../../core/index/bundle.js";
-import { courseOf, demandOf, isBeforeGate } from "../../core/index/course.js";
+import { courseOf, demandOf, findGangDemand, isBeforeGate } from "../../core/index/course.js";
 import type { Bundle, MemberEntry, QueueEntry } from "../../core/index/entries.js";
 import { accountName } from "../../core/index/usage.js";
 import { findDemandShortage } from "../../core/ledger/accounts.js";
@@ -16,11 +16,14 @@ export type LeftOutReason =
   | { readonly kind: "own-application" }
   | { readonly kind: "held"; readonly at: AccountName }
   | { readonly kind: "required-node"; readonly nodeID: string }
+  | { readonly kind: "nominated" }
   | { readonly kind: "no-shape" };
 
 /** Asks that are helped together or not at all: one, or the placeholders of a gang. */
 export interface Unit {
   readonly asks: readonly MemberEntry[];
+  /** For a surplus member of a gang that has not started: the unit that has to start first. */
+  readonly minimum?: Unit;
   /** Undefined: only the cluster is in the way, or an earlier gang that wants it too. */
   readonly because: LeftOutReason | undefined;
 }
@@ -45,8 +48,12 @@ function listUnits(bundles: readonly Bundle[], units: Unit[]): void {
   );
   const [first] = gang;
   if (first !== undefined) {
-    const asks = gang.flatMap((bundle) => [...bundle.asks]).sort(memberOrder);
-    own.push({ asks, because: findReason(first) });
+    const all = gang.flatMap((bundle) => [...bundle.asks]).sort(memberOrder);
+    const needed = new Set(findGangDemand(first.app)?.asks ?? all);
+    const minimum = { asks: all.filter((ask) => needed.has(ask)), because: findReason(first) };
+    own.push(minimum);
+    for (const ask of all)
+      if (!needed.has(ask)) own.push({ asks: [ask], because: undefined, minimum });
   }
   for (const bundle of bundles) {
     if (first !== undefined && gang.includes(bundle)) continue;
@@ -68,6 +75,11 @@ function findReason(bundle: Bundle): LeftOutReason | undefined {
   if (course !== "placement" && course !== "paused" && course !== "gang") {
     return { kind: "own-application" };
   }
+  const isNominated =
+    course === "gang"
+      ? demandOf(bundle).asks.every(({ claim }) => claim?.nominated)
+      : bundle.standing === "nominated";
+  if (isNominated) return { kind: "nominated" };
   if (nodeID !== null) return { kind: "required-node", nodeID };
   const shortage = findDemandShortage(demandOf(bundle));
   if (shortage === undefined || shortage.account.isCluster) return undefined;

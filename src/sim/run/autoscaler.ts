@@ -16,7 +16,8 @@ const maxUselessScaleUps = 10;
 /** Adds the nodes that `outstanding` asks for, and removes idle ones. */
 export class Autoscaler {
   private scanAt: Millis | null = null;
-  private starting = 0;
+  /** The topology domain of each node that is starting, oldest first. */
+  private readonly starting: string[] = [];
   private started = 0;
   private uselessScaleUps = 0;
   private readonly nodes = new Set<string>();
@@ -54,17 +55,23 @@ export class Autoscaler {
     const { name, capacity, attributes = {}, most, startUpMs } = this.plan;
     const shapes = [{ name, resources: capacity, attributes }];
     const { nodes } = outstanding(this.stateOf(), shapes, this.callbacks);
-    const wanted = nodes.reduce((sum, { count }) => sum + count, 0);
-    const end = Math.min(wanted, most - this.nodes.size);
-    if (this.starting < end) this.uselessScaleUps += 1;
-    for (; this.starting < end; this.starting += 1) {
-      this.world.schedule(this.world.now + startUpMs, () => this.add());
+    const starting = this.starting.length;
+    for (const { count, domain } of nodes) {
+      const key = JSON.stringify(domain ?? {});
+      const missing = count - this.starting.filter((other) => other === key).length;
+      for (let i = 0; i < missing && this.nodes.size + this.starting.length < most; i++) {
+        this.starting.push(key);
+        this.world.schedule(this.world.now + startUpMs, () =>
+          this.add({ ...attributes, ...domain }),
+        );
+      }
     }
+    if (this.starting.length > starting) this.uselessScaleUps += 1;
   }
 
-  private add(): void {
-    const { name, capacity, attributes = {} } = this.plan;
-    this.starting -= 1;
+  private add(attributes: Readonly<Record<string, string>>): void {
+    const { name, capacity } = this.plan;
+    this.starting.shift();
     this.started += 1;
     const id = `${name}-${this.started}`;
     this.nodes.add(id);

@@ -10,9 +10,10 @@ import type { SchedulerState } from "../../core/model/state.js";
 import type { ApplicationHistory, LoggedState } from "../application-history.js";
 import type { ResourceHistory } from "../resource-time.js";
 import { type Attempt, tryAsks } from "./attempt.js";
+import { groupBy } from "./group-by.js";
 import { type AllocationRecord, type AskRecord, allocationRecord, askRecord } from "./member.js";
 import { nanosOf, omitEmpty } from "./omit-empty.js";
-import { reservationsOf } from "./reservations.js";
+import { provisionalNodes, type Reservation, reservationsOf } from "./reservations.js";
 
 /** An application. A finished one has no asks or allocations. */
 export interface ApplicationRecord {
@@ -90,8 +91,9 @@ export function listApplications(
   );
   if (meant.length === 0) return [];
   const attemptOf = tryAsks(state, partition.name, callbacks);
+  const provisional = groupBy(provisionalNodes(partition), (each) => each.applicationID);
   return meant.sort(ascending(({ id }) => id)).map((app) => ({
-    ...applicationRecord(partition.name, app, attemptOf),
+    ...applicationRecord(partition.name, app, provisional.get(app.id) ?? [], attemptOf),
     ...omitEmpty({ ...history?.find(partition.name, app.id) }),
   }));
 }
@@ -120,6 +122,7 @@ const byIdAndTime = inOrder<FinishedApplication>(
 function applicationRecord(
   partition: string,
   app: Application,
+  provisional: readonly Reservation[],
   attemptOf: ReturnType<typeof tryAsks>,
 ): ApplicationRecord {
   const { id, submission, state, pausedUntil } = app;
@@ -127,7 +130,9 @@ function applicationRecord(
   const allocations = [...app.allocations.rows()].sort(ascending(({ order }) => order));
   const groups = [...app.taskGroups.rows()].sort(ascending(({ name }) => name));
   const priorities = asks.filter((ask) => !isParked(ask)).map(({ shape }) => shape.priority);
-  const reservations = reservationsOf(id, asks).map(({ node, ask }) => `${node}|${ask}`);
+  const reservations = [...reservationsOf(id, asks), ...provisional].map(({ node, ask }) =>
+    ask === null ? node : `${node}|${ask}`,
+  );
   const attempt = (key: string): Attempt => attemptOf({ applicationID: id, allocationKey: key });
   return {
     applicationID: id,

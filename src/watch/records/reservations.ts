@@ -18,12 +18,18 @@ export function reservationsOf(applicationID: string, asks: Iterable<Ask>): read
   });
 }
 
+/** The provisional nodes of the gangs and asks that hold a reservation. Source: B-22. */
+export function provisionalNodes({ reservations, gangClaim }: Partition): readonly Reservation[] {
+  const rows = reservations ?? (gangClaim === null ? [] : [{ ...gangClaim, allocationKey: null }]);
+  return rows.flatMap(({ applicationID, allocationKey: ask, nodes }) =>
+    nodes.map((node) => ({ node, applicationID, ask })),
+  );
+}
+
 /** All node reservations of a partition. */
-export function listReservations({ applications, gangClaim }: Partition): readonly Reservation[] {
-  const forAsks = [...applications.rows()].flatMap(({ id, asks }) =>
+export function listReservations(partition: Partition): readonly Reservation[] {
+  const claimed = [...partition.applications.rows()].flatMap(({ id, asks }) =>
     reservationsOf(id, asks.rows()),
   );
-  if (gangClaim === null) return forAsks;
-  const { applicationID, nodes } = gangClaim;
-  return [...forAsks, ...nodes.map((node) => ({ node, applicationID, ask: null }))];
+  return [...claimed, ...provisionalNodes(partition)];
 }

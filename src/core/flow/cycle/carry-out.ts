@@ -31,6 +31,7 @@ export function carryOut(view: View, decision: Decision): void {
       return;
     case "startGang":
       endReservation(decision.demand.app);
+      for (const { ask } of decision.placements) noteGoingOn(view, ask);
       for (const { ask, node } of decision.placements) placeMember(view, ask, node);
       return;
     case "takeOver":

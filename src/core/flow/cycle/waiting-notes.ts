@@ -1,6 +1,6 @@
 import { ascending } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
-import { courseOf } from "../../index/course.js";
+import { courseOf, usesStartGate } from "../../index/course.js";
 import type { Bundle, MemberEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
 import { askHostAgain, fileMoved } from "../../index/file-application.js";
 import { Lookout, period } from "../../index/lookout.js";
@@ -103,7 +103,11 @@ function firstIn(leaf: QueueEntry): ReadonlyMap<string, MemberEntry> {
     const { first: bundle } = bundles;
     if (bundle === undefined || !isTried(bundle)) continue;
     const { app, size, requiredNode } = bundle;
-    const kind = `${size.key} ${app.stance} ${app.payer} on ${requiredNode}`;
+    const need =
+      courseOf(bundle) === "gang"
+        ? `gang ${app.gangState?.demand.key}`
+        : `${size.key} on ${requiredNode}`;
+    const kind = `${need} ${app.stance} ${app.payer}`;
     const known = byKind.get(kind);
     if (known === undefined || leaf.order(bundle, known) < 0) byKind.set(kind, bundle);
   }
@@ -115,7 +119,11 @@ function firstIn(leaf: QueueEntry): ReadonlyMap<string, MemberEntry> {
 function isTried(bundle: Bundle): boolean {
   const course = courseOf(bundle);
   if (bundle.app.partition.state === "Stopped") return false;
-  return course === "placement" || course === "claim";
+  return (
+    course === "placement" ||
+    course === "claim" ||
+    (course === "gang" && !usesStartGate(bundle.app))
+  );
 }
 
 function* leavesOf(partitions: readonly PartitionEntry[]): Generator<QueueEntry> {
