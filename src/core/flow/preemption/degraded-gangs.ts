@@ -43,9 +43,9 @@ const releaseOrder = inOrder<ApplicationEntry>(
 );
 
 function liveMembersOf({ members }: ApplicationEntry): MemberEntry[] {
-  return [...members.values()].filter(
-    ({ place, released }) => place === "allocated" && released === null,
-  );
+  return [...members.values()]
+    .filter(({ place, released }) => place === "allocated" && released === null)
+    .sort(ascending(({ order }) => order));
 }
 
 /** Asks the shim to stop all members of a gang. Its application survives. */
