@@ -4,6 +4,7 @@ import type { HostCallbacks } from "../../src/core/contract/host.js";
 import type { SchedulerState } from "../../src/core/model/state.js";
 import { explain, type Question } from "../../src/query/explain.js";
 import { hash } from "../../src/query/hash.js";
+import { obstacleFor } from "../../src/query/obstacle-for.js";
 import { obstacles } from "../../src/query/obstacles.js";
 import { outstanding } from "../../src/query/outstanding.js";
 import { resources } from "../../src/testing/index.js";
@@ -63,6 +64,7 @@ test("L-02, C-87 no question changes anything that comes after it", () => {
       let quiet = asked;
       for (const { at, requests, maxSteps } of script.calls) {
         nextOf(asked, host);
+        for (const question of obstacles(asked, host)) explain(asked, question, host);
         outstanding(asked, shapes, host);
         const next = script.advance(asked, { requests, maxSteps }, at);
         const expected = script.advance({ ...quiet }, { requests, maxSteps }, at);
@@ -82,5 +84,9 @@ function nextOf(state: SchedulerState, host: HostCallbacks): Question[] {
       [...asks.keys()].map((allocationKey) => ({ applicationID: id, allocationKey })),
     ),
   );
-  return questions.filter((question) => explain(state, question, host)?.turn.isNext);
+  return questions.filter(
+    (question) =>
+      obstacleFor(state, question, host) === undefined &&
+      explain(state, question, host)?.turn.isNext,
+  );
 }

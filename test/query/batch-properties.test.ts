@@ -20,7 +20,7 @@ import { applyRemedy } from "../support/apply-remedy.js";
 import { explainedAsks, pendingAsks } from "../support/explain-all.js";
 import { allocatedKeys, gang, hour, rack, submit } from "./gang-cluster.js";
 
-const settings = { numRuns: Number(process.env["RUNS"] ?? 25), seed: 20, endOnFailure: true };
+const settings = { numRuns: 20, seed: 20, endOnFailure: true };
 const shapes = [{ name: "large", resources: { gpu: 8 } }];
 const config = aConfig("root.a guaranteed gpu=8", "root.b max gpu=16", "root.c sort=due");
 

@@ -43,7 +43,9 @@ export function findEnding(
   const isEnough = (other: ApplicationEntry) =>
     tentatively(ask.app.partition, (transaction) => {
       transaction.endApplication(other);
-      return attempt(view, ask) === undefined;
+      const next = attempt(view, ask);
+      // What a reservation holder takes of the freed capacity shows when the remedy is verified.
+      return next === undefined || next.at === "reserved";
     });
   return likelyOnes(view, ask, stop, type, holders, smallest).find(isEnough);
 }
