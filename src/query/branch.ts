@@ -7,38 +7,41 @@ import { findPartition } from "../core/model/partition/partition.js";
 import type { SchedulerState } from "../core/model/state.js";
 import type { NamedMember } from "./what-if/outcome.js";
 
-/** Hears what is said on a branch, and may answer. */
-export type Heed = (response: UpdateResponse, state: SchedulerState) => readonly Request[];
+/** Receives each response on a branch and returns follow-up requests. */
+export type ResponseHandler = (
+  response: UpdateResponse,
+  state: SchedulerState,
+) => readonly Request[];
 
 /**
- * A state that goes on beside the one that it came from, which keeps its index. Every release that
- * the core asks for is confirmed at once. Source: S-50.
+ * Simulates on a copy of a state; the original keeps its index. Releases are confirmed at once.
+ * Source: S-50.
  */
 export class Branch {
   state: SchedulerState;
-  /** When something happens next by itself; null: never. */
+  /** When the next timer is due; null: never. */
   wakeAt: Millis | null = null;
 
   constructor(
     start: SchedulerState,
     private readonly host: HostCallbacks,
-    private readonly heed: Heed,
+    private readonly onResponse: ResponseHandler,
   ) {
     this.state = Object.freeze({ ...start });
   }
 
-  /** Lets everything happen that happens at one instant. */
+  /** Applies requests and schedules until nothing is left to do at that time. */
   settle(requests: readonly Request[], at: Millis): void {
-    for (let said = requests, isOver = false; !isOver; ) {
-      const { state, response } = advance(this.state, { requests: said }, at, this.host);
+    for (let pending = requests, isOver = false; !isOver; ) {
+      const { state, response } = advance(this.state, { requests: pending }, at, this.host);
       this.state = state;
       this.wakeAt = response.wakeAt;
-      said = [...confirmationsOf(response, state), ...this.heed(response, state)];
-      isOver = said.length === 0 && !response.more;
+      pending = [...confirmationsOf(response, state), ...this.onResponse(response, state)];
+      isOver = pending.length === 0 && !response.more;
     }
   }
 
-  /** Lets time pass, with all that happens by itself. */
+  /** Advances the clock, firing each timer when it is due. */
   passUntil(end: Millis): void {
     while (this.wakeAt !== null && this.wakeAt < end) this.settle([], this.wakeAt);
     this.settle([], end);
@@ -57,7 +60,7 @@ export function missingConfirmations({ partitions }: SchedulerState): ReleaseAll
   );
 }
 
-/** Who was told to go and still stands. */
+/** Confirms the releases of a response that await confirmation. */
 function confirmationsOf(
   { releasedAllocations }: UpdateResponse,
   state: SchedulerState,

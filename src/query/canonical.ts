@@ -6,8 +6,8 @@ import type { Table } from "../core/base/table.js";
 export type Emit = (piece: string) => void;
 
 /**
- * The one JSON text of a plain value: keys ascending by code unit, no blanks, a table as an object.
- * A field that is undefined is left out. Source: X-01.
+ * The canonical JSON of a plain value: keys sorted by code unit, no whitespace, tables as objects,
+ * undefined fields omitted. Source: X-01.
  */
 export function canonicalJson(value: unknown): string {
   const pieces: string[] = [];
@@ -54,7 +54,7 @@ function writeFields(entries: [string, unknown][], emit: Emit): void {
   emit("}");
 }
 
-/** A plain record has no functions in it, so these names tell a table from every record. */
+/** A plain record has no functions, so these names identify a table. */
 function isTable(value: object): value is Table<unknown> {
   return (
     "edit" in value &&

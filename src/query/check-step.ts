@@ -2,37 +2,35 @@ import type { UpdateResponse } from "../core/contract/response.js";
 import { defaultPartition } from "../core/model/partition/partition.js";
 import type { SchedulerState } from "../core/model/state.js";
 import { askRules } from "./check-step/asks.js";
-import { ceilingRules } from "./check-step/ceilings.js";
+import { capacityRules } from "./check-step/capacity.js";
 import { endRules } from "./check-step/ended.js";
-import { lifeRules } from "./check-step/lives.js";
+import { lifecycleRules } from "./check-step/lifecycle.js";
 import { releaseRules } from "./check-step/releases.js";
+import { replacementRules } from "./check-step/replacements.js";
 import type { StepRule } from "./check-step/step.js";
-import { takeoverRules } from "./check-step/takeovers.js";
 
 const rules: readonly StepRule[] = [
-  ...ceilingRules,
+  ...capacityRules,
   ...releaseRules,
-  ...takeoverRules,
+  ...replacementRules,
   ...endRules,
   ...askRules,
-  ...lifeRules,
+  ...lifecycleRules,
 ];
 
 /**
- * Looks for what one call of `advance` must never do: rules that a single state cannot tell.
- * Empty when the step is sound; otherwise each entry names the rule: `I-24 g went from New to
- * Running`. A partition other than `default` is named at the end. Both states should be sound
- * by `checkInvariants`. Source: I-01 to I-26.
+ * Checks the invariants that span one call of `advance`. Returns one message per violation, such as
+ * `I-24 g went from New to Running`, followed by the partition unless it is `default`. Both states
+ * should pass `checkInvariants`. Source: I-01 to I-26.
  *
- * It does not see the requests, so it never complains of what some request could have caused:
- * - I-08, I-15, Q-191: room, quota and limit may be exceeded by an allocation that the shim
- *   placed, by a resize or by a cut. An allocation counts as scheduled only after the first
- *   takeover chosen in the same call; a total that grew without anything new or larger is
- *   always reported.
- * - I-14: a member that was resized and took over in one call may have any size.
- * - I-21: a key that ended and came back in one call may be asked back once more.
- * - I-22, I-24: where the profile does not tell of withdrawals (`askReleases`,
- *   `releaseAllTakesAsks`) or removals (`tellsRemoval`), an ask or application may vanish.
+ * It does not see the requests, so it accepts whatever a request could have caused:
+ * - I-08, I-15, Q-191: a recovered allocation, a resize or a reduction may exceed a capacity, quota
+ *   or limit. An allocation counts as scheduled only after the first placeholder replacement of the
+ *   call. A total that grew without a new or larger allocation is always reported.
+ * - I-14: a member that was resized and replaced a placeholder in one call may have any size.
+ * - I-21: a key that was reused within the call may be released once more.
+ * - I-22, I-24: an ask or application may vanish where the profile does not report withdrawals
+ *   (`askReleases`, `releaseAllTakesAsks`) or removals (`tellsRemoval`).
  */
 export function checkStep(
   before: SchedulerState,
@@ -46,7 +44,7 @@ export function checkStep(
     const step = { before: earlier, after: partition, response, profile: after.profile };
     const where = partition.name === defaultPartition ? "" : ` in partition ${partition.name}`;
     for (const rule of rules) {
-      for (const complaint of rule(step)) found.push(`${complaint}${where}`);
+      for (const violation of rule(step)) found.push(`${violation}${where}`);
     }
   }
   return found;

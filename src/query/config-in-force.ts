@@ -10,7 +10,7 @@ import type { QueueSettings } from "../core/model/queue/queue.js";
 import type { Resources } from "../core/model/resources/resources.js";
 import type { SchedulerState } from "../core/model/state.js";
 
-/** A configuration in which everything is written out that may be changed. */
+/** A configuration with all defaults filled in. */
 export interface ConfigInForce {
   /** Ascending by name. */
   readonly partitions: readonly PartitionInForce[];
@@ -22,7 +22,7 @@ export interface PartitionInForce extends Required<Omit<PartitionConfig, "topolo
   readonly root: QueueInForce;
 }
 
-/** One queue of it; no amount in a bound: there is none. */
+/** One queue of it. An empty `max` or `guaranteed` is unset. */
 export interface QueueInForce extends Required<Omit<QueueConfig, "template">> {
   /** Ascending by name. */
   readonly queues: readonly QueueInForce[];
@@ -30,9 +30,8 @@ export interface QueueInForce extends Required<Omit<QueueConfig, "template">> {
 }
 
 /**
- * The configuration under which a state stands: applied anew, it changes nothing. Properties that
- * mean nothing are left out, and so are queues that are made at run time or on their way out.
- * Source: Q-105.
+ * The effective configuration of a state: reloading it changes nothing. Unknown properties, dynamic
+ * queues and draining queues are omitted. Source: Q-105.
  */
 export function configInForce({ partitions }: SchedulerState): ConfigInForce {
   return { partitions: partitions.map(partitionConfig) };
@@ -87,7 +86,7 @@ function queueConfig(
 
 const none: Resources = Object.freeze({});
 
-/** Those that a queue is read from; the others have fields of their own. */
+/** The queue properties that have no field of their own. */
 export function propertiesOf(settings: QueueSettings): Readonly<Record<string, string>> {
   const { preemptionPolicy, preemptionDelay, quotaPreemptionDelay, backoff, backoffDelay } =
     settings;
@@ -101,7 +100,7 @@ export function propertiesOf(settings: QueueSettings): Readonly<Record<string, s
   };
 }
 
-/** The inverse of `parseAcl`: everybody is one of its two fields. */
+/** The inverse of `parseAcl`. The wildcard takes one of the two fields. */
 function aclText({ everybody, users, groups }: Acl): string {
   const isByUser = everybody && users.length === 0;
   const first = isByUser ? wildcard : users.join(",");

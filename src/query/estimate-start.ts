@@ -9,24 +9,25 @@ import type { Case, RunTimes } from "./estimate-start/run-times.js";
 import type { Question } from "./explain.js";
 import { lookInto } from "./look-into.js";
 
-/** When something starts, if its guess of how long members run is right. */
+/** The start time of a job, given the assumed run times. */
 export interface StartEstimate {
-  /** An instant, if all members run as short as they may; null: it never starts as things are. */
+  /** The timestamp with the shortest run times; null: it never starts. */
   readonly best: Millis | null;
   readonly likely: Millis | null;
-  /** The same if all run as long as they may. */
+  /** The timestamp with the longest run times. */
   readonly worst: Millis | null;
-  /** Others of which nobody says how long they run: they are taken to run for ever. */
+  /** Other applications with neither a run time nor a limit. They are assumed never to end. */
   readonly endless: readonly string[];
-  /** Applications of which something should have ended already: it is taken to end now. */
+  /** Applications with a member past its run time, which is assumed to end now. */
   readonly overdue: readonly string[];
 }
 
 /**
- * When an ask is placed, or the last of all that an application asks for now; undefined where
- * nothing like it waits. Time goes on beside the state, with `advance` itself. It is assumed that
- * nobody submits anything more, that nodes stay as they are, that releases are confirmed at once,
- * and that a gang whose placeholders are placed gets its members, of the same size.
+ * Simulates when an ask is placed. For an application, that is the minimum of its declared gang, or
+ * else all its asks. Returns undefined if nothing matching is pending.
+ *
+ * A member runs for the shorter of `runtimes` and its run-time limit. The simulation assumes no new
+ * submissions or node changes, immediate confirmations, and a member for each placed placeholder.
  *
  * @param host  the same callbacks as for `advance`
  */

@@ -11,28 +11,27 @@ import { rootPath } from "../core/model/queue/tree.js";
 import type { SchedulerState } from "../core/model/state.js";
 import type { Explanation } from "./explain/explanation.js";
 import { findAsk } from "./explain/find-ask.js";
-import { findHolders, holdersBeside, leftBeside, levelOf } from "./explain/find-holders.js";
+import { findConsumers, levelOf, otherConsumers, queueHeadroom } from "./explain/find-consumers.js";
+import { findPosition } from "./explain/find-position.js";
 import { findRemedies } from "./explain/find-remedies.js";
-import { findTurn } from "./explain/find-turn.js";
 import { tallyNodes } from "./explain/tally-nodes.js";
 import { lookInto } from "./look-into.js";
 import { demandFor } from "./obstacles/describe-stop.js";
 import { obstacleOf } from "./obstacles/find-obstacle.js";
 import { findLongRunning } from "./obstacles/reservations.js";
 
-/** What somebody wants to know of: an application, or one ask of it. */
+/** The subject of a query: an application, or one of its asks. */
 export interface Question {
   readonly applicationID: string;
-  /** Absent: the first of its asks that waits for anything but another one of them. */
+  /** Default: its first ask that does not wait for another of its own members. */
   readonly allocationKey?: string;
   /** Absent or empty: `default`. */
   readonly partitionName?: string;
 }
 
 /**
- * Why an ask waits, with the numbers, whose turn comes before, and what would let it go; undefined
- * where nothing like it is pending. It asks the stages of the scheduling cycle, for this ask alone.
- * Source: L-01, L-02.
+ * Why an ask is pending, what is ahead of it, and what would unblock it. Returns undefined if
+ * nothing matching is pending. Source: L-01, L-02.
  *
  * @param host  the same callbacks as for `advance`
  */
@@ -50,7 +49,7 @@ export function explain(
 function explainAsk(view: View, ask: MemberEntry, bundle: Bundle): Explanation {
   const { app, shape } = ask;
   const obstacle = obstacleOf(view, bundle, ask) ?? null;
-  const others = obstacle === null ? [] : holdersBeside(app);
+  const others = obstacle === null ? [] : otherConsumers(app);
   const needsNodes = obstacle !== null && lacksNodes(obstacle);
   return Object.freeze({
     partitionName: app.partition.name,
@@ -60,11 +59,11 @@ function explainAsk(view: View, ask: MemberEntry, bundle: Bundle): Explanation {
     now: view.now,
     obstacle: Object.freeze(obstacle),
     level: levelOf(obstacle),
-    left: leftBeside(view, app, obstacle),
+    left: queueHeadroom(view, app, obstacle),
     nodes: tallyNodes(view, ask),
-    holders: findHolders(view, ask, obstacle, others),
+    holders: findConsumers(view, ask, obstacle, others),
     remedies: Object.freeze(obstacle === null ? [] : findRemedies(view, ask, obstacle)),
-    turn: findTurn(view, ask, obstacle === null),
+    turn: findPosition(view, ask, obstacle === null),
     ...optional("longRunning", needsNodes ? findLongRunning(view, demandFor(ask)) : undefined),
     ...optional(
       "noPreemption",

@@ -2,8 +2,7 @@ import type { SchedulerState } from "../core/model/state.js";
 import { writeCanonical } from "./canonical.js";
 
 /**
- * A fingerprint of a state, 16 hex digits: equal states have equal ones on every machine, however
- * they came about. Not made to withstand somebody who looks for two states with the same one.
+ * A hash of a state in 16 hex digits, equal for equal states on every machine. Not cryptographic.
  */
 export function hash(state: SchedulerState): string {
   const fingerprint = new Fingerprint();

@@ -11,13 +11,13 @@ import {
 } from "../core/model/resources/sparse/sparse.js";
 import { subtractOnlyExisting } from "./sparse/arithmetic.js";
 
-/** What the views below ask of one queue. */
+/** The fields of a queue that the functions below read. */
 export interface QueueLevel {
   readonly settings: Pick<QueueSettings, "max" | "guaranteed">;
   readonly allocated: Resources;
 }
 
-/** The queues by path, and the cluster, which is the ceiling of root. A partition is one. */
+/** The queues by path and the cluster capacity, which is root's maximum. A partition fits this. */
 export interface QueueTree {
   readonly queues: { get(path: string): QueueLevel | undefined };
   /** The capacity of all nodes together. */
@@ -25,36 +25,29 @@ export interface QueueTree {
 }
 
 /**
- * The ceiling that holds for a queue: the lowest of those on its way to root and of the cluster,
- * which counts once there are nodes. A type that is absent is unlimited, and null is no ceiling at
- * all. Limits of users and groups are not looked at. Throws where there is no such queue; paths
- * are lower case. Source: Q-74.
+ * The effective maximum of a queue: the lowest of its own, its ancestors' and, once there are
+ * nodes, the cluster's. An absent resource is unlimited; null means no maximum. User and group
+ * limits are ignored. Throws for an unknown queue; paths are lower case. Source: Q-74.
  */
 export function maxResource(tree: QueueTree, path: string): Sparse {
   return minimumOf(maxQueueSet(tree, path), clusterMax(tree));
 }
 
-/**
- * The configured ceiling that holds for a queue, whatever the cluster. Absent types, null and what
- * throws are as in `maxResource`. Source: Q-75.
- */
+/** Like `maxResource`, but ignores the cluster capacity. Source: Q-75. */
 export function maxQueueSet(tree: QueueTree, path: string): Sparse {
   return least(belowRoot(tree, path).map(maxOf));
 }
 
 /**
- * What is left below the ceilings of a queue, negative where one is exceeded. Absent types, null
- * and what throws are as in `maxResource`. Source: Q-76.
+ * The headroom of a queue, negative where a maximum is exceeded. Conventions as in `maxResource`.
+ * Source: Q-76.
  */
 export function headroom(tree: QueueTree, path: string): Sparse {
   const atRoot = subtractOnlyExisting(clusterMax(tree), levelAt(tree, rootPath).allocated);
   return minimumOf(maxHeadroom(tree, path), atRoot);
 }
 
-/**
- * What would be left if the cluster had no end. Absent types, null and what throws are as in
- * `maxResource`. Source: Q-77.
- */
+/** Like `headroom`, but ignores the cluster capacity. Source: Q-77. */
 export function maxHeadroom(tree: QueueTree, path: string): Sparse {
   return least(
     belowRoot(tree, path).map((queue) => subtractOnlyExisting(maxOf(queue), queue.allocated)),
@@ -62,16 +55,16 @@ export function maxHeadroom(tree: QueueTree, path: string): Sparse {
 }
 
 /**
- * What a queue is promised, as far as its ancestors are promised it too; a type that nobody names
- * is absent. Throws where there is no such queue. Source: Q-78.
+ * The guarantee of a queue, capped by those of its ancestors. A resource that none of them lists is
+ * absent. Throws for an unknown queue. Source: Q-78.
  */
 export function actualGuaranteed(tree: QueueTree, path: string): SparseResources {
   return orNone(least(belowRoot(tree, path).map(guaranteedOf)));
 }
 
 /**
- * What is left of the promise, negative for what is held above it; where nothing is promised,
- * what is held. Throws where there is no such queue. Source: Q-79.
+ * The unused guarantee, negative for usage above it; without a guarantee, the usage. Throws for an
+ * unknown queue. Source: Q-79.
  */
 export function preemptable(tree: QueueTree, path: string): SparseResources {
   const levels = pathToRoot(path).map((at) => levelAt(tree, at));
@@ -84,7 +77,7 @@ export function preemptable(tree: QueueTree, path: string): SparseResources {
   );
 }
 
-/** Null while there are no nodes: then root has no ceiling. */
+/** Null while there are no nodes: root then has no maximum. */
 function clusterMax(tree: QueueTree): Sparse {
   return isAllZero(tree.total) ? null : tree.total;
 }

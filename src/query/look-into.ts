@@ -6,11 +6,10 @@ import type { View } from "../core/ledger/view.js";
 import type { SchedulerState } from "../core/model/state.js";
 
 /**
- * Answers a question from the view of a state, with everything filed where it belongs now. The
- * index stays with the state, so that the next `advance` is as quick as without the question.
- * Whoever asks with another host than that of the calls gets an index of his own for it.
+ * Runs a query on the up-to-date index of a state. The state keeps its index, so the next `advance`
+ * is not slowed. A query with other host callbacks gets a temporary index.
  *
- * @param answer  reads only; it must not keep any of the view
+ * @param answer  must not change or retain the view
  */
 export function lookInto<Answer>(
   state: SchedulerState,

@@ -7,8 +7,8 @@ import { lookInto } from "./look-into.js";
 import { obstacleOf } from "./obstacles/find-obstacle.js";
 
 /**
- * What one ask or application waits for, at the cost of that one; undefined: nothing stands in its
- * way, or it does not wait. Source: L-01.
+ * The pending reason of one ask or application; undefined: it is schedulable or not pending.
+ * Source: L-01.
  */
 export function obstacleFor(
   state: SchedulerState,

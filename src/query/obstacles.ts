@@ -18,20 +18,19 @@ import type { SchedulerState } from "../core/model/state.js";
 import { lookInto } from "./look-into.js";
 import { findCommon, isGated, ObstacleFinder } from "./obstacles/find-obstacle.js";
 
-/** A pending ask and the first thing in its way. */
+/** A pending ask and its pending reason. */
 export interface WaitingAsk {
   readonly partitionName: string;
   readonly applicationID: string;
   readonly allocationKey: string;
   readonly obstacle: Obstacle;
-  /** Why nobody goes for it; absent: it has not looked for victims in vain. */
+  /** Why preemption found no victims; absent unless a search has failed. */
   readonly noVictims?: NoEviction;
 }
 
 /**
- * What each pending ask waits for: what the stages of the scheduling cycle answer about it on this
- * state. Where `advance` still has something to do, asks that are next are left out. Ordered by
- * partition, application, key. Source: L-01, L-02.
+ * The pending reason of every ask, ordered by partition, application and key. Asks that `advance`
+ * could schedule now are omitted. Source: L-01, L-02.
  *
  * @param host  the same callbacks as for `advance`
  */
@@ -54,19 +53,19 @@ const byName = inOrder<WaitingAsk>(
 function obstaclesIn(view: View, partition: PartitionEntry, leaf: QueueEntry): WaitingAsk[] {
   const bundles = [...leaf.applications].flatMap((app) => [...app.bundles.values()]);
   const common = findCommon(partition, leaf);
-  const held = common === undefined ? askGate(view, bundles, leaf) : new Map();
+  const held = common === undefined ? runStartGate(view, bundles, leaf) : new Map();
   const finder = new ObstacleFinder(view);
   const known = new Map<Seekers, NoEviction | undefined>();
   return bundles.flatMap((bundle) =>
     [...bundle.asks].flatMap((ask) => {
       const obstacle = common ?? finder.find(bundle, ask, held.get(bundle.app));
-      return obstacle === undefined ? [] : [nameOf(ask, obstacle, whyNobodyGoes(view, ask, known))];
+      return obstacle === undefined ? [] : [nameOf(ask, obstacle, whyNoVictims(view, ask, known))];
     }),
   );
 }
 
-/** What the first of those answers who look for victims with it. Source: C-94. */
-function whyNobodyGoes(
+/** Repeats the failed victim search, once per set of equivalent preemptors. Source: C-94. */
+function whyNoVictims(
   view: View,
   { seekers }: MemberEntry,
   known: Map<Seekers, NoEviction | undefined>,
@@ -94,17 +93,17 @@ function nameOf(
   });
 }
 
-/** What the gate says to each gang that has yet to start, asked in order like in the cycle. */
-function askGate(
+/** The result of the start gate for each gang, evaluated in scheduling order. */
+function runStartGate(
   view: View,
   bundles: readonly Bundle[],
   leaf: QueueEntry,
 ): ReadonlyMap<ApplicationEntry, Stop> {
-  const keeper = new Gatekeeper(view);
+  const admission = new Gatekeeper(view);
   const held = new Map<ApplicationEntry, Stop>();
   const gangs = bundles.filter(isGated).sort(leaf.order);
   for (const bundle of gangs) {
-    const outcome = keeper.ask(bundle);
+    const outcome = admission.ask(bundle);
     if (!isStop(outcome)) break;
     if (!held.has(bundle.app)) held.set(bundle.app, outcome);
   }

@@ -14,16 +14,16 @@ import { cached } from "./cached.js";
 import { lookInto } from "./look-into.js";
 import { demandFor } from "./obstacles/describe-stop.js";
 import { NewNodes, type NodeShape } from "./outstanding/new-nodes.js";
-import { Promised } from "./outstanding/promised.js";
+import { PlannedUsage } from "./outstanding/planned-usage.js";
 import { type LeftOutReason, type Unit, unitsOf } from "./outstanding/units.js";
 
-/** What an autoscaler may do for a state. */
+/** The demand that an autoscaler can act on. */
 export interface Outstanding {
   /** The asks that a larger cluster would run. */
   readonly asks: readonly OutstandingAsk[];
-  /** The new nodes that they need besides what is free; empty where no shapes are offered. */
+  /** The nodes they need beyond the free capacity; empty if no shapes are offered. */
   readonly nodes: readonly NewNodeCount[];
-  /** All others that are pending. */
+  /** All other pending asks. */
   readonly leftOut: readonly LeftOutAsk[];
 }
 
@@ -51,12 +51,12 @@ export interface LeftOutAsk extends OutstandingAsk {
 }
 
 /**
- * What an autoscaler may act for: asks within every quota below root and every limit besides those
- * listed before them, of applications that may run; gangs as a whole. Ask after `advance` has
- * nothing `more` to do. Ordered by partition, queue path, application order, ask order.
- * Source: C-84, C-85, C-86, C-87, G-37, Q-192, Q-208.
+ * The asks that more nodes would start: those that together fit every quota and limit below root.
+ * The minimum of a gang counts whole or not at all. Call it when `advance` has nothing `more` to
+ * do. Ordered by partition, queue path, application and ask. Source: C-84, C-85, C-86, C-87, G-37,
+ * Q-192, Q-208.
  *
- * @param shapes  what nodes can be had, the preferred first; absent: any
+ * @param shapes  the available node types, preferred first; default: any
  * @param host  the same callbacks as for `advance`
  */
 export function outstanding(
@@ -76,7 +76,7 @@ export function outstanding(
 
 /** One pass over what is pending in a partition. */
 class Pass {
-  private readonly promised = new Promised();
+  private readonly usage = new PlannedUsage();
   private readonly newNodes: NewNodes | undefined;
   private readonly asks: OutstandingAsk[] = [];
   private readonly leftOut: LeftOutAsk[] = [];
@@ -112,7 +112,7 @@ class Pass {
     const nodes = (this.newNodes?.count() ?? []).map((each) =>
       Object.freeze({ partitionName, ...each }),
     );
-    this.newNodes?.rewind();
+    this.newNodes?.rollback();
     return { asks: this.asks, nodes, leftOut: this.leftOut };
   }
 
@@ -138,11 +138,10 @@ class Pass {
     const demand = minimum === undefined ? demandFor(first) : demandOfAsk(first);
     const inWay = reservationsInWay(this.view, demand).filter((entry) => !this.served.has(entry));
     const full =
-      this.promised.findFull(first.app, demand.total) ??
-      findReservedHeadroom(demand, inWay)?.account;
+      this.usage.findFull(first.app, demand.total) ?? findReservedHeadroom(demand, inWay)?.account;
     if (full) return { kind: "held", at: accountName(full) };
     if (this.newNodes?.place(demand, inWay) === false) return { kind: "no-shape" };
-    this.promised.take(first.app, demand.total);
+    this.usage.take(first.app, demand.total);
     this.served.add(findOwnReservation(demand));
     return undefined;
   }
@@ -150,7 +149,7 @@ class Pass {
 
 const byPath = ascending<QueueEntry>(({ path }) => path);
 
-/** Room would not help where it or anything above is stopped. Source: Q-72. */
+/** Nodes do not help below a stopped queue or partition. Source: Q-72. */
 function whyStopped({ state }: PartitionEntry, leaf: QueueEntry): LeftOutReason | undefined {
   if (state === "Stopped") return { kind: "stopped", path: "root" };
   const stopped = findStopped(leaf);

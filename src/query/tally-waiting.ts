@@ -6,19 +6,18 @@ import { noResources, type Resources } from "../core/model/resources/resources.j
 import type { SchedulerState } from "../core/model/state.js";
 import { lookInto } from "./look-into.js";
 import { countLeaf } from "./tally-waiting/count-leaf.js";
-import { strandedRoom } from "./tally-waiting/stranded-room.js";
+import { strandedCapacity } from "./tally-waiting/stranded-capacity.js";
 
-/** How many asks of a partition wait, and what is free and of no use to them. */
+/** The pending asks of a partition and the free capacity that they cannot use. */
 export interface WaitingTally {
-  /** How many asks wait, by the first thing in their way. */
+  /** The number of asks per pending reason. */
   readonly byObstacle: ReadonlyMap<Obstacle["kind"], number>;
-  /** What is free on nodes where none of them would fit; nothing while nobody waits. */
+  /** Free capacity on nodes that fit no pending ask; empty if none is pending. */
   readonly stranded: Resources;
 }
 
 /**
- * Counts what `obstacles` would list. Of many asks that are alike one is asked for all, so that
- * this may be done every now and then while thousands wait.
+ * Counts what `obstacles` would list, evaluating one ask per equivalence class.
  *
  * @param partitionName  absent or empty: `default`
  * @param host  the same callbacks as for `advance`
@@ -40,6 +39,6 @@ export function tallyWaiting(
         if (kind !== undefined) byObstacle.set(kind, (byObstacle.get(kind) ?? 0) + asks.size);
       });
     }
-    return { byObstacle, stranded: view.names.resourcesOf(strandedRoom(partition, sizes)) };
+    return { byObstacle, stranded: view.names.resourcesOf(strandedCapacity(partition, sizes)) };
   });
 }

@@ -22,24 +22,22 @@ export type ConfigRecipe = (draft: Draft<ConfigInForce>) => void;
 
 type NamedApplication = Omit<NamedMember, "allocationKey">;
 
-/** What somebody thinks of doing. */
+/** A change to evaluate. */
 export interface Proposal {
-  /** They come after the configuration. */
+  /** Applied after `config`. */
   readonly requests?: readonly Request[];
-  /** A whole one, or what changes in the one that is in force. */
+  /** A new configuration, or an edit of the current one. */
   readonly config?: SchedulerConfig | ConfigRecipe;
   /**
-   * Absent: what the next call of `advance` does, and no more. Else time goes on for so long: what
-   * is due happens, and each release that is asked for is confirmed at once.
+   * How long to simulate, with timers and immediate confirmations. Default: one call of `advance`.
    */
   readonly advanceBy?: Millis;
-  /** Of whom it is to be explained why they wait then, and what would help. */
+  /** The asks or applications to explain in the resulting state. */
   readonly explain?: readonly Question[];
 }
 
 /**
- * What a change would lead to, compared with letting things go without it. It is `advance` itself
- * that answers, and the state stays as it is.
+ * Runs `advance` with and without a change and returns the difference. The state is not modified.
  *
  * @param host  the same callbacks as for `advance`
  */
@@ -63,8 +61,8 @@ export function whatIf(
     tryCall(state, [], host, ({ response }) => without.note(response, state.now));
     return Object.freeze({ ...withIt.comparedWith(without), ...answers });
   }
-  const end = goOn(state, all, advanceBy, host, withIt);
-  goOn(state, [], advanceBy, host, without);
+  const end = simulate(state, all, advanceBy, host, withIt);
+  simulate(state, [], advanceBy, host, without);
   return Object.freeze({ ...withIt.comparedWith(without), ...ask(end) });
 }
 
@@ -73,7 +71,7 @@ function configureTo(state: SchedulerState, config: SchedulerConfig | ConfigReci
   return { kind: "configure", config: next };
 }
 
-function goOn(
+function simulate(
   state: SchedulerState,
   requests: readonly Request[],
   advanceBy: Millis,
@@ -89,7 +87,7 @@ function goOn(
   return branch.state;
 }
 
-/** One ask of each application that asks for something and still waits. */
+/** One pending ask for each application that the requests add asks to. */
 function findWaits(
   state: SchedulerState,
   requests: readonly Request[],

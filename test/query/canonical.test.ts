@@ -46,7 +46,7 @@ test("X-01 each plain value has one text", () => {
   for (const [value, text] of vectors) expect(canonicalJson(value)).toBe(text);
 });
 
-test("X-01 the text is JSON that says the same value, whatever order its keys came in", () => {
+test("X-01 the text is JSON of the same value, whatever the key order", () => {
   fc.assert(
     fc.property(fc.jsonValue({ maxDepth: 4 }), (value) => {
       const text = canonicalJson(value);
@@ -56,7 +56,7 @@ test("X-01 the text is JSON that says the same value, whatever order its keys ca
   );
 });
 
-test("X-01 a table's text does not depend on how the table came about", () => {
+test("X-01 a table's text does not depend on its history", () => {
   const keys = Array.from({ length: 500 }, (_, i) => `k${i}`);
   const straight = tableOf(keys.map((key) => [key, key.length]));
   const detour = tableOf(keys.reverse().map((key) => [key, 0]))
@@ -74,7 +74,7 @@ test("pieces add up to the whole text", () => {
   expect(text).toBe('{"a":[1,{"b":"c"}]}');
 });
 
-test("what is no plain data throws instead of vanishing", () => {
+test("a value that is not plain data throws", () => {
   const bad = [Number.NaN, Number.POSITIVE_INFINITY, 1n, () => 1, Symbol("s"), undefined];
   for (const value of bad) expect(() => canonicalJson([value])).toThrow("broken invariant");
 });

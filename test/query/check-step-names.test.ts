@@ -4,7 +4,7 @@ import { createState } from "../../src/core/create-state.js";
 import { checkStep } from "../../src/query/check-step.js";
 import { aConfig, aNode, anApplication, aPlaceholder, resources } from "../../src/testing/index.js";
 
-test("I-21 two members whose ids run together with a blank are two members", () => {
+test("I-21 ids that contain spaces do not collide", () => {
   const gang = { placeholderAsk: resources("m=1") };
   const start = createState({ config: aConfig(), profile: "modern" });
   const placed = advance(

@@ -77,7 +77,7 @@ type ChangePartition = (partition: Partition) => Partition;
 
 const rows: readonly (readonly [string, Move, Break])[] = [
   [
-    "I-08 nothing came to an overfull node",
+    "I-08 no new allocation in an overfull node",
     parks("modern"),
     after(node("n1", { allocated: m(99) })),
   ],
@@ -100,8 +100,12 @@ const rows: readonly (readonly [string, Move, Break])[] = [
     confirms("modern"),
     before(allocation("ph-1", { resources: m(1) })),
   ],
-  ["I-14 took over without waiting", confirms("classic"), before(ask("r-1", { claim: null }))],
-  ["I-15 nothing came to an overfull queue", parks("modern"), after(queueA({ allocated: m(999) }))],
+  ["I-14 replaced without waiting", confirms("classic"), before(ask("r-1", { claim: null }))],
+  [
+    "I-15 no new allocation in an overfull queue",
+    parks("modern"),
+    after(queueA({ allocated: m(999) })),
+  ],
   ["I-15 C-259 placed over the ceiling", parksAndPlaces("modern"), after(ceiling)],
   ["Q-191 placed over the limit of a user", parksAndPlaces("modern"), after(limit("users=u m=4"))],
   ["Q-191 placed over that of a group", parksAndPlaces("modern"), after(limit("groups=u m=4"))],
@@ -117,29 +121,45 @@ const rows: readonly (readonly [string, Move, Break])[] = [
   ["I-17 a group is still charged", removes("classic"), after(charged("groups", m(4), 0))],
   ["I-17 a removed one still counts", removes("classic"), after(charged("users", m(0), 1))],
   ["I-17 a timer of the removed still runs", removes("classic"), keepTimers],
-  ["I-17 told to have failed and still there", parks("modern"), telling(updated("g", "Failed"))],
-  ["I-21 asked back twice", parks("modern"), telling(replaced("ph-1"))],
-  ["I-21 asked back again", confirms2("classic"), telling(replaced("ph-1"))],
-  ["I-21 asked back what is unknown", parks("modern"), telling(replaced("ph-9"))],
-  ["I-21 released and nobody told", parks("classic"), silent],
-  ["I-21 told and not released", parks("classic"), after(allocation("ph-1", { released: null }))],
+  [
+    "I-17 reported to have failed and still there",
+    parks("modern"),
+    telling(updated("g", "Failed")),
+  ],
+  ["I-21 released twice", parks("modern"), telling(replaced("ph-1"))],
+  ["I-21 released again", confirms2("classic"), telling(replaced("ph-1"))],
+  ["I-21 released what is unknown", parks("modern"), telling(replaced("ph-9"))],
+  ["I-21 released without an effect", parks("classic"), silent],
+  [
+    "I-21 reported and not released",
+    parks("classic"),
+    after(allocation("ph-1", { released: null })),
+  ],
   ["I-22 an ask vanished", withdraws("classic"), silent],
-  ["I-22 told to be allocated and still asked for", confirms2("modern"), telling(allocated("r-1"))],
+  [
+    "I-22 reported to be allocated and still asked for",
+    confirms2("modern"),
+    telling(allocated("r-1")),
+  ],
   ["I-22 dropped and still asked for", confirms2("classic"), telling(dropped("r-1"))],
   ["I-22 dropped and still asked for", confirms2("modern"), telling(replaced("r-1", "TIMEOUT"))],
   ["I-22 dropped and allocated", confirms("classic"), telling(dropped("r-1"))],
   ["I-24 no such move", parks("modern"), telling(updated("g", "Accepted"))],
   ["I-24 the same state again", parks("modern"), telling(updated("g", "Running"))],
-  ["I-24 a state of nobody", parks("classic"), telling(updated("nobody", "Accepted"))],
-  ["I-24 a change that nobody told", parks("classic"), after(g({ state: "Starting" }))],
+  [
+    "I-24 a state of an unknown application",
+    parks("classic"),
+    telling(updated("nobody", "Accepted")),
+  ],
+  ["I-24 a change without an effect", parks("classic"), after(g({ state: "Starting" }))],
   ["I-24 something follows an end", removes("classic"), telling(updated("g", "Running"))],
-  ["I-24 an end that nobody told", removes("classic"), silent],
-  ["I-24 an application that nobody accepted", lastOf("modern", gang), silent],
+  ["I-24 an end without an effect", removes("classic"), silent],
+  ["I-24 an application that was not accepted", lastOf("modern", gang), silent],
   ["I-24 accepted while it lives", parks("classic"), telling(accepted("g"))],
-  ["I-24 announced and not told", parks("classic"), after(g({ announced: "Killed" }))],
+  ["I-24 announced and not reported", parks("classic"), after(g({ announced: "Killed" }))],
 ];
 
-test("I-08 to I-24 sound steps have no complaints", () => {
+test("I-08 to I-24 valid steps have no violations", () => {
   for (const profile of ["classic", "modern"] as const) {
     for (const { before, response, after } of [
       lastOf(profile, gang),
@@ -159,10 +179,10 @@ test.each(rows)("%s", (title, sound, change) => {
   expect(checkStep(sound.before, sound.response, sound.after)).toEqual([]);
   const move = change(sound);
   const complaints = checkStep(move.before, move.response, move.after);
-  expect(complaints.map((complaint) => complaint.slice(0, 4))).toContain(title.slice(0, 4));
+  expect(complaints.map((violation) => violation.slice(0, 4))).toContain(title.slice(0, 4));
 });
 
-test("I-15 an allocation that the shim placed may exceed the ceiling", () => {
+test("I-15 a recovered allocation may exceed the maximum", () => {
   const placed = { resourcePerAlloc: m(5), nodeID: "n1" };
   const recovered = {
     kind: "allocation",
@@ -174,14 +194,14 @@ test("I-15 an allocation that the shim placed may exceed the ceiling", () => {
   expect(checkStep(move.before, move.response, move.after)).toEqual([]);
 });
 
-test("I-21 a key that ended and came back may be asked back once more", () => {
+test("I-21 a reused key may be released once more", () => {
   const again = aPlaceholder("g", "ph-1", "m=2", "x");
   const other = { ...real, allocationKey: "r-3" };
   const move = lastOf("modern", gang, [real], [confirmed, again], [other, other]);
   expect(checkStep(move.before, move.response, move.after)).toEqual([]);
 });
 
-test("I-24 the complaint names both states", () => {
+test("I-24 the violation names both states", () => {
   const move = telling(updated("g", "Resuming"))(parks("modern"));
   const complaints = checkStep(move.before, move.response, move.after);
   expect(complaints).toContain("I-24 g went from Running to Resuming");
@@ -210,8 +230,8 @@ function changedState(state: SchedulerState, change: ChangePartition): Scheduler
 
 function telling(effect: Effect): Break {
   return ({ before, response, after }) => {
-    const told = { ...response, effects: [...response.effects, effect] };
-    return { before, response: told, after };
+    const reported = { ...response, effects: [...response.effects, effect] };
+    return { before, response: reported, after };
   };
 }
 
@@ -317,7 +337,7 @@ function groupX(patch: Partial<RowOf<Application["taskGroups"]>>) {
   return inG(({ taskGroups }) => ({ taskGroups: changed(taskGroups, "x", patch) }));
 }
 
-/** The placeholder is back beside the member that took it over. */
+/** The placeholder reappears beside the member that replaced it. */
 function bothThere(move: Move): Move {
   const old = move.before.partitions[0]?.applications.get("g")?.allocations.get("ph-1");
   if (old === undefined) throw new Error("ph-1 was there");

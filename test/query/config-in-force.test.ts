@@ -50,7 +50,7 @@ partitions:
               quota.preemption.delay: 90s
 `;
 
-test("Q-105 whatever a queues.yaml sets can be read from the state that it makes", () => {
+test("Q-105 every setting of a queues.yaml can be read back from the state", () => {
   const decoded = decodeConfig(file);
   if (!decoded.ok) throw new Error(JSON.stringify(decoded.issues));
   const state = createState({ config: decoded.config });
@@ -59,7 +59,7 @@ test("Q-105 whatever a queues.yaml sets can be read from the state that it makes
   expect(config.partitions[0]?.root.queues.map(({ name }) => name)).toEqual(["lab", "tenants"]);
 });
 
-test("Q-106 a queue on its way out is in force no more, and stays on its way", () => {
+test("Q-106 a draining queue is omitted and keeps draining", () => {
   const requests = [aNode("n", "m=1"), anApplication("x", { queueName: "root.b" })];
   const start = createState({ config: aConfig("root.a", "root.b") });
   const reload: Request = { kind: "configure", config: aConfig("root.a") };

@@ -26,7 +26,7 @@ function after(at: number, ...requests: readonly Request[]): SchedulerState {
 
 const waiting = [anApplication("next"), anAsk("next", "a", "m=1"), anAsk("next", "b", "m=3")];
 
-test("an ask starts when somebody ends, and an application with the last of its asks", () => {
+test("an ask starts when capacity is freed, and an application with its last ask", () => {
   const state = after(minute, ...waiting);
   const index = peekIndex(state);
   const runtimes: RunTimes = ({ allocationKey }) =>
@@ -45,7 +45,7 @@ test("an ask starts when somebody ends, and an application with the last of its 
   expect(peekIndex(state)).toBe(index);
 });
 
-test("whoever runs for ever is named, and who should have ended already", () => {
+test("endless and overdue applications are named", () => {
   const state = after(3 * minute, ...waiting);
   const question = { applicationID: "next", allocationKey: "b" };
   const forever = estimateStart(state, question, { runtimes: () => undefined });
@@ -54,7 +54,7 @@ test("whoever runs for ever is named, and who should have ended already", () => 
   expect(late).toMatchObject({ likely: 3 * minute, overdue: ["first"] });
 });
 
-test("S-36 gangs ahead get their members, run and end; one that is given up never starts", () => {
+test("S-36 gangs ahead get their members, run and end; a timed-out gang never starts", () => {
   const gang = (id: string, more: Partial<AddApplication> = {}) => [
     aGang(id, "m=8", more),
     aPlaceholder(id, `${id}-1`, "m=4", "tg"),
@@ -72,7 +72,7 @@ test("S-36 gangs ahead get their members, run and end; one that is given up neve
   expect([startOf("late", minute), startOf("late", 2 * minute)]).toEqual([3 * minute, null]);
 });
 
-test("L-10 a gang that never comes together gives its room back in time", () => {
+test("L-10 an incomplete gang releases its placeholders at the timeout", () => {
   const gang = [aGang("g", "m=6"), ...["p", "q"].map((key) => aPlaceholder("g", key, "m=3", "tg"))];
   const requests = [aNode("n1", "m=4"), ...gang, anApplication("next"), anAsk("next", "a", "m=2")];
   const start = createState({ config: aConfig(), choices: { startGate: "off" } });

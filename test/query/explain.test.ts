@@ -9,7 +9,7 @@ import { obstacleCases, playCase } from "../support/obstacle-cases.js";
 
 const question = { applicationID: "x", allocationKey: "k" };
 
-describe("L-01, L-02 one ask is explained as all are, and each remedy helps", () => {
+describe("L-01, L-02 explain agrees with obstacles, and each remedy helps", () => {
   test.each(Object.entries(obstacleCases))("%s", (_, { obstacle, ...played }) => {
     const state = playCase(played);
     const explanation = explain(state, question);
@@ -26,7 +26,7 @@ describe("L-01, L-02 one ask is explained as all are, and each remedy helps", ()
   });
 });
 
-test("L-01, Q-192 the queue has room for a job, and a user limit two levels up has not", () => {
+test("L-01, Q-192 a user limit two levels up blocks a job whose queue has headroom", () => {
   const config = aConfig(
     "root.science limit users=ann gpu=16",
     "root.science.lab max gpu=64",
@@ -58,7 +58,7 @@ test("L-01, Q-192 the queue has room for a job, and a user limit two levels up h
   );
 });
 
-test("whoever has nothing pending, or is unknown, has nothing to explain", () => {
+test("an unknown application, or one with nothing pending, has no explanation", () => {
   const requests = [aNode("n1", "m=1"), anApplication("x"), anAsk("x", "k", "m=1")];
   const { state } = advance(createState({ config: aConfig() }), { requests }, 0);
   expect(explain(state, { applicationID: "x" })).toBeUndefined();
@@ -66,7 +66,7 @@ test("whoever has nothing pending, or is unknown, has nothing to explain", () =>
   expect(explain(state, { applicationID: "x", partitionName: "other" })).toBeUndefined();
 });
 
-test("C-17, Q-139, Q-145 who goes first, and by which key", () => {
+test("C-17, Q-139, Q-145 the position lists what is ahead, and by which sort key", () => {
   const config = aConfig("root.a", "root.b", "root.c guaranteed m=10");
   const first = [aNode("n1", "m=10"), anApplication("old"), anAsk("old", "o", "m=2")];
   const waiting = [

@@ -29,7 +29,7 @@ test("the halves carry into each other exactly as in whole numbers", () => {
   }
 });
 
-test("letters beyond ASCII are no two letters of ASCII", () => {
+test("a non-ASCII character does not collide with two ASCII characters", () => {
   expect(hashText("\u4142")).not.toBe(hashText("BA"));
   expect(hashText("\u4142")).not.toBe(hashText("AB"));
 });
@@ -40,7 +40,7 @@ test("a hundred thousand near texts have a hundred thousand fingerprints", () =>
   expect(seen.size).toBe(100_000);
 });
 
-test("X-01 equal states have equal fingerprints, however they came about", () => {
+test("X-01 equal states have equal hashes, whatever their history", () => {
   const nodes = [aNode("n1", "vcore=3"), aNode("n2", "memory=4")];
   const state = stateWith(nodes);
   expect(hash(state)).toMatch(/^[0-9a-f]{16}$/);

@@ -15,7 +15,7 @@ import {
 import { addOnlyExisting } from "../../src/query/sparse/arithmetic.js";
 import { fitsAbsentAsUnlimited, fitsAbsentAsZero } from "../../src/query/sparse/fit.js";
 
-/** What the test says of a queue; what it leaves out is not set, or nothing. */
+/** The settings and usage of a queue; omitted fields are unset or empty. */
 interface Level {
   readonly max?: Sparse;
   readonly guaranteed?: Sparse;
@@ -43,7 +43,7 @@ function level({ max = null, guaranteed = null, used = null }: Level): QueueLeve
 
 const leaf = "root.p.leaf";
 
-describe("Q-74, Q-75 the ceiling of a queue, with and without the cluster", () => {
+describe("Q-74, Q-75 the maximum of a queue, with and without the cluster", () => {
   test.each<[total: Sparse, parent: Sparse, own: Sparse, max: Sparse, configured: Sparse]>([
     [null, null, null, null, null],
     [{ a: 9 }, null, null, { a: 9 }, null],
@@ -63,18 +63,18 @@ describe("Q-74, Q-75 the ceiling of a queue, with and without the cluster", () =
     expect(maxResource(treeOf(null, {}, { max: { a: 1 } }, {}), "root")).toBeNull();
   });
 
-  test("Q-75 root has no configured ceiling", () => {
+  test("Q-75 root has no configured maximum", () => {
     expect(maxQueueSet(treeOf({ a: 9 }, {}, {}, {}), "root")).toBeNull();
     expect(maxQueueSet(treeOf({ a: 9 }, { max: { a: 1 } }, {}, {}), "root.p")).toBeNull();
   });
 
-  test("Q-74 what stands beside a queue or below it does not count", () => {
+  test("Q-74 siblings and children do not count", () => {
     const tree = treeOf({ a: 9 }, {}, {}, { max: { a: 1 } });
     expect(maxResource(tree, "root.p")).toEqual({ a: 9 });
   });
 });
 
-describe("Q-76 headroom: what is left below each ceiling on the way to root", () => {
+describe("Q-76 headroom is the lowest from the queue up to root", () => {
   test.each<[string, QueueTree, Sparse]>([
     [
       "no ceiling of its own: that of its parent",
@@ -129,7 +129,7 @@ describe("Q-76 headroom: what is left below each ceiling on the way to root", ()
     expect(headroom(treeOf(null, { used: { a: 2 } }, {}, {}), "root")).toBeNull();
   });
 
-  test("an ask fits in it where it fits below each ceiling, by itself", () => {
+  test("an ask fits the headroom if it fits under each maximum", () => {
     const amounts = fc.dictionary(fc.constantFrom("a", "b"), fc.nat(4), { noNullPrototype: true });
     const aLevel = fc.record({ max: fc.option(amounts), used: amounts });
     const anAsk = fc.record({ a: fc.integer({ min: 1, max: 4 }) });
@@ -152,7 +152,7 @@ describe("Q-76 headroom: what is left below each ceiling on the way to root", ()
   });
 });
 
-describe("Q-77 headroom if the cluster had no end", () => {
+describe("Q-77 headroom without the cluster capacity", () => {
   test.each<[parent: Level, own: Level, Sparse]>([
     [{}, {}, null],
     [{ max: { a: 9 }, used: { a: 4 } }, {}, { a: 5 }],
@@ -188,14 +188,14 @@ describe("Q-78 guaranteed as far as the ancestors are, absent is unlimited", () 
     expect(actualGuaranteed(tree, leaf)).toEqual(expected);
   });
 
-  test("that of root is empty, and so it binds nobody", () => {
+  test("that of root is empty and caps no child", () => {
     const tree = treeOf({ a: 1 }, { guaranteed: { a: 1 } }, { guaranteed: { a: 5 } }, {});
     expect(actualGuaranteed(tree, "root")).toEqual({});
     expect(actualGuaranteed(tree, "root.p")).toEqual({ a: 5 });
   });
 });
 
-describe("Q-79 preemptable: what is left of the promise, or all where nothing is promised", () => {
+describe("Q-79 preemptable: the unused guarantee, or the usage without a guarantee", () => {
   test.each<[root: Level, parent: Level, own: Level, Sparse]>([
     [{ used: { a: 9 } }, { used: { a: 9 } }, { used: { a: 4 } }, { a: 4 }],
     [{ used: { a: 9 } }, { used: { a: 9 } }, { guaranteed: { a: 3 }, used: { a: 4 } }, { a: -1 }],

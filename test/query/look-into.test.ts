@@ -28,7 +28,7 @@ test.each([
   ["the host of the calls", host],
   ["another host", other],
   ["no host", {}],
-])("X-01 a state that is asked with %s keeps its index", (_, asking) => {
+])("X-01 a state that is queried with %s keeps its index", (_, asking) => {
   const state = crowded();
   const index = peekIndex(state);
   expect(index).toBeDefined();
@@ -37,7 +37,7 @@ test.each([
   expect(peekIndex(state)).toBe(index);
 });
 
-test("X-01 a question costs the next call nothing", () => {
+test("X-01 a query does not slow the next call", () => {
   const [asked, quiet] = [crowded(), crowded()];
   obstacles(asked, other);
   const next = (state: typeof asked) => () =>

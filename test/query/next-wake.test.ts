@@ -4,7 +4,7 @@ import { createState } from "../../src/core/create-state.js";
 import { nextWake } from "../../src/query/next-wake.js";
 import { aConfig, aGang, aNode, aPlaceholder, aRelease } from "../../src/testing/index.js";
 
-test("X-03 the state itself says when its next timer is due, like every response", () => {
+test("X-03 nextWake equals wakeAt of the last response", () => {
   const start = createState({ config: aConfig("root.a") });
   expect(nextWake(start)).toBeNull();
   const gang = [aNode("n1", "m=2"), aGang("g", "m=2"), aPlaceholder("g", "ph-1", "m=2", "tg")];

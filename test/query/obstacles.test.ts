@@ -11,7 +11,7 @@ import { obstacleCases, playCase, wants } from "../support/obstacle-cases.js";
 
 const node = aNode("n1", "m=10");
 
-describe("C-95, L-01, L-02, L-16 what an ask waits for, and what lets it get past that", () => {
+describe("C-95, L-01, L-02, L-16 each pending reason, and what removes it", () => {
   test.each(Object.entries(obstacleCases))("%s", (_, { obstacle, remedy, ...played }) => {
     const state = playCase(played);
     expect(obstacleOf(state)).toEqual(obstacle);
@@ -32,7 +32,7 @@ test("L-01, L-02 its queue or partition is stopped", () => {
   expect(obstacleOf(world.at(2).state)).toBeUndefined();
 });
 
-test("C-56, C-91, L-01, L-02 the host refuses every node that has room", () => {
+test("C-56, C-91, L-01, L-02 the host refuses every node with free capacity", () => {
   const nodes = ["n1", "n2", "n3", "n4"].map((id) => aNode(id, id === "n4" ? "m=1" : "m=2"));
   const host: HostCallbacks = { predicate: (_, { id }) => (id === "n2" ? "a taint" : "too far") };
   const requests = [...nodes, ...wants("x", "k", "m=2")];
@@ -45,7 +45,7 @@ test("C-56, C-91, L-01, L-02 the host refuses every node that has room", () => {
   expect(obstacleOf(advance(state, {}, 0).state)).toBeUndefined();
 });
 
-test("C-93, C-96 however often an ask is tried, nothing is written of it", () => {
+test("C-93, C-96 failed attempts do not change the state", () => {
   const start = createState({ config: aConfig() });
   const first = advance(start, { requests: [node, ...wants("x", "k", "m=12")] }, 0).state;
   const rowOf = ({ partitions }: SchedulerState) => partitions[0]?.applications.get("x");

@@ -7,7 +7,7 @@ const provided = "{name: provided, create: true}";
 const open = openConfig(provided, "queues: [{name: z, parent: true}]");
 
 describe("what is outstanding below dynamic and stopped queues", () => {
-  test("X-01 what is outstanding does not depend on what the core remembers", () => {
+  test("X-01 the result does not depend on the cached index", () => {
     const { state } = new World(open)
       .at(0, aNode("n1", "m=1"), submit("x", "root.z.q"), submit("y", "root.b"))
       .at(1, anAsk("x", "x-1", "m=5"), anAsk("y", "y-1", "m=5"));
@@ -29,7 +29,7 @@ describe("what is outstanding below dynamic and stopped queues", () => {
 test.each([
   ["Q-88, C-84 a ceiling on running applications", "maxapplications: 1"],
   ["Q-189, C-84 a user's", "limits: [{users: ['*'], maxapplications: 1}]"],
-])("%s lets nothing count that may not run", (_, setting) => {
+])("%s excludes applications that may not run", (_, setting) => {
   const config = openConfig(provided, `queues: [{name: q, ${setting}}]`);
   const world = new World(config)
     .at(0, aNode("n1", "m=1"), submit("x", "root.q"), submit("y", "root.q"))

@@ -35,7 +35,7 @@ const keysOf = (found: readonly { readonly allocationKey: string }[]) =>
 const reasonsOf = ({ leftOut }: ReturnType<typeof outstanding>) =>
   Object.fromEntries(leftOut.map(({ allocationKey, because }) => [allocationKey, because]));
 
-test("C-84 how many nodes of which shape, the first that holds an ask, and who fits none", () => {
+test("C-84 counts nodes of the first shape that fits, and lists asks that fit none", () => {
   const state = played([], aNode("n1", "m=1"), ...asks("x", 2, 2, 3, 8, 11));
   const found = outstanding(state, [small, large]);
   expect(keysOf(found.asks)).toEqual(["x-0", "x-1", "x-2", "x-3"]);
@@ -46,7 +46,7 @@ test("C-84 how many nodes of which shape, the first that holds an ask, and who f
   expect(reasonsOf(found)).toEqual({ "x-4": { kind: "no-shape" } });
 });
 
-test("C-84 a gang is helped as a whole, and takes what is free as well", () => {
+test("C-84 a gang counts as a whole and uses free capacity too", () => {
   const gang = (id: string, ...sizes: readonly number[]) => [
     aGang(id, `m=${sizes.reduce((sum, size) => sum + size)}`),
     ...sizes.map((size, i) => aPlaceholder(id, `${id}-${i}`, `m=${size}`, "tg")),
@@ -58,7 +58,7 @@ test("C-84 a gang is helped as a whole, and takes what is free as well", () => {
   expect(reasonsOf(found)).toEqual({ "h-0": { kind: "no-shape" }, "h-1": { kind: "no-shape" } });
 });
 
-test("C-86, Q-208 what one queue is promised its siblings cannot have as well", () => {
+test("C-86, Q-208 sibling queues do not count the same headroom twice", () => {
   const inQueue = (id: string, queueName: string) => [
     anApplication(id, { queueName }),
     anAsk(id, `${id}-0`, "m=6"),
@@ -73,13 +73,13 @@ test("C-86, Q-208 what one queue is promised its siblings cannot have as well", 
   expect(reasonsOf(found)).toEqual({ "y-0": { kind: "held", at } });
 });
 
-test("C-85 whoever asks again is told the same: nobody notes who was told of", () => {
+test("C-85 repeated queries give the same result", () => {
   const state = played([], aNode("n1", "m=1"), ...asks("x", 2));
   expect(outstanding(state, [small])).toEqual(outstanding(state, [small]));
   expect(keysOf(outstanding(advance(state, {}, 1000).state).asks)).toEqual(["x-0"]);
 });
 
-test("C-84 no node is asked for an ask that can run on one only", () => {
+test("C-84 a required-node ask needs no new node", () => {
   const tags = { "yunikorn.apache.org/requiredNode": "n9" };
   const tied = anAsk("x", "tied", "m=2", { tags });
   const state = played([], aNode("n1", "m=1"), anApplication("x"), tied);

@@ -45,7 +45,7 @@ describe.each(["classic", "modern"] as const)("what an autoscaler may act on (%s
     ]);
   });
 
-  test("C-86 not one that a quota keeps back, alone or after those listed before", () => {
+  test("C-86 not an ask blocked by a quota, alone or with earlier asks", () => {
     const state = played(profile, [
       aNode("n1", "m=1"),
       anApplication("app"),
@@ -56,7 +56,7 @@ describe.each(["classic", "modern"] as const)("what an autoscaler may act on (%s
     expect(keys(state)).toEqual(["k-1", "k-3"]);
   });
 
-  test("Q-192, C-34, C-86 not one that a limit keeps back, alone or after those before", () => {
+  test("Q-192, C-34, C-86 not an ask blocked by a limit, alone or with earlier asks", () => {
     const config = aConfig("root.p limit users=u m=8 limit groups=u m=5", "root.p.a", "root.p.b");
     const requests = [
       aNode("n1", "m=1"),
@@ -74,7 +74,7 @@ describe.each(["classic", "modern"] as const)("what an autoscaler may act on (%s
     ]);
   });
 
-  test("G-37 not a parked ask, and not one that waits for a placeholder", () => {
+  test("G-37 not an ask that replaces a placeholder or waits for one", () => {
     const gang = [aGang("g", "m=4"), aPlaceholder("g", "ph-1", "m=2", "tg")];
     const placed = [aNode("n1", "m=4"), ...gang, aPlaceholder("g", "ph-2", "m=2", "tg")];
     const parked = played(profile, placed, [anAsk("g", "r-1", "m=2", member)]);
@@ -86,7 +86,7 @@ describe.each(["classic", "modern"] as const)("what an autoscaler may act on (%s
     expect(keys(waiting)).not.toContain("r-0");
   });
 
-  test("C-87 asking changes nothing", () => {
+  test("C-87 the query changes nothing", () => {
     const state = played(profile, [anApplication("app"), anAsk("app", "k-1", "m=2")]);
     const before = hash(state);
     expect(outstanding(state).asks).toEqual(outstanding(state).asks);
@@ -115,7 +115,7 @@ test("L-13 a gang that waits for the rest of its asks would not use a larger clu
   expect(keys(advance(state, { requests: rest }, 1).state)).toEqual(["ph-1", "ph-2"]);
 });
 
-test("G-41s, S-45 an ask that no node takes after its placeholder went", () => {
+test("G-41s, S-45 an ask that fits no node after its placeholder was released", () => {
   const state = played(
     "classic",
     [aNode("n1", "m=2"), aGang("g", "m=2"), aPlaceholder("g", "ph-1", "m=2", "tg")],

@@ -243,7 +243,7 @@ test.each([
   ["ephemeral-storage", 1536, "1.5Ki", "1.5Ki"],
   ["hugepages-2Mi", 2 * 1024 ** 2, "2Mi", "2Mi"],
   ["nvidia.com/gpu", 3, "3", "3"],
-])("%s %s is %s, or %s of what there is", (type, quantity, up, down) => {
+])("%s %s is %s, or %s rounded down", (type, quantity, up, down) => {
   expect([renderAmount(type, quantity), renderAmount(type, quantity, "down")]).toEqual([up, down]);
 });
 

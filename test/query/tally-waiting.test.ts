@@ -4,10 +4,10 @@ import { obstacles } from "../../src/query/obstacles.js";
 import { tallyWaiting } from "../../src/query/tally-waiting.js";
 import { scripts } from "../reference/script.js";
 
-/** A host that speaks of each ask by its key could refuse one of two that are alike. */
+/** A host that filters by allocation key could refuse one of two equivalent asks. */
 const worldsWithoutHost = scripts.filter(({ world }) => world.refused.length === 0);
 
-test("L-01 who waits is counted as it is listed", () => {
+test("L-01 tallyWaiting counts what obstacles lists", () => {
   let counted = 0;
   fc.assert(
     fc.property(worldsWithoutHost, (script) => {

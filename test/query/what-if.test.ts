@@ -34,7 +34,7 @@ function aWholeGang(id: string, members: number, queueName = "root.a"): Request[
   return [gang, ...keys.map((key) => aPlaceholder(id, key, "m=2", "tg"))];
 }
 
-test("a gang that fits: it is said where, and the state keeps its index", () => {
+test("a gang that fits gets its nodes, and the state keeps its index", () => {
   const state = cluster();
   const index = peekIndex(state);
   const { placed, waiting, delayed, evicted, refused } = whatIf(state, {
@@ -49,7 +49,7 @@ test("a gang that fits: it is said where, and the state keeps its index", () => 
   expect(peekIndex(state)).toBe(index);
 });
 
-test("L-02 a gang that does not fit: it is said what is missing", () => {
+test("L-02 a gang that does not fit gets a pending reason", () => {
   const { placed, waiting, explanations } = whatIf(cluster(), {
     requests: aWholeGang("g", 2, "root.b"),
     explain: [{ applicationID: "g" }, { applicationID: "old" }],
@@ -82,12 +82,12 @@ test("a recipe changes one number of the configuration in force", () => {
   expect(placed.map(({ allocationKey }) => allocationKey)).toEqual(["second"]);
 });
 
-test("a configuration that nobody would take is refused", () => {
+test("an invalid configuration is rejected", () => {
   const { refused } = whatIf(cluster(), { config: aConfig("root.b.c") });
   expect(refused).toMatchObject([{ kind: "rejectedConfig", code: "CFG_QUEUE_TYPE" }]);
 });
 
-test("who comes first delays others, and a node that goes takes away what it had", () => {
+test("work that goes first delays other work, and removing a node evicts its allocations", () => {
   const late = [anApplication("late", { queueName: "root.a" }), anAsk("late", "l", "m=4")];
   const state = advance(cluster(), { requests: late, maxSteps: 0 }, 0).state;
   const first = anAsk("old", "more", "m=2", { priority: 9 });
@@ -100,7 +100,7 @@ test("who comes first delays others, and a node that goes takes away what it had
   expect(whatIf(state, { requests: [gone] }).evicted).toMatchObject([{ allocationKey: "o" }]);
 });
 
-test("S-50 as time goes on releases are confirmed, so a gang that lost its time is gone", () => {
+test("S-50 releases are confirmed as time passes, so a timed-out gang is removed", () => {
   const { state } = advance(cluster(), { requests: aWholeGang("g", 3) }, 0);
   const waits = [anApplication("x"), anAsk("x", "big", "m=4")];
   const timeout = state.profile.timing.placeholderTimeout;
@@ -110,7 +110,7 @@ test("S-50 as time goes on releases are confirmed, so a gang that lost its time 
   expect(evicted).toEqual([]);
 });
 
-test("L-03 to ask about a gang costs three times as much as to submit it, whoever waits", () => {
+test("L-03 a dry run of a gang costs at most three submissions, whatever is pending", () => {
   const crowd: Request[] = Array.from({ length: 300 }, (_, i) => aNode(`n${i}`, "m=4"));
   crowd.push(anApplication("full", { queueName: "root.b" }));
   for (let i = 0; i < 1000; i++) crowd.push(anAsk("full", `f-${i}`, `m=${1 + (i % 3)}`));

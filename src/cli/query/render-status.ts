@@ -1,7 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
 import type { PodStanding, Standing } from "../../kubernetes/exports/standing.js";
 import type { Explanation } from "../../query/explain/explanation.js";
-import { isForItself } from "../../query/explain/find-ask.js";
+import { isRootCause } from "../../query/explain/find-ask.js";
 import { count, quote, renderDuration, renderSome } from "../../query/render-amount.js";
 import { renderExplanation } from "../../query/render-explanation.js";
 
@@ -22,7 +22,7 @@ export interface Explained extends StatusWithStart {
  */
 export function renderStatus({ applicationID, queue, outcome, pods }: Standing): string {
   const causes = pods.flatMap(({ waitsFor }) => waitsFor ?? []);
-  const first = causes.find(({ kind }) => isForItself(kind)) ?? causes[0];
+  const first = causes.find(({ kind }) => isRootCause(kind)) ?? causes[0];
   const where = queue === "" ? "" : ` in queue ${queue}`;
   switch (outcome) {
     case "runs":

@@ -10,20 +10,20 @@ import { type Usage, usageKey } from "../../core/model/queue/usage.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import { endedIn, type Step, type StepRule, survivorsOf } from "./step.js";
 
-/** I-17: who was told to have ended has left, or waits for confirmations as announced (A-05). */
-function* toldHaveLeft(step: Step): Iterable<string> {
+/** I-17: an application reported as ended is gone, or awaits confirmations (A-05). */
+function* endedAreRemoved(step: Step): Iterable<string> {
   for (const { after } of survivorsOf(step)) {
     for (const effect of step.response.effects) {
       if (effect.kind !== "updatedApplication") continue;
       const { partitionName, applicationID, state } = effect;
       if (partitionName !== step.before.name || applicationID !== after.id) continue;
       if (!isTerminal(state) || after.announced === state) continue;
-      yield `I-17 ${after.id} was told to be ${state} and is still there`;
+      yield `I-17 ${after.id} was reported to be ${state} and is still there`;
     }
   }
 }
 
-/** I-17: who has ended has no timer left but that of its record. */
+/** I-17: an ended application has no timer except that of its record. */
 function* noTimerLeft(step: Step): Iterable<string> {
   for (const { id, submission } of endedIn(step)) {
     for (const { kind, subject, sequence } of step.after.timers.rows()) {
@@ -34,7 +34,7 @@ function* noTimerLeft(step: Step): Iterable<string> {
   }
 }
 
-/** I-17: who has ended counts in no queue any more. */
+/** I-17: an ended application counts in no queue. */
 function* noQueueShare(step: Step): Iterable<string> {
   for (const app of endedIn(step)) {
     for (const path of pathToRoot(app.submission.queue)) {
@@ -49,7 +49,7 @@ function* noQueueShare(step: Step): Iterable<string> {
 
 const noSizes: ReadonlyMap<string, readonly Resources[]> = new Map();
 
-/** I-17: who has ended counts on no node and for no user or group any more. Source: Q-205. */
+/** I-17: an ended application counts on no node and for no user or group. Source: Q-205. */
 function* noOtherShare(step: Step): Iterable<string> {
   const ended = [...endedIn(step)];
   const sizes = ended.length === 0 ? noSizes : sizesByNode(step.after);
@@ -87,7 +87,7 @@ function* noUsage(
 
 /** The rules about the ends of applications. */
 export const endRules: readonly StepRule[] = [
-  toldHaveLeft,
+  endedAreRemoved,
   noTimerLeft,
   noQueueShare,
   noOtherShare,

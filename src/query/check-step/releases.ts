@@ -1,7 +1,7 @@
 import type { Allocation } from "../../core/model/application/allocation.js";
 import type { Application } from "../../core/model/application/application.js";
 import {
-  isSameLife,
+  isSameSubmission,
   type PlacedRelease,
   type Step,
   type StepRule,
@@ -20,45 +20,45 @@ function* staysReleased(step: Step): Iterable<string> {
   }
 }
 
-/** I-21: one allocation is asked back once. Source: G-49a. */
+/** I-21: the release of an allocation is requested once. Source: G-49a. */
 function* releasedOnce(step: Step): Iterable<string> {
-  for (const told of byMember(startedReleases(step)).values()) {
-    const [first] = told;
+  for (const reported of byMember(startedReleases(step)).values()) {
+    const [first] = reported;
     if (first === undefined) continue;
-    const chances = chancesOf(step, first);
-    if (told.length > chances) {
+    const allowed = allowedReleases(step, first);
+    if (reported.length > allowed) {
       const name = `${first.applicationID} ${first.allocationKey}`;
-      yield `I-21 ${name} released ${told.length} times, could be ${chances} times`;
+      yield `I-21 ${name} released ${reported.length} times, could be ${allowed} times`;
     }
   }
 }
 
-/** I-21: whoever waits for a confirmation has asked for it. */
-function* releasesAreTold(step: Step): Iterable<string> {
-  const told = byMember(startedReleases(step));
+/** I-21: a release that awaits confirmation was sent to the shim. */
+function* releasesAreSent(step: Step): Iterable<string> {
+  const reported = byMember(startedReleases(step));
   for (const app of step.after.applications.rows()) {
     for (const allocation of app.allocations.rows()) {
       const name = `${app.id} ${allocation.key}`;
       const earlier = earlierOf(step, app, allocation);
       if (allocation.released === null || (earlier?.released ?? null) !== null) continue;
-      const types = (told.get(memberOf(app.id, allocation.key)) ?? []).map(
+      const types = (reported.get(memberOf(app.id, allocation.key)) ?? []).map(
         (release) => release.terminationType,
       );
       if (types.includes(allocation.released)) continue;
-      yield `I-21 ${name} waits for ${allocation.released}, which nobody was told`;
+      yield `I-21 ${name} waits for ${allocation.released}, which was not sent`;
     }
   }
 }
 
-/** I-21: whoever was asked back waits for the confirmation, or is gone. */
-function* toldAreReleased(step: Step): Iterable<string> {
-  const told = byMember(startedReleases(step));
+/** I-21: an allocation whose release was sent awaits confirmation, or is gone. */
+function* sentAreReleased(step: Step): Iterable<string> {
+  const reported = byMember(startedReleases(step));
   for (const { before, after } of survivorsOf(step)) {
     for (const { key, order, released } of after.allocations.rows()) {
       const name = `${after.id} ${key}`;
       if (released !== null || before.allocations.get(key)?.order !== order) continue;
-      if (told.has(memberOf(after.id, key)))
-        yield `I-21 ${name} was asked back and is not released`;
+      if (reported.has(memberOf(after.id, key)))
+        yield `I-21 ${name} was sent a release and is not marked as released`;
     }
   }
 }
@@ -77,12 +77,12 @@ function* neverPreemptIsKept(step: Step): Iterable<string> {
 export const releaseRules: readonly StepRule[] = [
   staysReleased,
   releasedOnce,
-  releasesAreTold,
-  toldAreReleased,
+  releasesAreSent,
+  sentAreReleased,
   neverPreemptIsKept,
 ];
 
-/** Ids may hold blanks, so that a blank between them would not tell two members apart. */
+/** Ids may contain any separator, so they are joined as JSON. */
 function memberOf(applicationID: string, allocationKey: string): string {
   return JSON.stringify([applicationID, allocationKey]);
 }
@@ -97,10 +97,10 @@ function byMember(releases: readonly PlacedRelease[]): Map<string, PlacedRelease
 }
 
 /**
- * How often a key may be asked back in one call: once for the allocation or ask that was there
- * before, if it had not been; once for an allocation that was made under the same key since.
+ * How often a key may be released in one call: once for an earlier ask or unreleased allocation,
+ * and once for a new allocation with that key.
  */
-function chancesOf({ before, after }: Step, { applicationID, allocationKey }: PlacedRelease) {
+function allowedReleases({ before, after }: Step, { applicationID, allocationKey }: PlacedRelease) {
   const app = before.applications.get(applicationID);
   const old = app?.allocations.get(allocationKey);
   const free = old === undefined ? app?.asks.has(allocationKey) : old.released === null;
@@ -113,7 +113,7 @@ function chancesOf({ before, after }: Step, { applicationID, allocationKey }: Pl
 /** The very same allocation in the state before. */
 function earlierOf({ before }: Step, app: Application, { key, order }: Allocation) {
   const earlier = before.applications.get(app.id);
-  if (earlier === undefined || !isSameLife(earlier, app)) return undefined;
+  if (earlier === undefined || !isSameSubmission(earlier, app)) return undefined;
   const allocation = earlier.allocations.get(key);
   return allocation?.order === order ? allocation : undefined;
 }

@@ -3,7 +3,7 @@ import type { Application } from "../../core/model/application/application.js";
 import type { Partition } from "../../core/model/partition/partition.js";
 import type { Profile } from "../../core/model/profile/profile.js";
 
-/** One partition before and after a call, and all that the call answered. */
+/** One partition before and after a call, with the response. */
 export interface Step {
   readonly before: Partition;
   readonly after: Partition;
@@ -11,10 +11,10 @@ export interface Step {
   readonly profile: Profile;
 }
 
-/** One check of a step: a complaint for each thing that breaks its rule. */
+/** One check of a step. It yields a message per violation. */
 export type StepRule = (step: Step) => Iterable<string>;
 
-/** An application in both states. It is the same life: an id that is used again is another. */
+/** The same submission in both states; a reused id does not count. */
 export interface Survivor {
   readonly before: Application;
   readonly after: Application;
@@ -24,23 +24,25 @@ export interface Survivor {
 export function survivorsOf({ before, after }: Step): Survivor[] {
   return [...before.applications.rows()].flatMap((app) => {
     const later = after.applications.get(app.id);
-    return later !== undefined && isSameLife(app, later) ? [{ before: app, after: later }] : [];
+    return later !== undefined && isSameSubmission(app, later)
+      ? [{ before: app, after: later }]
+      : [];
   });
 }
 
 /** The applications that did not live through the step. */
 export function endedIn({ before, after }: Step): Application[] {
   return [...before.applications.rows()].filter(
-    (app) => !isSameLife(app, after.applications.get(app.id)),
+    (app) => !isSameSubmission(app, after.applications.get(app.id)),
   );
 }
 
 /** True when both are one application, and not two that shared an id. */
-export function isSameLife(one: Application, other: Application | undefined): boolean {
+export function isSameSubmission(one: Application, other: Application | undefined): boolean {
   return one.submission.sequence === other?.submission.sequence;
 }
 
-/** A release with the place of its message among all effects. */
+/** A release with the index of its effect. */
 export interface PlacedRelease extends Release {
   readonly at: number;
 }
@@ -55,7 +57,7 @@ export function startedReleases(step: Step): PlacedRelease[] {
   );
 }
 
-/** The releases of one kind in this partition, in the order in which they were told. */
+/** The releases of one kind in this partition, in the order of the effects. */
 export function releasesIn(
   { before, response }: Step,
   kind: "releasedAllocations" | "releasedAllocationAsks",
@@ -69,8 +71,8 @@ export function releasesIn(
   );
 }
 
-/** The places, among all effects, of the messages that a key of an application was allocated. */
-export function allocationsTold(step: Step, applicationID: string, key: string): number[] {
+/** The indexes of the effects that allocate a key. */
+export function allocationEffects(step: Step, applicationID: string, key: string): number[] {
   return step.response.effects.flatMap((effect, at) => {
     if (effect.kind !== "newAllocation" || effect.allocationKey !== key) return [];
     if (effect.partitionName !== step.before.name) return [];
@@ -79,8 +81,8 @@ export function allocationsTold(step: Step, applicationID: string, key: string):
 }
 
 /**
- * From where in the effects on everything was done by scheduling: the first takeover that was
- * chosen, for only a scheduling step chooses one, and steps come last. Source: G-95, G-96.
+ * The index from which all effects come from scheduling: that of the first placeholder replacement,
+ * because only scheduling starts one and it runs last. Source: G-95, G-96.
  */
 export function schedulingSurelyFrom({ response }: Step): number {
   const first = response.effects.findIndex(

@@ -25,14 +25,14 @@ interface End {
   readonly release: ReleaseAllocation;
 }
 
-/** How often in a row the scheduler may wake up in vain once nobody ends any more. */
-const mostIdleCalls = 1000;
+/** The limit on consecutive calls without effect once no member is left to end. */
+const maxIdleCalls = 1000;
 
-/** A state that goes on with members that end in their time. */
+/** A simulation in which members end after their run times. */
 export class FastForward {
   /** Whether some member may run for a shorter or a longer time. */
   isRange = false;
-  /** Other applications of which nobody says how long they run. */
+  /** Other applications with unknown run times. */
   readonly endless = new Set<string>();
   readonly overdue = new Set<string>();
   private readonly missing: Set<string>;
@@ -54,18 +54,21 @@ export class FastForward {
     host: HostCallbacks,
   ) {
     this.missing = new Set(target.allocationKeys);
-    this.branch = new Branch(start, host, (response, state) => this.heed(response, state));
+    this.branch = new Branch(start, host, (response, state) => this.onResponse(response, state));
   }
 
   /** When the last of the target is placed; null: never. */
   findStart(): Millis | null {
-    this.branch.settle([...missingConfirmations(this.branch.state), ...this.takeStock()], this.now);
-    while (this.missing.size > 0) if (this.isHopeless() || !this.step()) return null;
+    this.branch.settle(
+      [...missingConfirmations(this.branch.state), ...this.planRunning()],
+      this.now,
+    );
+    while (this.missing.size > 0) if (this.isTargetDropped() || !this.step()) return null;
     return this.now;
   }
 
-  /** Whether one of the target has gone without a place, with its application or alone. */
-  private isHopeless(): boolean {
+  /** Whether a target ask was dropped without being placed. */
+  private isTargetDropped(): boolean {
     const { partitionName, applicationID } = this.target;
     const [next = ""] = this.missing;
     return (
@@ -77,13 +80,13 @@ export class FastForward {
     return this.branch.state.now;
   }
 
-  /** Goes on to the next instant at which anything happens; false: nothing will. */
+  /** Advances to the next event; false: there is none. */
   private step(): boolean {
     const { first } = this.ends;
     const wakeAt = this.branch.wakeAt ?? Number.POSITIVE_INFINITY;
     const at = Math.min(first?.at ?? Number.POSITIVE_INFINITY, wakeAt);
     this.idleCalls = first === undefined ? this.idleCalls + 1 : 0;
-    if (at === Number.POSITIVE_INFINITY || this.idleCalls > mostIdleCalls) return false;
+    if (at === Number.POSITIVE_INFINITY || this.idleCalls > maxIdleCalls) return false;
     const due: Request[] = [];
     for (let end = this.ends.first; end !== undefined && end.at <= at; end = this.ends.first) {
       this.ends.remove(end);
@@ -93,8 +96,8 @@ export class FastForward {
     return true;
   }
 
-  /** Plans the end of all that runs, and asks for the members of gangs that have their room. */
-  private takeStock(): Request[] {
+  /** Schedules the end of each allocation, and requests members for placed placeholders. */
+  private planRunning(): Request[] {
     return this.branch.state.partitions.flatMap(({ name: partitionName, applications }) =>
       [...applications.rows()].flatMap((app) => {
         for (const { key: allocationKey, shape, placedAt } of app.allocations.rows()) {
@@ -106,7 +109,10 @@ export class FastForward {
     );
   }
 
-  private heed({ newAllocations, effects }: UpdateResponse, state: SchedulerState): Request[] {
+  private onResponse(
+    { newAllocations, effects }: UpdateResponse,
+    state: SchedulerState,
+  ): Request[] {
     if (effects.length > 0) this.idleCalls = 0;
     const gangs = new Set<Application>();
     for (const placed of newAllocations) {

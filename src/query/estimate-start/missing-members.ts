@@ -5,8 +5,8 @@ import type { Application } from "../../core/model/application/application.js";
 import { isParked } from "../../core/model/application/ask.js";
 
 /**
- * The members that a shim makes of a gang whose placeholders are all placed: one for each that
- * nobody is about to take over. Source: S-36.
+ * The asks a shim would send once a gang's placeholders are placed: one for each that has no
+ * replacement yet. Source: S-36.
  */
 export function missingMembers(
   partitionName: string,

@@ -8,11 +8,8 @@ export interface RunTime {
   readonly worst: Millis;
 }
 
-/** Which of them is meant. */
+/** Which run time to assume. */
 export type Case = keyof RunTime;
 
-/**
- * How long a member runs, from its placement on: declared, or a guess; undefined: nobody knows.
- * Placeholders are not asked about.
- */
+/** The run time of a member from its placement; undefined: unknown. Not called for placeholders. */
 export type RunTimes = (member: NamedMember) => Millis | RunTime | undefined;

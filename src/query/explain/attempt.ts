@@ -9,7 +9,7 @@ import type { View } from "../../core/ledger/view.js";
 import { demandFor } from "../obstacles/describe-stop.js";
 import { firstOfGang, ObstacleFinder } from "../obstacles/find-obstacle.js";
 
-/** What stops an ask, or its gang, where nobody is ahead of it; undefined: nothing. */
+/** What blocks an ask or its gang if it is tried first; undefined: nothing. */
 export function attempt(view: View, ask: MemberEntry): Stop | undefined {
   if (ask.bundle !== null && courseOf(ask.bundle) === "takeover") {
     return new ObstacleFinder(view).mayReplace(ask.bundle) ? undefined : refused;
@@ -25,7 +25,7 @@ export function attempt(view: View, ask: MemberEntry): Stop | undefined {
   return isStop(outcome) ? outcome : undefined;
 }
 
-/** Nobody but the host can stop a takeover. */
+/** Only the host can block a placeholder replacement. */
 const refused: Stop = { at: "host", heeds: heedsNobody };
 
 /** Whether an ask waits for the start of its gang. */

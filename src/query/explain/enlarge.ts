@@ -18,18 +18,15 @@ import { domainToGrow } from "../obstacles/topology.js";
 import { attempt, isWithGang } from "./attempt.js";
 import type { Change } from "./explanation.js";
 
-/** How many things may have to grow before nobody wants to read of them. */
-const mostChanges = 16;
+/** A longer remedy is not worth reading. */
+const maxChanges = 16;
 
-/**
- * The least by which ceilings and the cluster have to grow until nothing stops an ask; undefined:
- * that does not help.
- */
+/** The smallest increase of quotas and nodes with which an ask fits; undefined: none helps. */
 export function enlarge(view: View, ask: MemberEntry): readonly Change[] | undefined {
   return tentatively(ask.app.partition, (transaction) => {
     const changes: Change[] = [];
     for (let stop = attempt(view, ask); stop !== undefined; stop = attempt(view, ask)) {
-      if (changes.length === mostChanges) return undefined;
+      if (changes.length === maxChanges) return undefined;
       const change =
         stop.at === "account" && !stop.account.isCluster
           ? raise(view, ask, transaction, stop)
@@ -61,7 +58,7 @@ function raise(
   return Object.freeze({ kind: "raise-max", at, resource: view.names.nameOf(what), by, to });
 }
 
-/** The fewest new nodes that do, each as large as one member needs. */
+/** The fewest new nodes that suffice, each sized for one member. */
 function growCluster(view: View, ask: MemberEntry, transaction: Transaction): Change | undefined {
   const { requiredNode } = ask.shape;
   if (requiredNode !== null) return undefined;
@@ -82,7 +79,7 @@ function growCluster(view: View, ask: MemberEntry, transaction: Transaction): Ch
 /** More than one is needed where the cluster is overcommitted. */
 const maxNodesPerMember = 16;
 
-/** What holds any member of its gang, or the ask itself. */
+/** The smallest node that holds any one member of the gang, or the single ask. */
 function shapeFor(ask: MemberEntry): Resources {
   if (!isWithGang(ask)) return ask.size.resources;
   const sizes = [...new Set(demandFor(ask).asks.map(({ size }) => size.resources))];

@@ -13,20 +13,17 @@ export interface Explanation {
   readonly queuePath: string;
   /** The time of the state that is explained. `explain` always sets it. */
   readonly now?: Millis;
-  /** The first thing in its way; null: nothing, so `advance` has yet to come to it. */
+  /** The pending reason; null: it is schedulable, and `advance` has not reached it yet. */
   readonly obstacle: Obstacle | null;
   /** The queue, or the limit of a user or group there, that blocks; null: none does. */
   readonly level: AccountName | null;
-  /**
-   * What its queue has left of the type that is short, where only the limit of a user or group is
-   * in the way; null: something else is.
-   */
+  /** Its queue's headroom in the blocking resource; null unless a user or group limit blocks it. */
   readonly left: { readonly resource: ResourceType; readonly amount: Quantity } | null;
   readonly nodes: NodeTally;
-  /** Who has most of what it needs at that level, or on the nodes; five at most. */
+  /** The largest consumers of what it needs, in that quota or the cluster; five at most. */
   readonly holders: readonly Holder[];
   readonly turn: Turn;
-  /** Each would help alone. */
+  /** Alternatives. */
   readonly remedies: readonly Remedy[];
   /** Allocations with no expected end, because of which it gets no reservation; ten at most. */
   readonly longRunning?: readonly MemberName[];
@@ -37,29 +34,31 @@ export interface Explanation {
 /** How the nodes of a partition suit one ask: each is counted once. */
 export interface NodeTally {
   readonly total: number;
-  /** They take nothing new. */
+  /** Nodes that accept no new allocations. */
   readonly draining: number;
-  /** They could not hold it even when they are empty. */
+  /** Nodes that could not hold it even when empty. */
   readonly tooSmall: number;
   readonly full: number;
-  /** They have room, and it is kept for others. */
+  /** Nodes whose free capacity is reserved for other work. */
   readonly kept: number;
-  /** They have room, and the host refuses them. */
+  /** Nodes with free capacity that the host filters out. */
   readonly refused: readonly HostRefusal[];
-  /** They would take it now. */
+  /** Nodes that would take it now. */
   readonly suitable: number;
 }
 
-/** An application that holds something where an ask finds too little. */
+/** An application that uses a resource which an ask lacks. */
 export interface Holder {
   readonly applicationID: string;
   readonly queuePath: string;
   readonly user: string;
-  /** All that it has. */
+  /** Its total allocation. */
   readonly resources: Resources;
 }
 
-/** Why somebody goes before somebody else. */
+/**
+ * Why one application or queue precedes another. `minimum`: the other only adds surplus members.
+ */
 export type TurnKey =
   | "priority"
   | "share"
@@ -72,26 +71,26 @@ export type TurnKey =
   | "sort-key"
   | "due";
 
-/** One that goes before, and by which key. */
+/** An application or queue that is ahead, and why. */
 export interface Rival {
   /** The id of an application, or the path of a queue. */
   readonly name: string;
   readonly by: TurnKey;
 }
 
-/** Whose turn comes before that of an ask. */
+/** The position of an ask in the scheduling order. */
 export interface Turn {
   /** The next call of `advance` begins with it. */
   readonly isNext: boolean;
-  /** How many applications of its queue go first. */
+  /** The applications ahead in its queue, plus reservation holders and repairs of any queue. */
   readonly ahead: number;
-  /** Those of them that go first of all, in order; ten at most. */
+  /** The first ten of them: repairs, then holders, then in queue order. */
   readonly applications: readonly Rival[];
-  /** Queues that are offered room before its own, or before one above; ten at most for each. */
+  /** Queues ahead of its queue or an ancestor; ten at most per level. */
   readonly queues: readonly Rival[];
 }
 
-/** Something that somebody can change. */
+/** An action of a user or administrator. */
 export type Change =
   | {
       readonly kind: "raise-max";
@@ -101,7 +100,7 @@ export type Change =
       readonly to: Quantity;
     }
   | { readonly kind: "raise-max-applications"; readonly at: AccountName; readonly to: number }
-  /** New nodes that have at least that free. */
+  /** Add nodes with at least this capacity. */
   | {
       readonly kind: "add-nodes";
       readonly count: number;
@@ -109,29 +108,31 @@ export type Change =
       /** The topology domain that they must be in. */
       readonly attributes?: Readonly<Record<string, string>>;
     }
-  /** The only node on which it can run has to be there, with that capacity at least. */
+  /** Register its required node with at least this capacity. */
   | { readonly kind: "provide-node"; readonly nodeID: string; readonly shape: Resources }
   | { readonly kind: "end-application"; readonly applicationID: string }
   | { readonly kind: "wait"; readonly until: Millis }
-  /** The queue, or `root` for the whole partition, has to be active again. */
+  /** Reactivate the queue, or the partition for `root`. */
   | { readonly kind: "start-queue"; readonly path: string }
-  /** The rest of its gang has to be asked for. */
+  /** Request the rest of its gang. */
   | {
       readonly kind: "submit-asks";
       readonly missing: Resources;
       readonly members?: readonly GangMinimum[];
     }
-  /** These asks of its application have to be withdrawn, or placed. */
+  /** Withdraw or unblock these asks of its application. */
   | { readonly kind: "withdraw-asks"; readonly allocationKeys: readonly string[] }
-  /** The shim has to confirm that these are gone, which were told to go. */
+  /** Confirm these pending releases. */
   | { readonly kind: "confirm-releases"; readonly releases: readonly MemberName[] }
-  /** Its application ends, so it has to be submitted again. */
+  /** Resubmit its application, which is ending. */
   | { readonly kind: "submit-again" };
 
-/** The least that helps an ask, of one kind where that is possible. */
+/** A small set of changes that unblocks an ask. */
 export interface Remedy {
   /** All of them are needed. */
   readonly changes: readonly Change[];
-  /** False: the obstacle goes, and there may be another one behind it. */
+  /**
+   * True: the ask or its gang then starts. False: another obstacle or other work may come first.
+   */
   readonly isEnough: boolean;
 }

@@ -5,7 +5,7 @@ import type { Obstacle } from "../../core/model/obstacle.js";
 import { findPartition } from "../../core/model/partition/partition.js";
 import type { Question } from "../explain.js";
 
-/** The pending ask that a question is about, with those like it; undefined where there is none. */
+/** The pending ask that a query names, with its set of equivalent asks. */
 export function findAsk(
   view: View,
   { applicationID, allocationKey, partitionName }: Question,
@@ -20,19 +20,19 @@ function firstAsk(app: ApplicationEntry | undefined): MemberEntry | undefined {
   if (app === undefined) return undefined;
   const bundles = [...app.bundles.values()].filter(({ asks }) => asks.size > 0);
   bundles.sort(app.queue.order);
-  return (bundles.find((bundle) => isForItself(courseOf(bundle))) ?? bundles[0])?.asks.first;
+  return (bundles.find((bundle) => isRootCause(courseOf(bundle))) ?? bundles[0])?.asks.first;
 }
 
-/** A course and the obstacle that comes of it have one name. */
+/** An eligibility that has a pending reason of the same name. */
 type Wait = Course & Obstacle["kind"];
 
-const forOthers: ReadonlySet<string> = new Set<Wait>(["placeholders-first", "confirmation"]);
+const indirectReasons: ReadonlySet<string> = new Set<Wait>(["placeholders-first", "confirmation"]);
 
 /**
- * Whether who waits like that waits for anything but other members of its application.
+ * Whether an ask waits for something other than members of its own application.
  *
- * @param wait  a course, or the kind of an obstacle
+ * @param wait  an eligibility, or the kind of an obstacle
  */
-export function isForItself(wait: string): boolean {
-  return !forOthers.has(wait);
+export function isRootCause(wait: string): boolean {
+  return !indirectReasons.has(wait);
 }

@@ -9,8 +9,8 @@ import { timerKey } from "../../core/model/timer/timer.js";
 import { demandFor } from "../obstacles/describe-stop.js";
 import { enlarge } from "./enlarge.js";
 import type { Change, Remedy } from "./explanation.js";
-import { findAhead, findEnding } from "./find-endings.js";
-import { holdersBeside } from "./find-holders.js";
+import { findAhead, findApplicationToStop } from "./find-blockers.js";
+import { otherConsumers } from "./find-consumers.js";
 import { isUncontended, type Propose, remedyOf, verifyRemedy } from "./verify-remedy.js";
 
 /**
@@ -91,7 +91,7 @@ function afterBackoff(view: View, ask: MemberEntry, until: Millis): Remedy[] {
 }
 
 function stopOne(view: View, ask: MemberEntry): Change[] | undefined {
-  const other = findEnding(view, ask, holdersBeside(ask.app));
+  const other = findApplicationToStop(view, ask, otherConsumers(ask.app));
   return other && [stop(other.submission.id)];
 }
 
@@ -105,7 +105,7 @@ function stopping(view: View, ask: MemberEntry, ids: readonly string[]): Remedy[
   return others.length === 0 ? [] : verifyRemedy(view, ask, others.map(stop), () => undefined);
 }
 
-/** The application that starts is told to be running after a time at the latest. Source: G-16. */
+/** A Starting application becomes Running at its timeout at the latest. Source: G-16. */
 function waiting({ queue, partition }: ApplicationEntry): Remedy[] {
   const starting = [...queue.applications].filter(({ life }) => life.state === "Starting");
   const due = starting.map(
@@ -115,13 +115,13 @@ function waiting({ queue, partition }: ApplicationEntry): Remedy[] {
   return Number.isFinite(until) ? [partial({ kind: "wait", until })] : [];
 }
 
-/** All of these changes, as far as there are any. */
+/** One remedy with the changes that are defined, if any. */
 function allOf(...changes: readonly (Change | undefined)[]): Remedy[] {
   const needed = changes.filter((change) => change !== undefined);
   return needed.length === 0 ? [] : [partial(...needed)];
 }
 
-/** The placeholders among these that have yet to be placed. */
+/** Withdraws the pending placeholders among some members. */
 function withdrawn(members: readonly MemberEntry[]): Change | undefined {
   const pending = members.filter(({ place, shape }) => place === "pending" && shape.placeholder);
   if (pending.length === 0) return undefined;
@@ -129,7 +129,7 @@ function withdrawn(members: readonly MemberEntry[]): Change | undefined {
   return { kind: "withdraw-asks", allocationKeys: Object.freeze(allocationKeys) };
 }
 
-/** Those that were told to go, and are still there. */
+/** Confirms the pending releases of some allocations. */
 function confirmed(leaving: readonly MemberEntry[]): Change | undefined {
   if (leaving.length === 0) return undefined;
   const releases = leaving.map(({ app, shape }) =>

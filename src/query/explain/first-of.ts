@@ -1,21 +1,21 @@
 import type { Order } from "../../core/base/order.js";
 
 /**
- * The first of many, in order, without sorting them all.
+ * The first `count` items in order, without a full sort.
  *
- * @param isOne  whether an item counts; asked only of those that would be among the first
+ * @param matches  a filter, called only for items that would be among the first
  */
 export function firstOf<Item>(
   items: Iterable<Item>,
   order: Order<Item>,
   count: number,
-  isOne: (item: Item) => boolean = () => true,
+  matches: (item: Item) => boolean = () => true,
 ): Item[] {
   const first: Item[] = [];
   for (const item of items) {
     const last = first.at(-1);
     if (first.length === count && last !== undefined && order(item, last) > 0) continue;
-    if (!isOne(item)) continue;
+    if (!matches(item)) continue;
     first.splice(placeOf(item, first, order), 0, item);
     if (first.length > count) first.pop();
   }

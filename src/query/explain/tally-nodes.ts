@@ -18,7 +18,7 @@ export function tallyNodes(view: View, ask: MemberEntry): NodeTally {
   const tally = { draining: 0, tooSmall: 0, full: 0, kept: 0, suitable: 0 };
   const refused = new Map<string, number>();
   for (const node of nodes.values()) {
-    const lack = findLack(node, ask, inWay);
+    const lack = findUnfitReason(node, ask, inWay);
     const reason = lack === undefined ? refuse(node) : undefined;
     if (reason === undefined) tally[lack ?? "suitable"] += 1;
     else refused.set(reason, (refused.get(reason) ?? 0) + 1);
@@ -26,7 +26,7 @@ export function tallyNodes(view: View, ask: MemberEntry): NodeTally {
   return Object.freeze({ total: nodes.size, ...tally, refused: listRefusals(refused) });
 }
 
-function findLack(
+function findUnfitReason(
   node: NodeEntry,
   { size, claim }: MemberEntry,
   inWay: readonly ReservationEntry[],

@@ -118,7 +118,7 @@ function describeOrder(ask: MemberEntry): Obstacle {
   return { kind: "gang-does-not-pack", members: demandFor(ask).asks.length };
 }
 
-/** Members of a gang may be in each other's way only, where each alone would be accepted. */
+/** Without a refusal for the ask alone, the members of its gang conflict with each other. */
 function describeRefusals(view: View, ask: MemberEntry): Obstacle {
   const reasons = tallyRefusals(view, ask);
   return reasons.length === 0 ? describeOrder(ask) : { kind: "refused", reasons };
@@ -155,7 +155,7 @@ function describeShortage(view: View, { bundle }: MemberEntry, shortage: Shortag
     wanted,
     ...optional("nominated", account.nominated[what] || undefined),
   };
-  // The gate `quota` does not look at the cluster: there the ask itself was stopped.
+  // The gate `quota` ignores the cluster, so a shortage there is that of the ask itself.
   const demand = bundle && demandOf(bundle);
   const isGate = demand?.isGang && (!account.isCluster || needsNodesAtOnce(demand));
   if (!isGate) return { kind: "account-full", ...lack };
@@ -199,7 +199,7 @@ function describeNodes(view: View, ask: MemberEntry, size: Sum): Obstacle {
   };
 }
 
-/** How many nodes would hold a size if nothing stood on them. */
+/** How many nodes would hold a size when empty. */
 function emptyNodesFor({ partition }: ApplicationEntry, size: Sum): number {
   let count = 0;
   for (const node of partition.nodes.values()) {
@@ -208,7 +208,7 @@ function emptyNodesFor({ partition }: ApplicationEntry, size: Sum): number {
   return count;
 }
 
-/** The most that any one node has free of each of these types; not all of it on the same node. */
+/** The largest free amount of each resource, possibly on different nodes. */
 function mostFree(
   view: View,
   { partition }: ApplicationEntry,

@@ -7,7 +7,7 @@ import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import { type Amounts, shift } from "../../core/model/resources/amounts.js";
 
-/** What an ask waits for that is a matter of its own application. */
+/** The pending reason of an ask that waits for its own application. */
 export function describeWait(
   view: View,
   { app, group }: Bundle,
@@ -44,7 +44,7 @@ export function describeWait(
   }
 }
 
-/** What the placeholder asks that are there do not add up to. */
+/** The part of a gang that its placeholder asks do not cover. */
 function missingOf({ wholeGang, placeholdersAsked: asked }: ApplicationEntry): Amounts {
   const missing: Amounts = [];
   wholeGang.types.forEach((type, i) => {

@@ -32,41 +32,41 @@ import { demandFor, describeStop } from "./describe-stop.js";
 import { describeWait } from "./describe-wait.js";
 import { describeReservation, reservationsKey } from "./reservations.js";
 
-/** The same for one ask, at the cost of that one; undefined: nothing, or others go first now. */
+/** The pending reason of one ask; undefined: it, or a gang ahead of it, is schedulable. */
 export function obstacleOf(view: View, bundle: Bundle, ask: MemberEntry): Obstacle | undefined {
   const { partition, queue } = bundle.app;
-  const held = isGated(bundle) ? askGateFor(view, bundle.app) : undefined;
+  const held = isGated(bundle) ? runStartGateFor(view, bundle.app) : undefined;
   return findCommon(partition, queue) ?? new ObstacleFinder(view).find(bundle, ask, held);
 }
 
 /**
- * What the gate says to one gang, after those that go before it: one of each kind is enough, and
- * nobody is asked behind one that holds back all.
+ * The result of the start gate for one gang. Of the gangs ahead it evaluates one per equivalence
+ * class, up to the first that blocks all.
  *
- * @param without  gangs that are taken to be gone
+ * @param without  gangs to treat as removed
  */
-export function askGateFor(
+export function runStartGateFor(
   view: View,
   app: ApplicationEntry,
   without: ReadonlySet<ApplicationEntry> = new Set(),
 ): Stop | undefined {
   const { queue: leaf } = app;
-  const keeper = new Gatekeeper(view);
+  const admission = new Gatekeeper(view);
   const refused = new Set<Line>();
   const own = firstOfGang(app);
   for (const rival of gangsInOrder(leaf, refused)) {
-    if (keeper.first !== undefined || leaf.order(rival, own) >= 0) break;
-    const outcome = without.has(rival.app) ? undefined : keeper.ask(rival);
+    if (admission.first !== undefined || leaf.order(rival, own) >= 0) break;
+    const outcome = without.has(rival.app) ? undefined : admission.ask(rival);
     if (outcome !== undefined && !isStop(outcome)) return undefined;
-    // Behind one that is gone others of its kind may be held.
+    // Later gangs of the same class may still block the gate.
     const isPassed = outcome === undefined || outcome.at === "host";
     if (isPassed && rival.line !== null) refused.add(rival.line);
   }
-  const outcome = keeper.ask(own);
+  const outcome = admission.ask(own);
   return isStop(outcome) ? outcome : undefined;
 }
 
-/** The asks by which a gang that has yet to start takes its turn. */
+/** The ask set that gives a waiting gang its position in the leaf. */
 export function firstOfGang(app: ApplicationEntry): Bundle {
   const gang = [...app.bundles.values()].filter(
     (bundle) => bundle.asks.size > 0 && courseOf(bundle) === "gang",
@@ -74,7 +74,7 @@ export function firstOfGang(app: ApplicationEntry): Bundle {
   return must(gang.sort(app.queue.order)[0], "a gang that waits to start has asks");
 }
 
-/** What stands in the way of all that is in a leaf. Source: C-07, Q-72. */
+/** A pending reason that applies to a whole leaf. Source: C-07, Q-72. */
 export function findCommon(partition: PartitionEntry, leaf: QueueEntry): Obstacle | undefined {
   if (partition.state === "Stopped") return { kind: "stopped", path: "root" };
   const stopped = findStopped(leaf);
@@ -98,7 +98,8 @@ export class ObstacleFinder {
   constructor(private readonly view: View) {}
 
   /**
-   * The pending reason of an ask, apart from those common to its leaf; undefined: it is schedulable.
+   * The pending reason of an ask, apart from those common to its leaf; undefined: it is
+   * schedulable.
    *
    * @param atGate  the result of the start gate, if its gang waits there
    */

@@ -20,11 +20,11 @@ import { isSame, type Resources } from "../../core/model/resources/resources.js"
 import { addFewestNodes } from "../add-fewest-nodes.js";
 import { domainToGrow, isInDomain } from "../obstacles/topology.js";
 
-/** A kind of node that an autoscaler can bring. */
+/** A node type that an autoscaler can add. */
 export interface NodeShape {
   readonly name: string;
   readonly resources: Resources;
-  /** What the host is shown of it; absent: none. */
+  /** Its labels; default: none. */
   readonly attributes?: Readonly<Record<string, string>>;
 }
 
@@ -36,10 +36,7 @@ interface AddedNode {
 /** How many members of a size a node may take. */
 type NodeLimit = NonNullable<PlanOptions["limitOn"]>;
 
-/**
- * Where asks would stand if nodes came: in what is free first, then on new nodes. Everything is as
- * it was after `rewind`.
- */
+/** Places asks tentatively, in free capacity first and then on new nodes, until `rollback`. */
 export class NewNodes {
   private readonly transaction: Transaction;
   private readonly added: AddedNode[] = [];
@@ -103,13 +100,13 @@ export class NewNodes {
   }
 
   /** Restores the index. */
-  rewind(): void {
+  rollback(): void {
     this.transaction.rollback();
   }
 
   /**
-   * Adds nodes of the first shape that helps. Of shapes that differ only in their attributes, such as
-   * one per rack, it takes the one that needs the fewest.
+   * Adds nodes of the first shape that helps. Of shapes that differ only in their attributes, such
+   * as one per rack, it takes the one that needs the fewest.
    */
   private growDomain(
     { asks }: Demand,

@@ -6,10 +6,13 @@ import { findDemandShortage } from "../../core/ledger/accounts.js";
 import type { AccountName } from "../../core/model/queue/account-name.js";
 
 /**
- * Why new nodes would not help an ask: a queue, or `root` for the partition, is stopped; its
- * application has to do something itself; a quota, a limit or others whose turn it is hold it back
- * at a level, alone or with those who are listed before; it can run on one node only; no shape that
- * is offered holds it, or all of its gang.
+ * Why new nodes would not help an ask:
+ * - `stopped`: its queue, or the partition (`root`), is stopped.
+ * - `own-application`: it waits for its own application.
+ * - `held`: a quota or limit is used up, reserved, or needed by other outstanding asks.
+ * - `required-node`: it can run on one node only.
+ * - `nominated`: preemption is already freeing a node for it.
+ * - `no-shape`: no offered shape holds it or its gang.
  */
 export type LeftOutReason =
   | { readonly kind: "stopped"; readonly path: string }
@@ -19,12 +22,12 @@ export type LeftOutReason =
   | { readonly kind: "nominated" }
   | { readonly kind: "no-shape" };
 
-/** Asks that are helped together or not at all: one, or the placeholders of a gang. */
+/** Asks that start together: a single ask, or the minimum of a gang. */
 export interface Unit {
   readonly asks: readonly MemberEntry[];
   /** For a surplus member of a gang that has not started: the unit that has to start first. */
   readonly minimum?: Unit;
-  /** Undefined: only the cluster is in the way, or an earlier gang that wants it too. */
+  /** Undefined: taken alone, it lacks only nodes. */
   readonly because: LeftOutReason | undefined;
 }
 
@@ -40,7 +43,7 @@ export function unitsOf({ applications, order }: QueueEntry): Unit[] {
   return units;
 }
 
-/** @param units  those listed so far, to be added to */
+/** Appends the units of one application to `units`. */
 function listUnits(bundles: readonly Bundle[], units: Unit[]): void {
   const own: Unit[] = [];
   const gang = bundles.filter((bundle) =>
@@ -68,7 +71,7 @@ function byFirst({ asks: [a] }: Unit, { asks: [b] }: Unit): number {
   return a === undefined || b === undefined ? 0 : memberOrder(a, b);
 }
 
-/** What new nodes would not change. */
+/** A reason that new nodes would not remove. */
 function findReason(bundle: Bundle): LeftOutReason | undefined {
   const { requiredNode: nodeID } = bundle;
   const course = courseOf(bundle);

@@ -35,18 +35,18 @@ export function subtractOnlyExisting(base: Sparse, change: Sparse): Sparse {
   return base && sparseOf(typesOf(base), (type) => differenceAt(type, base, change));
 }
 
-/** What a subtraction left, and of which types there was too little. */
+/** The result of a subtraction, and the resources that were insufficient. */
 export interface NonNegativeRest {
   readonly rest: SparseResources;
   /** The types that would have gone below 0, ascending, and now are 0. */
   readonly short: readonly ResourceType[];
-  /** Null where nothing was short. */
+  /** Null if all were sufficient. */
   readonly message: string | null;
 }
 
 /**
- * The difference, in which no type of `b` goes below 0; a negative amount in a type that `b` lacks
- * stays. The rest is good to use, whatever was short. Source: Q-10.
+ * The difference, clamped at 0 for the types of `b`; other negative amounts stay. The result is
+ * valid even after clamping. Source: Q-10.
  */
 export function subtractNonNegative(a: Sparse, b: Sparse): NonNegativeRest {
   const isShort = (type: ResourceType) => hasType(b, type) && differenceAt(type, a, b) < 0;
@@ -59,8 +59,7 @@ export function subtractNonNegative(a: Sparse, b: Sparse): NonNegativeRest {
 }
 
 /**
- * Each amount times a factor, cut off toward 0. Nothing named by null or by a factor of 0.
- * Source: Q-07.
+ * Each amount times a factor, truncated toward 0. Empty for null or a factor of 0. Source: Q-07.
  *
  * @param factor  finite
  */

@@ -9,8 +9,8 @@ import { compareShares } from "../../core/model/resources/share.js";
 import { commonTypes, orNone, type Sparse } from "../../core/model/resources/sparse/sparse.js";
 
 /**
- * The share of `total` for each type that is named, ascending; the raw amount where the total
- * says nothing or 0. Source: Q-24.
+ * The share of `total` for each type, ascending; the raw amount where the total is absent or 0.
+ * Source: Q-24.
  */
 export function ascendingShares(resources: Sparse, total: Sparse): number[] {
   return typesOf(orNone(resources))
@@ -31,7 +31,10 @@ export function compareUsage(a: Sparse, b: Sparse, total: Sparse): number {
   return compareAscendingShares(ascendingShares(a, total), ascendingShares(b, total));
 }
 
-/** The largest share of `a` by that of `b`: 1 where both are 0, else endless by 0. Source: Q-27. */
+/**
+ * The ratio of the largest shares of `a` and `b`: 1 if both are 0, infinite if only `b`'s is.
+ * Source: Q-27.
+ */
 export function fairnessRatio(a: Sparse, b: Sparse, total: Sparse): number {
   const [mine, other] = [largestShare(a, total), largestShare(b, total)];
   if (other === 0) return mine === 0 ? 1 : Number.POSITIVE_INFINITY;

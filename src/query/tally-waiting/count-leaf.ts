@@ -15,13 +15,13 @@ import { describeStop } from "../obstacles/describe-stop.js";
 import { findCommon, isGated, ObstacleFinder } from "../obstacles/find-obstacle.js";
 import { reservationsKey } from "../obstacles/reservations.js";
 
-/** What is in the way of asks; undefined: nothing. */
+/** The kind of a pending reason; undefined: schedulable. */
 type Kind = Obstacle["kind"] | undefined;
 
-/** Takes down what is in the way of asks that are alike. */
+/** Records the pending reason of a set of equivalent asks. */
 type Count = (bundle: Bundle, kind: Kind) => void;
 
-/** Counts the asks of a leaf by what is in their way. */
+/** Counts the asks of a leaf by pending reason. */
 export function countLeaf(
   view: View,
   partition: PartitionEntry,
@@ -60,7 +60,7 @@ function kindsByClass(view: View, leaf: QueueEntry): (bundle: Bundle) => Kind {
   };
 }
 
-/** Counts gangs that have yet to start by what the gate says to them, asked in their order. */
+/** Counts gangs by the result of the start gate, evaluated in scheduling order. */
 function countGangs(view: View, gangs: readonly Bundle[], count: Count): void {
   const gate = new Gate(view);
   let last: { readonly app: ApplicationEntry; readonly stop: Stop } | undefined;
@@ -74,25 +74,25 @@ function countGangs(view: View, gangs: readonly Bundle[], count: Count): void {
 }
 
 /**
- * A gatekeeper with a memory. The first gang of a line may hold back others, those of its own line
- * among them. From the second on they fare alike, until the first of another line is asked.
+ * A start gate with cached results. The first gang of an equivalence class may block later ones.
+ * From its second gang on, a class has one result, until a new class is evaluated.
  */
 class Gate {
-  private readonly keeper: Gatekeeper;
+  private readonly admission: Gatekeeper;
   private readonly lines = new Set<Line | null>();
   private readonly stops = new Map<Line | null, Stop>();
   private readonly kinds = new Map<Stop, Kind>();
 
   constructor(private readonly view: View) {
-    this.keeper = new Gatekeeper(view);
+    this.admission = new Gatekeeper(view);
   }
 
-  /** What stops a gang; undefined: it may start. */
+  /** What blocks a gang; undefined: it may start. */
   ask(bundle: Bundle): Stop | undefined {
     const { line } = bundle;
     const known = this.stops.get(line);
     if (known !== undefined) return known;
-    const outcome = this.keeper.ask(bundle);
+    const outcome = this.admission.ask(bundle);
     if (!isStop(outcome)) return undefined;
     if (this.lines.has(line)) this.stops.set(line, outcome);
     else this.stops.clear();
@@ -100,7 +100,7 @@ class Gate {
     return outcome;
   }
 
-  /** What is in the way of the asks of a gang that was stopped. */
+  /** The pending reason of a blocked gang. */
   kindOf({ asks: { first } }: Bundle, stop: Stop): Kind {
     const kind = this.kinds.get(stop) ?? (first && describeStop(this.view, first, stop).kind);
     this.kinds.set(stop, kind);

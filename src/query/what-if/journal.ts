@@ -2,14 +2,14 @@ import type { Millis } from "../../core/base/time.js";
 import type { Ignored, Release, UpdateResponse } from "../../core/contract/response.js";
 import type { DelayedMember, NamedMember, Outcome, PlacedMember } from "./outcome.js";
 
-/** What was said on one way on from a state, by whom it is about. */
+/** The placements, evictions and rejections of one simulation. */
 export class Journal {
   private readonly placed = new Map<string, PlacedMember>();
   private readonly evicted = new Map<string, Release>();
   private readonly refused: Outcome["refused"][number][] = [];
   private readonly ignored: Ignored[] = [];
 
-  /** Notes what was said at an instant. */
+  /** Records a response. */
   note(response: UpdateResponse, at: Millis): void {
     for (const { partitionName, applicationID, allocationKey, nodeID } of response.newAllocations) {
       const member = Object.freeze({ partitionName, applicationID, allocationKey, nodeID, at });
@@ -27,7 +27,7 @@ export class Journal {
     this.ignored.push(...response.ignored);
   }
 
-  /** What is other than on another way. */
+  /** The difference from another simulation. */
   comparedWith(other: Journal): Omit<Outcome, "waiting" | "explanations"> {
     const sooner = ({ at }: PlacedMember, than: PlacedMember | undefined) =>
       than === undefined || at < than.at;

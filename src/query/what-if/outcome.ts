@@ -17,27 +17,27 @@ export interface NamedMember extends MemberName {
   readonly partitionName: string;
 }
 
-/** One that gets its place, or gets it earlier. */
+/** A member that is placed only with the change, or earlier. */
 export interface PlacedMember extends NamedMember {
   readonly nodeID: NodeID;
   readonly at: Millis;
 }
 
-/** One that gets its place later, or not by then. */
+/** A member that the change delays. */
 export interface DelayedMember extends NamedMember {
-  /** Null: not by then. */
+  /** Null: not within the simulated time. */
   readonly at: Millis | null;
   readonly otherwiseAt: Millis;
 }
 
-/** What a change would make of a state, compared with letting things go without it. */
+/** The effects of a change, compared with no change. */
 export interface Outcome {
   /** In the order in which they are placed. */
   readonly placed: readonly PlacedMember[];
   readonly delayed: readonly DelayedMember[];
   /**
-   * Whatever has to go, for others or as its node, application or time is gone. Placeholders that
-   * are taken over are not in it.
+   * Allocations lost to preemption, a timeout, or the removal of their node or application.
+   * Replaced placeholders are not listed.
    */
   readonly evicted: readonly Release[];
   readonly refused: readonly (
@@ -48,8 +48,8 @@ export interface Outcome {
   )[];
   /** Requests that change nothing. */
   readonly ignored: readonly Ignored[];
-  /** Of each application that the requests ask something for: an ask that waits, and for what. */
+  /** One pending ask, with its reason, for each application that the requests add asks to. */
   readonly waiting: readonly WaitingAsk[];
-  /** The answers to what was to be explained, as far as anything waits. */
+  /** The answers to `Proposal.explain`, for subjects that are still pending. */
   readonly explanations: readonly Explanation[];
 }

@@ -14,11 +14,11 @@ import type { SchedulerState } from "../../core/model/state.js";
 import { lookInto } from "../look-into.js";
 
 /**
- * Answers what one call would lead to; the state keeps an index. Where nothing is asked for but
- * new applications, the call works with that index, and they are taken out of it again: a question
- * costs about as much as the call, however much there is. Source: X-01.
+ * Evaluates one call without taking the index from the state. A call that only adds applications
+ * borrows the index and removes them again, so its cost does not depend on the size of the state.
+ * Source: X-01.
  *
- * @param read  must not advance what it is shown
+ * @param read  must not advance the state that it receives
  */
 export function tryCall<Answer>(
   state: SchedulerState,
@@ -34,7 +34,7 @@ export function tryCall<Answer>(
   const next = advance(state, { requests }, state.now, host);
   const answer = read(next);
   if (next.state === state) return answer;
-  if (!takeBack(state, next.state, added, host)) lookInto(state, host, () => undefined);
+  if (!restoreIndex(state, next.state, added, host)) lookInto(state, host, () => undefined);
   return answer;
 }
 
@@ -60,10 +60,10 @@ function newApplications(
 }
 
 /**
- * Takes new applications out of the state that they led to, and gives its index back to the one
- * before; false where something else has changed as well.
+ * Removes the added applications and returns the index to the original state. False if anything
+ * else has changed.
  */
-function takeBack(
+function restoreIndex(
   state: SchedulerState,
   next: SchedulerState,
   added: readonly ApplicationName[],
@@ -84,12 +84,12 @@ function takeBack(
   return true;
 }
 
-/** Whether two partitions say the same, but for when something has changed. */
+/** Whether two partitions are equal apart from `changedAt`. */
 function isAsBefore(now: Partition, before: Partition | undefined): boolean {
   return before !== undefined && isSame({ ...now, changedAt: before.changedAt }, before);
 }
 
-/** Goes no deeper than two values differ: equal tables are equal trees that share most branches. */
+/** Deep equality that skips shared references, which make up most of two equal tables. */
 function isSame(now: unknown, before: unknown): boolean {
   if (now === before) return true;
   if (typeof now !== "object" || typeof before !== "object" || !now || !before) return false;

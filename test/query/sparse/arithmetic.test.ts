@@ -84,7 +84,7 @@ describe("Q-09 only the types of the base count", () => {
     );
   });
 
-  test("a copy is none that changes with its base", () => {
+  test("a copy does not change with its base", () => {
     const base: Record<string, number> = { a: 1 };
     const copy = subtractOnlyExisting(base, null);
     base["a"] = 9;

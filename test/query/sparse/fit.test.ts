@@ -72,7 +72,7 @@ describe("Q-13 how badly a target is missed", () => {
     expect(missScore(resources, target)).toBe(score);
   });
 
-  test("0 exactly where the target, as a wish, fits", () => {
+  test("0 exactly where the target fits", () => {
     fc.assert(
       fc.property(someSparse, someSparse, (resources, target) => {
         fc.pre(resources !== null);

@@ -10,7 +10,7 @@ import {
 } from "../../../src/query/sparse/shares.js";
 import { someSparse } from "./some-sparse.js";
 
-describe("Q-24 shares, ascending: by the total, or raw where that says nothing", () => {
+describe("Q-24 shares, ascending: of the total, or raw without one", () => {
   test.each<[Sparse, total: Sparse, shares: number[]]>([
     [{ a: 6, b: 1 }, { a: 10, b: 10 }, [0.1, 0.6]],
     [{ a: 5 }, null, [5]],
@@ -61,7 +61,7 @@ describe("Q-25 shares compare from the largest down; then what is left over deci
     expect(compareUsage(b, a, total)).toBe(0 - sign);
   });
 
-  test("sorts: any two are told apart the same from both sides, any three without a circle", () => {
+  test("the order is antisymmetric and transitive", () => {
     fc.assert(
       fc.property(someSparse, someSparse, someSparse, someSparse, (a, b, c, total) => {
         const [ab, bc] = [compareUsage(a, b, total), compareUsage(b, c, total)];

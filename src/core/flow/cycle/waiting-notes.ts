@@ -22,7 +22,7 @@ export function noteHeld(view: View): void {
   const known = index.lookouts.get(state);
   view.lookout = known ?? new Lookout();
   if (known !== undefined) return;
-  const { now } = lookAgain(view.lookout, partitions, leavesOf(partitions));
+  const { now } = refreshTracked(view.lookout, partitions, leavesOf(partitions));
   for (const key of findHeld(now).keys()) view.lookout.held.add(key);
   index.lookouts.set(state, view.lookout);
 }
@@ -48,35 +48,35 @@ export function noteWaiting(view: View, before: SchedulerState): void {
   const isKept = index.lookouts.delete(before);
   const gone = isKept ? [] : lookout.clear();
   const leaves = isKept ? lookout.findChanged(partitions) : leavesOf(partitions);
-  const { known, now } = lookAgain(lookout, partitions, leaves);
-  tellHeld(view, lookout.held, inTurn([...gone, ...known]), findHeld(now));
+  const { known, now } = refreshTracked(lookout, partitions, leaves);
+  reportBlocked(view, lookout.held, inTurn([...gone, ...known]), findHeld(now));
   const due = new Set([...now, ...lookout.findDue(before.now, view.now)]);
   for (const ask of inTurn(due)) if (isDue(ask, before, view.now)) noteRefusals(view, ask);
 }
 
-/** @param told the blocks that were already reported; updated in place */
-function tellHeld(
+/** @param reported the blocks that were already reported; updated in place */
+function reportBlocked(
   view: View,
-  told: Set<string>,
+  reported: Set<string>,
   known: readonly MemberEntry[],
   held: ReadonlyMap<string, Held>,
 ): void {
   for (const old of known) {
     for (const hold of holds) {
       const key = keyOf(hold, old);
-      if (held.has(key) || !told.delete(key)) continue;
+      if (held.has(key) || !reported.delete(key)) continue;
       const ask = findAgain(view, old);
       if (ask !== undefined && !hold.isHeld(ask)) hold.tell(view, ask, false);
     }
   }
   for (const [key, { hold, ask }] of held) {
-    if (!told.has(key)) hold.tell(view, ask, true);
-    told.add(key);
+    if (!reported.has(key)) hold.tell(view, ask, true);
+    reported.add(key);
   }
 }
 
 /** Rescans leaves and returns the asks tracked there before and now. */
-function lookAgain(
+function refreshTracked(
   lookout: Lookout,
   partitions: readonly PartitionEntry[],
   leaves: Iterable<QueueEntry>,

@@ -14,21 +14,21 @@ function* countersOnlyGrow(step: Step): Iterable<string> {
   }
 }
 
-/** I-14: a takeover puts one member in the place of another, which is gone and was no smaller. */
-function* takeoversDoNotRaise(step: Step): Iterable<string> {
+/** I-14: a replaced placeholder is gone, and was no smaller than its member. */
+function* replacementsDoNotGrow(step: Step): Iterable<string> {
   for (const survivor of survivorsOf(step)) {
     const { before, after } = survivor;
     for (const allocation of after.allocations.rows()) {
       if (allocation.placeholderCreatedAt === null || before.allocations.has(allocation.key))
         continue;
-      const flaw = flawOfTakeover(survivor, allocation);
-      if (flaw !== undefined) yield `I-14 ${after.id} ${allocation.key} ${flaw}`;
+      const violation = checkReplacement(survivor, allocation);
+      if (violation !== undefined) yield `I-14 ${after.id} ${allocation.key} ${violation}`;
     }
   }
 }
 
-/** The rules about takeovers. */
-export const takeoverRules: readonly StepRule[] = [countersOnlyGrow, takeoversDoNotRaise];
+/** The rules about placeholder replacement. */
+export const replacementRules: readonly StepRule[] = [countersOnlyGrow, replacementsDoNotGrow];
 
 function isBehind(later: TaskGroup, earlier: TaskGroup): boolean {
   return (
@@ -38,18 +38,19 @@ function isBehind(later: TaskGroup, earlier: TaskGroup): boolean {
   );
 }
 
-/** Confirmations are requests and come before scheduling: what is taken over was so before. */
-function flawOfTakeover({ before, after }: Survivor, taken: Allocation): string | undefined {
+/** Confirmations precede scheduling, so a completed replacement began in an earlier call. */
+function checkReplacement({ before, after }: Survivor, taken: Allocation): string | undefined {
   const ask = before.asks.get(taken.key);
   const placeholder = before.allocations.get(ask?.claim?.releases[0]?.allocationKey ?? "");
-  if (ask === undefined || placeholder === undefined) return "took over what it did not wait for";
+  if (ask === undefined || placeholder === undefined)
+    return "replaced a placeholder that it did not wait for";
   if (after.allocations.get(placeholder.key)?.order === placeholder.order) {
-    return `took over ${placeholder.key}, which is still there`;
+    return `replaced ${placeholder.key}, which is still there`;
   }
-  // Another size than it waited with: it was resized in the same call.
+  // It was resized in the same call.
   if (!isSame(ask.resources, taken.resources)) return undefined;
   const isLarger = typesOf(taken.resources).some(
     (type) => amountOf(taken.resources, type) > amountOf(placeholder.resources, type),
   );
-  return isLarger ? `is larger than ${placeholder.key}, which it took over` : undefined;
+  return isLarger ? `is larger than ${placeholder.key}, which it replaced` : undefined;
 }

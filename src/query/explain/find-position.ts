@@ -16,14 +16,14 @@ import { demandFor } from "../obstacles/describe-stop.js";
 import type { Rival, Turn, TurnKey } from "./explanation.js";
 import { firstOf } from "./first-of.js";
 
-const mostNamed = 10;
+const maxNamed = 10;
 
 /**
- * Whose turn comes before that of an ask, in its queue and on the way to root. Source: C-16, C-17.
+ * The position of an ask in its leaf and at each level above. Source: C-16, C-17.
  *
- * @param isFree  nothing is in its way, so it may be the next
+ * @param isFree  it has no obstacle, so it may be next
  */
-export function findTurn(view: View, ask: MemberEntry, isFree: boolean): Turn {
+export function findPosition(view: View, ask: MemberEntry, isFree: boolean): Turn {
   const { app } = ask;
   const next = isFree ? findNext(view, app.partition) : undefined;
   const isPlaced = next !== undefined && next.kind !== "reserve" && next.kind !== "cancel";
@@ -33,10 +33,10 @@ export function findTurn(view: View, ask: MemberEntry, isFree: boolean): Turn {
   const inLeaf: ApplicationEntry[] = [];
   for (const other of app.queue.applications)
     if (order(other, app) < 0 && !privileged.has(other)) inLeaf.push(other);
-  const first = firstOf(inLeaf, order, mostNamed).map(
+  const first = firstOf(inLeaf, order, maxNamed).map(
     (other) => [other, keyInLeaf(other, app)] as const,
   );
-  const named = [...privileged, ...first].slice(0, mostNamed);
+  const named = [...privileged, ...first].slice(0, maxNamed);
   return Object.freeze({
     isNext: isPlaced && membersOf(next).includes(ask),
     ahead: privileged.size + inLeaf.length,
@@ -83,7 +83,7 @@ function queuesBefore(leaf: QueueEntry): Rival[] {
     const { waiting, settings } = queue.parent;
     const siblings: QueueEntry[] = [];
     for (const sibling of waiting) {
-      if (sibling === queue || siblings.length === mostNamed) break;
+      if (sibling === queue || siblings.length === maxNamed) break;
       siblings.push(sibling);
     }
     const keys = [
@@ -99,15 +99,12 @@ function queuesBefore(leaf: QueueEntry): Rival[] {
   return rivals;
 }
 
-/** Between those that nothing else tells apart. Source: Q-141. */
+/** The tie-breaker between queues. Source: Q-141. */
 function demandOrName(first: QueueEntry, other: QueueEntry): TurnKey {
   return pendingOrder(first, other) === 0 ? "name" : "demand";
 }
 
-/**
- * The key by which one goes before another: the only one that turns the order round when they
- * change it with each other.
- */
+/** The sort key that decides between two items: swapping its values reverses their order. */
 function keyBetween<Keys extends object>(
   first: Keys,
   other: Keys,

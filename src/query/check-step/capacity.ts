@@ -15,10 +15,10 @@ import {
   type ResourceType,
   typesOf,
 } from "../../core/model/resources/resources.js";
-import { allocationsTold, type Step, type StepRule, schedulingSurelyFrom } from "./step.js";
+import { allocationEffects, type Step, type StepRule, schedulingSurelyFrom } from "./step.js";
 
-/** I-08: scheduling puts nothing on a node that has no room for it. */
-function* nodesKeepTheirRoom(step: Step): Iterable<string> {
+/** I-08: scheduling does not overcommit a node. */
+function* nodesWithinCapacity(step: Step): Iterable<string> {
   for (const node of step.after.nodes.rows()) {
     const earlier = step.before.nodes.get(node.id);
     for (const type of typesOf(node.allocated)) {
@@ -32,12 +32,12 @@ function* nodesKeepTheirRoom(step: Step): Iterable<string> {
   }
 }
 
-/** I-15: scheduling lifts no queue over its ceiling. */
-function* queuesKeepTheirCeilings(step: Step): Iterable<string> {
+/** I-15: scheduling does not exceed a queue's maximum. */
+function* queuesWithinMaximum(step: Step): Iterable<string> {
   for (const queue of step.after.queues.rows()) {
     const earlier = step.before.queues.get(queue.path);
     const max = queue.settings.max?.max ?? noResources;
-    for (const type of liftedOver(max, queue, earlier)) {
+    for (const type of exceededTypes(max, queue, earlier)) {
       const cause = causeInQueue(step, queue, type);
       const found = `${type} ${amountOf(queue.allocated, type)} of ${amountOf(max, type)}`;
       if (cause !== undefined) yield `I-15 ${queue.path} ${found}: ${cause}`;
@@ -45,12 +45,12 @@ function* queuesKeepTheirCeilings(step: Step): Iterable<string> {
   }
 }
 
-/** Q-191: scheduling lifts no user over its limits. */
+/** Q-191: scheduling does not exceed a user limit. */
 function* usersKeepTheirLimits(step: Step): Iterable<string> {
   yield* usagesKeepTheirLimits(step, "users", findUserLimit, (app) => app.submission.user);
 }
 
-/** Q-191: scheduling lifts no group over its limits. */
+/** Q-191: scheduling does not exceed a group limit. */
 function* groupsKeepTheirLimits(step: Step): Iterable<string> {
   yield* usagesKeepTheirLimits(step, "groups", findGroupLimit, (app) => app.group);
 }
@@ -65,7 +65,7 @@ function* usagesKeepTheirLimits(
     const { name, path } = usage;
     const limits = step.after.queues.get(path)?.settings.limits ?? [];
     const max = findLimit(limits, name)?.maxResources ?? noResources;
-    for (const type of liftedOver(max, usage, { allocated: heldBefore(step, usage, nameOf) })) {
+    for (const type of exceededTypes(max, usage, { allocated: heldBefore(step, usage, nameOf) })) {
       const its = placedBelow(step.after, path).filter(({ app }) => nameOf(app) === name);
       const cause = causeAmong(step, its, type);
       const found = `${type} ${amountOf(usage.allocated, type)} of ${amountOf(max, type)}`;
@@ -74,7 +74,7 @@ function* usagesKeepTheirLimits(
   }
 }
 
-/** What was held before, at a queue, by those who are charged there now: a reload may move them. */
+/** The earlier usage of the applications now charged to a limit, which a reload may change. */
 function heldBefore(
   { before, after }: Step,
   { name, path }: Pick<Usage, "name" | "path">,
@@ -86,10 +86,10 @@ function heldBefore(
   return sumOf(its.map(({ allocation }) => allocation.resources));
 }
 
-/** The rules about what limits scheduling. */
-export const ceilingRules: readonly StepRule[] = [
-  nodesKeepTheirRoom,
-  queuesKeepTheirCeilings,
+/** The rules about capacities, quotas and limits. */
+export const capacityRules: readonly StepRule[] = [
+  nodesWithinCapacity,
+  queuesWithinMaximum,
   usersKeepTheirLimits,
   groupsKeepTheirLimits,
 ];
@@ -98,8 +98,8 @@ interface Holder {
   readonly allocated: Resources;
 }
 
-/** The types of which something holds more than is allowed, and more than before. */
-function liftedOver(max: Resources, after: Holder, before: Holder | undefined): ResourceType[] {
+/** The resources whose usage has grown and exceeds the maximum. */
+function exceededTypes(max: Resources, after: Holder, before: Holder | undefined): ResourceType[] {
   return typesOf(max).filter((type) => {
     const held = amountOf(after.allocated, type);
     return held > amountOf(max, type) && held > amountOf(before?.allocated ?? noResources, type);
@@ -113,7 +113,7 @@ interface Placed {
 
 function causeOnNode(step: Step, node: Node, type: ResourceType): string | undefined {
   const held = newHoldOn(step, node.id, type);
-  if (held !== undefined) return `room is held for ${held}`;
+  if (held !== undefined) return `capacity is held for ${held}`;
   return causeAmong(
     step,
     placedIn(step.after).filter((one) => one.allocation.nodeID === node.id),
@@ -126,8 +126,8 @@ function causeInQueue(step: Step, queue: Queue, type: ResourceType): string | un
 }
 
 /**
- * Why a total cannot be over its limit by requests alone: nothing came or grew, or the last to
- * come was placed by scheduling, which checks the limit, and no request follows scheduling.
+ * Evidence that requests alone did not cause an excess: no allocation is new or larger, or the
+ * latest was scheduled, and no request follows scheduling.
  */
 function causeAmong(
   step: Step,
@@ -143,17 +143,17 @@ function causeAmong(
     return size > (was === undefined ? 0 : amountOf(was.resources, type));
   });
   const [last] = [...grown].sort((a, b) => b.allocation.order - a.allocation.order);
-  if (last === undefined) return "nothing came and nothing grew";
+  if (last === undefined) return "no allocation is new or larger";
   const isNew = !earlier.has(last.allocation.order);
   return isNew && wasSurelyScheduled(step, last) ? `${last.allocation.key} was placed` : undefined;
 }
 
 function wasSurelyScheduled(step: Step, { app, allocation }: Placed): boolean {
   const from = schedulingSurelyFrom(step);
-  return allocationsTold(step, app.id, allocation.key).some((at) => at >= from);
+  return allocationEffects(step, app.id, allocation.key).some((at) => at >= from);
 }
 
-/** A parked ask for which scheduling has taken room on the node in this step. Source: G-36. */
+/** An ask awaiting replacement for which this step took capacity on the node. Source: G-36. */
 function newHoldOn({ before, after }: Step, nodeID: string, type: ResourceType) {
   for (const app of after.applications.rows()) {
     for (const ask of app.asks.rows()) {

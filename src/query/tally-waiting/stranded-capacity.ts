@@ -3,11 +3,11 @@ import { fitsOn, freeOn } from "../../core/index/scarcity.js";
 import { type Amounts, type Size, shift } from "../../core/model/resources/amounts.js";
 
 /**
- * What is free on nodes that have no room for anybody who waits; nothing while nobody does.
+ * Free capacity on nodes that fit none of the pending `sizes`; empty if there are none.
  *
  * @param sizes  those that somebody waits for
  */
-export function strandedRoom(partition: PartitionEntry, sizes: ReadonlySet<Size>): Amounts {
+export function strandedCapacity(partition: PartitionEntry, sizes: ReadonlySet<Size>): Amounts {
   const stranded: Amounts = [];
   const wanted = leastOf(sizes);
   if (wanted.length === 0) return stranded;
@@ -20,7 +20,7 @@ export function strandedRoom(partition: PartitionEntry, sizes: ReadonlySet<Size>
   return stranded;
 }
 
-/** Those that no other one fits into: where none of them has room, nobody has. */
+/** The minimal sizes: a node that fits none of them fits no other. */
 function leastOf(sizes: ReadonlySet<Size>): Size[] {
   const least: Size[] = [];
   for (const size of sizes) {

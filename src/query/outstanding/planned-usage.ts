@@ -2,11 +2,11 @@ import type { Account, ApplicationEntry } from "../../core/index/entries.js";
 import { roomAt } from "../../core/index/scarcity.js";
 import { type Amounts, type Sum, shift } from "../../core/model/resources/amounts.js";
 
-/** What the asks listed so far would take of quotas and limits, root's cluster left out. */
-export class Promised {
+/** The quota that the asks listed so far would use. The cluster capacity is ignored. */
+export class PlannedUsage {
   private readonly taken = new Map<Account, Amounts>();
 
-  /** Where there is too little for a size besides what was taken; undefined: nowhere. */
+  /** The first quota scope without headroom for a size on top of the planned usage. */
   findFull({ accounts }: ApplicationEntry, { types, amounts }: Sum): Account | undefined {
     return accounts.find((account) => {
       if (account.max === null || account.isCluster) return false;
@@ -17,7 +17,7 @@ export class Promised {
     });
   }
 
-  /** Takes room on the way of an application to root, where anything is bounded. */
+  /** Adds a size to each bounded quota scope of an application. */
   take({ accounts }: ApplicationEntry, { types, amounts }: Sum): void {
     for (const account of accounts) {
       if (account.max === null || account.isCluster) continue;

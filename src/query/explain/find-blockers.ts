@@ -14,21 +14,21 @@ import { tentatively } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
 import { isEmpty } from "../../core/model/resources/amounts.js";
 import { demandFor } from "../obstacles/describe-stop.js";
-import { askGateFor } from "../obstacles/find-obstacle.js";
+import { runStartGateFor } from "../obstacles/find-obstacle.js";
 import { domainToGrow, isInDomain } from "../obstacles/topology.js";
 import { attempt, isWithGang } from "./attempt.js";
-import { heldBy } from "./find-holders.js";
+import { heldBy } from "./find-consumers.js";
 import { firstOf } from "./first-of.js";
 
-/** How many are tried, and of how many it is seen whether that is worth it. */
-const [mostTries, mostLookedAt] = [5, 200];
+/** How many candidates are tried per criterion, and how many are screened. */
+const [maxTries, maxScreened] = [5, 200];
 
 /**
- * The smallest application whose end lets an ask go, if it is among the first that look so.
+ * A small application without which an ask would fit. Only likely candidates are tried.
  *
- * @param holders  the other applications that hold anything
+ * @param holders  the other applications with allocations
  */
-export function findEnding(
+export function findApplicationToStop(
   view: View,
   ask: MemberEntry,
   holders: readonly ApplicationEntry[],
@@ -47,7 +47,7 @@ export function findEnding(
       // What a reservation holder takes of the freed capacity shows when the remedy is verified.
       return next === undefined || next.at === "reserved";
     });
-  return likelyOnes(view, ask, stop, type, holders, smallest).find(isEnough);
+  return candidatesToStop(view, ask, stop, type, holders, smallest).find(isEnough);
 }
 
 function runsInDomain(
@@ -57,7 +57,7 @@ function runsInDomain(
     [...members.values()].some(({ node }) => node !== null && isInDomain(node, domain));
 }
 
-function likelyOnes(
+function candidatesToStop(
   view: View,
   ask: MemberEntry,
   stop: Stop,
@@ -66,37 +66,37 @@ function likelyOnes(
   smallest: Order<ApplicationEntry>,
 ): readonly ApplicationEntry[] {
   if (stop.at === "account") {
-    return firstOf(holders, smallest, mostTries, (other) => holdsEnough(other, stop));
+    return firstOf(holders, smallest, maxTries, (other) => holdsEnough(other, stop));
   }
   if (isWithGang(ask)) {
     // Small applications rarely free enough, so those in the closest domain and the largest follow.
-    const largest = firstOf(holders, (a, b) => smallest(b, a), mostTries).reverse();
+    const largest = firstOf(holders, (a, b) => smallest(b, a), maxTries).reverse();
     return [
       ...new Set([
-        ...firstOf(holders, smallest, mostTries),
-        ...firstOf(holders, smallest, mostTries, runsInDomain(domainToGrow(view, demandFor(ask)))),
+        ...firstOf(holders, smallest, maxTries),
+        ...firstOf(holders, smallest, maxTries, runsInDomain(domainToGrow(view, demandFor(ask)))),
         ...largest,
       ]),
     ];
   }
   const need = ask.size.amounts[ask.size.types.indexOf(type)] ?? 0;
   const missing = need - mostFree(ask.app.partition, type);
-  const large = firstOf(holders, smallest, mostLookedAt, (other) => heldBy(other, type) >= missing);
-  return large.filter((other) => leavesRoom(other, need, type)).slice(0, mostTries);
+  const large = firstOf(holders, smallest, maxScreened, (other) => heldBy(other, type) >= missing);
+  return large.filter((other) => freesNode(other, need, type)).slice(0, maxTries);
 }
 
-/** The gangs that have to end before one is asked itself; undefined: too many. Source: S-23. */
+/** The gangs that block an ask at the start gate; empty if there are too many. Source: S-23. */
 export function findAhead(view: View, ask: MemberEntry): ApplicationEntry[] {
   const ahead = new Set<ApplicationEntry>();
-  while (ahead.size < mostTries) {
-    const stop = askGateFor(view, ask.app, ahead);
+  while (ahead.size < maxTries) {
+    const stop = runStartGateFor(view, ask.app, ahead);
     if (stop?.at !== "gang") return [...ahead];
     ahead.add(stop.ahead);
   }
   return [];
 }
 
-/** Whether the end of an application gives an account back what somebody lacks there. */
+/** Whether stopping an application would cover a quota shortage. */
 function holdsEnough(other: ApplicationEntry, { account, what, need }: Shortage): boolean {
   if (!other.accounts.includes(account)) return false;
   if (what === "place") return account.kind === "queue" ? takesPlace(other) : other.life.counted;
@@ -107,7 +107,7 @@ function holdsEnough(other: ApplicationEntry, { account, what, need }: Shortage)
   return heldBy(other, what) + (other.owed[what] ?? 0) >= need - roomAt(account, what);
 }
 
-/** The most that an open node has free of a type. */
+/** The largest free amount of a resource on any available node. */
 function mostFree({ nodes }: PartitionEntry, type: number): number {
   let most = 0;
   for (const node of nodes.values()) if (isOpen(node)) most = Math.max(most, freeOn(node, type));
@@ -115,7 +115,7 @@ function mostFree({ nodes }: PartitionEntry, type: number): number {
 }
 
 /** Whether a node would have as much of a type as is needed without an application. */
-function leavesRoom({ members }: ApplicationEntry, need: number, type: number): boolean {
+function freesNode({ members }: ApplicationEntry, need: number, type: number): boolean {
   const free = new Map<NodeEntry, number>();
   for (const { node, size } of members.values()) {
     if (node === null || !isOpen(node)) continue;

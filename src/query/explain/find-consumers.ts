@@ -9,9 +9,9 @@ import type { Sum } from "../../core/model/resources/amounts.js";
 import type { Explanation, Holder } from "./explanation.js";
 import { firstOf } from "./first-of.js";
 
-const mostNamed = 5;
+const maxNamed = 5;
 
-/** The level at which an obstacle stands; null: it is a matter of its application, or of nodes. */
+/** The quota scope of an obstacle; null if it concerns the application or the nodes. */
 export function levelOf(obstacle: Obstacle | null): AccountName | null {
   if (obstacle === null) return null;
   if (obstacle.kind === "never") return levelOf(obstacle.because);
@@ -20,13 +20,13 @@ export function levelOf(obstacle: Obstacle | null): AccountName | null {
   return Object.freeze({ kind: "queue", path: obstacle.path, name: null });
 }
 
-/** What the queues on the way have left of what a limit has no room for; null: no limit is full. */
-export function leftBeside(
+/** The queue headroom in the resource that a user or group limit blocks; otherwise null. */
+export function queueHeadroom(
   view: View,
   { accounts }: Pick<ApplicationEntry, "accounts">,
   obstacle: Obstacle | null,
 ): Explanation["left"] {
-  if (obstacle?.kind === "never") return leftBeside(view, { accounts }, obstacle.because);
+  if (obstacle?.kind === "never") return queueHeadroom(view, { accounts }, obstacle.because);
   if (obstacle === null || !("resource" in obstacle) || obstacle.at.kind === "queue") return null;
   const { resource } = obstacle;
   const type = view.names.numberOf(resource);
@@ -36,11 +36,11 @@ export function leftBeside(
 }
 
 /**
- * Who has most of what an ask finds too little of: at the level that blocks, or on the nodes.
+ * The largest consumers of what an ask lacks, in the blocking quota or the cluster.
  *
- * @param holders  the other applications that hold anything
+ * @param holders  the other applications with allocations
  */
-export function findHolders(
+export function findConsumers(
   view: View,
   { app, size }: MemberEntry,
   obstacle: Obstacle | null,
@@ -56,12 +56,12 @@ export function findHolders(
     ascending(({ submission }) => submission.id),
   );
   return Object.freeze(
-    firstOf(holders, mostFirst, mostNamed, isThere).map((each) => describe(view, each)),
+    firstOf(holders, mostFirst, maxNamed, isThere).map((each) => describe(view, each)),
   );
 }
 
-/** The other applications of a partition that hold anything. */
-export function holdersBeside(own: ApplicationEntry): readonly ApplicationEntry[] {
+/** The other applications of a partition that have allocations. */
+export function otherConsumers(own: ApplicationEntry): readonly ApplicationEntry[] {
   const holders: ApplicationEntry[] = [];
   for (const other of own.partition.applications.values()) {
     if (other.realCount + other.placeholderCount > 0 && other !== own) holders.push(other);
@@ -85,7 +85,7 @@ function accountAt({ accounts, partition }: ApplicationEntry, level: AccountName
   return accounts.find(isThere) ?? partition.root;
 }
 
-/** What is short: one type at an account, or any of those that an ask wants. */
+/** The blocking resource of a quota, or else all resources of the ask. */
 function wantedOf(view: View, size: Sum, obstacle: Obstacle | null): Sum {
   if (obstacle === null) return size;
   if (obstacle.kind === "never") return wantedOf(view, size, obstacle.because);
@@ -93,7 +93,7 @@ function wantedOf(view: View, size: Sum, obstacle: Obstacle | null): Sum {
   return { types: [view.names.numberOf(obstacle.resource)], amounts: [1] };
 }
 
-/** How many times an application holds what is wanted, by the type of which it has most. */
+/** An application's usage as a multiple of a request, in its dominant resource. */
 function timesHeld(other: ApplicationEntry, { types, amounts }: Sum): number {
   let most = 0;
   types.forEach((type, i) => {
