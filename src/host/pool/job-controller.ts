@@ -4,8 +4,8 @@ import type { Partition } from "../../core/model/partition/partition.js";
 import { renderDuration } from "../../query/render-amount.js";
 import { avoidTag, encodeAvoidance } from "./avoid-machines.js";
 import type { CrashGuard } from "./crash-guard.js";
-import { Job, type JobChange, type JobState } from "./job.js";
-import { jobNote, type StoredJob } from "./job-notes.js";
+import { Job, type JobChange, type JobControl, type JobState } from "./job.js";
+import { jobNote, type StoredJob, specNote } from "./job-notes.js";
 import { type Ending, type JobProgress, noProgress } from "./job-progress.js";
 import {
   addApplication,
@@ -46,7 +46,7 @@ const preempted = "preempted by the scheduler";
  * none of them it has succeeded. Recovery relies on that, so every change that ends an attempt
  * persists the next step in the same scheduler call.
  */
-export class JobController implements AttemptListener {
+export class JobController implements AttemptListener, JobControl {
   readonly job: Job;
   /** Why the scheduler rejected the submission. */
   rejection: string | undefined;
@@ -76,16 +76,12 @@ export class JobController implements AttemptListener {
     this.remaining = spec.members;
     this.state = first.state;
     this.statuses = new StatusStream(first);
-    this.job = new Job(spec.id, this.statuses, {
-      why: () => this.why(),
-      explain: () => context.explain(spec.id),
-      cancel: () => this.stop({ state: "cancelled", why: "it was cancelled" }),
-    });
+    this.job = new Job(spec.id, this.statuses, this);
   }
 
   /** Submits a new job. */
   submit(): void {
-    this.context.outbox.persist(jobNote("plan", this.spec.id, this.spec));
+    this.context.outbox.persist(specNote(this.spec));
     this.submitRound();
     this.watchDeadline();
   }
@@ -189,6 +185,14 @@ export class JobController implements AttemptListener {
   onAbandoned(message: string): void {
     if (this.progress.ending !== null) this.abandoned ??= message;
     this.context.warn(`job "${this.spec.id}": ${message}`);
+  }
+
+  cancel(): void {
+    this.stop({ state: "cancelled", why: "it was cancelled" });
+  }
+
+  explain(): string | undefined {
+    return this.context.explain(this.spec.id);
   }
 
   /** Stops all members. The job enters `ending.state` when the last one has exited. */
@@ -333,7 +337,7 @@ export class JobController implements AttemptListener {
   }
 
   /** The reason of the last change, brought up to date. */
-  private why(): string {
+  why(): string {
     const { state, why } = this.statuses.latest.change;
     const { crashGuard, timers, pendingReason } = this.context;
     if (state === "waiting") {

@@ -9,7 +9,7 @@ export type Note = readonly [key: string, value: unknown];
 
 /** What is stored per job. The names are the first segment of the stored keys. */
 interface JobNotes {
-  readonly plan: JobSpec;
+  readonly plan: Partial<JobSpec>;
   readonly life: JobProgress;
   readonly crashes: CrashRecord;
   readonly failures: FailureHistory;
@@ -35,12 +35,33 @@ export function jobNote<Kind extends keyof JobNotes>(
   return [`${kind}/${path}`, value];
 }
 
+/** The values of the fields that a stored spec omits. They are part of the store's format. */
+const omitted: Partial<JobSpec> = {
+  user: "somebody",
+  members: 1,
+  gang: false,
+  retries: 0,
+  restart: "member",
+  deadlineAt: null,
+  priority: 0,
+  evictable: true,
+  data: null,
+};
+
+/** The note of a spec. Writing it is a large part of a short job's cost, so it is kept small. */
+export function specNote(spec: JobSpec): Note {
+  const stored: Record<string, unknown> = {};
+  let field: keyof JobSpec;
+  for (field in spec) if (spec[field] !== omitted[field]) stored[field] = spec[field];
+  return jobNote("plan", spec.id, stored);
+}
+
 /** The stored jobs, in submission order. */
 export function decodeJobs(notes: ReadonlyMap<string, string>): StoredJob[] {
   const jobs = new Map<string, StoredJob>();
   for (const [key, text] of notes) {
     if (!key.startsWith("plan/")) continue;
-    const spec: JobSpec = JSON.parse(text);
+    const spec: JobSpec = { ...omitted, ...JSON.parse(text) };
     jobs.set(spec.id, { spec, progress: noProgress, failures: new Map(), backoffs: new Map() });
   }
   for (const [key, text] of notes) {

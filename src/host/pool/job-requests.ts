@@ -40,8 +40,8 @@ export function indexOf(key: string): number {
 
 /** The member's attempt, from 1. */
 export function attemptOf(key: string): number {
-  const [, round, inRound] = key.split(".");
-  return Number(round) + Number(inRound) - 1;
+  const dot = key.lastIndexOf(".");
+  return Number(key.slice(key.indexOf(".") + 1, dot)) + Number(key.slice(dot + 1)) - 1;
 }
 
 /** Registers a job of which `remaining` members have not succeeded yet. */
@@ -51,7 +51,7 @@ export function addApplication(spec: JobSpec, remaining: number): AddApplication
     kind: "addApplication",
     applicationID: id,
     queueName: queue,
-    ugi: { user, groups },
+    ugi: groups.length === 0 ? { user } : { user, groups },
     sortKey: spec.sortKey ?? spec.submittedAt,
     ...optional("runTimeLimitMs", spec.runTimeLimitMs),
   };

@@ -23,12 +23,17 @@ export interface JobControl {
 
 /** A submitted job. `for await` yields its current status, then each change until it ends. */
 export class Job implements AsyncIterable<JobChange> {
+  /** Hidden from `JSON.stringify` and `console.log`, because it leads to the whole pool. */
+  readonly #control: JobControl;
+
   /** Use `pool.submit` or `pool.job`. */
   constructor(
     readonly id: string,
     private readonly statuses: StatusStream,
-    private readonly control: JobControl,
-  ) {}
+    control: JobControl,
+  ) {
+    this.#control = control;
+  }
 
   get state(): JobState {
     return this.statuses.latest.change.state;
@@ -36,7 +41,7 @@ export class Job implements AsyncIterable<JobChange> {
 
   /** The current reason for the state, including the reserved start time of a waiting job. */
   get why(): string {
-    return this.control.why();
+    return this.#control.why();
   }
 
   /** True once it has succeeded, failed or been cancelled. */
@@ -51,12 +56,12 @@ export class Job implements AsyncIterable<JobChange> {
 
   /** The pending reason in full: the numbers, the largest consumers, and what would help. */
   explain(): string {
-    return (this.state === "waiting" ? this.control.explain() : undefined) ?? this.why;
+    return (this.state === "waiting" ? this.#control.explain() : undefined) ?? this.why;
   }
 
   /** Aborts the signals of running members. The job is `cancelled` once they have stopped. */
   cancel(): void {
-    this.control.cancel();
+    this.#control.cancel();
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<JobChange, void, undefined> {

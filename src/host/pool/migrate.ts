@@ -3,7 +3,7 @@ import type { Request } from "../../core/contract/input.js";
 import type { Application } from "../../core/model/application/application.js";
 import { findPartition } from "../../core/model/partition/partition.js";
 import type { SchedulerState } from "../../core/model/state.js";
-import { jobNote, type StoredJob } from "./job-notes.js";
+import { type StoredJob, specNote } from "./job-notes.js";
 import { addApplication, ask, existingAllocation, remove } from "./job-requests.js";
 import type { JobSpec } from "./job-spec.js";
 import type { Outbox } from "./outbox.js";
@@ -33,7 +33,7 @@ export function migrateJobs(
   for (const { spec, requests } of migrations) {
     if (rejected.has(spec.id)) continue;
     outbox.send(requests);
-    outbox.persist(jobNote("plan", spec.id, { ...spec, sortKey: spec.submittedAt }));
+    outbox.persist(specNote({ ...spec, sortKey: spec.submittedAt }));
   }
 }
 
