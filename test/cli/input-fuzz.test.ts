@@ -40,7 +40,7 @@ function damage(sample: string, random: Random): string {
 function retype(sample: string, random: Random): string {
   const read = readObjects(sample);
   const list = { kind: "List", items: read.ok ? read.objects : [] };
-  const values = [null, true, -1, 1e99, "", "x", [], [null], [1], {}, { toString: 1 }];
+  const values: unknown[] = [null, true, -1, 1e99, "", "x", [], [null], [1], {}, { toString: 1 }];
   let left = random.within({ min: 2, max: JSON.stringify(list).split(/":|\[/).length });
   return JSON.stringify(list, (_, value: unknown) => {
     left -= 1;
