@@ -107,8 +107,10 @@ class Pass {
       const holder = ofHolders.find(({ asks }) => asks.includes(demand.first));
       if (holder !== undefined) this.verdictOf(holder);
     }
-    for (const unit of units) if (unit.minimum === undefined) this.verdictOf(unit);
-    for (const unit of units) this.list(unit.asks, this.verdictOf(unit));
+    const verdicts = units.map((unit) => (unit.minimum ? undefined : this.verdictOf(unit)));
+    units.forEach((unit, i) => {
+      this.list(unit.asks, unit.minimum ? this.verdictOf(unit) : verdicts[i]);
+    });
     const nodes = (this.newNodes?.count() ?? []).map((each) =>
       Object.freeze({ partitionName, ...each }),
     );
@@ -125,6 +127,9 @@ class Pass {
   }
 
   private verdictOf(unit: Unit): LeftOutReason | undefined {
+    const app = unit.asks[0]?.app;
+    // Only holders and gangs are evaluated more than once.
+    if (!app?.gangState && !app?.reservation) return unit.because ?? this.tryUnit(unit);
     return cached(this.verdicts, unit, () => {
       const ofMinimum = unit.minimum && this.verdictOf(unit.minimum);
       if (ofMinimum?.kind === "nominated") return { kind: "own-application" };

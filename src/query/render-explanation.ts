@@ -79,7 +79,8 @@ function renderCaveat({ remedies, turn: { ahead } }: Explanation): string {
       !isEnough && changes.some((change) => change.kind === "add-nodes" || "at" in change),
   );
   if (!isUnverified) return "";
-  return `${ahead === 0 ? "Other pending work" : `${count(ahead, "application")} ahead of it`} may take the capacity first.`;
+  const subject = ahead === 0 ? "Other pending work" : `${count(ahead, "application")} ahead of it`;
+  return `${subject} may take the capacity first.`;
 }
 
 function renderRemedies({ remedies, obstacle, now }: Explanation): string {
@@ -101,7 +102,7 @@ function renderChange(change: Change, now: Millis | undefined): string {
     case "raise-max-applications":
       return `allow ${count(change.to, "application")} ${under(change.at)}`;
     case "add-nodes":
-      return `add ${count(change.count, "node")} with ${renderResources(change.shape)}${inDomain(change)}`;
+      return `add ${renderNodes(change)}`;
     case "provide-node":
       return `register node ${quote(change.nodeID)} with at least ${renderResources(change.shape)}`;
     case "end-application":
@@ -110,8 +111,10 @@ function renderChange(change: Change, now: Millis | undefined): string {
       return now === undefined ? "wait" : `wait ${renderDuration(change.until - now)}`;
     case "start-queue":
       return `reactivate ${queue(change.path)}`;
-    case "submit-asks":
-      return `request the remaining ${renderMissing(change)}${change.members ? "" : " of its gang"}`;
+    case "submit-asks": {
+      const whose = change.members === undefined ? " of its gang" : "";
+      return `request the remaining ${renderMissing(change)}${whose}`;
+    }
     case "withdraw-asks":
       return `unblock or withdraw ${renderKeys(change.allocationKeys)}`;
     case "confirm-releases": {
@@ -125,8 +128,9 @@ function renderChange(change: Change, now: Millis | undefined): string {
   }
 }
 
-function inDomain({ attributes }: Extract<Change, { kind: "add-nodes" }>): string {
-  return attributes === undefined ? "" : ` in ${renderDomain(attributes)}`;
+function renderNodes(change: Extract<Change, { kind: "add-nodes" }>): string {
+  const domain = change.attributes === undefined ? "" : ` in ${renderDomain(change.attributes)}`;
+  return `${count(change.count, "node")} with ${renderResources(change.shape)}${domain}`;
 }
 
 function renderKeys(allocationKeys: readonly string[]): string {

@@ -70,7 +70,7 @@ export function renderOwners(allocations: readonly MemberName[]): string {
   return `${names.slice(0, 3).join(", ")}${names.length > 3 ? " and others" : ""}`;
 }
 
-/** The part of a gang that has no asks yet: its members if they are declared, else its resources. */
+/** The part of a gang that has no asks yet: its declared members, or else its resources. */
 export function renderMissing({
   missing,
   members = [],
@@ -103,7 +103,8 @@ function renderNoDomain({
   members,
   segmentSize,
 }: OfKind<"no-domain">): string {
-  const closest = `${renderDomain(domain) || "the cluster"} fits ${fits} of ${count(members, "member")}`;
+  const scope = renderDomain(domain) || "the cluster";
+  const closest = `${scope} fits ${fits} of ${count(members, "member")}`;
   const subject = segmentSize === undefined ? "its members" : `each segment of ${segmentSize}`;
   return `${subject} must be in one ${renderLabel(level)}, and at best ${closest}`;
 }
@@ -150,8 +151,10 @@ function renderReason(obstacle: Obstacle): string {
       return `its required node ${quote(obstacle.nodeID)} is not registered`;
     case "gang-does-not-pack":
       return `each gang member fits alone, but all ${obstacle.members} do not fit together`;
-    case "search-exhausted":
-      return `the search for a placement of its ${count(obstacle.members, "member")} reached its step limit`;
+    case "search-exhausted": {
+      const members = count(obstacle.members, "member");
+      return `the search for a placement of its ${members} reached its step limit`;
+    }
     case "no-domain":
       return renderNoDomain(obstacle);
     case "unknown-level":

@@ -11,7 +11,7 @@ import type { Change } from "./explanation.js";
 
 type Raise = Extract<Change, { kind: "raise-max" | "raise-max-applications" }>;
 
-/** Applies changes to a copy of a state and runs the scheduling cycle until it has nothing to do. */
+/** Applies changes to a copy of a state and runs the scheduling cycle to completion. */
 export function applyChanges(
   { state, host }: View,
   partitionName: string,

@@ -120,9 +120,9 @@ function freesNode({ members }: ApplicationEntry, need: number, type: number): b
   for (const { node, size } of members.values()) {
     if (node === null || !isOpen(node)) continue;
     const own = size.amounts[size.types.indexOf(type)] ?? 0;
-    const room = (free.get(node) ?? freeOn(node, type)) + own;
-    if (room >= need) return true;
-    free.set(node, room);
+    const available = (free.get(node) ?? freeOn(node, type)) + own;
+    if (available >= need) return true;
+    free.set(node, available);
   }
   return false;
 }

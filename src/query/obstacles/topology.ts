@@ -50,8 +50,8 @@ export function describeDomains(
 }
 
 /**
- * The attributes that put new nodes in the domain where a demand lacks least; undefined: it requires
- * no level. The value for a domain that does not exist yet is "new".
+ * The attributes that put new nodes in the domain where a demand lacks least; undefined: it
+ * requires no level. The value for a domain that does not exist yet is "new".
  *
  * @param near  a node whose domain to use instead
  */

@@ -4,8 +4,6 @@ import { type Amounts, type Size, shift } from "../../core/model/resources/amoun
 
 /**
  * Free capacity on nodes that fit none of the pending `sizes`; empty if there are none.
- *
- * @param sizes  those that somebody waits for
  */
 export function strandedCapacity(partition: PartitionEntry, sizes: ReadonlySet<Size>): Amounts {
   const stranded: Amounts = [];

@@ -235,6 +235,9 @@ test.each<[string, (name: string, seconds: number) => Json[]]>([
   cluster.add(podGroup("train", 3), ...pods("train", 3, member)).wait(1000);
   cluster.add(...limited("long", 7200), ...limited("short", 600));
   expect([cluster.nodesOf("long"), cluster.nodesOf("short")]).toEqual(["", "b1"]);
+  const sentence = cluster.pending("train-0")?.sentence;
+  expect(sentence).toMatch(/it holds a reservation to start at .+ at the latest/);
+  expect(cluster.wait(60_000).pending("train-0")?.sentence).toBe(sentence);
   expect(cluster.pending("train-0")).toMatchObject({
     kind: "start-gate",
     wantsNode: true,
