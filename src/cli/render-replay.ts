@@ -1,7 +1,7 @@
 import type { Millis } from "../core/base/time.js";
 import type { Effect } from "../core/contract/response.js";
 import type { SchedulerState } from "../core/model/state.js";
-import type { Standing } from "../kubernetes/exports/standing.js";
+import type { ApplicationStatus } from "../kubernetes/exports/application-status.js";
 import { count } from "../query/render-amount.js";
 import { renderMessage } from "../report/render-message.js";
 import { countStates } from "../watch/records/count-states.js";
@@ -22,7 +22,7 @@ export interface Overview {
   readonly nodes: number;
   /** How many applications there are in each state. */
   readonly applications: Readonly<Record<string, number>>;
-  readonly waiting: readonly Standing[];
+  readonly waiting: readonly ApplicationStatus[];
 }
 
 /** Counts nodes and applications, and lists the pending applications. */

@@ -3,7 +3,7 @@ import type { NodeID } from "../core/model/node/node.js";
 import type { Constraints, Labels, Taint } from "./constraints.js";
 import type { HostPort } from "./host-ports.js";
 
-/** What matters of a pod to itself and to its neighbours. */
+/** The fields of a pod that placement depends on. */
 export interface Pod {
   /** Absent: `default`. */
   readonly namespace?: string | undefined;
@@ -11,24 +11,24 @@ export interface Pod {
   /** Null: none. */
   readonly constraints?: Constraints | null | undefined;
   readonly hostPorts?: readonly HostPort[] | undefined;
-  /** What it needs and nobody can give, in words: then every node refuses it. Null: nothing. */
+  /** If set, every node refuses the pod with this reason. */
   readonly unsupported?: string | null | undefined;
-  /** It is about to end: it does not count where pods are spread. */
+  /** Terminating pods do not count for topology spread. */
   readonly isLeaving?: boolean | undefined;
 }
 
-/** What matters of a node. */
+/** The fields of a node that placement depends on. */
 export interface Machine {
   readonly labels: Labels;
   readonly taints?: readonly Taint[] | undefined;
 }
 
 /**
- * What the caller knows of pods and nodes. It may change between two calls of the core, not within
- * one. Whatever has not changed is answered with the same object: that is how it is noticed.
+ * The caller's lister of pods and nodes. It may change between calls of the core, but not during
+ * one. Changes are detected by identity, so return the same object for unchanged data.
  */
 export interface Book {
-  /** The pod that an ask or an allocation, real or placeholder, stands for; null: no matter. */
+  /** The pod behind an ask or allocation, including placeholders; null: any node will do. */
   podOf(member: AskedMember): Pod | null;
   /** Absent or null: the labels of a node are its attributes, and it has no taint. */
   nodeOf?(nodeID: NodeID): Machine | null;

@@ -1,10 +1,7 @@
 /** Names with values, as on pods, nodes and namespaces. */
 export type Labels = Readonly<Record<string, string>>;
 
-/**
- * Where a pod may stand. Field names and meaning are those of a pod's spec, so that the JSON of a
- * manifest is taken as it is.
- */
+/** Placement constraints, with the field names and semantics of a pod spec. */
 export interface Constraints {
   readonly nodeSelector?: Labels | undefined;
   readonly affinity?: Affinity | undefined;
@@ -12,14 +9,14 @@ export interface Constraints {
   readonly topologySpreadConstraints?: readonly TopologySpreadConstraint[] | undefined;
 }
 
-/** Which nodes and which neighbours a pod needs, would like, or keeps away from. */
+/** Node affinity, pod affinity and pod anti-affinity. */
 export interface Affinity {
   readonly nodeAffinity?: NodeAffinity | undefined;
   readonly podAffinity?: PodAffinity | undefined;
   readonly podAntiAffinity?: PodAffinity | undefined;
 }
 
-/** What a pod needs of a node, and what it would like. */
+/** Required and preferred node affinity. */
 export interface NodeAffinity {
   readonly requiredDuringSchedulingIgnoredDuringExecution?: NodeSelector | undefined;
   readonly preferredDuringSchedulingIgnoredDuringExecution?: readonly PreferredNode[] | undefined;
@@ -33,17 +30,17 @@ export interface NodeSelector {
 /** Nodes that match all of this; without any expression it matches none. */
 export interface NodeSelectorTerm {
   readonly matchExpressions?: readonly Expression[] | undefined;
-  /** Of fields there is one: `metadata.name`. */
+  /** The only supported field is `metadata.name`. */
   readonly matchFields?: readonly Expression[] | undefined;
 }
 
-/** A kind of node that a pod would like, by weight from 1 to 100. */
+/** A preferred node affinity term, with a weight from 1 to 100. */
 export interface PreferredNode {
   readonly weight: number;
   readonly preference: NodeSelectorTerm;
 }
 
-/** What is asked of one label. */
+/** A requirement on one label. */
 export interface Expression {
   readonly key: string;
   /** In, NotIn, Exists, DoesNotExist; of nodes also Gt, Lt. Any other matches nothing. */
@@ -57,13 +54,13 @@ export interface LabelSelector {
   readonly matchExpressions?: readonly Expression[] | undefined;
 }
 
-/** Near which pods a pod has to stand, and would like to; or far from which. */
+/** Required and preferred terms of pod affinity or anti-affinity. */
 export interface PodAffinity {
   readonly requiredDuringSchedulingIgnoredDuringExecution?: readonly PodTerm[] | undefined;
   readonly preferredDuringSchedulingIgnoredDuringExecution?: readonly PreferredPods[] | undefined;
 }
 
-/** Neighbours: pods that match, on nodes with the same value of the label `topologyKey`. */
+/** Selects pods on nodes with the same value of the label `topologyKey`. */
 export interface PodTerm {
   readonly topologyKey: string;
   /** Absent: no pod matches. */
@@ -76,23 +73,23 @@ export interface PodTerm {
   readonly mismatchLabelKeys?: readonly string[] | undefined;
 }
 
-/** Neighbours that a pod would like, or would not, by weight from 1 to 100. */
+/** A preferred pod affinity term, with a weight from 1 to 100. */
 export interface PreferredPods {
   readonly weight: number;
   readonly podAffinityTerm: PodTerm;
 }
 
-/** How evenly pods that match stand over the values of the label `topologyKey`. */
+/** How evenly matching pods are spread over the domains of `topologyKey`. */
 export interface TopologySpreadConstraint {
   readonly topologyKey: string;
-  /** How many more may stand at one value than at the one with the fewest. */
+  /** The largest allowed difference from the domain with the fewest pods. */
   readonly maxSkew: number;
   /** DoNotSchedule refuses; ScheduleAnyway is a preference. */
   readonly whenUnsatisfiable: string;
   /** Absent: no pod matches. */
   readonly labelSelector?: LabelSelector | undefined;
   readonly matchLabelKeys?: readonly string[] | undefined;
-  /** With fewer values than this, the fewest are taken to be 0. */
+  /** With fewer domains than this, the minimum is taken to be 0. */
   readonly minDomains?: number | undefined;
   /** Honor (default): nodes that the pod's selector and affinity refuse do not count. */
   readonly nodeAffinityPolicy?: string | undefined;
@@ -117,6 +114,6 @@ export interface Toleration {
   readonly value?: string | undefined;
   /** Absent: every effect. */
   readonly effect?: string | undefined;
-  /** Of no matter here: nobody is evicted. */
+  /** Ignored: it concerns eviction, not placement. */
   readonly tolerationSeconds?: number | undefined;
 }

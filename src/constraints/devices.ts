@@ -1,16 +1,16 @@
 import type { AskedMember } from "../core/contract/host.js";
 import { amountOf, type Quantity, type ResourceType } from "../core/model/resources/resources.js";
 
-/** So much of its type is one device. */
+/** The amount that represents one whole device. */
 const device = 1000;
 
-/** So much of each of these devices, which have numbers from 0. */
+/** An equal amount on each of some devices, by index. */
 interface Holding {
   readonly devices: readonly number[];
   readonly each: Quantity;
 }
 
-/** What the devices of one node have left, and who has what of them. */
+/** The assignment of one node's devices to its allocations. */
 export class Devices {
   private readonly left: Quantity[];
   /** By the member's order of arrival. */
@@ -25,8 +25,8 @@ export class Devices {
   }
 
   /**
-   * Learns who stands here now. Whoever stays keeps what it has, and who came finds the place that
-   * there was when it came: before those left who are gone since.
+   * Follows the node's allocations. Existing ones keep their devices. New ones are assigned before
+   * released ones are freed, as they may have been placed first.
    */
   update(members: readonly AskedMember[]): void {
     if (members === this.seen) return;
@@ -37,7 +37,7 @@ export class Devices {
     for (const member of unassigned) this.take(member);
   }
 
-  /** Whether somebody could have so much, perhaps in the place of another. */
+  /** Whether an amount fits, optionally in place of a placeholder. */
   fit(wanted: Quantity, replaced: AskedMember | undefined): boolean {
     const holding = replaced && this.holdings.get(replaced.arrival);
     if (holding === undefined) return this.find(wanted) !== undefined;
@@ -67,7 +67,7 @@ export class Devices {
     for (const number of devices) this.left[number] = (this.left[number] ?? 0) + sign * each;
   }
 
-  /** A part of the device that has the least left of those that have enough, or whole ones. */
+  /** Best fit on one device for a fraction, otherwise whole devices. */
   private find(wanted: Quantity): Holding | undefined {
     if (wanted === 0) return { devices: [], each: 0 };
     if (wanted >= device) return this.findWhole(Math.ceil(wanted / device));

@@ -1,16 +1,16 @@
 import type { Pod } from "./book.js";
 import type { NodeInfo, TopologyCounts } from "./topology-counts.js";
 
-/** What a tally counts, and by what. */
+/** Which pods to count, and how to group their nodes. */
 export interface Count {
-  /** Equal texts count the same. */
+  /** The cache key. */
   readonly text: string;
-  /** The value that a node counts under; undefined: it does not count. */
+  /** The domain of a node; undefined excludes the node. */
   readonly valueAt: (node: NodeInfo) => string | undefined;
   readonly counts: (pod: Pod) => boolean;
 }
 
-/** How many pods of one kind stand at each value of a label of their nodes. */
+/** The number of matching pods in each topology domain. */
 export class DomainCounts {
   private readonly nodes = new Map<string, { readonly value: string; readonly pods: number }>();
   private readonly values = new Map<string, { nodes: number; pods: number }>();
@@ -23,27 +23,27 @@ export class DomainCounts {
     private readonly count: Count,
   ) {}
 
-  /** How many stand at a value. */
+  /** The count in one domain. */
   at(value: string): number {
     return this.values.get(value)?.pods ?? 0;
   }
 
-  /** How many values there are. */
+  /** The number of domains. */
   get size(): number {
     return this.values.size;
   }
 
-  /** The fewest that stand at any value; 0 where there is none. */
+  /** The smallest count; 0 without domains. */
   get fewest(): number {
     return this.bounds().fewest;
   }
 
-  /** The most that stand at any value. */
+  /** The largest count. */
   get most(): number {
     return this.bounds().most;
   }
 
-  /** Counts anew where somebody came or went since the last time. */
+  /** Recounts the nodes that changed since the last call. */
   refresh(): this {
     const { log, nodes } = this.topology;
     if (log !== this.log) {

@@ -1,4 +1,4 @@
-/** The first answer that there is to any item; undefined where there is none. */
+/** The first result that is not undefined. */
 export function firstAnswer<Item, Answer>(
   items: Iterable<Item>,
   ask: (item: Item) => Answer | undefined,

@@ -17,11 +17,11 @@ import { podsInTags } from "./tags.js";
 import { type NodeInfo, TopologyCounts } from "./topology-counts.js";
 
 /**
- * The callbacks that hold the core to the constraints of pods: for `advance`, `obstacles` and
- * `Scheduler`. They remember what they have counted, so make them once and keep them.
+ * Host callbacks that enforce pod constraints, for `advance`, `obstacles` and `Scheduler`. They
+ * cache their counts, so create them once.
  *
- * @param book  absent: pods are what `podTags` wrote into the tags of asks, and nodes have their
- *   attributes for labels
+ * @param book  default: pods are read from the tags of `podTags`, and node attributes are the
+ * labels
  */
 export function constraintsHost(book: Book = podsInTags()): ConditionsHost {
   const namespaces = new Namespaces(book);
@@ -44,7 +44,7 @@ export function constraintsHost(book: Book = podsInTags()): ConditionsHost {
       const hasPodRules = hasInterPodRules(rulesOf(pod));
       if (hasPodRules) topology.trackPods();
       topology.update(sites);
-      // To most pods it does not matter who stands there.
+      // Most pods do not depend on other pods.
       const matters = hasPodRules || topology.antiAffinities.size > 0 || pod.hostPorts != null;
       if (replaced !== null && matters) topology.leaveOut(replaced.member, replaced.site);
       return conditionsOf(pod, topology, book);
@@ -81,7 +81,7 @@ function conditionsOf(pod: Pod, topology: TopologyCounts, book: Book): Condition
   };
 }
 
-/** Absent where nobody prefers anything: then the core need not look at all nodes. */
+/** Undefined without preferences, so that the core can stop at the first feasible node. */
 function scoreBy(
   { constraints, preferences }: PodRules,
   topology: TopologyCounts,
@@ -102,7 +102,7 @@ function choosesNodes({ nodeSelector, affinity }: Constraints): boolean {
   return nodeSelector != null || affinity?.nodeAffinity != null;
 }
 
-/** Somebody who is placed may be the company that was missing, or make a spread more even. */
+/** Placing a matching pod can satisfy an affinity or reduce a skew. */
 function requeueHintOf(
   rules: readonly Pick<AffinityTerm, "pods">[],
   book: Book,

@@ -5,10 +5,10 @@ import { labelOf } from "./selectors.js";
 import type { Spread } from "./spread.js";
 import type { NodeInfo, TopologyCounts } from "./topology-counts.js";
 
-/** Why a pod may not stand at a place because of others; undefined: it may. */
+/** Why other pods rule out a node; undefined if they do not. */
 export type Check = (node: NodeInfo) => string | undefined;
 
-/** The rules of others, where these stand somewhere, that keep a pod away; by their texts. */
+/** The keys of the anti-affinity terms of placed pods that match a pod. */
 export function antiAffinitiesAgainst(
   pod: Pod,
   { antiAffinities }: TopologyCounts,
@@ -17,9 +17,9 @@ export function antiAffinitiesAgainst(
 }
 
 /**
- * What a pod and the others ask of each other, as they stand now.
+ * The inter-pod checks for a pod, given the current placements.
  *
- * @param banned  the rules of others that keep it away
+ * @param banned  from `antiAffinitiesAgainst`
  */
 export function checksOf(
   pod: Pod,
@@ -35,7 +35,7 @@ export function checksOf(
   ];
 }
 
-/** How much a pod would like who stands near a place: each wish counts its weight at most. */
+/** Scores a node by preferred terms. Each term contributes at most its weight. */
 export function affinityScoreOf(
   preferences: readonly WeightedTerm[],
   topology: TopologyCounts,
@@ -66,7 +66,7 @@ function checkExistingAntiAffinity(text: string, topology: TopologyCounts): Chec
   return refuseWhereAny(
     topologyKey,
     domainCounts,
-    `pod anti-affinity of others over ${topologyKey}`,
+    `pod anti-affinity of existing pods over ${topologyKey}`,
   );
 }
 
@@ -77,7 +77,7 @@ function refuseWhereAny(topologyKey: string, domainCounts: DomainCounts, reason:
   };
 }
 
-/** The first of a group that wants to stay together may go anywhere. */
+/** The first pod of a group with affinity to itself may go to any domain. */
 function checkAffinity(pod: Pod, terms: readonly AffinityTerm[], topology: TopologyCounts): Check {
   const counters = terms.map((term) => ({ ...term, domainCounts: countsOf(term, topology) }));
   const isFirst =

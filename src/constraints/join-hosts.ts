@@ -1,10 +1,10 @@
 import type { Conditions, HostCallbacks } from "../core/contract/host.js";
 import { firstAnswer } from "./first-answer.js";
 
-/** Callbacks that say conditions and nothing else. */
+/** Host callbacks that only filter and score nodes. */
 export type ConditionsHost = Required<Pick<HostCallbacks, "conditionsOf">>;
 
-/** Says what all these hosts say: each has to accept a node, and scores add up. */
+/** Combines hosts: each must accept a node, and their scores add up. */
 export function joinHosts(...hosts: readonly ConditionsHost[]): ConditionsHost {
   return {
     conditionsOf: (ask, sites, replaced) => {

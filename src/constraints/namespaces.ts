@@ -4,9 +4,9 @@ import { hasAll } from "./selectors.js";
 
 const noLabels: Labels = {};
 
-/** The labels of namespaces, and whether they are still what they were. */
+/** Looks up namespace labels and detects changes to them. */
 export class Namespaces {
-  /** Another number as soon as labels that were asked for have changed. */
+  /** Incremented when labels that were looked up have changed. */
   version = 0;
   private readonly known = new Map<string, Labels>();
 
@@ -14,12 +14,12 @@ export class Namespaces {
 
   readonly labelsOf = (namespace: string): Labels => {
     const labels = this.find(namespace);
-    // What was there before stays until `refresh` has compared it.
+    // The old labels stay until `refresh` has compared them.
     if (!this.known.has(namespace)) this.known.set(namespace, labels);
     return labels;
   };
 
-  /** Looks whether anything has changed. */
+  /** Checks for changes. */
   refresh(): this {
     for (const [namespace, old] of this.known) {
       const labels = this.find(namespace);

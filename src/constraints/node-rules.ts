@@ -9,8 +9,8 @@ export interface NamedMachine extends Machine {
 }
 
 /**
- * Why a node itself refuses a pod, whoever else stands there; undefined: it does not. Reasons do
- * not name the node, so that equal ones can be counted.
+ * Why the labels or taints of a node refuse a pod; undefined if they do not. Reasons do not name
+ * the node, so that equal ones can be counted.
  */
 export function refuseNode(constraints: Constraints, node: NamedMachine): string | undefined {
   return refuseLabels(constraints, node) ?? refuseTaints(constraints, node);

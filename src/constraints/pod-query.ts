@@ -5,7 +5,7 @@ import { labelOf, matchesLabels } from "./selectors.js";
 /** The labels of a namespace. */
 export type FindLabels = (namespace: string) => Labels;
 
-/** Which pods something counts. Equal texts count the same pods. */
+/** A predicate on pods, with `text` as its cache key. */
 export interface PodQuery {
   readonly text: string;
   readonly matches: (pod: Pod) => boolean;
@@ -16,7 +16,7 @@ export function namespaceOf({ namespace }: Pod): string {
   return namespace ?? "default";
 }
 
-/** The pods that a term of a pod's affinity means. */
+/** The pods that an affinity term selects. */
 export function podsOf(term: PodTerm, owner: Pod, labelsOf: FindLabels): PodQuery {
   const selector = narrowed(term, owner);
   const { namespaceSelector } = term;
@@ -32,7 +32,7 @@ export function podsOf(term: PodTerm, owner: Pod, labelsOf: FindLabels): PodQuer
   };
 }
 
-/** The pods that are counted where a pod is spread: of its namespace, and not about to end. */
+/** The pods that a spread constraint counts: in the same namespace, and not terminating. */
 export function peersOf(term: Pick<PodTerm, "labelSelector" | "matchLabelKeys">, owner: Pod) {
   const selector = narrowed(term, owner);
   const namespace = namespaceOf(owner);

@@ -3,29 +3,29 @@ import type { Constraints, PodAffinity, PodTerm } from "./constraints.js";
 import { type FindLabels, inAll, type PodQuery, peersOf, podsOf } from "./pod-query.js";
 import { readSpread, type Spread } from "./spread.js";
 
-/** Pods that are counted by one label of their nodes. */
+/** A compiled pod affinity term. */
 export interface AffinityTerm {
   readonly topologyKey: string;
   readonly pods: PodQuery;
-  /** Equal texts mean the same pods at the same label. */
+  /** The cache key. */
   readonly text: string;
 }
 
-/** Neighbours whom a pod would like the more the higher the weight, or would not: below 0. */
+/** A preferred term. The weight is negative for anti-affinity. */
 export interface WeightedTerm extends AffinityTerm {
   readonly weight: number;
-  /** What a node without the label counts. */
+  /** The score of a node without the label. */
   readonly elsewhere: number;
 }
 
-/** What a pod's constraints say, ready to be asked. */
+/** The compiled constraints of a pod. */
 export interface PodRules {
   readonly constraints: Constraints;
-  /** Equal for pods that fare alike, as far as that is their own affair. */
+  /** Equal for pods with equivalent constraints. */
   readonly text: string;
-  /** Required affinity: there have to be such pods at each of these labels. */
+  /** Required affinity. */
   readonly together: readonly AffinityTerm[];
-  /** Required anti-affinity: there must be none. */
+  /** Required anti-affinity. */
   readonly apart: readonly AffinityTerm[];
   readonly spread: readonly Spread[];
   readonly preferences: readonly WeightedTerm[];
@@ -33,7 +33,7 @@ export interface PodRules {
 
 const noRules = { text: "", constraints: {}, together: [], apart: [], spread: [], preferences: [] };
 
-/** Reads what a pod says of itself. */
+/** Compiles the constraints of a pod. */
 export function readRules(pod: Pod, labelsOf: FindLabels): PodRules {
   if (pod.constraints == null) return noRules;
   const { nodeSelector, affinity, tolerations, topologySpreadConstraints } = pod.constraints;
@@ -54,7 +54,7 @@ export function readRules(pod: Pod, labelsOf: FindLabels): PodRules {
   return { text, constraints, together, apart, spread, preferences };
 }
 
-/** Whether it matters to a pod who else stands where. */
+/** Whether the placement of a pod depends on other pods. */
 export function hasInterPodRules({ together, apart, spread, preferences }: PodRules): boolean {
   return together.length + apart.length + spread.length + preferences.length > 0;
 }
@@ -67,7 +67,7 @@ function requiredBy(affinity: PodAffinity | undefined): readonly PodTerm[] {
   return affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
 }
 
-/** Only pods that all terms mean count for any of them. */
+/** As in Kubernetes, a pod counts only if it matches all terms. */
 function allOf(terms: readonly AffinityTerm[]): readonly AffinityTerm[] {
   const pods = inAll(terms.map((term) => term.pods));
   return terms.map(({ topologyKey }) => termOf(topologyKey, pods));
@@ -86,7 +86,7 @@ function preferredBy(
   }));
 }
 
-/** Spread that may be uneven weighs as much as the strongest wish. */
+/** `ScheduleAnyway` acts as a preferred anti-affinity of the highest weight. */
 function softSpreadOf(
   pod: Pod,
   { topologySpreadConstraints }: Constraints,

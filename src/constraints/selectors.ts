@@ -73,7 +73,7 @@ function meets(value: string | undefined, { operator, values }: Expression): boo
   }
 }
 
-/** NaN, which is neither above nor below anything, where a text is no whole number. */
+/** NaN for a non-integer, so that both comparisons fail. */
 function numberIn(text: string | undefined): number {
   return text !== undefined && /^[+-]?\d+$/.test(text) ? Number(text) : Number.NaN;
 }

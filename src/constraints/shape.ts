@@ -1,8 +1,8 @@
 import { firstAnswer } from "./first-answer.js";
 
 /**
- * What a value has to look like. A field may be absent, unless its name ends in `!`; there are no
- * others, as a misspelt one would let a pod go anywhere.
+ * A schema. Fields are optional unless their name ends in `!`. Unknown fields are errors, because a
+ * misspelt constraint would let a pod go anywhere.
  */
 type Shape =
   | "string"
@@ -27,7 +27,7 @@ const pods: Shape = {
     mismatchLabelKeys: texts,
   },
 };
-const neighbours: Shape = {
+const podAffinityShape: Shape = {
   fields: {
     requiredDuringSchedulingIgnoredDuringExecution: each(pods),
     preferredDuringSchedulingIgnoredDuringExecution: each({
@@ -76,7 +76,11 @@ const pod: Shape = {
       fields: {
         nodeSelector: labels,
         affinity: {
-          fields: { nodeAffinity, podAffinity: neighbours, podAntiAffinity: neighbours },
+          fields: {
+            nodeAffinity,
+            podAffinity: podAffinityShape,
+            podAntiAffinity: podAffinityShape,
+          },
         },
         tolerations: each(toleration),
         topologySpreadConstraints: each(spread),
@@ -85,7 +89,7 @@ const pod: Shape = {
   },
 };
 
-/** Where a value from outside is no pod: `constraints.tolerations`; undefined: it is one. */
+/** The path of the first invalid field of a pod, such as `constraints.tolerations`, if any. */
 export function findPodFault(value: unknown): string | undefined {
   return faultIn(value, pod, "");
 }

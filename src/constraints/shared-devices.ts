@@ -3,9 +3,9 @@ import { Devices } from "./devices.js";
 import type { ConditionsHost } from "./join-hosts.js";
 
 /**
- * The callbacks for a type that nodes have in whole devices of a thousand each, such as GPUs that
- * are shared: who wants less than a thousand gets it from one device, who wants more gets whole
- * ones. They remember who has which device, so make them once and keep them.
+ * Host callbacks for a resource that comes in devices of 1000 units, such as shared GPUs. An ask
+ * for less than 1000 must fit on one device; a larger one gets whole devices. They track the
+ * assignments, so create them once.
  */
 export function sharedDevices(type: ResourceType): ConditionsHost {
   const known = new Map<string, Devices>();

@@ -4,20 +4,20 @@ import { type NamedMachine, refuseLabels, refuseTaints } from "./node-rules.js";
 import { type PodQuery, peersOf } from "./pod-query.js";
 import { labelOf } from "./selectors.js";
 
-/** How evenly a pod and its peers have to stand over the values of a label. */
+/** A compiled `DoNotSchedule` topology spread constraint. */
 export interface Spread {
   readonly topologyKey: string;
   readonly maxSkew: number;
-  /** With fewer values the fewest are taken to be none. */
+  /** With fewer domains, the minimum is taken to be 0. */
   readonly minDomains: number;
   readonly pods: PodQuery;
   /** Whether a node counts at all. */
   readonly isCounted: (node: NamedMachine) => boolean;
-  /** Equal texts count the same pods on the same nodes. */
+  /** The cache key. */
   readonly text: string;
 }
 
-/** The spread that a pod has to keep. */
+/** Compiles the required spread constraints of a pod. */
 export function readSpread(pod: Pod, constraints: Constraints): readonly Spread[] {
   const all = constraints.topologySpreadConstraints ?? [];
   const hard = all.filter(({ whenUnsatisfiable }) => whenUnsatisfiable !== "ScheduleAnyway");
@@ -35,7 +35,7 @@ export function readSpread(pod: Pod, constraints: Constraints): readonly Spread[
   });
 }
 
-/** What of a pod's own constraints leaves nodes out, as the policies say. */
+/** The constraints that exclude nodes from the count, according to the inclusion policies. */
 function honoredBy(
   { nodeAffinityPolicy, nodeTaintsPolicy }: TopologySpreadConstraint,
   { nodeSelector, affinity, tolerations }: Constraints,

@@ -4,7 +4,7 @@ import { findPodFault } from "./shape.js";
 /** The tag that holds a pod, as JSON. */
 const tag = "ganger/pod";
 
-/** The tags of an ask or an allocation that say what its pod is. */
+/** Encodes a pod as the tags of an ask or allocation. */
 export function podTags(
   pod: Pick<Pod, "namespace" | "labels" | "constraints" | "hostPorts">,
 ): Readonly<Record<string, string>> {
@@ -23,7 +23,7 @@ export function podsInTags(): Book {
   };
 }
 
-/** One that cannot be read is refused, as nobody knows where it may stand. */
+/** An invalid tag makes the pod unschedulable, as its constraints are unknown. */
 function readPod(text: string | undefined): Pod {
   if (text === undefined) return {};
   try {
@@ -31,7 +31,9 @@ function readPod(text: string | undefined): Pod {
     const fault = findPodFault(pod);
     const { namespace, labels, constraints, hostPorts } = pod;
     if (fault === undefined) return { namespace, labels, constraints, hostPorts };
-    return { unsupported: `the tag ${tag} is no pod at ${fault === "" ? "all" : fault}` };
+    return {
+      unsupported: `the tag ${tag} is invalid at ${fault === "" ? "the top level" : fault}`,
+    };
   } catch {
     return { unsupported: `the tag ${tag} is not JSON` };
   }

@@ -8,7 +8,7 @@ export function findTaint(
   return taints.find((taint) => isHard(taint) && !isTolerated(taint, tolerations));
 }
 
-/** How many taints would rather not have it. */
+/** The number of untolerated `PreferNoSchedule` taints. */
 export function countSoftTaints(
   taints: readonly Taint[],
   tolerations: readonly Toleration[],
@@ -16,12 +16,12 @@ export function countSoftTaints(
   return taints.filter((taint) => isSoft(taint) && !isTolerated(taint, tolerations)).length;
 }
 
-/** Whether a taint only would rather not have pods. */
+/** Whether a taint is only a preference. */
 export function isSoft({ effect }: Taint): boolean {
   return effect === "PreferNoSchedule";
 }
 
-/** A taint as people write it: `gpu=true:NoSchedule`. */
+/** Formats a taint as kubectl does: `gpu=true:NoSchedule`. */
 export function renderTaint({ key, value, effect }: Taint): string {
   return `${key}${value ? `=${value}` : ""}:${effect}`;
 }

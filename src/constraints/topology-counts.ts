@@ -7,10 +7,10 @@ import type { NamedMachine } from "./node-rules.js";
 import type { AffinityTerm, PodRules } from "./pod-rules.js";
 import { isSoft } from "./taints.js";
 
-/** A node with all pods that stand there, those that the core does not know included. */
+/** A node with all its pods, including those that the core does not know. */
 export interface NodeInfo extends NamedMachine {
   readonly pods: readonly Pod[];
-  /** What it was made of: while that is the same, so is the place. */
+  /** Its inputs, which are compared by identity to detect changes. */
   readonly source: Source;
 }
 
@@ -20,36 +20,33 @@ interface Source {
   readonly others: readonly Pod[];
 }
 
-/** A rule that keeps pods away from those who have it, and how many of these stand somewhere. */
+/** A required anti-affinity term, and the number of placed pods that have it. */
 interface ExistingAntiAffinity extends AffinityTerm {
   holders: number;
 }
 
 const noPods: readonly Pod[] = [];
 
-/** So many notes and tallies are kept. */
+/** Bounds on the change log and on the cache of counters. */
 const [maxLogLength, maxCounters] = [10_000, 256];
 
-/**
- * Who stands where in one partition, kept up to date from question to question: what has not
- * changed is not counted again.
- */
+/** The pods on each node of a partition and their counts by domain, updated incrementally. */
 export class TopologyCounts {
   readonly nodes = new Map<string, NodeInfo>();
-  /** The nodes that changed, in that order; another list where all is to be counted anew. */
+  /** The nodes that changed, in order. A new array forces a full recount. */
   log: string[] = [];
   /** How many nodes have a taint. */
   tainted = 0;
-  /** How many have one that is a mere preference. */
+  /** How many nodes have a `PreferNoSchedule` taint. */
   softTainted = 0;
   readonly antiAffinities = new Map<string, ExistingAntiAffinity>();
   private readonly counters = new Map<string, DomainCounts>();
   private sites: Sites | undefined;
   private read = 0;
   private version = 0;
-  /** Where somebody who is to be replaced was left out. */
+  /** The node from which `leaveOut` removed a placeholder. */
   private lacking: Site | undefined;
-  /** Whether it has ever mattered who stands where: labels of pods are not looked at before. */
+  /** Changes to pod labels are tracked only once a pod with inter-pod rules has been seen. */
   private isTrackingPods = false;
 
   constructor(
@@ -58,7 +55,7 @@ export class TopologyCounts {
     private readonly namespaces: Namespaces,
   ) {}
 
-  /** Learns what has changed since the last question. */
+  /** Applies the changes since the last call. */
   update(sites: Sites): void {
     const { changed } = sites;
     if (this.lacking !== undefined) this.visit(this.lacking);
@@ -69,7 +66,7 @@ export class TopologyCounts {
     if (this.log.length > maxLogLength) this.log = [];
   }
 
-  /** Leaves out somebody who is to be replaced, until the next question. */
+  /** Ignores a placeholder that is being replaced, until the next update. */
   leaveOut(member: AskedMember, site: Site): void {
     this.lacking = site;
     this.visit(
@@ -78,18 +75,18 @@ export class TopologyCounts {
     );
   }
 
-  /** From now on it matters who stands where. */
+  /** Starts to track changes to placed pods. */
   trackPods(): void {
     if (this.isTrackingPods) return;
     this.isTrackingPods = true;
     this.sites = undefined;
   }
 
-  /** The tally of that text, up to date. */
+  /** The up-to-date counts for a query. */
   domainCounts(count: Count): DomainCounts {
     const known = this.counters.get(count.text);
     const domainCounts = known ?? new DomainCounts(this, count);
-    // The one that was asked for last is the last to go.
+    // The least recently used counter is evicted first.
     this.counters.delete(count.text);
     this.counters.set(count.text, domainCounts);
     const [oldest] = this.counters.keys();
@@ -127,7 +124,7 @@ export class TopologyCounts {
     this.put(id, { id, labels, taints, pods, source: { machine, members, others } });
   }
 
-  /** Whether the members of a place still stand for the same pods. */
+  /** Whether the allocations of a node still map to the same pod objects. */
   private hasSamePods({ pods, source: { members, others } }: NodeInfo): boolean {
     let count = 0;
     for (const member of members) {
@@ -168,7 +165,7 @@ export class TopologyCounts {
   }
 }
 
-/** A node of which nothing else is known: whoever spreads over hosts finds its name. */
+/** The hostname label defaults to the node's ID. */
 function labelsBy(id: string, attributes: Labels): Labels {
   return { "kubernetes.io/hostname": id, ...attributes };
 }

@@ -184,7 +184,7 @@ spec: ${gpus(1)}
 
   test.each([
     ["kind: Job\nspec: [\n", "job.yaml: line 3: "],
-    ["kind: Service\nmetadata: { name: s }\n", "job.yaml: nothing in it makes pods"],
+    ["kind: Service\nmetadata: { name: s }\n", "job.yaml: it contains no pods"],
     ["a: b\n", "job.yaml: expected Kubernetes objects, each with a kind"],
     [
       "kind: Pod\nmetadata: { name: p, labels: { a: 5 } }\n",
@@ -193,7 +193,7 @@ spec: ${gpus(1)}
     ["kind: Pod\nspec: { containers: {} }\n", "Pod: spec.containers must be a list of"],
     ["kind: Pod\nspec: { containers: [], volumes: x }\n", "spec.volumes must be a list"],
     ["kind: Pod\nspec: { containers: [], affinity: { x: 1 } }\n", "has a spec.affinity.x that"],
-    [daemons, "job.yaml: DaemonSet d runs on every node, whatever the queues say"],
+    [daemons, "job.yaml: DaemonSet d cannot be submitted here: it has one pod per node"],
     [twin, "job.yaml: there is an application lab/Job/depth in the cluster already"],
   ])("%j is refused in one line that says where", (text, message) => {
     const { code, stdout, stderr } = askJob(text);

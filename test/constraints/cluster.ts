@@ -58,7 +58,7 @@ export class Cluster implements Book {
     return this;
   }
 
-  /** A pod that stands on a node already; a foreign one is none of the core's. */
+  /** A bound pod. The core does not know a foreign one. */
   put(nodeID: string, pod: Pod, kind: "own" | "foreign" = "own"): this {
     if (kind === "foreign") {
       this.others.set(nodeID, [...this.othersOn(nodeID), pod]);
@@ -96,7 +96,7 @@ export class Cluster implements Book {
     return this;
   }
 
-  /** Who was placed where, of those whose keys begin so: `key@node`. */
+  /** The placements of the keys with a prefix, as `key@node`. */
   standing(prefix = ""): readonly string[] {
     const app = this.state.partitions[0]?.applications.get("x");
     return [...(app?.allocations.rows() ?? [])]

@@ -40,7 +40,7 @@ test.each<[string, ProfileName, Constraints]>([
   ["anti-affinity", "modern", apart],
   ["spread", "classic", even],
   ["spread", "modern", even],
-])("%s is no matter between members and the placeholders they take over (%s)", (...row) => {
+])("%s does not apply between members and the placeholders they replace (%s)", (...row) => {
   const [, profile, constraints] = row;
   const cluster = gangOn(3, constraints, profile).schedule();
   const nodes = cluster.placed.map(({ nodeID }) => nodeID);
@@ -54,7 +54,7 @@ test.each<[string, ProfileName, Constraints]>([
   expect(cluster.placed.map(({ nodeID }) => nodeID)).toEqual(nodes);
 });
 
-test("a gang whose members cannot all stand apart holds nothing, and says so", () => {
+test("a gang whose anti-affinity cannot be met holds nothing, and has a reason", () => {
   const cluster = gangOn(2, apart, "modern").schedule();
   expect(cluster.placed).toEqual([]);
   const said = obstacles(cluster.state, cluster.host).map(({ obstacle }) => obstacle);

@@ -1,4 +1,4 @@
-/** Who has how much of one device. */
+/** The shares of one device. */
 type Device = Map<string, number>;
 
 /** Machines `n0`, `n1`, ... with devices that pods share, as plainly as it can be said. */
@@ -12,7 +12,7 @@ export class Machines {
     );
   }
 
-  /** Starts a pod on the fullest device that has room for it, or on whole ones; false: on none. */
+  /** Starts a pod on the fullest device that fits, or on whole ones; false if there are none. */
   start(key: string, machine: string, wanted: number): boolean {
     const chosen = choose(this.devices.get(machine) ?? [], wanted);
     for (const device of chosen ?? []) device.set(key, Math.min(wanted, 1000));

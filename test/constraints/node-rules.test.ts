@@ -114,7 +114,7 @@ test.each<[Taint, Toleration | undefined, string | undefined]>([
   expect(refuseNode({ tolerations }, node({}, [taint]))).toBe(reason);
 });
 
-test("a node scores the weights that it meets, less 100 for each mild taint", () => {
+test("a node scores the weights that it meets, less 100 for each soft taint", () => {
   const likes = (weight: number, key: string) => ({
     weight,
     preference: { matchExpressions: [{ key, operator: "Exists" }] },

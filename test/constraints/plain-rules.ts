@@ -1,6 +1,6 @@
 import type { Machine, Pod, PodTerm } from "../../src/constraints/index.js";
 
-/** A pod, and the node that it stands on. */
+/** A pod and its node. */
 export interface Standing {
   readonly pod: Pod;
   readonly nodeID: string;

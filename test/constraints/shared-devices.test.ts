@@ -23,7 +23,7 @@ import {
 } from "../../src/testing/index.js";
 import { Machines } from "./machines.js";
 
-/** A scheduler that is told things, and answers with what was placed: `key@node`. */
+/** A scheduler that returns its placements as `key@node`. */
 function clusterWith(host: ConditionsHost, options: Partial<StartOptions> = {}) {
   let state = createState({ config: aConfig(), ...options });
   return {
@@ -32,7 +32,7 @@ function clusterWith(host: ConditionsHost, options: Partial<StartOptions> = {}) 
       state = next.state;
       return next.response.newAllocations.map(nameOf);
     },
-    /** Why nodes refuse those who wait. */
+    /** Why the nodes refuse the pending asks. */
     reasons: () =>
       obstacles(state, host).flatMap(({ obstacle }) =>
         obstacle.kind === "refused" ? obstacle.reasons : [],
@@ -44,7 +44,7 @@ function nameOf({ allocationKey, nodeID }: NewAllocation): string {
   return `${allocationKey}@${nodeID}`;
 }
 
-test("C-88 who wants a part gets it from one device, though two have enough together", () => {
+test("C-88 a fraction must fit on one device", () => {
   const cluster = clusterWith(sharedDevices("gpu"));
   cluster.tell(aNode("n1", "gpu=2000"), anApplication("x"));
   const wanted = ["a", "b", "c"].map((key) => anAsk("x", key, "gpu=600"));
@@ -53,7 +53,7 @@ test("C-88 who wants a part gets it from one device, though two have enough toge
   expect(cluster.tell(anAsk("x", "d", "gpu=400"))).toEqual(["d@n1"]);
 });
 
-test("C-88 who wants a whole device waits until nobody has a part of one", () => {
+test("C-88 an ask for a whole device waits for an unshared one", () => {
   const cluster = clusterWith(sharedDevices("gpu"));
   cluster.tell(aNode("n1", "gpu=2000"), anApplication("x"));
   cluster.tell(anAsk("x", "a", "gpu=600"), anAsk("x", "b", "gpu=600"));
@@ -63,7 +63,7 @@ test("C-88 who wants a whole device waits until nobody has a part of one", () =>
   expect(cluster.tell(aRelease("x", "c"))).toEqual(["d@n1"]);
 });
 
-test("a node that is given more devices has room on these", () => {
+test("devices that are added to a node can be used", () => {
   const cluster = clusterWith(sharedDevices("gpu"));
   cluster.tell(aNode("n1", "gpu=1000"), anApplication("x"), anAsk("x", "a", "gpu=600"));
   expect(cluster.tell(anAsk("x", "b", "gpu=600"))).toEqual([]);
@@ -103,7 +103,7 @@ const calls = fc.array(
   { minLength: 1, maxLength: 8 },
 );
 
-test("who is placed finds devices on a real machine, and who waits would find none", () => {
+test("placements agree with an independent model of the devices", () => {
   fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1 }), calls, (sizes, all) => {
       const cluster = clusterWith(sharedDevices("gpu"));

@@ -30,22 +30,26 @@ test.each<[string, Readonly<Record<string, string>>, string]>([
     "n2",
   ],
   ["no JSON", { "ganger/pod": "{" }, "the tag ganger/pod is not JSON"],
-  ["no pod", { "ganger/pod": "7" }, "the tag ganger/pod is no pod at all"],
-  ["a list for a map", { "ganger/pod": '{"labels":[]}' }, "the tag ganger/pod is no pod at labels"],
+  ["no pod", { "ganger/pod": "7" }, "the tag ganger/pod is invalid at the top level"],
+  [
+    "a list for a map",
+    { "ganger/pod": '{"labels":[]}' },
+    "the tag ganger/pod is invalid at labels",
+  ],
   [
     "a map for a list",
     { "ganger/pod": '{"constraints":{"tolerations":{}}}' },
-    "the tag ganger/pod is no pod at constraints.tolerations",
+    "the tag ganger/pod is invalid at constraints.tolerations",
   ],
   [
     "a misspelt field",
     { "ganger/pod": '{"constraints":{"nodeselector":{"disk":"ssd"}}}' },
-    "the tag ganger/pod is no pod at constraints.nodeselector",
+    "the tag ganger/pod is invalid at constraints.nodeselector",
   ],
   [
     "a field that is missing",
     { "ganger/pod": '{"constraints":{"topologySpreadConstraints":[{"topologyKey":"zone"}]}}' },
-    "the tag ganger/pod is no pod at constraints.topologySpreadConstraints.0.maxSkew",
+    "the tag ganger/pod is invalid at constraints.topologySpreadConstraints.0.maxSkew",
   ],
 ])("%s", (_, tags, outcome) => {
   expect(outcomeOf(tags)).toBe(outcome);

@@ -2,12 +2,12 @@ import { ascending } from "../../core/base/order.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Application } from "../../core/model/application/application.js";
 import type { SchedulerState } from "../../core/model/state.js";
-import type { OfflineCluster } from "../../kubernetes/exports/offline-cluster.js";
 import {
-  listStandings,
-  type PodStanding,
-  type Standing,
-} from "../../kubernetes/exports/standing.js";
+  type ApplicationStatus,
+  listStatuses,
+  type PodSchedulingStatus,
+} from "../../kubernetes/exports/application-status.js";
+import type { OfflineCluster } from "../../kubernetes/exports/offline-cluster.js";
 import { obstacles } from "../../query/obstacles.js";
 import { renderObstacleAt } from "../../query/render-obstacle.js";
 
@@ -26,8 +26,8 @@ export function contextOf(cluster: OfflineCluster): QueryContext {
 }
 
 /** The status of each application that has not ended. */
-export function statusesOf({ state, host, cluster }: QueryContext): readonly Standing[] {
-  if (cluster !== null) return listStandings(cluster.shim, cluster.now);
+export function statusesOf({ state, host, cluster }: QueryContext): readonly ApplicationStatus[] {
+  if (cluster !== null) return listStatuses(cluster.shim, cluster.now);
   const waiting = new Map(
     obstacles(state, host).map(({ partitionName, applicationID, allocationKey, obstacle }) => [
       nameOf(partitionName, applicationID, allocationKey),
@@ -42,20 +42,20 @@ export function statusesOf({ state, host, cluster }: QueryContext): readonly Sta
 }
 
 /** Matches an application's id, the id without its namespace, or the name of one of its pods. */
-export function hasName({ applicationID, pods }: Standing, name: string): boolean {
+export function hasName({ applicationID, pods }: ApplicationStatus, name: string): boolean {
   const isItsID = applicationID === name || applicationID.endsWith(`/${name}`);
   return isItsID || pods.some((pod) => pod.name === name);
 }
 
-type Cause = NonNullable<PodStanding["waitsFor"]>;
+type Cause = NonNullable<PodSchedulingStatus["waitsFor"]>;
 
 const next: Cause = { kind: "gathering", sentence: "resources are being freed for it" };
 
-function statusOf(app: Application, causeOf: (key: string) => Cause): Standing {
-  const placed = [...app.allocations.rows()].map(({ key, nodeID }): PodStanding => {
+function statusOf(app: Application, causeOf: (key: string) => Cause): ApplicationStatus {
+  const placed = [...app.allocations.rows()].map(({ key, nodeID }): PodSchedulingStatus => {
     return { name: key, nodeName: nodeID, waitsFor: null };
   });
-  const waiting = [...app.asks.rows()].map(({ key }): PodStanding => {
+  const waiting = [...app.asks.rows()].map(({ key }): PodSchedulingStatus => {
     return { name: key, nodeName: null, waitsFor: causeOf(key) };
   });
   return {

@@ -1,5 +1,5 @@
 import type { Millis } from "../../core/base/time.js";
-import type { Standing } from "../../kubernetes/exports/standing.js";
+import type { ApplicationStatus } from "../../kubernetes/exports/application-status.js";
 import { explain } from "../../query/explain.js";
 import { count, quote } from "../../query/render-amount.js";
 import { exitCodes, type Io, printError, printResult, warn } from "../io.js";
@@ -54,7 +54,7 @@ function explainJob({ cluster }: QueryContext, job: string, query: Query, io: Io
 
 function explainAll(
   context: QueryContext,
-  statuses: readonly Standing[],
+  statuses: readonly ApplicationStatus[],
   { runTime, json }: Query,
   io: Io,
 ): number {
@@ -73,7 +73,7 @@ function explainAll(
 /** Estimates the start only if a run time is given, because that is slow with a long backlog. */
 function withStart(
   context: QueryContext,
-  status: Standing,
+  status: ApplicationStatus,
   runTime: Millis | undefined,
 ): StatusWithStart {
   const isEstimated = runTime !== undefined && status.outcome === "waits";
@@ -101,7 +101,11 @@ function overview(
   ];
 }
 
-function notFound(context: QueryContext, statuses: readonly Standing[], name: string): string {
+function notFound(
+  context: QueryContext,
+  statuses: readonly ApplicationStatus[],
+  name: string,
+): string {
   const waiting = statuses.filter(({ outcome }) => outcome !== "runs");
   const ids = waiting.slice(0, 5).map(({ applicationID }) => applicationID);
   const rest = ids.length === 0 ? "nothing is pending" : `pending: ${ids.join(", ")}`;

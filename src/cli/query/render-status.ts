@@ -1,12 +1,15 @@
 import type { Millis } from "../../core/base/time.js";
-import type { PodStanding, Standing } from "../../kubernetes/exports/standing.js";
+import type {
+  ApplicationStatus,
+  PodSchedulingStatus,
+} from "../../kubernetes/exports/application-status.js";
 import type { Explanation } from "../../query/explain/explanation.js";
 import { isRootCause } from "../../query/explain/find-ask.js";
 import { count, quote, renderDuration, renderSome } from "../../query/render-amount.js";
 import { renderExplanation } from "../../query/render-explanation.js";
 
 /** An application's status with its estimated start. */
-export interface StatusWithStart extends Standing {
+export interface StatusWithStart extends ApplicationStatus {
   /** The time until it starts; null if unknown or never. */
   readonly startsIn: Millis | null;
 }
@@ -20,7 +23,7 @@ export interface Explained extends StatusWithStart {
  * One line on where an application runs or why it is pending. If its pods wait for each other, the
  * line gives the root cause.
  */
-export function renderStatus({ applicationID, queue, outcome, pods }: Standing): string {
+export function renderStatus({ applicationID, queue, outcome, pods }: ApplicationStatus): string {
   const causes = pods.flatMap(({ waitsFor }) => waitsFor ?? []);
   const first = causes.find(({ kind }) => isRootCause(kind)) ?? causes[0];
   const where = queue === "" ? "" : ` in queue ${queue}`;
@@ -67,7 +70,7 @@ function renderStart({ outcome, startsIn }: StatusWithStart, runTime: Millis | u
 
 const maxListed = 8;
 
-function renderPlaces(pods: readonly PodStanding[]): string {
+function renderPlaces(pods: readonly PodSchedulingStatus[]): string {
   const places = pods.map(({ name, nodeName }) => `${name} on ${nodeName}`);
   return renderSome(places, maxListed);
 }

@@ -1,5 +1,5 @@
+import type { ApplicationStatus } from "../../kubernetes/exports/application-status.js";
 import { OfflineCluster } from "../../kubernetes/exports/offline-cluster.js";
-import type { Standing } from "../../kubernetes/exports/standing.js";
 import { exitCodes, type Io, printError, printResult, warn } from "../io.js";
 import { type ClusterRead, loadObjects, readCluster } from "../load-cluster.js";
 import { type QueuesRefused, refuseQueues } from "../load-queues.js";
@@ -83,7 +83,7 @@ function runTest(expectation: Expectation, clusters: Map<string, ClusterRead>): 
 
 function isAsExpected(
   context: QueryContext,
-  { applicationID, outcome, pods }: Standing,
+  { applicationID, outcome, pods }: ApplicationStatus,
   { expect, because }: Expectation,
 ): boolean {
   if (expect === "starts" && outcome === "waits") {

@@ -2,48 +2,45 @@ import http from "node:http";
 import https from "node:https";
 
 /**
- * What is used of a `KubeConfig` of `@kubernetes/client-node`: where the API server is, and who we
- * are there. Programs that do without that package need not have its types.
+ * The part of a `KubeConfig` of `@kubernetes/client-node` that ganger uses. It is declared here so
+ * that programs without that package do not need its types.
  */
 export interface ClusterConfig {
   getCurrentCluster(): { readonly server: string; readonly proxyUrl?: string } | null;
-  /** Adds certificates, a token or whatever else signs us in. */
+  /** Adds the credentials: certificates or a token. */
   applyToHTTPSOptions(options: https.RequestOptions): Promise<void>;
 }
 
 /** Everything that a request to the API server needs besides its own path and body. */
 export interface Access {
-  /** Where it is; what follows begins with a slash. */
+  /** The base URL, without a trailing slash. */
   readonly server: string;
-  /** Who asks. */
+  /** The authentication headers. */
   readonly headers: Readonly<Record<string, string>>;
-  /** Keeps its connections. */
+  /** The connection pool. */
   readonly agent: http.Agent;
 }
 
-/** How long a token is used before the configuration is asked again: service accounts' rotate. */
+/** How long credentials are cached. Service account tokens rotate. */
 const freshMs = 10_000;
-/** The server hangs up on a connection that was idle for 90 s; a request must not meet that. */
+/** Below the 90 s after which the server closes an idle connection. */
 const idleMs = 60_000;
 
-/** Who we are to the API server a configuration names, and the connections to it. */
+/** Caches the credentials and the connection pool for an API server. */
 export class AccessCache {
   private current: Promise<Access> | null = null;
   private askedAt = Number.NEGATIVE_INFINITY;
   private agent: http.Agent | null = null;
-  /** What the connections were made with. */
+  /** The TLS settings of the current agent. */
   private identity = "";
 
-  /**
-   * @param config  a file, the pod's own service account, or anything else that it can read
-   * @param connections  how many there may be at once
-   */
+  /** @param connections the maximum number of concurrent connections */
   constructor(
     private readonly config: ClusterConfig,
     private readonly connections: number,
   ) {}
 
-  /** Access with a token that is good now, as far as can be known. */
+  /** The current credentials, refreshed when they are due. */
   async get(): Promise<Access> {
     if (this.current === null || performance.now() - this.askedAt > freshMs) {
       this.askedAt = performance.now();
@@ -57,7 +54,7 @@ export class AccessCache {
     }
   }
 
-  /** Has the configuration asked anew next time: the server did not take what it said. */
+  /** Drops credentials that the server has rejected. */
   forget(): void {
     this.current = null;
   }

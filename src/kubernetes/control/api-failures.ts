@@ -6,18 +6,18 @@ import { findQueue, type WaitingPod } from "../mapping/waiting-pods.js";
 import type { ApiError } from "./api.js";
 
 /**
- * What the API server refuses again and again, such as a pod beyond the quota that Kubernetes has
- * for a namespace. The core has placed the pods that wait for it, and has nothing to say of them.
+ * Actions that keep failing and are being retried. The core has placed the affected pods, so it has
+ * no pending reason for them.
  */
 export class ApiFailures {
   private readonly reasons = new Map<Action, string>();
 
-  /** An action has failed and will be tried again. Without an answer nothing was refused. */
+  /** Records a failed attempt, unless the server gave no response. */
   note(action: Action, { status, message }: ApiError): void {
     if (status !== null) this.reasons.set(action, message);
   }
 
-  /** The pods that wait, with those that such a refusal holds up, which say that alone. */
+  /** Adds the pods that these failures block, replacing any other reason. */
   addTo(waiting: readonly WaitingPod[], { book, state }: Shim): readonly WaitingPod[] {
     const heldUp = new Map<string, WaitingPod>();
     for (const [action, reason] of this.reasons) {

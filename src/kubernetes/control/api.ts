@@ -4,20 +4,20 @@ import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { type Access, AccessCache, type ClusterConfig } from "./access.js";
 
-/** A method of HTTP that the API server knows. */
+/** An HTTP method of the Kubernetes API. */
 export type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
 
-/** What a request may say besides its path and body. */
+/** The options of a request. */
 export interface RequestOptions {
-  /** That of the body; a PATCH names its kind here. Default: `application/json`. */
+  /** Also selects the kind of a PATCH. Default: `application/json`. */
   readonly contentType?: string;
-  /** Gives up when it fires. */
+  /** Aborts the request. */
   readonly signal?: AbortSignal;
-  /** Gives up when the whole answer is not there by then. Default: 30 s; of `open`: never. */
+  /** The time limit for the whole response. Default: 30 s, and none for `open`. */
   readonly timeoutMs?: number;
 }
 
-/** The API server, as raw JSON: nothing that it says is dropped or changed. */
+/** A client of the API server that passes JSON through unchanged. */
 export interface Api {
   /**
    * One request and its answer. Throws an `ApiError`.
@@ -30,7 +30,7 @@ export interface Api {
     body?: object,
     options?: RequestOptions,
   ): Promise<Answer>;
-  /** The answer to a GET that goes on for long, such as a watch. Throws an `ApiError`. */
+  /** Opens a streaming GET, such as a watch. Throws an `ApiError`. */
   open(path: string, options?: RequestOptions): Promise<Readable>;
   /** Closes every connection. */
   close(): void;
@@ -41,9 +41,9 @@ export class ApiError extends Error {
   override readonly name = "ApiError";
 
   /**
-   * @param status  of HTTP; null: no answer came, and nobody knows whether it was carried out
-   * @param message  what the server's Status object says, or what went wrong on the way
-   * @param retryAfterMs  how long the server wants to be left alone; 0: it did not say
+   * @param status  the HTTP status; null: no response, so the outcome is unknown
+   * @param message  the message of the server's Status object, or the transport error
+   * @param retryAfterMs  from the Retry-After header; 0 if there is none
    */
   constructor(
     readonly status: number | null,
@@ -54,14 +54,13 @@ export class ApiError extends Error {
   }
 }
 
-/** So many requests are under way at once, where nobody says otherwise. */
+/** The default limit on concurrent requests. */
 export const defaultConnections = 32;
 
 /**
- * A client for the API server that a configuration names.
+ * Creates a client for the current cluster of a kubeconfig.
  *
- * @param connections  how many requests may be under way at once, others wait; an answer that is
- *   still being read after `open` does not count
+ * @param connections  the limit on concurrent requests, not counting streams from `open`
  */
 export function connect(config: ClusterConfig, connections = defaultConnections): Api {
   const short = new AccessCache(config, connections);
@@ -80,7 +79,7 @@ export function connect(config: ClusterConfig, connections = defaultConnections)
   };
 }
 
-/** Sends a request, a second time where the server does not know us: a token may have changed. */
+/** Sends a request. After status 401 it retries once with fresh credentials. */
 async function ask(
   cache: AccessCache,
   method: Method,
@@ -127,7 +126,7 @@ async function accept(response: IncomingMessage): Promise<IncomingMessage> {
   throw new ApiError(statusCode, message, seconds > 0 ? seconds * 1000 : 0);
 }
 
-/** What a Status object says, or the text as it is: what stands between may answer too. */
+/** The message of a Status object, or the plain body that a proxy may send. */
 function messageOf(answer: string): string {
   try {
     const status: { message?: unknown } = JSON.parse(answer);

@@ -1,18 +1,17 @@
 const firstMs = 250;
 const longestMs = 30_000;
 
-/** How long to leave a server alone after each failure: longer and longer, until one succeeds. */
+/** Exponential backoff with jitter. */
 export class BackOff {
   private failures = 0;
 
-  /** @param random  a number from 0 to below 1, so that not all who failed come back at once */
+  /** @param random returns a number in [0, 1) */
   constructor(private readonly random: () => number = Math.random) {}
 
   /**
-   * Notes one more failure.
+   * Records a failure and returns the delay before the next attempt.
    *
-   * @param atLeastMs  what the server asked for; 0: nothing
-   * @returns how long to wait now
+   * @param atLeastMs  the delay that the server asked for
    */
   fail(atLeastMs = 0): number {
     const longMs = Math.min(longestMs, firstMs * 2 ** this.failures);
@@ -20,7 +19,7 @@ export class BackOff {
     return atLeastMs + longMs * (0.5 + this.random() / 2);
   }
 
-  /** The next failure is a first one again. */
+  /** Resets the delay. */
   succeed(): void {
     this.failures = 0;
   }

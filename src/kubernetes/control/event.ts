@@ -1,7 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Subject } from "../mapping/action.js";
 
-/** A warning for people, who see it where they look at its object. */
+/** The body of a warning event. */
 export function warningAbout(subject: Subject, reason: string, message: string, now: Millis) {
   return {
     apiVersion: "v1",
@@ -17,7 +17,7 @@ export function warningAbout(subject: Subject, reason: string, message: string, 
   };
 }
 
-/** An instant in the form of the API: in UTC, without fractions. */
+/** A timestamp in the format of the API: UTC, whole seconds. */
 export function timeOf(now: Millis): string {
   return new Date(now).toISOString().replace(/\.\d+/, "");
 }

@@ -53,8 +53,7 @@ export async function execute(api: Api, action: Action, isDryRun = false): Promi
 }
 
 /**
- * Says why first, so that nobody finds a pod gone without a reason. A Job can have its policy pass
- * over pods with this condition.
+ * Records the reason before the deletion. The `podFailurePolicy` of a Job can match the condition.
  */
 async function evict(api: Api, { pod, cause, reason: message }: Eviction): Promise<void> {
   const { uid, namespace, name } = pod;
@@ -112,7 +111,7 @@ async function deletePod(api: Api, pod: PodFacts, options: object = {}): Promise
   await api.request("DELETE", pathOf(pod), how);
 }
 
-/** After a restart it is there already; and where it cannot be written, nobody waits for it. */
+/** Best effort. The name is deterministic, so a restart does not repeat the event. */
 async function warn(api: Api, about: Subject, reason: string, message: string): Promise<void> {
   const { namespace, name } = about;
   const hash = (hashOf(`${about.uid ?? ""}${message}`) >>> 0).toString(36);

@@ -4,15 +4,15 @@ import { amountOf, isZero, type Resources, typesOf } from "../../core/model/reso
 import type { SchedulerState } from "../../core/model/state.js";
 import { ownMax, type Sample, Tally } from "../../watch/index.js";
 
-/** How things stand when somebody looks at the metrics. */
+/** What the gauges are computed from at each scrape. */
 export interface GaugeSource {
   readonly state: SchedulerState;
-  /** Each pod that waits, with its queue and the kind of its obstacle. */
+  /** The queue and the pending reason of each pending pod. */
   readonly waiting: Iterable<{ readonly queue: string; readonly kind: string }>;
   readonly isLeader: boolean;
 }
 
-/** How many pods wait, by queue and obstacle. */
+/** Pending pods by queue and pending reason. */
 export function pendingPods({ waiting }: GaugeSource): readonly Sample[] {
   const tally = new Tally();
   for (const { queue, kind } of waiting) tally.add({ queue, obstacle: kind });
@@ -36,7 +36,7 @@ export function queueUse({ state }: GaugeSource): readonly Sample[] {
   return perQueue(state, (_, { allocated }) => allocated);
 }
 
-/** What each queue may use at most, by resource; of root: what the nodes offer. */
+/** The maximum of each queue, by resource. That of root is the cluster's capacity. */
 export function queueMax({ state }: GaugeSource): readonly Sample[] {
   return perQueue(state, (partition, queue) => ownMax(partition, queue) ?? {});
 }

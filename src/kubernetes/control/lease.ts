@@ -1,20 +1,20 @@
 import { type Api, ApiError } from "./api.js";
 
-/** Which lease, and who wants it. */
+/** Identifies a lease and this candidate for it. */
 export interface LeaseOptions {
   readonly namespace: string;
   readonly name: string;
-  /** Of this process alone: another one that says the same is taken for us. */
+  /** Must be unique: two processes with the same identity would both lead. */
   readonly identity: string;
-  /** Hears what goes wrong; it is tried again. */
+  /** Called when a request fails. */
   readonly onFault?: (fault: ApiError) => void;
 }
 
-/** What time it is. */
+/** The clocks of leader election. */
 export interface LeaseClock {
-  /** In ms, since any instant; never set back. Only this one decides. */
+  /** Monotonic milliseconds. All decisions use this clock. */
   readonly now: () => number;
-  /** For people who read the lease. */
+  /** Only for the timestamps in the Lease object. */
   readonly date: () => Date;
 }
 
@@ -27,32 +27,32 @@ interface LeaseObject {
   };
 }
 
-/** Others take the lease when it has not changed for so long. */
+/** Another candidate takes a lease that has not changed for this long. */
 const durationMs = 15_000;
-/** We let go of it so long after the start of the last renewal: well before anybody takes it. */
+/** The leader stops this long after it began its last successful renewal. */
 const deadlineMs = 10_000;
-/** How long an answer may take; there is time for another try then. */
+/** Short enough to allow a second attempt before the deadline. */
 const timeoutMs = 4_000;
 
 /**
- * A Lease of coordination.k8s.io, which one process holds at a time. Clocks of machines may differ:
- * each measures by its own how long it has not seen the lease change.
+ * Leader election with a Lease of coordination.k8s.io. Clock skew does not matter: each candidate
+ * measures on its own clock how long the lease has been unchanged.
  */
 export class Lease {
-  /** As the server has it, as far as we know; undefined: we have to ask. */
+  /** The cached object; undefined: it must be read. */
   private known: LeaseObject | undefined;
-  /** The version that we saw last, and since when. */
+  /** The latest resource version, and when it was first observed. */
   private seen = { version: "", at: 0 };
   private heldUntil = Number.NEGATIVE_INFINITY;
 
-  /** @param api  best one of its own, so that a renewal never queues behind other requests */
+  /** @param api should be a separate client, so that renewals do not queue behind bindings */
   constructor(
     private readonly api: Api,
     private readonly options: LeaseOptions,
     private readonly clock: LeaseClock = { now: () => performance.now(), date: () => new Date() },
   ) {}
 
-  /** Whether we may act now. True for a while after a renewal; ask before each act. */
+  /** Whether this process is the leader. Check it before each write. */
   get isHeld(): boolean {
     return this.clock.now() < this.heldUntil;
   }
@@ -71,7 +71,7 @@ export class Lease {
     }
   }
 
-  /** Gives it back, so that others need not wait. All that it protects must have ended. */
+  /** Releases the lease for a fast handover. All writes must have finished. */
   async release(): Promise<void> {
     if (!this.isHeld) return;
     this.heldUntil = Number.NEGATIVE_INFINITY;
@@ -102,7 +102,7 @@ export class Lease {
     return now - this.seen.at >= (spec?.leaseDurationSeconds ?? durationMs / 1000) * 1000;
   }
 
-  /** Fails where somebody has written since we read: the version goes with it. */
+  /** Fails with a conflict if the lease has changed since it was read. */
   private async write(holderIdentity: string | null): Promise<void> {
     const { namespace, name } = this.options;
     const { metadata, spec } = this.known ?? {};

@@ -1,6 +1,6 @@
 import type { Readable } from "node:stream";
 
-/** The lines of a text that is still being written, as many at a time as arrive together. */
+/** Splits a stream into lines, yielding the complete lines of each chunk. */
 export async function* linesOf(stream: Readable): AsyncGenerator<readonly string[]> {
   let unfinished = "";
   for await (const chunk of stream.setEncoding("utf8")) {

@@ -4,11 +4,11 @@ import type { Action } from "../mapping/action.js";
 import type { Change } from "../mapping/apply-change.js";
 import type { Shim } from "../mapping/shim.js";
 
-/** Who hears of each reaction. */
+/** The callbacks of the loop. */
 export interface LoopOptions {
-  /** Does what the shim wants, and returns at once. */
+  /** Starts the actions without waiting for them. */
   readonly act: (actions: readonly Action[]) => void;
-  /** Hears what was thrown, which is a bug; the shim does not react any more then. */
+  /** Receives an exception from the shim, which is a bug and stops the loop. */
   readonly fail: (fault: unknown) => void;
   readonly onReaction?: ((ms: Millis) => void) | undefined;
 }
@@ -16,7 +16,7 @@ export interface LoopOptions {
 /** A long reaction is split, so that lease renewals, probes and bindings go on meanwhile. */
 const sliceMs = 50;
 
-/** Lets a shim react to what has changed, all of it at once, and whenever it wants to. */
+/** Runs a shim on batches of changes, and at its `wakeAt`. */
 export class Loop {
   private readonly changes: Change[] = [];
   private isRunning = false;
@@ -29,19 +29,19 @@ export class Loop {
     private readonly options: LoopOptions,
   ) {}
 
-  /** Takes a change. The shim hears of it soon, once the loop has started. */
+  /** Queues a change for the next reaction. */
   push(change: Change): void {
     this.changes.push(change);
     this.scheduleReaction();
   }
 
-  /** All that there was at the start has been told. */
+  /** Call this once the initial lists have been pushed. */
   start(): void {
     this.isRunning = true;
     this.scheduleReaction();
   }
 
-  /** Nothing happens any more. */
+  /** Cancels all further reactions. */
   stop(): void {
     this.isRunning = false;
     this.cancelTimer?.();
@@ -56,7 +56,7 @@ export class Loop {
   private react(): void {
     this.isDue = false;
     if (!this.isRunning) return;
-    // The clock of a machine may be set back, that of the core may not.
+    // The system clock may be set back, but the core's may not.
     this.latest = Math.max(this.latest, Date.now());
     const begunAt = performance.now();
     const shouldYield = () => performance.now() - begunAt > sliceMs;

@@ -1,26 +1,26 @@
 import { Histogram, type Metric, renderMetrics, type Sample, Tally } from "../../watch/index.js";
 import { type GaugeSource, pendingPods, queueMax, queueUse, waitingGangs } from "./gauges.js";
 
-/** What is looked up when somebody reads the metrics: name, help, labels, values. */
+/** The gauges, which are computed at each scrape. */
 const gauges: readonly (readonly [
   name: string,
   help: string,
   labels: readonly string[],
   read: (source: GaugeSource) => readonly Sample[],
 ])[] = [
-  ["ganger_pods_pending", "Pods that wait", ["queue", "obstacle"], pendingPods],
-  ["ganger_gangs_waiting", "Gangs that have yet to start", ["queue"], waitingGangs],
-  ["ganger_queue_used", "What a queue uses: cores, bytes, pieces", ["queue", "resource"], queueUse],
-  ["ganger_queue_max", "What a queue may use at most", ["queue", "resource"], queueMax],
+  ["ganger_pods_pending", "Pending pods", ["queue", "obstacle"], pendingPods],
+  ["ganger_gangs_waiting", "Gangs that have not started", ["queue"], waitingGangs],
+  ["ganger_queue_used", "Queue usage in cores, bytes or units", ["queue", "resource"], queueUse],
+  ["ganger_queue_max", "Queue maximum", ["queue", "resource"], queueMax],
   [
     "ganger_leader",
-    "1 for the replica that binds",
+    "1 on the leader",
     [],
     ({ isLeader }) => [{ labels: {}, value: isLeader ? 1 : 0 }],
   ],
 ];
 
-/** Takes what happens, and gives all of it back in the text format of Prometheus. */
+/** The scheduler's metrics, in the Prometheus text format. */
 export class Metrics {
   private readonly bindings = new Histogram([0.1, 0.3, 1, 3, 10, 30, 100, 300, 1000, 3000, 10_000]);
   private readonly reactions = new Histogram([0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1, 3]);
@@ -35,7 +35,7 @@ export class Metrics {
     },
     {
       name: "ganger_reaction_seconds",
-      help: "What the scheduler took to react to what had changed",
+      help: "Time to process a batch of changes",
       type: "histogram",
       labels: ["le"],
       read: () => this.reactions.read(),
@@ -49,15 +49,15 @@ export class Metrics {
     },
   ];
 
-  /** @param look  is asked whenever somebody reads the metrics */
+  /** @param snapshot called at each scrape */
   constructor(private readonly snapshot: () => GaugeSource) {}
 
-  /** A pod was bound so long after its creation. */
+  /** Records the time from the creation of a pod to its binding. */
   bound(seconds: number): void {
     this.bindings.observe(seconds);
   }
 
-  /** One reaction of the scheduler to what had changed took so long. */
+  /** Records the duration of one reaction. */
   reacted(seconds: number): void {
     this.reactions.observe(seconds);
   }
@@ -67,7 +67,7 @@ export class Metrics {
     this.failures.add({ status: String(status ?? "none") });
   }
 
-  /** Everything as it is now. */
+  /** The body of `/metrics`. */
   render(): string {
     const source = this.snapshot();
     const found = gauges.map(([name, help, labels, read]): Metric => {

@@ -1,14 +1,13 @@
 import type { KubeConfig } from "@kubernetes/client-node";
 import type { ClusterConfig } from "./access.js";
 
-/** What the library makes up where it finds nothing: a server without TLS on this machine. */
+/** The context that the library invents if it finds no kubeconfig. */
 const fallbackContext = "loaded-context";
 
 /**
- * How to reach a cluster, and the namespace that is meant where none is given. Throws where nothing
- * names a cluster.
+ * Loads a kubeconfig and its default namespace. Throws if there is none.
  *
- * @param file  a kubeconfig; undefined: what `kubectl` would take, or the rights of our own pod
+ * @param file  default: as for `kubectl`, or the pod's service account
  */
 export async function openConfig(file: string | undefined): Promise<{
   readonly config: ClusterConfig;
@@ -24,7 +23,7 @@ export async function openConfig(file: string | undefined): Promise<{
   return { config, namespace: context?.namespace ?? "default" };
 }
 
-/** The client library is an optional peer: only who reaches a cluster needs it. */
+/** The client library is an optional peer dependency. */
 async function newConfig(): Promise<KubeConfig> {
   try {
     return new (await import("@kubernetes/client-node")).KubeConfig();

@@ -3,9 +3,7 @@ import type { Api } from "./api.js";
 import { warningAbout } from "./event.js";
 import type { QueueMaps } from "./watch-cluster.js";
 
-/**
- * Writes an event beside the ConfigMaps of the queues: what is wrong there, and changes nothing.
- */
+/** Records a problem with the queue configuration as an event on its ConfigMap. */
 export async function writeQueueEvent(
   api: Api,
   { namespace, names }: QueueMaps,

@@ -20,19 +20,19 @@ export interface ReplicaSettings extends MappingSettings {
   readonly queues: QueueMaps;
 }
 
-/** How often it is looked whether people have to be told why pods wait. */
+/** How often pod conditions are brought up to date. */
 const statusPeriodMs = 1000;
-/** Where thousands wait, looking takes long: this much of our time at most goes into it. */
+/** The largest share of time spent on computing pending reasons. */
 const maxTimeShare = 0.05;
 
-/** One of the processes that could schedule a cluster: it does so, or waits for its turn. */
+/** One replica of the scheduler: the leader or a standby. */
 export class Replica {
   private role: "standby" | "syncing" | "leader" = "standby";
   private shim: Shim;
   /** As of the last time that the core was up to date. */
   private waiting: readonly WaitingPod[] = [];
   private readonly failures = new ApiFailures();
-  /** Counts what happens, and says how things stand. */
+  /** Served at `/metrics`. */
   readonly metrics = new Metrics(() => this.snapshot());
 
   constructor(
@@ -43,12 +43,12 @@ export class Replica {
     this.shim = this.newShim();
   }
 
-  /** False while it has its turn and does not know the cluster yet. */
+  /** False while a new leader lists the cluster. */
   get isReady(): boolean {
     return this.role !== "syncing";
   }
 
-  /** Something could not be done in the cluster, and is tried again. */
+  /** Records a failed request. */
   readonly onFault = (fault: ApiError, action?: Action): void => {
     this.metrics.failed(fault.status);
     if (action !== undefined) this.failures.note(action, fault);
@@ -58,7 +58,7 @@ export class Replica {
   /**
    * Schedules the cluster until the signal fires.
    *
-   * @param mayAct  whether it still has its turn; asked before each act
+   * @param mayAct  whether the lease is still held; checked before each action
    */
   async lead(mayAct: () => boolean, signal: AbortSignal): Promise<void> {
     this.role = "syncing";
@@ -81,7 +81,7 @@ export class Replica {
     });
     await Promise.all([scheduling, this.writeStatuses(signal)]);
     this.role = "standby";
-    // What was true when its turn ended is not for the metrics of who waits for the next one.
+    // A standby must not report stale metrics.
     this.shim = this.newShim();
   }
 

@@ -6,19 +6,19 @@ import type { ScheduleListener } from "./schedule-cluster.js";
 import { serve } from "./serve.js";
 import { whileLeading } from "./while-leading.js";
 
-/** How the scheduler runs as a program of its own. */
+/** The settings of the scheduler as a standalone program. */
 export interface RunSettings extends ReplicaSettings {
-  /** Whoever has this lease schedules. */
+  /** The Lease for leader election. */
   readonly lease: { readonly namespace: string; readonly name: string };
-  /** Of this replica alone. */
+  /** Unique among the replicas. */
   readonly identity: string;
-  /** Where probes and metrics are answered. */
+  /** The address for probes and metrics. */
   readonly listen: { readonly address: string; readonly port: number };
 }
 
 /**
- * Schedules the cluster whenever the lease is ours, until the signal fires. Rejects where that is
- * no use any more: a port is taken, or there is a bug in here.
+ * Schedules the cluster whenever this replica is the leader, until the signal fires. Rejects if the
+ * port is in use, or on an internal error.
  */
 export async function runScheduler(
   config: ClusterConfig,

@@ -6,35 +6,34 @@ import { Dispatcher } from "./dispatcher.js";
 import { Loop } from "./loop.js";
 import { type QueueMaps, watchCluster } from "./watch-cluster.js";
 
-/** Whoever wants to know what goes on. */
+/** Callbacks for logs and metrics. */
 export interface ScheduleListener {
-  /** All that there was at the start is known. */
+  /** The initial lists are complete. */
   readonly onReady?: () => void;
-  /** Something was done in the cluster. */
+  /** An action has succeeded. */
   readonly onDone?: (action: Action) => void;
-  /** Something could not be done, and is tried again. */
+  /** A request has failed. */
   readonly onFault?: (fault: ApiError, action?: Action) => void;
-  /** Something is wrong that only people can mend. */
+  /** A problem that the administrator must fix. */
   readonly onReport?: (reason: string, about: ReportSubject) => void;
   /** Receives a line for the log, such as a lost lease or a missing permission. */
   readonly onNotice?: (message: string) => void;
-  /** The scheduler has taken so long to react to what had changed. */
+  /** Receives the duration of each reaction. */
   readonly onReaction?: (ms: Millis) => void;
 }
 
 /** How a cluster is scheduled. */
 export interface ScheduleOptions extends ScheduleListener {
   readonly queues: QueueMaps;
-  /** Whether we may still act; asked before each act. */
+  /** Whether this process is still the leader; checked before each action. */
   readonly mayAct: () => boolean;
-  /** Ends it. */
+  /** Stops scheduling. */
   readonly signal: AbortSignal;
 }
 
 /**
- * Schedules a cluster until the signal fires. All that it knows comes from the API server, so it
- * may be stopped and started at any time, each time with a new shim. When it rejects, that is a
- * bug.
+ * Schedules a cluster until the signal fires. All state comes from the API server, so it can be
+ * restarted at any time with a new shim. Rejects only on an internal error.
  */
 export async function scheduleCluster(
   api: Api,

@@ -1,10 +1,10 @@
-/** Lets so many work at once; others wait for their turn, in the order in which they came. */
+/** Limits concurrency. Waiters are served in order of arrival. */
 export class Semaphore {
   private readonly waiting: (() => void)[] = [];
 
   constructor(private free: number) {}
 
-  /** Works as soon as it is its turn. */
+  /** Runs `work` once a permit is free. */
   async take<Result>(work: () => Promise<Result>): Promise<Result> {
     if (this.free > 0) this.free -= 1;
     else await new Promise<void>((resolve) => this.waiting.push(resolve));

@@ -2,13 +2,13 @@ import http, { type ServerResponse } from "node:http";
 import { metricsContentType } from "../../watch/index.js";
 import type { Metrics } from "./metrics.js";
 
-/** What is told over HTTP, and where. */
+/** The options of the HTTP endpoint. */
 export interface ServeOptions {
   /** `127.0.0.1`, or `0.0.0.0` where probes come from outside. */
   readonly address: string;
-  /** 0: any that is free. */
+  /** 0: any free port. */
   readonly port: number;
-  /** Whether we know the cluster, and so could schedule it at once. */
+  /** Decides the status of `/readyz`. */
   readonly isReady: () => boolean;
   readonly metrics: Pick<Metrics, "render">;
 }
@@ -19,7 +19,7 @@ export interface Listening {
   readonly stop: () => Promise<void>;
 }
 
-/** Starts to answer. Rejects where the port is taken. */
+/** Starts the server. Rejects if the port is in use. */
 export async function serve(options: ServeOptions): Promise<Listening> {
   const server = http.createServer((request, response) => {
     const isRead = request.method === "GET" || request.method === "HEAD";

@@ -2,20 +2,20 @@ import { ascending, inOrder, type Order } from "../../core/base/order.js";
 import type { Millis } from "../../core/base/time.js";
 import type { WaitingPod } from "../mapping/waiting-pods.js";
 
-/** Something to write about a pod. */
+/** A status update that is due. */
 export interface StatusUpdate {
   readonly pod: WaitingPod;
-  /** How often this kind of obstacle has been written about, this time included. */
+  /** How often this kind of reason has been written, including this time. */
   readonly times: number;
   /** Nothing was written about the pod before. */
   readonly isFirst: boolean;
 }
 
-/** What people were last told of a pod. */
+/** What was last written for a pod. */
 interface WriteRecord {
   /** Null: nothing yet. */
   written: Pick<WaitingPod, "kind" | "wantsNode" | "sentence" | "nominatedNodeName"> | null;
-  /** When; before the first time: since when it waits. */
+  /** Before the first write: when the pod was first seen pending. */
   writtenAt: Millis;
   /** When it was last seen waiting. */
   seenAt: Millis;
@@ -25,15 +25,15 @@ interface WriteRecord {
 interface Due {
   readonly pod: WaitingPod;
   readonly record: WriteRecord;
-  /** The place of its reason in `reasons`. */
+  /** The index into `reasons`. */
   readonly rank: number;
 }
 
-/** Why to write about a pod, the most urgent first, and how long after the last time at least. */
+/** Reasons for a write in order of precedence, each with its delay after the last write. */
 const reasons: readonly { readonly is: Reason; readonly afterMs: Millis }[] = [
   // Other schedulers must know of a nomination before the victims are gone.
   { is: (pod, written) => written?.nominatedNodeName !== pod.nominatedNodeName, afterMs: 0 },
-  // Most pods are placed at once, and nobody needs to read why they waited.
+  // Most pods are bound at once and need no condition.
   { is: (_, written) => written === null, afterMs: 1_000 },
   { is: (pod, written) => written?.kind !== pod.kind, afterMs: 5_000 },
   { is: (pod, written) => written?.wantsNode !== pod.wantsNode, afterMs: 5_000 },
@@ -45,7 +45,7 @@ const reasons: readonly { readonly is: Reason; readonly afterMs: Millis }[] = [
 
 type Reason = (pod: WaitingPod, written: WriteRecord["written"]) => boolean;
 
-/** A pod that has not waited for so long is remembered no more. */
+/** A record is dropped when its pod has not been pending for this long. */
 const retentionMs = 60_000;
 
 const byPrecedence = inOrder<Due>(
@@ -55,8 +55,8 @@ const byPrecedence = inOrder<Due>(
 );
 
 /**
- * Chooses which pods to write about, so that ten thousand that wait do not drown the API server.
- * The better reason goes first, then who was left untold for longest.
+ * Rate-limits status updates, so that thousands of pending pods do not overload the API server.
+ * Updates go by the precedence of their reason, then by age.
  */
 export class StatusThrottle {
   private readonly records = new Map<string, WriteRecord>();
@@ -64,8 +64,8 @@ export class StatusThrottle {
   private filledAt: Millis | null = null;
 
   /**
-   * @param perSecond  how many pods may be written about in a second
-   * @param atOnce  how many of them may be saved up
+   * @param perSecond  the sustained rate, in pods
+   * @param atOnce  the burst size
    */
   constructor(
     private readonly perSecond: number,
@@ -74,7 +74,7 @@ export class StatusThrottle {
     this.allowance = perSecond;
   }
 
-  /** What to write now. It counts as told. */
+  /** The updates to send now. They are recorded as written. */
   choose(pods: Iterable<WaitingPod>, now: Millis): readonly StatusUpdate[] {
     const earned = ((now - (this.filledAt ?? now)) / 1000) * this.perSecond;
     this.allowance = Math.min(this.atOnce, this.allowance + earned);
@@ -91,7 +91,7 @@ export class StatusThrottle {
     return chosen.items.map((due) => note(due, now));
   }
 
-  /** What was to be told did not arrive: it is chosen again, but not at once. */
+  /** Makes a failed update due again after a delay. */
   retry({ uid, kind, wantsNode }: WaitingPod): void {
     const record = this.records.get(uid);
     if (record !== undefined) record.written = { kind, wantsNode, sentence: "" };
@@ -111,7 +111,7 @@ export class StatusThrottle {
   }
 }
 
-/** Remembers that something is told. */
+/** Records an update as written. */
 function note({ pod, record }: Due, now: Millis): StatusUpdate {
   const { kind } = pod;
   const isFirst = record.written === null;

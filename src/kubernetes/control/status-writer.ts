@@ -5,16 +5,16 @@ import { timeOf, warningAbout } from "./event.js";
 import { StatusThrottle, type StatusUpdate } from "./status-throttle.js";
 
 /**
- * Writes to the cluster why pods wait, where people look for it: in the condition `PodScheduled`,
- * and in an event for each kind of obstacle that a pod has met.
+ * Publishes pending reasons in the `PodScheduled` condition and in events, and the nominated node
+ * of each preemptor.
  */
 export class StatusWriter {
   private readonly plan: StatusThrottle;
   private isWriting = false;
 
   /**
-   * @param onFault  hears what went wrong; it is tried again
-   * @param perSecond  how many pods may be written about in a second, with two requests each
+   * @param onFault  called when a write fails; it is retried later
+   * @param perSecond  the rate limit in pods, with two requests each
    */
   constructor(
     private readonly api: Api,
@@ -25,11 +25,10 @@ export class StatusWriter {
   }
 
   /**
-   * Writes what is new, as much of it as may be written now. Call it every second or so; while it
-   * still writes, another call does nothing.
+   * Writes the updates that are due. Call it about once a second; overlapping calls do nothing.
    *
-   * @param pods  all that wait
-   * @param now  of the wall clock
+   * @param pods  all pending pods
+   * @param now  wall-clock time
    */
   async update(pods: Iterable<WaitingPod>, now: Millis): Promise<void> {
     if (this.isWriting) return;
@@ -48,14 +47,14 @@ export class StatusWriter {
     } catch (fault) {
       if (!(fault instanceof ApiError)) throw fault;
       this.plan.retry(update.pod);
-      // The pod has gone, or another one has its name: we shall hear of that.
+      // The pod was deleted or recreated, which the watch will report.
       if (fault.status !== 404 && fault.status !== 409) this.onFault(fault);
     }
   }
 
   private async writeCondition({ pod, isFirst }: StatusUpdate, now: Millis): Promise<void> {
     const since = isFirst ? { lastTransitionTime: timeOf(now) } : {};
-    // An autoscaler adds nodes for whoever is unschedulable.
+    // An autoscaler adds nodes only for pods that are Unschedulable.
     const reason = pod.wantsNode ? "Unschedulable" : "SchedulingSkipped";
     const why = { reason, message: pod.sentence };
     const after = await this.patchCondition(
@@ -64,7 +63,7 @@ export class StatusWriter {
       pod.nominatedNodeName,
     );
     if (after.spec?.nodeName === undefined) return;
-    // It was bound meanwhile, and this has written over what the server said then.
+    // The pod was bound meanwhile, so restore the condition that the binding set.
     const bound = { reason: null, message: null, lastTransitionTime: timeOf(now) };
     await this.patchCondition(pod, { status: "True", ...bound });
   }
@@ -81,7 +80,7 @@ export class StatusWriter {
     return this.api.request("PATCH", path, patch, { contentType });
   }
 
-  /** An event expires after an hour, and it outlives us: it may be there or not. */
+  /** The event may have expired, or may exist from an earlier leader. */
   private async writeEvent({ pod, times }: StatusUpdate, now: Millis): Promise<void> {
     const path = `/api/v1/namespaces/${pod.namespace}/events`;
     const { uid, namespace, name: podName, kind, sentence: message } = pod;
@@ -102,7 +101,7 @@ export class StatusWriter {
   }
 }
 
-/** Does the second where the first is refused with this status. */
+/** Falls back to `second` if `first` fails with this status. */
 async function orElse(
   first: () => Promise<object>,
   status: number,

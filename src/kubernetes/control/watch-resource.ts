@@ -4,7 +4,7 @@ import { linesOf } from "./lines.js";
 import { listPages, withQuery } from "./list.js";
 import { pauseFor } from "./pause.js";
 
-/** What is there, or what has become of one object: raw JSON, as the server wrote it. */
+/** A page of a list or a change to one object, as raw JSON. */
 export type WatchEvent<Item> =
   /** A page of the full list, which comes first and after each gap. Unlisted objects are gone. */
   | {
@@ -17,7 +17,7 @@ export type WatchEvent<Item> =
 
 /** How a resource is watched. */
 export interface WatchOptions<Item> {
-  /** Is told all that happens, in order. What it throws ends the watch and is thrown there. */
+  /** Receives each event in order. If it throws, the watch ends with that error. */
   readonly report: (event: WatchEvent<Item>) => void;
   /** Ends the watch. */
   readonly signal: AbortSignal;
@@ -40,10 +40,10 @@ interface Line<Item> {
 const watchSeconds = 180;
 
 /**
- * Reports all objects at a path and every change of them, until the signal fires. It goes on where
- * it was after a lost connection, and lists anew where the server no longer knows what came since.
+ * Lists a collection, then watches it until the signal fires. It resumes after a lost connection,
+ * and lists again if the resource version has expired.
  *
- * @param path  that lists them, with any selector: `/api/v1/pods?fieldSelector=...`
+ * @param path  the collection, with any selector: `/api/v1/pods?fieldSelector=...`
  */
 export async function watchResource<Item extends object>(
   api: Api,
@@ -68,7 +68,7 @@ export async function watchResource<Item extends object>(
 }
 
 class ListWatcher<Item extends object> {
-  /** Up to where everything was reported; undefined: there has to be a list first. */
+  /** The resource version to resume from; undefined: a list is needed. */
   private version: string | undefined;
 
   constructor(
@@ -129,18 +129,18 @@ class ListWatcher<Item extends object> {
   }
 }
 
-/** A bookmark is none of these: it only says how far we are. */
+/** A bookmark only advances the resource version. */
 const eventTypes = new Map<string, "added" | "modified" | "deleted">([
   ["ADDED", "added"],
   ["MODIFIED", "modified"],
   ["DELETED", "deleted"],
 ]);
 
-/** Throws status 410 where something is lost for good: an error of the server, or no JSON. */
+/** An error event or invalid JSON throws status 410, which forces a new list. */
 function parse<Item>(line: string): Line<Item> {
   try {
     const event: Line<Item> = JSON.parse(line);
     if (event.type !== "ERROR") return event;
   } catch {}
-  throw new ApiError(410, `the watch was broken off: ${line.slice(0, 500)}`);
+  throw new ApiError(410, `the watch failed: ${line.slice(0, 500)}`);
 }

@@ -4,12 +4,11 @@ import { pauseFor } from "./pause.js";
 const periodMs = 2_000;
 
 /**
- * Waits until the lease is ours, works, and gives it back when the work has ended. It renews the
- * lease meanwhile.
+ * Acquires the lease, renews it while `work` runs, and then releases it.
  *
- * @param signal  that we shall stop
- * @param work  has to end soon after its own signal fires: we shall stop, or have lost the lease.
- *   That may be noticed a little late; what two must never do at once asks `lease.isHeld` first
+ * @param signal  requests a shutdown
+ * @param work  must end soon after its own signal fires, on shutdown or when the lease is lost.
+ * That signal can be late, so each write must check `lease.isHeld`
  */
 export async function whileLeading(
   lease: Lease,
@@ -24,7 +23,7 @@ export async function whileLeading(
   const lost = new AbortController();
   const ended = new AbortController();
   const renewing = renew(lease, ended.signal, pause).finally(() => lost.abort());
-  // A throw is heard of below, when the work has ended because of it.
+  // A rejection is rethrown below, once the work has stopped.
   renewing.catch(() => {});
   try {
     await work(AbortSignal.any([signal, lost.signal]));

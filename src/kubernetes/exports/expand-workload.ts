@@ -7,27 +7,26 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** What the API server and its controllers would add to a manifest. */
 export interface PodDefaults {
-  /** Who is asked for a node, whomever the manifest names. */
+  /** Replaces the scheduler name in the manifest. */
   readonly schedulerName: string;
-  /** An instant in RFC 3339. */
+  /** An RFC 3339 timestamp. */
   readonly createdAt: string;
   /** The values of priority classes, by name. */
   readonly priorities: ReadonlyMap<string, number>;
 }
 
-/** No manifest is taken that makes more pods at once. */
+/** A workload with more pods is rejected. */
 const maxPods = 10_000;
 
 /**
- * The pods that would be made at once for an object that is not there yet: itself, or one for each
- * replica of every pod template in it, at whatever depth. So it knows Jobs and Deployments as well
- * as the jobs of training operators.
+ * The pods that a workload would create: one for each replica of each pod template, at any depth.
+ * This covers Jobs and Deployments as well as the jobs of training operators.
  */
 export function expandWorkload(object: KubernetesObject, defaults: PodDefaults): ObjectsRead {
   const { kind, metadata = {}, spec } = object;
   const { name = nameFor(object), namespace = "default" } = metadata;
   const refuse = (reason: string) => ({ ok: false, message: `${kind} ${name} ${reason}` }) as const;
-  if (kind === "DaemonSet") return refuse("runs on every node, whatever the queues say");
+  if (kind === "DaemonSet") return refuse("cannot be submitted here: it has one pod per node");
   const templates = kind === "Pod" ? [{ metadata, spec }] : templatesIn(fieldsOf(spec), 1);
   if (templates.length === 0) return refuse("makes no pods");
   if (templates.length > maxPods) return refuse(`makes more than ${maxPods} pods`);
@@ -46,10 +45,10 @@ export function expandWorkload(object: KubernetesObject, defaults: PodDefaults):
   const fault = findConstraintFault(pods.map((pod) => pod.spec));
   return fault === undefined
     ? readItems(pods)
-    : refuse(`has a spec.${fault} that the API server would not take`);
+    : refuse(`has a spec.${fault} that the API server would reject`);
 }
 
-/** Where the constraints of a pod have another form than they should; undefined: nowhere. */
+/** The path of the first invalid constraint, if any. */
 function findConstraintFault(specs: readonly Fields[]): string | undefined {
   return firstAnswer(specs, (spec) => {
     const { nodeSelector, affinity, tolerations, topologySpreadConstraints } = spec;
@@ -58,7 +57,7 @@ function findConstraintFault(specs: readonly Fields[]): string | undefined {
   });
 }
 
-/** A template for each pod; more than `mostPods` are not told apart. */
+/** One template per pod. Counts are capped just above `maxPods`. */
 function templatesIn(value: Fields, times: number): readonly Fields[] {
   const count = Math.min(times * replicasOf(value), maxPods + 1);
   const { template, ...others } = value;
@@ -71,7 +70,7 @@ function templatesIn(value: Fields, times: number): readonly Fields[] {
   });
 }
 
-/** A Job runs no more pods at once than it wants to see completed. */
+/** A Job runs at most `completions` pods at once. */
 function replicasOf({ replicas, parallelism, completions }: Fields): number {
   const most = typeof completions === "number" ? completions : Number.POSITIVE_INFINITY;
   const wanted = replicas ?? parallelism;
@@ -90,7 +89,7 @@ function completeSpec(spec: Fields, { schedulerName, priorities }: PodDefaults):
   };
 }
 
-/** Whoever names a limit alone asks for as much. */
+/** Requests default to limits. */
 function withRequests(containers: unknown): unknown {
   if (!Array.isArray(containers)) return containers;
   return containers.map((container: unknown) => {
@@ -100,7 +99,7 @@ function withRequests(containers: unknown): unknown {
   });
 }
 
-/** Of an object that gets its name from the API server. */
+/** A name for an object that has only a `generateName`. */
 function nameFor({ kind, metadata }: KubernetesObject): string {
   return metadata?.generateName?.replace(/-$/, "") || `new-${kind.toLowerCase()}`;
 }

@@ -12,9 +12,9 @@ import { withClaims, withPodGroup } from "./implied-objects.js";
 import type { KubernetesObject } from "./read-objects.js";
 import { toChanges, uncheckedClaims } from "./to-changes.js";
 
-/** The name by which pods are ours where nothing else is said. */
+/** The default scheduler name. */
 const defaultName = "ganger";
-/** Whose pods are none of ours unless that is said. */
+/** Never chosen by detection. */
 const kubeSchedulerName = "default-scheduler";
 
 interface Refused {
@@ -48,12 +48,12 @@ export interface OfflineOptions {
   readonly sharedApplicationIDs?: boolean | undefined;
 }
 
-/** A cluster that exists on paper, at the instant at which it was exported. */
+/** A cluster built from exported objects, scheduled by the same shim as a live one. */
 export class OfflineCluster {
   readonly shim: Shim;
-  /** When the youngest pod was made. */
+  /** The creation time of the newest pod. */
   readonly now: Millis;
-  /** Whose pods are ours. */
+  /** Pods with this `schedulerName` are scheduled. */
   readonly schedulerName: string;
   private readonly priorities: ReadonlyMap<string, number>;
 
@@ -91,7 +91,7 @@ export class OfflineCluster {
     this.warnings = this.react(changes);
   }
 
-  /** Makes the pods of objects that are not there yet, all at once. */
+  /** Adds the objects of a manifest and the pods that they would create. */
   submit(objects: readonly KubernetesObject[]): Submitted {
     const planned = this.plan(objects);
     if (!planned.ok) return planned;
@@ -99,7 +99,7 @@ export class OfflineCluster {
     return { ok: true, applicationIDs: this.applicationsIn(planned.changes), warnings };
   }
 
-  /** What `submit` would tell the cluster. */
+  /** The changes that `submit` would apply. */
   plan(objects: readonly KubernetesObject[]): Planned {
     const createdAt = new Date(this.now).toISOString();
     const { schedulerName, priorities } = this;
@@ -115,7 +115,8 @@ export class OfflineCluster {
     if (duplicate !== undefined) {
       return { ok: false, message: `there is an application ${duplicate} in the cluster already` };
     }
-    if (applicationIDs.length === 0) return { ok: false, message: "nothing in it makes pods" };
+    if (applicationIDs.length === 0)
+      return { ok: false, message: "it contains no pods or pod templates" };
     return { ok: true, changes, applicationIDs };
   }
 
@@ -141,7 +142,7 @@ export class OfflineCluster {
     return [...subjects].map(([message, { kind, name }]) => `${kind} "${name}": ${message}`);
   }
 
-  /** More nodes like one that is there; undefined: there is no such node. */
+  /** Copies of a node; undefined if it does not exist. */
   planNodes(name: string, count: number): readonly Change[] | undefined {
     const facts = this.shim.book.nodes.get(name)?.facts;
     if (facts == null) return undefined;
@@ -153,15 +154,15 @@ export class OfflineCluster {
   }
 
   /**
-   * What the core would have to hear of these changes, for a question about them. The cluster
-   * counts them as told, so nothing else can be done with it afterwards.
+   * The core's requests for these changes, for a what-if query. The book records them as sent, so
+   * the cluster cannot be used afterwards.
    */
   ask(changes: readonly Change[]): readonly Request[] {
     return toRequests(this.shim.book, changes, this.now);
   }
 }
 
-/** Whether an object may make pods; others stand beside it in a manifest, such as a Service. */
+/** Whether an object is a pod or contains a pod template. */
 export function isWork({ kind, spec }: KubernetesObject): boolean {
   return kind === "Pod" || JSON.stringify(spec ?? {}).includes('"containers":');
 }

@@ -1,7 +1,7 @@
 import { fieldKeys } from "./field-keys.js";
 import { findText, type ObjectMeta } from "./object-meta.js";
 
-/** Stands for the UID of the pod, for whoever writes a pod that has none yet. */
+/** An ID with this suffix gets the pod's UID in its place. */
 const uniqueSuffix = "-uniqueautogen";
 
 /** Prefixes an ID with its namespace, except that a plain ID in `default` stays as it is. */
@@ -28,7 +28,7 @@ function givenID({ labels, annotations }: ObjectMeta): string | null {
   );
 }
 
-/** The UID tells a Job from one of the same name that was deleted; the rest is for people. */
+/** The UID distinguishes a recreated Job from its predecessor. */
 function ownID({ namespace, name, uid, ownerReferences = [] }: ObjectMeta): string {
   const self = { kind: "Pod", name, uid };
   const owner = ownerReferences.find(({ controller }) => controller === true) ?? self;

@@ -1,6 +1,6 @@
 import type { Constraints, Toleration } from "../../constraints/index.js";
 
-/** Where a pod may stand, as its spec says; null where any node will do. */
+/** The placement constraints in a pod spec; null if there are none. */
 export function constraintsOf(spec: Constraints): Constraints | null {
   const { nodeSelector = {}, affinity = {}, topologySpreadConstraints = [] } = spec;
   const tolerations = (spec.tolerations ?? []).filter((one) => !isAdded(one));
@@ -14,8 +14,8 @@ export function constraintsOf(spec: Constraints): Constraints | null {
 }
 
 /**
- * The API server gives each pod some minutes on a node that fails. That says nothing about where
- * to place it, and a pod with nothing else is free of constraints.
+ * The API server adds these tolerations to every pod. They only delay eviction, and dropping them
+ * keeps most pods free of constraints.
  */
 function isAdded({ key = "", effect, tolerationSeconds }: Toleration): boolean {
   return effect === "NoExecute" && tolerationSeconds !== undefined && failures.includes(key);

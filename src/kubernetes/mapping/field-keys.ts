@@ -1,6 +1,6 @@
 const domain = "yunikorn.apache.org/";
 
-/** Names of the labels and annotations that manifests in the field carry. */
+/** The labels and annotations of Apache YuniKorn and of ganger itself. */
 export const fieldKeys = Object.freeze({
   /** Label or annotation: the application. */
   application: `${domain}app-id`,

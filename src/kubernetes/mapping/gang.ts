@@ -32,25 +32,25 @@ export interface Role {
 export interface Gang extends DisruptionPolicy {
   readonly topology?: TopologyRequest;
   readonly taskGroups: readonly TaskGroup[];
-  /** What happens when they do not come together in time: `Soft` starts those that are there. */
+  /** After the timeout, a Soft gang is scheduled pod by pod and a Hard gang fails. */
   readonly style: "Hard" | "Soft";
-  /** How long its members may hold room without being whole; 0: the default. */
+  /** How long an incomplete gang may hold resources; 0: the default. */
   readonly timeoutMs: Millis;
 }
 
-/** Members of a gang that are alike. */
+/** A named part of a gang, with its own minimum. */
 export interface TaskGroup extends Role {
   readonly roles?: readonly Role[];
   /** What one member needs, `pods: 1` included. Empty: what the pods themselves ask for. */
   readonly minResource: Resources;
   /** Null: any node will do. */
   readonly constraints: Constraints | null;
-  /** For pods that hold the room of members that do not exist yet. */
+  /** The metadata of its placeholder pods. */
   readonly labels: Texts;
   readonly annotations: Texts;
 }
 
-/** A gang of more pods than this is in no cluster. */
+/** The largest supported gang. */
 export const maxMembers = 100_000;
 
 /** What all members of these task groups need together. */

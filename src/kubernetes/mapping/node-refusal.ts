@@ -3,9 +3,8 @@ import type { ClusterBook } from "./cluster-book.js";
 import type { PodFacts } from "./read-pod.js";
 
 /**
- * Why the node that a pod was made for does not take it, whoever stands there. The core must not
- * hear of such a pod: it would keep the node for it, and make others go. Undefined: nothing is
- * wrong, or the node is not there yet.
+ * Why the node of a DaemonSet pod rejects it regardless of other pods. Such a pod is kept out of
+ * the core, which would reserve the node and preempt for it in vain.
  */
 export function findNodeRefusal(
   { nodes }: ClusterBook,
@@ -14,5 +13,5 @@ export function findNodeRefusal(
   const node = requiredNode === null ? null : nodes.get(requiredNode)?.facts;
   if (node == null) return undefined;
   const refusal = refuseNode(constraints ?? {}, { id: node.name, ...node });
-  return refusal && `${node.name}, for which it was made, refuses it: ${refusal}`;
+  return refusal && `${node.name}, its required node, refuses it: ${refusal}`;
 }

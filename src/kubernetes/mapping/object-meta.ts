@@ -1,7 +1,7 @@
-/** Texts by name, as the API server sends labels and annotations. */
+/** Labels or annotations. */
 export type Texts = Readonly<Record<string, string>>;
 
-/** What every object of the API server says about itself, as raw JSON. */
+/** The `metadata` of an object, as raw JSON. */
 export interface ObjectMeta {
   readonly name?: string;
   readonly namespace?: string;
@@ -9,9 +9,9 @@ export interface ObjectMeta {
   readonly resourceVersion?: string;
   readonly labels?: Texts;
   readonly annotations?: Texts;
-  /** An instant in RFC 3339. */
+  /** An RFC 3339 timestamp. */
   readonly creationTimestamp?: string;
-  /** Set when somebody has asked for its deletion. */
+  /** Set while the object is terminating. */
   readonly deletionTimestamp?: string;
   readonly ownerReferences?: readonly OwnerReference[];
 }
@@ -27,7 +27,7 @@ export interface OwnerReference {
   readonly blockOwnerDeletion?: boolean;
 }
 
-/** The text of that name; null where there is none, or an empty one. */
+/** The value of a label or annotation; null if it is absent or empty. */
 export function findText(texts: Texts | undefined, name: string): string | null {
   if (texts === undefined || !Object.hasOwn(texts, name)) return null;
   return texts[name] || null;

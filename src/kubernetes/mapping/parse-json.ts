@@ -1,7 +1,4 @@
-/**
- * The value behind a text, without the fields that are null, which say nothing; undefined where
- * it is no JSON.
- */
+/** Parses JSON and drops null fields; undefined if the text is invalid. */
 export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text, withoutNull);

@@ -9,12 +9,11 @@ import { writeAmounts, writeGang } from "./write-gang.js";
 const defaultImage = "registry.k8s.io/pause:3.10";
 
 /**
- * The pod that holds the room of one member that does not exist yet, ready to be created. `readPod`
- * finds its application, its gang and its group in it again. It goes with the first pod.
+ * The manifest of a placeholder pod. It repeats the gang declaration for recovery.
  *
- * @param first  the pod that speaks for the application
+ * @param first  the oldest pod of the application, which becomes its owner
  * @param name  from `placeholderName`
- * @param nodeName  where the room is; null: there is none yet
+ * @param nodeName  null: the pod is created pending
  */
 export function placeholderPod(
   first: PodFacts,
@@ -51,7 +50,7 @@ export function placeholderPod(
         {
           name: "pause",
           image,
-          // Some resources have to have a limit, which must be what is asked for.
+          // Extended resources need a limit equal to the request.
           resources: { requests: amounts, limits: amounts },
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
         },
@@ -60,7 +59,7 @@ export function placeholderPod(
   };
 }
 
-// Strict namespaces refuse pods that do not renounce what they do not need.
+// Required by the restricted Pod Security Standard.
 const seccompProfile = { type: "RuntimeDefault" };
 
 /**
@@ -79,7 +78,7 @@ function slugOf(name: string): string {
   return words.join("-").slice(0, 20).replace(/^-|-$/g, "");
 }
 
-/** What makes it a member, in annotations, as an id need not be valid as a label. */
+/** Uses annotations, because an application ID need not be a valid label value. */
 function writeMember(first: PodFacts, group: TaskGroup): Texts {
   return {
     [fieldKeys.application]: first.applicationID,
@@ -90,7 +89,7 @@ function writeMember(first: PodFacts, group: TaskGroup): Texts {
   };
 }
 
-/** Labels that would count before these annotations. */
+/** Drops the labels that would override those annotations. */
 function withoutNames(labels: Texts): Texts {
   const names: readonly string[] = [fieldKeys.application, fieldKeys.queue, fieldKeys.olderQueue];
   return Object.fromEntries(Object.entries(labels).filter(([label]) => !names.includes(label)));

@@ -9,7 +9,7 @@ export interface PodObject {
   readonly status?: PodStatus;
 }
 
-/** What was asked for. */
+/** The `spec` of a pod. */
 export interface PodSpec extends Constraints {
   readonly schedulerName?: string;
   readonly nodeName?: string;
@@ -22,24 +22,24 @@ export interface PodSpec extends Constraints {
   readonly preemptionPolicy?: string;
   readonly containers?: readonly ContainerObject[];
   readonly initContainers?: readonly ContainerObject[];
-  /** For the whole pod; counts before those of its containers. */
+  /** Pod-level resources, which override those of the containers. */
   readonly resources?: ResourceRequirements;
   /** What running a pod costs beyond its containers. */
   readonly overhead?: Quantities;
   readonly volumes?: readonly VolumeObject[];
   readonly resourceClaims?: readonly unknown[];
-  /** While there is one, nobody may place it. */
+  /** A gated pod must not be scheduled. */
   readonly schedulingGates?: readonly unknown[];
-  /** Kubernetes' own gangs, from 1.36 on. */
+  /** Native gang scheduling, from Kubernetes 1.36 on. */
   readonly schedulingGroup?: { readonly podGroupName?: string };
-  /** Kubernetes' own gangs in 1.35. */
+  /** Native gang scheduling in Kubernetes 1.35. */
   readonly workloadRef?: unknown;
 }
 
 /** Amounts by name in the notation of Kubernetes: `500m`, `1Gi`. */
 export type Quantities = Readonly<Record<string, string | number>>;
 
-/** Limits need not be read: the API server takes them for requests where there are none. */
+/** Limits are not read: the API server copies them to missing requests. */
 export interface ResourceRequirements {
   readonly requests?: Quantities;
 }
@@ -61,7 +61,7 @@ export interface VolumeObject {
   readonly [kind: string]: unknown;
 }
 
-/** What has become of it. */
+/** The `status` of a pod. */
 export interface PodStatus {
   readonly phase?: string;
   readonly nominatedNodeName?: string;
@@ -72,7 +72,7 @@ export interface PodStatus {
   readonly allocatedResources?: Quantities;
 }
 
-/** What a container has, which differs from what it asks for while it is being resized. */
+/** The actual resources of a container, which differ from its spec during a resize. */
 export interface ContainerStatus {
   readonly name?: string;
   readonly resources?: ResourceRequirements;

@@ -10,21 +10,21 @@ import {
 import type { ContainerObject, ContainerStatus, PodObject, PodStatus } from "./pod-object.js";
 import { type Report, readAmounts } from "./read-amounts.js";
 
-/** Each pod counts as one of them. */
+/** Each pod uses one of its node's pod slots. */
 const onePod = resourcesOf([["pods", 1]]);
 
-/** What a pod takes of its node, counted as Kubernetes does. */
+/** The effective requests of a pod, computed as in Kubernetes. */
 export function podResourcesOf(pod: PodObject, report: Report): Resources {
   const { spec = {}, status = {} } = pod;
   const overhead = readAmounts(spec.overhead, "The overhead", report);
-  // What is said for the pod as a whole counts before what its containers say.
+  // Pod-level requests override those of the containers.
   const asked = readAmounts(spec.resources?.requests, "The pod", report);
   const held = holdingOf(asked, status, status, "The pod", report);
   const whole = typesOf(asked).map((type) => [type, amountOf(held, type)] as const);
   const running = resourcesOf([...Object.entries(containersOf(pod, report)), ...whole]);
   const resources = [overhead, onePod].reduce(plus, running);
   if (areExact(resources)) return resources;
-  report("The pod needs more than can be counted.");
+  report("The total requests of the pod are too large.");
   return onePod;
 }
 
@@ -56,7 +56,7 @@ export function isSidecar(container: ContainerObject): boolean {
   return container.restartPolicy === "Always";
 }
 
-/** What is asked for, or what it still has while it is being resized, whichever is larger. */
+/** The larger of the requested and the actual resources during a resize. */
 function holdingOf(
   asked: Resources,
   { resources, allocatedResources }: Omit<ContainerStatus, "name">,

@@ -1,9 +1,9 @@
 import { escapeControls } from "../../protocol/escape-controls.js";
 
-/** Longer texts are cut where they are shown. */
+/** Longer values are truncated. */
 const longest = 60;
 
-/** A value from a manifest as people are shown it. */
+/** Quotes a value from a manifest for a message. */
 export function quote(value: unknown): string {
   const text = escapeControls(JSON.stringify(value) ?? "nothing");
   return text.length > longest ? `${text.slice(0, longest)}...` : text;

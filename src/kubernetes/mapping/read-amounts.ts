@@ -4,20 +4,20 @@ import type { Quantities } from "./pod-object.js";
 import { quote } from "./quote.js";
 import { readQuantity } from "./read-quantity.js";
 
-/** Takes a sentence for people about what is wrong. */
+/** Receives a sentence that describes a problem. */
 export type Report = (sentence: string) => void;
 
 /**
- * Amounts of Kubernetes in base units of the core; 0 is left out. What is no amount is reported
- * and left out.
+ * Converts Kubernetes quantities to the core's units. Zeros are dropped, and invalid quantities are
+ * reported and dropped.
  *
- * @param whose  begins the sentence: `Container "main"`
+ * @param subject  begins the report: `Container "main"`
  */
 export function readAmounts(given: Quantities = {}, subject: string, report: Report): Resources {
   return resourcesOf(readEach(given, subject, report));
 }
 
-/** The same with what is 0, which means something in a quota. */
+/** Like `readAmounts`, but keeps zeros, which matter in a quota. */
 export function readEach(
   given: Quantities,
   subject: string,
@@ -26,7 +26,7 @@ export function readEach(
   return Object.entries(given).flatMap(([name, amount]) => {
     const quantity = readQuantity(amount, name === "cpu" ? 3 : 0);
     if (quantity !== undefined && name !== "vcore") return [[typeOf(name), quantity]];
-    report(`${subject}: ${quote(amount)} is no amount of ${quote(name)}.`);
+    report(`${subject}: ${quote(amount)} is not a valid quantity of ${quote(name)}.`);
     return [];
   });
 }

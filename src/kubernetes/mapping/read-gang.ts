@@ -10,8 +10,8 @@ import { readPolicy } from "./read-policy.js";
 import { readTaskGroup } from "./read-task-group.js";
 
 /**
- * The gang that a pod announces for its application; null where it announces none. One that
- * anything is wrong with is refused as a whole, so that none runs half by accident.
+ * Reads YuniKorn's task groups; null if there are none. Any error refuses the whole gang, so that
+ * it cannot start in part.
  */
 export function readGang(
   annotations: Texts | undefined,
@@ -23,21 +23,21 @@ export function readGang(
   const { taskGroups, faults } = known.get(text) ?? parseAndCache(text);
   const own = findText(annotations, fieldKeys.taskGroup);
   const isIn = own === null || taskGroups.some(({ name }) => name === own);
-  const stray = isIn ? [] : [`the pod is of task group ${quote(own)}, which is not there.`];
-  // What follows from the first fault is no news.
+  const stray = isIn ? [] : [`the pod names task group ${quote(own)}, which is not declared.`];
+  // Later errors usually follow from the first.
   const [fault] = [...faults, ...stray];
   if (fault !== undefined) refuse(`${fieldKeys.taskGroups}: ${fault}`);
   if (fault !== undefined || taskGroups.length === 0) return null;
   return { taskGroups, ...readPolicy(annotations, "Soft", warn) };
 }
 
-/** Task groups as a text has them, and what is wrong with it, in sentences. */
+/** The result of parsing the annotation. */
 interface GroupsRead {
   readonly taskGroups: readonly TaskGroup[];
   readonly faults: readonly string[];
 }
 
-/** The latest texts that were read: each member of a gang says the same, at each of its changes. */
+/** A cache: every update of every member repeats the same annotation. */
 const known = new Map<string, GroupsRead>();
 const maxCached = 100;
 
@@ -58,7 +58,7 @@ function readTaskGroups(text: string, refuse: Report): readonly TaskGroup[] {
   }
   const most = defaultCaps.taskGroups;
   if (given.length > most) {
-    refuse(`${given.length} task groups are more than ${most}.`);
+    refuse(`${given.length} task groups exceed the limit of ${most}.`);
     return [];
   }
   const groups = given.flatMap((group: unknown) => readTaskGroup(group, refuse) ?? []);
@@ -66,7 +66,7 @@ function readTaskGroups(text: string, refuse: Report): readonly TaskGroup[] {
   const twice = groups.find(({ name }) => names.size === names.add(name).size);
   if (twice !== undefined) refuse(`there are two task groups ${quote(twice.name)}.`);
   const members = groups.reduce((sum, { minMember }) => sum + minMember, 0);
-  if (members > maxMembers) refuse(`${members} members are more than ${maxMembers}.`);
-  if (!areExact(totalOf(groups))) refuse("all members together need more than can be counted.");
+  if (members > maxMembers) refuse(`${members} members exceed the limit of ${maxMembers}.`);
+  if (!areExact(totalOf(groups))) refuse("the total requests of the gang are too large.");
   return groups;
 }

@@ -9,17 +9,17 @@ export interface NamespaceObject {
   readonly metadata?: ObjectMeta;
 }
 
-/** What a namespace says about the applications in it. */
+/** The settings of a namespace for its applications. */
 export interface NamespaceFacts {
   readonly name: string;
   /** For terms that select namespaces. */
   readonly labels: Texts;
   /**
-   * Tags of each of its applications: `namespace` and `namespace.parentqueue` for the placement
-   * rules, and the bounds of the queue that they make.
+   * Application tags: `namespace` and `namespace.parentqueue` for the placement rules, and the
+   * quotas of the dynamic queue.
    */
   readonly tags: Texts;
-  /** What was wrong with it and is as if it were not there, in sentences. */
+  /** Invalid annotations that are ignored, in sentences. */
   readonly warnings: readonly string[];
 }
 
@@ -47,7 +47,7 @@ function readBound(annotations: Texts | undefined, key: string, warn: Report): s
   if (given === null) return null;
   const amounts = parseJson(given);
   if (!isAmounts(amounts)) {
-    warn(`${key}: expected amounts by name in JSON, such as {"cpu": "10"}.`);
+    warn(`${key}: expected a map of quantities in JSON, such as {"cpu": "10"}.`);
     return null;
   }
   const faults: string[] = [];

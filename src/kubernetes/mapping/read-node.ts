@@ -11,21 +11,18 @@ export interface NodeObject {
   readonly status?: { readonly allocatable?: Quantities };
 }
 
-/** What a node says, in the words of the core. */
+/** The fields of a node that matter for scheduling, in the units of the core. */
 export interface NodeFacts {
   readonly name: string;
   /** For all pods together, those of other schedulers included. */
   readonly allocatable: Resources;
-  /**
-   * False where nobody wants new pods, which the taints say as well: some pods tolerate it. A node
-   * that is not ready says so by its taints alone.
-   */
+  /** False if it is cordoned. A node that is not ready shows that only by its taints. */
   readonly isSchedulable: boolean;
   readonly labels: Texts;
   readonly taints: readonly Taint[];
 }
 
-/** Reads a node. What it offers and cannot be counted, it does not offer. */
+/** Reads a node. Invalid quantities count as 0. */
 export function readNode({ metadata = {}, spec = {}, status = {} }: NodeObject): NodeFacts {
   return {
     name: metadata.name ?? "",
@@ -42,7 +39,7 @@ function taintsOf({ unschedulable, taints = [] }: NonNullable<NodeObject["spec"]
   return unschedulable === true && !isTold ? [...taints, cordoned] : taints;
 }
 
-/** The taint of a node that somebody has cordoned. */
+/** The taint of a cordoned node. */
 export const cordoned: Taint = Object.freeze({
   key: "node.kubernetes.io/unschedulable",
   effect: "NoSchedule",

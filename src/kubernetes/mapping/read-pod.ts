@@ -155,7 +155,7 @@ function unlessEmpty<Item>(items: readonly Item[]): readonly Item[] | undefined 
   return items.length === 0 ? undefined : items;
 }
 
-/** One that a scheduler made goes with another pod; a copied annotation alone means nothing. */
+/** A placeholder is owned by another pod; a copied annotation alone does not make one. */
 function isPlaceholder({ annotations, ownerReferences = [] }: ObjectMeta): boolean {
   const isOwned = ownerReferences.some(({ kind, controller }) => kind === "Pod" && !controller);
   return isOwned && findText(annotations, fieldKeys.placeholder) === "true";

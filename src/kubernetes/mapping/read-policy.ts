@@ -8,10 +8,7 @@ import type { Report } from "./read-amounts.js";
 const styleKey = "gangSchedulingStyle";
 const timeoutKey = "placeholderTimeoutInSeconds";
 
-/**
- * How a gang is to be treated, as words `key=value`. What is not said, or cannot be understood, is
- * the usual style and the default time.
- */
+/** Reads YuniKorn's `schedulingPolicyParameters`. Missing or invalid values get their defaults. */
 export function readPolicy(
   annotations: Texts | undefined,
   defaultStyle: Gang["style"],
@@ -25,8 +22,9 @@ export function readPolicy(
 
   const isStyle = style === "Hard" || style === "Soft";
   const isTime = /^[0-9]{1,9}$/.test(seconds);
-  if (!isStyle) warn(`${styleKey} ${quote(style)} is not known; it is ${defaultStyle} now.`);
-  if (!isTime) warn(`${timeoutKey} ${quote(seconds)} is no time; it is the default now.`);
+  if (!isStyle) warn(`${styleKey} ${quote(style)} is unknown; using ${defaultStyle}.`);
+  if (!isTime)
+    warn(`${timeoutKey} ${quote(seconds)} is not a number of seconds; using the default.`);
   return { style: isStyle ? style : defaultStyle, timeoutMs: isTime ? Number(seconds) * 1000 : 0 };
 }
 

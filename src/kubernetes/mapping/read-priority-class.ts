@@ -7,10 +7,10 @@ export interface PriorityClassObject {
   readonly value?: number;
 }
 
-/** What a priority class says beyond the priority, which the API server writes into its pods. */
+/** The settings of a priority class. */
 export interface PriorityClassFacts {
   readonly name: string;
-  /** Its pods would rather not go for others. */
+  /** Its pods are preempted last. */
   readonly isSpared: boolean;
   /** Applies to the pods of a PodGroup that names the class. */
   readonly value?: number;

@@ -1,10 +1,10 @@
 import type { Quantity } from "../../core/model/resources/resources.js";
 
 /**
- * Reads an amount in the notation of Kubernetes, such as `1.5`, `100m`, `1e3` or `2Gi`, and rounds
- * it up to whole units. Undefined where it is none, below 0, or more than a double counts exactly.
+ * Parses a Kubernetes quantity such as `1.5`, `100m`, `1e3` or `2Gi`, rounded up to whole units.
+ * Undefined if it is invalid, negative or not a safe integer.
  *
- * @param unitsPerOne  10 to this power: 3 counts in thousandths
+ * @param unitsPerOne  a power of 10: 3 counts in thousandths
  */
 export function readQuantity(given: string | number, unitsPerOne: 0 | 3): Quantity | undefined {
   const match = notation.exec(String(given));
@@ -18,7 +18,7 @@ export function readQuantity(given: string | number, unitsPerOne: 0 | 3): Quanti
   return Number.isSafeInteger(quantity) ? quantity : undefined;
 }
 
-/** Digits around a point, then an exponent or a suffix. Nobody writes a longer one. */
+/** A decimal number of bounded length, then an exponent or a suffix. */
 const notation =
   /^\+?([0-9]{0,40})(?:\.([0-9]{0,40}))?(?:[eE]([+-]?[0-9]{1,3})|([numkMGTPE]|[KMGTPE]i))?$/;
 

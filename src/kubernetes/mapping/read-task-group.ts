@@ -18,7 +18,7 @@ import {
   text,
 } from "./shape.js";
 
-/** A task group as an annotation has it. */
+/** A task group as written in the annotation. */
 interface GivenGroup extends Constraints {
   readonly name: string;
   readonly minMember: number;
@@ -44,22 +44,22 @@ const fields: FieldsOf<GivenGroup> = {
 };
 const isGivenGroup = fieldsOf(fields);
 
-/** The API server has checked what stands in a pod. In an annotation anything may stand. */
+/** The API server validates constraints in a pod spec, but not in an annotation. */
 function constraint<Name extends keyof Constraints>(name: Name): Shape<Constraints[Name]> {
   return (value): value is Constraints[Name] =>
     findPodFault({ constraints: { [name]: value } }) === undefined;
 }
 
-/** What people are told to write. The form of the others is that of a pod's spec. */
+/** For error messages. The other fields are as in a pod spec. */
 const expected: Readonly<Record<string, string>> = {
-  name: "a text",
+  name: "a string",
   minMember: "a non-negative integer",
-  minResource: 'amounts by name, such as {"cpu": "1"}',
-  labels: "texts by name",
-  annotations: "texts by name",
+  minResource: 'a map of quantities, such as {"cpu": "1"}',
+  labels: "a map of strings",
+  annotations: "a map of strings",
 };
 
-/** One task group of a gang; undefined where it cannot be understood. */
+/** Reads one task group; undefined if it is invalid. */
 export function readTaskGroup(given: unknown, refuse: Report): TaskGroup | undefined {
   if (!isGivenGroup(given)) {
     refuse(faultOf(given));
@@ -72,10 +72,10 @@ export function readTaskGroup(given: unknown, refuse: Report): TaskGroup | undef
 }
 
 function faultOf(given: unknown): string {
-  if (!isPlainObject(given)) return `${quote(given)} is no task group.`;
+  if (!isPlainObject(given)) return `${quote(given)} is not a task group.`;
   const [wrong = ""] = Object.entries(fields).find(([name, shape]) => !shape(given[name])) ?? [];
   const { name, [wrong]: value } = given;
   const subject = text(name) ? `task group ${quote(name)}` : "a task group";
   const what = value === undefined ? `no ${wrong}` : `${wrong} ${quote(value)}`;
-  return `${subject} has ${what}; expected ${expected[wrong] ?? "what a pod's spec has there"}.`;
+  return `${subject} has ${what}; expected ${expected[wrong] ?? "the format of a pod spec"}.`;
 }

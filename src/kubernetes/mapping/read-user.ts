@@ -5,10 +5,10 @@ import { findText, type Texts } from "./object-meta.js";
 import { parseJson } from "./parse-json.js";
 import type { Report } from "./read-amounts.js";
 
-/** Whoever is not named. */
+/** YuniKorn's default user. */
 const nobody: UserGroupInformation = Object.freeze({ user: "nobody" });
 
-/** Who submits a pod, as its annotation says. What cannot be understood is nobody. */
+/** Reads the `user.info` annotation. If it is missing or invalid, the user is `nobody`. */
 export function readUser(annotations: Texts | undefined, warn: Report): UserGroupInformation {
   const text = findText(annotations, fieldKeys.user);
   if (text === null) return nobody;
@@ -17,7 +17,7 @@ export function readUser(annotations: Texts | undefined, warn: Report): UserGrou
     const { user, groups = [] } = info;
     if (isText(user) && Array.isArray(groups) && groups.every(isText)) return { user, groups };
   }
-  warn(`Annotation ${fieldKeys.user} names no user, so this pod is nobody's.`);
+  warn(`Annotation ${fieldKeys.user} is invalid; using the user nobody.`);
   return nobody;
 }
 

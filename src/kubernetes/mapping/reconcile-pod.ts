@@ -92,7 +92,7 @@ function differenceTo(book: ClusterBook, pod: Pod, due: Held): readonly Request[
   }
 }
 
-/** Whether the same nodes will do. Sent again, an ask is looked at anew. */
+/** Whether two versions of a pod have the same feasible nodes. */
 function isAlike(a: PodFacts, b: PodFacts): boolean {
   if (a === b || (a.labels === b.labels && a.constraints === b.constraints)) return true;
   return JSON.stringify([a.labels, a.constraints]) === JSON.stringify([b.labels, b.constraints]);

@@ -2,8 +2,8 @@ import type { ObjectMeta } from "./object-meta.js";
 import type { PodSpec } from "./pod-object.js";
 
 /**
- * The node for which a DaemonSet has made a pod, as its controller writes it into the affinity;
- * null for all other pods, which wait for a node like anybody even if they can run on one only.
+ * The node of a DaemonSet pod, from the affinity that its controller writes. Null for all other
+ * pods, even if only one node fits them.
  */
 export function requiredNodeOf(
   { ownerReferences = [] }: ObjectMeta,

@@ -1,6 +1,6 @@
 import { isPlainObject } from "../../protocol/plain-object.js";
 
-/** Whether a value from outside has the form of a type. */
+/** A type guard for untrusted input. */
 export type Shape<Value> = (value: unknown) => value is Value;
 
 /** Any text. */

@@ -181,12 +181,12 @@ function isAboutNodes(obstacle: Obstacle): boolean {
     case "kept-for-others":
       return true;
     case "room-kept":
-      // Unless others are going for it already.
+      // Not if victims are already being preempted for it.
       return obstacle.releases === 0;
     case "account-full":
     case "kept-for-gang":
     case "start-gate":
-      // What the root queue may have is what the nodes offer.
+      // The maximum of the root queue is the cluster's capacity.
       return obstacle.at.kind === "queue" && obstacle.at.path === "root";
     case "never":
       return isAboutNodes(obstacle.because);

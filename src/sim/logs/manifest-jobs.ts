@@ -35,7 +35,7 @@ export function jobsIn(
     if (request.kind === "addApplication") submitted.set(request.applicationID, request);
   }
   const [first, ...rest] = timesByID.values();
-  if (first === undefined) return { message: "nothing in it makes pods" };
+  if (first === undefined) return { message: "it contains no pods or pod templates" };
   const { submitAt: beginning } = rest.reduce(together, first);
   const jobs: Job[] = [];
   for (const [id, times] of timesByID) {

@@ -1,11 +1,11 @@
 import { Agent, type RequestOptions, request } from "node:https";
 import type { Readable } from "node:stream";
 
-/** JSON as the API server sends it. Whoever asks for something knows its shape. */
+/** Untyped JSON from the API server. */
 // biome-ignore lint/suspicious/noExplicitAny: a test names the few fields that it looks at
 export type Json = any;
 
-/** Who asks which API server. */
+/** The address and credentials of an API server. */
 export interface Access {
   readonly url: string;
   /** The certificates in PEM that prove the server. */
@@ -21,7 +21,7 @@ export interface Api {
   /** A merge patch. */
   patch(path: string, body: object): Promise<Json>;
   delete(path: string, body?: object): Promise<Json>;
-  /** Tells each event of a watch until the returned function is called. */
+  /** Reports each event of a watch until the returned function is called. */
   watch(path: string, onEvent: (type: string, object: Json) => void): Promise<() => void>;
   close(): void;
 }
@@ -70,7 +70,7 @@ export function openApi({ url, ca, token }: Access, connections = 32): Api {
         onEvent(type, object);
       });
       let stop = (): unknown => stream.destroy();
-      // The server hangs up on whoever reads slowly: the next watch goes on from there.
+      // The server closes a slow watch, so resume from the last version.
       stream.once("end", async () => {
         stop = await this.watch(next.pathname + next.search, onEvent);
       });
@@ -104,7 +104,7 @@ async function readAll(stream: Readable): Promise<string> {
 function readLines(stream: Readable, onLine: (line: string) => void): void {
   let rest = "";
   stream.setEncoding("utf8");
-  stream.on("error", () => {}); // The server may end while somebody watches.
+  stream.on("error", () => {}); // The server may stop during a watch.
   stream.on("data", (chunk: string) => {
     const lines = (rest + chunk).split("\n");
     rest = lines.pop() ?? "";

@@ -15,7 +15,7 @@ npm run bed:kubernetes -- [options]
   --check             only find out whether it starts, and say in one line why not
 `;
 
-/** The command for people. */
+/** Runs `npm run bed:kubernetes`. */
 export async function main(args: string[]): Promise<void> {
   const { values } = parseArgs({
     args,

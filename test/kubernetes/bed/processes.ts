@@ -68,7 +68,7 @@ export async function waitFor(
   }
 }
 
-/** Ports of loopback that nobody uses now. */
+/** Free loopback ports. */
 export async function findPorts(count: number): Promise<number[]> {
   const servers = Array.from({ length: count }, () => createServer().listen(0, "127.0.0.1"));
   await Promise.all(servers.map((server) => once(server, "listening")));

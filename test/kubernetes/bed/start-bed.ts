@@ -15,11 +15,11 @@ export interface Bed extends Access, Pick<Processes, "whilePaused"> {
   addNodes(count: number, shape?: NodeShape): Promise<void>;
   /** A file for clients that have the rights of a service account alone. It must exist. */
   kubeconfigOf(namespace: string, serviceAccount: string): Promise<string>;
-  /** Runs kubectl as the user who may do everything, and returns what it prints. */
+  /** Runs kubectl as an administrator, and returns its output. */
   kubectl(...args: string[]): Promise<string>;
   /** Starts a program that ends with the bed at the latest; it logs to `NAME.log` in the folder. */
   start(name: string, program: string, args: readonly string[]): ChildProcess;
-  /** The same for a program of Kubernetes, as the user who may do everything. */
+  /** Starts a Kubernetes program with the administrator's kubeconfig. */
   startProgram(program: Program, args: readonly string[]): Promise<ChildProcess>;
   readonly folder: string;
   stop(): Promise<void>;
@@ -65,7 +65,7 @@ export async function startBed(options: BedOptions = {}): Promise<Bed> {
   }
 }
 
-/** How the default scheduler is started here. Its own brake would let it bind 50 pods a second. */
+/** Lifts the client rate limit of kube-scheduler, which is 50 requests a second by default. */
 export const schedulerArgs = [
   "--leader-elect=false",
   "--secure-port=0",

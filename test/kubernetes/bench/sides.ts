@@ -2,14 +2,14 @@ import type { ChildProcess } from "node:child_process";
 import { startGanger } from "../bed/ganger.js";
 import { type Bed, schedulerArgs } from "../bed/start-bed.js";
 
-/** Somebody who binds pods. */
+/** A scheduler in the benchmark. */
 export interface Side {
   readonly name: string;
   readonly schedulerName: string;
   start(bed: Bed): Promise<ChildProcess>;
 }
 
-/** Who is measured, in turn. */
+/** The schedulers that are measured in turn. */
 export const sides: readonly Side[] = [
   {
     name: "ganger",

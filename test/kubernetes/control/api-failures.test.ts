@@ -14,14 +14,14 @@ test("a pod whose binding the server refuses says so until it is bound", () => {
   const [bind] = cluster.react();
   if (bind === undefined) throw new Error("it is to be bound");
   const failures = new ApiFailures();
-  const said = () =>
+  const sent = () =>
     failures.addTo(waitingPods(cluster.shim, 0), cluster.shim).map(({ sentence }) => sentence);
-  expect(said()).toEqual([]);
+  expect(sent()).toEqual([]);
   failures.note(bind, full);
-  expect(said()).toEqual(["the API server refuses to bind it: exceeded quota: pods=2"]);
+  expect(sent()).toEqual(["the API server refuses to bind it: exceeded quota: pods=2"]);
   cluster.execute(bind);
   cluster.settle();
-  expect(said()).toEqual([]);
+  expect(sent()).toEqual([]);
 });
 
 test("a driver whose placeholder pods are refused says so, and once", () => {

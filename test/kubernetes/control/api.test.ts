@@ -33,9 +33,9 @@ describe("requests to the API server", () => {
     const { api } = await start(
       async (request, response) => {
         const { headers, url } = request;
-        const said = { type: headers["content-type"], url, who: headers.authorization };
+        const sent = { type: headers["content-type"], url, who: headers.authorization };
         response.end(
-          JSON.stringify({ ...said, body: await text(request), method: request.method }),
+          JSON.stringify({ ...sent, body: await text(request), method: request.method }),
         );
       },
       { token: "t-1" },
@@ -46,7 +46,7 @@ describe("requests to the API server", () => {
     expect(answer).toEqual({ body: '{"ä":1}', method, type: contentType, url, who: "Bearer t-1" });
   });
 
-  test("a refusal has the status and the server's own words", async () => {
+  test("an error has the status and the server's message", async () => {
     const { api } = await start((_, response) => refuse(response, 409, "pod p is already bound"));
     const asked = api.request("POST", "/binding", {});
     await expect(asked).rejects.toEqual(new ApiError(409, "pod p is already bound"));
@@ -55,7 +55,7 @@ describe("requests to the API server", () => {
   });
 
   test.each([
-    ["a page of what stands between", "<h1>down</h1>", "<h1>down</h1>"],
+    ["a page from a proxy", "<h1>down</h1>", "<h1>down</h1>"],
     ["nothing", "", "503 Service Unavailable"],
   ])("a refusal may be %s", async (_, body, message) => {
     const { api } = await start((__, response) => {
@@ -70,14 +70,14 @@ describe("requests to the API server", () => {
     await expect(api.request("GET", "/")).rejects.toMatchObject({ status: null });
   });
 
-  test("an answer that breaks off is none", async () => {
+  test("a truncated response counts as no response", async () => {
     const { api } = await start((_, response) => {
       response.writeHead(200, { "Content-Length": "50" }).write('{"a":', () => response.destroy());
     });
     await expect(api.request("GET", "/")).rejects.toMatchObject({ status: null });
   });
 
-  test("gives up when the time is over, and when it is told to", async () => {
+  test("a request ends on timeout and on abort", async () => {
     const { api } = await start(() => {});
     const late = api.request("GET", "/", undefined, { timeoutMs: 20 });
     await expect(late).rejects.toMatchObject({ status: null, message: "no answer within 0.02 s" });
@@ -95,7 +95,7 @@ describe("requests to the API server", () => {
     expect(server.connections()).toBe(4);
   });
 
-  test("a token that the server no longer takes is read anew", async () => {
+  test("a rejected token is reloaded", async () => {
     const user = { token: "old" };
     const { api, server } = await start((request, response) => {
       if (request.headers.authorization === "Bearer new") response.end("{}");
@@ -106,7 +106,7 @@ describe("requests to the API server", () => {
     await expect(api.request("GET", "/")).resolves.toEqual({});
   });
 
-  test("an answer that goes on is read as it comes", async () => {
+  test("a streaming response is read as it arrives", async () => {
     const { api } = await start((_, response) => {
       response.write("one");
     });

@@ -4,7 +4,7 @@ import type { Action } from "../../../src/kubernetes/mapping/action.js";
 import { aPod } from "../support/fake-kubernetes.js";
 import { fakeApi } from "./fake-api.js";
 
-test("who has to go is told why before it is deleted, and may end in its own time", async () => {
+test("an eviction records its reason first, and keeps the pod's grace period", async () => {
   const api = fakeApi(() => undefined);
   const pod = aPod("p", "vcore=1", { nodeName: "n1" });
   const action: Action = { kind: "evict", pod, cause: "Preempted", reason: "it makes room." };

@@ -9,11 +9,11 @@ interface Stored {
   readonly spec: { readonly holderIdentity: string | null };
 }
 
-/** One lease on a server, several who want it, and their clock. */
+/** A server with one lease, its candidates, and their clock. */
 class World {
   now = 0;
   lease: Stored | undefined;
-  /** Answers nobody, or only keeps its answers from them. */
+  /** Simulates lost requests or lost responses. */
   fault: "down" | "deaf" | undefined;
   readonly faults: (number | null)[] = [];
   private version = 0;
@@ -25,7 +25,7 @@ class World {
     return new Lease(this.api, { namespace: "ganger", name: "ganger", identity, onFault }, clock);
   }
 
-  /** Writes a name into it, as people can. */
+  /** Overwrites the holder, as an administrator could. */
   seize(holderIdentity: string): void {
     this.version += 1;
     this.lease = { metadata: { resourceVersion: `${this.version}` }, spec: { holderIdentity } };
@@ -62,21 +62,21 @@ const fail =
     world.fault = fault;
   };
 
-describe("who holds a lease", () => {
+describe("leader election", () => {
   test.each<[string, readonly Step[], "a" | "b" | "nobody"]>([
     ["nobody, at first", [], "nobody"],
-    ["the first who comes", [attendA, attendB], "a"],
-    ["whoever renews it", [attendA, attendB, at(9_000), attendA, at(18_000), attendB], "a"],
+    ["the first candidate", [attendA, attendB], "a"],
+    ["a leader that renews", [attendA, attendB, at(9_000), attendA, at(18_000), attendB], "a"],
     ["nobody once it was not renewed in time", [attendA, attendB, at(10_000), attendB], "nobody"],
     ["another one when it expires", [attendA, attendB, at(15_000), attendB, attendA], "b"],
-    ["nobody who has only just seen it", [attendA, at(60_000), attendB], "nobody"],
+    ["not a candidate that has only just seen it", [attendA, at(60_000), attendB], "nobody"],
     [
       "another one at once after a release",
       [attendA, attendB, (_, a) => a.release(), attendB],
       "b",
     ],
     [
-      "whoever had it, after a short fault",
+      "the previous leader, after a short fault",
       [attendA, at(5_000), fail("down"), attendA, at(9_000), fail(undefined), attendA, at(18_000)],
       "a",
     ],
@@ -86,7 +86,7 @@ describe("who holds a lease", () => {
       "nobody",
     ],
     [
-      "who finds his own name there",
+      "a candidate that finds its own identity",
       [fail("deaf"), attendA, fail(undefined), attendB, attendA],
       "a",
     ],
@@ -115,7 +115,7 @@ describe("who holds a lease", () => {
     expect(a.isHeld ? "a" : b.isHeld ? "b" : "nobody").toBe(holder);
   });
 
-  test("says on the server who, since when, and how often that has changed", async () => {
+  test("records the holder, the acquire time and the number of transitions", async () => {
     const world = new World();
     const [a, b] = [world.enter("a"), world.enter("b")];
     await a.acquireOrRenew();
@@ -129,7 +129,7 @@ describe("who holds a lease", () => {
     expect(world.lease?.spec).toMatchObject({ holderIdentity: "b", leaseTransitions: 2 });
   });
 
-  test("a fault is told, a lost race is none", async () => {
+  test("reports errors, but not a lost race", async () => {
     const world = new World();
     const [a, b] = [world.enter("a"), world.enter("b")];
     await Promise.all([a.acquireOrRenew(), b.acquireOrRenew()]);
@@ -140,7 +140,7 @@ describe("who holds a lease", () => {
 });
 
 describe("work under a lease", () => {
-  /** Time passes where somebody waits. */
+  /** A pause advances the clock. */
   const pauseIn = (world: World) => async (ms: number) => {
     world.now += ms;
     await new Promise(setImmediate);
@@ -165,7 +165,7 @@ describe("work under a lease", () => {
     expect(world.lease?.spec.holderIdentity).toBeNull();
   });
 
-  test("is told when the lease is lost", async () => {
+  test("is aborted when the lease is lost", async () => {
     const world = new World();
     const a = world.enter("a");
     const work = async (signal: AbortSignal) => {
@@ -176,7 +176,7 @@ describe("work under a lease", () => {
     expect(world.now).toBe(10_000);
   });
 
-  test("is told to stop, and so is who still waits", async () => {
+  test("stops on shutdown, as does a standby", async () => {
     const world = new World();
     const stop = new AbortController();
     const work = (signal: AbortSignal) => untilFired(signal);

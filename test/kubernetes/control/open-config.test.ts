@@ -8,7 +8,7 @@ afterEach(() => {
   vi.unstubAllEnvs();
 });
 
-test("where nothing names a cluster it says so, and does not guess one", async () => {
+test("a missing kubeconfig is an error", async () => {
   vi.stubEnv("KUBECONFIG", "");
   vi.stubEnv("HOME", mkdtempSync(join(tmpdir(), "ganger-")));
   await expect(openConfig(undefined)).rejects.toThrow("no kubeconfig");

@@ -76,7 +76,7 @@ test("a server that fails at the start is asked again", async () => {
   expect(faults).toEqual(["not yet", "hung up"]);
 });
 
-test("a pod goes for one whose queue is guaranteed its room", async () => {
+test("a pod is preempted to reclaim a guarantee", async () => {
   const podIn = (queue: string, name: string, nodeName?: string) => ({
     metadata: { namespace: "lab", name, uid: name, labels: { queue: `root.${queue}` } },
     spec: {

@@ -20,7 +20,7 @@ afterEach(async () => {
   listening = undefined;
 });
 
-async function start(isReady: boolean, metrics = new Metrics(standing)) {
+async function start(isReady: boolean, metrics = new Metrics(boundPods)) {
   const address = "127.0.0.1";
   listening = await serve({ address, port: 0, isReady: () => isReady, metrics });
   const { port } = listening;
@@ -30,7 +30,7 @@ async function start(isReady: boolean, metrics = new Metrics(standing)) {
   };
 }
 
-function standing(): GaugeSource {
+function boundPods(): GaugeSource {
   const config = aConfig("root.a max vcore=4500 gpu=0");
   const requests = [
     aNode("n1", "vcore=6000 memory=64"),
@@ -44,7 +44,7 @@ function standing(): GaugeSource {
   return { state, isLeader: true, waiting: [full, { ...full, kind: "no-node" }, full] };
 }
 
-describe("what is told over HTTP", () => {
+describe("the HTTP endpoint", () => {
   test("healthy, ready", async () => {
     const get = await start(true);
     expect(await get("/healthz")).toEqual([200, "ok\n"]);
@@ -59,7 +59,7 @@ describe("what is told over HTTP", () => {
   });
 
   test("metrics", async () => {
-    const metrics = new Metrics(standing);
+    const metrics = new Metrics(boundPods);
     metrics.bound(2);
     metrics.reacted(0.002);
     metrics.failed(409);
@@ -91,7 +91,7 @@ describe("what is told over HTTP", () => {
     ]);
   });
 
-  test("a fault while they are read is an answer", async () => {
+  test("an error during a scrape gives status 500", async () => {
     const broken = new Metrics(() => {
       throw new RangeError("no state");
     });

@@ -19,13 +19,13 @@ function waiting(text: string): WaitingPod {
   };
 }
 
-describe("whom to write about", () => {
-  /** What waits at each second, and of whom something is told then. */
-  type Moment = readonly [second: number, waiting: readonly string[], told: readonly string[]];
+describe("status throttling", () => {
+  /** The pending pods at each second, and the updates that are due then. */
+  type Moment = readonly [second: number, waiting: readonly string[], reported: readonly string[]];
 
   test.each<[string, readonly Moment[]]>([
     [
-      "who waits for longer than a moment, once",
+      "a pod that is pending for over a second, once",
       [
         [0, ["a full 1"], []],
         [0.5, ["a full 1", "b full 1"], []],
@@ -63,7 +63,7 @@ describe("whom to write about", () => {
       ],
     ],
     [
-      "three a second, those first who never heard anything, then who is untold for longest",
+      "three a second, first writes first, then the oldest",
       [
         [0, ["a full 1", "b full 1"], []],
         [1, ["a full 1"], ["a"]],
@@ -76,21 +76,21 @@ describe("whom to write about", () => {
     ],
   ])("%s", (_, moments) => {
     const plan = new StatusThrottle(3, 3);
-    for (const [second, pods, told] of moments) {
+    for (const [second, pods, reported] of moments) {
       const chosen = plan.choose(pods.map(waiting), second * 1000);
-      expect([second, chosen.map(({ pod }) => pod.name)]).toEqual([second, told]);
+      expect([second, chosen.map(({ pod }) => pod.name)]).toEqual([second, reported]);
     }
   });
 
-  test("many that wait are told little by little", () => {
+  test("updates for many pending pods are rate-limited", () => {
     const plan = new StatusThrottle(20);
     const pods = Array.from({ length: 2_000 }, (_, i) => waiting(`p${i} full ${i}`));
-    const told = new Set<string>();
+    const reported = new Set<string>();
     for (let second = 0; second <= 100; second++) {
-      for (const { pod } of plan.choose(pods, second * 1000)) told.add(pod.uid);
-      expect(told.size).toBeLessThanOrEqual(20 * (second + 1));
+      for (const { pod } of plan.choose(pods, second * 1000)) reported.add(pod.uid);
+      expect(reported.size).toBeLessThanOrEqual(20 * (second + 1));
     }
-    expect(told.size).toBe(2_000);
+    expect(reported.size).toBe(2_000);
   });
 });
 
@@ -141,7 +141,7 @@ describe("what is written", () => {
     });
   });
 
-  test("a pod that was bound in the same moment is said to be scheduled again", async () => {
+  test("the condition of a pod that was bound meanwhile is restored", async () => {
     const { update } = start(({ path }) =>
       path.includes("pods") ? { spec: { nodeName: "n" } } : {},
     );
@@ -206,11 +206,11 @@ describe("what is written", () => {
     expect(faults).toEqual([500]);
   });
 
-  test("one at a time; who comes back after a while is new", async () => {
+  test("calls do not overlap, and old records are dropped", async () => {
     const { update } = start();
     await update(0, "a full 1");
-    const [told] = await Promise.all([update(1, "a full 1"), update(99, "a full 2")]);
-    expect(brief(told)).toEqual(["PATCH pods/a/status", "POST events"]);
+    const [reported] = await Promise.all([update(1, "a full 1"), update(99, "a full 2")]);
+    expect(brief(reported)).toEqual(["PATCH pods/a/status", "POST events"]);
     await update(99);
     await update(100, "a full 2");
     expect(brief(await update(101, "a full 2"))).toEqual(["PATCH pods/a/status", "POST events"]);

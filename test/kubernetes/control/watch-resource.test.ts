@@ -25,7 +25,7 @@ function line(type: string, object: object): string {
 /** Lists one thing at version 10, then 20, ...; ends when all sessions are over. */
 async function play(sessions: readonly Session[], path = "/things") {
   const stop = new AbortController();
-  const heard: string[] = [];
+  const events: string[] = [];
   const faults: (number | null)[] = [];
   const opened: string[] = [];
   let version = 0;
@@ -40,11 +40,11 @@ async function play(sessions: readonly Session[], path = "/things") {
     if (session instanceof ApiError) throw session;
     return Readable.from(chunksOf(session ?? []), { objectMode: false });
   });
-  const report = (event: WatchEvent<Thing>) => heard.push(render(event));
+  const report = (event: WatchEvent<Thing>) => events.push(render(event));
   const onFault = ({ status }: ApiError) => faults.push(status);
   const pause = () => Promise.resolve();
   await watchResource<Thing>(api, path, { report, onFault, pause, signal: stop.signal });
-  return { heard, faults, opened, asked: api.asked.map((each) => each.path) };
+  return { events, faults, opened, asked: api.asked.map((each) => each.path) };
 }
 
 async function* chunksOf(session: readonly (Chunk | Error)[]) {
@@ -66,7 +66,7 @@ const gone = line("ERROR", { kind: "Status", code: 410, message: "too old resour
 describe("a watch", () => {
   test.each<[string, Session[], string[], string[]]>([
     [
-      "tells the whole list, then each change",
+      "reports the whole list, then each change",
       [[a, b + line("DELETED", thing("c", 13))]],
       ["list all@10", "added ä", "modified b", "deleted c"],
       ["10", "13"],
@@ -85,19 +85,19 @@ describe("a watch", () => {
       ["10", "11", "12"],
     ],
     [
-      "lists anew where the server says that something is lost",
+      "lists again where the server says that something is lost",
       [[a, gone], []],
       ["list all@10", "added ä", "list all@20"],
       ["10", "20", "20"],
     ],
     [
-      "lists anew where the server cannot go on from there",
+      "lists again where the server cannot go on from there",
       [[a], new ApiError(410, "gone"), []],
       ["list all@10", "added ä", "list all@20"],
       ["10", "11", "20", "20"],
     ],
     [
-      "lists anew after a line that is no JSON",
+      "lists again after a line that is no JSON",
       [["<html>\n"], []],
       ["list all@10", "list all@20"],
       ["10", "20", "20"],
@@ -108,21 +108,21 @@ describe("a watch", () => {
       ["list all@10", "added ä"],
       ["10", "10", "10", "11"],
     ],
-  ])("%s", async (_, sessions, heard, opened) => {
+  ])("%s", async (_, sessions, events, opened) => {
     const seen = await play(sessions);
-    expect(seen.heard).toEqual(heard);
+    expect(seen.events).toEqual(events);
     expect(seen.opened).toEqual(opened);
   });
 
-  test("says what went wrong", async () => {
+  test("reports errors", async () => {
     const { faults } = await play([[gone], new ApiError(503, "down"), [new Error("reset")]]);
     expect(faults).toEqual([410, 503, null]);
   });
 
   test("keeps the selector of its path", async () => {
-    const { asked, heard } = await play([[a]], "/things?labelSelector=x");
+    const { asked, events } = await play([[a]], "/things?labelSelector=x");
     expect(asked).toEqual(["/things?labelSelector=x&limit=500"]);
-    expect(heard).toHaveLength(2);
+    expect(events).toHaveLength(2);
   });
 
   test("a reporter that throws ends it", async () => {

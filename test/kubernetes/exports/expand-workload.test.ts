@@ -67,7 +67,7 @@ spec:
   });
 });
 
-test("more pods than anybody wants are refused, however they are written", () => {
+test("a workload with too many pods is rejected", () => {
   const inner = `{ replicas: 1e9, ${template} }`;
   const text = `kind: X\nmetadata: { name: x }\nspec: { a: { replicas: 1e9, b: ${inner} } }`;
   expect(() => podsOf(text)).toThrow("X x makes more than 10000 pods");

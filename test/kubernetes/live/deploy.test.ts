@@ -29,12 +29,12 @@ test("the example of the docs runs whole with its rights, or waits and says why"
       "the cluster has insufficient headroom for the whole gang: 8 of 8 vcore in use, 4 requested",
     );
     const { items: events } = await bed.api.get("/api/v1/namespaces/default/events");
-    const told = events.filter(({ reason }: Json) => reason === "FailedScheduling");
-    expect(told.length).toBe(4);
+    const reported = events.filter(({ reason }: Json) => reason === "FailedScheduling");
+    expect(reported.length).toBe(4);
   });
 });
 
-test("a bad file of queues is told where it lies", async () => {
+test("an invalid queue file gives an event on its ConfigMap", async () => {
   const home = "/api/v1/namespaces/ganger";
   const data = { "queues.yaml": "partitions: 1" };
   await bed.api.patch(`${home}/configmaps/yunikorn-configs`, { data });

@@ -31,7 +31,7 @@ beforeAll(async () => {
 afterAll(() => bed?.stop());
 afterEach(async () => {
   await bed.api.delete(`${pods}?gracePeriodSeconds=0`);
-  await until(async () => expect(await standing()).toEqual([]));
+  await until(async () => expect(await boundPods()).toEqual([]));
 });
 
 /** A pod for ganger in one of the two queues. */
@@ -43,27 +43,29 @@ async function create(...all: readonly Json[]): Promise<void> {
   for (const pod of all) await bed.api.post(pods, pod);
 }
 
-/** Who has a node, with its name. */
-async function standing(): Promise<readonly string[]> {
+/** The bound pods with their nodes. */
+async function boundPods(): Promise<readonly string[]> {
   const { items } = await bed.api.get(pods);
   const bound = items.filter(({ spec }: Json) => spec.nodeName !== undefined);
   return bound.map(({ metadata, spec }: Json) => `${metadata.name} ${spec.nodeName}`).sort();
 }
 
-test("room that pods of other schedulers take is not given away, until they are gone", async () => {
+test("resources of other schedulers' pods are not allocated", async () => {
   const theirs = { schedulerName: "other", nodeName: "node-0" };
   await create(aPod("theirs", "3", { spec: theirs }));
   await create(inQueue("lab", "a", "2"), inQueue("lab", "b", "3"));
-  await until(async () => expect((await standing()).join()).toMatch(/^[ab] node-1,theirs node-0$/));
+  await until(async () =>
+    expect((await boundPods()).join()).toMatch(/^[ab] node-1,theirs node-0$/),
+  );
   await bed.api.delete(`${pods}/theirs?gracePeriodSeconds=0`);
-  await until(async () => expect((await standing()).join()).toMatch(/^a node-.,b node-.$/));
+  await until(async () => expect((await boundPods()).join()).toMatch(/^a node-.,b node-.$/));
 });
 
-test("a pod goes for one whose queue is guaranteed its room, and an event says why", async () => {
+test("a pod is preempted to reclaim a guarantee, with an event", async () => {
   await create(inQueue("lab", "a", "4"), inQueue("lab", "b", "4"));
-  await until(async () => expect(await standing()).toHaveLength(2));
+  await until(async () => expect(await boundPods()).toHaveLength(2));
   await create(inQueue("prod", "p", "4"));
-  await until(async () => expect((await standing()).join()).toMatch(/^[ab] .*,p /));
+  await until(async () => expect((await boundPods()).join()).toMatch(/^[ab] .*,p /));
   const { items } = await bed.api.get("/api/v1/namespaces/default/events");
   const [event] = items.filter(({ reason }: Json) => reason === "Preempted");
   expect(event.message).toMatch(/default\/p, .*guaranteed.*queue root.prod, rule guarantee/);
@@ -72,7 +74,7 @@ test("a pod goes for one whose queue is guaranteed its room, and an event says w
 test("a DaemonSet runs on each node, whether it is cordoned or full", async () => {
   await bed.api.patch("/api/v1/nodes/node-1", { spec: { unschedulable: true } });
   await create(inQueue("lab", "full", "4"));
-  await until(async () => expect(await standing()).toEqual(["full node-0"]));
+  await until(async () => expect(await boundPods()).toEqual(["full node-0"]));
   const labels = { agent: "yes", queue: "root.lab" };
   const spec = {
     selector: { matchLabels: { agent: "yes" } },
@@ -81,7 +83,7 @@ test("a DaemonSet runs on each node, whether it is cordoned or full", async () =
   const sets = "/apis/apps/v1/namespaces/default/daemonsets";
   await bed.api.post(sets, { metadata: { name: "agent" }, spec });
   await until(async () => {
-    const nodes = (await standing()).map((line) => line.replace(/-.* /, " "));
+    const nodes = (await boundPods()).map((line) => line.replace(/-.* /, " "));
     expect(nodes.sort()).toEqual(["agent node-0", "agent node-1"]);
   });
   await bed.api.delete(`${sets}/agent?propagationPolicy=Background`);

@@ -11,7 +11,7 @@ const kills = 30;
 const members = 10;
 const jobs = 40;
 const drivers = 10;
-/** Room for four or five gangs at a time. */
+/** The quota, which fits four gangs. */
 const most = 45;
 
 let bed: Bed;
@@ -33,26 +33,26 @@ partitions:
 });
 afterAll(() => bed?.stop());
 
-/** Keeps the pods as the server tells them, and what was wrong at any time. */
+/** Follows the pods and records violations. */
 class Observer {
   readonly pods = new Map<string, Json>();
   readonly faults = new Set<string>();
   /** How often a pod has got a node. */
   bindings = 0;
 
-  hear(type: string, pod: Json): void {
+  onEvent(type: string, pod: Json): void {
     const { uid, name } = pod.metadata;
     const before = this.pods.get(uid)?.spec.nodeName;
     if (before !== undefined && pod.spec.nodeName !== before) this.faults.add(`${name} has moved`);
     if (before === undefined && pod.spec.nodeName !== undefined) this.bindings += 1;
     if (type === "DELETED") this.pods.delete(uid);
     else this.pods.set(uid, pod);
-    const used = this.standing().length;
+    const used = this.boundPods().length;
     if (used > most) this.faults.add(`${used} of ${most} cores are used`);
   }
 
   /** Each has one core. */
-  standing(): readonly Json[] {
+  boundPods(): readonly Json[] {
     return [...this.pods.values()].filter(({ spec }) => spec.nodeName !== undefined);
   }
 }
@@ -61,7 +61,7 @@ test("killed 30 times among 50 gangs, it binds all of them whole and leaves noth
   const observer = new Observer();
   const { metadata } = await bed.api.get(pods);
   const from = `watch=true&resourceVersion=${metadata.resourceVersion}`;
-  const stop = await bed.api.watch(`${pods}?${from}`, (type, pod) => observer.hear(type, pod));
+  const stop = await bed.api.watch(`${pods}?${from}`, (type, pod) => observer.onEvent(type, pod));
   let scheduler = startGanger(bed);
   const killing = (async () => {
     for (let i = 0; i < kills; i += 1) {
@@ -96,8 +96,8 @@ test("killed 30 times among 50 gangs, it binds all of them whole and leaves noth
 
 /** A driver that runs makes its executors. */
 async function serveDrivers(observer: Observer): Promise<void> {
-  const standing = observer.standing().filter((pod) => nameOf(pod).endsWith("-driver"));
-  for (const driver of standing) {
+  const boundPods = observer.boundPods().filter((pod) => nameOf(pod).endsWith("-driver"));
+  for (const driver of boundPods) {
     const name = nameOf(driver).replace("-driver", "");
     for (let i = 0; i < members; i += 1) {
       const executor = aPod(`${name}-${i}`, "1", memberOf(name));
@@ -106,10 +106,10 @@ async function serveDrivers(observer: Observer): Promise<void> {
   }
 }
 
-/** Gangs of which every real member stands. */
+/** Gangs whose real members are all bound. */
 function wholeGangs(observer: Observer): readonly string[] {
   const counts = new Map<string, number>();
-  for (const { metadata } of observer.standing()) {
+  for (const { metadata } of observer.boundPods()) {
     const name: string | undefined = metadata.labels?.["yunikorn.apache.org/app-id"];
     if (name !== undefined) counts.set(name, (counts.get(name) ?? 0) + 1);
   }

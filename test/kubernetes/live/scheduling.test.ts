@@ -21,20 +21,20 @@ beforeAll(async () => {
 afterAll(() => bed?.stop());
 afterEach(async () => {
   await bed.api.delete(`${pods}?gracePeriodSeconds=0`);
-  await until(async () => expect(await standing()).toEqual([]));
+  await until(async () => expect(await boundPods()).toEqual([]));
 });
 
 async function create(...all: readonly Json[]): Promise<void> {
   for (const pod of all) await bed.api.post(pods, pod);
 }
 
-async function standing(): Promise<readonly string[]> {
+async function boundPods(): Promise<readonly string[]> {
   const { items } = await bed.api.get(pods);
   const bound = items.filter(({ spec }: Json) => spec.nodeName !== undefined);
   return bound.map(({ metadata }: Json) => metadata.name).sort();
 }
 
-/** What the condition says that people look at. */
+/** The scheduling condition of a pod. */
 async function whyPending(name: string): Promise<string> {
   const { status } = await bed.api.get(`${pods}/${name}`);
   const condition = status.conditions?.find(({ type }: Json) => type === "PodScheduled");
@@ -43,19 +43,19 @@ async function whyPending(name: string): Promise<string> {
 
 test("pods without any label run, and those of other schedulers are left alone", async () => {
   await create(aPod("plain", "1"), aPod("theirs", "1", { spec: { schedulerName: "other" } }));
-  await until(async () => expect(await standing()).toEqual(["plain"]));
+  await until(async () => expect(await boundPods()).toEqual(["plain"]));
 });
 
 test("of two gangs that fit alone and not together one waits whole and says why", async () => {
   await create(...aGang("a", 3, "3"), ...aGang("b", 3, "3"));
   await until(async () => {
-    expect(await standing()).toEqual(["a-0", "a-1", "a-2"]);
+    expect(await boundPods()).toEqual(["a-0", "a-1", "a-2"]);
     expect(await whyPending("b-1")).toMatch(/^False Unschedulable: .*9 of 16 vcore.*needs 9/);
   });
   const { items } = await bed.api.get("/api/v1/namespaces/default/events");
   expect(items.some(({ involvedObject }: Json) => involvedObject.name === "b-1")).toBe(true);
   for (const i of [0, 1, 2]) await bed.api.delete(`${pods}/a-${i}?gracePeriodSeconds=0`);
-  await until(async () => expect(await standing()).toEqual(["b-0", "b-1", "b-2"]));
+  await until(async () => expect(await boundPods()).toEqual(["b-0", "b-1", "b-2"]));
 });
 
 test("a gang that can never run says so within seconds", async () => {
@@ -63,19 +63,19 @@ test("a gang that can never run says so within seconds", async () => {
   await until(async () => expect(await whyPending("huge-0")).toMatch(/can never start/), 10_000);
 });
 
-test("placeholder pods hold the room of executors until they come", async () => {
+test("placeholder pods reserve resources until the executors exist", async () => {
   await create(aDriver("spark", 2, "1"));
-  await until(async () => expect(await standing()).toHaveLength(3));
+  await until(async () => expect(await boundPods()).toHaveLength(3));
   await create(aPod("e-0", "1", memberOf("spark")), aPod("e-1", "1", memberOf("spark")));
-  await until(async () => expect(await standing()).toEqual(["e-0", "e-1", "spark-driver"]));
+  await until(async () => expect(await boundPods()).toEqual(["e-0", "e-1", "spark-driver"]));
   await bed.api.delete(`${pods}/spark-driver?gracePeriodSeconds=0`);
 });
 
 test("placeholder pods go when their application is gone before its members came", async () => {
   await create(aDriver("spark", 2, "1"));
-  await until(async () => expect(await standing()).toHaveLength(3));
+  await until(async () => expect(await boundPods()).toHaveLength(3));
   await bed.api.delete(`${pods}/spark-driver?gracePeriodSeconds=0`);
-  await until(async () => expect(await standing()).toEqual([]));
+  await until(async () => expect(await boundPods()).toEqual([]));
 });
 
 test("an indexed Job is a gang without any annotation", async () => {
@@ -83,7 +83,7 @@ test("an indexed Job is a gang without any annotation", async () => {
   const spec = { parallelism: 3, completions: 3, completionMode: "Indexed", template };
   const jobs = "/apis/batch/v1/namespaces/default/jobs";
   await create(aPod("other", "4"));
-  await until(async () => expect(await standing()).toHaveLength(1));
+  await until(async () => expect(await boundPods()).toHaveLength(1));
   await bed.api.post(jobs, { metadata: { name: "ring" }, spec });
   const { items } = await until(async () => {
     const found = await bed.api.get(`${pods}?labelSelector=job-name%3Dring`);
@@ -92,13 +92,13 @@ test("an indexed Job is a gang without any annotation", async () => {
   });
   const [{ metadata }] = items;
   await until(async () => expect(await whyPending(metadata.name)).toMatch(/^False Unschedulable/));
-  expect(await standing()).toEqual(["other"]);
+  expect(await boundPods()).toEqual(["other"]);
   await bed.api.delete(`${pods}/other?gracePeriodSeconds=0`);
-  await until(async () => expect(await standing()).toHaveLength(3));
+  await until(async () => expect(await boundPods()).toHaveLength(3));
   await bed.api.delete(`${jobs}/ring?propagationPolicy=Background`);
 });
 
-test("selectors and taints are heeded, and what is not supported is refused in words", async () => {
+test("selectors and taints apply, and unsupported pods get a reason", async () => {
   const tolerations = [{ key: "gpu", operator: "Exists" }];
   await create(
     aPod("bare", "1", { spec: { nodeSelector: { disk: "ssd" } } }),
@@ -106,7 +106,7 @@ test("selectors and taints are heeded, and what is not supported is refused in w
   );
   await create(aPod("half", "1", { annotations: { "gpu-fraction": "0.5" } }));
   await until(async () => {
-    expect(await standing()).toEqual(["good"]);
+    expect(await boundPods()).toEqual(["good"]);
     expect(await whyPending("bare")).toMatch(/taint gpu=true:NoSchedule/);
     expect(await whyPending("half")).toMatch(/GPU fractions are not supported/);
   });
@@ -143,11 +143,11 @@ test("when one replica dies, the other one goes on", async () => {
   const second = startGanger(bed, "second");
   await end(scheduler, "SIGKILL");
   await create(aPod("after", "1"));
-  await until(async () => expect(await standing()).toEqual(["after"]), 40_000);
+  await until(async () => expect(await boundPods()).toEqual(["after"]), 40_000);
   await end(second, "SIGTERM");
   scheduler = startGanger(bed);
   await create(aPod("then", "1"));
-  await until(async () => expect(await standing()).toEqual(["after", "then"]), 8_000);
+  await until(async () => expect(await boundPods()).toEqual(["after", "then"]), 8_000);
 });
 
 async function pending(): Promise<readonly string[]> {

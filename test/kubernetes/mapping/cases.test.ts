@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { listStatuses } from "../../../src/kubernetes/exports/application-status.js";
 import { OfflineCluster } from "../../../src/kubernetes/exports/offline-cluster.js";
-import { listStandings } from "../../../src/kubernetes/exports/standing.js";
 import { decodeConfig } from "../../../src/protocol/config/index.js";
 import type { Json } from "../bed/api.js";
 import { ObjectCluster } from "../support/object-cluster.js";
@@ -74,7 +74,7 @@ function offline(objects: readonly Json[], job: readonly Json[] = []): string {
   if (!decoded.ok) throw new Error("the queue file is invalid");
   const cluster = new OfflineCluster(decoded.config, [...three, ...objects], "ganger");
   if (job.length > 0) expect(cluster.submit(job)).toMatchObject({ ok: true });
-  const all = listStandings(cluster.shim, cluster.now).flatMap((each) => each.pods);
+  const all = listStatuses(cluster.shim, cluster.now).flatMap((each) => each.pods);
   return all
     .flatMap(({ name, nodeName }) => (name.startsWith("train") && nodeName) || [])
     .sort()

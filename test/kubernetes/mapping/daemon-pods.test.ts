@@ -62,7 +62,7 @@ test("daemon pods go to their nodes, also where these are cordoned", () => {
   expect(disagreements(cluster)).toEqual([]);
 });
 
-test("a node that refuses its daemon pod is not kept for it, until it does so no longer", () => {
+test("a node is not reserved for a DaemonSet pod while it refuses that pod", () => {
   const cluster = new FakeKubernetes(aConfig("root.a"));
   const taints = [{ key: "gpu", effect: "NoSchedule" }];
   cluster.addNode("n1", "vcore=4000 pods=10", { taints });
@@ -71,7 +71,7 @@ test("a node that refuses its daemon pod is not kept for it, until it does so no
   cluster.settle();
   const [waiting] = waitingPods(cluster.shim, cluster.now);
   expect(waiting?.sentence).toBe(
-    "n1, for which it was made, refuses it: untolerated taint gpu:NoSchedule",
+    "n1, its required node, refuses it: untolerated taint gpu:NoSchedule",
   );
   cluster.change("full", { hasEnded: true });
   cluster.put(aPod("next", "vcore=1000 pods=1", tolerant));
@@ -82,7 +82,7 @@ test("a node that refuses its daemon pod is not kept for it, until it does so no
   expect(cluster.log.slice(2)).toEqual(["agent-n1 to n1"]);
 });
 
-test("others go for a daemon pod, unless they are more urgent", () => {
+test("a DaemonSet pod preempts pods without a higher priority", () => {
   const cluster = aCluster();
   cluster.put(aPod("low", "vcore=4000 pods=1"), aPod("high", "vcore=4000 pods=1", { priority: 9 }));
   cluster.settle();

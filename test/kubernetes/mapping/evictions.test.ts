@@ -23,7 +23,7 @@ function aFullCluster(...pods: readonly PodFacts[]): FakeKubernetes {
 
 const size = "vcore=2000 pods=1";
 
-test("a pod goes for one to whose queue its room is guaranteed, and hears for whom and why", () => {
+test("the eviction message names the preemptor, its queue and the rule", () => {
   const cluster = aFullCluster(aPod("old", size), aPod("new", size, { createdAt: 1000 }));
   cluster.put(aPod("p", size, prod));
   cluster.wait(60_000);
@@ -35,7 +35,7 @@ test("a pod goes for one to whose queue its room is guaranteed, and hears for wh
   expect(disagreements(cluster)).toEqual([]);
 });
 
-test("whose priority class says so goes last, and who never preempts waits", () => {
+test("a spared priority class is preempted last, and preemptionPolicy Never waits", () => {
   const spared = { createdAt: 1000, priorityClassName: "spared" };
   const cluster = aFullCluster(aPod("old", size), aPod("new", size, spared));
   cluster.put(aPod("patient", size, { ...prod, mayPreempt: false }));
@@ -47,7 +47,7 @@ test("whose priority class says so goes last, and who never preempts waits", () 
   expect(cluster.log).toEqual([expect.stringMatching(/^evicted old/), "p to n1"]);
 });
 
-test("the room is not given away before the pod is gone", () => {
+test("the preemptor is bound only after its victim is gone", () => {
   const cluster = aFullCluster(aPod("old", size), aPod("new", size, { createdAt: 1000 }));
   cluster.put(aPod("p", size, prod));
   cluster.now += 60_000;
@@ -58,7 +58,7 @@ test("the room is not given away before the pod is gone", () => {
   expect(cluster.react()).toMatchObject([{ kind: "bind", nodeName: "n1" }]);
 });
 
-test("a queue that has had more than its max for too long gives some back", () => {
+test("quota preemption starts after its delay", () => {
   const queuesWith = (vcore: number) => `
 partitions:
   - name: default

@@ -39,12 +39,12 @@ test("a pod of another scheduler is one small request whenever it comes, changes
     [podIs({ hasEnded: true }), ['uid-p of "" is gone']],
     [{ kind: "podGone", uid: "uid-p" }, []],
   ];
-  for (const [change, said] of steps) {
-    expect([change, toRequests(book, [change], 0).map(words)]).toEqual([change, said]);
+  for (const [change, sent] of steps) {
+    expect([change, toRequests(book, [change], 0).map(words)]).toEqual([change, sent]);
   }
 });
 
-test("root may have what the nodes have, whoever stands there", () => {
+test("the maximum of root is the capacity of the nodes, whatever runs there", () => {
   const cluster = new FakeKubernetes(aConfig("root.a"));
   cluster.addNode("n1", "vcore=4000 pods=10");
   cluster.put(aPod("theirs", "vcore=3000 pods=1", theirs));
@@ -55,7 +55,7 @@ test("root may have what the nodes have, whoever stands there", () => {
   expect(cluster.log).toEqual(["small to n1"]);
 });
 
-test("a pod of ours that the core refuses takes its room all the same, and is taken later", () => {
+test("a bound pod that the core rejects counts as foreign until it is accepted", () => {
   const cluster = new FakeKubernetes(aConfig("root.a"));
   cluster.addNode("n1", "vcore=4000 pods=10");
   cluster.put(aPod("p", "vcore=3000 pods=1", { nodeName: "n1", priority: 2 ** 40 }));

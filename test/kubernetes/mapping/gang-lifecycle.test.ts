@@ -239,7 +239,7 @@ test.each<[string, (name: string, seconds: number) => Json[]]>([
   expect(sentence).toMatch(/it holds a reservation to start at .+ at the latest/);
   expect(cluster.wait(60_000).pending("train-0")?.sentence).toBe(sentence);
   expect(cluster.pending("train-0")).toMatchObject({
-    kind: "start-gate",
+    sentence: expect.stringContaining("to start at t=1h"),
     wantsNode: true,
   });
 });

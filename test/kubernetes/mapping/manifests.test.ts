@@ -17,7 +17,7 @@ function read(name: string): string {
   return readFileSync(join(import.meta.dirname, "../../../docs/kubernetes", name), "utf8");
 }
 
-describe("the files to apply", () => {
+describe("the manifests", () => {
   test.each([
     ["access.yaml", 6],
     ["queues.yaml", 1],
@@ -35,7 +35,7 @@ describe("the files to apply", () => {
     expect(page.text).toContain(`](../kubernetes/${name})`);
   });
 
-  test("the queues are good, and nothing in them is odd", () => {
+  test("the example queues are valid, without warnings", () => {
     expect(decodeConfigFile(read("queues.yaml"))).toMatchObject({ ok: true, warnings: [] });
   });
 

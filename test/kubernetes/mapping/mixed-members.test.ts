@@ -24,7 +24,7 @@ function aCluster(): FakeKubernetes {
   return cluster;
 }
 
-test("each member of a gang finds a node that suits it, whoever comes first", () => {
+test("each member of a gang finds a feasible node, in any order", () => {
   for (const differences of [
     [onDisk("hdd"), onDisk("ssd"), {}],
     [onDisk("ssd"), onDisk("hdd"), {}],
@@ -52,7 +52,7 @@ test("a gang with one large member needs no more than the sum of all", () => {
   expect(cluster.log).toHaveLength(3);
 });
 
-test("who is made anew takes the seat of its predecessor", () => {
+test("a recreated member replaces its predecessor", () => {
   const cluster = aCluster();
   const [large, ...others] = aMixedGang({ resources: { vcore: 2000, pods: 1 } }, {}, {});
   if (large === undefined) throw new Error("a gang has members");

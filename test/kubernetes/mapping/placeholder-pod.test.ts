@@ -47,7 +47,7 @@ function placeholderOf(first: PodFacts, number = 0) {
   return placeholderPod(first, first.gang, group, name, "n1");
 }
 
-test("a placeholder is read as what it stands for", () => {
+test("a placeholder pod is read back with its gang", () => {
   for (const annotations of [{}, { [`${domain}/queue`]: "root.lab" }]) {
     const first = aDriver({ annotations });
     const { labels, ...facts } = readPod(placeholderOf(first));
@@ -74,7 +74,7 @@ test("a placeholder is read as what it stands for", () => {
   }
 });
 
-test("it goes with the first pod, and nobody takes it for its controller", () => {
+test("it is owned by the first pod, which is not its controller", () => {
   expect(placeholderOf(aDriver()).metadata.ownerReferences).toEqual([
     { apiVersion: "v1", kind: "Pod", name: "driver", uid: "d-1", controller: false },
   ]);
@@ -87,7 +87,7 @@ test("the annotation alone makes no placeholder", () => {
   );
 });
 
-test("its name is the same each time, and no other's", () => {
+test("its name is stable and unique", () => {
   const nameOf = (first: PodFacts, number = 0) => placeholderOf(first, number).metadata.name;
   const driver = aDriver();
   expect(nameOf(driver, 7)).toBe(nameOf(aDriver(), 7));

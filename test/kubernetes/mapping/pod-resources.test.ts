@@ -69,7 +69,7 @@ const pods: readonly [string, PodObject, Record<string, number>][] = [
     { vcore: 4000 },
   ],
   [
-    "an init container stands beside the sidecars that started before it",
+    "an init container runs beside the sidecars that started before it",
     {
       spec: {
         initContainers: [sidecar("s", { cpu: 1 }), asks("i", { cpu: 5 }), sidecar("t", { cpu: 1 })],
@@ -125,12 +125,12 @@ const wrong: readonly [string, PodObject, string][] = [
   [
     "no amount",
     { spec: { containers: [asks("a", { cpu: "much" })] } },
-    'Container "a": "much" is no amount of "cpu".',
+    'Container "a": "much" is not a valid quantity of "cpu".',
   ],
   [
     "more than can be added up",
     { spec: { containers: [asks("a", { memory: "8P" }), asks("b", { memory: "8P" })] } },
-    "The pod needs more than can be counted.",
+    "The total requests of the pod are too large.",
   ],
 ];
 

@@ -78,57 +78,58 @@ test.each(policies)("the policy %j", (policy, style, timeoutMs, warnings) => {
   expect(pod.warnings).toHaveLength(warnings);
 });
 
-describe("a gang that cannot be understood is refused as a whole", () => {
+describe("an invalid gang is refused as a whole", () => {
   const broken: readonly [string, string][] = [
     ["[", "expected a list of task groups in JSON."],
     ["{}", "expected a list of task groups in JSON."],
     ["null", "expected a list of task groups in JSON."],
-    ["[7]", "7 is no task group."],
-    ["[null]", "null is no task group."],
-    ['[{"minMember": 1}]', "a task group has no name; expected a text."],
-    ['[{"name": "", "minMember": 1}]', 'task group "" has name ""; expected a text.'],
+    ["[7]", "7 is not a task group."],
+    ["[null]", "null is not a task group."],
+    ['[{"minMember": 1}]', "a task group has no name; expected a string."],
+    ['[{"name": "", "minMember": 1}]', 'task group "" has name ""; expected a string.'],
     ...["-1", "1.5", '"2"', "null"].map((count): [string, string] => [
       `[{"name": "a", "minMember": ${count}}]`,
       `task group "a" has ${count === "null" ? "no minMember" : `minMember ${count}`}; ` +
         "expected a non-negative integer.",
     ]),
-    ['[{"name": "a", "minMember": 1000000000}]', "1000000000 members are more than 100000."],
+    ['[{"name": "a", "minMember": 1000000000}]', "1000000000 members exceed the limit of 100000."],
     [
       '[{"name": "a", "minMember": 60000}, {"name": "b", "minMember": 60000}]',
-      "120000 members are more than 100000.",
+      "120000 members exceed the limit of 100000.",
     ],
-    [JSON.stringify(Array(101).fill({})), "101 task groups are more than 100."],
+    [JSON.stringify(Array(101).fill({})), "101 task groups exceed the limit of 100."],
     [
       '[{"name": "a", "minMember": 1}, {"name": "a", "minMember": 1}]',
       'there are two task groups "a".',
     ],
     [
       '[{"name": "a", "minMember": 1, "minResource": {"cpu": "x"}}]',
-      'task group "a": "x" is no amount of "cpu".',
+      'task group "a": "x" is not a valid quantity of "cpu".',
     ],
     [
       '[{"name": "a", "minMember": 1, "minResource": {"cpu": {}}}]',
-      'task group "a" has minResource {"cpu":{}}; expected amounts by name, such as {"cpu": "1"}.',
+      'task group "a" has minResource {"cpu":{}}; ' +
+        'expected a map of quantities, such as {"cpu": "1"}.',
     ],
     [
       '[{"name": "a", "minMember": 9, "minResource": {"memory": "2P"}}]',
-      "all members together need more than can be counted.",
+      "the total requests of the gang are too large.",
     ],
     [
       '[{"name": "a", "minMember": 1, "tolerations": {}}]',
-      'task group "a" has tolerations {}; expected what a pod\'s spec has there.',
+      'task group "a" has tolerations {}; expected the format of a pod spec.',
     ],
     [
       '[{"name": "a", "minMember": 1, "tolerations": [null]}]',
-      'task group "a" has tolerations [null]; expected what a pod\'s spec has there.',
+      'task group "a" has tolerations [null]; expected the format of a pod spec.',
     ],
     [
       '[{"name": "a", "minMember": 1, "affinity": {"nodeAffinity": []}}]',
-      'task group "a" has affinity {"nodeAffinity":[]}; expected what a pod\'s spec has there.',
+      'task group "a" has affinity {"nodeAffinity":[]}; expected the format of a pod spec.',
     ],
     [
       '[{"__proto__": {"name": "a", "minMember": 1}}]',
-      "a task group has no name; expected a text.",
+      "a task group has no name; expected a string.",
     ],
   ];
 
@@ -147,7 +148,7 @@ test("a pod of a task group that is not there is refused", () => {
   const pod = readPod({ metadata: { annotations } });
   expect(pod).toMatchObject({
     gang: null,
-    unsupported: `${domain}/task-groups: the pod is of task group "b", which is not there.`,
+    unsupported: `${domain}/task-groups: the pod names task group "b", which is not declared.`,
   });
 });
 

@@ -33,7 +33,7 @@ describe("a node", () => {
     expect(readNode({ spec: { unschedulable: true, taints } }).taints).toBe(taints);
   });
 
-  test("that has said nothing yet", () => {
+  test("without a status", () => {
     expect(readNode({ metadata: { name: "n1" } })).toEqual({
       name: "n1",
       allocatable: {},
@@ -58,7 +58,7 @@ test.each([
 describe("a namespace", () => {
   const reading = (annotations: Texts) => readNamespace({ metadata: { name: "lab", annotations } });
 
-  test("with bounds for the queue of its applications", () => {
+  test("with quotas for its queue", () => {
     const { tags, warnings } = reading({
       [`${domain}/namespace.quota`]: '{"cpu": "10", "memory": "1Gi", "nvidia.com/gpu": "0"}',
       [`${domain}/namespace.guaranteed`]: '{"cpu": "500m"}',
@@ -88,7 +88,7 @@ describe("a namespace", () => {
     });
   });
 
-  test("what cannot be understood is left out, and said", () => {
+  test("invalid annotations are ignored with a warning", () => {
     const { tags, warnings } = reading({
       [`${domain}/namespace.quota`]: '{"cpu": "x", "memory": "1Gi"}',
       [`${domain}/namespace.guaranteed`]: "10",
@@ -96,14 +96,15 @@ describe("a namespace", () => {
     });
     expect(tags).toEqual({ namespace: "lab" });
     expect(warnings).toEqual([
-      `${domain}/namespace.quota: "x" is no amount of "cpu".`,
-      `${domain}/namespace.guaranteed: expected amounts by name in JSON, such as {"cpu": "10"}.`,
+      `${domain}/namespace.quota: "x" is not a valid quantity of "cpu".`,
+      `${domain}/namespace.guaranteed: ` +
+        `expected a map of quantities in JSON, such as {"cpu": "10"}.`,
       `${domain}/namespace.maxApps: expected a whole number.`,
     ]);
   });
 });
 
-describe("a group of pods of Kubernetes' own", () => {
+describe("a native PodGroup", () => {
   const reading = (spec: PodGroupObject["spec"] = {}) =>
     readPodGroup({ metadata: { namespace: "lab", name: "ring" }, spec });
   const gang = { minCount: 4 };

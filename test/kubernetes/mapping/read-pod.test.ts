@@ -64,7 +64,7 @@ function aPod({ metadata, spec, status }: PodObject): PodObject {
 }
 
 const facts: readonly [string, PodObject, Partial<PodFacts>][] = [
-  ["stands on a node", { spec: { nodeName: "n1" } }, { nodeName: "n1" }],
+  ["is bound", { spec: { nodeName: "n1" } }, { nodeName: "n1" }],
   ["has succeeded", { status: { phase: "Succeeded" } }, { hasEnded: true }],
   ["has failed", { status: { phase: "Failed" } }, { hasEnded: true }],
   [
@@ -165,7 +165,7 @@ test.each(users)("the user: %s", (info, expected, warnings) => {
   expect(pod.unsupported).toBeNull();
 });
 
-describe("a group of pods of Kubernetes' own", () => {
+describe("a native PodGroup", () => {
   const spec = { schedulingGroup: { podGroupName: "ring" } };
 
   test("is an application, and its gang lies in another object", () => {
@@ -197,7 +197,7 @@ describe("constraints", () => {
   }));
   const own = { key: "gpu", operator: "Exists" };
 
-  test("what the API server adds to every pod is none", () => {
+  test("the default tolerations are dropped", () => {
     expect(readPod(aPod({ spec: { tolerations: added } })).constraints).toBeNull();
   });
 
@@ -256,7 +256,7 @@ const unsupported: readonly [string, PodSpec, string | null][] = [
   [
     "two things",
     { containers: [{ name: "a", resources: { requests: { cpu: "x" } } }], resourceClaims: [{}] },
-    'Container "a": "x" is no amount of "cpu". Resource claims are not supported.',
+    'Container "a": "x" is not a valid quantity of "cpu". Resource claims are not supported.',
   ],
 ];
 

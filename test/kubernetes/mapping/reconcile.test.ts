@@ -10,7 +10,7 @@ function aCluster(): FakeKubernetes {
   return cluster;
 }
 
-test("a late member that the core refuses keeps nobody waiting", () => {
+test("a late member that the core rejects blocks no other pod", () => {
   const cluster = aCluster();
   const [first, late] = gangPods("g", 2, size);
   if (first === undefined || late === undefined) throw new Error("a gang has members");
@@ -44,7 +44,7 @@ test("a pod that is given to another application counts there", () => {
   expect(cluster.log).toEqual(["p to n1", "q to n1"]);
 });
 
-test("a node that has gone is forgotten with the last pod that stood there", () => {
+test("a deleted node is dropped with its last pod", () => {
   const cluster = aCluster();
   cluster.put(aPod("p", size));
   cluster.settle();

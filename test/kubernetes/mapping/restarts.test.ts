@@ -15,9 +15,9 @@ type Step =
   | { readonly do: "driver"; readonly members: number }
   | { readonly do: "executors" }
   | { readonly do: "pod"; readonly priority: number }
-  /** One for each node, for which nobody has to go. */
+  /** One for each node, at too low a priority to preempt. */
   | { readonly do: "daemons" }
-  /** Another scheduler places a pod where there is room. */
+  /** Another scheduler binds a pod to a node with free capacity. */
   | { readonly do: "stranger" }
   | { readonly do: "end"; readonly which: number }
   /** The scheduler is killed when so much of what it wants to do is done. */
@@ -63,7 +63,7 @@ class Run {
         return cluster.put(aPod(`${id}-driver`, size, { applicationID: id, gang }));
       }
       case "executors":
-        for (const driver of this.standing())
+        for (const driver of this.boundPods())
           if (driver.name.endsWith("driver")) this.follow(driver);
         return;
       case "pod":
@@ -81,10 +81,10 @@ class Run {
         this.settle();
         return this.placeForeignPod(id);
       case "end": {
-        const standing = this.standing().filter(({ isPlaceholder }) => !isPlaceholder);
-        const pod = standing[step.which % Math.max(1, standing.length)];
-        // A gang ends as a whole, so that one of which a part stands has been torn.
-        for (const each of standing) {
+        const boundPods = this.boundPods().filter(({ isPlaceholder }) => !isPlaceholder);
+        const pod = boundPods[step.which % Math.max(1, boundPods.length)];
+        // A gang ends as a whole, so a partly bound one is the scheduler's fault.
+        for (const each of boundPods) {
           if (each.applicationID === pod?.applicationID) cluster.put({ ...each, hasEnded: true });
         }
         return;
@@ -92,7 +92,7 @@ class Run {
       case "kill": {
         const actions = cluster.react();
         for (const action of actions.slice(0, actions.length * step.share)) cluster.execute(action);
-        // Who comes meanwhile, and is more urgent, may not tear what has begun to start.
+        // New pods of higher priority must not split a gang that is being bound.
         for (let i = 0; i < step.newcomers; i += 1) this.play({ do: "pod", priority: 1 });
         cluster.restart();
         return this.settle();
@@ -108,7 +108,7 @@ class Run {
   private placeForeignPod(name: string): void {
     const { nodes } = this.cluster;
     const free = [...nodes.keys()].find(
-      (node) => this.standing().filter(({ nodeName }) => nodeName === node).length < 4,
+      (node) => this.boundPods().filter(({ nodeName }) => nodeName === node).length < 4,
     );
     if (free === undefined) return;
     this.cluster.put(aPod(name, size, { schedulerName: "other", nodeName: free }));
@@ -123,19 +123,19 @@ class Run {
   }
 
   private check(): void {
-    const standing = this.standing();
+    const boundPods = this.boundPods();
     const room = plus(noResources, { vcore: max * 1000 });
-    const ours = standing.filter(({ schedulerName }) => schedulerName === "ganger");
+    const ours = boundPods.filter(({ schedulerName }) => schedulerName === "ganger");
     const used = ours.map(({ resources }) => resources).reduce(plus, noResources);
     if (!fits(room, { vcore: amountOf(used, "vcore") })) throw new Error("more than its quota");
     for (const { name, allocatable } of this.cluster.nodes.values()) {
-      const there = standing.filter(({ nodeName }) => nodeName === name);
+      const there = boundPods.filter(({ nodeName }) => nodeName === name);
       const sum = there.map(({ resources }) => resources).reduce(plus, noResources);
       if (!fits(allocatable, sum)) throw new Error(`more on ${name} than there is`);
     }
-    for (const { gang, applicationID, taskGroupName, isPlaceholder } of standing) {
+    for (const { gang, applicationID, taskGroupName, isPlaceholder } of boundPods) {
       if (gang === null || taskGroupName === null || isPlaceholder) continue;
-      const members = standing.filter((pod) => pod.applicationID === applicationID);
+      const members = boundPods.filter((pod) => pod.applicationID === applicationID);
       const whole = gang.taskGroups[0]?.minMember ?? 0;
       if (members.length < whole) {
         throw new Error(`${members.length} of ${whole} members of ${applicationID} stand`);
@@ -147,16 +147,16 @@ class Run {
   finish(): void {
     const { cluster } = this;
     for (let left = 1; left > 0; ) {
-      for (const pod of this.standing())
+      for (const pod of this.boundPods())
         if (!pod.isPlaceholder) cluster.put({ ...pod, hasEnded: true });
       cluster.wait(3000);
-      left = this.standing().filter(({ isPlaceholder }) => !isPlaceholder).length;
+      left = this.boundPods().filter(({ isPlaceholder }) => !isPlaceholder).length;
     }
     const left = [...cluster.pods.values()].filter(({ hasEnded }) => !hasEnded);
     if (left.length > 0) throw new Error(`left: ${left.map(({ name }) => name).join(" ")}`);
   }
 
-  private standing(): readonly PodFacts[] {
+  private boundPods(): readonly PodFacts[] {
     return [...this.cluster.pods.values()].filter((pod) => pod.nodeName !== null && !pod.hasEnded);
   }
 

@@ -34,7 +34,7 @@ test("of two gangs that fit alone and not together one runs whole, then the othe
   expect(cluster.log.sort().slice(3)).toEqual(["b-0 to n1", "b-1 to n1", "b-2 to n1"]);
 });
 
-test("members that come late are stood for by placeholder pods", () => {
+test("placeholder pods reserve for members that come later", () => {
   const cluster = aCluster();
   const gang = aGang(2, "vcore=1000 pods=1");
   const driver = { applicationID: "s", gang };
@@ -60,7 +60,7 @@ test("members that come late are stood for by placeholder pods", () => {
   ]);
 });
 
-test("members that are there take seats without a pod, so that pods stay for others", () => {
+test("only missing members get placeholder pods", () => {
   const cluster = aCluster();
   const gang = aGang(3, "vcore=1000 pods=1");
   cluster.put(
@@ -74,7 +74,7 @@ test("members that are there take seats without a pod, so that pods stay for oth
   ]);
 });
 
-test("after a restart nothing stands in for members that have ended", () => {
+test("after a restart, members that succeeded get no placeholders", () => {
   const cluster = aCluster();
   const [first, ...others] = gangPods("g", 3, "vcore=1000 pods=1");
   if (first === undefined) throw new Error("a gang has members");
@@ -96,7 +96,7 @@ test("an id that is used again begins afresh", () => {
   expect(cluster.log).toHaveLength(3);
 });
 
-test("what others hold on a node is not offered, and a node that drains takes nothing new", () => {
+test("foreign pods use capacity, and a cordoned node takes no new pods", () => {
   const cluster = aCluster();
   const theirs = { schedulerName: "default-scheduler", nodeName: "n1" };
   cluster.put(aPod("theirs", "vcore=3000 pods=1", theirs));
@@ -112,7 +112,7 @@ test("what others hold on a node is not offered, and a node that drains takes no
   expect(cluster.log).toEqual(["small to n1", "large to n1"]);
 });
 
-test("a pod that was placed on a node that goes before it is bound is placed anew", () => {
+test("a pod that was placed on a node that goes before it is bound is placed again", () => {
   const cluster = aCluster();
   cluster.put(aPod("p", "vcore=1000 pods=1"));
   expect(cluster.react()).toMatchObject([{ kind: "bind", nodeName: "n1" }]);
@@ -132,7 +132,7 @@ test("a gang that is larger than its queue is refused, and taken when that has g
   expect(cluster.log).toHaveLength(3);
 });
 
-test("each pod that waits says why, in the words of its gang", () => {
+test("each pending pod has the reason of its gang", () => {
   const cluster = aCluster("root.a max vcore=4000", "root.b max vcore=1000");
   cluster.put(...gangPods("a", 3, "vcore=1000 pods=1"), ...gangPods("b", 2, "vcore=1000 pods=1"));
   cluster.put(
@@ -148,8 +148,8 @@ test("each pod that waits says why, in the words of its gang", () => {
   const rejection =
     "PLACEHOLDER_ASK_OVER_QUOTA: application c: the gang of pods=2 vcore=2000 is larger than " +
     "max queue allocation vcore=1000 of root.b";
-  const said = waitingPods(cluster.shim, cluster.now);
-  expect(said.map(({ name, kind, sentence }) => [name, kind, sentence])).toEqual([
+  const sent = waitingPods(cluster.shim, cluster.now);
+  expect(sent.map(({ name, kind, sentence }) => [name, kind, sentence])).toEqual([
     ["b-0", "start-gate", room],
     ["b-1", "start-gate", room],
     ["c-0", "rejected", rejection],
@@ -159,7 +159,7 @@ test("each pod that waits says why, in the words of its gang", () => {
   ]);
 });
 
-test("where an autoscaler makes the room, it sees a pod for each member", () => {
+test("with the start gate quota, an autoscaler sees a pod for each member", () => {
   const cluster = new FakeKubernetes(aConfig(), "quota");
   cluster.addNode("n1", "vcore=1000 pods=10");
   const gang = aGang(2, "vcore=1000 pods=1");
@@ -189,7 +189,7 @@ test("no pod is made for a gang that its queue will never let start", () => {
   expect(cluster.log).toHaveLength(5);
 });
 
-test("an autoscaler hears of those alone whom more nodes would help", () => {
+test("only pods that another node would help ask for one", () => {
   const cluster = aCluster("root.a max vcore=1000", "root.b");
   cluster.put(aPod("a0", "vcore=1000 pods=1"), aPod("a1", "vcore=1000 pods=1"));
   const other = { queueName: "root.b" };
@@ -206,7 +206,7 @@ test("an autoscaler hears of those alone whom more nodes would help", () => {
   ]);
 });
 
-test("it hears of whom a node is kept for, too, and of who stands behind", () => {
+test("pods with a reservation, and those that it blocks, also ask for nodes", () => {
   const cluster = aCluster();
   cluster.addNode("n2", "vcore=4000 memory=8 pods=10");
   for (const name of ["a", "b"])
@@ -224,7 +224,7 @@ test("it hears of whom a node is kept for, too, and of who stands behind", () =>
   ]);
 });
 
-test("who begins with a bad file of queues places nobody until there is a good one", () => {
+test("after a start with an invalid queue file, nothing is bound until it is fixed", () => {
   const cluster = aCluster();
   const runs = { nodeName: "n1", applicationID: "r", queueName: "root.a" };
   cluster.put(aPod("runs", "vcore=1000 pods=1", runs), aPod("late", "vcore=1000 pods=1"));
@@ -243,7 +243,7 @@ test("who begins with a bad file of queues places nobody until there is a good o
   expect(cluster.log.slice(1)).toEqual([expect.stringContaining("partitions"), "late to n1"]);
 });
 
-test("a bad file that is taken away leaves the queues that there are without one", () => {
+test("deleting an invalid queue file restores the default queues", () => {
   const cluster = aCluster();
   cluster.put(aPod("p", "vcore=1000 pods=1"));
   cluster.configureBy(configureRequest("partitions: 5"));
@@ -253,9 +253,9 @@ test("a bad file that is taken away leaves the queues that there are without one
   expect(cluster.log.slice(1)).toEqual(["p to n1"]);
 });
 
-test("what was wrong with an object and does no harm is said once", () => {
+test("a warning is recorded once", () => {
   const cluster = aCluster();
-  const warnings = ["gangSchedulingStyle hard is not known; it is Soft now."];
+  const warnings = ["gangSchedulingStyle hard is unknown; using Soft."];
   cluster.put(aPod("p", "vcore=9000 pods=1", { warnings }));
   const namespace = { name: "lab", labels: {}, tags: {}, warnings: ["no quota."] };
   cluster.tell({ kind: "namespace", namespace }, { kind: "namespace", namespace });

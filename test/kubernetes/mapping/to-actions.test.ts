@@ -68,16 +68,12 @@ function words(action: Action): string {
 const rows: readonly (readonly [name: string, effect: Effect, done: readonly string[]])[] = [
   ["a pod is placed", placed("s", "uid-driver"), ["bind driver to n1"]],
   ["a pod that is bound is known again", placed("b", "uid-runs"), []],
-  ["a seat whose member is missing is placed", placed("s", seat), [`make ${seat} on n1`]],
-  ["a seat of nobody is placed", placed("s", "other"), []],
-  [
-    "a placeholder is to make room",
-    released("b", "holder", "PLACEHOLDER_REPLACED"),
-    ["delete holder"],
-  ],
+  ["a placeholder is placed", placed("s", seat), [`make ${seat} on n1`]],
+  ["an unknown placeholder is placed", placed("s", "other"), []],
+  ["a placeholder is replaced", released("b", "holder", "PLACEHOLDER_REPLACED"), ["delete holder"]],
   ["a pod is preempted", released("b", "uid-runs", "PREEMPTED_BY_SCHEDULER"), ["evict runs"]],
   ["its gang has failed", released("s", "uid-driver", "TIMEOUT"), ["fail driver"]],
-  ["what was told comes back", released("b", "uid-runs", "STOPPED_BY_RM"), []],
+  ["a release is echoed", released("b", "uid-runs", "STOPPED_BY_RM"), []],
   [
     "a configuration is bad",
     { kind: "rejectedConfig", code: "CFG_YAML", path: "", reason: "no YAML" },
@@ -101,7 +97,7 @@ test.each(rows)("%s", (_, effect, done) => {
 });
 
 test.each(["PLACEHOLDER_REPLACED", "PREEMPTED_BY_SCHEDULER"] as const)(
-  "the release of a seat without a pod is confirmed at once: %s",
+  "the release of a placeholder without a pod is confirmed at once: %s",
   (terminationType) => {
     const book = aBook();
     expect(toActions(book, [released("s", seat, terminationType)])).toEqual([]);

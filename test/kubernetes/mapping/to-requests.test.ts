@@ -46,7 +46,7 @@ const nothing: Held = { as: "nothing" };
 const asked: Held = { as: "ask" };
 const onN1: Held = { as: "allocation", nodeName: "n1" };
 
-const rows: readonly (readonly [has: Held, now: Change, said: readonly string[]])[] = [
+const rows: readonly (readonly [has: Held, now: Change, sent: readonly string[]])[] = [
   [nothing, podIs({}), ["ask of 1"]],
   [nothing, podIs({ nodeName: "n1" }), ["allocation on n1 of 1"]],
   [nothing, podIs({ isGated: true }), []],
@@ -66,11 +66,11 @@ const rows: readonly (readonly [has: Held, now: Change, said: readonly string[]]
   [onN1, { kind: "podGone", uid: "uid-p" }, ["removeApplication", "release STOPPED_BY_RM"]],
 ];
 
-test.each(rows)("the core has %j, and now %j", (held, change, said) => {
-  expect(toRequests(aBook(held), [change], 1).map(words)).toEqual(said);
+test.each(rows)("the core has %j, and now %j", (held, change, sent) => {
+  expect(toRequests(aBook(held), [change], 1).map(words)).toEqual(sent);
 });
 
-test("what is told of nodes", () => {
+test("node changes become node requests", () => {
   const book = aBook(nothing);
   const steps: readonly (readonly [Change, readonly string[]])[] = [
     [aNode("n1"), []],
@@ -82,12 +82,12 @@ test("what is told of nodes", () => {
     [aNode("n1", "vcore=4", false), ["CREATE_DRAIN n1"]],
   ];
   toRequests(book, [], 1);
-  for (const [change, said] of steps) {
-    expect([change, toRequests(book, [change], 1).map(words)]).toEqual([change, said]);
+  for (const [change, sent] of steps) {
+    expect([change, toRequests(book, [change], 1).map(words)]).toEqual([change, sent]);
   }
 });
 
-test("changes that cancel out are not told", () => {
+test("changes that cancel out send nothing", () => {
   const book = new ClusterBook(settings);
   for (const change of [podIs({}), { kind: "podGone", uid: "uid-p" } as const]) {
     applyChange(book, change, 0);

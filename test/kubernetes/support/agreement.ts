@@ -3,8 +3,8 @@ import { canonicalJson } from "../../../src/query/canonical.js";
 import type { FakeKubernetes } from "./fake-kubernetes.js";
 
 /**
- * What the API server and the core say differently about nodes and who stands there, in lines;
- * nothing where they agree. Only for a cluster in which nothing is under way.
+ * The differences between the API server and the core in nodes and bound pods. Only valid while no
+ * action is in progress.
  */
 export function disagreements(cluster: FakeKubernetes): readonly string[] {
   const real = linesOfCluster(cluster);
@@ -16,18 +16,18 @@ export function disagreements(cluster: FakeKubernetes): readonly string[] {
 }
 
 function linesOfCluster({ nodes, pods }: FakeKubernetes): readonly string[] {
-  const standing = [...pods.values()].filter(
+  const boundPods = [...pods.values()].filter(
     ({ hasEnded, nodeName }) => !hasEnded && nodes.has(nodeName ?? ""),
   );
   return [
     ...[...nodes.values()].map(({ name, allocatable, isSchedulable }) =>
       lineOf(name, isSchedulable ? "open" : "cordoned", allocatable),
     ),
-    ...standing.map(({ uid, nodeName, resources }) => lineOf(nodeName, uid, resources)),
+    ...boundPods.map(({ uid, nodeName, resources }) => lineOf(nodeName, uid, resources)),
   ];
 }
 
-/** But for seats of a gang that are in the books alone. */
+/** Leaves out placeholders whose pods do not exist. */
 function linesOfCore({ shim, pods }: FakeKubernetes): readonly string[] {
   return shim.state.partitions.flatMap(({ nodes, applications }) => [
     ...[...nodes.rows()].flatMap(({ id, total, schedulable, foreign }) => [

@@ -10,7 +10,7 @@ import { aGang, aPod, FakeKubernetes } from "./fake-kubernetes.js";
 /** A cluster in which anything may happen, and what has to hold all the same. */
 export class ChaosRun {
   readonly cluster: FakeKubernetes;
-  /** What the scheduler wants to be done and nobody has done yet. */
+  /** Actions that have not been executed yet. */
   private pending: Action[] = [];
   private made = 0;
 
@@ -36,7 +36,7 @@ export class ChaosRun {
     isMeant: (pod: PodFacts) => boolean,
     facts: Partial<PodFacts> | null,
   ): PodFacts | undefined {
-    const pods = this.standing().filter(isMeant);
+    const pods = this.boundPods().filter(isMeant);
     const pod = pods[which % Math.max(1, pods.length)];
     if (pod === undefined) return undefined;
     if (facts === null) this.cluster.remove(pod.uid);
@@ -90,25 +90,25 @@ export class ChaosRun {
     this.checkSilence();
   }
 
-  /** With room for everybody all have to run, and when all have ended nothing may be left. */
+  /** With enough capacity all pods must run, and nothing may leak once they end. */
   finish(): void {
     const { cluster } = this;
     cluster.configure(files[0]);
     cluster.configure(aConfig("root.a", "root.b"));
     for (const name of ["n0", "n1", "n2", "n3"]) this.putNode(name, "vcore=900000 pods=900");
-    for (const pod of this.standing()) {
+    for (const pod of this.boundPods()) {
       if (pod.isLeaving) cluster.remove(pod.uid);
       else cluster.put({ ...pod, isGated: false, unsupported: null });
     }
     this.wait(3_600_000);
-    const late = this.standing().find(({ nodeName }) => nodeName === null);
+    const late = this.boundPods().find(({ nodeName }) => nodeName === null);
     if (late !== undefined) throw new Error(`${late.name} waits for ever`);
     for (const pod of [...cluster.pods.values()]) {
       if (!pod.isPlaceholder || pod.hasEnded) cluster.remove(pod.uid);
     }
     this.wait(3_600_000);
     const { pods, applications, dirty } = cluster.book;
-    const left = [...this.standing(), ...applications.keys(), ...dirty.pods];
+    const left = [...this.boundPods(), ...applications.keys(), ...dirty.pods];
     const strangers = [...pods.values()].filter(({ application }) => application !== null);
     const rows = cluster.shim.state.partitions[0]?.applications.rows() ?? [];
     const count = left.length + strangers.length + [...rows].length;
@@ -116,12 +116,12 @@ export class ChaosRun {
   }
 
   /** Pods of ours that have not ended. */
-  private standing(): readonly PodFacts[] {
+  private boundPods(): readonly PodFacts[] {
     const all = [...this.cluster.pods.values()];
     return all.filter(({ schedulerName, hasEnded }) => schedulerName === "ganger" && !hasEnded);
   }
 
-  /** As the API server does it, which knows more than the scheduler has heard. */
+  /** The API server can be ahead of the scheduler's cache. */
   private execute(action: Action): void {
     const { pods, book } = this.cluster;
     if (!isWanted(book, action)) return;
@@ -133,18 +133,18 @@ export class ChaosRun {
     }
     this.cluster.execute(action);
     if (action.kind !== "evict" || action.pod.isPlaceholder) return;
-    // Whoever runs it wants another one.
+    // Its controller creates a replacement.
     const { uid: _, name: __, ...same } = action.pod;
     this.create("", { ...same, nodeName: null, isLeaving: false });
   }
 
   private checkSilence(): void {
     const { shim, now } = this.cluster;
-    const told = new Set(waitingPods(shim, now).map(({ uid }) => uid));
-    const waits = this.standing().filter(({ nodeName, isGated, isLeaving }) => {
+    const reported = new Set(waitingPods(shim, now).map(({ uid }) => uid));
+    const waits = this.boundPods().filter(({ nodeName, isGated, isLeaving }) => {
       return nodeName === null && !isGated && !isLeaving;
     });
-    const untold = waits.find(({ uid }) => !told.has(uid));
+    const untold = waits.find(({ uid }) => !reported.has(uid));
     if (untold !== undefined) throw new Error(`nobody says why ${untold.name} waits`);
   }
 }
@@ -190,12 +190,12 @@ export const events: Readonly<Record<string, (run: ChaosRun, a: number, b: numbe
   executor: (run, a, b) =>
     run.create(sizeOf(b), { applicationID: `app${a % 5}`, taskGroupName: "workers" }),
   pod: (run, a, b) => run.create(sizeOf(b), { priority: a % 2 }),
-  /** So many that there is no room left. */
+  /** Fills the cluster. */
   crowd: (run, a) => {
     for (let i = 0; i < 8; i += 1) run.create(sizeOf(2), { priority: (a + i) % 3 });
     run.settle();
   },
-  /** One whose queue is guaranteed something, and who may use that or not. */
+  /** A pod in a queue with a guarantee, which may or may not preempt. */
   claimant: (run, a, b) =>
     run.create(sizeOf(b), { queueName: "root.b", priority: a % 3, mayPreempt: a % 4 > 0 }),
   daemon: (run, a, b) => {

@@ -64,7 +64,7 @@ export function gangPods(id: string, count: number, amounts: string): readonly P
   );
 }
 
-/** An API server that does what it is told, and a shim that schedules for it. */
+/** An in-memory API server of parsed objects, with a shim that schedules it. */
 export class FakeKubernetes {
   readonly pods = new Map<string, PodFacts>();
   readonly nodes = new Map<string, NodeFacts>();
@@ -72,7 +72,7 @@ export class FakeKubernetes {
   /** What was done, in order, in words. */
   readonly log: string[] = [];
   shim: Shim;
-  /** What the shim has not heard of yet. */
+  /** Changes that the shim has not received yet. */
   private news: Change[] = [];
 
   constructor(
@@ -119,7 +119,7 @@ export class FakeKubernetes {
     this.news.push({ kind: "queues", request });
   }
 
-  /** Whatever else the shim has to hear. */
+  /** Queues any other change. */
   tell(...changes: readonly Change[]): void {
     this.news.push(...changes);
   }
@@ -153,7 +153,7 @@ export class FakeKubernetes {
     this.settle();
   }
 
-  /** What the shim wants to be done; nobody does it. */
+  /** Returns the shim's actions without executing them. */
   react(): readonly Action[] {
     return this.shim.react(this.news.splice(0), this.now);
   }

@@ -32,7 +32,7 @@ export function aGang(name: string, members: number, cpu: string): readonly Json
   );
 }
 
-/** A pod that announces a gang of others, who come when it runs. */
+/** A driver that declares a gang of executors. */
 export function aDriver(name: string, members: number, cpu: string): Json {
   const { labels, annotations } = memberOf(name, members, cpu);
   const { [`${domain}/task-group-name`]: _, ...others } = annotations;

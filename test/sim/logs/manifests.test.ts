@@ -140,7 +140,7 @@ describe("L-25 unusable manifests give a one-line error", () => {
   test.each([
     ["no object", "kind: 5", "expected Kubernetes objects"],
     ["no YAML", "kind: [", "line 1: "],
-    ["nothing that runs", "kind: Service", "nothing in it makes pods"],
+    ["nothing that runs", "kind: Service", "it contains no pods or pod templates"],
     ["a job by the clock", cron, "CronJob x makes no pods itself"],
     ["one name twice", all(job("x"), job("x")), "Job x is defined twice"],
     [

@@ -3,64 +3,70 @@ import type { Application, Pod } from "../mapping/cluster-book.js";
 import type { Shim } from "../mapping/shim.js";
 import { findQueue, type WaitingPod, waitingPods } from "../mapping/waiting-pods.js";
 
-/** How an application stands in a cluster: whether it runs, and why not. */
-export interface Standing {
+/** The status of an application. */
+export interface ApplicationStatus {
   readonly applicationID: string;
   /** Empty: it has none. */
   readonly queue: string;
   /**
-   * `starts`: it gets nodes at this very instant. `refused`: it can never start as it is, and has
-   * to be changed.
+   * `starts`: it would be bound now. `refused`: it cannot start unless it or the configuration
+   * changes.
    */
   readonly outcome: "runs" | "starts" | "waits" | "refused";
-  readonly pods: readonly PodStanding[];
+  readonly pods: readonly PodSchedulingStatus[];
 }
 
-/** Where a pod stands, or why it does not. */
-export interface PodStanding {
+/** The node of a pod, or its pending reason. */
+export interface PodSchedulingStatus {
   readonly name: string;
   readonly nodeName: string | null;
   /** Null: it has a node. */
   readonly waitsFor: Pick<WaitingPod, "kind" | "sentence"> | null;
 }
 
-/** How the applications of a cluster stand that have not ended. */
-export function listStandings(shim: Shim, now: Millis): readonly Standing[] {
+/** The status of each unfinished application. */
+export function listStatuses(shim: Shim, now: Millis): readonly ApplicationStatus[] {
   const waiting = new Map(waitingPods(shim, now).map((pod) => [pod.uid, pod]));
   return [...shim.book.applications.values()]
     .filter(({ members }) => members.size > 0)
-    .map((app) => standingOf(shim, app, waiting));
+    .map((app) => statusOf(shim, app, waiting));
 }
 
-function standingOf(
+function statusOf(
   { state }: Shim,
   { id: applicationID, members }: Application,
   waiting: ReadonlyMap<string, WaitingPod>,
-): Standing {
-  const pods = [...members].map((pod) => podStanding(pod, waiting));
+): ApplicationStatus {
+  const pods = [...members].map((pod) => podStatusOf(pod, waiting));
   const [first] = members;
   const queue = first === undefined ? "" : findQueue(state, first.facts);
   return { applicationID, queue, outcome: outcomeOf([...members], pods), pods };
 }
 
-function podStanding({ facts, held }: Pod, waiting: ReadonlyMap<string, WaitingPod>): PodStanding {
+function podStatusOf(
+  { facts, held }: Pod,
+  waiting: ReadonlyMap<string, WaitingPod>,
+): PodSchedulingStatus {
   const nodeName = held.as === "allocation" ? held.nodeName : facts.nodeName;
   const cause = waiting.get(facts.uid);
   const waitsFor = cause === undefined ? null : { kind: cause.kind, sentence: cause.sentence };
   return {
     name: facts.name,
     nodeName,
-    waitsFor: nodeName === null ? (waitsFor ?? heldBack) : null,
+    waitsFor: nodeName === null ? (waitsFor ?? notConsidered) : null,
   };
 }
 
-/** Somebody has gated it, or it is being deleted. */
-const heldBack = {
+/** The reason for a pod that the scheduler does not consider. */
+const notConsidered = {
   kind: "gathering",
   sentence: "it has scheduling gates or is being deleted",
 } as const;
 
-function outcomeOf(members: readonly Pod[], pods: readonly PodStanding[]): Standing["outcome"] {
+function outcomeOf(
+  members: readonly Pod[],
+  pods: readonly PodSchedulingStatus[],
+): ApplicationStatus["outcome"] {
   const causes = pods.flatMap(({ waitsFor }) => waitsFor?.kind ?? []);
   if (causes.some((kind) => kind === "rejected" || kind === "unsupported")) return "refused";
   if (causes.length > 0) return "waits";

@@ -40,11 +40,11 @@ describe("required anti-affinity", () => {
     expect(cluster.nodesFor({ labels: { app: "web" } })).toEqual(["n3", "n4", "n5"]);
     expect(cluster.nodesFor({ labels: { app: "db" } })).toEqual(["n1", "n2", "n3", "n4", "n5"]);
     expect(cluster.reasonsFor({ labels: { app: "web" } })).toContain(
-      "pod anti-affinity of others over zone",
+      "pod anti-affinity of existing pods over zone",
     );
   });
 
-  test("heeds pods that the core does not know", () => {
+  test("counts pods that the core does not know", () => {
     const cluster = zones().put("n3", { labels: { app: "web" } }, "foreign");
     expect(cluster.nodesFor({ constraints: alone })).toEqual(["n1", "n2", "n5"]);
   });
@@ -61,12 +61,12 @@ describe("required anti-affinity", () => {
 describe("required affinity", () => {
   const together = near({ topologyKey: zone, ...web });
 
-  test("leads to those that match", () => {
+  test("selects the domains with matching pods", () => {
     const cluster = zones().put("n4", { labels: { app: "web" } });
     expect(cluster.nodesFor({ constraints: together })).toEqual(["n3", "n4"]);
   });
 
-  test("lets nobody in where there are none, but the first of a group that is its own", () => {
+  test("without matching pods, admits only a pod with affinity to itself", () => {
     expect(zones().nodesFor({ constraints: together })).toEqual([]);
     const first = { labels: { app: "web" }, constraints: together };
     expect(zones().nodesFor(first)).toEqual(["n1", "n2", "n3", "n4"]);
@@ -91,7 +91,7 @@ describe("required affinity", () => {
   });
 });
 
-describe("whom a term means", () => {
+describe("which pods a term selects", () => {
   const term = (more: Partial<PodTerm>) => near({ topologyKey: zone, ...web, ...more });
   const cluster = () =>
     zones()
@@ -125,7 +125,7 @@ describe("whom a term means", () => {
   });
 });
 
-test("what changes in the book between two calls is heeded", () => {
+test("changes to the book between calls take effect", () => {
   const inStage = { matchLabels: { stage: "prod" } };
   const constraints = near({ topologyKey: zone, ...web, namespaceSelector: inStage });
   const cluster = zones()
@@ -145,7 +145,7 @@ describe("topology spread", () => {
   const peer = (constraints: Constraints) => ({ labels: { app: "web" }, constraints });
   const lopsided = () => zones().put("n1", { labels: { app: "web" } });
 
-  test("refuses what is uneven beyond maxSkew, and nodes without the label", () => {
+  test("refuses nodes beyond maxSkew, and nodes without the label", () => {
     expect(lopsided().nodesFor(peer(spread()))).toEqual(["n3", "n4"]);
     expect(lopsided().nodesFor(peer(spread({ maxSkew: 2 })))).toEqual(["n1", "n2", "n3", "n4"]);
     expect(lopsided().reasonsFor(peer(spread()))).toEqual([
@@ -158,13 +158,13 @@ describe("topology spread", () => {
     expect(lopsided().nodesFor({ constraints: spread() })).toEqual(["n1", "n2", "n3", "n4"]);
   });
 
-  test("with too few values the fewest are taken to be none", () => {
+  test("with fewer than minDomains, the minimum is 0", () => {
     const both = lopsided().put("n3", { labels: { app: "web" } });
     expect(both.nodesFor(peer(spread({ minDomains: 2 })))).toEqual(["n1", "n2", "n3", "n4"]);
     expect(both.nodesFor(peer(spread({ minDomains: 3 })))).toEqual([]);
   });
 
-  test("pods that are leaving do not count", () => {
+  test("terminating pods do not count", () => {
     const cluster = zones().put("n1", { labels: { app: "web" }, isLeaving: true });
     expect(cluster.nodesFor(peer(spread()))).toEqual(["n1", "n2", "n3", "n4"]);
   });
@@ -195,7 +195,7 @@ describe("topology spread", () => {
   });
 });
 
-test("who waits with others and has changed is heard when it asks again", () => {
+test("a changed pod is evaluated again when its ask is resent", () => {
   const nowhere = { constraints: { nodeSelector: { zone: "c" } } };
   const cluster = zones().ask("a", nowhere).ask("b", nowhere).schedule();
   expect(cluster.schedule().standing()).toEqual([]);
@@ -235,7 +235,7 @@ describe("preferences", () => {
     expect(placed(spread({ whenUnsatisfiable: "ScheduleAnyway" }), full)).toEqual(["k@n1"]);
   });
 
-  test("away from taints that would rather not, if it can", () => {
+  test("PreferNoSchedule taints are avoided if possible", () => {
     const taints: readonly Taint[] = [{ key: "busy", effect: "PreferNoSchedule" }];
     const nodes = { n1: { labels: {}, taints }, n2: { labels: {} } };
     expect(placed({}, new Cluster(nodes))).toEqual(["k@n2"]);
