@@ -30,6 +30,8 @@ spec:
             - name: POD_NAME
               valueFrom:
                 fieldRef: { fieldPath: metadata.name }
+            - name: NODE_OPTIONS # keep this at about 80% of the memory limit
+              value: --max-old-space-size=820
           ports:
             - { name: http, containerPort: 9180 }
           livenessProbe:

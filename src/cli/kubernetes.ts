@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
+import { setFlagsFromString } from "node:v8";
 import { escapeControls } from "../protocol/escape-controls.js";
 import type { KubernetesArguments } from "./arguments.js";
 import { reasonOf } from "./files.js";
@@ -12,6 +13,9 @@ const gatherMs = 2000;
 export async function runKubernetes(settings: KubernetesArguments, io: Io): Promise<number> {
   // Imported lazily: the module is large, and most commands do not need it.
   const { openConfig, runScheduler } = await import("../kubernetes/index.js");
+  // By default V8 lets the heap grow to four times its live size, which on a large cluster
+  // exceeds the container's memory limit.
+  setFlagsFromString("--heap-growing-percent=25");
   const stop = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => stop.abort());
   const log = (text: string): void => {

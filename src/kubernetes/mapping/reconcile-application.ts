@@ -10,7 +10,7 @@ import {
 import { enforceStartDeadline } from "./gangs/start-deadline.js";
 import { placeholderAsk } from "./pod-requests.js";
 import { isBinding, isRunning } from "./pod-state.js";
-import { planSubmission, type Submission } from "./submission.js";
+import { type PlannedSubmission, planSubmission, type Submission } from "./submission.js";
 
 /**
  * Submits an application once it can be scheduled, and removes it with its last pod. A gang without
@@ -32,10 +32,7 @@ export function reconcileApplication(book: ClusterBook, app: Application): reado
     if (next.until !== null) book.timers.add(app, next.until);
     return withdraw(book, app);
   }
-  if (
-    current?.isSpent === false &&
-    JSON.stringify(current.request) === JSON.stringify(next.request)
-  )
+  if (current !== null && JSON.stringify(current.request) === JSON.stringify(next.request))
     return [];
   if (!app.hasStarted) warnPod(book, firstOf(app), warnings);
   app.isResubmitted = current !== null;
@@ -61,9 +58,13 @@ function mayResubmit(
   return !app.hasStarted || (app.isStale && !book.starts.has(app) && !current.placeholders?.size);
 }
 
-function submit(book: ClusterBook, app: Application, submission: Submission): readonly Request[] {
+function submit(
+  book: ClusterBook,
+  app: Application,
+  submission: PlannedSubmission,
+): readonly Request[] {
   app.state = "open";
-  app.submission = submission;
+  app.submission = app.hasStarted ? { ...submission, request: null } : submission;
   for (const pod of [...app.members, ...app.placeholders.values()]) book.dirty.pods.add(pod);
   // Existing placeholder pods are reconciled like any other pod.
   const slots = [...(submission.placeholders?.values() ?? [])].filter(

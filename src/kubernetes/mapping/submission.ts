@@ -18,25 +18,27 @@ import type { PodFacts } from "./read-pod.js";
 
 /** One submission of an application to the core. */
 export interface Submission {
-  readonly request: AddApplication;
+  /** Null once it has placed a member or lost a placeholder: a new attempt must resubmit. */
+  request: AddApplication | null;
   /** Null: its pods are scheduled one by one. */
   readonly plan: GangPlan | null;
   /** Its placeholders in the core by name, each with its node once it is placed. */
   readonly placeholders: Map<string, PlaceholderSlot & { nodeName?: string }> | null;
-  /** It has placed a member or lost a placeholder, so a new attempt needs a new submission. */
-  isSpent: boolean;
   /** Whether the binding of a member has been observed. */
   hasBound: boolean;
   /** All its placed members are being evicted; their replacements wait for the next attempt. */
   isDraining: boolean;
 }
 
+/** A submission that has not been sent yet. */
+export type PlannedSubmission = Submission & { readonly request: AddApplication };
+
 /** What the core should be sent for an application as it is now, or what it waits for. */
 export function planSubmission(
   book: ClusterBook,
   app: Application,
   warn: Report = () => {},
-): Submission | Wait {
+): PlannedSubmission | Wait {
   const first = app.detachedFrom ?? firstOf(app);
   const key = groupKeyOf(first);
   for (const warning of (book.compositeUnits.get(key) ?? book.podGroups.get(key))?.warnings ?? []) {
@@ -79,7 +81,6 @@ export function planSubmission(
     request,
     plan,
     placeholders,
-    isSpent: app.hasStarted,
     hasBound: app.hasStarted,
     isDraining: false,
   };

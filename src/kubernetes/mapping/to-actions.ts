@@ -99,7 +99,7 @@ function onRejected(book: ClusterBook, app: Application, reason: string): void {
 function onAllocated(book: ClusterBook, app: Application, allocation: NewAllocation): void {
   const { allocationKey, nodeID } = allocation;
   const pod = findPod(book, allocation);
-  if (app.submission !== null && pod?.facts.isPlaceholder === false) app.submission.isSpent = true;
+  if (app.submission !== null && pod?.facts.isPlaceholder === false) app.submission.request = null;
   // Further children of a composite group may start now.
   if (pod && book.compositeUnits.has(groupKeyOf(pod.facts)))
     book.dirty.composites.add(pod.facts.namespace);

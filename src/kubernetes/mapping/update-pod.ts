@@ -107,7 +107,7 @@ function updateMembership(book: ClusterBook, pod: Pod): void {
 function removePlaceholder(book: ClusterBook, app: Application, pod: Pod): void {
   app.placeholders.delete(pod.facts.name);
   if (!app.submission?.placeholders?.delete(pod.facts.name)) return;
-  app.submission.isSpent ||= pod.releaseType === null;
+  if (pod.releaseType === null) app.submission.request = null;
   book.answers.push(release(pod));
   if (pod.held.as !== "foreign") pod.held = nothing;
 }
