@@ -1,7 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import { JobHistory } from "../../sim/run/job-history.js";
-import { type Ground, type Pod, Pods } from "../../sim/run/pods.js";
+import { type Pod, type PodContext, Pods } from "../../sim/run/pods.js";
 import type { StayEnd } from "../../sim/run/stay.js";
 import type { JobSeen, MemberSeen } from "../../sim/workload.js";
 import { TaskGroups } from "./task-groups.js";
@@ -29,14 +29,14 @@ export class PastJob implements JobSeen {
   constructor(
     { id, queue, user, gang }: Applicant,
     readonly submitAt: Millis,
-    private readonly ground: Ground<PastJob>,
+    private readonly context: PodContext<PastJob>,
   ) {
     this.id = id;
     this.queue = queue;
     this.user = user;
     this.gang = gang;
     this.history = new JobHistory<PastJob>(this);
-    this.pods = new Pods<PastJob>(this, ground);
+    this.pods = new Pods<PastJob>(this, context);
   }
 
   get groups(): readonly MemberSeen[] {
@@ -103,20 +103,20 @@ export class PastJob implements JobSeen {
 
   /** Updates the job's status after a call. */
   settle(): void {
-    const { history, pods, reserved, ended, ground } = this;
+    const { history, pods, reserved, ended, context } = this;
     const { wanted } = this.taskGroups;
     if (reserved > 0 && reserved < wanted.placeholders) history.notePartlyPlaced();
     if (pods.size > 0) return this.startWhole();
     if (history.outcome !== "unfinished" || ended === 0 || ended < wanted.members) return;
     history.outcome = "done";
-    history.endedAt = ground.world.now;
-    ground.cluster.meter.noteEnd(ground.world.now);
+    history.endedAt = context.world.now;
+    context.cluster.meter.noteEnd(context.world.now);
   }
 
   /** A gang starts working once all members are allocated and no placeholder is left. */
   private startWhole(): void {
     for (const pod of this.pods) if (pod.placeholder || pod.nodeID === null) return;
-    this.history.startedAt ??= this.ground.world.now;
+    this.history.startedAt ??= this.context.world.now;
     if (!this.gang) return;
     for (const pod of this.pods) if (isIdle(pod)) this.pods.start(pod);
   }

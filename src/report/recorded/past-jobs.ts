@@ -8,7 +8,7 @@ import type { Application } from "../../core/model/application/application.js";
 import { defaultPartition, findPartition } from "../../core/model/partition/partition.js";
 import { isPositive } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
-import type { Ground } from "../../sim/run/pods.js";
+import type { PodContext } from "../../sim/run/pods.js";
 import type { StayEnd } from "../../sim/run/stay.js";
 import { type Applicant, PastJob } from "./past-job.js";
 
@@ -27,7 +27,7 @@ export class PastJobs {
   /** The latest of each id. */
   private readonly byId = new Map<string, PastJob>();
 
-  constructor(private readonly ground: Ground<PastJob>) {}
+  constructor(private readonly context: PodContext<PastJob>) {}
 
   /**
    * Adds an application that existed before the recording; its allocations count from now.
@@ -97,17 +97,17 @@ export class PastJobs {
     };
     const known = this.byId.get(id);
     const isAnother = known === undefined || known.history.outcome === "done";
-    const job = isAnother ? this.add(asked, this.ground.world.now) : known;
+    const job = isAnother ? this.add(asked, this.context.world.now) : known;
     job.submit();
     job.history.queue = queue ?? job.history.queue;
     return job;
   }
 
   private add(applicant: Applicant, submitAt: Millis): PastJob {
-    const job = new PastJob(applicant, submitAt, this.ground);
+    const job = new PastJob(applicant, submitAt, this.context);
     this.all.push(job);
     this.byId.set(applicant.id, job);
-    this.ground.cluster.meter.noteSubmission(this.ground.world.now);
+    this.context.cluster.meter.noteSubmission(this.context.world.now);
     return job;
   }
 

@@ -7,7 +7,7 @@ import type {
 } from "../../core/contract/response.js";
 import { type Job, type MemberPlan, memberCount } from "../workload.js";
 import { JobHistory } from "./job-history.js";
-import { type Ground, keysOf, type Pod, Pods } from "./pods.js";
+import { keysOf, type Pod, type PodContext, Pods } from "./pods.js";
 import {
   askForPod,
   type Confirmation,
@@ -24,7 +24,7 @@ import type { World } from "./world.js";
 const minResubmitMs = 1000;
 
 /** What a job needs from the shim. */
-export interface JobContext extends Ground {
+export interface JobContext extends PodContext {
   readonly world: World;
   /** The job is done, was rejected, or has used up its attempts. */
   onSettled(run: JobRun): void;

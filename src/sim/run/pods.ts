@@ -6,7 +6,7 @@ import type { StayEnd, StayOf } from "./stay.js";
 import type { World } from "./world.js";
 
 /** The cluster that pods are placed on, and the observer of their allocation intervals. */
-export interface Ground<Owner extends JobSeen = Job> {
+export interface PodContext<Owner extends JobSeen = Job> {
   readonly world: Pick<World, "now">;
   readonly cluster: Pick<Cluster, "meter" | "take" | "free">;
   /** The resource that the run measures. */
@@ -37,7 +37,7 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
 
   constructor(
     private readonly job: Owner,
-    private readonly ground: Ground<Owner>,
+    private readonly context: PodContext<Owner>,
   ) {}
 
   get size(): number {
@@ -80,7 +80,7 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
 
   /** Places a pod on a node. */
   place(pod: Pod<Owner>, nodeID: string): void {
-    const { world, cluster } = this.ground;
+    const { world, cluster } = this.context;
     pod.nodeID = nodeID;
     pod.since = world.now;
     cluster.take(nodeID, pod.group.size);
@@ -88,7 +88,7 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
 
   /** Starts running a placed pod. */
   start(pod: Pod<Owner>): void {
-    const { world, cluster, resource } = this.ground;
+    const { world, cluster, resource } = this.context;
     pod.worksSince = world.now;
     cluster.meter.work(amountOf(pod.group.size, resource), world.now);
   }
@@ -97,7 +97,7 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
   remove(pod: Pod<Owner>, end: StayEnd): void {
     this.byKey.delete(pod.key);
     if (pod.nodeID === null) return;
-    const { world, cluster, resource } = this.ground;
+    const { world, cluster, resource } = this.context;
     const { group, placeholder, nodeID, since: from, worksSince } = pod;
     const to = world.now;
     const amount = amountOf(group.size, resource);
@@ -107,7 +107,7 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
     if (end === "ended") this.worked += amount * (to - worksFrom);
     else this.lost += amount * (to - worksFrom);
     if (from === to) return;
-    this.ground.onStay({ job: this.job, group, placeholder, nodeID, from, to, worksFrom, end });
+    this.context.onStay({ job: this.job, group, placeholder, nodeID, from, to, worksFrom, end });
   }
 
   /** Removes all pods, and counts the work done so far as lost. */
