@@ -90,6 +90,8 @@ class Informer {
   private readonly versions = new Map<string, string | undefined>();
   /** Known objects that the list in progress has not returned yet. */
   private unlisted = new Set<string>();
+  /** Held until the last page: a gang's new pods must not be seen before its old ones are gone. */
+  private readonly changes: Change[] = [];
 
   constructor(
     private readonly resource: Resource,
@@ -98,12 +100,15 @@ class Informer {
   ) {}
 
   apply(event: WatchEvent<ApiObject>, apiVersion: string): void {
-    if (event.type === "deleted") return this.delete(this.resource.keyOf(event.item));
-    if (event.type !== "list") return this.set(event.item, apiVersion);
-    if (event.isFirst) this.unlisted = new Set(this.versions.keys());
-    for (const item of event.items) this.set(item, apiVersion);
-    if (!event.isLast) return;
-    for (const key of this.unlisted) this.delete(key);
+    if (event.type === "deleted") this.delete(this.resource.keyOf(event.item));
+    else if (event.type !== "list") this.set(event.item, apiVersion);
+    else {
+      if (event.isFirst) this.unlisted = new Set(this.versions.keys());
+      for (const item of event.items) this.set(item, apiVersion);
+      if (!event.isLast) return;
+      for (const key of this.unlisted) this.delete(key);
+    }
+    for (const change of this.changes.splice(0)) this.options.onChange(change);
     this.onSynced();
   }
 
@@ -116,7 +121,7 @@ class Informer {
     if (isUnchanged && apiVersion === "v1") return;
     this.versions.set(key, version);
     try {
-      this.options.onChange(changed({ ...item, apiVersion, kind }, key));
+      this.changes.push(changed({ ...item, apiVersion, kind }, key));
     } catch (error) {
       if (!(error instanceof InvalidObject)) throw error;
       this.options.onNotice(`ignoring ${kind} "${key}": ${error.message}`);
@@ -127,7 +132,7 @@ class Informer {
     this.versions.delete(key);
     this.unlisted.delete(key);
     const change = this.resource.deleted(key);
-    if (change !== undefined) this.options.onChange(change);
+    if (change !== undefined) this.changes.push(change);
   }
 }
 

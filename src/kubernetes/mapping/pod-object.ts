@@ -65,7 +65,11 @@ export interface VolumeObject {
 export interface PodStatus {
   readonly phase?: string;
   readonly nominatedNodeName?: string;
-  readonly conditions?: readonly { readonly type?: string; readonly reason?: string }[];
+  readonly conditions?: readonly {
+    readonly type?: string;
+    readonly reason?: string;
+    readonly lastTransitionTime?: string;
+  }[];
   readonly containerStatuses?: readonly ContainerStatus[];
   readonly initContainerStatuses?: readonly ContainerStatus[];
   readonly resources?: ResourceRequirements;

@@ -7,7 +7,7 @@ import {
   type Pod,
   warnPod,
 } from "./cluster-book.js";
-import { enforceStartDeadline } from "./gangs/start-deadline.js";
+import { beginStart, enforceStartDeadline } from "./gangs/start-deadline.js";
 import { placeholderAsk } from "./pod-requests.js";
 import { isBinding, isRunning } from "./pod-state.js";
 import { type PlannedSubmission, planSubmission, type Submission } from "./submission.js";
@@ -65,6 +65,7 @@ function submit(
 ): readonly Request[] {
   app.state = "open";
   app.submission = app.hasStarted ? { ...submission, request: null } : submission;
+  if (app.hasStarted) beginStart(book, app);
   for (const pod of [...app.members, ...app.placeholders.values()]) book.dirty.pods.add(pod);
   // Existing placeholder pods are reconciled like any other pod.
   const slots = [...(submission.placeholders?.values() ?? [])].filter(

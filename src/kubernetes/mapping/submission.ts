@@ -81,7 +81,7 @@ export function planSubmission(
     request,
     plan,
     placeholders,
-    hasBound: app.hasStarted,
+    hasBound: false,
     isDraining: false,
   };
 }

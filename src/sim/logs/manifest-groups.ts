@@ -2,11 +2,14 @@ import { podTags } from "../../constraints/index.js";
 import type { Millis } from "../../core/base/time.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { Application } from "../../kubernetes/mapping/cluster-book.js";
+import { coreGroupOf } from "../../kubernetes/mapping/gangs/find-gang.js";
 import type { MemberPlan } from "../workload.js";
 
 /** An existing or announced member. */
 interface Member {
   readonly group: string;
+  /** Its task group in the core, which carries the topology request. */
+  readonly coreGroup: string | undefined;
   readonly size: Resources;
   readonly tags: Readonly<Record<string, string>>;
 }
@@ -24,18 +27,26 @@ export function groupsOf(app: Application, runsForMs: Millis): readonly MemberPl
     kinds.set(key, kind);
   }
   const names = new Set<string>();
-  return [...kinds.values()].map(({ group, members, size, tags }) => {
+  return [...kinds.values()].map(({ group, coreGroup, members, size, tags }) => {
     const name = names.has(group) ? `${group}-${names.size + 1}` : group;
     names.add(name);
-    return { name, members, size, runsForMs, tags };
+    const { taskGroups } = app.submission?.plan?.declaration ?? {};
+    const topology = taskGroups?.find((each) => each.name === coreGroup)?.topology;
+    return { name, members, size, runsForMs, tags, ...(topology && { topology }) };
   });
 }
 
-function podsOf({ members }: Application): readonly Member[] {
+function podsOf({ members, submission }: Application): readonly Member[] {
+  const gang = submission?.plan?.gang;
   return [...members].map(({ facts }) => {
     const { taskGroupName, resources: size, namespace, labels, constraints, hostPorts } = facts;
     const tags = podTags({ namespace, labels, constraints, hostPorts });
-    return { group: taskGroupName ?? "pod", size, tags };
+    return {
+      group: taskGroupName ?? "pod",
+      coreGroup: gang && coreGroupOf(gang, facts).name,
+      size,
+      tags,
+    };
   });
 }
 
@@ -47,6 +58,13 @@ function announcedIn({ members, submission }: Application): readonly Member[] {
     const group = gang?.taskGroups.find(({ name }) => name === taskGroupName);
     if (group === undefined) return [];
     const { labels, constraints } = group;
-    return [{ group: taskGroupName, size, tags: podTags({ namespace, labels, constraints }) }];
+    return [
+      {
+        group: taskGroupName,
+        coreGroup: taskGroupName,
+        size,
+        tags: podTags({ namespace, labels, constraints }),
+      },
+    ];
   });
 }

@@ -17,6 +17,7 @@ import {
   pod,
   podGroup,
   pods,
+  queueFile,
   rack,
   terminating,
   volcanoGroup,
@@ -196,8 +197,9 @@ describe("a denied binding", () => {
     expect(denying(...pods("train", 2, inGang("train", 2))).nodesOf("train")).toBe("b1 b2");
   });
 
-  test("releases the gang if there is no other node", () => {
+  test.each([false, true])("releases a gang with no other node (restart: %s)", (restarts) => {
     const cluster = denying(...pods("train", 3, inGang("train", 3)));
+    if (restarts) cluster.restart();
     expect(cluster.wait(5 * minutes).evicted).toHaveLength(2);
   });
 
@@ -207,6 +209,30 @@ describe("a denied binding", () => {
     cluster.isDenied = () => false;
     expect(cluster.wait(minutes).nodesOf("x")).toBe("a1");
   });
+});
+
+test("a restart does not evict a gang that waits for a replacement", () => {
+  const cluster = started().wait(minutes).delete("Node/a1", "Pod/train-0").add(pod("new", member));
+  expect(cluster.restart().wait(60 * minutes).evicted).toEqual([]);
+});
+
+test.each([false, true])("unused placeholders time out (restart: %s)", (restarts) => {
+  const cluster = clusterWith(driver("spark", 2)).wait(minutes);
+  if (restarts) cluster.restart();
+  expect(cluster.nodesOf("spark").split(" ")).toHaveLength(3);
+  expect([cluster.wait(20 * minutes).nodesOf("spark"), cluster.evicted]).toEqual([
+    expect.stringMatching(/^..$/),
+    [],
+  ]);
+});
+
+test("a PodGroup of one runs in a fair-sorted queue", () => {
+  const queues = queueFile.replace(
+    "name: small,",
+    "name: small, properties: { application.sort.policy: fair },",
+  );
+  const objects = [node("a1"), volcanoGroup({ minMember: 1, queue: "small" }), pod("x", inVolcano)];
+  expect(new ObjectCluster(objects, {}, queues).nodesOf("x")).toBe("a1");
 });
 
 test("only pods within the quota ask for nodes", () => {

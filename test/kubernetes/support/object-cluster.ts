@@ -117,8 +117,15 @@ export class ObjectCluster {
       return;
     }
     switch (action.kind) {
-      case "bind":
-        return update(`Pod/${action.pod.name}`, runningOn(action.nodeName));
+      case "bind": {
+        const conditions = [
+          { type: "PodScheduled", lastTransitionTime: new Date(this.now).toISOString() },
+        ];
+        return update(
+          `Pod/${action.pod.name}`,
+          merge(runningOn(action.nodeName), { status: { conditions } }),
+        );
+      }
       case "bindClaim": {
         const {
           claim: { namespace, name },

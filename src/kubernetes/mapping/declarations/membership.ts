@@ -1,3 +1,4 @@
+import type { Millis } from "../../../core/base/time.js";
 import { applicationIDOf } from "../application-id.js";
 import { fieldKeys } from "../field-keys.js";
 import type { DisruptionPolicy, Gang, TopologyRequest } from "../gang.js";
@@ -25,6 +26,8 @@ export interface Membership {
   readonly flatQueueName?: string;
   readonly role?: string;
   readonly rank?: number;
+  /** When a gang member was bound. */
+  readonly boundAt?: Millis;
   readonly podSet?: PodSet;
   /** Settings for the whole gang, which apply where its declaration has none. */
   readonly gangDefaults?: DisruptionPolicy & { readonly topology?: TopologyRequest };
@@ -53,10 +56,15 @@ export function readMembership(pod: PodObject, refuse: Report, warn: Report): Me
     findText(labels, "volcano.sh/task-spec") ??
     findText(labels, "kai.scheduler/subgroup-name");
   const rank = rankOf(metadata);
+  const scheduled = pod.spec?.nodeName
+    ? pod.status?.conditions?.find(({ type }) => type === "PodScheduled")
+    : undefined;
+  const boundAt = Date.parse(scheduled?.lastTransitionTime ?? "");
   return {
     ...group,
     ...(role && { role }),
     ...(rank !== undefined && { rank }),
+    ...(boundAt >= 0 && { boundAt }),
     ...(podSet && { podSet }),
     ...(Object.keys(gangDefaults).length > 0 && { gangDefaults }),
   };

@@ -33,7 +33,7 @@ export interface GangPlan {
   readonly slots: readonly PlaceholderSlot[];
   /** The resources of the minimum. */
   readonly total: Resources;
-  /** How many pods must be bound for the gang to have started; 0 if it has. */
+  /** How many more pods must be bound for the start of the gang to be complete. */
   readonly startSize: number;
 }
 
@@ -78,7 +78,29 @@ export function planGang(
   if (typesOf(total).some((type) => amountOf(minResources, type) > amountOf(total, type))) {
     warn("spec.minResources of the PodGroup is ignored: its minMember pods request less.");
   }
-  return { gang, declaration, slots, total, startSize: hasStarted ? 0 : pods.length };
+  // Controllers also create groups of one, which must run in queues that accept no gangs.
+  const isTrivial =
+    pods.length === 1 && shortfalls.length === 0 && disruption === "member" && pods[0]?.podGroup;
+  if (isTrivial && [declaration, ...taskGroups].every(({ topology }) => !topology)) return null;
+  return {
+    gang,
+    declaration,
+    slots,
+    total,
+    startSize: hasStarted ? countNeverBound(app, minimum) : pods.length,
+  };
+}
+
+/**
+ * Recognizes a start that the previous leader left unfinished: the pods are exactly the minimum,
+ * and all of them existed at the first binding, so none is a replacement.
+ */
+function countNeverBound({ members }: Application, { pods, shortfalls }: Minimum): number {
+  if (shortfalls.length > 0 || members.size > pods.length || pods.some((pod) => pod.isOriginator))
+    return 0;
+  const bound = pods.filter(({ nodeName }) => nodeName !== null);
+  const newest = pods.reduce((latest, { createdAt }) => Math.max(latest, createdAt), 0);
+  return bound.every(({ boundAt = -1 }) => boundAt >= newest) ? pods.length - bound.length : 0;
 }
 
 /** Undefined: the gang can be submitted. Null: a Soft gang has timed out. */

@@ -11,17 +11,23 @@ export interface GangStart {
 
 const defaultTimeoutMs = 5 * 60_000;
 
-/** Counts an observed binding. The first one of a Hard gang sets the deadline for the others. */
+/** Once a member of a Hard gang is bound, sets the deadline for the others. */
+export function beginStart(book: ClusterBook, app: Application): void {
+  const { submission } = app;
+  if (submission === null || submission.hasBound) return;
+  submission.hasBound = true;
+  const { gang, startSize = 0 } = submission.plan ?? {};
+  if (gang?.style !== "Hard" || startSize === 0) return;
+  const { timeoutMs, gracePeriodMs = defaultTimeoutMs } = gang;
+  const deadline = book.now + Math.min(timeoutMs || gracePeriodMs, gracePeriodMs);
+  book.starts.set(app, { remaining: startSize, deadline });
+  book.timers.add(app, deadline);
+}
+
+/** Counts an observed binding towards the start of the pod's gang. */
 export function noteBound(book: ClusterBook, { application: app, facts }: Pod): void {
-  const plan = app?.submission?.plan;
-  if (!app?.submission || facts.isPlaceholder || plan?.gang.style !== "Hard") return;
-  if (!app.submission.hasBound) {
-    const { timeoutMs, gracePeriodMs = defaultTimeoutMs } = plan.gang;
-    const deadline = book.now + Math.min(timeoutMs || gracePeriodMs, gracePeriodMs);
-    app.submission.hasBound = true;
-    book.starts.set(app, { remaining: plan.startSize, deadline });
-    book.timers.add(app, deadline);
-  }
+  if (app === null || facts.isPlaceholder) return;
+  beginStart(book, app);
   const start = book.starts.get(app);
   if (start === undefined) return;
   start.remaining -= 1;
