@@ -172,7 +172,11 @@ test("under failures, Job gangs never stay partly started and the quota holds", 
     if (pick(true, false)) await cluster.start();
     await observer.untilWholeOrStopped();
     await remove(bed, ...leftovers, ...jobs);
-    await until(async () => expect(observer.all.size).toBe(0), 120_000);
+    await until(async () => {
+      // No kubelet finishes the deletion of a pod on a lost node.
+      await bed.api.delete(`${podsPath}?gracePeriodSeconds=0`);
+      expect([...observer.all.values()].filter(holdsNode)).toEqual([]);
+    }, 120_000);
     const { items } = await bed.api.get("/api/v1/nodes");
     await create(
       bed,

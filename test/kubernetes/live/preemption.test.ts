@@ -68,7 +68,9 @@ test("a pod is preempted to reclaim a guarantee, with an event", async () => {
   await until(async () => expect((await boundPods()).join()).toMatch(/^[ab] .*,p /));
   const { items } = await bed.api.get("/api/v1/namespaces/default/events");
   const [event] = items.filter(({ reason }: Json) => reason === "Preempted");
-  expect(event.message).toMatch(/default\/p, .*guaranteed.*queue root.prod, rule guarantee/);
+  expect(event.message).toMatch(
+    /default\/p".*below its guarantee.*queue root.prod, rule guarantee/,
+  );
 });
 
 test("a DaemonSet runs on each node, whether it is cordoned or full", async () => {

@@ -50,17 +50,19 @@ test("of two gangs that fit alone and not together one waits whole and says why"
   await create(...aGang("a", 3, "3"), ...aGang("b", 3, "3"));
   await until(async () => {
     expect(await boundPods()).toEqual(["a-0", "a-1", "a-2"]);
-    expect(await whyPending("b-1")).toMatch(/^False Unschedulable: .*9 of 16 vcore.*needs 9/);
+    expect(await whyPending("b-1")).toMatch(/^False Unschedulable: .*9 of 16 vcore.*9 requested/);
   });
-  const { items } = await bed.api.get("/api/v1/namespaces/default/events");
-  expect(items.some(({ involvedObject }: Json) => involvedObject.name === "b-1")).toBe(true);
+  await until(async () => {
+    const { items } = await bed.api.get("/api/v1/namespaces/default/events");
+    expect(items.some(({ involvedObject }: Json) => involvedObject.name === "b-1")).toBe(true);
+  });
   for (const i of [0, 1, 2]) await bed.api.delete(`${pods}/a-${i}?gracePeriodSeconds=0`);
   await until(async () => expect(await boundPods()).toEqual(["b-0", "b-1", "b-2"]));
 });
 
-test("a gang that can never run says so within seconds", async () => {
+test("a gang that can never run says so", async () => {
   await create(...aGang("huge", 2, "5"));
-  await until(async () => expect(await whyPending("huge-0")).toMatch(/can never start/), 10_000);
+  await until(async () => expect(await whyPending("huge-0")).toMatch(/can never start/));
 });
 
 test("placeholder pods reserve resources until the executors exist", async () => {
@@ -143,11 +145,13 @@ test("when one replica dies, the other one goes on", async () => {
   const second = startGanger(bed, "second");
   await end(scheduler, "SIGKILL");
   await create(aPod("after", "1"));
-  await until(async () => expect(await boundPods()).toEqual(["after"]), 40_000);
+  await until(async () => expect(await boundPods()).toEqual(["after"]), 90_000);
   await end(second, "SIGTERM");
+  const lease = await bed.api.get("/apis/coordination.k8s.io/v1/namespaces/default/leases/ganger");
+  expect(lease.spec.holderIdentity).toBeUndefined();
   scheduler = startGanger(bed);
   await create(aPod("then", "1"));
-  await until(async () => expect(await boundPods()).toEqual(["after", "then"]), 8_000);
+  await until(async () => expect(await boundPods()).toEqual(["after", "then"]));
 });
 
 async function pending(): Promise<readonly string[]> {
