@@ -14,9 +14,9 @@ import { anyNode, hasHostSay, termsOf } from "../member/terms.js";
 import { eligibleNodes } from "../planner/feasibility.js";
 import type { Placement } from "../planner/packing.js";
 import { conditionsKeyOf } from "../planner/plan.js";
-import { findReservedHeadroom, reservationsInWay } from "./backfill.js";
+import { findReservedHeadroom } from "./backfill.js";
 import { type Forecast, forecastNodes, forecastQuota, outside } from "./forecast.js";
-import { findOwnReservation, passesTo } from "./precedence.js";
+import { findOwnReservation, passesTo, reservationsAhead } from "./precedence.js";
 import { horizonFor } from "./run-time.js";
 
 /** A new or renewed reservation, and those that pass to its holder. */
@@ -121,10 +121,7 @@ class ReservationPlanner {
   /** Behind other holders, it can reserve only among the nodes that are of no use to them. */
   private planNodes(): ReservationPlan | NoReservation {
     const { view, demand, horizon } = this;
-    if (
-      this.own === undefined &&
-      findReservedHeadroom(demand, reservationsInWay(view, demand))?.account
-    )
+    if (this.own === undefined && findReservedHeadroom(demand, reservationsAhead(demand))?.account)
       return "quota-taken";
     const rivals = this.rivalsForNodes();
     const ahead = rivals.filter((rival) => this.isBehind(rival, (this.own?.nodes.size ?? 0) > 0));

@@ -66,23 +66,26 @@ export function findOwnReservation({
   return isOwn ? reservation : undefined;
 }
 
-/**
- * The reservations that a demand must not delay, the latest start first. A holder respects only
- * older ones, so that two never wait for each other. Source: B-23, S-21.
- */
+/** The reservations that a demand must not delay, the latest start first. Source: B-23, S-21. */
 export function reservationsAhead(demand: Demand): readonly ReservationEntry[] {
   const { app } = demand;
   if (app.partition.reservations.all.length === 0) return noReservations;
   if (!demand.isGang && demand.first.shape.requiredNode !== null) return noReservations;
   if (!app.gangState?.keepsMinimum && isBuilding(app)) return noReservations;
-  const seniority = findOwnReservation(demand)?.seniority ?? Number.POSITIVE_INFINITY;
+  const own = findOwnReservation(demand);
   const ahead: ReservationEntry[] = [];
   for (const account of app.accounts) {
     for (const entry of account.reservations) {
-      if (entry.seniority >= seniority || ahead.includes(entry)) continue;
+      if ((own !== undefined && !goesBefore(entry, own)) || ahead.includes(entry)) continue;
       if ((demand.isGang || needsNodesAtOnce(entry.demand)) && !yieldsTo(entry, demand))
         ahead.push(entry);
     }
   }
   return ahead.sort((a, b) => compare(b.startAt, a.startAt));
+}
+
+/** Orders holders, so that two never wait for each other: those with nodes first, then by age. */
+function goesBefore(other: ReservationEntry, own: ReservationEntry): boolean {
+  if (other.nodes.size > 0 === own.nodes.size > 0) return other.seniority < own.seniority;
+  return other.nodes.size > 0 || yieldsTo(own, other.demand);
 }
