@@ -35,7 +35,7 @@ class Shim {
 
   /** The CPU time of something that has to place so many members. */
   cost(members, act) {
-    globalThis.gc?.();
+    
     const [before, cpu] = [this.placed, process.cpuUsage()];
     act();
     const ms = cpuMsSince(cpu);

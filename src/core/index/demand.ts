@@ -1,7 +1,7 @@
 import { must } from "../base/fail.js";
 import { groupBy } from "../base/group-by.js";
 import type { Millis } from "../base/time.js";
-import { type Amounts, addTo, amountIn, type Sum } from "../model/resources/amounts.js";
+import { type Amounts, addTo, amountIn, type Size, type Sum } from "../model/resources/amounts.js";
 import type { ApplicationEntry, MemberEntry } from "./entries.js";
 import type { KeyedSum } from "./node-pool.js";
 
@@ -23,6 +23,8 @@ export interface Demand {
   readonly priority: number;
   /** When its latest ask was created. */
   readonly createdAt: Millis;
+  /** The distinct sizes of its asks. */
+  readonly sizes: readonly Size[];
   /** For members of one size there is one bound, and it is also sufficient. */
   readonly bounds: readonly SlotBound[];
   /** Equal for demands that need the same of the nodes, apart from the host's conditions. */
@@ -42,6 +44,7 @@ export function demandOfAsk(ask: MemberEntry): Demand {
     total: size,
     priority,
     createdAt,
+    sizes: [size],
     bounds: [{ size, count: 1 }],
     key: keyOf(app, asks),
   };
@@ -51,7 +54,9 @@ export function demandOfAsk(ask: MemberEntry): Demand {
 export function demandOfGang(app: ApplicationEntry, asks: readonly MemberEntry[]): Demand {
   const first = must(asks[0], "a gang that waits has asks");
   let { priority, createdAt } = first.shape;
-  for (const { shape } of asks) {
+  const sizes = new Map<string, Size>();
+  for (const { shape, size } of asks) {
+    sizes.set(size.key, size);
     priority = Math.max(priority, shape.priority);
     createdAt = Math.max(createdAt, shape.createdAt);
   }
@@ -63,6 +68,7 @@ export function demandOfGang(app: ApplicationEntry, asks: readonly MemberEntry[]
     total: totalOf(asks),
     priority,
     createdAt,
+    sizes: [...sizes.values()],
     bounds: boundsOf(asks),
     key: keyOf(app, asks),
   };
@@ -110,6 +116,11 @@ export function boundsOf(asks: readonly MemberEntry[]): readonly SlotBound[] {
 function lowerBoundOf(a: KeyedSum, b: KeyedSum): KeyedSum {
   const types = a.types.filter((type) => b.types.includes(type));
   const amounts = types.map((type) => Math.min(amountIn(a, type), amountIn(b, type)));
+  return keyedSum(types, amounts);
+}
+
+/** A sum with the key that a size of the same amounts has. */
+export function keyedSum(types: readonly number[], amounts: readonly number[]): KeyedSum {
   return { types, amounts, key: types.map((type, i) => `${type}:${amounts[i]};`).join("") };
 }
 

@@ -8,14 +8,19 @@ export class Domain {
   /**
    * @param nodes  ascending by id
    * @param labels  widest level first; undefined for nodes that lack the attribute
-   * @param registry  by node ordinal, the domains created so far that contain the node
+   
    */
   constructor(
     readonly nodes: readonly NodeEntry[],
     readonly labels: ReadonlyMap<string, string | undefined>,
-    private readonly registry: readonly Domain[][],
-  ) {
-    for (const { ordinal } of nodes) registry[ordinal]?.push(this);
+  ) {}
+
+  /** Visits this domain and, of the parts created so far, those that contain a node. */
+  visitAround(node: NodeEntry, visit: (domain: Domain) => void): void {
+    visit(this);
+    if (this.children.size === 0) return;
+    for (const [key, parts] of this.children)
+      parts.get(node.attributes[key])?.visitAround(node, visit);
   }
 
   /** Its parts by the value of one attribute. Nodes without the attribute form one part. */
@@ -48,7 +53,7 @@ export class Domain {
       // Keys come from users: one that no node has must leave nothing behind.
       if (value === undefined && nodes.length === this.nodes.length)
         return children.set(value, this);
-      children.set(value, new Domain(nodes, new Map(this.labels).set(key, value), this.registry));
+      children.set(value, new Domain(nodes, new Map(this.labels).set(key, value)));
     }
     this.children.set(key, children);
     return children;

@@ -44,8 +44,13 @@ export class NodePool extends NodeIndex<NodeEntry> {
   readonly claimed = new Set<NodeEntry>();
   private readonly unsorted: NodeEntry[] = [];
   private root: Domain | null = null;
-  private registry: Domain[][] = [];
+
   private readonly counts = new Map<string, SlotCounts>();
+  /** By kind of demand that did not pack: the nodes as they were then, and the outcome. */
+  private readonly failures = new Map<
+    string,
+    { readonly nodes: readonly string[]; readonly isExhausted: boolean; read: number }
+  >();
   private readonly changes: NodeEntry[] = [];
 
   /** All nodes, draining ones included. */
@@ -55,8 +60,8 @@ export class NodePool extends NodeIndex<NodeEntry> {
     nodes.forEach((node, ordinal) => {
       node.ordinal = ordinal;
     });
-    this.registry = nodes.map(() => []);
-    this.root = new Domain(nodes, new Map(), this.registry);
+
+    this.root = new Domain(nodes, new Map());
     return this.root;
   }
 
@@ -77,7 +82,10 @@ export class NodePool extends NodeIndex<NodeEntry> {
     if (!node.isUnsorted) this.unsorted.push(node);
     node.isUnsorted = true;
     // Beyond this length, counting afresh is cheaper than reading the log.
-    if (this.counts.size > 0 && this.changes.push(node) > 4 * this.registry.length + 64)
+    if (
+      this.counts.size + this.failures.size > 0 &&
+      this.changes.push(node) > 4 * this.everywhere.nodes.length + 64
+    )
       this.dropCounts();
   }
 
@@ -118,6 +126,33 @@ export class NodePool extends NodeIndex<NodeEntry> {
     return slots;
   }
 
+  /** Remembers that a search failed whose result depends only on how `describe` sees the nodes. */
+  noteFailure(key: string, describe: (node: NodeEntry) => string, isExhausted: boolean): void {
+    if (this.failures.size >= maxCountedSizes) this.failures.clear();
+    this.failures.set(key, {
+      nodes: this.everywhere.nodes.map(describe),
+      isExhausted,
+      read: this.changes.length,
+    });
+  }
+
+  /** That failure, unless a node has changed in a way that `describe` shows. */
+  findFailure(
+    key: string,
+    describe: (node: NodeEntry) => string,
+  ): { readonly isExhausted: boolean } | undefined {
+    const failure = this.failures.get(key);
+    if (failure === undefined) return undefined;
+    if (
+      this.changes
+        .slice(failure.read)
+        .some((node) => describe(node) !== failure.nodes[node.ordinal])
+    )
+      return undefined;
+    failure.read = this.changes.length;
+    return failure;
+  }
+
   private countsOf(size: KeyedSum): SlotCounts {
     const counts = this.counts.get(size.key) ?? this.startCounts(size);
     const { byNode, byDomain } = counts;
@@ -127,10 +162,10 @@ export class NodePool extends NodeIndex<NodeEntry> {
       const gain = slots - (byNode[node.ordinal] ?? 0);
       if (gain === 0) continue;
       byNode[node.ordinal] = slots;
-      for (const domain of this.registry[node.ordinal] ?? []) {
+      this.everywhere.visitAround(node, (domain) => {
         const before = byDomain.get(domain);
         if (before !== undefined) byDomain.set(domain, before + gain);
-      }
+      });
     }
     return counts;
   }
@@ -147,6 +182,7 @@ export class NodePool extends NodeIndex<NodeEntry> {
 
   private dropCounts(): void {
     if (this.counts.size > 0) this.counts.clear();
+    if (this.failures.size > 0) this.failures.clear();
     this.changes.length = 0;
   }
 

@@ -1,6 +1,8 @@
+import { type Demand, keyedSum } from "../../index/demand.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
+import { amountIn } from "../../model/resources/amounts.js";
 import type { Packing, Placement, Shape } from "./packing.js";
-import { searchPlacement } from "./search.js";
+import { searchPlacement, usableCapacityFor } from "./search.js";
 
 /**
  * Places asks by first fit, largest first, and by a backtracking search where that fails.
@@ -23,6 +25,42 @@ export function pack(
   return searchPlacement(
     packing,
     shapes.map((shape) => ({ ...shape, nodes: all })),
+  );
+}
+
+/**
+ * Packs members of several sizes for which only capacity matters. Where that is tight, the search
+ * decides: unlike first fit it ignores the node order, so its failure holds until usable capacity
+ * changes, and a waiting gang costs other jobs nothing.
+ */
+export function packMixed(packing: Packing, { asks, sizes, total, key }: Demand): boolean {
+  const { nodes } = packing.transaction;
+  const describe = usableCapacityFor(sizes);
+  const failure = nodes.findFailure(key, describe);
+  packing.isExhausted = failure?.isExhausted === true;
+  if (failure !== undefined) return false;
+  const largest = keyedSum(
+    total.types,
+    total.types.map((type) => Math.max(...sizes.map((size) => amountIn(size, type)))),
+  );
+  if (nodes.holds(largest, asks.length)) return pack(packing, asks);
+  const shapes = packing.shapesOf(asks);
+  const mark = packing.mark();
+  if (
+    !searchPlacement(
+      packing,
+      shapes.map((shape) => ({ ...shape, nodes: nodes.everywhere.nodes })),
+    )
+  ) {
+    nodes.noteFailure(key, describe, packing.isExhausted);
+    return false;
+  }
+  // First fit follows the node sort policy, so its placement is preferred.
+  const found = [...packing.placements];
+  packing.rollback(mark);
+  return (
+    packing.attempt(() => shapes.every((shape) => placeFirstFit(packing, shape, undefined))) ||
+    placeAsPlanned(packing, found)
   );
 }
 

@@ -6,9 +6,10 @@ import type { View } from "../../ledger/view.js";
 import type { Sum } from "../../model/resources/amounts.js";
 import { anyOf, hasHostSay, termsOf } from "../member/terms.js";
 import { cohortOf } from "./cohort.js";
-import { pack } from "./pack.js";
+import { pack, packMixed } from "./pack.js";
 import { Packing, type Placement, type PlanOptions } from "./packing.js";
 import { placeCohort } from "./place-cohort.js";
+import { maxShapes } from "./search.js";
 
 /** Why the planner found no placement. */
 export type PlanFailure =
@@ -37,7 +38,9 @@ export function planPlacement(
   const checkpoint = transaction.checkpoint();
   const isPlaced = gangState?.topologyKey
     ? placeCohort(packing, cohortOf(demand, !options.isHypothetical), transaction.nodes.everywhere)
-    : pack(packing, demand.asks);
+    : isMixedOnly(view, demand, options)
+      ? packMixed(packing, demand)
+      : pack(packing, demand.asks);
   transaction.rollback(checkpoint);
   if (isPlaced) return packing.placements;
   const { refusals, isExhausted } = packing;
@@ -45,6 +48,17 @@ export function planPlacement(
   const isAnchored = Boolean(gangState?.topologyKey && gangState.live > 0);
   if (demand.bounds.length > 1 || isExhausted || isAnchored) return { at: "order", isExhausted };
   return { at: "nodes", size: demand.first.size };
+}
+
+/** Whether nothing but their different sizes makes it hard to place the asks of a demand. */
+function isMixedOnly(
+  view: View,
+  demand: Demand,
+  { limitOn, isHypothetical }: PlanOptions,
+): boolean {
+  const { length } = demand.sizes;
+  if (length === 1 || length > maxShapes || limitOn !== undefined || isHypothetical) return false;
+  return conditionsKeyOf(view, demand) === "";
 }
 
 /** A proof by counting that a demand does not fit. */

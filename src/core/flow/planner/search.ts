@@ -1,8 +1,8 @@
 import { must } from "../../base/fail.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
-import { slotsIn } from "../../index/node-pool.js";
+import { slotsIn, slotsOn } from "../../index/node-pool.js";
 import { freeOn } from "../../index/scarcity.js";
-import { amountIn } from "../../model/resources/amounts.js";
+import { amountIn, type Sum } from "../../model/resources/amounts.js";
 import { anyNode } from "../member/terms.js";
 import { affinityDomains } from "./affinity-domains.js";
 import type { Packing, PackingMark, Shape } from "./packing.js";
@@ -15,7 +15,9 @@ export interface ScopedShape extends Shape {
 /** Up to this product of members and nodes, the budget is meant for an exhaustive search. */
 const smallProblem = 128;
 const exhaustiveBudget = 100_000;
-const maxShapes = 128;
+
+/** With more shapes than this, only first fit is tried. */
+export const maxShapes = 128;
 const maxShapeOrders = 24;
 
 /**
@@ -39,7 +41,7 @@ export function searchPlacement(packing: Packing, scoped: readonly ScopedShape[]
     packing,
     isSmall ? exhaustiveBudget : 2000 + 4 * members,
     isSmall,
-    isSymmetric,
+    isSymmetric ? usableCapacityFor(scoped.map(({ first }) => first.size)) : ({ id }) => id,
   );
   if (!isSmall) {
     for (const domain of affinityDomains(packing, shapes, nodes)) {
@@ -78,12 +80,12 @@ interface Choice {
 }
 
 class Backtracking {
-  /** @param isSymmetric  nodes with equal free capacity can be exchanged */
+  /** @param nameOf  equal for nodes that can be exchanged */
   constructor(
     private readonly packing: Packing,
     private readonly budget: number,
     private readonly isSmall: boolean,
-    private readonly isSymmetric: boolean,
+    private readonly nameOf: (node: NodeEntry) => string,
   ) {}
 
   /**
@@ -172,15 +174,6 @@ class Backtracking {
     return node !== undefined;
   }
 
-  private nameOf(node: NodeEntry): string {
-    return this.isSymmetric
-      ? node.total
-          .map((_, type) => Math.max(0, freeOn(node, type)))
-          .join()
-          .replace(/(,0)+$/, "")
-      : node.id;
-  }
-
   /** Each node once per member that fits, those first that cost the remaining shapes least. */
   private listSlots(
     { first, asks, nodes }: ScopedShape,
@@ -212,4 +205,15 @@ function* permutationsOf<Item>(items: readonly Item[]): Generator<readonly Item[
     const ring = [...items.slice(0, 1), ...tail];
     for (let i = 0; i < ring.length; i++) yield [...ring.slice(i), ...ring.slice(0, i)];
   }
+}
+
+/** Describes a node by the part of its free capacity that members of some sizes could use. */
+export function usableCapacityFor(sizes: readonly Sum[]): (node: NodeEntry) => string {
+  const types = [...new Set(sizes.flatMap((size) => size.types))];
+  return (node) => {
+    const slots = sizes.map((size) => slotsOn(node, size));
+    const usable = (type: number): number =>
+      sizes.reduce((sum, size, i) => sum + (slots[i] ?? 0) * amountIn(size, type), 0);
+    return types.map((type) => Math.max(0, Math.min(freeOn(node, type), usable(type)))).join();
+  };
 }
