@@ -58,7 +58,7 @@ function requestsOf({ form, gpus, queueName, priority, hours }: Job, id: string)
   if (form === "tasks") return [anApplication(id, more), ...asks({})];
   if (form === "placeholders")
     return [
-      aGang(id, `gpu=${gpus.reduce((a, b) => a + b)}`, more),
+      aGang(id, `gpu=${gpus.reduce((a, b) => a + b, 0)}`, more),
       ...asks({ placeholder: true, taskGroupName: "w" }),
     ];
   if (form === "elastic") return gang(id, [...gpus, 2], { ...more, ask, minMember: gpus.length });

@@ -177,6 +177,30 @@ const rowsByKind: Readonly<Record<Obstacle["kind"], readonly [Row, ...Row[]]>> =
   "gang-does-not-pack": [
     ["each gang member fits alone, but all 20 do not fit together", notPacked],
   ],
+  "search-exhausted": [
+    [
+      "the search for a placement of its 9 members reached its step limit",
+      { kind: "search-exhausted", members: 9 },
+    ],
+  ],
+  "no-domain": [
+    [
+      'its members must be in one rack, and at best rack "r 2" of block b1 fits 3 of 4 members',
+      {
+        kind: "no-domain",
+        level: "rack",
+        domain: { block: "b1", rack: "r 2" },
+        fits: 3,
+        members: 4,
+      },
+    ],
+  ],
+  "unknown-level": [
+    [
+      'no node has the attribute "rack" that its topology requires',
+      { kind: "unknown-level", level: "rack" },
+    ],
+  ],
   refused: [
     [
       "no node with free capacity meets its constraints (3 nodes: a taint; 1 node: too far)",

@@ -115,7 +115,7 @@ type Reason =
   | {
       readonly kind: "no-domain";
       readonly level: string;
-      /** The attributes of the closest domain; with `segmentSize`, of the one around the segments. */
+      /** The attributes of the closest domain; with `segmentSize`, of the enclosing one. */
       readonly domain: Readonly<Record<string, string>>;
       /** How many of `members` fit there; an upper bound if they differ from each other. */
       readonly fits: number;
