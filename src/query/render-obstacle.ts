@@ -36,6 +36,9 @@ export function renderObstacleAt(obstacle: Obstacle, now: Millis | undefined): s
         ? `in ${renderDuration(at - now)}`
         : "shortly";
   const clauses = [renderReason(obstacle)];
+  if (obstacle.kind === "never" && obstacle.isDueToForeign) {
+    clauses.push("this counts the work of other schedulers as permanent, and it fits if that ends");
+  }
   if (reservation !== undefined) {
     const { startAt, isFirm, waitsFor } = reservation;
     const start =

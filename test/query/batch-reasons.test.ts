@@ -9,7 +9,7 @@ import {
   type SchedulerState,
 } from "../../src/index.js";
 import { obstacleFor } from "../../src/query/obstacle-for.js";
-import { aNode, anApplication, anAsk } from "../../src/testing/index.js";
+import { aForeign, aNode, anApplication, anAsk } from "../../src/testing/index.js";
 import { listReservations } from "../../src/watch/records/reservations.js";
 import { applyRemedy } from "../support/apply-remedy.js";
 import { allocatedKeys, batch, gang, hour, rack, submit } from "./gang-cluster.js";
@@ -145,6 +145,17 @@ describe("B-02, B-06, B-11 declared gangs", () => {
     ]);
     expect(why(state)).toContain("is released at t=5m unless repaired");
     expect(advance(state, {}, 300_000).response.releasedAllocations).toHaveLength(1);
+  });
+
+  test("foreign allocations are named only if they make a gang infeasible", () => {
+    const state = submit(batch(), [
+      rack("r", 8, 8),
+      aForeign("f", "gpu=1", "r-0"),
+      gang("g", [8, 8]),
+      gang("x", [9]),
+    ]);
+    expect(why(state)).toContain("the work of other schedulers");
+    expect(why(state, "x")).toMatch(/no node is large enough for 9 gpu$/);
   });
 
   test("an exhausted search is not reported as infeasible", () => {

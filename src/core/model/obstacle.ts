@@ -128,7 +128,12 @@ type Reason =
   /** The host filtered out every node with enough free capacity. */
   | { readonly kind: "refused"; readonly reasons: readonly HostRefusal[] }
   /** It would not fit even in an idle cluster. Source: L-16. */
-  | { readonly kind: "never"; readonly because: Obstacle };
+  | {
+      readonly kind: "never";
+      readonly because: Obstacle;
+      /** The nodes would be large enough without their foreign allocations. */
+      readonly isDueToForeign?: boolean;
+    };
 
 /** A filter reason, and the number of nodes that it excluded. */
 export interface HostRefusal {

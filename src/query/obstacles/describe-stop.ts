@@ -3,7 +3,11 @@ import { optional } from "../../core/base/optional.js";
 import { isStop, type Stop } from "../../core/flow/cycle/stop.js";
 import { tryDemand } from "../../core/flow/cycle/try-demand.js";
 import { tallyRefusals } from "../../core/flow/member/tally-refusals.js";
-import { holdsWhenEmpty, isInfeasible } from "../../core/flow/planner/feasibility.js";
+import {
+  fitsEmptyCluster,
+  holdsWhenEmpty,
+  isInfeasible,
+} from "../../core/flow/planner/feasibility.js";
 import { courseOf, demandOf, needsNodesAtOnce } from "../../core/index/course.js";
 import { type Demand, demandOfAsk, type SlotBound } from "../../core/index/demand.js";
 import type { ApplicationEntry, MemberEntry } from "../../core/index/entries.js";
@@ -14,7 +18,13 @@ import { findOutOfReach, type Shortage } from "../../core/ledger/accounts.js";
 import { tentatively } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
-import { type Amounts, addTo, amountIn, type Sum } from "../../core/model/resources/amounts.js";
+import {
+  type Amounts,
+  addTo,
+  amountIn,
+  listOf,
+  type Sum,
+} from "../../core/model/resources/amounts.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import { describeReserved } from "./reservations.js";
 import { describeDomains, findUnknownLevel } from "./topology.js";
@@ -86,7 +96,26 @@ function findNever(view: View, ask: MemberEntry, stop: Stop): Obstacle | undefin
     : isTooLarge(ask, stop)
       ? describe(view, ask, isOverMaximum(stop) ? stop : { at: "nodes", size: ask.size })
       : undefined;
-  return because && { kind: "never", because: Object.freeze(because) };
+  if (because === undefined) return undefined;
+  const isDueToForeign = !("at" in because) && fitsWithoutForeign(view, demandFor(ask));
+  return {
+    kind: "never",
+    because: Object.freeze(because),
+    ...(isDueToForeign && { isDueToForeign }),
+  };
+}
+
+function fitsWithoutForeign(view: View, demand: Demand): boolean {
+  const { partition } = demand.app;
+  return (
+    partition.foreign.size > 0 &&
+    tentatively(partition, (transaction) => {
+      transaction.set(partition, "emptyCluster", null);
+      for (const { occupied } of new Set(partition.foreign.values()))
+        transaction.charge(occupied, listOf(occupied), -1);
+      return fitsEmptyCluster(view, demand);
+    })
+  );
 }
 
 function describeInfeasibleGang(view: View, ask: MemberEntry): Obstacle | undefined {
