@@ -30,7 +30,7 @@ export function aWorkload(jobs: readonly Job[], rest: Partial<Workload> = {}): W
   return { name: "a workload", config: aConfig(), nodes, jobs, resource: "gpu", ...rest };
 }
 
-/** No delays but those of owners, who wait for a minute. */
+/** No delays, except a backoff of one minute. */
 export const promptly: SimulationSettings = {
   ...defaultSettings,
   startGate: "fit",
