@@ -157,7 +157,8 @@ export function jobSize(job: Pick<JobSeen, "groups">): Resources {
 
 /** What all members of some groups hold together. */
 export function sizeOf(groups: readonly MemberSeen[]): Resources {
-  return groups.reduce((sum, group) => plus(sum, times(group.size, group.members)), noResources);
+  const sizes = groups.map(({ size, members }) => times(size, members));
+  return sizes.length === 0 ? noResources : sizes.reduce((sum, size) => plus(sum, size));
 }
 
 /** The capacity of all nodes in one resource. */

@@ -13,9 +13,8 @@ import type { World } from "./world.js";
 /** A node of the cluster. */
 interface Machine {
   readonly plan: NodePlan;
-  /** The number of its pods, and their resources. */
   pods: number;
-  readonly used: Map<ResourceType, number>;
+  readonly free: Map<ResourceType, number>;
   /** Meaningful only while it has no pods. */
   emptySince: Millis;
 }
@@ -24,6 +23,9 @@ interface Machine {
 export class Cluster {
   readonly meter = new Meter();
   private readonly machines = new Map<string, Machine>();
+  /** Consecutive pods usually share one size, and enumerating a resource record is slow. */
+  private lastSize: Resources | undefined;
+  private lastEntries: readonly (readonly [ResourceType, number])[] = [];
 
   constructor(
     private readonly world: World,
@@ -32,7 +34,12 @@ export class Cluster {
 
   /** Adds an empty node. */
   add(plan: NodePlan): void {
-    this.machines.set(plan.id, { plan, pods: 0, used: new Map(), emptySince: this.world.now });
+    this.machines.set(plan.id, {
+      plan,
+      pods: 0,
+      free: new Map(Object.entries(plan.capacity)),
+      emptySince: this.world.now,
+    });
     this.meter.addCapacity(amountOf(plan.capacity, this.resource), this.world.now);
     this.world.send(createNode(plan));
   }
@@ -51,7 +58,7 @@ export class Cluster {
   take(nodeID: string, size: Resources): void {
     const machine = must(this.machines.get(nodeID), "a pod is placed on an existing node");
     machine.pods += 1;
-    charge(machine, size, 1);
+    this.charge(machine, size, 1);
     this.meter.hold(amountOf(size, this.resource), this.world.now);
   }
 
@@ -61,7 +68,7 @@ export class Cluster {
     const machine = this.machines.get(nodeID);
     if (machine === undefined) return;
     machine.pods -= 1;
-    charge(machine, size, -1);
+    this.charge(machine, size, -1);
     machine.emptySince = this.world.now;
   }
 
@@ -70,12 +77,16 @@ export class Cluster {
     const machine = this.machines.get(nodeID);
     return machine === undefined || machine.pods > 0 ? null : machine.emptySince;
   }
-}
 
-function charge({ plan, used }: Machine, size: Resources, sign: 1 | -1): void {
-  for (const type in size) {
-    const amount = (used.get(type) ?? 0) + sign * amountOf(size, type);
-    used.set(type, amount);
-    if (amount > amountOf(plan.capacity, type)) invariant(false, `node ${plan.id} has capacity`);
+  private charge({ plan, free }: Machine, size: Resources, sign: 1 | -1): void {
+    if (size !== this.lastSize) {
+      this.lastSize = size;
+      this.lastEntries = Object.entries(size);
+    }
+    for (const [type, amount] of this.lastEntries) {
+      const left = (free.get(type) ?? 0) - sign * amount;
+      free.set(type, left);
+      if (left < 0) invariant(false, `node ${plan.id} has capacity`);
+    }
   }
 }
