@@ -10,6 +10,7 @@ import type {
 import type { Allocation, TerminationType } from "../../core/model/application/allocation.js";
 import type { PreemptionPolicy } from "../../core/model/application/ask.js";
 import type { TopologyRequest } from "../../core/model/application/gang.js";
+import { resourcesOf } from "../../core/model/resources/resources.js";
 import type { JobSpec } from "./job-spec.js";
 
 const taskGroupName = "members";
@@ -57,8 +58,11 @@ export function addApplication(spec: JobSpec, remaining: number): AddApplication
   };
   if (!spec.gang) return request;
   const isWhole = remaining === spec.members;
+  const total = Object.entries(spec.each).map(([type, one]) => [type, one * remaining] as const);
   return {
     ...request,
+    // With `gang`, this only lets the scheduler reject a gang above the maximum of its queue.
+    placeholderAsk: resourcesOf(total),
     gang: {
       taskGroups: [{ name: taskGroupName, minMember: remaining }],
       disruption: spec.restart === "all" ? "gang" : "member",

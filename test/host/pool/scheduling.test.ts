@@ -90,6 +90,12 @@ test("B-31 a short job backfills, a long one waits, and the gang knows its start
   expect([gang.state, long.state]).toEqual(["running", "waiting"]);
 });
 
+test("G-04 a gang above its queue's maximum is rejected at submission", async () => {
+  const { pool } = await open({ queues: queuesOf({ name: "a", resources: { max: core } }) });
+  await expect(pool.submit({ members: 2, each: core })).rejects.toThrow("root.a");
+  expect(pool.jobs).toEqual([]);
+});
+
 test("small jobs are packed onto few GPU machines, so that a gang fits", async () => {
   const machines = machinesOf(4).map(({ name }) => ({ name, capacity: { vcore: 64, gpu: 8 } }));
   const { pool } = await open({ machines });
