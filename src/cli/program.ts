@@ -28,8 +28,8 @@ const workloads = `
 Workloads:
   philly       three days of a GPU cluster: 1,391 jobs, 48 nodes with 8 GPUs each (default)
   knavigator   a burst of 53 gangs on 32 nodes
-  FILE         a scenario, a job log or Kubernetes manifests, optionally gzipped; the format is
-               detected from the content`;
+  FILE         a scenario, a job log (Slurm sacct, SWF, CSV) or Kubernetes manifests, optionally
+               gzipped; the format is detected from the content`;
 
 const settings = `
 Settings (join several with +):
@@ -202,8 +202,8 @@ function addWorkloadOptions(command: Command): void {
     .optionsGroup("Job logs and manifests:")
     .option(
       "--nodes <nodes>",
-      "the cluster, such as 64xgpu=8,memory=512Gi (join node types with +), or the output of " +
-        "kubectl get nodes -o yaml",
+      "the cluster: a slurm.conf, the output of kubectl get nodes -o yaml, or node types joined " +
+        "by +, such as 64xgpu=8,memory=512Gi,rack:16 (16 nodes per rack)",
     )
     .option("--columns <mapping>", "table columns, such as submit=time,run=duration,gpu=num_gpus")
     .option("--run-time <duration>", "run time of each pod of a manifest");
