@@ -107,7 +107,8 @@ function describeOverall(change: Change | undefined): string {
   if (isInsignificant) return "the change in the mean wait is not significant";
   const percent = before < 1000 ? "" : ` (${Math.round((100 * Math.abs(mean)) / before)} %)`;
   const size = `${renderShortDuration(Math.abs(mean))}${percent}`;
-  return `the mean wait ${mean < 0 ? "falls" : "rises"} by ${size}${isSmall ? ", a small change" : ""}`;
+  const note = isSmall ? ", a small change" : "";
+  return `the mean wait ${mean < 0 ? "falls" : "rises"} by ${size}${note}`;
 }
 
 const maxListed = 2;
