@@ -29,7 +29,7 @@ rules:
     resources: [compositepodgroups, priorityclasses]
     verbs: [list, watch]
   - apiGroups: [scheduling.k8s.io]
-    resources: [podgroups/status]
+    resources: [podgroups/status, compositepodgroups/status]
     verbs: [patch]
   - apiGroups: [kai.scheduler]
     resources: [topologies]

@@ -71,6 +71,6 @@ function renderStart({ outcome, startsIn }: StatusWithStart, runTime: Millis | u
 const maxListed = 8;
 
 function renderPlaces(pods: readonly PodSchedulingStatus[]): string {
-  const places = pods.map(({ name, nodeName }) => `${name} on ${nodeName}`);
+  const places = pods.flatMap(({ name, nodeName }) => (nodeName ? `${name} on ${nodeName}` : []));
   return renderSome(places, maxListed);
 }

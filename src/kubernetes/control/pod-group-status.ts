@@ -1,5 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
-import type { ClusterBook } from "../mapping/cluster-book.js";
+import type { ClusterBook, Pod } from "../mapping/cluster-book.js";
+import { groupKey } from "../mapping/declarations/pod-group-spec.js";
 import { type PodGroupFacts, scheduledConditionOf } from "../mapping/read-pod-group.js";
 import type { WaitingPod } from "../mapping/waiting-pods.js";
 import { type Api, ApiError } from "./api.js";
@@ -33,8 +34,9 @@ export class PodGroupStatusWriter {
     }
     const writes: Promise<void>[] = [];
     for (const [key, group] of book.podGroups) {
-      if (group.format !== undefined || group.isScheduled) continue;
-      const condition = conditionOf(book, key, reasons);
+      if ((group.format !== undefined && group.format !== "composite") || group.isScheduled)
+        continue;
+      const condition = conditionOf(book, group, reasons);
       if (condition === undefined || !this.isDue(key, condition, now)) continue;
       if (writes.push(this.write(key, group, condition, now)) >= maxWritesPerCall) break;
     }
@@ -55,15 +57,17 @@ export class PodGroupStatusWriter {
   ): Promise<void> {
     const { apiVersion, namespace, name, uid } = group;
     const last = this.written.get(key);
+    const isComposite = group.format === "composite";
+    const plural = isComposite ? "compositepodgroups" : "podgroups";
     const isTransition = last?.status !== condition.status || last.message === "";
     const conditions = [
       {
-        type: scheduledConditionOf(apiVersion),
+        type: scheduledConditionOf(apiVersion, isComposite),
         ...condition,
         ...(isTransition && { lastTransitionTime: timeOf(now) }),
       },
     ];
-    const path = `/apis/${apiVersion}/namespaces/${namespace}/podgroups/${name}/status`;
+    const path = `/apis/${apiVersion}/namespaces/${namespace}/${plural}/${name}/status`;
     const contentType = "application/strategic-merge-patch+json";
     try {
       await this.api.request(
@@ -82,16 +86,37 @@ export class PodGroupStatusWriter {
   }
 }
 
+const scheduled: Condition = {
+  status: "True",
+  reason: "Scheduled",
+  message: "its minimum is bound",
+};
+
 function conditionOf(
   book: ClusterBook,
-  key: string,
+  group: PodGroupFacts,
   reasons: ReadonlyMap<string, string>,
 ): Condition | undefined {
-  const pods = [...book.podsByGroup.get(key)].map(({ facts }) => facts);
-  const bound = pods.filter(({ nodeName, isLeaving }) => nodeName !== null && !isLeaving);
-  if (bound.length >= (book.podGroups.get(key)?.gang?.taskGroups[0]?.minMember ?? 1)) {
-    return { status: "True", reason: "Scheduled", message: "the minimum number of pods is bound" };
-  }
-  const [message] = pods.flatMap(({ uid }) => reasons.get(uid) ?? []);
-  return message === undefined ? undefined : { status: "False", reason: "Unschedulable", message };
+  const { namespace, name, format, gang } = group;
+  const ofPod = ({ facts }: Pod): Condition | undefined => {
+    if (facts.nodeName !== null && !facts.isLeaving) return scheduled;
+    const message = reasons.get(facts.uid);
+    return message === undefined
+      ? undefined
+      : { status: "False", reason: "Unschedulable", message };
+  };
+  // A nested composite counts by its stored status, so that a cycle of parents cannot recurse.
+  const ofChild = (child: PodGroupFacts): Condition | undefined => {
+    if (child.isScheduled) return scheduled;
+    return child.format === "composite" ? undefined : conditionOf(book, child, reasons);
+  };
+  const members =
+    format === "composite"
+      ? [...book.podGroups.values()]
+          .filter((each) => each.parent === name && each.namespace === namespace)
+          .map(ofChild)
+      : [...book.podsByGroup.get(groupKey(namespace, name))].map(ofPod);
+  const count = members.filter((member) => member === scheduled).length;
+  if (count >= (gang?.taskGroups[0]?.minMember ?? 1)) return scheduled;
+  return members.find((member) => member?.status === "False");
 }

@@ -69,6 +69,11 @@ function outcomeOf(
 ): ApplicationStatus["outcome"] {
   const causes = pods.flatMap(({ waitsFor }) => waitsFor?.kind ?? []);
   if (causes.some((kind) => kind === "rejected" || kind === "unsupported")) return "refused";
-  if (causes.length > 0) return "waits";
-  return members.every(({ facts }) => facts.nodeName !== null) ? "runs" : "starts";
+  const isStarting = members.some(
+    ({ facts, held }) => facts.nodeName === null && held.as === "allocation",
+  );
+  // A gated extra member does not keep the others from starting.
+  if (pods.some(({ waitsFor }) => waitsFor !== null && !(isStarting && waitsFor === notConsidered)))
+    return "waits";
+  return isStarting ? "starts" : "runs";
 }

@@ -69,7 +69,7 @@ export function readPodGroup(object: PodGroupObject): PodGroupFacts {
     if (!(error instanceof InvalidObject)) throw error;
     faults.push(`The PodGroup has an invalid spec.${error.message}.`);
   }
-  const type = scheduledConditionOf(apiVersion);
+  const type = scheduledConditionOf(apiVersion, kind === "CompositePodGroup");
   return {
     namespace,
     name,
@@ -90,7 +90,8 @@ export function readPodGroup(object: PodGroupObject): PodGroupFacts {
 }
 
 /** The type of the condition that a scheduler sets on a native PodGroup. */
-export function scheduledConditionOf(apiVersion: string | undefined): string {
+export function scheduledConditionOf(apiVersion: string | undefined, isComposite: boolean): string {
+  if (isComposite) return "CompositePodGroupInitiallyScheduled";
   return apiVersion?.endsWith("/v1alpha2") ? "PodGroupScheduled" : "PodGroupInitiallyScheduled";
 }
 

@@ -1,0 +1,57 @@
+import { gzipSync } from "node:zlib";
+import { afterAll, expect, test } from "vitest";
+import { ganger } from "../../support/cli.js";
+import { Folder } from "../../support/folder.js";
+import type { Json } from "../bed/api.js";
+import {
+  claim,
+  inPodGroup,
+  inQueue,
+  nodes,
+  object,
+  pod,
+  podGroup,
+  pods,
+  queueFile,
+} from "../support/objects.js";
+
+const folder = new Folder();
+afterAll(() => folder.remove());
+const binaryData = { "queues.yaml.gz": gzipSync(queueFile).toString("base64") };
+
+function explain(...items: readonly Json[]) {
+  const files = {
+    nodes: { kind: "List", items: nodes("a1 b1") },
+    pods: { kind: "List", items },
+    queues: object("v1", "ConfigMap", "yunikorn-configs", { binaryData }),
+  };
+  return ganger(
+    "explain",
+    ...Object.entries(files).flatMap(([name, content]) => [
+      `--${name}`,
+      folder.file(name, JSON.stringify(content)),
+    ]),
+  );
+}
+
+test("the quotas of a compressed ConfigMap apply", () => {
+  expect(explain(...pods("x", 2, inQueue("small"))).stdout).toMatch(
+    /x-1" waits in queue root.small/,
+  );
+});
+
+test("a gang with a gated extra member starts, and ignored fields are reported", () => {
+  const gated = pod("extra", inPodGroup("g"), { spec: { schedulingGates: [{ name: "wait" }] } });
+  const { stdout, stderr } = explain(
+    podGroup("g", 2, { future: 1 }),
+    ...pods("x", 2, inPodGroup("g")),
+    gated,
+  );
+  expect(stdout).toMatch(/starts .*: x-0 on a1, x-1 on b1\./);
+  expect(stderr).toContain("spec.future is not supported");
+});
+
+test("an invalid storage object is a usage error that names the field", () => {
+  const { code, stderr } = explain(claim("data", "", { spec: { accessModes: "all" } }));
+  expect([code, stderr]).toEqual([2, expect.stringMatching(/data.*spec.accessModes/)]);
+});
