@@ -116,6 +116,8 @@ export class Replica {
     const writer = new StatusWriter(this.api, this.onFault);
     const groups = new PodGroupStatusWriter(this.api, this.onFault);
     while (!signal.aborted) {
+      while (this.shim.isBusy && !signal.aborted) await pauseFor(0, signal);
+      if (signal.aborted) return;
       const begin = performance.now();
       const waiting = this.listWaiting();
       const tookMs = performance.now() - begin;

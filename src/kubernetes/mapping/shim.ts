@@ -9,7 +9,7 @@ import type { Change } from "./apply-change.js";
 import { ClusterBook, type MappingSettings } from "./cluster-book.js";
 import { clusterHost } from "./cluster-host.js";
 import { toActions } from "./to-actions.js";
-import { nextReconcileAt, toRequests } from "./to-requests.js";
+import { nextReconcileAt, reconcileInSteps } from "./to-requests.js";
 
 /** Bounds on one call of the core, so that the caller can renew its lease in between. */
 const [requestsPerCall, stepsPerCall] = [2000, 200];
@@ -22,9 +22,9 @@ export class Shim {
   private current: SchedulerState;
   private coreWakeAt: Millis | null = null;
   private changes: Change[] = [];
-  /** Requests that the core has yet to receive. It schedules nothing until it has them all. */
-  private backlog: Request[] = [];
-  private isInterrupted = false;
+  /** The rest of a reaction that was interrupted. */
+  private reaction: Generator<readonly Action[] | undefined, void> | undefined;
+  private now: Millis = 0;
 
   constructor(settings: MappingSettings, config: SchedulerConfig) {
     this.book = new ClusterBook(settings);
@@ -44,12 +44,12 @@ export class Shim {
 
   /** Whether `react` was interrupted, so that the core lags behind the book. */
   get isBusy(): boolean {
-    return this.isInterrupted;
+    return this.reaction !== undefined;
   }
 
   /** When `react` must be called even if nothing changes; null: never. */
   get wakeAt(): Millis | null {
-    if (this.isInterrupted) return this.current.now;
+    if (this.isBusy || this.changes.length > 0) return this.now;
     const times = [this.coreWakeAt, nextReconcileAt(this.book)].filter((at) => at !== null);
     return times.length === 0 ? null : Math.min(...times);
   }
@@ -57,7 +57,7 @@ export class Shim {
   /**
    * Applies changes, lets time pass, and returns what must be done in the cluster.
    *
-   * @param shouldYield  polled between calls of the core; if true, the rest is due at `wakeAt`
+   * @param shouldYield  polled between steps; if true, the rest is due at `wakeAt`
    */
   react(
     changes: readonly Change[],
@@ -65,37 +65,44 @@ export class Shim {
     shouldYield = (): boolean => false,
   ): readonly Action[] {
     // The system clock may be set back, but the core's may not.
-    const at = Math.max(now, this.current.now);
-    const actions: (readonly Action[])[] = [];
+    this.now = Math.max(now, this.now);
     this.changes = this.changes.concat(changes);
-    if (!this.isInterrupted) this.reconcile(this.changes.splice(0), at);
+    const actions: (readonly Action[])[] = [];
+    this.reaction ??= this.run();
     do {
-      const requests = this.backlog.splice(0, requestsPerCall);
-      const isLoading = this.backlog.length > 0;
+      const { done, value } = this.reaction.next();
+      if (done) this.reaction = undefined;
+      else actions.push(value ?? []);
+    } while (this.reaction !== undefined && !shouldYield());
+    return actions.flat();
+  }
+
+  /** Changes that arrive during an interruption wait for the next reaction. */
+  private *run(): Generator<readonly Action[] | undefined, void> {
+    const { book } = this;
+    let requests = yield* reconcileInSteps(book, this.changes.splice(0), this.now);
+    do {
+      yield* this.send(requests);
+      requests = yield* reconcileInSteps(book, [], this.now);
+    } while (requests.length + book.actions.length > 0);
+  }
+
+  /** The core schedules nothing until it has received all requests. */
+  private *send(backlog: Request[]): Generator<readonly Action[], void> {
+    for (let more = true; more; ) {
+      const requests = backlog.splice(0, requestsPerCall);
+      const maxSteps = backlog.length > 0 ? 0 : stepsPerCall;
       const { state, response } = advance(
         this.current,
-        { requests, maxSteps: isLoading ? 0 : stepsPerCall },
-        at,
+        { requests, maxSteps },
+        this.now,
         this.host,
       );
       this.current = state;
       this.coreWakeAt = response.wakeAt;
       [this.book.partition] = state.partitions;
-      actions.push(toActions(this.book, response.effects));
-      // Changes that arrived during an interruption wait until the core has caught up.
-      this.isInterrupted =
-        isLoading ||
-        response.more ||
-        this.reconcile([], at) ||
-        (this.changes.length > 0 && this.reconcile(this.changes.splice(0), at));
-    } while (this.isInterrupted && !shouldYield());
-    return actions.flat();
-  }
-
-  /** Refills the backlog, and returns whether the core must be called again. */
-  private reconcile(changes: readonly Change[], now: Millis): boolean {
-    const { book } = this;
-    this.backlog = [...toRequests(book, changes, now)];
-    return this.backlog.length + changes.length + book.actions.length > 0;
+      more = backlog.length > 0 || response.more;
+      yield toActions(this.book, response.effects);
+    }
   }
 }

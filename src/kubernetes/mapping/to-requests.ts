@@ -18,9 +18,43 @@ export function toRequests(
   changes: readonly Change[],
   now: Millis,
 ): readonly Request[] {
+  const steps = reconcileInSteps(book, changes, now);
+  for (;;) {
+    const { done, value } = steps.next();
+    if (done) return value;
+  }
+}
+
+/** A computation of requests that pauses now and then, so that its caller can do other work. */
+export type Steps = Generator<undefined, Request[]>;
+
+const objectsPerStep = 2000;
+
+function* collect<Item>(
+  items: Iterable<Item>,
+  requestsOf: (item: Item) => readonly Request[],
+): Steps {
+  const requests: Request[] = [];
+  let count = 0;
+  for (const item of items) {
+    for (const request of requestsOf(item)) requests.push(request);
+    if (++count % objectsPerStep === 0) yield;
+  }
+  return requests;
+}
+
+/** `toRequests` in steps. Nothing else may change the book until it is done. */
+export function* reconcileInSteps(
+  book: ClusterBook,
+  changes: readonly Change[],
+  now: Millis,
+): Steps {
   const { dirty } = book;
   book.now = now;
-  for (const change of changes) applyChange(book, change, now);
+  for (const [i, change] of changes.entries()) {
+    applyChange(book, change, now);
+    if ((i + 1) % objectsPerStep === 0) yield;
+  }
   if (!knowsQueues(book)) return book.answers.splice(0);
   fireTimers(book);
   for (const namespace of dirty.composites) regroupComposites(book, namespace);
@@ -29,14 +63,14 @@ export function toRequests(
   const answers = book.answers.splice(0);
   // Unbound members of started gangs get a round of their own. After a restart in the middle of
   // binding, not even a pod of higher priority may take the capacity that was meant for them.
-  const started = reconcileApplications(
+  const started = yield* reconcileApplications(
     book,
     ({ hasStarted, state }) => hasStarted || state === "open",
   );
   const isLate = (pod: Pod) => isLateMember(book, pod);
   const hasLateMembers = [...dirty.pods].some(isLate);
-  const others = hasLateMembers ? [] : reconcileApplications(book, () => true);
-  const pods = reconcilePods(book, hasLateMembers ? isLate : () => true);
+  const others = hasLateMembers ? [] : yield* reconcileApplications(book, () => true);
+  const pods = yield* reconcilePods(book, hasLateMembers ? isLate : () => true);
   return [...answers, ...reconcileNodes(book), ...started, ...others, ...pods];
 }
 
@@ -72,21 +106,18 @@ function knowsQueues(book: ClusterBook): boolean {
   return true;
 }
 
-function reconcileApplications(
-  book: ClusterBook,
-  isDue: (app: Application) => boolean,
-): readonly Request[] {
-  return [...book.dirty.applications]
-    .filter(isDue)
-    .flatMap((app) => reconcileApplication(book, app));
+function reconcileApplications(book: ClusterBook, isDue: (app: Application) => boolean): Steps {
+  return collect([...book.dirty.applications].filter(isDue), (app) =>
+    reconcileApplication(book, app),
+  );
 }
 
 /** @param mayAsk  which pods may send their first ask now; the others stay dirty */
-function reconcilePods(book: ClusterBook, mayAsk: (pod: Pod) => boolean): readonly Request[] {
+function reconcilePods(book: ClusterBook, mayAsk: (pod: Pod) => boolean): Steps {
   const { pods } = book.dirty;
   const due = [...pods].filter((pod) => mayAsk(pod) || !needsAsk(book, pod));
   for (const pod of due) pods.delete(pod);
-  return due.flatMap((pod) => reconcilePod(book, pod));
+  return collect(due, (pod) => reconcilePod(book, pod));
 }
 
 function isLateMember(book: ClusterBook, pod: Pod): boolean {

@@ -1,5 +1,5 @@
 import { gzipSync } from "node:zlib";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { ganger } from "../../support/cli.js";
 import { Folder } from "../../support/folder.js";
 import type { Json } from "../bed/api.js";
@@ -16,7 +16,6 @@ import {
 } from "../support/objects.js";
 
 const folder = new Folder();
-afterAll(() => folder.remove());
 const binaryData = { "queues.yaml.gz": gzipSync(queueFile).toString("base64") };
 
 function explain(...items: readonly Json[]) {

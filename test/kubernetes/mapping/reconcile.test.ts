@@ -55,3 +55,13 @@ test("a deleted node is dropped with its last pod", () => {
   cluster.settle();
   expect([...cluster.book.nodes.keys()]).toEqual([]);
 });
+
+test("a start that takes several calls of the core binds nothing before it knows all pods", () => {
+  const cluster = aCluster();
+  const bound = { nodeName: "n1", schedulerName: "other" };
+  const others = Array.from({ length: 2500 }, (_, i) => aPod(`other-${i}`, "vcore=1", bound));
+  cluster.put(aPod("p", size), ...others, aPod("last", "vcore=6000", bound));
+  expect(cluster.react()).toEqual([]);
+  cluster.remove("uid-last");
+  expect(cluster.react()).toMatchObject([{ kind: "bind" }]);
+});

@@ -177,6 +177,6 @@ test("whenever the scheduler is killed, gangs are whole, quotas hold and nothing
       for (const each of steps) run.play(each);
       run.finish();
     }),
-    { numRuns: 200 },
+    { numRuns: Number(process.env["RUNS"] ?? 200) },
   );
 });

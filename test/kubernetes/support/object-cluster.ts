@@ -56,7 +56,7 @@ export class ObjectCluster {
       // Yielding after every call of the core must not change any result.
       const actions = this.shim.react(this.changes.splice(0), this.now, () => true);
       for (const action of actions) if (isWanted(this.shim.book, action)) this.execute(action);
-      if (this.changes.length > 0 || this.shim.isBusy) continue;
+      if (this.changes.length > 0 || this.shim.wakeAt === this.now) continue;
       if (this.now === end) return this;
       this.now = Math.min(end, this.shim.wakeAt ?? end);
     }
