@@ -7,10 +7,10 @@ import type { Input } from "./contract/input.js";
 import type { UpdateResponse } from "./contract/response.js";
 import { reconcileGangs } from "./flow/application/reconcile-gangs.js";
 import { runCycle } from "./flow/cycle/run-cycle.js";
-import { noteHeld, noteWaiting } from "./flow/cycle/waiting-notes.js";
+import { noteBlocked, noteWaiting } from "./flow/cycle/waiting-notes.js";
 import { applyRequests } from "./flow/request/apply-requests.js";
 import { fireTimers, nextDueAt } from "./flow/timers/fire-timers.js";
-import { keepIndex } from "./index/index-cache.js";
+import { cacheIndex } from "./index/index-cache.js";
 import { commit } from "./ledger/commit.js";
 import { openView } from "./ledger/open-view.js";
 import type { View } from "./ledger/view.js";
@@ -48,7 +48,7 @@ export function advance(
   const { requests = [], maxSteps = defaultMaxSteps, events: wantsEvents = false } = input;
 
   const view = openView(state, host, wantsEvents);
-  if (wantsEvents) noteHeld(view);
+  if (wantsEvents) noteBlocked(view);
   fireTimers(view, now);
   applyRequests(view, requests);
   const more = runCycle(view, maxSteps);
@@ -60,8 +60,8 @@ export function advance(
 export function finishCall(view: View, more: boolean): Advance {
   for (const partition of view.partitions) reconcileGangs(view, partition);
   const next = commit(view);
-  if (view.lookout !== null) view.index.lookouts.set(next, view.lookout);
-  keepIndex(next, view.index);
+  if (view.tracker !== null) view.index.blockTrackers.set(next, view.tracker);
+  cacheIndex(next, view.index);
 
   const effects = Object.freeze(view.effects);
   const ignored = Object.freeze(view.ignored);

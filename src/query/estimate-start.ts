@@ -1,6 +1,6 @@
 import type { Millis } from "../core/base/time.js";
 import type { HostCallbacks } from "../core/contract/host.js";
-import { findGangDemand } from "../core/index/course.js";
+import { findGangDemand } from "../core/index/asks/eligibility.js";
 import type { Application } from "../core/model/application/application.js";
 import { findPartition } from "../core/model/partition/partition.js";
 import type { SchedulerState } from "../core/model/state.js";

@@ -1,9 +1,9 @@
 import { optional } from "../core/base/optional.js";
 import type { HostCallbacks } from "../core/contract/host.js";
 import { findVictims } from "../core/flow/cycle/try-preemption.js";
-import { usesGangPreemption } from "../core/index/course.js";
-import type { Demand } from "../core/index/demand.js";
-import type { ApplicationEntry, Bundle, MemberEntry } from "../core/index/entries.js";
+import type { Demand } from "../core/index/asks/demand.js";
+import { usesGangPreemption } from "../core/index/asks/eligibility.js";
+import type { ApplicationEntry, AskSet, MemberEntry } from "../core/index/entries.js";
 import { isGuaranteedAgainst } from "../core/ledger/guarantees.js";
 import type { View } from "../core/ledger/view.js";
 import type { Obstacle } from "../core/model/obstacle.js";
@@ -16,7 +16,7 @@ import { findPosition } from "./explain/find-position.js";
 import { findRemedies } from "./explain/find-remedies.js";
 import { tallyNodes } from "./explain/tally-nodes.js";
 import { lookInto } from "./look-into.js";
-import { demandFor } from "./obstacles/describe-stop.js";
+import { demandFor } from "./obstacles/describe-failure.js";
 import { obstacleOf } from "./obstacles/find-obstacle.js";
 import { findLongRunning } from "./obstacles/reservations.js";
 
@@ -42,13 +42,13 @@ export function explain(
 ): Explanation | undefined {
   return lookInto(state, host, (view) => {
     const found = findAsk(view, question);
-    return found === undefined ? undefined : explainAsk(view, found.ask, found.bundle);
+    return found === undefined ? undefined : explainAsk(view, found.ask, found.askSet);
   });
 }
 
-function explainAsk(view: View, ask: MemberEntry, bundle: Bundle): Explanation {
+function explainAsk(view: View, ask: MemberEntry, askSet: AskSet): Explanation {
   const { app, shape } = ask;
-  const obstacle = obstacleOf(view, bundle, ask) ?? null;
+  const obstacle = obstacleOf(view, askSet, ask) ?? null;
   const others = obstacle === null ? [] : otherConsumers(app);
   const needsNodes = obstacle !== null && lacksNodes(obstacle);
   return Object.freeze({
@@ -89,7 +89,7 @@ function whyNoPreemption(
   if (!demand.asks.some(({ shape }) => shape.preemptionPolicy.allowPreemptOther))
     return "not-allowed";
   const preemptor = demand.asks.find(
-    ({ seekers }) => seekers !== null && seekers.soughtAt !== null,
+    ({ preemptorSet }) => preemptorSet !== null && preemptorSet.soughtAt !== null,
   );
   const outcome = preemptor && findVictims(view, preemptor);
   return typeof outcome === "string" && outcome !== "later" ? "no-victims" : undefined;

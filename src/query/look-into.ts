@@ -1,6 +1,6 @@
 import type { HostCallbacks } from "../core/contract/host.js";
-import { fileMoved } from "../core/index/file-application.js";
-import { keepIndex, peekIndex } from "../core/index/index-cache.js";
+import { reindexMarked } from "../core/index/asks/reindex.js";
+import { cacheIndex, peekIndex } from "../core/index/index-cache.js";
 import { openView } from "../core/ledger/open-view.js";
 import type { View } from "../core/ledger/view.js";
 import type { SchedulerState } from "../core/model/state.js";
@@ -19,10 +19,10 @@ export function lookInto<Answer>(
   const known = peekIndex(state);
   const view = openView(state, host);
   for (const partition of view.partitions) {
-    fileMoved(partition);
+    reindexMarked(partition);
     partition.waiting.requeue();
   }
   const found = answer(view);
-  keepIndex(state, known ?? view.index);
+  cacheIndex(state, known ?? view.index);
   return found;
 }

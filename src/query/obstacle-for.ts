@@ -17,6 +17,6 @@ export function obstacleFor(
 ): Obstacle | undefined {
   return lookInto(state, host, (view) => {
     const found = findAsk(view, question);
-    return found && obstacleOf(view, found.bundle, found.ask);
+    return found && obstacleOf(view, found.askSet, found.ask);
   });
 }

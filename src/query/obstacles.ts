@@ -1,17 +1,17 @@
 import { ascending, inOrder } from "../core/base/order.js";
 import type { HostCallbacks } from "../core/contract/host.js";
-import { Gatekeeper } from "../core/flow/cycle/gatekeeper.js";
-import { isStop, type Stop } from "../core/flow/cycle/stop.js";
+import { type Failure, isFailure } from "../core/flow/cycle/failure.js";
+import { GangAdmission } from "../core/flow/cycle/gang-admission.js";
 import { findVictims } from "../core/flow/cycle/try-preemption.js";
-import type { NoEviction } from "../core/flow/preemption/plan-preemption.js";
+import type { NoEviction } from "../core/flow/preemption/per-ask/plan-preemption.js";
 import type {
   ApplicationEntry,
-  Bundle,
+  AskSet,
   MemberEntry,
   PartitionEntry,
   QueueEntry,
 } from "../core/index/entries.js";
-import type { Seekers } from "../core/index/seekers.js";
+import type { PreemptorSet } from "../core/index/preemption/preemption-queue.js";
 import type { View } from "../core/ledger/view.js";
 import type { Obstacle } from "../core/model/obstacle.js";
 import type { SchedulerState } from "../core/model/state.js";
@@ -51,14 +51,14 @@ const byName = inOrder<WaitingAsk>(
 );
 
 function obstaclesIn(view: View, partition: PartitionEntry, leaf: QueueEntry): WaitingAsk[] {
-  const bundles = [...leaf.applications].flatMap((app) => [...app.bundles.values()]);
+  const askSets = [...leaf.applications].flatMap((app) => [...app.askSets.values()]);
   const common = findCommon(partition, leaf);
-  const held = common === undefined ? runStartGate(view, bundles, leaf) : new Map();
+  const held = common === undefined ? runStartGate(view, askSets, leaf) : new Map();
   const finder = new ObstacleFinder(view);
-  const known = new Map<Seekers, NoEviction | undefined>();
-  return bundles.flatMap((bundle) =>
-    [...bundle.asks].flatMap((ask) => {
-      const obstacle = common ?? finder.find(bundle, ask, held.get(bundle.app));
+  const known = new Map<PreemptorSet, NoEviction | undefined>();
+  return askSets.flatMap((askSet) =>
+    [...askSet.asks].flatMap((ask) => {
+      const obstacle = common ?? finder.find(askSet, ask, held.get(askSet.app));
       return obstacle === undefined ? [] : [nameOf(ask, obstacle, whyNoVictims(view, ask, known))];
     }),
   );
@@ -67,15 +67,15 @@ function obstaclesIn(view: View, partition: PartitionEntry, leaf: QueueEntry): W
 /** Repeats the failed victim search, once per set of equivalent preemptors. Source: C-94. */
 function whyNoVictims(
   view: View,
-  { seekers }: MemberEntry,
-  known: Map<Seekers, NoEviction | undefined>,
+  { preemptorSet }: MemberEntry,
+  known: Map<PreemptorSet, NoEviction | undefined>,
 ): NoEviction | undefined {
-  const first = seekers?.asks.first;
-  if (!seekers || !first || seekers.soughtAt === null) return undefined;
-  if (known.has(seekers)) return known.get(seekers);
+  const first = preemptorSet?.asks.first;
+  if (!preemptorSet || !first || preemptorSet.soughtAt === null) return undefined;
+  if (known.has(preemptorSet)) return known.get(preemptorSet);
   const answer = findVictims(view, first);
   const why = typeof answer === "string" ? answer : undefined;
-  known.set(seekers, why);
+  known.set(preemptorSet, why);
   return why;
 }
 
@@ -96,16 +96,16 @@ function nameOf(
 /** The result of the start gate for each gang, evaluated in scheduling order. */
 function runStartGate(
   view: View,
-  bundles: readonly Bundle[],
+  askSets: readonly AskSet[],
   leaf: QueueEntry,
-): ReadonlyMap<ApplicationEntry, Stop> {
-  const admission = new Gatekeeper(view);
-  const held = new Map<ApplicationEntry, Stop>();
-  const gangs = bundles.filter(isGated).sort(leaf.order);
-  for (const bundle of gangs) {
-    const outcome = admission.ask(bundle);
-    if (!isStop(outcome)) break;
-    if (!held.has(bundle.app)) held.set(bundle.app, outcome);
+): ReadonlyMap<ApplicationEntry, Failure> {
+  const admission = new GangAdmission(view);
+  const held = new Map<ApplicationEntry, Failure>();
+  const gangs = askSets.filter(isGated).sort(leaf.order);
+  for (const askSet of gangs) {
+    const outcome = admission.admit(askSet);
+    if (!isFailure(outcome)) break;
+    if (!held.has(askSet.app)) held.set(askSet.app, outcome);
   }
   return held;
 }

@@ -1,18 +1,18 @@
 import { ascending } from "../core/base/order.js";
 import type { HostCallbacks } from "../core/contract/host.js";
-import { findReservedHeadroom, reservationsInWay } from "../core/flow/reservation/backfill.js";
+import { blockingReservations, findReservedHeadroom } from "../core/flow/reservation/backfill.js";
 import { findOwnReservation } from "../core/flow/reservation/precedence.js";
-import { demandOfAsk } from "../core/index/demand.js";
+import { demandOfAsk } from "../core/index/asks/demand.js";
 import type { MemberEntry, PartitionEntry, QueueEntry } from "../core/index/entries.js";
-import { findStopped } from "../core/index/find-up.js";
-import type { ReservationEntry } from "../core/index/reservation-entry.js";
-import { accountName } from "../core/index/usage.js";
+import { findStopped } from "../core/index/queues/find-up.js";
+import { accountName } from "../core/index/queues/usage.js";
+import type { ReservationEntry } from "../core/index/reservations/reservation-entry.js";
 import type { View } from "../core/ledger/view.js";
 import type { Resources } from "../core/model/resources/resources.js";
 import type { SchedulerState } from "../core/model/state.js";
 import { cached } from "./cached.js";
 import { lookInto } from "./look-into.js";
-import { demandFor } from "./obstacles/describe-stop.js";
+import { demandFor } from "./obstacles/describe-failure.js";
 import { NewNodes, type NodeShape } from "./outstanding/new-nodes.js";
 import { PlannedUsage } from "./outstanding/planned-usage.js";
 import { type LeftOutReason, type Unit, unitsOf } from "./outstanding/units.js";
@@ -141,11 +141,13 @@ class Pass {
   private tryUnit({ asks: [first], minimum }: Unit): LeftOutReason | undefined {
     if (first === undefined) return undefined;
     const demand = minimum === undefined ? demandFor(first) : demandOfAsk(first);
-    const inWay = reservationsInWay(this.view, demand).filter((entry) => !this.served.has(entry));
+    const blocking = blockingReservations(this.view, demand).filter(
+      (entry) => !this.served.has(entry),
+    );
     const full =
-      this.usage.findFull(first.app, demand.total) ?? findReservedHeadroom(demand, inWay)?.account;
+      this.usage.findFull(first.app, demand.total) ?? findReservedHeadroom(demand, blocking)?.scope;
     if (full) return { kind: "held", at: accountName(full) };
-    if (this.newNodes?.place(demand, inWay) === false) return { kind: "no-shape" };
+    if (this.newNodes?.place(demand, blocking) === false) return { kind: "no-shape" };
     this.usage.take(first.app, demand.total);
     this.served.add(findOwnReservation(demand));
     return undefined;

@@ -106,7 +106,7 @@ function findWaits(
 
 function findWait(view: View, app: NamedApplication): WaitingAsk | undefined {
   const found = findAsk(view, app);
-  const obstacle = found && obstacleOf(view, found.bundle, found.ask);
+  const obstacle = found && obstacleOf(view, found.askSet, found.ask);
   if (found === undefined || obstacle === undefined) return undefined;
   const { key: allocationKey } = found.ask.shape;
   return Object.freeze({ ...app, allocationKey, obstacle: Object.freeze(obstacle) });

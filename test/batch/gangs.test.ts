@@ -197,7 +197,7 @@ describe("B-01, B-02 a declared gang", () => {
     },
   );
 
-  test("counts a placeholder towards its minimum, and is released if that is never replaced", () => {
+  test("counts a placeholder towards its minimum, and is released if it times out", () => {
     const cluster = new Cluster(nodesOf(3, 8));
     cluster.gang("g", "a", [[2, 8]], ofThree);
     const job = cluster.jobs.get("g");

@@ -5,8 +5,8 @@ import ts from "typescript";
 import { afterAll, describe, expect, test } from "vitest";
 import { main } from "../../src/cli/ganger.js";
 import { createProgram } from "../../src/cli/program.js";
-import { findShortage } from "../../src/core/ledger/accounts.js";
 import { buildIndex } from "../../src/core/ledger/build-index.js";
+import { findShortage } from "../../src/core/ledger/shortages.js";
 import { propertyNames } from "../../src/core/model/queue/properties.js";
 import { minus } from "../../src/core/model/resources/resources.js";
 import * as ganger from "../../src/index.js";
@@ -203,7 +203,7 @@ describe("Quotas and headroom", () => {
     const app = partition?.applications.get("imaging");
     if (app === undefined) throw new Error("there is no such application");
     const size = names.sizeOf(amounts(wanted ?? ""));
-    const full = placed === "no" ? findShortage(app, size)?.account : undefined;
+    const full = placed === "no" ? findShortage(app, size)?.scope : undefined;
     expect(full?.path ?? "").toBe(blockedBy);
   });
 });

@@ -4,7 +4,7 @@ import { advance } from "../../src/core/advance.js";
 import type { Request } from "../../src/core/contract/input.js";
 import { createState } from "../../src/core/create-state.js";
 import type { Application } from "../../src/core/model/application/application.js";
-import { isParked } from "../../src/core/model/application/ask.js";
+import { awaitsReplacement } from "../../src/core/model/application/ask.js";
 import { checkInvariants } from "../../src/core/model/invariants.js";
 import type { Partition } from "../../src/core/model/partition/partition.js";
 import type { SchedulerState } from "../../src/core/model/state.js";
@@ -213,7 +213,7 @@ class Recount {
 
   /** From its first allocation until it has neither allocations nor asks, or has to start anew. */
   private counts({ id, state, asks, allocations }: Application): boolean {
-    const startsAnew = state === "Accepted" && ![...asks.rows()].some(isParked);
+    const startsAnew = state === "Accepted" && ![...asks.rows()].some(awaitsReplacement);
     return allocations.size > 0 || (this.counting.has(id) && asks.size > 0 && !startsAnew);
   }
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { isParked } from "../../src/core/model/application/ask.js";
+import { awaitsReplacement } from "../../src/core/model/application/ask.js";
 import type { SchedulerState } from "../../src/core/model/state.js";
 import { missingConfirmations } from "../../src/testing/index.js";
 import { type Script, scripts } from "../reference/script.js";
@@ -11,7 +11,7 @@ test("L-10 to L-13 with a shim that answers, no placeholder and no replacement i
       const { applications } = atRest(script).partitions[0] ?? {};
       for (const { id, state, allocations, asks } of applications?.rows() ?? []) {
         const standing = [...allocations.rows()].filter(({ shape }) => shape.placeholder);
-        expect({ id, standing, parked: [...asks.rows()].filter(isParked) }).toEqual({
+        expect({ id, standing, parked: [...asks.rows()].filter(awaitsReplacement) }).toEqual({
           id,
           standing: [],
           parked: [],

@@ -1,6 +1,6 @@
 import type { HostCallbacks } from "../../src/core/contract/host.js";
 import type { Application } from "../../src/core/model/application/application.js";
-import { type Ask, isParked } from "../../src/core/model/application/ask.js";
+import { type Ask, awaitsReplacement } from "../../src/core/model/application/ask.js";
 import { availableOn, type Node } from "../../src/core/model/node/node.js";
 import type { Partition } from "../../src/core/model/partition/partition.js";
 import type { Choices } from "../../src/core/model/profile/profile.js";
@@ -43,7 +43,7 @@ class Look {
   ) {}
 
   findRoomFor(app: Application): string[] {
-    const pending = [...app.asks.rows()].filter((ask) => !isParked(ask));
+    const pending = [...app.asks.rows()].filter((ask) => !awaitsReplacement(ask));
     const placeholders = pending.filter(({ shape }) => shape.placeholder);
     // Only who does not run yet needs a place among those that may.
     if (app.state === "Accepted" && !haveAPlace(this.accounts)) return [];

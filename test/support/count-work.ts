@@ -1,10 +1,10 @@
 import { vi } from "vitest";
 import { emptyTable, type Table } from "../../src/core/base/table.js";
-import { Gatekeeper } from "../../src/core/flow/cycle/gatekeeper.js";
-import { Door } from "../../src/core/index/door.js";
-import { type IndexedNode, NodeIndex } from "../../src/core/index/node-index.js";
-import { OrderedList } from "../../src/core/index/ordered.js";
-import { holds } from "../../src/core/ledger/holds.js";
+import { GangAdmission } from "../../src/core/flow/cycle/gang-admission.js";
+import { OrderedList } from "../../src/core/index/collections/ordered.js";
+import { type IndexedNode, NodeIndex } from "../../src/core/index/nodes/node-index.js";
+import { WaitList } from "../../src/core/index/waiting/wait-list.js";
+import { quotaBlocks } from "../../src/core/ledger/quota-blocks.js";
 import type { Application } from "../../src/core/model/application/application.js";
 import type { SchedulerState } from "../../src/core/model/state.js";
 
@@ -29,8 +29,8 @@ export function countWork(play: () => void): Work {
   const work = { searches: 0, nodes: 0, gangs: 0, vain: 0, filed: 0, read: 0, told: 0 };
   const { firstFit } = NodeIndex.prototype;
   const { insert, remove, from, [Symbol.iterator]: walk } = OrderedList.prototype;
-  const { wait } = Door.prototype;
-  const { ask } = Gatekeeper.prototype;
+  const { wait } = WaitList.prototype;
+  const { admit } = GangAdmission.prototype;
   vi.spyOn(NodeIndex.prototype, "firstFit").mockImplementation(function (
     this: NodeIndex<IndexedNode>,
     size,
@@ -73,20 +73,23 @@ export function countWork(play: () => void): Work {
       yield item;
     }
   });
-  for (const hold of holds) {
-    const { isHeld } = hold;
-    vi.spyOn(hold, "isHeld").mockImplementation((ask) => {
+  for (const block of quotaBlocks) {
+    const { isBlocked } = block;
+    vi.spyOn(block, "isBlocked").mockImplementation((ask) => {
       work.told += 1;
-      return isHeld(ask);
+      return isBlocked(ask);
     });
   }
-  vi.spyOn(Door.prototype, "wait").mockImplementation(function (this: Door, ...stay) {
+  vi.spyOn(WaitList.prototype, "wait").mockImplementation(function (this: WaitList, ...stay) {
     work.vain += 1;
     wait.apply(this, stay);
   });
-  vi.spyOn(Gatekeeper.prototype, "ask").mockImplementation(function (this: Gatekeeper, bundle) {
+  vi.spyOn(GangAdmission.prototype, "admit").mockImplementation(function (
+    this: GangAdmission,
+    askSet,
+  ) {
     work.gangs += 1;
-    return ask.call(this, bundle);
+    return admit.call(this, askSet);
   });
   try {
     play();

@@ -1,5 +1,5 @@
 import type { HostCallbacks } from "../../src/core/contract/host.js";
-import { isParked } from "../../src/core/model/application/ask.js";
+import { awaitsReplacement } from "../../src/core/model/application/ask.js";
 import type { SchedulerState } from "../../src/core/model/state.js";
 import { obstacles, type WaitingAsk } from "../../src/query/obstacles.js";
 
@@ -8,7 +8,7 @@ export function pendingAsks({ partitions }: SchedulerState): string[] {
   return partitions
     .flatMap(({ name, applications }) =>
       [...applications.rows()].flatMap(({ id, asks }) =>
-        [...asks.rows()].filter((ask) => !isParked(ask)).map(({ key }) => [name, id, key]),
+        [...asks.rows()].filter((ask) => !awaitsReplacement(ask)).map(({ key }) => [name, id, key]),
       ),
     )
     .map((names) => JSON.stringify(names))

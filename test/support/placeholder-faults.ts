@@ -1,7 +1,7 @@
 import type { HostCallbacks } from "../../src/core/contract/host.js";
 import type { Allocation } from "../../src/core/model/application/allocation.js";
 import type { Application } from "../../src/core/model/application/application.js";
-import { type Ask, isParked } from "../../src/core/model/application/ask.js";
+import { type Ask, awaitsReplacement } from "../../src/core/model/application/ask.js";
 import type { Partition } from "../../src/core/model/partition/partition.js";
 import { isIdleState } from "../../src/core/model/profile/life-cycle.js";
 import type { Choices } from "../../src/core/model/profile/profile.js";
@@ -50,7 +50,7 @@ function freePlaceholders({ allocations }: Application): Allocation[] {
 }
 
 function pendingIn({ asks }: Application): Ask[] {
-  return [...asks.rows()].filter((ask) => !isParked(ask));
+  return [...asks.rows()].filter((ask) => !awaitsReplacement(ask));
 }
 
 /** G-21: while placeholders of an Accepted gang are asked for, its members wait. */

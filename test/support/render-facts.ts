@@ -1,6 +1,6 @@
 import { ascending, inOrder } from "../../src/core/base/order.js";
 import type { Application } from "../../src/core/model/application/application.js";
-import { isParked } from "../../src/core/model/application/ask.js";
+import { awaitsReplacement } from "../../src/core/model/application/ask.js";
 import { availableOn } from "../../src/core/model/node/node.js";
 import type { Partition } from "../../src/core/model/partition/partition.js";
 import type { AccountName } from "../../src/core/model/queue/account-name.js";
@@ -61,7 +61,7 @@ function groups(app: Application): readonly string[] {
 }
 
 function parked(app: Application): readonly string[] {
-  const keys = [...app.asks.rows()].filter(isParked).map((ask) => ask.key);
+  const keys = [...app.asks.rows()].filter(awaitsReplacement).map((ask) => ask.key);
   return keys.length === 0 ? [] : [`parked ${keys.sort().join(" ")}`];
 }
 

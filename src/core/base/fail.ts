@@ -1,6 +1,6 @@
 /** Throws if an internal invariant is broken, which is a bug in this library. */
-export function invariant(condition: boolean, promise: string): asserts condition {
-  if (!condition) throw new Error(`broken invariant: ${promise}`);
+export function invariant(condition: boolean, rule: string): asserts condition {
+  if (!condition) throw new Error(`broken invariant: ${rule}`);
 }
 
 /** Marks a branch that the types rule out. */
@@ -9,8 +9,8 @@ export function unreachable(value: never): never {
 }
 
 /** Asserts that a value is defined and returns it. */
-export function must<T>(value: T | undefined, promise: string): T {
-  if (value === undefined) throw new Error(`broken invariant: ${promise}`);
+export function must<T>(value: T | undefined, rule: string): T {
+  if (value === undefined) throw new Error(`broken invariant: ${rule}`);
   return value;
 }
 

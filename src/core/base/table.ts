@@ -1,7 +1,7 @@
+import { Leaf } from "./collision-tree.js";
 import { invariant } from "./fail.js";
 import { hashOf } from "./hash.js";
 import { Change, dropRow, findLeaf, putRow, type Trie, Walk } from "./trie.js";
-import { Leaf } from "./twig.js";
 
 /** An immutable map from strings to rows. Every change returns a new table. */
 export interface Table<Row> {

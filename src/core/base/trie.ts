@@ -1,4 +1,4 @@
-import { dropLeaf, Leaf, type Leaves, leafFor, putLeaf, Twig } from "./twig.js";
+import { CollisionTree, dropLeaf, Leaf, type Leaves, leafFor, putLeaf } from "./collision-tree.js";
 
 /**
  * The hash trie inside a table. Each branch consumes five hash bits, top bits first, so iteration
@@ -40,7 +40,7 @@ export function findLeaf<Row>(
     if (!isTaken(node.map, slot)) return undefined;
     node = node.children[indexOf(node.map, slot)];
   }
-  if (node instanceof Twig) node = leafFor(node, key);
+  if (node instanceof CollisionTree) node = leafFor(node, key);
   return node !== undefined && node.hash === hash && node.key === key ? node : undefined;
 }
 

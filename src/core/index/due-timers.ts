@@ -1,5 +1,5 @@
 import { firingOrder, type Timer, type TimerKind } from "../model/timer/timer.js";
-import { OrderedList } from "./ordered.js";
+import { OrderedList } from "./collections/ordered.js";
 
 /** Armed timers in firing order, all together and those of each kind. */
 export class DueTimers {

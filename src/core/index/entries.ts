@@ -21,31 +21,31 @@ import type { Queue, QueueSettings } from "../model/queue/queue.js";
 import type { QueueState } from "../model/queue/queue-state.js";
 import type { Amounts, Size, TypeNames } from "../model/resources/amounts.js";
 import type { Resources } from "../model/resources/resources.js";
-import type { Ceilings } from "../model/resources/share.js";
+import type { QuotaAmounts } from "../model/resources/share.js";
 import type { SchedulerState } from "../model/state.js";
 import type { Timer } from "../model/timer/timer.js";
 import type { ApplicationRank } from "../policy/application-order.js";
-import type { Alarm } from "./alarms.js";
-import type { HolderCandidate, HolderCandidates } from "./candidates.js";
-import type { Door } from "./door.js";
+import type { ActiveList, AskClass, StartGate } from "./asks/ask-class.js";
+import type { GangState } from "./asks/gang-state.js";
+import type { BlockingResource } from "./capacity.js";
+import type { OrderedList } from "./collections/ordered.js";
+import type { PriorityCount } from "./collections/priority-count.js";
 import type { DueTimers } from "./due-timers.js";
-import type { ExpectedEnds } from "./expected-ends.js";
-import type { GangState } from "./gang-state.js";
-import type { Gate, Line, Work } from "./line.js";
-import type { Lookout } from "./lookout.js";
 import type { NamedTypes } from "./named-types.js";
-import type { EmptyCluster, NodePool } from "./node-pool.js";
-import type { OrderedList } from "./ordered.js";
-import type { PriorityCount } from "./priority-count.js";
-import type { ReservationEntry } from "./reservation-entry.js";
-import type { Reservations } from "./reservations.js";
-import type { Scarce } from "./scarcity.js";
-import type { Search, Seekers } from "./seekers.js";
-import type { NodeSite, PartitionSites } from "./sites.js";
-import type { Tenants } from "./tenants.js";
-import type { UsageHistory } from "./usage-history.js";
-import type { WaitingAsks } from "./waiting-asks.js";
-import type { WaitingQueues } from "./waiting-queues.js";
+import type { EmptyCluster, NodePool } from "./nodes/node-pool.js";
+import type { NodeSite, PartitionSites } from "./nodes/sites.js";
+import type { LeafVictims } from "./preemption/leaf-victims.js";
+import type { PreemptionQueue, PreemptorSet } from "./preemption/preemption-queue.js";
+import type { UsageHistory } from "./queues/usage-history.js";
+import type { WaitingQueues } from "./queues/waiting-queues.js";
+import type { ExpectedEnds } from "./reservations/expected-ends.js";
+import type { HolderCandidate, HolderCandidates } from "./reservations/holder-candidates.js";
+import type { ReservationEntry } from "./reservations/reservation-entry.js";
+import type { Reservations } from "./reservations/reservations.js";
+import type { BlockTracker } from "./waiting/block-tracker.js";
+import type { ReservationDeadline } from "./waiting/deadlines.js";
+import type { WaitList } from "./waiting/wait-list.js";
+import type { WaitingAsks } from "./waiting/waiting-asks.js";
 
 /**
  * Entries are the mutable, linked form of the state's rows, with numeric totals. They are a cache
@@ -53,20 +53,20 @@ import type { WaitingQueues } from "./waiting-queues.js";
  */
 interface Entry {
   /** Dirty: its row must be rebuilt at the next commit. */
-  touched: boolean;
+  isDirty: boolean;
 }
 
 type Mutable<Row> = { -readonly [Field in keyof Row]: Row[Field] };
 
 /** A member's status, which determines the totals that it counts in. */
-export type Place = "pending" | "parked" | "allocated" | "gone";
+export type MemberStatus = "pending" | "replacing" | "allocated" | "removed";
 
 /** One member: an ask, or the allocation that came of it. */
 export interface MemberEntry extends Entry {
   readonly app: ApplicationEntry;
   readonly shape: MemberShape;
   size: Size;
-  place: Place;
+  status: MemberStatus;
   /** Its node, if allocated. */
   node: NodeEntry | null;
   /** Its reservation, replacement or nominated node. */
@@ -74,17 +74,17 @@ export interface MemberEntry extends Entry {
   /** When its last reservation expired. */
   gaveUpAt: Millis | null;
   /** Whether it is old enough to reserve a node. */
-  isRipe: boolean;
+  mayReserve: boolean;
   /** When it last preempted; null: never. */
   preemptedAt: Millis | null;
   /** When its last search for victims failed; null: never. */
   soughtAt: Millis | null;
   /** Its preemptor set, if it may preempt. */
-  seekers: Seekers | null;
+  preemptorSet: PreemptorSet | null;
   /** Its reservation deadline. */
-  alarm: Alarm | null;
+  deadline: ReservationDeadline | null;
   /** The claim of the ask that preempts or replaces it. */
-  makesRoomFor: ClaimEntry | null;
+  releasedFor: ClaimEntry | null;
   released: TerminationType | null;
   releasedAt: Millis | null;
   order: number;
@@ -93,7 +93,7 @@ export interface MemberEntry extends Entry {
   /** Which table has its row, as last written. */
   written: "asks" | "allocations" | null;
   /** Its ask set; null while it is skipped because of its node filter. */
-  bundle: Bundle | null;
+  askSet: AskSet | null;
   /** Its last node filter key; empty if it has none or it is not known yet. */
   conditions: string;
   /** Its cached form for host callbacks. */
@@ -116,16 +116,16 @@ export interface ClaimEntry {
 }
 
 /** Whether a pending ask is too young to reserve, eligible for a reservation, or has one. */
-export type AskStanding = "fresh" | "ripe" | "claim" | "nominated";
+export type ReservationStatus = "fresh" | "eligible" | "claim" | "nominated";
 
 /** An ask set: equivalent pending asks of one application. Only the first is tried. */
-export interface Bundle {
+export interface AskSet {
   readonly app: ApplicationEntry;
   /** Unique in its application. */
   readonly key: string;
   readonly size: Size;
   readonly placeholder: boolean;
-  readonly standing: AskStanding;
+  readonly reservationStatus: ReservationStatus;
   /** The only node that they can run on; null: any. */
   readonly requiredNode: NodeID | null;
   /** The task group of real members; null: none. */
@@ -134,9 +134,9 @@ export interface Bundle {
   readonly conditions: string;
   readonly asks: OrderedList<MemberEntry>;
   /** Their ask class; null while their application makes them ineligible. */
-  line: Line | null;
+  askClass: AskClass | null;
   /** Whether it awaits reindexing, and so is in no class. */
-  isLoose: boolean;
+  isUnindexed: boolean;
 }
 
 /** The placeholders of one task group. */
@@ -149,29 +149,29 @@ export interface GroupEntry extends Entry {
   /** The replaceable placeholders, by allocation order, then key. */
   readonly free: OrderedList<MemberEntry>;
   /** Why its members cannot be placed normally; null if they can. */
-  hold: "takeover" | "confirmation" | null;
+  hold: "replacement" | "confirmation" | null;
   /** The pending members. */
-  readonly bundles: Set<Bundle>;
+  readonly askSets: Set<AskSet>;
 }
 
 /** A quota scope: the usage and limits of a queue, or of one user or group in it. */
-export interface Account extends Entry {
+export interface QuotaScope extends Entry {
   readonly kind: "queue" | "user" | "group";
   /** The queue. */
   readonly path: string;
   /** The maximum per type; null: unlimited. Source: Q-79, Q-186. */
-  readonly max: Ceilings | null;
+  readonly max: QuotaAmounts | null;
   /** True for root, where a type that no node has is unavailable. */
   readonly isCluster: boolean;
   readonly allocated: Amounts;
   /** The quota reserved for started gangs. Source: G-20. */
-  readonly owed: Amounts;
+  readonly gangReserved: Amounts;
   /** How many of its applications are Starting. Counted at leaves. */
   starting: number;
   /** The wait lists, by blocking resource. */
-  readonly doors: Map<Scarce, Door>;
+  readonly waitLists: Map<BlockingResource, WaitList>;
   /** The occupied application slots: running applications and Accepted ones with allocations. */
-  placesTaken: number;
+  slotsTaken: number;
   /** The number of application slots; 0: unlimited. Source: Q-91, Q-189. */
   readonly maxApplications: number;
   /** Set aside for preemptors that wait for their victims. Root has none: its nodes do. */
@@ -189,11 +189,11 @@ export interface ApplicationEntry extends Entry {
   readonly partition: PartitionEntry;
   readonly queue: QueueEntry;
   /** Its quota scopes: queues from the leaf up, its user, its group, and root last. */
-  accounts: readonly Account[];
+  scopes: readonly QuotaScope[];
   /** The usage of its user and group at each of these queues. */
   usages: readonly UsageEntry[];
   /** The limit key. Applications with equal keys are subject to the same user and group limits. */
-  payer: string;
+  limitKey: string;
   /** The announced size of its gang. */
   readonly gang: Size;
   /** The announced size, less withdrawn and timed-out asks. */
@@ -203,7 +203,7 @@ export interface ApplicationEntry extends Entry {
   reservation: ReservationEntry | null;
   candidate: HolderCandidate | null;
   nominatedCount: number;
-  gone: boolean;
+  isRemoved: boolean;
   readonly pending: Amounts;
   readonly allocated: Amounts;
   readonly allocatedPlaceholder: Amounts;
@@ -211,26 +211,26 @@ export interface ApplicationEntry extends Entry {
   /** The sum of its pending placeholder asks. */
   readonly placeholdersAsked: Amounts;
   /** The quota reserved for the rest of its gang. Source: G-20. */
-  owed: Amounts;
+  gangReserved: Amounts;
   pendingCount: number;
   pendingPlaceholders: number;
-  parkedCount: number;
+  replacingCount: number;
   realCount: number;
   placeholderCount: number;
   readonly members: Map<string, MemberEntry>;
-  readonly bundles: Map<string, Bundle>;
+  readonly askSets: Map<string, AskSet>;
   /** The ask sets that await reindexing. */
-  readonly loose: Bundle[];
+  readonly unindexed: AskSet[];
   /** Its eligibility flags when it was last indexed. */
-  stance: number;
+  eligibilityFlags: number;
   /** Whether it must be reindexed before the next lookup. */
-  moved: boolean;
+  needsReindex: boolean;
   readonly groups: Map<string, GroupEntry>;
   readonly priorities: PriorityCount;
   /** Its sort keys in its leaf; null while nothing is pending. */
   rank: ApplicationRank | null;
-  readonly touchedMembers: MemberEntry[];
-  readonly touchedGroups: GroupEntry[];
+  readonly dirtyMembers: MemberEntry[];
+  readonly dirtyGroups: GroupEntry[];
   /** The tables as last committed. */
   asks: Table<Ask>;
   allocations: Table<Allocation>;
@@ -238,7 +238,7 @@ export interface ApplicationEntry extends Entry {
 }
 
 /** A queue with the totals and pending asks of its subtree. */
-export interface QueueEntry extends Account {
+export interface QueueEntry extends QuotaScope {
   readonly kind: "queue";
   settings: QueueSettings;
   readonly parent: QueueEntry | null;
@@ -247,11 +247,11 @@ export interface QueueEntry extends Account {
   /** The children with pending asks, in scheduling order. */
   readonly waiting: WaitingQueues<QueueEntry>;
   state: QueueState;
-  gone: boolean;
-  max: Ceilings | null;
-  guaranteed: Ceilings | null;
+  isRemoved: boolean;
+  max: QuotaAmounts | null;
+  guaranteed: QuotaAmounts | null;
   /** The maximum that its share is measured against; null: none. Source: Q-100. */
-  fairMax: Ceilings | null;
+  fairMax: QuotaAmounts | null;
   maxApplications: number;
   readonly pending: Amounts;
   /** The resources of victims that are still terminating. Source: C-225. */
@@ -280,16 +280,16 @@ export interface QueueEntry extends Account {
   /** What never-preemptible members hold here and below; null until there is one. */
   neverPreempt: Map<ApplicationEntry, Amounts> | null;
   /** The order of a leaf's ask sets: by application, then by first ask. */
-  readonly order: Order<Bundle>;
+  readonly order: Order<AskSet>;
   /** Its ask classes by key, active or waiting. */
-  readonly lines: Map<string, Line>;
+  readonly askClasses: Map<string, AskClass>;
   /** The active lists of the stages: reserved asks, replacements and ordinary placements. */
-  readonly claim: Work;
-  readonly takeover: Work;
-  readonly placement: Work;
-  readonly gate: Gate;
+  readonly claim: ActiveList;
+  readonly replacement: ActiveList;
+  readonly placement: ActiveList;
+  readonly gate: StartGate;
   /** A leaf's victim candidates; null until first needed. */
-  tenants: Tenants | null;
+  leafVictims: LeafVictims | null;
   /** Of a leaf, built on first use: its allocations by cost, its applications by rank. */
   victims: readonly MemberEntry[] | null;
   candidates: HolderCandidates | null;
@@ -308,7 +308,7 @@ export interface NodeEntry extends Entry {
   foreign: Table<Resources>;
   readonly occupied: Amounts;
   schedulable: boolean;
-  gone: boolean;
+  isRemoved: boolean;
   /** Placed here, or held here. */
   readonly members: Set<MemberEntry>;
   /** The reservations on this node, which exclude other asks. */
@@ -323,13 +323,13 @@ export interface NodeEntry extends Entry {
 }
 
 /** A user's or group's usage in a queue's subtree. */
-export interface UsageEntry extends Account {
+export interface UsageEntry extends QuotaScope {
   readonly kind: "user" | "group";
   /** The key of its row. */
   readonly key: string;
   readonly name: string;
   /** How many active applications it has there, whether they count or not. */
-  sharers: number;
+  applicationCount: number;
 }
 
 /** A partition with all its entries. */
@@ -353,7 +353,7 @@ export interface PartitionEntry {
   /** The resource types in node weights and configured quotas. */
   readonly configuredTypes: NamedTypes;
   /** The resource types in gangs, members and dynamic queues' quotas. */
-  readonly inventedTypes: NamedTypes;
+  readonly requestedTypes: NamedTypes;
   readonly nodes: Map<string, NodeEntry>;
   /** The node of each foreign allocation, by key. */
   readonly foreign: Map<string, NodeEntry>;
@@ -368,7 +368,7 @@ export interface PartitionEntry {
   readonly profile: Profile;
   readonly choices: Choices;
   /** The preemption queue. */
-  readonly search: Search;
+  readonly preemptionQueue: PreemptionQueue;
   readonly waiting: WaitingAsks;
   /** Null after the nodes have changed. */
   emptyCluster: EmptyCluster | null;
@@ -386,7 +386,7 @@ export interface PartitionEntry {
   /** Records an event; null if events were not requested. Source: C-231. */
   note: ((event: EventNote) => void) | null;
   /** Whether it has dirty entries. */
-  touched: boolean;
+  isDirty: boolean;
   readonly dirty: DirtyEntries;
 }
 
@@ -405,12 +405,12 @@ export interface DirtyEntries {
 export interface Index {
   readonly names: TypeNames;
   /** The number of resource types and the sequence number when it was built. */
-  readonly typesAtFirst: number;
-  readonly sequenceAtFirst: number;
+  readonly initialTypeCount: number;
+  readonly initialSequence: number;
   /** Ascending by name. */
   readonly partitions: readonly PartitionEntry[];
   /** The callback whose keys group its asks, if any. */
   conditionsOf: HostCallbacks["conditionsOf"];
   /** The blocked-ask tracker of the current state, if events were requested. */
-  readonly lookouts: WeakMap<SchedulerState, Lookout>;
+  readonly blockTrackers: WeakMap<SchedulerState, BlockTracker>;
 }

@@ -20,21 +20,21 @@ export function peekIndex(state: SchedulerState): Index | undefined {
 }
 
 /** Caches an index for its new state, unless it is due for a rebuild. */
-export function keepIndex(state: SchedulerState, index: Index): void {
-  if (!isLaden(index, state)) indexes.set(state, index);
+export function cacheIndex(state: SchedulerState, index: Index): void {
+  if (!needsRebuild(index, state)) indexes.set(state, index);
 }
 
 /**
  * Whether the index is due for a rebuild. Unused resource types slow every row, so it is rebuilt
  * once most types may be unused and enough requests have passed to amortize the cost.
  */
-function isLaden(
-  { names, typesAtFirst, sequenceAtFirst, partitions }: Index,
+function needsRebuild(
+  { names, initialTypeCount, initialSequence, partitions }: Index,
   { sequence }: SchedulerState,
 ): boolean {
-  const fresh = names.count - 2 * typesAtFirst;
+  const fresh = names.count - 2 * initialTypeCount;
   if (fresh <= 16) return false;
-  return fresh > 1000 || sequence - sequenceAtFirst > sum(partitions.map(sizeOf));
+  return fresh > 1000 || sequence - initialSequence > sum(partitions.map(sizeOf));
 }
 
 /** The number of entries, as a measure of the rebuild cost. */

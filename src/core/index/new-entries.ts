@@ -8,9 +8,13 @@ import type { QueueSettings } from "../model/queue/queue.js";
 import { type Amounts, addTo, type Size, type TypeNames } from "../model/resources/amounts.js";
 import type { Quota } from "../model/resources/quota.js";
 import { amountOf, typesOf } from "../model/resources/resources.js";
-import type { Ceilings } from "../model/resources/share.js";
+import type { QuotaAmounts } from "../model/resources/share.js";
 import { applicationOrder } from "../policy/application-order.js";
-import { bundleOrder, claimOrder, placeholderOrder } from "./bundle.js";
+import { ActiveList, markActive, StartGate } from "./asks/ask-class.js";
+import { askSetOrder, claimOrder, placeholderOrder } from "./asks/ask-set.js";
+import { GangState } from "./asks/gang-state.js";
+import { OrderedList } from "./collections/ordered.js";
+import { noPriority, PriorityCount } from "./collections/priority-count.js";
 import type {
   ApplicationEntry,
   GroupEntry,
@@ -19,13 +23,9 @@ import type {
   PartitionEntry,
   QueueEntry,
 } from "./entries.js";
-import { GangState } from "./gang-state.js";
-import { Gate, noteWork, Work } from "./line.js";
-import { OrderedList } from "./ordered.js";
-import { noPriority, PriorityCount } from "./priority-count.js";
-import { noReservations } from "./reservations.js";
-import { NodeSite } from "./sites.js";
-import { WaitingQueues } from "./waiting-queues.js";
+import { NodeSite } from "./nodes/sites.js";
+import { WaitingQueues } from "./queues/waiting-queues.js";
+import { noReservations } from "./reservations/reservations.js";
 
 /** A node without members. */
 export function newNode(names: TypeNames, row: Omit<Node, "allocated" | "occupied">): NodeEntry {
@@ -41,13 +41,13 @@ export function newNode(names: TypeNames, row: Omit<Node, "allocated" | "occupie
     foreign,
     occupied,
     schedulable,
-    gone: false,
+    isRemoved: false,
     members: new Set(),
     claims: new Set(),
     nominated: null,
     ordinal: 0,
     isUnsorted: false,
-    touched: false,
+    isDirty: false,
   };
   return Object.assign(node, { site: new NodeSite(node) });
 }
@@ -60,31 +60,31 @@ export function newQueue(
   parent: QueueEntry | null,
 ): QueueEntry {
   const rankOrder = applicationOrder(settings, choices);
-  const order = bundleOrder(rankOrder);
-  const notePlacement = () => noteWork(queue, "placement");
+  const order = askSetOrder(rankOrder);
+  const notePlacement = () => markActive(queue, "placement");
   const queue: QueueEntry = {
     kind: "queue",
     settings,
     path: settings.path,
     isCluster: parent === null,
     maxApplications: settings.maxApplications,
-    placesTaken: 0,
+    slotsTaken: 0,
     nominated: [],
     reservations: noReservations,
     parent,
     children: [],
     waiting: new WaitingQueues(settings),
     state: "Active",
-    gone: false,
-    max: ceilingsOf(names, settings.max),
-    guaranteed: ceilingsOf(names, settings.guaranteed),
+    isRemoved: false,
+    max: quotaAmountsOf(names, settings.max),
+    guaranteed: quotaAmountsOf(names, settings.guaranteed),
     fairMax: null,
     allocated: [],
     pending: [],
     preempting: [],
     evictions: null,
     reclaiming: [],
-    owed: [],
+    gangReserved: [],
     running: 0,
     starting: 0,
     pendingCount: 0,
@@ -96,18 +96,18 @@ export function newQueue(
     usageHistory: null,
     pendingJobs: 0,
     neverPreempt: null,
-    doors: new Map(),
+    waitLists: new Map(),
     order,
-    lines: new Map(),
-    claim: new Work(claimOrder, () => noteWork(queue, "claim")),
-    takeover: new Work(order, () => noteWork(queue, "takeover")),
-    placement: new Work(order, notePlacement),
-    gate: new Gate(order, notePlacement),
-    tenants: null,
+    askClasses: new Map(),
+    claim: new ActiveList(claimOrder, () => markActive(queue, "claim")),
+    replacement: new ActiveList(order, () => markActive(queue, "replacement")),
+    placement: new ActiveList(order, notePlacement),
+    gate: new StartGate(order, notePlacement),
+    leafVictims: null,
     victims: null,
     candidates: null,
     rankOrder,
-    touched: false,
+    isDirty: false,
   };
   if (parent !== null) insertChild(parent.children, queue);
   return queue;
@@ -116,9 +116,9 @@ export function newQueue(
 /** Replaces a queue's settings, except for its application order. */
 export function setSettings(names: TypeNames, queue: QueueEntry, settings: QueueSettings): void {
   queue.settings = settings;
-  queue.max = ceilingsOf(names, settings.max);
+  queue.max = quotaAmountsOf(names, settings.max);
   queue.maxApplications = settings.maxApplications;
-  queue.guaranteed = ceilingsOf(names, settings.guaranteed);
+  queue.guaranteed = quotaAmountsOf(names, settings.guaranteed);
 }
 
 /** An application without members or quota scopes. */
@@ -134,8 +134,8 @@ export function newApplication(
     submission,
     partition,
     queue,
-    accounts: [],
-    payer: "",
+    scopes: [],
+    limitKey: "",
     usages: [],
     life: { ...life },
     gang,
@@ -144,29 +144,29 @@ export function newApplication(
     reservation: null,
     candidate: null,
     nominatedCount: 0,
-    gone: false,
+    isRemoved: false,
     pending: [],
     allocated: [],
     allocatedPlaceholder: [],
     placeholdersPlaced: [],
     placeholdersAsked: [],
-    owed: [],
+    gangReserved: [],
     pendingCount: 0,
     pendingPlaceholders: 0,
-    parkedCount: 0,
+    replacingCount: 0,
     realCount: 0,
     placeholderCount: 0,
     members: new Map(),
-    bundles: new Map(),
-    loose: [],
-    stance: 0,
-    moved: false,
+    askSets: new Map(),
+    unindexed: [],
+    eligibilityFlags: 0,
+    needsReindex: false,
     groups: new Map(),
     priorities: new PriorityCount(),
     rank: null,
-    touched: false,
-    touchedMembers: [],
-    touchedGroups: [],
+    isDirty: false,
+    dirtyMembers: [],
+    dirtyGroups: [],
     asks: emptyTable(),
     allocations: emptyTable(),
     taskGroups: emptyTable(),
@@ -181,26 +181,26 @@ export function newMember(app: ApplicationEntry, shape: MemberShape, size: Size)
     app,
     shape,
     size,
-    place: "gone",
+    status: "removed",
     node: null,
     claim: null,
     gaveUpAt: null,
     preemptedAt: null,
     soughtAt: null,
-    seekers: null,
-    isRipe: false,
-    alarm: null,
-    makesRoomFor: null,
+    preemptorSet: null,
+    mayReserve: false,
+    deadline: null,
+    releasedFor: null,
     released: null,
     releasedAt: null,
     order: 0,
     placedAt: 0,
     placeholderCreatedAt: null,
     written: null,
-    bundle: null,
+    askSet: null,
     conditions: "",
     asked: null,
-    touched: false,
+    isDirty: false,
   };
 }
 
@@ -210,8 +210,8 @@ export function newGroup(group: TaskGroup): GroupEntry {
     ...group,
     free: new OrderedList(placeholderOrder),
     hold: null,
-    bundles: new Set(),
-    touched: false,
+    askSets: new Set(),
+    isDirty: false,
   };
 }
 
@@ -227,9 +227,9 @@ function insertChild(children: QueueEntry[], queue: QueueEntry): void {
 }
 
 /** Converts a quota to interned types. */
-export function ceilingsOf(names: TypeNames, quota: Quota | null): Ceilings | null {
+export function quotaAmountsOf(names: TypeNames, quota: Quota | null): QuotaAmounts | null {
   if (quota === null) return null;
-  const ceilings: (number | undefined)[] = [];
-  for (const type of typesOf(quota.max)) ceilings[names.numberOf(type)] = amountOf(quota.max, type);
-  return ceilings;
+  const amounts: (number | undefined)[] = [];
+  for (const type of typesOf(quota.max)) amounts[names.numberOf(type)] = amountOf(quota.max, type);
+  return amounts;
 }

@@ -1,76 +1,81 @@
 import { must } from "../base/fail.js";
 import type { Millis } from "../base/time.js";
-import { delist, enlist, offerPlaceholder, withdrawPlaceholder } from "../index/bundle.js";
+import {
+  addToAskSet,
+  offerPlaceholder,
+  removeFromAskSet,
+  withdrawPlaceholder,
+} from "../index/asks/ask-set.js";
+import { markScopesFreed, refreshFreedNode } from "../index/capacity.js";
 import type {
   ClaimEntry,
   MemberEntry,
+  MemberStatus,
   NodeEntry,
   PartitionEntry,
-  Place,
   QueueEntry,
 } from "../index/entries.js";
-import { refreshShare } from "../index/fair-base.js";
-import { easeAccounts, refreshPlace } from "../index/scarcity.js";
-import { enterNode, leaveNode } from "../index/sites.js";
+import { enterNode, leaveNode } from "../index/nodes/sites.js";
+import { refreshShare } from "../index/queues/fair-base.js";
 import type { TerminationType } from "../model/application/allocation.js";
 import { type Amounts, addTo, type Size, takeFrom } from "../model/resources/amounts.js";
 import { refreshCounted } from "./count-state.js";
 import { countNeverPreempt } from "./never-preempt.js";
 import { noteClaims } from "./notes.js";
 import { endReservation, updateReservations } from "./reservations.js";
-import { groupOf, touchMember, touchNode, touchQueue, touchUsage } from "./view.js";
+import { groupOf, markMemberDirty, markNodeDirty, markQueueDirty, markUsageDirty } from "./view.js";
 
 /** The target status of a member. */
-export interface Standing {
-  readonly place: Place;
+export interface MemberPosition {
+  readonly status: MemberStatus;
   readonly node: NodeEntry | null;
   /** The capacity held for it, if it is not allocated. */
   readonly claim: ClaimEntry | null;
 }
 
 /** Removed from every total. */
-export const gone: Standing = { place: "gone", node: null, claim: null };
+export const removed: MemberPosition = { status: "removed", node: null, claim: null };
 
 /** Pending, without a reservation. */
-export const pending: Standing = { place: "pending", node: null, claim: null };
+export const pending: MemberPosition = { status: "pending", node: null, claim: null };
 
 /** Placed on a node. */
-export function allocatedOn(node: NodeEntry): Standing {
-  return { place: "allocated", node, claim: null };
+export function allocatedOn(node: NodeEntry): MemberPosition {
+  return { status: "allocated", node, claim: null };
 }
 
 /**
  * Unallocated, with capacity held. An ask awaiting replacement does not count as pending. Source:
  * G-38.
  */
-export function claiming(claim: ClaimEntry): Standing {
-  return { place: claim.kind === "takeover" ? "parked" : "pending", node: null, claim };
+export function claiming(claim: ClaimEntry): MemberPosition {
+  return { status: claim.kind === "takeover" ? "replacing" : "pending", node: null, claim };
 }
 
 /**
  * Changes a member's status and updates the totals of its application, queues, user, group, node
  * and partition. This is also where its claim is created or ended. Source: I-01 to I-09, I-16.
  */
-export function moveMember(member: MemberEntry, to: Standing): void {
-  const { app, place: before, claim: ended } = member;
+export function moveMember(member: MemberEntry, to: MemberPosition): void {
+  const { app, status: before, claim: ended } = member;
   const left = siteOf(member);
-  unfile(member);
+  unindexMember(member);
   count(member, takeFrom, -1);
   if (member.claim !== null) setClaim(member, null);
-  member.place = to.place;
+  member.status = to.status;
   member.node = to.node;
   if (to.claim !== null) setClaim(member, to.claim);
   count(member, addTo, 1);
-  file(member);
+  indexMember(member);
   refreshCounted(app);
   const reached = siteOf(member);
   if (left !== null) refreshNode(app.partition, left);
   if (reached !== null && reached !== left) refreshNode(app.partition, reached);
-  if (before === "allocated" || before === "parked" || ended?.nominated) easeAccounts(app);
+  if (before === "allocated" || before === "replacing" || ended?.nominated) markScopesFreed(app);
   if (before === "allocated" && left !== null) updateReservations(member, left, -1);
   if (to.node !== null) updateReservations(member, to.node, 1);
   if (holdsAmount(ended) || holdsAmount(to.claim)) app.partition.reservations.invalidateAll();
-  touchAround(member);
+  markOwnersDirty(member);
   if (app.partition.note !== null) noteClaims(member, ended);
 }
 
@@ -78,15 +83,15 @@ export function moveMember(member: MemberEntry, to: Standing): void {
 export function resizeMember(member: MemberEntry, size: Size): void {
   const { app } = member;
   const node = siteOf(member);
-  unfile(member);
+  unindexMember(member);
   count(member, takeFrom, -1);
   member.size = size;
   count(member, addTo, 1);
-  file(member);
+  indexMember(member);
   if (node !== null) refreshNode(app.partition, node);
   if (node !== null) app.partition.reservations.invalidateAll();
-  easeAccounts(app);
-  touchAround(member);
+  markScopesFreed(app);
+  markOwnersDirty(member);
 }
 
 /** Notes that the core has asked for the release of an allocation. It stays counted. */
@@ -98,13 +103,13 @@ export function markReleased(member: MemberEntry, type: TerminationType, now: Mi
   if (partition.choices.gangPreemption) member.releasedAt = now;
   track(member, 1);
   if (type !== "PLACEHOLDER_REPLACED") partition.reservations.invalidateAll();
-  touchMember(member);
+  markMemberDirty(member);
   if (isPreempted(member)) countPreempting(member, addTo);
 }
 
 /** Whether an allocation is a terminating victim. */
-function isPreempted({ place, released }: MemberEntry): boolean {
-  return place === "allocated" && released === "PREEMPTED_BY_SCHEDULER";
+function isPreempted({ status, released }: MemberEntry): boolean {
+  return status === "allocated" && released === "PREEMPTED_BY_SCHEDULER";
 }
 
 /** Adds a member to all its totals (`one` is 1) or subtracts it (-1). */
@@ -113,9 +118,9 @@ export function count(
   change: (totals: Amounts, size: Size) => void,
   one: 1 | -1,
 ): void {
-  if (member.place === "pending") countPending(member, change, one);
-  if (member.place === "parked") member.app.parkedCount += one;
-  if (member.place === "allocated") countAllocated(member, change, one);
+  if (member.status === "pending") countPending(member, change, one);
+  if (member.status === "replacing") member.app.replacingCount += one;
+  if (member.status === "allocated") countAllocated(member, change, one);
   if (member.shape.preemptionPolicy.neverPreempt) countNeverPreempt(member, change);
   const node = countedOn(member);
   if (node !== null) change(node.allocated, member.size);
@@ -123,8 +128,7 @@ export function count(
   member.app.nominatedCount += one;
   node.nominated ??= [];
   change(node.nominated, member.size);
-  for (const account of member.app.accounts)
-    if (!account.isCluster) change(account.nominated, member.size);
+  for (const scope of member.app.scopes) if (!scope.isCluster) change(scope.nominated, member.size);
 }
 
 /** The node whose usage includes a member: its own, or the target of its replacement. */
@@ -139,7 +143,7 @@ function holdsAmount(claim: ClaimEntry | null): boolean {
 /** Counts a member for its gang and, once it is allocated, among the expected ends. */
 function track(member: MemberEntry, one: 1 | -1): void {
   member.app.gangState?.count(member, one);
-  if (member.place === "allocated") member.app.partition.ends.count(member, one);
+  if (member.status === "allocated") member.app.partition.ends.count(member, one);
 }
 
 /** A member's node, or the node that holds capacity for it. */
@@ -148,35 +152,35 @@ function siteOf({ node, claim }: MemberEntry): NodeEntry | null {
 }
 
 /** Indexes a member in its ask set, task group and node. */
-export function file(member: MemberEntry): void {
+export function indexMember(member: MemberEntry): void {
   track(member, 1);
-  if (member.place === "pending") {
+  if (member.status === "pending") {
     const { reservations } = member.app.partition;
     reservations.oldestAskAt = Math.min(reservations.oldestAskAt, member.shape.createdAt);
-    enlist(member);
-    member.app.partition.waiting.alarms.set(member);
-    member.app.partition.search.enter(member);
+    addToAskSet(member);
+    member.app.partition.waiting.deadlines.set(member);
+    member.app.partition.preemptionQueue.enter(member);
   }
   if (isFreePlaceholder(member)) offerPlaceholder(groupOf(member), member);
-  if (member.place === "allocated") {
-    member.app.queue.tenants?.enter(member);
+  if (member.status === "allocated") {
+    member.app.queue.leafVictims?.enter(member);
     member.app.queue.victims = null;
   }
   const node = countedOn(member);
   if (node !== null) enterNode(member, node);
 }
 
-function unfile(member: MemberEntry): void {
+function unindexMember(member: MemberEntry): void {
   track(member, -1);
-  if (member.place === "pending") {
+  if (member.status === "pending") {
     if (member.app.reservation?.row.allocationKey === member.shape.key) endReservation(member.app);
-    delist(member);
-    member.app.partition.waiting.alarms.clear(member);
-    member.app.partition.search.leave(member);
+    removeFromAskSet(member);
+    member.app.partition.waiting.deadlines.clear(member);
+    member.app.partition.preemptionQueue.leave(member);
   }
   if (isFreePlaceholder(member)) withdrawPlaceholder(groupOf(member), member);
-  if (member.place === "allocated") {
-    member.app.queue.tenants?.leave(member);
+  if (member.status === "allocated") {
+    member.app.queue.leafVictims?.leave(member);
   }
   const node = countedOn(member);
   if (node !== null) leaveNode(member, node);
@@ -191,28 +195,28 @@ function setClaim(ask: MemberEntry, claim: ClaimEntry | null): void {
     claim ?? ask.claim ?? undefined,
     "there is a claim",
   );
-  if (nominated) ask.isRipe = false;
+  if (nominated) ask.mayReserve = false;
   else if (kind !== "takeover") {
     const { claimed } = ask.app.partition.nodeIndex;
     if (claim === null) {
       node?.claims.delete(ask);
       if (node?.claims.size === 0) claimed.delete(node);
-      ask.app.partition.waiting.forUnreservedNode.open(0);
+      ask.app.partition.waiting.forUnreservedNode.requeueUpTo(0);
     } else {
       node?.claims.add(ask);
       if (node !== null) claimed.add(node);
-      ask.isRipe = false;
+      ask.mayReserve = false;
     }
   }
   for (const member of releases) {
-    member.makesRoomFor = claim;
-    touchMember(member);
+    member.releasedFor = claim;
+    markMemberDirty(member);
   }
   ask.claim = claim;
 }
 
 function isFreePlaceholder(member: MemberEntry): boolean {
-  return member.place === "allocated" && member.shape.placeholder && member.released === null;
+  return member.status === "allocated" && member.shape.placeholder && member.released === null;
 }
 
 function countPending(
@@ -257,7 +261,7 @@ function countAllocated(
     change(app.allocated, size);
   }
   if (isPreempted(member)) countPreempting(member, change);
-  for (const account of app.accounts) change(account.allocated, size);
+  for (const scope of app.scopes) change(scope.allocated, size);
   for (let queue: QueueEntry | null = app.queue; queue !== null; queue = queue.parent) {
     refreshShare(queue);
   }
@@ -270,20 +274,20 @@ function countPreempting(
 ): void {
   for (let queue: QueueEntry | null = app.queue; queue !== null; queue = queue.parent) {
     change(queue.preempting, size);
-    touchQueue(app.partition, queue);
+    markQueueDirty(app.partition, queue);
   }
 }
 
 function refreshNode(partition: PartitionEntry, node: NodeEntry): void {
-  if (!node.gone) refreshPlace(partition, node);
-  touchNode(partition, node);
+  if (!node.isRemoved) refreshFreedNode(partition, node);
+  markNodeDirty(partition, node);
 }
 
-function touchAround(member: MemberEntry): void {
+function markOwnersDirty(member: MemberEntry): void {
   const { app } = member;
-  touchMember(member);
-  touchUsage(app);
+  markMemberDirty(member);
+  markUsageDirty(app);
   for (let queue: QueueEntry | null = app.queue; queue !== null; queue = queue.parent) {
-    touchQueue(app.partition, queue);
+    markQueueDirty(app.partition, queue);
   }
 }

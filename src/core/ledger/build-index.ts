@@ -1,10 +1,11 @@
 import { must } from "../base/fail.js";
 import { compare } from "../base/order.js";
 import { emptyTable, type Table } from "../base/table.js";
-import { setPause } from "../index/alarms.js";
-import { refreshHold } from "../index/bundle.js";
-import { findGangDemand } from "../index/course.js";
-import { demandOfAsk } from "../index/demand.js";
+import { refreshHold } from "../index/asks/ask-set.js";
+import { demandOfAsk } from "../index/asks/demand.js";
+import { findGangDemand } from "../index/asks/eligibility.js";
+import type { GangState } from "../index/asks/gang-state.js";
+import { markForReindex } from "../index/asks/reindex.js";
 import { DueTimers } from "../index/due-timers.js";
 import type {
   ApplicationEntry,
@@ -15,18 +16,17 @@ import type {
   PartitionEntry,
   QueueEntry,
 } from "../index/entries.js";
-import { ExpectedEnds } from "../index/expected-ends.js";
-import { refreshFairBase } from "../index/fair-base.js";
-import { noteApplication } from "../index/file-application.js";
-import type { GangState } from "../index/gang-state.js";
 import { NamedTypes } from "../index/named-types.js";
 import { newApplication, newGroup, newMember, newNode, newQueue } from "../index/new-entries.js";
-import { NodePool } from "../index/node-pool.js";
-import { ReservationEntry } from "../index/reservation-entry.js";
-import { Reservations } from "../index/reservations.js";
-import { Search } from "../index/seekers.js";
-import { chargeGroup } from "../index/usage.js";
-import { WaitingAsks } from "../index/waiting-asks.js";
+import { NodePool } from "../index/nodes/node-pool.js";
+import { PreemptionQueue } from "../index/preemption/preemption-queue.js";
+import { refreshFairBase } from "../index/queues/fair-base.js";
+import { chargeGroup } from "../index/queues/usage.js";
+import { ExpectedEnds } from "../index/reservations/expected-ends.js";
+import { ReservationEntry } from "../index/reservations/reservation-entry.js";
+import { Reservations } from "../index/reservations/reservations.js";
+import { setBackoff } from "../index/waiting/deadlines.js";
+import { WaitingAsks } from "../index/waiting/waiting-asks.js";
 import type { Allocation } from "../model/application/allocation.js";
 import { type Application, lifeOf } from "../model/application/application.js";
 import type { Ask } from "../model/application/ask.js";
@@ -40,12 +40,12 @@ import { type Amounts, addTo, TypeNames } from "../model/resources/amounts.js";
 import type { SchedulerState } from "../model/state.js";
 import { nodeScore, type Weights } from "../policy/node-order/index.js";
 import { acceleratorScore } from "../policy/node-order/pack-accelerators.js";
-import { refreshOwed } from "./accounts.js";
-import { claiming, count, file, pending } from "./bookkeeping.js";
+import { joinApplication, registerApplication } from "./applications.js";
+import { claiming, count, indexMember, pending } from "./bookkeeping.js";
 import { countState, setCounted } from "./count-state.js";
-import { enroll, joinApplication } from "./enroll.js";
 import { loadUsageHistories } from "./past-usage.js";
 import { countQueue } from "./queues.js";
+import { refreshGangReserved } from "./shortages.js";
 import { clearTimer } from "./timers.js";
 
 /** Builds the index from a state, linking every entry and recomputing every total. */
@@ -56,10 +56,10 @@ export function buildIndex(state: SchedulerState): Index {
     loadUsageHistories(partition, row, state.now);
     return partition;
   });
-  const { sequence: sequenceAtFirst } = state;
-  const typesAtFirst = names.count;
-  const [conditionsOf, lookouts] = [undefined, new WeakMap()];
-  return { names, partitions, conditionsOf, lookouts, typesAtFirst, sequenceAtFirst };
+  const { sequence: initialSequence } = state;
+  const initialTypeCount = names.count;
+  const [conditionsOf, blockTrackers] = [undefined, new WeakMap()];
+  return { names, partitions, conditionsOf, blockTrackers, initialTypeCount, initialSequence };
 }
 
 function buildPartition(names: TypeNames, profile: Profile, row: Partition): PartitionEntry {
@@ -79,8 +79,8 @@ function buildPartition(names: TypeNames, profile: Profile, row: Partition): Par
   for (const node of partition.nodes.values()) partition.nodeIndex.insert(node);
   for (const timer of row.timers.rows()) partition.due.insert(timer);
   refreshFairBase(partition);
-  for (const app of partition.applications.values()) noteApplication(app);
-  forgetTouched(partition);
+  for (const app of partition.applications.values()) markForReindex(app);
+  clearDirty(partition);
   for (const each of reservationsIn(row, profile.timing)) buildReservation(names, partition, each);
   return partition;
 }
@@ -111,10 +111,10 @@ function buildGang(app: ApplicationEntry, gang: GangState, { gang: status }: App
 }
 
 /** The rows already contain these totals. */
-function forgetTouched(partition: PartitionEntry): void {
-  for (const queue of partition.dirty.queues) queue.touched = false;
+function clearDirty(partition: PartitionEntry): void {
+  for (const queue of partition.dirty.queues) queue.isDirty = false;
   partition.dirty.queues.length = 0;
-  partition.touched = false;
+  partition.isDirty = false;
 }
 
 function bare(names: TypeNames, profile: Profile, row: Partition): PartitionEntry {
@@ -147,7 +147,7 @@ function bare(names: TypeNames, profile: Profile, row: Partition): PartitionEntr
     queuesWithHistory: new Set(),
     dynamicQueues: 0,
     configuredTypes: new NamedTypes(types),
-    inventedTypes: new NamedTypes(),
+    requestedTypes: new NamedTypes(),
     nodes,
     foreign: new Map(),
     nodeIndex: new NodePool(score, types),
@@ -160,7 +160,7 @@ function bare(names: TypeNames, profile: Profile, row: Partition): PartitionEntr
     due: new DueTimers(),
     profile,
     choices: profile.choices,
-    search: new Search(row.changedAt, profile.timing.preemptionRetry),
+    preemptionQueue: new PreemptionQueue(row.changedAt, profile.timing.preemptionRetry),
     waiting: new WaitingAsks(),
     reservations: new Reservations(),
     ends: new ExpectedEnds(nodes),
@@ -170,7 +170,7 @@ function bare(names: TypeNames, profile: Profile, row: Partition): PartitionEntr
     sites: null,
     note: null,
     emptyCluster: null,
-    touched: false,
+    isDirty: false,
     dirty: { queues: [], timers: new Set(), nodes: [], applications: [], users: [], groups: [] },
   };
 }
@@ -192,7 +192,7 @@ function buildApplication(names: TypeNames, partition: PartitionEntry, row: Appl
   const queue = must(partition.queues.get(row.submission.queue), "an application has its queue");
   const life = { ...lifeOf(row), counted: false, pausedUntil: null };
   const app = newApplication(names, partition, queue, row.submission, life);
-  enroll(names, app);
+  registerApplication(names, app);
   chargeGroup(names, app, row.group);
   const { asks, allocations, taskGroups } = row;
   Object.assign(app, { asks, allocations, taskGroups });
@@ -201,12 +201,12 @@ function buildApplication(names: TypeNames, partition: PartitionEntry, row: Appl
   countState(app, 1);
   if (row.counted) setCounted(app, true);
   if (row.impatientSince !== null) partition.reservations.starvingGangs += 1;
-  setPause(app, row.pausedUntil);
+  setBackoff(app, row.pausedUntil);
   for (const group of row.taskGroups.rows()) app.groups.set(group.name, newGroup(group));
   for (const allocation of row.allocations.rows()) buildAllocation(names, app, allocation);
   for (const ask of row.asks.rows()) buildAsk(names, app, ask);
   for (const group of app.groups.values()) refreshHold(app, group);
-  refreshOwed(app);
+  refreshGangReserved(app);
   if (app.gangState !== null) buildGang(app, app.gangState, row);
 }
 
@@ -256,8 +256,8 @@ function linkClaims({ applications }: PartitionEntry, row: Application): void {
     for (const { applicationID, allocationKey } of claimed?.releases ?? []) {
       const member = applications.get(applicationID)?.members.get(allocationKey);
       const victim = must(member, "whoever is to go for a claim is a member");
-      victim.makesRoomFor = must(claim ?? undefined, "an ask that is built has its claim");
-      victim.makesRoomFor.releases.push(victim);
+      victim.releasedFor = must(claim ?? undefined, "an ask that is built has its claim");
+      victim.releasedFor.releases.push(victim);
     }
   }
 }
@@ -265,7 +265,7 @@ function linkClaims({ applications }: PartitionEntry, row: Application): void {
 function stand(member: MemberEntry): void {
   joinApplication(member);
   count(member, addTo, 1);
-  file(member);
+  indexMember(member);
 }
 
 function weightsOf(names: TypeNames, sort: NodeSort): Weights {

@@ -1,5 +1,5 @@
+import { couldHold } from "../index/capacity.js";
 import type { ClaimEntry, MemberEntry, NodeEntry } from "../index/entries.js";
-import { couldHold } from "../index/scarcity.js";
 import { claiming, moveMember, pending } from "./bookkeeping.js";
 import type { View } from "./view.js";
 
@@ -31,7 +31,7 @@ export function giveUpClaim(view: View, claim: ClaimEntry): void {
 }
 
 /** Ends the reservations of asks that can no longer fit the node. Source: C-69. */
-export function endVainClaims(node: NodeEntry): void {
+export function endUselessClaims(node: NodeEntry): void {
   for (const { claim, size } of [...node.claims]) {
     if (claim !== null && !couldHold(node, size)) endClaim(claim);
   }

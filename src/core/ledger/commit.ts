@@ -27,13 +27,13 @@ import type { View } from "./view.js";
 /** Builds the next state from the dirty entries. Returns the same state if there are none. */
 export function commit(view: View): SchedulerState {
   const { state, now, sequence } = view;
-  const isTouched = view.partitions.some((partition) => partition.touched);
-  if (!isTouched && state.now === now && state.sequence === sequence) return state;
+  const hasDirtyEntries = view.partitions.some((partition) => partition.isDirty);
+  if (!hasDirtyEntries && state.now === now && state.sequence === sequence) return state;
   const writePartitions = () =>
     view.partitions.map((partition, i) => {
-      partition.search.dateChange(now);
+      partition.preemptionQueue.recordChange(now);
       const base = must(state.partitions[i], "index and state have the same partitions");
-      return partition.touched ? partitionRow(base, partition, view.names) : base;
+      return partition.isDirty ? partitionRow(base, partition, view.names) : base;
     });
   const { profile, checksum } = state;
   view.state = Object.freeze({
@@ -41,14 +41,14 @@ export function commit(view: View): SchedulerState {
     sequence,
     profile,
     checksum,
-    partitions: isTouched ? Object.freeze(writePartitions()) : state.partitions,
+    partitions: hasDirtyEntries ? Object.freeze(writePartitions()) : state.partitions,
   });
   return view.state;
 }
 
 /** A partition's row, including the rows of its dirty entries. */
 function partitionRow(base: Partition, partition: PartitionEntry, names: TypeNames): Partition {
-  partition.touched = false;
+  partition.isDirty = false;
   return Object.freeze({
     name: partition.name,
     state: partition.state,
@@ -59,15 +59,15 @@ function partitionRow(base: Partition, partition: PartitionEntry, names: TypeNam
     total: partition.capacity,
     allocationCount: partition.allocationCount,
     placeholderCount: partition.placeholderCount,
-    changedAt: partition.search.changedAt,
+    changedAt: partition.preemptionQueue.changedAt,
     ...partition.reservations.rows,
     applications: writeApplications(base.applications, partition, names),
     queues: writeEach(base.queues, partition.dirty.queues, (queue, edit) => {
-      if (queue.gone) edit.delete(queue.path);
+      if (queue.isRemoved) edit.delete(queue.path);
       else edit.set(queue.path, queueRow(names, queue));
     }),
     nodes: writeEach(base.nodes, partition.dirty.nodes, (node, edit) => {
-      if (node.gone) edit.delete(node.id);
+      if (node.isRemoved) edit.delete(node.id);
       else edit.set(node.id, nodeRow(names, node));
     }),
     finished: partition.finished,
@@ -86,71 +86,71 @@ function writeApplications(
 ): Table<Application> {
   return writeEach(table, partition.dirty.applications, (app, edit) => {
     writeMembers(app);
-    app.taskGroups = writeEach(app.taskGroups, app.touchedGroups, (group, groups) => {
+    app.taskGroups = writeEach(app.taskGroups, app.dirtyGroups, (group, groups) => {
       groups.set(group.name, groupRow(group));
     });
-    if (app.gone) edit.delete(app.submission.id);
+    if (app.isRemoved) edit.delete(app.submission.id);
     else edit.set(app.submission.id, applicationRow(names, app));
   });
 }
 
 /** A member is in one table at a time: an ask until it is placed, then an allocation. */
 function writeMembers(app: ApplicationEntry): void {
-  if (app.touchedMembers.length === 0) return;
+  if (app.dirtyMembers.length === 0) return;
   const tables = { asks: app.asks.edit(), allocations: app.allocations.edit() };
-  for (const member of app.touchedMembers) {
+  for (const member of app.dirtyMembers) {
     const { key } = member.shape;
     const table = tableOf(member);
     if (member.written !== null && member.written !== table) tables[member.written].delete(key);
     if (table === "asks") tables.asks.set(key, askRow(member));
     if (table === "allocations") tables.allocations.set(key, allocationRow(member));
     member.written = table;
-    member.touched = false;
+    member.isDirty = false;
   }
-  app.touchedMembers.length = 0;
+  app.dirtyMembers.length = 0;
   app.asks = tables.asks.done();
   app.allocations = tables.allocations.done();
 }
 
-function tableOf({ place }: MemberEntry): MemberEntry["written"] {
-  if (place === "gone") return null;
-  return place === "allocated" ? "allocations" : "asks";
+function tableOf({ status }: MemberEntry): MemberEntry["written"] {
+  if (status === "removed") return null;
+  return status === "allocated" ? "allocations" : "asks";
 }
 
 /** A user or group without usage or counted applications has no row. Source: Q-203. */
-function writeUsages(table: Table<Usage>, touched: UsageEntry[], names: TypeNames): Table<Usage> {
-  return writeEach(table, touched, (usage, edit) => {
-    if (isEmpty(usage.allocated) && usage.placesTaken === 0) edit.delete(usage.key);
+function writeUsages(table: Table<Usage>, isDirty: UsageEntry[], names: TypeNames): Table<Usage> {
+  return writeEach(table, isDirty, (usage, edit) => {
+    if (isEmpty(usage.allocated) && usage.slotsTaken === 0) edit.delete(usage.key);
     else edit.set(usage.key, usageRow(names, usage));
   });
 }
 
 function writeTimers(table: Table<Timer>, partition: PartitionEntry): Table<Timer> {
   const { timers } = partition;
-  const touchedTimers = partition.dirty.timers;
-  if (touchedTimers.size === 0) return table;
+  const dirtyTimers = partition.dirty.timers;
+  if (dirtyTimers.size === 0) return table;
   const edit = table.edit();
-  for (const key of touchedTimers) {
+  for (const key of dirtyTimers) {
     const timer = timers.get(key);
     if (timer === undefined) edit.delete(key);
     else edit.set(key, timer);
   }
-  touchedTimers.clear();
+  dirtyTimers.clear();
   return edit.done();
 }
 
 /** Writes the rows of dirty entries to a table and marks them clean. */
-function writeEach<Row, E extends { touched: boolean }>(
+function writeEach<Row, E extends { isDirty: boolean }>(
   table: Table<Row>,
-  touched: E[],
+  isDirty: E[],
   put: (entry: E, edit: { set(key: string, row: Row): void; delete(key: string): void }) => void,
 ): Table<Row> {
-  if (touched.length === 0) return table;
+  if (isDirty.length === 0) return table;
   const edit = table.edit();
-  for (const entry of touched) {
-    entry.touched = false;
+  for (const entry of isDirty) {
+    entry.isDirty = false;
     put(entry, edit);
   }
-  touched.length = 0;
+  isDirty.length = 0;
   return edit.done();
 }

@@ -1,27 +1,27 @@
+import { markScopesFreed } from "../index/capacity.js";
 import type { ApplicationEntry, QueueEntry } from "../index/entries.js";
-import { easeAccounts } from "../index/scarcity.js";
 import { isRunningState } from "../model/profile/life-cycle.js";
-import { touchQueue, touchUsage } from "./view.js";
+import { markQueueDirty, markUsageDirty } from "./view.js";
 
 /**
  * Adds an application to, or removes it from, its queues' running and slot counts. Source: I-25,
  * Q-92, Q-93.
  */
 export function countState(app: ApplicationEntry, one: 1 | -1): void {
-  if (one < 0) easeAccounts(app);
+  if (one < 0) markScopesFreed(app);
   if (app.life.state === "Starting") app.queue.starting += one;
-  if (!takesPlace(app)) return;
+  if (!occupiesSlot(app)) return;
   const running = isRunningState(app.life.state);
   for (let queue: QueueEntry | null = app.queue; queue !== null; queue = queue.parent) {
-    queue.placesTaken += one;
+    queue.slotsTaken += one;
     if (!running) continue;
     queue.running += one;
-    touchQueue(app.partition, queue);
+    markQueueDirty(app.partition, queue);
   }
 }
 
 /** Whether an application occupies an application slot. Source: Q-92, Q-93. */
-export function takesPlace({ life }: ApplicationEntry): boolean {
+export function occupiesSlot({ life }: ApplicationEntry): boolean {
   return isRunningState(life.state) || (life.state === "Accepted" && life.started);
 }
 
@@ -40,7 +40,7 @@ export function markStarted(app: ApplicationEntry): void {
 export function markUnstarted(app: ApplicationEntry): void {
   countState(app, -1);
   setCounted(app, false);
-  touchUsage(app);
+  markUsageDirty(app);
   app.life.started = false;
   app.placeholdersPlaced.fill(0);
   countState(app, 1);
@@ -52,16 +52,16 @@ export function markUnstarted(app: ApplicationEntry): void {
  */
 export function refreshCounted(app: ApplicationEntry): void {
   const holds = app.realCount + app.placeholderCount > 0;
-  const wants = app.pendingCount + app.parkedCount > 0;
+  const wants = app.pendingCount + app.replacingCount > 0;
   const counted = holds || (app.life.counted && wants);
   if (counted === app.life.counted) return;
   setCounted(app, counted);
-  if (!counted) easeAccounts(app);
+  if (!counted) markScopesFreed(app);
 }
 
 /** Adds an application to, or removes it from, its user's and group's counts. */
 export function setCounted(app: ApplicationEntry, counted: boolean): void {
   const one = Number(counted) - Number(app.life.counted);
   app.life.counted = counted;
-  for (const usage of app.usages) usage.placesTaken += one;
+  for (const usage of app.usages) usage.slotsTaken += one;
 }

@@ -1,20 +1,23 @@
 import { groupBy } from "../base/group-by.js";
 import type { Millis } from "../base/time.js";
 import type { MemberEntry, QueueEntry } from "../index/entries.js";
-import { touchQueue, type View } from "./view.js";
+import { markQueueDirty, type View } from "./view.js";
 
 /** The window of the per-queue eviction limit. */
 const minute: Millis = 60_000;
 
 /** Whether the eviction limits allow these victims now, later or never. */
-export function mayGoNow(view: View, victims: readonly MemberEntry[]): "now" | "later" | "never" {
+export function whenEvictable(
+  view: View,
+  victims: readonly MemberEntry[],
+): "now" | "later" | "never" {
   if (!isWithin(view, victims, 0, () => 0)) return "never";
   const isNow = isWithin(view, victims, view.evicted, (leaf) => countAt(leaf, view.now));
   return isNow ? "now" : "later";
 }
 
 /** The subset of a leaf's victims that the eviction limits allow now. */
-export function readyToGo(
+export function evictableNow(
   view: View,
   leaf: QueueEntry,
   victims: readonly MemberEntry[],
@@ -49,9 +52,9 @@ function isWithin(
  * Whether a member is allocated, preemptible, not terminating, and has no required node. Source:
  * C-220, C-224.
  */
-export function mayBeEvicted({ place, released, shape }: MemberEntry): boolean {
+export function mayBeEvicted({ status, released, shape }: MemberEntry): boolean {
   return (
-    place === "allocated" &&
+    status === "allocated" &&
     released === null &&
     shape.requiredNode === null &&
     shape.preemptionPolicy.neverPreempt !== true
@@ -72,7 +75,7 @@ export function countEvictions(view: View, victims: readonly MemberEntry[]): voi
     const count = countAt(queue, view.now);
     const since = count === 0 ? view.now : (queue.evictions?.since ?? view.now);
     queue.evictions = { since, count: count + 1 };
-    touchQueue(partition, queue);
+    markQueueDirty(partition, queue);
   }
 }
 

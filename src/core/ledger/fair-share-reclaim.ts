@@ -1,13 +1,13 @@
-import type { Demand } from "../index/demand.js";
+import type { Demand } from "../index/asks/demand.js";
 import type { QueueEntry } from "../index/entries.js";
-import { queuesUp } from "../index/find-up.js";
+import { queuesUp } from "../index/queues/find-up.js";
 import {
   borrowedShare,
   listFairParts,
   tolerance,
   usagePerWeight,
   weightOf,
-} from "../index/weighted-share.js";
+} from "../index/queues/weighted-share.js";
 import { amountIn, type Sum } from "../model/resources/amounts.js";
 import { branchOf, settledUsage } from "./guarantees.js";
 

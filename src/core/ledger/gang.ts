@@ -1,7 +1,7 @@
 import type { ApplicationEntry } from "../index/entries.js";
 import { type Amounts, type Size, type Sum, shift } from "../model/resources/amounts.js";
-import { refreshOwed } from "./accounts.js";
-import { touchApplication, type View } from "./view.js";
+import { refreshGangReserved } from "./shortages.js";
+import { markApplicationDirty, type View } from "./view.js";
 
 /** Counts a new placeholder ask, which may replace a withdrawn one. */
 export function countIn(view: View, app: ApplicationEntry): void {
@@ -34,6 +34,6 @@ function shrinkGang(view: View, app: ApplicationEntry, { types, amounts }: Sum):
     shift(whole, type, Math.max(wanted, Math.min(there, app.gang.amounts[i] ?? 0)));
   });
   app.wholeGang = view.names.sizeOf(view.names.resourcesOf(whole));
-  refreshOwed(app);
-  touchApplication(app);
+  refreshGangReserved(app);
+  markApplicationDirty(app);
 }

@@ -1,6 +1,6 @@
-import type { Demand } from "../index/demand.js";
+import type { Demand } from "../index/asks/demand.js";
 import type { QueueEntry } from "../index/entries.js";
-import { findUp, queuesUp } from "../index/find-up.js";
+import { findUp, queuesUp } from "../index/queues/find-up.js";
 
 /** What a queue will use of a type once the preemptions in progress are complete. Source: C-188. */
 export function settledUsage(

@@ -1,9 +1,9 @@
 import type { MemberEntry } from "../index/entries.js";
 import type { TerminationType } from "../model/application/allocation.js";
-import { gone, moveMember } from "./bookkeeping.js";
-import { leaveApplication } from "./enroll.js";
+import { leaveApplication } from "./applications.js";
+import { moveMember, removed } from "./bookkeeping.js";
 import { noteRelease } from "./notes.js";
-import { touchMember } from "./view.js";
+import { markMemberDirty } from "./view.js";
 
 /**
  * Removes a member from all totals and from the claim that awaits it, without an effect or idle
@@ -12,13 +12,13 @@ import { touchMember } from "./view.js";
  * @param type  the termination type; unknown if its node was removed
  */
 export function dropMember(member: MemberEntry, type: TerminationType): void {
-  const { makesRoomFor } = member;
+  const { releasedFor } = member;
   noteRelease(member, type);
-  moveMember(member, gone);
+  moveMember(member, removed);
   leaveApplication(member, type);
-  if (makesRoomFor === null) return;
-  member.makesRoomFor = null;
-  const { releases } = makesRoomFor;
+  if (releasedFor === null) return;
+  member.releasedFor = null;
+  const { releases } = releasedFor;
   releases.splice(releases.indexOf(member), 1);
-  touchMember(makesRoomFor.ask);
+  markMemberDirty(releasedFor.ask);
 }

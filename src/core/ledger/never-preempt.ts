@@ -1,14 +1,14 @@
-import { isConfined } from "../index/course.js";
-import { totalOf } from "../index/demand.js";
+import { totalOf } from "../index/asks/demand.js";
+import { isConfined } from "../index/asks/eligibility.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../index/entries.js";
-import { findUp, queuesUp } from "../index/find-up.js";
+import { findUp, queuesUp } from "../index/queues/find-up.js";
 import { type Amounts, amountIn, isEmpty, type Size } from "../model/resources/amounts.js";
 
 /** Never-preemptible work would exceed the guarantee of a queue in one type. Source: B-16. */
 export interface GuaranteeShortage {
-  readonly at: "account";
-  readonly account: QueueEntry;
-  readonly what: "guarantee";
+  readonly at: "quota";
+  readonly scope: QueueEntry;
+  readonly resource: "guarantee";
   readonly type: number;
   readonly need: number;
   readonly used: number;
@@ -17,10 +17,10 @@ export interface GuaranteeShortage {
 
 /** Counts a never-preemptible member in or out, if it holds capacity or is about to. */
 export function countNeverPreempt(
-  { app, size, place, claim }: MemberEntry,
+  { app, size, status, claim }: MemberEntry,
   change: (totals: Amounts, size: Size) => void,
 ): void {
-  if (place !== "allocated" && place !== "parked" && !claim?.nominated) return;
+  if (status !== "allocated" && status !== "replacing" && !claim?.nominated) return;
   for (const queue of queuesUp(app.queue)) {
     queue.neverPreempt ??= new Map();
     const held = queue.neverPreempt.get(app) ?? [];
@@ -45,13 +45,13 @@ export function findGuaranteeShortage(
   const guarantor = findUp(app.queue, ({ guaranteed }) =>
     total.types.some((type) => guaranteed?.[type] !== undefined),
   );
-  const account = guarantor ?? app.queue;
+  const scope = guarantor ?? app.queue;
   for (const type of total.types) {
     const guaranteed = guarantor === undefined ? 0 : guarantor.guaranteed?.[type];
     if (guaranteed === undefined) continue;
-    const [need, used] = [amountIn(total, type), neverPreemptUsage(account, type)];
+    const [need, used] = [amountIn(total, type), neverPreemptUsage(scope, type)];
     if (used + need <= guaranteed) continue;
-    return { at: "account", account, what: "guarantee", type, need, used, guaranteed };
+    return { at: "quota", scope, resource: "guarantee", type, need, used, guaranteed };
   }
   return undefined;
 }
@@ -67,7 +67,7 @@ export function findReplacementShortage(ask: MemberEntry): GuaranteeShortage | u
   if (app.queue.neverPreempt?.has(app)) return undefined;
   const replaced = app.groups.get(shape.taskGroupName ?? "")?.free.first;
   const rest = [...app.members.values()].filter(
-    (member) => member.place === "allocated" && member !== replaced,
+    (member) => member.status === "allocated" && member !== replaced,
   );
   return findGuaranteeShortage(app, [ask, ...rest]);
 }

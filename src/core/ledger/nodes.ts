@@ -1,21 +1,21 @@
+import { invalidateFeasibility, markNodeFreed, refreshFreedNode } from "../index/capacity.js";
 import type { NodeEntry, PartitionEntry } from "../index/entries.js";
-import { refreshFairBase } from "../index/fair-base.js";
-import { changeReach, easeNode, refreshPlace } from "../index/scarcity.js";
-import { NodeSite } from "../index/sites.js";
+import { NodeSite } from "../index/nodes/sites.js";
+import { refreshFairBase } from "../index/queues/fair-base.js";
 import { addTo, takeFrom } from "../model/resources/amounts.js";
 import { isSame, noResources, type Resources } from "../model/resources/resources.js";
 import { unreserveNode } from "./reservations.js";
-import { touchNode, touchQueue, type View } from "./view.js";
+import { markNodeDirty, markQueueDirty, type View } from "./view.js";
 
 /** Adds an empty node, and its capacity to the cluster. */
 export function addNode(view: View, partition: PartitionEntry, node: NodeEntry): void {
   partition.nodes.set(node.id, node);
   partition.sites = null;
   partition.nodeIndex.insert(node);
-  easeNode(partition, node);
-  partition.waiting.forUnreservedNode.open(0);
-  partition.waiting.forNewNode.open(0);
-  touchNode(partition, node);
+  markNodeFreed(partition, node);
+  partition.waiting.forUnreservedNode.requeueUpTo(0);
+  partition.waiting.forNewNode.requeueUpTo(0);
+  markNodeDirty(partition, node);
   noteSchedulable(partition, node);
   resizeCluster(view, partition, noResources, node.capacity);
   partition.note?.({
@@ -38,8 +38,8 @@ export function resizeNode(
   const old = node.capacity;
   node.capacity = capacity;
   node.total = view.names.amountsOf(capacity);
-  refreshPlace(partition, node);
-  touchNode(partition, node);
+  refreshFreedNode(partition, node);
+  markNodeDirty(partition, node);
   partition.note?.({
     kind: "node",
     change: "set",
@@ -48,8 +48,8 @@ export function resizeNode(
     resources: capacity,
   });
   resizeCluster(view, partition, old, capacity);
-  partition.waiting.forUnreservedNode.open(0);
-  partition.waiting.forSmallerCluster.open(0);
+  partition.waiting.forUnreservedNode.requeueUpTo(0);
+  partition.waiting.forSmallerCluster.requeueUpTo(0);
 }
 
 /** Replaces the attributes of a node. Its allocations stay. */
@@ -64,17 +64,17 @@ export function relabelNode(
   node.site = new NodeSite(node);
   partition.sites = null;
   partition.nodeIndex.insert(node);
-  refreshReach(partition, node);
+  refreshFeasibility(partition, node);
 }
 
 /** Makes a node schedulable or draining. */
-export function steerNode(
+export function setNodeSchedulable(
   partition: PartitionEntry,
   node: NodeEntry,
   { schedulable }: Pick<NodeEntry, "schedulable">,
 ): void {
   node.schedulable = schedulable;
-  refreshReach(partition, node);
+  refreshFeasibility(partition, node);
   noteSchedulable(partition, node);
 }
 
@@ -99,7 +99,7 @@ export function putForeign(
   partition.foreign.set(key, node);
   node.foreign = node.foreign.set(key, size.resources);
   addTo(node.occupied, size);
-  refreshReach(partition, node);
+  refreshFeasibility(partition, node);
   if (!isThere) noteForeign(partition, node, key, "add");
 }
 
@@ -125,16 +125,16 @@ function liftForeign(view: View, partition: PartitionEntry, node: NodeEntry, key
   partition.foreign.delete(key);
   takeFrom(node.occupied, view.names.sizeOf(node.foreign.get(key) ?? noResources));
   node.foreign = node.foreign.delete(key);
-  refreshReach(partition, node);
+  refreshFeasibility(partition, node);
 }
 
 /** Marks a change of the capacity that a node offers to this scheduler. */
-function refreshReach(partition: PartitionEntry, node: NodeEntry): void {
-  changeReach(partition);
-  partition.waiting.forUnreservedNode.open(0);
-  partition.waiting.forSmallerCluster.open(0);
-  refreshPlace(partition, node);
-  touchNode(partition, node);
+function refreshFeasibility(partition: PartitionEntry, node: NodeEntry): void {
+  invalidateFeasibility(partition);
+  partition.waiting.forUnreservedNode.requeueUpTo(0);
+  partition.waiting.forSmallerCluster.requeueUpTo(0);
+  refreshFreedNode(partition, node);
+  markNodeDirty(partition, node);
 }
 
 /**
@@ -152,9 +152,9 @@ export function withdrawNode(view: View, partition: PartitionEntry, node: NodeEn
   }
   partition.sites = null;
   partition.nodeIndex.remove(node);
-  node.gone = true;
+  node.isRemoved = true;
   partition.waiting.freeNode(node);
-  touchNode(partition, node);
+  markNodeDirty(partition, node);
 }
 
 /** Takes the capacity of a node that was withdrawn off the cluster. */
@@ -167,7 +167,7 @@ export function dropCapacity(view: View, partition: PartitionEntry, node: NodeEn
     objectID: node.id,
     message: "Node removed from the scheduler",
   });
-  partition.waiting.forSmallerCluster.open(0);
+  partition.waiting.forSmallerCluster.requeueUpTo(0);
 }
 
 /** Updates the partition's capacity after that of a node changed. Source: C-108. */
@@ -182,9 +182,9 @@ function resizeCluster(
   partition.capacity = view.names.resourcesOf(partition.total);
   refreshFairBase(partition);
   for (const queue of partition.queues.values()) queue.victims = null;
-  changeReach(partition);
-  partition.waiting.freeAccount(partition.root);
-  touchQueue(partition, partition.root);
+  invalidateFeasibility(partition);
+  partition.waiting.freeScope(partition.root);
+  markQueueDirty(partition, partition.root);
   if (partition.note === null || isSame(old, capacity)) return;
   partition.note({
     kind: "queue",

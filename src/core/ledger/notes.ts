@@ -39,12 +39,12 @@ const endings: Readonly<Record<TerminationType, ApplicationEvent["detail"]>> = {
  * the real member has one. Source: C-235.
  */
 export function noteRelease(member: MemberEntry, type: TerminationType): void {
-  const { app, node, makesRoomFor } = member;
+  const { app, node, releasedFor } = member;
   if (app.partition.note === null || node === null) return;
   noteOfApplication(member, "remove", endings[type]);
   noteUsage(member, "remove");
-  const isTakenOver = type === "PLACEHOLDER_REPLACED" && makesRoomFor?.kind === "takeover";
-  if (!isTakenOver) noteOnNode(member, node, "remove");
+  const isReplaced = type === "PLACEHOLDER_REPLACED" && releasedFor?.kind === "takeover";
+  if (!isReplaced) noteOnNode(member, node, "remove");
 }
 
 /**
@@ -111,11 +111,11 @@ function reservedBy(claim: ClaimEntry | null): NodeEntry | null {
 /** Emits user and group usage events for each queue on the path. */
 function noteUsage({ app, size }: MemberEntry, change: "add" | "remove"): void {
   for (const { kind, name, path } of app.usages) {
-    const what = { change, objectID: name, referenceID: path, resources: size.resources };
+    const resource = { change, objectID: name, referenceID: path, resources: size.resources };
     const event: EventNote =
       kind === "user"
-        ? { kind, detail: "UG_USER_RESOURCE", ...what }
-        : { kind, detail: "UG_GROUP_RESOURCE", ...what };
+        ? { kind, detail: "UG_USER_RESOURCE", ...resource }
+        : { kind, detail: "UG_GROUP_RESOURCE", ...resource };
     app.partition.note?.(event);
   }
 }

@@ -1,7 +1,7 @@
 import type { SchedulerEvent } from "../contract/event.js";
 import type { HostCallbacks } from "../contract/host.js";
+import { requeueFiltered } from "../index/asks/reindex.js";
 import type { Index, PartitionEntry } from "../index/entries.js";
-import { askHostAgain } from "../index/file-application.js";
 import { takeIndex } from "../index/index-cache.js";
 import { profileTable } from "../model/profile/profiles.js";
 import { noResources } from "../model/resources/resources.js";
@@ -19,8 +19,8 @@ export function openView(state: SchedulerState, host: HostCallbacks, wantsEvents
   for (const partition of index.partitions) {
     partition.sites = null;
     // Node filters may give different results in this call.
-    askHostAgain(partition);
-    partition.waiting.forReservation.open(0);
+    requeueFiltered(partition);
+    partition.waiting.forReservation.requeueUpTo(0);
   }
   const view: View = {
     index,
@@ -36,7 +36,7 @@ export function openView(state: SchedulerState, host: HostCallbacks, wantsEvents
     effects: [],
     ignored: [],
     events: wantsEvents ? [] : null,
-    lookout: null,
+    tracker: null,
   };
   listen(view);
   return view;

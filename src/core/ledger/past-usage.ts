@@ -1,10 +1,10 @@
 import type { Millis } from "../base/time.js";
 import type { PartitionEntry, QueueEntry } from "../index/entries.js";
-import { refreshShare } from "../index/fair-base.js";
-import { UsageHistory } from "../index/usage-history.js";
-import { borrowedShare, listFairParts, tolerance } from "../index/weighted-share.js";
+import { refreshShare } from "../index/queues/fair-base.js";
+import { UsageHistory } from "../index/queues/usage-history.js";
+import { borrowedShare, listFairParts, tolerance } from "../index/queues/weighted-share.js";
 import type { Partition } from "../model/partition/partition.js";
-import { touchQueue, type View } from "./view.js";
+import { markQueueDirty, type View } from "./view.js";
 
 /** Without `fairshare.halflife`, a deviation from the fair share fades with this half-life. */
 const deviationHalfLifeMs = 7 * 24 * 3_600_000;
@@ -25,7 +25,8 @@ export function advanceClock(view: View, now: Millis): void {
   if (now > view.now) {
     for (const partition of view.partitions) {
       for (const queue of partition.queuesWithHistory) {
-        if (queue.sharesByWeight && !queue.gone) chargeChildren(partition, queue, view.now, now);
+        if (queue.sharesByWeight && !queue.isRemoved)
+          chargeChildren(partition, queue, view.now, now);
         else dropHistory(partition, queue);
       }
     }
@@ -48,14 +49,14 @@ function chargeChildren(
   });
   const maxRecords = children.length + partition.profile.caps.dynamicQueues;
   parent.usageHistory ??= new UsageHistory(halfLifeOf(parent), from, undefined);
-  if (parent.usageHistory.advanceTo(until, levels, maxRecords)) touchQueue(partition, parent);
+  if (parent.usageHistory.advanceTo(until, levels, maxRecords)) markQueueDirty(partition, parent);
   for (const child of children) refreshShare(child);
 }
 
 function dropHistory(partition: PartitionEntry, queue: QueueEntry): void {
   partition.queuesWithHistory.delete(queue);
   queue.usageHistory = null;
-  if (!queue.gone) touchQueue(partition, queue);
+  if (!queue.isRemoved) markQueueDirty(partition, queue);
 }
 
 function halfLifeOf({ settings }: QueueEntry): Millis {

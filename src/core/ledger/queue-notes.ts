@@ -59,14 +59,14 @@ function noteLimit(
   limit: Limit | null,
 ): void {
   const change = limit === null ? "remove" : "set";
-  const what = {
+  const resource = {
     change,
     objectID,
     referenceID,
     resources: limit?.maxResources ?? noResources,
   } as const;
-  if (kind === "user") note?.({ kind, detail: "UG_USER_LIMIT", ...what });
-  else note?.({ kind, detail: "UG_GROUP_LIMIT", ...what });
+  if (kind === "user") note?.({ kind, detail: "UG_USER_LIMIT", ...resource });
+  else note?.({ kind, detail: "UG_GROUP_LIMIT", ...resource });
 }
 
 /** The first limit that lists a name applies. Source: Q-186. */

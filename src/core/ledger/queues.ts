@@ -1,13 +1,13 @@
 import { must } from "../base/fail.js";
+import { markForReindex, reindexMarked } from "../index/asks/reindex.js";
 import type { PartitionEntry, QueueEntry } from "../index/entries.js";
-import { refreshQueueBase, refreshWeighting } from "../index/fair-base.js";
-import { fileMoved, noteApplication } from "../index/file-application.js";
 import { newQueue, setSettings } from "../index/new-entries.js";
+import { refreshQueueBase, refreshWeighting } from "../index/queues/fair-base.js";
 import type { QueueSettings } from "../model/queue/queue.js";
 import type { TypeNames } from "../model/resources/amounts.js";
 import { noteQueue, noteSettings } from "./queue-notes.js";
 import { clearTimer } from "./timers.js";
-import { touchQueue } from "./view.js";
+import { markQueueDirty } from "./view.js";
 
 /** Adds an empty queue below one that exists. */
 export function addQueue(
@@ -22,7 +22,7 @@ export function addQueue(
   refreshQueueBase(queue);
   refreshWeighting(queue);
   if (parent.sharesByWeight) partition.queuesWithHistory.add(parent);
-  touchQueue(partition, queue);
+  markQueueDirty(partition, queue);
   noteQueue(partition, settings, "add");
   return queue;
 }
@@ -30,7 +30,7 @@ export function addQueue(
 /** Updates the dynamic queue count and the resource type counts for a queue. */
 export function countQueue(partition: PartitionEntry, queue: QueueEntry, one: 1 | -1): void {
   const { managed } = queue.settings;
-  const types = managed ? partition.configuredTypes : partition.inventedTypes;
+  const types = managed ? partition.configuredTypes : partition.requestedTypes;
   if (!managed) partition.dynamicQueues += one;
   for (const bound of [queue.max, queue.guaranteed]) {
     bound?.forEach((_, type) => {
@@ -55,22 +55,22 @@ export function changeBounds(
   countQueue(partition, leaf, 1);
   refreshQueueBase(leaf);
   for (const app of leaf.applications) {
-    noteApplication(app);
+    markForReindex(app);
     // A changed guarantee changes which asks may preempt.
-    for (const ask of app.members.values()) partition.search.refile(ask);
+    for (const ask of app.members.values()) partition.preemptionQueue.reindex(ask);
   }
-  partition.search.hasChanged = true;
+  partition.preemptionQueue.hasChanged = true;
   partition.reservations.invalidateAll();
-  partition.waiting.freeAccount(leaf);
-  partition.waiting.forClusterChange.open(0);
-  touchQueue(partition, leaf);
+  partition.waiting.freeScope(leaf);
+  partition.waiting.forClusterChange.requeueUpTo(0);
+  markQueueDirty(partition, leaf);
   noteSettings(partition, before, leaf.settings);
 }
 
 /** Takes an empty queue out of the tree. */
 export function dropQueue(partition: PartitionEntry, queue: QueueEntry): void {
   // Reindex removed applications first; doing so later would add the queue to its parent again.
-  fileMoved(partition);
+  reindexMarked(partition);
   const { children, waiting } = must(queue.parent ?? undefined, "root stays");
   children.splice(children.indexOf(queue), 1);
   waiting.forget(queue);
@@ -78,7 +78,7 @@ export function dropQueue(partition: PartitionEntry, queue: QueueEntry): void {
   partition.queues.delete(queue.path);
   clearTimer(partition, "quota", queue.path);
   countQueue(partition, queue, -1);
-  queue.gone = true;
-  touchQueue(partition, queue);
+  queue.isRemoved = true;
+  markQueueDirty(partition, queue);
   noteQueue(partition, queue.settings, "remove");
 }

@@ -1,15 +1,15 @@
 import type { Millis } from "../base/time.js";
-import type { Demand } from "../index/demand.js";
+import type { Demand } from "../index/asks/demand.js";
 import type {
-  Account,
   ApplicationEntry,
   MemberEntry,
   NodeEntry,
   PartitionEntry,
+  QuotaScope,
 } from "../index/entries.js";
-import { expectedEndOf } from "../index/expected-ends.js";
-import { slotsIn } from "../index/node-pool.js";
-import { ReservationEntry } from "../index/reservation-entry.js";
+import { slotsIn } from "../index/nodes/node-pool.js";
+import { expectedEndOf } from "../index/reservations/expected-ends.js";
+import { ReservationEntry } from "../index/reservations/reservation-entry.js";
 import type { Reservation } from "../model/partition/reservation.js";
 import { amountIn, type Sum } from "../model/resources/amounts.js";
 import { clearTimer, setTimer } from "./timers.js";
@@ -70,9 +70,9 @@ export function unreserveNode(
 }
 
 function requeueBlocked(partition: PartitionEntry): void {
-  partition.touched = true;
-  partition.waiting.forReservation.open(0);
-  partition.waiting.forUnreservedNode.open(0);
+  partition.isDirty = true;
+  partition.waiting.forReservation.requeueUpTo(0);
+  partition.waiting.forUnreservedNode.requeueUpTo(0);
 }
 
 /**
@@ -80,19 +80,19 @@ function requeueBlocked(partition: PartitionEntry): void {
  * planned again only if its start time or its nodes may have changed.
  */
 export function updateReservations(member: MemberEntry, node: NodeEntry, one: 1 | -1): void {
-  const { accounts, partition } = member.app;
+  const { scopes, partition } = member.app;
   const { reservations } = partition;
   if (one < 0) forgetUnplannable(member);
   if (reservations.all.length === 0) return;
-  for (const account of accounts) {
-    for (const entry of account.reservations) {
+  for (const scope of scopes) {
+    for (const entry of scope.reservations) {
       const endAt = expectedEndOf(member, entry.row);
-      if (endAt <= entry.startAt) entry.countRelease(account, member.size, one);
-      if (entry.row.isStale || !entry.accounts.includes(account)) continue;
+      if (endAt <= entry.startAt) entry.countRelease(scope, member.size, one);
+      if (entry.row.isStale || !entry.scopes.includes(scope)) continue;
       const matters =
         one > 0
-          ? endAt > entry.startAt && mayDelay(entry, account, node, member.size)
-          : endAt >= entry.startAt && mayAdvance(entry, account, node, member.size);
+          ? endAt > entry.startAt && mayDelay(entry, scope, node, member.size)
+          : endAt >= entry.startAt && mayAdvance(entry, scope, node, member.size);
       if (matters) reservations.invalidate(entry);
     }
   }
@@ -113,8 +113,8 @@ function forgetUnplannable(member: MemberEntry): void {
   if (!wasAwaited(true)) unplannableByLimits.clear();
 }
 
-function mayDelay(entry: ReservationEntry, account: Account, node: NodeEntry, size: Sum): boolean {
-  if (!account.isCluster) return !entry.hasHeadroomFor(account, { types: size.types, amounts: [] });
+function mayDelay(entry: ReservationEntry, scope: QuotaScope, node: NodeEntry, size: Sum): boolean {
+  if (!scope.isCluster) return !entry.hasHeadroomFor(scope, { types: size.types, amounts: [] });
   const held = entry.nodes.get(node);
   if (held === undefined && entry.row.spare === 0) return false;
   const free = entry.freeAt(node);
@@ -127,14 +127,13 @@ function mayDelay(entry: ReservationEntry, account: Account, node: NodeEntry, si
 
 function mayAdvance(
   entry: ReservationEntry,
-  account: Account,
+  scope: QuotaScope,
   node: NodeEntry,
   size: Sum,
 ): boolean {
-  if (account.isCluster)
-    return isUsableBy(entry.demand, size, entry.freeAt(node, entry.startAt - 1));
+  if (scope.isCluster) return isUsableBy(entry.demand, size, entry.freeAt(node, entry.startAt - 1));
   return size.types.some(
-    (type) => account.max?.[type] !== undefined && amountIn(entry.demand.total, type) > 0,
+    (type) => scope.max?.[type] !== undefined && amountIn(entry.demand.total, type) > 0,
   );
 }
 

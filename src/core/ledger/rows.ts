@@ -57,7 +57,7 @@ function nameOf({ app, shape }: MemberEntry): MemberName {
 
 /** The row of a member that is placed. */
 export function allocationRow(member: MemberEntry): Allocation {
-  const { shape, size, makesRoomFor } = member;
+  const { shape, size, releasedFor } = member;
   return Object.freeze({
     key: shape.key,
     shape,
@@ -66,7 +66,7 @@ export function allocationRow(member: MemberEntry): Allocation {
     placedAt: member.placedAt,
     order: member.order,
     released: member.released,
-    makesRoomFor: makesRoomFor === null ? null : nameOf(makesRoomFor.ask),
+    makesRoomFor: releasedFor === null ? null : nameOf(releasedFor.ask),
     placeholderCreatedAt: member.placeholderCreatedAt,
     ...optional("releasedAt", member.releasedAt ?? undefined),
   });
@@ -141,7 +141,7 @@ export function nodeRow(names: TypeNames, node: NodeEntry): Node {
 
 /** The row of a user's or group's usage in a queue. */
 export function usageRow(names: TypeNames, usage: UsageEntry): Usage {
-  const { name, path, placesTaken: applications } = usage;
+  const { name, path, slotsTaken: applications } = usage;
   return Object.freeze({
     name,
     path,

@@ -12,7 +12,7 @@ export function setTimer(partition: PartitionEntry, timer: Timer): void {
   const row = Object.freeze({ kind, subject, dueAt: latest, sequence });
   partition.timers.set(key, row);
   partition.due.insert(row);
-  touchTimer(partition, key);
+  markTimerDirty(partition, key);
 }
 
 /** Disarms a timer, if it is armed. */
@@ -22,7 +22,7 @@ export function clearTimer(partition: PartitionEntry, kind: TimerKind, subject: 
   if (timer === undefined) return;
   partition.timers.delete(key);
   partition.due.remove(timer);
-  touchTimer(partition, key);
+  markTimerDirty(partition, key);
 }
 
 /** True while a timer is armed. */
@@ -31,7 +31,7 @@ export function hasTimer(partition: PartitionEntry, kind: TimerKind, subject: st
 }
 
 /** Many timers are armed and disarmed in one call, and then never written. */
-function touchTimer(partition: PartitionEntry, key: string): void {
-  partition.touched = true;
+function markTimerDirty(partition: PartitionEntry, key: string): void {
+  partition.isDirty = true;
   partition.dirty.timers.add(key);
 }

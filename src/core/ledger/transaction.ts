@@ -1,10 +1,10 @@
 import { must } from "../base/fail.js";
 import { emptyTable } from "../base/table.js";
 import type { ApplicationEntry, MemberEntry, NodeEntry, PartitionEntry } from "../index/entries.js";
-import { queuesUp } from "../index/find-up.js";
 import { newNode } from "../index/new-entries.js";
-import type { NodePool } from "../index/node-pool.js";
-import { enterNode, leaveNode } from "../index/sites.js";
+import type { NodePool } from "../index/nodes/node-pool.js";
+import { enterNode, leaveNode } from "../index/nodes/sites.js";
+import { queuesUp } from "../index/queues/find-up.js";
 import {
   type Amounts,
   listOf,
@@ -13,7 +13,7 @@ import {
   type TypeNames,
 } from "../model/resources/amounts.js";
 import type { Resources } from "../model/resources/resources.js";
-import { takesPlace } from "./count-state.js";
+import { occupiesSlot } from "./count-state.js";
 
 /** Answers a question on tentative changes to a partition, and rolls them back. */
 export function tentatively<Answer>(
@@ -100,8 +100,7 @@ export class Transaction {
       if (!claim?.nominated || !claim.node?.nominated) continue;
       this.deallocate(ask, claim.node);
       this.charge(claim.node.nominated, size, -1);
-      for (const account of app.accounts)
-        if (!account.isCluster) this.charge(account.nominated, size, -1);
+      for (const scope of app.scopes) if (!scope.isCluster) this.charge(scope.nominated, size, -1);
       for (const queue of queuesUp(app.queue)) this.charge(queue.reclaiming, size, -1);
     }
   }
@@ -117,11 +116,12 @@ export class Transaction {
 
   /** Removes an application from its nodes, quotas and application slots. */
   endApplication(app: ApplicationEntry): void {
-    for (const member of app.members.values()) if (member.place === "allocated") this.evict(member);
-    for (const account of app.accounts) {
-      this.charge(account.owed, listOf(app.owed), -1);
-      const isCounted = account.kind === "queue" ? takesPlace(app) : app.life.counted;
-      if (isCounted) this.set(account, "placesTaken", account.placesTaken - 1);
+    for (const member of app.members.values())
+      if (member.status === "allocated") this.evict(member);
+    for (const scope of app.scopes) {
+      this.charge(scope.gangReserved, listOf(app.gangReserved), -1);
+      const isCounted = scope.kind === "queue" ? occupiesSlot(app) : app.life.counted;
+      if (isCounted) this.set(scope, "slotsTaken", scope.slotsTaken - 1);
     }
     for (const { neverPreempt } of queuesUp(app.queue)) {
       const held = neverPreempt?.get(app);
@@ -163,7 +163,7 @@ export class Transaction {
   private count(member: MemberEntry, sign: 1 | -1): void {
     const { app, node, size, released } = member;
     this.move(member, must(node ?? undefined, "an allocation has a node"), sign);
-    for (const account of app.accounts) add(account.allocated, size, sign);
+    for (const scope of app.scopes) add(scope.allocated, size, sign);
     if (released !== "PREEMPTED_BY_SCHEDULER") return;
     for (const queue of queuesUp(app.queue)) add(queue.preempting, size, sign);
   }

@@ -5,7 +5,8 @@ import type { HostCallbacks } from "../contract/host.js";
 import type { Request } from "../contract/input.js";
 import type { IgnoredCode } from "../contract/reasons.js";
 import type { Effect, Ignored } from "../contract/response.js";
-import { refreshHold } from "../index/bundle.js";
+import { refreshHold } from "../index/asks/ask-set.js";
+import { markForReindex } from "../index/asks/reindex.js";
 import type {
   ApplicationEntry,
   GroupEntry,
@@ -15,8 +16,7 @@ import type {
   PartitionEntry,
   QueueEntry,
 } from "../index/entries.js";
-import { noteApplication } from "../index/file-application.js";
-import type { Lookout } from "../index/lookout.js";
+import type { BlockTracker } from "../index/waiting/block-tracker.js";
 import type { Profile, ProfileTable } from "../model/profile/profile.js";
 import type { TypeNames } from "../model/resources/amounts.js";
 import type { SchedulerState } from "../model/state.js";
@@ -44,7 +44,7 @@ export interface View {
   /** The events so far; null if they were not requested. */
   readonly events: SchedulerEvent[] | null;
   /** The blocked-ask tracker; null if events were not requested. */
-  lookout: Lookout | null;
+  tracker: BlockTracker | null;
   /** Set while a recorded call is applied: the node on which the record allocates an ask. */
   recordedNodeOf?: (ask: MemberEntry) => NodeEntry | undefined;
 }
@@ -72,53 +72,53 @@ export function groupOf(placeholder: MemberEntry): GroupEntry {
 }
 
 /** Marks a member as dirty. */
-export function touchMember(member: MemberEntry): void {
-  touchApplication(member.app);
-  if (member.touched) return;
-  member.touched = true;
-  member.app.touchedMembers.push(member);
+export function markMemberDirty(member: MemberEntry): void {
+  markApplicationDirty(member.app);
+  if (member.isDirty) return;
+  member.isDirty = true;
+  member.app.dirtyMembers.push(member);
 }
 
 /** Marks a task group as dirty. */
-export function touchGroup(app: ApplicationEntry, group: GroupEntry): void {
-  touchApplication(app);
+export function markGroupDirty(app: ApplicationEntry, group: GroupEntry): void {
+  markApplicationDirty(app);
   refreshHold(app, group);
-  if (group.touched) return;
-  group.touched = true;
-  app.touchedGroups.push(group);
+  if (group.isDirty) return;
+  group.isDirty = true;
+  app.dirtyGroups.push(group);
 }
 
 /** Marks an application as dirty and for reindexing. */
-export function touchApplication(app: ApplicationEntry): void {
-  noteApplication(app);
+export function markApplicationDirty(app: ApplicationEntry): void {
+  markForReindex(app);
   enter(app.partition, app.partition.dirty.applications, app);
 }
 
 /** Marks a queue as dirty. */
-export function touchQueue(partition: PartitionEntry, queue: QueueEntry): void {
+export function markQueueDirty(partition: PartitionEntry, queue: QueueEntry): void {
   enter(partition, partition.dirty.queues, queue);
 }
 
 /** Marks a node as dirty. */
-export function touchNode(partition: PartitionEntry, node: NodeEntry): void {
+export function markNodeDirty(partition: PartitionEntry, node: NodeEntry): void {
   enter(partition, partition.dirty.nodes, node);
 }
 
 /** Marks the usage entries of an application's user and group as dirty. */
-export function touchUsage({ partition, usages }: ApplicationEntry): void {
+export function markUsageDirty({ partition, usages }: ApplicationEntry): void {
   const { users, groups } = partition.dirty;
   for (const usage of usages) {
     enter(partition, usage.kind === "user" ? users : groups, usage);
   }
 }
 
-function enter<E extends { touched: boolean }>(
+function enter<E extends { isDirty: boolean }>(
   partition: PartitionEntry,
   list: E[],
   entry: E,
 ): void {
-  partition.touched = true;
-  if (entry.touched) return;
-  entry.touched = true;
+  partition.isDirty = true;
+  if (entry.isDirty) return;
+  entry.isDirty = true;
   list.push(entry);
 }

@@ -67,54 +67,54 @@ export interface ConfigFault {
  * The first structural error: an invalid or duplicate name, a malformed ACL or a non-integer. The
  * other checks of `decodeConfig` are not repeated.
  */
-export function findFault({ partitions }: SchedulerConfig): ConfigFault | undefined {
+export function findConfigError({ partitions }: SchedulerConfig): ConfigFault | undefined {
   const names = partitions.map(({ name }) => (name === "" ? defaultPartition : name));
-  const twice = findTwin(names);
+  const twice = findDuplicate(names);
   if (twice !== undefined) {
-    return fault("CFG_PARTITION_DUPLICATE", twice, "duplicate partition name");
+    return error("CFG_PARTITION_DUPLICATE", twice, "duplicate partition name");
   }
-  return firstOf(partitions, faultInPartition);
+  return firstOf(partitions, errorInPartition);
 }
 
 /** Why a list of topology levels is invalid, or undefined. */
 export function findLevelsError(levels: readonly string[]): string | undefined {
   if (levels.includes("")) return "a topology level must not be empty";
-  const twice = findTwin(levels);
+  const twice = findDuplicate(levels);
   return twice && `topology level ${JSON.stringify(twice)} is listed twice`;
 }
 
-function faultInPartition(partition: PartitionConfig): ConfigFault | undefined {
+function errorInPartition(partition: PartitionConfig): ConfigFault | undefined {
   const { name, root, nodeSort, topologyLevels = [] } = partition;
   const levelsError = findLevelsError(topologyLevels);
-  if (levelsError !== undefined) return fault("CFG_YAML", name, levelsError);
+  if (levelsError !== undefined) return error("CFG_YAML", name, levelsError);
   const weight = Object.values(nodeSort?.weights ?? {}).find((one) => !Number.isFinite(one));
-  if (weight !== undefined) return fault("CFG_WEIGHT", name, `invalid resource weight ${weight}`);
-  const found = faultInQueue(root, rootPath);
-  return found && fault(found.code, found.path, `${found.message}, in partition ${name}`);
+  if (weight !== undefined) return error("CFG_WEIGHT", name, `invalid resource weight ${weight}`);
+  const found = errorInQueue(root, rootPath);
+  return found && error(found.code, found.path, `${found.message}, in partition ${name}`);
 }
 
-function faultInQueue(queue: QueueConfig, path: string): ConfigFault | undefined {
+function errorInQueue(queue: QueueConfig, path: string): ConfigFault | undefined {
   const { queues = [], submitAcl = "", adminAcl = "", ...settings } = queue;
   const broken = findBroken(settings);
-  if (broken !== undefined) return fault("CFG_YAML", path, `${broken} is not an integer`);
+  if (broken !== undefined) return error("CFG_YAML", path, `${broken} is not an integer`);
   for (const text of [adminAcl, submitAcl]) {
     if (parseAcl(text) !== undefined) continue;
-    return fault("CFG_ACL", path, `an ACL has at most two fields, got ${text}`);
+    return error("CFG_ACL", path, `an ACL has at most two fields, got ${text}`);
   }
   const names = queues.map(({ name }) => name);
   const odd = names.find((name) => !isQueueName(name) || name !== name.toLowerCase());
   if (odd !== undefined) {
-    return fault("CFG_QUEUE_NAME", path, `invalid queue name ${JSON.stringify(odd)} below it`);
+    return error("CFG_QUEUE_NAME", path, `invalid queue name ${JSON.stringify(odd)} below it`);
   }
   if (names.includes(recoveryName)) {
-    return fault("CFG_QUEUE_RESERVED", path, `no queue below it may be called ${recoveryName}`);
+    return error("CFG_QUEUE_RESERVED", path, `no queue below it may be called ${recoveryName}`);
   }
-  const twice = findTwin(names);
+  const twice = findDuplicate(names);
   if (twice !== undefined) {
     const message = "duplicate queue name";
-    return fault("CFG_QUEUE_DUPLICATE", `${path}.${twice}`, message);
+    return error("CFG_QUEUE_DUPLICATE", `${path}.${twice}`, message);
   }
-  return firstOf(queues, (child) => faultInQueue(child, `${path}.${child.name}`));
+  return firstOf(queues, (child) => errorInQueue(child, `${path}.${child.name}`));
 }
 
 function firstOf<Item>(
@@ -140,11 +140,11 @@ function findBroken(value: unknown): number | undefined {
 }
 
 /** The first duplicate name. */
-function findTwin(names: readonly string[]): string | undefined {
+function findDuplicate(names: readonly string[]): string | undefined {
   const seen = new Set<string>();
   return names.find((name) => seen.size === seen.add(name).size);
 }
 
-function fault(code: ConfigCode, path: string, message: string): ConfigFault {
+function error(code: ConfigCode, path: string, message: string): ConfigFault {
   return Object.freeze({ code, path, message });
 }

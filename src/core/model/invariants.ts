@@ -35,7 +35,7 @@ export function checkInvariants(state: SchedulerState): readonly string[] {
   for (const partition of state.partitions) {
     const where = partition.name === defaultPartition ? "" : ` in partition ${partition.name}`;
     for (const rule of rules) {
-      for (const complaint of rule(partition, state.profile)) found.push(`${complaint}${where}`);
+      for (const violation of rule(partition, state.profile)) found.push(`${violation}${where}`);
     }
   }
   return found;

@@ -4,7 +4,7 @@ import { ascending } from "../base/order.js";
 import type { Table } from "../base/table.js";
 import type { Millis } from "../base/time.js";
 import type { SchedulerConfig } from "./config.js";
-import { type ConfigFault, findFault } from "./config-fault.js";
+import { type ConfigFault, findConfigError } from "./config-fault.js";
 import { type ConfiguredPartition, configuredPartition } from "./configured.js";
 import { newPartition, newQueueRow } from "./new-partition.js";
 import type { NodeSortChoices } from "./partition/default-node-sort.js";
@@ -26,8 +26,8 @@ export function partitionsUnder(
   now: Millis,
   choices: NodeSortChoices,
 ): readonly Partition[] | ConfigFault {
-  const fault = findFault(config);
-  if (fault !== undefined) return fault;
+  const error = findConfigError(config);
+  if (error !== undefined) return error;
   const next: Partition[] = [];
   for (const configured of config.partitions.map((one) => configuredPartition(one, choices))) {
     const before = known.find(({ name }) => name === configured.name);
@@ -51,7 +51,7 @@ export function reconfigure(
 ): Partition | ConfigFault {
   if (partition === undefined) return newPartition(configured);
   const flipped = configured.queues.find((settings) => isFlipped(partition, settings));
-  if (flipped !== undefined) return flipFault(partition, flipped);
+  if (flipped !== undefined) return kindChangeError(partition, flipped);
   const { nodeSort, placementRules, preemption } = configured;
   const queues = reconfigureQueues(partition.queues, configured.queues);
   return edit(partition, (draft) => {
@@ -80,7 +80,7 @@ function isFlipped({ queues, applications }: Partition, { path, kind }: QueueSet
   return false;
 }
 
-function flipFault({ name }: Partition, { path, kind }: QueueSettings): ConfigFault {
+function kindChangeError({ name }: Partition, { path, kind }: QueueSettings): ConfigFault {
   const message = `${path} of partition ${name} holds applications and cannot become a ${kind}`;
   return Object.freeze({ code: "CFG_QUEUE_TYPE", path, message });
 }

@@ -25,12 +25,12 @@ const tie: Order<ApplicationRank> = (a, b) =>
   a.arrival === 0 ? compare(a.id, b.id) : a.submittedAt - b.submittedAt || a.arrival - b.arrival;
 const oldest: Order<ApplicationRank> = (a, b) =>
   a.tier - b.tier || a.submittedAt - b.submittedAt || tie(a, b);
-const urgentFirst: Order<ApplicationRank> = (a, b) => b.priority - a.priority || oldest(a, b);
-const urgentLast: Order<ApplicationRank> = (a, b) =>
+const priorityFirst: Order<ApplicationRank> = (a, b) => b.priority - a.priority || oldest(a, b);
+const priorityLast: Order<ApplicationRank> = (a, b) =>
   a.tier - b.tier || a.submittedAt - b.submittedAt || b.priority - a.priority || tie(a, b);
-const fairUrgentFirst: Order<ApplicationRank> = (a, b) =>
+const fairPriorityFirst: Order<ApplicationRank> = (a, b) =>
   b.priority - a.priority || compareShares(a.shares, b.shares) || tie(a, b);
-const fairUrgentLast: Order<ApplicationRank> = (a, b) =>
+const fairPriorityLast: Order<ApplicationRank> = (a, b) =>
   compareShares(a.shares, b.shares) || b.priority - a.priority || tie(a, b);
 
 const longestDueDelayMs = 86_400_000;
@@ -49,6 +49,6 @@ export function applicationOrder(
   { stateAware }: Choices,
 ): Order<ApplicationRank> {
   if (policy === "stateaware" && stateAware) return oldest;
-  if (policy === "fair") return prioritySort ? fairUrgentFirst : fairUrgentLast;
-  return prioritySort ? urgentFirst : urgentLast;
+  if (policy === "fair") return prioritySort ? fairPriorityFirst : fairPriorityLast;
+  return prioritySort ? priorityFirst : priorityLast;
 }

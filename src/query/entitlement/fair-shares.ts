@@ -1,5 +1,5 @@
 import type { PartitionEntry, QueueEntry } from "../../core/index/entries.js";
-import { cappedDemand, weightOf } from "../../core/index/weighted-share.js";
+import { cappedDemand, weightOf } from "../../core/index/queues/weighted-share.js";
 import type { Amounts, TypeNames } from "../../core/model/resources/amounts.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import { fillLevel } from "../../core/policy/queue-order/fill-level.js";

@@ -2,7 +2,7 @@ import { ascending } from "../../core/base/order.js";
 import type { AllocationAsk } from "../../core/contract/input.js";
 import type { Allocation } from "../../core/model/application/allocation.js";
 import type { Application } from "../../core/model/application/application.js";
-import { isParked } from "../../core/model/application/ask.js";
+import { awaitsReplacement } from "../../core/model/application/ask.js";
 
 /**
  * The asks a shim would send once a gang's placeholders are placed: one for each that has no
@@ -16,7 +16,7 @@ export function missingMembers(
   for (const ask of asks.rows()) {
     const { placeholder, taskGroupName } = ask.shape;
     if (placeholder) return [];
-    if (!isParked(ask)) waiting.set(taskGroupName, (waiting.get(taskGroupName) ?? 0) + 1);
+    if (!awaitsReplacement(ask)) waiting.set(taskGroupName, (waiting.get(taskGroupName) ?? 0) + 1);
   }
   const free = [...allocations.rows()].filter(isFree).sort(ascending(({ key }) => key));
   return free.flatMap(({ key, shape, resources: resourceAsk }): AllocationAsk[] => {

@@ -1,34 +1,38 @@
-import { Gatekeeper } from "../../core/flow/cycle/gatekeeper.js";
-import { isStop, type Stop } from "../../core/flow/cycle/stop.js";
+import { type Failure, isFailure } from "../../core/flow/cycle/failure.js";
+import { GangAdmission } from "../../core/flow/cycle/gang-admission.js";
 import { tryAsk } from "../../core/flow/cycle/try-ask.js";
 import { tryDemand } from "../../core/flow/cycle/try-demand.js";
-import { courseOf, needsNodesAtOnce, usesStartGate } from "../../core/index/course.js";
-import { heedsNobody } from "../../core/index/door.js";
+import {
+  eligibilityOf,
+  needsNodesAtOnce,
+  usesStartGate,
+} from "../../core/index/asks/eligibility.js";
 import type { MemberEntry } from "../../core/index/entries.js";
+import { neverRequeue } from "../../core/index/waiting/wait-list.js";
 import type { View } from "../../core/ledger/view.js";
-import { demandFor } from "../obstacles/describe-stop.js";
+import { demandFor } from "../obstacles/describe-failure.js";
 import { firstOfGang, ObstacleFinder } from "../obstacles/find-obstacle.js";
 
 /** What blocks an ask or its gang if it is tried first; undefined: nothing. */
-export function attempt(view: View, ask: MemberEntry): Stop | undefined {
-  if (ask.bundle !== null && courseOf(ask.bundle) === "takeover") {
-    return new ObstacleFinder(view).mayReplace(ask.bundle) ? undefined : refused;
+export function attempt(view: View, ask: MemberEntry): Failure | undefined {
+  if (ask.askSet !== null && eligibilityOf(ask.askSet) === "replacement") {
+    return new ObstacleFinder(view).mayReplace(ask.askSet) ? undefined : refused;
   }
   const demand = demandFor(ask);
   const atGate =
     demand.isGang && usesStartGate(ask.app)
-      ? new Gatekeeper(view).ask(firstOfGang(ask.app))
+      ? new GangAdmission(view).admit(firstOfGang(ask.app))
       : undefined;
   // The gate `quota` admits a gang as soon as one placeholder fits, but the job needs all of them.
-  const isDecided = atGate !== undefined && (isStop(atGate) || needsNodesAtOnce(demand));
+  const isDecided = atGate !== undefined && (isFailure(atGate) || needsNodesAtOnce(demand));
   const outcome = isDecided ? atGate : demand.isGang ? tryDemand(view, demand) : tryAsk(view, ask);
-  return isStop(outcome) ? outcome : undefined;
+  return isFailure(outcome) ? outcome : undefined;
 }
 
 /** Only the host can block a placeholder replacement. */
-const refused: Stop = { at: "host", heeds: heedsNobody };
+const refused: Failure = { at: "host", requeueHint: neverRequeue };
 
 /** Whether an ask waits for the start of its gang. */
-export function isWithGang({ bundle }: MemberEntry): boolean {
-  return bundle !== null && courseOf(bundle) === "gang";
+export function isWithGang({ askSet }: MemberEntry): boolean {
+  return askSet !== null && eligibilityOf(askSet) === "gang";
 }

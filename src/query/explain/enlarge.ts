@@ -1,9 +1,9 @@
 import { optional } from "../../core/base/optional.js";
-import { isBeforeGate } from "../../core/index/course.js";
+import { isBeforeGate } from "../../core/index/asks/eligibility.js";
+import { headroomAt, maximumOf } from "../../core/index/capacity.js";
 import type { MemberEntry } from "../../core/index/entries.js";
-import { ceilingOf, roomAt } from "../../core/index/scarcity.js";
-import { accountName } from "../../core/index/usage.js";
-import type { Shortage } from "../../core/ledger/accounts.js";
+import { accountName } from "../../core/index/queues/usage.js";
+import type { Shortage } from "../../core/ledger/shortages.js";
 import { type Transaction, tentatively } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
 import {
@@ -13,7 +13,7 @@ import {
   typesOf,
 } from "../../core/model/resources/resources.js";
 import { addFewestNodes } from "../add-fewest-nodes.js";
-import { demandFor } from "../obstacles/describe-stop.js";
+import { demandFor } from "../obstacles/describe-failure.js";
 import { domainToGrow } from "../obstacles/topology.js";
 import { attempt, isWithGang } from "./attempt.js";
 import type { Change } from "./explanation.js";
@@ -25,11 +25,11 @@ const maxChanges = 16;
 export function enlarge(view: View, ask: MemberEntry): readonly Change[] | undefined {
   return tentatively(ask.app.partition, (transaction) => {
     const changes: Change[] = [];
-    for (let stop = attempt(view, ask); stop !== undefined; stop = attempt(view, ask)) {
+    for (let failure = attempt(view, ask); failure !== undefined; failure = attempt(view, ask)) {
       if (changes.length === maxChanges) return undefined;
       const change =
-        stop.at === "account" && !stop.account.isCluster
-          ? raise(view, ask, transaction, stop)
+        failure.at === "quota" && !failure.scope.isCluster
+          ? raise(view, ask, transaction, failure)
           : growCluster(view, ask, transaction);
       if (change === undefined) return undefined;
       changes.push(change);
@@ -42,20 +42,20 @@ function raise(
   view: View,
   ask: MemberEntry,
   transaction: Transaction,
-  { account, what, need }: Shortage,
+  { scope, resource, need }: Shortage,
 ): Change | undefined {
-  const at = accountName(account);
-  if (what === "place") {
-    const to = account.placesTaken + need;
-    transaction.set(account, "placesTaken", account.maxApplications - need);
+  const at = accountName(scope);
+  if (resource === "slot") {
+    const to = scope.slotsTaken + need;
+    transaction.set(scope, "slotsTaken", scope.maxApplications - need);
     return Object.freeze({ kind: "raise-max-applications", at, to });
   }
-  if (typeof what !== "number") return undefined;
-  const owed = isWithGang(ask) && isBeforeGate(ask.app) ? (account.owed[what] ?? 0) : 0;
-  const by = need - roomAt(account, what) + owed;
-  transaction.charge(account.allocated, { types: [what], amounts: [by] }, -1);
-  const to = ceilingOf(account, what) + by;
-  return Object.freeze({ kind: "raise-max", at, resource: view.names.nameOf(what), by, to });
+  if (typeof resource !== "number") return undefined;
+  const owed = isWithGang(ask) && isBeforeGate(ask.app) ? (scope.gangReserved[resource] ?? 0) : 0;
+  const by = need - headroomAt(scope, resource) + owed;
+  transaction.charge(scope.allocated, { types: [resource], amounts: [by] }, -1);
+  const to = maximumOf(scope, resource) + by;
+  return Object.freeze({ kind: "raise-max", at, resource: view.names.nameOf(resource), by, to });
 }
 
 /** The fewest new nodes that suffice, each sized for one member. */

@@ -1,5 +1,5 @@
-import { type Course, courseOf } from "../../core/index/course.js";
-import type { ApplicationEntry, Bundle, MemberEntry } from "../../core/index/entries.js";
+import { type Eligibility, eligibilityOf } from "../../core/index/asks/eligibility.js";
+import type { ApplicationEntry, AskSet, MemberEntry } from "../../core/index/entries.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import { findPartition } from "../../core/model/partition/partition.js";
@@ -9,22 +9,22 @@ import type { Question } from "../explain.js";
 export function findAsk(
   view: View,
   { applicationID, allocationKey, partitionName }: Question,
-): { readonly ask: MemberEntry; readonly bundle: Bundle } | undefined {
+): { readonly ask: MemberEntry; readonly askSet: AskSet } | undefined {
   const app = findPartition(view, partitionName)?.applications.get(applicationID);
   const ask = allocationKey === undefined ? firstAsk(app) : app?.members.get(allocationKey);
-  const bundle = ask?.bundle ?? null;
-  return ask === undefined || bundle === null ? undefined : { ask, bundle };
+  const askSet = ask?.askSet ?? null;
+  return ask === undefined || askSet === null ? undefined : { ask, askSet };
 }
 
 function firstAsk(app: ApplicationEntry | undefined): MemberEntry | undefined {
   if (app === undefined) return undefined;
-  const bundles = [...app.bundles.values()].filter(({ asks }) => asks.size > 0);
-  bundles.sort(app.queue.order);
-  return (bundles.find((bundle) => isRootCause(courseOf(bundle))) ?? bundles[0])?.asks.first;
+  const askSets = [...app.askSets.values()].filter(({ asks }) => asks.size > 0);
+  askSets.sort(app.queue.order);
+  return (askSets.find((askSet) => isRootCause(eligibilityOf(askSet))) ?? askSets[0])?.asks.first;
 }
 
 /** An eligibility that has a pending reason of the same name. */
-type Wait = Course & Obstacle["kind"];
+type Wait = Eligibility & Obstacle["kind"];
 
 const indirectReasons: ReadonlySet<string> = new Set<Wait>(["placeholders-first", "confirmation"]);
 

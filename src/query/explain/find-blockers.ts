@@ -1,19 +1,19 @@
 import { ascending, inOrder, type Order } from "../../core/base/order.js";
-import type { Stop } from "../../core/flow/cycle/stop.js";
+import type { Failure } from "../../core/flow/cycle/failure.js";
+import { freeOn, headroomAt } from "../../core/index/capacity.js";
 import type {
   ApplicationEntry,
   MemberEntry,
   NodeEntry,
   PartitionEntry,
 } from "../../core/index/entries.js";
-import { isOpen } from "../../core/index/node-index.js";
-import { freeOn, roomAt } from "../../core/index/scarcity.js";
-import type { Shortage } from "../../core/ledger/accounts.js";
-import { takesPlace } from "../../core/ledger/count-state.js";
+import { isOpen } from "../../core/index/nodes/node-index.js";
+import { occupiesSlot } from "../../core/ledger/count-state.js";
+import type { Shortage } from "../../core/ledger/shortages.js";
 import { tentatively } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
 import { isEmpty } from "../../core/model/resources/amounts.js";
-import { demandFor } from "../obstacles/describe-stop.js";
+import { demandFor } from "../obstacles/describe-failure.js";
 import { runStartGateFor } from "../obstacles/find-obstacle.js";
 import { domainToGrow, isInDomain } from "../obstacles/topology.js";
 import { attempt, isWithGang } from "./attempt.js";
@@ -33,8 +33,8 @@ export function findApplicationToStop(
   ask: MemberEntry,
   holders: readonly ApplicationEntry[],
 ): ApplicationEntry | undefined {
-  const stop = attempt(view, ask);
-  if (stop === undefined) return undefined;
+  const failure = attempt(view, ask);
+  if (failure === undefined) return undefined;
   const type = ask.app.partition.nodeIndex.scarcestOf(ask.size);
   const smallest = inOrder<ApplicationEntry>(
     ascending((other) => heldBy(other, type)),
@@ -47,7 +47,7 @@ export function findApplicationToStop(
       // What a reservation holder takes of the freed capacity shows when the remedy is verified.
       return next === undefined || next.at === "reserved";
     });
-  return candidatesToStop(view, ask, stop, type, holders, smallest).find(isEnough);
+  return candidatesToStop(view, ask, failure, type, holders, smallest).find(isEnough);
 }
 
 function runsInDomain(
@@ -60,13 +60,13 @@ function runsInDomain(
 function candidatesToStop(
   view: View,
   ask: MemberEntry,
-  stop: Stop,
+  failure: Failure,
   type: number,
   holders: readonly ApplicationEntry[],
   smallest: Order<ApplicationEntry>,
 ): readonly ApplicationEntry[] {
-  if (stop.at === "account") {
-    return firstOf(holders, smallest, maxTries, (other) => holdsEnough(other, stop));
+  if (failure.at === "quota") {
+    return firstOf(holders, smallest, maxTries, (other) => holdsEnough(other, failure));
   }
   if (isWithGang(ask)) {
     // Small applications rarely free enough, so those in the closest domain and the largest follow.
@@ -89,22 +89,25 @@ function candidatesToStop(
 export function findAhead(view: View, ask: MemberEntry): ApplicationEntry[] {
   const ahead = new Set<ApplicationEntry>();
   while (ahead.size < maxTries) {
-    const stop = runStartGateFor(view, ask.app, ahead);
-    if (stop?.at !== "gang") return [...ahead];
-    ahead.add(stop.ahead);
+    const failure = runStartGateFor(view, ask.app, ahead);
+    if (failure?.at !== "gang") return [...ahead];
+    ahead.add(failure.ahead);
   }
   return [];
 }
 
 /** Whether stopping an application would cover a quota shortage. */
-function holdsEnough(other: ApplicationEntry, { account, what, need }: Shortage): boolean {
-  if (!other.accounts.includes(account)) return false;
-  if (what === "place") return account.kind === "queue" ? takesPlace(other) : other.life.counted;
-  if (what === "guarantee") return account.neverPreempt?.has(other) === true;
-  if (what === "start") return other.life.state === "Starting";
-  if (what === "gang") return !isEmpty(other.owed);
+function holdsEnough(other: ApplicationEntry, { scope, resource, need }: Shortage): boolean {
+  if (!other.scopes.includes(scope)) return false;
+  if (resource === "slot") return scope.kind === "queue" ? occupiesSlot(other) : other.life.counted;
+  if (resource === "guarantee") return scope.neverPreempt?.has(other) === true;
+  if (resource === "start") return other.life.state === "Starting";
+  if (resource === "gang") return !isEmpty(other.gangReserved);
 
-  return heldBy(other, what) + (other.owed[what] ?? 0) >= need - roomAt(account, what);
+  return (
+    heldBy(other, resource) + (other.gangReserved[resource] ?? 0) >=
+    need - headroomAt(scope, resource)
+  );
 }
 
 /** The largest free amount of a resource on any available node. */

@@ -1,7 +1,7 @@
 import { ascending, descending, inOrder } from "../../core/base/order.js";
-import type { Account, ApplicationEntry, MemberEntry } from "../../core/index/entries.js";
-import { roomAt } from "../../core/index/scarcity.js";
-import { accountName } from "../../core/index/usage.js";
+import { headroomAt } from "../../core/index/capacity.js";
+import type { ApplicationEntry, MemberEntry, QuotaScope } from "../../core/index/entries.js";
+import { accountName } from "../../core/index/queues/usage.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import type { AccountName } from "../../core/model/queue/account-name.js";
@@ -23,15 +23,15 @@ export function levelOf(obstacle: Obstacle | null): AccountName | null {
 /** The queue headroom in the resource that a user or group limit blocks; otherwise null. */
 export function queueHeadroom(
   view: View,
-  { accounts }: Pick<ApplicationEntry, "accounts">,
+  { scopes }: Pick<ApplicationEntry, "scopes">,
   obstacle: Obstacle | null,
 ): Explanation["left"] {
-  if (obstacle?.kind === "never") return queueHeadroom(view, { accounts }, obstacle.because);
+  if (obstacle?.kind === "never") return queueHeadroom(view, { scopes }, obstacle.because);
   if (obstacle === null || !("resource" in obstacle) || obstacle.at.kind === "queue") return null;
   const { resource } = obstacle;
   const type = view.names.numberOf(resource);
-  const queues = accounts.filter(({ kind }) => kind === "queue");
-  const amount = Math.min(...queues.map((account) => roomAt(account, type)));
+  const queues = scopes.filter(({ kind }) => kind === "queue");
+  const amount = Math.min(...queues.map((scope) => headroomAt(scope, type)));
   return Object.freeze({ resource, amount: Math.max(0, amount) });
 }
 
@@ -47,10 +47,10 @@ export function findConsumers(
   holders: readonly ApplicationEntry[],
 ): readonly Holder[] {
   const level = levelOf(obstacle);
-  const account = level === null ? app.partition.root : accountAt(app, level);
+  const scope = level === null ? app.partition.root : accountAt(app, level);
   const scarce = wantedOf(view, size, obstacle);
   const isThere = (other: ApplicationEntry) =>
-    other.accounts.includes(account) && timesHeld(other, scarce) > 0;
+    other.scopes.includes(scope) && timesHeld(other, scarce) > 0;
   const mostFirst = inOrder<ApplicationEntry>(
     descending((other) => timesHeld(other, scarce)),
     ascending(({ submission }) => submission.id),
@@ -77,12 +77,12 @@ export function heldBy(
   return (allocated[type] ?? 0) + (allocatedPlaceholder[type] ?? 0);
 }
 
-function accountAt({ accounts, partition }: ApplicationEntry, level: AccountName): Account {
-  const isThere = (account: Account) => {
-    const { kind, path, name } = accountName(account);
+function accountAt({ scopes, partition }: ApplicationEntry, level: AccountName): QuotaScope {
+  const isThere = (scope: QuotaScope) => {
+    const { kind, path, name } = accountName(scope);
     return kind === level.kind && path === level.path && name === level.name;
   };
-  return accounts.find(isThere) ?? partition.root;
+  return scopes.find(isThere) ?? partition.root;
 }
 
 /** The blocking resource of a quota, or else all resources of the ask. */

@@ -6,13 +6,13 @@ import {
   isRepair,
   reservationsAhead,
 } from "../../core/flow/reservation/precedence.js";
-import { gangsUnderRepair } from "../../core/index/candidates.js";
-import { findGangDemand } from "../../core/index/course.js";
-import type { Demand } from "../../core/index/demand.js";
+import type { Demand } from "../../core/index/asks/demand.js";
+import { findGangDemand } from "../../core/index/asks/eligibility.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../core/index/entries.js";
+import { gangsUnderRepair } from "../../core/index/reservations/holder-candidates.js";
 import type { View } from "../../core/ledger/view.js";
 import { pendingOrder, queueOrder } from "../../core/policy/queue-order/queue-order.js";
-import { demandFor } from "../obstacles/describe-stop.js";
+import { demandFor } from "../obstacles/describe-failure.js";
 import type { Rival, Turn, TurnKey } from "./explanation.js";
 import { firstOf } from "./first-of.js";
 

@@ -6,7 +6,7 @@ import type { View } from "../../core/ledger/view.js";
 import type { MemberName } from "../../core/model/application/claim.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import { timerKey } from "../../core/model/timer/timer.js";
-import { demandFor } from "../obstacles/describe-stop.js";
+import { demandFor } from "../obstacles/describe-failure.js";
 import { enlarge } from "./enlarge.js";
 import type { Change, Remedy } from "./explanation.js";
 import { findAhead, findApplicationToStop } from "./find-blockers.js";
@@ -92,17 +92,17 @@ function afterBackoff(view: View, ask: MemberEntry, until: Millis): Remedy[] {
 
 function stopOne(view: View, ask: MemberEntry): Change[] | undefined {
   const other = findApplicationToStop(view, ask, otherConsumers(ask.app));
-  return other && [stop(other.submission.id)];
+  return other && [failure(other.submission.id)];
 }
 
-function stop(applicationID: string): Change {
+function failure(applicationID: string): Change {
   return { kind: "end-application", applicationID };
 }
 
 /** Stopping the applications that hold a reservation or block the start gate. */
 function stopping(view: View, ask: MemberEntry, ids: readonly string[]): Remedy[] {
   const others = ids.filter((id) => id !== ask.app.submission.id);
-  return others.length === 0 ? [] : verifyRemedy(view, ask, others.map(stop), () => undefined);
+  return others.length === 0 ? [] : verifyRemedy(view, ask, others.map(failure), () => undefined);
 }
 
 /** A Starting application becomes Running at its timeout at the latest. Source: G-16. */
@@ -123,7 +123,7 @@ function allOf(...changes: readonly (Change | undefined)[]): Remedy[] {
 
 /** Withdraws the pending placeholders among some members. */
 function withdrawn(members: readonly MemberEntry[]): Change | undefined {
-  const pending = members.filter(({ place, shape }) => place === "pending" && shape.placeholder);
+  const pending = members.filter(({ status, shape }) => status === "pending" && shape.placeholder);
   if (pending.length === 0) return undefined;
   const allocationKeys = pending.map(({ shape }) => shape.key).sort();
   return { kind: "withdraw-asks", allocationKeys: Object.freeze(allocationKeys) };

@@ -1,24 +1,24 @@
+import { nodeFilterOf } from "../../core/flow/member/node-filter.js";
 import { listRefusals } from "../../core/flow/member/tally-refusals.js";
-import { termsOf } from "../../core/flow/member/terms.js";
-import { reservationsInWay } from "../../core/flow/reservation/backfill.js";
+import { blockingReservations } from "../../core/flow/reservation/backfill.js";
+import { couldHold, fitsOn, freeOn } from "../../core/index/capacity.js";
 import type { MemberEntry, NodeEntry } from "../../core/index/entries.js";
-import { isOpen } from "../../core/index/node-index.js";
-import type { ReservationEntry } from "../../core/index/reservation-entry.js";
-import { couldHold, fitsOn, freeOn } from "../../core/index/scarcity.js";
+import { isOpen } from "../../core/index/nodes/node-index.js";
+import type { ReservationEntry } from "../../core/index/reservations/reservation-entry.js";
 import type { View } from "../../core/ledger/view.js";
 import { amountIn } from "../../core/model/resources/amounts.js";
-import { demandFor } from "../obstacles/describe-stop.js";
+import { demandFor } from "../obstacles/describe-failure.js";
 import type { NodeTally } from "./explanation.js";
 
 /** Counts how the nodes suit an ask. Source: L-01. */
 export function tallyNodes(view: View, ask: MemberEntry): NodeTally {
-  const inWay = ask.claim === null ? reservationsInWay(view, demandFor(ask)) : [];
-  const { refuse } = termsOf(view, ask);
+  const blocking = ask.claim === null ? blockingReservations(view, demandFor(ask)) : [];
+  const { refuse } = nodeFilterOf(view, ask);
   const { nodes } = ask.app.partition;
   const tally = { draining: 0, tooSmall: 0, full: 0, kept: 0, suitable: 0 };
   const refused = new Map<string, number>();
   for (const node of nodes.values()) {
-    const lack = findUnfitReason(node, ask, inWay);
+    const lack = findUnfitReason(node, ask, blocking);
     const reason = lack === undefined ? refuse(node) : undefined;
     if (reason === undefined) tally[lack ?? "suitable"] += 1;
     else refused.set(reason, (refused.get(reason) ?? 0) + 1);
@@ -29,7 +29,7 @@ export function tallyNodes(view: View, ask: MemberEntry): NodeTally {
 function findUnfitReason(
   node: NodeEntry,
   { size, claim }: MemberEntry,
-  inWay: readonly ReservationEntry[],
+  blocking: readonly ReservationEntry[],
 ): "draining" | "tooSmall" | "full" | "kept" | undefined {
   if (!node.schedulable) return "draining";
   if (!couldHold(node, size)) return "tooSmall";
@@ -39,7 +39,7 @@ function findUnfitReason(
     );
     return !fitsButForNominees ? "full" : claim?.node === node ? undefined : "kept";
   }
-  return isOpen(node) && inWay.every((entry) => entry.spareSlotsOn(node, size) > 0)
+  return isOpen(node) && blocking.every((entry) => entry.spareSlotsOn(node, size) > 0)
     ? undefined
     : "kept";
 }

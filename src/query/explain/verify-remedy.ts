@@ -1,10 +1,10 @@
-import { needsNodesAtOnce } from "../../core/index/course.js";
+import { needsNodesAtOnce } from "../../core/index/asks/eligibility.js";
 import type { ApplicationEntry, MemberEntry } from "../../core/index/entries.js";
 import type { View } from "../../core/ledger/view.js";
 import { findPartition } from "../../core/model/partition/partition.js";
 import { isEmpty } from "../../core/model/resources/amounts.js";
 import { lookInto } from "../look-into.js";
-import { demandFor } from "../obstacles/describe-stop.js";
+import { demandFor } from "../obstacles/describe-failure.js";
 import { applyChanges } from "./apply-changes.js";
 import type { Change, Remedy } from "./explanation.js";
 import { findAsk } from "./find-ask.js";

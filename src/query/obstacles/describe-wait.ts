@@ -1,8 +1,8 @@
 import { unreachable } from "../../core/base/fail.js";
 import { optional } from "../../core/base/optional.js";
 import { tallyRefusals } from "../../core/flow/member/tally-refusals.js";
-import { type Course, isBeforeGate } from "../../core/index/course.js";
-import type { ApplicationEntry, Bundle, MemberEntry } from "../../core/index/entries.js";
+import { type Eligibility, isBeforeGate } from "../../core/index/asks/eligibility.js";
+import type { ApplicationEntry, AskSet, MemberEntry } from "../../core/index/entries.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import { type Amounts, shift } from "../../core/model/resources/amounts.js";
@@ -10,11 +10,11 @@ import { type Amounts, shift } from "../../core/model/resources/amounts.js";
 /** The pending reason of an ask that waits for its own application. */
 export function describeWait(
   view: View,
-  { app, group }: Bundle,
+  { app, group }: AskSet,
   ask: MemberEntry,
-  course: Exclude<Course, "gang" | "placement">,
+  eligibility: Exclude<Eligibility, "gang" | "placement">,
 ): Obstacle {
-  switch (course) {
+  switch (eligibility) {
     case "ending":
       return { kind: "application-ending", state: app.life.announced ?? app.life.state };
     case "incomplete-gang":
@@ -35,12 +35,12 @@ export function describeWait(
         nodeID: ask.claim?.node?.id ?? "",
         releases: ask.claim?.releases.length ?? 0,
       };
-    case "takeover": {
+    case "replacement": {
       const placeholder = app.groups.get(group ?? "")?.free.first ?? null;
       return { kind: "refused", reasons: tallyRefusals(view, ask, placeholder) };
     }
     default:
-      return unreachable(course);
+      return unreachable(eligibility);
   }
 }
 

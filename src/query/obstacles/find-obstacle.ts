@@ -1,42 +1,47 @@
 import { must } from "../../core/base/fail.js";
 import { optional } from "../../core/base/optional.js";
 import { graceDeadlineOf } from "../../core/flow/application/reconcile-gangs.js";
+import { type Failure, isFailure } from "../../core/flow/cycle/failure.js";
+import { GangAdmission } from "../../core/flow/cycle/gang-admission.js";
 import { gangsInOrder } from "../../core/flow/cycle/gate-walk.js";
-import { Gatekeeper } from "../../core/flow/cycle/gatekeeper.js";
-import { isStop, type Stop } from "../../core/flow/cycle/stop.js";
 import { tryAsk } from "../../core/flow/cycle/try-ask.js";
-import { canMoveIn } from "../../core/flow/cycle/try-claim.js";
+import { canUseClaim } from "../../core/flow/cycle/try-claim.js";
 import { tryDemand } from "../../core/flow/cycle/try-demand.js";
-import { tryEach } from "../../core/flow/cycle/try-takeover.js";
-import { termsOf } from "../../core/flow/member/terms.js";
+import { tryEach } from "../../core/flow/cycle/try-replacement.js";
+import { nodeFilterOf } from "../../core/flow/member/node-filter.js";
 import { conditionsKeyOf } from "../../core/flow/planner/plan.js";
 import { findOwnReservation } from "../../core/flow/reservation/precedence.js";
-import { placementKey } from "../../core/index/bundle.js";
-import { courseOf, demandOf, isConfined, usesStartGate } from "../../core/index/course.js";
-import { type Demand, demandOfAsk } from "../../core/index/demand.js";
+import { type AskClass, asksOf } from "../../core/index/asks/ask-class.js";
+import { placementKey } from "../../core/index/asks/ask-set.js";
+import { type Demand, demandOfAsk } from "../../core/index/asks/demand.js";
+import {
+  demandOf,
+  eligibilityOf,
+  isConfined,
+  usesStartGate,
+} from "../../core/index/asks/eligibility.js";
 import type {
   ApplicationEntry,
-  Bundle,
+  AskSet,
   MemberEntry,
   PartitionEntry,
   QueueEntry,
 } from "../../core/index/entries.js";
-import { findStopped } from "../../core/index/find-up.js";
-import { asksOf, type Line } from "../../core/index/line.js";
-import type { ReservationEntry } from "../../core/index/reservation-entry.js";
+import { findStopped } from "../../core/index/queues/find-up.js";
+import type { ReservationEntry } from "../../core/index/reservations/reservation-entry.js";
 import { findReplacementShortage } from "../../core/ledger/never-preempt.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import { cached } from "../cached.js";
-import { demandFor, describeStop } from "./describe-stop.js";
+import { demandFor, describeFailure } from "./describe-failure.js";
 import { describeWait } from "./describe-wait.js";
 import { describeReservation, reservationsKey } from "./reservations.js";
 
 /** The pending reason of one ask; undefined: it, or a gang ahead of it, is schedulable. */
-export function obstacleOf(view: View, bundle: Bundle, ask: MemberEntry): Obstacle | undefined {
-  const { partition, queue } = bundle.app;
-  const held = isGated(bundle) ? runStartGateFor(view, bundle.app) : undefined;
-  return findCommon(partition, queue) ?? new ObstacleFinder(view).find(bundle, ask, held);
+export function obstacleOf(view: View, askSet: AskSet, ask: MemberEntry): Obstacle | undefined {
+  const { partition, queue } = askSet.app;
+  const held = isGated(askSet) ? runStartGateFor(view, askSet.app) : undefined;
+  return findCommon(partition, queue) ?? new ObstacleFinder(view).find(askSet, ask, held);
 }
 
 /**
@@ -49,27 +54,27 @@ export function runStartGateFor(
   view: View,
   app: ApplicationEntry,
   without: ReadonlySet<ApplicationEntry> = new Set(),
-): Stop | undefined {
+): Failure | undefined {
   const { queue: leaf } = app;
-  const admission = new Gatekeeper(view);
-  const refused = new Set<Line>();
+  const admission = new GangAdmission(view);
+  const refused = new Set<AskClass>();
   const own = firstOfGang(app);
   for (const rival of gangsInOrder(leaf, refused)) {
     if (admission.first !== undefined || leaf.order(rival, own) >= 0) break;
-    const outcome = without.has(rival.app) ? undefined : admission.ask(rival);
-    if (outcome !== undefined && !isStop(outcome)) return undefined;
+    const outcome = without.has(rival.app) ? undefined : admission.admit(rival);
+    if (outcome !== undefined && !isFailure(outcome)) return undefined;
     // Later gangs of the same class may still block the gate.
     const isPassed = outcome === undefined || outcome.at === "host";
-    if (isPassed && rival.line !== null) refused.add(rival.line);
+    if (isPassed && rival.askClass !== null) refused.add(rival.askClass);
   }
-  const outcome = admission.ask(own);
-  return isStop(outcome) ? outcome : undefined;
+  const outcome = admission.admit(own);
+  return isFailure(outcome) ? outcome : undefined;
 }
 
 /** The ask set that gives a waiting gang its position in the leaf. */
-export function firstOfGang(app: ApplicationEntry): Bundle {
-  const gang = [...app.bundles.values()].filter(
-    (bundle) => bundle.asks.size > 0 && courseOf(bundle) === "gang",
+export function firstOfGang(app: ApplicationEntry): AskSet {
+  const gang = [...app.askSets.values()].filter(
+    (askSet) => askSet.asks.size > 0 && eligibilityOf(askSet) === "gang",
   );
   return must(gang.sort(app.queue.order)[0], "a gang that waits to start has asks");
 }
@@ -83,17 +88,17 @@ export function findCommon(partition: PartitionEntry, leaf: QueueEntry): Obstacl
 }
 
 /** Whether asks wait at the start gate of their leaf, where earlier gangs may block them. */
-export function isGated(bundle: Bundle): boolean {
-  return usesStartGate(bundle.app) && courseOf(bundle) === "gang";
+export function isGated(askSet: AskSet): boolean {
+  return usesStartGate(askSet.app) && eligibilityOf(askSet) === "gang";
 }
 
 /** Finds the pending reasons within one leaf. Equivalent asks and gangs are evaluated once. */
 export class ObstacleFinder {
-  private readonly stopsByClass = new Map<string, Stop | undefined>();
-  private readonly stopsByGang = new Map<Demand, Stop | undefined>();
-  private readonly reasons = new Map<Stop, Map<string, Obstacle>>();
+  private readonly stopsByClass = new Map<string, Failure | undefined>();
+  private readonly stopsByGang = new Map<Demand, Failure | undefined>();
+  private readonly reasons = new Map<Failure, Map<string, Obstacle>>();
   private readonly reservations = new Map<ReservationEntry, Obstacle["reservation"]>();
-  private readonly replacements = new Map<Line, boolean>();
+  private readonly replacements = new Map<AskClass, boolean>();
 
   constructor(private readonly view: View) {}
 
@@ -103,8 +108,8 @@ export class ObstacleFinder {
    *
    * @param atGate  the result of the start gate, if its gang waits there
    */
-  find(bundle: Bundle, ask: MemberEntry, atGate?: Stop): Obstacle | undefined {
-    const reason = this.findReason(bundle, ask, atGate);
+  find(askSet: AskSet, ask: MemberEntry, atGate?: Failure): Obstacle | undefined {
+    const reason = this.findReason(askSet, ask, atGate);
     const own = ask.app.reservation === null ? undefined : findOwnReservation(demandFor(ask));
     const releaseAt = graceDeadlineOf(ask.app);
     if (reason === undefined || (own === undefined && !Number.isFinite(releaseAt))) return reason;
@@ -119,43 +124,45 @@ export class ObstacleFinder {
   }
 
   /** Whether the next cycle starts a placeholder replacement for a bundle or one ahead of it. */
-  mayReplace({ line }: Bundle): boolean {
+  mayReplace({ askClass }: AskSet): boolean {
     return (
-      line !== null &&
-      cached(this.replacements, line, () => tryEach(this.view, asksOf(line)) !== undefined)
+      askClass !== null &&
+      cached(this.replacements, askClass, () => tryEach(this.view, asksOf(askClass)) !== undefined)
     );
   }
 
-  private findReason(bundle: Bundle, ask: MemberEntry, atGate?: Stop): Obstacle | undefined {
+  private findReason(askSet: AskSet, ask: MemberEntry, atGate?: Failure): Obstacle | undefined {
     const { view } = this;
-    const course = isBackoffOver(view, bundle) ? "placement" : courseOf(bundle);
-    if (course === "claim" && canMoveIn(view, ask)) return undefined;
-    if (course === "takeover" && this.mayReplace(bundle)) return undefined;
-    const confined = course === "takeover" ? findReplacementShortage(ask) : undefined;
-    if (confined !== undefined) return describeStop(view, ask, confined);
-    if (course !== "placement" && course !== "gang") return describeWait(view, bundle, ask, course);
-    const stop =
-      course === "placement"
+    const eligibility = isBackoffOver(view, askSet) ? "placement" : eligibilityOf(askSet);
+    if (eligibility === "claim" && canUseClaim(view, ask)) return undefined;
+    if (eligibility === "replacement" && this.mayReplace(askSet)) return undefined;
+    const confined = eligibility === "replacement" ? findReplacementShortage(ask) : undefined;
+    if (confined !== undefined) return describeFailure(view, ask, confined);
+    if (eligibility !== "placement" && eligibility !== "gang")
+      return describeWait(view, askSet, ask, eligibility);
+    const failure =
+      eligibility === "placement"
         ? this.trySingle(ask)
-        : isGated(bundle)
+        : isGated(askSet)
           ? atGate
-          : this.tryGang(demandOf(bundle));
-    if (stop === undefined) return undefined;
-    const conditions = stop.at === "host" || stop.at === "reserved" ? termsOf(view, ask).key : "";
-    const reasons = cached(this.reasons, stop, () => new Map<string, Obstacle>());
-    return cached(reasons, `${bundle.key} ${conditions ?? ask.shape.arrival}`, () =>
-      describeStop(view, ask, stop),
+          : this.tryGang(demandOf(askSet));
+    if (failure === undefined) return undefined;
+    const conditions =
+      failure.at === "host" || failure.at === "reserved" ? nodeFilterOf(view, ask).key : "";
+    const reasons = cached(this.reasons, failure, () => new Map<string, Obstacle>());
+    return cached(reasons, `${askSet.key} ${conditions ?? ask.shape.arrival}`, () =>
+      describeFailure(view, ask, failure),
     );
   }
 
-  private trySingle(ask: MemberEntry): Stop | undefined {
-    const { key } = termsOf(this.view, ask);
+  private trySingle(ask: MemberEntry): Failure | undefined {
+    const { key } = nodeFilterOf(this.view, ask);
     return this.tryOnce(demandOfAsk(ask), key === undefined ? undefined : placementKey(ask, key));
   }
 
-  private tryGang(demand: Demand): Stop | undefined {
+  private tryGang(demand: Demand): Failure | undefined {
     return cached(this.stopsByGang, demand, () => {
-      const { gangState, nominatedCount, stance, payer } = demand.app;
+      const { gangState, nominatedCount, eligibilityFlags, limitKey } = demand.app;
       const conditions =
         gangState?.live || nominatedCount > 0 || demand.asks.some(isConfined)
           ? undefined
@@ -164,17 +171,17 @@ export class ObstacleFinder {
         demand,
         conditions === undefined
           ? undefined
-          : `gang ${demand.key} ${stance} ${payer} ${conditions}`,
+          : `gang ${demand.key} ${eligibilityFlags} ${limitKey} ${conditions}`,
       );
     });
   }
 
   /** @param key  its equivalence class; undefined: it has none */
-  private tryOnce(demand: Demand, key: string | undefined): Stop | undefined {
+  private tryOnce(demand: Demand, key: string | undefined): Failure | undefined {
     const { view } = this;
-    const run = (): Stop | undefined => {
+    const run = (): Failure | undefined => {
       const outcome = demand.isGang ? tryDemand(view, demand) : tryAsk(view, demand.first);
-      return isStop(outcome) ? outcome : undefined;
+      return isFailure(outcome) ? outcome : undefined;
     };
     return key === undefined
       ? run()
@@ -182,6 +189,6 @@ export class ObstacleFinder {
   }
 }
 
-function isBackoffOver({ now }: View, bundle: Bundle): boolean {
-  return courseOf(bundle) === "paused" && (bundle.app.life.pausedUntil ?? 0) <= now;
+function isBackoffOver({ now }: View, askSet: AskSet): boolean {
+  return eligibilityOf(askSet) === "paused" && (askSet.app.life.pausedUntil ?? 0) <= now;
 }

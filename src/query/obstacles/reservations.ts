@@ -1,21 +1,21 @@
 import { optional } from "../../core/base/optional.js";
 import { ascending } from "../../core/base/order.js";
 import type { Millis } from "../../core/base/time.js";
-import { isStop } from "../../core/flow/cycle/stop.js";
+import { isFailure } from "../../core/flow/cycle/failure.js";
 import { tryDemand } from "../../core/flow/cycle/try-demand.js";
 import { eligibleNodes, isInfeasible } from "../../core/flow/planner/feasibility.js";
-import { type Reserved, reservationsInWay } from "../../core/flow/reservation/backfill.js";
+import { blockingReservations, type Reserved } from "../../core/flow/reservation/backfill.js";
 import { forecastNodes } from "../../core/flow/reservation/forecast.js";
 import { horizonFor, isStarving } from "../../core/flow/reservation/run-time.js";
-import { needsNodesAtOnce } from "../../core/index/course.js";
-import type { Demand } from "../../core/index/demand.js";
+import type { Demand } from "../../core/index/asks/demand.js";
+import { needsNodesAtOnce } from "../../core/index/asks/eligibility.js";
+import { isLive } from "../../core/index/asks/gang-state.js";
+import { fitsOn, freeOn, headroomAt } from "../../core/index/capacity.js";
 import type { MemberEntry } from "../../core/index/entries.js";
-import { expectedEndOf } from "../../core/index/expected-ends.js";
-import { isLive } from "../../core/index/gang-state.js";
-import type { ReservationEntry } from "../../core/index/reservation-entry.js";
-import { fitsOn, freeOn, roomAt } from "../../core/index/scarcity.js";
-import { accountName } from "../../core/index/usage.js";
-import { findShortAccounts } from "../../core/ledger/accounts.js";
+import { accountName } from "../../core/index/queues/usage.js";
+import { expectedEndOf } from "../../core/index/reservations/expected-ends.js";
+import type { ReservationEntry } from "../../core/index/reservations/reservation-entry.js";
+import { findShortScopes } from "../../core/ledger/shortages.js";
 import type { View } from "../../core/ledger/view.js";
 import type { MemberName } from "../../core/model/application/claim.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
@@ -47,17 +47,17 @@ export function describeReservation(
 /** Whether an allocation uses a resource that the holder lacks on its node or in its quota. */
 function isInWay(
   { node, app, size }: MemberEntry,
-  { nodes, accounts, demand }: ReservationEntry,
+  { nodes, scopes, demand }: ReservationEntry,
 ): boolean {
   const held = node === null ? undefined : nodes.get(node);
   return size.types.some(
     (type) =>
       (node !== null && held !== undefined && amountIn(held, type) > freeOn(node, type)) ||
-      accounts.some(
-        (account) =>
-          !account.isCluster &&
-          app.accounts.includes(account) &&
-          amountIn(demand.total, type) > roomAt(account, type),
+      scopes.some(
+        (scope) =>
+          !scope.isCluster &&
+          app.scopes.includes(scope) &&
+          amountIn(demand.total, type) > headroomAt(scope, type),
       ),
   );
 }
@@ -66,12 +66,12 @@ function isInWay(
 export function describeReserved(
   view: View,
   demand: Demand,
-  { reservation, account }: Reserved,
+  { reservation, scope }: Reserved,
 ): Obstacle {
   const { applicationID } = reservation.row;
   const backfill = optional("backfillUntil", findBackfillEnd(view, demand));
-  if (account !== null)
-    return { kind: "kept-for-gang", at: accountName(account), applicationID, ...backfill };
+  if (scope !== null)
+    return { kind: "kept-for-gang", at: accountName(scope), applicationID, ...backfill };
   const usable = [...reservation.nodes.keys()].filter((node) =>
     demand.bounds.some(({ size }) => fitsOn(node, size)),
   );
@@ -81,16 +81,16 @@ export function describeReserved(
 /** The latest end with which a demand could start now. Source: B-31. */
 function findBackfillEnd(view: View, demand: Demand): Millis | undefined {
   if (!view.profile.choices.backfill) return undefined;
-  const inWay = reservationsInWay(view, demand);
-  return inWay.find(({ startAt }) => {
-    const earlier = inWay.filter((other) => other.startAt < startAt);
-    return startAt > view.now && !isStop(tryDemand(view, demand, earlier));
+  const blocking = blockingReservations(view, demand);
+  return blocking.find(({ startAt }) => {
+    const earlier = blocking.filter((other) => other.startAt < startAt);
+    return startAt > view.now && !isFailure(tryDemand(view, demand, earlier));
   })?.startAt;
 }
 
 /** Equal for demands that the same reservations may block. */
 export function reservationsKey(view: View, demand: Demand): string {
-  return reservationsInWay(view, demand)
+  return blockingReservations(view, demand)
     .map(({ seniority }) => seniority)
     .join();
 }
@@ -106,12 +106,12 @@ export function findLongRunning(view: View, demand: Demand): readonly MemberName
     !isStarving(view, demand)
   )
     return undefined;
-  if (isInfeasible(view, demand) || findShortAccounts(demand).accounts.length > 0) return undefined;
+  if (isInfeasible(view, demand) || findShortScopes(demand).scopes.length > 0) return undefined;
   const horizon = horizonFor(view, demand);
   const endless = [...eligibleNodes(view, demand)].flatMap(({ members }) =>
     [...members].filter(
       (member) =>
-        member.place === "allocated" &&
+        member.status === "allocated" &&
         member.app !== app &&
         !Number.isFinite(expectedEndOf(member, horizon)) &&
         member.size.types.some((type) => total.types.includes(type)),

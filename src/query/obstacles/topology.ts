@@ -1,10 +1,10 @@
-import { anyNode, hasHostSay, termsOf } from "../../core/flow/member/terms.js";
+import { anyNode, hasHostFilter, nodeFilterOf } from "../../core/flow/member/node-filter.js";
 import { allowedDomains, type Cohort, cohortOf } from "../../core/flow/planner/cohort.js";
 import { Packing } from "../../core/flow/planner/packing.js";
-import type { Demand } from "../../core/index/demand.js";
-import { type Domain, keysDownTo } from "../../core/index/domain.js";
+import type { Demand } from "../../core/index/asks/demand.js";
 import type { NodeEntry, PartitionEntry } from "../../core/index/entries.js";
-import { type KeyedSum, slotsIn, slotsOn } from "../../core/index/node-pool.js";
+import { type Domain, keysDownTo } from "../../core/index/nodes/domain.js";
+import { type KeyedSum, slotsIn, slotsOn } from "../../core/index/nodes/node-pool.js";
 import { Transaction } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
@@ -140,7 +140,7 @@ class DomainSearch {
   private counterFor({ asks, bounds }: Cohort): (domain: Domain) => number {
     const { view, partition, isIdle } = this;
     const shapes =
-      isIdle || !hasHostSay(view)
+      isIdle || !hasHostFilter(view)
         ? []
         : new Packing(view, new Transaction(partition)).shapesOf(asks);
     return (domain) => {
@@ -148,9 +148,9 @@ class DomainSearch {
       for (const { size, count } of bounds)
         missing = Math.max(missing, count - this.countSlots(size, domain));
       for (const { first, asks: same, hasAffinity } of shapes) {
-        const terms = termsOf(view, first);
-        if (hasAffinity || terms === anyNode) continue;
-        const accepted = domain.nodes.filter((node) => terms.refuse(node) === undefined);
+        const filter = nodeFilterOf(view, first);
+        if (hasAffinity || filter === anyNode) continue;
+        const accepted = domain.nodes.filter((node) => filter.refuse(node) === undefined);
         missing = Math.max(
           missing,
           accepted.reduce((left, node) => left - slotsOn(node, first.size), same.length),

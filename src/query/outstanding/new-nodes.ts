@@ -1,18 +1,18 @@
 import { groupBy } from "../../core/base/group-by.js";
 import { optional } from "../../core/base/optional.js";
+import { hasHostFilter, nodeFilterOf } from "../../core/flow/member/node-filter.js";
 import { pickNode } from "../../core/flow/member/pick-node.js";
-import { hasHostSay, termsOf } from "../../core/flow/member/terms.js";
 import type { Placement, PlanOptions } from "../../core/flow/planner/packing.js";
 import { isPlan, planPlacement } from "../../core/flow/planner/plan.js";
-import type { Demand } from "../../core/index/demand.js";
+import type { Demand } from "../../core/index/asks/demand.js";
+import { couldHold } from "../../core/index/capacity.js";
 import type {
   ApplicationEntry,
   MemberEntry,
   NodeEntry,
   PartitionEntry,
 } from "../../core/index/entries.js";
-import type { ReservationEntry } from "../../core/index/reservation-entry.js";
-import { couldHold } from "../../core/index/scarcity.js";
+import type { ReservationEntry } from "../../core/index/reservations/reservation-entry.js";
 import { Transaction } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Amounts } from "../../core/model/resources/amounts.js";
@@ -56,7 +56,7 @@ export class NewNodes {
   }
 
   /** Places a whole demand or nothing of it, without delaying the holders of `inWay`. */
-  place(demand: Demand, inWay: readonly ReservationEntry[]): boolean {
+  place(demand: Demand, blocking: readonly ReservationEntry[]): boolean {
     const { view, transaction, minimums } = this;
     const { app, first, isGang } = demand;
     const near = minimums
@@ -66,18 +66,18 @@ export class NewNodes {
     const limitOn: NodeLimit = (node, size) =>
       near && domain && !isInDomain(node, domain)
         ? 0
-        : Math.min(...inWay.map((entry) => entry.spareSlotsOn(node, size)));
+        : Math.min(...blocking.map((entry) => entry.spareSlotsOn(node, size)));
     const plan = (): readonly Placement[] | undefined => {
       const outcome = planPlacement(
         view,
         transaction,
         demand,
-        near || inWay.length > 0 ? { limitOn } : {},
+        near || blocking.length > 0 ? { limitOn } : {},
       );
       return isPlan(outcome) ? outcome : undefined;
     };
     let placements =
-      demand.bounds.length > 1 || (isGang && hasHostSay(view)) || domain ? plan() : undefined;
+      demand.bounds.length > 1 || (isGang && hasHostFilter(view)) || domain ? plan() : undefined;
     if (placements === undefined && domain === undefined)
       return this.placeOneByOne(demand, limitOn);
     if (
@@ -146,16 +146,16 @@ export class NewNodes {
   }
 
   private findNode(ask: MemberEntry, limitOn: NodeLimit): NodeEntry | undefined {
-    const terms = termsOf(this.view, ask);
+    const filter = nodeFilterOf(this.view, ask);
     const refuse = (node: NodeEntry): string | undefined =>
-      limitOn(node, ask.size) > 0 ? terms.refuse(node) : "reserved";
-    const existing = pickNode(this.partition.nodeIndex, ask, { ...terms, refuse });
+      limitOn(node, ask.size) > 0 ? filter.refuse(node) : "reserved";
+    const existing = pickNode(this.partition.nodeIndex, ask, { ...filter, refuse });
     if (existing !== undefined) return existing;
     for (const { shape, total } of this.shapes) {
       if (!couldHold({ total, occupied: [] }, ask.size)) continue;
       const checkpoint = this.transaction.checkpoint();
       const node = this.addNode(shape);
-      if (termsOf(this.view, ask).refuse(node) === undefined) return node;
+      if (nodeFilterOf(this.view, ask).refuse(node) === undefined) return node;
       this.transaction.rollback(checkpoint);
     }
     return undefined;

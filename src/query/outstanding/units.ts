@@ -1,8 +1,13 @@
-import { memberOrder } from "../../core/index/bundle.js";
-import { courseOf, demandOf, findGangDemand, isBeforeGate } from "../../core/index/course.js";
-import type { Bundle, MemberEntry, QueueEntry } from "../../core/index/entries.js";
-import { accountName } from "../../core/index/usage.js";
-import { findDemandShortage } from "../../core/ledger/accounts.js";
+import { memberOrder } from "../../core/index/asks/ask-set.js";
+import {
+  demandOf,
+  eligibilityOf,
+  findGangDemand,
+  isBeforeGate,
+} from "../../core/index/asks/eligibility.js";
+import type { AskSet, MemberEntry, QueueEntry } from "../../core/index/entries.js";
+import { accountName } from "../../core/index/queues/usage.js";
+import { findDemandShortage } from "../../core/ledger/shortages.js";
 import type { AccountName } from "../../core/model/queue/account-name.js";
 
 /**
@@ -33,35 +38,35 @@ export interface Unit {
 
 /** What is pending in a leaf, in the order in which it is tried. */
 export function unitsOf({ applications, order }: QueueEntry): Unit[] {
-  const wanting: Bundle[][] = [];
-  for (const { bundles } of applications) {
-    if (bundles.size > 0) wanting.push([...bundles.values()].sort(order));
+  const wanting: AskSet[][] = [];
+  for (const { askSets } of applications) {
+    if (askSets.size > 0) wanting.push([...askSets.values()].sort(order));
   }
   wanting.sort(([a], [b]) => (a === undefined || b === undefined ? 0 : order(a, b)));
   const units: Unit[] = [];
-  for (const bundles of wanting) listUnits(bundles, units);
+  for (const askSets of wanting) listUnits(askSets, units);
   return units;
 }
 
 /** Appends the units of one application to `units`. */
-function listUnits(bundles: readonly Bundle[], units: Unit[]): void {
+function listUnits(askSets: readonly AskSet[], units: Unit[]): void {
   const own: Unit[] = [];
-  const gang = bundles.filter((bundle) =>
-    isBeforeGate(bundle.app) ? bundle.placeholder : courseOf(bundle) === "gang",
+  const gang = askSets.filter((askSet) =>
+    isBeforeGate(askSet.app) ? askSet.placeholder : eligibilityOf(askSet) === "gang",
   );
   const [first] = gang;
   if (first !== undefined) {
-    const all = gang.flatMap((bundle) => [...bundle.asks]).sort(memberOrder);
+    const all = gang.flatMap((askSet) => [...askSet.asks]).sort(memberOrder);
     const needed = new Set(findGangDemand(first.app)?.asks ?? all);
     const minimum = { asks: all.filter((ask) => needed.has(ask)), because: findReason(first) };
     own.push(minimum);
     for (const ask of all)
       if (!needed.has(ask)) own.push({ asks: [ask], because: undefined, minimum });
   }
-  for (const bundle of bundles) {
-    if (first !== undefined && gang.includes(bundle)) continue;
-    const because = findReason(bundle);
-    for (const ask of bundle.asks) own.push({ asks: [ask], because });
+  for (const askSet of askSets) {
+    if (first !== undefined && gang.includes(askSet)) continue;
+    const because = findReason(askSet);
+    for (const ask of askSet.asks) own.push({ asks: [ask], because });
   }
   if (own.length > 1) own.sort(byFirst);
   for (const unit of own) units.push(unit);
@@ -72,19 +77,19 @@ function byFirst({ asks: [a] }: Unit, { asks: [b] }: Unit): number {
 }
 
 /** A reason that new nodes would not remove. */
-function findReason(bundle: Bundle): LeftOutReason | undefined {
-  const { requiredNode: nodeID } = bundle;
-  const course = courseOf(bundle);
-  if (course !== "placement" && course !== "paused" && course !== "gang") {
+function findReason(askSet: AskSet): LeftOutReason | undefined {
+  const { requiredNode: nodeID } = askSet;
+  const eligibility = eligibilityOf(askSet);
+  if (eligibility !== "placement" && eligibility !== "paused" && eligibility !== "gang") {
     return { kind: "own-application" };
   }
   const isNominated =
-    course === "gang"
-      ? demandOf(bundle).asks.every(({ claim }) => claim?.nominated)
-      : bundle.standing === "nominated";
+    eligibility === "gang"
+      ? demandOf(askSet).asks.every(({ claim }) => claim?.nominated)
+      : askSet.reservationStatus === "nominated";
   if (isNominated) return { kind: "nominated" };
   if (nodeID !== null) return { kind: "required-node", nodeID };
-  const shortage = findDemandShortage(demandOf(bundle));
-  if (shortage === undefined || shortage.account.isCluster) return undefined;
-  return { kind: "held", at: accountName(shortage.account) };
+  const shortage = findDemandShortage(demandOf(askSet));
+  if (shortage === undefined || shortage.scope.isCluster) return undefined;
+  return { kind: "held", at: accountName(shortage.scope) };
 }

@@ -1,17 +1,17 @@
-import { Gatekeeper } from "../../core/flow/cycle/gatekeeper.js";
-import { isStop, type Stop } from "../../core/flow/cycle/stop.js";
-import { demandOf } from "../../core/index/course.js";
+import { type Failure, isFailure } from "../../core/flow/cycle/failure.js";
+import { GangAdmission } from "../../core/flow/cycle/gang-admission.js";
+import type { AskClass } from "../../core/index/asks/ask-class.js";
+import { demandOf } from "../../core/index/asks/eligibility.js";
 import type {
   ApplicationEntry,
-  Bundle,
+  AskSet,
   PartitionEntry,
   QueueEntry,
 } from "../../core/index/entries.js";
-import type { Line } from "../../core/index/line.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import { cached } from "../cached.js";
-import { describeStop } from "../obstacles/describe-stop.js";
+import { describeFailure } from "../obstacles/describe-failure.js";
 import { findCommon, isGated, ObstacleFinder } from "../obstacles/find-obstacle.js";
 import { reservationsKey } from "../obstacles/reservations.js";
 
@@ -19,7 +19,7 @@ import { reservationsKey } from "../obstacles/reservations.js";
 type Kind = Obstacle["kind"] | undefined;
 
 /** Records the pending reason of a set of equivalent asks. */
-type Count = (bundle: Bundle, kind: Kind) => void;
+type Count = (askSet: AskSet, kind: Kind) => void;
 
 /** Counts the asks of a leaf by pending reason. */
 export function countLeaf(
@@ -29,31 +29,31 @@ export function countLeaf(
   count: Count,
 ): void {
   const common = findCommon(partition, leaf);
-  const gangs: Bundle[] = [];
+  const gangs: AskSet[] = [];
   const kindOf = kindsByClass(view, leaf);
-  for (const { bundles } of leaf.applications) {
-    for (const bundle of bundles.values()) {
-      if (common !== undefined) count(bundle, common.kind);
-      else if (isGated(bundle)) gangs.push(bundle);
-      else count(bundle, kindOf(bundle));
+  for (const { askSets } of leaf.applications) {
+    for (const askSet of askSets.values()) {
+      if (common !== undefined) count(askSet, common.kind);
+      else if (isGated(askSet)) gangs.push(askSet);
+      else count(askSet, kindOf(askSet));
     }
   }
   countGangs(view, gangs.sort(leaf.order), count);
 }
 
 /** Evaluates one bundle for all of its equivalence class that face the same reservations. */
-function kindsByClass(view: View, leaf: QueueEntry): (bundle: Bundle) => Kind {
-  const kinds = new Map<Line, Map<string, Kind>>();
+function kindsByClass(view: View, leaf: QueueEntry): (askSet: AskSet) => Kind {
+  const kinds = new Map<AskClass, Map<string, Kind>>();
   const finder = new ObstacleFinder(view);
-  return (bundle) => {
-    const { line, asks, app } = bundle;
-    const find = (): Kind => asks.first && finder.find(bundle, asks.first)?.kind;
+  return (askSet) => {
+    const { askClass, asks, app } = askSet;
+    const find = (): Kind => asks.first && finder.find(askSet, asks.first)?.kind;
     // With backoff, a line holds all asks of one application, whatever their size.
-    if (line === null || leaf.settings.backoff > 0) return find();
+    if (askClass === null || leaf.settings.backoff > 0) return find();
     const key =
-      app.partition.reservations.all.length === 0 ? "" : reservationsKey(view, demandOf(bundle));
+      app.partition.reservations.all.length === 0 ? "" : reservationsKey(view, demandOf(askSet));
     return cached(
-      cached(kinds, line, () => new Map<string, Kind>()),
+      cached(kinds, askClass, () => new Map<string, Kind>()),
       key,
       find,
     );
@@ -61,15 +61,15 @@ function kindsByClass(view: View, leaf: QueueEntry): (bundle: Bundle) => Kind {
 }
 
 /** Counts gangs by the result of the start gate, evaluated in scheduling order. */
-function countGangs(view: View, gangs: readonly Bundle[], count: Count): void {
-  const gate = new Gate(view);
-  let last: { readonly app: ApplicationEntry; readonly stop: Stop } | undefined;
-  for (const bundle of gangs) {
-    const { app } = bundle;
-    const stop = last?.app === app ? last.stop : gate.ask(bundle);
-    if (stop === undefined) return;
-    last = { app, stop };
-    count(bundle, gate.kindOf(bundle, stop));
+function countGangs(view: View, gangs: readonly AskSet[], count: Count): void {
+  const gate = new StartGate(view);
+  let last: { readonly app: ApplicationEntry; readonly stop: Failure } | undefined;
+  for (const askSet of gangs) {
+    const { app } = askSet;
+    const failure = last?.app === app ? last.stop : gate.ask(askSet);
+    if (failure === undefined) return;
+    last = { app, stop: failure };
+    count(askSet, gate.kindOf(askSet, failure));
   }
 }
 
@@ -77,33 +77,34 @@ function countGangs(view: View, gangs: readonly Bundle[], count: Count): void {
  * A start gate with cached results. The first gang of an equivalence class may block later ones.
  * From its second gang on, a class has one result, until a new class is evaluated.
  */
-class Gate {
-  private readonly admission: Gatekeeper;
-  private readonly lines = new Set<Line | null>();
-  private readonly stops = new Map<Line | null, Stop>();
-  private readonly kinds = new Map<Stop, Kind>();
+class StartGate {
+  private readonly admission: GangAdmission;
+  private readonly lines = new Set<AskClass | null>();
+  private readonly failures = new Map<AskClass | null, Failure>();
+  private readonly kinds = new Map<Failure, Kind>();
 
   constructor(private readonly view: View) {
-    this.admission = new Gatekeeper(view);
+    this.admission = new GangAdmission(view);
   }
 
   /** What blocks a gang; undefined: it may start. */
-  ask(bundle: Bundle): Stop | undefined {
-    const { line } = bundle;
-    const known = this.stops.get(line);
+  ask(askSet: AskSet): Failure | undefined {
+    const { askClass } = askSet;
+    const known = this.failures.get(askClass);
     if (known !== undefined) return known;
-    const outcome = this.admission.ask(bundle);
-    if (!isStop(outcome)) return undefined;
-    if (this.lines.has(line)) this.stops.set(line, outcome);
-    else this.stops.clear();
-    this.lines.add(line);
+    const outcome = this.admission.admit(askSet);
+    if (!isFailure(outcome)) return undefined;
+    if (this.lines.has(askClass)) this.failures.set(askClass, outcome);
+    else this.failures.clear();
+    this.lines.add(askClass);
     return outcome;
   }
 
   /** The pending reason of a blocked gang. */
-  kindOf({ asks: { first } }: Bundle, stop: Stop): Kind {
-    const kind = this.kinds.get(stop) ?? (first && describeStop(this.view, first, stop).kind);
-    this.kinds.set(stop, kind);
+  kindOf({ asks: { first } }: AskSet, failure: Failure): Kind {
+    const kind =
+      this.kinds.get(failure) ?? (first && describeFailure(this.view, first, failure).kind);
+    this.kinds.set(failure, kind);
     return kind;
   }
 }

@@ -2,7 +2,7 @@ import { type Advance, advance } from "../../core/advance.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Request } from "../../core/contract/input.js";
 import { takeOut } from "../../core/flow/application/finish-application.js";
-import { keepIndex, peekIndex } from "../../core/index/index-cache.js";
+import { cacheIndex, peekIndex } from "../../core/index/index-cache.js";
 import { commit } from "../../core/ledger/commit.js";
 import { openView } from "../../core/ledger/open-view.js";
 import {
@@ -76,11 +76,11 @@ function restoreIndex(
   }
   const { partitions } = commit(view);
   if (!partitions.every((partition, i) => isAsBefore(partition, state.partitions[i]))) return false;
-  view.partitions.forEach(({ search }, i) => {
-    search.changedAt = state.partitions[i]?.changedAt ?? 0;
-    search.hasChanged = false;
+  view.partitions.forEach(({ preemptionQueue }, i) => {
+    preemptionQueue.changedAt = state.partitions[i]?.changedAt ?? 0;
+    preemptionQueue.hasChanged = false;
   });
-  keepIndex(state, view.index);
+  cacheIndex(state, view.index);
   return true;
 }
 

@@ -1,7 +1,7 @@
 import { ascending, inOrder } from "../../core/base/order.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Application, FinishedApplication } from "../../core/model/application/application.js";
-import { isParked } from "../../core/model/application/ask.js";
+import { awaitsReplacement } from "../../core/model/application/ask.js";
 import type { TaskGroup } from "../../core/model/application/task-group.js";
 import { findPartition } from "../../core/model/partition/partition.js";
 import type { ApplicationState } from "../../core/model/profile/life-cycle.js";
@@ -129,7 +129,9 @@ function applicationRecord(
   const asks = [...app.asks.rows()].sort(ascending(({ shape }) => shape.arrival));
   const allocations = [...app.allocations.rows()].sort(ascending(({ order }) => order));
   const groups = [...app.taskGroups.rows()].sort(ascending(({ name }) => name));
-  const priorities = asks.filter((ask) => !isParked(ask)).map(({ shape }) => shape.priority);
+  const priorities = asks
+    .filter((ask) => !awaitsReplacement(ask))
+    .map(({ shape }) => shape.priority);
   const reservations = [...reservationsOf(id, asks), ...provisional].map(({ node, ask }) =>
     ask === null ? node : `${node}|${ask}`,
   );

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { SchedulerConfig } from "../../../src/core/model/config.js";
-import { findFault } from "../../../src/core/model/config-fault.js";
+import { findConfigError } from "../../../src/core/model/config-fault.js";
 import { configuredPartition } from "../../../src/core/model/configured.js";
 import type { Partition } from "../../../src/core/model/partition/partition.js";
 import { dynamicLeaf, dynamicParent } from "../../../src/core/model/queue/dynamic-queue.js";
@@ -175,7 +175,7 @@ describe("Q-110 errors in a configuration that bypassed decodeConfig", () => {
       "CFG_ACL root",
     ],
   ])("Q-110 %s", (_, given, expected) => {
-    const fault = findFault(given);
+    const fault = findConfigError(given);
     expect(fault === undefined ? undefined : `${fault.code} ${fault.path}`).toBe(expected);
   });
 });

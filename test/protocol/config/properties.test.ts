@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseAcl, strangersIn } from "../../../src/core/model/queue/acl.js";
+import { invalidNamesIn, parseAcl } from "../../../src/core/model/queue/acl.js";
 import { partitionWith, queueAt, rootOf } from "./expect-config.js";
 
 const defaults = {
@@ -96,6 +96,6 @@ test("Q-130 a byte order mark before a wildcard opens nothing, white space does"
   ] as const) {
     expect(parseAcl(text)?.everybody, JSON.stringify(text)).toBe(everybody);
   }
-  expect(strangersIn("\t*")).toEqual([]);
-  expect(strangersIn("\ufeff*,\ufeff")).toEqual(["\ufeff*", "\ufeff"]);
+  expect(invalidNamesIn("\t*")).toEqual([]);
+  expect(invalidNamesIn("\ufeff*,\ufeff")).toEqual(["\ufeff*", "\ufeff"]);
 });

@@ -1,5 +1,5 @@
 import type { ApplicationEntry } from "../../index/entries.js";
-import { refreshOwed } from "../../ledger/accounts.js";
+import { refreshGangReserved } from "../../ledger/shortages.js";
 import { hasTimer, setTimer } from "../../ledger/timers.js";
 import type { View } from "../../ledger/view.js";
 
@@ -9,5 +9,5 @@ export function armPlaceholderTimer(view: View, app: ApplicationEntry): void {
   if (hasTimer(app.partition, "placeholder", subject)) return;
   const dueAt = view.now + placeholderTimeoutMs;
   setTimer(app.partition, { kind: "placeholder", subject, dueAt, sequence });
-  refreshOwed(app);
+  refreshGangReserved(app);
 }

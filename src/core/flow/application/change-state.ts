@@ -2,7 +2,7 @@ import type { Millis } from "../../base/time.js";
 import type { ApplicationEntry } from "../../index/entries.js";
 import { countState } from "../../ledger/count-state.js";
 import { setTimer } from "../../ledger/timers.js";
-import { touchApplication, type View } from "../../ledger/view.js";
+import { markApplicationDirty, type View } from "../../ledger/view.js";
 import {
   type ApplicationState,
   isIdleState,
@@ -10,7 +10,7 @@ import {
   type LifeEvent,
   nextState,
 } from "../../model/profile/life-cycle.js";
-import { tellState } from "../messages/application-messages.js";
+import { emitState } from "../messages/application-messages.js";
 import { finishApplication } from "./finish-application.js";
 import { leaveState } from "./leave-state.js";
 import { noteState } from "./note-state.js";
@@ -36,14 +36,14 @@ export function changeState(
   enterState(view, app, to);
   noteState(app.partition, app.submission.id, to, cause);
   const message = cause ?? `${event}Application`;
-  if (app.life.announced === null) tellState(view, app, to, message);
+  if (app.life.announced === null) emitState(view, app, to, message);
   if (isTerminal(to)) finishApplication(view, app, message);
 }
 
 function enterState(view: View, app: ApplicationEntry, state: ApplicationState): void {
   app.life.state = state;
   countState(app, 1);
-  touchApplication(app);
+  markApplicationDirty(app);
   const delay = delayOf(view, state);
   if (delay === undefined) return;
   const { id: subject, sequence } = app.submission;

@@ -1,13 +1,13 @@
 import { ascending, inOrder } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
-import { setPause } from "../../index/alarms.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
-import { refreshOwed } from "../../ledger/accounts.js";
-import { dismiss } from "../../ledger/enroll.js";
+import { setBackoff } from "../../index/waiting/deadlines.js";
+import { unregisterApplication } from "../../ledger/applications.js";
 import { dropMember } from "../../ledger/members.js";
 import { keepRecord } from "../../ledger/records.js";
+import { refreshGangReserved } from "../../ledger/shortages.js";
 import { clearTimer } from "../../ledger/timers.js";
-import { touchApplication, type View } from "../../ledger/view.js";
+import { markApplicationDirty, type View } from "../../ledger/view.js";
 import type { FinishedApplication, Submission } from "../../model/application/application.js";
 import { armCleanup } from "../queue/arm-cleanup.js";
 import { endWait } from "./await-start.js";
@@ -39,7 +39,7 @@ export function finishApplication(view: View, app: ApplicationEntry, message: st
 
 /** Source: C-147. */
 const asksFirst = inOrder<MemberEntry>(
-  ascending(({ place }) => Number(place === "allocated")),
+  ascending(({ status }) => Number(status === "allocated")),
   ascending(({ shape }) => shape.arrival),
 );
 
@@ -53,12 +53,12 @@ export function takeOut(view: View, app: ApplicationEntry): void {
   endWait(app);
   endDegradation(app);
   clearTimer(partition, "start", submission.id);
-  setPause(app, null);
-  app.gone = true;
-  refreshOwed(app);
-  dismiss(app);
+  setBackoff(app, null);
+  app.isRemoved = true;
+  refreshGangReserved(app);
+  unregisterApplication(app);
   armCleanup(partition, app.queue, view.now);
-  touchApplication(app);
+  markApplicationDirty(app);
 }
 
 /** `<id>-<unix seconds>`, with its sequence number where an earlier record has that name (G-66). */

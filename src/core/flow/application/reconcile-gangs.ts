@@ -1,24 +1,24 @@
 import { must } from "../../base/fail.js";
 import type { Millis } from "../../base/time.js";
-import { findGangDemand, isBeforeGate, usesGangPreemption } from "../../index/course.js";
+import { findGangDemand, isBeforeGate, usesGangPreemption } from "../../index/asks/eligibility.js";
+import { type GangState, isLive } from "../../index/asks/gang-state.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
-import { type GangState, isLive } from "../../index/gang-state.js";
 import { endNominations } from "../../ledger/claims.js";
 import { endReservation } from "../../ledger/reservations.js";
 import { clearTimer, setTimer } from "../../ledger/timers.js";
-import { touchApplication, type View } from "../../ledger/view.js";
+import { markApplicationDirty, type View } from "../../ledger/view.js";
 import { defaultGracePeriodMs, type GangLoss } from "../../model/application/gang.js";
-import { awaitStarvation, endPatience } from "./await-start.js";
+import { awaitStarvation, endStarvation } from "./await-start.js";
 
 /** Brings timers, reservations and nominations in line with the members of each changed gang. */
 export function reconcileGangs(view: View, { gangs: { changed } }: PartitionEntry): void {
   if (changed.length === 0) return;
   for (const app of changed) {
     const gang = must(app.gangState ?? undefined, "only gangs are reconciled");
-    if (!app.gone) {
+    if (!app.isRemoved) {
       reconcileWait(view, app, gang);
       reconcileDegradation(view, app, gang);
-      touchApplication(app);
+      markApplicationDirty(app);
     }
     gang.isUnreconciled = false;
   }
@@ -35,10 +35,10 @@ function reconcileWait(view: View, app: ApplicationEntry, gang: GangState): void
   )
     endNominations(app.members.values());
   if (gang.keepsMinimum && !isBeforeGate(app)) {
-    if (demand === undefined) endPatience(app);
+    if (demand === undefined) endStarvation(app);
     else awaitStarvation(view, app);
   }
-  if (demand !== undefined && usesGangPreemption(app)) partition.search.hasChanged = true;
+  if (demand !== undefined && usesGangPreemption(app)) partition.preemptionQueue.hasChanged = true;
   const { reservation } = app;
   if (reservation === null) return;
   if (reservation.demand.isGang !== (demand !== undefined)) return endReservation(app);

@@ -1,27 +1,32 @@
+import { reindexMarked } from "../../index/asks/reindex.js";
 import type { PartitionEntry } from "../../index/entries.js";
-import { fileMoved } from "../../index/file-application.js";
 import type { View } from "../../ledger/view.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
-import { findExpiredGang } from "../preemption/degraded-gangs.js";
+import { findExpiredGang } from "../preemption/gang/degraded-gangs.js";
 import type { Decision } from "./decision.js";
-import { ringAlarms } from "./ring-alarms.js";
+import { expireDeadlines } from "./expire-deadlines.js";
 import { tryClaim } from "./try-claim.js";
 import { tryPreemption } from "./try-preemption.js";
+import { tryReplacement } from "./try-replacement.js";
 import { tryPlacementOrReservation, tryRenewal } from "./try-reservation.js";
-import { tryTakeover } from "./try-takeover.js";
 
 /** A scheduling stage. It leaves nothing changed except the index's caches. */
-type Stage = (view: View, partition: PartitionEntry) => Decision | undefined;
+type TryStage = (view: View, partition: PartitionEntry) => Decision | undefined;
 
 /** Tried in order until one returns a decision. Source: G-95. */
-const stages: readonly Stage[] = [tryClaim, tryTakeover, tryPlacementOrReservation, tryPreemption];
+const stages: readonly TryStage[] = [
+  tryClaim,
+  tryReplacement,
+  tryPlacementOrReservation,
+  tryPreemption,
+];
 
 /** The next decision for a partition; undefined if there is none. */
 export function decide(view: View, partition: PartitionEntry): Decision | undefined {
-  ringAlarms(view, partition);
+  expireDeadlines(view, partition);
   reconcileGangs(view, partition);
   // Reindex even if there is nothing to do, so that removed applications are not retained.
-  fileMoved(partition);
+  reindexMarked(partition);
   partition.waiting.requeue();
   const renewal = tryRenewal(view, partition);
   if (renewal !== undefined) return renewal;
@@ -48,7 +53,7 @@ function canSchedule(partition: PartitionEntry): boolean {
  */
 export function findNext(view: View, partition: PartitionEntry): Decision | undefined {
   if (!canSchedule(partition) || partition.reservations.staleCount > 0) return undefined;
-  const next = tryClaim(view, partition) ?? tryTakeover(view, partition);
+  const next = tryClaim(view, partition) ?? tryReplacement(view, partition);
   if (next !== undefined) return next;
   partition.reservations.restartScan();
   return tryPlacementOrReservation(view, partition);

@@ -1,10 +1,10 @@
 import { unreachable } from "../../base/fail.js";
-import { type Demand, demandOfAsk } from "../../index/demand.js";
+import { type Demand, demandOfAsk } from "../../index/asks/demand.js";
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
-import type { Takeover } from "../member/takeover.js";
+import type { Replacement } from "../member/replacement.js";
 import type { Placement } from "../planner/packing.js";
-import type { Nomination } from "../preemption/plan-nomination.js";
-import type { Eviction } from "../preemption/plan-preemption.js";
+import type { Nomination } from "../preemption/gang/plan-nomination.js";
+import type { Eviction } from "../preemption/per-ask/plan-preemption.js";
 import type { ReservationPlan } from "../reservation/plan-reservation.js";
 
 /** The outcome of one step, not applied yet. */
@@ -17,7 +17,7 @@ export type Decision =
       readonly demand: Demand;
       readonly placements: readonly Placement[];
     }
-  | { readonly kind: "takeOver"; readonly takeover: Takeover }
+  | { readonly kind: "replace"; readonly replacement: Replacement }
   | { readonly kind: "setReservation"; readonly plan: ReservationPlan }
   | { readonly kind: "endReservation"; readonly app: ApplicationEntry }
   /** Evicts victim units for a gang or an ask. */
@@ -29,12 +29,12 @@ export type Decision =
   | { readonly kind: "preempt"; readonly eviction: Eviction }
   /** Asks whose search for victims failed, and whether waiting alone may help. */
   | {
-      readonly kind: "seekLater";
+      readonly kind: "postponeSearch";
       readonly asks: readonly MemberEntry[];
-      readonly isHopeful: boolean;
+      readonly retriesUnprompted: boolean;
     }
   /** Too many asks of an application found no node. */
-  | { readonly kind: "pause"; readonly app: ApplicationEntry }
+  | { readonly kind: "backOff"; readonly app: ApplicationEntry }
   /** A placeholder that is too small for its member. This alone does not end a step (G-95). */
   | {
       readonly kind: "cancel";
@@ -50,18 +50,18 @@ export function membersOf(decision: Decision): readonly MemberEntry[] {
       return [decision.placement.ask];
     case "startGang":
       return decision.placements.map(({ ask }) => ask);
-    case "takeOver":
-      return [decision.takeover.ask, decision.takeover.placeholder];
+    case "replace":
+      return [decision.replacement.ask, decision.replacement.placeholder];
     case "preempt":
       return [decision.eviction.ask];
     case "nominate":
       return decision.nomination.demand.asks;
-    case "seekLater":
+    case "postponeSearch":
     case "setReservation":
     case "endReservation":
     case "endNomination":
     case "releaseGang":
-    case "pause":
+    case "backOff":
       return [];
     case "cancel":
       return [decision.placeholder];

@@ -1,8 +1,8 @@
-import { askHostAgain } from "../../index/file-application.js";
+import { requeueFiltered } from "../../index/asks/reindex.js";
 import type { View } from "../../ledger/view.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
 import { reviewReservations } from "../reservation/renew.js";
-import { carryOut } from "./carry-out.js";
+import { applyDecision } from "./apply-decision.js";
 import { decide } from "./decide.js";
 import { isStep, membersOf } from "./decision.js";
 
@@ -22,9 +22,9 @@ export function runCycle(view: View, maxSteps: number): boolean {
     while (steps < maxSteps) {
       const decision = decide(view, partition);
       if (decision === undefined) break;
-      carryOut(view, decision);
+      applyDecision(view, decision);
       // Node filters see a node's members, so a placement may change their result.
-      if (isHostAsked) askHostAgain(partition, membersOf(decision));
+      if (isHostAsked) requeueFiltered(partition, membersOf(decision));
       if (isStep(decision)) steps += 1;
     }
   }

@@ -1,14 +1,14 @@
 import { must } from "../../base/fail.js";
-import { memberOrder } from "../../index/bundle.js";
-import type { ApplicationEntry, Bundle, MemberEntry, PartitionEntry } from "../../index/entries.js";
-import type { Line } from "../../index/line.js";
-import { merged } from "../../index/merged.js";
-import { findShortage } from "../../ledger/accounts.js";
+import type { AskClass } from "../../index/asks/ask-class.js";
+import { memberOrder } from "../../index/asks/ask-set.js";
+import { merged } from "../../index/collections/merged.js";
+import type { ApplicationEntry, AskSet, MemberEntry, PartitionEntry } from "../../index/entries.js";
+import { findShortage } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
-import { termsOf } from "../member/terms.js";
+import { nodeFilterOf } from "../member/node-filter.js";
 import type { Decision } from "./decision.js";
-import { findToKeep } from "./find-to-keep.js";
-import { isAtNodes, isStop, type Stop, waitAt } from "./stop.js";
+import { type Failure, isAtNodes, isFailure, waitAt } from "./failure.js";
+import { findNodeToReserve } from "./find-node-to-reserve.js";
 import { tryAsk } from "./try-ask.js";
 
 /**
@@ -19,43 +19,44 @@ import { tryAsk } from "./try-ask.js";
 export function tryApplication(
   view: View,
   partition: PartitionEntry,
-  line: Line,
+  askClass: AskClass,
 ): Decision | undefined {
-  const { app } = must(line.bundles.first, "a line that is listed has an ask");
-  const stops = new Map<string, Stop>();
-  const full = new Set<Bundle | null>();
-  let failures = 0;
-  for (const ask of merged(listsOf(app, line, full), memberOrder)) {
-    const outcome = tryOnce(view, ask, stops);
-    if (!isStop(outcome)) return outcome;
-    if (outcome.at === "account") full.add(ask.bundle);
+  const { app } = must(askClass.askSets.first, "an ask class that is listed has an ask");
+  const failures = new Map<string, Failure>();
+  const full = new Set<AskSet | null>();
+  let failureCount = 0;
+  for (const ask of merged(listsOf(app, askClass, full), memberOrder)) {
+    const outcome = tryOnce(view, ask, failures);
+    if (!isFailure(outcome)) return outcome;
+    if (outcome.at === "quota") full.add(ask.askSet);
     if (!isAtNodes(outcome) || ask.shape.requiredNode !== null) continue;
-    failures += 1;
-    if (failures === app.queue.settings.backoff && isAnyAfter(ask)) return { kind: "pause", app };
+    failureCount += 1;
+    if (failureCount === app.queue.settings.backoff && isAnyAfter(ask))
+      return { kind: "backOff", app };
   }
-  line.leave();
-  for (const stop of stops.values()) waitAt(partition, line, stop);
-  partition.waiting.forUnreservedNode.wait(line, 0);
+  askClass.leave();
+  for (const failure of failures.values()) waitAt(partition, askClass, failure);
+  partition.waiting.forUnreservedNode.wait(askClass, 0);
   return undefined;
 }
 
 /** The asks by ask set. Reserved asks were already tried, but still count towards backoff. */
 function listsOf(
-  { bundles }: ApplicationEntry,
-  line: Line,
-  full: ReadonlySet<Bundle | null>,
+  { askSets }: ApplicationEntry,
+  askClass: AskClass,
+  full: ReadonlySet<AskSet | null>,
 ): readonly Iterable<MemberEntry>[] {
-  return [...bundles.values()]
-    .filter((bundle) => bundle.line === line || isKeptFor(bundle))
-    .map((bundle) => asksWhile(bundle, () => !full.has(bundle)));
+  return [...askSets.values()]
+    .filter((askSet) => askSet.askClass === askClass || isReservedFor(askSet))
+    .map((askSet) => asksWhile(askSet, () => !full.has(askSet)));
 }
 
-function isKeptFor({ standing, requiredNode }: Bundle): boolean {
-  return standing === "claim" && requiredNode === null;
+function isReservedFor({ reservationStatus, requiredNode }: AskSet): boolean {
+  return reservationStatus === "claim" && requiredNode === null;
 }
 
 /** Equivalent asks are subject to the same quotas. */
-function* asksWhile({ asks }: Bundle, isOpen: () => boolean): Generator<MemberEntry> {
+function* asksWhile({ asks }: AskSet, isOpen: () => boolean): Generator<MemberEntry> {
   for (const ask of asks) {
     if (!isOpen()) return;
     yield ask;
@@ -63,22 +64,22 @@ function* asksWhile({ asks }: Bundle, isOpen: () => boolean): Generator<MemberEn
 }
 
 /** @param stops collects the failed attempts */
-function tryOnce(view: View, ask: MemberEntry, stops: Map<string, Stop>): Decision | Stop {
-  const terms = termsOf(view, ask);
-  const alike = terms.key === undefined ? `ask ${ask.shape.arrival}` : `all ${terms.key}`;
-  const kind = `${ask.bundle?.key} ${alike}`;
-  const known = stops.get(kind);
+function tryOnce(view: View, ask: MemberEntry, failures: Map<string, Failure>): Decision | Failure {
+  const filter = nodeFilterOf(view, ask);
+  const alike = filter.key === undefined ? `ask ${ask.shape.arrival}` : `all ${filter.key}`;
+  const kind = `${ask.askSet?.key} ${alike}`;
+  const known = failures.get(kind);
   if (known !== undefined) return known;
   const outcome =
-    ask.claim === null || ask.claim.nominated ? tryAsk(view, ask, terms) : stopOfClaimant(ask);
-  if (!isStop(outcome)) return outcome;
-  const kept = ask.isRipe && isAtNodes(outcome) ? findToKeep(ask, terms) : undefined;
+    ask.claim === null || ask.claim.nominated ? tryAsk(view, ask, filter) : failureOfClaimant(ask);
+  if (!isFailure(outcome)) return outcome;
+  const kept = ask.mayReserve && isAtNodes(outcome) ? findNodeToReserve(ask, filter) : undefined;
   if (kept !== undefined && kept !== "refused") return { kind: "reserve", placement: kept };
-  stops.set(kind, outcome);
+  failures.set(kind, outcome);
   return outcome;
 }
 
-function stopOfClaimant({ app, size }: MemberEntry): Stop {
+function failureOfClaimant({ app, size }: MemberEntry): Failure {
   return findShortage(app, size) ?? { at: "nodes", size };
 }
 

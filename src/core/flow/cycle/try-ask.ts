@@ -1,12 +1,12 @@
-import { demandOfAsk } from "../../index/demand.js";
+import { demandOfAsk } from "../../index/asks/demand.js";
 import type { MemberEntry } from "../../index/entries.js";
-import { findShortageFor } from "../../ledger/accounts.js";
+import { findShortageFor } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
-import { type Terms, termsOf } from "../member/terms.js";
-import { reservationsInWay } from "../reservation/backfill.js";
+import { type NodeFilter, nodeFilterOf } from "../member/node-filter.js";
+import { blockingReservations } from "../reservation/backfill.js";
 import type { Decision } from "./decision.js";
+import type { Failure } from "./failure.js";
 import { findNode } from "./find-node.js";
-import type { Stop } from "./stop.js";
 import { tryDemand } from "./try-demand.js";
 import { tryRequiredNode } from "./try-required-node.js";
 
@@ -15,17 +15,18 @@ import { tryRequiredNode } from "./try-required-node.js";
  *
  * @param terms  its node filter; default: requested from the host if needed
  */
-export function tryAsk(view: View, ask: MemberEntry, terms?: Terms): Decision | Stop {
+export function tryAsk(view: View, ask: MemberEntry, filter?: NodeFilter): Decision | Failure {
   const { partition, gangState } = ask.app;
   const needsPlanner = ask.claim?.nominated || gangState?.topologyKey;
   if (ask.shape.requiredNode === null && (needsPlanner || partition.reservations.all.length > 0)) {
     const demand = demandOfAsk(ask);
-    const inWay = reservationsInWay(view, demand);
-    if (needsPlanner || inWay.length > 0) return tryDemand(view, demand, inWay);
+    const blocking = blockingReservations(view, demand);
+    if (needsPlanner || blocking.length > 0) return tryDemand(view, demand, blocking);
   }
   const shortage = findShortageFor(ask);
   if (shortage !== undefined) return shortage;
-  if (ask.shape.requiredNode !== null) return tryRequiredNode(ask, terms ?? termsOf(view, ask));
-  const node = findNode(ask, terms ?? termsOf(view, ask));
+  if (ask.shape.requiredNode !== null)
+    return tryRequiredNode(ask, filter ?? nodeFilterOf(view, ask));
+  const node = findNode(ask, filter ?? nodeFilterOf(view, ask));
   return "at" in node ? node : { kind: "place", placement: { ask, node } };
 }

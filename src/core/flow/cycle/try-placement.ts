@@ -1,17 +1,17 @@
 import { must } from "../../base/fail.js";
-import { gangsUnderRepair } from "../../index/candidates.js";
-import { courseOf, demandOf } from "../../index/course.js";
-import type { Demand } from "../../index/demand.js";
+import type { Demand } from "../../index/asks/demand.js";
+import { demandOf, eligibilityOf } from "../../index/asks/eligibility.js";
 import type { PartitionEntry, QueueEntry } from "../../index/entries.js";
+import { gangsUnderRepair } from "../../index/reservations/holder-candidates.js";
 import type { View } from "../../ledger/view.js";
 import { comparePriority, isRepair } from "../reservation/precedence.js";
 import { BackfillChoice } from "./backfill-choice.js";
 import { type Decision, placedBy } from "./decision.js";
+import { isFailure } from "./failure.js";
 import { GateWalk } from "./gate-walk.js";
-import { isStop } from "./stop.js";
 import { tryApplication } from "./try-application.js";
+import { tryAskClass } from "./try-ask-class.js";
 import { tryDemand } from "./try-demand.js";
-import { tryLine } from "./try-line.js";
 import { walkQueues } from "./walk-queues.js";
 
 /**
@@ -29,14 +29,17 @@ export function tryPlacement(view: View, partition: PartitionEntry): Decision | 
 function tryRepairs(view: View, partition: PartitionEntry, next: Demand): Decision | undefined {
   for (const app of gangsUnderRepair(partition)) {
     if (app === next.app && isRepair(next)) break;
-    for (const bundle of [...app.bundles.values()].sort(app.queue.order)) {
-      const course = courseOf(bundle);
-      if ((course !== "gang" && course !== "placement") || bundle.line?.stays.length !== 0)
+    for (const askSet of [...app.askSets.values()].sort(app.queue.order)) {
+      const eligibility = eligibilityOf(askSet);
+      if (
+        (eligibility !== "gang" && eligibility !== "placement") ||
+        askSet.askClass?.waitEntries.length !== 0
+      )
         continue;
-      const demand = demandOf(bundle);
+      const demand = demandOf(askSet);
       if (!isRepair(demand) || comparePriority(demand, next) < 0) continue;
       const outcome = tryDemand(view, demand);
-      if (!isStop(outcome)) return outcome;
+      if (!isFailure(outcome)) return outcome;
     }
   }
   return undefined;
@@ -44,20 +47,24 @@ function tryRepairs(view: View, partition: PartitionEntry, next: Demand): Decisi
 
 /** Gangs behind a start gate take their turn among all other asks. */
 function tryLeaf(view: View, partition: PartitionEntry, leaf: QueueEntry): Decision | undefined {
-  const { lines } = leaf.placement;
+  const { askClasses } = leaf.placement;
   const gate = leaf.gate.isOpen ? new GateWalk(view, partition, leaf) : undefined;
   const isBackfilling = partition.choices.backfill && partition.reservations.all.length > 0;
   const choice = isBackfilling ? new BackfillChoice(view, leaf) : undefined;
   let decision: Decision | undefined;
-  for (let line = lines.first; line !== undefined && decision === undefined; line = lines.first) {
-    const bundle = must(line.bundles.first, "a line that is listed has an ask");
-    if (choice?.isSettledBefore(bundle)) break;
-    decision = gate?.tryBefore(bundle);
+  for (
+    let askClass = askClasses.first;
+    askClass !== undefined && decision === undefined;
+    askClass = askClasses.first
+  ) {
+    const askSet = must(askClass.askSets.first, "an ask class that is listed has an ask");
+    if (choice?.isSettledBefore(askSet)) break;
+    decision = gate?.tryBefore(askSet);
     if (decision !== undefined) break;
-    if (leaf.settings.backoff > 0 && courseOf(bundle) !== "gang")
-      decision = tryApplication(view, partition, line);
-    else if (choice !== undefined) choice.consider(line, bundle);
-    else decision = tryLine(view, line, bundle)?.decision;
+    if (leaf.settings.backoff > 0 && eligibilityOf(askSet) !== "gang")
+      decision = tryApplication(view, partition, askClass);
+    else if (choice !== undefined) choice.consider(askClass, askSet);
+    else decision = tryAskClass(view, askClass, askSet)?.decision;
   }
   const chosen = choice?.finish();
   return decision ?? chosen ?? gate?.tryBefore(undefined);

@@ -1,21 +1,25 @@
+import { type Demand, demandOfAsk } from "../../index/asks/demand.js";
 import {
-  courseOf,
+  eligibilityOf,
   findGangDemand,
   needsNodesAtOnce,
   usesGangPreemption,
-} from "../../index/course.js";
-import { type Demand, demandOfAsk } from "../../index/demand.js";
+} from "../../index/asks/eligibility.js";
+import { headroomAt } from "../../index/capacity.js";
 import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
-import { findStopped } from "../../index/find-up.js";
-import { roomAt } from "../../index/scarcity.js";
-import { findGangShortage } from "../../ledger/accounts.js";
+import { findStopped } from "../../index/queues/find-up.js";
+import { findGangShortage } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
-import { inTurn } from "../preemption/in-turn.js";
-import { type Nomination, planNomination } from "../preemption/plan-nomination.js";
-import { type Eviction, type NoEviction, planPreemption } from "../preemption/plan-preemption.js";
-import { planOnOnlyNode } from "../preemption/plan-required-node.js";
+import { type Nomination, planNomination } from "../preemption/gang/plan-nomination.js";
+import {
+  type Eviction,
+  type NoEviction,
+  planPreemption,
+} from "../preemption/per-ask/plan-preemption.js";
+import { planRequiredNodeEviction } from "../preemption/plan-required-node.js";
+import { inSchedulingOrder } from "../preemption/scheduling-order.js";
 import type { Decision } from "./decision.js";
-import { isStop } from "./stop.js";
+import { isFailure } from "./failure.js";
 import { tryAsk } from "./try-ask.js";
 
 /**
@@ -23,40 +27,42 @@ import { tryAsk } from "./try-ask.js";
  * without victims retry later. Source: C-35, C-37, C-154.
  */
 export function tryPreemption(view: View, partition: PartitionEntry): Decision | undefined {
-  const { root, search } = partition;
-  search.dateChange(view.now);
-  const vain: MemberEntry[] = [];
-  let isHopeful = false;
-  for (const ask of inTurn(root, search.due(view.now))) {
+  const { root, preemptionQueue } = partition;
+  preemptionQueue.recordChange(view.now);
+  const failed: MemberEntry[] = [];
+  let retriesUnprompted = false;
+  for (const ask of inSchedulingOrder(root, preemptionQueue.due(view.now))) {
     const eviction = findVictims(view, ask);
     if (typeof eviction === "string") {
-      vain.push(ask);
-      isHopeful ||= eviction === "later";
-    } else if (vain.length === 0) {
+      failed.push(ask);
+      retriesUnprompted ||= eviction === "later";
+    } else if (failed.length === 0) {
       return "units" in eviction
         ? { kind: "nominate", nomination: eviction }
         : { kind: "preempt", eviction };
     } else break;
   }
-  return vain.length === 0 ? undefined : { kind: "seekLater", asks: vain, isHopeful };
+  return failed.length === 0
+    ? undefined
+    : { kind: "postponeSearch", asks: failed, retriesUnprompted };
 }
 
 /** The victims for an ask, or the reason why there are none. */
 export function findVictims(view: View, ask: MemberEntry): Eviction | Nomination | NoEviction {
   if (findStopped(ask.app.queue) !== undefined) return "no-help";
-  if (ask.shape.requiredNode !== null) return planOnOnlyNode(view, ask);
+  if (ask.shape.requiredNode !== null) return planRequiredNodeEviction(view, ask);
   if (usesGangPreemption(ask.app)) {
     const demand = findPreemptingDemand(ask);
     return demand === undefined ? "no-help" : planNomination(view, demand);
   }
   if (!isFree(ask) || !isWithinLimits(ask)) return "no-help";
-  const stop = tryAsk(view, ask);
-  if (!isStop(stop)) return "no-help";
-  if (stop.at === "account") {
-    const isFull = typeof stop.what === "number";
+  const failure = tryAsk(view, ask);
+  if (!isFailure(failure)) return "no-help";
+  if (failure.at === "quota") {
+    const isFull = typeof failure.resource === "number";
     return isFull ? planPreemption(view, ask, { nodesTried: false }) : "no-help";
   }
-  const nodesTried = stop.at === "nodes" || stop.at === "host";
+  const nodesTried = failure.at === "nodes" || failure.at === "host";
   return nodesTried ? planPreemption(view, ask, { nodesTried }) : "no-help";
 }
 
@@ -66,18 +72,18 @@ export function findVictims(view: View, ask: MemberEntry): Eviction | Nomination
  */
 function isFree({ app, shape }: MemberEntry): boolean {
   const { placeholder, taskGroupName: group } = shape;
-  const course = courseOf({ app, placeholder, group, standing: "fresh" });
+  const eligibility = eligibilityOf({ app, placeholder, group, reservationStatus: "fresh" });
   // Backoff does not prevent reclaiming a guarantee.
-  if (course !== "gang") return course === "placement" || course === "paused";
+  if (eligibility !== "gang") return eligibility === "placement" || eligibility === "paused";
   return app.partition.choices.startGate === "quota" && findGangShortage(app) === undefined;
 }
 
 /** An ask that exceeds its user or group limit does not preempt. Source: C-33. */
 function isWithinLimits({ app, size }: MemberEntry): boolean {
-  return app.accounts.every(
-    (account) =>
-      account.kind === "queue" ||
-      size.types.every((type, i) => (size.amounts[i] ?? 0) <= roomAt(account, type)),
+  return app.scopes.every(
+    (scope) =>
+      scope.kind === "queue" ||
+      size.types.every((type, i) => (size.amounts[i] ?? 0) <= headroomAt(scope, type)),
   );
 }
 

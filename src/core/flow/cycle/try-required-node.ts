@@ -1,14 +1,14 @@
+import { couldHold, fitsOn } from "../../index/capacity.js";
 import type { MemberEntry } from "../../index/entries.js";
-import { couldHold, fitsOn } from "../../index/scarcity.js";
-import type { Terms } from "../member/terms.js";
+import type { NodeFilter } from "../member/node-filter.js";
 import type { Decision } from "./decision.js";
-import type { Stop } from "./stop.js";
+import type { Failure } from "./failure.js";
 
 /**
  * Places an ask on its required node, even if that is draining, or reserves the node at once. Only
  * earlier required-node asks take precedence. Source: C-70 to C-75.
  */
-export function tryRequiredNode(ask: MemberEntry, { refuse }: Terms): Decision | Stop {
+export function tryRequiredNode(ask: MemberEntry, { refuse }: NodeFilter): Decision | Failure {
   const nodeID = ask.shape.requiredNode ?? "";
   const node = ask.app.partition.nodes.get(nodeID);
   if (node === undefined) return { at: "unknown-node", nodeID };

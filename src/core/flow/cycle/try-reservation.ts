@@ -1,14 +1,14 @@
-import { candidatesOf } from "../../index/candidates.js";
-import { usesStartGate } from "../../index/course.js";
+import { usesStartGate } from "../../index/asks/eligibility.js";
+import { reindexMarked, requeueFiltered } from "../../index/asks/reindex.js";
 import type { PartitionEntry } from "../../index/entries.js";
-import { askHostAgain, fileMoved } from "../../index/file-application.js";
-import type { ReservationEntry } from "../../index/reservation-entry.js";
+import { candidatesOf } from "../../index/reservations/holder-candidates.js";
+import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import type { View } from "../../ledger/view.js";
 import { chooseHolder, leavesInOrder, mayAnyReserve } from "../reservation/choose-holder.js";
 import { renewReservation } from "../reservation/renew.js";
 import { type Decision, placedBy } from "./decision.js";
-import { Gatekeeper } from "./gatekeeper.js";
-import { isStop } from "./stop.js";
+import { isFailure } from "./failure.js";
+import { GangAdmission } from "./gang-admission.js";
 import { tryDemand } from "./try-demand.js";
 import { tryPlacement } from "./try-placement.js";
 
@@ -36,12 +36,12 @@ function isFirstInOrder({ app, demand }: ReservationEntry): boolean {
 }
 
 function tryHolder(view: View, { demand }: ReservationEntry): Decision | undefined {
-  const { bundle } = demand.first;
-  if (bundle === null) return undefined;
+  const { askSet } = demand.first;
+  if (askSet === null) return undefined;
   const outcome = usesStartGate(demand.app)
-    ? new Gatekeeper(view).ask(bundle)
+    ? new GangAdmission(view).admit(askSet)
     : tryDemand(view, demand);
-  return isStop(outcome) ? undefined : outcome;
+  return isFailure(outcome) ? undefined : outcome;
 }
 
 /** The next placement, unless a blocked demand that comes before it gets a reservation first. */
@@ -54,8 +54,8 @@ export function tryPlacementOrReservation(
   const demand = next && placedBy(next);
   if (next !== undefined && demand === undefined) return next;
   if (partition.waiting.refused.length > 0) {
-    askHostAgain(partition, []);
-    fileMoved(partition);
+    requeueFiltered(partition, []);
+    reindexMarked(partition);
   }
   const plan = chooseHolder(view, partition, demand);
   return plan === undefined ? next : { kind: "setReservation", plan };

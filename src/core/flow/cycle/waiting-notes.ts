@@ -1,38 +1,38 @@
 import { ascending } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
-import { courseOf, usesStartGate } from "../../index/course.js";
-import type { Bundle, MemberEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
-import { askHostAgain, fileMoved } from "../../index/file-application.js";
-import { Lookout, period } from "../../index/lookout.js";
-import { type Held, type Hold, holds } from "../../ledger/holds.js";
+import { eligibilityOf, usesStartGate } from "../../index/asks/eligibility.js";
+import { reindexMarked, requeueFiltered } from "../../index/asks/reindex.js";
+import type { AskSet, MemberEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
+import { BlockTracker, period } from "../../index/waiting/block-tracker.js";
 import { noteRequest } from "../../ledger/notes.js";
+import { type BlockedAsk, type QuotaBlock, quotaBlocks } from "../../ledger/quota-blocks.js";
 import type { View } from "../../ledger/view.js";
 import { findPartition } from "../../model/partition/partition.js";
 import type { SchedulerState } from "../../model/state.js";
+import { nodeFilterOf } from "../member/node-filter.js";
 import { tallyRefusals } from "../member/tally-refusals.js";
-import { termsOf } from "../member/terms.js";
 import { findNode } from "./find-node.js";
 
 /**
  * Records the blocked asks at the start of a call, so that events depend only on the two states.
  * Reuses the previous call's result if there is one. Source: C-232.
  */
-export function noteHeld(view: View): void {
+export function noteBlocked(view: View): void {
   const { index, state, partitions } = view;
-  const known = index.lookouts.get(state);
-  view.lookout = known ?? new Lookout();
+  const known = index.blockTrackers.get(state);
+  view.tracker = known ?? new BlockTracker();
   if (known !== undefined) return;
-  const { now } = refreshTracked(view.lookout, partitions, leavesOf(partitions));
-  for (const key of findHeld(now).keys()) view.lookout.held.add(key);
-  index.lookouts.set(state, view.lookout);
+  const { now } = refreshTracked(view.tracker, partitions, leavesOf(partitions));
+  for (const key of findBlocked(now).keys()) view.tracker.held.add(key);
+  index.blockTrackers.set(state, view.tracker);
 }
 
 /** Emits the unblocked event for an ask that is about to be placed. */
-export function noteGoingOn(view: View, ask: MemberEntry): void {
-  const { held } = view.lookout ?? {};
+export function noteUnblocked(view: View, ask: MemberEntry): void {
+  const { held } = view.tracker ?? {};
   if (held === undefined || held.size === 0) return;
-  for (const hold of holds) {
-    if (held.delete(keyOf(hold, ask))) hold.tell(view, ask, false);
+  for (const block of quotaBlocks) {
+    if (held.delete(keyOf(block, ask))) block.emit(view, ask, false);
   }
 }
 
@@ -42,16 +42,17 @@ export function noteGoingOn(view: View, ask: MemberEntry): void {
  * @param before  the state at the start of the call
  */
 export function noteWaiting(view: View, before: SchedulerState): void {
-  const { partitions, index, lookout } = view;
-  if (lookout === null) return;
+  const { partitions, index, tracker } = view;
+  if (tracker === null) return;
   // A reload rebuilds all entries.
-  const isKept = index.lookouts.delete(before);
-  const gone = isKept ? [] : lookout.clear();
-  const leaves = isKept ? lookout.findChanged(partitions) : leavesOf(partitions);
-  const { known, now } = refreshTracked(lookout, partitions, leaves);
-  reportBlocked(view, lookout.held, inTurn([...gone, ...known]), findHeld(now));
-  const due = new Set([...now, ...lookout.findDue(before.now, view.now)]);
-  for (const ask of inTurn(due)) if (isDue(ask, before, view.now)) noteRefusals(view, ask);
+  const isKept = index.blockTrackers.delete(before);
+  const gone = isKept ? [] : tracker.clear();
+  const leaves = isKept ? tracker.findChanged(partitions) : leavesOf(partitions);
+  const { known, now } = refreshTracked(tracker, partitions, leaves);
+  reportBlocked(view, tracker.held, inSchedulingOrder([...gone, ...known]), findBlocked(now));
+  const due = new Set([...now, ...tracker.findDue(before.now, view.now)]);
+  for (const ask of inSchedulingOrder(due))
+    if (isDue(ask, before, view.now)) noteRefusals(view, ask);
 }
 
 /** @param reported the blocks that were already reported; updated in place */
@@ -59,70 +60,70 @@ function reportBlocked(
   view: View,
   reported: Set<string>,
   known: readonly MemberEntry[],
-  held: ReadonlyMap<string, Held>,
+  held: ReadonlyMap<string, BlockedAsk>,
 ): void {
   for (const old of known) {
-    for (const hold of holds) {
-      const key = keyOf(hold, old);
+    for (const block of quotaBlocks) {
+      const key = keyOf(block, old);
       if (held.has(key) || !reported.delete(key)) continue;
       const ask = findAgain(view, old);
-      if (ask !== undefined && !hold.isHeld(ask)) hold.tell(view, ask, false);
+      if (ask !== undefined && !block.isBlocked(ask)) block.emit(view, ask, false);
     }
   }
-  for (const [key, { hold, ask }] of held) {
-    if (!reported.has(key)) hold.tell(view, ask, true);
+  for (const [key, { block, ask }] of held) {
+    if (!reported.has(key)) block.emit(view, ask, true);
     reported.add(key);
   }
 }
 
 /** Rescans leaves and returns the asks tracked there before and now. */
 function refreshTracked(
-  lookout: Lookout,
+  tracker: BlockTracker,
   partitions: readonly PartitionEntry[],
   leaves: Iterable<QueueEntry>,
 ): { readonly known: readonly MemberEntry[]; readonly now: readonly MemberEntry[] } {
   for (const partition of partitions) {
     // Cached filter results from earlier calls must not affect events.
-    askHostAgain(partition);
-    fileMoved(partition);
+    requeueFiltered(partition);
+    reindexMarked(partition);
   }
   const known: MemberEntry[] = [];
   const now: MemberEntry[] = [];
   for (const leaf of leaves) {
     const first = firstIn(leaf);
-    known.push(...lookout.replace(leaf, first));
+    known.push(...tracker.replace(leaf, first));
     now.push(...first.values());
   }
-  return { known, now: inTurn(now) };
+  return { known, now: inSchedulingOrder(now) };
 }
 
 /** The first eligible ask of each class in a leaf. */
 function firstIn(leaf: QueueEntry): ReadonlyMap<string, MemberEntry> {
-  const byKind = new Map<string, Bundle>();
-  for (const { bundles } of leaf.lines.values()) {
-    const { first: bundle } = bundles;
-    if (bundle === undefined || !isTried(bundle)) continue;
-    const { app, size, requiredNode } = bundle;
+  const byKind = new Map<string, AskSet>();
+  for (const { askSets } of leaf.askClasses.values()) {
+    const { first: askSet } = askSets;
+    if (askSet === undefined || !isTried(askSet)) continue;
+    const { app, size, requiredNode } = askSet;
     const need =
-      courseOf(bundle) === "gang"
+      eligibilityOf(askSet) === "gang"
         ? `gang ${app.gangState?.demand.key}`
         : `${size.key} on ${requiredNode}`;
-    const kind = `${need} ${app.stance} ${app.payer}`;
+    const kind = `${need} ${app.eligibilityFlags} ${app.limitKey}`;
     const known = byKind.get(kind);
-    if (known === undefined || leaf.order(bundle, known) < 0) byKind.set(kind, bundle);
+    if (known === undefined || leaf.order(askSet, known) < 0) byKind.set(kind, askSet);
   }
   const first = new Map<string, MemberEntry>();
   for (const [kind, { asks }] of byKind) if (asks.first !== undefined) first.set(kind, asks.first);
   return first;
 }
 
-function isTried(bundle: Bundle): boolean {
-  const course = courseOf(bundle);
-  if (bundle.app.partition.state === "Stopped") return false;
+function isTried(askSet: AskSet): boolean {
+  const eligibility = eligibilityOf(askSet);
+  if (askSet.app.partition.state === "Stopped") return false;
   return (
-    course === "placement" ||
-    course === "claim" ||
-    (course === "gang" && !usesStartGate(bundle.app))
+    eligibility === "placement" ||
+    eligibility === "claim" ||
+    (eligibility === "gang" && !usesStartGate(askSet.app))
   );
 }
 
@@ -131,23 +132,23 @@ function* leavesOf(partitions: readonly PartitionEntry[]): Generator<QueueEntry>
 }
 
 /** In the order of their arrival. */
-function inTurn(asks: Iterable<MemberEntry>): readonly MemberEntry[] {
+function inSchedulingOrder(asks: Iterable<MemberEntry>): readonly MemberEntry[] {
   return [...asks].sort(ascending(({ shape }) => shape.arrival));
 }
 
-function findHeld(first: readonly MemberEntry[]): ReadonlyMap<string, Held> {
-  const held = new Map<string, Held>();
+function findBlocked(first: readonly MemberEntry[]): ReadonlyMap<string, BlockedAsk> {
+  const held = new Map<string, BlockedAsk>();
   for (const ask of first) {
-    for (const hold of holds) {
-      const key = keyOf(hold, ask);
-      if (!held.has(key) && hold.isHeld(ask)) held.set(key, { hold, ask });
+    for (const block of quotaBlocks) {
+      const key = keyOf(block, ask);
+      if (!held.has(key) && block.isBlocked(ask)) held.set(key, { block, ask });
     }
   }
   return held;
 }
 
 /** Applications and asks share one number sequence. */
-function keyOf({ of, name }: Hold, { app, shape }: MemberEntry): string {
+function keyOf({ of, name }: QuotaBlock, { app, shape }: MemberEntry): string {
   return `${of === "ask" ? shape.arrival : app.submission.sequence} ${name}`;
 }
 
@@ -155,7 +156,7 @@ function keyOf({ of, name }: Hold, { app, shape }: MemberEntry): string {
 function findAgain(view: View, { app, shape }: MemberEntry): MemberEntry | undefined {
   const { applications } = findPartition(view, app.partition.name) ?? app.partition;
   const ask = applications.get(app.submission.id)?.members.get(shape.key);
-  return ask?.shape === shape && ask.place === "pending" ? ask : undefined;
+  return ask?.shape === shape && ask.status === "pending" ? ask : undefined;
 }
 
 /** Whether an ask is new, or has entered a new reporting period since the last call. */
@@ -168,7 +169,7 @@ function isDue({ shape }: MemberEntry, before: SchedulerState, now: Millis): boo
 function noteRefusals(view: View, ask: MemberEntry): void {
   const { predicate, conditionsOf } = view.host;
   if (predicate === undefined && conditionsOf === undefined) return;
-  const node = findNode(ask, termsOf(view, ask));
+  const node = findNode(ask, nodeFilterOf(view, ask));
   if (!("at" in node) || node.at !== "host") return;
   const refusals = [...tallyRefusals(view, ask)].sort(ascending(({ reason }) => reason));
   const reasons = refusals.map(({ reason, nodes }) => `${reason} (${nodes}x); `).join("");

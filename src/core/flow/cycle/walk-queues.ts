@@ -1,5 +1,5 @@
+import type { Stage } from "../../index/asks/ask-class.js";
 import type { QueueEntry } from "../../index/entries.js";
-import type { Way } from "../../index/line.js";
 import type { Decision } from "./decision.js";
 
 /**
@@ -8,21 +8,21 @@ import type { Decision } from "./decision.js";
  */
 export function walkQueues(
   queue: QueueEntry,
-  way: Way,
+  stage: Stage,
   tryLeaf: (leaf: QueueEntry) => Decision | undefined,
 ): Decision | undefined {
   if (queue.state === "Stopped") return undefined;
   if (queue.settings.kind === "leaf") return tryLeaf(queue);
-  for (const child of workingChildren(queue, way)) {
-    const decision = walkQueues(child, way, tryLeaf);
+  for (const child of activeChildren(queue, stage)) {
+    const decision = walkQueues(child, stage, tryLeaf);
     if (decision !== undefined) return decision;
   }
   return undefined;
 }
 
 /** Blocked siblings affect the order of the others. A single active child needs no order. */
-function* workingChildren(queue: QueueEntry, way: Way): Generator<QueueEntry> {
-  const { below } = queue[way];
+function* activeChildren(queue: QueueEntry, stage: Stage): Generator<QueueEntry> {
+  const { below } = queue[stage];
   if (below.size <= 1) {
     yield* below;
     return;

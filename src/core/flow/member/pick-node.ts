@@ -1,7 +1,7 @@
-import { keysDownTo } from "../../index/domain.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
-import type { NodeIndex } from "../../index/node-index.js";
-import type { Terms } from "./terms.js";
+import { keysDownTo } from "../../index/nodes/domain.js";
+import type { NodeIndex } from "../../index/nodes/node-index.js";
+import type { NodeFilter } from "./node-filter.js";
 
 /**
  * The best-scoring node that fits an ask and passes its filter. Ties follow the node order. Source:
@@ -10,7 +10,7 @@ import type { Terms } from "./terms.js";
 export function pickNode(
   nodes: NodeIndex<NodeEntry>,
   { size }: MemberEntry,
-  { refuse, score }: Terms,
+  { refuse, score }: NodeFilter,
 ): NodeEntry | undefined {
   let best: NodeEntry | undefined;
   let most = Number.NEGATIVE_INFINITY;
@@ -31,7 +31,7 @@ export function pickNode(
 export function pickOtherNode(
   ask: MemberEntry,
   own: NodeEntry | null,
-  terms: Terms,
+  filter: NodeFilter,
 ): NodeEntry | undefined {
   const { gang } = ask.app.submission;
   const group = gang?.taskGroups.find(({ name }) => name === ask.shape.taskGroupName);
@@ -43,6 +43,6 @@ export function pickOtherNode(
   const isExcluded = (node: NodeEntry): boolean =>
     node === own || keys.some((key) => node.attributes[key] !== own?.attributes[key]);
   const refuse = (node: NodeEntry): string | undefined =>
-    isExcluded(node) ? "excluded" : terms.refuse(node);
-  return pickNode(ask.app.partition.nodeIndex, ask, { ...terms, refuse });
+    isExcluded(node) ? "excluded" : filter.refuse(node);
+  return pickNode(ask.app.partition.nodeIndex, ask, { ...filter, refuse });
 }

@@ -1,21 +1,21 @@
 import type { ApplicationEntry, MemberEntry, NodeEntry } from "../../index/entries.js";
-import { refreshOwed } from "../../ledger/accounts.js";
 import { allocatedOn, moveMember } from "../../ledger/bookkeeping.js";
 import { markStarted } from "../../ledger/count-state.js";
 import { noteAllocated, noteOnNode } from "../../ledger/notes.js";
+import { refreshGangReserved } from "../../ledger/shortages.js";
 import { clearTimer } from "../../ledger/timers.js";
 import { groupOf, nextSequence, type View } from "../../ledger/view.js";
 import { type Size, shift } from "../../model/resources/amounts.js";
 import { armPlaceholderTimer } from "../application/arm-placeholder-timer.js";
 import { endWait } from "../application/await-start.js";
 import { changeState } from "../application/change-state.js";
-import { tellNew } from "../messages/allocation-messages.js";
+import { emitNewAllocation } from "../messages/allocation-messages.js";
 import { watchQuotas } from "../queue/watch-quotas.js";
 
 /** Allocates a member, updates its application's state and emits the effect. Source: C-45. */
 export function placeMember(view: View, member: MemberEntry, node: NodeEntry): void {
   putOnNode(view, member, node);
-  tellNew(view, member);
+  emitNewAllocation(view, member);
 }
 
 /** Registers a member that the shim says is already placed. Source: G-81, G-84. */
@@ -49,7 +49,7 @@ function bookOnNode(view: View, member: MemberEntry, node: NodeEntry): void {
     const { name, free } = groupOf(member);
     app.gangState.setMinimum(name, Math.max(app.gangState.minimumOf(name), free.size));
   }
-  refreshOwed(app);
+  refreshGangReserved(app);
 }
 
 function start({ app, shape }: MemberEntry): void {

@@ -1,26 +1,26 @@
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
-import { refreshOwed } from "../../ledger/accounts.js";
 import { endClaim } from "../../ledger/claims.js";
 import { countOut } from "../../ledger/gang.js";
 import { dropMember } from "../../ledger/members.js";
+import { refreshGangReserved } from "../../ledger/shortages.js";
 import { clearTimer } from "../../ledger/timers.js";
-import { groupOf, touchGroup, type View } from "../../ledger/view.js";
+import { groupOf, markGroupDirty, type View } from "../../ledger/view.js";
 import type { TerminationType } from "../../model/application/allocation.js";
 import { endWait } from "../application/await-start.js";
-import { settle } from "../application/settle.js";
+import { checkIdle } from "../application/check-idle.js";
 
 /**
  * Removes an allocation and runs the idle check. A replacement that awaited it is undone first, so
  * that the application is never idle in between. Source: C-140, G-49.
  */
 export function removeAllocation(view: View, member: MemberEntry, type: TerminationType): void {
-  if (member.makesRoomFor?.kind === "takeover") endClaim(member.makesRoomFor);
-  takeAway(member, type);
-  settle(view, member.app, member.shape.placeholder ? "placeholder" : "real");
+  if (member.releasedFor?.kind === "takeover") endClaim(member.releasedFor);
+  removeMember(member, type);
+  checkIdle(view, member.app, member.shape.placeholder ? "placeholder" : "real");
 }
 
 /** Removes an allocation and counts its termination, without the idle check. */
-export function takeAway(member: MemberEntry, type: TerminationType): void {
+export function removeMember(member: MemberEntry, type: TerminationType): void {
   const { app, shape } = member;
   dropMember(member, type);
   if (!shape.placeholder) return;
@@ -29,7 +29,7 @@ export function takeAway(member: MemberEntry, type: TerminationType): void {
 }
 
 /** Removes an ask, without the idle check. */
-export function takeAwayAsk(view: View, member: MemberEntry, type: TerminationType): void {
+export function removeAsk(view: View, member: MemberEntry, type: TerminationType): void {
   const { app, shape, size } = member;
   dropMember(member, type);
   if (!shape.placeholder) return;
@@ -44,12 +44,12 @@ export function takeAwayAsk(view: View, member: MemberEntry, type: TerminationTy
 function endTimeout(app: ApplicationEntry): void {
   if (app.placeholderCount + app.pendingPlaceholders > 0) return;
   clearTimer(app.partition, "placeholder", app.submission.id);
-  refreshOwed(app);
+  refreshGangReserved(app);
 }
 
 /** Counts a placeholder as replaced or timed out. Source: G-90. */
 function countEnd(placeholder: MemberEntry, end: "replaced" | "timedOut"): void {
   const group = groupOf(placeholder);
   group[end] += 1;
-  touchGroup(placeholder.app, group);
+  markGroupDirty(placeholder.app, group);
 }

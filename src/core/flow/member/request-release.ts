@@ -6,7 +6,7 @@ import { noteRequest } from "../../ledger/notes.js";
 import type { View } from "../../ledger/view.js";
 import type { TerminationType } from "../../model/application/allocation.js";
 import { lowerMinimum, noteLoss } from "../application/reconcile-gangs.js";
-import { tellReleased } from "../messages/release-messages.js";
+import { emitReleased } from "../messages/release-messages.js";
 
 /**
  * Requests releases in one effect. The allocations count until they are confirmed. Source: G-54.
@@ -25,7 +25,7 @@ export function requestRelease(
     }
     markReleased(member, type, view.now);
   }
-  tellReleased(view, members, type, message);
+  emitReleased(view, members, type, message);
 }
 
 /** Requests the preemption of allocations in one effect. */
@@ -41,7 +41,7 @@ export function preempt(
     markReleased(victim, "PREEMPTED_BY_SCHEDULER", view.now);
     if (view.events !== null) noteRequest(victim, `Preempted by ${preemptorOf(victim, why)}`);
   }
-  tellReleased(view, victims, "PREEMPTED_BY_SCHEDULER", message, why);
+  emitReleased(view, victims, "PREEMPTED_BY_SCHEDULER", message, why);
 }
 
 /** Source: C-184, C-196, C-214. */

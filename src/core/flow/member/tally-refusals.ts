@@ -1,9 +1,9 @@
 import { ascending, descending, inOrder } from "../../base/order.js";
+import { fitsOn } from "../../index/capacity.js";
 import type { MemberEntry } from "../../index/entries.js";
-import { fitsOn } from "../../index/scarcity.js";
 import type { View } from "../../ledger/view.js";
 import type { HostRefusal } from "../../model/obstacle.js";
-import { termsOf } from "./terms.js";
+import { nodeFilterOf } from "./node-filter.js";
 
 const mostNodes = inOrder<HostRefusal>(
   descending((each) => each.nodes),
@@ -21,7 +21,7 @@ export function tallyRefusals(
   replaced: MemberEntry | null = null,
 ): readonly HostRefusal[] {
   const nodesBy = new Map<string, number>();
-  const { refuse } = termsOf(view, ask, replaced);
+  const { refuse } = nodeFilterOf(view, ask, replaced);
   for (const node of ask.app.partition.nodes.values()) {
     if (!node.schedulable || !fitsOn(node, ask.size)) continue;
     const reason = refuse(node);

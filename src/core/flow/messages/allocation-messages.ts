@@ -4,7 +4,7 @@ import { findPartition } from "../../model/partition/partition.js";
 import { partitionNameOf, type Refusal, reasonFor } from "./refusal.js";
 
 /** Emits `newAllocation`. Source: G-23, G-43. */
-export function tellNew(view: View, member: MemberEntry): void {
+export function emitNewAllocation(view: View, member: MemberEntry): void {
   const { app, shape, size, node } = member;
   tell(view, {
     kind: "newAllocation",
@@ -22,7 +22,7 @@ export function tellNew(view: View, member: MemberEntry): void {
 }
 
 /** Emits `rejectedAllocation`. Source: A-08, C-130. */
-export function tellRejectedAllocation(
+export function emitRejectedAllocation(
   view: View,
   request: { applicationID: string; allocationKey: string; partitionName?: string },
   refused: Refusal,

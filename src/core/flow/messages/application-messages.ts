@@ -5,7 +5,7 @@ import type { ApplicationState } from "../../model/profile/life-cycle.js";
 import { partitionNameOf, type Refusal, reasonFor } from "./refusal.js";
 
 /** Emits `acceptedApplication`. */
-export function tellAcceptedApplication(view: View, app: ApplicationEntry): void {
+export function emitAcceptedApplication(view: View, app: ApplicationEntry): void {
   const { partition, submission } = app;
   tell(view, {
     kind: "acceptedApplication",
@@ -16,7 +16,7 @@ export function tellAcceptedApplication(view: View, app: ApplicationEntry): void
 }
 
 /** Emits `rejectedApplication` and returns its reason. */
-export function tellRejectedApplication(
+export function emitRejectedApplication(
   view: View,
   request: AddApplication,
   refused: Refusal,
@@ -30,7 +30,7 @@ export function tellRejectedApplication(
 }
 
 /** Emits `updatedApplication`, for the current state or an announced final one (A-05). */
-export function tellState(
+export function emitState(
   view: View,
   app: ApplicationEntry,
   state: ApplicationState,

@@ -2,12 +2,12 @@ import { tell, type View } from "../../ledger/view.js";
 import type { ConfigFault } from "../../model/config-fault.js";
 
 /** Emits `acceptedConfig`. */
-export function tellAcceptedConfig(view: View, checksum: string | null): void {
+export function emitAcceptedConfig(view: View, checksum: string | null): void {
   tell(view, { kind: "acceptedConfig", checksum });
 }
 
 /** Emits `rejectedConfig`. Source: Q-110. */
-export function tellRejectedConfig(view: View, { code, path, message }: ConfigFault): void {
+export function emitRejectedConfig(view: View, { code, path, message }: ConfigFault): void {
   const reason = `${code}: ${path === "" ? "the configuration" : path}: ${message}`;
   tell(view, { kind: "rejectedConfig", code, path, reason });
 }

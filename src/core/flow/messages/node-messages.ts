@@ -3,13 +3,13 @@ import { tell, type View } from "../../ledger/view.js";
 import { partitionNameOf, type Refusal, reasonFor } from "./refusal.js";
 
 /** Emits `acceptedNode`. Source: C-104. */
-export function tellAcceptedNode(view: View, request: NodeRequest): void {
+export function emitAcceptedNode(view: View, request: NodeRequest): void {
   const { nodeID } = request;
   tell(view, { kind: "acceptedNode", partitionName: partitionNameOf(request), nodeID });
 }
 
 /** Emits `rejectedNode`. Source: C-104, C-105. */
-export function tellRejectedNode(view: View, request: NodeRequest, refused: Refusal): void {
+export function emitRejectedNode(view: View, request: NodeRequest, refused: Refusal): void {
   const { nodeID } = request;
   tell(view, {
     kind: "rejectedNode",

@@ -11,7 +11,7 @@ export const keyOrder: Order<MemberEntry> = inOrder(
 );
 
 /** Emits `releasedAllocations`, unless the list is empty. */
-export function tellReleased(
+export function emitReleased(
   view: View,
   members: readonly MemberEntry[],
   type: TerminationType,
@@ -27,7 +27,7 @@ export function tellReleased(
  * Emits the release of dropped asks, as the kind of effect that the profile uses. Source: A-09,
  * G-55.
  */
-export function tellDroppedAsks(
+export function emitDroppedAsks(
   view: View,
   members: readonly MemberEntry[],
   type: TerminationType,

@@ -13,7 +13,7 @@ export function* affinityDomains(
   if (!shapes.some(({ hasAffinity }) => hasAffinity)) return;
   const uncovered = new Set(nodes);
   for (const node of uncovered) {
-    const anchor = shapes.find(({ first }) => packing.termsFor(first).refuse(node) === undefined);
+    const anchor = shapes.find(({ first }) => packing.filterFor(first).refuse(node) === undefined);
     if (anchor === undefined) continue;
     const mark = packing.mark();
     packing.place(anchor.first, node);
@@ -21,7 +21,7 @@ export function* affinityDomains(
     for (const { asks, hasAffinity } of shapes) {
       const ask = asks.at(-1);
       if (!hasAffinity || ask === undefined) continue;
-      const { refuse } = packing.termsFor(ask);
+      const { refuse } = packing.filterFor(ask);
       for (const other of uncovered) if (refuse(other) === undefined) domain.add(other);
     }
     packing.rollback(mark);

@@ -1,10 +1,10 @@
 import { must } from "../../base/fail.js";
 import { groupBy } from "../../base/group-by.js";
-import { totalOf } from "../../index/demand.js";
-import { type Domain, keysDownTo } from "../../index/domain.js";
+import { totalOf } from "../../index/asks/demand.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
+import { type Domain, keysDownTo } from "../../index/nodes/domain.js";
 import { amountIn, type Sum } from "../../model/resources/amounts.js";
-import { anyNode } from "../member/terms.js";
+import { anyNode } from "../member/node-filter.js";
 import type { Cohort } from "./cohort.js";
 import type { Packing } from "./packing.js";
 
@@ -42,7 +42,7 @@ export class BestFit {
       "the first bound is a member's size",
     );
     this.isPlain =
-      packing.options.limitOn === undefined && packing.termsFor(this.sample) === anyNode;
+      packing.options.limitOn === undefined && packing.filterFor(this.sample) === anyNode;
     this.need = segment === undefined ? unitsIn(cohort, this.sample.size) : parts.length;
   }
 
@@ -140,11 +140,11 @@ export class BestFit {
 
   private binsOf({ nodes }: Domain): Bin<NodeEntry>[] {
     const { packing, sample } = this;
-    const terms = packing.termsFor(sample);
+    const filter = packing.filterFor(sample);
     return nodes.map((item) => ({
       item,
       capacity:
-        this.isPlain || packing.accepts(sample, terms, item) ? packing.slotsFor(sample, item) : 0,
+        this.isPlain || packing.accepts(sample, filter, item) ? packing.slotsFor(sample, item) : 0,
     }));
   }
 }

@@ -1,9 +1,9 @@
 import { groupBy } from "../../base/group-by.js";
 import { optional } from "../../base/optional.js";
-import { boundsOf, type Demand, type SlotBound } from "../../index/demand.js";
-import { type Domain, keysDownTo } from "../../index/domain.js";
+import { boundsOf, type Demand, type SlotBound } from "../../index/asks/demand.js";
+import { isLive, rankOrder } from "../../index/asks/gang-state.js";
 import type { MemberEntry, NodeEntry, PartitionEntry } from "../../index/entries.js";
-import { isLive, rankOrder } from "../../index/gang-state.js";
+import { type Domain, keysDownTo } from "../../index/nodes/domain.js";
 import type { GangTaskGroup, TopologyRequest } from "../../model/application/gang.js";
 
 /** Asks with a common topology request: a gang, a task group or a segment. Source: B-40. */
@@ -67,8 +67,8 @@ export function allowedDomains(
   return domain === undefined ? [] : [domain];
 }
 
-function isPending({ place }: MemberEntry): boolean {
-  return place !== "allocated";
+function isPending({ status }: MemberEntry): boolean {
+  return status !== "allocated";
 }
 
 function isConfined({ required, segment }: Cohort): boolean {

@@ -1,12 +1,12 @@
-import { needsNodesAtOnce } from "../../index/course.js";
-import type { Demand, SlotBound } from "../../index/demand.js";
+import type { Demand, SlotBound } from "../../index/asks/demand.js";
+import { needsNodesAtOnce } from "../../index/asks/eligibility.js";
+import { couldHold } from "../../index/capacity.js";
 import type { MemberEntry, NodeEntry, PartitionEntry } from "../../index/entries.js";
-import { type EmptyCluster, NodePool, slotsIn } from "../../index/node-pool.js";
-import { couldHold } from "../../index/scarcity.js";
-import { findOutOfReach } from "../../ledger/accounts.js";
+import { type EmptyCluster, NodePool, slotsIn } from "../../index/nodes/node-pool.js";
+import { findInfeasibleQuota } from "../../ledger/shortages.js";
 import { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
-import { termsOf } from "../member/terms.js";
+import { nodeFilterOf } from "../member/node-filter.js";
 import { Packing } from "./packing.js";
 import { conditionsKeyOf, isPlan, planPlacement } from "./plan.js";
 
@@ -15,7 +15,7 @@ const maxRememberedDemands = 1000;
 /** Whether it is proven that a demand could not start even on the empty cluster. Source: L-16. */
 export function isInfeasible(view: View, demand: Demand): boolean {
   return (
-    findOutOfReach(demand) !== undefined ||
+    findInfeasibleQuota(demand) !== undefined ||
     (needsNodesAtOnce(demand) && !fitsEmptyCluster(view, demand))
   );
 }
@@ -47,9 +47,9 @@ export function eligibleNodes(view: View, demand: Demand): ReadonlySet<NodeEntry
   if (known !== undefined) return known;
   const nodes = new Set<NodeEntry>();
   for (const { first } of new Packing(view, new Transaction(partition)).shapesOf(demand.asks)) {
-    const { refuseToKeep } = termsOf(view, first);
+    const { refuseReservation } = nodeFilterOf(view, first);
     for (const node of partition.nodes.values()) {
-      if (node.schedulable && couldHold(node, first.size) && refuseToKeep(node) === undefined)
+      if (node.schedulable && couldHold(node, first.size) && refuseReservation(node) === undefined)
         nodes.add(node);
     }
   }

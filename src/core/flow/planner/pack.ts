@@ -1,4 +1,4 @@
-import { type Demand, keyedSum } from "../../index/demand.js";
+import { type Demand, keyedSum } from "../../index/asks/demand.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
 import { amountIn } from "../../model/resources/amounts.js";
 import type { Packing, Placement, Shape } from "./packing.js";
@@ -19,8 +19,8 @@ export function pack(
   if (packing.attempt(() => shapes.every((shape) => placeFirstFit(packing, shape, nodes))))
     return true;
   // Where the first member has no node, only another shape could have helped it, by affinity.
-  const isHopeless = packing.steps === steps && (shapes.length === 1 || !shapes[0]?.hasAffinity);
-  if (isHopeless || (shapes.length === 1 && !packing.hasConditions)) return false;
+  const cannotFit = packing.steps === steps && (shapes.length === 1 || !shapes[0]?.hasAffinity);
+  if (cannotFit || (shapes.length === 1 && !packing.hasConditions)) return false;
   const all = nodes ?? packing.transaction.nodes.everywhere.nodes;
   return searchPlacement(
     packing,
@@ -72,11 +72,11 @@ function placeFirstFit(
   const listed = only ?? packing.options.preferred ?? [];
   let at = 0;
   for (const ask of asks) {
-    const terms = packing.termsFor(ask);
+    const filter = packing.filterFor(ask);
     if (hasAffinity) at = 0;
     let node = listed[at];
-    while (node !== undefined && !packing.accepts(ask, terms, node)) node = listed[++at];
-    if (only === undefined) node ??= packing.pick(ask, terms);
+    while (node !== undefined && !packing.accepts(ask, filter, node)) node = listed[++at];
+    if (only === undefined) node ??= packing.pick(ask, filter);
     if (node === undefined) return false;
     packing.place(ask, node);
   }
@@ -89,7 +89,7 @@ function placeFirstFit(
 export function placeAsPlanned(packing: Packing, placements: readonly Placement[]): boolean {
   for (let open = placements; open.length > 0; ) {
     const refused = open.filter(({ ask, node }) => {
-      const isAccepted = packing.accepts(ask, packing.termsFor(ask), node);
+      const isAccepted = packing.accepts(ask, packing.filterFor(ask), node);
       if (isAccepted) packing.place(ask, node);
       return !isAccepted;
     });

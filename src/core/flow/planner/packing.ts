@@ -1,12 +1,12 @@
 import { compare } from "../../base/order.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
-import { slotsOn } from "../../index/node-pool.js";
+import { slotsOn } from "../../index/nodes/node-pool.js";
 import type { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import type { Sum } from "../../model/resources/amounts.js";
 import { shareOf } from "../../policy/node-order/packing.js";
+import { anyNode, type NodeFilter, nodeFilterOf } from "../member/node-filter.js";
 import { pickNode } from "../member/pick-node.js";
-import { anyNode, type Terms, termsOf } from "../member/terms.js";
 
 /** An ask and the node that takes it. */
 export interface Placement {
@@ -45,7 +45,7 @@ const maxDistinctAsks = 32;
 export class Packing {
   readonly placements: Placement[] = [];
   /** The conditions that refused a node, one for each key. */
-  readonly refusals = new Map<string | undefined, Terms>();
+  readonly refusals = new Map<string | undefined, NodeFilter>();
   /** The host has conditions for one of the asks. */
   hasConditions = false;
   steps = 0;
@@ -88,10 +88,10 @@ export class Packing {
   }
 
   /** The host's conditions for an ask. They hold until the next change or question. */
-  termsFor(ask: MemberEntry): Terms {
-    const terms = this.options.isHypothetical ? anyNode : termsOf(this.view, ask);
-    this.hasConditions ||= terms !== anyNode;
-    return terms;
+  filterFor(ask: MemberEntry): NodeFilter {
+    const filter = this.options.isHypothetical ? anyNode : nodeFilterOf(this.view, ask);
+    this.hasConditions ||= filter !== anyNode;
+    return filter;
   }
 
   /** How many asks like this one a node has capacity for. */
@@ -102,21 +102,21 @@ export class Packing {
     return slots === 0 || limitOn === undefined ? slots : Math.min(slots, limitOn(node, size));
   }
 
-  accepts(ask: MemberEntry, terms: Terms, node: NodeEntry): boolean {
+  accepts(ask: MemberEntry, filter: NodeFilter, node: NodeEntry): boolean {
     if (this.slotsFor(ask, node) === 0) return false;
-    if (terms.refuse(node) === undefined) return true;
-    this.refusals.set(terms.key, terms);
+    if (filter.refuse(node) === undefined) return true;
+    this.refusals.set(filter.key, filter);
     return false;
   }
 
   /** The best node for an ask by the host's score and the node sort policy. */
-  pick(ask: MemberEntry, terms: Terms): NodeEntry | undefined {
+  pick(ask: MemberEntry, filter: NodeFilter): NodeEntry | undefined {
     const { nodes } = this.transaction;
-    if (terms.score === undefined)
-      return nodes.firstFit(ask.size, (node) => this.accepts(ask, terms, node));
+    if (filter.score === undefined)
+      return nodes.firstFit(ask.size, (node) => this.accepts(ask, filter, node));
     return pickNode(nodes, ask, {
-      ...terms,
-      refuse: (node) => (this.accepts(ask, terms, node) ? undefined : ""),
+      ...filter,
+      refuse: (node) => (this.accepts(ask, filter, node) ? undefined : ""),
     });
   }
 
@@ -124,7 +124,7 @@ export class Packing {
   shapesOf(asks: readonly MemberEntry[]): Shape[] {
     const shapes = new Map<string, Shape & { asks: MemberEntry[]; conditions: string }>();
     for (const ask of asks) {
-      const { key, hasAffinity } = this.termsFor(ask);
+      const { key, hasAffinity } = this.filterFor(ask);
       const { requiredNode, taskGroupName, tags } = ask.shape;
       const own =
         key ??

@@ -1,10 +1,10 @@
-import type { Demand } from "../../index/demand.js";
-import type { Heeds } from "../../index/door.js";
-import type { NodePool } from "../../index/node-pool.js";
+import type { Demand } from "../../index/asks/demand.js";
+import type { NodePool } from "../../index/nodes/node-pool.js";
+import type { RequeueHint } from "../../index/waiting/wait-list.js";
 import type { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import type { Sum } from "../../model/resources/amounts.js";
-import { anyOf, hasHostSay, termsOf } from "../member/terms.js";
+import { anyOf, hasHostFilter, nodeFilterOf } from "../member/node-filter.js";
 import { cohortOf } from "./cohort.js";
 import { pack, packMixed } from "./pack.js";
 import { Packing, type Placement, type PlanOptions } from "./packing.js";
@@ -18,7 +18,7 @@ export type PlanFailure =
   /** The members fit one by one, but not together; or the search ran out of steps. */
   | { readonly at: "order"; readonly isExhausted?: boolean }
   /** The host refused nodes with free capacity. */
-  | { readonly at: "host"; readonly heeds: Heeds; readonly isExhausted?: boolean };
+  | { readonly at: "host"; readonly requeueHint: RequeueHint; readonly isExhausted?: boolean };
 
 /**
  * The gang planner: a node for each ask of a demand, in the state that the transaction shows, which
@@ -44,7 +44,8 @@ export function planPlacement(
   transaction.rollback(checkpoint);
   if (isPlaced) return packing.placements;
   const { refusals, isExhausted } = packing;
-  if (refusals.size > 0) return { at: "host", heeds: anyOf([...refusals.values()]), isExhausted };
+  if (refusals.size > 0)
+    return { at: "host", requeueHint: anyOf([...refusals.values()]), isExhausted };
   const isAnchored = Boolean(gangState?.topologyKey && gangState.live > 0);
   if (demand.bounds.length > 1 || isExhausted || isAnchored) return { at: "order", isExhausted };
   return { at: "nodes", size: demand.first.size };
@@ -69,10 +70,10 @@ export function findShortBound(nodes: NodePool, { bounds }: Demand): PlanFailure
 
 /** Equal for demands that the host treats alike; empty: no conditions; undefined: unknown. */
 export function conditionsKeyOf(view: View, { asks }: Demand): string | undefined {
-  if (!hasHostSay(view)) return "";
+  if (!hasHostFilter(view)) return "";
   let [text, last] = ["", ""];
   for (const [i, ask] of asks.entries()) {
-    const { key } = termsOf(view, ask);
+    const { key } = nodeFilterOf(view, ask);
     if (key === undefined) return undefined;
     if (key !== last) text += `${i} ${key.length} ${key}`;
     last = key;

@@ -1,9 +1,9 @@
 import { must } from "../../base/fail.js";
+import { freeOn } from "../../index/capacity.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
-import { slotsIn, slotsOn } from "../../index/node-pool.js";
-import { freeOn } from "../../index/scarcity.js";
+import { slotsIn, slotsOn } from "../../index/nodes/node-pool.js";
 import { amountIn, type Sum } from "../../model/resources/amounts.js";
-import { anyNode } from "../member/terms.js";
+import { anyNode } from "../member/node-filter.js";
 import { affinityDomains } from "./affinity-domains.js";
 import type { Packing, PackingMark, Shape } from "./packing.js";
 
@@ -65,8 +65,8 @@ function withUsableNodes(
   packing: Packing,
   shape: ScopedShape,
 ): ScopedShape & { readonly usable: ReadonlySet<NodeEntry> } {
-  const terms = shape.hasAffinity ? anyNode : packing.termsFor(shape.first);
-  const nodes = shape.nodes.filter((node) => packing.accepts(shape.first, terms, node));
+  const filter = shape.hasAffinity ? anyNode : packing.filterFor(shape.first);
+  const nodes = shape.nodes.filter((node) => packing.accepts(shape.first, filter, node));
   return { ...shape, nodes, usable: new Set(nodes) };
 }
 
@@ -162,12 +162,12 @@ class Backtracking {
     tried: ReadonlySet<string>,
   ): boolean {
     const { packing } = this;
-    const terms = packing.termsFor(ask);
+    const filter = packing.filterFor(ask);
     const isUntried = (node: NodeEntry): boolean =>
       tried.size === 0 || !tried.has(this.nameOf(node));
     const from = choice.at;
     let node = slots[choice.at];
-    while (node !== undefined && !(packing.accepts(ask, terms, node) && isUntried(node)))
+    while (node !== undefined && !(packing.accepts(ask, filter, node) && isUntried(node)))
       node = slots[++choice.at];
     packing.steps += Math.floor((choice.at - from) / 8);
     if (node !== undefined) packing.place(ask, node);
@@ -202,8 +202,9 @@ class Backtracking {
 function* permutationsOf<Item>(items: readonly Item[]): Generator<readonly Item[]> {
   if (items.length < 2) return yield items;
   for (const tail of permutationsOf(items.slice(1))) {
-    const ring = [...items.slice(0, 1), ...tail];
-    for (let i = 0; i < ring.length; i++) yield [...ring.slice(i), ...ring.slice(0, i)];
+    const expireDeadline = [...items.slice(0, 1), ...tail];
+    for (let i = 0; i < expireDeadline.length; i++)
+      yield [...expireDeadline.slice(i), ...expireDeadline.slice(0, i)];
   }
 }
 

@@ -1,31 +1,31 @@
 import { ascending, descending, inOrder, type Order } from "../../base/order.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
-import { findShortageFor } from "../../ledger/accounts.js";
-import { hasRunEnough, mayBeEvicted, mayGoNow } from "../../ledger/evictions.js";
+import { hasRunEnough, mayBeEvicted, whenEvictable } from "../../ledger/evictions.js";
+import { findShortageFor } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { type Amounts, addTo, takeFrom } from "../../model/resources/amounts.js";
 import { compareShares, sharesOf } from "../../model/resources/share.js";
 import { victimClass } from "../../policy/victim-order/victim-order.js";
-import { termsOf } from "../member/terms.js";
+import { nodeFilterOf } from "../member/node-filter.js";
 import { keyOrder } from "../messages/release-messages.js";
-import { Lack, withoutSpare } from "./lack.js";
-import type { Eviction, NoEviction } from "./plan-preemption.js";
-import { unitsForRequiredNode } from "./unit-victims.js";
+import { unitsForRequiredNode } from "./gang/unit-victims.js";
+import { Lack, withoutSpare } from "./per-ask/lack.js";
+import type { Eviction, NoEviction } from "./per-ask/plan-preemption.js";
 
 /** Plans the preemption for a required-node ask on its reserved node. Source: C-191, C-195. */
-export function planOnOnlyNode(view: View, ask: MemberEntry): Eviction | NoEviction {
+export function planRequiredNodeEviction(view: View, ask: MemberEntry): Eviction | NoEviction {
   const node = ask.claim?.node ?? null;
   if (node === null || findShortageFor(ask) !== undefined) return "no-help";
-  if (termsOf(view, ask).refuse(node) !== undefined) return "no-help";
+  if (nodeFilterOf(view, ask).refuse(node) !== undefined) return "no-help";
   if (view.profile.choices.gangPreemption) {
-    const victims = unitsForRequiredNode(view, ask, node, comingOn(node, ask));
+    const victims = unitsForRequiredNode(view, ask, node, freeingOn(node, ask));
     return typeof victims === "string" ? victims : { ask, node, victims };
   }
   const victims = planForRequiredNode(ask, node, (member) => hasRunEnough(view, member));
   if (victims === undefined) {
     return planForRequiredNode(ask, node) === undefined ? "short" : "later";
   }
-  const when = mayGoNow(view, victims);
+  const when = whenEvictable(view, victims);
   if (when === "now") return { ask, node, victims };
   return when === "later" ? "later" : "short";
 }
@@ -34,19 +34,19 @@ export function planOnOnlyNode(view: View, ask: MemberEntry): Eviction | NoEvict
  * Plans a minimal set of victims for a required-node ask; empty if enough is already terminating.
  * Source: C-194.
  *
- * @param mayGo  filters the candidates; default: all on the node
+ * @param mayEvict  filters the candidates; default: all on the node
  * @returns undefined if all candidates do not suffice
  */
 export function planForRequiredNode(
   ask: MemberEntry,
   node: NodeEntry,
-  mayGo: (member: MemberEntry) => boolean = () => true,
+  mayEvict: (member: MemberEntry) => boolean = () => true,
 ): readonly MemberEntry[] | undefined {
-  const lack = Lack.on(node, ask, comingOn(node, ask));
+  const lack = Lack.on(node, ask, freeingOn(node, ask));
   const victims: MemberEntry[] = [];
   for (const candidate of candidatesOn(node, ask)) {
     if (lack.isMet) break;
-    if (!mayGo(candidate)) continue;
+    if (!mayEvict(candidate)) continue;
     victims.push(candidate);
     lack.remove(candidate);
   }
@@ -54,22 +54,22 @@ export function planForRequiredNode(
 }
 
 /** The capacity being freed on a node, less what is held for other preemptors. */
-function comingOn(node: NodeEntry, ask: MemberEntry): Amounts {
-  const coming: Amounts = [];
-  for (const member of node.members) if (isLeaving(member)) addTo(coming, member.size);
+function freeingOn(node: NodeEntry, ask: MemberEntry): Amounts {
+  const freeing: Amounts = [];
+  for (const member of node.members) if (isLeaving(member)) addTo(freeing, member.size);
   for (const other of node.claims) {
-    if (other !== ask && isOwedRoom(other)) takeFrom(coming, other.size);
+    if (other !== ask && isRequiredNodePreemptor(other)) takeFrom(freeing, other.size);
   }
-  return coming;
+  return freeing;
 }
 
 /** A replaced placeholder's capacity is not available to other asks. */
-function isLeaving({ place, released }: MemberEntry): boolean {
-  return place === "allocated" && released !== null && released !== "PLACEHOLDER_REPLACED";
+function isLeaving({ status, released }: MemberEntry): boolean {
+  return status === "allocated" && released !== null && released !== "PLACEHOLDER_REPLACED";
 }
 
 /** Whether the claim belongs to another required-node preemptor. Source: C-197. */
-function isOwedRoom({ claim, shape }: MemberEntry): boolean {
+function isRequiredNodePreemptor({ claim, shape }: MemberEntry): boolean {
   return claim?.kind === "preemption" && shape.requiredNode !== null;
 }
 

@@ -10,12 +10,12 @@ import { type Refusal, refusal } from "../messages/refusal.js";
  */
 export function refuseTypes(
   view: View,
-  { total, configuredTypes, inventedTypes }: PartitionEntry,
+  { total, configuredTypes, requestedTypes }: PartitionEntry,
   named: readonly ResourceType[],
 ): Refusal | undefined {
   const isKnown = (type: number) =>
-    inventedTypes.has(type) || (total[type] ?? 0) > 0 || configuredTypes.has(type);
-  return refuseFresh(view, inventedTypes.size, named, isKnown);
+    requestedTypes.has(type) || (total[type] ?? 0) > 0 || configuredTypes.has(type);
+  return refuseFresh(view, requestedTypes.size, named, isKnown);
 }
 
 /**
@@ -37,14 +37,14 @@ export function refuseNodeTypes(
 /** Rejects a new task group beyond the cap. */
 export function refuseTaskGroup(
   view: View,
-  { members, groups, bundles }: ApplicationEntry,
+  { members, groups, askSets }: ApplicationEntry,
   { allocationKey, taskGroupName = "" }: AllocationAsk,
 ): Refusal | undefined {
   if (taskGroupName === "" || groups.has(taskGroupName) || members.has(allocationKey)) {
     return undefined;
   }
   const known = new Set(groups.keys());
-  for (const { group } of bundles.values()) if (group !== null) known.add(group);
+  for (const { group } of askSets.values()) if (group !== null) known.add(group);
   const most = view.profile.caps.taskGroups;
   if (known.has(taskGroupName) || known.size < most) return undefined;
   const detail = `more than ${most} in one application: ${taskGroupName}`;

@@ -1,5 +1,5 @@
 import type { PartitionEntry, QueueEntry } from "../../index/entries.js";
-import { findUp } from "../../index/find-up.js";
+import { findUp } from "../../index/queues/find-up.js";
 import { addQueue } from "../../ledger/queues.js";
 import type { View } from "../../ledger/view.js";
 import { dynamicLeaf, dynamicParent } from "../../model/queue/dynamic-queue.js";

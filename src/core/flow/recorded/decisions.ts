@@ -1,18 +1,18 @@
 import { groupBy } from "../../base/group-by.js";
 import { ascending, inOrder } from "../../base/order.js";
 import type { NewAllocation, Release } from "../../contract/response.js";
+import { fitsOn } from "../../index/capacity.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
-import { fitsOn } from "../../index/scarcity.js";
 import { endClaim } from "../../ledger/claims.js";
 import type { View } from "../../ledger/view.js";
-import { settle } from "../application/settle.js";
+import { checkIdle } from "../application/check-idle.js";
+import { nodeFilterOf } from "../member/node-filter.js";
 import { pickOtherNode } from "../member/pick-node.js";
 import { placeMember } from "../member/place-member.js";
-import { removeAllocation, takeAwayAsk } from "../member/remove-member.js";
+import { removeAllocation, removeAsk } from "../member/remove-member.js";
+import { fitsPlaceholder, startReplacement } from "../member/replacement.js";
 import { preempt, requestRelease } from "../member/request-release.js";
-import { fitsPlaceholder, startTakeover } from "../member/takeover.js";
-import { termsOf } from "../member/terms.js";
-import { tellDroppedAsks, tellReleased } from "../messages/release-messages.js";
+import { emitDroppedAsks, emitReleased } from "../messages/release-messages.js";
 import { restoreNominations } from "./nominations.js";
 import { findNamedMember, memberKey, missingOutcomes, type Outcome } from "./outcomes.js";
 
@@ -45,7 +45,7 @@ export function applyTimedPreemptions(view: View, recorded: readonly Outcome[]):
   for (const outcome of recorded) {
     if (outcome.kind !== "release" || outcome.preemption?.ask !== null) continue;
     const victim = findNamedMember(view, outcome);
-    if (victim?.place === "allocated" && victim.shape.arrival === outcome.arrival) {
+    if (victim?.status === "allocated" && victim.shape.arrival === outcome.arrival) {
       release(view, outcome);
     }
   }
@@ -68,7 +68,7 @@ function allocate(view: View, allocation: NewAllocation): boolean {
   const ask = findNamedMember(view, allocation);
   const node = ask?.app.partition.nodes.get(allocation.nodeID);
   if (ask === undefined || node === undefined) return false;
-  if (ask.place === "allocated") return ask.node === node;
+  if (ask.status === "allocated") return ask.node === node;
   // The target of a placeholder replacement is not recorded, and may have been guessed wrongly.
   if (!fitsOn(node, ask.size)) {
     for (const { claim } of [...node.members]) if (claim !== null) endClaim(claim);
@@ -81,13 +81,13 @@ function release(view: View, recorded: Release): void {
   const { terminationType: type, message, preemption } = recorded;
   const member = findNamedMember(view, recorded);
   if (member === undefined || member.released === type) return;
-  if (member.place !== "allocated") {
-    takeAwayAsk(view, member, type);
-    tellDroppedAsks(view, [member], type, message);
-    settle(view, member.app, "ask");
+  if (member.status !== "allocated") {
+    removeAsk(view, member, type);
+    emitDroppedAsks(view, [member], type, message);
+    checkIdle(view, member.app, "ask");
   } else if (type === "STOPPED_BY_RM" || type === "UNKNOWN_TERMINATION_TYPE") {
     removeAllocation(view, member, type);
-    tellReleased(view, [member], type, message);
+    emitReleased(view, [member], type, message);
   } else if (member.released === null) {
     if (preemption !== undefined) preempt(view, [member], preemption, message);
     else if (type === "PLACEHOLDER_REPLACED") replacePlaceholder(view, member, message);
@@ -102,11 +102,11 @@ function replacePlaceholder(view: View, placeholder: MemberEntry, message: strin
     return requestRelease(view, [placeholder], "PLACEHOLDER_REPLACED", message);
   }
   if (view.profile.choices.takeoverNode === "at-confirmation") {
-    return startTakeover(view, { ask, placeholder, node: null });
+    return startReplacement(view, { ask, placeholder, node: null });
   }
-  const terms = termsOf(view, ask, placeholder);
-  const other = terms.refuse(own) === undefined ? undefined : pickOtherNode(ask, own, terms);
-  startTakeover(view, { ask, placeholder, node: other ?? own });
+  const filter = nodeFilterOf(view, ask, placeholder);
+  const other = filter.refuse(own) === undefined ? undefined : pickOtherNode(ask, own, filter);
+  startReplacement(view, { ask, placeholder, node: other ?? own });
 }
 
 const schedulingOrder = inOrder<MemberEntry>(
@@ -121,7 +121,7 @@ const schedulingOrder = inOrder<MemberEntry>(
 function findReplacement(placeholder: MemberEntry, message: string): MemberEntry | undefined {
   const { members } = placeholder.app;
   const canReplace = (ask: MemberEntry): boolean =>
-    ask.place === "pending" &&
+    ask.status === "pending" &&
     !ask.shape.placeholder &&
     ask.shape.taskGroupName === placeholder.shape.taskGroupName &&
     fitsPlaceholder(ask, placeholder);

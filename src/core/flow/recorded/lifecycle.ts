@@ -11,7 +11,7 @@ import { endPlaceholders } from "../timers/end-placeholders.js";
 import { endStart } from "../timers/end-start.js";
 import { endState } from "../timers/end-state.js";
 import { fireTimers } from "../timers/fire-timers.js";
-import { freePlaceholders } from "../timers/time-up.js";
+import { freePlaceholders } from "../timers/timeout.js";
 import { applicationKey, findNamedApplication, missingOutcomes, type Outcome } from "./outcomes.js";
 
 /** Timers that never emit an effect, so that they cannot contradict a record. */

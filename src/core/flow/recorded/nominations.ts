@@ -1,15 +1,19 @@
 import { groupBy } from "../../base/group-by.js";
 import type { Release } from "../../contract/response.js";
-import { findGangDemand, needsNodesAtOnce, usesGangPreemption } from "../../index/course.js";
-import { demandOfAsk } from "../../index/demand.js";
+import { demandOfAsk } from "../../index/asks/demand.js";
+import {
+  findGangDemand,
+  needsNodesAtOnce,
+  usesGangPreemption,
+} from "../../index/asks/eligibility.js";
+import { freeOn } from "../../index/capacity.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
-import { freeOn } from "../../index/scarcity.js";
 import { endClaim, makeClaim } from "../../ledger/claims.js";
 import { tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
 import { isPlan, planPlacement } from "../planner/plan.js";
-import { holdNominatedNodes } from "../preemption/nominate.js";
+import { holdNominatedNodes } from "../preemption/gang/nominate.js";
 import { findNamedMember } from "./outcomes.js";
 
 /**
@@ -18,12 +22,10 @@ import { findNamedMember } from "./outcomes.js";
  */
 export function restoreNominations(view: View, releases: readonly Release[]): void {
   for (const [ask, own] of groupBy(releases, (each) => findPreemptor(view, each))) {
-    if (ask?.place !== "pending") continue;
+    if (ask?.status !== "pending") continue;
     const victims = own
       .flatMap((each) => findNamedMember(view, each) ?? [])
-      .filter(
-        ({ released, makesRoomFor }) => released === "PREEMPTED_BY_SCHEDULER" && !makesRoomFor,
-      );
+      .filter(({ released, releasedFor }) => released === "PREEMPTED_BY_SCHEDULER" && !releasedFor);
     if (usesGangPreemption(ask.app) && ask.shape.requiredNode === null)
       planNodes(view, ask, victims);
     else reserveNode(view, ask, victims);
@@ -54,7 +56,7 @@ function reserveNode(view: View, ask: MemberEntry, victims: readonly MemberEntry
   for (const [node, local] of groupBy(victims, (victim) => victim.node)) {
     if (node === null || !fitsWithout(node, local, ask)) continue;
     for (const { claim } of [...node.claims]) if (claim !== null) endClaim(claim);
-    ask.app.partition.search.refile(ask, () => {
+    ask.app.partition.preemptionQueue.reindex(ask, () => {
       ask.preemptedAt = view.now;
     });
     return makeClaim(view, { kind: "preemption", ask, node, counted: false }, victims);

@@ -1,13 +1,18 @@
 import { optional } from "../../base/optional.js";
 import type { Millis } from "../../base/time.js";
 import type { Member } from "../../contract/input.js";
-import { addGroup } from "../../index/bundle.js";
+import { addGroup } from "../../index/asks/ask-set.js";
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import { newGroup, newMember } from "../../index/new-entries.js";
-import { chargeGroup, groupFor } from "../../index/usage.js";
-import { moveMember, type Standing } from "../../ledger/bookkeeping.js";
-import { joinApplication } from "../../ledger/enroll.js";
-import { nextSequence, touchApplication, touchGroup, type View } from "../../ledger/view.js";
+import { chargeGroup, groupFor } from "../../index/queues/usage.js";
+import { joinApplication } from "../../ledger/applications.js";
+import { type MemberPosition, moveMember } from "../../ledger/bookkeeping.js";
+import {
+  markApplicationDirty,
+  markGroupDirty,
+  nextSequence,
+  type View,
+} from "../../ledger/view.js";
 import type { MemberShape, PreemptionPolicy } from "../../model/application/ask.js";
 import { isIdleState } from "../../model/profile/life-cycle.js";
 import type { Resources } from "../../model/resources/resources.js";
@@ -33,7 +38,7 @@ export function addMember(
   app: ApplicationEntry,
   request: Member,
   details: MemberDetails,
-  standing: Standing | undefined,
+  standing: MemberPosition | undefined,
 ): MemberEntry {
   const size = view.names.sizeOf(details.resources);
   const member = newMember(app, shapeOf(view, app, request, details), size);
@@ -58,7 +63,7 @@ function begin(view: View, app: ApplicationEntry): void {
 function moveForward(app: ApplicationEntry, createdAt: Millis): void {
   app.life.submittedAt = createdAt;
 
-  touchApplication(app);
+  markApplicationDirty(app);
 }
 
 const neither: PreemptionPolicy = Object.freeze({
@@ -118,5 +123,5 @@ function countPlaceholder(app: ApplicationEntry, placeholder: MemberEntry): void
   const group = known ?? newGroup({ name, minResource, count: 0, replaced: 0, timedOut: 0 });
   if (known === undefined) addGroup(app, group);
   group.count += 1;
-  touchGroup(app, group);
+  markGroupDirty(app, group);
 }

@@ -3,9 +3,9 @@ import type { Millis } from "../../base/time.js";
 import type { AddApplication, RemoveApplication } from "../../contract/input.js";
 import type { ApplicationEntry, QueueEntry } from "../../index/entries.js";
 import { newApplication } from "../../index/new-entries.js";
-import { enroll } from "../../ledger/enroll.js";
+import { registerApplication } from "../../ledger/applications.js";
 import { setTimer } from "../../ledger/timers.js";
-import { nextSequence, touchApplication, type View } from "../../ledger/view.js";
+import { markApplicationDirty, nextSequence, type View } from "../../ledger/view.js";
 import { newLife, type Submission } from "../../model/application/application.js";
 import { findPartition } from "../../model/partition/partition.js";
 import type { GangStyle } from "../../model/profile/profile.js";
@@ -14,8 +14,8 @@ import { copyOf, noResources } from "../../model/resources/resources.js";
 import { noteState } from "../application/note-state.js";
 import { predictRunTime } from "../application/run-history.js";
 import {
-  tellAcceptedApplication,
-  tellRejectedApplication,
+  emitAcceptedApplication,
+  emitRejectedApplication,
 } from "../messages/application-messages.js";
 import type { Refusal } from "../messages/refusal.js";
 import { applyNamespaceTags } from "../queue/apply-namespace-tags.js";
@@ -51,15 +51,15 @@ export function acceptApplication(
   const { partition } = admitted;
   const submission = submissionOf(view, leaf, admitted, request);
   const app = newApplication(view.names, partition, leaf, submission, newLife(view.now));
-  enroll(view.names, app);
-  touchApplication(app);
+  registerApplication(view.names, app);
+  markApplicationDirty(app);
   armStartDeadline(view, app, request.startDeadlineMilliSeconds);
-  tellAcceptedApplication(view, app);
+  emitAcceptedApplication(view, app);
 }
 
 /** Starts the timer by which the application must have an allocation. Source: L-14. */
 function armStartDeadline(view: View, app: ApplicationEntry, deadline: Millis = 0): void {
-  if (!isSpan(deadline)) return;
+  if (!isDuration(deadline)) return;
   const { id: subject, sequence } = app.submission;
   setTimer(app.partition, { kind: "start", subject, dueAt: view.now + deadline, sequence });
 }
@@ -95,7 +95,7 @@ function openLeaf(
 }
 
 function reject(view: View, request: AddApplication, refused: Refusal): void {
-  const reason = tellRejectedApplication(view, request, refused);
+  const reason = emitRejectedApplication(view, request, refused);
   const partition = findPartition(view, request.partitionName);
   if (partition === undefined) return;
   noteState(partition, request.applicationID, "Rejected", reason);
@@ -109,7 +109,7 @@ function submissionOf(
   request: AddApplication,
 ): Submission {
   const { gang, placeholderAsk = noResources, runTimeLimitMs = 0, sortKey } = request;
-  const limitMs = isSpan(runTimeLimitMs) ? runTimeLimitMs : undefined;
+  const limitMs = isDuration(runTimeLimitMs) ? runTimeLimitMs : undefined;
   return Object.freeze({
     id: request.applicationID,
     sequence: nextSequence(view),
@@ -132,13 +132,13 @@ function submissionOf(
 function timeoutOf(view: View, request: AddApplication): Millis {
   const { choices, timing } = view.profile;
   const given = request.executionTimeoutMilliSeconds ?? 0;
-  const timeout = isSpan(given) ? given : timing.placeholderTimeout;
+  const timeout = isDuration(given) ? given : timing.placeholderTimeout;
   const created = secondsTag(request.tags ?? {}, "yunikorn.apache.org/creationTime");
   if (!choices.timeoutFromCreationTag || created === undefined) return timeout;
   return Math.max(1, created + timeout - view.now);
 }
 
-function isSpan(ms: Millis): boolean {
+function isDuration(ms: Millis): boolean {
   return ms > 0 && ms <= longestTimeout;
 }
 

@@ -6,7 +6,7 @@ import type { View } from "../../ledger/view.js";
 import type { Partition } from "../../model/partition/partition.js";
 import { partitionsUnder } from "../../model/reconfigure.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
-import { tellAcceptedConfig, tellRejectedConfig } from "../messages/config-messages.js";
+import { emitAcceptedConfig, emitRejectedConfig } from "../messages/config-messages.js";
 import { armCleanup } from "../queue/arm-cleanup.js";
 import { noteReload } from "./note-reload.js";
 import { removePartition } from "./remove-partition.js";
@@ -16,10 +16,10 @@ import { removePartition } from "./remove-partition.js";
  * index. Source: Q-105, Q-110.
  */
 export function configure(view: View, request: Configure): void {
-  if ("refused" in request) return tellRejectedConfig(view, request.refused);
+  if ("refused" in request) return emitRejectedConfig(view, request.refused);
   const checksum = request.checksum ?? null;
   if (checksum !== null && checksum === view.state.checksum) {
-    return tellAcceptedConfig(view, checksum);
+    return emitAcceptedConfig(view, checksum);
   }
   for (const partition of view.partitions) reconcileGangs(view, partition);
   const written = commit(view);
@@ -29,8 +29,8 @@ export function configure(view: View, request: Configure): void {
     view.now,
     view.profile.choices,
   );
-  if ("code" in partitions) return tellRejectedConfig(view, partitions);
-  tellAcceptedConfig(view, checksum);
+  if ("code" in partitions) return emitRejectedConfig(view, partitions);
+  emitAcceptedConfig(view, checksum);
   removeOthers(view, partitions);
   const next = edit(written, (draft) => {
     draft.checksum = checksum;
@@ -39,8 +39,8 @@ export function configure(view: View, request: Configure): void {
   reopen(view, next);
   noteReload(view, written.partitions);
   for (const partition of view.partitions) {
-    partition.search.hasChanged = true;
-    partition.touched = true;
+    partition.preemptionQueue.hasChanged = true;
+    partition.isDirty = true;
   }
   armCleanups(view);
 }

@@ -1,5 +1,5 @@
 import type { PartitionEntry, QueueEntry } from "../../index/entries.js";
-import { findUp } from "../../index/find-up.js";
+import { findUp } from "../../index/queues/find-up.js";
 import { allows } from "../../model/queue/acl.js";
 import { childPath, recoveryPath, rootPath } from "../../model/queue/tree.js";
 import type { Submitter } from "../../policy/placement/rule-kinds.js";

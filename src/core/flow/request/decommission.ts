@@ -4,9 +4,9 @@ import { dropCapacity, withdrawNode } from "../../ledger/nodes.js";
 import type { View } from "../../ledger/view.js";
 import { noteLoss } from "../application/reconcile-gangs.js";
 import { removeAllocation } from "../member/remove-member.js";
-import { finishTakeover } from "../member/takeover.js";
-import { tellNew } from "../messages/allocation-messages.js";
-import { keyOrder, tellReleased } from "../messages/release-messages.js";
+import { finishReplacement } from "../member/replacement.js";
+import { emitNewAllocation } from "../messages/allocation-messages.js";
+import { emitReleased, keyOrder } from "../messages/release-messages.js";
 
 /**
  * Removes a node and its allocations. Its capacity is removed last, so that headroom stays
@@ -15,18 +15,18 @@ import { keyOrder, tellReleased } from "../messages/release-messages.js";
 export function decommission(view: View, partition: PartitionEntry, node: NodeEntry): void {
   withdrawNode(view, partition, node);
   const members = [...node.members].sort(keyOrder);
-  const placed = members.filter((member) => member.place === "allocated");
+  const placed = members.filter((member) => member.status === "allocated");
   for (const { claim } of [...members, ...node.claims]) if (claim !== null) loseClaim(claim);
   const moved = placed.flatMap((member) => clear(view, member, node));
-  tellReleased(view, placed, "STOPPED_BY_RM", `Node ${node.id} Removed`);
-  for (const member of moved) tellNew(view, member);
+  emitReleased(view, placed, "STOPPED_BY_RM", `Node ${node.id} Removed`);
+  for (const member of moved) emitNewAllocation(view, member);
   dropCapacity(view, partition, node);
 }
 
 /** A preemptor that loses its nominated node may preempt again. Source: C-68, C-187. */
 function loseClaim(claim: ClaimEntry): void {
   const { ask } = claim;
-  ask.app.partition.search.refile(ask, () => {
+  ask.app.partition.preemptionQueue.reindex(ask, () => {
     ask.preemptedAt = null;
     ask.soughtAt = null;
   });
@@ -35,12 +35,12 @@ function loseClaim(claim: ClaimEntry): void {
 
 /** Removes one allocation. This completes a replacement that targets another node. */
 function clear(view: View, member: MemberEntry, node: NodeEntry): readonly MemberEntry[] {
-  const { makesRoomFor: claim } = member;
+  const { releasedFor: claim } = member;
   const target = claim?.kind === "takeover" ? claim.node : null;
   if (target === null || target === node) {
     noteLoss(member, "node");
     removeAllocation(view, member, "UNKNOWN_TERMINATION_TYPE");
     return [];
   }
-  return [finishTakeover(view, member)].filter((placed) => placed !== undefined);
+  return [finishReplacement(view, member)].filter((placed) => placed !== undefined);
 }

@@ -6,8 +6,8 @@ import { leaveState } from "../application/leave-state.js";
 import { noteState } from "../application/note-state.js";
 import { recordRun } from "../application/run-history.js";
 import { membersIn } from "../member/members-in.js";
-import { tellState } from "../messages/application-messages.js";
-import { tellReleased } from "../messages/release-messages.js";
+import { emitState } from "../messages/application-messages.js";
+import { emitReleased } from "../messages/release-messages.js";
 
 /** The effects for an application that is removed. */
 export interface Ending {
@@ -38,9 +38,9 @@ export function endApplication(view: View, app: ApplicationEntry, ending: Ending
     app.life.state = announced ?? end;
     finishApplication(view, app, cause);
   }
-  tellReleased(view, placed, "STOPPED_BY_RM", message);
+  emitReleased(view, placed, "STOPPED_BY_RM", message);
   if (app.life.announced !== null) return;
-  for (const state of states) tellState(view, app, state, cause);
+  for (const state of states) emitState(view, app, state, cause);
 }
 
 /** The states from the present one of an application to its failure. */

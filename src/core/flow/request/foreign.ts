@@ -5,12 +5,12 @@ import type {
   ReleaseAllocation,
 } from "../../contract/input.js";
 import type { NodeEntry, PartitionEntry } from "../../index/entries.js";
-import { endVainClaims } from "../../ledger/claims.js";
+import { endUselessClaims } from "../../ledger/claims.js";
 import { putForeign, takeForeign } from "../../ledger/nodes.js";
 import { ignore, type View } from "../../ledger/view.js";
 import { findPartition } from "../../model/partition/partition.js";
 import { isSame } from "../../model/resources/resources.js";
-import { tellRejectedAllocation } from "../messages/allocation-messages.js";
+import { emitRejectedAllocation } from "../messages/allocation-messages.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
 import { refuseAmounts } from "./check-amounts.js";
 import { openPartitionFor } from "./partition-for.js";
@@ -24,20 +24,20 @@ export function isForeign(tags: Tags | undefined): boolean {
 /** Rejects a foreign ask: only allocations can be foreign. Source: C-126. */
 export function refuseForeignAsk(view: View, request: AllocationAsk): void {
   const refused = refusal("INVALID_ASK", "trying to add a foreign request (non-allocation)");
-  tellRejectedAllocation(view, request, refused);
+  emitRejectedAllocation(view, request, refused);
 }
 
 /** Applies a foreign allocation. Only a rejection produces an effect. Source: C-126. */
 export function applyForeign(view: View, request: PlacedAllocation): void {
   const partition = openPartitionFor(view, request.partitionName);
-  if ("code" in partition) return tellRejectedAllocation(view, request, partition);
+  if ("code" in partition) return emitRejectedAllocation(view, request, partition);
   const node = partition.nodes.get(request.nodeID);
   if (node === undefined) {
     const unknown = refusal("NODE_UNKNOWN", `failed to find node ${request.nodeID}`);
-    return tellRejectedAllocation(view, request, unknown);
+    return emitRejectedAllocation(view, request, unknown);
   }
   const refused = refuseForeign(request);
-  if (refused !== undefined) return tellRejectedAllocation(view, request, refused);
+  if (refused !== undefined) return emitRejectedAllocation(view, request, refused);
   const outcome = registerForeign(view, partition, request, node);
   if (outcome === "same") ignore(view, request, "NO_CHANGE");
 }
@@ -58,7 +58,7 @@ export function registerForeign(
   const known = node.foreign.get(key);
   if (known !== undefined && isSame(known, resources)) return "same";
   putForeign(view, partition, node, key, resources);
-  endVainClaims(node);
+  endUselessClaims(node);
   return "changed";
 }
 

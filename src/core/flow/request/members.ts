@@ -1,12 +1,12 @@
 import type { AllocationAsk, Member, PlacedAllocation } from "../../contract/input.js";
-import { sortBy } from "../../index/bundle.js";
+import { regroupByFilter } from "../../index/asks/ask-set.js";
+import { markForReindex } from "../../index/asks/reindex.js";
 import type { ApplicationEntry, MemberEntry, NodeEntry } from "../../index/entries.js";
-import { noteApplication } from "../../index/file-application.js";
 import { pending } from "../../ledger/bookkeeping.js";
 import { ignore, type View } from "../../ledger/view.js";
 import { typesIn } from "../../model/resources/resources.js";
 import { recoverMember } from "../member/place-member.js";
-import { tellNew, tellRejectedAllocation } from "../messages/allocation-messages.js";
+import { emitNewAllocation, emitRejectedAllocation } from "../messages/allocation-messages.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
 import { refuseTaskGroup, refuseTypes } from "../queue/caps.js";
 import { addMember } from "./add-member.js";
@@ -17,7 +17,7 @@ import { resizeKnown } from "./resize-known.js";
 /** Adds an ask, or changes the size of a member that is known. Source: G-11, C-130. */
 export function applyAsk(view: View, request: AllocationAsk): void {
   const app = findOpenApplication(view, request);
-  if ("code" in app) return tellRejectedAllocation(view, request, app);
+  if ("code" in app) return emitRejectedAllocation(view, request, app);
   const { resourceAsk: resources, tags, executionTimeoutMilliSeconds = 0 } = request;
   const known = app.members.get(request.allocationKey);
   const refused =
@@ -26,39 +26,39 @@ export function applyAsk(view: View, request: AllocationAsk): void {
     refuseSize(resources) ??
     refuseTypes(view, app.partition, typesIn(resources)) ??
     refuseTaskGroup(view, app, request);
-  if (refused !== undefined) return tellRejectedAllocation(view, request, refused);
+  if (refused !== undefined) return emitRejectedAllocation(view, request, refused);
   if (known === undefined) {
     const details = { resources, tags, executionTimeoutMs: executionTimeoutMilliSeconds };
     addMember(view, app, request, details, pending);
     return;
   }
-  askAnew(known);
+  addNewAsk(known);
   if (resizeKnown(view, known, resources) === "same") ignore(view, request, "NO_CHANGE");
 }
 
 /** A resent ask may have a different node filter, so the cached one is discarded. */
-function askAnew(member: MemberEntry): void {
-  if (member.place === "pending" && member.app.gangState?.conditions) {
+function addNewAsk(member: MemberEntry): void {
+  if (member.status === "pending" && member.app.gangState?.conditions) {
     member.app.gangState.conditions = "";
-    member.app.gangState.isUnfiled = true;
-    noteApplication(member.app);
+    member.app.gangState.needsReindex = true;
+    markForReindex(member.app);
   }
-  if (member.conditions === "" || member.bundle === null) return;
-  sortBy("", member);
-  noteApplication(member.app);
+  if (member.conditions === "" || member.askSet === null) return;
+  regroupByFilter("", member);
+  markForReindex(member.app);
 }
 
 /** Registers an allocation that the shim says is placed. Source: C-130, G-81. */
 export function applyAllocation(view: View, request: PlacedAllocation): void {
   const app = findOpenApplication(view, request);
-  if ("code" in app) return tellRejectedAllocation(view, request, app);
+  if ("code" in app) return emitRejectedAllocation(view, request, app);
   const node = app.partition.nodes.get(request.nodeID);
   if (node === undefined) {
     const unknown = refusal("NODE_UNKNOWN", `failed to find node ${request.nodeID}`);
-    return tellRejectedAllocation(view, request, unknown);
+    return emitRejectedAllocation(view, request, unknown);
   }
   const refused = refuseExisting(app, request);
-  if (refused !== undefined) return tellRejectedAllocation(view, request, refused);
+  if (refused !== undefined) return emitRejectedAllocation(view, request, refused);
   const outcome = registerExisting(view, app, request, node);
   if (outcome === "same") ignore(view, request, "NO_CHANGE");
 }
@@ -88,13 +88,13 @@ export function registerExisting(
     const details = { resources, tags, executionTimeoutMs: 0 };
     const fresh = addMember(view, app, request, details, undefined);
     recoverMember(view, fresh, node);
-    if (view.profile.choices.echoesRecovered) tellNew(view, fresh);
+    if (view.profile.choices.echoesRecovered) emitNewAllocation(view, fresh);
     return "changed";
   }
   const outcome = resizeKnown(view, known, resources);
-  if (known.place !== "pending") return outcome;
+  if (known.status !== "pending") return outcome;
   recoverMember(view, known, node);
-  tellNew(view, known);
+  emitNewAllocation(view, known);
   return "changed";
 }
 

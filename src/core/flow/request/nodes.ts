@@ -3,8 +3,8 @@ import { emptyTable } from "../../base/table.js";
 import type { NodeRequest } from "../../contract/input.js";
 import type { NodeEntry, PartitionEntry } from "../../index/entries.js";
 import { newNode } from "../../index/new-entries.js";
-import { endVainClaims } from "../../ledger/claims.js";
-import { addNode, relabelNode, resizeNode, steerNode } from "../../ledger/nodes.js";
+import { endUselessClaims } from "../../ledger/claims.js";
+import { addNode, relabelNode, resizeNode, setNodeSchedulable } from "../../ledger/nodes.js";
 import { ignore, type View } from "../../ledger/view.js";
 import { findPartition } from "../../model/partition/partition.js";
 import {
@@ -15,7 +15,7 @@ import {
   noResources,
   type Resources,
 } from "../../model/resources/resources.js";
-import { tellAcceptedNode, tellRejectedNode } from "../messages/node-messages.js";
+import { emitAcceptedNode, emitRejectedNode } from "../messages/node-messages.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
 import { refuseNodeTypes } from "../queue/caps.js";
 import { inexact } from "./check-amounts.js";
@@ -48,9 +48,9 @@ export function applyNode(view: View, request: NodeRequest): void {
 /** Registers a node and its existing allocations, all or nothing. Source: G-85, C-106. */
 function createNode(view: View, request: NodeRequest): void {
   const partition = partitionFor(view, request.partitionName);
-  if ("code" in partition) return tellRejectedNode(view, request, partition);
+  if ("code" in partition) return emitRejectedNode(view, request, partition);
   const refused = refuseNode(view, partition, request);
-  if (refused !== undefined) return tellRejectedNode(view, request, refused);
+  if (refused !== undefined) return emitRejectedNode(view, request, refused);
   acceptNode(view, partition, request);
 }
 
@@ -63,7 +63,7 @@ export function acceptNode(view: View, partition: PartitionEntry, request: NodeR
   const schedulable = action === "CREATE";
   const fresh = newNode(view.names, { id: nodeID, attributes, total, foreign, schedulable });
   addNode(view, partition, fresh);
-  tellAcceptedNode(view, request);
+  emitAcceptedNode(view, request);
   recoverAll(view, partition, fresh, existingAllocations);
 }
 
@@ -103,7 +103,7 @@ function updateNode(
   if (attributes !== undefined) relabelNode(partition, known, attributes);
   if (!isResized) return;
   resizeNode(view, partition, known, copyOf(total));
-  endVainClaims(known);
+  endUselessClaims(known);
 }
 
 function findNewAttributes(
@@ -126,5 +126,5 @@ function setSchedulable(
 ): void {
   const schedulable = request.action === "DRAIN_TO_SCHEDULABLE";
   if (known.schedulable === schedulable) return ignore(view, request, "NO_CHANGE");
-  steerNode(partition, known, { schedulable });
+  setNodeSchedulable(partition, known, { schedulable });
 }

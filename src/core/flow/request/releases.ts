@@ -4,13 +4,13 @@ import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import { endClaim } from "../../ledger/claims.js";
 import { ignore, type View } from "../../ledger/view.js";
 import { isIdleState } from "../../model/profile/life-cycle.js";
+import { checkIdle } from "../application/check-idle.js";
 import { lowerMinimum } from "../application/reconcile-gangs.js";
 import { recordRun } from "../application/run-history.js";
-import { settle } from "../application/settle.js";
 import { membersIn } from "../member/members-in.js";
-import { removeAllocation, takeAway, takeAwayAsk } from "../member/remove-member.js";
-import { confirmTakeover } from "../member/takeover.js";
-import { tellDroppedAsks, tellReleased } from "../messages/release-messages.js";
+import { removeAllocation, removeAsk, removeMember } from "../member/remove-member.js";
+import { confirmReplacement } from "../member/replacement.js";
+import { emitDroppedAsks, emitReleased } from "../messages/release-messages.js";
 import { findApplication } from "./find-application.js";
 
 const byShim = "allocation remove as per RM request";
@@ -23,11 +23,11 @@ export function releaseAllocation(view: View, request: ReleaseAllocation): void 
   if (allocationKey === "") return releaseEverything(view, app, request);
   const member = app.members.get(allocationKey);
   if (member === undefined) return ignore(view, request, "UNKNOWN_KEY");
-  if (member.place !== "allocated") return releaseMereAsk(view, member, request);
+  if (member.status !== "allocated") return releasePendingAsk(view, member, request);
   if (request.succeeded === true && !member.shape.placeholder) lowerMinimum(member);
   switch (type) {
     case "PLACEHOLDER_REPLACED":
-      if (member.makesRoomFor?.kind === "takeover") return confirmTakeover(view, member);
+      if (member.releasedFor?.kind === "takeover") return confirmReplacement(view, member);
       return removeAllocation(view, member, type);
     case "TIMEOUT":
     case "PREEMPTED_BY_SCHEDULER":
@@ -36,7 +36,7 @@ export function releaseAllocation(view: View, request: ReleaseAllocation): void 
     case "UNKNOWN_TERMINATION_TYPE":
       recordRun(view, app, [member]);
       removeAllocation(view, member, "STOPPED_BY_RM");
-      return tellReleased(view, [member], "STOPPED_BY_RM", byShim);
+      return emitReleased(view, [member], "STOPPED_BY_RM", byShim);
     default:
       return unreachable(type);
   }
@@ -49,18 +49,18 @@ export function releaseAsk(view: View, request: ReleaseAsk): void {
   const { allocationKey = "", terminationType: type } = request;
   const member = app.members.get(allocationKey);
   if (allocationKey !== "" && member === undefined) return ignore(view, request, "UNKNOWN_KEY");
-  if (member?.place === "allocated") return ignore(view, request, "ALREADY_ALLOCATED");
+  if (member?.status === "allocated") return ignore(view, request, "ALREADY_ALLOCATED");
   // This only confirms asks that the core has already dropped.
   if (type === "TIMEOUT" || type === "PLACEHOLDER_REPLACED") {
     return ignore(view, request, "NO_CHANGE");
   }
   const asks =
-    member === undefined ? membersIn(app.members.values(), "pending", "parked") : [member];
+    member === undefined ? membersIn(app.members.values(), "pending", "replacing") : [member];
   if (asks.length === 0) return ignore(view, request, "NO_CHANGE");
-  for (const ask of asks) takeAwayAsk(view, ask, type);
-  settle(view, app, "ask");
+  for (const ask of asks) removeAsk(view, ask, type);
+  checkIdle(view, app, "ask");
   if (view.profile.choices.askReleases !== "apart") return;
-  tellDroppedAsks(view, asks, confirmed(type), byShim);
+  emitDroppedAsks(view, asks, confirmed(type), byShim);
 }
 
 function confirmed(type: ReleaseAsk["terminationType"]): ReleaseAsk["terminationType"] {
@@ -68,14 +68,14 @@ function confirmed(type: ReleaseAsk["terminationType"]): ReleaseAsk["termination
 }
 
 /** A release whose key is only an ask: where asks have no message of their own, it is dropped. */
-function releaseMereAsk(view: View, member: MemberEntry, request: ReleaseAllocation): void {
+function releasePendingAsk(view: View, member: MemberEntry, request: ReleaseAllocation): void {
   const { terminationType: type } = request;
   const confirmation = type === "TIMEOUT" || type === "PLACEHOLDER_REPLACED";
   if (confirmation || view.profile.choices.askReleases === "apart") {
     return ignore(view, request, "UNKNOWN_KEY");
   }
-  takeAwayAsk(view, member, type);
-  settle(view, member.app, "ask");
+  removeAsk(view, member, type);
+  checkIdle(view, member.app, "ask");
 }
 
 /**
@@ -87,16 +87,16 @@ function releaseEverything(view: View, app: ApplicationEntry, request: ReleaseAl
   recordRun(view, app, placed);
   if (request.succeeded === true)
     for (const member of placed) if (!member.shape.placeholder) lowerMinimum(member);
-  for (const { claim } of membersIn(members, "parked")) if (claim !== null) endClaim(claim);
+  for (const { claim } of membersIn(members, "replacing")) if (claim !== null) endClaim(claim);
   const asks = view.profile.choices.releaseAllTakesAsks ? membersIn(members, "pending") : [];
-  for (const ask of asks) takeAwayAsk(view, ask, "STOPPED_BY_RM");
-  for (const member of placed) takeAway(member, "STOPPED_BY_RM");
+  for (const ask of asks) removeAsk(view, ask, "STOPPED_BY_RM");
+  for (const member of placed) removeMember(member, "STOPPED_BY_RM");
   const before = app.life.state;
-  if (placed.length > 0 || !isIdleState(app.life.state)) settle(view, app, "everything");
+  if (placed.length > 0 || !isIdleState(app.life.state)) checkIdle(view, app, "everything");
   const nothing = placed.length + asks.length === 0 && app.life.state === before;
   if (nothing) ignore(view, request, "NO_CHANGE");
   if (view.profile.choices.askReleases === "apart") {
-    tellDroppedAsks(view, asks, "STOPPED_BY_RM", byShim);
+    emitDroppedAsks(view, asks, "STOPPED_BY_RM", byShim);
   }
-  tellReleased(view, placed, "STOPPED_BY_RM", byShim);
+  emitReleased(view, placed, "STOPPED_BY_RM", byShim);
 }

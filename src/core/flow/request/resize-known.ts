@@ -1,12 +1,12 @@
+import { freeOn } from "../../index/capacity.js";
 import type { MemberEntry } from "../../index/entries.js";
-import { freeOn } from "../../index/scarcity.js";
 import { resizeMember } from "../../ledger/bookkeeping.js";
-import { endClaim, endVainClaims } from "../../ledger/claims.js";
+import { endClaim, endUselessClaims } from "../../ledger/claims.js";
 import type { View } from "../../ledger/view.js";
 import type { Size } from "../../model/resources/amounts.js";
 import { isSame, minus, type Resources } from "../../model/resources/resources.js";
 import { awaitAsks } from "../application/await-start.js";
-import { fitsPlaceholder } from "../member/takeover.js";
+import { fitsPlaceholder } from "../member/replacement.js";
 import { watchQuotas } from "../queue/watch-quotas.js";
 
 /**
@@ -22,14 +22,14 @@ export function resizeKnown(
   const size = view.names.sizeOf(resources);
   const more = minus(resources, member.size.resources);
   const fits = canGrow(member, size);
-  const { inventedTypes } = member.app.partition;
-  inventedTypes.count(member.size.types, -1);
+  const { requestedTypes } = member.app.partition;
+  requestedTypes.count(member.size.types, -1);
   resizeMember(member, size);
-  inventedTypes.count(size.types, 1);
-  if (member.place === "allocated") watchQuotas(view, member.app, more);
-  if (member.shape.placeholder && member.place === "pending") awaitAsks(view, member.app);
-  if (member.claim?.node) endVainClaims(member.claim.node);
-  const claim = member.claim ?? member.makesRoomFor;
+  requestedTypes.count(size.types, 1);
+  if (member.status === "allocated") watchQuotas(view, member.app, more);
+  if (member.shape.placeholder && member.status === "pending") awaitAsks(view, member.app);
+  if (member.claim?.node) endUselessClaims(member.claim.node);
+  const claim = member.claim ?? member.releasedFor;
   if (claim?.kind !== "takeover") return "changed";
   const [placeholder] = claim.releases;
   if (!fits || placeholder === undefined || !fitsPlaceholder(claim.ask, placeholder)) {

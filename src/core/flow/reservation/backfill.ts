@@ -1,11 +1,11 @@
 import { groupBy } from "../../base/group-by.js";
 import { optional } from "../../base/optional.js";
-import { type Demand, totalOf } from "../../index/demand.js";
-import { type Heeds, heedsNobody } from "../../index/door.js";
-import type { Account, NodeEntry } from "../../index/entries.js";
-import { slotsIn } from "../../index/node-pool.js";
-import type { ReservationEntry } from "../../index/reservation-entry.js";
-import { takesLastPlace } from "../../ledger/accounts.js";
+import { type Demand, totalOf } from "../../index/asks/demand.js";
+import type { NodeEntry, QuotaScope } from "../../index/entries.js";
+import { slotsIn } from "../../index/nodes/node-pool.js";
+import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
+import { neverRequeue, type RequeueHint } from "../../index/waiting/wait-list.js";
+import { takesLastSlot } from "../../ledger/shortages.js";
 import { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { amountIn, type Sum } from "../../model/resources/amounts.js";
@@ -26,13 +26,13 @@ export interface Reserved {
   readonly at: "reserved";
   readonly reservation: ReservationEntry;
   /** The quota or limit in which it would; null: on the nodes. */
-  readonly account: Account | null;
+  readonly scope: QuotaScope | null;
   /** Set if the host refused nodes as well, so that an equal demand may still fit. */
-  readonly heeds?: Heeds;
+  readonly requeueHint?: RequeueHint;
 }
 
 /** The reservations ahead of a demand that start before it is expected to end. Source: B-31. */
-export function reservationsInWay(view: View, demand: Demand): readonly ReservationEntry[] {
+export function blockingReservations(view: View, demand: Demand): readonly ReservationEntry[] {
   const ahead = reservationsAhead(demand);
   return ahead.length === 0
     ? ahead
@@ -42,15 +42,14 @@ export function reservationsInWay(view: View, demand: Demand): readonly Reservat
 /** The first reservation whose headroom or application slot a demand would take. */
 export function findReservedHeadroom(
   { app, total }: Demand,
-  inWay: readonly ReservationEntry[],
+  blocking: readonly ReservationEntry[],
 ): Reserved | undefined {
-  for (const account of app.accounts) {
-    for (const reservation of inWay) {
-      const takesSlot = reservation.places.includes(account) && takesLastPlace(app, account);
-      if (takesSlot) return { at: "reserved", reservation, account };
-      if (!reservation.accounts.includes(account) || reservation.hasHeadroomFor(account, total))
-        continue;
-      return { at: "reserved", reservation, account: account.isCluster ? null : account };
+  for (const scope of app.scopes) {
+    for (const reservation of blocking) {
+      const takesSlot = reservation.slotScopes.includes(scope) && takesLastSlot(app, scope);
+      if (takesSlot) return { at: "reserved", reservation, scope };
+      if (!reservation.scopes.includes(scope) || reservation.hasHeadroomFor(scope, total)) continue;
+      return { at: "reserved", reservation, scope: scope.isCluster ? null : scope };
     }
   }
   return undefined;
@@ -60,15 +59,16 @@ export function findReservedHeadroom(
 export function planAround(
   view: View,
   demand: Demand,
-  inWay: readonly ReservationEntry[],
+  blocking: readonly ReservationEntry[],
 ): readonly Placement[] | PlanFailure | Reserved {
   const transaction = new Transaction(demand.app.partition);
-  if (inWay.length === 0) return planPlacement(view, transaction, demand);
-  const stop = findShortBound(transaction.nodes, demand) ?? findReservedHeadroom(demand, inWay);
-  if (stop !== undefined) return stop;
+  if (blocking.length === 0) return planPlacement(view, transaction, demand);
+  const failure =
+    findShortBound(transaction.nodes, demand) ?? findReservedHeadroom(demand, blocking);
+  if (failure !== undefined) return failure;
   const met = new Set<ReservationEntry>();
   const limitOn = (node: NodeEntry, size: Sum): number => {
-    const holder = inWay.find(({ nodes }) => nodes.has(node));
+    const holder = blocking.find(({ nodes }) => nodes.has(node));
     if (holder === undefined) return Number.POSITIVE_INFINITY;
     met.add(holder);
     return holder.spareSlotsOn(node, size);
@@ -79,14 +79,14 @@ export function planAround(
   const blocked: Reserved = {
     at: "reserved",
     reservation,
-    account: null,
-    ...optional("heeds", plan.at === "host" ? plan.heeds : undefined),
+    scope: null,
+    ...optional("requeueHint", plan.at === "host" ? plan.requeueHint : undefined),
   };
-  if (inWay.every(({ row }) => row.spare === 0)) return blocked;
+  if (blocking.every(({ row }) => row.spare === 0)) return blocked;
   const free = planPlacement(view, transaction, demand);
   if (!isPlan(free)) return free;
-  if (inWay.every((entry) => isUndelayed(view, entry, free))) return free;
-  return conditionsKeyOf(view, demand) === "" ? blocked : { heeds: heedsNobody, ...blocked };
+  if (blocking.every((entry) => isUndelayed(view, entry, free))) return free;
+  return conditionsKeyOf(view, demand) === "" ? blocked : { requeueHint: neverRequeue, ...blocked };
 }
 
 function isUndelayed(

@@ -1,12 +1,12 @@
 import { groupBy } from "../../base/group-by.js";
-import { memberOrder } from "../../index/bundle.js";
-import { candidatesOf, gangsUnderRepair } from "../../index/candidates.js";
-import { courseOf, findGangDemand } from "../../index/course.js";
-import { type Demand, demandOfAsk } from "../../index/demand.js";
+import { memberOrder } from "../../index/asks/ask-set.js";
+import { type Demand, demandOfAsk } from "../../index/asks/demand.js";
+import { eligibilityOf, findGangDemand } from "../../index/asks/eligibility.js";
 import type { ApplicationEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
-import { findUp } from "../../index/find-up.js";
-import type { ReservationEntry } from "../../index/reservation-entry.js";
-import type { LeafScan } from "../../index/reservations.js";
+import { findUp } from "../../index/queues/find-up.js";
+import { candidatesOf, gangsUnderRepair } from "../../index/reservations/holder-candidates.js";
+import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
+import type { LeafScan } from "../../index/reservations/reservations.js";
 import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
 import type { View } from "../../ledger/view.js";
 import { eligibleNodes, isInfeasible } from "../planner/feasibility.js";
@@ -111,7 +111,7 @@ function scanLeaf(
     : candidates.from({ rank: scan.from })) {
     if (next?.app.rank && leaf.rankOrder(rank, next.app.rank) > 0) return undefined;
     scan.from = rank;
-    if (app === next?.app && (next.isGang || app.bundles.size === 1)) return undefined;
+    if (app === next?.app && (next.isGang || app.askSets.size === 1)) return undefined;
     for (const demand of demandsOf(app)) {
       if (app === next?.app && memberOrder(demand.first, next.first) >= 0) return undefined;
       const outcome = consider(view, demand, scan);
@@ -128,15 +128,15 @@ function scanLeaf(
 function demandsOf(app: ApplicationEntry): Demand[] {
   const gang = findGangDemand(app);
   if (gang !== undefined) return app.nominatedCount > 0 ? [] : [gang];
-  const bundles = [...app.bundles.values()].filter(
-    (bundle) =>
-      bundle.requiredNode === null &&
-      bundle.standing !== "nominated" &&
-      courseOf(bundle) === "placement",
+  const askSets = [...app.askSets.values()].filter(
+    (askSet) =>
+      askSet.requiredNode === null &&
+      askSet.reservationStatus !== "nominated" &&
+      eligibilityOf(askSet) === "placement",
   );
-  const bySize = groupBy(bundles.sort(app.queue.order), ({ size }) => size.key);
-  return [...bySize.values()].flatMap(([bundle]) =>
-    bundle?.asks.first ? [demandOfAsk(bundle.asks.first)] : [],
+  const bySize = groupBy(askSets.sort(app.queue.order), ({ size }) => size.key);
+  return [...bySize.values()].flatMap(([askSet]) =>
+    askSet?.asks.first ? [demandOfAsk(askSet.asks.first)] : [],
   );
 }
 
@@ -154,7 +154,7 @@ function consider(view: View, demand: Demand, { denied }: LeafScan): Reservation
   if (sibling !== null && !yieldsTo(sibling, demand)) return costs["nodes-taken"];
   const conditions =
     own !== undefined || app.gangState?.live ? undefined : conditionsKeyOf(view, demand);
-  const kind = `${demand.key} ${starving} ${app.payer} ${conditions ?? app.submission.id}`;
+  const kind = `${demand.key} ${starving} ${app.limitKey} ${conditions ?? app.submission.id}`;
   const plan = denied.get(kind) ?? planReservation(view, demand);
   if (typeof plan === "number") return plan;
   if (typeof plan !== "string") return own === undefined || plan.row.nodes.length > 0 ? plan : 0;

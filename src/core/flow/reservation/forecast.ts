@@ -1,11 +1,11 @@
 import { must } from "../../base/fail.js";
 import { descending } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
-import type { Demand } from "../../index/demand.js";
-import type { Domain } from "../../index/domain.js";
-import type { Account, NodeEntry } from "../../index/entries.js";
-import type { ReservationEntry } from "../../index/reservation-entry.js";
-import { findFull } from "../../ledger/accounts.js";
+import type { Demand } from "../../index/asks/demand.js";
+import type { NodeEntry, QuotaScope } from "../../index/entries.js";
+import type { Domain } from "../../index/nodes/domain.js";
+import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
+import { findFull } from "../../ledger/shortages.js";
 import { tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import type { Horizon } from "../../model/partition/reservation.js";
@@ -32,14 +32,14 @@ export interface Forecast {
 /** The earliest time at which some quotas have headroom for a demand. Source: B-21. */
 export function forecastQuota(
   { app, total }: Demand,
-  accounts: readonly Account[],
+  scopes: readonly QuotaScope[],
   horizon: Horizon,
 ): Forecast | undefined {
   return tentatively(app.partition, (transaction) => {
     const timeline = new Timeline(transaction, horizon, (member) =>
-      accounts.some((account) => member.app.accounts.includes(account)),
+      scopes.some((scope) => member.app.scopes.includes(scope)),
     );
-    while (findFull(accounts, total) !== undefined) if (!timeline.advance()) return undefined;
+    while (findFull(scopes, total) !== undefined) if (!timeline.advance()) return undefined;
     const isFirm = timeline.isFirm && timeline.position > 0;
     return { startAt: timeline.now, isFirm, placements: [], spare: 0 };
   });
@@ -99,10 +99,7 @@ function forecastEarliest(
     const { everywhere } = transaction.nodes;
     // Without backfill no end is predicted, so the holder keeps the nodes that are closest to free.
     const emptiest = view.profile.choices.backfill ? undefined : sortByUse(everywhere.nodes);
-    while (
-      findFull(app.accounts, total) !== undefined ||
-      !mayHold(transaction, demand, everywhere)
-    ) {
+    while (findFull(app.scopes, total) !== undefined || !mayHold(transaction, demand, everywhere)) {
       if (!timeline.advance()) return undefined;
     }
     const placements = findEarliest(timeline, () => {

@@ -1,16 +1,16 @@
 import { groupBy } from "../../base/group-by.js";
 import type { Millis } from "../../base/time.js";
-import { needsNodesAtOnce } from "../../index/course.js";
-import type { Demand } from "../../index/demand.js";
-import type { Account, NodeEntry } from "../../index/entries.js";
-import type { ReservationEntry } from "../../index/reservation-entry.js";
-import { accountName } from "../../index/usage.js";
-import { findShortAccounts, type ShortAccounts } from "../../ledger/accounts.js";
+import type { Demand } from "../../index/asks/demand.js";
+import { needsNodesAtOnce } from "../../index/asks/eligibility.js";
+import type { NodeEntry, QuotaScope } from "../../index/entries.js";
+import { accountName } from "../../index/queues/usage.js";
+import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
+import { findShortScopes, type ShortScopes } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import type { Horizon, Reservation } from "../../model/partition/reservation.js";
 import { type Amounts, addTo } from "../../model/resources/amounts.js";
 import type { Resources } from "../../model/resources/resources.js";
-import { anyNode, hasHostSay, termsOf } from "../member/terms.js";
+import { anyNode, hasHostFilter, nodeFilterOf } from "../member/node-filter.js";
 import { eligibleNodes } from "../planner/feasibility.js";
 import type { Placement } from "../planner/packing.js";
 import { conditionsKeyOf } from "../planner/plan.js";
@@ -30,9 +30,9 @@ export interface ReservationPlan {
 export type NoReservation = "quota-taken" | "nodes-taken" | "no-start-time";
 
 /** What a demand lacks first. */
-export function waitsFor({ places, accounts }: ShortAccounts): Reservation["waitsFor"] {
-  if (places.length > 0) return "slot";
-  return accounts.length > 0 ? "quota" : "nodes";
+export function waitsFor({ slotScopes, scopes }: ShortScopes): Reservation["waitsFor"] {
+  if (slotScopes.length > 0) return "slot";
+  return scopes.length > 0 ? "quota" : "nodes";
 }
 
 /** Plans a reservation of only what a blocked demand is waiting for. Source: B-20, B-21. */
@@ -46,12 +46,13 @@ export function countRefused(
   { first, asks }: Demand,
   nodes: ReadonlyMap<NodeEntry, unknown>,
 ): number {
-  if (!hasHostSay(view)) return 0;
+  if (!hasHostFilter(view)) return 0;
   let refused = 0;
   for (const ask of new Set([first, asks.at(-1) ?? first])) {
-    const terms = termsOf(view, ask);
-    if (terms !== anyNode)
-      for (const node of nodes.keys()) refused += Number(terms.refuseToKeep(node) !== undefined);
+    const filter = nodeFilterOf(view, ask);
+    if (filter !== anyNode)
+      for (const node of nodes.keys())
+        refused += Number(filter.refuseReservation(node) !== undefined);
   }
   return refused;
 }
@@ -60,7 +61,7 @@ const maxUnplannable = 1000;
 
 class ReservationPlanner {
   private readonly own: ReservationEntry | undefined;
-  private readonly short: ShortAccounts;
+  private readonly short: ShortScopes;
   private readonly horizon: Horizon;
 
   constructor(
@@ -68,17 +69,17 @@ class ReservationPlanner {
     private readonly demand: Demand,
   ) {
     this.own = findOwnReservation(demand);
-    this.short = findShortAccounts(demand);
+    this.short = findShortScopes(demand);
     this.horizon = horizonFor(view, demand);
   }
 
   plan(): ReservationPlan | NoReservation {
     const { own, short, demand } = this;
-    if (short.places.length > 0) return this.planSlot();
-    const held = (own?.accounts ?? []).filter(({ isCluster }) => !isCluster);
-    if (short.accounts.length > 0 || !needsNodesAtOnce(demand)) {
+    if (short.slotScopes.length > 0) return this.planSlot();
+    const held = (own?.scopes ?? []).filter(({ isCluster }) => !isCluster);
+    if (short.scopes.length > 0 || !needsNodesAtOnce(demand)) {
       const holdsNodes = own !== undefined && own.nodes.size > 0;
-      const plan = this.planQuota([...new Set([...short.accounts, ...(holdsNodes ? [] : held)])]);
+      const plan = this.planQuota([...new Set([...short.scopes, ...(holdsNodes ? [] : held)])]);
       // Backfilled work may fill the quota for a while without costing the holder its nodes.
       if (typeof plan === "string" || !holdsNodes || (plan.row.startAt ?? 0) > own.startAt)
         return plan;
@@ -94,26 +95,26 @@ class ReservationPlanner {
 
   private planSlot(): ReservationPlan | NoReservation {
     if (this.horizon.limitsOnly) return "no-start-time";
-    const rivals = this.rivalsIn(this.short.places, "places");
+    const rivals = this.rivalsIn(this.short.slotScopes, "slotScopes");
     if (rivals.some((rival) => this.isBehind(rival))) return "quota-taken";
     return this.hasEligibleNodes() ? this.finish(null, [], rivals) : "no-start-time";
   }
 
   private planQuota(
-    accounts: readonly Account[],
+    scopes: readonly QuotaScope[],
     notBefore: Millis = 0,
   ): ReservationPlan | NoReservation {
-    if (accounts.length + (this.own?.places.length ?? 0) === 0) return "nodes-taken";
-    const rivals = this.rivalsIn(accounts, "accounts");
+    if (scopes.length + (this.own?.slotScopes.length ?? 0) === 0) return "nodes-taken";
+    const rivals = this.rivalsIn(scopes, "scopes");
     if (rivals.some((rival) => this.isBehind(rival))) return "quota-taken";
-    const scope = accounts.map(({ kind, path }) => `${kind} ${path}`).join();
+    const scope = scopes.map(({ kind, path }) => `${kind} ${path}`).join();
     const forecast = this.remembering(scope, () =>
-      this.hasEligibleNodes() ? forecastQuota(this.demand, accounts, this.horizon) : undefined,
+      this.hasEligibleNodes() ? forecastQuota(this.demand, scopes, this.horizon) : undefined,
     );
     if (forecast === undefined) return "no-start-time";
     return this.finish(
       { ...forecast, startAt: Math.max(forecast.startAt, notBefore) },
-      accounts,
+      scopes,
       rivals,
     );
   }
@@ -121,7 +122,7 @@ class ReservationPlanner {
   /** Behind other holders, it can reserve only among the nodes that are of no use to them. */
   private planNodes(): ReservationPlan | NoReservation {
     const { view, demand, horizon } = this;
-    if (this.own === undefined && findReservedHeadroom(demand, reservationsAhead(demand))?.account)
+    if (this.own === undefined && findReservedHeadroom(demand, reservationsAhead(demand))?.scope)
       return "quota-taken";
     const rivals = this.rivalsForNodes();
     const ahead = rivals.filter((rival) => this.isBehind(rival, (this.own?.nodes.size ?? 0) > 0));
@@ -148,7 +149,7 @@ class ReservationPlanner {
         forecast.placements.some(({ node }) => nodes.has(node))
       );
     };
-    const bounded = demand.app.accounts.filter(({ max, isCluster }) => max !== null && !isCluster);
+    const bounded = demand.app.scopes.filter(({ max, isCluster }) => max !== null && !isCluster);
     return this.finish(
       forecast,
       bounded,
@@ -157,12 +158,15 @@ class ReservationPlanner {
   }
 
   private rivalsForNodes(): ReservationEntry[] {
-    return this.rivalsIn([this.demand.app.partition.root], "accounts");
+    return this.rivalsIn([this.demand.app.partition.root], "scopes");
   }
 
-  private rivalsIn(accounts: readonly Account[], held: "accounts" | "places"): ReservationEntry[] {
-    const rivals = accounts.flatMap((account) =>
-      account.reservations.filter((entry) => entry !== this.own && entry[held].includes(account)),
+  private rivalsIn(
+    scopes: readonly QuotaScope[],
+    held: "scopes" | "slotScopes",
+  ): ReservationEntry[] {
+    const rivals = scopes.flatMap((scope) =>
+      scope.reservations.filter((entry) => entry !== this.own && entry[held].includes(scope)),
     );
     return [...new Set(rivals)];
   }
@@ -193,7 +197,7 @@ class ReservationPlanner {
     const {
       partition: { reservations },
       queue,
-      payer,
+      limitKey,
       gangState,
     } = demand.app;
     const failed = horizon.limitsOnly ? reservations.unplannableByLimits : reservations.unplannable;
@@ -201,7 +205,7 @@ class ReservationPlanner {
       const isPlain =
         scope !== undefined && !gangState?.live && conditionsKeyOf(view, demand) === "";
       return isPlain
-        ? `${demand.key} ${horizon.timeoutMs} ${queue.path} ${payer} ${scope}`
+        ? `${demand.key} ${horizon.timeoutMs} ${queue.path} ${limitKey} ${scope}`
         : undefined;
     };
     if (failed.size > 0 && failed.has(keyOf() ?? "")) return undefined;
@@ -215,7 +219,7 @@ class ReservationPlanner {
 
   private finish(
     forecast: Forecast | null,
-    accounts: readonly Account[],
+    scopes: readonly QuotaScope[],
     rivals: readonly ReservationEntry[],
   ): ReservationPlan {
     const { view, demand, own, short, horizon } = this;
@@ -223,9 +227,9 @@ class ReservationPlanner {
     const row: Reservation = Object.freeze({
       applicationID: demand.app.submission.id,
       madeAt: own?.row.madeAt ?? view.now,
-      accounts: Object.freeze(accounts.map(accountName)),
+      accounts: Object.freeze(scopes.map(accountName)),
       places: Object.freeze(
-        [...new Set([...(own?.places ?? []), ...short.places])].map(accountName),
+        [...new Set([...(own?.slotScopes ?? []), ...short.slotScopes])].map(accountName),
       ),
       nodes: Object.freeze([...byNode.keys()].map(({ id }) => id)),
       plannedAt: horizon.plannedAt,

@@ -1,9 +1,9 @@
 import { compare } from "../../base/order.js";
-import { memberOrder } from "../../index/bundle.js";
-import { isBuilding, needsNodesAtOnce } from "../../index/course.js";
-import type { Demand } from "../../index/demand.js";
-import type { ReservationEntry } from "../../index/reservation-entry.js";
-import { noReservations } from "../../index/reservations.js";
+import { memberOrder } from "../../index/asks/ask-set.js";
+import type { Demand } from "../../index/asks/demand.js";
+import { isBuilding, needsNodesAtOnce } from "../../index/asks/eligibility.js";
+import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
+import { noReservations } from "../../index/reservations/reservations.js";
 import { couldReclaimFrom } from "../../ledger/fair-share-reclaim.js";
 import { branchOf, isGuaranteedAgainst } from "../../ledger/guarantees.js";
 
@@ -74,8 +74,8 @@ export function reservationsAhead(demand: Demand): readonly ReservationEntry[] {
   if (!app.gangState?.keepsMinimum && isBuilding(app)) return noReservations;
   const own = findOwnReservation(demand);
   const ahead: ReservationEntry[] = [];
-  for (const account of app.accounts) {
-    for (const entry of account.reservations) {
+  for (const scope of app.scopes) {
+    for (const entry of scope.reservations) {
       if ((own !== undefined && !goesBefore(entry, own)) || ahead.includes(entry)) continue;
       if ((demand.isGang || needsNodesAtOnce(entry.demand)) && !yieldsTo(entry, demand))
         ahead.push(entry);

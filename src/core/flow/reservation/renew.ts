@@ -1,14 +1,14 @@
 import { must } from "../../base/fail.js";
-import { courseOf } from "../../index/course.js";
+import { eligibilityOf } from "../../index/asks/eligibility.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
-import { findStopped } from "../../index/find-up.js";
-import type { ReservationEntry } from "../../index/reservation-entry.js";
-import { findShortAccounts } from "../../ledger/accounts.js";
+import { findStopped } from "../../index/queues/find-up.js";
+import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import { moveMember, pending } from "../../ledger/bookkeeping.js";
 import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
 import { endReservation, lapseTimeOf, setReservation } from "../../ledger/reservations.js";
+import { findShortScopes } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
-import { giveUpGangClaim } from "../application/await-start.js";
+import { abandonGangReservation } from "../application/await-start.js";
 import { eligibleNodes, isInfeasible } from "../planner/feasibility.js";
 import {
   countRefused,
@@ -28,19 +28,19 @@ export function reviewReservations(view: View, { reservations, root }: Partition
     if (!entry.row.isStale && isOutdated(view, entry)) reservations.invalidate(entry);
 }
 
-function isOutdated(view: View, { row, demand, nodes, accounts, app }: ReservationEntry): boolean {
+function isOutdated(view: View, { row, demand, nodes, scopes, app }: ReservationEntry): boolean {
   const { ends, allocationCount, state } = app.partition;
   if (state === "Stopped" || findStopped(app.queue) !== undefined) return true;
   if (findGuaranteeShortage(app, demand.asks) !== undefined) return true;
   if (row.limitsOnly && allocationCount > ends.limitedCount && isStarving(view, demand))
     return true;
   if (nodes.size === 0) {
-    const short = findShortAccounts(demand);
+    const short = findShortScopes(demand);
     if (waitsFor(short) !== row.waitsFor || eligibleNodes(view, demand).size === 0) return true;
-    if (short.accounts.some((account) => !accounts.includes(account))) return true;
+    if (short.scopes.some((scope) => !scopes.includes(scope))) return true;
   }
   const isCharged = (member: MemberEntry): boolean =>
-    accounts.some((account) => member.app.accounts.includes(account));
+    scopes.some((scope) => member.app.scopes.includes(scope));
   return (
     ends.hasOverrun(row.plannedAt, view.now, isCharged) ||
     countRefused(view, demand, nodes) !== row.refused
@@ -54,7 +54,9 @@ export function renewReservation(
 ): ReservationPlan | undefined {
   if (app.partition.state === "Stopped" || findStopped(app.queue) !== undefined) return undefined;
   const isWaiting =
-    demand.isGang || demand.first.bundle === null || courseOf(demand.first.bundle) === "placement";
+    demand.isGang ||
+    demand.first.askSet === null ||
+    eligibilityOf(demand.first.askSet) === "placement";
   if (!isWaiting || isInfeasible(view, demand)) return undefined;
   if (findGuaranteeShortage(app, demand.asks) !== undefined) return undefined;
   const plan = planReservation(view, demand);
@@ -76,7 +78,7 @@ export function expireReservation(view: View, app: ApplicationEntry): void {
   const { row, demand } = must(app.reservation ?? undefined, "a timer goes with its reservation");
   if (view.now < lapseTimeOf(row))
     return setReservation(view, demand, Object.freeze({ ...row, isStale: true }));
-  if (demand.isGang) return giveUpGangClaim(view, app);
+  if (demand.isGang) return abandonGangReservation(view, app);
   endReservation(app);
   demand.first.gaveUpAt = view.now;
   moveMember(demand.first, pending);

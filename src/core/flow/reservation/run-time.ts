@@ -1,7 +1,7 @@
 import type { Millis } from "../../base/time.js";
-import type { Demand } from "../../index/demand.js";
+import type { Demand } from "../../index/asks/demand.js";
 import type { ApplicationEntry } from "../../index/entries.js";
-import type { ReservationEntry } from "../../index/reservation-entry.js";
+import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import type { View } from "../../ledger/view.js";
 import type { Horizon } from "../../model/partition/reservation.js";
 import { findOwnReservation, isRepair } from "./precedence.js";

@@ -1,8 +1,8 @@
 import type { Millis } from "../../base/time.js";
+import { isLive } from "../../index/asks/gang-state.js";
+import { Cursor } from "../../index/collections/cursor.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
-import type { ExpectedEnd } from "../../index/expected-ends.js";
-import { isLive } from "../../index/gang-state.js";
-import { Head } from "../../index/head.js";
+import type { ExpectedEnd } from "../../index/reservations/expected-ends.js";
 import type { Transaction } from "../../ledger/transaction.js";
 import type { Horizon } from "../../model/partition/reservation.js";
 
@@ -10,14 +10,14 @@ import type { Horizon } from "../../model/partition/reservation.js";
 export class Timeline {
   position = 0;
   private readonly instants: { at: Millis; members: MemberEntry[]; checkpoint: number }[] = [];
-  private readonly ends: Head<ExpectedEnd>;
+  private readonly ends: Cursor<ExpectedEnd>;
 
   constructor(
     private readonly transaction: Transaction,
     private readonly horizon: Horizon,
     private readonly matters: (member: MemberEntry) => boolean = () => true,
   ) {
-    this.ends = new Head(transaction.partition.ends.inOrder(horizon));
+    this.ends = new Cursor(transaction.partition.ends.inOrder(horizon));
   }
 
   get now(): Millis {

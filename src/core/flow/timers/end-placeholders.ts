@@ -1,22 +1,22 @@
 import type { ApplicationEntry } from "../../index/entries.js";
-import { refreshOwed } from "../../ledger/accounts.js";
-import { touchApplication, type View } from "../../ledger/view.js";
+import { refreshGangReserved } from "../../ledger/shortages.js";
+import { markApplicationDirty, type View } from "../../ledger/view.js";
 import { endWait } from "../application/await-start.js";
 import { reservationTimeout } from "../application/change-state.js";
-import { settle } from "../application/settle.js";
+import { checkIdle } from "../application/check-idle.js";
 import {
   dropAsks,
+  emitTimeoutReleases,
   failApplication,
   freePlaceholders,
   giveUpGang,
-  type TimeUp,
-  tellGiveBack,
-} from "./time-up.js";
+  type Timeout,
+} from "./timeout.js";
 
 /** The status of a gang at its placeholder timeout. Source: G-51 to G-53, L-10. */
 type Finding = "nothing" | "left-overs" | "give-up-gang" | "fail";
 
-const timeUp: TimeUp = {
+const timeout: Timeout = {
   cause: reservationTimeout,
   message: "releasing pending placeholders on placeholder timeout",
 };
@@ -27,11 +27,11 @@ export function endPlaceholders(view: View, app: ApplicationEntry): void {
   app.life.timedOut = true;
   endWait(app);
   app.gangState?.noteChange();
-  refreshOwed(app);
-  touchApplication(app);
+  refreshGangReserved(app);
+  markApplicationDirty(app);
   if (finding === "left-overs") releaseLeftOvers(view, app);
-  if (finding === "give-up-gang") giveUpGang(view, app, timeUp);
-  if (finding === "fail") failApplication(view, app, timeUp);
+  if (finding === "give-up-gang") giveUpGang(view, app, timeout);
+  if (finding === "fail") failApplication(view, app, timeout);
 }
 
 function findOut(view: View, app: ApplicationEntry): Finding {
@@ -46,6 +46,6 @@ function findOut(view: View, app: ApplicationEntry): Finding {
 /** The gang was complete, so only its unused placeholders are released. Source: G-51. */
 function releaseLeftOvers(view: View, app: ApplicationEntry): void {
   const dropped = dropAsks(view, app, "placeholders");
-  tellGiveBack(view, freePlaceholders(app), dropped, timeUp);
-  if (dropped.length > 0) settle(view, app, "ask");
+  emitTimeoutReleases(view, freePlaceholders(app), dropped, timeout);
+  if (dropped.length > 0) checkIdle(view, app, "ask");
 }

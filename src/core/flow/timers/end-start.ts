@@ -1,12 +1,12 @@
 import type { ApplicationEntry } from "../../index/entries.js";
-import { refreshOwed } from "../../ledger/accounts.js";
-import { touchApplication, type View } from "../../ledger/view.js";
+import { refreshGangReserved } from "../../ledger/shortages.js";
+import { markApplicationDirty, type View } from "../../ledger/view.js";
 import { isIdleState } from "../../model/profile/life-cycle.js";
 import { endWait } from "../application/await-start.js";
 import { changeState } from "../application/change-state.js";
-import { failApplication, giveUpGang, type TimeUp } from "./time-up.js";
+import { failApplication, giveUpGang, type Timeout } from "./timeout.js";
 
-const timeUp: TimeUp = {
+const timeout: Timeout = {
   cause: "StartDeadlineExceeded",
   message: "releasing pending asks on start deadline",
 };
@@ -18,12 +18,12 @@ const timeUp: TimeUp = {
 export function endStart(view: View, app: ApplicationEntry): void {
   if (isIdleState(app.life.state)) return changeState(view, app, "complete");
   const isSoft = app.submission.style === "Soft" && app.gangState !== null;
-  if (!isSoft) return failApplication(view, app, timeUp);
+  if (!isSoft) return failApplication(view, app, timeout);
   app.life.timedOut = true;
   app.gangState?.clearMinimums();
   endWait(app);
-  refreshOwed(app);
-  touchApplication(app);
+  refreshGangReserved(app);
+  markApplicationDirty(app);
   // An application that has sent no asks stays New.
-  if (app.life.state !== "New") giveUpGang(view, app, timeUp);
+  if (app.life.state !== "New") giveUpGang(view, app, timeout);
 }

@@ -1,10 +1,10 @@
 import type { ApplicationEntry } from "../../index/entries.js";
-import { touchApplication, type View } from "../../ledger/view.js";
+import { markApplicationDirty, type View } from "../../ledger/view.js";
 import { nextState } from "../../model/profile/life-cycle.js";
 import { changeState } from "../application/change-state.js";
 import { membersIn } from "../member/members-in.js";
 import { requestRelease } from "../member/request-release.js";
-import { tellState } from "../messages/application-messages.js";
+import { emitState } from "../messages/application-messages.js";
 
 /**
  * Handles a state timer: Starting becomes Running, and an idle application completes. Source: A-03,
@@ -31,6 +31,6 @@ function announceEnd(view: View, app: ApplicationEntry): void {
   const state = nextState(view.table.moves, app.life.state, "complete");
   if (state === undefined) return;
   app.life.announced = state;
-  touchApplication(app);
-  tellState(view, app, state, "completeApplication");
+  markApplicationDirty(app);
+  emitState(view, app, state, "completeApplication");
 }

@@ -1,17 +1,17 @@
 import { must, unreachable } from "../../base/fail.js";
 import type { Millis } from "../../base/time.js";
-import { endOfPause } from "../../index/alarms.js";
 import type { PartitionEntry } from "../../index/entries.js";
+import { nextBackoffEnd } from "../../index/waiting/deadlines.js";
 import { countOutMissing } from "../../ledger/gang.js";
 import { advanceClock } from "../../ledger/past-usage.js";
 import { clearTimer, setTimer } from "../../ledger/timers.js";
 import type { View } from "../../ledger/view.js";
 import type { FinishedApplication } from "../../model/application/application.js";
 import { firingOrder, type Timer } from "../../model/timer/timer.js";
-import { awaitStart, endureNoLonger } from "../application/await-start.js";
+import { awaitStart, markStarving } from "../application/await-start.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
-import { extendGraceTimer } from "../preemption/degraded-gangs.js";
-import { enforceQuota } from "../preemption/enforce-quota.js";
+import { extendGraceTimer } from "../preemption/gang/degraded-gangs.js";
+import { enforceQuota } from "../preemption/quota/enforce-quota.js";
 import { cleanQueues } from "../queue/clean-queues.js";
 import { expireReservation } from "../reservation/renew.js";
 import { endPlaceholders } from "./end-placeholders.js";
@@ -44,10 +44,15 @@ export function fireTimers(
 /** The time of the next timer or scheduled retry; null if there is none. Source: X-03. */
 export function nextDueAt(view: View): Millis | null {
   let next = nextDue(view)?.timer.dueAt ?? Number.POSITIVE_INFINITY;
-  for (const { waiting, search } of view.partitions) {
-    const { alarms, paused } = waiting;
-    const pause = endOfPause(paused, view.now);
-    next = Math.min(next, pause, alarms.nextAfter(view.now), search.nextAfter(view.now));
+  for (const { waiting, preemptionQueue } of view.partitions) {
+    const { deadlines, inBackoff } = waiting;
+    const pause = nextBackoffEnd(inBackoff, view.now);
+    next = Math.min(
+      next,
+      pause,
+      deadlines.nextAfter(view.now),
+      preemptionQueue.nextAfter(view.now),
+    );
   }
   return next === Number.POSITIVE_INFINITY ? null : next;
 }
@@ -77,7 +82,7 @@ function fire(view: View, partition: PartitionEntry, timer: Timer): void {
       awaitStart(view, applicationOf(partition, timer));
       return;
     case "patience":
-      endureNoLonger(view, applicationOf(partition, timer));
+      markStarving(view, applicationOf(partition, timer));
       return;
     case "claim":
       expireReservation(view, applicationOf(partition, timer));

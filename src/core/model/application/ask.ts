@@ -55,7 +55,7 @@ export interface Ask {
 }
 
 /** True while the ask waits for the release of a placeholder: it is not pending then. */
-export function isParked({ claim }: Ask): boolean {
+export function awaitsReplacement({ claim }: Ask): boolean {
   return claim?.kind === "takeover";
 }
 

@@ -1,5 +1,5 @@
 import type { Application } from "../application/application.js";
-import { isParked } from "../application/ask.js";
+import { awaitsReplacement } from "../application/ask.js";
 import type { TaskGroup } from "../application/task-group.js";
 import type { Partition } from "../partition/partition.js";
 import { type Rule, unlessEqual, unlessSame } from "./rule.js";
@@ -22,7 +22,7 @@ function* allocatedPlaceholderIsSum(partition: Partition): Iterable<string> {
 /** I-03: an application's pending total sums its asks, except those awaiting replacement. */
 function* pendingIsSum(partition: Partition): Iterable<string> {
   for (const app of partition.applications.rows()) {
-    const pending = [...app.asks.rows()].filter((ask) => !isParked(ask));
+    const pending = [...app.asks.rows()].filter((ask) => !awaitsReplacement(ask));
     yield* unlessSame(`I-03 ${app.id} pending`, app.pending, pending.map(sizeOf));
   }
 }

@@ -21,7 +21,7 @@ function* releasesMatch(partition: Partition): Iterable<string> {
 }
 
 /** I-11, C-257: an allocation released for an ask is awaited by it. */
-function* roomIsWanted(partition: Partition): Iterable<string> {
+function* releasesHaveClaimant(partition: Partition): Iterable<string> {
   for (const app of partition.applications.rows()) {
     for (const { key, makesRoomFor: name } of app.allocations.rows()) {
       if (name === null) continue;
@@ -34,11 +34,12 @@ function* roomIsWanted(partition: Partition): Iterable<string> {
 }
 
 /** I-11, G-36: a replacement has one placeholder and the node that the profile prescribes. */
-function* takeoversMatch(partition: Partition, profile: Profile): Iterable<string> {
+function* replacementsMatch(partition: Partition, profile: Profile): Iterable<string> {
   const early = profile.choices.takeoverNode === "before-release";
   for (const { app, ask, claim } of claimsIn(partition)) {
     if (claim.kind !== "takeover") continue;
-    for (const flaw of flawsOfTakeover(app, ask, claim)) yield `I-11 ${app.id} ${ask.key} ${flaw}`;
+    for (const flaw of flawsOfReplacement(app, ask, claim))
+      yield `I-11 ${app.id} ${ask.key} ${flaw}`;
     if (early ? isBoundRightly(app, claim) : claim.nodeID === null && !claim.counted) continue;
     yield `I-11 ${app.id} ${ask.key} is bound for ${claim.nodeID}, counted: ${claim.counted}`;
   }
@@ -46,7 +47,7 @@ function* takeoversMatch(partition: Partition, profile: Profile): Iterable<strin
 
 /** C-256: a reserved node exists and has one holder, except for required-node asks. */
 function* reservationsMatch(partition: Partition): Iterable<string> {
-  const keptOn = new Map<string, Ask>();
+  const reservedOn = new Map<string, Ask>();
   for (const { app, ask, claim } of claimsIn(partition)) {
     if (claim.kind === "takeover") continue;
     const { nodeID } = claim;
@@ -55,8 +56,8 @@ function* reservationsMatch(partition: Partition): Iterable<string> {
       continue;
     }
     if (claim.nominated) continue;
-    const other = keptOn.get(nodeID);
-    keptOn.set(nodeID, ask);
+    const other = reservedOn.get(nodeID);
+    reservedOn.set(nodeID, ask);
     if (other === undefined || (isBound(other) && isBound(ask))) continue;
     yield `C-256 ${nodeID} is kept for ${other.key} and ${ask.key}`;
   }
@@ -88,8 +89,8 @@ function* askOrAllocation(partition: Partition): Iterable<string> {
 /** The invariants of reservations, replacements and requested releases. */
 export const claims: readonly Rule[] = [
   releasesMatch,
-  roomIsWanted,
-  takeoversMatch,
+  releasesHaveClaimant,
+  replacementsMatch,
   reservationsMatch,
   releasesMakeSense,
   askOrAllocation,
@@ -112,7 +113,7 @@ function isSame(name: MemberName | null | undefined, other: MemberName): boolean
   return name?.applicationID === other.applicationID && name.allocationKey === other.allocationKey;
 }
 
-function flawsOfTakeover(app: Application, ask: Ask, { releases }: Claim): string[] {
+function flawsOfReplacement(app: Application, ask: Ask, { releases }: Claim): string[] {
   const [name, ...others] = releases;
   const key = name?.allocationKey;
   const placeholder = key === undefined ? undefined : app.allocations.get(key);

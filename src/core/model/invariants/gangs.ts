@@ -1,5 +1,5 @@
 import type { Application } from "../application/application.js";
-import { isParked } from "../application/ask.js";
+import { awaitsReplacement } from "../application/ask.js";
 import type { GangClaim } from "../partition/gang-claim.js";
 import type { Partition } from "../partition/partition.js";
 import type { Reservation } from "../partition/reservation.js";
@@ -24,7 +24,7 @@ function* placeholdersEnd(partition: Partition): Iterable<string> {
 function* startedGangsHoldSomething(partition: Partition): Iterable<string> {
   for (const app of partition.applications.rows()) {
     if (app.state !== "Accepted" || !app.started || app.timedOut) continue;
-    const holds = app.allocations.size > 0 || [...app.asks.rows()].some(isParked);
+    const holds = app.allocations.size > 0 || [...app.asks.rows()].some(awaitsReplacement);
     if (!holds) yield `L-11 ${app.id} has started and holds nothing`;
   }
 }
@@ -48,7 +48,7 @@ function* missingAsksAreGivenUp(partition: Partition, profile: Profile): Iterabl
 }
 
 /** L-15: only a gang that waits to start can be starving. */
-function* impatienceHasCause(partition: Partition): Iterable<string> {
+function* starvationHasCause(partition: Partition): Iterable<string> {
   for (const app of partition.applications.rows()) {
     const loses = app.impatientSince !== null || hasTimer(partition, "patience", app);
     if (loses && !waitsToStart(app) && !(hasMinimum(app) && app.asks.size > 0))
@@ -105,7 +105,7 @@ export const gangs: readonly Rule[] = [
   startedGangsHoldSomething,
   timeoutsHaveCause,
   missingAsksAreGivenUp,
-  impatienceHasCause,
+  starvationHasCause,
   gangClaimMakesSense,
 ];
 

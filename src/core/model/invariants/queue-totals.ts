@@ -1,4 +1,4 @@
-import { heldOn, isParked } from "../application/ask.js";
+import { awaitsReplacement, heldOn } from "../application/ask.js";
 import type { Partition } from "../partition/partition.js";
 import { isRunningState } from "../profile/life-cycle.js";
 import { isBelow, rootPath } from "../queue/tree.js";
@@ -33,7 +33,7 @@ function* preemptingIsSum(partition: Partition): Iterable<string> {
 }
 
 /** I-05: every application lives in a leaf that exists. */
-function* everyoneHasALeaf(partition: Partition): Iterable<string> {
+function* everyApplicationHasALeaf(partition: Partition): Iterable<string> {
   for (const app of partition.applications.rows()) {
     const leaf = partition.queues.get(app.submission.queue);
     if (leaf?.settings.kind !== "leaf")
@@ -71,7 +71,7 @@ export const queueTotals: readonly Rule[] = [
   pendingIsSum,
   allocatedIsSum,
   preemptingIsSum,
-  everyoneHasALeaf,
+  everyApplicationHasALeaf,
   everyQueueHasAParent,
   nodesMatchRoot,
   runningIsCounted,
@@ -97,6 +97,6 @@ export function pendingBelow(partition: Partition, path: string): Resources[] {
   return [...partition.applications.rows()]
     .filter((app) => isBelow(app.submission.queue, path))
     .flatMap((app) => [...app.asks.rows()])
-    .filter((ask) => !isParked(ask))
+    .filter((ask) => !awaitsReplacement(ask))
     .map((ask) => ask.resources);
 }

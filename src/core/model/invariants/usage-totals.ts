@@ -17,7 +17,7 @@ function* groupUsageIsSum(partition: Partition): Iterable<string> {
 }
 
 /** Q-189, Q-205: an application with allocations is counted, and an empty one is not. */
-function* whoHoldsCounts(partition: Partition): Iterable<string> {
+function* holdersAreCounted(partition: Partition): Iterable<string> {
   for (const { id, counted, asks, allocations } of partition.applications.rows()) {
     if (allocations.size > 0 && !counted) yield `Q-189 ${id} has allocations and does not count`;
     if (allocations.size + asks.size === 0 && counted) yield `Q-205 ${id} has nothing and counts`;
@@ -35,7 +35,7 @@ function* groupsAreOpenInNew(partition: Partition): Iterable<string> {
 export const usageTotals: readonly Rule[] = [
   userUsageIsSum,
   groupUsageIsSum,
-  whoHoldsCounts,
+  holdersAreCounted,
   groupsAreOpenInNew,
 ];
 

@@ -17,10 +17,10 @@ export type ApplicationState =
 export type LifeEvent = "run" | "wait" | "complete" | "resume" | "fail" | "kill";
 
 /** The transitions from one state. A missing event is ignored. */
-export type Moves = Readonly<Partial<Record<LifeEvent, ApplicationState>>>;
+export type Transitions = Readonly<Partial<Record<LifeEvent, ApplicationState>>>;
 
 /** The transitions of every state of a profile. */
-export type LifeCycle = Readonly<Partial<Record<ApplicationState, Moves>>>;
+export type LifeCycle = Readonly<Partial<Record<ApplicationState, Transitions>>>;
 
 /** The state after an event; undefined if there is no such transition. */
 export function nextState(

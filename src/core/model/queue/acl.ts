@@ -38,7 +38,7 @@ export function allows(acl: Acl, user: string, groups: readonly string[]): boole
 }
 
 /** The non-empty entries that parsing ignores. Source: Q-130. */
-export function strangersIn(text: string): readonly string[] {
+export function invalidNamesIn(text: string): readonly string[] {
   if (isWildcard(text)) return [];
   const [users = "", groups = ""] = text.split(" ");
   return [...odd(users, isUserName), ...odd(groups, isGroupName)];

@@ -7,8 +7,8 @@ import type { Amounts } from "./amounts.js";
  */
 export function fairShare(
   allocated: Amounts,
-  guaranteed: Ceilings | null,
-  fairMax: Ceilings | null,
+  guaranteed: QuotaAmounts | null,
+  fairMax: QuotaAmounts | null,
 ): number {
   let largest = 0;
   for (let type = 0; type < allocated.length; type++) {
@@ -22,10 +22,10 @@ export function fairShare(
 }
 
 /** Maximums or guarantees by interned type. A hole or undefined means unset. */
-export type Ceilings = readonly (number | undefined)[];
+export type QuotaAmounts = readonly (number | undefined)[];
 
 /** The shares of `total` that are really held, largest first; a raw amount where none is set. */
-export function sharesOf(held: Amounts, total: Ceilings | null): number[] {
+export function sharesOf(held: Amounts, total: QuotaAmounts | null): number[] {
   const shares: number[] = [];
   for (let type = 0; type < held.length; type++) {
     const amount = held[type] ?? 0;

@@ -5,7 +5,7 @@ import type { MemberShape } from "../../model/application/ask.js";
  * The preemption cost when reclaiming a guarantee. An originator costs more than an ordinary
  * member, and one without `allowPreemptSelf` more still. Source: C-166.
  */
-export function worthOf({ originator, preemptionPolicy }: MemberShape): number {
+export function preemptionCostOf({ originator, preemptionPolicy }: MemberShape): number {
   return Number(originator) + 2 * Number(!preemptionPolicy.allowPreemptSelf);
 }
 
@@ -13,8 +13,8 @@ export function worthOf({ originator, preemptionPolicy }: MemberShape): number {
  * The victim order when reclaiming a guarantee: cheapest, then newest. Inlined for speed. Source:
  * C-166, C-178.
  */
-export const byWorth: Order<MemberShape> = (a, b) =>
-  worthOf(a) - worthOf(b) ||
+export const byPreemptionCost: Order<MemberShape> = (a, b) =>
+  preemptionCostOf(a) - preemptionCostOf(b) ||
   b.createdAt - a.createdAt ||
   compare(a.key, b.key) ||
   compare(a.applicationID, b.applicationID) ||

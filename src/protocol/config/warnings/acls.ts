@@ -1,4 +1,4 @@
-import { type Acl, strangersIn } from "../../../core/model/queue/acl.js";
+import { type Acl, invalidNamesIn } from "../../../core/model/queue/acl.js";
 import { clip } from "../../issue.js";
 import type { TextDraft } from "../draft.js";
 import type { Warn } from "../issue.js";
@@ -11,7 +11,7 @@ export function warnOfAcls({ queue, adminAcl, submitAcl }: Visit, warn: Warn): v
 }
 
 function warnOfAcl({ text, place }: TextDraft, acl: Acl, warn: Warn): void {
-  const strangers = strangersIn(text);
+  const strangers = invalidNamesIn(text);
   if (acl.everybody) {
     if (acl.users.length + acl.groups.length + strangers.length === 0) return;
     const message = `"${clip(text)}" allows all users, so its other entries have no effect`;

@@ -6,7 +6,7 @@ import {
   type Eviction,
   type NoEviction,
   planPreemption,
-} from "../../../../src/core/flow/preemption/plan-preemption.js";
+} from "../../../../src/core/flow/preemption/per-ask/plan-preemption.js";
 import type { MemberEntry } from "../../../../src/core/index/entries.js";
 import { openView } from "../../../../src/core/ledger/open-view.js";
 import type { Choices, ProfileName } from "../../../../src/core/model/profile/profile.js";

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import type { Amounts } from "../../../../src/core/model/resources/amounts.js";
 import {
-  type Ceilings,
   compareShares,
   fairShare,
+  type QuotaAmounts,
   sharesOf,
 } from "../../../../src/core/model/resources/share.js";
 
@@ -11,7 +11,7 @@ import {
 const none = undefined;
 
 describe("Q-26 fair share: the largest share of guaranteed, else of fairMax", () => {
-  test.each<[Amounts, guaranteed: Ceilings | null, fairMax: Ceilings | null, number]>([
+  test.each<[Amounts, guaranteed: QuotaAmounts | null, fairMax: QuotaAmounts | null, number]>([
     [[1], [0], [10], 1],
     [[9], null, [10], 0.9],
     [[1], null, null, 0],
@@ -31,7 +31,7 @@ describe("Q-26 fair share: the largest share of guaranteed, else of fairMax", ()
 });
 
 describe("Q-24 shares: amount by total, or the raw amount where the total says nothing", () => {
-  test.each<[Amounts, total: Ceilings | null, number[]]>([
+  test.each<[Amounts, total: QuotaAmounts | null, number[]]>([
     [[5], [10], [0.5]],
     [
       [1, 6],
@@ -60,7 +60,7 @@ describe("Q-24 shares: amount by total, or the raw amount where the total says n
 });
 
 describe("Q-25 usage compares by the largest share, then the next", () => {
-  test.each<[a: Amounts, b: Amounts, total: Ceilings | null, sign: number]>([
+  test.each<[a: Amounts, b: Amounts, total: QuotaAmounts | null, sign: number]>([
     [[1], [0, 100], null, -1],
     [[5], [5, -1], [10], 1],
     [[5, 0], [5], [10], 0],

@@ -11,12 +11,14 @@ import {
 /** The minimum per type. An absent type is unlimited. Source: Q-17. */
 export function minimumOf(a: Sparse, b: Sparse): Sparse {
   if (a === null && b === null) return null;
-  return sparseOf(typesOfBoth(a, b), (type) => Math.min(ceilingOf(a, type), ceilingOf(b, type)));
+  return sparseOf(typesOfBoth(a, b), (type) =>
+    Math.min(upperBoundOf(a, type), upperBoundOf(b, type)),
+  );
 }
 
 /** The same for the types of `a` alone; null stays null. Source: Q-17. */
 export function minimumOnlyExisting(a: Sparse, b: Sparse): Sparse {
-  return a && sparseOf(typesOf(a), (type) => Math.min(amountOf(a, type), ceilingOf(b, type)));
+  return a && sparseOf(typesOf(a), (type) => Math.min(amountOf(a, type), upperBoundOf(b, type)));
 }
 
 /**
@@ -34,6 +36,6 @@ export function mergeIfAbsent(a: Sparse, b: Sparse): Sparse {
   return sparseOf(typesOfBoth(a, b), (type) => amountOf(orNone(hasType(a, type) ? a : b), type));
 }
 
-function ceilingOf(sparse: Sparse, type: ResourceType): Quantity {
+function upperBoundOf(sparse: Sparse, type: ResourceType): Quantity {
   return hasType(sparse, type) ? amountOf(orNone(sparse), type) : Number.POSITIVE_INFINITY;
 }

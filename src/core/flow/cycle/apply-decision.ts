@@ -1,0 +1,87 @@
+import { unreachable } from "../../base/fail.js";
+import type { MemberEntry } from "../../index/entries.js";
+import { setBackoff } from "../../index/waiting/deadlines.js";
+import { endClaim, endNominations, makeClaim } from "../../ledger/claims.js";
+import { noteRequest } from "../../ledger/notes.js";
+import { endReservation } from "../../ledger/reservations.js";
+import { markApplicationDirty, type View } from "../../ledger/view.js";
+import { renderResources } from "../../model/resources/resources.js";
+import { placeMember } from "../member/place-member.js";
+import { startReplacement } from "../member/replacement.js";
+import { requestRelease } from "../member/request-release.js";
+import type { Placement } from "../planner/packing.js";
+import { releaseGang } from "../preemption/gang/degraded-gangs.js";
+import { nominate } from "../preemption/gang/nominate.js";
+import { postponeSearch, startPreemption } from "../preemption/start-preemption.js";
+import { applyReservation } from "../reservation/renew.js";
+import type { Decision } from "./decision.js";
+import { noteUnblocked } from "./waiting-notes.js";
+
+/** Applies the decision of one step. */
+export function applyDecision(view: View, decision: Decision): void {
+  switch (decision.kind) {
+    case "place":
+      clearNode(decision.placement);
+      noteUnblocked(view, decision.placement.ask);
+      placeMember(view, decision.placement.ask, decision.placement.node);
+      return;
+    case "reserve":
+      clearNode(decision.placement);
+      makeClaim(view, { kind: "reservation", ...decision.placement, counted: false });
+      return;
+    case "startGang":
+      endReservation(decision.demand.app);
+      for (const { ask } of decision.placements) noteUnblocked(view, ask);
+      for (const { ask, node } of decision.placements) placeMember(view, ask, node);
+      return;
+    case "replace":
+      startReplacement(view, decision.replacement);
+      return;
+    case "setReservation":
+      return applyReservation(view, decision.plan);
+    case "endReservation":
+      return endReservation(decision.app);
+    case "nominate":
+      return nominate(view, decision.nomination);
+    case "endNomination":
+      endNominations(decision.demand.asks);
+      return postponeSearch(view, decision.demand.asks, true);
+    case "releaseGang":
+      return releaseGang(view, decision.app);
+    case "preempt":
+      startPreemption(view, decision.eviction);
+      return;
+    case "postponeSearch":
+      postponeSearch(view, decision.asks, decision.retriesUnprompted);
+      return;
+    case "backOff":
+      setBackoff(decision.app, view.now + decision.app.queue.settings.backoffDelay);
+      markApplicationDirty(decision.app);
+      return;
+    case "cancel":
+      cancel(view, decision.placeholder, decision.ask);
+      return;
+    default:
+      unreachable(decision);
+  }
+}
+
+/** Source: C-77. */
+function cancel(view: View, placeholder: MemberEntry, ask: MemberEntry): void {
+  const message = "cancel placeholder: resource incompatible";
+  requestRelease(view, [placeholder], "TIMEOUT", message);
+  if (view.events === null) return;
+  const { app, shape, size } = placeholder;
+  const group = `Task group '${shape.taskGroupName}' in application '${app.submission.id}'`;
+  const asked = `allocation resources '${renderResources(ask.size.resources)}'`;
+  const held = `placeholder '${renderResources(size.resources)}' allocation with ID '${shape.key}'`;
+  noteRequest(placeholder, `${group}: ${asked} are not matching ${held}`, ask);
+}
+
+/** A required-node ask cancels the ordinary reservations on its node. Source: C-72. */
+function clearNode({ ask, node }: Placement): void {
+  if (ask.shape.requiredNode === null) return;
+  for (const { claim, shape } of [...node.claims]) {
+    if (shape.requiredNode === null && claim !== null) endClaim(claim);
+  }
+}

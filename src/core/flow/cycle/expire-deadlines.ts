@@ -1,0 +1,46 @@
+import type { Millis } from "../../base/time.js";
+import { addToAskSet, removeFromAskSet } from "../../index/asks/ask-set.js";
+import { markForReindex } from "../../index/asks/reindex.js";
+import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
+import { setBackoff } from "../../index/waiting/deadlines.js";
+import { giveUpClaim } from "../../ledger/claims.js";
+import { markApplicationDirty, type View } from "../../ledger/view.js";
+
+/** Requeues asks whose reservation deadline or backoff has passed. */
+export function expireDeadlines(
+  view: View,
+  { waiting: { deadlines, inBackoff } }: PartitionEntry,
+): void {
+  for (let { first: app } = inBackoff; isOver(app, view.now); { first: app } = inBackoff)
+    endBackoff(app);
+  for (let due = deadlines.due(view.now); due.length > 0; due = deadlines.due(view.now)) {
+    for (const ask of due) expireDeadline(view, ask);
+  }
+}
+
+function isOver(app: ApplicationEntry | undefined, now: Millis): app is ApplicationEntry {
+  return app !== undefined && (app.life.pausedUntil ?? now) <= now;
+}
+
+/** Source: C-24. */
+function endBackoff(app: ApplicationEntry): void {
+  setBackoff(app, null);
+  markApplicationDirty(app);
+}
+
+/** Expires an ask's reservation, or makes the ask eligible for one. Source: C-54, C-64. */
+function expireDeadline(view: View, ask: MemberEntry): void {
+  if (ask.claim !== null) {
+    giveUpClaim(view, ask.claim);
+    return;
+  }
+  const { deadlines, forUnreservedNode } = ask.app.partition.waiting;
+  deadlines.clear(ask);
+  const isListed = ask.askSet !== null;
+  removeFromAskSet(ask);
+  ask.mayReserve = true;
+  if (isListed) addToAskSet(ask);
+  markForReindex(ask.app);
+  // The host may accept this ask on a node that it denied to the waiting ones.
+  forUnreservedNode.requeueUpTo(0);
+}

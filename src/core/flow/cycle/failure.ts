@@ -1,0 +1,87 @@
+import { unreachable } from "../../base/fail.js";
+import type { AskClass } from "../../index/asks/ask-class.js";
+import { waitListAt } from "../../index/capacity.js";
+import type { ApplicationEntry, PartitionEntry } from "../../index/entries.js";
+import type { Waiter } from "../../index/waiting/wait-list.js";
+import type { Shortage } from "../../ledger/shortages.js";
+import type { NodeID } from "../../model/node/node.js";
+import type { PlanFailure } from "../planner/plan.js";
+import type { AwaitingVictims } from "../preemption/gang/nominate.js";
+import type { Reserved } from "../reservation/backfill.js";
+import type { Decision } from "./decision.js";
+
+/**
+ * A failed scheduling attempt: a quota shortage, too little node capacity, a gang that does not
+ * pack, or a node filter.
+ */
+export type Failure =
+  | Shortage
+  | PlanFailure
+  | Reserved
+  | AwaitingVictims
+  /** An earlier gang of its leaf is blocked on the same resources. */
+  | { readonly at: "gang"; readonly ahead: ApplicationEntry }
+  /** Its required node is not registered. */
+  | { readonly at: "unknown-node"; readonly nodeID: NodeID };
+
+/** Whether an attempt failed. */
+export function isFailure(outcome: Decision | Failure): outcome is Failure {
+  return "at" in outcome;
+}
+
+/** Whether the attempt failed at node selection, by capacity or by a filter. */
+export function isAtNodes({ at }: Failure): boolean {
+  return at === "nodes" || at === "host";
+}
+
+/** Moves an ask's whole class to the wait list for its failure. */
+export function blockAskClass(
+  partition: PartitionEntry,
+  askClass: AskClass,
+  failure: Failure,
+): void {
+  askClass.leave();
+  waitAt(partition, askClass, failure);
+}
+
+/** Adds a waiter to the wait list for a failure. */
+export function waitAt(partition: PartitionEntry, waiter: Waiter, failure: Failure): void {
+  switch (failure.at) {
+    case "quota":
+      waitListAt(failure.scope, failure.resource).wait(waiter, failure.need);
+      return;
+    case "nodes": {
+      const scarcest = partition.nodeIndex.scarcestOf(failure.size);
+      const need = failure.size.amounts[failure.size.types.indexOf(scarcest)] ?? 0;
+      partition.waiting.forResource(scarcest).wait(waiter, need, failure.size);
+      return;
+    }
+    case "reserved":
+      partition.waiting.forReservation.wait(waiter, 0);
+      if (failure.requeueHint !== undefined)
+        waitAt(partition, waiter, { at: "host", requeueHint: failure.requeueHint });
+      return;
+    case "victims":
+      if (failure.on === null) {
+        partition.waiting.forAnyNodeChange.wait(waiter, 0);
+        partition.waiting.forReservation.wait(waiter, 0);
+        return;
+      }
+      partition.waiting.forNode(failure.on.node).wait(waiter, 0);
+      return waitAt(partition, waiter, { at: "nodes", size: failure.on.size });
+    case "gang":
+      // It is requeued with the gang that blocks it.
+      return;
+    case "unknown-node":
+      partition.waiting.forNewNode.wait(waiter, 0);
+      return;
+    case "order":
+      partition.waiting.forAnyNodeChange.wait(waiter, 0);
+      return;
+    case "host":
+      partition.waiting.forHost.wait(waiter, 0, null, failure.requeueHint);
+      return;
+    default:
+      unreachable(failure);
+  }
+}

@@ -1,0 +1,107 @@
+import { must } from "../../base/fail.js";
+import type { AskClass } from "../../index/asks/ask-class.js";
+import { isClassWaiting, regroupByFilter, removeFromAskSet } from "../../index/asks/ask-set.js";
+import { demandOf, eligibilityOf } from "../../index/asks/eligibility.js";
+import type { GangState } from "../../index/asks/gang-state.js";
+import { markForReindex, reindexMarked } from "../../index/asks/reindex.js";
+import type { AskSet, MemberEntry } from "../../index/entries.js";
+import { neverRequeue } from "../../index/waiting/wait-list.js";
+import type { View } from "../../ledger/view.js";
+import { nodeFilterOf } from "../member/node-filter.js";
+import { conditionsKeyOf } from "../planner/plan.js";
+import { blockingReservations } from "../reservation/backfill.js";
+import { runTimeAgainst } from "../reservation/run-time.js";
+import type { Decision } from "./decision.js";
+import { blockAskClass, type Failure, isAtNodes, isFailure } from "./failure.js";
+import { findNodeToReserve } from "./find-node-to-reserve.js";
+import { tryAsk } from "./try-ask.js";
+import { tryDemand } from "./try-demand.js";
+
+/** An ask set that can be placed now. */
+export interface Placeable {
+  readonly askSet: AskSet;
+  readonly decision: Decision;
+}
+
+/**
+ * Tries the first ask set of an ask class and, where a reservation blocks that, the first that is
+ * expected to end in time. On failure the class waits, or the ask set that the host refused leaves
+ * it. Source: C-41, B-31, L-03.
+ */
+export function tryAskClass(view: View, askClass: AskClass, first: AskSet): Placeable | undefined {
+  const { partition } = first.app;
+  let askSet = first;
+  let outcome = tryAskSet(view, askSet);
+  const isReserved = outcome !== undefined && isFailure(outcome) && outcome.at === "reserved";
+  for (const reservation of isReserved && askClass.askSets.size > 1
+    ? blockingReservations(view, demandOf(first))
+    : []) {
+    const shorter = askClass.askSets.findAtMost(
+      runTimeAgainst(view, reservation),
+      reservation.startAt - view.now,
+    );
+    if (shorter === undefined || shorter === askSet) continue;
+    askSet = shorter;
+    outcome = tryAskSet(view, askSet);
+    if (outcome === undefined || !isFailure(outcome)) break;
+  }
+  if (outcome === undefined) return undefined;
+  if (!isFailure(outcome)) return { askSet, decision: outcome };
+  blockAskClass(partition, askClass, outcome);
+  const { mayReserve, shape } = must(askSet.asks.first, "an ask set in an ask class has an ask");
+  if (mayReserve || (shape.requiredNode !== null && isAtNodes(outcome)))
+    partition.waiting.forUnreservedNode.wait(askClass, 0);
+  return undefined;
+}
+
+/**
+ * Undefined: the host refused it, and it has left its class, whose other ask sets may fare better.
+ */
+function tryAskSet(view: View, askSet: AskSet): Decision | Failure | undefined {
+  const { app } = askSet;
+  const outcome =
+    app.gangState !== null && eligibilityOf(askSet) === "gang"
+      ? tryGang(view, app.gangState)
+      : trySingle(view, must(askSet.asks.first, "an ask set in an ask class has an ask"));
+  if (outcome !== undefined) return outcome;
+  markForReindex(app);
+  reindexMarked(app.partition);
+  return undefined;
+}
+
+function tryGang(view: View, gang: GangState): Decision | Failure | undefined {
+  const { demand } = gang;
+  const outcome = tryDemand(view, demand);
+  if (!isFailure(outcome) || !("requeueHint" in outcome)) return outcome;
+  const conditions = conditionsKeyOf(view, demand) || `of ${demand.app.submission.id}`;
+  if (conditions === gang.conditions) return outcome;
+  gang.conditions = conditions;
+  gang.needsReindex = true;
+  return undefined;
+}
+
+const refusedLikeOthers: Failure = { at: "host", requeueHint: neverRequeue };
+
+function trySingle(view: View, ask: MemberEntry): Decision | Failure | undefined {
+  const filter = nodeFilterOf(view, ask);
+  const { key } = filter;
+  const isSorted = key === ask.conditions;
+  const isKnownRefused =
+    key !== undefined &&
+    !isSorted &&
+    ask.app.partition.reservations.all.length === 0 &&
+    isClassWaiting(ask, key);
+  const outcome = isKnownRefused ? refusedLikeOthers : tryAsk(view, ask, filter);
+  if (!isFailure(outcome)) return outcome;
+  const shouldReserve = ask.mayReserve && ask.claim === null && isAtNodes(outcome);
+  const reserved = shouldReserve ? findNodeToReserve(ask, filter) : undefined;
+  if (reserved !== undefined && reserved !== "refused")
+    return { kind: "reserve", placement: reserved };
+  if (isSorted || !("requeueHint" in outcome || reserved === "refused")) return outcome;
+  // Placeholders are not sorted by their conditions: a gang counts them by size alone.
+  if (key === undefined || ask.shape.placeholder) {
+    removeFromAskSet(ask);
+    ask.app.partition.waiting.refused.push(ask);
+  } else regroupByFilter(key, ask);
+  return undefined;
+}

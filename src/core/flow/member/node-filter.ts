@@ -1,0 +1,89 @@
+import type { Conditions, Replaced } from "../../contract/host.js";
+import type { MemberEntry, NodeEntry } from "../../index/entries.js";
+import { askedMember, sitesOf } from "../../index/nodes/sites.js";
+import { neverRequeue, type RequeueHint } from "../../index/waiting/wait-list.js";
+import { nodeRow } from "../../ledger/rows.js";
+import type { View } from "../../ledger/view.js";
+
+/** An ask's node filter and score, valid until the next placement. */
+export interface NodeFilter {
+  /** Asks with equal keys get equal results. Empty: no filter. Undefined: not shareable. */
+  readonly key: string | undefined;
+  /** Requeue hint: the placements that could change a rejection. */
+  readonly requeueHint: RequeueHint;
+  /** The host gave a requeue hint, as it does for pod affinity and topology spread. */
+  readonly hasAffinity: boolean;
+  /** Why the ask cannot run on a node. */
+  readonly refuse: (node: NodeEntry) => string | undefined;
+  /** Why the ask cannot reserve a node. Source: C-57. */
+  readonly refuseReservation: (node: NodeEntry) => string | undefined;
+  /** Higher is better; undefined if all nodes are equal. */
+  readonly score: ((node: NodeEntry) => number) | undefined;
+}
+
+/** The filter that accepts every node. */
+export const anyNode: NodeFilter = {
+  key: "",
+  requeueHint: neverRequeue,
+  hasAffinity: false,
+  refuse: () => undefined,
+  refuseReservation: () => undefined,
+  score: undefined,
+};
+
+/**
+ * Combines the host's callbacks into an ask's node filter. Source: C-88.
+ *
+ * @param replaced  the placeholder that the ask would replace, if any
+ */
+export function nodeFilterOf(
+  view: View,
+  ask: MemberEntry,
+  replaced: MemberEntry | null = null,
+): NodeFilter {
+  const { predicate, conditionsOf } = view.host;
+  const conditions = conditionsOf?.(
+    askedMember(ask),
+    sitesOf(ask.app.partition),
+    replacedBy(replaced),
+  );
+  const filter = conditions == null ? anyNode : nodeFilterFrom(conditions);
+  if (predicate === undefined) return filter;
+  const answerFor = (node: NodeEntry, allocate: boolean) => {
+    const answer = predicate(askedMember(ask), nodeRow(view.names, node), allocate);
+    return answer === true ? filter.refuse(node) : answer;
+  };
+  return {
+    ...filter,
+    key: undefined,
+    requeueHint: () => true,
+    refuse: (node) => answerFor(node, node !== replaced?.node),
+    refuseReservation: (node) => answerFor(node, false),
+  };
+}
+
+/** Whether the host filters or scores nodes. */
+export function hasHostFilter({ host }: View): boolean {
+  return host.predicate !== undefined || host.conditionsOf !== undefined;
+}
+
+/** The union of several requeue hints. */
+export function anyOf(refusals: readonly { readonly requeueHint: RequeueHint }[]): RequeueHint {
+  return (placed) => refusals.some(({ requeueHint }) => requeueHint(placed));
+}
+
+function replacedBy(placeholder: MemberEntry | null): Replaced | null {
+  if (placeholder === null || placeholder.node === null) return null;
+  return { member: askedMember(placeholder), site: placeholder.node.site };
+}
+
+function nodeFilterFrom({ key, heeds, refuse, score }: Conditions): NodeFilter {
+  return {
+    key,
+    requeueHint: heeds === undefined ? neverRequeue : (member) => heeds(askedMember(member)),
+    hasAffinity: heeds !== undefined,
+    refuse: ({ site }) => refuse(site),
+    refuseReservation: ({ site }) => refuse(site),
+    score: score === undefined ? undefined : ({ site }) => score(site),
+  };
+}

@@ -1,0 +1,157 @@
+import type { Order } from "../../../base/order.js";
+import { fitsOn, freeOn } from "../../../index/capacity.js";
+import { Cursor } from "../../../index/collections/cursor.js";
+import { OrderedList } from "../../../index/collections/ordered.js";
+import type { MemberEntry, NodeEntry, QueueEntry } from "../../../index/entries.js";
+import { byNodeID } from "../../../index/preemption/leaf-victims.js";
+import { amountIn, type Sum } from "../../../model/resources/amounts.js";
+import { shareOf } from "../../../policy/node-order/packing.js";
+import {
+  costOrder,
+  costOrderInLeaf,
+  penalties,
+  totalCost,
+  type VictimCost,
+} from "../../../policy/victim-order/unit-order.js";
+import type { VictimSet, VictimUnit } from "./victim-set.js";
+
+/** The victims whose eviction lets one more member run on a node. */
+export interface Offer {
+  readonly node: NodeEntry;
+  readonly units: readonly VictimUnit[];
+  readonly cost: VictimCost;
+}
+
+/**
+ * The cheapest victims on a node after whose eviction `fits` holds. Leaves the set unchanged.
+ *
+ * @param size  what is wanted there; victims that hold nothing of what is lacking come last
+ */
+export function findOffer(
+  victims: VictimSet,
+  node: NodeEntry,
+  size: Sum,
+  fits: () => boolean,
+): Offer | undefined {
+  const local = [...node.members].flatMap((member) => {
+    const cost = victims.unitOf(member)?.cost;
+    return cost === undefined ? [] : [{ member, cost }];
+  });
+  local.sort((a, b) => costOrder(a.cost, b.cost) || b.member.order - a.member.order);
+  const members = local.map(({ member }) => member);
+  const cheapestFirst = clearInOrder(victims, node, size, members, fits);
+  const isUniform = members.every((member) => member.size.key === members[0]?.size.key);
+  if (
+    isUniform ||
+    (cheapestFirst !== undefined && cheapestFirst.units.length < 2 && !victims.isAnyProtected)
+  )
+    return cheapestFirst;
+  // Small victims may use up what a queue has to give, where one large one would have done.
+  members.sort((a, b) => shareOf(b.size, node.total) - shareOf(a.size, node.total));
+  const largestFirst = clearInOrder(victims, node, size, members, fits);
+  if (cheapestFirst === undefined || largestFirst === undefined)
+    return cheapestFirst ?? largestFirst;
+  return costOrder(largestFirst.cost, cheapestFirst.cost) < 0 ? largestFirst : cheapestFirst;
+}
+
+function clearInOrder(
+  victims: VictimSet,
+  node: NodeEntry,
+  size: Sum,
+  members: readonly MemberEntry[],
+  fits: () => boolean,
+): Offer | undefined {
+  const { transaction, position } = victims;
+  const checkpoint = transaction.checkpoint();
+  const isLacking = (type: number): boolean =>
+    amountIn(size, type) > Math.max(0, freeOn(node, type));
+  let isEnough = fits();
+  // The second round is for the host, which may object to a neighbour of any size.
+  for (const member of [...members, ...members]) {
+    if (isEnough) break;
+    const unit =
+      member.size.types.some(isLacking) || fitsOn(node, size) ? victims.unitOf(member) : undefined;
+    if (unit === undefined) continue;
+    victims.evict(unit);
+    isEnough = fits();
+  }
+  if (isEnough && victims.position > position + 1) victims.spareUnneeded(fits, position);
+  const units = victims.chosen(position);
+  transaction.rollback(checkpoint);
+  return isEnough ? { node, units, cost: totalCost(units) } : undefined;
+}
+
+const offerOrder: Order<Offer> = (a, b) =>
+  costOrderInLeaf(a.cost, b.cost) || byNodeID(a.node, b.node);
+
+/**
+ * The offers of many nodes. Each eviction changes the costs, so the best offer of each victim queue
+ * is checked again before one is taken.
+ */
+export class NodeOffers {
+  private readonly byLeaf = new Map<QueueEntry | undefined, OrderedList<Offer>>();
+  private readonly listed = new Map<NodeEntry, Offer>();
+  private readonly unseen: Cursor<NodeEntry>;
+
+  /**
+   * @param nodes  the most promising first
+   * @param window  how many offers are compared at a time
+   */
+  constructor(
+    nodes: Iterable<NodeEntry>,
+    private readonly window: number,
+  ) {
+    this.unseen = new Cursor(nodes);
+  }
+
+  /** The cheapest offer by `evaluate`. Its node stays listed. */
+  findCheapest(evaluate: (node: NodeEntry) => Offer | undefined): Offer | undefined {
+    let best: Offer | undefined;
+    do {
+      this.fillWindow(evaluate);
+      for (const offers of this.byLeaf.values()) {
+        const offer = this.confirmFirst(offers, evaluate);
+        if (offer !== undefined && (best === undefined || costOrder(offer.cost, best.cost) < 0))
+          best = offer;
+      }
+    } while (best === undefined && (this.unseen.item !== undefined || this.listed.size > 0));
+    return best;
+  }
+
+  private fillWindow(evaluate: (node: NodeEntry) => Offer | undefined): void {
+    let wanted = this.window - this.listed.size;
+    for (; wanted > 0 && this.unseen.item !== undefined; this.unseen.step()) {
+      const offer = evaluate(this.unseen.item);
+      this.replace(this.unseen.item, offer);
+      if (offer !== undefined && offer.cost.penalty < penalties.violatesBudget) wanted -= 1;
+    }
+  }
+
+  private confirmFirst(
+    offers: OrderedList<Offer>,
+    evaluate: (node: NodeEntry) => Offer | undefined,
+  ): Offer | undefined {
+    for (let old = offers.first; old !== undefined; old = offers.first) {
+      const offer = evaluate(old.node);
+      this.replace(old.node, offer);
+      if (offer === offers.first) return offer;
+    }
+    return undefined;
+  }
+
+  private replace(node: NodeEntry, offer: Offer | undefined): void {
+    const old = this.listed.get(node);
+    if (old !== undefined) this.offersLike(old).remove(old);
+    this.listed.delete(node);
+    if (offer === undefined) return;
+    this.offersLike(offer).insert(offer);
+    this.listed.set(node, offer);
+  }
+
+  private offersLike({ units }: Offer): OrderedList<Offer> {
+    const leaf = units[0]?.app.queue;
+    const offers = this.byLeaf.get(leaf) ?? new OrderedList(offerOrder);
+    this.byLeaf.set(leaf, offers);
+    return offers;
+  }
+}

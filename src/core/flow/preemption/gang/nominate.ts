@@ -1,0 +1,107 @@
+import { groupBy } from "../../../base/group-by.js";
+import type { Demand } from "../../../index/asks/demand.js";
+import { isLive } from "../../../index/asks/gang-state.js";
+import type { MemberEntry, NodeEntry } from "../../../index/entries.js";
+import { endNominations, makeClaim } from "../../../ledger/claims.js";
+import { endReservation } from "../../../ledger/reservations.js";
+import { findFull, findShortage } from "../../../ledger/shortages.js";
+import { tentatively } from "../../../ledger/transaction.js";
+import type { View } from "../../../ledger/view.js";
+import { isEmpty, type Sum } from "../../../model/resources/amounts.js";
+import { preempt } from "../../member/request-release.js";
+import { placeAsPlanned } from "../../planner/pack.js";
+import { Packing, type Placement } from "../../planner/packing.js";
+import { isPlan, planPlacement } from "../../planner/plan.js";
+import type { Nomination } from "./plan-nomination.js";
+
+/** Asks the shim to stop the victims, and holds their capacity for the preemptor. Source: B-12. */
+export function nominate(view: View, { demand, placements, units }: Nomination): void {
+  const { app, first, isGang } = demand;
+  const name = { applicationID: app.submission.id, allocationKey: first.shape.key };
+  const preemptor = isGang ? `gang: ${name.applicationID}` : `ask: ${name.allocationKey}`;
+  const message = `preempting allocations to free up resources to run ${preemptor}`;
+  for (const [rule, same] of groupBy(units, (unit) => unit.rule)) {
+    preempt(
+      view,
+      same.flatMap(({ members }) => members),
+      { rule, queue: app.queue.path, ask: name },
+      message,
+    );
+  }
+  const victims = units.flatMap(({ members }) => members);
+  holdNominatedNodes(view, demand, placements, victims);
+}
+
+/** Replaces the reservation and earlier nominations of a preemptor with its planned nodes. */
+export function holdNominatedNodes(
+  view: View,
+  { app, first, asks, isGang }: Demand,
+  placements: readonly Placement[],
+  victims: readonly MemberEntry[],
+): void {
+  endNominations(asks);
+  if (isGang) endReservation(app);
+  const askOn = new Map<NodeEntry | null, MemberEntry>(
+    placements.map(({ ask, node }) => [node, ask]),
+  );
+  const victimsOf = groupBy(victims, ({ node }) => askOn.get(node) ?? first);
+  for (const { ask, node } of placements) {
+    makeClaim(
+      view,
+      { kind: "preemption", ask, node, counted: false, nominated: true },
+      victimsOf.get(ask),
+    );
+    ask.preemptedAt = view.now;
+    ask.soughtAt = null;
+  }
+}
+
+/** A preemptor waits for its victims to stop. */
+export interface AwaitingVictims {
+  readonly at: "victims";
+  /** The node and size of a single ask that waits for nothing else; null: any release may help. */
+  readonly on: { readonly node: NodeEntry; readonly size: Sum } | null;
+}
+
+/**
+ * Places a preemptor on its nominated nodes, or wherever it fits first.
+ *
+ * @returns "void" if its victims have stopped and it still does not fit
+ */
+export function planNominated(
+  view: View,
+  demand: Demand,
+): readonly Placement[] | AwaitingVictims | "void" {
+  const { app, asks, total, isGang } = demand;
+  const { root } = app.partition;
+  if (isGang && !isEmpty(root.preempting) && findFull([root], total) !== undefined)
+    return { at: "victims", on: null };
+  const planned = asks.flatMap((ask) => (ask.claim?.node ? [{ ask, node: ask.claim.node }] : []));
+  const isPartial = planned.length < asks.length;
+  return tentatively(app.partition, (transaction) => {
+    transaction.liftNominations(asks);
+    const packing = new Packing(view, transaction);
+    const fits = !isPartial && packing.attempt(() => placeAsPlanned(packing, planned));
+    const plan = fits ? planned : planPlacement(view, transaction, demand);
+    const shortage = findShortage(app, total);
+    if (isPlan(plan) && shortage === undefined) return plan;
+    const [only] = planned;
+    const isFull = !isPlan(plan) && plan.at === "nodes";
+    const on =
+      !isGang && isFull && only !== undefined && isReleasing(only.node)
+        ? { node: only.node, size: total }
+        : null;
+    const awaits =
+      planned.some(({ ask, node }) => ask.claim?.releases.length || isReleasing(node)) ||
+      (shortage !== undefined && !isEmpty(root.preempting));
+    // The ask that lost its node is about to look for victims again.
+    const isReplanned =
+      isPartial && asks.some(({ preemptorSet }) => preemptorSet?.soughtAt === null);
+    return awaits || isReplanned ? { at: "victims", on } : "void";
+  });
+}
+
+function isReleasing({ members }: NodeEntry): boolean {
+  for (const member of members) if (member.status === "allocated" && !isLive(member)) return true;
+  return false;
+}

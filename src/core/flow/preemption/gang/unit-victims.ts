@@ -1,0 +1,72 @@
+import { must } from "../../../base/fail.js";
+import { fitsOn, headroomAt } from "../../../index/capacity.js";
+import type { MemberEntry, NodeEntry, PartitionEntry, QueueEntry } from "../../../index/entries.js";
+import { branchOf } from "../../../ledger/guarantees.js";
+import { tentatively } from "../../../ledger/transaction.js";
+import type { View } from "../../../ledger/view.js";
+import { type Amounts, listOf } from "../../../model/resources/amounts.js";
+import type { NoEviction } from "../per-ask/plan-preemption.js";
+import { findOffer } from "./node-offers.js";
+import { checkEvictionLimits } from "./plan-nomination.js";
+import { excessOver, type VictimRules } from "./victim-rules.js";
+import { VictimSet } from "./victim-set.js";
+
+/** The victim units that make space for an ask on its required node. Source: B-13, C-194. */
+export function unitsForRequiredNode(
+  view: View,
+  ask: MemberEntry,
+  node: NodeEntry,
+  freeing: Amounts,
+): readonly MemberEntry[] | NoEviction {
+  const { app, shape, size } = ask;
+  const leaves = new Map([...node.members].map((member) => [member.app.queue, shape.priority]));
+  return tentatively(app.partition, (transaction) => {
+    transaction.charge(node.allocated, listOf(freeing), -1);
+    const victims = new VictimSet(view, transaction, {
+      leaves,
+      preemptor: null,
+      types: size.types,
+      ruleFor: () => "required-node",
+    });
+    const offer = findOffer(victims, node, size, () => fitsOn(node, size));
+    if (offer === undefined) return victims.isAnyTooYoung ? "later" : "short";
+    const when = checkEvictionLimits(view, offer.units);
+    return when === "now" ? offer.units.flatMap(({ members }) => members) : when;
+  });
+}
+
+/**
+ * The victim units that bring a queue back to its maximum, as far as the eviction limits allow now.
+ * Source: B-13, Q-118.
+ */
+export function unitsForQuota(
+  view: View,
+  partition: PartitionEntry,
+  queue: QueueEntry,
+): { readonly victims: readonly MemberEntry[]; readonly isPostponed: boolean } {
+  const isOver = (type: number): boolean =>
+    headroomAt(queue, type) + (queue.nominated[type] ?? 0) + (queue.preempting[type] ?? 0) < 0;
+  const types = listOf(queue.allocated).types.filter(isOver);
+  const leaves = new Map(leavesBelow(queue).map((leaf) => [leaf, Number.POSITIVE_INFINITY]));
+  const ruleFor: VictimRules["ruleFor"] = (leaf, size) =>
+    size.types.some(
+      (type) => isOver(type) && branchOf(leaf, queue).every((each) => excessOver(each, type) > 0),
+    )
+      ? "quota"
+      : undefined;
+  return tentatively(partition, (transaction) => {
+    const victims = new VictimSet(view, transaction, { leaves, preemptor: null, types, ruleFor });
+    for (const member of victims.candidates())
+      victims.evict(must(victims.unitOf(member), "a candidate has a unit"));
+    victims.spareUnneeded(({ size }) => !size.types.some(isOver));
+    const all = victims.chosen();
+    let count = all.length;
+    while (count > 0 && checkEvictionLimits(view, all.slice(0, count)) !== "now") count -= 1;
+    const isPostponed = count < all.length || (victims.isAnyTooYoung && types.some(isOver));
+    return { victims: all.slice(0, count).flatMap(({ members }) => members), isPostponed };
+  });
+}
+
+function leavesBelow(queue: QueueEntry): QueueEntry[] {
+  return queue.settings.kind === "leaf" ? [queue] : queue.children.flatMap(leavesBelow);
+}

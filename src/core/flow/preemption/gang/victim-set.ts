@@ -1,0 +1,268 @@
+import { ascending } from "../../../base/order.js";
+import type { Preemption } from "../../../contract/response.js";
+import { totalOf } from "../../../index/asks/demand.js";
+import { isLive } from "../../../index/asks/gang-state.js";
+import { Cursor } from "../../../index/collections/cursor.js";
+import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
+import { askedMember } from "../../../index/nodes/sites.js";
+import { hasRunEnough, mayBeEvicted } from "../../../ledger/evictions.js";
+import { branchOf } from "../../../ledger/guarantees.js";
+import type { Transaction } from "../../../ledger/transaction.js";
+import type { View } from "../../../ledger/view.js";
+import { amountIn, listOf, type Sum } from "../../../model/resources/amounts.js";
+import { shareOf } from "../../../policy/node-order/packing.js";
+import {
+  costOrder,
+  costOrderInLeaf,
+  penalties,
+  totalCost,
+  type VictimCost,
+} from "../../../policy/victim-order/unit-order.js";
+import { excessOver, type VictimRules } from "./victim-rules.js";
+
+/**
+ * What is evicted together: a task, a member that its gang can lose, or a whole gang. Source: B-13.
+ */
+export interface VictimUnit {
+  readonly app: ApplicationEntry;
+  readonly members: readonly MemberEntry[];
+  readonly size: Sum;
+  readonly rule: Preemption["rule"];
+  readonly cost: VictimCost;
+}
+
+/** The host is shown so many of the latest victims when it is asked about disruption budgets. */
+const budgetWindow = 128;
+
+/** The cost of a member as far as it does not depend on the preemptor. */
+function baseCostOf({ app, shape, size, order }: MemberEntry, surplus: number): VictimCost {
+  const { gangState, partition, allocated, allocatedPlaceholder } = app;
+  const isWhole = shape.originator || (surplus <= 0 && gangState?.disruption === "gang");
+  const { total } = partition;
+  return {
+    penalty:
+      penalties.originator * Number(shape.originator) +
+      penalties.optedOut * Number(!shape.preemptionPolicy.allowPreemptSelf),
+    priority: shape.priority,
+    excess: 0,
+    isSurplus: surplus > 0 && Number.isFinite(surplus),
+    disrupted: isWhole
+      ? shareOf(listOf(allocated), total) + shareOf(listOf(allocatedPlaceholder), total)
+      : shareOf(size, total),
+    order,
+  };
+}
+
+function surplusAround({ app: { gangState }, shape }: MemberEntry): number {
+  return gangState?.keepsMinimum
+    ? gangState.surplusOf(shape.taskGroupName)
+    : Number.POSITIVE_INFINITY;
+}
+
+/** The allocations of a leaf, roughly the cheapest first. Some may have ended since. */
+export function victimsIn(leaf: QueueEntry): readonly MemberEntry[] {
+  leaf.victims ??= [...leaf.applications]
+    .flatMap(({ members }) => [...members.values()].filter(mayBeEvicted))
+    .map((member) => {
+      const cost = baseCostOf(member, surplusAround(member));
+      // The list is kept while the tasks of an originator end.
+      return { member, cost: member.shape.originator ? { ...cost, disrupted: 0 } : cost };
+    })
+    .sort((a, b) => costOrderInLeaf(a.cost, b.cost))
+    .map(({ member }) => member);
+  return leaf.victims;
+}
+
+/** The victims chosen so far. They are evicted in a transaction, and follow its rollbacks. */
+export class VictimSet {
+  /** A victim was passed over only because of `minimumRunMs` or a replacement in progress. */
+  isAnyTooYoung = false;
+  /** A victim was passed over because its queue had nothing more to give. */
+  isAnyProtected = false;
+  /** In the order of their eviction, including those that were spared again. */
+  private readonly log: VictimUnit[] = [];
+  private readonly unitByMember = new Map<MemberEntry, VictimUnit>();
+  private readonly evictedByGroup = new Map<string, number>();
+  private readonly gangs = new Map<ApplicationEntry, Omit<VictimUnit, "rule"> | null>();
+
+  constructor(
+    readonly view: View,
+    readonly transaction: Transaction,
+    readonly rules: VictimRules,
+  ) {}
+
+  /** The position from which `chosen` lists later choices. */
+  get position(): number {
+    return this.log.length;
+  }
+
+  chosen(since = 0): VictimUnit[] {
+    return this.log
+      .slice(since)
+      .filter((unit) => unit.members.some((member) => this.unitByMember.get(member) === unit));
+  }
+
+  /** The smallest unit that contains a member and may be evicted now. */
+  unitOf(member: MemberEntry): VictimUnit | undefined {
+    if (this.unitByMember.has(member) || !this.isCandidate(member)) return undefined;
+    const { app, size } = member;
+    const surplus =
+      surplusAround(member) -
+      (app.gangState ? (this.evictedByGroup.get(groupKeyOf(member)) ?? 0) : 0);
+    const isWhole = surplus <= 0 && app.gangState?.disruption === "gang";
+    const base = isWhole
+      ? this.wholeGang(member)
+      : { app, members: [member], size, cost: baseCostOf(member, surplus) };
+    if (base === null) return undefined;
+    const checkpoint = this.transaction.checkpoint();
+    if (isWhole) this.spareWithin(base.members);
+    const rule = this.rules.ruleFor(app.queue, base.size);
+    const unit = rule && {
+      app,
+      members: base.members,
+      size: base.size,
+      rule,
+      cost: this.costOf(base),
+    };
+    this.transaction.rollback(checkpoint);
+    this.isAnyProtected ||= rule === undefined;
+    return unit;
+  }
+
+  /** A whole gang takes the place of its surplus members that were chosen before. */
+  evict(unit: VictimUnit): void {
+    this.spareWithin(unit.members);
+    for (const member of unit.members) this.transaction.evict(member);
+    this.log.push(unit);
+    this.count(unit, 1);
+    this.transaction.onRollback(() => {
+      this.log.pop();
+      this.count(unit, -1);
+    });
+  }
+
+  spare(unit: VictimUnit): void {
+    for (const member of unit.members) this.transaction.restore(member);
+    this.count(unit, -1);
+    this.transaction.onRollback(() => this.count(unit, 1));
+  }
+
+  /** Spares each unit without which `isEnough` still holds, the most expensive first. */
+  spareUnneeded(isEnough: (spared: VictimUnit) => boolean, since = 0): void {
+    for (const unit of this.chosen(since).sort((a, b) => costOrder(b.cost, a.cost))) {
+      const checkpoint = this.transaction.checkpoint();
+      this.spare(unit);
+      if (!isEnough(unit)) this.transaction.rollback(checkpoint);
+    }
+  }
+
+  /** The matching members that may be evicted, the cheapest first at each moment. */
+  *candidates(matches: (member: MemberEntry) => boolean = () => true): Generator<MemberEntry> {
+    let heads = [...this.rules.leaves.keys()].map((leaf) => new Cursor(victimsIn(leaf)));
+    for (;;) {
+      let best: { head: Cursor<MemberEntry>; member: MemberEntry; cost: VictimCost } | undefined;
+      for (const head of heads) {
+        for (; head.item !== undefined; head.step()) {
+          const cost = matches(head.item) ? this.unitOf(head.item)?.cost : undefined;
+          if (cost === undefined) continue;
+          if (best === undefined || costOrder(cost, best.cost) < 0)
+            best = { head, member: head.item, cost };
+          break;
+        }
+      }
+      if (best === undefined) return;
+      best.head.step();
+      heads = heads.filter(({ item }) => item !== undefined);
+      yield best.member;
+    }
+  }
+
+  private spareWithin(members: readonly MemberEntry[]): void {
+    for (const member of members) {
+      const unit = this.unitByMember.get(member);
+      if (unit !== undefined) this.spare(unit);
+    }
+  }
+
+  private count(unit: VictimUnit, one: 1 | -1): void {
+    for (const member of unit.members) {
+      if (one > 0) this.unitByMember.set(member, unit);
+      else this.unitByMember.delete(member);
+    }
+    const [only, other] = unit.members;
+    if (only === undefined || other !== undefined || unit.app.gangState === null) return;
+    this.evictedByGroup.set(
+      groupKeyOf(only),
+      (this.evictedByGroup.get(groupKeyOf(only)) ?? 0) + one,
+    );
+  }
+
+  private isCandidate(member: MemberEntry): boolean {
+    const highest = this.rules.leaves.get(member.app.queue);
+    if (
+      highest === undefined ||
+      member.shape.priority > highest ||
+      member.app === this.rules.preemptor
+    )
+      return false;
+    const isReady = member.released !== "PLACEHOLDER_REPLACED" && hasRunEnough(this.view, member);
+    this.isAnyTooYoung ||= !isReady && isLive(member);
+    return isReady && mayBeEvicted(member);
+  }
+
+  /** Null if one of its members may not be evicted. */
+  private wholeGang({ app }: MemberEntry): Omit<VictimUnit, "rule"> | null {
+    const known = this.gangs.get(app);
+    if (known !== undefined) return known;
+    const members = [...app.members.values()].filter(isLive).sort(ascending(({ order }) => order));
+    const size = totalOf(members);
+    const cost = totalCost(
+      members.map((member) => ({ cost: baseCostOf(member, Number.POSITIVE_INFINITY) })),
+    );
+    // An originator costs its whole application, which this unit already is.
+    const whole = {
+      ...cost,
+      penalty: cost.penalty & ~penalties.originator,
+      disrupted: shareOf(size, app.partition.total),
+    };
+    const gang = members.every((member) => this.isCandidate(member))
+      ? { app, members, size, cost: whole }
+      : null;
+    this.gangs.set(app, gang);
+    return gang;
+  }
+
+  private costOf({ app, size, cost, members }: Omit<VictimUnit, "rule">): VictimCost {
+    const { preemptor, types } = this.rules;
+    const ownLeaf = preemptor?.queue;
+    const { queue: leaf, partition } = app;
+    const breaks = branchOf(leaf, ownLeaf ?? partition.root).some((queue) =>
+      size.types.some(
+        (type) =>
+          queue.guaranteed?.[type] !== undefined && excessOver(queue, type) < amountIn(size, type),
+      ),
+    );
+    const penalty =
+      cost.penalty +
+      penalties.breaksGuarantee * Number(breaks) +
+      penalties.ownQueue * Number(leaf === ownLeaf) +
+      penalties.violatesBudget * Number(this.violatesBudget(members));
+    const excess = shareOf(
+      { types, amounts: types.map((type) => excessOver(leaf, type)) },
+      partition.total,
+    );
+    return { ...cost, penalty, excess };
+  }
+
+  private violatesBudget(members: readonly MemberEntry[]): boolean {
+    const { budgetViolations } = this.view.host;
+    if (budgetViolations === undefined) return false;
+    const before = this.chosen(-budgetWindow).flatMap((unit) => unit.members.map(askedMember));
+    const violations = budgetViolations([...before, ...members.map(askedMember)]);
+    return violations > 0 && (before.length === 0 || violations > budgetViolations(before));
+  }
+}
+
+function groupKeyOf({ app, shape }: MemberEntry): string {
+  return `${app.submission.sequence} ${shape.taskGroupName}`;
+}

@@ -1,0 +1,102 @@
+import { must } from "../../../base/fail.js";
+import { groupBy } from "../../../base/group-by.js";
+import { ascending } from "../../../base/order.js";
+import type { MemberEntry, PartitionEntry, QueueEntry } from "../../../index/entries.js";
+import { evictableNow } from "../../../ledger/evictions.js";
+import { setTimer } from "../../../ledger/timers.js";
+import type { View } from "../../../ledger/view.js";
+import { isBelow } from "../../../model/queue/tree.js";
+import { type Amounts, addTo, shift } from "../../../model/resources/amounts.js";
+import { noResources, renderResources } from "../../../model/resources/resources.js";
+import { quotaTimer } from "../../../model/timer/quota-timer.js";
+import { preempt } from "../../member/request-release.js";
+import { isAboveMax } from "../../queue/watch-quotas.js";
+import { unitsForQuota } from "../gang/unit-victims.js";
+import { excessOf, planForQuota, type QuotaPlan } from "./plan-quota.js";
+
+/** The retry delay when eviction limits prevent further victims. */
+const pause = 60_000;
+
+/**
+ * Runs quota preemption once for a queue, if it still exceeds its maximum. Source: Q-117, C-206.
+ */
+export function enforceQuota(view: View, partition: PartitionEntry, path: string): void {
+  const queue = must(partition.queues.get(path), "a timer goes with its queue");
+  if (!isAboveMax(queue)) return;
+  postponeBelow(view, partition, queue);
+  if (view.profile.choices.gangPreemption) return evictUnits(view, partition, queue);
+  const plans = planForQuota(queue);
+  const preempted: MemberEntry[] = [];
+  for (const { leaf, victims } of plans) {
+    const ready = evictableNow(view, leaf, victims);
+    preemptVictims(view, queue, leaf, ready);
+    preempted.push(...ready);
+    if (ready.length === victims.length) continue;
+    setTimer(partition, quotaTimer(path, view.now + pause, view.now));
+  }
+  if (view.events !== null) noteResult(view, partition, queue, plans, preempted);
+}
+
+function evictUnits(view: View, partition: PartitionEntry, queue: QueueEntry): void {
+  const { victims, isPostponed } = unitsForQuota(view, partition, queue);
+  const plan = { leaf: queue, amount: excessOf(queue), victims };
+  for (const [leaf, own] of groupBy(victims, ({ app }) => app.queue))
+    preemptVictims(view, queue, leaf, own);
+  if (isPostponed) setTimer(partition, quotaTimer(queue.path, view.now + pause, view.now));
+  if (view.events !== null) noteResult(view, partition, queue, [plan], victims);
+}
+
+/** Source: C-215. */
+function noteResult(
+  { names }: View,
+  { note }: PartitionEntry,
+  { path, settings }: QueueEntry,
+  plans: readonly QuotaPlan[],
+  preempted: readonly MemberEntry[],
+): void {
+  const selected = plans.flatMap(({ victims }) => victims).length;
+  if (selected === 0) return;
+  const [preemptable, claimed]: [Amounts, Amounts] = [[], []];
+  for (const { amount } of plans)
+    amount.forEach((more, type) => void shift(preemptable, type, more ?? 0));
+  for (const { size } of preempted) addTo(claimed, size);
+  const render = (amounts: Amounts) => renderResources(names.resourcesOf(amounts));
+  const results = [
+    `preemptable resources: ${render(preemptable)}`,
+    `claimed resources: ${render(claimed)}`,
+    `selected victims: ${selected}`,
+    `preempted victims: ${preempted.length}`,
+  ];
+  note?.({
+    kind: "queue",
+    change: "set",
+    detail: "QUEUE_PREEMPTION",
+    objectID: path,
+    message: `Quota Preemption results summary: ${results.join(", ")}`,
+    resources: settings.max?.max ?? noResources,
+  });
+}
+
+/** One message for each application. Source: C-214. */
+function preemptVictims(
+  view: View,
+  { path }: QueueEntry,
+  leaf: QueueEntry,
+  victims: readonly MemberEntry[],
+): void {
+  const message = `preempting allocations to enforce new max quota for queue : ${leaf.path}`;
+  const apps = [...new Set(victims.map(({ app }) => app))];
+  for (const app of apps.sort(ascending(({ submission }) => submission.id))) {
+    const own = victims.filter((victim) => victim.app === app);
+    preempt(view, own, { rule: "quota", queue: path, ask: null }, message);
+  }
+}
+
+/** Postpones the descendants' timers until this queue's victims are known. */
+function postponeBelow({ now }: View, partition: PartitionEntry, { path }: QueueEntry): void {
+  for (const { kind, subject, dueAt } of [...partition.timers.values()]) {
+    if (kind === "quota" && isBelow(subject, path)) {
+      setTimer(partition, quotaTimer(subject, dueAt, now));
+    }
+  }
+}

@@ -1,0 +1,57 @@
+import { findGangDemand } from "../../index/asks/eligibility.js";
+import type { MemberEntry } from "../../index/entries.js";
+import { endNominations, makeClaim } from "../../ledger/claims.js";
+import { noteRequest } from "../../ledger/notes.js";
+import { markMemberDirty, type View } from "../../ledger/view.js";
+import { preempt } from "../member/request-release.js";
+import type { Eviction } from "./per-ask/plan-preemption.js";
+import { planRequiredNodeEviction } from "./plan-required-node.js";
+
+/** Preempts the victims and nominates the node for the preemptor. Source: C-184, C-196. */
+export function startPreemption(view: View, { ask, node, victims }: Eviction): void {
+  const { app, shape } = ask;
+  const name = { applicationID: app.submission.id, allocationKey: shape.key };
+  const isDaemon = shape.requiredNode !== null;
+  const rule = isDaemon ? "required-node" : "guarantee";
+  const preemptor = `${isDaemon ? "daemon set ask" : "ask"}: ${shape.key}`;
+  const message = `preempting allocations to free up resources to run ${preemptor}`;
+  if (victims.length > 0) {
+    preempt(view, victims, { rule, queue: app.queue.path, ask: name }, message);
+  }
+  app.partition.preemptionQueue.reindex(ask, () => {
+    ask.preemptedAt = view.now;
+  });
+  makeClaim(view, { kind: "preemption", ask, node, counted: false }, victims);
+}
+
+/**
+ * Records a failed search for victims. The asks retry after the next change. Source: C-154.
+ *
+ * @param retriesUnprompted  whether to retry even without a change
+ */
+export function postponeSearch(
+  view: View,
+  asks: readonly MemberEntry[],
+  retriesUnprompted: boolean,
+): void {
+  for (const ask of asks) {
+    if (view.events !== null) noteNoVictims(view, ask);
+    // A gang that lost a nominated node and finds no other gives up the rest.
+    const gang = ask.app.nominatedCount > 0 ? findGangDemand(ask.app) : undefined;
+    if (gang?.asks.includes(ask)) endNominations(gang.asks);
+    const { preemptionQueue } = ask.app.partition;
+    preemptionQueue.reindex(ask, () => {
+      ask.soughtAt = view.now;
+    });
+    markMemberDirty(ask);
+    if (retriesUnprompted) preemptionQueue.hasChanged = true;
+  }
+}
+
+/** Source: C-195. */
+function noteNoVictims(view: View, ask: MemberEntry): void {
+  const { requiredNode, key } = ask.shape;
+  if (requiredNode === null || planRequiredNodeEviction(view, ask) !== "short") return;
+  const where = `with required node '${requiredNode}'`;
+  noteRequest(ask, `Unschedulable request '${key}' ${where}, no preemption victim found`);
+}

@@ -1,0 +1,75 @@
+import { maximumOf } from "../../index/capacity.js";
+import type { MemberEntry, QueueEntry } from "../../index/entries.js";
+import { type Amounts, addTo, type Size } from "../../model/resources/amounts.js";
+
+/** An ask's victim queues, each with the highest priority that it may preempt there. */
+export type VictimQueues = ReadonlyMap<QueueEntry, number>;
+
+/**
+ * Finds an ask's victim queues. The search goes up to the first preemption fence or full queue,
+ * because only victims below that one help. Source: C-155 to C-157.
+ */
+export function victimQueuesOf({ app, shape, size }: MemberEntry): VictimQueues {
+  return victimQueuesFrom(app.queue, shape.priority, (queue) => isFull(queue, size));
+}
+
+/** The other leaves in reach of a priority, up to a preemption fence or the queue that `isTop`. */
+export function victimQueuesFrom(
+  leaf: QueueEntry,
+  priority: number,
+  isTop: (queue: QueueEntry) => boolean = () => false,
+): VictimQueues {
+  const priorities = new Map<QueueEntry, number>();
+  let above = priority;
+  let top = leaf;
+  for (let queue: QueueEntry | null = leaf; queue !== null; queue = queue.parent) {
+    const { priorityPolicy, priorityOffset, preemptionPolicy } = queue.settings;
+    above = priorityPolicy === "fence" ? priorityOffset : above + priorityOffset;
+    priorities.set(queue, above);
+    top = queue;
+    if (preemptionPolicy === "fence" || isTop(queue)) break;
+  }
+  const victimQueues = new Map<QueueEntry, number>();
+  addLeaves(victimQueues, top, above, priorities);
+  victimQueues.delete(leaf);
+  return victimQueues;
+}
+
+function addLeaves(
+  victimQueues: Map<QueueEntry, number>,
+  queue: QueueEntry,
+  highest: number,
+  priorities: ReadonlyMap<QueueEntry, number>,
+): void {
+  if (queue.settings.kind === "leaf") {
+    if (queue.settings.preemptionPolicy !== "disabled") victimQueues.set(queue, highest);
+    return;
+  }
+  for (const child of queue.children) {
+    const below = priorities.get(child) ?? highestBelow(child, highest);
+    if (below !== undefined) addLeaves(victimQueues, child, below, priorities);
+  }
+}
+
+/** A priority fence gives its whole subtree one priority. Undefined if that exceeds the ask's. */
+function highestBelow({ settings }: QueueEntry, highest: number): number | undefined {
+  const { priorityPolicy, priorityOffset } = settings;
+  if (highest === Number.POSITIVE_INFINITY) return highest;
+  if (priorityPolicy === "default") return highest - priorityOffset;
+  return priorityOffset > highest ? undefined : Number.POSITIVE_INFINITY;
+}
+
+/** Whether the ask would exceed this queue's own maximum. */
+function isFull(queue: QueueEntry, size: Size): boolean {
+  const held: Amounts = [...queue.allocated];
+  addTo(held, size);
+  return held.some((amount, type) => amount > lowestMaximum(queue, type));
+}
+
+function lowestMaximum(queue: QueueEntry, type: number): number {
+  let lowest = Number.POSITIVE_INFINITY;
+  for (let above: QueueEntry | null = queue; above !== null; above = above.parent) {
+    lowest = Math.min(lowest, maximumOf(above, type));
+  }
+  return lowest;
+}

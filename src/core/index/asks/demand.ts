@@ -1,0 +1,147 @@
+import { must } from "../../base/fail.js";
+import { groupBy } from "../../base/group-by.js";
+import type { Millis } from "../../base/time.js";
+import {
+  type Amounts,
+  addTo,
+  amountIn,
+  type Size,
+  type Sum,
+} from "../../model/resources/amounts.js";
+import type { ApplicationEntry, MemberEntry } from "../entries.js";
+import type { KeyedSum } from "../nodes/node-pool.js";
+
+/** A necessary condition for a placement: `count` members of `size` have to fit. */
+export interface SlotBound {
+  readonly size: KeyedSum;
+  readonly count: number;
+}
+
+/** Pending asks that are allocated in one step: the minimum of a gang, its repair, or one ask. */
+export interface Demand {
+  readonly app: ApplicationEntry;
+  /** By task group, then rank. */
+  readonly asks: readonly MemberEntry[];
+  readonly first: MemberEntry;
+  /** False for an ask that is scheduled on its own. */
+  readonly isGang: boolean;
+  readonly total: Sum;
+  readonly priority: number;
+  /** When its latest ask was created. */
+  readonly createdAt: Millis;
+  /** The distinct sizes of its asks. */
+  readonly sizes: readonly Size[];
+  /** For members of one size there is one bound, and it is also sufficient. */
+  readonly bounds: readonly SlotBound[];
+  /** Equal for demands that need the same of the nodes, apart from the host's conditions. */
+  readonly key: string;
+}
+
+/** The demand of an ask that is scheduled on its own. */
+export function demandOfAsk(ask: MemberEntry): Demand {
+  const { app, size, shape } = ask;
+  const asks = [ask];
+  const { priority, createdAt } = shape;
+  return {
+    app,
+    asks,
+    first: ask,
+    isGang: false,
+    total: size,
+    priority,
+    createdAt,
+    sizes: [size],
+    bounds: [{ size, count: 1 }],
+    key: keyOf(app, asks),
+  };
+}
+
+/** The demand of asks that start together. */
+export function demandOfGang(app: ApplicationEntry, asks: readonly MemberEntry[]): Demand {
+  const first = must(asks[0], "a gang that waits has asks");
+  let { priority, createdAt } = first.shape;
+  const sizes = new Map<string, Size>();
+  for (const { shape, size } of asks) {
+    sizes.set(size.key, size);
+    priority = Math.max(priority, shape.priority);
+    createdAt = Math.max(createdAt, shape.createdAt);
+  }
+  return {
+    app,
+    asks,
+    first,
+    isGang: true,
+    total: totalOf(asks),
+    priority,
+    createdAt,
+    sizes: [...sizes.values()],
+    bounds: boundsOf(asks),
+    key: keyOf(app, asks),
+  };
+}
+
+/** The sum of the sizes of members, with its types in order of first appearance. */
+export function totalOf(members: readonly MemberEntry[]): Sum {
+  const totals: Amounts = [];
+  const types: number[] = [];
+  for (const { size } of members) {
+    addTo(totals, size);
+    for (const type of size.types) if (!types.includes(type)) types.push(type);
+  }
+  return { types, amounts: types.map((type) => totals[type] ?? 0) };
+}
+
+/** Only the most frequent sizes are combined, so that the number of bounds stays small. */
+const maxBoundSizes = 6;
+
+/**
+ * For each size, and for the lower bound of each pair and of all: how many members are at least
+ * that large. The most frequent size comes first.
+ */
+export function boundsOf(asks: readonly MemberEntry[]): readonly SlotBound[] {
+  const { size: only } = must(asks[0], "a demand has asks");
+  if (asks.every(({ size }) => size.key === only.key)) return [{ size: only, count: asks.length }];
+  const kinds = [...groupBy(asks, ({ size }) => size.key).values()]
+    .map((same): SlotBound => ({ size: same[0]?.size ?? only, count: same.length }))
+    .sort((a, b) => b.count - a.count);
+  const all = kinds.map(({ size }) => size);
+  const main = all.slice(0, maxBoundSizes);
+  const pairs = main.flatMap((a, i) => main.slice(i + 1).map((b) => lowerBoundOf(a, b)));
+  const sizes = new Map(
+    [...main, ...pairs, all.reduce(lowerBoundOf)].map((size) => [size.key, size]),
+  );
+  sizes.delete("");
+  return [...sizes.values()].map((size) => {
+    const larger = kinds.filter((kind) =>
+      size.types.every((type) => amountIn(kind.size, type) >= amountIn(size, type)),
+    );
+    return { size, count: larger.reduce((sum, { count }) => sum + count, 0) };
+  });
+}
+
+function lowerBoundOf(a: KeyedSum, b: KeyedSum): KeyedSum {
+  const types = a.types.filter((type) => b.types.includes(type));
+  const amounts = types.map((type) => Math.min(amountIn(a, type), amountIn(b, type)));
+  return keyedSum(types, amounts);
+}
+
+/** A sum with the key that a size of the same amounts has. */
+export function keyedSum(types: readonly number[], amounts: readonly number[]): KeyedSum {
+  return { types, amounts, key: types.map((type, i) => `${type}:${amounts[i]};`).join("") };
+}
+
+/** The asks in run-length encoding, after the topology request. */
+function keyOf({ gangState }: ApplicationEntry, asks: readonly MemberEntry[]): string {
+  const topology = gangState?.topologyKey ?? "";
+  let key = topology;
+  let last = "";
+  asks.forEach(({ size, shape }, i) => {
+    const isPlain = topology === "" && shape.requiredNode === null;
+    const kind = isPlain
+      ? size.key
+      : JSON.stringify([size.key, shape.taskGroupName, shape.requiredNode]);
+    if (kind !== last) key += `${i} ${kind}`;
+    last = kind;
+  });
+  return `${key}${asks.length}`;
+}

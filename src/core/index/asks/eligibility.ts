@@ -1,0 +1,172 @@
+import { must } from "../../base/fail.js";
+import type { ApplicationEntry, AskSet, GroupEntry, MemberEntry } from "../entries.js";
+import { type Demand, demandOfAsk } from "./demand.js";
+
+/**
+ * A pending ask's eligibility: the stage that may schedule it, or what it waits for in its own
+ * application.
+ */
+export type Eligibility =
+  | "claim"
+  | "placement"
+  | "paused"
+  | "replacement"
+  | "gang"
+  | "incomplete-gang"
+  | "placeholders-first"
+  | "confirmation"
+  | "ending";
+
+/** The eligibility of an ask set. Source: C-24, G-20, G-21, G-30, G-31, G-53, L-13. */
+export function eligibilityOf({
+  app,
+  placeholder,
+  group,
+  reservationStatus,
+}: Pick<AskSet, "app" | "placeholder" | "group" | "reservationStatus">): Eligibility {
+  if (app.life.doomed || app.life.announced !== null) return "ending";
+  const { gangState: gang } = app;
+  if (gang?.needsAllOrNothing && !isBeforeGate(app)) {
+    const isMissing =
+      gang.surplusOf(group) < 0 && app.groups.get(group ?? "")?.hold !== "replacement";
+    if (placeholder || gang.live === 0 || isMissing)
+      return gang.isComplete ? "gang" : "incomplete-gang";
+  }
+  if (reservationStatus === "claim") return "claim";
+  const byDefault = isBeforeGate(app) ? "gang" : isInBackoff(app) ? "paused" : "placement";
+  if (placeholder) return byDefault === "gang" && !isStartable(app) ? "incomplete-gang" : byDefault;
+  if (waitsForPlaceholders(app)) return "placeholders-first";
+  return app.groups.get(group ?? "")?.hold ?? byDefault;
+}
+
+function isInBackoff({ life }: ApplicationEntry): boolean {
+  return life.pausedUntil !== null;
+}
+
+/**
+ * The placeholder state that defers normal placement of a task group's members. Source: G-30, G-31.
+ */
+export function holdOf(app: ApplicationEntry, group: GroupEntry): GroupEntry["hold"] {
+  if (group.free.size > 0) return "replacement";
+  if (app.partition.choices.membersWaitFor === "free-placeholder") return null;
+  return group.count > group.replaced + group.timedOut ? "confirmation" : null;
+}
+
+/** An application's eligibility flags. Its asks need reindexing only when these change. */
+export function eligibilityFlagsOf(app: ApplicationEntry): number {
+  const isAccepted = app.life.state === "Accepted";
+  return (
+    Number(app.life.doomed || app.life.announced !== null) +
+    2 * Number(isBeforeGate(app)) +
+    4 * Number(waitsForPlaceholders(app)) +
+    8 * Number(isAccepted && !app.life.started) +
+    16 * Number(isAccepted && !app.life.counted) +
+    32 * Number(isAccepted) +
+    64 * Number(app.partition.choices.startGate !== "off" && isBuilding(app)) +
+    128 * Number(isInBackoff(app)) +
+    256 * Number(app.gangState?.isBelowMinimum === true)
+  );
+}
+
+/**
+ * Whether a gang is subject to the start gate: unstarted, with pending asks, and not timed out.
+ * Source: L-13.
+ */
+function waitsToStart(app: ApplicationEntry): boolean {
+  return (
+    !app.life.started &&
+    !app.life.timedOut &&
+    app.pendingPlaceholders > 0 &&
+    app.gang.types.length > 0
+  );
+}
+
+/** Whether the pending asks complete the gang. Source: L-13. */
+export function isWhole({ wholeGang, placeholdersAsked: asked }: ApplicationEntry): boolean {
+  return wholeGang.types.every((type, i) => (asked[type] ?? 0) >= (wholeGang.amounts[i] ?? 0));
+}
+
+/** Whether a started gang still has placeholders to place, including replacements. */
+export function isBuilding(app: ApplicationEntry): boolean {
+  const { life, gang, placeholdersPlaced: placed } = app;
+  if (!life.started || life.timedOut) return false;
+  return gang.types.some((type, i) => {
+    const whole = gang.amounts[i] ?? 0;
+    if ((placed[type] ?? 0) < whole) return true;
+    const held = (app.allocated[type] ?? 0) + (app.allocatedPlaceholder[type] ?? 0);
+    return app.pendingPlaceholders > 0 && held < whole;
+  });
+}
+
+/** Whether a gang has yet to pass the start gate. Source: G-20. */
+export function isBeforeGate(app: ApplicationEntry): boolean {
+  return app.partition.choices.startGate !== "off" && waitsToStart(app);
+}
+
+/** Under `fit` a gang must be complete to start. */
+function isStartable(app: ApplicationEntry): boolean {
+  return app.partition.choices.startGate !== "fit" || isWhole(app);
+}
+
+/**
+ * Whether a gang's real asks must wait for its placeholders, as they do if those start in one step.
+ * Source: G-20, G-21.
+ */
+function waitsForPlaceholders(app: ApplicationEntry): boolean {
+  if (app.partition.choices.startGate === "fit" && waitsToStart(app)) return true;
+  return (
+    app.partition.choices.realAsksWaitForPlaceholders &&
+    app.life.state === "Accepted" &&
+    app.pendingPlaceholders > 0 &&
+    app.gang.types.length > 0
+  );
+}
+
+/** Whether a gang starts through the gate of its leaf, with head-of-line blocking. Source: B-25. */
+export function usesStartGate(app: ApplicationEntry): boolean {
+  const { backfill, startGate } = app.partition.choices;
+  return isBeforeGate(app) && (!backfill || startGate === "quota");
+}
+
+/** False for a gang under the gate `quota`, which starts with its first placeholder. */
+export function needsNodesAtOnce({ app, isGang }: Demand): boolean {
+  return !(isGang && app.partition.choices.startGate === "quota" && isBeforeGate(app));
+}
+
+/** The demand of a gang that is complete and waits for its start or its repair. */
+export function findGangDemand(app: ApplicationEntry): Demand | undefined {
+  const { gangState: gang, life } = app;
+  if (gang === null || life.doomed || life.announced !== null) return undefined;
+  const isWaiting = isBeforeGate(app) ? isWhole(app) : gang.needsAllOrNothing && gang.isComplete;
+  return isWaiting ? gang.demand : undefined;
+}
+
+/** What is placed when an ask set has its turn: its gang, or its first ask. */
+export function demandOf(askSet: AskSet): Demand {
+  const { gangState } = askSet.app;
+  if (gangState !== null && eligibilityOf(askSet) === "gang") return gangState.demand;
+  return demandOfAsk(must(askSet.asks.first, "an ask set has an ask"));
+}
+
+/** Whether the gang planner chooses the victims of an application. */
+export function usesGangPreemption({ partition, submission }: ApplicationEntry): boolean {
+  return partition.choices.gangPreemption === true || submission.gang !== undefined;
+}
+
+/** Whether an ask may only run within the guarantee of its queue. Source: B-16. */
+export function isConfined({ app, shape }: Pick<MemberEntry, "app" | "shape">): boolean {
+  return (
+    shape.preemptionPolicy.neverPreempt === true && app.queue.settings.confinesNeverPreempt === true
+  );
+}
+
+/** The part of a key that sets confined asks apart from otherwise equivalent ones. */
+export function confinedKey(ask: Pick<MemberEntry, "app" | "shape"> | undefined): string {
+  return ask !== undefined && isConfined(ask) ? "!" : "";
+}
+
+/** The gang that a pending ask starts with, unless a start gate admits that gang. */
+export function findUngatedGang({ app, askSet }: MemberEntry): Demand | undefined {
+  const isWaiting = askSet !== null && eligibilityOf(askSet) === "gang" && !usesStartGate(app);
+  return isWaiting ? app.gangState?.demand : undefined;
+}

@@ -1,0 +1,235 @@
+import { ascending, inOrder, type Order } from "../../base/order.js";
+import type { Millis } from "../../base/time.js";
+import type {
+  Disruption,
+  GangLoss,
+  GangMinimum,
+  GangStatus,
+} from "../../model/application/gang.js";
+import { askOrder } from "../../policy/ask-order.js";
+import type { ApplicationEntry, MemberEntry } from "../entries.js";
+import { type Demand, demandOfGang } from "./demand.js";
+import { isBeforeGate } from "./eligibility.js";
+import { FreeRanks } from "./free-ranks.js";
+
+/** The members of one task group against its minimum. */
+class GroupCount {
+  /** Allocations that were not asked to stop. */
+  live = 0;
+  readonly placeholders = new Set<MemberEntry>();
+  readonly asks = new Set<MemberEntry>();
+
+  private ranks: readonly [real: FreeRanks, placeholder: FreeRanks] | null = null;
+
+  constructor(
+    readonly name: string,
+    public minimum: number,
+  ) {}
+
+  ranksOf(placeholder: boolean): FreeRanks {
+    this.ranks ??= [new FreeRanks(), new FreeRanks()];
+    return this.ranks[placeholder ? 1 : 0];
+  }
+
+  get missing(): number {
+    return Math.max(0, this.minimum - this.live);
+  }
+}
+
+/** The order of the members of a task group. */
+export const rankOrder: Order<MemberEntry> = (a, b) =>
+  (a.shape.rank ?? Number.MAX_VALUE) - (b.shape.rank ?? Number.MAX_VALUE) ||
+  askOrder(a.shape, b.shape);
+
+/** Whether an allocation stays. A placeholder that is being replaced stands for its member. */
+export function isLive({ status, released }: MemberEntry): boolean {
+  return status === "allocated" && (released === null || released === "PLACEHOLDER_REPLACED");
+}
+
+/** Counts the members of a gang against its minimums. Source: B-02 to B-06. */
+export class GangState {
+  /** False for a gang of placeholders in a profile where it is a unit only at its start. */
+  readonly keepsMinimum: boolean;
+  readonly disruption: Disruption;
+  /** Its topology requests as text; empty: it has none. */
+  readonly topologyKey: string;
+  /** Allocations in its task groups that were not asked to stop. */
+  live = 0;
+  lostTo: GangLoss | null = null;
+  degradedSince: Millis | null = null;
+  /** The key of the host's conditions, once the host has refused its demand. */
+  conditions = "";
+  /** Its members changed since it was last indexed, and since it was last reconciled. */
+  needsReindex = false;
+  isUnreconciled = false;
+  private readonly groups = new Map<string, GroupCount>();
+  private knownDemand: Demand | null = null;
+
+  constructor(private readonly app: ApplicationEntry) {
+    const { gang, style } = app.submission;
+    const { gangDisruption = false } = app.partition.choices;
+    this.keepsMinimum = gang !== undefined || gangDisruption;
+    this.disruption = gang?.disruption ?? (gangDisruption && style === "Hard" ? "gang" : "member");
+    const hasTopology = gang?.topology ?? gang?.taskGroups.find(({ topology }) => topology);
+    this.topologyKey = hasTopology ? JSON.stringify([gang?.topology, gang?.taskGroups]) : "";
+    for (const { name, minMember } of gang?.taskGroups ?? [])
+      this.groups.set(name, new GroupCount(name, minMember));
+  }
+
+  get isBelowMinimum(): boolean {
+    for (const { missing } of this.groups.values()) if (missing > 0) return true;
+    return false;
+  }
+
+  /** Whether members are missing that may only be allocated together. */
+  get needsAllOrNothing(): boolean {
+    return (this.live === 0 || this.disruption === "gang") && this.isBelowMinimum;
+  }
+
+  /** Whether there is an ask for every missing member. */
+  get isComplete(): boolean {
+    for (const group of this.groups.values()) if (this.countUnasked(group) > 0) return false;
+    return true;
+  }
+
+  /** Started, and below its minimum after a loss or with a replacement pending. Source: B-05. */
+  get isDegraded(): boolean {
+    if (this.live === 0) return false;
+    for (const group of this.groups.values()) {
+      if (group.missing > (this.lostTo === null ? this.countUnasked(group) : 0)) return true;
+    }
+    return false;
+  }
+
+  /** Whether its replacements come before other work; those of preempted members do not. */
+  get isUnderRepair(): boolean {
+    return this.lostTo !== "preemption" && this.isDegraded;
+  }
+
+  /** Whether its pending asks are all above its minimum. Source: B-03. */
+  get wantsOnlySurplus(): boolean {
+    return this.keepsMinimum && this.live > 0 && !this.isBelowMinimum;
+  }
+
+  /** The asks that start together. It must be waiting for its start or its repair. */
+  get demand(): Demand {
+    this.knownDemand ??= demandOfGang(this.app, this.selectAsks());
+    return this.knownDemand;
+  }
+
+  /** How many members of each task group have yet to be asked for. */
+  get unasked(): GangMinimum[] {
+    return this.inOrder()
+      .map((group) => ({ name: group.name, minMember: this.countUnasked(group) }))
+      .filter(({ minMember }) => minMember > 0);
+  }
+
+  /** Its row; undefined while the submission says it all. */
+  get status(): GangStatus | undefined {
+    const { lostTo, degradedSince, app } = this;
+    if (!this.keepsMinimum) return undefined;
+    const isAsDeclared = app.submission.gang?.taskGroups.every(
+      ({ name, minMember }) => this.minimumOf(name) === minMember,
+    );
+    if (isAsDeclared && lostTo === null && degradedSince === null) return undefined;
+    const minimums = this.inOrder()
+      .filter(({ minimum }) => minimum > 0)
+      .map(({ name, minimum }) => Object.freeze({ name, minMember: minimum }));
+    return Object.freeze({ minimums: Object.freeze(minimums), lostTo, degradedSince });
+  }
+
+  minimumOf(name: string | null): number {
+    return this.groups.get(name ?? "")?.minimum ?? 0;
+  }
+
+  /** How many members a task group has above its minimum; negative where it is below. */
+  surplusOf(name: string | null): number {
+    const group = this.groups.get(name ?? "");
+    return group === undefined ? Number.POSITIVE_INFINITY : group.live - group.minimum;
+  }
+
+  /** The rank of a new member that names none. Only topology needs one. */
+  defaultRank(name: string, placeholder: boolean): number | undefined {
+    return this.topologyKey === "" ? undefined : this.groups.get(name)?.ranksOf(placeholder).lowest;
+  }
+
+  setMinimum(name: string | null, minimum: number): void {
+    const group = this.findGroup(name);
+    if (group === undefined || !this.keepsMinimum) return;
+    group.minimum = Math.max(0, minimum);
+    this.noteChange();
+  }
+
+  clearMinimums(): void {
+    for (const name of this.groups.keys()) this.setMinimum(name, 0);
+  }
+
+  /** Counts a member in or out, according to its present place. */
+  count(member: MemberEntry, one: 1 | -1): void {
+    const group = this.findGroup(member.shape.taskGroupName);
+    if (group === undefined) return;
+    const { rank, placeholder } = member.shape;
+    if (
+      this.topologyKey !== "" &&
+      rank !== undefined &&
+      member.status !== "removed" &&
+      member.released === null
+    )
+      group.ranksOf(placeholder).count(rank, one);
+    if (member.status === "pending") {
+      const pending = placeholder ? group.placeholders : group.asks;
+      if (one > 0) pending.add(member);
+      else pending.delete(member);
+    } else if (isLive(member)) {
+      group.live += one;
+      this.live += one;
+    }
+    this.noteChange();
+  }
+
+  noteChange(): void {
+    this.knownDemand = null;
+    this.conditions = "";
+    this.needsReindex = true;
+    this.app.queue.victims = null;
+    if (!this.isUnreconciled) this.app.partition.gangs.changed.push(this.app);
+    this.isUnreconciled = true;
+  }
+
+  /** Without a declaration, the members name the task groups. */
+  private findGroup(name: string | null): GroupCount | undefined {
+    if (name === null) return undefined;
+    if (this.app.submission.gang === undefined && !this.groups.has(name))
+      this.groups.set(name, new GroupCount(name, 0));
+    return this.groups.get(name);
+  }
+
+  private inOrder(): GroupCount[] {
+    const groups = [...this.groups.values()];
+    return this.app.submission.gang ? groups : groups.sort(ascending(({ name }) => name));
+  }
+
+  private countUnasked({ name, missing, placeholders, asks }: GroupCount): number {
+    // While a placeholder is free, a real ask replaces it and adds no member.
+    const canReplace = (this.app.groups.get(name)?.free.size ?? 0) > 0;
+    return Math.max(0, missing - placeholders.size - (canReplace ? 0 : asks.size));
+  }
+
+  private selectAsks(): MemberEntry[] {
+    const selected: MemberEntry[] = [];
+    const takesAllPlaceholders = isBeforeGate(this.app);
+    for (const { missing, placeholders, asks } of this.inOrder()) {
+      const pending = [...placeholders, ...asks];
+      const count = takesAllPlaceholders ? placeholders.size : missing;
+      if (pending.length > count) pending.sort(selectionOrder).length = count;
+      for (const ask of pending.sort(rankOrder)) selected.push(ask);
+    }
+    return selected;
+  }
+}
+
+const selectionOrder = inOrder<MemberEntry>(
+  ascending(({ shape }) => Number(!shape.placeholder)),
+  ascending(({ claim }) => Number(claim === null)),
+  rankOrder,
+);

@@ -1,0 +1,105 @@
+import { compareShares, sharesOf } from "../../model/resources/share.js";
+import { type ApplicationRank, dueDelayOf } from "../../policy/application-order.js";
+import { noPriority } from "../collections/priority-count.js";
+import type { ApplicationEntry, MemberEntry, PartitionEntry, QueueEntry } from "../entries.js";
+import { listCandidate } from "../reservations/holder-candidates.js";
+import { addToAskSet, indexAskSets, requeueApplication, unindex } from "./ask-set.js";
+import { eligibilityFlagsOf, isBeforeGate } from "./eligibility.js";
+
+/** Marks an application for reindexing. */
+export function markForReindex(app: ApplicationEntry): void {
+  if (app.needsReindex) return;
+  app.needsReindex = true;
+  app.partition.waiting.toReindex.push(app);
+}
+
+/** Reindexes all marked applications. */
+export function reindexMarked({ waiting: { toReindex } }: PartitionEntry): void {
+  for (const app of toReindex) {
+    app.needsReindex = false;
+    reindexApplication(app);
+  }
+  toReindex.length = 0;
+}
+
+/**
+ * Requeues asks that are blocked only by node filters.
+ *
+ * @param placed  the members just placed; absent: requeue all
+ */
+export function requeueFiltered(
+  { waiting: { refused, forHost } }: PartitionEntry,
+  placed?: readonly MemberEntry[],
+): void {
+  for (const ask of refused) {
+    if (ask.status !== "pending" || ask.askSet !== null) continue;
+    addToAskSet(ask);
+    markForReindex(ask.app);
+  }
+  refused.length = 0;
+  forHost.requeueUpTo(0, ({ requeueHint }) => placed === undefined || placed.some(requeueHint));
+}
+
+function reindexApplication(app: ApplicationEntry): void {
+  const { queue, rank: old } = app;
+  const rank = rankOf(app);
+  const eligibilityFlags = eligibilityFlagsOf(app);
+  const { gangState: gang } = app;
+  const isGangChanged = isBeforeGate(app)
+    ? app.nominatedCount === 0 || gang?.needsReindex
+    : gang?.needsReindex && gang.isBelowMinimum;
+  if (gang !== null) gang.needsReindex = false;
+  if (rank !== old || eligibilityFlags !== app.eligibilityFlags || isGangChanged) {
+    for (const askSet of app.askSets.values()) unindex(askSet);
+  }
+  app.rank = rank;
+  app.eligibilityFlags = eligibilityFlags;
+  indexAskSets(app);
+  listCandidate(app);
+  requeueApplication(app);
+  if (old?.priority === rank?.priority) return;
+  if (old !== null) queue.priorities.remove(old.priority);
+  if (rank !== null) queue.priorities.add(rank.priority);
+  propagatePriority(queue);
+}
+
+function rankOf(app: ApplicationEntry): ApplicationRank | null {
+  if (app.pendingCount === 0) return null;
+  const { settings, guaranteed } = app.queue;
+  const shares =
+    settings.applicationSortPolicy === "fair" ? sharesOf(app.allocated, guaranteed) : [];
+  const { rank, submission, gangState } = app;
+  const submittedAt =
+    (submission.sortKey ?? app.life.submittedAt) +
+    (settings.applicationSortPolicy === "due" ? dueDelayOf(submission) : 0);
+  const tier =
+    gangState === null ? 0 : Number(gangState.wantsOnlySurplus) - Number(gangState.isUnderRepair);
+  const arrival = app.partition.choices.backfill ? submission.sequence : 0;
+  const priority = app.priorities.highest;
+  const same =
+    rank?.priority === priority &&
+    rank.submittedAt === submittedAt &&
+    rank.tier === tier &&
+    compareShares(rank.shares, shares) === 0;
+  return same ? rank : { id: submission.id, priority, tier, submittedAt, arrival, shares };
+}
+
+/** Propagates a queue's effective priority to its ancestors. Source. */
+function propagatePriority(queue: QueueEntry): void {
+  const priority = effectivePriority(queue);
+  if (priority === queue.priority) return;
+  const old = queue.priority;
+  queue.priority = priority;
+  if (queue.parent === null) return;
+  queue.parent.waiting.note(queue);
+  if (old !== noPriority) queue.parent.priorities.remove(old);
+  if (priority !== noPriority) queue.parent.priorities.add(priority);
+  propagatePriority(queue.parent);
+}
+
+function effectivePriority({ priorities, settings }: QueueEntry): number {
+  const raw = priorities.highest;
+  if (raw === noPriority) return noPriority;
+  if (settings.priorityPolicy === "fence") return settings.priorityOffset;
+  return Math.max(noPriority, Math.min(2147483647, raw + settings.priorityOffset));
+}

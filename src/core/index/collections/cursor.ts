@@ -1,0 +1,17 @@
+/** A cursor over a list. */
+export class Cursor<Item> {
+  /** The current item; undefined at the end. */
+  item: Item | undefined;
+  private readonly rest: Iterator<Item>;
+
+  constructor(items: Iterable<Item>) {
+    this.rest = items[Symbol.iterator]();
+    this.step();
+  }
+
+  /** Advances to the next item. */
+  step(): void {
+    const { done, value } = this.rest.next();
+    this.item = done === true ? undefined : value;
+  }
+}

@@ -1,0 +1,19 @@
+import type { Order } from "../../base/order.js";
+import { Cursor } from "./cursor.js";
+
+/** The items of several sorted lists in one order, each once; none of the lists may change. */
+export function* merged<T>(lists: Iterable<Iterable<T>>, order: Order<T>): Generator<T> {
+  const heads = Array.from(lists, (list) => new Cursor(list));
+  let last: T | undefined;
+  for (;;) {
+    let first: Cursor<T> | undefined;
+    for (const head of heads) {
+      if (head.item === undefined) continue;
+      if (first?.item === undefined || order(head.item, first.item) < 0) first = head;
+    }
+    if (first?.item === undefined) return;
+    if (first.item !== last) yield first.item;
+    last = first.item;
+    first.step();
+  }
+}

@@ -1,0 +1,163 @@
+import { invariant } from "../../base/fail.js";
+import type { Order } from "../../base/order.js";
+
+/** A chunk that outgrows this is cut in two. */
+const largestChunk = 512;
+
+/**
+ * A sorted list, chunked so that inserts and removals cost about the same anywhere. An item's keys
+ * must not change while it is listed.
+ */
+export class OrderedList<T extends Keys, Keys = T> {
+  private readonly order: Order<Keys>;
+  /** None of them is empty. */
+  private readonly chunks: T[][] = [];
+  private count = 0;
+  private changes = 0;
+  /** By chunk and measure, its first item with the lowest value; null until that is asked for. */
+  private least: Map<T[], Map<(item: T) => number, T>> | null = null;
+
+  /** @param order  total: no two items of the list ever tie */
+  constructor(order: Order<Keys>) {
+    this.order = order;
+  }
+
+  /** How many items there are. */
+  get size(): number {
+    return this.count;
+  }
+
+  /** The item that goes before all others, or undefined when the list is empty. */
+  get first(): T | undefined {
+    return this.chunks[0]?.[0];
+  }
+
+  /** The item that ties with these keys, or undefined. */
+  find(keys: Keys): T | undefined {
+    const chunk = this.chunks[this.chunkOf(keys)] ?? [];
+    const found = chunk[this.placeIn(chunk, keys)];
+    return this.ties(found, keys) ? found : undefined;
+  }
+
+  /** The first item whose value is at most `bound`. The value of an item must never change. */
+  findAtMost(measure: (item: T) => number, bound: number): T | undefined {
+    const chunk = this.chunks.find((each) => measure(this.leastIn(each, measure)) <= bound);
+    return chunk?.find((item) => measure(item) <= bound);
+  }
+
+  /** The first item with the lowest value. The value of an item must never change. */
+  findLeast(measure: (item: T) => number): T | undefined {
+    return this.count === 0
+      ? undefined
+      : leastOf(
+          this.chunks.map((chunk) => this.leastIn(chunk, measure)),
+          measure,
+        );
+  }
+
+  /** Adds an item in its place. */
+  insert(item: T): void {
+    const at = this.chunkOf(item);
+    const chunk = this.chunks[at];
+    this.changes++;
+    this.count++;
+    if (chunk === undefined) {
+      this.chunks.push([item]);
+      return;
+    }
+    const place = this.placeIn(chunk, item);
+    invariant(!this.ties(chunk[place], item), "no two items of an ordered list tie");
+    this.least?.delete(chunk);
+    if (place === chunk.length) chunk.push(item);
+    else chunk.splice(place, 0, item);
+    if (chunk.length > largestChunk) this.cut(at, chunk);
+  }
+
+  /** Takes out the item that ties with this one, which must be there. */
+  remove(item: T): void {
+    // The first item is the one removed most often.
+    const isFirst = this.first === item;
+    const at = isFirst ? 0 : this.chunkOf(item);
+    const chunk = this.chunks[at] ?? [];
+    const place = isFirst ? 0 : this.placeIn(chunk, item);
+    invariant(this.ties(chunk[place], item), "what is removed from an ordered list is in it");
+    this.changes++;
+    this.count--;
+    this.least?.delete(chunk);
+    if (place === 0) chunk.shift();
+    else chunk.splice(place, 1);
+    if (chunk.length === 0) this.chunks.splice(at, 1);
+  }
+
+  /** All items in order. The list must not change until the walk is over or given up. */
+  *[Symbol.iterator](): IterableIterator<T> {
+    const { changes } = this;
+    for (const chunk of this.chunks) {
+      for (const item of chunk) {
+        yield item;
+        invariant(this.changes === changes, "an ordered list stays as it is while it is walked");
+      }
+    }
+  }
+
+  /** Iterates from the first item at or after these keys. The list must not change meanwhile. */
+  *from(keys: Keys): IterableIterator<T> {
+    const at = this.chunkOf(keys);
+    const chunk = this.chunks[at] ?? [];
+    let place = this.placeIn(chunk, keys);
+    for (let i = at; i < this.chunks.length; i++) {
+      const items = this.chunks[i] ?? [];
+      for (let item = items[place]; item !== undefined; item = items[++place]) yield item;
+      place = 0;
+    }
+  }
+
+  /** The chunk that contains an item or would receive it. */
+  private chunkOf(item: Keys): number {
+    let low = 0;
+    let high = Math.max(0, this.chunks.length - 1);
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      const chunk = this.chunks[middle];
+      const last = chunk?.[chunk.length - 1];
+      if (last !== undefined && this.order(last, item) < 0) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  /** The lower bound of an item within a chunk. */
+  private placeIn(chunk: readonly T[], item: Keys): number {
+    const last = chunk[chunk.length - 1];
+    if (last !== undefined && this.order(last, item) < 0) return chunk.length;
+    let low = 0;
+    let high = chunk.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      const other = chunk[middle];
+      if (other !== undefined && this.order(other, item) < 0) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  private leastIn(chunk: T[], measure: (item: T) => number): T {
+    this.least ??= new Map();
+    const known = this.least.get(chunk) ?? new Map<(item: T) => number, T>();
+    const least = known.get(measure) ?? leastOf(chunk, measure);
+    this.least.set(chunk, known.set(measure, least));
+    return least;
+  }
+
+  private ties(other: T | undefined, item: Keys): boolean {
+    return other !== undefined && this.order(other, item) === 0;
+  }
+
+  private cut(at: number, chunk: T[]): void {
+    this.chunks.splice(at + 1, 0, chunk.splice(chunk.length >>> 1));
+  }
+}
+
+function leastOf<T>(items: readonly T[], measure: (item: T) => number): T {
+  return items.reduce((least, item) => (measure(item) < measure(least) ? item : least));
+}

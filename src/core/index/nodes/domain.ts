@@ -1,0 +1,69 @@
+import { groupBy } from "../../base/group-by.js";
+import type { NodeEntry } from "../entries.js";
+
+/** The nodes that share the values of some attributes: a rack, a block, or the whole partition. */
+export class Domain {
+  private readonly children = new Map<string, ReadonlyMap<string | undefined, Domain>>();
+
+  /**
+   * @param nodes  ascending by id
+   * @param labels  widest level first; undefined for nodes that lack the attribute
+   
+   */
+  constructor(
+    readonly nodes: readonly NodeEntry[],
+    readonly labels: ReadonlyMap<string, string | undefined>,
+  ) {}
+
+  /** Visits this domain and, of the parts created so far, those that contain a node. */
+  visitAround(node: NodeEntry, visit: (domain: Domain) => void): void {
+    visit(this);
+    if (this.children.size === 0) return;
+    for (const [key, parts] of this.children)
+      parts.get(node.attributes[key])?.visitAround(node, visit);
+  }
+
+  /** Its parts by the value of one attribute. Nodes without the attribute form one part. */
+  split(key: string): Domain[] {
+    return this.labels.has(key) ? [this] : [...this.childrenBy(key).values()];
+  }
+
+  /** Its domains at the last of `keys`, each identified by its values for all. Source: B-41. */
+  domainsAt(keys: readonly string[]): Domain[] {
+    let parts: Domain[] = [this];
+    for (const key of keys) parts = parts.flatMap((part) => part.split(key));
+    return parts.filter(({ labels }) => labels.get(keys.at(-1) ?? "") !== undefined);
+  }
+
+  /** Its part at the last of `keys` whose values are those of a node. */
+  findPart(keys: readonly string[], { attributes }: NodeEntry): Domain | undefined {
+    let part: Domain | undefined = this;
+    for (const key of keys) {
+      if (!part?.labels.has(key)) part = part?.childrenBy(key).get(attributes[key]);
+      else if (part.labels.get(key) !== attributes[key]) return undefined;
+    }
+    return part;
+  }
+
+  private childrenBy(key: string): ReadonlyMap<string | undefined, Domain> {
+    const known = this.children.get(key);
+    if (known !== undefined) return known;
+    const children = new Map<string | undefined, Domain>();
+    for (const [value, nodes] of groupBy(this.nodes, ({ attributes }) => attributes[key])) {
+      // Keys come from users: one that no node has must leave nothing behind.
+      if (value === undefined && nodes.length === this.nodes.length)
+        return children.set(value, this);
+      children.set(value, new Domain(nodes, new Map(this.labels).set(key, value)));
+    }
+    this.children.set(key, children);
+    return children;
+  }
+}
+
+/** The attribute keys that identify a domain of a level, widest first. Source: B-40. */
+export function keysDownTo(
+  levels: readonly string[] | undefined,
+  level: string,
+): readonly string[] {
+  return levels?.includes(level) ? levels.slice(0, levels.indexOf(level) + 1) : [level];
+}

@@ -1,0 +1,204 @@
+import { must } from "../../base/fail.js";
+import type { Sum } from "../../model/resources/amounts.js";
+import { freeOn } from "../capacity.js";
+import type { NodeEntry } from "../entries.js";
+import { byNodeID } from "../preemption/leaf-victims.js";
+import { Domain } from "./domain.js";
+import { isOpen, NodeIndex } from "./node-index.js";
+
+/** A member size, or a lower bound of several sizes. */
+export type KeyedSum = Sum & { readonly key: string };
+
+/** How many members of one size fit on each node and in each domain. */
+interface SlotCounts {
+  readonly byNode: Float64Array;
+  readonly byDomain: Map<Domain, number>;
+  /** How much of the change log they include. */
+  read: number;
+}
+
+const maxCountedSizes = 64;
+
+/** Keeps sums of slots exact, however small the size. */
+const maxSlotsPerNode = 16_777_216;
+
+/** How many members of a size fit in the free capacity of a node; 0 if it takes nothing new. */
+export function slotsOn(node: NodeEntry, size: Sum): number {
+  return isOpen(node) ? slotsIn((type) => freeOn(node, type), size) : 0;
+}
+
+/** How many members of a size fit in a free capacity. */
+export function slotsIn(free: (type: number) => number, { types, amounts }: Sum): number {
+  let slots = maxSlotsPerNode;
+  for (let i = 0; i < types.length; i++)
+    slots = Math.min(slots, Math.floor(free(types[i] ?? 0) / (amounts[i] ?? 1)));
+  return Math.max(0, slots);
+}
+
+/**
+ * The node index with topology domains and capacity counts per member size. Both are built on first
+ * use. Changed nodes are only noted, and are read again by the next question that needs them.
+ */
+export class NodePool extends NodeIndex<NodeEntry> {
+  /** The nodes that an ask has reserved whole. */
+  readonly claimed = new Set<NodeEntry>();
+  private readonly unsorted: NodeEntry[] = [];
+  private root: Domain | null = null;
+
+  private readonly counts = new Map<string, SlotCounts>();
+  /** By kind of demand that did not pack: the nodes as they were then, and the outcome. */
+  private readonly failures = new Map<
+    string,
+    { readonly nodes: readonly string[]; readonly isExhausted: boolean; read: number }
+  >();
+  private readonly changes: NodeEntry[] = [];
+
+  /** All nodes, draining ones included. */
+  get everywhere(): Domain {
+    if (this.root !== null) return this.root;
+    const nodes = super.inOrder().sort(byNodeID);
+    nodes.forEach((node, ordinal) => {
+      node.ordinal = ordinal;
+    });
+
+    this.root = new Domain(nodes, new Map());
+    return this.root;
+  }
+
+  override insert(node: NodeEntry): void {
+    super.insert(node);
+    this.root = null;
+    this.dropCounts();
+  }
+
+  override remove(node: NodeEntry): void {
+    this.sort();
+    super.remove(node);
+    this.root = null;
+    this.dropCounts();
+  }
+
+  override refresh(node: NodeEntry): void {
+    if (!node.isUnsorted) this.unsorted.push(node);
+    node.isUnsorted = true;
+    // Beyond this length, counting afresh is cheaper than reading the log.
+    if (
+      this.counts.size + this.failures.size > 0 &&
+      this.changes.push(node) > 4 * this.everywhere.nodes.length + 64
+    )
+      this.dropCounts();
+  }
+
+  override firstFit(size: Sum, accepts: (node: NodeEntry) => boolean): NodeEntry | undefined {
+    this.sort();
+    return super.firstFit(size, accepts);
+  }
+
+  override scarcestOf(size: Sum): number {
+    this.sort();
+    return super.scarcestOf(size);
+  }
+
+  override inOrder(): NodeEntry[] {
+    this.sort();
+    return super.inOrder();
+  }
+
+  /** Whether `count` members of a size fit. For a few members it builds no counts. */
+  holds(size: KeyedSum, count: number): boolean {
+    if (count > 32 || this.counts.has(size.key)) return this.countSlots(size) >= count;
+    let slots = 0;
+    const isEnough = (node: NodeEntry): boolean => {
+      slots += slotsOn(node, size);
+      return slots >= count;
+    };
+    return this.firstFit(size, isEnough) !== undefined;
+  }
+
+  /** How many members of a size fit in a domain. */
+  countSlots(size: KeyedSum, domain: Domain = this.everywhere): number {
+    const { byNode, byDomain } = this.countsOf(size);
+    const known = byDomain.get(domain);
+    if (known !== undefined) return known;
+    let slots = 0;
+    for (const { ordinal } of domain.nodes) slots += byNode[ordinal] ?? 0;
+    byDomain.set(domain, slots);
+    return slots;
+  }
+
+  /** Remembers that a search failed whose result depends only on how `describe` sees the nodes. */
+  noteFailure(key: string, describe: (node: NodeEntry) => string, isExhausted: boolean): void {
+    if (this.failures.size >= maxCountedSizes) this.failures.clear();
+    this.failures.set(key, {
+      nodes: this.everywhere.nodes.map(describe),
+      isExhausted,
+      read: this.changes.length,
+    });
+  }
+
+  /** That failure, unless a node has changed in a way that `describe` shows. */
+  findFailure(
+    key: string,
+    describe: (node: NodeEntry) => string,
+  ): { readonly isExhausted: boolean } | undefined {
+    const failure = this.failures.get(key);
+    if (failure === undefined) return undefined;
+    if (
+      this.changes
+        .slice(failure.read)
+        .some((node) => describe(node) !== failure.nodes[node.ordinal])
+    )
+      return undefined;
+    failure.read = this.changes.length;
+    return failure;
+  }
+
+  private countsOf(size: KeyedSum): SlotCounts {
+    const counts = this.counts.get(size.key) ?? this.startCounts(size);
+    const { byNode, byDomain } = counts;
+    while (counts.read < this.changes.length) {
+      const node = must(this.changes[counts.read++], "the log has no holes");
+      const slots = slotsOn(node, size);
+      const gain = slots - (byNode[node.ordinal] ?? 0);
+      if (gain === 0) continue;
+      byNode[node.ordinal] = slots;
+      this.everywhere.visitAround(node, (domain) => {
+        const before = byDomain.get(domain);
+        if (before !== undefined) byDomain.set(domain, before + gain);
+      });
+    }
+    return counts;
+  }
+
+  private startCounts(size: KeyedSum): SlotCounts {
+    if (this.counts.size >= maxCountedSizes) this.dropCounts();
+    const { nodes } = this.everywhere;
+    const byNode = new Float64Array(nodes.length);
+    for (const node of nodes) byNode[node.ordinal] = slotsOn(node, size);
+    const counts = { byNode, byDomain: new Map(), read: this.changes.length };
+    this.counts.set(size.key, counts);
+    return counts;
+  }
+
+  private dropCounts(): void {
+    if (this.counts.size > 0) this.counts.clear();
+    if (this.failures.size > 0) this.failures.clear();
+    this.changes.length = 0;
+  }
+
+  private sort(): void {
+    for (let node = this.unsorted.pop(); node !== undefined; node = this.unsorted.pop()) {
+      node.isUnsorted = false;
+      super.refresh(node);
+    }
+  }
+}
+
+/** What is known about the nodes as they would be without allocations. */
+export interface EmptyCluster {
+  /** Copies of the nodes; null until the planner needs them. */
+  nodes: NodePool | null;
+  /** By kind of demand: whether it may fit, and the nodes that could take a member. */
+  readonly verdicts: Map<string, boolean>;
+  readonly eligible: Map<string, ReadonlySet<NodeEntry>>;
+}

@@ -1,0 +1,45 @@
+import { fairShare, type QuotaAmounts } from "../../model/resources/share.js";
+import type { PartitionEntry, QueueEntry } from "../entries.js";
+import { hasWeightedChildren, weightedShare } from "./weighted-share.js";
+
+/** Recomputes every queue's fair base. Root's is the cluster's capacity. Source: Q-100. */
+export function refreshFairBase(partition: PartitionEntry): void {
+  const cluster = partition.total.map((amount) => (amount === 0 ? undefined : amount));
+  spread(partition.root, cluster.some((amount) => amount !== undefined) ? cluster : null);
+}
+
+/** Recomputes the fair bases of one subtree. */
+export function refreshQueueBase(queue: QueueEntry): void {
+  spread(queue, withOwn(queue.parent?.fairMax ?? null, queue.max));
+}
+
+/** Recomputes a queue's share after its usage changed. Source: Q-26. */
+export function refreshShare(queue: QueueEntry): void {
+  queue.share = queue.parent?.sharesByWeight
+    ? weightedShare(queue)
+    : fairShare(queue.allocated, queue.guaranteed, queue.fairMax);
+  queue.parent?.waiting.note(queue);
+}
+
+/** Switches the order of siblings if an added or removed queue is the only one with a weight. */
+export function refreshWeighting({ parent, settings }: QueueEntry): void {
+  if (parent === null || settings.fairShareWeight === undefined) return;
+  if (parent.sharesByWeight !== hasWeightedChildren(parent)) spread(parent, parent.fairMax);
+}
+
+function spread(queue: QueueEntry, base: QuotaAmounts | null): void {
+  queue.fairMax = base;
+  queue.sharesByWeight = hasWeightedChildren(queue);
+  refreshShare(queue);
+  for (const child of queue.children) spread(child, withOwn(base, child.max));
+}
+
+/** The parent's base, overridden by the queue's own maximums. A null base stays null. */
+function withOwn(base: QuotaAmounts | null, own: QuotaAmounts | null): QuotaAmounts | null {
+  if (base === null || own === null) return base;
+  const merged = [...base];
+  own.forEach((maximum, type) => {
+    if (maximum !== undefined) merged[type] = maximum;
+  });
+  return merged;
+}

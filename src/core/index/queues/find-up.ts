@@ -1,0 +1,27 @@
+import type { QueueEntry } from "../entries.js";
+
+/** The nearest queue, from this one up to root, that passes a test. */
+export function findUp(
+  lowest: QueueEntry,
+  isTrue: (queue: QueueEntry) => boolean,
+): QueueEntry | undefined {
+  for (let queue: QueueEntry | null = lowest; queue !== null; queue = queue.parent) {
+    if (isTrue(queue)) return queue;
+  }
+  return undefined;
+}
+
+/** The nearest stopped queue, from this one up to root. Source: Q-72. */
+export function findStopped(leaf: QueueEntry): QueueEntry | undefined {
+  return findUp(leaf, ({ state }) => state === "Stopped");
+}
+
+/** This queue and its ancestors, nearest first. */
+export function queuesUp(lowest: QueueEntry): QueueEntry[] {
+  const queues: QueueEntry[] = [];
+  findUp(lowest, (queue) => {
+    queues.push(queue);
+    return false;
+  });
+  return queues;
+}

@@ -1,0 +1,148 @@
+import { ascending, type Order } from "../../base/order.js";
+import type { Amounts } from "../../model/resources/amounts.js";
+import { wantsMore } from "../../policy/queue-order/queue-order.js";
+import { Cursor } from "../collections/cursor.js";
+import { OrderedList } from "../collections/ordered.js";
+
+/** Siblings that differ only by name. */
+export interface Peers<Q> {
+  readonly pending: Amounts;
+  /** Ascending by path; never empty. */
+  readonly queues: Iterable<Q> & { readonly first: Q | undefined };
+}
+
+/**
+ * The first queue by name whose pending resources no other dominates. Source: Q-141.
+ *
+ * @param tied  in `pendingOrder`, with distinct pending resources
+ * @returns undefined only for an empty list
+ */
+export function firstOfTied<Q extends { readonly path: string }>(
+  tied: Iterable<Peers<Q>>,
+): Q | undefined {
+  const unbeaten: Amounts[] = [];
+  let first: Q | undefined;
+  for (const { pending, queues } of tied) {
+    if (isBeaten(pending, unbeaten)) continue;
+    unbeaten.push(pending);
+    const queue = queues.first;
+    if (first === undefined || (queue !== undefined && queue.path < first.path)) first = queue;
+  }
+  return first;
+}
+
+function isBeaten(pending: Amounts, unbeaten: readonly Amounts[]): boolean {
+  for (const other of unbeaten) if (wantsMore(other, pending)) return true;
+  return false;
+}
+
+/**
+ * Repeatedly yields the first queue by name whose pending resources no remaining one dominates.
+ * Source: Q-141.
+ *
+ * @param tied  in `pendingOrder`, with distinct pending resources
+ */
+export function* tiesInOrder<Q extends { readonly path: string }>(
+  tied: readonly Peers<Q>[],
+): Generator<Q> {
+  const [only, other] = tied;
+  if (only !== undefined && other === undefined) {
+    yield* only.queues;
+    return;
+  }
+  const leaders = new Leaders(tied);
+  const open = new OrderedList<PeersCursor<Q>>(byPath);
+  for (const index of leaders.free) openAt(open, tied, index);
+  for (let head = open.first; head?.item !== undefined; head = open.first) {
+    yield head.item;
+    open.remove(head);
+    head.step();
+    if (head.item !== undefined) open.insert(head);
+    else for (const index of leaders.leave(head.index)) openAt(open, tied, index);
+  }
+}
+
+function openAt<Q extends { readonly path: string }>(
+  open: OrderedList<PeersCursor<Q>>,
+  tied: readonly Peers<Q>[],
+  index: number,
+): void {
+  const peers = tied[index];
+  if (peers !== undefined) open.insert(new PeersCursor(index, peers.queues));
+}
+
+/** A cursor over peers, with their index among the tied queues. */
+class PeersCursor<Q> extends Cursor<Q> {
+  constructor(
+    readonly index: number,
+    queues: Iterable<Q>,
+  ) {
+    super(queues);
+  }
+}
+
+const byPath: Order<PeersCursor<{ readonly path: string }>> = ascending(
+  (head) => head.item?.path ?? "",
+);
+
+const none = -1;
+
+/**
+ * Tracks dominance among tied queues. Each follows one remaining queue that dominates it, its
+ * leader. When a leader is removed, its followers search the earlier queues for another.
+ */
+class Leaders {
+  /** The queues that are initially undominated. */
+  readonly free: number[] = [];
+  private readonly gone = new Set<number>();
+  private readonly firstFollower: number[] = [];
+  private readonly nextFollower: number[] = [];
+
+  constructor(private readonly tied: readonly { readonly pending: Amounts }[]) {
+    const most: number[] = [];
+    tied.forEach(({ pending }, index) => {
+      this.firstFollower.push(none);
+      this.nextFollower.push(none);
+      // A queue that sets a new maximum of some type is undominated.
+      if (raises(most, pending) || !this.follow(index, index - 1)) this.free.push(index);
+    });
+  }
+
+  /** Removes a queue and returns those that become undominated. */
+  leave(index: number): number[] {
+    const freed: number[] = [];
+    this.gone.add(index);
+    let follower = this.firstFollower[index] ?? none;
+    while (follower !== none) {
+      const next = this.nextFollower[follower] ?? none;
+      if (!this.follow(follower, index - 1)) freed.push(follower);
+      follower = next;
+    }
+    return freed;
+  }
+
+  /** Finds a leader at `from` or before; false where there is none. */
+  private follow(index: number, from: number): boolean {
+    const pending = this.tied[index]?.pending ?? [];
+    for (let leader = from; leader >= 0; leader--) {
+      if (this.gone.has(leader) || !wantsMore(this.tied[leader]?.pending ?? [], pending)) continue;
+      this.nextFollower[index] = this.firstFollower[leader] ?? none;
+      this.firstFollower[leader] = index;
+      return true;
+    }
+    return false;
+  }
+}
+
+/** Updates the running maxima and returns whether any rose. */
+function raises(most: number[], pending: Amounts): boolean {
+  let raised = false;
+  for (let type = 0; type < pending.length; type++) {
+    const amount = pending[type] ?? 0;
+    if (amount <= (most[type] ?? 0)) continue;
+    while (most.length < type) most.push(0);
+    most[type] = amount;
+    raised = true;
+  }
+  return raised;
+}

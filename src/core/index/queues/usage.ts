@@ -1,0 +1,120 @@
+import type { AccountName } from "../../model/queue/account-name.js";
+import {
+  chargedGroup,
+  type FindLimit,
+  findGroupLimit,
+  findUserLimit,
+  type Limit,
+} from "../../model/queue/limit.js";
+import { usageKey } from "../../model/queue/usage.js";
+import type { TypeNames } from "../../model/resources/amounts.js";
+import type { ApplicationEntry, PartitionEntry, QuotaScope, UsageEntry } from "../entries.js";
+import { quotaAmountsOf } from "../new-entries.js";
+import { noReservations } from "../reservations/reservations.js";
+import { queuesUp } from "./find-up.js";
+
+/** Charges an application to its queues and to its user there. Source: Q-187. */
+export function chargeUser(names: TypeNames, app: ApplicationEntry): void {
+  app.scopes = queuesUp(app.queue);
+  charge(names, app, "user", app.submission.user);
+}
+
+/** Charges an application that has nothing placed yet to a group too; null: to none. */
+export function chargeGroup(names: TypeNames, app: ApplicationEntry, group: string | null): void {
+  app.life.group = group;
+  if (group === null) return;
+  charge(names, app, "group", group);
+  noteLink(app, group, "set");
+}
+
+function noteLink(
+  { partition, submission }: ApplicationEntry,
+  group: string,
+  change: "set" | "remove",
+) {
+  partition.note?.({
+    kind: "group",
+    change,
+    detail: "UG_APP_LINK",
+    objectID: group,
+    referenceID: submission.id,
+  });
+}
+
+/** The group to charge, by the limits on an application's path. Source: Q-196. */
+export function groupFor({ queue, submission }: ApplicationEntry): string | null {
+  const levels = queuesUp(queue).map(({ settings }) => settings.limits);
+  return chargedGroup(levels, submission.groups);
+}
+
+/** Detaches an application without allocations from its quota scopes. Source: Q-203. */
+export function discharge(app: ApplicationEntry): void {
+  const { partition, usages, life } = app;
+  for (const usage of usages) {
+    usage.applicationCount -= 1;
+    if (usage.applicationCount === 0) usagesOf(partition, usage.kind).delete(usage.key);
+  }
+  if (life.group !== null) noteLink(app, life.group, "remove");
+}
+
+/** A partition's user or group usage entries, by key. */
+function usagesOf({ users, groups }: PartitionEntry, kind: UsageEntry["kind"]) {
+  return kind === "user" ? users : groups;
+}
+
+function charge(
+  names: TypeNames,
+  app: ApplicationEntry,
+  kind: UsageEntry["kind"],
+  name: string,
+): void {
+  const known = usagesOf(app.partition, kind);
+  const find: FindLimit = kind === "user" ? findUserLimit : findGroupLimit;
+  const joined = queuesUp(app.queue).map(({ path, settings }) => {
+    const key = usageKey(name, path);
+    const usage =
+      known.get(key) ?? newUsage(names, { kind, key, name, path }, find(settings.limits, name));
+    known.set(key, usage);
+    usage.applicationCount += 1;
+    return usage;
+  });
+  app.usages = [...app.usages, ...joined];
+  // Root stays last, so a shortage there means that more nodes would help.
+  app.scopes = [...app.scopes.slice(0, -1), ...joined, ...app.scopes.slice(-1)];
+  app.limitKey = app.usages.filter(isBounded).map(nameOf).join(" ");
+}
+
+const isBounded = ({ max, maxApplications }: UsageEntry) => max !== null || maxApplications > 0;
+const nameOf = ({ kind, key }: UsageEntry) => `${kind} ${key}`;
+
+function newUsage(
+  names: TypeNames,
+  { kind, key, name, path }: Pick<UsageEntry, "kind" | "key" | "name" | "path">,
+  limit: Limit | undefined,
+): UsageEntry {
+  const max = limit?.maxResources ?? null;
+  return {
+    kind,
+    key,
+    name,
+    path,
+    max: quotaAmountsOf(names, max === null ? null : { max }),
+    isCluster: false,
+    maxApplications: limit?.maxApplications ?? 0,
+    allocated: [],
+    gangReserved: [],
+    slotsTaken: 0,
+    nominated: [],
+    reservations: noReservations,
+    starting: 0,
+    waitLists: new Map(),
+    applicationCount: 0,
+    isDirty: false,
+  };
+}
+
+/** The public name of a quota scope. */
+export function accountName(scope: QuotaScope): AccountName {
+  const { kind, path } = scope;
+  return Object.freeze({ kind, path, name: "name" in scope ? String(scope.name) : null });
+}

@@ -1,0 +1,136 @@
+import { ascending, type Order } from "../../base/order.js";
+import type { QueueState } from "../../model/queue/queue-state.js";
+import type { Amounts } from "../../model/resources/amounts.js";
+import {
+  pendingOrder,
+  type QueueStanding,
+  queueOrder,
+} from "../../policy/queue-order/queue-order.js";
+import { OrderedList } from "../collections/ordered.js";
+import { firstOfTied, type Peers, tiesInOrder } from "./ties.js";
+
+/** The queue fields that determine its order among siblings. */
+export interface WaitingQueue extends QueueStanding {
+  readonly path: string;
+  readonly state: QueueState;
+  /** How many asks are pending below. */
+  readonly pendingCount: number;
+}
+
+/** Siblings that had equal keys when they were indexed. */
+interface IndexedPeers<Q> extends Peers<Q> {
+  priority: number;
+  share: number;
+  pending: Amounts;
+  readonly queues: OrderedList<Q>;
+}
+
+/**
+ * A parent's children with pending asks, in scheduling order. Call `note` when a child's key
+ * changes. Reindexing is deferred to the next iteration, so repeated changes cost one update.
+ * Source: Q-138 to Q-142.
+ */
+export class WaitingQueues<Q extends WaitingQueue> {
+  /** The children that await reindexing. */
+  private readonly moved = new Set<Q>();
+  private readonly peersOf = new Map<Q, IndexedPeers<Q>>();
+  private readonly firstKeys: Order<QueueStanding>;
+  private readonly keys: Order<QueueStanding>;
+  private readonly indexed: OrderedList<IndexedPeers<Q>, QueueStanding>;
+
+  constructor(parent: { readonly prioritySort: boolean }) {
+    this.firstKeys = queueOrder(parent);
+    this.keys = (a, b) => this.firstKeys(a, b) || pendingOrder(a, b);
+    this.indexed = new OrderedList(this.keys);
+  }
+
+  /** Marks a child for reindexing. */
+  note(queue: Q): void {
+    this.moved.add(queue);
+  }
+
+  /** Drops a deleted child at once, since the next iteration may be far off. */
+  forget(queue: Q): void {
+    this.moved.delete(queue);
+    this.takeOut(queue, this.peersOf.get(queue));
+  }
+
+  /** The children in order. No key may change during the iteration. */
+  *[Symbol.iterator](): IterableIterator<Q> {
+    this.reindexMarked();
+    const first = firstOfTied(this.firstTied());
+    if (first === undefined) return;
+    yield first;
+    for (const queue of this.all()) if (queue !== first) yield queue;
+  }
+
+  /** The leading children that tie in the first two keys. */
+  private *firstTied(): Generator<IndexedPeers<Q>> {
+    const head = this.indexed.first;
+    for (const peers of this.indexed) {
+      if (head !== undefined && this.firstKeys(head, peers) !== 0) return;
+      yield peers;
+    }
+  }
+
+  private *all(): Generator<Q> {
+    let tied: IndexedPeers<Q>[] = [];
+    for (const peers of this.indexed) {
+      const [head] = tied;
+      if (head !== undefined && this.firstKeys(head, peers) !== 0) {
+        yield* tiesInOrder(tied);
+        tied = [];
+      }
+      tied.push(peers);
+    }
+    yield* tiesInOrder(tied);
+  }
+
+  private reindexMarked(): void {
+    for (const queue of this.moved) {
+      const peers = this.peersOf.get(queue);
+      if (!isCandidate(queue)) this.takeOut(queue, peers);
+      else if (peers === undefined) this.putIn(queue);
+      else if (this.keys(peers, queue) !== 0) this.move(queue, peers);
+    }
+    this.moved.clear();
+  }
+
+  private takeOut(queue: Q, peers: IndexedPeers<Q> | undefined): void {
+    if (peers === undefined) return;
+    peers.queues.remove(queue);
+    this.peersOf.delete(queue);
+    if (peers.queues.size === 0) this.indexed.remove(peers);
+  }
+
+  private putIn(queue: Q): void {
+    const { priority, share, pending } = queue;
+    const known = this.indexed.find(queue);
+    const queues = known?.queues ?? new OrderedList<Q>(byPath);
+    const peers = known ?? { priority, share, pending: [...pending], queues };
+    if (known === undefined) this.indexed.insert(peers);
+    queues.insert(queue);
+    this.peersOf.set(queue, peers);
+  }
+
+  /** A child without peers before and after reuses its entry. */
+  private move(queue: Q, peers: IndexedPeers<Q>): void {
+    if (peers.queues.size > 1 || this.indexed.find(queue) !== undefined) {
+      this.takeOut(queue, peers);
+      this.putIn(queue);
+      return;
+    }
+    this.indexed.remove(peers);
+    peers.priority = queue.priority;
+    peers.share = queue.share;
+    peers.pending = [...queue.pending];
+    this.indexed.insert(peers);
+  }
+}
+
+/** Source: Q-87, Q-138. */
+function isCandidate({ state, pendingCount }: WaitingQueue): boolean {
+  return state !== "Stopped" && pendingCount > 0;
+}
+
+const byPath: Order<WaitingQueue> = ascending((queue) => queue.path);

@@ -1,0 +1,132 @@
+import { type Amounts, isEmpty } from "../../model/resources/amounts.js";
+import { fairShare } from "../../model/resources/share.js";
+import { fillLevel } from "../../policy/queue-order/fill-level.js";
+import type { QueueEntry } from "../entries.js";
+
+/** Shares that differ by less than this are equal. */
+export const tolerance = 1e-12;
+
+/** How much more a past deviation counts than current usage; it divides a lasting error. */
+const deviationFactor = 1000;
+
+/**
+ * How much more past usage counts than current usage: the half-life in hours, from 1 to 50. Running
+ * work so counts for over an hour ahead, which a reservation needs: it is made before that ends.
+ */
+function pastUsageFactor(halfLifeMs: number): number {
+  return Math.max(1, Math.min(50, halfLifeMs / 3_600_000));
+}
+
+/** Whether the children of a queue are ordered by weight rather than as in YuniKorn. */
+export function hasWeightedChildren({ settings, children }: QueueEntry): boolean {
+  if (settings.kind === "leaf") return false;
+  return (
+    settings.reclaimsFairShare === true ||
+    settings.fairShareHalfLifeMs !== undefined ||
+    children.some((child) => child.settings.fairShareWeight !== undefined)
+  );
+}
+
+/** The weight of a queue among weighted siblings. */
+export function weightOf({ settings }: QueueEntry): number {
+  return settings.fairShareWeight ?? 1;
+}
+
+/**
+ * The sort key of a queue among weighted siblings. Below 1 it is the used fraction of the
+ * guarantee; from 1 up it grows with the usage beyond the guarantee. Source: B-34, B-35.
+ */
+export function weightedShare(queue: QueueEntry): number {
+  const { allocated, reclaiming } = queue;
+  // Preemptors count from their nomination, or one queue would take every turn until they start.
+  const held = isEmpty(reclaiming)
+    ? allocated
+    : (queue.fairMax ?? []).map((_, type) => (allocated[type] ?? 0) + (reclaiming[type] ?? 0));
+  const used = fairShare(held, queue.guaranteed, null);
+  if (used < 1 && wantsGuaranteedType(queue)) return used;
+  return 1 + usagePerWeight(queue, borrowedShare(queue, held));
+}
+
+/** A borrowed share plus the charge for the queue's history, per unit of weight. */
+export function usagePerWeight(queue: QueueEntry, borrowed: number): number {
+  // The tolerance puts the greater weight first among queues that borrow nothing.
+  return (borrowed + historyCharge(queue) + tolerance) / weightOf(queue);
+}
+
+/**
+ * With a half-life, all past usage is charged. Without one, only usage above the fair share is, and
+ * for less than one job: enough for queues to take turns where jobs cannot be divided by weight.
+ */
+function historyCharge({ parent, path, pending, pendingJobs }: QueueEntry): number {
+  const average = parent?.usageHistory?.averageOf(path) ?? 0;
+  if (parent === null || average <= 0) return 0;
+  const { fairShareHalfLifeMs: halfLifeMs } = parent.settings;
+  if (halfLifeMs !== undefined) return average * pastUsageFactor(halfLifeMs);
+  const charge = average * deviationFactor;
+  const job = fairShare(pending, null, parent.fairMax) / Math.max(1, pendingJobs);
+  // Approaches `job` without reaching it, so that different charges stay different.
+  return (charge * job) / (charge + job);
+}
+
+/** What each child would borrow if all that is borrowed now were divided by weight and demand. */
+export function listFairParts(
+  { children }: QueueEntry,
+  shareOf = (child: QueueEntry): number => borrowedShare(child, child.allocated),
+): number[] {
+  let borrowed = 0;
+  const demands = children.map((child) => {
+    const held = shareOf(child);
+    borrowed += held;
+    const wanted = child.pendingCount === 0 ? [] : cappedDemand(child);
+    return { weight: weightOf(child), demand: Math.max(held, borrowedShare(child, wanted)) };
+  });
+  const level = fillLevel(borrowed, demands);
+  return demands.map(({ weight, demand }) => Math.min(demand, weight * level));
+}
+
+/**
+ * How far `held` exceeds the guarantee of a queue, as the dominant share of its parent's capacity.
+ * A guarantee covers the types that it does not name in proportion: using guaranteed GPUs that are
+ * a quarter of the capacity also covers a quarter of the CPUs.
+ */
+export function borrowedShare({ guaranteed, parent }: QueueEntry, held: Amounts): number {
+  let borrowed = 0;
+  let covered = 0;
+  let unnamed = 0;
+  for (let type = 0; type < held.length; type++) {
+    const capacity = parent?.fairMax?.[type] ?? 0;
+    if (capacity <= 0) continue;
+    const amount = held[type] ?? 0;
+    const guarantee = guaranteed?.[type];
+    if (guarantee === undefined) unnamed = Math.max(unnamed, amount / capacity);
+    else {
+      borrowed = Math.max(borrowed, (amount - guarantee) / capacity);
+      covered = Math.max(covered, Math.min(amount, guarantee) / capacity);
+    }
+  }
+  return Math.max(borrowed, unnamed - covered);
+}
+
+/** An unused GPU guarantee gives no precedence to a queue that only waits for CPUs. */
+function wantsGuaranteedType({ guaranteed, pending, pendingCount }: QueueEntry): boolean {
+  if (guaranteed === null) return false;
+  return (
+    pendingCount === 0 || pending.some((amount, type) => amount > 0 && (guaranteed[type] ?? 0) > 0)
+  );
+}
+
+/** What a queue holds or waits for. A maximum on one type limits the other types in proportion. */
+export function cappedDemand({ children, allocated, pending, max }: QueueEntry): Amounts {
+  const parts = children.length === 0 ? [allocated, pending] : children.map(cappedDemand);
+  const wanted: Amounts = [];
+  for (const part of parts)
+    for (const [type, amount] of part.entries()) wanted[type] = (wanted[type] ?? 0) + amount;
+  if (max === null) return wanted;
+  const held = (type: number): number => allocated[type] ?? 0;
+  let fraction = 1;
+  wanted.forEach((amount, type) => {
+    const headroom = Math.max(0, (max[type] ?? amount) - held(type));
+    if (amount > held(type)) fraction = Math.min(fraction, headroom / (amount - held(type)));
+  });
+  return wanted.map((amount, type) => held(type) + fraction * (amount - held(type)));
+}

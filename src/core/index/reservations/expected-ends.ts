@@ -1,0 +1,144 @@
+import type { Order } from "../../base/order.js";
+import type { Millis } from "../../base/time.js";
+import type { Horizon } from "../../model/partition/reservation.js";
+import { isLive } from "../asks/gang-state.js";
+import { merged } from "../collections/merged.js";
+import { OrderedList } from "../collections/ordered.js";
+import type { MemberEntry, NodeEntry } from "../entries.js";
+
+/** An allocation and the time at which it is expected to end. */
+export interface ExpectedEnd {
+  readonly at: Millis;
+  readonly order: number;
+  readonly member: MemberEntry;
+}
+
+type EndKey = Pick<ExpectedEnd, "at" | "order">;
+type EndList = OrderedList<ExpectedEnd, EndKey>;
+
+const byTime: Order<EndKey> = (a, b) => a.at - b.at || a.order - b.order;
+
+const never = Number.POSITIVE_INFINITY;
+const shortestOverrunMs = 60_000;
+
+/** Whether the shim should long have confirmed the release of an allocation. Source: B-13. */
+export function isOverdue({ app, releasedAt }: MemberEntry, now: Millis): boolean {
+  return (
+    releasedAt !== null && now - releasedAt > app.partition.profile.timing.reservationWaitTimeout
+  );
+}
+
+/**
+ * When an allocation is expected to end, never in the past; infinite: it is not waited for. One
+ * that is past its limit is expected to overrun by as much again. Source: B-24, B-30, B-31.
+ */
+export function expectedEndOf(
+  member: MemberEntry,
+  { plannedAt, timeoutMs, limitsOnly }: Horizon,
+): Millis {
+  const { placedAt, released } = member;
+  if (released !== null && released !== "PLACEHOLDER_REPLACED")
+    return isOverdue(member, plannedAt) ? never : plannedAt;
+  const { runTimeLimitMs, predictedRunTimeMs } = member.app.submission;
+  if (runTimeLimitMs !== undefined) {
+    const overrunMs = plannedAt - placedAt - runTimeLimitMs;
+    if (overrunMs <= 0) return placedAt + runTimeLimitMs;
+    return overrunMs < timeoutMs ? plannedAt + Math.max(shortestOverrunMs, overrunMs) : never;
+  }
+  if (limitsOnly) return never;
+  if (predictedRunTimeMs !== undefined && placedAt + predictedRunTimeMs >= plannedAt)
+    return placedAt + predictedRunTimeMs;
+  return placedAt + timeoutMs > plannedAt ? placedAt + timeoutMs : never;
+}
+
+/** The allocations of a partition by expected end. They are sorted from the first use on. */
+export class ExpectedEnds {
+  /** Allocations whose release was requested and is not confirmed yet. */
+  readonly releasing = new Set<MemberEntry>();
+  /** How many live allocations have a declared limit. */
+  limitedCount = 0;
+  private isSorted = false;
+  private readonly byLimit: EndList = new OrderedList(byTime);
+  /** These two hold the allocations without a limit. */
+  private readonly byPrediction: EndList = new OrderedList(byTime);
+  private readonly byStart: EndList = new OrderedList(byTime);
+
+  constructor(private readonly nodes: ReadonlyMap<string, NodeEntry>) {}
+
+  /** Counts an allocation in or out. */
+  count(member: MemberEntry, one: 1 | -1): void {
+    if (!isLive(member)) {
+      if (one > 0) this.releasing.add(member);
+      else this.releasing.delete(member);
+      return;
+    }
+    if (member.app.submission.runTimeLimitMs !== undefined) this.limitedCount += one;
+    if (this.isSorted) this.list(member, one > 0 ? "insert" : "remove");
+  }
+
+  /** The allocations that are waited for, the earliest end first. */
+  *inOrder(horizon: Horizon): Generator<ExpectedEnd> {
+    this.sort();
+    const from = { at: horizon.plannedAt, order: 0 };
+    const lists: Iterable<ExpectedEnd>[] = [this.byLimit.from(from)];
+    const late = this.listLate(horizon);
+    if (late.length > 0) lists.push(late);
+    if (this.byStart.size > 0 && !horizon.limitsOnly)
+      lists.push(this.byPrediction.from(from), this.byTimeout(horizon));
+    let last: MemberEntry | undefined;
+    for (const end of merged(lists, byTime)) {
+      if (end.member === last || expectedEndOf(end.member, horizon) !== end.at) continue;
+      last = end.member;
+      yield end;
+    }
+  }
+
+  /** Whether a matching allocation has passed its limit or prediction from `since` until `now`. */
+  hasOverrun(since: Millis, now: Millis, matches: (member: MemberEntry) => boolean): boolean {
+    this.sort();
+    for (const list of [this.byLimit, this.byPrediction]) {
+      if ((list.first?.at ?? now) >= now) continue;
+      for (const { at, member } of list.from({ at: since, order: 0 })) {
+        if (at >= now) break;
+        if (matches(member)) return true;
+      }
+    }
+    return false;
+  }
+
+  /** Those that are being released or are past their limit. */
+  private listLate(horizon: Horizon): ExpectedEnd[] {
+    const late = [...this.releasing];
+    for (const { at, member } of this.byLimit) {
+      if (at >= horizon.plannedAt) break;
+      late.push(member);
+    }
+    return late
+      .map((member) => ({ at: expectedEndOf(member, horizon), order: member.order, member }))
+      .filter(({ at }) => at !== never)
+      .sort(byTime);
+  }
+
+  private *byTimeout({ plannedAt, timeoutMs }: Horizon): Generator<ExpectedEnd> {
+    for (const { at, order, member } of this.byStart.from({ at: plannedAt - timeoutMs, order: 0 }))
+      yield { at: at + timeoutMs, order, member };
+  }
+
+  private sort(): void {
+    if (this.isSorted) return;
+    this.isSorted = true;
+    for (const { members } of this.nodes.values()) {
+      for (const member of members) if (isLive(member)) this.list(member, "insert");
+    }
+  }
+
+  private list(member: MemberEntry, change: "insert" | "remove"): void {
+    const { placedAt, order } = member;
+    const { runTimeLimitMs, predictedRunTimeMs } = member.app.submission;
+    if (runTimeLimitMs !== undefined)
+      return this.byLimit[change]({ at: placedAt + runTimeLimitMs, order, member });
+    this.byStart[change]({ at: placedAt, order, member });
+    if (predictedRunTimeMs !== undefined)
+      this.byPrediction[change]({ at: placedAt + predictedRunTimeMs, order, member });
+  }
+}

@@ -1,0 +1,47 @@
+import type { ApplicationRank } from "../../policy/application-order.js";
+import { OrderedList } from "../collections/ordered.js";
+import type { ApplicationEntry, PartitionEntry, QueueEntry } from "../entries.js";
+import { findStopped } from "../queues/find-up.js";
+
+/** An application that may get a reservation, under the rank that it was listed with. */
+export interface HolderCandidate {
+  readonly app: ApplicationEntry;
+  readonly rank: ApplicationRank;
+}
+
+/** Candidates in the order of their leaf. */
+export type HolderCandidates = OrderedList<HolderCandidate, Pick<HolderCandidate, "rank">>;
+
+/** The applications of a leaf that may get a reservation. The list is built on first use. */
+export function candidatesOf(leaf: QueueEntry): HolderCandidates {
+  if (leaf.candidates !== null) return leaf.candidates;
+  leaf.candidates = new OrderedList((a, b) => leaf.rankOrder(a.rank, b.rank));
+  for (const app of leaf.applications) listCandidate(app);
+  return leaf.candidates;
+}
+
+/** Updates the entry of an application. Without backfill, only starving gangs are listed. */
+export function listCandidate(app: ApplicationEntry): void {
+  const { candidates } = app.queue;
+  if (candidates === null) return;
+  const rank = app.partition.choices.backfill || app.life.impatientSince !== null ? app.rank : null;
+  if (rank === (app.candidate?.rank ?? null)) return;
+  if (app.candidate !== null) candidates.remove(app.candidate);
+  app.candidate = rank === null ? null : { app, rank };
+  if (app.candidate !== null) candidates.insert(app.candidate);
+}
+
+/** The gangs whose replacements come before other work: by priority, then age. Source: B-05. */
+export function gangsUnderRepair({ gangs }: PartitionEntry): ApplicationEntry[] {
+  if (gangs.degraded.size === 0) return [];
+  return [...gangs.degraded]
+    .filter(
+      ({ gangState, queue, pendingCount }) =>
+        pendingCount > 0 && gangState?.isUnderRepair && findStopped(queue) === undefined,
+    )
+    .sort(
+      (a, b) =>
+        b.priorities.highest - a.priorities.highest ||
+        a.submission.sequence - b.submission.sequence,
+    );
+}

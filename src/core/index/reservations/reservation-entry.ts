@@ -1,0 +1,116 @@
+import { must } from "../../base/fail.js";
+import type { Millis } from "../../base/time.js";
+import type { Reservation } from "../../model/partition/reservation.js";
+import type { AccountName } from "../../model/queue/account-name.js";
+import {
+  type Amounts,
+  addTo,
+  amountIn,
+  type Sum,
+  type TypeNames,
+  takeFrom,
+} from "../../model/resources/amounts.js";
+import { noResources } from "../../model/resources/resources.js";
+import type { Demand } from "../asks/demand.js";
+import { freeOn, headroomAt } from "../capacity.js";
+import type { ApplicationEntry, NodeEntry, QuotaScope } from "../entries.js";
+import { slotsIn } from "../nodes/node-pool.js";
+import { expectedEndOf } from "./expected-ends.js";
+
+/** A reservation linked to its holder, with the capacity that is left at its start time. */
+export class ReservationEntry {
+  /** Where it holds headroom, with root if it holds nodes; and where it holds a slot. */
+  readonly scopes: readonly QuotaScope[];
+  readonly slotScopes: readonly QuotaScope[];
+  /** What the holder needs on each provisional node. */
+  readonly nodes = new Map<NodeEntry, Sum>();
+  /** Minus infinity where it is unknown, so that nothing is expected to end in time. */
+  readonly startAt: Millis;
+  /** Its position among the reservations of the partition, the oldest lowest. */
+  seniority = 0;
+  /** By quota scope, what is expected to be released by `startAt`. Summed on first use. */
+  private released: Map<QuotaScope, Amounts> | null = null;
+
+  constructor(
+    names: TypeNames,
+    public demand: Demand,
+    public row: Reservation,
+  ) {
+    const { scopes, partition } = demand.app;
+    const resolve = (listed: readonly AccountName[]): QuotaScope[] =>
+      scopes.filter((scope) =>
+        listed.some(({ kind, path }) => kind === scope.kind && path === scope.path),
+      );
+    this.scopes =
+      row.nodes.length > 0 ? [...resolve(row.accounts), partition.root] : resolve(row.accounts);
+    this.slotScopes = resolve(row.places);
+    this.startAt = row.startAt ?? Number.NEGATIVE_INFINITY;
+    let size = demand.first.size;
+    row.nodes.forEach((id, i) => {
+      const amount = row.amounts[i] ?? noResources;
+      if (amount !== size.resources) size = names.sizeOf(amount);
+      this.nodes.set(must(partition.nodes.get(id), "a reserved node exists"), size);
+    });
+  }
+
+  get app(): ApplicationEntry {
+    return this.demand.app;
+  }
+
+  /** Whether a quota scope has `size` to spare at the start time, in the types the holder needs. */
+  hasHeadroomFor(scope: QuotaScope, size: Sum): boolean {
+    const released = this.releasedIn(scope);
+    const { total } = this.demand;
+    return size.types.every((type, i) => {
+      const needed = amountIn(total, type);
+      const gangReserved = scope.isCluster ? 0 : (scope.gangReserved[type] ?? 0);
+      return (
+        needed === 0 ||
+        (size.amounts[i] ?? 0) <=
+          headroomAt(scope, type) - gangReserved + (released[type] ?? 0) - needed
+      );
+    });
+  }
+
+  /** What is free on a node at a time, by default the start time, if nothing more is placed. */
+  freeAt(node: NodeEntry, at: Millis = this.startAt): (type: number) => number {
+    const released: Amounts = [];
+    for (const member of node.members) {
+      if (member.status === "allocated" && expectedEndOf(member, this.row) <= at)
+        addTo(released, member.size);
+    }
+    return (type) => freeOn(node, type) + (released[type] ?? 0);
+  }
+
+  /** How many members of a size can run on a node past the start time, beside the holder. */
+  spareSlotsOn(node: NodeEntry, size: Sum): number {
+    const held = this.nodes.get(node);
+    if (held === undefined) return Number.POSITIVE_INFINITY;
+    if (size.types.some((type) => amountIn(held, type) === node.total[type])) return 0;
+    const free = this.freeAt(node);
+    return slotsIn((type) => free(type) - amountIn(held, type), size);
+  }
+
+  /** Counts an allocation in or out that is expected to end by the start time. */
+  countRelease(scope: QuotaScope, size: Sum, one: 1 | -1): void {
+    const released = this.released?.get(scope);
+    if (released !== undefined) (one > 0 ? addTo : takeFrom)(released, size);
+  }
+
+  /** Drops the sums that are no longer kept up to date. */
+  forgetReleases(): void {
+    this.released = null;
+  }
+
+  private releasedIn(scope: QuotaScope): Amounts {
+    const known = this.released?.get(scope);
+    if (known !== undefined) return known;
+    const released: Amounts = [];
+    for (const { at, member } of this.app.partition.ends.inOrder(this.row)) {
+      if (at > this.startAt) break;
+      if (scope.isCluster || member.app.scopes.includes(scope)) addTo(released, member.size);
+    }
+    this.released = (this.released ?? new Map()).set(scope, released);
+    return released;
+  }
+}

@@ -1,0 +1,109 @@
+import type { Millis } from "../../base/time.js";
+import type { Partition } from "../../model/partition/partition.js";
+import type { Reservation } from "../../model/partition/reservation.js";
+import type { ApplicationRank } from "../../policy/application-order.js";
+import type { ApplicationEntry, QueueEntry } from "../entries.js";
+import type { ReservationEntry } from "./reservation-entry.js";
+
+/** How far the applications of a leaf have been considered for a reservation. */
+export interface LeafScan {
+  /** The first that is still to be considered; null: the first of the leaf. */
+  from: ApplicationRank | null;
+  budget: number;
+  /** The kinds of demand that were denied, and what that cost of the budget. */
+  readonly denied: Map<string, number>;
+}
+
+/** The reservations of a partition, and what is remembered while holders are chosen. */
+export class Reservations {
+  /** Oldest first. */
+  readonly all: ReservationEntry[] = [];
+  staleCount = 0;
+  /** How many gangs have passed their starvation threshold. */
+  starvingGangs = 0;
+  /** No pending ask was created earlier. */
+  oldestAskAt: Millis = Number.POSITIVE_INFINITY;
+  /** Kinds of demand for which no start time was found: by limits alone, and at all. */
+  readonly unplannableByLimits = new Set<string>();
+  readonly unplannable = new Set<string>();
+  /** When the latest of them was tried. */
+  unplannableAt: Millis = 0;
+  /** These three last for one scheduling cycle at most. */
+  readonly scans = new Map<QueueEntry, LeafScan>();
+  isScanOutdated = false;
+  /** Holders that lost their reservation. They displace no other, so passing it on terminates. */
+  readonly displaced = new Set<ApplicationEntry>();
+  private knownRows: Pick<Partition, "gangClaim" | "reservations"> | null = null;
+
+  /** The fields of the partition's row. */
+  get rows(): Pick<Partition, "gangClaim" | "reservations"> {
+    this.knownRows ??= rowsOf(this.all.map(({ row }) => row));
+    return this.knownRows;
+  }
+
+  /** Adds a reservation, or replaces that of the same application in its position. */
+  put(entry: ReservationEntry): void {
+    const old = entry.app.reservation;
+    entry.seniority = old?.seniority ?? (this.all.at(-1)?.seniority ?? 0) + 1;
+    if (old !== null) this.unlink(old);
+    this.all[old === null ? this.all.length : this.all.indexOf(old)] = entry;
+    entry.app.reservation = entry;
+    this.staleCount += Number(entry.row.isStale);
+    this.knownRows = null;
+    for (const scope of new Set([...entry.scopes, ...entry.slotScopes])) {
+      scope.reservations = [...scope.reservations, entry].sort((a, b) => a.seniority - b.seniority);
+    }
+  }
+
+  remove(entry: ReservationEntry): void {
+    this.unlink(entry);
+    this.all.splice(this.all.indexOf(entry), 1);
+    this.restartScan();
+  }
+
+  /** Has a reservation planned again before the next placement. */
+  invalidate(entry: ReservationEntry): void {
+    entry.forgetReleases();
+    if (entry.row.isStale) return;
+    entry.row = Object.freeze({ ...entry.row, isStale: true });
+    entry.app.partition.isDirty = true;
+    this.staleCount += 1;
+    this.knownRows = null;
+  }
+
+  /** After a change whose effect on the start times is unknown. */
+  invalidateAll(): void {
+    for (const entry of this.all) this.invalidate(entry);
+    if (this.unplannable.size > 0) this.unplannable.clear();
+    if (this.unplannableByLimits.size > 0) this.unplannableByLimits.clear();
+  }
+
+  restartScan(): void {
+    if (this.scans.size > 0) this.scans.clear();
+    this.isScanOutdated = false;
+  }
+
+  private unlink(entry: ReservationEntry): void {
+    entry.app.reservation = null;
+    this.staleCount -= Number(entry.row.isStale);
+    this.knownRows = null;
+    for (const scope of [...entry.scopes, ...entry.slotScopes])
+      scope.reservations = scope.reservations.filter((other) => other !== entry);
+  }
+}
+
+/** Shared by all quota scopes in which nothing is reserved. */
+export const noReservations: readonly ReservationEntry[] = [];
+
+function rowsOf(rows: readonly Reservation[]): Pick<Partition, "gangClaim" | "reservations"> {
+  if (rows.length === 0) return { gangClaim: null };
+  const reservations = Object.freeze(rows);
+  const gang = rows.find(({ allocationKey }) => allocationKey === null);
+  if (gang === undefined) return { gangClaim: null, reservations };
+  const { applicationID, madeAt, accounts, places } = gang;
+  const nodes = Object.freeze([...gang.nodes].sort());
+  return {
+    gangClaim: Object.freeze({ applicationID, madeAt, accounts, places, nodes }),
+    reservations,
+  };
+}

@@ -1,0 +1,83 @@
+import { ascending, inOrder } from "../../base/order.js";
+import type { Sum } from "../../model/resources/amounts.js";
+import { OrderedList } from "../collections/ordered.js";
+import type { MemberEntry } from "../entries.js";
+
+/** A subject of wait lists: an ask class, or the unstarted gangs of a leaf. */
+export interface Waiter {
+  /** Its wait list entries; empty while it is active. */
+  readonly waitEntries: WaitEntry[];
+  /** Adds it to the active list. */
+  enter(): void;
+}
+
+/** A requeue hint: whether placing a member could unblock the waiter. */
+export type RequeueHint = (placed: MemberEntry) => boolean;
+
+/** The hint that no placement helps. */
+export const neverRequeue: RequeueHint = () => false;
+
+/** A wait list entry: a waiter and the amount that it needs. */
+export interface WaitEntry {
+  readonly waitList: WaitList;
+  readonly waiter: Waiter;
+  readonly need: number;
+  /** For node wait lists: the size that must fit on one node. */
+  readonly size: Sum | null;
+  /** For node filter wait lists: the requeue hint. */
+  readonly requeueHint: RequeueHint;
+  /** The order of arrival; unique within its wait list. */
+  readonly arrival: number;
+}
+
+/**
+ * A wait list of asks blocked on one resource, sorted by the amount they need. A release visits
+ * only those that could now fit. Source: L-03.
+ */
+export class WaitList {
+  private readonly waitEntries = new OrderedList<WaitEntry>(leastNeed);
+  private arrivals = 0;
+
+  /** Adds a waiter. */
+  wait(waiter: Waiter, need: number, size: Sum | null = null, requeueHint = neverRequeue): void {
+    this.arrivals += 1;
+    const entry = { waitList: this, waiter, need, size, requeueHint, arrival: this.arrivals };
+    this.waitEntries.insert(entry);
+    waiter.waitEntries.push(entry);
+  }
+
+  /** Requeues the waiters that need at most the available amount and pass the check. */
+  requeueUpTo(available: number, isEnough: (entry: WaitEntry) => boolean = () => true): void {
+    const { first } = this.waitEntries;
+    if (first === undefined || first.need > available) return;
+    const ready: WaitEntry[] = [];
+    for (const entry of this.waitEntries) {
+      if (entry.need > available) break;
+      if (isEnough(entry)) ready.push(entry);
+    }
+    // A waiter may have several entries in this list.
+    for (const { waiter } of ready) if (waiter.waitEntries.length > 0) requeue(waiter);
+  }
+
+  /** Removes an entry. */
+  leave(entry: WaitEntry): void {
+    this.waitEntries.remove(entry);
+  }
+}
+
+const leastNeed = inOrder<WaitEntry>(
+  ascending((entry) => entry.need),
+  ascending((entry) => entry.arrival),
+);
+
+/** Requeues a waiter. */
+export function requeue(waiter: Waiter): void {
+  leaveWaitLists(waiter);
+  waiter.enter();
+}
+
+/** Removes a waiter from all wait lists. */
+export function leaveWaitLists({ waitEntries }: Waiter): void {
+  for (const entry of waitEntries) entry.waitList.leave(entry);
+  waitEntries.length = 0;
+}

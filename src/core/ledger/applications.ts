@@ -1,0 +1,53 @@
+import type { ApplicationEntry, MemberEntry } from "../index/entries.js";
+import { chargeUser, discharge } from "../index/queues/usage.js";
+import type { TerminationType } from "../model/application/allocation.js";
+import type { TypeNames } from "../model/resources/amounts.js";
+import { noteOfApplication } from "./notes.js";
+
+/** Counts an application among those of its partition, leaf and user. */
+export function registerApplication(names: TypeNames, app: ApplicationEntry): void {
+  app.partition.applications.set(app.submission.id, app);
+  app.queue.applications.add(app);
+  app.partition.requestedTypes.count(app.gang.types, 1);
+  chargeUser(names, app);
+  noteInQueue(app, "add");
+}
+
+/** Undoes `enroll`, and takes the application off its group as well. */
+export function unregisterApplication(app: ApplicationEntry): void {
+  app.partition.applications.delete(app.submission.id);
+  app.queue.applications.delete(app);
+  app.partition.requestedTypes.count(app.gang.types, -1);
+  discharge(app);
+  app.partition.note?.({
+    kind: "application",
+    change: "remove",
+    detail: "DETAILS_NONE",
+    objectID: app.submission.id,
+  });
+  noteInQueue(app, "remove");
+}
+
+function noteInQueue({ partition, queue, submission }: ApplicationEntry, change: "add" | "remove") {
+  partition.note?.({
+    kind: "queue",
+    change,
+    detail: "QUEUE_APP",
+    objectID: queue.path,
+    referenceID: submission.id,
+  });
+}
+
+/** Adds a member to its application. */
+export function joinApplication(member: MemberEntry): void {
+  member.app.members.set(member.shape.key, member);
+  member.app.partition.requestedTypes.count(member.size.types, 1);
+  noteOfApplication(member, "add", "APP_REQUEST");
+}
+
+/** Undoes `joinApplication`. */
+export function leaveApplication(member: MemberEntry, type: TerminationType): void {
+  member.app.members.delete(member.shape.key);
+  member.app.partition.requestedTypes.count(member.size.types, -1);
+  noteOfApplication(member, "remove", type === "TIMEOUT" ? "REQUEST_TIMEOUT" : "REQUEST_CANCEL");
+}

@@ -1,0 +1,98 @@
+import type { ApplicationEvent } from "../contract/event.js";
+import { findUngatedGang } from "../index/asks/eligibility.js";
+import { headroomAt } from "../index/capacity.js";
+import type { MemberEntry, QuotaScope } from "../index/entries.js";
+import { type Amounts, addTo } from "../model/resources/amounts.js";
+import { renderResources } from "../model/resources/resources.js";
+import { noteRequest } from "./notes.js";
+import { lacksSlot } from "./shortages.js";
+import type { View } from "./view.js";
+
+/** One way in which a quota or limit blocks an ask. */
+export interface QuotaBlock {
+  /** Whether it applies to a whole application or to one ask. */
+  readonly of: "application" | "ask";
+  readonly name: string;
+  readonly isBlocked: (ask: MemberEntry) => boolean;
+  /** Emits the blocked or unblocked event. */
+  readonly emit: (view: View, ask: MemberEntry, isBlocked: boolean) => void;
+}
+
+/** A blocked ask and the kind of block. */
+export interface BlockedAsk {
+  readonly block: QuotaBlock;
+  readonly ask: MemberEntry;
+}
+
+type ScopeFilter = (scope: QuotaScope) => boolean;
+
+const isQueue: ScopeFilter = ({ kind }) => kind === "queue";
+const isUserOrGroup: ScopeFilter = ({ kind }) => kind !== "queue";
+
+/** All kinds, in reporting order. */
+export const quotaBlocks: readonly QuotaBlock[] = [
+  blockBySlots("queue places", isQueue, ["APP_CANNOTRUN_QUEUE", "APP_RUNNABLE_QUEUE"]),
+  blockBySlots("quota places", isUserOrGroup, ["APP_CANNOTRUN_QUOTA", "APP_RUNNABLE_QUOTA"]),
+  blockByHeadroom("quota", isUserOrGroup, {
+    held: () => "exceeds the available user quota",
+    free: () => "fits in the available user quota",
+  }),
+  blockByHeadroom("queue", isQueue, {
+    held: (path) => `does not fit in queue '${path}'`,
+    free: (path) => `has become schedulable in queue '${path}'`,
+  }),
+];
+
+/** No application slot is free. Source: C-23. */
+function blockBySlots(
+  name: string,
+  concerns: ScopeFilter,
+  [held, free]: readonly [ApplicationEvent["detail"], ApplicationEvent["detail"]],
+): QuotaBlock {
+  return {
+    of: "application",
+    name,
+    isBlocked: ({ app }) => app.scopes.some((one) => concerns(one) && lacksSlot(app, one)),
+    emit: (_, { app }, isBlocked) => {
+      const detail = isBlocked ? held : free;
+      const objectID = app.submission.id;
+      app.partition.note?.({ kind: "application", change: "none", detail, objectID });
+    },
+  };
+}
+
+/** The ask exceeds the headroom. Source: C-33, C-35. */
+function blockByHeadroom(
+  name: string,
+  concerns: ScopeFilter,
+  words: Readonly<Record<"held" | "free", (path: string) => string>>,
+): QuotaBlock {
+  const headroom = ({ app, shape }: MemberEntry, type: number) =>
+    app.scopes
+      .filter((scope) => concerns(scope) && !(scope.isCluster && shape.requiredNode !== null))
+      .reduce((least, scope) => Math.min(least, headroomAt(scope, type)), Number.POSITIVE_INFINITY);
+  return {
+    of: "ask",
+    name,
+    isBlocked: (ask) => {
+      const { types, amounts } = findUngatedGang(ask)?.total ?? ask.size;
+      return types.some((type, i) => (amounts[i] ?? 0) > headroom(ask, type));
+    },
+    emit: (view, ask, isBlocked) => {
+      const { app, shape } = ask;
+      const text = `Request '${shape.key}' ${words[isBlocked ? "held" : "free"](app.queue.path)}`;
+      if (!isBlocked) return noteRequest(ask, text);
+      const size = findUngatedGang(ask)?.total ?? ask.size;
+      const available: Record<string, number> = Object.create(null);
+      for (const type of size.types) {
+        const left = headroom(ask, type);
+        if (Number.isFinite(left)) available[view.names.nameOf(type)] = left;
+      }
+      const total: Amounts = [];
+      addTo(total, size);
+      const requested = renderResources(view.names.resourcesOf(total));
+      const numbers = `requested ${requested}, available ${renderResources(available)}`;
+      noteRequest(ask, `${text} (${numbers})`);
+    },
+  };
+}

@@ -1,0 +1,26 @@
+import type { Millis } from "../../base/time.js";
+import type { Profile } from "../profile/profile.js";
+import type { Ask } from "./ask.js";
+import type { Claim } from "./claim.js";
+
+/** The fields that determine an ask's reservation deadline. */
+export interface DeadlineInput extends Pick<Ask, "gaveUpAt"> {
+  readonly shape: Pick<Ask["shape"], "createdAt" | "requiredNode">;
+  readonly claim: Pick<Claim, "madeAt" | "kind"> | null;
+}
+
+/**
+ * When a pending ask becomes eligible for a reservation, or its reservation expires. Null: never.
+ * Source: C-54, C-64.
+ */
+export function nextReservationDeadline(
+  { shape, claim, gaveUpAt }: DeadlineInput,
+  { choices, timing }: Profile,
+): Millis | null {
+  // Left over from a profile that reserved whole nodes.
+  if (claim?.kind === "reservation" && !choices.reservesNodes && shape.requiredNode === null)
+    return claim.madeAt;
+  if (claim !== null) return claim.madeAt + timing.reservationWaitTimeout + 1;
+  if (!choices.reservesNodes || shape.requiredNode !== null) return null;
+  return Math.max(shape.createdAt, gaveUpAt ?? 0) + timing.reservationDelay + 1;
+}

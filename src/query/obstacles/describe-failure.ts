@@ -1,0 +1,259 @@
+import { unreachable } from "../../core/base/fail.js";
+import { optional } from "../../core/base/optional.js";
+import { type Failure, isFailure } from "../../core/flow/cycle/failure.js";
+import { tryDemand } from "../../core/flow/cycle/try-demand.js";
+import { tallyRefusals } from "../../core/flow/member/tally-refusals.js";
+import {
+  fitsEmptyCluster,
+  holdsWhenEmpty,
+  isInfeasible,
+} from "../../core/flow/planner/feasibility.js";
+import { type Demand, demandOfAsk, type SlotBound } from "../../core/index/asks/demand.js";
+import { demandOf, eligibilityOf, needsNodesAtOnce } from "../../core/index/asks/eligibility.js";
+import { couldHold, fitsOn, freeOn, maximumOf } from "../../core/index/capacity.js";
+import type { ApplicationEntry, MemberEntry } from "../../core/index/entries.js";
+import { isOpen } from "../../core/index/nodes/node-index.js";
+import { accountName } from "../../core/index/queues/usage.js";
+import { findInfeasibleQuota, type Shortage } from "../../core/ledger/shortages.js";
+import { tentatively } from "../../core/ledger/transaction.js";
+import type { View } from "../../core/ledger/view.js";
+import type { Obstacle } from "../../core/model/obstacle.js";
+import {
+  type Amounts,
+  addTo,
+  amountIn,
+  listOf,
+  type Sum,
+} from "../../core/model/resources/amounts.js";
+import type { Resources } from "../../core/model/resources/resources.js";
+import { describeReserved } from "./reservations.js";
+import { describeDomains, findUnknownLevel } from "./topology.js";
+
+/** Turns a failed scheduling attempt into a pending reason. Source: L-01, L-16. */
+export function describeFailure(view: View, ask: MemberEntry, failure: Failure): Obstacle {
+  const demand = demandFor(ask);
+  const cause = failure.at === "reserved" ? (findUnreservedStop(view, demand) ?? failure) : failure;
+  const permanent = findUnknownLevel(demand) ?? findNever(view, ask, cause);
+  if (permanent !== undefined) return permanent;
+  const lacksNodes = cause.at === "nodes" || cause.at === "order";
+  const reserved = lacksNodes ? describeClaimedNodes(view, ask) : undefined;
+  if (reserved !== undefined) return reserved;
+  if (lacksNodes || cause.at === "host" || isClusterFull(cause)) {
+    const closest = describeDomains(view, demand, false);
+    if (closest !== undefined && (lacksNodes || closest.fits > 0)) return closest;
+  }
+  return describe(view, ask, cause);
+}
+
+/** What would block a demand if there were no reservations. */
+function findUnreservedStop(view: View, demand: Demand): Failure | undefined {
+  const outcome = tryDemand(
+    view,
+    needsNodesAtOnce(demand) ? demand : demandOfAsk(demand.first),
+    [],
+  );
+  return isFailure(outcome) ? outcome : undefined;
+}
+
+function isClusterFull(failure: Failure): boolean {
+  return failure.at === "quota" && failure.scope.isCluster && typeof failure.resource === "number";
+}
+
+function describe(view: View, ask: MemberEntry, failure: Failure): Obstacle {
+  switch (failure.at) {
+    case "quota":
+      return describeShortage(view, ask, failure);
+    case "nodes":
+      return describeNodes(view, ask, failure.size);
+    case "reserved":
+      return describeReserved(view, demandFor(ask), failure);
+    case "victims": {
+      const members = demandFor(ask).asks;
+      const releases = members.reduce((sum, { claim }) => sum + (claim?.releases.length ?? 0), 0);
+      const node = (ask.claim ?? members.find(({ claim }) => claim !== null)?.claim)?.node;
+      return { kind: "room-kept", nodeID: node?.id ?? "", releases };
+    }
+    case "gang":
+      return { kind: "earlier-gang", applicationID: failure.ahead.submission.id };
+    case "unknown-node":
+      return { kind: "unknown-node", nodeID: failure.nodeID };
+    case "order":
+    case "host":
+      if (failure.isExhausted)
+        return { kind: "search-exhausted", members: demandFor(ask).asks.length };
+      return failure.at === "order" ? describeOrder(ask) : describeRefusals(view, ask);
+    default:
+      return unreachable(failure);
+  }
+}
+
+/** The reason that would remain in an idle cluster, if there is one. */
+function findNever(view: View, ask: MemberEntry, failure: Failure): Obstacle | undefined {
+  if (failure.at === "host" || failure.at === "unknown-node") return undefined;
+  if (failure.at === "quota" && typeof failure.resource !== "number") return undefined;
+  const because = demandFor(ask).isGang
+    ? describeInfeasibleGang(view, ask)
+    : isTooLarge(ask, failure)
+      ? describe(view, ask, isOverMaximum(failure) ? failure : { at: "nodes", size: ask.size })
+      : undefined;
+  if (because === undefined) return undefined;
+  const isDueToForeign = !("at" in because) && fitsWithoutForeign(view, demandFor(ask));
+  return {
+    kind: "never",
+    because: Object.freeze(because),
+    ...(isDueToForeign && { isDueToForeign }),
+  };
+}
+
+function fitsWithoutForeign(view: View, demand: Demand): boolean {
+  const { partition } = demand.app;
+  return (
+    partition.foreign.size > 0 &&
+    tentatively(partition, (transaction) => {
+      transaction.set(partition, "emptyCluster", null);
+      for (const { occupied } of new Set(partition.foreign.values()))
+        transaction.charge(occupied, listOf(occupied), -1);
+      return fitsEmptyCluster(view, demand);
+    })
+  );
+}
+
+function describeInfeasibleGang(view: View, ask: MemberEntry): Obstacle | undefined {
+  const demand = demandFor(ask);
+  const shortage = findInfeasibleQuota(demand);
+  if (shortage !== undefined) return describeShortage(view, ask, shortage);
+  if (!isInfeasible(view, demand)) return undefined;
+  const bound = demand.bounds.find(
+    (each) => !holdsWhenEmpty(ask.app.partition.nodes.values(), each),
+  );
+  if (bound !== undefined) return describeNodes(view, ask, bound.size);
+  return describeDomains(view, demand, true) ?? describeOrder(ask);
+}
+
+function isTooLarge({ app, size }: MemberEntry, failure: Failure): boolean {
+  if (failure.at === "quota" && !failure.scope.isCluster) return isOverMaximum(failure);
+  return app.partition.choices.startGate === "fit" && emptyNodesFor(app, size) === 0;
+}
+
+function isOverMaximum(failure: Failure): boolean {
+  return (
+    failure.at === "quota" &&
+    typeof failure.resource === "number" &&
+    failure.need > maximumOf(failure.scope, failure.resource)
+  );
+}
+
+function describeOrder(ask: MemberEntry): Obstacle {
+  return { kind: "gang-does-not-pack", members: demandFor(ask).asks.length };
+}
+
+/** Without a refusal for the ask alone, the members of its gang conflict with each other. */
+function describeRefusals(view: View, ask: MemberEntry): Obstacle {
+  const reasons = tallyRefusals(view, ask);
+  return reasons.length === 0 ? describeOrder(ask) : { kind: "refused", reasons };
+}
+
+function describeShortage(view: View, { askSet }: MemberEntry, shortage: Shortage): Obstacle {
+  const { scope, resource, need: wanted } = shortage;
+  const { path, slotsTaken, maxApplications, gangReserved } = scope;
+  const at = accountName(scope);
+
+  if (resource === "guarantee") {
+    const { type, used, guaranteed: max } = shortage;
+    return {
+      kind: "never-preempt-limit",
+      at,
+      resource: view.names.nameOf(type),
+      used,
+      max,
+      wanted,
+    };
+  }
+  if (resource === "start") return { kind: "another-starts", path };
+  if (resource === "gang") {
+    return { kind: "another-gang-builds", path, missing: view.names.resourcesOf(gangReserved) };
+  }
+  if (resource === "slot") {
+    return { kind: "applications-full", at, running: slotsTaken, max: maxApplications };
+  }
+  const lack = {
+    at,
+    resource: view.names.nameOf(resource),
+    used: scope.allocated[resource] ?? 0,
+    max: maximumOf(scope, resource),
+    wanted,
+    ...optional("nominated", scope.nominated[resource] || undefined),
+  };
+  // The gate `quota` ignores the cluster, so a shortage there is that of the ask itself.
+  const demand = askSet && demandOf(askSet);
+  const isGate = demand?.isGang && (!scope.isCluster || needsNodesAtOnce(demand));
+  if (!isGate) return { kind: "account-full", ...lack };
+  return { kind: "start-gate", owed: gangReserved[resource] ?? 0, ...lack };
+}
+
+/** The reason of a demand that would fit on nodes that single asks have reserved. Source: C-60. */
+function describeClaimedNodes(view: View, ask: MemberEntry): Obstacle | undefined {
+  const { partition } = ask.app;
+  const reserved = [...partition.nodeIndex.claimed].filter(
+    (node) => node.schedulable && !isOpen(node) && fitsOn(node, ask.size),
+  );
+  const [applicationID] = reserved
+    .flatMap(({ claims }) => [...claims].map(({ app }) => app.submission.id))
+    .sort();
+  if (applicationID === undefined || ask.shape.requiredNode !== null) return undefined;
+  const wouldFit =
+    !demandFor(ask).isGang ||
+    tentatively(partition, (transaction) => {
+      transaction.reopenClaimedNodes();
+      return findUnreservedStop(view, demandFor(ask)) === undefined;
+    });
+  return wouldFit ? { kind: "kept-for-others", nodes: reserved.length, applicationID } : undefined;
+}
+
+/** @param size  of which too few fit; in a mixed gang it need not be the size of the ask */
+function describeNodes(view: View, ask: MemberEntry, size: Sum): Obstacle {
+  const { app, bounds, asks } = demandFor(ask);
+  const isSize = (bound: SlotBound): boolean =>
+    [...bound.size.types, ...size.types].every(
+      (type) => amountIn(bound.size, type) === amountIn(size, type),
+    );
+  const wanted: Amounts = [];
+  addTo(wanted, size);
+  return {
+    kind: "no-node",
+    wanted: view.names.resourcesOf(wanted),
+    members: bounds.find(isSize)?.count ?? asks.length,
+    emptyNodes: emptyNodesFor(app, size),
+    mostFree: mostFree(view, app, size.types),
+  };
+}
+
+/** How many nodes would hold a size when empty. */
+function emptyNodesFor({ partition }: ApplicationEntry, size: Sum): number {
+  let count = 0;
+  for (const node of partition.nodes.values()) {
+    if (node.schedulable && couldHold(node, size)) count += 1;
+  }
+  return count;
+}
+
+/** The largest free amount of each resource, possibly on different nodes. */
+function mostFree(
+  view: View,
+  { partition }: ApplicationEntry,
+  types: readonly number[],
+): Resources {
+  const most: Amounts = [];
+  for (const node of partition.nodes.values()) {
+    if (!node.schedulable) continue;
+    for (const type of types) most[type] = Math.max(most[type] ?? 0, freeOn(node, type));
+  }
+  return view.names.resourcesOf(most);
+}
+
+/** What is placed in one step when an ask has its turn: the minimum of its gang, or the ask. */
+export function demandFor(ask: MemberEntry): Demand {
+  return ask.askSet !== null && eligibilityOf(ask.askSet) === "gang"
+    ? demandOf(ask.askSet)
+    : demandOfAsk(ask);
+}
