@@ -55,7 +55,7 @@ function obstaclesIn(view: View, partition: PartitionEntry, leaf: QueueEntry): W
   const common = findCommon(partition, leaf);
   const held = common === undefined ? runStartGate(view, askSets, leaf) : new Map();
   const finder = new ObstacleFinder(view);
-  const known = new Map<PreemptorSet, NoEviction | undefined>();
+  const known = new Map<PreemptorSet<MemberEntry>, NoEviction | undefined>();
   return askSets.flatMap((askSet) =>
     [...askSet.asks].flatMap((ask) => {
       const obstacle = common ?? finder.find(askSet, ask, held.get(askSet.app));
@@ -68,7 +68,7 @@ function obstaclesIn(view: View, partition: PartitionEntry, leaf: QueueEntry): W
 function whyNoVictims(
   view: View,
   { preemptorSet }: MemberEntry,
-  known: Map<PreemptorSet, NoEviction | undefined>,
+  known: Map<PreemptorSet<MemberEntry>, NoEviction | undefined>,
 ): NoEviction | undefined {
   const first = preemptorSet?.asks.first;
   if (!preemptorSet || !first || preemptorSet.soughtAt === null) return undefined;

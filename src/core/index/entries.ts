@@ -2,49 +2,41 @@ import type { Order } from "../base/order.js";
 import type { Table } from "../base/table.js";
 import type { Millis } from "../base/time.js";
 import type { EventNote } from "../contract/event.js";
-import type { AskedMember, HostCallbacks } from "../contract/host.js";
-import type { Allocation, TerminationType } from "../model/application/allocation.js";
-import type {
-  ApplicationLife,
-  FinishedApplication,
-  Submission,
-} from "../model/application/application.js";
-import type { Ask, MemberShape } from "../model/application/ask.js";
+import type { Allocation } from "../model/application/allocation.js";
+import type { ApplicationLife, Submission } from "../model/application/application.js";
+import type { Ask } from "../model/application/ask.js";
 import type { ClaimKind } from "../model/application/claim.js";
 import type { TaskGroup } from "../model/application/task-group.js";
 import type { NodeID } from "../model/node/node.js";
-import type { NodeSort, PreemptionSwitches } from "../model/partition/partition.js";
-import type { PlacementRule } from "../model/partition/placement-rule.js";
-import type { RunHistory } from "../model/partition/run-times.js";
-import type { Choices, Profile } from "../model/profile/profile.js";
 import type { Queue, QueueSettings } from "../model/queue/queue.js";
 import type { QueueState } from "../model/queue/queue-state.js";
-import type { Amounts, Size, TypeNames } from "../model/resources/amounts.js";
+import type { Amounts, Size } from "../model/resources/amounts.js";
 import type { Resources } from "../model/resources/resources.js";
 import type { QuotaAmounts } from "../model/resources/share.js";
-import type { SchedulerState } from "../model/state.js";
-import type { Timer } from "../model/timer/timer.js";
 import type { ApplicationRank } from "../policy/application-order.js";
-import type { ActiveList, AskClass, StartGate } from "./asks/ask-class.js";
+import type { ActiveList, AskClassOf, StartGate } from "./asks/active-list.js";
 import type { GangState } from "./asks/gang-state.js";
-import type { BlockingResource } from "./capacity.js";
+import type { MemberLifecycle, ReservationStatus } from "./asks/member-status.js";
 import type { OrderedList } from "./collections/ordered.js";
 import type { PriorityCount } from "./collections/priority-count.js";
-import type { DueTimers } from "./due-timers.js";
-import type { NamedTypes } from "./named-types.js";
-import type { EmptyCluster, NodePool } from "./nodes/node-pool.js";
-import type { NodeSite, PartitionSites } from "./nodes/sites.js";
+import type { DomainOf } from "./nodes/domain.js";
+import type { EmptyCluster, NodePool, PooledNode } from "./nodes/node-pool.js";
+import type { HostMember, NodeSite, PartitionSites } from "./nodes/sites.js";
+import type {
+  PartitionCapUsage,
+  PartitionHistory,
+  PartitionSettings,
+  PartitionTimers,
+} from "./partition-parts.js";
 import type { LeafVictims } from "./preemption/leaf-victims.js";
-import type { PreemptionQueue, PreemptorSet } from "./preemption/preemption-queue.js";
+import type { PreemptionQueue, Preemptor } from "./preemption/preemption-queue.js";
+import type { QuotaUsage } from "./queues/headroom.js";
 import type { UsageHistory } from "./queues/usage-history.js";
 import type { WaitingQueues } from "./queues/waiting-queues.js";
 import type { ExpectedEnds } from "./reservations/expected-ends.js";
-import type { HolderCandidate, HolderCandidates } from "./reservations/holder-candidates.js";
 import type { ReservationEntry } from "./reservations/reservation-entry.js";
 import type { Reservations } from "./reservations/reservations.js";
-import type { BlockTracker } from "./waiting/block-tracker.js";
 import type { ReservationDeadline } from "./waiting/deadlines.js";
-import type { WaitList } from "./waiting/wait-list.js";
 import type { WaitingAsks } from "./waiting/waiting-asks.js";
 
 /**
@@ -58,15 +50,9 @@ interface Entry {
 
 type Mutable<Row> = { -readonly [Field in keyof Row]: Row[Field] };
 
-/** A member's status, which determines the totals that it counts in. */
-export type MemberStatus = "pending" | "replacing" | "allocated" | "removed";
-
 /** One member: an ask, or the allocation that came of it. */
-export interface MemberEntry extends Entry {
+export interface MemberEntry extends Entry, HostMember, MemberLifecycle, Preemptor<MemberEntry> {
   readonly app: ApplicationEntry;
-  readonly shape: MemberShape;
-  size: Size;
-  status: MemberStatus;
   /** Its node, if allocated. */
   node: NodeEntry | null;
   /** Its reservation, replacement or nominated node. */
@@ -77,18 +63,10 @@ export interface MemberEntry extends Entry {
   mayReserve: boolean;
   /** When it last preempted; null: never. */
   preemptedAt: Millis | null;
-  /** When its last search for victims failed; null: never. */
-  soughtAt: Millis | null;
-  /** Its preemptor set, if it may preempt. */
-  preemptorSet: PreemptorSet | null;
   /** Its reservation deadline. */
-  deadline: ReservationDeadline | null;
+  deadline: ReservationDeadline<MemberEntry> | null;
   /** The claim of the ask that preempts or replaces it. */
   releasedFor: ClaimEntry | null;
-  released: TerminationType | null;
-  releasedAt: Millis | null;
-  order: number;
-  placedAt: Millis;
   placeholderCreatedAt: Millis | null;
   /** Which table has its row, as last written. */
   written: "asks" | "allocations" | null;
@@ -96,8 +74,6 @@ export interface MemberEntry extends Entry {
   askSet: AskSet | null;
   /** Its last node filter key; empty if it has none or it is not known yet. */
   conditions: string;
-  /** Its cached form for host callbacks. */
-  asked: AskedMember | null;
 }
 
 /** Capacity held for an ask, and the releases that must be confirmed before it is placed. */
@@ -115,9 +91,6 @@ export interface ClaimEntry {
   readonly madeAt: Millis;
 }
 
-/** Whether a pending ask is too young to reserve, eligible for a reservation, or has one. */
-export type ReservationStatus = "fresh" | "eligible" | "claim" | "nominated";
-
 /** An ask set: equivalent pending asks of one application. Only the first is tried. */
 export interface AskSet {
   readonly app: ApplicationEntry;
@@ -134,7 +107,7 @@ export interface AskSet {
   readonly conditions: string;
   readonly asks: OrderedList<MemberEntry>;
   /** Their ask class; null while their application makes them ineligible. */
-  askClass: AskClass | null;
+  askClass: AskClassOf<AskSet> | null;
   /** Whether it awaits reindexing, and so is in no class. */
   isUnindexed: boolean;
 }
@@ -155,27 +128,7 @@ export interface GroupEntry extends Entry {
 }
 
 /** A quota scope: the usage and limits of a queue, or of one user or group in it. */
-export interface QuotaScope extends Entry {
-  readonly kind: "queue" | "user" | "group";
-  /** The queue. */
-  readonly path: string;
-  /** The maximum per type; null: unlimited. Source: Q-79, Q-186. */
-  readonly max: QuotaAmounts | null;
-  /** True for root, where a type that no node has is unavailable. */
-  readonly isCluster: boolean;
-  readonly allocated: Amounts;
-  /** The quota reserved for started gangs. Source: G-20. */
-  readonly gangReserved: Amounts;
-  /** How many of its applications are Starting. Counted at leaves. */
-  starting: number;
-  /** The wait lists, by blocking resource. */
-  readonly waitLists: Map<BlockingResource, WaitList>;
-  /** The occupied application slots: running applications and Accepted ones with allocations. */
-  slotsTaken: number;
-  /** The number of application slots; 0: unlimited. Source: Q-91, Q-189. */
-  readonly maxApplications: number;
-  /** Set aside for preemptors that wait for their victims. Root has none: its nodes do. */
-  readonly nominated: Amounts;
+export interface QuotaScope extends Entry, QuotaUsage {
   /**
    * The reservations that hold headroom or a slot here, oldest first. At root: those with nodes.
    */
@@ -282,14 +235,14 @@ export interface QueueEntry extends QuotaScope {
   /** The order of a leaf's ask sets: by application, then by first ask. */
   readonly order: Order<AskSet>;
   /** Its ask classes by key, active or waiting. */
-  readonly askClasses: Map<string, AskClass>;
+  readonly askClasses: Map<string, AskClassOf<AskSet>>;
   /** The active lists of the stages: reserved asks, replacements and ordinary placements. */
-  readonly claim: ActiveList;
-  readonly replacement: ActiveList;
-  readonly placement: ActiveList;
-  readonly gate: StartGate;
+  readonly claim: ActiveList<AskSet, QueueEntry>;
+  readonly replacement: ActiveList<AskSet, QueueEntry>;
+  readonly placement: ActiveList<AskSet, QueueEntry>;
+  readonly gate: StartGate<AskSet>;
   /** A leaf's victim candidates; null until first needed. */
-  leafVictims: LeafVictims | null;
+  leafVictims: LeafVictims<MemberEntry, NodeEntry> | null;
   /** Of a leaf, built on first use: its allocations by cost, its applications by rank. */
   victims: readonly MemberEntry[] | null;
   candidates: HolderCandidates | null;
@@ -297,7 +250,7 @@ export interface QueueEntry extends QuotaScope {
 }
 
 /** A node and its members. */
-export interface NodeEntry extends Entry {
+export interface NodeEntry extends Entry, PooledNode {
   readonly id: string;
   attributes: Readonly<Record<string, string>>;
   /** Its capacity, as a record and by type. */
@@ -315,9 +268,6 @@ export interface NodeEntry extends Entry {
   readonly claims: Set<MemberEntry>;
   /** The part of `allocated` that is only set aside for preemptors; null: there never was any. */
   nominated: Amounts | null;
-  /** For the node pool: its position by id, and whether it changed since it was last sorted. */
-  ordinal: number;
-  isUnsorted: boolean;
   /** Its form for host callbacks. */
   site: NodeSite;
 }
@@ -332,57 +282,53 @@ export interface UsageEntry extends QuotaScope {
   applicationCount: number;
 }
 
-/** A partition with all its entries. */
-export interface PartitionEntry {
-  readonly name: string;
-  state: QueueState;
-  readonly nodeSort: NodeSort;
-  readonly topologyLevels: readonly string[] | undefined;
-  readonly placementRules: readonly PlacementRule[];
-  readonly preemption: PreemptionSwitches;
+/** The nodes of a partition and their capacity. */
+interface PartitionNodes {
   readonly total: Amounts;
   /** The same as a record. */
   capacity: Resources;
-  allocationCount: number;
-  placeholderCount: number;
-  readonly root: QueueEntry;
-  readonly queues: Map<string, QueueEntry>;
-  readonly queuesWithHistory: Set<QueueEntry>;
-  /** The number of dynamic queues. */
-  dynamicQueues: number;
-  /** The resource types in node weights and configured quotas. */
-  readonly configuredTypes: NamedTypes;
-  /** The resource types in gangs, members and dynamic queues' quotas. */
-  readonly requestedTypes: NamedTypes;
   readonly nodes: Map<string, NodeEntry>;
   /** The node of each foreign allocation, by key. */
   readonly foreign: Map<string, NodeEntry>;
-  readonly nodeIndex: NodePool;
-  readonly applications: Map<string, ApplicationEntry>;
+  readonly nodeIndex: NodePool<NodeEntry>;
+  /** Null after the nodes have changed. */
+  emptyCluster: EmptyCluster<NodeEntry> | null;
+  /** The nodes as passed to the host in this call; null until needed. */
+  sites: PartitionSites | null;
+}
+
+/** The quota scopes of a partition. */
+interface PartitionQuotas {
+  readonly root: QueueEntry;
+  readonly queues: Map<string, QueueEntry>;
+  readonly queuesWithHistory: Set<QueueEntry>;
   readonly users: Map<string, UsageEntry>;
   readonly groups: Map<string, UsageEntry>;
-  finished: Table<FinishedApplication>;
-  rejected: Table<FinishedApplication>;
-  readonly timers: Map<string, Timer>;
-  readonly due: DueTimers;
-  readonly profile: Profile;
-  readonly choices: Choices;
+}
+
+/** A partition: its applications, and the state of each scheduling mechanism. */
+export interface PartitionEntry
+  extends PartitionSettings,
+    PartitionNodes,
+    PartitionQuotas,
+    PartitionCapUsage,
+    PartitionHistory,
+    PartitionTimers {
+  state: QueueState;
+  allocationCount: number;
+  placeholderCount: number;
+  readonly applications: Map<string, ApplicationEntry>;
   /** The preemption queue. */
-  readonly preemptionQueue: PreemptionQueue;
-  readonly waiting: WaitingAsks;
-  /** Null after the nodes have changed. */
-  emptyCluster: EmptyCluster | null;
+  readonly preemptionQueue: PreemptionQueue<MemberEntry>;
+  readonly waiting: WaitingAsks<MemberEntry, ApplicationEntry>;
   readonly reservations: Reservations;
-  readonly ends: ExpectedEnds;
-  runTimes: Table<RunHistory>;
+  readonly ends: ExpectedEnds<MemberEntry>;
   /** The gangs whose members have changed, and those that are degraded. */
   readonly gangs: {
     readonly changed: ApplicationEntry[];
     readonly degraded: Set<ApplicationEntry>;
   };
 
-  /** The nodes as passed to the host in this call; null until needed. */
-  sites: PartitionSites | null;
   /** Records an event; null if events were not requested. Source: C-231. */
   note: ((event: EventNote) => void) | null;
   /** Whether it has dirty entries. */
@@ -401,16 +347,14 @@ export interface DirtyEntries {
   readonly groups: UsageEntry[];
 }
 
-/** The cache that is derived from a state and passed on from call to call. */
-export interface Index {
-  readonly names: TypeNames;
-  /** The number of resource types and the sequence number when it was built. */
-  readonly initialTypeCount: number;
-  readonly initialSequence: number;
-  /** Ascending by name. */
-  readonly partitions: readonly PartitionEntry[];
-  /** The callback whose keys group its asks, if any. */
-  conditionsOf: HostCallbacks["conditionsOf"];
-  /** The blocked-ask tracker of the current state, if events were requested. */
-  readonly blockTrackers: WeakMap<SchedulerState, BlockTracker>;
+/** An application that may get a reservation, under the rank that it was listed with. */
+export interface HolderCandidate {
+  readonly app: ApplicationEntry;
+  readonly rank: ApplicationRank;
 }
+
+/** Candidates in the order of their leaf. */
+export type HolderCandidates = OrderedList<HolderCandidate, Pick<HolderCandidate, "rank">>;
+
+/** A topology domain of a partition. */
+export type Domain = DomainOf<NodeEntry>;

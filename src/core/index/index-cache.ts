@@ -1,5 +1,6 @@
 import type { SchedulerState } from "../model/state.js";
-import type { Index, PartitionEntry } from "./entries.js";
+import type { PartitionEntry } from "./entries.js";
+import type { Index } from "./state-index.js";
 
 /** The only cache outside a state. It never affects a result. Source: X-01. */
 const indexes = new WeakMap<SchedulerState, Index>();

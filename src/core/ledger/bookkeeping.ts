@@ -6,17 +6,17 @@ import {
   removeFromAskSet,
   withdrawPlaceholder,
 } from "../index/asks/ask-set.js";
-import { markScopesFreed, refreshFreedNode } from "../index/capacity.js";
+import type { MemberStatus } from "../index/asks/member-status.js";
 import type {
   ClaimEntry,
   MemberEntry,
-  MemberStatus,
   NodeEntry,
   PartitionEntry,
   QueueEntry,
 } from "../index/entries.js";
 import { enterNode, leaveNode } from "../index/nodes/sites.js";
 import { refreshShare } from "../index/queues/fair-base.js";
+import { markScopesFreed, refreshFreedNode } from "../index/waiting/mark-freed.js";
 import type { TerminationType } from "../model/application/allocation.js";
 import { type Amounts, addTo, type Size, takeFrom } from "../model/resources/amounts.js";
 import { refreshCounted } from "./count-state.js";

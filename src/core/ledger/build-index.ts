@@ -10,7 +10,6 @@ import { DueTimers } from "../index/due-timers.js";
 import type {
   ApplicationEntry,
   ClaimEntry,
-  Index,
   MemberEntry,
   NodeEntry,
   PartitionEntry,
@@ -20,12 +19,13 @@ import { NamedTypes } from "../index/named-types.js";
 import { newApplication, newGroup, newMember, newNode, newQueue } from "../index/new-entries.js";
 import { NodePool } from "../index/nodes/node-pool.js";
 import { PreemptionQueue } from "../index/preemption/preemption-queue.js";
+import { preemptorRules } from "../index/preemption/preemptor-rules.js";
 import { refreshFairBase } from "../index/queues/fair-base.js";
 import { chargeGroup } from "../index/queues/usage.js";
 import { ExpectedEnds } from "../index/reservations/expected-ends.js";
 import { ReservationEntry } from "../index/reservations/reservation-entry.js";
 import { Reservations } from "../index/reservations/reservations.js";
-import { setBackoff } from "../index/waiting/deadlines.js";
+import type { Index } from "../index/state-index.js";
 import { WaitingAsks } from "../index/waiting/waiting-asks.js";
 import type { Allocation } from "../model/application/allocation.js";
 import { type Application, lifeOf } from "../model/application/application.js";
@@ -150,7 +150,7 @@ function bare(names: TypeNames, profile: Profile, row: Partition): PartitionEntr
     requestedTypes: new NamedTypes(),
     nodes,
     foreign: new Map(),
-    nodeIndex: new NodePool(score, types),
+    nodeIndex: new NodePool<NodeEntry>(score, types),
     applications: new Map(),
     users: new Map(),
     groups: new Map(),
@@ -160,7 +160,11 @@ function bare(names: TypeNames, profile: Profile, row: Partition): PartitionEntr
     due: new DueTimers(),
     profile,
     choices: profile.choices,
-    preemptionQueue: new PreemptionQueue(row.changedAt, profile.timing.preemptionRetry),
+    preemptionQueue: new PreemptionQueue(
+      row.changedAt,
+      profile.timing.preemptionRetry,
+      preemptorRules,
+    ),
     waiting: new WaitingAsks(),
     reservations: new Reservations(),
     ends: new ExpectedEnds(nodes),
@@ -201,7 +205,7 @@ function buildApplication(names: TypeNames, partition: PartitionEntry, row: Appl
   countState(app, 1);
   if (row.counted) setCounted(app, true);
   if (row.impatientSince !== null) partition.reservations.starvingGangs += 1;
-  setBackoff(app, row.pausedUntil);
+  app.partition.waiting.setBackoff(app, row.pausedUntil);
   for (const group of row.taskGroups.rows()) app.groups.set(group.name, newGroup(group));
   for (const allocation of row.allocations.rows()) buildAllocation(names, app, allocation);
   for (const ask of row.asks.rows()) buildAsk(names, app, ask);

@@ -1,5 +1,5 @@
-import { couldHold } from "../index/capacity.js";
 import type { ClaimEntry, MemberEntry, NodeEntry } from "../index/entries.js";
+import { couldHold } from "../index/nodes/capacity.js";
 import { claiming, moveMember, pending } from "./bookkeeping.js";
 import type { View } from "./view.js";
 

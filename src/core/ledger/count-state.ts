@@ -1,5 +1,5 @@
-import { markScopesFreed } from "../index/capacity.js";
 import type { ApplicationEntry, QueueEntry } from "../index/entries.js";
+import { markScopesFreed } from "../index/waiting/mark-freed.js";
 import { isRunningState } from "../model/profile/life-cycle.js";
 import { markQueueDirty, markUsageDirty } from "./view.js";
 

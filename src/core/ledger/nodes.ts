@@ -1,7 +1,11 @@
-import { invalidateFeasibility, markNodeFreed, refreshFreedNode } from "../index/capacity.js";
 import type { NodeEntry, PartitionEntry } from "../index/entries.js";
 import { NodeSite } from "../index/nodes/sites.js";
 import { refreshFairBase } from "../index/queues/fair-base.js";
+import {
+  invalidateFeasibility,
+  markNodeFreed,
+  refreshFreedNode,
+} from "../index/waiting/mark-freed.js";
 import { addTo, takeFrom } from "../model/resources/amounts.js";
 import { isSame, noResources, type Resources } from "../model/resources/resources.js";
 import { unreserveNode } from "./reservations.js";

@@ -1,8 +1,9 @@
 import type { SchedulerEvent } from "../contract/event.js";
 import type { HostCallbacks } from "../contract/host.js";
 import { requeueFiltered } from "../index/asks/reindex.js";
-import type { Index, PartitionEntry } from "../index/entries.js";
+import type { PartitionEntry } from "../index/entries.js";
 import { takeIndex } from "../index/index-cache.js";
+import type { Index } from "../index/state-index.js";
 import { profileTable } from "../model/profile/profiles.js";
 import { noResources } from "../model/resources/resources.js";
 import type { SchedulerState } from "../model/state.js";

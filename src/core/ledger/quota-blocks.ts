@@ -1,7 +1,7 @@
 import type { ApplicationEvent } from "../contract/event.js";
 import { findUngatedGang } from "../index/asks/eligibility.js";
-import { headroomAt } from "../index/capacity.js";
 import type { MemberEntry, QuotaScope } from "../index/entries.js";
+import { headroomAt } from "../index/queues/headroom.js";
 import { type Amounts, addTo } from "../model/resources/amounts.js";
 import { renderResources } from "../model/resources/resources.js";
 import { noteRequest } from "./notes.js";

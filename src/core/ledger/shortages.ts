@@ -1,12 +1,8 @@
 import type { Demand } from "../index/asks/demand.js";
 import { isBeforeGate, isConfined, needsNodesAtOnce } from "../index/asks/eligibility.js";
-import {
-  type BlockingResource,
-  headroomAt,
-  markScopesFreed,
-  maximumOf,
-} from "../index/capacity.js";
 import type { ApplicationEntry, MemberEntry, QuotaScope } from "../index/entries.js";
+import { type BlockingResource, headroomAt, maximumAt } from "../index/queues/headroom.js";
+import { markScopesFreed } from "../index/waiting/mark-freed.js";
 import { type Amounts, isEmpty, listOf, type Sum, shift } from "../model/resources/amounts.js";
 import { findGuaranteeShortage, type GuaranteeShortage } from "./never-preempt.js";
 import { hasTimer } from "./timers.js";
@@ -115,7 +111,7 @@ export function findInfeasibleQuota({ app, isGang, total }: Demand): Shortage | 
   for (const scope of scopes) {
     for (const [i, resource] of size.types.entries()) {
       const need = size.amounts[i] ?? 0;
-      if (need > maximumOf(scope, resource)) return { at: "quota", scope, resource, need };
+      if (need > maximumAt(scope, resource)) return { at: "quota", scope, resource, need };
     }
   }
   return undefined;

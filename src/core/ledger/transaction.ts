@@ -37,7 +37,7 @@ export class Transaction {
   /** @param nodes  the nodes of the partition, or copies of them, which the host does not see */
   constructor(
     readonly partition: PartitionEntry,
-    readonly nodes: NodePool = partition.nodeIndex,
+    readonly nodes: NodePool<NodeEntry> = partition.nodeIndex,
   ) {}
 
   checkpoint(): number {

@@ -10,12 +10,12 @@ import { markForReindex } from "../index/asks/reindex.js";
 import type {
   ApplicationEntry,
   GroupEntry,
-  Index,
   MemberEntry,
   NodeEntry,
   PartitionEntry,
   QueueEntry,
 } from "../index/entries.js";
+import type { Index } from "../index/state-index.js";
 import type { BlockTracker } from "../index/waiting/block-tracker.js";
 import type { Profile, ProfileTable } from "../model/profile/profile.js";
 import type { TypeNames } from "../model/resources/amounts.js";

@@ -1,7 +1,7 @@
 import { optional } from "../../core/base/optional.js";
 import { isBeforeGate } from "../../core/index/asks/eligibility.js";
-import { headroomAt, maximumOf } from "../../core/index/capacity.js";
 import type { MemberEntry } from "../../core/index/entries.js";
+import { headroomAt, maximumAt } from "../../core/index/queues/headroom.js";
 import { accountName } from "../../core/index/queues/usage.js";
 import type { Shortage } from "../../core/ledger/shortages.js";
 import { type Transaction, tentatively } from "../../core/ledger/transaction.js";
@@ -54,7 +54,7 @@ function raise(
   const owed = isWithGang(ask) && isBeforeGate(ask.app) ? (scope.gangReserved[resource] ?? 0) : 0;
   const by = need - headroomAt(scope, resource) + owed;
   transaction.charge(scope.allocated, { types: [resource], amounts: [by] }, -1);
-  const to = maximumOf(scope, resource) + by;
+  const to = maximumAt(scope, resource) + by;
   return Object.freeze({ kind: "raise-max", at, resource: view.names.nameOf(resource), by, to });
 }
 

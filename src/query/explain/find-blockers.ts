@@ -1,13 +1,14 @@
 import { ascending, inOrder, type Order } from "../../core/base/order.js";
 import type { Failure } from "../../core/flow/cycle/failure.js";
-import { freeOn, headroomAt } from "../../core/index/capacity.js";
 import type {
   ApplicationEntry,
   MemberEntry,
   NodeEntry,
   PartitionEntry,
 } from "../../core/index/entries.js";
+import { freeOn } from "../../core/index/nodes/capacity.js";
 import { isOpen } from "../../core/index/nodes/node-index.js";
+import { headroomAt } from "../../core/index/queues/headroom.js";
 import { occupiesSlot } from "../../core/ledger/count-state.js";
 import type { Shortage } from "../../core/ledger/shortages.js";
 import { tentatively } from "../../core/ledger/transaction.js";

@@ -1,6 +1,6 @@
 import { ascending, descending, inOrder } from "../../core/base/order.js";
-import { headroomAt } from "../../core/index/capacity.js";
 import type { ApplicationEntry, MemberEntry, QuotaScope } from "../../core/index/entries.js";
+import { headroomAt } from "../../core/index/queues/headroom.js";
 import { accountName } from "../../core/index/queues/usage.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";

@@ -1,8 +1,8 @@
 import { nodeFilterOf } from "../../core/flow/member/node-filter.js";
 import { listRefusals } from "../../core/flow/member/tally-refusals.js";
 import { blockingReservations } from "../../core/flow/reservation/backfill.js";
-import { couldHold, fitsOn, freeOn } from "../../core/index/capacity.js";
 import type { MemberEntry, NodeEntry } from "../../core/index/entries.js";
+import { couldHold, fitsOn, freeOn } from "../../core/index/nodes/capacity.js";
 import { isOpen } from "../../core/index/nodes/node-index.js";
 import type { ReservationEntry } from "../../core/index/reservations/reservation-entry.js";
 import type { View } from "../../core/ledger/view.js";

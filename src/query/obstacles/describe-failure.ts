@@ -10,9 +10,10 @@ import {
 } from "../../core/flow/planner/feasibility.js";
 import { type Demand, demandOfAsk, type SlotBound } from "../../core/index/asks/demand.js";
 import { demandOf, eligibilityOf, needsNodesAtOnce } from "../../core/index/asks/eligibility.js";
-import { couldHold, fitsOn, freeOn, maximumOf } from "../../core/index/capacity.js";
 import type { ApplicationEntry, MemberEntry } from "../../core/index/entries.js";
+import { couldHold, fitsOn, freeOn } from "../../core/index/nodes/capacity.js";
 import { isOpen } from "../../core/index/nodes/node-index.js";
+import { maximumAt } from "../../core/index/queues/headroom.js";
 import { accountName } from "../../core/index/queues/usage.js";
 import { findInfeasibleQuota, type Shortage } from "../../core/ledger/shortages.js";
 import { tentatively } from "../../core/ledger/transaction.js";
@@ -139,7 +140,7 @@ function isOverMaximum(failure: Failure): boolean {
   return (
     failure.at === "quota" &&
     typeof failure.resource === "number" &&
-    failure.need > maximumOf(failure.scope, failure.resource)
+    failure.need > maximumAt(failure.scope, failure.resource)
   );
 }
 
@@ -180,7 +181,7 @@ function describeShortage(view: View, { askSet }: MemberEntry, shortage: Shortag
     at,
     resource: view.names.nameOf(resource),
     used: scope.allocated[resource] ?? 0,
-    max: maximumOf(scope, resource),
+    max: maximumAt(scope, resource),
     wanted,
     ...optional("nominated", scope.nominated[resource] || undefined),
   };

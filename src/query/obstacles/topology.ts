@@ -2,8 +2,8 @@ import { anyNode, hasHostFilter, nodeFilterOf } from "../../core/flow/member/nod
 import { allowedDomains, type Cohort, cohortOf } from "../../core/flow/planner/cohort.js";
 import { Packing } from "../../core/flow/planner/packing.js";
 import type { Demand } from "../../core/index/asks/demand.js";
-import type { NodeEntry, PartitionEntry } from "../../core/index/entries.js";
-import { type Domain, keysDownTo } from "../../core/index/nodes/domain.js";
+import type { Domain, NodeEntry, PartitionEntry } from "../../core/index/entries.js";
+import { keysDownTo } from "../../core/index/nodes/domain.js";
 import { type KeyedSum, slotsIn, slotsOn } from "../../core/index/nodes/node-pool.js";
 import { Transaction } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";

@@ -5,13 +5,13 @@ import { pickNode } from "../../core/flow/member/pick-node.js";
 import type { Placement, PlanOptions } from "../../core/flow/planner/packing.js";
 import { isPlan, planPlacement } from "../../core/flow/planner/plan.js";
 import type { Demand } from "../../core/index/asks/demand.js";
-import { couldHold } from "../../core/index/capacity.js";
 import type {
   ApplicationEntry,
   MemberEntry,
   NodeEntry,
   PartitionEntry,
 } from "../../core/index/entries.js";
+import { couldHold } from "../../core/index/nodes/capacity.js";
 import type { ReservationEntry } from "../../core/index/reservations/reservation-entry.js";
 import { Transaction } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";

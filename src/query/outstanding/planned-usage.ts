@@ -1,5 +1,5 @@
-import { headroomAt } from "../../core/index/capacity.js";
 import type { ApplicationEntry, QuotaScope } from "../../core/index/entries.js";
+import { headroomAt } from "../../core/index/queues/headroom.js";
 import { type Amounts, type Sum, shift } from "../../core/model/resources/amounts.js";
 
 /** The quota that the asks listed so far would use. The cluster capacity is ignored. */

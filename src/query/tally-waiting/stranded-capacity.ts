@@ -1,5 +1,5 @@
-import { fitsOn, freeOn } from "../../core/index/capacity.js";
 import type { PartitionEntry } from "../../core/index/entries.js";
+import { fitsOn, freeOn } from "../../core/index/nodes/capacity.js";
 import { type Amounts, type Size, shift } from "../../core/model/resources/amounts.js";
 
 /**

@@ -1,7 +1,6 @@
 import { ascending, inOrder } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
-import { setBackoff } from "../../index/waiting/deadlines.js";
 import { unregisterApplication } from "../../ledger/applications.js";
 import { dropMember } from "../../ledger/members.js";
 import { keepRecord } from "../../ledger/records.js";
@@ -53,7 +52,7 @@ export function takeOut(view: View, app: ApplicationEntry): void {
   endWait(app);
   endDegradation(app);
   clearTimer(partition, "start", submission.id);
-  setBackoff(app, null);
+  app.partition.waiting.setBackoff(app, null);
   app.isRemoved = true;
   refreshGangReserved(app);
   unregisterApplication(app);

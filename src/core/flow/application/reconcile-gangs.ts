@@ -1,7 +1,8 @@
 import { must } from "../../base/fail.js";
 import type { Millis } from "../../base/time.js";
 import { findGangDemand, isBeforeGate, usesGangPreemption } from "../../index/asks/eligibility.js";
-import { type GangState, isLive } from "../../index/asks/gang-state.js";
+import type { GangState } from "../../index/asks/gang-state.js";
+import { isLive } from "../../index/asks/member-status.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { endNominations } from "../../ledger/claims.js";
 import { endReservation } from "../../ledger/reservations.js";

@@ -1,6 +1,5 @@
 import { unreachable } from "../../base/fail.js";
 import type { MemberEntry } from "../../index/entries.js";
-import { setBackoff } from "../../index/waiting/deadlines.js";
 import { endClaim, endNominations, makeClaim } from "../../ledger/claims.js";
 import { noteRequest } from "../../ledger/notes.js";
 import { endReservation } from "../../ledger/reservations.js";
@@ -55,7 +54,10 @@ export function applyDecision(view: View, decision: Decision): void {
       postponeSearch(view, decision.asks, decision.retriesUnprompted);
       return;
     case "backOff":
-      setBackoff(decision.app, view.now + decision.app.queue.settings.backoffDelay);
+      decision.app.partition.waiting.setBackoff(
+        decision.app,
+        view.now + decision.app.queue.settings.backoffDelay,
+      );
       markApplicationDirty(decision.app);
       return;
     case "cancel":

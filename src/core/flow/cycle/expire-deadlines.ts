@@ -2,7 +2,6 @@ import type { Millis } from "../../base/time.js";
 import { addToAskSet, removeFromAskSet } from "../../index/asks/ask-set.js";
 import { markForReindex } from "../../index/asks/reindex.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
-import { setBackoff } from "../../index/waiting/deadlines.js";
 import { giveUpClaim } from "../../ledger/claims.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
 
@@ -24,7 +23,7 @@ function isOver(app: ApplicationEntry | undefined, now: Millis): app is Applicat
 
 /** Source: C-24. */
 function endBackoff(app: ApplicationEntry): void {
-  setBackoff(app, null);
+  app.partition.waiting.setBackoff(app, null);
   markApplicationDirty(app);
 }
 

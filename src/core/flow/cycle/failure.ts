@@ -1,7 +1,7 @@
 import { unreachable } from "../../base/fail.js";
 import type { AskClass } from "../../index/asks/ask-class.js";
-import { waitListAt } from "../../index/capacity.js";
 import type { ApplicationEntry, PartitionEntry } from "../../index/entries.js";
+import { waitListAt } from "../../index/queues/headroom.js";
 import type { Waiter } from "../../index/waiting/wait-list.js";
 import type { Shortage } from "../../ledger/shortages.js";
 import type { NodeID } from "../../model/node/node.js";

@@ -1,5 +1,5 @@
-import { couldHold } from "../../index/capacity.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
+import { couldHold } from "../../index/nodes/capacity.js";
 import { spareCapacity } from "../../policy/node-order/spare-capacity.js";
 import type { NodeFilter } from "../member/node-filter.js";
 import type { Placement } from "../planner/packing.js";

@@ -1,8 +1,8 @@
 import { must } from "../../base/fail.js";
 import type { AskClass } from "../../index/asks/ask-class.js";
 import { isBeforeGate } from "../../index/asks/eligibility.js";
-import { fitsOn } from "../../index/capacity.js";
 import type { MemberEntry, NodeEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
+import { fitsOn } from "../../index/nodes/capacity.js";
 import { findGangShortage, findShortageFor, type Shortage } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { type NodeFilter, nodeFilterOf } from "../member/node-filter.js";

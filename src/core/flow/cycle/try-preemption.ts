@@ -5,9 +5,9 @@ import {
   needsNodesAtOnce,
   usesGangPreemption,
 } from "../../index/asks/eligibility.js";
-import { headroomAt } from "../../index/capacity.js";
 import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { findStopped } from "../../index/queues/find-up.js";
+import { headroomAt } from "../../index/queues/headroom.js";
 import { findGangShortage } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { type Nomination, planNomination } from "../preemption/gang/plan-nomination.js";

@@ -1,5 +1,5 @@
-import { couldHold, fitsOn } from "../../index/capacity.js";
 import type { MemberEntry } from "../../index/entries.js";
+import { couldHold, fitsOn } from "../../index/nodes/capacity.js";
 import type { NodeFilter } from "../member/node-filter.js";
 import type { Decision } from "./decision.js";
 import type { Failure } from "./failure.js";

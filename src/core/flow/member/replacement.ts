@@ -1,6 +1,6 @@
 import { must } from "../../base/fail.js";
-import { fitsOn } from "../../index/capacity.js";
 import type { ApplicationEntry, MemberEntry, NodeEntry } from "../../index/entries.js";
+import { fitsOn } from "../../index/nodes/capacity.js";
 import { allocatedOn, moveMember } from "../../ledger/bookkeeping.js";
 import { endClaim, makeClaim } from "../../ledger/claims.js";
 import { noteAllocated, noteOnNode } from "../../ledger/notes.js";

@@ -1,6 +1,6 @@
 import { ascending, descending, inOrder } from "../../base/order.js";
-import { fitsOn } from "../../index/capacity.js";
 import type { MemberEntry } from "../../index/entries.js";
+import { fitsOn } from "../../index/nodes/capacity.js";
 import type { View } from "../../ledger/view.js";
 import type { HostRefusal } from "../../model/obstacle.js";
 import { nodeFilterOf } from "./node-filter.js";

@@ -1,8 +1,8 @@
 import { must } from "../../base/fail.js";
 import { groupBy } from "../../base/group-by.js";
 import { totalOf } from "../../index/asks/demand.js";
-import type { MemberEntry, NodeEntry } from "../../index/entries.js";
-import { type Domain, keysDownTo } from "../../index/nodes/domain.js";
+import type { Domain, MemberEntry, NodeEntry } from "../../index/entries.js";
+import { keysDownTo } from "../../index/nodes/domain.js";
 import { amountIn, type Sum } from "../../model/resources/amounts.js";
 import { anyNode } from "../member/node-filter.js";
 import type { Cohort } from "./cohort.js";

@@ -1,9 +1,10 @@
 import { groupBy } from "../../base/group-by.js";
 import { optional } from "../../base/optional.js";
 import { boundsOf, type Demand, type SlotBound } from "../../index/asks/demand.js";
-import { isLive, rankOrder } from "../../index/asks/gang-state.js";
-import type { MemberEntry, NodeEntry, PartitionEntry } from "../../index/entries.js";
-import { type Domain, keysDownTo } from "../../index/nodes/domain.js";
+import { rankOrder } from "../../index/asks/gang-state.js";
+import { isLive } from "../../index/asks/member-status.js";
+import type { Domain, MemberEntry, NodeEntry, PartitionEntry } from "../../index/entries.js";
+import { keysDownTo } from "../../index/nodes/domain.js";
 import type { GangTaskGroup, TopologyRequest } from "../../model/application/gang.js";
 
 /** Asks with a common topology request: a gang, a task group or a segment. Source: B-40. */

@@ -1,7 +1,7 @@
 import type { Demand, SlotBound } from "../../index/asks/demand.js";
 import { needsNodesAtOnce } from "../../index/asks/eligibility.js";
-import { couldHold } from "../../index/capacity.js";
 import type { MemberEntry, NodeEntry, PartitionEntry } from "../../index/entries.js";
+import { couldHold } from "../../index/nodes/capacity.js";
 import { type EmptyCluster, NodePool, slotsIn } from "../../index/nodes/node-pool.js";
 import { findInfeasibleQuota } from "../../ledger/shortages.js";
 import { Transaction } from "../../ledger/transaction.js";
@@ -58,7 +58,7 @@ export function eligibleNodes(view: View, demand: Demand): ReadonlySet<NodeEntry
   return nodes;
 }
 
-function emptyClusterOf(partition: PartitionEntry): EmptyCluster {
+function emptyClusterOf(partition: PartitionEntry): EmptyCluster<NodeEntry> {
   partition.emptyCluster ??= { nodes: null, verdicts: new Map(), eligible: new Map() };
   return partition.emptyCluster;
 }

@@ -1,6 +1,6 @@
 import { boundsOf } from "../../index/asks/demand.js";
-import type { NodeEntry } from "../../index/entries.js";
-import { type Domain, keysDownTo } from "../../index/nodes/domain.js";
+import type { Domain, NodeEntry } from "../../index/entries.js";
+import { keysDownTo } from "../../index/nodes/domain.js";
 import type { Transaction } from "../../ledger/transaction.js";
 import { BestFit } from "./best-fit.js";
 import { allowedDomains, type Cohort } from "./cohort.js";

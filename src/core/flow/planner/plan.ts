@@ -1,4 +1,5 @@
 import type { Demand } from "../../index/asks/demand.js";
+import type { NodeEntry } from "../../index/entries.js";
 import type { NodePool } from "../../index/nodes/node-pool.js";
 import type { RequeueHint } from "../../index/waiting/wait-list.js";
 import type { Transaction } from "../../ledger/transaction.js";
@@ -63,7 +64,10 @@ function isMixedOnly(
 }
 
 /** A proof by counting that a demand does not fit. */
-export function findShortBound(nodes: NodePool, { bounds }: Demand): PlanFailure | undefined {
+export function findShortBound(
+  nodes: NodePool<NodeEntry>,
+  { bounds }: Demand,
+): PlanFailure | undefined {
   for (const { size, count } of bounds) if (!nodes.holds(size, count)) return { at: "nodes", size };
   return undefined;
 }

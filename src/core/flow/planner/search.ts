@@ -1,6 +1,6 @@
 import { must } from "../../base/fail.js";
-import { freeOn } from "../../index/capacity.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
+import { freeOn } from "../../index/nodes/capacity.js";
 import { slotsIn, slotsOn } from "../../index/nodes/node-pool.js";
 import { amountIn, type Sum } from "../../model/resources/amounts.js";
 import { anyNode } from "../member/node-filter.js";

@@ -1,5 +1,5 @@
-import { maximumOf } from "../../index/capacity.js";
 import type { MemberEntry, QueueEntry } from "../../index/entries.js";
+import { maximumAt } from "../../index/queues/headroom.js";
 import { type Amounts, addTo, type Size } from "../../model/resources/amounts.js";
 
 /** An ask's victim queues, each with the highest priority that it may preempt there. */
@@ -69,7 +69,7 @@ function isFull(queue: QueueEntry, size: Size): boolean {
 function lowestMaximum(queue: QueueEntry, type: number): number {
   let lowest = Number.POSITIVE_INFINITY;
   for (let above: QueueEntry | null = queue; above !== null; above = above.parent) {
-    lowest = Math.min(lowest, maximumOf(above, type));
+    lowest = Math.min(lowest, maximumAt(above, type));
   }
   return lowest;
 }

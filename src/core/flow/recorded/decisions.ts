@@ -1,8 +1,8 @@
 import { groupBy } from "../../base/group-by.js";
 import { ascending, inOrder } from "../../base/order.js";
 import type { NewAllocation, Release } from "../../contract/response.js";
-import { fitsOn } from "../../index/capacity.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
+import { fitsOn } from "../../index/nodes/capacity.js";
 import { endClaim } from "../../ledger/claims.js";
 import type { View } from "../../ledger/view.js";
 import { checkIdle } from "../application/check-idle.js";

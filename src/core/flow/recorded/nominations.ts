@@ -6,8 +6,8 @@ import {
   needsNodesAtOnce,
   usesGangPreemption,
 } from "../../index/asks/eligibility.js";
-import { freeOn } from "../../index/capacity.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
+import { freeOn } from "../../index/nodes/capacity.js";
 import { endClaim, makeClaim } from "../../ledger/claims.js";
 import { tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";

@@ -1,5 +1,5 @@
-import { freeOn } from "../../index/capacity.js";
 import type { MemberEntry } from "../../index/entries.js";
+import { freeOn } from "../../index/nodes/capacity.js";
 import { resizeMember } from "../../ledger/bookkeeping.js";
 import { endClaim, endUselessClaims } from "../../ledger/claims.js";
 import type { View } from "../../ledger/view.js";

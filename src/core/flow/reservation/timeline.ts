@@ -1,5 +1,5 @@
 import type { Millis } from "../../base/time.js";
-import { isLive } from "../../index/asks/gang-state.js";
+import { isLive } from "../../index/asks/member-status.js";
 import { Cursor } from "../../index/collections/cursor.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
 import type { ExpectedEnd } from "../../index/reservations/expected-ends.js";
@@ -10,7 +10,7 @@ import type { Horizon } from "../../model/partition/reservation.js";
 export class Timeline {
   position = 0;
   private readonly instants: { at: Millis; members: MemberEntry[]; checkpoint: number }[] = [];
-  private readonly ends: Cursor<ExpectedEnd>;
+  private readonly ends: Cursor<ExpectedEnd<MemberEntry>>;
 
   constructor(
     private readonly transaction: Transaction,

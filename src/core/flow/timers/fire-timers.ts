@@ -1,7 +1,7 @@
 import { must, unreachable } from "../../base/fail.js";
 import type { Millis } from "../../base/time.js";
 import type { PartitionEntry } from "../../index/entries.js";
-import { nextBackoffEnd } from "../../index/waiting/deadlines.js";
+import { nextBackoffEnd } from "../../index/waiting/backoff.js";
 import { countOutMissing } from "../../ledger/gang.js";
 import { advanceClock } from "../../ledger/past-usage.js";
 import { clearTimer, setTimer } from "../../ledger/timers.js";

@@ -3,16 +3,12 @@ import type { Size } from "../../model/resources/amounts.js";
 import type { ApplicationRank } from "../../policy/application-order.js";
 import { askOrder } from "../../policy/ask-order.js";
 import { OrderedList } from "../collections/ordered.js";
-import type {
-  ApplicationEntry,
-  AskSet,
-  GroupEntry,
-  MemberEntry,
-  ReservationStatus,
-} from "../entries.js";
+import type { ApplicationEntry, AskSet, GroupEntry, MemberEntry } from "../entries.js";
 import { leaveWaitLists, requeue } from "../waiting/wait-list.js";
-import { AskClass, isStage, type Stage } from "./ask-class.js";
+import { AskClassOf } from "./active-list.js";
+import { type AskClass, isStage, type Stage } from "./ask-class.js";
 import { confinedKey, eligibilityOf, holdOf, isConfined, usesStartGate } from "./eligibility.js";
+import type { ReservationStatus } from "./member-status.js";
 
 /** The order in which asks are tried. Source: Q-147. */
 export const memberOrder: Order<MemberEntry> = (a, b) => askOrder(a.shape, b.shape);
@@ -191,7 +187,7 @@ function askClassFor(askSet: AskSet): AskClass | null {
     return known;
   }
   const gangs = usesStartGate(askSet.app) ? queue.gate : queue.placement;
-  const askClass = new AskClass(
+  const askClass = new AskClassOf(
     key,
     queue.order,
     eligibility === "gang" ? gangs : queue[eligibility],

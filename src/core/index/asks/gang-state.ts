@@ -11,6 +11,7 @@ import type { ApplicationEntry, MemberEntry } from "../entries.js";
 import { type Demand, demandOfGang } from "./demand.js";
 import { isBeforeGate } from "./eligibility.js";
 import { FreeRanks } from "./free-ranks.js";
+import { isLive } from "./member-status.js";
 
 /** The members of one task group against its minimum. */
 class GroupCount {
@@ -40,11 +41,6 @@ class GroupCount {
 export const rankOrder: Order<MemberEntry> = (a, b) =>
   (a.shape.rank ?? Number.MAX_VALUE) - (b.shape.rank ?? Number.MAX_VALUE) ||
   askOrder(a.shape, b.shape);
-
-/** Whether an allocation stays. A placeholder that is being replaced stands for its member. */
-export function isLive({ status, released }: MemberEntry): boolean {
-  return status === "allocated" && (released === null || released === "PLACEHOLDER_REPLACED");
-}
 
 /** Counts the members of a gang against its minimums. Source: B-02 to B-06. */
 export class GangState {

@@ -1,9 +1,9 @@
 import { groupBy } from "../../base/group-by.js";
-import type { NodeEntry } from "../entries.js";
+import type { Node } from "../../model/node/node.js";
 
 /** The nodes that share the values of some attributes: a rack, a block, or the whole partition. */
-export class Domain {
-  private readonly children = new Map<string, ReadonlyMap<string | undefined, Domain>>();
+export class DomainOf<N extends Pick<Node, "attributes">> {
+  private readonly children = new Map<string, ReadonlyMap<string | undefined, DomainOf<N>>>();
 
   /**
    * @param nodes  ascending by id
@@ -11,12 +11,12 @@ export class Domain {
    
    */
   constructor(
-    readonly nodes: readonly NodeEntry[],
+    readonly nodes: readonly N[],
     readonly labels: ReadonlyMap<string, string | undefined>,
   ) {}
 
   /** Visits this domain and, of the parts created so far, those that contain a node. */
-  visitAround(node: NodeEntry, visit: (domain: Domain) => void): void {
+  visitAround(node: N, visit: (domain: DomainOf<N>) => void): void {
     visit(this);
     if (this.children.size === 0) return;
     for (const [key, parts] of this.children)
@@ -24,20 +24,20 @@ export class Domain {
   }
 
   /** Its parts by the value of one attribute. Nodes without the attribute form one part. */
-  split(key: string): Domain[] {
+  split(key: string): DomainOf<N>[] {
     return this.labels.has(key) ? [this] : [...this.childrenBy(key).values()];
   }
 
   /** Its domains at the last of `keys`, each identified by its values for all. Source: B-41. */
-  domainsAt(keys: readonly string[]): Domain[] {
-    let parts: Domain[] = [this];
+  domainsAt(keys: readonly string[]): DomainOf<N>[] {
+    let parts: DomainOf<N>[] = [this];
     for (const key of keys) parts = parts.flatMap((part) => part.split(key));
     return parts.filter(({ labels }) => labels.get(keys.at(-1) ?? "") !== undefined);
   }
 
   /** Its part at the last of `keys` whose values are those of a node. */
-  findPart(keys: readonly string[], { attributes }: NodeEntry): Domain | undefined {
-    let part: Domain | undefined = this;
+  findPart(keys: readonly string[], { attributes }: N): DomainOf<N> | undefined {
+    let part: DomainOf<N> | undefined = this;
     for (const key of keys) {
       if (!part?.labels.has(key)) part = part?.childrenBy(key).get(attributes[key]);
       else if (part.labels.get(key) !== attributes[key]) return undefined;
@@ -45,15 +45,15 @@ export class Domain {
     return part;
   }
 
-  private childrenBy(key: string): ReadonlyMap<string | undefined, Domain> {
+  private childrenBy(key: string): ReadonlyMap<string | undefined, DomainOf<N>> {
     const known = this.children.get(key);
     if (known !== undefined) return known;
-    const children = new Map<string | undefined, Domain>();
+    const children = new Map<string | undefined, DomainOf<N>>();
     for (const [value, nodes] of groupBy(this.nodes, ({ attributes }) => attributes[key])) {
       // Keys come from users: one that no node has must leave nothing behind.
       if (value === undefined && nodes.length === this.nodes.length)
         return children.set(value, this);
-      children.set(value, new Domain(nodes, new Map(this.labels).set(key, value)));
+      children.set(value, new DomainOf(nodes, new Map(this.labels).set(key, value)));
     }
     this.children.set(key, children);
     return children;

@@ -1,4 +1,5 @@
 import { invariant, must } from "../../base/fail.js";
+import type { Order } from "../../base/order.js";
 import type { Amounts, Sum } from "../../model/resources/amounts.js";
 import { NodeTree } from "./node-tree.js";
 
@@ -171,3 +172,6 @@ export class NodeIndex<N extends IndexedNode> {
 
 /** Column 0 is the tightest share; the free amounts follow, one column a type. */
 const firstFree = 1;
+
+/** The tie-breaking order of nodes. */
+export const byNodeID: Order<IndexedNode> = (a, b) => (a.id < b.id ? -1 : Number(a.id > b.id));

@@ -1,18 +1,25 @@
 import { must } from "../../base/fail.js";
 import type { Sum } from "../../model/resources/amounts.js";
-import { freeOn } from "../capacity.js";
-import type { NodeEntry } from "../entries.js";
-import { byNodeID } from "../preemption/leaf-victims.js";
-import { Domain } from "./domain.js";
-import { isOpen, NodeIndex } from "./node-index.js";
+import { freeOn } from "./capacity.js";
+import { DomainOf } from "./domain.js";
+import { byNodeID, type IndexedNode, isOpen, NodeIndex } from "./node-index.js";
+
+/** The node fields that the pool reads and owns. */
+export interface PooledNode extends IndexedNode {
+  readonly attributes: Readonly<Record<string, string>>;
+  /** Its position by id. */
+  ordinal: number;
+  /** Whether it changed since it was last sorted. */
+  isUnsorted: boolean;
+}
 
 /** A member size, or a lower bound of several sizes. */
 export type KeyedSum = Sum & { readonly key: string };
 
 /** How many members of one size fit on each node and in each domain. */
-interface SlotCounts {
+interface SlotCounts<N extends PooledNode> {
   readonly byNode: Float64Array;
-  readonly byDomain: Map<Domain, number>;
+  readonly byDomain: Map<DomainOf<N>, number>;
   /** How much of the change log they include. */
   read: number;
 }
@@ -23,7 +30,7 @@ const maxCountedSizes = 64;
 const maxSlotsPerNode = 16_777_216;
 
 /** How many members of a size fit in the free capacity of a node; 0 if it takes nothing new. */
-export function slotsOn(node: NodeEntry, size: Sum): number {
+export function slotsOn(node: IndexedNode, size: Sum): number {
   return isOpen(node) ? slotsIn((type) => freeOn(node, type), size) : 0;
 }
 
@@ -39,46 +46,46 @@ export function slotsIn(free: (type: number) => number, { types, amounts }: Sum)
  * The node index with topology domains and capacity counts per member size. Both are built on first
  * use. Changed nodes are only noted, and are read again by the next question that needs them.
  */
-export class NodePool extends NodeIndex<NodeEntry> {
+export class NodePool<N extends PooledNode> extends NodeIndex<N> {
   /** The nodes that an ask has reserved whole. */
-  readonly claimed = new Set<NodeEntry>();
-  private readonly unsorted: NodeEntry[] = [];
-  private root: Domain | null = null;
+  readonly claimed = new Set<N>();
+  private readonly unsorted: N[] = [];
+  private root: DomainOf<N> | null = null;
 
-  private readonly counts = new Map<string, SlotCounts>();
+  private readonly counts = new Map<string, SlotCounts<N>>();
   /** By kind of demand that did not pack: the nodes as they were then, and the outcome. */
   private readonly failures = new Map<
     string,
     { readonly nodes: readonly string[]; readonly isExhausted: boolean; read: number }
   >();
-  private readonly changes: NodeEntry[] = [];
+  private readonly changes: N[] = [];
 
   /** All nodes, draining ones included. */
-  get everywhere(): Domain {
+  get everywhere(): DomainOf<N> {
     if (this.root !== null) return this.root;
     const nodes = super.inOrder().sort(byNodeID);
     nodes.forEach((node, ordinal) => {
       node.ordinal = ordinal;
     });
 
-    this.root = new Domain(nodes, new Map());
+    this.root = new DomainOf(nodes, new Map());
     return this.root;
   }
 
-  override insert(node: NodeEntry): void {
+  override insert(node: N): void {
     super.insert(node);
     this.root = null;
     this.dropCounts();
   }
 
-  override remove(node: NodeEntry): void {
+  override remove(node: N): void {
     this.sort();
     super.remove(node);
     this.root = null;
     this.dropCounts();
   }
 
-  override refresh(node: NodeEntry): void {
+  override refresh(node: N): void {
     if (!node.isUnsorted) this.unsorted.push(node);
     node.isUnsorted = true;
     // Beyond this length, counting afresh is cheaper than reading the log.
@@ -89,7 +96,7 @@ export class NodePool extends NodeIndex<NodeEntry> {
       this.dropCounts();
   }
 
-  override firstFit(size: Sum, accepts: (node: NodeEntry) => boolean): NodeEntry | undefined {
+  override firstFit(size: Sum, accepts: (node: N) => boolean): N | undefined {
     this.sort();
     return super.firstFit(size, accepts);
   }
@@ -99,7 +106,7 @@ export class NodePool extends NodeIndex<NodeEntry> {
     return super.scarcestOf(size);
   }
 
-  override inOrder(): NodeEntry[] {
+  override inOrder(): N[] {
     this.sort();
     return super.inOrder();
   }
@@ -108,7 +115,7 @@ export class NodePool extends NodeIndex<NodeEntry> {
   holds(size: KeyedSum, count: number): boolean {
     if (count > 32 || this.counts.has(size.key)) return this.countSlots(size) >= count;
     let slots = 0;
-    const isEnough = (node: NodeEntry): boolean => {
+    const isEnough = (node: N): boolean => {
       slots += slotsOn(node, size);
       return slots >= count;
     };
@@ -116,7 +123,7 @@ export class NodePool extends NodeIndex<NodeEntry> {
   }
 
   /** How many members of a size fit in a domain. */
-  countSlots(size: KeyedSum, domain: Domain = this.everywhere): number {
+  countSlots(size: KeyedSum, domain: DomainOf<N> = this.everywhere): number {
     const { byNode, byDomain } = this.countsOf(size);
     const known = byDomain.get(domain);
     if (known !== undefined) return known;
@@ -127,7 +134,7 @@ export class NodePool extends NodeIndex<NodeEntry> {
   }
 
   /** Remembers that a search failed whose result depends only on how `describe` sees the nodes. */
-  noteFailure(key: string, describe: (node: NodeEntry) => string, isExhausted: boolean): void {
+  noteFailure(key: string, describe: (node: N) => string, isExhausted: boolean): void {
     if (this.failures.size >= maxCountedSizes) this.failures.clear();
     this.failures.set(key, {
       nodes: this.everywhere.nodes.map(describe),
@@ -139,7 +146,7 @@ export class NodePool extends NodeIndex<NodeEntry> {
   /** That failure, unless a node has changed in a way that `describe` shows. */
   findFailure(
     key: string,
-    describe: (node: NodeEntry) => string,
+    describe: (node: N) => string,
   ): { readonly isExhausted: boolean } | undefined {
     const failure = this.failures.get(key);
     if (failure === undefined) return undefined;
@@ -153,7 +160,7 @@ export class NodePool extends NodeIndex<NodeEntry> {
     return failure;
   }
 
-  private countsOf(size: KeyedSum): SlotCounts {
+  private countsOf(size: KeyedSum): SlotCounts<N> {
     const counts = this.counts.get(size.key) ?? this.startCounts(size);
     const { byNode, byDomain } = counts;
     while (counts.read < this.changes.length) {
@@ -170,7 +177,7 @@ export class NodePool extends NodeIndex<NodeEntry> {
     return counts;
   }
 
-  private startCounts(size: KeyedSum): SlotCounts {
+  private startCounts(size: KeyedSum): SlotCounts<N> {
     if (this.counts.size >= maxCountedSizes) this.dropCounts();
     const { nodes } = this.everywhere;
     const byNode = new Float64Array(nodes.length);
@@ -195,10 +202,10 @@ export class NodePool extends NodeIndex<NodeEntry> {
 }
 
 /** What is known about the nodes as they would be without allocations. */
-export interface EmptyCluster {
+export interface EmptyCluster<N extends PooledNode> {
   /** Copies of the nodes; null until the planner needs them. */
-  nodes: NodePool | null;
+  nodes: NodePool<N> | null;
   /** By kind of demand: whether it may fit, and the nodes that could take a member. */
   readonly verdicts: Map<string, boolean>;
-  readonly eligible: Map<string, ReadonlySet<NodeEntry>>;
+  readonly eligible: Map<string, ReadonlySet<N>>;
 }

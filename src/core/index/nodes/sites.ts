@@ -1,8 +1,36 @@
 import { ascending } from "../../base/order.js";
 import type { AskedMember, Site, Sites } from "../../contract/host.js";
+import type { MemberShape } from "../../model/application/ask.js";
 import type { NodeID } from "../../model/node/node.js";
+import type { Size } from "../../model/resources/amounts.js";
 import type { Resources } from "../../model/resources/resources.js";
-import type { MemberEntry, NodeEntry, PartitionEntry } from "../entries.js";
+
+/** The fields of a member that host callbacks see. */
+export interface HostMember {
+  readonly shape: MemberShape;
+  size: Size;
+  /** Its cached form for host callbacks. */
+  asked: AskedMember | null;
+}
+
+interface PlacedMember extends HostMember {
+  readonly app: { readonly partition: HostPartition };
+}
+
+interface SiteSource extends Pick<Site, "id" | "attributes"> {
+  readonly capacity: Resources;
+  readonly members: Set<HostMember>;
+}
+
+interface HostNode extends SiteSource {
+  readonly site: NodeSite;
+}
+
+interface HostPartition {
+  readonly name: string;
+  readonly nodes: ReadonlyMap<NodeID, HostNode>;
+  sites: PartitionSites | null;
+}
 
 /** A node as passed to host callbacks. Its members are listed lazily. */
 export class NodeSite implements Site {
@@ -10,7 +38,7 @@ export class NodeSite implements Site {
   readonly attributes: Readonly<Record<string, string>>;
   private list: readonly AskedMember[] | null = null;
 
-  constructor(private readonly node: Omit<NodeEntry, "site">) {
+  constructor(private readonly node: SiteSource) {
     this.id = node.id;
     this.attributes = node.attributes;
   }
@@ -38,7 +66,7 @@ export class PartitionSites implements Sites {
 
   constructor(
     readonly partitionName: string,
-    private readonly nodes: ReadonlyMap<NodeID, NodeEntry>,
+    private readonly nodes: ReadonlyMap<NodeID, HostNode>,
   ) {}
 
   get all(): Iterable<Site> {
@@ -47,7 +75,7 @@ export class PartitionSites implements Sites {
 }
 
 /** A member as passed to host callbacks. */
-export function askedMember(member: MemberEntry): AskedMember {
+export function askedMember(member: HostMember): AskedMember {
   const { resources } = member.size;
   if (member.asked?.resources !== resources) {
     member.asked = Object.freeze({ ...member.shape, resources });
@@ -56,23 +84,23 @@ export function askedMember(member: MemberEntry): AskedMember {
 }
 
 /** A partition's nodes for host callbacks, cached for this call. */
-export function sitesOf(partition: PartitionEntry): Sites {
+export function sitesOf(partition: HostPartition): Sites {
   partition.sites ??= new PartitionSites(partition.name, partition.nodes);
   return partition.sites;
 }
 
 /** Adds a member to a node's members. */
-export function enterNode(member: MemberEntry, node: NodeEntry): void {
+export function enterNode(member: PlacedMember, node: HostNode): void {
   node.members.add(member);
   noteSite(member.app.partition, node);
 }
 
 /** Removes a member from a node's members. */
-export function leaveNode(member: MemberEntry, node: NodeEntry): void {
+export function leaveNode(member: PlacedMember, node: HostNode): void {
   if (node.members.delete(member)) noteSite(member.app.partition, node);
 }
 
-function noteSite({ sites }: PartitionEntry, { site }: NodeEntry): void {
+function noteSite({ sites }: HostPartition, { site }: HostNode): void {
   site.renew();
   sites?.changed.push(site);
 }

@@ -1,28 +1,33 @@
-import type { Order } from "../../base/order.js";
+import type { MemberShape } from "../../model/application/ask.js";
 import { byPreemptionCost } from "../../policy/victim-order/victim-order.js";
 import { OrderedList } from "../collections/ordered.js";
-import type { MemberEntry, NodeEntry, QueueEntry } from "../entries.js";
+import { byNodeID, type IndexedNode } from "../nodes/node-index.js";
+
+interface Victim<N> {
+  readonly shape: MemberShape;
+  readonly node: N | null;
+}
 
 /** A leaf's victim candidates by node. Built only for leaves that can be preempted. */
-export class LeafVictims {
+export class LeafVictims<M extends Victim<N>, N extends IndexedNode> {
   /** Cheapest victim first. */
-  readonly members = new OrderedList<MemberEntry>((a, b) => byPreemptionCost(a.shape, b.shape));
-  readonly nodes = new OrderedList<NodeEntry>(byNodeID);
-  private readonly counts = new Map<NodeEntry, number>();
+  readonly members = new OrderedList<M>((a, b) => byPreemptionCost(a.shape, b.shape));
+  readonly nodes = new OrderedList<N>(byNodeID);
+  private readonly counts = new Map<N, number>();
 
   /** Adds an allocation. */
-  enter(member: MemberEntry): void {
+  enter(member: M): void {
     this.members.insert(member);
     this.count(member, 1);
   }
 
   /** Removes an allocation, before its node is cleared. */
-  leave(member: MemberEntry): void {
+  leave(member: M): void {
     this.members.remove(member);
     this.count(member, -1);
   }
 
-  private count({ node }: MemberEntry, one: 1 | -1): void {
+  private count({ node }: M, one: 1 | -1): void {
     if (node === null) return;
     const before = this.counts.get(node) ?? 0;
     if (before === 0) this.nodes.insert(node);
@@ -31,19 +36,4 @@ export class LeafVictims {
       this.counts.delete(node);
     } else this.counts.set(node, before + one);
   }
-}
-
-/** The tie-breaking order of nodes. */
-export const byNodeID: Order<NodeEntry> = (a, b) => (a.id < b.id ? -1 : Number(a.id > b.id));
-
-/** A leaf's victim candidates, built on first use. */
-export function leafVictimsOf(leaf: QueueEntry): LeafVictims {
-  if (leaf.leafVictims !== null) return leaf.leafVictims;
-  leaf.leafVictims = new LeafVictims();
-  for (const { members } of leaf.applications) {
-    for (const member of members.values()) {
-      if (member.status === "allocated") leaf.leafVictims.enter(member);
-    }
-  }
-  return leaf.leafVictims;
 }

@@ -1,19 +1,50 @@
 import type { Millis } from "../../base/time.js";
-import { confinedKey, usesGangPreemption } from "../asks/eligibility.js";
+import type { MemberShape } from "../../model/application/ask.js";
+import type { MemberStatus } from "../asks/member-status.js";
 import { OrderedList } from "../collections/ordered.js";
-import type { MemberEntry, QueueEntry } from "../entries.js";
-import { findUp } from "../queues/find-up.js";
+
+/** The fields of an ask that the preemption queue reads and owns. */
+export interface Preemptor<M extends Preemptor<M>> {
+  readonly shape: MemberShape;
+  status: MemberStatus;
+  /** When its last search for victims failed; null: never. */
+  soughtAt: Millis | null;
+  /** Its preemptor set, if it may preempt. */
+  preemptorSet: PreemptorSet<M> | null;
+}
+
+/** The policy by which the preemption queue admits, orders and groups asks. */
+export interface PreemptorRules<M> {
+  mayPreempt(ask: M): boolean;
+  entitledAt(ask: M): Millis;
+  keyOf(ask: M): string;
+}
 
 /**
  * A preemptor set: pending asks of one application that would find the same victims. Only the first
  * searches, and if it fails they all wait. Source: C-154.
  */
-export class PreemptorSet {
-  readonly asks = new OrderedList<MemberEntry>(
-    (a, b) => entitledAt(a) - entitledAt(b) || a.shape.arrival - b.shape.arrival,
-  );
+export class PreemptorSet<M extends Preemptor<M>> {
+  readonly asks: OrderedList<M>;
 
-  constructor(readonly key: string) {}
+  constructor(
+    readonly key: string,
+    private readonly rules: PreemptorRules<M>,
+  ) {
+    this.asks = new OrderedList(
+      (a, b) => rules.entitledAt(a) - rules.entitledAt(b) || a.shape.arrival - b.shape.arrival,
+    );
+  }
+
+  /** When the first ask may search. */
+  get entitledAt(): Millis {
+    const { first } = this.asks;
+    return first === undefined ? 0 : this.rules.entitledAt(first);
+  }
+
+  get arrival(): number {
+    return this.asks.first?.shape.arrival ?? 0;
+  }
 
   /** When the first ask's last search failed; null if it has not searched. */
   get soughtAt(): Millis | null {
@@ -21,21 +52,21 @@ export class PreemptorSet {
   }
 }
 
-interface DueSearch {
+interface DueSearch<M> {
   readonly at: Millis;
-  readonly ask: MemberEntry;
+  readonly ask: M;
 }
 
 /** The preemption queue: a partition's current and future preemptors. */
-export class PreemptionQueue {
+export class PreemptionQueue<M extends Preemptor<M>> {
   /** Whether nodes or allocations changed since the last `recordChange`. */
   hasChanged = false;
-  private readonly byKey = new Map<string, PreemptorSet>();
-  private readonly fresh = new OrderedList<PreemptorSet>(
-    (a, b) => firstEntitledAt(a) - firstEntitledAt(b) || arrivalOf(a) - arrivalOf(b),
+  private readonly byKey = new Map<string, PreemptorSet<M>>();
+  private readonly fresh = new OrderedList<PreemptorSet<M>>(
+    (a, b) => a.entitledAt - b.entitledAt || a.arrival - b.arrival,
   );
-  private readonly stalled = new OrderedList<PreemptorSet>(
-    (a, b) => (a.soughtAt ?? 0) - (b.soughtAt ?? 0) || arrivalOf(a) - arrivalOf(b),
+  private readonly stalled = new OrderedList<PreemptorSet<M>>(
+    (a, b) => (a.soughtAt ?? 0) - (b.soughtAt ?? 0) || a.arrival - b.arrival,
   );
 
   /**
@@ -45,6 +76,7 @@ export class PreemptionQueue {
   constructor(
     public changedAt: Millis,
     private readonly retry: Millis,
+    private readonly rules: PreemptorRules<M>,
   ) {}
 
   /** Records the time of a change, if a preemptor is waiting for one. */
@@ -55,17 +87,17 @@ export class PreemptionQueue {
   }
 
   /** Adds a pending ask, if it can preempt. */
-  enter(ask: MemberEntry): void {
-    if (!mayPreempt(ask)) return;
-    const key = keyOf(ask);
-    const preemptorSet = this.byKey.get(key) ?? new PreemptorSet(key);
+  enter(ask: M): void {
+    if (!this.rules.mayPreempt(ask)) return;
+    const key = this.rules.keyOf(ask);
+    const preemptorSet = this.byKey.get(key) ?? new PreemptorSet(key, this.rules);
     this.byKey.set(key, preemptorSet);
     this.change(preemptorSet, () => preemptorSet.asks.insert(ask));
     ask.preemptorSet = preemptorSet;
   }
 
   /** Removes an ask. Call this before its sort keys change. */
-  leave(ask: MemberEntry): void {
+  leave(ask: M): void {
     const { preemptorSet } = ask;
     if (preemptorSet === null) return;
     this.change(preemptorSet, () => preemptorSet.asks.remove(ask));
@@ -78,15 +110,15 @@ export class PreemptionQueue {
    *
    * @param change  updates its sort keys; absent if only its eligibility has changed
    */
-  reindex(ask: MemberEntry, change: () => void = () => {}): void {
+  reindex(ask: M, change: () => void = () => {}): void {
     this.leave(ask);
     change();
     if (ask.status === "pending") this.enter(ask);
   }
 
   /** The preemptors that may search now, longest due first. */
-  due(now: Millis): readonly MemberEntry[] {
-    const due: MemberEntry[] = [];
+  due(now: Millis): readonly M[] {
+    const due: M[] = [];
     for (const searches of [this.firstSearches(), this.retries()]) {
       for (const { at, ask } of searches) {
         if (at > now) break;
@@ -109,14 +141,15 @@ export class PreemptionQueue {
   }
 
   /** Preemptors that have not searched yet. */
-  private *firstSearches(): Generator<DueSearch> {
+  private *firstSearches(): Generator<DueSearch<M>> {
     for (const { asks } of this.fresh) {
-      if (asks.first !== undefined) yield { at: entitledAt(asks.first), ask: asks.first };
+      if (asks.first !== undefined)
+        yield { at: this.rules.entitledAt(asks.first), ask: asks.first };
     }
   }
 
   /** Preemptors that have seen a change since their failed search. */
-  private *retries(): Generator<DueSearch> {
+  private *retries(): Generator<DueSearch<M>> {
     for (const { asks, soughtAt } of this.stalled) {
       if (asks.first === undefined || soughtAt === null || soughtAt > this.changedAt) return;
       // Not twice at one instant, or a call would never end.
@@ -124,65 +157,13 @@ export class PreemptionQueue {
     }
   }
 
-  private change(preemptorSet: PreemptorSet, change: () => void): void {
+  private change(preemptorSet: PreemptorSet<M>, change: () => void): void {
     if (preemptorSet.asks.size > 0) this.listOf(preemptorSet).remove(preemptorSet);
     change();
     if (preemptorSet.asks.size > 0) this.listOf(preemptorSet).insert(preemptorSet);
   }
 
-  private listOf({ soughtAt }: PreemptorSet): OrderedList<PreemptorSet> {
+  private listOf({ soughtAt }: PreemptorSet<M>): OrderedList<PreemptorSet<M>> {
     return soughtAt === null ? this.fresh : this.stalled;
   }
-}
-
-/**
- * When an ask may first search: after the preemption delay or `preemptionAgain`. A required-node
- * ask may once it has reserved its node. Source: C-187, C-191.
- */
-function entitledAt({ app, shape, claim, preemptedAt }: MemberEntry): Millis {
-  if (shape.requiredNode !== null) return claim?.madeAt ?? 0;
-  if (preemptedAt === null || usesGangPreemption(app))
-    return shape.createdAt + app.queue.settings.preemptionDelay;
-  return preemptedAt + app.partition.profile.timing.preemptionAgain;
-}
-
-const firstEntitledAt = ({ asks: { first } }: PreemptorSet) =>
-  first === undefined ? 0 : entitledAt(first);
-
-const arrivalOf = ({ asks }: PreemptorSet) => asks.first?.shape.arrival ?? 0;
-
-/**
- * Whether an ask's policy and queue allow it to preempt. A required-node ask needs neither, and
- * preempts once per reservation. Source: C-154, C-191, C-196.
- */
-function mayPreempt({ app, shape, claim, preemptedAt }: MemberEntry): boolean {
-  const { partition } = app;
-  if (shape.requiredNode !== null) return claim?.kind === "reservation";
-  if (!shape.preemptionPolicy.allowPreemptOther || !partition.preemption.enabled) return false;
-  if (usesGangPreemption(app)) {
-    const hasRule =
-      hasGuarantee(app.queue) ||
-      app.queue.settings.preemptsWithinQueue === true ||
-      findUp(app.queue, ({ parent }) => parent?.settings.reclaimsFairShare === true) !== undefined;
-    return hasRule && claim?.kind !== "preemption";
-  }
-  return (
-    (preemptedAt === null || partition.profile.timing.preemptionAgain > 0) &&
-    hasGuarantee(app.queue)
-  );
-}
-
-function hasGuarantee(leaf: QueueEntry): boolean {
-  for (let queue: QueueEntry | null = leaf; queue !== null; queue = queue.parent) {
-    if (queue.guaranteed !== null) return true;
-  }
-  return false;
-}
-
-/** The immutable fields that determine an ask's victims. */
-function keyOf({ app, shape, size }: MemberEntry): string {
-  const group = shape.taskGroupName === null ? "" : ` ${shape.taskGroupName}`;
-  const kind = `${shape.placeholder ? "placeholder" : "real"}${confinedKey({ app, shape })}`;
-  const where = shape.requiredNode === null ? "" : ` on ${shape.requiredNode}`;
-  return `${app.submission.sequence} ${size.key} ${shape.priority} ${kind}${group}${where}`;
 }

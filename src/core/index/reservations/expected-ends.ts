@@ -1,20 +1,29 @@
 import type { Order } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
+import type { Submission } from "../../model/application/application.js";
 import type { Horizon } from "../../model/partition/reservation.js";
-import { isLive } from "../asks/gang-state.js";
+import type { Profile } from "../../model/profile/profile.js";
+import { isLive, type MemberLifecycle } from "../asks/member-status.js";
 import { merged } from "../collections/merged.js";
 import { OrderedList } from "../collections/ordered.js";
-import type { MemberEntry, NodeEntry } from "../entries.js";
 
-/** An allocation and the time at which it is expected to end. */
-export interface ExpectedEnd {
-  readonly at: Millis;
-  readonly order: number;
-  readonly member: MemberEntry;
+/** The fields of an allocation that determine its expected end. */
+interface TimedMember extends MemberLifecycle {
+  readonly app: {
+    readonly submission: Submission;
+    readonly partition: { readonly profile: Profile };
+  };
 }
 
-type EndKey = Pick<ExpectedEnd, "at" | "order">;
-type EndList = OrderedList<ExpectedEnd, EndKey>;
+/** An allocation and the time at which it is expected to end. */
+export interface ExpectedEnd<M> {
+  readonly at: Millis;
+  readonly order: number;
+  readonly member: M;
+}
+
+type EndKey = Pick<ExpectedEnd<unknown>, "at" | "order">;
+type EndList<M> = OrderedList<ExpectedEnd<M>, EndKey>;
 
 const byTime: Order<EndKey> = (a, b) => a.at - b.at || a.order - b.order;
 
@@ -22,7 +31,7 @@ const never = Number.POSITIVE_INFINITY;
 const shortestOverrunMs = 60_000;
 
 /** Whether the shim should long have confirmed the release of an allocation. Source: B-13. */
-export function isOverdue({ app, releasedAt }: MemberEntry, now: Millis): boolean {
+export function isOverdue({ app, releasedAt }: TimedMember, now: Millis): boolean {
   return (
     releasedAt !== null && now - releasedAt > app.partition.profile.timing.reservationWaitTimeout
   );
@@ -33,7 +42,7 @@ export function isOverdue({ app, releasedAt }: MemberEntry, now: Millis): boolea
  * that is past its limit is expected to overrun by as much again. Source: B-24, B-30, B-31.
  */
 export function expectedEndOf(
-  member: MemberEntry,
+  member: TimedMember,
   { plannedAt, timeoutMs, limitsOnly }: Horizon,
 ): Millis {
   const { placedAt, released } = member;
@@ -52,21 +61,21 @@ export function expectedEndOf(
 }
 
 /** The allocations of a partition by expected end. They are sorted from the first use on. */
-export class ExpectedEnds {
+export class ExpectedEnds<M extends TimedMember> {
   /** Allocations whose release was requested and is not confirmed yet. */
-  readonly releasing = new Set<MemberEntry>();
+  readonly releasing = new Set<M>();
   /** How many live allocations have a declared limit. */
   limitedCount = 0;
   private isSorted = false;
-  private readonly byLimit: EndList = new OrderedList(byTime);
+  private readonly byLimit: EndList<M> = new OrderedList(byTime);
   /** These two hold the allocations without a limit. */
-  private readonly byPrediction: EndList = new OrderedList(byTime);
-  private readonly byStart: EndList = new OrderedList(byTime);
+  private readonly byPrediction: EndList<M> = new OrderedList(byTime);
+  private readonly byStart: EndList<M> = new OrderedList(byTime);
 
-  constructor(private readonly nodes: ReadonlyMap<string, NodeEntry>) {}
+  constructor(private readonly nodes: ReadonlyMap<string, { readonly members: Iterable<M> }>) {}
 
   /** Counts an allocation in or out. */
-  count(member: MemberEntry, one: 1 | -1): void {
+  count(member: M, one: 1 | -1): void {
     if (!isLive(member)) {
       if (one > 0) this.releasing.add(member);
       else this.releasing.delete(member);
@@ -77,15 +86,15 @@ export class ExpectedEnds {
   }
 
   /** The allocations that are waited for, the earliest end first. */
-  *inOrder(horizon: Horizon): Generator<ExpectedEnd> {
+  *inOrder(horizon: Horizon): Generator<ExpectedEnd<M>> {
     this.sort();
     const from = { at: horizon.plannedAt, order: 0 };
-    const lists: Iterable<ExpectedEnd>[] = [this.byLimit.from(from)];
+    const lists: Iterable<ExpectedEnd<M>>[] = [this.byLimit.from(from)];
     const late = this.listLate(horizon);
     if (late.length > 0) lists.push(late);
     if (this.byStart.size > 0 && !horizon.limitsOnly)
       lists.push(this.byPrediction.from(from), this.byTimeout(horizon));
-    let last: MemberEntry | undefined;
+    let last: M | undefined;
     for (const end of merged(lists, byTime)) {
       if (end.member === last || expectedEndOf(end.member, horizon) !== end.at) continue;
       last = end.member;
@@ -94,7 +103,7 @@ export class ExpectedEnds {
   }
 
   /** Whether a matching allocation has passed its limit or prediction from `since` until `now`. */
-  hasOverrun(since: Millis, now: Millis, matches: (member: MemberEntry) => boolean): boolean {
+  hasOverrun(since: Millis, now: Millis, matches: (member: M) => boolean): boolean {
     this.sort();
     for (const list of [this.byLimit, this.byPrediction]) {
       if ((list.first?.at ?? now) >= now) continue;
@@ -107,7 +116,7 @@ export class ExpectedEnds {
   }
 
   /** Those that are being released or are past their limit. */
-  private listLate(horizon: Horizon): ExpectedEnd[] {
+  private listLate(horizon: Horizon): ExpectedEnd<M>[] {
     const late = [...this.releasing];
     for (const { at, member } of this.byLimit) {
       if (at >= horizon.plannedAt) break;
@@ -119,7 +128,7 @@ export class ExpectedEnds {
       .sort(byTime);
   }
 
-  private *byTimeout({ plannedAt, timeoutMs }: Horizon): Generator<ExpectedEnd> {
+  private *byTimeout({ plannedAt, timeoutMs }: Horizon): Generator<ExpectedEnd<M>> {
     for (const { at, order, member } of this.byStart.from({ at: plannedAt - timeoutMs, order: 0 }))
       yield { at: at + timeoutMs, order, member };
   }
@@ -132,7 +141,7 @@ export class ExpectedEnds {
     }
   }
 
-  private list(member: MemberEntry, change: "insert" | "remove"): void {
+  private list(member: M, change: "insert" | "remove"): void {
     const { placedAt, order } = member;
     const { runTimeLimitMs, predictedRunTimeMs } = member.app.submission;
     if (runTimeLimitMs !== undefined)

@@ -1,16 +1,6 @@
-import type { ApplicationRank } from "../../policy/application-order.js";
 import { OrderedList } from "../collections/ordered.js";
-import type { ApplicationEntry, PartitionEntry, QueueEntry } from "../entries.js";
+import type { ApplicationEntry, HolderCandidates, PartitionEntry, QueueEntry } from "../entries.js";
 import { findStopped } from "../queues/find-up.js";
-
-/** An application that may get a reservation, under the rank that it was listed with. */
-export interface HolderCandidate {
-  readonly app: ApplicationEntry;
-  readonly rank: ApplicationRank;
-}
-
-/** Candidates in the order of their leaf. */
-export type HolderCandidates = OrderedList<HolderCandidate, Pick<HolderCandidate, "rank">>;
 
 /** The applications of a leaf that may get a reservation. The list is built on first use. */
 export function candidatesOf(leaf: QueueEntry): HolderCandidates {

@@ -12,9 +12,10 @@ import {
 } from "../../model/resources/amounts.js";
 import { noResources } from "../../model/resources/resources.js";
 import type { Demand } from "../asks/demand.js";
-import { freeOn, headroomAt } from "../capacity.js";
 import type { ApplicationEntry, NodeEntry, QuotaScope } from "../entries.js";
+import { freeOn } from "../nodes/capacity.js";
 import { slotsIn } from "../nodes/node-pool.js";
+import { headroomAt } from "../queues/headroom.js";
 import { expectedEndOf } from "./expected-ends.js";
 
 /** A reservation linked to its holder, with the capacity that is left at its start time. */

@@ -1,9 +1,9 @@
 import { ascending, inOrder } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import { findUngatedGang } from "../asks/eligibility.js";
-import { type BlockingResource, headroomAt, maximumOf } from "../capacity.js";
 import { OrderedList } from "../collections/ordered.js";
 import type { MemberEntry, PartitionEntry, QueueEntry, QuotaScope } from "../entries.js";
+import { type BlockingResource, headroomAt, maximumAt } from "../queues/headroom.js";
 
 /** An ask's position on a scale. */
 interface Mark {
@@ -127,7 +127,7 @@ export class BlockTracker {
     for (const scope of app.scopes) {
       if (scope === app.queue) continue;
       size.types.forEach((type, i) => {
-        if (!Number.isFinite(maximumOf(scope, type))) return;
+        if (!Number.isFinite(maximumAt(scope, type))) return;
         marks.push(this.scaleAt(scope, type).add(ask, size.amounts[i] ?? 0));
       });
       const needsSlot = app.life.state === "Accepted" && scope.maxApplications > 0;

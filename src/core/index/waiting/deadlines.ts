@@ -1,15 +1,26 @@
-import { ascending, inOrder, type Order } from "../../base/order.js";
+import { ascending } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
-import { nextReservationDeadline } from "../../model/application/reservation-deadline.js";
+import type { MemberShape } from "../../model/application/ask.js";
+import {
+  type DeadlineInput,
+  nextReservationDeadline,
+} from "../../model/application/reservation-deadline.js";
+import type { Profile } from "../../model/profile/profile.js";
 import { OrderedList } from "../collections/ordered.js";
-import type { ApplicationEntry, MemberEntry } from "../entries.js";
+
+/** The fields of an ask that its reservation deadline reads and owns. */
+export interface DeadlineSubject<M extends DeadlineSubject<M>> extends DeadlineInput {
+  readonly app: { readonly partition: { readonly profile: Profile } };
+  readonly shape: MemberShape;
+  deadline: ReservationDeadline<M> | null;
+}
 
 /**
  * A reservation deadline shared by pending asks. Most asks are placed before it, so removal only
  * decrements a count.
  */
-export class ReservationDeadline {
-  private asks: MemberEntry[] = [];
+export class ReservationDeadline<M extends DeadlineSubject<M>> {
+  private asks: M[] = [];
   /** How many of them still wait for it. */
   private count = 0;
 
@@ -20,12 +31,12 @@ export class ReservationDeadline {
   }
 
   /** The asks still waiting for it, by arrival. */
-  get waiting(): readonly MemberEntry[] {
+  get waiting(): readonly M[] {
     const waiting = new Set(this.asks.filter(({ deadline }) => deadline === this));
     return [...waiting].sort(ascending(({ shape }) => shape.arrival));
   }
 
-  enter(ask: MemberEntry): void {
+  enter(ask: M): void {
     // Compact the list once most of its asks have left.
     if (this.asks.length > 2 * this.count + 100) this.asks = [...this.waiting];
     this.asks.push(ask);
@@ -33,44 +44,23 @@ export class ReservationDeadline {
     ask.deadline = this;
   }
 
-  leave(ask: MemberEntry): void {
+  leave(ask: M): void {
     this.count -= 1;
     ask.deadline = null;
   }
 }
 
-/** Orders applications by the end of their backoff. Source: C-24, C-38. */
-export const backoffOrder: Order<ApplicationEntry> = inOrder(
-  ascending(({ life }) => life.pausedUntil ?? 0),
-  ascending(({ submission }) => submission.sequence),
-);
-
-/** Starts or ends an application's backoff. */
-export function setBackoff(app: ApplicationEntry, until: Millis | null): void {
-  const { inBackoff } = app.partition.waiting;
-  if (app.life.pausedUntil !== null) inBackoff.remove(app);
-  app.life.pausedUntil = until;
-  if (until !== null) inBackoff.insert(app);
-}
-
-/** When the next backoff ends; infinite if there is none. */
-export function nextBackoffEnd(inBackoff: Iterable<ApplicationEntry>, now: Millis): Millis {
-  for (const { life } of inBackoff)
-    if ((life.pausedUntil ?? now) > now) return life.pausedUntil ?? now;
-  return Number.POSITIVE_INFINITY;
-}
-
 /** The reservation deadlines of a partition. */
-export class ReservationDeadlines {
-  private readonly byTime = new Map<Millis, ReservationDeadline>();
-  private readonly inOrder = new OrderedList<ReservationDeadline>(ascending(({ at }) => at));
+export class ReservationDeadlines<M extends DeadlineSubject<M>> {
+  private readonly byTime = new Map<Millis, ReservationDeadline<M>>();
+  private readonly inOrder = new OrderedList<ReservationDeadline<M>>(ascending(({ at }) => at));
 
   /** Registers a pending ask's deadline, if it has one. */
-  set(ask: MemberEntry): void {
+  set(ask: M): void {
     const at = nextReservationDeadline(ask, ask.app.partition.profile);
     if (at === null) return;
     const known = this.byTime.get(at);
-    const deadline = known ?? new ReservationDeadline(at);
+    const deadline = known ?? new ReservationDeadline<M>(at);
     deadline.enter(ask);
     if (known !== undefined) return;
     this.byTime.set(at, deadline);
@@ -78,7 +68,7 @@ export class ReservationDeadlines {
   }
 
   /** Cancels an ask's deadline. */
-  clear(ask: MemberEntry): void {
+  clear(ask: M): void {
     const { deadline } = ask;
     if (deadline === null) return;
     deadline.leave(ask);
@@ -88,7 +78,7 @@ export class ReservationDeadlines {
   }
 
   /** The asks of the earliest deadline that is due. */
-  due(now: Millis): readonly MemberEntry[] {
+  due(now: Millis): readonly M[] {
     const { first } = this.inOrder;
     return first === undefined || first.at > now ? [] : first.waiting;
   }

@@ -1,7 +1,7 @@
 import { ascending, inOrder } from "../../base/order.js";
 import type { Sum } from "../../model/resources/amounts.js";
 import { OrderedList } from "../collections/ordered.js";
-import type { MemberEntry } from "../entries.js";
+import type { HostMember } from "../nodes/sites.js";
 
 /** A subject of wait lists: an ask class, or the unstarted gangs of a leaf. */
 export interface Waiter {
@@ -12,7 +12,7 @@ export interface Waiter {
 }
 
 /** A requeue hint: whether placing a member could unblock the waiter. */
-export type RequeueHint = (placed: MemberEntry) => boolean;
+export type RequeueHint = (placed: HostMember) => boolean;
 
 /** The hint that no placement helps. */
 export const neverRequeue: RequeueHint = () => false;
@@ -80,4 +80,13 @@ export function requeue(waiter: Waiter): void {
 export function leaveWaitLists({ waitEntries }: Waiter): void {
   for (const entry of waitEntries) entry.waitList.leave(entry);
   waitEntries.length = 0;
+}
+
+/** The wait list of a key, created on first use. */
+export function waitListIn<Key>(waitLists: Map<Key, WaitList>, key: Key): WaitList {
+  const known = waitLists.get(key);
+  if (known !== undefined) return known;
+  const waitList = new WaitList();
+  waitLists.set(key, waitList);
+  return waitList;
 }

@@ -1,16 +1,27 @@
-import { fitsOn, freeOn, headroomAt, waitListIn } from "../capacity.js";
+import type { Millis } from "../../base/time.js";
+import type { Sum } from "../../model/resources/amounts.js";
 import { OrderedList } from "../collections/ordered.js";
-import type { ApplicationEntry, MemberEntry, NodeEntry, QuotaScope } from "../entries.js";
-import { isOpen } from "../nodes/node-index.js";
-import { backoffOrder, ReservationDeadlines } from "./deadlines.js";
-import { requeue, type WaitEntry, WaitList } from "./wait-list.js";
+import { fitsOn, freeOn } from "../nodes/capacity.js";
+import { type IndexedNode, isOpen } from "../nodes/node-index.js";
+import { headroomAt, type QuotaUsage } from "../queues/headroom.js";
+import { type BackoffSubject, backoffOrder } from "./backoff.js";
+import { type DeadlineSubject, ReservationDeadlines } from "./deadlines.js";
+import { requeue, type WaitEntry, type Waiter, WaitList, waitListIn } from "./wait-list.js";
+
+/** A node with the asks that have reserved it. */
+interface ClaimedNode extends IndexedNode {
+  readonly claims: ReadonlySet<{
+    readonly size: Sum;
+    readonly askSet: { readonly askClass: Waiter | null } | null;
+  }>;
+}
 
 /**
  * Owns the pending asks of a partition that cannot be scheduled now: where they wait, and the
  * events after which they are tried again. An event visits only the asks that it may help.
  * Source: L-03.
  */
-export class WaitingAsks {
+export class WaitingAsks<M extends DeadlineSubject<M>, App extends BackoffSubject> {
   /** Asks that would reserve a node, but found none unreserved. */
   readonly forUnreservedNode = new WaitList();
   /** Asks whose required node does not exist. */
@@ -26,17 +37,17 @@ export class WaitingAsks {
   /** Asks that a reservation blocks, until it changes or the next call. */
   readonly forReservation = new WaitList();
   /** Asks that a host predicate refused one by one. */
-  readonly refused: MemberEntry[] = [];
+  readonly refused: M[] = [];
   /** When asks are tried again although nothing else has happened. */
-  readonly deadlines = new ReservationDeadlines();
+  readonly deadlines = new ReservationDeadlines<M>();
   /** Applications in backoff, the earliest to resume first. */
-  readonly inBackoff = new OrderedList(backoffOrder);
+  readonly inBackoff = new OrderedList<App>(backoffOrder);
   /** Applications to be indexed again before the next scheduling attempt. */
-  readonly toReindex: ApplicationEntry[] = [];
+  readonly toReindex: App[] = [];
   private readonly byResource = new Map<number, WaitList>();
-  private readonly byNode = new Map<NodeEntry, WaitList>();
-  private readonly freedScopes = new Set<QuotaScope>();
-  private readonly freedNodes = new Set<NodeEntry>();
+  private readonly byNode = new Map<ClaimedNode, WaitList>();
+  private readonly freedScopes = new Set<QuotaUsage>();
+  private readonly freedNodes = new Set<ClaimedNode>();
 
   /** Where asks wait that lack one resource type on every node. */
   forResource(type: number): WaitList {
@@ -44,17 +55,24 @@ export class WaitingAsks {
   }
 
   /** Where preemptors wait for any change on their nominated node. */
-  forNode(node: NodeEntry): WaitList {
+  forNode(node: ClaimedNode): WaitList {
     return waitListIn(this.byNode, node);
   }
 
+  /** Starts or ends an application's backoff. */
+  setBackoff(app: App, until: Millis | null): void {
+    if (app.life.pausedUntil !== null) this.inBackoff.remove(app);
+    app.life.pausedUntil = until;
+    if (until !== null) this.inBackoff.insert(app);
+  }
+
   /** Notes that a quota scope may have more headroom. */
-  freeScope(scope: QuotaScope): void {
+  freeScope(scope: QuotaUsage): void {
     if (scope.waitLists.size > 0) this.freedScopes.add(scope);
   }
 
   /** Notes that a node may have more free capacity. */
-  freeNode(node: NodeEntry): void {
+  freeNode(node: ClaimedNode): void {
     this.forAnyNodeChange.requeueUpTo(0);
     if (this.byNode.size > 0) {
       this.byNode.get(node)?.requeueUpTo(0);
@@ -83,13 +101,13 @@ export class WaitingAsks {
   }
 
   /** An ask waits for its scarcest type, but needs its whole size on the node. */
-  private requeueFor(node: NodeEntry): void {
+  private requeueFor(node: ClaimedNode): void {
     const fits = ({ size }: WaitEntry): boolean => size !== null && fitsOn(node, size);
     for (const [type, waitList] of this.byResource) waitList.requeueUpTo(freeOn(node, type), fits);
   }
 }
 
-function requeueClaimants(node: NodeEntry): void {
+function requeueClaimants(node: ClaimedNode): void {
   for (const { askSet, size } of node.claims) {
     const askClass = askSet?.askClass;
     if (askClass && askClass.waitEntries.length > 0 && fitsOn(node, size)) requeue(askClass);

@@ -1,8 +1,7 @@
 import { must } from "../../../base/fail.js";
 import { ascending } from "../../../base/order.js";
-import { couldHold, fitsOn } from "../../../index/capacity.js";
-import type { MemberEntry, NodeEntry } from "../../../index/entries.js";
-import type { Domain } from "../../../index/nodes/domain.js";
+import type { Domain, MemberEntry, NodeEntry } from "../../../index/entries.js";
+import { couldHold, fitsOn } from "../../../index/nodes/capacity.js";
 import { isOpen } from "../../../index/nodes/node-index.js";
 import { costOrder, totalCost, type VictimCost } from "../../../policy/victim-order/unit-order.js";
 import { affinityDomains } from "../../planner/affinity-domains.js";

@@ -1,9 +1,9 @@
 import type { Order } from "../../../base/order.js";
-import { fitsOn, freeOn } from "../../../index/capacity.js";
 import { Cursor } from "../../../index/collections/cursor.js";
 import { OrderedList } from "../../../index/collections/ordered.js";
 import type { MemberEntry, NodeEntry, QueueEntry } from "../../../index/entries.js";
-import { byNodeID } from "../../../index/preemption/leaf-victims.js";
+import { fitsOn, freeOn } from "../../../index/nodes/capacity.js";
+import { byNodeID } from "../../../index/nodes/node-index.js";
 import { amountIn, type Sum } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import {

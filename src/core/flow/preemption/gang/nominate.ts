@@ -1,6 +1,6 @@
 import { groupBy } from "../../../base/group-by.js";
 import type { Demand } from "../../../index/asks/demand.js";
-import { isLive } from "../../../index/asks/gang-state.js";
+import { isLive } from "../../../index/asks/member-status.js";
 import type { MemberEntry, NodeEntry } from "../../../index/entries.js";
 import { endNominations, makeClaim } from "../../../ledger/claims.js";
 import { endReservation } from "../../../ledger/reservations.js";

@@ -1,6 +1,7 @@
 import { must } from "../../../base/fail.js";
-import { fitsOn, headroomAt } from "../../../index/capacity.js";
 import type { MemberEntry, NodeEntry, PartitionEntry, QueueEntry } from "../../../index/entries.js";
+import { fitsOn } from "../../../index/nodes/capacity.js";
+import { headroomAt } from "../../../index/queues/headroom.js";
 import { branchOf } from "../../../ledger/guarantees.js";
 import { tentatively } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";

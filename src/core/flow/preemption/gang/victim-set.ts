@@ -1,7 +1,7 @@
 import { ascending } from "../../../base/order.js";
 import type { Preemption } from "../../../contract/response.js";
 import { totalOf } from "../../../index/asks/demand.js";
-import { isLive } from "../../../index/asks/gang-state.js";
+import { isLive } from "../../../index/asks/member-status.js";
 import { Cursor } from "../../../index/collections/cursor.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
 import { askedMember } from "../../../index/nodes/sites.js";

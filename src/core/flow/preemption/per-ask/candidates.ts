@@ -1,6 +1,12 @@
 import { merged } from "../../../index/collections/merged.js";
-import type { ApplicationEntry, MemberEntry, NodeEntry } from "../../../index/entries.js";
-import { byNodeID, leafVictimsOf } from "../../../index/preemption/leaf-victims.js";
+import type {
+  ApplicationEntry,
+  MemberEntry,
+  NodeEntry,
+  QueueEntry,
+} from "../../../index/entries.js";
+import { byNodeID } from "../../../index/nodes/node-index.js";
+import { LeafVictims } from "../../../index/preemption/leaf-victims.js";
 import { hasRunEnough, mayBeEvicted } from "../../../ledger/evictions.js";
 import type { View } from "../../../ledger/view.js";
 import { byPreemptionCost, preemptionCostOf } from "../../../policy/victim-order/victim-order.js";
@@ -93,4 +99,16 @@ export class Candidates {
       size.types.some((type) => this.ask.size.types.includes(type))
     );
   }
+}
+
+/** A leaf's victim candidates, built on first use. */
+function leafVictimsOf(leaf: QueueEntry): LeafVictims<MemberEntry, NodeEntry> {
+  if (leaf.leafVictims !== null) return leaf.leafVictims;
+  leaf.leafVictims = new LeafVictims();
+  for (const { members } of leaf.applications) {
+    for (const member of members.values()) {
+      if (member.status === "allocated") leaf.leafVictims.enter(member);
+    }
+  }
+  return leaf.leafVictims;
 }

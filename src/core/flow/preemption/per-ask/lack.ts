@@ -1,5 +1,6 @@
-import { freeOn, headroomAt } from "../../../index/capacity.js";
 import type { MemberEntry, NodeEntry, QueueEntry } from "../../../index/entries.js";
+import { freeOn } from "../../../index/nodes/capacity.js";
+import { headroomAt } from "../../../index/queues/headroom.js";
 import { type Amounts, addTo, type Size, takeFrom } from "../../../model/resources/amounts.js";
 
 /** An ask's shortfall per resource type during victim selection. */

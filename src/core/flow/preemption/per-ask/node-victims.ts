@@ -1,5 +1,5 @@
-import { couldHold } from "../../../index/capacity.js";
 import type { MemberEntry, NodeEntry } from "../../../index/entries.js";
+import { couldHold } from "../../../index/nodes/capacity.js";
 import type { View } from "../../../ledger/view.js";
 import { preemptionCostOf } from "../../../policy/victim-order/victim-order.js";
 import type { Candidates } from "./candidates.js";

@@ -1,0 +1,22 @@
+import type { Millis } from "../../base/time.js";
+import type { TerminationType } from "../../model/application/allocation.js";
+
+/** A member's status, which determines the totals that it counts in. */
+export type MemberStatus = "pending" | "replacing" | "allocated" | "removed";
+
+/** Whether a pending ask is too young to reserve, eligible for a reservation, or has one. */
+export type ReservationStatus = "fresh" | "eligible" | "claim" | "nominated";
+
+/** How far a member is in its lifecycle. */
+export interface MemberLifecycle {
+  status: MemberStatus;
+  released: TerminationType | null;
+  releasedAt: Millis | null;
+  order: number;
+  placedAt: Millis;
+}
+
+/** Whether an allocation stays. A placeholder that is being replaced stands for its member. */
+export function isLive({ status, released }: MemberLifecycle): boolean {
+  return status === "allocated" && (released === null || released === "PLACEHOLDER_REPLACED");
+}

@@ -1,0 +1,43 @@
+import type { Table } from "../base/table.js";
+import type { FinishedApplication } from "../model/application/application.js";
+import type { NodeSort, PreemptionSwitches } from "../model/partition/partition.js";
+import type { PlacementRule } from "../model/partition/placement-rule.js";
+import type { RunHistory } from "../model/partition/run-times.js";
+import type { Choices, Profile } from "../model/profile/profile.js";
+import type { Timer } from "../model/timer/timer.js";
+import type { DueTimers } from "./due-timers.js";
+import type { NamedTypes } from "./named-types.js";
+
+/** The configuration of a partition. A reload builds a new index. */
+export interface PartitionSettings {
+  readonly name: string;
+  readonly nodeSort: NodeSort;
+  readonly topologyLevels: readonly string[] | undefined;
+  readonly placementRules: readonly PlacementRule[];
+  readonly preemption: PreemptionSwitches;
+  readonly profile: Profile;
+  readonly choices: Choices;
+}
+
+/** What counts against the profile's caps on queues and resource types. */
+export interface PartitionCapUsage {
+  /** The number of dynamic queues. */
+  dynamicQueues: number;
+  /** The resource types in node weights and configured quotas. */
+  readonly configuredTypes: NamedTypes;
+  /** The resource types in gangs, members and dynamic queues' quotas. */
+  readonly requestedTypes: NamedTypes;
+}
+
+/** The records of applications that have ended. */
+export interface PartitionHistory {
+  finished: Table<FinishedApplication>;
+  rejected: Table<FinishedApplication>;
+  runTimes: Table<RunHistory>;
+}
+
+/** The timers, by key and in firing order. */
+export interface PartitionTimers {
+  readonly timers: Map<string, Timer>;
+  readonly due: DueTimers;
+}

@@ -1,0 +1,55 @@
+import type { Millis } from "../../base/time.js";
+import { confinedKey, usesGangPreemption } from "../asks/eligibility.js";
+import type { MemberEntry, QueueEntry } from "../entries.js";
+import { findUp } from "../queues/find-up.js";
+import type { PreemptorRules } from "./preemption-queue.js";
+
+/** Which asks may preempt, from when, and which of them are equivalent. */
+export const preemptorRules: PreemptorRules<MemberEntry> = { mayPreempt, entitledAt, keyOf };
+
+/**
+ * When an ask may first search: after the preemption delay or `preemptionAgain`. A required-node
+ * ask may once it has reserved its node. Source: C-187, C-191.
+ */
+function entitledAt({ app, shape, claim, preemptedAt }: MemberEntry): Millis {
+  if (shape.requiredNode !== null) return claim?.madeAt ?? 0;
+  if (preemptedAt === null || usesGangPreemption(app))
+    return shape.createdAt + app.queue.settings.preemptionDelay;
+  return preemptedAt + app.partition.profile.timing.preemptionAgain;
+}
+
+/**
+ * Whether an ask's policy and queue allow it to preempt. A required-node ask needs neither, and
+ * preempts once per reservation. Source: C-154, C-191, C-196.
+ */
+function mayPreempt({ app, shape, claim, preemptedAt }: MemberEntry): boolean {
+  const { partition } = app;
+  if (shape.requiredNode !== null) return claim?.kind === "reservation";
+  if (!shape.preemptionPolicy.allowPreemptOther || !partition.preemption.enabled) return false;
+  if (usesGangPreemption(app)) {
+    const hasRule =
+      hasGuarantee(app.queue) ||
+      app.queue.settings.preemptsWithinQueue === true ||
+      findUp(app.queue, ({ parent }) => parent?.settings.reclaimsFairShare === true) !== undefined;
+    return hasRule && claim?.kind !== "preemption";
+  }
+  return (
+    (preemptedAt === null || partition.profile.timing.preemptionAgain > 0) &&
+    hasGuarantee(app.queue)
+  );
+}
+
+function hasGuarantee(leaf: QueueEntry): boolean {
+  for (let queue: QueueEntry | null = leaf; queue !== null; queue = queue.parent) {
+    if (queue.guaranteed !== null) return true;
+  }
+  return false;
+}
+
+/** The immutable fields that determine an ask's victims. */
+function keyOf({ app, shape, size }: MemberEntry): string {
+  const group = shape.taskGroupName === null ? "" : ` ${shape.taskGroupName}`;
+  const kind = `${shape.placeholder ? "placeholder" : "real"}${confinedKey({ app, shape })}`;
+  const where = shape.requiredNode === null ? "" : ` on ${shape.requiredNode}`;
+  return `${app.submission.sequence} ${size.key} ${shape.priority} ${kind}${group}${where}`;
+}

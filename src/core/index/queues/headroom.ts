@@ -1,0 +1,59 @@
+import { type Amounts, isEmpty } from "../../model/resources/amounts.js";
+import type { QuotaAmounts } from "../../model/resources/share.js";
+import { type WaitList, waitListIn } from "../waiting/wait-list.js";
+
+/** The usage and limits of a queue, or of one user or group in it. */
+export interface QuotaUsage {
+  readonly kind: "queue" | "user" | "group";
+  /** The queue. */
+  readonly path: string;
+  /** The maximum per type; null: unlimited. Source. */
+  readonly max: QuotaAmounts | null;
+  /** True for root, where a type that no node has is unavailable. */
+  readonly isCluster: boolean;
+  readonly allocated: Amounts;
+  /** The quota reserved for started gangs. Source: G-20. */
+  readonly gangReserved: Amounts;
+  /** How many of its applications are Starting. Counted at leaves. */
+  starting: number;
+  /** The wait lists, by blocking resource. */
+  readonly waitLists: Map<BlockingResource, WaitList>;
+  /** The occupied application slots: running applications and Accepted ones with allocations. */
+  slotsTaken: number;
+  /** The number of application slots; 0: unlimited. Source. */
+  readonly maxApplications: number;
+  /** Set aside for preemptors that wait for their victims. Root has none: its nodes do. */
+  readonly nominated: Amounts;
+}
+
+/**
+ * What a quota scope may lack: a resource type by its number, an application slot, the end of
+ * another application's start (StateAware) or of another gang's, or the guarantee that confines
+ * never-preemptible work.
+ */
+export type BlockingResource = number | "slot" | "start" | "gang" | "guarantee";
+
+/** A scope's remaining amount of a resource, ignoring quota reserved for gangs. */
+export function headroomAt(scope: QuotaUsage, resource: BlockingResource): number {
+  const free = Number.POSITIVE_INFINITY;
+  if (resource === "slot") {
+    return scope.maxApplications === 0 ? free : scope.maxApplications - scope.slotsTaken;
+  }
+  if (resource === "start") return scope.starting === 0 ? free : 0;
+  // Checked again whenever the queue releases anything.
+  if (resource === "guarantee") return free;
+  if (resource === "gang") return isEmpty(scope.gangReserved) ? free : 0;
+  return (
+    maximumAt(scope, resource) - (scope.allocated[resource] ?? 0) - (scope.nominated[resource] ?? 0)
+  );
+}
+
+/** A scope's maximum for a type. Root limits every type to the cluster's capacity. */
+export function maximumAt({ max, isCluster }: QuotaUsage, type: number): number {
+  return max?.[type] ?? (isCluster ? 0 : Number.POSITIVE_INFINITY);
+}
+
+/** A scope's wait list for one blocking resource. */
+export function waitListAt(scope: QuotaUsage, resource: BlockingResource): WaitList {
+  return waitListIn(scope.waitLists, resource);
+}
