@@ -219,7 +219,7 @@ function buildAllocation(names: TypeNames, app: ApplicationEntry, row: Allocatio
   const { order, placedAt, placeholderCreatedAt, released, releasedAt = null } = row;
   const node = must(app.partition.nodes.get(row.nodeID), "an allocation stands on a node");
   Object.assign(member, { order, placedAt, placeholderCreatedAt, released, releasedAt });
-  Object.assign(member, { place: "allocated", node, written: "allocations" });
+  Object.assign(member, { status: "allocated", node, written: "allocations" });
   stand(member);
 }
 
