@@ -1,25 +1,28 @@
 import type { QueueConfig } from "../core/model/config.js";
-import { type ResourceType, typesOf } from "../core/model/resources/resources.js";
+import { type Resources, type ResourceType, typesOf } from "../core/model/resources/resources.js";
 import { findSynonym } from "./main-resource.js";
 import type { Workload } from "./workload.js";
 
 /** Warns about each resource that has a maximum, guarantee or limit but that no job requests. */
 export function warnOfUnusedQuotas({ config, jobs }: Workload): string[] {
-  const sizes = new Set(jobs.flatMap(({ groups }) => groups.map(({ size }) => size)));
-  const requested = [...new Set([...sizes].flatMap(typesOf))];
   const firstQueue = new Map<ResourceType, string>();
   const visit = (queue: QueueConfig, path: string): void => {
     const { max, guaranteed, template, limits = [] } = queue;
     const quotas = [max, guaranteed, template?.max, template?.guaranteed];
     for (const quota of [...quotas, ...limits.map((limit) => limit.maxResources)]) {
       for (const type of Object.keys(quota ?? {})) {
-        if (!requested.includes(type) && !firstQueue.has(type)) firstQueue.set(type, path);
+        if (!firstQueue.has(type)) firstQueue.set(type, path);
       }
     }
     for (const child of queue.queues ?? []) visit(child, `${path}.${child.name}`);
   };
   for (const { root } of config.partitions) visit(root, root.name);
-  return [...firstQueue].map(([type, path]) => {
+  if (firstQueue.size === 0) return [];
+  const sizes = new Set<Resources>();
+  for (const { groups } of jobs) for (const { size } of groups) sizes.add(size);
+  const requested = [...new Set([...sizes].flatMap(typesOf))];
+  const unused = [...firstQueue].filter(([type]) => !requested.includes(type));
+  return unused.map(([type, path]) => {
     const synonym = findSynonym(type, requested);
     const remedy = synonym === undefined ? "" : `; rename "${synonym}" to "${type}" in the nodes`;
     const cause = `jobs request only ${requested.join(", ")}`;

@@ -98,7 +98,11 @@ export class UniqueNames {
   constructor(private readonly separator: string) {}
 
   take(name: string): string {
-    let count = this.uses.get(name) ?? 1;
+    let count = this.uses.get(name);
+    if (count === undefined) {
+      this.uses.set(name, 1);
+      return name;
+    }
     let unique = name;
     while (this.uses.has(unique)) {
       count += 1;

@@ -1,4 +1,3 @@
-import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
 import {
   amountOf,
@@ -21,7 +20,7 @@ interface Packed {
 /** Divides the requests of jobs into members that fit a set of nodes. Equal jobs share a result. */
 export class Packer {
   private readonly capacity: ClusterCapacity;
-  private readonly cache = new Map<Resources, Map<string, Packed>>();
+  private readonly cache = new Map<Resources, Map<number, Packed>>();
 
   /** @param tags  restrict the members to these nodes */
   constructor(
@@ -33,13 +32,18 @@ export class Packer {
 
   /** The task groups of a job; none if the nodes can never hold it. */
   pack(job: LoggedJob): readonly MemberPlan[] {
-    const ofSize = once(this.cache, job.size, () => new Map<string, Packed>());
-    const { groups, byRunTime } = once(ofSize, `${job.members} ${job.nodeCount}`, () => ({
+    const ofSize = once(this.cache, job.size, () => new Map<number, Packed>());
+    // Positive: the number of members. Negative: the node count. Zero: whole nodes.
+    const split = job.members ?? -1 - (job.nodeCount ?? -1);
+    const { tags } = this;
+    const { groups, byRunTime } = once(ofSize, split, () => ({
       groups: this.divide(job),
       byRunTime: new Map(),
     }));
     return once(byRunTime, Math.max(minRunTimeMs, job.runsForMs), (runsForMs) =>
-      groups.map((group) => ({ ...group, runsForMs, ...optional("tags", this.tags) })),
+      groups.map(({ name, members, size }) =>
+        tags ? { name, members, size, runsForMs, tags } : { name, members, size, runsForMs },
+      ),
     );
   }
 

@@ -98,8 +98,9 @@ function jobsOf(ordered: readonly LoggedJob[], conversion: Conversion): Job[] {
   const { partitions, paths, tally, startAt } = conversion;
   const nameOf = namesFor(ordered);
   const priorityOf = prioritiesFor(ordered);
-  const ids = new UniqueNames("#");
-  const jobs = new Map<string, Job>();
+  const ids = hasDistinctNumbers(ordered) ? undefined : new UniqueNames("#");
+  const byID = ordered.some(({ after }) => after !== null) ? new Map<string, Job>() : undefined;
+  const jobs: Job[] = [];
   let members = 0;
   for (const [at, logged] of ordered.entries()) {
     const { line, runTimeLimitMs: limit = Infinity, recordedWaitMs: wait = Infinity } = logged;
@@ -114,10 +115,10 @@ function jobsOf(ordered: readonly LoggedJob[], conversion: Conversion): Job[] {
     const groups = packer.pack(logged);
     countLoad(logged, groups, conversion, () => packer.explain(logged, name));
     if (groups.length === 0) continue;
-    const id = ids.take(name);
+    const id = ids?.take(name) ?? name;
     if (id !== name) tally.adjust("repeated-id", line);
     members += memberCount({ groups });
-    const job: Job = {
+    const job: { -readonly [Key in keyof Job]: Job[Key] } = {
       id,
       queue: paths.get(logged.queue) ?? "",
       user: logged.user,
@@ -128,17 +129,31 @@ function jobsOf(ordered: readonly LoggedJob[], conversion: Conversion): Job[] {
       groups,
       placeholderTimeoutMs: null,
       style: "Hard",
-      ...logged.options,
-      ...optional("runTimeLimitMs", limit <= longest ? limit : undefined),
-      ...optional("recordedWaitMs", wait <= longest ? wait : undefined),
     };
-    const before = logged.after && jobs.get(nameOf(logged.after.id));
-    jobs.set(id, before ? following(before, job, logged.after?.thinkMs ?? null) : job);
+    // Spreading these fields into the literal is much slower.
+    if (logged.options !== undefined) Object.assign(job, logged.options);
+    if (limit <= longest) job.runTimeLimitMs = limit;
+    if (wait <= longest) job.recordedWaitMs = wait;
+    const before = logged.after && byID?.get(nameOf(logged.after.id));
+    const linked = before ? following(before, job, logged.after?.thinkMs ?? null) : job;
+    jobs.push(linked);
+    byID?.set(id, linked);
   }
-  if (members <= maxMembers) return [...jobs.values()];
+  if (members <= maxMembers) return jobs;
   throw new InputError(
     `the jobs have ${members} members in all, at most ${maxMembers} can be simulated`,
   );
+}
+
+/** Whether the ids are absent or ascending numbers, so that none can be repeated. */
+function hasDistinctNumbers(jobs: readonly LoggedJob[]): boolean {
+  let previous = -Infinity;
+  return jobs.every(({ id }, at) => {
+    const number = id ?? at + 1;
+    if (typeof number === "string" || number <= previous) return false;
+    previous = number;
+    return true;
+  });
 }
 
 /** Records how the simulated load of a job differs from the logged one. */
