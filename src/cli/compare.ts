@@ -8,6 +8,7 @@ import type { CompareArguments, Runs } from "./compare/arguments.js";
 import { checkFiles } from "./compare/check-files.js";
 import { executeAll, openThreads, RunError } from "./compare/execute-all.js";
 import type { RunOutcome } from "./compare/execute-run.js";
+import { exactSeed } from "./compare/execute-run.js";
 import { jobRowTitles } from "./compare/job-rows.js";
 import { missingRuns } from "./compare/missing-runs.js";
 import { readResults } from "./compare/result-file.js";
@@ -80,7 +81,10 @@ function printComparison(results: readonly RunResult[], json: boolean, io: Io): 
   if (comparison.seeds.length === 0) {
     return printError(io, "no seed was run with every setting, so nothing can be compared");
   }
-  if (comparison.seeds.length > 1 && results.some(({ perturbed }) => !perturbed)) {
+  if (
+    comparison.seeds.length > 1 &&
+    results.some(({ perturbed, seed }) => !perturbed && seed !== exactSeed)
+  ) {
     io.stderr.write("ganger: warning: unperturbed runs make the intervals too narrow\n");
   }
   io.stdout.write(

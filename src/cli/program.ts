@@ -162,7 +162,7 @@ function addSimulationCommands(program: Command): void {
     .option("--report <file>", "write an HTML report")
     .option("--trace <file>", "write every request and effect as JSON Lines")
     .addOption(out.conflicts(["json", "trace", "report"]))
-    .option("--exact", "with --out: do not perturb the workload")
+    .option("--exact", "with --out: do not perturb the workload (seed 1 never does)")
     .option("--force", force)
     .addHelpText("after", workloads);
   addRunOptions(simulate);
@@ -171,7 +171,7 @@ function addSimulationCommands(program: Command): void {
     .description("simulate one workload under several settings and compare the results")
     .argument("[settings...]", "two or more settings; the first is the baseline")
     .option("--workload <workload>", "as for ganger simulate (default: philly)")
-    .option("--seeds <n>", "number of perturbed copies of the workload to run (default: 10)")
+    .option("--seeds <n>", "runs per setting; all but the first perturb the workload (default: 10)")
     .option("--exact", "do not perturb the workload; intervals then understate the uncertainty")
     .option("--threads <n>", "number of parallel runs (default: one per processor)")
     .option("--csv <file>", "write one row per job and run")

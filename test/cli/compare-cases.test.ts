@@ -124,3 +124,15 @@ test("a required level trades waiting time for fewer domains", async () => {
   expect(verdict).toContain("rises by 3.3 h. Gangs span 1.00 rack domains instead of 1.33.");
   expect(winner).toBeNull();
 });
+
+test("seed 1 is the workload as it is, without a warning", async () => {
+  const options = log("0,36000,8,a\n1,600,8,a\n360000,600,8,a\n", 1);
+  const [exact, perturbed] = [1, 2].map((seed) => {
+    const out = folder.file(`seed-${seed}.json`, "");
+    ganger("simulate", ...options.slice(1, 4), `--seed=${seed}`, "--out", out);
+    return JSON.parse(readFileSync(out, "utf8")).metrics.wait.max;
+  });
+  expect(exact).toBe(35_999_000);
+  expect(perturbed).not.toBe(exact);
+  expect((await gangerLater("compare", "as-is", "add-nodes=1", ...options)).stderr).toBe("");
+});

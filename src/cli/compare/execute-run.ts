@@ -10,6 +10,9 @@ import { capacityOf } from "../../sim/workload.js";
 import { type LoadedRun, loadRun, type RunSpec } from "../load-run.js";
 import { renderJobRows } from "./job-rows.js";
 
+/** This seed runs the workload as it is, so that its figures are those of `ganger simulate`. */
+export const exactSeed = 1;
+
 /** One run of a comparison. */
 export interface ComparedRun extends RunSpec {
   readonly seed: number;
@@ -53,7 +56,8 @@ export function measureRun(
     ...levels,
     ...levelsIn([topology, ...requests]),
   ]);
-  const run = simulate(exact ? workload : perturb(workload, settings.seed), settings, {
+  const perturbed = !exact && settings.seed !== exactSeed;
+  const run = simulate(perturbed ? perturb(workload, settings.seed) : workload, settings, {
     onProgress: (progress) => sampler.onProgress(progress),
     onCall: (_, sent) => domains.topology.observe(sent),
     onStay: (stay) => domains.add(stay),
@@ -62,5 +66,5 @@ export function measureRun(
   const original = { workload: given.name, nodes: given.nodes.length, capacity: capacityOf(given) };
   const result = resultOf(text, { ...run, ...original }, sampler.samples);
   const metrics = { ...result.metrics, ...optional("domains", domains.result()) };
-  return { run, result: { ...result, metrics, perturbed: !exact } };
+  return { run, result: { ...result, metrics, perturbed } };
 }
