@@ -30,7 +30,7 @@ export class TableJobs {
   protected readonly clockUnit: string = "";
   /** Each resource column, with the name that the nodes have for the resource. */
   private readonly resources: (readonly [ResourceType, Column])[] = [];
-  private readonly jobs: LoggedJob[] = [];
+  protected readonly jobs: LoggedJob[] = [];
   /** The start times of the jobs that have no end, by index in `jobs`. */
   private readonly unfinished = new Map<number, Millis>();
   private logEndAt = 0;
@@ -114,6 +114,17 @@ export class TableJobs {
       after: null,
     });
     return undefined;
+  }
+
+  /** Takes the run time of a job from another row of the same run, if that is longer. */
+  protected extendRun(index: number, row: Row): void {
+    const job = must(this.jobs[index], "an earlier job is in the list");
+    const startAt = this.eventIn(row, "start");
+    const runsForMs = this.runTimeIn(row, startAt);
+    if (runsForMs === undefined || runsForMs < job.runsForMs) return;
+    this.jobs[index] = { ...job, runsForMs };
+    this.unfinished.delete(index);
+    this.logEndAt = Math.max(this.logEndAt, (startAt ?? job.submitAt) + runsForMs);
   }
 
   protected submitIn(row: Row, _startAt: Millis | undefined): Millis {

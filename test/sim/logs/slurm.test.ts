@@ -62,6 +62,18 @@ describe("sacct", () => {
     expect(warnings.join()).toContain("several clusters");
   });
 
+  test.each([
+    ["End|Elapsed", "Unknown|01:00:00", `${at(6)}|04:00:00`],
+    ["End|Elapsed", `${at(6)}|04:00:00`, "Unknown|01:00:00"],
+    ["End", "Unknown", at(6)],
+    ["End", at(6), "Unknown"],
+  ])("a job that is running in one of two exports runs to its end: %s, %s", (names, ...ends) => {
+    const lines = ends.map((end) => `7|1|${at(1)}|${at(2)}|${end}`);
+    const { jobs, rows } = readLog([`JobID|AllocCPUS|Submit|Start|${names}`, ...lines].join("\n"));
+    expect(jobs).toMatchObject([{ groups: [{ runsForMs: 4 * hour }] }]);
+    expect(rows).toMatchObject({ read: 2, adjusted: [] });
+  });
+
   test("joined exports with requeued, held, running and cancelled jobs", () => {
     const header = "JobID|Submit|Eligible|Start|End|AllocCPUS|State";
     const first = `7|${at(1)}|${at(1)}|${at(2)}|${at(3)}|1|REQUEUED`;

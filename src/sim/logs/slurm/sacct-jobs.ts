@@ -4,6 +4,7 @@ import type { NodePlan } from "../../workload.js";
 import { textIn } from "../cells.js";
 import { type Column, type Columns, findColumn } from "../columns.js";
 import type { Row, Table } from "../csv.js";
+import type { JobLog } from "../job-log.js";
 import { TableJobs } from "../table-jobs.js";
 import { SacctRequests } from "./sacct-requests.js";
 
@@ -36,7 +37,10 @@ export class SacctJobs extends TableJobs {
   private readonly amounts: SacctRequests;
   private readonly columns: ReadonlyMap<(typeof consulted)[number], Column>;
   private readonly id: Column | undefined;
-  private readonly seen = new Set<string>();
+  /** The index in `jobs` of each run that has been read. */
+  private readonly seen = new Map<string, number>();
+  /** The lines of the jobs whose Elapsed is the run time so far, by index in `jobs`. */
+  private readonly running = new Map<number, number>();
   private readonly clusters = new Set<string>();
   private lastJobID = "";
   private isHeld = false;
@@ -58,14 +62,28 @@ export class SacctJobs extends TableJobs {
     );
   }
 
+  override read(title: string): JobLog {
+    const log = super.read(title);
+    for (const line of this.running.values()) this.tally.adjust("still-running", line);
+    return log;
+  }
+
   protected override add(row: Row): SkipReason | undefined {
     const id = textIn(row, this.id);
     if (this.isStep(row, id)) return "step";
     this.lastJobID = id;
     if (this.neverStarted(row, id)) return "never-started";
-    if (this.isDuplicate(row, id)) return "duplicate";
+    const key = this.runKeyOf(row, id);
+    const earlier = this.seen.get(key);
+    if (earlier !== undefined) {
+      this.extendRun(earlier, row);
+      if (!this.isRunning(row)) this.running.delete(earlier);
+      return "duplicate";
+    }
+    const index = this.jobs.length;
     const reason = super.add(row);
     if (reason !== undefined) return reason;
+    if (key !== "") this.seen.set(key, index);
     if (this.clusters.add(this.text(row, "Cluster")).size > 1) {
       this.cells.warnings.add(
         "jobs of several clusters share the nodes; use sacct --clusters NAME",
@@ -74,10 +92,8 @@ export class SacctJobs extends TableJobs {
     if (this.isHeld) this.tally.adjust("held", row.line);
     if (/\+\d/.test(id)) this.tally.adjust("heterogeneous", row.line);
     // Elapsed is the run time so far. Without it, the base class finds and counts running jobs.
-    const end = this.fields.get("end");
-    const isRunning = end ? textIn(row, end) === "" : /^RUNNING/.test(this.text(row, "State"));
-    if (isRunning && textIn(row, this.fields.get("run")) !== "") {
-      this.tally.adjust("still-running", row.line);
+    if (this.isRunning(row) && textIn(row, this.fields.get("run")) !== "") {
+      this.running.set(index, row.line);
     }
     return undefined;
   }
@@ -161,12 +177,16 @@ export class SacctJobs extends TableJobs {
     return /^(?:CANCEL|DEADLINE|REVOKED)/.test(state);
   }
 
-  /** Exports of adjacent periods both list the jobs that span the boundary. */
-  private isDuplicate(row: Row, id: string): boolean {
-    if (id === "" || id.endsWith("+")) return false;
-    const { fields, seen } = this;
+  private isRunning(row: Row): boolean {
+    const end = this.fields.get("end");
+    return end ? textIn(row, end) === "" : /^RUNNING/.test(this.text(row, "State"));
+  }
+
+  /** Identifies a run, which exports of adjacent periods may both list. Empty if it cannot. */
+  private runKeyOf(row: Row, id: string): string {
+    if (id === "" || id.endsWith("+")) return "";
+    const { fields } = this;
     const start = textIn(row, fields.get("start") ?? fields.get("run"));
-    const key = [id, this.text(row, "Cluster"), textIn(row, fields.get("submit")), start].join();
-    return seen.size === seen.add(key).size;
+    return [id, this.text(row, "Cluster"), textIn(row, fields.get("submit")), start].join();
   }
 }
