@@ -29,6 +29,7 @@ const standard = "philly";
 interface Options extends Omit<ClusterPlan, "nodes"> {
   readonly nodes: readonly NodePlan[] | undefined;
   readonly columns: Columns | undefined;
+  readonly resource: string | undefined;
   readonly runTime: Millis | undefined;
   /** Overrides the seed of a scenario. */
   readonly seed: number | undefined;
@@ -45,7 +46,11 @@ interface Reader {
   read(text: string, options: Options): WorkloadRead;
 }
 
-const table = { name: "a table", takes: ["nodes", "columns"], read: readTable } as const;
+const table = {
+  name: "a table",
+  takes: ["nodes", "columns", "resource"],
+  read: readTable,
+} as const;
 
 /** The first reader that recognises a text reads it. */
 const readers: readonly Reader[] = [
@@ -64,7 +69,12 @@ const readers: readonly Reader[] = [
   { name: "a scenario", takes: [], isDocument: true, recognises: () => true, read: readScenario },
 ];
 
-const optionOf = { nodes: "--nodes", columns: "--columns", runTime: "--run-time" } as const;
+const optionOf = {
+  nodes: "--nodes",
+  columns: "--columns",
+  resource: "--resource",
+  runTime: "--run-time",
+} as const;
 
 /** Resolves a built-in name or a path. */
 export function sourceOf(file = standard): string | URL {
@@ -97,14 +107,14 @@ export function loadWorkload(given: WorkloadArguments, seed: number | undefined)
 }
 
 function readOptions(
-  { nodes, columns, runTime }: WorkloadArguments,
+  { nodes, columns, resource, runTime }: WorkloadArguments,
   seed: number | undefined,
 ): Options | LogFault {
   const cluster = nodes === undefined ? undefined : loadNodes(nodes);
   if (cluster?.ok === false) return { message: cluster.message };
   const named = columns === undefined ? undefined : parseColumnPairs(columns);
   if (named !== undefined && "message" in named) return { message: `--columns: ${named.message}` };
-  return { ...cluster, nodes: cluster?.nodes, columns: named, runTime, seed };
+  return { ...cluster, nodes: cluster?.nodes, columns: named, resource, runTime, seed };
 }
 
 function readerOf(text: string, options: Options): Reader {
@@ -118,7 +128,7 @@ function decode(text: string, options: Options): WorkloadRead {
   if (isDocument && text.length > sizeLimits.document) {
     return { ok: false, message: `${tooLarge(sizeLimits.document)} for ${name}` };
   }
-  const keys = ["nodes", "columns", "runTime"] as const;
+  const keys = ["nodes", "columns", "resource", "runTime"] as const;
   const unused = keys.find((key) => options[key] !== undefined && !takes.includes(key));
   if (unused === undefined) return read(text, options);
   if (read === readScenario && !text.includes("applications")) {

@@ -1,3 +1,4 @@
+import { amountOf } from "../core/model/resources/resources.js";
 import { escapeControls } from "../protocol/escape-controls.js";
 import { count } from "../query/render-amount.js";
 import { Recorder } from "../report/page/recorder.js";
@@ -161,9 +162,21 @@ function asJson(summary: Summary, cost: RunCost, { rows }: Workload): string {
   return `${JSON.stringify({ ...summary, rows, timing: cost }, null, 2)}\n`;
 }
 
-function asText(summary: Summary, cost: RunCost, { rows }: Workload): string {
+function asText(summary: Summary, cost: RunCost, workload: Workload): string {
+  const { rows } = workload;
   const account = rows === undefined ? "" : `rows          ${renderRowTotals(rows)}\n`;
-  return `${renderSummary(summary)}${account}${renderCost(cost)}`;
+  return `${renderSummary(summary)}${account}${renderUncounted(workload)}${renderCost(cost)}`;
+}
+
+/** The hours and the utilisation of a log with GPU jobs leave out its CPU jobs. */
+function renderUncounted({ rows, devices, jobs, resource }: Workload): string {
+  if (rows === undefined || devices !== undefined || resource === "vcore") return "";
+  const { length } = jobs.filter(({ groups }) =>
+    groups.every(({ size }) => amountOf(size, resource) === 0 && amountOf(size, "vcore") > 0),
+  );
+  if (length === 0) return "";
+  const remedy = "for core hours and utilisation, use --resource vcore";
+  return `CPU only      ${count(length, "job")}; ${remedy}\n`;
 }
 
 /** Under the gate `fit` a gang is placed as a whole or not at all. */

@@ -10,6 +10,8 @@ export interface WorkloadArguments {
   readonly nodes?: string | undefined;
   /** The column mapping of a table. */
   readonly columns?: string | undefined;
+  /** The resource that the results of a table count. */
+  readonly resource?: string | undefined;
   /** How long each pod of a manifest runs. */
   readonly runTime?: Millis | undefined;
 }
@@ -23,6 +25,7 @@ export function workloadArguments(
     file,
     nodes: texts.get("nodes"),
     columns: texts.get("columns"),
+    resource: texts.get("resource"),
     runTime: durationOption("run-time", texts.get("run-time")),
   };
 }

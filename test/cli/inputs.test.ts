@@ -154,3 +154,23 @@ test("a file beyond the limit is rejected with the limit", () => {
   truncateSync(path, 501 * 2 ** 20);
   expect(ganger("simulate", path).stderr).toContain("the limit is 500 MiB");
 });
+
+describe("a cluster with CPU and GPU partitions", () => {
+  const log = words(`sacct-partitions.txt ${S},gpu=Gpus --nodes slurm.conf`);
+
+  test("--resource counts the same schedule in cores", () => {
+    expect(ganger("simulate", ...log).stdout).toMatch(/CPU only +2 jobs; .* --resource vcore/);
+    const [inGpus, inCores] = ["gpu", "vcore"].map((type) =>
+      JSON.parse(ganger("simulate", ...log, "--resource", type, "--json").stdout),
+    );
+    expect(inCores.queues[0]).toMatchObject({ queue: "root.cpu", hours: 1280 });
+    expect(inCores.total.wait).toEqual(inGpus.total.wait);
+    expect(ganger("simulate", ...log, "--resource=cpu").stderr).toContain("one of gpu, vcore");
+  });
+
+  test("size classes follow from the GPU nodes", async () => {
+    const settings = ["as-is", "sort=due", "--seeds=1", "--threads=1"];
+    const { stdout } = await gangerLater("compare", ...settings, "--workload", ...log);
+    expect(stdout).toContain("up to 8 gpu");
+  });
+});

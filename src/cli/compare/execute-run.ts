@@ -1,5 +1,7 @@
 import { optional } from "../../core/base/optional.js";
+import { amountOf } from "../../core/model/resources/resources.js";
 import { DomainCounter } from "../../report/metrics/domain-counter.js";
+import { sizeClassesOf } from "../../report/metrics/size-classes.js";
 import { type RunResult, resultOf } from "../../report/result.js";
 import { Sampler } from "../../report/sampler.js";
 import { levelsIn } from "../../report/topology.js";
@@ -65,6 +67,9 @@ export function measureRun(
   // Size classes follow from the original cluster, so that they are equal under all settings.
   const original = { workload: given.name, nodes: given.nodes.length, capacity: capacityOf(given) };
   const result = resultOf(text, { ...run, ...original }, sampler.samples);
-  const metrics = { ...result.metrics, ...optional("domains", domains.result()) };
+  // CPU nodes must not lower the mean size of a GPU node.
+  const equipped = given.nodes.filter(({ capacity }) => amountOf(capacity, run.resource) > 0);
+  const sizes = sizeClassesOf({ ...run, ...original, nodes: equipped.length });
+  const metrics = { ...result.metrics, sizes, ...optional("domains", domains.result()) };
   return { run, result: { ...result, metrics, perturbed } };
 }

@@ -15,7 +15,9 @@ export interface WaitClass {
 /** Groups jobs into the size classes of `ganger compare`. */
 export function bySize(data: PageData): WaitClass[] {
   const { summary, unit } = data.head;
-  const sizes = sizesOn({ ...summary, unit, capacity: summary.capacity * unit });
+  const equipped = data.columns.nodeCapacity.filter((amount) => amount > 0).length;
+  const nodes = Math.min(summary.nodes, equipped);
+  const sizes = sizesOn({ ...summary, nodes, unit, capacity: summary.capacity * unit });
   return classify(
     data,
     sizes.map(({ name }) => name),

@@ -18,6 +18,8 @@ export interface TableOptions {
   readonly nodes: readonly NodePlan[] | undefined;
   /** Follows the number of jobs in the workload's name. Default: `jobs of a table`. */
   readonly title?: string;
+  /** The resource that results count. Default: GPUs if a job requests any, else cores. */
+  readonly resource?: string | undefined;
   /** `MaxTime` by Slurm partition in lower case, for jobs whose limit is `Partition_Limit`. */
   readonly partitionLimits?: ReadonlyMap<string, Millis> | undefined;
 }
@@ -38,7 +40,7 @@ export function readTable(text: string, options: TableOptions): WorkloadRead {
     const log = isSacct(text)
       ? readSacct(text, columns, nodes, partitionLimits)
       : readMapped(text, columns, nodes);
-    return workloadOf({ ...log, title: title ?? log.title }, nodes);
+    return workloadOf({ ...log, title: title ?? log.title }, nodes, options.resource);
   });
 }
 

@@ -4,6 +4,7 @@ import type { NodeSort } from "../../core/model/partition/partition.js";
 import { amountOf, type ResourceType } from "../../core/model/resources/resources.js";
 import { mainResource, typesOn } from "../main-resource.js";
 import { plural, type RowTally, renderRowWarnings } from "../row-account.js";
+import { show } from "../scenario/messages.js";
 import { longest } from "../scenario/scalars.js";
 import type { SimulationSettings } from "../settings.js";
 import { type Job, memberCount, type NodePlan, unitOf, type Workload } from "../workload.js";
@@ -37,18 +38,30 @@ interface Conversion {
   readonly startAt: Millis;
 }
 
-/** Builds the workload of a log on these nodes, with one leaf per queue. Throws `InputError`. */
-export function workloadOf(log: JobLog, nodes: readonly NodePlan[]): WorkloadRead {
+/**
+ * Builds the workload of a log on these nodes, with one leaf per queue. Throws `InputError`.
+ *
+ * @param counted  the resource that results count, which does not affect the schedule
+ */
+export function workloadOf(
+  log: JobLog,
+  nodes: readonly NodePlan[],
+  counted?: ResourceType,
+): WorkloadRead {
   const { tally, originAt } = log;
   const ordered = [...log.jobs].sort((a, b) => a.submitAt - b.submitAt);
   const startAt = Math.floor((ordered[0]?.submitAt ?? 0) / day) * day;
   const { root, paths, warnings } = queuesOf(log.jobs);
-  const resource = mainResource(
-    typesOn(nodes).filter((type) => ordered.some(({ size }) => amountOf(size, type) > 0)),
+  const used = typesOn(nodes).filter((type) =>
+    ordered.some(({ size }) => amountOf(size, type) > 0),
   );
+  if (counted !== undefined && used.length > 0 && !used.includes(counted)) {
+    throw new InputError(`--resource must be one of ${used.join(", ")}, not ${show(counted)}`);
+  }
+  const resource = counted ?? mainResource(used);
   const partitions = new Partitions(nodes);
   const jobs = jobsOf(ordered, { partitions, paths, resource, tally, startAt });
-  const nodeSort = optional("nodeSort", nodeSortFor(ordered, nodes, resource));
+  const nodeSort = optional("nodeSort", nodeSortFor(ordered, nodes, mainResource(used)));
   const title = jobs.length === 1 ? log.title.replace(/\bjobs\b/, "job") : log.title;
   const workload: Workload = {
     name: `${jobs.length} ${title} on ${plural(nodes.length, "server")}`,
