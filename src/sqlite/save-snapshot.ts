@@ -4,7 +4,7 @@ import { listSnapshots } from "./rows.js";
 /** The minimum length of each chunk but the last, in characters. */
 const pieceLength = 1 << 18;
 
-/** The maximum number of snapshots within the retained history. */
+/** The most snapshots within the retained history, apart from changes of settings. */
 const maxSnapshots = 10;
 
 /**
@@ -23,7 +23,8 @@ export function saveSnapshot(
   const [earlier, latest] = listSnapshots(db).slice(-2);
   const isClose =
     earlier !== undefined && latest !== undefined && latest - earlier < history / maxSnapshots;
-  if (isClose) drop.run(latest);
+  // Only a snapshot records a change of settings, which the calls after it need for their replay.
+  if (isClose && profileAt(db, earlier) === profileAt(db, latest)) drop.run(latest);
   drop.run(call);
 
   const insert = db.prepare<[number, number, string]>("INSERT INTO snapshots VALUES (?, ?, ?)");
@@ -36,6 +37,16 @@ export function saveSnapshot(
   if (first === undefined) return;
   db.prepare("DELETE FROM snapshots WHERE call < ?").run(first);
   db.prepare("DELETE FROM calls WHERE call <= ?").run(first);
+}
+
+/** The profile in the first line of a snapshot, as JSON. */
+function profileAt(db: Database, call: number): unknown {
+  const sql = `
+    SELECT iif(json_valid(line), line ->> '$.snapshot.profile', NULL) FROM (
+      SELECT substr(text, 1, instr(text, char(10))) AS line
+      FROM snapshots WHERE call = ? AND piece = 0
+    )`;
+  return db.prepare(sql).pluck().get(call);
 }
 
 /** Joins lines into chunks, because one row per line is slow. */

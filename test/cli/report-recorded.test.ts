@@ -64,6 +64,19 @@ describe("ganger report", () => {
     expect(pageIn(page).head.jobs).toHaveLength(53);
   });
 
+  test("of a store follows a change of profile", () => {
+    const path = join(folder.path, "upgraded.db");
+    for (const profile of ["classic", "batch"] as const) {
+      const options = { clock: new ManualClock(noon), store: sqliteStore(path) };
+      const scheduler = new Scheduler({ config: aConfig("root.a"), profile }, options);
+      scheduler.submit([aNode(profile, "gpu=4")]);
+      if (profile === "batch") scheduler.submit([anApplication("a"), anAsk("a", "a-1", "gpu=1")]);
+      scheduler.stop();
+    }
+    const { code, stdout } = ganger("report", path, "--out", `${path}.html`);
+    expect([code, stdout]).toEqual([0, expect.stringContaining("profile batch")]);
+  });
+
   test("of a pruned store counts existing allocations from its first call", () => {
     const page = join(folder.path, "pool.html");
     const { code, stderr } = ganger("report", cleanedStore(), "--out", page);
