@@ -8,7 +8,7 @@ import { errorAt } from "./error-at.js";
 import type { QueuesRefused } from "./load-queues.js";
 import { loadRun } from "./load-run.js";
 import { instantOf, type Moment } from "./moment.js";
-import { play, type Recording, readRecording } from "./recording.js";
+import { builtInCallbacks, play, type Recording, readRecording } from "./recording.js";
 import { asItIs } from "./run-settings.js";
 import { openSource } from "./source-file.js";
 
@@ -17,7 +17,6 @@ export type StateLoaded =
   | {
       readonly ok: true;
       readonly state: SchedulerState;
-      /** The host callbacks. Only a scenario defines any. */
       readonly host: HostCallbacks;
     }
   | QueuesRefused;
@@ -38,7 +37,7 @@ export function loadState(file: string, at: Moment | undefined): StateLoaded {
     case "store":
     case "trace": {
       const read = readRecording(file, source, (recording) => stateIn(recording, at));
-      return read.ok ? { ok: true, state: read.answer, host: {} } : read;
+      return read.ok ? { ok: true, state: read.answer, host: builtInCallbacks() } : read;
     }
   }
 }
@@ -49,7 +48,9 @@ function readSnapshot(file: string, text: string, at: Moment | undefined): State
     return { ok: false, message: `${file}: ${message}` };
   }
   const restored = restore(text);
-  return restored.ok ? { ...restored, host: {} } : errorAt(file, restored.issues[0]);
+  return restored.ok
+    ? { ...restored, host: builtInCallbacks() }
+    : errorAt(file, restored.issues[0]);
 }
 
 /** Replays from the latest snapshot before `at`. */

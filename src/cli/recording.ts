@@ -1,7 +1,10 @@
+import { constraintsHost, joinHosts } from "../constraints/index.js";
 import type { Advance } from "../core/advance.js";
 import type { Millis } from "../core/base/time.js";
+import type { HostCallbacks } from "../core/contract/host.js";
 import { createState } from "../core/create-state.js";
 import type { SchedulerState } from "../core/model/state.js";
+import { avoidFailedMachines } from "../host/pool/avoid-machines.js";
 import { MalformedCall, type RecordedCall, Replayer } from "../protocol/replay/replayer.js";
 import { restore } from "../protocol/restore.js";
 import { type DecodedTrace, decodeTrace, type TraceLine } from "../protocol/trace.js";
@@ -50,6 +53,14 @@ export function readRecording<Answer>(
 }
 
 /**
+ * The callbacks that need only the tags of asks: placement constraints, which include Slurm
+ * partitions, and the machines that a pool's retries avoid.
+ */
+export function builtInCallbacks(): HostCallbacks {
+  return joinHosts(constraintsHost(), avoidFailedMachines);
+}
+
+/**
  * Applies the recorded decisions of a segment. The result has the final state.
  *
  * @param onCall  receives each call and its result, with events
@@ -58,7 +69,7 @@ export function play(
   { start, calls }: Segment,
   onCall?: (call: RecordedCall, next: Advance) => void,
 ): Replayer {
-  const replayer = new Replayer(start());
+  const replayer = new Replayer(start(), builtInCallbacks());
   for (const call of calls) {
     const next = replayer.apply({ ...call, events: onCall !== undefined });
     onCall?.(call, next);

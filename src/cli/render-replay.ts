@@ -8,6 +8,7 @@ import { countStates } from "../watch/records/count-states.js";
 import { renderInstant } from "./moment.js";
 import { statusesOf } from "./query/context.js";
 import { renderStatus } from "./query/render-status.js";
+import { builtInCallbacks } from "./recording.js";
 
 /** An effect and the time of its call. */
 export interface TimedEffect {
@@ -32,7 +33,7 @@ export function overviewOf(state: SchedulerState): Overview {
     now: state.now,
     nodes: state.partitions.reduce((sum, { nodes }) => sum + nodes.size, 0),
     applications: countStates(apps),
-    waiting: statusesOf({ state, host: {}, cluster: null }).filter(
+    waiting: statusesOf({ state, host: builtInCallbacks(), cluster: null }).filter(
       ({ outcome }) => outcome !== "runs",
     ),
   };

@@ -168,6 +168,13 @@ describe("a cluster with CPU and GPU partitions", () => {
     expect(ganger("simulate", ...log, "--resource=cpu").stderr).toContain("one of gpu, vcore");
   });
 
+  test("its trace replays, and explains a job that waits for its partition", () => {
+    const trace = join(folder.path, "partitions.jsonl");
+    ganger("simulate", ...log, "--trace", trace);
+    expect(ganger("replay", trace)).toMatchObject({ code: 0, stderr: "" });
+    expect(ganger("explain", "--state", trace, "--at", "10h").stdout).toContain("affinity");
+  });
+
   test("size classes follow from the GPU nodes", async () => {
     const settings = ["as-is", "sort=due", "--seeds=1", "--threads=1"];
     const { stdout } = await gangerLater("compare", ...settings, "--workload", ...log);

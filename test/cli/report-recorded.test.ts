@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
+import { openPool } from "../../src/host/index.js";
 import { Scheduler } from "../../src/host/scheduler.js";
 import { unpackPage } from "../../src/report/page/pack.js";
 import { kindOf } from "../../src/report/page/page-data.js";
@@ -75,6 +76,24 @@ describe("ganger report", () => {
     }
     const { code, stdout } = ganger("report", path, "--out", `${path}.html`);
     expect([code, stdout]).toEqual([0, expect.stringContaining("profile batch")]);
+  });
+
+  test.each(["all", "member"] as const)("of a pool that retries %s", async (restart) => {
+    const path = join(folder.path, `${restart}.db`);
+    const pool = await openPool<number>({
+      machines: ["m1", "m2"].map((name) => ({ name, capacity: { gpu: 4 } })),
+      store: sqliteStore(path),
+      start: async ({ index, attempt, data }) => {
+        if (index === 0 && attempt <= data) throw new Error("failed");
+      },
+    });
+    const job = { members: 2, each: { gpu: 1 }, restart, retries: 2, retryDelay: 1 };
+    for (const failures of [2, 3]) await pool.submit({ ...job, data: failures });
+    await pool.idle();
+    await pool.close();
+    const { code, stdout, stderr } = ganger("report", path, "--out", `${path}.html`);
+    expect([code, stderr]).toEqual([0, ""]);
+    expect(stdout).toContain("1 done, 0 rejected, 1 unfinished");
   });
 
   test("of a pruned store counts existing allocations from its first call", () => {

@@ -16,7 +16,7 @@ interface Avoidance {
 }
 
 /** Makes the scheduler honor `avoidTag`. */
-export const avoidFailedMachines: HostCallbacks = {
+export const avoidFailedMachines: Required<Pick<HostCallbacks, "conditionsOf">> = {
   conditionsOf: ({ tags }) => {
     const key = tags[avoidTag];
     if (key === undefined) return null;

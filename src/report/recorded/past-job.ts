@@ -24,6 +24,8 @@ export class PastJob implements JobSeen {
   /** In the current attempt: allocated placeholders, and finished members. */
   private reserved = 0;
   private ended = 0;
+  /** Failed members that have not been requested again. */
+  private failed = 0;
   private timedOutIn = 0;
 
   constructor(
@@ -62,6 +64,7 @@ export class PastJob implements JobSeen {
   /** Adds an ask. */
   ask(key: string, taskGroup: string, size: Resources, placeholder: boolean): void {
     this.pods.add(key, this.taskGroups.ask(taskGroup, size, placeholder), placeholder);
+    if (!placeholder && this.failed > 0) this.failed -= 1;
     if (this.history.outcome !== "done") return;
     this.history.outcome = "unfinished";
     this.history.endedAt = null;
@@ -83,7 +86,8 @@ export class PastJob implements JobSeen {
     this.pods.remove(pod, end);
     if (pod.placeholder || pod.nodeID === null) return;
     if (end === "ended") this.ended += 1;
-    if (end !== "evicted" && end !== "lost") return;
+    if (end === "failed") this.failed += 1;
+    else if (end !== "evicted" && end !== "lost") return;
     this.history.broken += 1;
     this.taskGroups.lose(pod.group);
   }
@@ -107,6 +111,7 @@ export class PastJob implements JobSeen {
     const { wanted } = this.taskGroups;
     if (reserved > 0 && reserved < wanted.placeholders) history.notePartlyPlaced();
     if (pods.size > 0) return this.startWhole();
+    if (this.failed > 0) return;
     if (history.outcome !== "unfinished" || ended === 0 || ended < wanted.members) return;
     history.outcome = "done";
     history.endedAt = context.world.now;

@@ -52,7 +52,7 @@ export class PastJobs {
   /** Applies a call that was made with events. */
   applyCall(requests: readonly Request[], { state, response, events }: Advance): void {
     for (const rejected of response.rejectedApplications) this.refuse(rejected, requests);
-    const stopped = new Set(requests.flatMap(nameOfStopped));
+    const stopped = new Map(requests.flatMap(endOfStopped));
     const touched = new Set<PastJob>();
     for (const event of events) {
       if (event.partitionName !== defaultPartition) continue;
@@ -70,7 +70,7 @@ export class PastJobs {
     event: SchedulerEvent,
     requests: readonly Request[],
     state: SchedulerState,
-    stopped: ReadonlySet<string>,
+    stopped: ReadonlyMap<string, StayEnd>,
   ): PastJob | undefined {
     if (event.kind === "queue" && event.detail === "QUEUE_APP") {
       const { change, objectID: queue, referenceID: id } = event;
@@ -132,7 +132,7 @@ function applyMemberEvent(
   job: PastJob,
   { detail, change, objectID: id, referenceID: key, resources, message }: ApplicationEvent,
   state: SchedulerState,
-  stopped: ReadonlySet<string>,
+  stopped: ReadonlyMap<string, StayEnd>,
 ): void {
   // A member that was added and removed within one call is not counted.
   const app = findPartition(state, undefined)?.applications.get(id);
@@ -147,7 +147,7 @@ function applyMemberEvent(
     case "APP_ALLOC":
       return allocation && job.place(key, allocation.nodeID);
     case "ALLOC_CANCEL":
-      return job.leave(key, stopped.has(nameOf(id, key)) ? "ended" : "dropped");
+      return job.leave(key, stopped.get(nameOf(id, key)) ?? "dropped");
     case "REQUEST_CANCEL":
     case "REQUEST_TIMEOUT":
       return job.leave(key, "dropped");
@@ -157,10 +157,11 @@ function applyMemberEvent(
   if (change === "set" && message === reservationTimeout) job.timeOut();
 }
 
-/** The member that a request releases by key. */
-function nameOfStopped(request: Request): string[] {
+/** The member that a request releases by key, and how it ended. */
+function endOfStopped(request: Request): [name: string, end: StayEnd][] {
   if (request.kind !== "releaseAllocation" || !request.allocationKey) return [];
-  return [nameOf(request.applicationID, request.allocationKey)];
+  const end = request.succeeded === false ? "failed" : "ended";
+  return [[nameOf(request.applicationID, request.allocationKey), end]];
 }
 
 function nameOf(applicationID: string, allocationKey: string): string {
