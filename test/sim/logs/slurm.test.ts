@@ -194,3 +194,11 @@ describe("slurm.conf", () => {
     expect(() => read(text)).toThrow(message);
   });
 });
+
+test("DownNodes and CpuSpecList reduce the capacity", () => {
+  const conf = 'NodeName=a[1-3] CPUs=8 CpuSpecList=0-1,4\nDownNodes=a[1-2] State=DOWN Reason="fan"';
+  expect(readSlurmConf(conf)).toMatchObject({
+    nodes: [{ id: "a3", capacity: { vcore: 5000 } }],
+    warnings: [expect.stringContaining("2 nodes left out")],
+  });
+});

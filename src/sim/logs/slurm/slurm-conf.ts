@@ -13,7 +13,7 @@ import { readTopology } from "./topology-conf.js";
 import { countGpus } from "./tres.js";
 
 interface SlurmNode {
-  readonly entry: ConfEntry;
+  readonly features: readonly string[];
   readonly capacity: Resources;
   readonly partitions: Set<string>;
 }
@@ -46,10 +46,10 @@ export function readSlurmConf(
     const topology = readTopology(entries);
     const nodes: NodePlan[] = [];
     const unused: string[] = [];
-    for (const [id, { entry, capacity, partitions }] of defined) {
-      const isDown = /(?:^|\+)(?:FUTURE|DOWN|DRAIN|FAIL)/i.test(entry.values.get("state") ?? "");
+    const down = downNodesIn(entries);
+    for (const [id, { capacity, partitions }] of defined) {
       const attributes = { ...partitionAttributes(partitions), ...topology.attributesOf(id) };
-      if (isDown || (hasPartitions && partitions.size === 0)) unused.push(id);
+      if (down.has(id) || (hasPartitions && partitions.size === 0)) unused.push(id);
       else nodes.push({ id, capacity, attributes });
     }
     if (unused.length > 0) {
@@ -67,6 +67,15 @@ export function readSlurmConf(
   });
 }
 
+function downNodesIn(entries: readonly ConfEntry[]): Set<string> {
+  const lines = entries.filter(({ kind, values }) => {
+    if (kind !== "nodename" && kind !== "downnodes") return false;
+    const state = values.get("state") ?? (kind === "downnodes" ? "DOWN" : "");
+    return /(?:^|\+)(?:FUTURE|DOWN|DRAIN|FAIL)/i.test(state);
+  });
+  return new Set(lines.flatMap(({ name, where }) => expandHostlist(name, where)));
+}
+
 function nodesIn(entries: readonly ConfEntry[]): Map<string, SlurmNode> {
   const lines = entries.filter(({ kind }) => kind === "nodename");
   const consumable = entries.find(({ kind }) => kind === "selecttypeparameters")?.name ?? "memory";
@@ -75,10 +84,12 @@ function nodesIn(entries: readonly ConfEntry[]): Map<string, SlurmNode> {
   const nodes = new Map<string, SlurmNode>();
   for (const entry of lines) {
     const capacity = capacityOf(entry, hasMemory);
+    const features =
+      (entry.values.get("features") ?? entry.values.get("feature"))?.split(",") ?? [];
     for (const id of expandHostlist(entry.name, entry.where)) {
       if (nodes.has(id)) throw new InputError(`${entry.where}: node ${show(id)} is defined twice`);
       const partitions = new Set(entry.values.get("partitions")?.split(","));
-      nodes.set(id, { entry, capacity, partitions });
+      nodes.set(id, { features, capacity, partitions });
     }
     if (nodes.size > atMostInAll.nodes) {
       throw new InputError(`${entry.where}: there are more than ${atMostInAll.nodes} nodes`);
@@ -98,7 +109,11 @@ function capacityOf({ values, where }: ConfEntry, hasMemory: boolean): Resources
   const cores = sockets * (count("CoresPerSocket") ?? 1);
   const threads = count("ThreadsPerCore") ?? 1;
   const total = count("CPUs") ?? count("Procs") ?? count("CPUTot") ?? cores * threads;
-  const cpus = total - (count("CoreSpecCount") ?? 0) * (total === cores ? 1 : threads);
+  const listed = values.get("cpuspeclist");
+  const reserved = listed
+    ? expandHostlist(`[${listed}]`, where).length
+    : (count("CoreSpecCount") ?? 0) * (total === cores ? 1 : threads);
+  const cpus = total - reserved;
   if (cpus < 1 || cpus > 1e6) throw new InputError(`${where}: a node cannot have ${cpus} CPUs`);
   const megabytes = Math.max(0, (count("RealMemory") ?? 1) - (count("MemSpecLimit") ?? 0));
   return resourcesOf([
@@ -120,14 +135,7 @@ function assignPartitions(
     );
   for (const set of entries.filter(({ kind }) => kind === "nodeset")) {
     const feature = set.values.get("feature") ?? "";
-    const featured = [...nodes].filter(
-      ([
-        ,
-        {
-          entry: { values },
-        },
-      ]) => (values.get("features") ?? values.get("feature"))?.split(",").includes(feature),
-    );
+    const featured = [...nodes].filter(([, { features }]) => features.includes(feature));
     sets.set(set.name, [...new Set([...listedIn(set), ...featured.map(([id]) => id)])]);
   }
   return entries
