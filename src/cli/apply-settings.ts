@@ -2,6 +2,7 @@ import type { TopologyRequest } from "../core/model/application/gang.js";
 import type { SchedulerConfig } from "../core/model/config.js";
 import { amountOf } from "../core/model/resources/resources.js";
 import { levelsIn } from "../report/topology.js";
+import { typesOn } from "../sim/main-resource.js";
 import { orderJobs } from "../sim/order-jobs.js";
 import { putOnQueues } from "../sim/put-on-queues.js";
 import { addNodes, removeNodes, replaceNodes } from "../sim/resize-cluster.js";
@@ -87,8 +88,11 @@ function withLoad(workload: Workload, factor: number): Workload {
 }
 
 function withNodeSort(workload: Workload, policy: "fair" | "binpacking"): Workload {
+  // On nodes with only GPUs, the default weights would give every node the same score.
+  const isWeighted = typesOn(workload.nodes).some((type) => type === "vcore" || type === "memory");
+  const defaults = isWeighted ? { vcore: 1, memory: 1 } : { [workload.resource]: 1 };
   const partitions = workload.config.partitions.map((partition) => {
-    const { weights } = partition.nodeSort ?? { weights: { vcore: 1, memory: 1 } };
+    const weights = partition.nodeSort?.weights ?? defaults;
     return { ...partition, nodeSort: { policy, weights } };
   });
   return { ...workload, config: { partitions } };

@@ -136,3 +136,12 @@ test("seed 1 is the workload as it is, without a warning", async () => {
   expect(perturbed).not.toBe(exact);
   expect((await gangerLater("compare", "as-is", "add-nodes=1", ...options)).stderr).toBe("");
 });
+
+test("node-sort applies with a queues file on nodes that have only GPUs", () => {
+  const options = log("0,3600,1,vision\n0,3600,1,vision\n1,60,8,vision\n", 2).slice(1, 4);
+  const waits = ["binpacking", "fair"].map((policy) => {
+    const settings = ["--queues", quotas(16, 16), "--set", `node-sort=${policy}`];
+    return JSON.parse(ganger("simulate", ...options, ...settings, "--json").stdout).total.wait.max;
+  });
+  expect(waits).toEqual([0, 3_599_000]);
+});
