@@ -40,7 +40,10 @@ function draw(data: PageData): void {
   find("main").hidden = false;
   const window = new TimeWindow(endOf(data), head.beginsAt);
   const usage = usageOf(columns);
-  window.show(0, busyUntil(usage, window.end));
+  const to = busyUntil(usage, window.end);
+  // A log's time starts at midnight, which can be long before its first job.
+  const firstAt = columns.jobSubmitted.reduce((first, at) => Math.min(first, at), to);
+  window.show(firstAt > to / 10 && firstAt < to ? firstAt : 0, to);
   const charts = { window, theme };
   const selection = new Selection();
   const queues = rankQueues(columns, head.queues.length);

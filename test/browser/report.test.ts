@@ -153,3 +153,12 @@ test("a dated log has dates, recorded waits and unclipped axis labels", async ()
     });
   expect(await dated.textContent("#calibration:visible")).toContain("1h 30m");
 });
+
+test("the initial view starts at a late first submission", async () => {
+  const workload = aWorkload([aJob("late", { submitAt: 23 * 3_600_000 })]);
+  const recorder = new Recorder(workload);
+  const run = simulate(workload, promptly, recorder);
+  const html = writeReport(run, recorder, [], await pageTemplate());
+  const late = await browser.open({ "index.html": html });
+  expect(await late.page.textContent("#toolbar output")).toMatch(/, from 23/);
+});
