@@ -26,14 +26,14 @@ type Applied =
  */
 export function applySettings(
   original: Workload,
-  order: RunSpec,
+  spec: RunSpec,
   queues: SchedulerConfig | undefined,
 ): Applied {
-  const { text, nodes, sort, nodeSort, load, topology } = order.settings;
+  const { text, nodes, sort, nodeSort, load, topology } = spec.settings;
   try {
-    let workload = nodes === undefined ? original : withCluster(original, nodes, order);
+    let workload = nodes === undefined ? original : withCluster(original, nodes, spec);
     if (queues !== undefined) workload = putOnQueues(workload, queues);
-    workload = resize(workload, order.settings);
+    workload = resize(workload, spec.settings);
     if (load !== undefined) workload = withLoad(workload, load);
     if (topology !== undefined) workload = withTopology(workload, topology);
     if (sort !== undefined) workload = orderJobs(workload, sort);
@@ -46,11 +46,11 @@ export function applySettings(
 }
 
 /** A log is read again, since the node size decides how its jobs are split into members. */
-function withCluster(workload: Workload, nodes: string, order: RunSpec): Workload {
+function withCluster(workload: Workload, nodes: string, spec: RunSpec): Workload {
   const { resource } = workload;
   const replaced = replaceNodes(workload, readNodes(nodes, workload));
   if (capacityOf(replaced) === 0) throw new UsageError(`these nodes have no '${resource}'`);
-  const log = loadWorkload({ ...order.workload, nodes }, order.seed);
+  const log = loadWorkload({ ...spec.workload, nodes }, spec.seed);
   return log.ok ? { ...log.workload, resource } : replaced;
 }
 

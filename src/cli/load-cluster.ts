@@ -10,7 +10,7 @@ import type { SchedulerConfig } from "../protocol/config/index.js";
 import { plural } from "../sim/row-account.js";
 import { show } from "../sim/scenario/messages.js";
 import { reasonOf, sizeLimits, streamText, tooLarge } from "./files.js";
-import { loadQueues, type QueuesRefused } from "./load-queues.js";
+import { type LoadError, loadQueues } from "./load-queues.js";
 import type { ClusterFiles } from "./query/arguments.js";
 
 /** The queues and objects of a cluster, or an error. */
@@ -21,12 +21,12 @@ export type ClusterRead =
       readonly objects: readonly KubernetesObject[];
       readonly warnings: readonly string[];
     }
-  | QueuesRefused;
+  | LoadError;
 
 /** An offline cluster, or an error. */
 export type ClusterLoaded =
   | { readonly ok: true; readonly cluster: OfflineCluster; readonly warnings: readonly string[] }
-  | QueuesRefused;
+  | LoadError;
 
 /** Builds an offline cluster from `kubectl` exports and a queue configuration. */
 export function loadCluster(files: ClusterFiles): ClusterLoaded {
@@ -109,12 +109,12 @@ function loadExport(file: string, command: string): ObjectsRead {
 }
 
 /** For a missing file, adds the command that exports it. */
-function withAdvice<FileError extends QueuesRefused>(
-  refused: FileError,
+function withAdvice<FileError extends LoadError>(
+  error: FileError,
   file: string,
   command: string,
 ): FileError {
-  if (!("message" in refused) || existsSync(file)) return refused;
+  if (!("message" in error) || existsSync(file)) return error;
   const advice = `make it by: kubectl ${command} -o yaml > ${file}`;
-  return { ...refused, message: `${refused.message}; ${advice}` };
+  return { ...error, message: `${error.message}; ${advice}` };
 }

@@ -10,12 +10,12 @@ import { exitCodes, type Io, printError } from "./io.js";
 import { renderIssues } from "./render-issues.js";
 
 /** The errors of a queue configuration, or another error in one line. */
-export type QueuesRefused =
+export type LoadError =
   | { readonly ok: false; readonly file: string; readonly issues: readonly ConfigIssue[] }
   | { readonly ok: false; readonly message: string };
 
 /** The queues of a file, or why there are none. */
-type QueuesLoaded = { readonly ok: true; readonly config: SchedulerConfig } | QueuesRefused;
+type QueuesLoaded = { readonly ok: true; readonly config: SchedulerConfig } | LoadError;
 
 /** Reads a queues.yaml, or the ConfigMap that holds one. */
 export function loadQueues(file: string): QueuesLoaded {
@@ -28,9 +28,9 @@ export function loadQueues(file: string): QueuesLoaded {
 }
 
 /** Prints every error and returns the exit code for invalid input. */
-export function refuseQueues(refused: QueuesRefused, io: Io): number {
-  if ("message" in refused) return printError(io, refused.message);
-  io.stderr.write(renderIssues(refused.file, refused.issues));
+export function printLoadError(error: LoadError, io: Io): number {
+  if ("message" in error) return printError(io, error.message);
+  io.stderr.write(renderIssues(error.file, error.issues));
   return exitCodes.usage;
 }
 

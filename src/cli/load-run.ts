@@ -4,7 +4,7 @@ import { defaultSettings, type SimulationSettings } from "../sim/settings.js";
 import { warnOfUnusedQuotas } from "../sim/unused-quotas.js";
 import type { Workload } from "../sim/workload.js";
 import { applySettings } from "./apply-settings.js";
-import { loadQueues, type QueuesRefused } from "./load-queues.js";
+import { type LoadError, loadQueues } from "./load-queues.js";
 import { loadWorkload, sourceOf } from "./load-workload.js";
 import type { Sources } from "./output-file.js";
 import type { RunSettings } from "./run-settings.js";
@@ -29,17 +29,17 @@ export interface LoadedRun {
 /** A loaded run, or an error. */
 type RunLoaded =
   | ({ readonly ok: true; readonly warnings: readonly string[] } & LoadedRun)
-  | QueuesRefused;
+  | LoadError;
 
 /** Reads the files of a run. Options override the files, which override the defaults. */
-export function loadRun(order: RunSpec): RunLoaded {
-  const { workload: given, settings: asked, seed } = order;
+export function loadRun(spec: RunSpec): RunLoaded {
+  const { workload: given, settings: requested, seed } = spec;
   const loaded = loadWorkload(given, seed);
   if (!loaded.ok) return loaded;
-  const queues = asked.queues === undefined ? undefined : loadQueues(asked.queues);
+  const queues = requested.queues === undefined ? undefined : loadQueues(requested.queues);
   if (queues?.ok === false) return queues;
   const own = loaded.workload;
-  const applied = applySettings(own, order, queues?.config);
+  const applied = applySettings(own, spec, queues?.config);
   if (!applied.ok) return applied;
   return {
     ok: true,
@@ -47,15 +47,15 @@ export function loadRun(order: RunSpec): RunLoaded {
     given: own,
     warnings: [
       ...(loaded.warnings ?? []),
-      ...warnOfOtherRows(own, applied.workload).map((warning) => `${asked.text}: ${warning}`),
+      ...warnOfOtherRows(own, applied.workload).map((warning) => `${requested.text}: ${warning}`),
       ...warnOfUnusedQuotas(applied.workload),
     ],
     settings: {
       ...defaultSettings,
       ...loaded.settings,
       ...optional("seed", seed),
-      ...optional("profile", asked.profile),
-      ...optional("startGate", asked.startGate),
+      ...optional("profile", requested.profile),
+      ...optional("startGate", requested.startGate),
     },
   };
 }

@@ -5,10 +5,10 @@ import { restore } from "../protocol/restore.js";
 import { callbacksFor } from "../sim/run/callbacks.js";
 import { stateAt } from "../sim/run/simulate.js";
 import { errorAt } from "./error-at.js";
-import type { QueuesRefused } from "./load-queues.js";
+import type { LoadError } from "./load-queues.js";
 import { loadRun } from "./load-run.js";
 import { instantOf, type Moment } from "./moment.js";
-import { builtInCallbacks, play, type Recording, readRecording } from "./recording.js";
+import { builtInCallbacks, type Recording, readRecording, replaySegment } from "./recording.js";
 import { asItIs } from "./run-settings.js";
 import { openSource } from "./source-file.js";
 
@@ -19,7 +19,7 @@ export type StateLoaded =
       readonly state: SchedulerState;
       readonly host: HostCallbacks;
     }
-  | QueuesRefused;
+  | LoadError;
 
 /**
  * Reads a snapshot, applies the recorded decisions of a store or trace, or simulates a scenario.
@@ -33,7 +33,7 @@ export function loadState(file: string, at: Moment | undefined): StateLoaded {
     case "snapshot":
       return readSnapshot(file, source.text, at);
     case "scenario":
-      return playScenario(file, at);
+      return simulateScenario(file, at);
     case "store":
     case "trace": {
       const read = readRecording(file, source, (recording) => stateIn(recording, at));
@@ -57,12 +57,12 @@ function readSnapshot(file: string, text: string, at: Moment | undefined): State
 function stateIn(recording: Recording, at: Moment | undefined): SchedulerState {
   const [last] = recording.until(instantOf(at, recording.beginsAt)).slice(-1);
   if (last === undefined) throw new Error("a recording has a beginning");
-  const { state, unapplied } = play(last);
+  const { state, unapplied } = replaySegment(last);
   if (unapplied.length === 0) return state;
   throw new MalformedCall(`an effect cannot be applied: ${JSON.stringify(unapplied[0])}`);
 }
 
-function playScenario(file: string, at: Moment | undefined): StateLoaded {
+function simulateScenario(file: string, at: Moment | undefined): StateLoaded {
   const loaded = loadRun({ workload: { file }, settings: asItIs, seed: undefined });
   if (!loaded.ok) return loaded;
   const { workload, settings } = loaded;

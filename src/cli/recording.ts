@@ -65,7 +65,7 @@ export function builtInCallbacks(): HostCallbacks {
  *
  * @param onCall  receives each call and its result, with events
  */
-export function play(
+export function replaySegment(
   { start, calls }: Segment,
   onCall?: (call: RecordedCall, next: Advance) => void,
 ): Replayer {

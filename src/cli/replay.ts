@@ -7,7 +7,7 @@ import { renderDifference } from "./difference.js";
 import { exitCodes, type Io, printError, printResult } from "./io.js";
 import { instantOf, type Moment } from "./moment.js";
 import { OutputError, openOutput } from "./output-file.js";
-import { play, type Recording, readRecording } from "./recording.js";
+import { type Recording, readRecording, replaySegment } from "./recording.js";
 import { overviewOf, renderReplay, type TimedEffect } from "./render-replay.js";
 import { openSource } from "./source-file.js";
 
@@ -74,7 +74,7 @@ function replay(recording: Recording, until: Moment | undefined): Replayed {
   let difference: Difference | null = null;
   let state: SchedulerState | undefined;
   for (const segment of recording.until(instantOf(until, recording.beginsAt))) {
-    const replayed = play(segment, ({ at, effects }, { response }) => {
+    const replayed = replaySegment(segment, ({ at, effects }, { response }) => {
       const recorded = effects?.filter(isRecordedEffect) ?? response.effects;
       for (const effect of recorded) emitted.push({ at, effect });
     });

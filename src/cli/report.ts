@@ -11,7 +11,7 @@ import type { SimulateArguments } from "./arguments.js";
 import { renderDifference } from "./difference.js";
 import { exitCodes, type Io, printError } from "./io.js";
 import { OutputError, type OutputFile, openOutput } from "./output-file.js";
-import { play, type Recording, readRecording } from "./recording.js";
+import { type Recording, readRecording, replaySegment } from "./recording.js";
 import { renderWritten, runSimulation } from "./simulate.js";
 import { openSource } from "./source-file.js";
 
@@ -74,7 +74,9 @@ function report(name: string, recording: Recording, file: OutputFile): Reported 
     const state = start();
     const followed = follower ?? followFrom(state, recording);
     follower = followed;
-    const replayed = play({ start: () => state, calls }, (call, next) => followed.hear(call, next));
+    const replayed = replaySegment({ start: () => state, calls }, (call, next) =>
+      followed.hear(call, next),
+    );
     difference ??= replayed.difference;
   }
   if (follower === undefined) throw new Error("a recording has a beginning");

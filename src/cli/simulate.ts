@@ -15,7 +15,7 @@ import type { SimulateArguments } from "./arguments.js";
 import { writeRun } from "./compare/write-run.js";
 import { isSameFile } from "./files.js";
 import { exitCodes, type Io, printError, warn } from "./io.js";
-import { refuseQueues } from "./load-queues.js";
+import { printLoadError } from "./load-queues.js";
 import { loadRun, sourcesOf } from "./load-run.js";
 import { OutputError, type OutputFile, openOutput, writing } from "./output-file.js";
 import { ProgressLine } from "./progress.js";
@@ -46,7 +46,7 @@ export function runSimulation(command: SimulateArguments, io: Io, reportOption =
   const { out, json } = command;
   if (out !== undefined) return writeRun(out, command, io);
   const loaded = loadRun(command);
-  if (!loaded.ok) return refuseQueues(loaded, io);
+  if (!loaded.ok) return printLoadError(loaded, io);
   warn(io, loaded.warnings);
   const { workload, settings } = loaded;
   const { queues } = command.settings;

@@ -1,5 +1,5 @@
 import { type Io, printError, warn } from "../io.js";
-import { refuseQueues } from "../load-queues.js";
+import { printLoadError } from "../load-queues.js";
 import { loadRun } from "../load-run.js";
 import { loadWorkload } from "../load-workload.js";
 import type { Runs } from "./arguments.js";
@@ -15,7 +15,7 @@ export function checkFiles({ workload, settings }: Runs, io: Io): number | undef
   const warnings = new Set<string>();
   for (const own of settings) {
     const run = loadRun({ workload, settings: own, seed: undefined });
-    if (!run.ok) return refuseQueues(run, io);
+    if (!run.ok) return printLoadError(run, io);
     for (const warning of run.warnings) warnings.add(warning);
   }
   warn(io, warnings);

@@ -33,14 +33,14 @@ export interface RunOutcome {
 }
 
 /** Loads and simulates a run. Throws if an input became invalid after the initial check. */
-export function executeRun(order: ComparedRun): RunOutcome {
-  const loaded = loadRun(order);
+export function executeRun(spec: ComparedRun): RunOutcome {
+  const loaded = loadRun(spec);
   if (!loaded.ok) {
     throw new Error("message" in loaded ? loaded.message : `${loaded.file} has errors now`);
   }
-  const { text } = order.settings;
-  const { run, result } = measureRun(order, loaded);
-  return { result, jobs: order.wantsJobs ? renderJobRows(text, run) : "" };
+  const { text } = spec.settings;
+  const { run, result } = measureRun(spec, loaded);
+  return { result, jobs: spec.wantsJobs ? renderJobRows(text, run) : "" };
 }
 
 /** Simulates one run of a comparison and measures it. */

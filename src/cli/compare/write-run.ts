@@ -4,29 +4,29 @@ import type { RunResult } from "../../report/result.js";
 import { renderShortDuration } from "../../report/short-duration.js";
 import type { SimulateArguments } from "../arguments.js";
 import { exitCodes, type Io, printError, warn } from "../io.js";
-import { refuseQueues } from "../load-queues.js";
+import { printLoadError } from "../load-queues.js";
 import { loadRun, sourcesOf } from "../load-run.js";
 import { OutputError, openOutput, writing } from "../output-file.js";
 import { measureRun } from "./execute-run.js";
 import { encodeResult } from "./result-file.js";
 
 /** Runs `simulate --out` and returns the exit code. */
-export function writeRun(path: string, order: SimulateArguments, io: Io): number {
-  const { text } = order.settings;
-  if (order.seed === undefined) {
+export function writeRun(path: string, spec: SimulateArguments, io: Io): number {
+  const { text } = spec.settings;
+  if (spec.seed === undefined) {
     return printError(io, "--out needs a --seed, because compare pairs runs by seed");
   }
-  const loaded = loadRun(order);
-  if (!loaded.ok) return refuseQueues(loaded, io);
+  const loaded = loadRun(spec);
+  if (!loaded.ok) return printLoadError(loaded, io);
   warn(io, loaded.warnings);
   try {
     writing(path, () => mkdirSync(dirname(path), { recursive: true }));
-    const target = { option: "out", path, kind: "result", force: order.force } as const;
-    const file = openOutput(target, sourcesOf(order));
-    const { result } = measureRun(order, loaded);
+    const target = { option: "out", path, kind: "result", force: spec.force } as const;
+    const file = openOutput(target, sourcesOf(spec));
+    const { result } = measureRun(spec, loaded);
     file.write(encodeResult(result));
     file.close();
-    io.stdout.write(`${path}: ${text}, seed ${order.seed}: ${outcomeOf(result)}\n`);
+    io.stdout.write(`${path}: ${text}, seed ${spec.seed}: ${outcomeOf(result)}\n`);
     return exitCodes.ok;
   } catch (error) {
     if (!(error instanceof OutputError)) throw error;

@@ -152,15 +152,15 @@ function sourceOf(texts: OptionValues, flags: ReadonlySet<string>): Source {
   const schedulerName = texts.get("scheduler-name");
   const [file, kubeconfig] = [texts.get("state"), texts.get("kubeconfig")];
   if (file !== undefined) {
-    refuseOthers(texts, "--state", ["at"]);
+    rejectOtherOptions(texts, "--state", ["at"]);
     return { kind: "state", file, at: timeOption("at", texts.get("at")) };
   }
   if (kubeconfig !== undefined) {
-    refuseOthers(texts, "--kubeconfig", ["kubeconfig", "namespace", "scheduler-name"]);
+    rejectOtherOptions(texts, "--kubeconfig", ["kubeconfig", "namespace", "scheduler-name"]);
     const namespace = texts.get("namespace");
     return { kind: "cluster", access: { kubeconfig, namespace, schedulerName, ...sharing } };
   }
-  refuseOthers(texts, "exported files", ["nodes", "pods", "queues", "scheduler-name"]);
+  rejectOtherOptions(texts, "exported files", ["nodes", "pods", "queues", "scheduler-name"]);
   const files = {
     nodes: texts.get("nodes") ?? "nodes.yaml",
     pods: texts.get("pods") ?? "pods.yaml",
@@ -171,7 +171,7 @@ function sourceOf(texts: OptionValues, flags: ReadonlySet<string>): Source {
   return { kind: "files", files };
 }
 
-function refuseOthers(texts: OptionValues, source: string, allowed: readonly string[]): void {
+function rejectOtherOptions(texts: OptionValues, source: string, allowed: readonly string[]): void {
   const other = sourceOptions.find(
     (option) => option !== "state" && texts.has(option) && !allowed.includes(option),
   );

@@ -2,14 +2,14 @@ import { OfflineCluster } from "../../kubernetes/exports/offline-cluster.js";
 import { readItems } from "../../kubernetes/exports/read-objects.js";
 import { decodeConfig, defaultConfig } from "../../protocol/config/index.js";
 import { reasonOf } from "../files.js";
-import type { QueuesRefused } from "../load-queues.js";
+import type { LoadError } from "../load-queues.js";
 import type { ClusterAccess } from "./arguments.js";
 import { contextOf, type QueryContext } from "./context.js";
 
 /** Fetches a read-only copy of a live cluster. */
 export async function readLiveCluster(
   access: ClusterAccess,
-): Promise<{ readonly ok: true; readonly context: QueryContext } | QueuesRefused> {
+): Promise<{ readonly ok: true; readonly context: QueryContext } | LoadError> {
   // Imported lazily: the module is large, and queries on files do not need it.
   const { connect, fetchCluster, openConfig } = await import("../../kubernetes/index.js");
   try {

@@ -2,14 +2,14 @@ import type { Request } from "../../core/contract/input.js";
 import { quote } from "../../query/render-amount.js";
 import type { Proposal } from "../../query/what-if.js";
 import { loadObjects } from "../load-cluster.js";
-import { loadQueues, type QueuesRefused } from "../load-queues.js";
+import { type LoadError, loadQueues } from "../load-queues.js";
 import type { WhatIfArguments } from "./arguments.js";
 import { hasName, type QueryContext, statusesOf } from "./context.js";
 
 /** A change to simulate, or why it is invalid. */
-export type ProposalRead = { readonly ok: true; readonly proposal: Proposal } | QueuesRefused;
+export type ProposalRead = { readonly ok: true; readonly proposal: Proposal } | LoadError;
 
-type Part = { readonly ok: true; readonly requests: readonly Request[] } | QueuesRefused;
+type Part = { readonly ok: true; readonly requests: readonly Request[] } | LoadError;
 
 /** Combines the options of `what-if` into one proposal. */
 export function readProposal(context: QueryContext, what: WhatIfArguments): ProposalRead {

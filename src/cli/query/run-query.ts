@@ -1,12 +1,12 @@
 import { type Io, warn } from "../io.js";
 import { loadCluster } from "../load-cluster.js";
-import { type QueuesRefused, refuseQueues } from "../load-queues.js";
+import { type LoadError, printLoadError } from "../load-queues.js";
 import { loadState } from "../load-state.js";
 import type { Source } from "./arguments.js";
 import { contextOf, type QueryContext } from "./context.js";
 import { readLiveCluster } from "./live-cluster.js";
 
-type Opened = { readonly ok: true; readonly context: QueryContext } | QueuesRefused;
+type Opened = { readonly ok: true; readonly context: QueryContext } | LoadError;
 
 /** Runs a query and returns the exit code. Asynchronous only for a live cluster. */
 export function runQuery(
@@ -14,7 +14,8 @@ export function runQuery(
   io: Io,
   answer: (context: QueryContext) => number,
 ): number | Promise<number> {
-  const reply = (opened: Opened) => (opened.ok ? answer(opened.context) : refuseQueues(opened, io));
+  const reply = (opened: Opened) =>
+    opened.ok ? answer(opened.context) : printLoadError(opened, io);
   return source.kind === "cluster"
     ? readLiveCluster(source.access).then(reply)
     : reply(openFiles(source, io));

@@ -2,7 +2,7 @@ import type { ApplicationStatus } from "../../kubernetes/exports/application-sta
 import { OfflineCluster } from "../../kubernetes/exports/offline-cluster.js";
 import { exitCodes, type Io, printError, printResult, warn } from "../io.js";
 import { type ClusterRead, loadObjects, readCluster } from "../load-cluster.js";
-import { type QueuesRefused, refuseQueues } from "../load-queues.js";
+import { type LoadError, printLoadError } from "../load-queues.js";
 import { OutputError, openOutput, type Sources } from "../output-file.js";
 import type { TestArguments } from "./arguments.js";
 import { contextOf, type QueryContext, statusesOf } from "./context.js";
@@ -24,7 +24,7 @@ export interface TestResult {
 /** A job that is placed within this time counts as starting. */
 const startDeadlineMs = 5 * 60_000;
 
-type Tested = { readonly ok: true; readonly result: TestResult } | QueuesRefused;
+type Tested = { readonly ok: true; readonly result: TestResult } | LoadError;
 
 /** Runs `test` and returns the exit code. */
 export function runTests({ file, junit, json, force }: TestArguments, io: Io): number {
@@ -34,7 +34,7 @@ export function runTests({ file, junit, json, force }: TestArguments, io: Io): n
   const clusters = new Map<string, ClusterRead>();
   for (const expectation of loaded.expectations) {
     const tested = runTest(expectation, clusters);
-    if (!tested.ok) return refuseQueues(tested, io);
+    if (!tested.ok) return printLoadError(tested, io);
     results.push(tested.result);
   }
   try {

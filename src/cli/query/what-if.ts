@@ -5,7 +5,7 @@ import { renderExplanation } from "../../query/render-explanation.js";
 import type { NamedMember, Outcome } from "../../query/what-if/outcome.js";
 import { whatIf } from "../../query/what-if.js";
 import { exitCodes, type Io, printResult } from "../io.js";
-import { refuseQueues } from "../load-queues.js";
+import { printLoadError } from "../load-queues.js";
 import type { WhatIfArguments } from "./arguments.js";
 import type { QueryContext } from "./context.js";
 import { readProposal } from "./proposal.js";
@@ -19,7 +19,7 @@ export function runWhatIf(query: WhatIfArguments, io: Io): number | Promise<numb
 function answer(context: QueryContext, query: WhatIfArguments, io: Io): number {
   const { state, host } = context;
   const read = readProposal(context, query);
-  if (!read.ok) return refuseQueues(read, io);
+  if (!read.ok) return printLoadError(read, io);
   const outcome = whatIf(state, read.proposal, host);
   printResult(io, query.json, outcome, renderOutcome(context, outcome, query.span));
   return exitCodes.ok;
