@@ -36,7 +36,7 @@ export type * from "./core/contract/input.js";
 export type { IgnoredCode, RejectionCode } from "./core/contract/reasons.js";
 export type * from "./core/contract/response.js";
 export { createState, type StartOptions } from "./core/create-state.js";
-export type { NoEviction } from "./core/flow/preemption/per-ask/plan-preemption.js";
+export type { NoEviction } from "./core/flow/preemption/eviction.js";
 export type { Allocation, TerminationType } from "./core/model/application/allocation.js";
 export type {
   Application,

@@ -3,7 +3,7 @@ import type { HostCallbacks } from "../core/contract/host.js";
 import { type Failure, isFailure } from "../core/flow/cycle/failure.js";
 import { GangAdmission } from "../core/flow/cycle/gang-admission.js";
 import { findVictims } from "../core/flow/cycle/try-preemption.js";
-import type { NoEviction } from "../core/flow/preemption/per-ask/plan-preemption.js";
+import type { NoEviction } from "../core/flow/preemption/eviction.js";
 import type {
   ApplicationEntry,
   AskSet,

@@ -78,6 +78,15 @@ export class Transaction {
     this.undo.push(() => this.count(member, -1));
   }
 
+  /**
+   * Like `evict` (-1) and `restore` (1), but only for the totals of the node and the quotas. It is
+   * cheaper, and enough for a caller that consults neither the node index nor the host meanwhile.
+   */
+  countUsage(member: MemberEntry, sign: 1 | -1): void {
+    addUsage(member, sign);
+    this.undo.push(() => addUsage(member, -sign));
+  }
+
   /** Adds a sum to totals, or subtracts it. */
   charge(totals: Amounts, sum: Sum, sign: 1 | -1): void {
     add(totals, sum, sign);
@@ -161,21 +170,35 @@ export class Transaction {
   }
 
   private count(member: MemberEntry, sign: 1 | -1): void {
-    const { app, node, size, released } = member;
-    this.move(member, must(node ?? undefined, "an allocation has a node"), sign);
-    for (const scope of app.scopes) add(scope.allocated, size, sign);
-    if (released !== "PREEMPTED_BY_SCHEDULER") return;
-    for (const queue of queuesUp(app.queue)) add(queue.preempting, size, sign);
+    addUsage(member, sign);
+    this.publish(member, nodeOf(member), sign);
   }
 
   private move(member: MemberEntry, node: NodeEntry, sign: 1 | -1): void {
     add(node.allocated, member.size, sign);
+    this.publish(member, node, sign);
+  }
+
+  /** Shows a change on a node to the node index and the host. */
+  private publish(member: MemberEntry, node: NodeEntry, sign: 1 | -1): void {
     this.nodes.refresh(node);
 
     if (this.nodes !== this.partition.nodeIndex) return;
     if (sign > 0) enterNode(member, node);
     else leaveNode(member, node);
   }
+}
+
+function nodeOf({ node }: MemberEntry): NodeEntry {
+  return must(node ?? undefined, "an allocation has a node");
+}
+
+function addUsage(member: MemberEntry, sign: number): void {
+  const { app, size, released } = member;
+  add(nodeOf(member).allocated, size, sign);
+  for (const scope of app.scopes) add(scope.allocated, size, sign);
+  if (released !== "PREEMPTED_BY_SCHEDULER") return;
+  for (const queue of queuesUp(app.queue)) add(queue.preempting, size, sign);
 }
 
 function add(totals: Amounts, { types, amounts }: Sum, sign: number): void {

@@ -1,5 +1,5 @@
 import type { HostCallbacks } from "../../core/contract/host.js";
-import type { NoEviction } from "../../core/flow/preemption/per-ask/plan-preemption.js";
+import type { NoEviction } from "../../core/flow/preemption/eviction.js";
 import type { MemberName } from "../../core/model/application/claim.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import type { SchedulerState } from "../../core/model/state.js";

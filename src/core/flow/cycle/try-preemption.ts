@@ -10,12 +10,9 @@ import { findStopped } from "../../index/queues/find-up.js";
 import { headroomAt } from "../../index/queues/headroom.js";
 import { findGangShortage } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
+import type { Eviction, NoEviction } from "../preemption/eviction.js";
 import { type Nomination, planNomination } from "../preemption/gang/plan-nomination.js";
-import {
-  type Eviction,
-  type NoEviction,
-  planPreemption,
-} from "../preemption/per-ask/plan-preemption.js";
+import { planPreemption } from "../preemption/per-ask/plan-preemption.js";
 import { planRequiredNodeEviction } from "../preemption/plan-required-node.js";
 import { inSchedulingOrder } from "../preemption/scheduling-order.js";
 import type { Decision } from "./decision.js";

@@ -1,16 +1,18 @@
 import { ascending, descending, inOrder, type Order } from "../../base/order.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
+import { fitsOn } from "../../index/nodes/capacity.js";
 import { hasRunEnough, mayBeEvicted, whenEvictable } from "../../ledger/evictions.js";
 import { findShortageFor } from "../../ledger/shortages.js";
+import { tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
-import { type Amounts, addTo, takeFrom } from "../../model/resources/amounts.js";
+import { type Amounts, addTo, listOf, takeFrom } from "../../model/resources/amounts.js";
 import { compareShares, sharesOf } from "../../model/resources/share.js";
 import { victimClass } from "../../policy/victim-order/victim-order.js";
 import { nodeFilterOf } from "../member/node-filter.js";
 import { keyOrder } from "../messages/release-messages.js";
+import type { Eviction, NoEviction } from "./eviction.js";
 import { unitsForRequiredNode } from "./gang/unit-victims.js";
-import { Lack, withoutSpare } from "./per-ask/lack.js";
-import type { Eviction, NoEviction } from "./per-ask/plan-preemption.js";
+import { neededVictims } from "./per-ask/victims.js";
 
 /** Plans the preemption for a required-node ask on its reserved node. Source: C-191, C-195. */
 export function planRequiredNodeEviction(view: View, ask: MemberEntry): Eviction | NoEviction {
@@ -42,15 +44,18 @@ export function planForRequiredNode(
   node: NodeEntry,
   mayEvict: (member: MemberEntry) => boolean = () => true,
 ): readonly MemberEntry[] | undefined {
-  const lack = Lack.on(node, ask, freeingOn(node, ask));
-  const victims: MemberEntry[] = [];
-  for (const candidate of candidatesOn(node, ask)) {
-    if (lack.isMet) break;
-    if (!mayEvict(candidate)) continue;
-    victims.push(candidate);
-    lack.remove(candidate);
-  }
-  return lack.isMet ? withoutSpare(victims, [lack], () => lack.isMet) : undefined;
+  return tentatively(ask.app.partition, (transaction) => {
+    transaction.charge(node.allocated, listOf(freeingOn(node, ask)), -1);
+    const fits = (): boolean => fitsOn(node, ask.size);
+    const victims: MemberEntry[] = [];
+    for (const candidate of candidatesOn(node, ask)) {
+      if (fits()) break;
+      if (!mayEvict(candidate)) continue;
+      victims.push(candidate);
+      transaction.countUsage(candidate, -1);
+    }
+    return fits() ? neededVictims(transaction, victims, fits) : undefined;
+  });
 }
 
 /** The capacity being freed on a node, less what is held for other preemptors. */

@@ -4,7 +4,7 @@ import { endNominations, makeClaim } from "../../ledger/claims.js";
 import { noteRequest } from "../../ledger/notes.js";
 import { markMemberDirty, type View } from "../../ledger/view.js";
 import { preempt } from "../member/request-release.js";
-import type { Eviction } from "./per-ask/plan-preemption.js";
+import type { Eviction } from "./eviction.js";
 import { planRequiredNodeEviction } from "./plan-required-node.js";
 
 /** Preempts the victims and nominates the node for the preemptor. Source: C-184, C-196. */

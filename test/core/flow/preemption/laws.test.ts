@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { Eviction } from "../../../../src/core/flow/preemption/per-ask/plan-preemption.js";
+import type { Eviction } from "../../../../src/core/flow/preemption/eviction.js";
 import type { Allocation } from "../../../../src/core/model/application/allocation.js";
 import type { Partition } from "../../../../src/core/model/partition/partition.js";
 import type { Queue } from "../../../../src/core/model/queue/queue.js";

@@ -143,7 +143,7 @@ test("C-197 victims and freed capacity are not counted twice", () => {
     planForRequiredNode(wanted, node)?.map(({ shape }) => shape.key);
   const first = ask("k-1", "v=4");
   expect(plan(first)).toEqual(["a"]);
-  markReleased(member("a"), "PREEMPTED_BY_SCHEDULER");
+  markReleased(member("a"), "PREEMPTED_BY_SCHEDULER", 0);
   expect(plan(ask("k-2", "v=4"))).toEqual([]);
   const releases = [member("a")];
   const claim = {

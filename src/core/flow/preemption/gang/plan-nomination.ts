@@ -13,7 +13,7 @@ import { isInfeasible } from "../../planner/feasibility.js";
 import { placeAsPlanned } from "../../planner/pack.js";
 import { Packing, type Placement } from "../../planner/packing.js";
 import { conditionsKeyOf, findShortBound, isPlan, planPlacement } from "../../planner/plan.js";
-import type { NoEviction } from "../per-ask/plan-preemption.js";
+import type { NoEviction } from "../eviction.js";
 import { clearCohort } from "./clear-cohort.js";
 import { victimRulesFor } from "./victim-rules.js";
 import { VictimSet, type VictimUnit } from "./victim-set.js";

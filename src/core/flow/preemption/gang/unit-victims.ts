@@ -6,7 +6,7 @@ import { branchOf } from "../../../ledger/guarantees.js";
 import { tentatively } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
 import { type Amounts, listOf } from "../../../model/resources/amounts.js";
-import type { NoEviction } from "../per-ask/plan-preemption.js";
+import type { NoEviction } from "../eviction.js";
 import { findOffer } from "./node-offers.js";
 import { checkEvictionLimits } from "./plan-nomination.js";
 import { excessOver, type VictimRules } from "./victim-rules.js";

@@ -4,7 +4,7 @@ import { nodeRow } from "../../../ledger/rows.js";
 import { Transaction } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
 import { anyNode, nodeFilterOf } from "../../member/node-filter.js";
-import type { NodeVictims } from "./node-victims.js";
+import type { NodeVictims } from "./victims.js";
 
 /** Whether the host's callbacks constrain this ask. */
 export function isHostConstrained(view: View, ask: MemberEntry): boolean {

@@ -1,21 +1,11 @@
 import type { MemberEntry, NodeEntry } from "../../../index/entries.js";
-import { couldHold } from "../../../index/nodes/capacity.js";
+import { couldHold, fitsOn, freeOn } from "../../../index/nodes/capacity.js";
 import type { View } from "../../../ledger/view.js";
 import { preemptionCostOf } from "../../../policy/victim-order/victim-order.js";
 import type { Candidates } from "./candidates.js";
+import type { GuaranteeRules } from "./guarantee-rules.js";
 import { extendForHost, isHostConstrained } from "./host-victims.js";
-import { Lack, withoutSpare } from "./lack.js";
-import { Promises } from "./promises.js";
-
-/** A node and the victims whose eviction lets an ask fit there. */
-export interface NodeVictims {
-  readonly node: NodeEntry;
-  readonly victims: readonly MemberEntry[];
-  /** Further candidates, in case the host needs more. Source: C-170. */
-  readonly spare: readonly MemberEntry[];
-  /** The host accepts the ask there without exactly these victims. */
-  readonly isHostAccepted: boolean;
-}
+import { type NodeVictims, neededVictims, relieves } from "./victims.js";
 
 /** The number of nodes compared, so that the cost per ask does not grow with the cluster. */
 const maxComparedNodes = 50;
@@ -26,16 +16,17 @@ const maxComparedNodes = 50;
  */
 export function findNodeVictims(
   view: View,
-  ask: MemberEntry,
+  rules: GuaranteeRules,
   candidates: Candidates,
 ): NodeVictims | undefined {
+  const { ask } = rules;
   const isHostAsked = isHostConstrained(view, ask);
   const least = costOf(candidates.cheapest);
   let best: NodeVictims | undefined;
   let lowest = Number.POSITIVE_INFINITY;
   let compared = 0;
   for (const node of candidates.nodes) {
-    const cleared = isOpenTo(ask, node) ? clear(ask, node, candidates, isHostAsked) : undefined;
+    const cleared = isOpenTo(ask, node) ? clear(rules, node, candidates, isHostAsked) : undefined;
     const target = isHostAsked && cleared ? extendForHost(view, ask, cleared) : cleared;
     if (target === undefined) continue;
     const cost = costOf(target.victims);
@@ -69,25 +60,26 @@ function isOpenTo(ask: MemberEntry, node: NodeEntry): boolean {
  * guarantee of the ask's queue. Source: C-168, C-169.
  */
 function clear(
-  ask: MemberEntry,
+  rules: GuaranteeRules,
   node: NodeEntry,
   candidates: Candidates,
   wantsSpare: boolean,
 ): NodeVictims | undefined {
-  const lack = Lack.on(node, ask);
-  if (lack.isMet) return undefined;
-  const promises = new Promises(ask);
+  const { ask, transaction } = rules;
+  const fits = (): boolean => fitsOn(node, ask.size);
+  if (fits()) return undefined;
+  const checkpoint = transaction.checkpoint();
   const victims: MemberEntry[] = [];
   const others: MemberEntry[] = [];
   for (const candidate of candidates.on(node)) {
-    if (lack.isMet && !wantsSpare) break;
-    if (lack.isHelpedBy(candidate) && promises.handOver(candidate)) {
-      victims.push(candidate);
-      lack.remove(candidate);
-    } else if (promises.mayEvict(candidate)) others.push(candidate);
+    if (fits() && !wantsSpare) break;
+    const helps = relieves(candidate, ask, (type) => freeOn(node, type));
+    if (helps && rules.transfer(candidate)) victims.push(candidate);
+    else if (rules.mayEvict(candidate)) others.push(candidate);
   }
-  if (!lack.isMet) return undefined;
-  const needed = withoutSpare(victims, [lack], () => lack.isMet);
+  const needed = fits() ? neededVictims(transaction, victims, fits) : undefined;
+  transaction.rollback(checkpoint);
+  if (needed === undefined) return undefined;
   const spared = victims.filter((victim) => !needed.includes(victim));
   return { node, victims: needed, spare: [...spared, ...others], isHostAccepted: false };
 }

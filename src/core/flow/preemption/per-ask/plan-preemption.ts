@@ -1,30 +1,20 @@
-import type { MemberEntry, NodeEntry } from "../../../index/entries.js";
+import type { MemberEntry, QueueEntry } from "../../../index/entries.js";
+import { fitsOn } from "../../../index/nodes/capacity.js";
+import { headroomAt } from "../../../index/queues/headroom.js";
 import { whenEvictable } from "../../../ledger/evictions.js";
+import { tentatively } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
 import { nodeFilterOf } from "../../member/node-filter.js";
 import { pickNode } from "../../member/pick-node.js";
+import type { Eviction, NoEviction } from "../eviction.js";
 import { victimQueuesOf } from "../victim-queues.js";
 import { Candidates } from "./candidates.js";
-import { Lack, withoutSpare } from "./lack.js";
-import { findNodeVictims, type NodeVictims } from "./node-victims.js";
-import { Promises } from "./promises.js";
-
-/** The victims for an ask, and its nominated node. */
-export interface Eviction {
-  readonly ask: MemberEntry;
-  readonly node: NodeEntry;
-  /** Empty if enough allocations on its required node are already terminating. */
-  readonly victims: readonly MemberEntry[];
-}
-
-/**
- * Why an ask cannot preempt: no guarantee covers it, no candidate helps, all candidates do not
- * suffice, or an eviction limit applies. Source: C-94.
- */
-export type NoEviction = "guarantee" | "no-help" | "short" | "later";
+import { GuaranteeRules } from "./guarantee-rules.js";
+import { findNodeVictims } from "./node-victims.js";
+import { type NodeVictims, neededVictims, relieves } from "./victims.js";
 
 /** Whether an ask was blocked before or during node selection. */
-export interface Stopped {
+export interface FailedAttempt {
   readonly nodesTried: boolean;
 }
 
@@ -35,13 +25,19 @@ export interface Stopped {
 export function planPreemption(
   view: View,
   ask: MemberEntry,
-  { nodesTried }: Stopped,
+  { nodesTried }: FailedAttempt,
 ): Eviction | NoEviction {
-  const promises = new Promises(ask);
-  if (!promises.mayCover) return "guarantee";
-  const victimQueues = [...victimQueuesOf(ask)].filter(([leaf]) => promises.isOver(leaf));
+  return tentatively(ask.app.partition, (transaction) =>
+    planUnder(view, new GuaranteeRules(ask, transaction), nodesTried),
+  );
+}
+
+function planUnder(view: View, rules: GuaranteeRules, nodesTried: boolean): Eviction | NoEviction {
+  const { ask } = rules;
+  if (!rules.mayCover) return "guarantee";
+  const victimQueues = [...victimQueuesOf(ask)].filter(([leaf]) => rules.isOver(leaf));
   const candidates = new Candidates(view, ask, new Map(victimQueues));
-  const plan = planAmong(view, ask, candidates, nodesTried);
+  const plan = planAmong(view, rules, candidates, nodesTried);
   if (typeof plan === "string") return candidates.isAnyTooYoung ? "later" : plan;
   const when = whenEvictable(view, plan.victims);
   if (when === "now") return plan;
@@ -50,14 +46,15 @@ export function planPreemption(
 
 function planAmong(
   view: View,
-  ask: MemberEntry,
+  rules: GuaranteeRules,
   candidates: Candidates,
   nodesTried: boolean,
 ): Eviction | NoEviction {
+  const { ask } = rules;
   const target =
-    (nodesTried ? undefined : findFreeNode(view, ask)) ?? findNodeVictims(view, ask, candidates);
+    (nodesTried ? undefined : findFreeNode(view, ask)) ?? findNodeVictims(view, rules, candidates);
   if (target === undefined) return "no-help";
-  const victims = complete(ask, target, candidates);
+  const victims = complete(rules, target, candidates);
   if (victims === undefined) return "short";
   return victims.length === 0 ? "no-help" : { ask, node: target.node, victims };
 }
@@ -73,35 +70,48 @@ function findFreeNode(view: View, ask: MemberEntry): NodeVictims | undefined {
  * all do not suffice or no guarantee covers the ask. Source: C-178, C-189.
  */
 function complete(
-  ask: MemberEntry,
+  rules: GuaranteeRules,
   { node, victims, isHostAccepted }: NodeVictims,
   candidates: Candidates,
 ): readonly MemberEntry[] | undefined {
-  const [here, onWay, promises] = [Lack.on(node, ask), Lack.onWay(ask), new Promises(ask)];
-  const all = [here, onWay, promises];
-  for (const victim of victims) for (const each of all) each.remove(victim);
-  const others = onWay.isMet ? [] : findOthers(ask, victims, candidates);
-  for (const other of others) for (const each of all) each.remove(other);
-  const isEnough = () => onWay.isMet && promises.coverAsk && here.isMet;
+  const { ask, transaction } = rules;
+  for (const victim of victims) transaction.countUsage(victim, -1);
+  const others = findQuotaVictims(rules, victims, candidates);
+  for (const other of others) transaction.countUsage(other, -1);
+  const isEnough = (): boolean =>
+    hasHeadroom(rules) && rules.covers(ask.size) && fitsOn(node, ask.size);
   if (!isEnough()) return undefined;
-  if (isHostAccepted) return [...victims, ...withoutSpare(others, all, isEnough)];
-  return withoutSpare([...victims, ...others], all, isEnough);
+  if (isHostAccepted) return [...victims, ...neededVictims(transaction, others, isEnough)];
+  return neededVictims(transaction, [...victims, ...others], isEnough);
 }
 
-function findOthers(
-  ask: MemberEntry,
-  victims: readonly MemberEntry[],
+/** The further victims that the ask needs for headroom. Leaves the transaction unchanged. */
+function findQuotaVictims(
+  rules: GuaranteeRules,
+  chosen: readonly MemberEntry[],
   candidates: Candidates,
 ): readonly MemberEntry[] {
-  const [onWay, promises] = [Lack.onWay(ask), new Promises(ask)];
-  for (const victim of victims) for (const each of [onWay, promises]) each.remove(victim);
-  const others: MemberEntry[] = [];
+  if (hasHeadroom(rules)) return [];
+  const { ask, transaction } = rules;
+  const checkpoint = transaction.checkpoint();
+  const victims: MemberEntry[] = [];
   for (const candidate of candidates.everywhere) {
-    if (victims.includes(candidate) || !onWay.isHelpedBy(candidate)) continue;
-    if (!promises.handOver(candidate)) continue;
-    onWay.remove(candidate);
-    others.push(candidate);
-    if (onWay.isMet) break;
+    const helps = relieves(candidate, ask, (type) => leastHeadroom(rules.path, type));
+    if (!helps || chosen.includes(candidate) || !rules.transfer(candidate)) continue;
+    victims.push(candidate);
+    if (hasHeadroom(rules)) break;
   }
-  return others;
+  transaction.rollback(checkpoint);
+  return victims;
+}
+
+function hasHeadroom({ ask: { size }, path }: GuaranteeRules): boolean {
+  return size.types.every((type, i) => (size.amounts[i] ?? 0) <= leastHeadroom(path, type));
+}
+
+function leastHeadroom(queues: readonly QueueEntry[], type: number): number {
+  return queues.reduce(
+    (least, queue) => Math.min(least, headroomAt(queue, type)),
+    Number.POSITIVE_INFINITY,
+  );
 }
