@@ -1,3 +1,4 @@
+import { groupBy } from "../../core/base/group-by.js";
 import { ascending, inOrder } from "../../core/base/order.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Application, FinishedApplication } from "../../core/model/application/application.js";
@@ -10,7 +11,6 @@ import type { SchedulerState } from "../../core/model/state.js";
 import type { ApplicationHistory, LoggedState } from "../application-history.js";
 import type { ResourceHistory } from "../resource-time.js";
 import { type Attempt, tryAsks } from "./attempt.js";
-import { groupBy } from "./group-by.js";
 import { type AllocationRecord, type AskRecord, allocationRecord, askRecord } from "./member.js";
 import { nanosOf, omitEmpty } from "./omit-empty.js";
 import { provisionalNodes, type Reservation, reservationsOf } from "./reservations.js";

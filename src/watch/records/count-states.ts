@@ -1,6 +1,6 @@
+import { groupBy } from "../../core/base/group-by.js";
 import { ascending } from "../../core/base/order.js";
 import type { ApplicationState } from "../../core/model/profile/life-cycle.js";
-import { groupBy } from "./group-by.js";
 
 /** Counts applications by state, omitting zero counts. */
 export function countStates(

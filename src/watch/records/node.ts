@@ -1,3 +1,4 @@
+import { groupBy } from "../../core/base/group-by.js";
 import { ascending } from "../../core/base/order.js";
 import type { Allocation } from "../../core/model/application/allocation.js";
 import { availableOn, type Node } from "../../core/model/node/node.js";
@@ -5,7 +6,6 @@ import { findPartition } from "../../core/model/partition/partition.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { usedPercent } from "../../query/sparse/percent.js";
-import { groupBy } from "./group-by.js";
 import { type AllocationRecord, allocationRecord, type ForeignRecord } from "./member.js";
 import { omitEmpty } from "./omit-empty.js";
 import { listReservations, type Reservation } from "./reservations.js";

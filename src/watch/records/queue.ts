@@ -1,4 +1,5 @@
 import { must } from "../../core/base/fail.js";
+import { groupBy } from "../../core/base/group-by.js";
 import { ascending } from "../../core/base/order.js";
 import { findPartition, type Partition } from "../../core/model/partition/partition.js";
 import type { Queue } from "../../core/model/queue/queue.js";
@@ -10,7 +11,6 @@ import type { SchedulerState } from "../../core/model/state.js";
 import { propertiesOf } from "../../query/config-in-force.js";
 import { headroom } from "../../query/headroom.js";
 import { usedPercent } from "../../query/sparse/percent.js";
-import { groupBy } from "./group-by.js";
 import { omitEmpty } from "./omit-empty.js";
 import { type QueueStatus, queueStatuses } from "./queue-status.js";
 

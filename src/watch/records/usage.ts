@@ -1,3 +1,4 @@
+import { groupBy } from "../../core/base/group-by.js";
 import { ascending } from "../../core/base/order.js";
 import type { Application } from "../../core/model/application/application.js";
 import { findPartition, type Partition } from "../../core/model/partition/partition.js";
@@ -6,7 +7,6 @@ import { parentPath, pathToRoot, rootPath } from "../../core/model/queue/tree.js
 import type { Usage } from "../../core/model/queue/usage.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
-import { groupBy } from "./group-by.js";
 import { omitEmpty } from "./omit-empty.js";
 
 /** A user's usage per queue. */
