@@ -3,21 +3,21 @@ import type { Preemption } from "../../../contract/response.js";
 import { totalOf } from "../../../index/asks/demand.js";
 import { isLive } from "../../../index/asks/member-status.js";
 import { Cursor } from "../../../index/collections/cursor.js";
-import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
+import type { ApplicationEntry, MemberEntry } from "../../../index/entries.js";
 import { askedMember } from "../../../index/nodes/sites.js";
 import { hasRunEnough, mayBeEvicted } from "../../../ledger/evictions.js";
 import { branchOf } from "../../../ledger/guarantees.js";
 import type { Transaction } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
-import { amountIn, listOf, type Sum } from "../../../model/resources/amounts.js";
+import { amountIn, type Sum } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import {
   costOrder,
-  costOrderInLeaf,
   penalties,
   totalCost,
   type VictimCost,
 } from "../../../policy/victim-order/unit-order.js";
+import { baseCostOf, surplusAround, victimsIn } from "./victim-cost.js";
 import { excessOver, type VictimRules } from "./victim-rules.js";
 
 /**
@@ -33,45 +33,6 @@ export interface VictimUnit {
 
 /** The host is shown so many of the latest victims when it is asked about disruption budgets. */
 const budgetWindow = 128;
-
-/** The cost of a member as far as it does not depend on the preemptor. */
-function baseCostOf({ app, shape, size, order }: MemberEntry, surplus: number): VictimCost {
-  const { gangState, partition, allocated, allocatedPlaceholder } = app;
-  const isWhole = shape.originator || (surplus <= 0 && gangState?.disruption === "gang");
-  const { total } = partition;
-  return {
-    penalty:
-      penalties.originator * Number(shape.originator) +
-      penalties.optedOut * Number(!shape.preemptionPolicy.allowPreemptSelf),
-    priority: shape.priority,
-    excess: 0,
-    isSurplus: surplus > 0 && Number.isFinite(surplus),
-    disrupted: isWhole
-      ? shareOf(listOf(allocated), total) + shareOf(listOf(allocatedPlaceholder), total)
-      : shareOf(size, total),
-    order,
-  };
-}
-
-function surplusAround({ app: { gangState }, shape }: MemberEntry): number {
-  return gangState?.keepsMinimum
-    ? gangState.surplusOf(shape.taskGroupName)
-    : Number.POSITIVE_INFINITY;
-}
-
-/** The allocations of a leaf, roughly the cheapest first. Some may have ended since. */
-export function victimsIn(leaf: QueueEntry): readonly MemberEntry[] {
-  leaf.victims ??= [...leaf.applications]
-    .flatMap(({ members }) => [...members.values()].filter(mayBeEvicted))
-    .map((member) => {
-      const cost = baseCostOf(member, surplusAround(member));
-      // The list is kept while the tasks of an originator end.
-      return { member, cost: member.shape.originator ? { ...cost, disrupted: 0 } : cost };
-    })
-    .sort((a, b) => costOrderInLeaf(a.cost, b.cost))
-    .map(({ member }) => member);
-  return leaf.victims;
-}
 
 /** The victims chosen so far. They are evicted in a transaction, and follow its rollbacks. */
 export class VictimSet {
