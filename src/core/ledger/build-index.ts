@@ -259,7 +259,7 @@ function linkClaims({ applications }: PartitionEntry, row: Application): void {
     const claim = applications.get(row.id)?.members.get(key)?.claim;
     for (const { applicationID, allocationKey } of claimed?.releases ?? []) {
       const member = applications.get(applicationID)?.members.get(allocationKey);
-      const victim = must(member, "whoever is to go for a claim is a member");
+      const victim = must(member, "a release of a claim names a member");
       victim.releasedFor = must(claim ?? undefined, "an ask that is built has its claim");
       victim.releasedFor.releases.push(victim);
     }

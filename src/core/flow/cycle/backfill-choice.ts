@@ -11,12 +11,12 @@ import { type Placeable, tryAskClass } from "./try-ask-class.js";
 
 /**
  * Chooses what a leaf starts next while reservations exist. An ask class may then offer an ask set
- * from behind its first, so several lines are compared: in the order of the leaf or, for work
+ * from behind its first, so several classes are compared: in the order of the leaf or, for work
  * behind a holder in a `due` leaf, by predicted run time times size. Source: B-31, B-32.
  */
 export class BackfillChoice {
   private best: (Placeable & { readonly area: number }) | undefined;
-  /** Lines that were considered, and that are tried again in the next step. */
+  /** Classes that were considered, and that are tried again in the next step. */
   private passed: WaitList | undefined;
   private readonly isDue: boolean;
 
