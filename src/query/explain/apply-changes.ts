@@ -62,7 +62,7 @@ function raiseQuota(partition: Partition, change: Raise): Partition {
   const settings = { ...queue.settings, ...raised(queue.settings, change) };
   const reservations = partition.reservations?.map((row) => ({
     ...row,
-    scopes: [],
+    accounts: [],
     places: [],
     isStale: true,
   }));
