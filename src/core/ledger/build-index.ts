@@ -63,7 +63,7 @@ export function buildIndex(state: SchedulerState): Index {
 }
 
 function buildPartition(names: TypeNames, profile: Profile, row: Partition): PartitionEntry {
-  const partition = bare(names, profile, row);
+  const partition = emptyPartition(names, profile, row);
   for (const queue of partition.queues.values()) countQueue(partition, queue, 1);
   for (const node of row.nodes.rows()) {
     const entry = newNode(names, node);
@@ -117,13 +117,22 @@ function clearDirty(partition: PartitionEntry): void {
   partition.isDirty = false;
 }
 
-function bare(names: TypeNames, profile: Profile, row: Partition): PartitionEntry {
+function nodeScoringOf(
+  names: TypeNames,
+  profile: Profile,
+  row: Partition,
+): { weights: Weights; score: (node: NodeEntry) => number } {
   const packs =
     profile.choices.packsAccelerators && isDefaultNodeSort(row.nodeSort, profile.choices);
   const weights = weightsOf(names, packs ? defaultNodeSort({}) : row.nodeSort);
   const score = packs
     ? acceleratorScore(names, row.nodeSort, weights)
     : nodeScore(row.nodeSort, weights);
+  return { weights, score };
+}
+
+function emptyPartition(names: TypeNames, profile: Profile, row: Partition): PartitionEntry {
+  const { weights, score } = nodeScoringOf(names, profile, row);
   const types = weights.map(([type]) => type);
   const queues = buildQueues(names, profile.choices, row);
   const root = must(queues.get(rootPath), "a partition has a root");
@@ -219,8 +228,10 @@ function buildAllocation(names: TypeNames, app: ApplicationEntry, row: Allocatio
   const { order, placedAt, placeholderCreatedAt, released, releasedAt = null } = row;
   const node = must(app.partition.nodes.get(row.nodeID), "an allocation stands on a node");
   Object.assign(member, { order, placedAt, placeholderCreatedAt, released, releasedAt });
-  Object.assign(member, { status: "allocated", node, written: "allocations" });
-  stand(member);
+  member.status = "allocated";
+  member.node = node;
+  member.written = "allocations";
+  registerMember(member);
 }
 
 function buildAsk(names: TypeNames, app: ApplicationEntry, row: Ask): void {
@@ -229,7 +240,7 @@ function buildAsk(names: TypeNames, app: ApplicationEntry, row: Ask): void {
   const { gaveUpAt, preemptedAt, soughtAt } = row;
   Object.assign(member, { gaveUpAt, preemptedAt, soughtAt });
   Object.assign(member, row.claim === null ? pending : claiming(buildClaim(member, row.claim)));
-  stand(member);
+  registerMember(member);
 }
 
 /** Victims may belong to applications that are built later; see `linkClaims`. */
@@ -266,7 +277,7 @@ function linkClaims({ applications }: PartitionEntry, row: Application): void {
   }
 }
 
-function stand(member: MemberEntry): void {
+function registerMember(member: MemberEntry): void {
   joinApplication(member);
   count(member, addTo, 1);
   indexMember(member);

@@ -63,12 +63,12 @@ function kindsByClass(view: View, leaf: QueueEntry): (askSet: AskSet) => Kind {
 /** Counts gangs by the result of the start gate, evaluated in scheduling order. */
 function countGangs(view: View, gangs: readonly AskSet[], count: Count): void {
   const gate = new StartGate(view);
-  let last: { readonly app: ApplicationEntry; readonly stop: Failure } | undefined;
+  let last: { readonly app: ApplicationEntry; readonly failure: Failure } | undefined;
   for (const askSet of gangs) {
     const { app } = askSet;
-    const failure = last?.app === app ? last.stop : gate.ask(askSet);
+    const failure = last?.app === app ? last.failure : gate.ask(askSet);
     if (failure === undefined) return;
-    last = { app, stop: failure };
+    last = { app, failure };
     count(askSet, gate.kindOf(askSet, failure));
   }
 }
