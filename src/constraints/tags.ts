@@ -16,15 +16,20 @@ export function podsInTags(): Book {
   const known = new WeakMap<object, Pod>();
   return {
     podOf: ({ tags }) => {
-      const pod = known.get(tags) ?? readPod(tags[tag]);
+      const pod = known.get(tags) ?? readPod(constraintTagIn(tags));
       known.set(tags, pod);
       return pod;
     },
   };
 }
 
+/** The text of the tag that `podTags` writes. */
+export function constraintTagIn(tags: Readonly<Record<string, string>>): string | undefined {
+  return tags[tag];
+}
+
 /** An invalid tag makes the pod unschedulable, as its constraints are unknown. */
-function readPod(text: string | undefined): Pod {
+export function readPod(text: string | undefined): Pod {
   if (text === undefined) return {};
   try {
     const pod: Pod = JSON.parse(text);

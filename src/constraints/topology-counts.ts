@@ -166,6 +166,6 @@ export class TopologyCounts {
 }
 
 /** The hostname label defaults to the node's ID. */
-function labelsBy(id: string, attributes: Labels): Labels {
+export function labelsBy(id: string, attributes: Labels): Labels {
   return { "kubernetes.io/hostname": id, ...attributes };
 }

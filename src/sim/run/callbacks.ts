@@ -1,4 +1,5 @@
 import { constraintsHost, joinHosts, sharedDevices } from "../../constraints/index.js";
+import { nodeLabelsHost, type Tags } from "../../constraints/node-labels-host.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Workload } from "../workload.js";
 
@@ -7,9 +8,10 @@ import type { Workload } from "../workload.js";
  * create them once per run.
  */
 export function callbacksFor({ devices, jobs }: Workload): HostCallbacks {
-  const hasConstraints = jobs.some(({ groups }) => groups.some(({ tags }) => tags !== undefined));
+  const tagSets = new Set<Tags>();
+  for (const { groups } of jobs) for (const { tags } of groups) if (tags) tagSets.add(tags);
   const hosts = [
-    ...(hasConstraints ? [constraintsHost()] : []),
+    ...(tagSets.size > 0 ? [nodeLabelsHost(tagSets) ?? constraintsHost()] : []),
     ...(devices === undefined ? [] : [sharedDevices(devices)]),
   ];
   return hosts.length === 0 ? {} : joinHosts(...hosts);
