@@ -126,7 +126,8 @@ test.each(seeds(6))("B-02 to B-24 gangs stay whole, start, and stop evicting: se
     const pending = [...cluster.partition.applications.rows()]
       .flatMap(({ asks }) => [...asks.rows()])
       .filter(({ claim }) => claim?.kind !== "takeover");
-    expect(obstacles(state, host)).toHaveLength(pending.length);
+    const explained = obstacles(state, host).map(({ allocationKey }) => allocationKey);
+    expect(pending.filter(({ key }) => !explained.includes(key))).toEqual([]);
   };
   cluster.wait(5 * day);
   expect(

@@ -32,22 +32,29 @@ export function collect(said: Said): UpdateResponse {
   };
   for (const effect of said.effects) sortIn(lists, effect);
   return Object.freeze({
-    acceptedConfigs: Object.freeze(lists.acceptedConfigs),
-    rejectedConfigs: Object.freeze(lists.rejectedConfigs),
-    acceptedNodes: Object.freeze(lists.acceptedNodes),
-    rejectedNodes: Object.freeze(lists.rejectedNodes),
-    acceptedApplications: Object.freeze(lists.acceptedApplications),
-    rejectedApplications: Object.freeze(lists.rejectedApplications),
-    rejectedAllocations: Object.freeze(lists.rejectedAllocations),
-    newAllocations: Object.freeze(lists.newAllocations),
-    releasedAllocationAsks: Object.freeze(lists.releasedAllocationAsks),
-    releasedAllocations: Object.freeze(lists.releasedAllocations),
-    updatedApplications: Object.freeze(lists.updatedApplications),
+    acceptedConfigs: frozen(lists.acceptedConfigs),
+    rejectedConfigs: frozen(lists.rejectedConfigs),
+    acceptedNodes: frozen(lists.acceptedNodes),
+    rejectedNodes: frozen(lists.rejectedNodes),
+    acceptedApplications: frozen(lists.acceptedApplications),
+    rejectedApplications: frozen(lists.rejectedApplications),
+    rejectedAllocations: frozen(lists.rejectedAllocations),
+    newAllocations: frozen(lists.newAllocations),
+    releasedAllocationAsks: frozen(lists.releasedAllocationAsks),
+    releasedAllocations: frozen(lists.releasedAllocations),
+    updatedApplications: frozen(lists.updatedApplications),
     effects: said.effects,
     ignored: said.ignored,
     more: said.more,
     wakeAt: said.wakeAt,
   });
+}
+
+const none: readonly never[] = Object.freeze([]);
+
+/** Most lists are empty, and freezing is not free. */
+function frozen<Item>(list: Item[]): readonly Item[] {
+  return list.length === 0 ? none : Object.freeze(list);
 }
 
 function sortIn(lists: Growing<Lists>, effect: Effect): void {

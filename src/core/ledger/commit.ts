@@ -1,5 +1,4 @@
 import { must } from "../base/fail.js";
-import { optional } from "../base/optional.js";
 import type { Table } from "../base/table.js";
 import type {
   ApplicationEntry,
@@ -49,18 +48,20 @@ export function commit(view: View): SchedulerState {
 /** A partition's row, including the rows of its dirty entries. */
 function partitionRow(base: Partition, partition: PartitionEntry, names: TypeNames): Partition {
   partition.isDirty = false;
-  return Object.freeze({
+  const { gangClaim, reservations } = partition.reservations.rows;
+  // Optional fields are assigned: spreading them into a literal of this size is slow.
+  const row: { -readonly [Field in keyof Partition]: Partition[Field] } = {
     name: partition.name,
     state: partition.state,
     nodeSort: partition.nodeSort,
     placementRules: partition.placementRules,
     preemption: partition.preemption,
-    ...optional("topologyLevels", partition.topologyLevels),
+
     total: partition.capacity,
     allocationCount: partition.allocationCount,
     placeholderCount: partition.placeholderCount,
     changedAt: partition.preemptionQueue.changedAt,
-    ...partition.reservations.rows,
+    gangClaim,
     applications: writeApplications(base.applications, partition, names),
     queues: writeEach(base.queues, partition.dirty.queues, (queue, edit) => {
       if (queue.isRemoved) edit.delete(queue.path);
@@ -75,8 +76,11 @@ function partitionRow(base: Partition, partition: PartitionEntry, names: TypeNam
     users: writeUsages(base.users, partition.dirty.users, names),
     groups: writeUsages(base.groups, partition.dirty.groups, names),
     timers: writeTimers(base.timers, partition),
-    ...optional("runTimes", partition.runTimes.size === 0 ? undefined : partition.runTimes),
-  });
+  };
+  if (partition.topologyLevels !== undefined) row.topologyLevels = partition.topologyLevels;
+  if (reservations !== undefined) row.reservations = reservations;
+  if (partition.runTimes.size > 0) row.runTimes = partition.runTimes;
+  return Object.freeze(row);
 }
 
 function writeApplications(
@@ -85,12 +89,12 @@ function writeApplications(
   names: TypeNames,
 ): Table<Application> {
   return writeEach(table, partition.dirty.applications, (app, edit) => {
+    if (app.isRemoved) return edit.delete(app.submission.id);
     writeMembers(app);
     app.taskGroups = writeEach(app.taskGroups, app.dirtyGroups, (group, groups) => {
       groups.set(group.name, groupRow(group));
     });
-    if (app.isRemoved) edit.delete(app.submission.id);
-    else edit.set(app.submission.id, applicationRow(names, app));
+    edit.set(app.submission.id, applicationRow(names, app));
   });
 }
 
@@ -118,8 +122,8 @@ function tableOf({ status }: MemberEntry): MemberEntry["written"] {
 }
 
 /** A user or group without usage or counted applications has no row. Source: Q-203. */
-function writeUsages(table: Table<Usage>, isDirty: UsageEntry[], names: TypeNames): Table<Usage> {
-  return writeEach(table, isDirty, (usage, edit) => {
+function writeUsages(table: Table<Usage>, dirty: UsageEntry[], names: TypeNames): Table<Usage> {
+  return writeEach(table, dirty, (usage, edit) => {
     if (isEmpty(usage.allocated) && usage.slotsTaken === 0) edit.delete(usage.key);
     else edit.set(usage.key, usageRow(names, usage));
   });
@@ -142,15 +146,15 @@ function writeTimers(table: Table<Timer>, partition: PartitionEntry): Table<Time
 /** Writes the rows of dirty entries to a table and marks them clean. */
 function writeEach<Row, E extends { isDirty: boolean }>(
   table: Table<Row>,
-  isDirty: E[],
+  dirty: E[],
   put: (entry: E, edit: { set(key: string, row: Row): void; delete(key: string): void }) => void,
 ): Table<Row> {
-  if (isDirty.length === 0) return table;
+  if (dirty.length === 0) return table;
   const edit = table.edit();
-  for (const entry of isDirty) {
+  for (const entry of dirty) {
     entry.isDirty = false;
     put(entry, edit);
   }
-  isDirty.length = 0;
+  dirty.length = 0;
   return edit.done();
 }

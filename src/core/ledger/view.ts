@@ -6,6 +6,7 @@ import type { Request } from "../contract/input.js";
 import type { IgnoredCode } from "../contract/reasons.js";
 import type { Effect, Ignored } from "../contract/response.js";
 import { refreshHold } from "../index/asks/ask-set.js";
+import type { Demand } from "../index/asks/demand.js";
 import { markForReindex } from "../index/asks/reindex.js";
 import type {
   ApplicationEntry,
@@ -38,6 +39,8 @@ export interface View {
   sequence: number;
   /** The number of victims in this call. */
   evicted: number;
+  /** By gang or ask, the nodes that could take it. The host is asked once per call. */
+  eligibleNodes?: Map<Demand | MemberEntry, ReadonlySet<NodeEntry>>;
   /** The effects so far, in order. */
   effects: Effect[];
   ignored: Ignored[];

@@ -35,6 +35,16 @@ export function fitsEmptyCluster(view: View, demand: Demand): boolean {
 
 /** The nodes that could take a member of a demand if they were empty. */
 export function eligibleNodes(view: View, demand: Demand): ReadonlySet<NodeEntry> {
+  if (view.host.conditionsOf === undefined && view.host.predicate === undefined)
+    return findEligibleNodes(view, demand);
+  view.eligibleNodes ??= new Map();
+  const subject = demand.isGang ? demand : demand.first;
+  const nodes = view.eligibleNodes.get(subject) ?? findEligibleNodes(view, demand);
+  view.eligibleNodes.set(subject, nodes);
+  return nodes;
+}
+
+function findEligibleNodes(view: View, demand: Demand): ReadonlySet<NodeEntry> {
   const { partition } = demand.app;
   const { eligible } = emptyClusterOf(partition);
   const key =

@@ -69,7 +69,7 @@ function placeFirstFit(
   { asks, hasAffinity }: Shape,
   only: readonly NodeEntry[] | undefined,
 ): boolean {
-  const listed = only ?? packing.options.preferred ?? [];
+  const listed = only ?? packing.options.preferred ?? nodesToFill(packing, asks);
   let at = 0;
   for (const ask of asks) {
     const filter = packing.filterFor(ask);
@@ -97,4 +97,26 @@ export function placeAsPlanned(packing: Packing, placements: readonly Placement[
     open = refused;
   }
   return true;
+}
+
+/** Bin packing fills one node after the other, so one pass over the index finds them all. */
+function nodesToFill(packing: Packing, asks: readonly MemberEntry[]): NodeEntry[] {
+  const { partition, nodes } = packing.transaction;
+  const filled: NodeEntry[] = [];
+  const [first] = asks;
+  if (
+    first === undefined ||
+    asks.length === 1 ||
+    packing.hasConditions ||
+    partition.nodeSort.policy !== "binpacking"
+  )
+    return filled;
+  let left = asks.length;
+  nodes.firstFit(first.size, (node) => {
+    const slots = packing.slotsFor(first, node);
+    if (slots > 0) filled.push(node);
+    left -= slots;
+    return left <= 0;
+  });
+  return filled;
 }

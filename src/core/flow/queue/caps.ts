@@ -43,9 +43,10 @@ export function refuseTaskGroup(
   if (taskGroupName === "" || groups.has(taskGroupName) || members.has(allocationKey)) {
     return undefined;
   }
+  const most = view.profile.caps.taskGroups;
+  if (groups.size + askSets.size < most) return undefined;
   const known = new Set(groups.keys());
   for (const { group } of askSets.values()) if (group !== null) known.add(group);
-  const most = view.profile.caps.taskGroups;
   if (known.has(taskGroupName) || known.size < most) return undefined;
   const detail = `more than ${most} in one application: ${taskGroupName}`;
   return refusal("TOO_MANY_TASK_GROUPS", detail);
@@ -57,11 +58,12 @@ function refuseFresh(
   types: readonly ResourceType[],
   isKnown: (type: number) => boolean,
 ): Refusal | undefined {
+  const most = profile.caps.resourceTypes;
+  if (known + types.length <= most) return undefined;
   const fresh = types.filter((type) => {
     const number = names.find(type);
     return number === undefined || !isKnown(number);
   });
-  const most = profile.caps.resourceTypes;
   if (fresh.length === 0 || known + fresh.length <= most) return undefined;
   return refusal("TOO_MANY_RESOURCE_TYPES", `more than ${most} in one partition: ${fresh[0]}`);
 }

@@ -6,6 +6,10 @@ export const inexact = refusal("QUANTITY_OVERFLOW", "a quantity is not an intege
 
 /** Rejects an invalid member size. */
 export function refuseSize(resources: Resources): Refusal | undefined {
+  const types = Object.keys(resources);
+  const isValid = (type: string): boolean =>
+    Number.isSafeInteger(resources[type]) && (resources[type] ?? 0) > 0;
+  if (types.length > 0 && types.every(isValid)) return undefined;
   const refused = refuseAmounts(resources);
   if (refused !== undefined) return refused;
   if (Object.values(resources).some((amount) => amount !== 0)) return undefined;

@@ -38,6 +38,11 @@ export class TypeNames {
 
   /** By their keys. */
   private readonly sizes = new Map<string, Size>();
+  /** Recently built records by a hash of their totals: many nodes and users hold the same. */
+  private readonly records = new Map<
+    number,
+    { readonly totals: readonly number[]; readonly record: Resources }
+  >();
 
   /** How many types have been seen. */
   get count(): number {
@@ -97,11 +102,20 @@ export class TypeNames {
   /** Totals as a frozen record, types ascending, zero left out. */
   resourcesOf(totals: Amounts): Resources {
     if (isEmpty(totals)) return noResources;
+    let hash = 0;
+    for (const amount of totals) hash = (31 * hash + (amount % recordSlots)) % recordSlots;
+    const known = this.records.get(hash);
+    if (
+      known?.totals.length === totals.length &&
+      known.totals.every((amount, type) => amount === totals[type])
+    )
+      return known.record;
     const record: Record<ResourceType, number> = Object.create(null);
     for (const type of this.sorted) {
       const amount = totals[type] ?? 0;
       if (amount !== 0) record[this.nameOf(type)] = amount;
     }
+    this.records.set(hash, { totals: [...totals], record });
     return Object.freeze(record);
   }
 
@@ -186,3 +200,6 @@ export function amountIn({ types, amounts }: Sum, type: number): number {
   const at = types.indexOf(type);
   return at < 0 ? 0 : (amounts[at] ?? 0);
 }
+
+/** A prime, because amounts are often multiples of round numbers. */
+const recordSlots = 1021;
