@@ -14,7 +14,7 @@ export function pack(
   asks: readonly MemberEntry[],
   nodes?: readonly NodeEntry[],
 ): boolean {
-  const shapes = packing.shapesOf(asks);
+  const shapes = packing.shapesOf(asks, true);
   const { steps } = packing;
   if (packing.attempt(() => shapes.every((shape) => placeFirstFit(packing, shape, nodes))))
     return true;
@@ -24,7 +24,7 @@ export function pack(
   const all = nodes ?? packing.transaction.nodes.everywhere.nodes;
   return searchPlacement(
     packing,
-    shapes.map((shape) => ({ ...shape, nodes: all })),
+    packing.shapesOf(asks).map((shape) => ({ ...shape, nodes: all })),
   );
 }
 

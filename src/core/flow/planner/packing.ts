@@ -120,8 +120,13 @@ export class Packing {
     });
   }
 
-  /** Groups asks into shapes, largest first, in an order that does not depend on their arrival. */
-  shapesOf(asks: readonly MemberEntry[]): Shape[] {
+  /**
+   * Groups asks into shapes, largest first.
+   *
+   * @param keepsOrder  merges only neighbours, so that asks of one size stay in rank order
+   */
+  shapesOf(asks: readonly MemberEntry[], keepsOrder = false): Shape[] {
+    const all: Shape[] = [];
     const shapes = new Map<string, Shape & { asks: MemberEntry[]; conditions: string }>();
     for (const ask of asks) {
       const { key, hasAffinity } = this.filterFor(ask);
@@ -130,18 +135,21 @@ export class Packing {
         key ??
         (asks.length > maxDistinctAsks ? JSON.stringify([taskGroupName, tags]) : ask.shape.key);
       const conditions = requiredNode === null ? own : `${own} on ${requiredNode}`;
-      const name = conditions === "" ? ask.size.key : `${ask.size.key} ${conditions}`;
+      const name = keepsOrder || conditions === "" ? ask.size.key : `${ask.size.key} ${conditions}`;
       const known = shapes.get(name);
-      if (known === undefined)
-        shapes.set(name, { asks: [ask], first: ask, hasAffinity, conditions });
-      else known.asks.push(ask);
+      if (known?.conditions === conditions) {
+        known.asks.push(ask);
+        continue;
+      }
+      const shape = { asks: [ask], first: ask, hasAffinity, conditions };
+      shapes.set(name, shape);
+      all.push(shape);
     }
     const { total } = this.transaction.partition;
-    return [...shapes.values()].sort(
-      ({ first: { size: a }, conditions }, { first: { size: b }, conditions: other }) =>
+    return all.sort(
+      ({ first: { size: a } }, { first: { size: b } }) =>
         shareOf(b, total) - shareOf(a, total) ||
-        compare(JSON.stringify(b.resources), JSON.stringify(a.resources)) ||
-        compare(conditions, other),
+        compare(JSON.stringify(b.resources), JSON.stringify(a.resources)),
     );
   }
 }
