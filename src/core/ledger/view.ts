@@ -39,8 +39,8 @@ export interface View {
   sequence: number;
   /** The number of victims in this call. */
   evicted: number;
-  /** By gang or ask, the nodes that could take it. The host is asked once per call. */
-  eligibleNodes?: Map<Demand | MemberEntry, ReadonlySet<NodeEntry>>;
+  /** By gang, ask or kind, the nodes that could take it. The host is asked once per call. */
+  eligibleNodes?: Map<Demand | MemberEntry | string, ReadonlySet<NodeEntry>>;
   /** The effects so far, in order. */
   effects: Effect[];
   ignored: Ignored[];

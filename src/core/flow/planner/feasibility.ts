@@ -6,7 +6,7 @@ import { type EmptyCluster, NodePool, slotsIn } from "../../index/nodes/node-poo
 import { findInfeasibleQuota } from "../../ledger/shortages.js";
 import { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
-import { nodeFilterOf } from "../member/node-filter.js";
+import { hasHostFilter, nodeFilterOf } from "../member/node-filter.js";
 import { Packing } from "./packing.js";
 import { conditionsKeyOf, isPlan, planPlacement } from "./plan.js";
 
@@ -35,8 +35,7 @@ export function fitsEmptyCluster(view: View, demand: Demand): boolean {
 
 /** The nodes that could take a member of a demand if they were empty. */
 export function eligibleNodes(view: View, demand: Demand): ReadonlySet<NodeEntry> {
-  if (view.host.conditionsOf === undefined && view.host.predicate === undefined)
-    return findEligibleNodes(view, demand);
+  if (!hasHostFilter(view)) return findEligibleNodes(view, demand);
   view.eligibleNodes ??= new Map();
   const subject = demand.isGang ? demand : demand.first;
   const nodes = view.eligibleNodes.get(subject) ?? findEligibleNodes(view, demand);
@@ -46,13 +45,11 @@ export function eligibleNodes(view: View, demand: Demand): ReadonlySet<NodeEntry
 
 function findEligibleNodes(view: View, demand: Demand): ReadonlySet<NodeEntry> {
   const { partition } = demand.app;
-  const { eligible } = emptyClusterOf(partition);
-  const key =
-    conditionsKeyOf(view, demand) !== ""
-      ? undefined
-      : demand.bounds.length === 1
-        ? demand.first.size.key
-        : demand.key;
+  const conditions = conditionsKeyOf(view, demand);
+  // The host may change its mind between calls.
+  const eligible = (conditions !== "" && view.eligibleNodes) || emptyClusterOf(partition).eligible;
+  const sizes = demand.bounds.length === 1 ? demand.first.size.key : demand.key;
+  const key = conditions === "" ? sizes : conditions && `${partition.name} ${sizes} ${conditions}`;
   const known = key === undefined ? undefined : eligible.get(key);
   if (known !== undefined) return known;
   const nodes = new Set<NodeEntry>();
@@ -63,7 +60,7 @@ function findEligibleNodes(view: View, demand: Demand): ReadonlySet<NodeEntry> {
         nodes.add(node);
     }
   }
-  if (eligible.size >= 64) eligible.clear();
+  if (conditions === "" && eligible.size >= 64) eligible.clear();
   if (key !== undefined) eligible.set(key, nodes);
   return nodes;
 }

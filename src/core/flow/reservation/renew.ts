@@ -69,7 +69,10 @@ export function applyReservation(view: View, { demand, row, displaced }: Reserva
     app.partition.reservations.displaced.add(app);
     endReservation(app);
   }
-  if (findOwnReservation(demand) === undefined) endReservation(demand.app);
+  const own = findOwnReservation(demand);
+  // A holder of headroom that gains nodes is the youngest among the holders of nodes.
+  if (own === undefined || (own.nodes.size === 0 && row.nodes.length > 0))
+    endReservation(demand.app);
   setReservation(view, demand, row);
 }
 
