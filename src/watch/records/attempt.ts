@@ -63,7 +63,6 @@ function messagesOf(obstacle: Obstacle): readonly string[] {
   switch (obstacle.kind) {
     case "account-full":
     case "never-preempt-limit":
-    case "start-gate":
       return [`Not enough ${obstacle.at.kind === "queue" ? "queue" : "user"} quota`];
     case "refused":
       return obstacle.reasons.map(({ reason }) => reason);
