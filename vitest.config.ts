@@ -13,6 +13,8 @@ export default defineConfig({
     isolate: false,
     // Most tests compute; one core left idle would double their time on a small machine.
     maxWorkers: "100%",
+    // The properties allocate much and keep little, so a larger young generation saves time.
+    execArgv: ["--max-semi-space-size=64"],
     testTimeout: 120_000,
     hookTimeout: 120_000,
   },
