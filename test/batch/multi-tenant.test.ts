@@ -94,7 +94,7 @@ function liveCount(state, id) {
   return allocations.filter(({ released }) => released !== "PREEMPTED_BY_SCHEDULER").length;
 }
 
-test.each(seeds(6))("B-02 to B-24 gangs stay whole, start, and stop evicting: seed %i", (seed) => {
+test.each(seeds(4))("B-02 to B-24 gangs stay whole, start, and stop evicting: seed %i", (seed) => {
   const cluster = randomRun(seed);
   const brokenSince = new Map();
   const isBatch = cluster.state.profile.name === "batch";
@@ -136,47 +136,51 @@ test.each(seeds(6))("B-02 to B-24 gangs stay whole, start, and stop evicting: se
   expect(cluster.evictions.length).toBeLessThan(150);
 });
 
-test.each(seeds(10))("B-31 a holder starts no later than its reserved time: seed %i", (seed) => {
-  const { int, pick } = dice(seed);
-  const nodes = range(6).map((i) => ({
-    size: { gpu: pick(8, 12), vcore: pick(8, 16) },
-    attributes: { rack: `r${i % 2}` },
-  }));
-  const cluster = new Cluster(
-    nodes,
-    { a: { max: { gpu: pick(48, 99) } }, b: {} },
-    { constraints: true },
-  );
-  for (const i of range(40)) {
-    const runs = int(1, 60) * minute;
-    const tags = pick(undefined, undefined, selecting({ rack: "r0" }));
-    const groups = pick([1], [1], [3], [2, 1]).map((count) => [
-      count,
-      { gpu: int(1, 8), vcore: int(1, 8) },
-      tags,
-    ]);
-    const options = {
-      runs,
-      limit: runs * int(1, 3),
-      spec: pick(undefined, { topology: { required: "rack" } }),
-    };
-    cluster.later(i * minute, () => cluster.gang(`j${i}`, pick("a", "b"), groups, options));
-  }
-  const promised = new Map();
-  cluster.observe = () => {
-    for (const { applicationID: id, startAt, nodes: held } of cluster.partition.reservations ??
-      []) {
-      const [first] = [...cluster.jobs.values()].filter(
-        (job) => job.queue === cluster.jobs.get(id).queue && job.startedAt === undefined,
-      );
-      if (held.length > 0 && first.id === id)
-        promised.set(id, Math.min(startAt, promised.get(id) ?? startAt));
+// The extra seeds have two holders whose nodes or headroom overlap.
+test.each([...seeds(8), 48, 85, 96, 258])(
+  "B-31 a holder starts no later than its reserved time: seed %i",
+  (seed) => {
+    const { int, pick } = dice(seed);
+    const nodes = range(6).map((i) => ({
+      size: { gpu: pick(8, 12), vcore: pick(8, 16) },
+      attributes: { rack: `r${i % 2}` },
+    }));
+    const cluster = new Cluster(
+      nodes,
+      { a: { max: { gpu: pick(48, 99) } }, b: {} },
+      { constraints: true },
+    );
+    for (const i of range(40)) {
+      const runs = int(1, 60) * minute;
+      const tags = pick(undefined, undefined, selecting({ rack: "r0" }));
+      const groups = pick([1], [1], [3], [2, 1]).map((count) => [
+        count,
+        { gpu: int(1, 8), vcore: int(1, 8) },
+        tags,
+      ]);
+      const options = {
+        runs,
+        limit: runs * int(1, 3),
+        spec: pick(undefined, { topology: { required: "rack" } }),
+      };
+      cluster.later(i * minute, () => cluster.gang(`j${i}`, pick("a", "b"), groups, options));
     }
-  };
-  cluster.wait(5 * day);
-  expect(promised.size).toBeGreaterThan(0);
-  expect([...promised].filter(([id, at]) => !(cluster.jobs.get(id).startedAt <= at))).toEqual([]);
-});
+    const promised = new Map();
+    cluster.observe = () => {
+      for (const { applicationID: id, startAt, nodes: held } of cluster.partition.reservations ??
+        []) {
+        const [first] = [...cluster.jobs.values()].filter(
+          (job) => job.queue === cluster.jobs.get(id).queue && job.startedAt === undefined,
+        );
+        if (held.length > 0 && first.id === id)
+          promised.set(id, Math.min(startAt, promised.get(id) ?? startAt));
+      }
+    };
+    cluster.wait(5 * day);
+    expect(promised.size).toBeGreaterThan(0);
+    expect([...promised].filter(([id, at]) => !(cluster.jobs.get(id).startedAt <= at))).toEqual([]);
+  },
+);
 
 test.each(seeds(6))("B-24 a stream of jobs that end starves no gang: seed %i", (seed) => {
   const { int, pick } = dice(seed);

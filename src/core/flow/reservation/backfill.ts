@@ -18,7 +18,7 @@ import {
   planPlacement,
 } from "../planner/plan.js";
 import { canRelocate } from "./forecast.js";
-import { reservationsAhead } from "./precedence.js";
+import { findOwnReservation, reservationsAhead } from "./precedence.js";
 import { runTimeAgainst } from "./run-time.js";
 
 /** A demand would delay the holder of a reservation. */
@@ -41,11 +41,16 @@ export function blockingReservations(view: View, demand: Demand): readonly Reser
 
 /** The first reservation whose headroom or application slot a demand would take. */
 export function findReservedHeadroom(
-  { app, total }: Demand,
+  demand: Demand,
   blocking: readonly ReservationEntry[],
 ): Reserved | undefined {
+  const { app, total } = demand;
+  const own = findOwnReservation(demand);
   for (const scope of app.scopes) {
     for (const reservation of blocking) {
+      // Two holders of nodes may count on the same headroom; the older gets it.
+      if (own?.nodes.size && reservation.nodes.size > 0 && own.seniority < reservation.seniority)
+        continue;
       const takesSlot = reservation.slotScopes.includes(scope) && takesLastSlot(app, scope);
       if (takesSlot) return { at: "reserved", reservation, scope };
       if (!reservation.scopes.includes(scope) || reservation.hasHeadroomFor(scope, total)) continue;

@@ -10,7 +10,7 @@ import type { View } from "../../ledger/view.js";
 import type { Horizon } from "../../model/partition/reservation.js";
 import { fairShare } from "../../model/resources/share.js";
 import { allowedDomains, cohortOf } from "../planner/cohort.js";
-import { holdsWhenEmpty } from "../planner/feasibility.js";
+import { eligibleNodes, holdsWhenEmpty } from "../planner/feasibility.js";
 import type { Placement, PlanOptions } from "../planner/packing.js";
 import { mayHold } from "../planner/place-cohort.js";
 import { isPlan, planPlacement } from "../planner/plan.js";
@@ -160,12 +160,18 @@ export function canRelocate(
   entry: ReservationEntry,
   placements: readonly Placement[],
 ): boolean {
+  const others = entry.app.partition.root.reservations.filter((other) => other !== entry);
+  // Other holders may move first, so it counts on no new node that they could use.
+  const contested = others.flatMap(({ nodes, demand }) => [nodes, eligibleNodes(view, demand)]);
   return tentatively(entry.app.partition, (transaction) => {
     transaction.reopenClaimedNodes();
     for (const { ask, node } of placements) transaction.allocate(ask, node);
     new Timeline(transaction, entry.row).moveTo(Number.POSITIVE_INFINITY, entry.startAt);
-    const others = entry.app.partition.root.reservations.filter((other) => other !== entry);
-    const limitOn = outside(others.map(({ nodes }) => nodes));
+    const limitOn = outside(
+      contested.map((nodes) => ({
+        has: (node: NodeEntry) => nodes.has(node) && !entry.nodes.has(node),
+      })),
+    );
     return isPlan(planPlacement(view, transaction, entry.demand, { limitOn }));
   });
 }

@@ -125,21 +125,22 @@ class ReservationPlanner {
     if (this.own === undefined && findReservedHeadroom(demand, reservationsAhead(demand))?.scope)
       return "quota-taken";
     const rivals = this.rivalsForNodes();
-    const ahead = rivals.filter((rival) => this.isBehind(rival, (this.own?.nodes.size ?? 0) > 0));
-    const taken = ahead.map((rival) => eligibleNodes(view, rival.demand));
+    const ahead = rivals.filter((rival) => this.isBehind(rival, false));
+    // A holder of nodes may move to any that no other holds, so that it keeps its start time.
+    const taken = this.own?.nodes.size
+      ? []
+      : ahead.map((rival) => eligibleNodes(view, rival.demand));
     if (taken.length > 0 && isCovered(eligibleNodes(view, demand), taken)) return "nodes-taken";
-    const isPlain = ahead.every((rival) => conditionsKeyOf(view, rival.demand) === "");
-    const forecast = this.remembering(
-      isPlain ? `nodes ${ahead.map((rival) => rival.demand.key).join()}` : undefined,
-      () =>
-        this.hasEligibleNodes() || this.own !== undefined || this.mayBeRefusedForNeighbours()
-          ? forecastNodes(
-              view,
-              demand,
-              horizon,
-              outside([...taken, ...ahead.map(({ nodes }) => nodes)]),
-            )
-          : undefined,
+
+    const forecast = this.remembering(this.describeExcluded(ahead), () =>
+      this.hasEligibleNodes() || this.own !== undefined || this.mayBeRefusedForNeighbours()
+        ? forecastNodes(
+            view,
+            demand,
+            horizon,
+            outside([...taken, ...ahead.map(({ nodes }) => nodes)]),
+          )
+        : undefined,
     );
     if (forecast === undefined) return ahead.length > 0 ? "nodes-taken" : "no-start-time";
     const competes = ({ nodes }: ReservationEntry): boolean => {
@@ -155,6 +156,14 @@ class ReservationPlanner {
       bounded,
       rivals.filter((rival) => !ahead.includes(rival) && competes(rival)),
     );
+  }
+
+  /** The nodes that other holders rule out, as a key; undefined: they may change unnoticed. */
+  private describeExcluded(ahead: readonly ReservationEntry[]): string | undefined {
+    const isPlain =
+      this.own === undefined &&
+      ahead.every((rival) => conditionsKeyOf(this.view, rival.demand) === "");
+    return isPlain ? `nodes ${ahead.map((rival) => rival.demand.key).join()}` : undefined;
   }
 
   private rivalsForNodes(): ReservationEntry[] {

@@ -84,8 +84,11 @@ export function reservationsAhead(demand: Demand): readonly ReservationEntry[] {
   return ahead.sort((a, b) => compare(b.startAt, a.startAt));
 }
 
-/** Orders holders, so that two never wait for each other: those with nodes first, then by age. */
+/**
+ * Whether one holder respects another. Those with nodes have disjoint ones and respect each other;
+ * among the rest the older goes first, so that two never wait for each other.
+ */
 function goesBefore(other: ReservationEntry, own: ReservationEntry): boolean {
-  if (other.nodes.size > 0 === own.nodes.size > 0) return other.seniority < own.seniority;
-  return other.nodes.size > 0 || yieldsTo(own, other.demand);
+  if (other.nodes.size > 0) return other !== own;
+  return own.nodes.size > 0 ? yieldsTo(own, other.demand) : other.seniority < own.seniority;
 }
