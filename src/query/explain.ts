@@ -1,9 +1,11 @@
 import { optional } from "../core/base/optional.js";
+import type { Millis } from "../core/base/time.js";
 import type { HostCallbacks } from "../core/contract/host.js";
 import { findVictims } from "../core/flow/cycle/try-preemption.js";
 import type { Demand } from "../core/index/asks/demand.js";
 import { usesGangPreemption } from "../core/index/asks/eligibility.js";
 import type { ApplicationEntry, AskSet, MemberEntry } from "../core/index/entries.js";
+import { entitledAt } from "../core/index/preemption/preemptor-rules.js";
 import { isGuaranteedAgainst } from "../core/ledger/guarantees.js";
 import type { View } from "../core/ledger/view.js";
 import type { Obstacle } from "../core/model/obstacle.js";
@@ -65,6 +67,7 @@ function explainAsk(view: View, ask: MemberEntry, askSet: AskSet): Explanation {
     remedies: Object.freeze(obstacle === null ? [] : findRemedies(view, ask, obstacle)),
     turn: findPosition(view, ask, obstacle === null),
     ...optional("longRunning", needsNodes ? findLongRunning(view, demandFor(ask)) : undefined),
+    ...optional("preemptsAt", obstacle === null ? undefined : findPreemptionTime(view, ask)),
     ...optional(
       "noPreemption",
       needsNodes ? whyNoPreemption(view, demandFor(ask), others) : undefined,
@@ -75,6 +78,12 @@ function explainAsk(view: View, ask: MemberEntry, askSet: AskSet): Explanation {
 function lacksNodes(obstacle: Obstacle): boolean {
   if ("resource" in obstacle) return obstacle.at.kind === "queue" && obstacle.at.path === rootPath;
   return ["no-node", "no-domain", "gang-does-not-pack"].includes(obstacle.kind);
+}
+
+function findPreemptionTime(view: View, ask: MemberEntry): Millis | undefined {
+  if (ask.preemptorSet === null || !usesGangPreemption(ask.app)) return undefined;
+  const at = entitledAt(ask);
+  return at > view.now && typeof findVictims(view, ask) !== "string" ? at : undefined;
 }
 
 function whyNoPreemption(

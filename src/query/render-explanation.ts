@@ -63,7 +63,9 @@ function renderLongRunning({ longRunning }: Explanation): string {
   return `It has no reservation, because no end is expected for ${renderOwners(longRunning)}.`;
 }
 
-function renderNoPreemption({ noPreemption }: Explanation): string {
+function renderNoPreemption({ noPreemption, preemptsAt, now }: Explanation): string {
+  if (preemptsAt !== undefined && now !== undefined)
+    return `It can preempt in ${renderDuration(preemptsAt - now)}, when its preemption delay ends.`;
   if (noPreemption === undefined) return "";
   const cause =
     noPreemption === "not-allowed"

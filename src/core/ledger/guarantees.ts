@@ -13,12 +13,9 @@ export function settledUsage(
 /**
  * The lowest queue that guarantees a type of a demand, if the demand stays within it. Source: B-14.
  */
-export function findGuarantor({ app, total }: Demand): QueueEntry | undefined {
-  const queue = findUp(
-    app.queue,
-    ({ guaranteed }) =>
-      guaranteed !== null && total.types.some((type) => guaranteed[type] !== undefined),
-  );
+export function findGuarantor(demand: Demand): QueueEntry | undefined {
+  const { total } = demand;
+  const queue = findNearestGuarantee(demand);
   if (queue === undefined) return undefined;
   const isWithin = total.types.every(
     (type, i) =>
@@ -26,6 +23,15 @@ export function findGuarantor({ app, total }: Demand): QueueEntry | undefined {
       (queue.guaranteed?.[type] ?? Number.POSITIVE_INFINITY),
   );
   return isWithin ? queue : undefined;
+}
+
+/** The lowest queue that guarantees a type of a demand. */
+export function findNearestGuarantee({ app, total }: Demand): QueueEntry | undefined {
+  return findUp(
+    app.queue,
+    ({ guaranteed }) =>
+      guaranteed !== null && total.types.some((type) => guaranteed[type] !== undefined),
+  );
 }
 
 /** The queues from `leaf` upwards that do not contain `other`. */

@@ -29,6 +29,8 @@ export interface Explanation {
   readonly longRunning?: readonly MemberName[];
   /** Why it does not preempt, although it is within the guarantee of its queue. */
   readonly noPreemption?: "not-allowed" | "no-victims";
+  /** When its preemption delay ends, if it would find victims now. */
+  readonly preemptsAt?: Millis;
 }
 
 /** How the nodes of a partition suit one ask: each is counted once. */

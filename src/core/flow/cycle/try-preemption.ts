@@ -6,12 +6,15 @@ import {
   usesGangPreemption,
 } from "../../index/asks/eligibility.js";
 import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
+import { entitledAt } from "../../index/preemption/preemptor-rules.js";
 import { findStopped } from "../../index/queues/find-up.js";
 import { headroomAt } from "../../index/queues/headroom.js";
 import { findGangShortage } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
+import { hasHostFilter, nodeFilterOf } from "../member/node-filter.js";
 import type { Eviction, NoEviction } from "../preemption/eviction.js";
-import { type Nomination, planNomination } from "../preemption/gang/plan-nomination.js";
+import { planNomination } from "../preemption/gang/plan-nomination.js";
+import type { Nomination } from "../preemption/gang/victim-search.js";
 import { planPreemption } from "../preemption/per-ask/plan-preemption.js";
 import { planRequiredNodeEviction } from "../preemption/plan-required-node.js";
 import { inSchedulingOrder } from "../preemption/scheduling-order.js";
@@ -29,7 +32,7 @@ export function tryPreemption(view: View, partition: PartitionEntry): Decision |
   const failed: MemberEntry[] = [];
   let retriesUnprompted = false;
   for (const ask of inSchedulingOrder(root, preemptionQueue.due(view.now))) {
-    const eviction = findVictims(view, ask);
+    const eviction = findVictimsInSet(view, ask);
     if (typeof eviction === "string") {
       failed.push(ask);
       retriesUnprompted ||= eviction === "later";
@@ -42,6 +45,31 @@ export function tryPreemption(view: View, partition: PartitionEntry): Decision |
   return failed.length === 0
     ? undefined
     : { kind: "postponeSearch", asks: failed, retriesUnprompted };
+}
+
+/** How many asks of a preemptor set are read, and how many different node filters are tried. */
+const maxComparedAsks = 256;
+const maxFilters = 8;
+
+/** The asks of a preemptor set are equal to the core, but the host may allow them different nodes. */
+function findVictimsInSet(view: View, first: MemberEntry): Eviction | Nomination | NoEviction {
+  const outcome = findVictims(view, first);
+  const { app, preemptorSet } = first;
+  if (outcome !== "short" && outcome !== "no-help") return outcome;
+  if (!hasHostFilter(view) || !usesGangPreemption(app) || findGangDemand(app) !== undefined)
+    return outcome;
+  const tried = new Set<string | MemberEntry>();
+  let compared = 0;
+  for (const ask of preemptorSet?.asks ?? []) {
+    if (++compared > maxComparedAsks || tried.size === maxFilters) break;
+    const filter = nodeFilterOf(view, ask).key ?? ask;
+    if (tried.has(filter)) continue;
+    tried.add(filter);
+    if (ask === first) continue;
+    const other = entitledAt(ask) > view.now ? "later" : findVictims(view, ask);
+    if (typeof other !== "string" || other === "later") return other;
+  }
+  return outcome;
 }
 
 /** The victims for an ask, or the reason why there are none. */

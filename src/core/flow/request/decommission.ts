@@ -24,7 +24,7 @@ export function decommission(view: View, partition: PartitionEntry, node: NodeEn
 }
 
 /** A preemptor that loses its nominated node may preempt again. Source: C-68, C-187. */
-function loseClaim(claim: ClaimEntry): void {
+export function loseClaim(claim: ClaimEntry): void {
   const { ask } = claim;
   ask.app.partition.preemptionQueue.reindex(ask, () => {
     ask.preemptedAt = null;

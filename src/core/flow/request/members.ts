@@ -1,5 +1,6 @@
 import type { AllocationAsk, Member, PlacedAllocation } from "../../contract/input.js";
 import { regroupByFilter } from "../../index/asks/ask-set.js";
+import { usesGangPreemption } from "../../index/asks/eligibility.js";
 import { markForReindex } from "../../index/asks/reindex.js";
 import type { ApplicationEntry, MemberEntry, NodeEntry } from "../../index/entries.js";
 import { pending } from "../../ledger/bookkeeping.js";
@@ -30,6 +31,12 @@ export function applyAsk(view: View, request: AllocationAsk): void {
   if (known === undefined) {
     const details = { resources, tags, executionTimeoutMs: executionTimeoutMilliSeconds };
     addMember(view, app, request, details, pending);
+    // Its preemptor set may have searched in vain with a different node filter.
+    if (
+      usesGangPreemption(app) &&
+      app.members.get(request.allocationKey)?.preemptorSet?.soughtAt != null
+    )
+      app.partition.preemptionQueue.hasChanged = true;
     return;
   }
   addNewAsk(known);

@@ -1,4 +1,5 @@
 import { unreachable } from "../../base/fail.js";
+import { ascending } from "../../base/order.js";
 import { emptyTable } from "../../base/table.js";
 import type { NodeRequest } from "../../contract/input.js";
 import type { NodeEntry, PartitionEntry } from "../../index/entries.js";
@@ -19,7 +20,7 @@ import { emitAcceptedNode, emitRejectedNode } from "../messages/node-messages.js
 import { type Refusal, refusal } from "../messages/refusal.js";
 import { refuseNodeTypes } from "../queue/caps.js";
 import { inexact } from "./check-amounts.js";
-import { decommission } from "./decommission.js";
+import { decommission, loseClaim } from "./decommission.js";
 import { partitionFor, stopped } from "./partition-for.js";
 import { recoverAll, refuseAll } from "./recovery.js";
 import { keepTags } from "./tags.js";
@@ -127,4 +128,7 @@ function setSchedulable(
   const schedulable = request.action === "DRAIN_TO_SCHEDULABLE";
   if (known.schedulable === schedulable) return ignore(view, request, "NO_CHANGE");
   setNodeSchedulable(partition, known, { schedulable });
+  if (schedulable) return;
+  for (const { claim } of [...known.members].sort(ascending(({ shape }) => shape.arrival)))
+    if (claim?.nominated) loseClaim(claim);
 }

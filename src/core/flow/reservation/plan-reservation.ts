@@ -97,7 +97,7 @@ class ReservationPlanner {
     if (this.horizon.limitsOnly) return "no-start-time";
     const rivals = this.rivalsIn(this.short.slotScopes, "slotScopes");
     if (rivals.some((rival) => this.isBehind(rival))) return "quota-taken";
-    return this.hasEligibleNodes() ? this.finish(null, [], rivals) : "no-start-time";
+    return this.mayFitNodes() ? this.finish(null, [], rivals) : "no-start-time";
   }
 
   private planQuota(
@@ -109,7 +109,7 @@ class ReservationPlanner {
     if (rivals.some((rival) => this.isBehind(rival))) return "quota-taken";
     const scope = scopes.map(({ kind, path }) => `${kind} ${path}`).join();
     const forecast = this.remembering(scope, () =>
-      this.hasEligibleNodes() ? forecastQuota(this.demand, scopes, this.horizon) : undefined,
+      this.mayFitNodes() ? forecastQuota(this.demand, scopes, this.horizon) : undefined,
     );
     if (forecast === undefined) return "no-start-time";
     return this.finish(
@@ -186,6 +186,15 @@ class ReservationPlanner {
     if (bySeniority && own !== undefined && own.seniority < rival.seniority)
       return passesTo(own, rival.demand);
     return demand.app.partition.reservations.displaced.has(demand.app) || !passesTo(rival, demand);
+  }
+
+  /** Headroom is of no use to a gang for which the host allows too few nodes. */
+  private mayFitNodes(): boolean {
+    const { view, demand, horizon } = this;
+    if (!this.hasEligibleNodes()) return false;
+    if (!demand.isGang || !needsNodesAtOnce(demand) || conditionsKeyOf(view, demand) === "")
+      return true;
+    return forecastNodes(view, demand, horizon, undefined) !== undefined;
   }
 
   private hasEligibleNodes(): boolean {

@@ -11,7 +11,7 @@ export const preemptorRules: PreemptorRules<MemberEntry> = { mayPreempt, entitle
  * When an ask may first search: after the preemption delay or `preemptionAgain`. A required-node
  * ask may once it has reserved its node. Source: C-187, C-191.
  */
-function entitledAt({ app, shape, claim, preemptedAt }: MemberEntry): Millis {
+export function entitledAt({ app, shape, claim, preemptedAt }: MemberEntry): Millis {
   if (shape.requiredNode !== null) return claim?.madeAt ?? 0;
   if (preemptedAt === null || usesGangPreemption(app))
     return shape.createdAt + app.queue.settings.preemptionDelay;

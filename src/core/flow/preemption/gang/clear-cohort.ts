@@ -124,7 +124,8 @@ function clearShape(
     if (node === undefined) {
       offers ??= new NodeOffers(
         only ?? nodesOf(victims),
-        only?.length ?? comparedNodes + asks.length,
+        only?.length ??
+          (victims.rules.minimizesCount ? Number.POSITIVE_INFINITY : comparedNodes + asks.length),
       );
       const offer = offers.findCheapest((each) =>
         isOpen(each) && couldHold(each, ask.size)

@@ -12,7 +12,7 @@ import { preempt } from "../../member/request-release.js";
 import { placeAsPlanned } from "../../planner/pack.js";
 import { Packing, type Placement } from "../../planner/packing.js";
 import { isPlan, planPlacement } from "../../planner/plan.js";
-import type { Nomination } from "./plan-nomination.js";
+import type { Nomination } from "./victim-search.js";
 
 /** Asks the shim to stop the victims, and holds their capacity for the preemptor. Source: B-12. */
 export function nominate(view: View, { demand, placements, units }: Nomination): void {

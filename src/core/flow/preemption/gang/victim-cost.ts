@@ -1,4 +1,4 @@
-import type { MemberEntry, QueueEntry } from "../../../index/entries.js";
+import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
 import { mayBeEvicted } from "../../../ledger/evictions.js";
 import { listOf } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
@@ -20,9 +20,11 @@ export function baseCostOf({ app, shape, size, order }: MemberEntry, surplus: nu
     priority: shape.priority,
     excess: 0,
     isSurplus: surplus > 0 && Number.isFinite(surplus),
-    disrupted: isWhole
-      ? shareOf(listOf(allocated), total) + shareOf(listOf(allocatedPlaceholder), total)
-      : shareOf(size, total),
+    disrupted: isStalled(app)
+      ? 0
+      : isWhole
+        ? shareOf(listOf(allocated), total) + shareOf(listOf(allocatedPlaceholder), total)
+        : shareOf(size, total),
     order,
   };
 }
@@ -46,4 +48,9 @@ export function victimsIn(leaf: QueueEntry): readonly MemberEntry[] {
     .sort((a, b) => costOrderInLeaf(a.cost, b.cost))
     .map(({ member }) => member);
   return leaf.victims;
+}
+
+/** A gang that is useless below its minimum does no work that an eviction could disrupt. */
+export function isStalled({ gangState }: ApplicationEntry): boolean {
+  return gangState?.disruption === "gang" && gangState.isDegraded;
 }

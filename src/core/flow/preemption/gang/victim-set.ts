@@ -17,7 +17,7 @@ import {
   totalCost,
   type VictimCost,
 } from "../../../policy/victim-order/unit-order.js";
-import { baseCostOf, surplusAround, victimsIn } from "./victim-cost.js";
+import { baseCostOf, isStalled, surplusAround, victimsIn } from "./victim-cost.js";
 import { excessOver, type VictimRules } from "./victim-rules.js";
 
 /**
@@ -184,7 +184,7 @@ export class VictimSet {
     const whole = {
       ...cost,
       penalty: cost.penalty & ~penalties.originator,
-      disrupted: shareOf(size, app.partition.total),
+      disrupted: isStalled(app) ? 0 : shareOf(size, app.partition.total),
     };
     const gang = members.every((member) => this.isCandidate(member))
       ? { app, members, size, cost: whole }
@@ -208,6 +208,8 @@ export class VictimSet {
       penalties.breaksGuarantee * Number(breaks) +
       penalties.ownQueue * Number(leaf === ownLeaf) +
       penalties.violatesBudget * Number(this.violatesBudget(members));
+    if (this.rules.minimizesCount)
+      return { ...cost, penalty: 0, priority: 0, isSurplus: false, disrupted: members.length };
     const excess = shareOf(
       { types, amounts: types.map((type) => excessOver(leaf, type)) },
       partition.total,

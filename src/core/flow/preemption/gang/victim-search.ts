@@ -1,0 +1,230 @@
+import { groupBy } from "../../../base/group-by.js";
+import { ascending } from "../../../base/order.js";
+import type { Demand } from "../../../index/asks/demand.js";
+import type {
+  ApplicationEntry,
+  MemberEntry,
+  NodeEntry,
+  QueueEntry,
+} from "../../../index/entries.js";
+import { findGuarantor } from "../../../ledger/guarantees.js";
+import { findFull, type Shortage } from "../../../ledger/shortages.js";
+import type { Transaction } from "../../../ledger/transaction.js";
+import { costOrder, totalCost } from "../../../policy/victim-order/unit-order.js";
+import { cohortOf } from "../../planner/cohort.js";
+import { placeAsPlanned } from "../../planner/pack.js";
+import { Packing, type Placement } from "../../planner/packing.js";
+import { conditionsKeyOf, findShortBound, isPlan, planPlacement } from "../../planner/plan.js";
+import type { NoEviction } from "../eviction.js";
+import { clearCohort } from "./clear-cohort.js";
+import type { VictimSet, VictimUnit } from "./victim-set.js";
+
+/** The victims of a demand, and the nodes that it gets once they have stopped. */
+export interface Nomination {
+  readonly demand: Demand;
+  readonly placements: readonly Placement[];
+  /** None if capacity that is already being released is enough. */
+  readonly units: readonly VictimUnit[];
+}
+
+/** Above this many units, the planner is not asked again for each one that might be spared. */
+const maxReplannedUnits = 64;
+
+/** Limits of the search over all legal sets of victims. */
+const maxExhaustiveCandidates = 24;
+const maxExhaustiveSets = 2000;
+
+/** So many gangs are tried in place of several smaller victims. */
+const maxSingleGangs = 16;
+
+/** Searches for a minimal set of victims that lets a demand fit. Source: B-12, B-13. */
+export class VictimSearch {
+  /** The latest plan that fitted. */
+  private placements: readonly Placement[] = [];
+  private readonly transaction: Transaction;
+  private setsLeft = maxExhaustiveSets;
+
+  /** @param exceededGuarantor  a queue that victims of the demand's leaf must bring within its guarantee */
+  constructor(
+    private readonly victims: VictimSet,
+    private readonly demand: Demand,
+    private readonly exceededGuarantor: QueueEntry | null = null,
+  ) {
+    this.transaction = victims.transaction;
+  }
+
+  fits(): boolean {
+    if (!this.hasHeadroom()) return false;
+    const plan = planPlacement(this.victims.view, this.transaction, this.demand);
+    if (isPlan(plan)) this.placements = plan;
+    return isPlan(plan);
+  }
+
+  /** The first strategy finds cheap victims. The others find those that it misses. */
+  run(): Nomination | NoEviction {
+    const { victims, demand } = this;
+    if (!this.clearGuarantee()) return victims.isAnyTooYoung ? "later" : "short";
+    const isFound =
+      this.fits() ||
+      this.attempt(() => this.clearNodes()) ||
+      this.attempt(() => this.evictAll()) ||
+      this.attempt(() => this.tryAllSets());
+    if (!isFound && victims.isAnyTooYoung) return "later";
+    if (!isFound) return victims.candidates().next().done ? "no-help" : "short";
+    this.spareUnneeded();
+    this.attempt(() => this.swapForOneGang());
+    return { demand, units: victims.chosen(), placements: this.placements };
+  }
+
+  private isWithinGuarantee(): boolean {
+    return this.exceededGuarantor === null || findGuarantor(this.demand) === this.exceededGuarantor;
+  }
+
+  private hasHeadroom(): boolean {
+    return this.findFullScope() === undefined && this.isWithinGuarantee();
+  }
+
+  private clearGuarantee(): boolean {
+    if (this.isWithinGuarantee()) return true;
+    for (const member of this.victims.candidates(({ app }) => app.queue === this.demand.app.queue))
+      if (this.evict(member) && this.isWithinGuarantee()) return true;
+    return false;
+  }
+
+  /** Victims that are chosen one by one can cost more in total than one larger gang. */
+  private swapForOneGang(): boolean {
+    const { victims } = this;
+    const units = victims.chosen();
+    if (units.length < 2 || units.length > maxReplannedUnits) return false;
+    const { minimizesCount } = victims.rules;
+    const largest = Math.max(...units.map(({ members }) => members.length));
+    if (largest === 1 && !minimizesCount) return false;
+    const cost = totalCost(units);
+    for (const unit of units) victims.spare(unit);
+    const tried = new Set<ApplicationEntry>();
+    const isLarger = ({ app }: MemberEntry): boolean =>
+      app.gangState?.disruption === "gang" && app.gangState.live > largest && !tried.has(app);
+    for (const member of victims.candidates(isLarger)) {
+      if (tried.add(member.app).size > maxSingleGangs) break;
+      // One unit may exceed an eviction limit, so it beats several whatever its size.
+      const isBetter = minimizesCount || costOrder(victims.unitOf(member)?.cost ?? cost, cost) < 0;
+      if (isBetter && this.attempt(() => this.evict(member) && this.fits())) return true;
+    }
+    return false;
+  }
+
+  private attempt(strategy: () => boolean): boolean {
+    const checkpoint = this.transaction.checkpoint();
+    if (strategy()) return true;
+    this.transaction.rollback(checkpoint);
+    return false;
+  }
+
+  private findFullScope(): Shortage | undefined {
+    return findFull(this.demand.app.scopes, this.demand.total);
+  }
+
+  private clearNodes(): boolean {
+    const { victims, transaction } = this;
+    const packing = new Packing(victims.view, transaction);
+    if (!clearCohort(victims, packing, cohortOf(this.demand), transaction.nodes.everywhere))
+      return false;
+    for (const { ask, node } of packing.placements) transaction.deallocate(ask, node);
+    let full = this.findFullScope();
+    while (full !== undefined) {
+      const { scope, resource } = full;
+      const helps = ({ app, size }: MemberEntry): boolean =>
+        app.scopes.includes(scope) && size.types.includes(Number(resource));
+      const isSame = (): boolean => full?.scope === scope && full.resource === resource;
+      for (const member of victims.candidates(helps)) {
+        this.evict(member);
+        full = this.findFullScope();
+        if (!isSame()) break;
+      }
+      if (isSame()) return false;
+    }
+    return this.fits();
+  }
+
+  /** For members that only fit in a certain combination, or not beside victims on other nodes. */
+  private evictAll(): boolean {
+    let nextTry = 1;
+    for (const member of this.victims.candidates()) {
+      this.evict(member);
+      if (this.victims.position < nextTry) continue;
+      if (this.fits()) return true;
+      nextTry *= 2;
+    }
+    return this.fits();
+  }
+
+  /** For queues that have little to give, where it matters which of their allocations go. */
+  private tryAllSets(): boolean {
+    if (!this.victims.isAnyProtected) return false;
+    const members: MemberEntry[] = [];
+    for (const member of this.victims.candidates())
+      if (members.push(member) > maxExhaustiveCandidates) return false;
+    // Only the last victim may take a queue below its guarantee, so the largest come last.
+    members.sort(ascending((member) => this.victims.unitOf(member)?.cost.disrupted ?? 0));
+    return this.trySetsOf(members);
+  }
+
+  private trySetsOf(members: readonly MemberEntry[]): boolean {
+    if (this.setsLeft-- <= 0 || !this.mayFitWithout(members)) return false;
+    return (
+      this.fits() ||
+      members.some((member, i) =>
+        this.attempt(() => this.evict(member) && this.trySetsOf(members.slice(i + 1))),
+      )
+    );
+  }
+
+  /** An upper bound: counts the slots with all of `members` and their gangs gone. */
+  private mayFitWithout(members: readonly MemberEntry[]): boolean {
+    const { transaction, victims } = this;
+    const checkpoint = transaction.checkpoint();
+    const evictable = members.filter((member) => victims.unitOf(member) !== undefined);
+    for (const member of evictable.flatMap((each) =>
+      each.app.gangState?.disruption === "gang" ? [...each.app.members.values()] : [each],
+    )) {
+      if (member.node?.members.has(member)) transaction.evict(member);
+    }
+    const mayFit = findShortBound(transaction.nodes, this.demand) === undefined;
+    transaction.rollback(checkpoint);
+    return mayFit;
+  }
+
+  private evict(member: MemberEntry): boolean {
+    const unit = this.victims.unitOf(member);
+    if (unit !== undefined) this.victims.evict(unit);
+    return unit !== undefined;
+  }
+
+  private spareUnneeded(): void {
+    const { victims, demand } = this;
+    if (victims.chosen().length > maxReplannedUnits)
+      this.attempt(() => this.spareAroundPlacements());
+    const isCountable =
+      demand.bounds.length === 1 &&
+      !demand.app.gangState?.topologyKey &&
+      conditionsKeyOf(victims.view, demand) === "";
+    if (isCountable || victims.chosen().length <= maxReplannedUnits)
+      victims.spareUnneeded(() => this.fits());
+  }
+
+  /** Spares what is not in the way of the present plan. */
+  private spareAroundPlacements(): boolean {
+    const { victims, transaction } = this;
+    const packing = new Packing(victims.view, transaction);
+    const byNode = groupBy(this.placements, ({ node }): NodeEntry | null => node);
+    const stillFits = ({ node }: MemberEntry): boolean => {
+      const mark = packing.mark();
+      const fits = placeAsPlanned(packing, byNode.get(node) ?? []);
+      packing.rollback(mark);
+      return fits;
+    };
+    const before = victims.chosen().length;
+    victims.spareUnneeded(({ members }) => this.hasHeadroom() && members.every(stillFits));
+    return victims.chosen().length === before || this.fits();
+  }
+}
