@@ -109,6 +109,16 @@ describeBothForms("preemption combined with other features", (clusterOf) => {
     expect(cluster.running("g")).toBe(expected.length);
   });
 
+  test("B-15 work that is not in the way is not evicted to free the guarantee", () => {
+    const a = { ...guaranteed(8), properties: { "preemption.withinqueue": "enabled" } };
+    const cluster = clusterOf([{ size: 4 }, { size: 8 }], { a, b: {} });
+    cluster.tasks("borrower", "b", 1, 8, { retry });
+    cluster.tasks("low", "a", 1, 4, { retry });
+    cluster.gang("g", "a", [[1, 8]], { priority: 5 });
+    cluster.wait(hour);
+    expect(cluster.evicted).toEqual([]);
+  });
+
   test("explain says when the preemption delay ends", () => {
     const cluster = clusterOf(nodesOf(2, 8), owner(8));
     cluster.tasks("borrower", "b", 2, 8);

@@ -51,7 +51,7 @@ export function tryPreemption(view: View, partition: PartitionEntry): Decision |
 const maxComparedAsks = 256;
 const maxFilters = 8;
 
-/** The asks of a preemptor set are equal to the core, but the host may allow them different nodes. */
+/** The asks of a preemptor set are equal, but the host may allow them different nodes. */
 function findVictimsInSet(view: View, first: MemberEntry): Eviction | Nomination | NoEviction {
   const outcome = findVictims(view, first);
   const { app, preemptorSet } = first;

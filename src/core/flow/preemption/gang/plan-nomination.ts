@@ -35,7 +35,7 @@ export function planNomination(view: View, demand: Demand): Nomination | NoEvict
   });
 }
 
-/** Preempts lower priorities of the demand's leaf until it is within its guarantee, and reclaims. */
+/** Preempts lower priorities of its leaf to get within its guarantee, and reclaims the rest. */
 function planCombined(view: View, demand: Demand): Nomination | NoEviction | undefined {
   const guarantor = findNearestGuarantee(demand);
   if (guarantor === undefined || !demand.app.queue.settings.preemptsWithinQueue) return undefined;

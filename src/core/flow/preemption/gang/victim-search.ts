@@ -44,7 +44,7 @@ export class VictimSearch {
   private readonly transaction: Transaction;
   private setsLeft = maxExhaustiveSets;
 
-  /** @param exceededGuarantor  a queue that victims of the demand's leaf must bring within its guarantee */
+  /** @param exceededGuarantor  a queue that the victims must bring within its guarantee */
   constructor(
     private readonly victims: VictimSet,
     private readonly demand: Demand,
@@ -54,7 +54,7 @@ export class VictimSearch {
   }
 
   fits(): boolean {
-    if (!this.hasHeadroom()) return false;
+    if (this.findFullScope() !== undefined) return false;
     const plan = planPlacement(this.victims.view, this.transaction, this.demand);
     if (isPlan(plan)) this.placements = plan;
     return isPlan(plan);
@@ -73,15 +73,13 @@ export class VictimSearch {
     if (!isFound) return victims.candidates().next().done ? "no-help" : "short";
     this.spareUnneeded();
     this.attempt(() => this.swapForOneGang());
+    // A victim evicted only to free the guarantee would restart at once and exceed it again.
+    if (!this.isWithinGuarantee()) return "short";
     return { demand, units: victims.chosen(), placements: this.placements };
   }
 
   private isWithinGuarantee(): boolean {
     return this.exceededGuarantor === null || findGuarantor(this.demand) === this.exceededGuarantor;
-  }
-
-  private hasHeadroom(): boolean {
-    return this.findFullScope() === undefined && this.isWithinGuarantee();
   }
 
   private clearGuarantee(): boolean {
@@ -224,7 +222,9 @@ export class VictimSearch {
       return fits;
     };
     const before = victims.chosen().length;
-    victims.spareUnneeded(({ members }) => this.hasHeadroom() && members.every(stillFits));
+    victims.spareUnneeded(
+      ({ members }) => this.findFullScope() === undefined && members.every(stillFits),
+    );
     return victims.chosen().length === before || this.fits();
   }
 }
