@@ -99,6 +99,18 @@ describeBothForms("B-12, B-14 reclaim", (clusterOf) => {
     expect(cluster.running("late")).toBe(0);
   });
 
+  test("the last application slot is the preemptor's too", () => {
+    const cluster = clusterOf(nodesOf(1, 9), {
+      a: { ...guaranteed(9), maxApplications: 1 },
+      b: {},
+    });
+    cluster.tasks("borrower", "b", 1, 8);
+    cluster.gang("g", "a", [[1, 8]]);
+    cluster.wait(31 * second);
+    cluster.tasks("late", "a", 1, 1);
+    expectStart(cluster, "g", stopMs);
+  });
+
   test("a gang that loses a nominated node is planned again", () => {
     const cluster = clusterOf(nodesOf(3, 8), owner(16));
     cluster.tasks("borrower", "b", 3, 8, { on: [1, 2, 3] });

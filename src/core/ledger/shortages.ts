@@ -131,7 +131,12 @@ function findSlotShortage(app: ApplicationEntry): Shortage | undefined {
     return { at: "quota", scope: app.queue, resource: "start", need: 1 };
   }
   if (app.life.started && app.life.counted) return undefined;
-  const full = app.scopes.find((scope) => headroomAt(scope, "slot") <= 0 && needsSlot(app, scope));
+  // A preemptor that waits for its victims must still find a slot. Source: B-12.
+  const heldAt = ({ nominated }: QuotaScope): number =>
+    Number(app.nominatedCount === 0 && !isEmpty(nominated));
+  const full = app.scopes.find(
+    (scope) => headroomAt(scope, "slot") <= heldAt(scope) && needsSlot(app, scope),
+  );
   return full === undefined ? undefined : { at: "quota", scope: full, resource: "slot", need: 1 };
 }
 
