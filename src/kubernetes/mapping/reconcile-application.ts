@@ -32,7 +32,10 @@ export function reconcileApplication(book: ClusterBook, app: Application): reado
     if (next.until !== null) book.timers.add(app, next.until);
     return withdraw(book, app);
   }
-  if (current !== null && JSON.stringify(current.request) === JSON.stringify(next.request))
+  if (
+    current?.blocker === next.blocker &&
+    JSON.stringify(current.request) === JSON.stringify(next.request)
+  )
     return [];
   if (!app.hasStarted) warnPod(book, firstOf(app), warnings);
   app.isResubmitted = current !== null;

@@ -58,8 +58,8 @@ function desiredState(book: ClusterBook, pod: Pod): Held {
   if (!isMember) return nothing;
   // The binding may already be on its way.
   if (pod.held.as === "allocation") return facts.isLeaving ? nothing : { as: "ask" };
-  if (application.submission?.isDraining || findNodeRefusal(book, facts) !== undefined)
-    return nothing;
+  const { isDraining, blocker } = application.submission ?? {};
+  if (isDraining || blocker || findNodeRefusal(book, facts) !== undefined) return nothing;
   return isSchedulable(book, pod) ? { as: "ask" } : nothing;
 }
 

@@ -9,6 +9,7 @@ import {
   groupKeyOf,
   jobKeyOf,
 } from "./cluster-book.js";
+import type { Gang } from "./gang.js";
 import { findGang } from "./gangs/find-gang.js";
 import { existingSlots, type GangPlan, planGang, type Wait } from "./gangs/plan-gang.js";
 import { isSchedulable } from "./pod-state.js";
@@ -22,6 +23,10 @@ export interface Submission {
   request: AddApplication | null;
   /** Null: its pods are scheduled one by one. */
   readonly plan: GangPlan | null;
+  /** The requested queue, which a started application keeps. */
+  readonly queueName: string | undefined;
+  /** Why only its bound pods are submitted: its PodGroup is missing or invalid. */
+  readonly blocker: string | null;
   /** Its placeholders in the core by name, each with its node once it is placed. */
   readonly placeholders: Map<string, PlaceholderSlot & { nodeName?: string }> | null;
   /** Whether the binding of a member has been observed. */
@@ -44,13 +49,17 @@ export function planSubmission(
   for (const warning of (book.compositeUnits.get(key) ?? book.podGroups.get(key))?.warnings ?? []) {
     warn(`PodGroup ${quote(first.podGroup)}: ${warning}`);
   }
-  const outcome = planStart(book, app, warn);
+  const gang = findGang(book, app);
+  if (gang === null && hasTopologyRequest(book, first))
+    warn("The topology request is ignored: the pod is not in a gang.");
+  const outcome = planStart(book, app, gang, warn);
   const isWait = outcome !== null && "until" in outcome;
   // Bound pods are charged to their queue in any case.
   if (isWait && !app.hasStarted) return outcome;
   const plan = isWait ? null : outcome;
   const slots = plan?.slots ?? (app.hasStarted ? existingSlots(app) : []);
-  const queueName = first.queueName ?? resolveFlatQueue(book, first);
+  const keptQueue = app.hasStarted ? app.submission?.queueName : undefined;
+  const queueName = keptQueue ?? first.queueName ?? resolveFlatQueue(book, first);
   const runTimeLimitMs = runTimeLimitOf(book, app);
   const { namespace, ugi } = first;
   const request: AddApplication = {
@@ -80,16 +89,26 @@ export function planSubmission(
   return {
     request,
     plan,
+    queueName,
+    blocker: typeof gang === "string" ? gang : null,
     placeholders,
     hasBound: false,
     isDraining: false,
   };
 }
 
-function planStart(book: ClusterBook, app: Application, warn: Report): GangPlan | Wait | null {
+function hasTopologyRequest({ jobs }: ClusterBook, pod: PodFacts): boolean {
+  return Boolean(pod.podSet ?? pod.gangDefaults?.topology ?? jobs.get(jobKeyOf(pod))?.topology);
+}
+
+function planStart(
+  book: ClusterBook,
+  app: Application,
+  gang: Gang | null | string,
+  warn: Report,
+): GangPlan | Wait | null {
   const backoff = book.backoffs.get(app);
   if (backoff !== undefined && backoff.until > book.now) return backoff;
-  const gang = findGang(book, app);
   if (typeof gang === "string") return { reason: gang, until: null };
   if (!app.hasStarted && ![...app.members].some((pod) => isSchedulable(book, pod))) {
     return { reason: "none of its pods can be scheduled yet", until: null };

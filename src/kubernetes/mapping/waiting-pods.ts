@@ -138,6 +138,7 @@ function findCommon(book: ClusterBook, app: Application): Cause | undefined {
     return skipped("rejected", `the queue configuration is invalid: ${book.queuesFault}`);
   if (app.submission?.isDraining)
     return skipped("gathering", "evicted members of its gang are still terminating");
+  if (app.submission?.blocker) return skipped("gathering", app.submission.blocker);
   if (app.state === "open") return undefined;
   if (app.state === "refused") return skipped("rejected", app.refusal);
   const wait = planSubmission(book, app);

@@ -33,7 +33,7 @@ export function selectMinimum(book: ClusterBook, app: Application, gang: Gang): 
     [...app.members].filter((pod) => isRunning(book, pod) || isSchedulable(book, pod)),
   ).sort(runningThenOldest);
   const hasStarted = candidates.some(({ nodeName }) => nodeName !== null);
-  const succeeded = factsOf([...book.succeeded.get(app.id)]);
+  const succeeded = withoutEarlierAttempts(factsOf([...book.succeeded.get(app.id)]), candidates);
   const driver = candidates.find(
     (pod) => (pod.isOriginator || pod.gang !== null) && coreGroupOf(gang, pod).name === ungrouped,
   );
@@ -59,6 +59,32 @@ export function selectMinimum(book: ClusterBook, app: Application, gang: Gang): 
     }
   }
   return { pods: [...selected], shortfalls, hasStarted };
+}
+
+/** Drops the pods of a controller that has since been recreated, or of a JobSet since restarted. */
+function withoutEarlierAttempts(
+  succeeded: readonly PodFacts[],
+  current: readonly PodFacts[],
+): readonly PodFacts[] {
+  if (succeeded.length === 0) return succeeded;
+  const attempts = new Map(current.flatMap(attemptsOf));
+  return succeeded.filter((pod) =>
+    attemptsOf(pod).every(([owner, attempt]) => (attempts.get(owner) ?? attempt) === attempt),
+  );
+}
+
+function attemptsOf({
+  controller = "",
+  labels,
+}: PodFacts): [owner: string, attempt: string | undefined][] {
+  const [kind, name, uid] = controller.split("/");
+  return [
+    [`${kind}/${name}`, uid],
+    [
+      `JobSet/${labels["jobset.sigs.k8s.io/jobset-name"]}`,
+      labels["jobset.sigs.k8s.io/restart-attempt"],
+    ],
+  ];
 }
 
 /**
