@@ -1,5 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Resources } from "../../core/model/resources/resources.js";
+import { warnOfIgnoredKeys } from "./declarations/ignored-keys.js";
 import { readKaiSpec, readKaiTopology } from "./declarations/kai.js";
 import { readNativeSpec } from "./declarations/native.js";
 import type { GroupFormat, PodGroupSpec, SpecReader } from "./declarations/pod-group-spec.js";
@@ -69,6 +70,7 @@ export function readPodGroup(object: PodGroupObject): PodGroupFacts {
     if (!(error instanceof InvalidObject)) throw error;
     faults.push(`The PodGroup has an invalid spec.${error.message}.`);
   }
+  warnOfIgnoredKeys(metadata, warn);
   const type = scheduledConditionOf(apiVersion, kind === "CompositePodGroup");
   return {
     namespace,

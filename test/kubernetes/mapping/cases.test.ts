@@ -1,7 +1,4 @@
 import { describe, expect, test } from "vitest";
-import { listStatuses } from "../../../src/kubernetes/exports/application-status.js";
-import { OfflineCluster } from "../../../src/kubernetes/exports/offline-cluster.js";
-import { decodeConfig } from "../../../src/protocol/config/index.js";
 import type { Json } from "../bed/api.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import {
@@ -19,6 +16,7 @@ import {
   inVolcano,
   kaiGroup,
   labelled,
+  merge,
   mounting,
   node,
   nodes,
@@ -37,51 +35,20 @@ import {
   yunikorn,
   zone,
 } from "../support/objects.js";
+import { inKueue, live, near, nominee, offline, ofJob, three } from "../support/three-nodes.js";
 
-const three = nodes("a1 b1 b2");
 const other = (name: string) => pod(`other-${name}`, foreign, runningOn(name));
 const native = inPodGroup("train");
 const coscheduling = object("scheduling.x-k8s.io/v1alpha1", "PodGroup", "train", {
   spec: { minMember: 4 },
 });
 const inCoscheduling = labelled({ "scheduling.x-k8s.io/pod-group": "train" });
-const inKueue = annotated({
-  "kueue.x-k8s.io/pod-group-name": "train",
-  "kueue.x-k8s.io/pod-group-total-count": "4",
-});
 const inOneRack = annotated({ "kueue.x-k8s.io/podset-required-topology": rack });
-const near = (matchLabels: Json) => ({
-  spec: {
-    affinity: {
-      podAffinity: {
-        requiredDuringSchedulingIgnoredDuringExecution: [
-          { labelSelector: { matchLabels }, topologyKey: rack },
-        ],
-      },
-    },
-  },
-});
 const site = object("kai.scheduler/v1alpha1", "Topology", "site", {
   spec: { levels: [{ nodeLabel: zone }, { nodeLabel: rack }] },
 });
 const kaiRack = { topologyConstraint: { topology: "site", requiredTopologyLevel: rack } };
-const nominee = (priority: number) =>
-  pod("urgent", foreign, { spec: { priority }, status: { nominatedNodeName: "a1" } });
 const role = (name: string) => annotated({ "volcano.sh/task-spec": name });
-
-function offline(objects: readonly Json[], job: readonly Json[] = []): string {
-  const decoded = decodeConfig(queueFile);
-  if (!decoded.ok) throw new Error("the queue file is invalid");
-  const cluster = new OfflineCluster(decoded.config, [...three, ...objects], "ganger");
-  if (job.length > 0) expect(cluster.submit(job)).toMatchObject({ ok: true });
-  const all = listStatuses(cluster.shim, cluster.now).flatMap((each) => each.pods);
-  return all
-    .flatMap(({ name, nodeName }) => (name.startsWith("train") && nodeName) || [])
-    .sort()
-    .join(" ");
-}
-
-const live = (objects: readonly Json[]) => new ObjectCluster([...three, ...objects]).wait(3000);
 
 describe("a gang that lacks one node waits whole, and starts whole with more nodes", () => {
   test.each<[string, number, Json[]]>([
@@ -352,6 +319,30 @@ test.each<[RegExp, Json[]]>([
     /Queue "typo" is ignored/,
     [volcanoGroup({ minMember: 1, queue: "typo" }), pod("train", inVolcano)],
   ],
+  [/not in a gang/, [volcanoGroup({}), pod("train", inVolcano, inOneRack)]],
+  [
+    /not in a gang/,
+    [
+      object(
+        "batch/v1",
+        "Job",
+        "job",
+        annotated({ "kai.scheduler/topology-required-placement": rack }),
+      ),
+      pod("train", ofJob("1")),
+    ],
+  ],
+  [
+    /segment-topology/,
+    [pod("train", annotated({ "kai.scheduler/segment-topology-required-placement": rack }))],
+  ],
+  [
+    /preemptable/,
+    [
+      merge(volcanoGroup({}), annotated({ "volcano.sh/preemptable": "false" })),
+      pod("train", inVolcano),
+    ],
+  ],
   [/not in a gang/, [pod("train", inOneRack)]],
   [
     /expected a positive integer/,
@@ -385,3 +376,15 @@ test.each([
     expect(cluster.nodesOf("train")).toBe(placed);
   },
 );
+
+test("each Job of a JobSet is a Kueue slice by default", () => {
+  const sliced = annotated({ "kueue.x-k8s.io/podset-slice-required-topology": rack });
+  const members = ["0", "1"].flatMap((job) =>
+    pods(`train-${job}`, 2, inKueue, sliced, labelled({ "jobset.sigs.k8s.io/job-index": job })),
+  );
+  const cluster = live([...nodes("c1 c2"), ...members]);
+  expect([cluster.nodesOf("train-0"), cluster.nodesOf("train-1")].sort()).toEqual([
+    "b1 b2",
+    "c1 c2",
+  ]);
+});

@@ -5,6 +5,12 @@ import type { Report } from "../read-amounts.js";
 
 const prefix = "kueue.x-k8s.io/";
 
+/** The label that numbers the Jobs which a JobSet creates from one template. */
+export const jobIndexKey = "jobset.sigs.k8s.io/job-index";
+
+/** Stands for the default slice size in a JobSet: the number of pods in one Job. */
+export const sizeOfJob = 0;
+
 /** The pods of a gang that come from one template and share a topology request. */
 export interface PodSet {
   readonly name: string;
@@ -43,11 +49,14 @@ export function readPodSet(
   const preferred = findText(annotations, `${prefix}podset-preferred-topology`);
   const slice = findText(annotations, `${prefix}podset-slice-required-topology`);
   if (!required && !preferred && !slice) return undefined;
-  const size = slice && readCount(annotations, `${prefix}podset-slice-size`, refuse);
+  const sizeKey = `${prefix}podset-slice-size`;
+  const isPerJob =
+    findText(labels, jobIndexKey) !== null && findText(annotations, sizeKey) === null;
+  const size = slice && !isPerJob ? readCount(annotations, sizeKey, refuse) : sizeOfJob;
   const topology = {
     ...(required && { required }),
     ...(preferred && { preferred }),
-    ...(slice && size && { segment: { size, required: slice } }),
+    ...(slice && size !== null && { segment: { size, required: slice } }),
   };
   const template =
     findText(annotations, `${prefix}podset-group-name`) ??

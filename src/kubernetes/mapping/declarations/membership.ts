@@ -8,8 +8,9 @@ import { quote } from "../quote.js";
 import type { Report } from "../read-amounts.js";
 import { readGang } from "../read-gang.js";
 import { readDisruption } from "../read-policy.js";
+import { warnOfIgnoredKeys } from "./ignored-keys.js";
 import { readKaiTopology } from "./kai.js";
-import { findKueueGroup, type PodSet, readKueueGang, readPodSet } from "./kueue.js";
+import { findKueueGroup, jobIndexKey, type PodSet, readKueueGang, readPodSet } from "./kueue.js";
 import { type GroupFormat, groupApplicationID } from "./pod-group-spec.js";
 
 /** The application and the gang that a pod belongs to. */
@@ -117,22 +118,6 @@ function referencesOf({ metadata = {}, spec }: PodObject, warn: Report): [GroupF
   return names.flatMap(([format, name]) => (name ? [[format, name]] : []));
 }
 
-const ignoredKeys = [
-  "pod-group.scheduling.sigs.k8s.io",
-  "pod-group.scheduling.sigs.k8s.io/name",
-  "scheduling.volcano.sh/group-min-member",
-  "volcano.sh/preemptable",
-  "kai.scheduler/preemptibility",
-  "kueue.x-k8s.io/podset-slice-required-topology-constraints",
-];
-
-function warnOfIgnoredKeys({ labels, annotations }: ObjectMeta, warn: Report): void {
-  for (const key of ignoredKeys) {
-    if (findText(labels, key) ?? findText(annotations, key))
-      warn(`${key} is not supported and is ignored.`);
-  }
-}
-
 const indexKeys = [
   "kueue.x-k8s.io/pod-group-pod-index",
   "batch.kubernetes.io/job-completion-index",
@@ -149,6 +134,6 @@ function rankOf({ labels, annotations }: ObjectMeta): number | undefined {
     return /^[0-9]{1,5}$/.test(text) ? [Number(text)] : [];
   };
   const [index] = indexKeys.flatMap(indexAt);
-  const [job = 0] = indexAt("jobset.sigs.k8s.io/job-index");
+  const [job = 0] = indexAt(jobIndexKey);
   return index === undefined ? undefined : job * 100_000 + index;
 }

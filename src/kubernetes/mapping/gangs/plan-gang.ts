@@ -10,6 +10,7 @@ import {
 } from "../../../core/model/resources/resources.js";
 import type { PlaceholderSlot } from "../action.js";
 import { type Application, type ClusterBook, firstOf, groupKeyOf } from "../cluster-book.js";
+import { jobIndexKey, sizeOfJob } from "../declarations/kueue.js";
 import type { Gang, TaskGroup } from "../gang.js";
 import { placeholderName } from "../placeholder-pod.js";
 import { isSchedulable } from "../pod-state.js";
@@ -60,7 +61,7 @@ export function planGang(
   const { disruption = "member", gracePeriodMs } = gang;
   const taskGroups = countGroups(app, gang, minimum).map(({ topology, ...group }) => ({
     ...group,
-    ...withTopology(topology),
+    ...withTopology(withSliceSize(app, gang, { name: group.name, topology })),
   }));
   const declaration = {
     taskGroups,
@@ -165,6 +166,22 @@ function countGroups(app: Application, gang: Gang, { pods, shortfalls }: Minimum
   }
   for (const { facts } of app.members) add(coreGroupOf(gang, facts), 0);
   return [...groups.keys()].sort().flatMap((name) => groups.get(name) ?? []);
+}
+
+/** Fills in the default slice size of a JobSet. */
+function withSliceSize(
+  { members }: Application,
+  gang: Gang,
+  { name, topology }: CoreGroup,
+): CoreGroup["topology"] {
+  if (topology?.segment?.size !== sizeOfJob) return topology;
+  const sizes = new Map<string | undefined, number>();
+  for (const { facts } of members) {
+    if (facts.isLeaving || coreGroupOf(gang, facts).name !== name) continue;
+    const job = facts.labels[jobIndexKey];
+    sizes.set(job, (sizes.get(job) ?? 0) + 1);
+  }
+  return { ...topology, segment: { ...topology.segment, size: Math.max(1, ...sizes.values()) } };
 }
 
 /** The placeholders whose pods exist. */
