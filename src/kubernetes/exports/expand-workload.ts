@@ -1,9 +1,7 @@
 import { firstAnswer } from "../../constraints/first-answer.js";
 import { findPodFault } from "../../constraints/index.js";
-import { isPlainObject } from "../../protocol/plain-object.js";
+import { type Fields, fieldsOf, maxPods, podTemplatesOf } from "./pod-templates.js";
 import { type KubernetesObject, type ObjectsRead, readItems } from "./read-objects.js";
-
-type Fields = Readonly<Record<string, unknown>>;
 
 /** What the API server and its controllers would add to a manifest. */
 export interface PodDefaults {
@@ -15,9 +13,6 @@ export interface PodDefaults {
   readonly priorities: ReadonlyMap<string, number>;
 }
 
-/** A workload with more pods is rejected. */
-const maxPods = 10_000;
-
 /**
  * The pods that a workload would create: one for each replica of each pod template, at any depth.
  * This covers Jobs and Deployments as well as the jobs of training operators.
@@ -27,7 +22,7 @@ export function expandWorkload(object: KubernetesObject, defaults: PodDefaults):
   const { name = nameFor(object), namespace = "default" } = metadata;
   const refuse = (reason: string) => ({ ok: false, message: `${kind} ${name} ${reason}` }) as const;
   if (kind === "DaemonSet") return refuse("cannot be submitted here: it has one pod per node");
-  const templates = kind === "Pod" ? [{ metadata, spec }] : templatesIn(fieldsOf(spec), 1);
+  const templates = kind === "Pod" ? [{ metadata, spec }] : podTemplatesOf(object, name);
   if (templates.length === 0) return refuse("makes no pods");
   if (templates.length > maxPods) return refuse(`makes more than ${maxPods} pods`);
   const owner = { apiVersion: "", kind, name, uid: "", controller: true };
@@ -57,26 +52,6 @@ function findConstraintFault(specs: readonly Fields[]): string | undefined {
   });
 }
 
-/** One template per pod. Counts are capped just above `maxPods`. */
-function templatesIn(value: Fields, times: number): readonly Fields[] {
-  const count = Math.min(times * replicasOf(value), maxPods + 1);
-  const { template, ...others } = value;
-  if (isPlainObject(template) && Array.isArray(fieldsOf(template["spec"])["containers"])) {
-    return Array.from({ length: count }, () => template);
-  }
-  return Object.values({ template, ...others }).flatMap((below) => {
-    const each: readonly unknown[] = Array.isArray(below) ? below : [below];
-    return each.filter(isPlainObject).flatMap((fields) => templatesIn(fields, count));
-  });
-}
-
-/** A Job runs at most `completions` pods at once. */
-function replicasOf({ replicas, parallelism, completions }: Fields): number {
-  const most = typeof completions === "number" ? completions : Number.POSITIVE_INFINITY;
-  const wanted = replicas ?? parallelism;
-  return typeof wanted === "number" ? Math.max(0, Math.min(wanted, most)) : 1;
-}
-
 function completeSpec(spec: Fields, { schedulerName, priorities }: PodDefaults): Fields {
   const { priorityClassName: name } = spec;
   const priority = typeof name === "string" ? priorities.get(name) : undefined;
@@ -102,8 +77,4 @@ function withRequests(containers: unknown): unknown {
 /** A name for an object that has only a `generateName`. */
 function nameFor({ kind, metadata }: KubernetesObject): string {
   return metadata?.generateName?.replace(/-$/, "") || `new-${kind.toLowerCase()}`;
-}
-
-function fieldsOf(value: unknown): Fields {
-  return isPlainObject(value) ? value : {};
 }

@@ -77,11 +77,7 @@ export class OfflineCluster {
     const pods = changes.flatMap((change) => (change.kind === "pod" ? change.pod : []));
     this.now = pods.reduce((latest, { createdAt }) => Math.max(latest, createdAt), 0);
     this.schedulerName = schedulerName ?? mostNamed(pods.map((pod) => pod.schedulerName));
-    this.priorities = new Map(
-      objects.flatMap(({ kind, metadata, value = 0 }) =>
-        kind === "PriorityClass" ? [[metadata?.name ?? "", value] as const] : [],
-      ),
-    );
+    this.priorities = new Map(prioritiesIn(objects));
     const settings = { schedulerName: this.schedulerName, gatherMs: 0, startGate: "fit" } as const;
     this.shim = new Shim(
       { ...settings, sharedApplicationIDs: options.sharedApplicationIDs },
@@ -102,7 +98,8 @@ export class OfflineCluster {
   /** The changes that `submit` would apply. */
   plan(objects: readonly KubernetesObject[]): Planned {
     const createdAt = new Date(this.now).toISOString();
-    const { schedulerName, priorities } = this;
+    const { schedulerName } = this;
+    const priorities = new Map([...this.priorities, ...prioritiesIn(objects)]);
     const created = objects.filter(({ kind }) => kind !== "Pod");
     for (const object of objects.filter(isWork)) {
       const pods = expandWorkload(object, { schedulerName, createdAt, priorities });
@@ -165,6 +162,14 @@ export class OfflineCluster {
 /** Whether an object is a pod or contains a pod template. */
 export function isWork({ kind, spec }: KubernetesObject): boolean {
   return kind === "Pod" || JSON.stringify(spec ?? {}).includes('"containers":');
+}
+
+function prioritiesIn(
+  objects: readonly KubernetesObject[],
+): readonly (readonly [string, number])[] {
+  return objects.flatMap(({ kind, metadata, value = 0 }) =>
+    kind === "PriorityClass" ? [[metadata?.name ?? "", value] as const] : [],
+  );
 }
 
 function mostNamed(names: readonly string[]): string {

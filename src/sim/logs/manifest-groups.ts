@@ -2,6 +2,7 @@ import { podTags } from "../../constraints/index.js";
 import type { Millis } from "../../core/base/time.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { Application } from "../../kubernetes/mapping/cluster-book.js";
+import { jobIndexKey } from "../../kubernetes/mapping/declarations/kueue.js";
 import { coreGroupOf } from "../../kubernetes/mapping/gangs/find-gang.js";
 import type { MemberPlan } from "../workload.js";
 
@@ -39,7 +40,9 @@ export function groupsOf(app: Application, runsForMs: Millis): readonly MemberPl
 function podsOf({ members, submission }: Application): readonly Member[] {
   const gang = submission?.plan?.gang;
   return [...members].map(({ facts }) => {
-    const { taskGroupName, resources: size, namespace, labels, constraints, hostPorts } = facts;
+    const { taskGroupName, resources: size, namespace, constraints, hostPorts } = facts;
+    // The Jobs that a JobSet creates from one template are one group.
+    const { [jobIndexKey]: _, ...labels } = facts.labels;
     const tags = podTags({ namespace, labels, constraints, hostPorts });
     return {
       group: taskGroupName ?? "pod",
