@@ -119,6 +119,25 @@ describeBothForms("preemption combined with other features", (clusterOf) => {
     expect(cluster.evicted).toEqual([]);
   });
 
+  test("B-14 a queue reclaims once a node loss leaves it within its guarantee", () => {
+    const cluster = clusterOf(nodesOf(2, 8), owner(8));
+    cluster.tasks("lost", "a", 1, 8, { on: [1] });
+    cluster.tasks("borrower", "b", 1, 8);
+    cluster.gang("g", "a", [[2, 4]]);
+    cluster.wait(2 * minute);
+    cluster.loseNode(1);
+    expectStart(cluster, "g", minute);
+  });
+
+  test("B-14 a queue reclaims once another starts to borrow", () => {
+    const cluster = clusterOf([{ size: 8 }, { size: 6 }], { a: guaranteed(8), b: guaranteed(4) });
+    cluster.tasks("first", "b", 1, 4, { on: [1] });
+    cluster.gang("g", "a", [[1, 8]]);
+    cluster.wait(2 * minute);
+    cluster.tasks("second", "b", 1, 6);
+    expectStart(cluster, "g", minute);
+  });
+
   test("explain says when the preemption delay ends", () => {
     const cluster = clusterOf(nodesOf(2, 8), owner(8));
     cluster.tasks("borrower", "b", 2, 8);

@@ -78,7 +78,8 @@ function entitledJobs(cluster, queues) {
     .filter((job) => !(oracle.fits(job) && isReservedAgainst(job)));
 }
 
-test.each(seeds(5))(
+// In seed 1074 the victims are legal only in the order of their GPUs.
+test.each([...seeds(5), 1074])(
   "B-14 work within its guarantee starts in time if it has legal victims: seed %i",
   (seed) => {
     const { cluster, queues } = randomRun(seed);

@@ -43,6 +43,8 @@ function bookOnNode(view: View, member: MemberEntry, node: NodeEntry): void {
   if (!app.life.started) start(member);
   moveMember(member, allocatedOn(node));
   noteOnNode(member, node, "add");
+  // Its queue may be borrowing now, which makes its other allocations victims.
+  if (view.profile.choices.gangPreemption) app.partition.preemptionQueue.hasChanged = true;
   if (!member.shape.placeholder) return;
   countPlaced(app, member.size);
   if (app.gangState !== null && app.submission.gang === undefined) {

@@ -21,6 +21,8 @@ export function decommission(view: View, partition: PartitionEntry, node: NodeEn
   emitReleased(view, placed, "STOPPED_BY_RM", `Node ${node.id} Removed`);
   for (const member of moved) emitNewAllocation(view, member);
   dropCapacity(view, partition, node);
+  // A queue that lost allocations may be within its guarantee again.
+  if (partition.choices.gangPreemption) partition.preemptionQueue.hasChanged = true;
 }
 
 /** A preemptor that loses its nominated node may preempt again. Source: C-68, C-187. */

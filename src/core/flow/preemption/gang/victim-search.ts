@@ -10,6 +10,8 @@ import type {
 import { findGuarantor } from "../../../ledger/guarantees.js";
 import { findFull, type Shortage } from "../../../ledger/shortages.js";
 import type { Transaction } from "../../../ledger/transaction.js";
+import { amountIn } from "../../../model/resources/amounts.js";
+import { shareOf } from "../../../policy/node-order/packing.js";
 import { costOrder, totalCost } from "../../../policy/victim-order/unit-order.js";
 import { cohortOf } from "../../planner/cohort.js";
 import { placeAsPlanned } from "../../planner/pack.js";
@@ -163,7 +165,16 @@ export class VictimSearch {
     for (const member of this.victims.candidates())
       if (members.push(member) > maxExhaustiveCandidates) return false;
     // Only the last victim may take a queue below its guarantee, so the largest come last.
-    members.sort(ascending((member) => this.victims.unitOf(member)?.cost.disrupted ?? 0));
+    const { types } = this.victims.rules;
+    members.sort(
+      ascending((member) => {
+        const { size } = this.victims.unitOf(member) ?? member;
+        return shareOf(
+          { types, amounts: types.map((type) => amountIn(size, type)) },
+          member.app.partition.total,
+        );
+      }),
+    );
     return this.trySetsOf(members);
   }
 
