@@ -1,6 +1,7 @@
 import { groupBy } from "../../base/group-by.js";
 import { optional } from "../../base/optional.js";
 import { type Demand, totalOf } from "../../index/asks/demand.js";
+import { hasShortLimit } from "../../index/asks/eligibility.js";
 import type { NodeEntry, QuotaScope } from "../../index/entries.js";
 import { slotsIn } from "../../index/nodes/node-pool.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
@@ -9,6 +10,7 @@ import { takesLastSlot } from "../../ledger/shortages.js";
 import { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { amountIn, type Sum } from "../../model/resources/amounts.js";
+import { eligibleNodes } from "../planner/feasibility.js";
 import type { Placement } from "../planner/packing.js";
 import {
   conditionsKeyOf,
@@ -36,7 +38,32 @@ export function blockingReservations(view: View, demand: Demand): readonly Reser
   const ahead = reservationsAhead(demand);
   return ahead.length === 0
     ? ahead
-    : ahead.filter((entry) => view.now + runTimeAgainst(view, entry)(demand) > entry.startAt);
+    : ahead.filter(
+        (entry) =>
+          view.now + runTimeAgainst(view, entry)(demand) > entry.startAt ||
+          isDrainingFor(view, entry, demand),
+      );
+}
+
+const timeoutsUntilDraining = 3;
+
+/**
+ * Whether a holder admits a demand on none of the nodes that it could use itself. That is so for a
+ * gang that needs half of them, has waited for three timeouts and will start within three more:
+ * backfilled work may overrun, and the next wide gang would wait for it in turn (decision 47).
+ */
+export function isDrainingFor(
+  view: View,
+  { demand: holder, nodes, row, startAt }: ReservationEntry,
+  demand: Demand,
+): boolean {
+  const { timing, choices } = view.profile;
+  const spanMs = timeoutsUntilDraining * timing.gangClaimTimeoutMs;
+  if (view.now - holder.createdAt < spanMs || startAt - view.now > spanMs) return false;
+  if (!choices.backfill || !row.isFirm || !holder.isGang || nodes.size === 0) return false;
+  if (hasShortLimit(demand.app) || findOwnReservation(demand) !== undefined) return false;
+  const competes = holder.total.types.every((type) => demand.total.types.includes(type));
+  return competes && 2 * nodes.size >= eligibleNodes(view, holder).size;
 }
 
 /** The first reservation whose headroom or application slot a demand would take. */
@@ -71,12 +98,16 @@ export function planAround(
   const failure =
     findShortBound(transaction.nodes, demand) ?? findReservedHeadroom(demand, blocking);
   if (failure !== undefined) return failure;
+  const draining = blocking.find((entry) => isDrainingFor(view, entry, demand));
+  const closed = draining && eligibleNodes(view, draining.demand);
+  if (draining && closed?.size === demand.app.partition.nodes.size)
+    return { at: "reserved", reservation: draining, scope: null };
   const met = new Set<ReservationEntry>();
   const limitOn = (node: NodeEntry, size: Sum): number => {
-    const holder = blocking.find(({ nodes }) => nodes.has(node));
+    const holder = closed?.has(node) ? draining : blocking.find(({ nodes }) => nodes.has(node));
     if (holder === undefined) return Number.POSITIVE_INFINITY;
     met.add(holder);
-    return holder.spareSlotsOn(node, size);
+    return holder === draining ? 0 : holder.spareSlotsOn(node, size);
   };
   const plan = planPlacement(view, transaction, demand, { limitOn });
   const [reservation] = met;
@@ -87,7 +118,7 @@ export function planAround(
     scope: null,
     ...optional("requeueHint", plan.at === "host" ? plan.requeueHint : undefined),
   };
-  if (blocking.every(({ row }) => row.spare === 0)) return blocked;
+  if (draining || blocking.every(({ row }) => row.spare === 0)) return blocked;
   const free = planPlacement(view, transaction, demand);
   if (!isPlan(free)) return free;
   if (blocking.every((entry) => isUndelayed(view, entry, free))) return free;

@@ -1,4 +1,6 @@
 import { must } from "../../base/fail.js";
+import type { Millis } from "../../base/time.js";
+import type { Profile } from "../../model/profile/profile.js";
 import type { ApplicationEntry, AskSet, GroupEntry, MemberEntry } from "../entries.js";
 import { type Demand, demandOfAsk } from "./demand.js";
 
@@ -64,6 +66,7 @@ export function eligibilityFlagsOf(app: ApplicationEntry): number {
     32 * Number(isAccepted) +
     64 * Number(app.partition.choices.startGate !== "off" && isBuilding(app)) +
     128 * Number(isInBackoff(app)) +
+    512 * Number(hasShortLimit(app)) +
     256 * Number(app.gangState?.isBelowMinimum === true)
   );
 }
@@ -169,4 +172,17 @@ export function confinedKey(ask: Pick<MemberEntry, "app" | "shape"> | undefined)
 export function findUngatedGang({ app, askSet }: MemberEntry): Demand | undefined {
   const isWaiting = askSet !== null && eligibilityOf(askSet) === "gang" && !usesStartGate(app);
   return isWaiting ? app.gangState?.demand : undefined;
+}
+
+/** The longest limit that counts as short: an hour with the default `gangClaimTimeoutMs`. */
+export function shortLimitMs({ timing }: Profile): Millis {
+  return Math.floor(timing.gangClaimTimeoutMs / 24);
+}
+
+/** Whether an application may still be backfilled while nodes drain for a wide gang. */
+export function hasShortLimit({
+  submission: { runTimeLimitMs },
+  partition,
+}: ApplicationEntry): boolean {
+  return runTimeLimitMs !== undefined && runTimeLimitMs <= shortLimitMs(partition.profile);
 }
