@@ -16,7 +16,7 @@ export interface QueueQuestion {
   readonly queuePath: string;
   /** Absent or empty: `default`. */
   readonly partitionName?: string;
-  /** Whose limits are listed; absent: nobody's. */
+  /** The user whose limits are listed. Absent: none are. */
   readonly user?: string;
   /** Those of the user. */
   readonly groups?: readonly string[];
