@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { isPlainObject } from "../../protocol/plain-object.js";
 import { InvalidObject } from "../mapping/parse-object.js";
-import { findResource } from "../mapping/resources.js";
+import { findResource, resources as knownKinds } from "../mapping/resources.js";
 
 // No API server has validated a file, so the types of the fields that are read are checked here.
 // Every field is optional, and unknown fields are allowed.
@@ -113,7 +113,10 @@ export function findObjectError(item: unknown): string | undefined {
     return "expected Kubernetes objects, each with a kind";
   }
   const { kind, metadata } = item;
-  if (!/^[A-Z][A-Za-z0-9-]*$/.test(kind) || /^(?:POD|NODE)$/.test(kind)) {
+  const isMiscased = knownKinds.some(
+    (known) => known.kind !== kind && known.kind.toLowerCase() === kind.toLowerCase(),
+  );
+  if (!/^[A-Z][A-Za-z0-9-]*$/.test(kind) || isMiscased) {
     return `kind must be a name such as Pod or Node, not ${JSON.stringify(kind.slice(0, 60))}`;
   }
   const name = isPlainObject(metadata) ? metadata["name"] : undefined;

@@ -54,3 +54,9 @@ test("an invalid storage object is a usage error that names the field", () => {
   const { code, stderr } = explain(claim("data", "", { spec: { accessModes: "all" } }));
   expect([code, stderr]).toEqual([2, expect.stringMatching(/data.*spec.accessModes/)]);
 });
+
+test("a known kind in the wrong case is rejected instead of skipped", () => {
+  expect(explain(object("storage.k8s.io/v1", "Storageclass", "disk")).stderr).toContain(
+    'not "Storageclass"',
+  );
+});
