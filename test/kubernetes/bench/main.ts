@@ -57,6 +57,7 @@ async function measureAll(bed: Bed, workload: Workload, chosen: readonly Side[],
       rates[i]?.push(Math.round(await measureSide(bed, workload, side)));
     }
     rates.at(-1)?.push(Math.round(await measureBindings(bed.api, podsOf(workload, "nobody"))));
+    console.error(`${workload.name}, run ${run + 1}: ${rates.map((all) => all.at(-1)).join(" ")}`);
     await removePods(bed.api);
   }
   return rates;

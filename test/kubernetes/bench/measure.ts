@@ -35,17 +35,16 @@ export async function measureExisting(
   return (manifests.length / (end - start)) * 1000;
 }
 
-/** The ceiling: pods that exist already are bound by us, as fast as the server can. */
+/** The ceiling: bindings without a scheduler, observed through the same watch as a scheduler's. */
 export async function measureBindings(api: Api, manifests: readonly Json[]): Promise<number> {
-  await forEach(manifests, (pod) => api.post(pods, pod));
   const { items: nodes } = await api.get("/api/v1/nodes");
-  const start = performance.now();
-  await forEach([...manifests.keys()], (i) => {
-    const { name } = manifests[i].metadata;
-    const target = { kind: "Node", name: nodes[i % nodes.length].metadata.name };
-    return api.post(`${pods}/${name}/binding`, { metadata: { name }, target });
-  });
-  return (manifests.length / (performance.now() - start)) * 1000;
+  return measureExisting(api, manifests, () =>
+    forEach([...manifests.keys()], (i) => {
+      const { name } = manifests[i].metadata;
+      const target = { kind: "Node", name: nodes[i % nodes.length].metadata.name };
+      return api.post(`${pods}/${name}/binding`, { metadata: { name }, target });
+    }),
+  );
 }
 
 /** Deletes all pods, and returns once none is left. */

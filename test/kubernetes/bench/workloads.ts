@@ -15,7 +15,7 @@ export const workloads: readonly Workload[] = [
   { name: "1,000 plain pods", gangs: 1000, members: 1 },
   { name: "20 gangs of 20", gangs: 20, members: 20 },
   { name: "50 gangs of 10", gangs: 50, members: 10 },
-  { name: "100 gangs of 20, existing", gangs: 100, members: 20, exists: true },
+  { name: "50 gangs of 20, existing", gangs: 50, members: 20, exists: true },
 ];
 
 const domain = "yunikorn.apache.org";
