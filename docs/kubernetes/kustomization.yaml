@@ -5,6 +5,7 @@ resources:
   - access.yaml
   - queues.yaml
   - user-info-policy.yaml
+  - queue-policy.yaml
   - deployment.yaml
 images:
   - name: ganger

@@ -11,7 +11,18 @@ spec:
       - apiGroups: ["", apps, batch]
         apiVersions: [v1]
         operations: [CREATE, UPDATE]
-        resources: [pods, pods/status, replicationcontrollers, deployments, replicasets, statefulsets, daemonsets, jobs, cronjobs]
+        resources:
+          [
+            pods,
+            pods/status,
+            replicationcontrollers,
+            deployments,
+            replicasets,
+            statefulsets,
+            daemonsets,
+            jobs,
+            cronjobs,
+          ]
   matchConditions:
     # Trusted controllers copy the annotation from templates that this policy has checked.
     # Add an operator here only if another policy checks its custom resources.

@@ -79,3 +79,12 @@ test("an update may keep the annotation of another user, but not change it", asy
   expect(await annotate("note=x")).toContain("annotated");
   await expect(annotate(`${key}={"user":"bob"}`)).rejects.toThrow(denial);
 });
+
+test("a bound pod cannot be moved to another application or queue", async () => {
+  await cluster.add(pod("bound", { spec: { nodeName: "elsewhere" } }));
+  const label = (text: string) =>
+    cluster.bed.kubectl("label", "--dry-run=server", "--overwrite", "pod", "bound", text);
+  await until(() => expect(label("queue=root.other")).rejects.toThrow(/cannot be changed/));
+  await expect(label(`${yunikorn}/app-id=other`)).rejects.toThrow(/cannot be changed/);
+  expect(await label("note=x")).toContain("labeled");
+});
