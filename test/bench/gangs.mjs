@@ -28,40 +28,61 @@ class Shim {
       const { state, response } = this.core.advance(this.state, { requests }, this.now);
       [this.state, more] = [state, response.more];
       this.placed += response.newAllocations.filter(({ placeholder }) => !placeholder).length;
-      requests = response.releasedAllocations.filter(({ terminationType }) => terminationType !== "STOPPED_BY_RM").map((release) => ({ kind: "releaseAllocation", ...release }));
+      requests = response.releasedAllocations
+        .filter(({ terminationType }) => terminationType !== "STOPPED_BY_RM")
+        .map((release) => ({ kind: "releaseAllocation", ...release }));
     }
     return this;
   }
 
   /** The CPU time of something that has to place so many members. */
   cost(members, act) {
-    
     const [before, cpu] = [this.placed, process.cpuUsage()];
     act();
     const ms = cpuMsSince(cpu);
-    if (this.placed - before !== members) throw new Error(`${this.placed - before} of ${members} placed`);
+    if (this.placed - before !== members)
+      throw new Error(`${this.placed - before} of ${members} placed`);
     return ms;
   }
 }
 
 function gang(id, groups, { topology, queue = "root.a", ...more } = {}) {
   const taskGroups = groups.map(([minMember], g) => ({ name: `g${g}`, minMember }));
-  const members = groups.flatMap(([count, size], g) => asks(id, count, size, { taskGroupName: `g${g}`, preemptionPolicy }).map((ask, i) => ({ ...ask, allocationKey: `${g}-${i}` })));
+  const members = groups.flatMap(([count, size], g) =>
+    asks(id, count, size, { taskGroupName: `g${g}`, preemptionPolicy }).map((ask, i) => ({
+      ...ask,
+      allocationKey: `${g}-${i}`,
+    })),
+  );
   return [application(id, queue, { gang: { taskGroups, topology }, ...more }), ...members];
 }
 
-const tasks = (id, queue, count, size, more) => [application(id, queue, more), ...asks(id, count, size, { preemptionPolicy })];
+const tasks = (id, queue, count, size, more) => [
+  application(id, queue, more),
+  ...asks(id, count, size, { preemptionPolicy }),
+];
 const removal = (applicationID) => [{ kind: "removeApplication", applicationID }];
 const owner = [{ name: "a", guaranteed: { gpu: 100_000 } }, { name: "b" }];
 const siblings = [{ name: "a" }, { name: "b" }];
 
 /** Two zones, blocks of 200 nodes, racks of 20. */
-const racked = (count) => nodes(count, { gpu: 8 }).map((node, i) => ({ ...node, attributes: { zone: `z${Math.floor((2 * i) / count)}`, block: `b${Math.floor(i / 200)}`, rack: `r${Math.floor(i / 20)}` } }));
+const racked = (count) =>
+  nodes(count, { gpu: 8 }).map((node, i) => ({
+    ...node,
+    attributes: {
+      zone: `z${Math.floor((2 * i) / count)}`,
+      block: `b${Math.floor(i / 200)}`,
+      rack: `r${Math.floor(i / 20)}`,
+    },
+  }));
 const compact = { required: "zone", preferred: "rack" };
 
 function plainCluster(core, profile) {
   const shim = new Shim(two, { profile }, core).send(nodes(2000, { memory: 1000, vcore: 100 }));
-  return [shim, ["a", "b"].flatMap((id) => tasks(id, `root.${id}`, 10_000, { memory: 10, vcore: 1 }))];
+  return [
+    shim,
+    ["a", "b"].flatMap((id) => tasks(id, `root.${id}`, 10_000, { memory: 10, vcore: 1 })),
+  ];
 }
 
 function plain(core, profile) {
@@ -70,7 +91,10 @@ function plain(core, profile) {
 }
 
 function heapMegabytes(core) {
-  const used = () => { globalThis.gc(); return process.memoryUsage().heapUsed / 1e6; };
+  const used = () => {
+    globalThis.gc();
+    return process.memoryUsage().heapUsed / 1e6;
+  };
   const before = used();
   const [shim, requests] = plainCluster(core, "classic");
   shim.send(requests.splice(0));
@@ -82,28 +106,60 @@ function manyGangs(core) {
   const size = { memory: 10, vcore: 1 };
   const options = core === ours ? undefined : { profile: "modern", choices: { startGate: "fit" } };
   const shim = new Shim(siblings, options, core).send(nodes(1000, { memory: 1000, vcore: 100 }));
-  const calls = range(1000).map((i) => key("app", i)).flatMap((id) => {
-    const requests = gang(id, [[100, size]]);
-    if (core === ours) return [requests];
-    const add = application(id, "root.a", { placeholderAsk: { memory: 1000, vcore: 100 } });
-    return [[add, ...asks(id, 100, size, { taskGroupName: "g0", placeholder: true })], requests.slice(1)];
+  const calls = range(1000)
+    .map((i) => key("app", i))
+    .flatMap((id) => {
+      const requests = gang(id, [[100, size]]);
+      if (core === ours) return [requests];
+      const add = application(id, "root.a", { placeholderAsk: { memory: 1000, vcore: 100 } });
+      return [
+        [add, ...asks(id, 100, size, { taskGroupName: "g0", placeholder: true })],
+        requests.slice(1),
+      ];
+    });
+  return shim.cost(100_000, () => {
+    for (const requests of calls) shim.send(requests);
   });
-  return shim.cost(100_000, () => { for (const requests of calls) shim.send(requests); });
 }
 
 function smallJobs(groups, waitedMs = 0) {
-  const shim = new Shim(siblings).send([...nodes(2000, { gpu: 8, vcore: 64 }), ...tasks("long", "root.b", 1, { gpu: 5, vcore: 1 })]);
-  if (groups) shim.send(gang("g", groups.map(([count, gpu]) => [count, { gpu, vcore: 4 }]))).send([], waitedMs);
-  return shim.cost(500, () => { for (const i of range(500)) shim.send(tasks(`j${i}`, "root.b", 1, { vcore: 1 })).send(removal(`j${i}`), 100); });
+  const shim = new Shim(siblings).send([
+    ...nodes(2000, { gpu: 8, vcore: 64 }),
+    ...tasks("long", "root.b", 1, { gpu: 5, vcore: 1 }),
+  ]);
+  if (groups)
+    shim
+      .send(
+        gang(
+          "g",
+          groups.map(([count, gpu]) => [count, { gpu, vcore: 4 }]),
+        ),
+      )
+      .send([], waitedMs);
+  return shim.cost(500, () => {
+    for (const i of range(500))
+      shim.send(tasks(`j${i}`, "root.b", 1, { vcore: 1 })).send(removal(`j${i}`), 100);
+  });
 }
 
 function reclaim(count, victimGpus, members, requests = gang("g", [[members, { gpu: 8 }]])) {
-  const shim = new Shim(owner).send([...racked(count), ...tasks("borrower", "root.b", (count * 8) / victimGpus, { gpu: victimGpus })]);
+  const shim = new Shim(owner).send([
+    ...racked(count),
+    ...tasks("borrower", "root.b", (count * 8) / victimGpus, { gpu: victimGpus }),
+  ]);
   return shim.cost(members, () => shim.send(requests).send([], 30_000));
 }
 
 function largeGang(topology) {
-  const busy = range(10_000).filter((i) => (i * i) % 101 < 50).map((i) => ({ kind: "allocation", applicationID: "busy", allocationKey: `${i}`, nodeID: key("n", i), resourcePerAlloc: { gpu: 8 } }));
+  const busy = range(10_000)
+    .filter((i) => (i * i) % 101 < 50)
+    .map((i) => ({
+      kind: "allocation",
+      applicationID: "busy",
+      allocationKey: `${i}`,
+      nodeID: key("n", i),
+      resourcePerAlloc: { gpu: 8 },
+    }));
   const shim = new Shim(siblings).send([...racked(10_000), application("busy", "root.b"), ...busy]);
   const requests = gang("g", [[1024, { gpu: 8 }]], { topology });
   return shim.cost(1024, () => shim.send(requests));
@@ -111,18 +167,42 @@ function largeGang(topology) {
 
 /** Short jobs pass a backlog whose jobs fit the idle nodes but would delay the holder. */
 function backlog(count, applicationSortPolicy) {
-  const job = (id, members, runTimeLimitMs) => gang(id, [[members, { gpu: 8 }]], { runTimeLimitMs });
-  const shim = new Shim([{ name: "a", applicationSortPolicy }]).send([...nodes(64, { gpu: 8 }), ...job("busy", 60, 5 * hour)]);
-  shim.send(job("holder", 64, 1000)).send(range(count).flatMap((i) => job(`w${i}`, 1 + (i % 6), 6 * hour + i))).send([], hour);
-  return shim.cost(1000, () => { for (const i of range(1000)) shim.send(job(`j${i}`, 1, 60_000)).send(removal(`j${i}`), 100); });
+  const job = (id, members, runTimeLimitMs) =>
+    gang(id, [[members, { gpu: 8 }]], { runTimeLimitMs });
+  const shim = new Shim([{ name: "a", applicationSortPolicy }]).send([
+    ...nodes(64, { gpu: 8 }),
+    ...job("busy", 60, 5 * hour),
+  ]);
+  shim
+    .send(job("holder", 64, 1000))
+    .send(range(count).flatMap((i) => job(`w${i}`, 1 + (i % 6), 6 * hour + i)))
+    .send([], hour);
+  return shim.cost(1000, () => {
+    for (const i of range(1000)) shim.send(job(`j${i}`, 1, 60_000)).send(removal(`j${i}`), 100);
+  });
 }
 
-const mixed = [[1000, 5], [1000, 6]];
-const tight = [[1500, 5], [1000, 4]];
-const singles = (count) => reclaim(count, 8, count / 5, tasks("t", "root.a", count / 5, { gpu: 8 }));
+const mixed = [
+  [1000, 5],
+  [1000, 6],
+];
+const tight = [
+  [1500, 5],
+  [1000, 4],
+];
+const singles = (count) =>
+  reclaim(count, 8, count / 5, tasks("t", "root.a", count / 5, { gpu: 8 }));
 const betweenBuilds = {
-  "plain placements, classic / other build": [9, () => plain(ours, "classic"), () => plain(other, "classic")],
-  "plain placements, batch / other build": [5, () => plain(ours, "batch"), () => plain(other, "modern")],
+  "plain placements, classic / other build": [
+    9,
+    () => plain(ours, "classic"),
+    () => plain(other, "classic"),
+  ],
+  "plain placements, batch / other build": [
+    5,
+    () => plain(ours, "batch"),
+    () => plain(other, "modern"),
+  ],
   "plain heap in MB / other build": [2, () => heapMegabytes(ours), () => heapMegabytes(other)],
   "gangs: 1,000 of 100 / other build": [1, () => manyGangs(ours), () => manyGangs(other)],
 };
@@ -131,15 +211,33 @@ const ratios = {
   "small jobs beside a waiting mixed gang / alone": [5, () => smallJobs(mixed), smallJobs],
   "small jobs beside its reservation / alone": [5, () => smallJobs(mixed, hour), smallJobs],
   "small jobs beside a gang that does not pack / alone": [5, () => smallJobs(tight), smallJobs],
-  "reclaim of a tenth by a gang, 5,000 / 500 nodes": [3, () => reclaim(5000, 1, 500), () => reclaim(500, 1, 50)],
+  "reclaim of a tenth by a gang, 5,000 / 500 nodes": [
+    3,
+    () => reclaim(5000, 1, 500),
+    () => reclaim(500, 1, 50),
+  ],
   "reclaim of a fifth by tasks, 5,000 / 500 nodes": [3, () => singles(5000), () => singles(500)],
   "topology: gang of 1,024, with / without": [7, () => largeGang(compact), largeGang],
-  "topology: 700 victims, with / without": [5, () => reclaim(2000, 8, 700, gang("g", [[700, { gpu: 8 }]], { topology: compact })), () => reclaim(2000, 8, 700)],
-  "backlog: 20,000 / 2,000 waiting, fifo": [2, () => backlog(20_000, "fifo"), () => backlog(2000, "fifo")],
-  "backlog: 20,000 / 2,000 waiting, due": [2, () => backlog(20_000, "due"), () => backlog(2000, "due")],
+  "topology: 700 victims, with / without": [
+    5,
+    () => reclaim(2000, 8, 700, gang("g", [[700, { gpu: 8 }]], { topology: compact })),
+    () => reclaim(2000, 8, 700),
+  ],
+  "backlog: 20,000 / 2,000 waiting, fifo": [
+    2,
+    () => backlog(20_000, "fifo"),
+    () => backlog(2000, "fifo"),
+  ],
+  "backlog: 20,000 / 2,000 waiting, due": [
+    2,
+    () => backlog(20_000, "due"),
+    () => backlog(2000, "due"),
+  ],
 };
 
-const names = argv.slice(2).filter((word, i, all) => ![word, all[i - 1]].some((each) => each?.startsWith("--")));
+const names = argv
+  .slice(2)
+  .filter((word, i, all) => ![word, all[i - 1]].some((each) => each?.startsWith("--")));
 for (const [name, [rounds, ...sides]] of Object.entries(ratios)) {
   if (names.length > 0 && !names.some((word) => name.includes(word))) continue;
   const runs = range(rounds).map(() => sides.map((run) => run()));

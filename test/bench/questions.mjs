@@ -81,20 +81,37 @@ report(
 /** 500 nodes, of which one is free and reserved, and some waiting gangs of 2 to 9 nodes. */
 function waitingGangs(count) {
   const gang = (id, minMember) => [
-    { ...application(id, "root.a"), runTimeLimitMs: 3_600_000, gang: { taskGroups: [{ name: "w", minMember }] } },
+    {
+      ...application(id, "root.a"),
+      runTimeLimitMs: 3_600_000,
+      gang: { taskGroups: [{ name: "w", minMember }] },
+    },
     ...asks(id, minMember, { gpu: 8 }).map((ask) => ({ ...ask, taskGroupName: "w" })),
   ];
   const waiting = Array.from({ length: count }, (_, i) => gang(key("g", i), 2 + (i % 8))).flat();
   const requests = [...nodes(500, { gpu: 8 }), ...gang("running", 499), ...waiting];
-  return advance(createState({ profile: "batch", config: configOf({ name: "a" }) }), { requests }, 0).state;
+  return advance(
+    createState({ profile: "batch", config: configOf({ name: "a" }) }),
+    { requests },
+    0,
+  ).state;
 }
 
 for (const count of [500, 5000]) {
   const gangs = waitingGangs(count);
-  report(`obstacles, ${count} gangs`, usual(7, () => obstacles(gangs)));
-  report(`tallyWaiting, ${count} gangs`, usual(7, () => tallyWaiting(gangs)));
+  report(
+    `obstacles, ${count} gangs`,
+    usual(7, () => obstacles(gangs)),
+  );
+  report(
+    `tallyWaiting, ${count} gangs`,
+    usual(7, () => tallyWaiting(gangs)),
+  );
   for (const position of [0, 3, count - 1]) {
     const question = { applicationID: key("g", position) };
-    report(`explain gang ${position + 1} of ${count}`, usual(7, () => explain(gangs, question)));
+    report(
+      `explain gang ${position + 1} of ${count}`,
+      usual(7, () => explain(gangs, question)),
+    );
   }
 }

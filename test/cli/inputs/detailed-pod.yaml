@@ -6,7 +6,8 @@ metadata:
   uid: u1
   creationTimestamp: "2026-03-02T08:00:00Z"
   labels: { app: web }
-  ownerReferences: [{ apiVersion: apps/v1, kind: StatefulSet, name: web, uid: u0, controller: true }]
+  ownerReferences:
+    [{ apiVersion: apps/v1, kind: StatefulSet, name: web, uid: u0, controller: true }]
 spec:
   schedulerName: ganger
   priority: 1
@@ -26,7 +27,10 @@ spec:
         - { weight: 1, preference: { matchExpressions: [{ key: k, operator: Exists }] } }
     podAntiAffinity:
       preferredDuringSchedulingIgnoredDuringExecution:
-        - { weight: 1, podAffinityTerm: { topologyKey: zone, labelSelector: { matchLabels: { app: web } } } }
+        - {
+            weight: 1,
+            podAffinityTerm: { topologyKey: zone, labelSelector: { matchLabels: { app: web } } },
+          }
 status:
   phase: Pending
   conditions: [{ type: PodScheduled }]

@@ -29,7 +29,6 @@ function aNode(id: string, score: number, free: Amounts): TestNode {
     occupied: [],
     schedulable: true,
     claims: new Set(),
-    keptFor: null,
   };
 }
 
