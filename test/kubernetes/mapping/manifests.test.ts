@@ -22,6 +22,7 @@ describe("the manifests", () => {
     ["access.yaml", 6],
     ["queues.yaml", 1],
     ["user-info-policy.yaml", 2],
+    ["queue-policy.yaml", 2],
     ["deployment.yaml", 1],
     ["gang-job.yaml", 1],
   ])("%s has %i objects, and the page names it", (name, count) => {
