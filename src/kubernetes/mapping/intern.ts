@@ -1,17 +1,23 @@
 const maxCached = 10_000;
 
-/**
- * Returns a function that maps equal JSON values to one shared object. The pods of a workload have
- * the same requests and constraints, so this saves much of the memory of a large cluster.
- */
-export function interner<Value>(): (value: Value) => Value {
+/** Caches the results of a pure function by the JSON of its argument. */
+export function memoize<Input, Value>(compute: (input: Input) => Value): (input: Input) => Value {
   const cache = new Map<string, Value>();
-  return (value) => {
-    const key = JSON.stringify(value);
+  return (input) => {
+    const key = JSON.stringify(input);
     const cached = cache.get(key);
     if (cached !== undefined) return cached;
     if (cache.size >= maxCached) cache.clear();
+    const value = compute(input);
     cache.set(key, value);
     return value;
   };
+}
+
+/**
+ * Returns a function that maps equal JSON values to one shared object. The pods of a workload have
+ * the same labels and constraints, so this saves much of the memory of a large cluster.
+ */
+export function interner<Value>(): (value: Value) => Value {
+  return memoize((value: Value) => value);
 }

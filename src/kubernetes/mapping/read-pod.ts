@@ -71,7 +71,6 @@ export interface PodClaim {
 /** Whether a claim in the pod's namespace is known to be usable from every node. */
 export type FindFreeClaim = (claimName: string) => boolean;
 
-const sharedResources = interner<Resources>();
 const sharedConstraints = interner<Constraints | null>();
 const sharedLabels = interner<Texts>();
 
@@ -90,7 +89,7 @@ export function readPod(pod: PodObject, isFree: FindFreeClaim = () => false): Po
 
   const membership = readMembership(pod, refuse, warn);
   const { gang, taskGroupName } = membership;
-  const resources = sharedResources(podResourcesOf(pod, refuse));
+  const resources = podResourcesOf(pod, refuse);
   const isDriver = findText(labels, fieldKeys.sparkRole) === "driver";
   const owner = findController(metadata);
   reportUnsupported(pod, refuse);

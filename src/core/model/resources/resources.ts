@@ -75,7 +75,7 @@ export function isPositive(resources: Resources): boolean {
 
 /** Equality where an absent type is the same as 0. */
 export function isSame(a: Resources, b: Resources): boolean {
-  return isZero(minus(a, b));
+  return a === b || isZero(minus(a, b));
 }
 
 /** True when `wanted` is at or below `limit` in every type it names; absent is 0. Source: C-01. */

@@ -3,8 +3,6 @@ import { findText, type ObjectMeta, type Texts } from "../object-meta.js";
 import { quote } from "../quote.js";
 import type { Report } from "../read-amounts.js";
 
-const prefix = "kueue.x-k8s.io/";
-
 /** The label that numbers the Jobs which a JobSet creates from one template. */
 export const jobIndexKey = "jobset.sigs.k8s.io/job-index";
 
@@ -19,9 +17,9 @@ export interface PodSet {
 
 /** The name of a pod's Kueue pod group, if its pods are to start together. */
 export function findKueueGroup({ labels, annotations }: ObjectMeta, warn: Report): string | null {
-  const key = `${prefix}pod-group-name`;
+  const key = "kueue.x-k8s.io/pod-group-name";
   const name = findText(labels, key) ?? findText(annotations, key);
-  if (name === null || findText(annotations, `${prefix}pod-group-fast-admission`) !== "true")
+  if (name === null || findText(annotations, "kueue.x-k8s.io/pod-group-fast-admission") !== "true")
     return name;
   // A StatefulSet creates each pod only when the previous one is ready.
   warn(`Pod group ${quote(name)} asks for fast admission, so its pods start one by one.`);
@@ -34,7 +32,7 @@ export function readKueueGang(
   annotations: Texts | undefined,
   refuse: Report,
 ): Gang | null {
-  const count = readCount(annotations, `${prefix}pod-group-total-count`, refuse);
+  const count = readCount(annotations, "kueue.x-k8s.io/pod-group-total-count", refuse);
   return count === null
     ? null
     : { taskGroups: [unsizedGroup(name, count)], style: "Hard", timeoutMs: 0 };
@@ -45,11 +43,11 @@ export function readPodSet(
   { labels, annotations }: ObjectMeta,
   refuse: Report,
 ): PodSet | undefined {
-  const required = findText(annotations, `${prefix}podset-required-topology`);
-  const preferred = findText(annotations, `${prefix}podset-preferred-topology`);
-  const slice = findText(annotations, `${prefix}podset-slice-required-topology`);
+  const required = findText(annotations, "kueue.x-k8s.io/podset-required-topology");
+  const preferred = findText(annotations, "kueue.x-k8s.io/podset-preferred-topology");
+  const slice = findText(annotations, "kueue.x-k8s.io/podset-slice-required-topology");
   if (!required && !preferred && !slice) return undefined;
-  const sizeKey = `${prefix}podset-slice-size`;
+  const sizeKey = "kueue.x-k8s.io/podset-slice-size";
   const isPerJob =
     findText(labels, jobIndexKey) !== null && findText(annotations, sizeKey) === null;
   const size = slice && !isPerJob ? readCount(annotations, sizeKey, refuse) : sizeOfJob;
@@ -59,8 +57,8 @@ export function readPodSet(
     ...(slice && size !== null && { segment: { size, required: slice } }),
   };
   const template =
-    findText(annotations, `${prefix}podset-group-name`) ??
-    findText(labels, `${prefix}podset`) ??
+    findText(annotations, "kueue.x-k8s.io/podset-group-name") ??
+    findText(labels, "kueue.x-k8s.io/podset") ??
     findText(labels, "jobset.sigs.k8s.io/replicatedjob-name");
   return {
     name: template ?? [required, preferred, slice, size].filter(Boolean).join(" "),

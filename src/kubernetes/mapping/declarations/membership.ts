@@ -1,3 +1,4 @@
+import { firstAnswer } from "../../../constraints/first-answer.js";
 import type { Millis } from "../../../core/base/time.js";
 import { applicationIDOf } from "../application-id.js";
 import { fieldKeys } from "../field-keys.js";
@@ -129,11 +130,10 @@ const indexKeys = [
 
 /** The Jobs of a JobSet each count their pods from 0, so the Job's index is more significant. */
 function rankOf({ labels, annotations }: ObjectMeta): number | undefined {
-  const indexAt = (key: string): number[] => {
-    const text = findText(labels, key) ?? findText(annotations, key) ?? "";
-    return /^[0-9]{1,5}$/.test(text) ? [Number(text)] : [];
+  const indexAt = (key: string): number | undefined => {
+    const text = findText(labels, key) ?? findText(annotations, key);
+    return text !== null && /^[0-9]{1,5}$/.test(text) ? Number(text) : undefined;
   };
-  const [index] = indexKeys.flatMap(indexAt);
-  const [job = 0] = indexAt(jobIndexKey);
-  return index === undefined ? undefined : job * 100_000 + index;
+  const index = firstAnswer(indexKeys, indexAt);
+  return index === undefined ? undefined : (indexAt(jobIndexKey) ?? 0) * 100_000 + index;
 }
