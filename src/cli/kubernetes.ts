@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
-import { setFlagsFromString } from "node:v8";
+import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { escapeControls } from "../protocol/escape-controls.js";
 import type { KubernetesArguments } from "./arguments.js";
 import { reasonOf } from "./files.js";
@@ -9,13 +9,13 @@ import { exitCodes, type Io, printError } from "./io.js";
 /** How long a gang waits for its next pod before placeholders are created for the missing ones. */
 const gatherMs = 2000;
 
+const largeHeapBytes = 128 * 2 ** 20;
+
 /** Schedules a cluster until SIGINT or SIGTERM, and returns the exit code. */
 export async function runKubernetes(settings: KubernetesArguments, io: Io): Promise<number> {
   // Imported lazily: the module is large, and most commands do not need it.
   const { openConfig, runScheduler } = await import("../kubernetes/index.js");
-  // By default V8 lets the heap grow to four times its live size, which on a large cluster
-  // exceeds the container's memory limit.
-  setFlagsFromString("--heap-growing-percent=25");
+  limitHeapGrowth();
   const stop = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => stop.abort());
   const log = (text: string): void => {
@@ -56,4 +56,16 @@ export async function runKubernetes(settings: KubernetesArguments, io: Io): Prom
   } catch (fault) {
     return printError(io, reasonOf(fault));
   }
+}
+
+/**
+ * V8 lets the heap grow to four times its live size, which on a large cluster exceeds the
+ * container's memory limit. A small heap keeps that default, and so is collected less often.
+ */
+function limitHeapGrowth(): void {
+  const timer = setInterval(() => {
+    if (getHeapStatistics().used_heap_size < largeHeapBytes) return;
+    setFlagsFromString("--heap-growing-percent=25");
+    clearInterval(timer);
+  }, 200).unref();
 }

@@ -1,5 +1,7 @@
 import http from "node:http";
 import https from "node:https";
+import { createSecureContext } from "node:tls";
+import { urlToHttpOptions } from "node:url";
 
 /**
  * The part of a `KubeConfig` of `@kubernetes/client-node` that ganger uses. It is declared here so
@@ -13,10 +15,11 @@ export interface ClusterConfig {
 
 /** Everything that a request to the API server needs besides its own path and body. */
 export interface Access {
-  /** The base URL, without a trailing slash. */
-  readonly server: string;
-  /** The authentication headers. */
-  readonly headers: Readonly<Record<string, string>>;
+  readonly server: Pick<http.RequestOptions, "protocol" | "hostname" | "port">;
+  /** The path of the server's URL, without a trailing slash. */
+  readonly basePath: string;
+  /** The host and authentication headers, as alternating names and values. */
+  readonly headers: readonly string[];
   /** The connection pool. */
   readonly agent: http.Agent;
 }
@@ -69,8 +72,14 @@ export class AccessCache {
     if (server === undefined) throw new Error("the kubeconfig names no cluster");
     const options: https.RequestOptions = {};
     await this.config.applyToHTTPSOptions(options);
-    const headers = headersOf(options);
-    return { server: server.replace(/\/$/, ""), headers, agent: this.agentFor(options) };
+    const url = new URL(server);
+    const { protocol, hostname, port, auth } = urlToHttpOptions(url);
+    return {
+      server: { protocol, hostname, port },
+      basePath: url.pathname.replace(/\/$/, ""),
+      headers: ["Host", url.host, ...Object.entries(headersOf(options, auth)).flat()],
+      agent: this.agentFor(options),
+    };
   }
 
   /** One agent as long as certificates stay the same; the library would make one per request. */
@@ -89,17 +98,23 @@ export class AccessCache {
     const keep = { keepAlive: true, timeout: idleMs, maxSockets: this.connections };
     if (cluster?.server.startsWith("http:")) return new http.Agent(keep);
     const { ca, cert, key, rejectUnauthorized = true, servername } = options;
-    return new https.Agent({ ...keep, ca, cert, key, rejectUnauthorized, servername });
+    // Given the certificates themselves, the agent would parse them for each connection, and
+    // build its pool key from them for each request.
+    const secureContext = createSecureContext({ ca, cert, key });
+    return new https.Agent({ ...keep, secureContext, rejectUnauthorized, servername });
   }
 }
 
-function headersOf(options: https.RequestOptions): Record<string, string> {
+/** @param inUrl  the user and password in the server's URL; other credentials override them */
+function headersOf(
+  options: https.RequestOptions,
+  inUrl: https.RequestOptions["auth"],
+): Record<string, string> {
   const headers: Record<string, string> = {};
   for (const [name, value] of Object.entries(options.headers ?? {})) {
     if (value !== undefined) headers[name] = String(value);
   }
-  if (options.auth) {
-    headers["Authorization"] = `Basic ${Buffer.from(options.auth).toString("base64")}`;
-  }
+  const auth = options.auth || (headers["Authorization"] === undefined && inUrl);
+  if (auth) headers["Authorization"] = `Basic ${Buffer.from(auth).toString("base64")}`;
   return headers;
 }

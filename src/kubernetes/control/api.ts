@@ -1,7 +1,6 @@
 import http, { type IncomingMessage } from "node:http";
 import https from "node:https";
 import type { Readable } from "node:stream";
-import { text } from "node:stream/consumers";
 import { type Access, AccessCache, type ClusterConfig } from "./access.js";
 
 /** An HTTP method of the Kubernetes API. */
@@ -69,7 +68,7 @@ export function connect(config: ClusterConfig, connections = defaultConnections)
     request: (method, path, body, options) =>
       orApiError(async () => {
         const all = { timeoutMs: 30_000, ...options };
-        return JSON.parse(await text(await ask(short, method, path, body, all)));
+        return JSON.parse(await readBody(await ask(short, method, path, body, all)));
       }),
     open: (path, options) => orApiError(() => ask(long, "GET", path, undefined, options)),
     close: () => {
@@ -77,6 +76,13 @@ export function connect(config: ClusterConfig, connections = defaultConnections)
       long.close();
     },
   };
+}
+
+/** Fills the connection pool, so that the first bindings do not wait for TLS handshakes. */
+export async function openConnections(api: Api): Promise<void> {
+  await Promise.allSettled(
+    Array.from({ length: defaultConnections }, () => api.request("GET", "/version")),
+  );
 }
 
 /** Sends a request. After status 401 it retries once with fresh credentials. */
@@ -95,18 +101,31 @@ async function ask(
 }
 
 function send(
-  { server, headers, agent }: Access,
+  { server, basePath, headers, agent }: Access,
   method: Method,
   path: string,
   body: object | undefined,
   { contentType = "application/json", signal, timeoutMs }: RequestOptions,
 ): Promise<IncomingMessage> {
   const content = body === undefined ? "" : JSON.stringify(body);
-  const described = { "Content-Type": contentType, "Content-Length": Buffer.byteLength(content) };
-  const all = { ...headers, Accept: "application/json", ...(body === undefined ? {} : described) };
+  // Node sends a flat list as it is, without building a header map for each request.
+  const all = [...headers, "Accept", "application/json"];
+  if (body !== undefined) all.push("Content-Type", contentType);
+  if (method !== "GET" || body !== undefined)
+    all.push("Content-Length", `${Buffer.byteLength(content)}`);
   return new Promise((resolve, reject) => {
-    const { request: start } = server.startsWith("https:") ? https : http;
-    const request = start(server + path, { method, headers: all, agent, signal });
+    const { protocol, hostname, port } = server;
+    const { request: start } = protocol === "https:" ? https : http;
+    const request = start({
+      protocol,
+      hostname,
+      port,
+      path: basePath + path.replace(/[^!-~]+/g, encodeURI),
+      method,
+      headers: all,
+      agent,
+      signal,
+    });
     request.on("response", resolve);
     request.on("error", reject);
     if (timeoutMs !== undefined) {
@@ -118,11 +137,21 @@ function send(
   });
 }
 
+/** `text` of node:stream/consumers costs several times as much for a small response. */
+function readBody(response: IncomingMessage): Promise<string> {
+  return new Promise((resolve, reject) => {
+    const chunks: Buffer[] = [];
+    response.on("data", (chunk: Buffer) => chunks.push(chunk));
+    response.on("end", () => resolve(Buffer.concat(chunks).toString()));
+    response.on("error", reject);
+  });
+}
+
 async function accept(response: IncomingMessage): Promise<IncomingMessage> {
-  const { statusCode = 0, statusMessage = "", headers } = response;
+  const { statusCode = 0, statusMessage = "" } = response;
   if (statusCode >= 200 && statusCode < 300) return response;
-  const seconds = Number(headers["retry-after"] ?? 0);
-  const message = messageOf(await text(response)) || `${statusCode} ${statusMessage}`;
+  const seconds = Number(response.headers["retry-after"] ?? 0);
+  const message = messageOf(await readBody(response)) || `${statusCode} ${statusMessage}`;
   throw new ApiError(statusCode, message, seconds > 0 ? seconds * 1000 : 0);
 }
 

@@ -15,8 +15,6 @@ export interface LoopOptions {
 
 /** A long reaction is split, so that lease renewals, probes and bindings go on meanwhile. */
 const sliceMs = 50;
-/** In a burst of watch events, reactions are this far apart, so that each handles a batch. */
-const batchMs = 50;
 
 /** Runs a shim on batches of changes, and at its `wakeAt`. */
 export class Loop {
@@ -24,7 +22,6 @@ export class Loop {
   private isRunning = false;
   private isDue = false;
   private cancelTimer: (() => void) | undefined;
-  private reactedAt = Number.NEGATIVE_INFINITY;
   private latest: Millis = 0;
 
   constructor(
@@ -53,9 +50,7 @@ export class Loop {
   private scheduleReaction(): void {
     if (!this.isRunning || this.isDue) return;
     this.isDue = true;
-    const delayMs = this.reactedAt + batchMs - performance.now();
-    if (delayMs > 0) setTimeout(() => this.react(), delayMs);
-    else setImmediate(() => this.react());
+    setImmediate(() => this.react());
   }
 
   private react(): void {
@@ -64,7 +59,6 @@ export class Loop {
     // The system clock may be set back, but the core's may not.
     this.latest = Math.max(this.latest, Date.now());
     const begunAt = performance.now();
-    this.reactedAt = begunAt;
     const shouldYield = () => performance.now() - begunAt > sliceMs;
     try {
       this.options.act(this.shim.react(this.changes.splice(0), this.latest, shouldYield));

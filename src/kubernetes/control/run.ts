@@ -1,5 +1,5 @@
 import type { ClusterConfig } from "./access.js";
-import { connect } from "./api.js";
+import { connect, openConnections } from "./api.js";
 import { Lease } from "./lease.js";
 import { Replica, type ReplicaSettings } from "./replica.js";
 import type { ScheduleListener } from "./schedule-cluster.js";
@@ -40,6 +40,8 @@ export async function runScheduler(
   };
   const lead = (term: AbortSignal) => {
     term.addEventListener("abort", onTermEnd);
+    // A new leader usually finds a backlog of pods.
+    void openConnections(api);
     return replica.lead(() => lease.isHeld, term);
   };
   const isReady = () => replica.isReady;

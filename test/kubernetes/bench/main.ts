@@ -17,7 +17,7 @@ npm run bench:kubernetes -- [options]
   --startup     instead: memory and lease renewals at a start with 150,000 pods, on a mock server
 `;
 
-/** Prints pods per second, counted from the first pod's creation until the last one is bound. */
+/** Prints the pods bound per second in each case. */
 export async function main(args: string[]): Promise<void> {
   const { values } = parseArgs({
     args,
@@ -87,5 +87,5 @@ function median(rates: readonly number[]): number {
 }
 
 function print(name: string, cells: readonly string[]): void {
-  console.log([name.padEnd(26), ...cells.map((cell) => cell.padStart(24))].join(""));
+  console.log([name.padEnd(26), ...cells.map((cell) => ` ${cell}`.padStart(24))].join(""));
 }

@@ -16,6 +16,7 @@ export const workloads: readonly Workload[] = [
   { name: "20 gangs of 20", gangs: 20, members: 20 },
   { name: "50 gangs of 10", gangs: 50, members: 10 },
   { name: "50 gangs of 20, existing", gangs: 50, members: 20, exists: true },
+  { name: "150 gangs of 20, existing", gangs: 150, members: 20, exists: true },
 ];
 
 const domain = "yunikorn.apache.org";

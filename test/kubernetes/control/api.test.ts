@@ -46,6 +46,20 @@ describe("requests to the API server", () => {
     expect(answer).toEqual({ body: '{"ä":1}', method, type: contentType, url, who: "Bearer t-1" });
   });
 
+  test("the server's URL may have a path and a password, and a query may have spaces", async () => {
+    const { api, server } = await start(({ url, headers }, response) => {
+      response.end(JSON.stringify([url, headers.host, headers.authorization]));
+    });
+    const cluster = server.config.getCurrentCluster();
+    const { host } = new URL(cluster.server);
+    cluster.server = `http://ada:secret@${host}/clusters/1/`;
+    expect(await api.request("GET", "/pods?labelSelector=a in (ä)&continue=%2F")).toEqual([
+      "/clusters/1/pods?labelSelector=a%20in%20(%C3%A4)&continue=%2F",
+      host,
+      `Basic ${btoa("ada:secret")}`,
+    ]);
+  });
+
   test("an error has the status and the server's message", async () => {
     const { api } = await start((_, response) => refuse(response, 409, "pod p is already bound"));
     const asked = api.request("POST", "/binding", {});
