@@ -123,10 +123,11 @@ export class Cluster {
     const placeholderAsk = {};
     for (const { size } of members)
       for (const type in size) placeholderAsk[type] = (placeholderAsk[type] ?? 0) + size[type];
-    const taskGroups = groups.map(([minMember, , , topology], g) => ({
+    const taskGroups = groups.map(([minMember, , , topology, parent], g) => ({
       name: `g${g}`,
       minMember,
       topology,
+      parent,
     }));
     const isDeclared =
       !plain && (!placeholders || options.spec || groups.some((group) => group[3]));

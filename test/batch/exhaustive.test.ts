@@ -199,3 +199,49 @@ test("B-40, B-41 topology placement agrees with an exhaustive search", () => {
   });
   expect(faults).toEqual([]);
 }, 900_000);
+
+test("B-40 nested topology requests agree with an exhaustive search", () => {
+  const outcomes = seeds(100).map((seed) => {
+    const { nodes } = randomTree(seed);
+    const { int, pick, oneIn } = dice(seed + 1e6);
+    const groups = range(4).map((g) => ({
+      count: int(g < 2 ? 0 : 1, 2),
+      size: { gpu: pick(1, 2, 3), vcore: 1 },
+      required: pick("block", "rack", undefined),
+      parent: g === 0 || oneIn(4) ? undefined : int(0, g - 1),
+    }));
+    const around = (group) => (group ? [group, ...around(groups[group.parent])] : []);
+    const members = groups.flatMap((group) => Array(group.count).fill(group));
+    const isAllowed = (chosen) =>
+      around(members[chosen.length - 1]).every((scope) => {
+        const first = members.findIndex((member) => around(member).includes(scope));
+        const [a, b] = [chosen.at(-1), chosen[first]].map((at) => nodes[at].attributes);
+        return (
+          !scope.required ||
+          (a.block && a.block === b.block && a[scope.required] === b[scope.required])
+        );
+      });
+    const cluster = new Cluster(nodes, undefined, {
+      partition: { topologyLevels: ["block", "rack"] },
+    });
+    cluster.gang(
+      "g",
+      "a",
+      groups.map(({ count, size, required, parent }) => [
+        count,
+        size,
+        {},
+        { required },
+        parent === undefined ? undefined : `g${parent}`,
+      ]),
+    );
+    const used = cluster.labelsOf("g", "host").map(Number);
+    if (used.length > 0)
+      return used.every((_, i) => isAllowed(used.slice(0, i + 1)))
+        ? "starts"
+        : `seed ${seed}: invalid`;
+    const [free, sizes] = [nodes, members].map((all) => all.map(({ size }) => size));
+    return fitsExhaustively(free, sizes, isAllowed) ? `seed ${seed}: did not start` : "waits";
+  });
+  expect(new Set(outcomes)).toEqual(new Set(["starts", "waits"]));
+}, 900_000);

@@ -239,6 +239,7 @@ describe("B-01, B-02 a declared gang", () => {
     [{ app: { sortKey: Number.NaN } }, /^INVALID_SORT_KEY/],
     [{ spec: { taskGroups: [] } }, /^INVALID_GANG.*taskGroups/],
     [{ spec: { taskGroups: [{ name: "x", minMember: -1 }] } }, /^INVALID_GANG.*minMember/],
+    [{ spec: { taskGroups: [{ name: "x", minMember: 1, parent: "x" }] } }, /^INVALID_GANG.*parent/],
     [{ spec: { disruption: "pod" } }, /^INVALID_GANG.*disruption/],
     [
       { spec: { topology: { segment: { size: 3, required: "rack" } } } },

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { describeBothForms } from "./both-forms.js";
-import { hour, minute, owner, second } from "./cluster.js";
+import { Cluster, hour, minute, owner, second } from "./cluster.js";
 
 /** `B1(r1[2 2])` is block B1 with rack r1, whose two nodes hold two members each. */
 function tree(text) {
@@ -54,6 +54,41 @@ describeBothForms("B-40 to B-42 topology", (clusterOf) => {
       { spec: { topology: { required: "block" } } },
     );
     expect(racksOf(cluster)).toBe("444455");
+  });
+
+  const nested = [
+    [0, 1, {}, { required: "block" }],
+    [2, 1, {}, { required: "rack" }, "g0"],
+    [1, 1, {}, undefined, "g0"],
+    [2, 1, {}, { required: "rack" }],
+  ];
+
+  test.each([
+    ["B1(r1[2]) B2(r2[2] r3[1])", "22311"],
+    ["B1(r1[2]) B2(r2[2]) B3(r3[1])", ""],
+  ])("task groups share the block of their parent in %s", (nodes, expected) => {
+    const cluster = clusterOf(tree(nodes), undefined, levels);
+    cluster.gang("g", "a", nested);
+    expect(racksOf(cluster)).toBe(expected);
+  });
+
+  test("preemption respects the request of a parent", () => {
+    const cluster = clusterOf(tree("B1(r1[2]) B2(r2[2] r3[1]) B3(r4[1])"), owner(5), levels);
+    cluster.tasks("v", "b", 1, 1, { on: [3] });
+    cluster.gang("g", "a", nested);
+    cluster.wait(minute);
+    expect([racksOf(cluster), cluster.evicted]).toEqual(["22311", ["v"]]);
+  });
+
+  test.each([
+    ["r1[1] r2[2] r3[4]", "333322"],
+    ["r1[1] r2[1] r3[5]", ""],
+  ])("a partial segment takes one rack in %s", (nodes, expected) => {
+    const cluster = clusterOf(tree(nodes), undefined, levels);
+    cluster.gang("g", "a", [[6, 1]], {
+      spec: { topology: { segment }, allowPartialSegments: true },
+    });
+    expect(racksOf(cluster)).toBe(expected);
   });
 
   test("T9 preemption takes the rack with the cheapest victims", () => {
@@ -118,4 +153,14 @@ describeBothForms("B-40 to B-42 topology", (clusterOf) => {
     cluster.gang("g", "a", [[3, 8]]);
     expect(cluster.running("g")).toBe(3);
   });
+});
+
+test.each([
+  [0, "11"],
+  [1, "222"],
+  [9, "333333"],
+])("B-41 the required domain is chosen for %i pending surplus members too", (extra, expected) => {
+  const cluster = new Cluster(tree("r1[2] r2[4] r3[6]"), undefined, levels);
+  cluster.gang("g", "a", [[2, 1]], { ...inRack, extra });
+  expect(racksOf(cluster)).toBe(expected);
 });

@@ -26,10 +26,14 @@ const topology = strict({
 
 /** Only the shape is checked here: the core rejects bad values with a code. */
 export const gang = strict({
-  taskGroups: list(strict({ name: anyID, minMember: z.number(), topology }), atMost.tags),
+  taskGroups: list(
+    strict({ name: anyID, minMember: z.number(), topology, parent: anyID.optional() }),
+    atMost.tags,
+  ),
   topology,
   disruption: z.enum(["gang", "member"]).optional(),
   gracePeriodMs: z.number().optional(),
+  allowPartialSegments: z.boolean().optional(),
 } satisfies Fields<GangSpec>);
 
 /** Decodes a submission. Source: A-07. */

@@ -26,10 +26,15 @@ const topology = frozen({
 } satisfies Fields<TopologyRequest>).exactOptional();
 
 const gangSpec = frozen({
-  taskGroups: z.array(frozen({ name: z.string(), minMember: count, topology })).readonly(),
+  taskGroups: z
+    .array(
+      frozen({ name: z.string(), minMember: count, topology, parent: z.string().exactOptional() }),
+    )
+    .readonly(),
   topology,
   disruption: z.enum(["gang", "member"]).exactOptional(),
   gracePeriodMs: count.exactOptional(),
+  allowPartialSegments: z.boolean().exactOptional(),
 } satisfies Fields<GangSpec>);
 
 /** Decodes the immutable part of an application. */

@@ -1,6 +1,7 @@
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
 import { keysDownTo } from "../../index/nodes/domain.js";
 import type { NodeIndex } from "../../index/nodes/node-index.js";
+import { requestsAround } from "../../model/application/topology-scope.js";
 import type { NodeFilter } from "./node-filter.js";
 
 /**
@@ -33,10 +34,9 @@ export function pickOtherNode(
   own: NodeEntry | null,
   filter: NodeFilter,
 ): NodeEntry | undefined {
-  const { gang } = ask.app.submission;
-  const group = gang?.taskGroups.find(({ name }) => name === ask.shape.taskGroupName);
-  const keys = [gang?.topology, group?.topology]
-    .flatMap((request) => [request?.required, request?.segment?.required])
+  const { root, byGroup } = ask.app.gangState?.scopes ?? {};
+  const keys = requestsAround(byGroup?.get(ask.shape.taskGroupName ?? "") ?? root)
+    .flatMap((request) => [request.required, request.segment?.required])
     .flatMap((level) =>
       level === undefined ? [] : keysDownTo(ask.app.partition.topologyLevels, level),
     );

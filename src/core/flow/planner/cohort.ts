@@ -6,11 +6,14 @@ import { isLive } from "../../index/asks/member-status.js";
 import type { Domain, MemberEntry, NodeEntry, PartitionEntry } from "../../index/entries.js";
 import { keysDownTo } from "../../index/nodes/domain.js";
 import type { GangTaskGroup, TopologyRequest } from "../../model/application/gang.js";
+import { inheritedFrom, type TopologyScope } from "../../model/application/topology-scope.js";
 
 /** Asks with a common topology request: a gang, a task group or a segment. Source: B-40. */
 export interface Cohort {
   readonly asks: readonly MemberEntry[];
   readonly bounds: readonly SlotBound[];
+  /** How many pending asks above the minimum will have to join its required domain. */
+  readonly surplus: number;
   /** The nodes of its members that already run. They fix its required domain. Source: B-42. */
   readonly anchors: readonly NodeEntry[];
   readonly required: string | undefined;
@@ -21,37 +24,40 @@ export interface Cohort {
   readonly parts: readonly Cohort[];
 }
 
-/**
- * The cohorts of a demand as a tree. Task groups without a request of their own form one cohort, in
- * the declared order, to which the segments of the gang apply.
- */
+/** The cohorts of a demand as a tree, with one for each topology scope that has asks. */
 export function cohortOf({ app, asks }: Demand, withRunning = true): Cohort {
-  const { taskGroups = [], topology = {} } = app.submission.gang ?? {};
-  if (!app.gangState?.topologyKey) return cohortWith(asks, {}, []);
-  const running =
-    withRunning && app.gangState.live > 0 ? [...app.members.values()].filter(isLive) : [];
-  const all = [...running, ...asks];
-  const byGroup = groupBy(all, ({ shape }) => shape.taskGroupName);
-  const membersOf = ({ name }: GangTaskGroup): MemberEntry[] =>
-    (byGroup.get(name) ?? []).sort(rankOrder);
-  const { required: _, ...inherited } = topology;
-  const parts: Cohort[] = [];
-  const sets = groupBy(taskGroups, (group) => (group.topology === undefined ? null : group));
-  for (const [own, groups] of sets) {
+  const { gangState } = app;
+  if (gangState?.scopes === undefined) return cohortWith(asks, {}, []);
+  const running = withRunning && gangState.live > 0 ? [...app.members.values()].filter(isLive) : [];
+  const byGroup = groupBy([...running, ...asks], ({ shape }) => shape.taskGroupName);
+  for (const members of byGroup.values()) members.sort(rankOrder);
+  const membersOf = ({ name }: GangTaskGroup): MemberEntry[] => byGroup.get(name) ?? [];
+  const ofGroups = (
+    groups: readonly GangTaskGroup[],
+    request: TopologyRequest,
+    parts?: readonly Cohort[],
+  ): Cohort[] => {
     const members = groups.flatMap(membersOf);
-    if (!members.some(isPending)) continue;
-    const request =
-      members.length === all.length && own === null ? topology : { ...inherited, ...own?.topology };
-    const cohort = cohortWith(members, request, segmentsOf(groups, membersOf, request));
-    if (request === topology) return cohort;
-    parts.push(cohort);
-  }
+    if (!members.some(isPending)) return [];
+    const cohort = cohortWith(members, request, parts ?? segmentsOf(groups, membersOf, request));
+    const surplus = groups.reduce((sum, { name }) => sum + gangState.pendingSurplusOf(name), 0);
+    return [{ ...cohort, surplus: withRunning ? surplus : 0 }];
+  };
+  const ofScope = (scope: TopologyScope): Cohort[] => {
+    const { groups, children, request } = scope;
+    if (children.length === 0) return ofGroups(groups, request);
+    const parts = [...ofGroups(groups, inheritedFrom(scope)), ...children.flatMap(ofScope)].sort(
+      (a, b) => Number(isConfined(b)) - Number(isConfined(a)) || b.asks.length - a.asks.length,
+    );
+    const { segment: _, ...whole } = request;
+    return ofGroups(groupsWithin(scope), whole, parts);
+  };
   // An ask outside the task groups is no member of the gang.
-  if (parts.length === 0) return cohortWith(asks, {}, []);
-  parts.sort(
-    (a, b) => Number(isConfined(b)) - Number(isConfined(a)) || b.asks.length - a.asks.length,
-  );
-  return { ...cohortWith(taskGroups.flatMap(membersOf), topology, parts), segment: undefined };
+  return ofScope(gangState.scopes.root)[0] ?? cohortWith(asks, {}, []);
+}
+
+function groupsWithin({ groups, children }: TopologyScope): GangTaskGroup[] {
+  return [...groups, ...children.flatMap(groupsWithin)];
 }
 
 /** The domains that satisfy the required level of a cohort, whatever their capacity. */
@@ -84,7 +90,7 @@ function cohortWith(
   const asks = members.filter(isPending);
   const anchors =
     asks.length === members.length ? [] : [...new Set(members.flatMap(({ node }) => node ?? []))];
-  return { asks, bounds: boundsOf(asks), anchors, required, preferred, segment, parts };
+  return { asks, bounds: boundsOf(asks), surplus: 0, anchors, required, preferred, segment, parts };
 }
 
 /** Surplus members form segments of their own. Where members are missing, ranks show the gaps. */

@@ -1,3 +1,5 @@
+import { groupBy } from "../../base/group-by.js";
+import { ascending } from "../../base/order.js";
 import { boundsOf } from "../../index/asks/demand.js";
 import type { Domain, NodeEntry } from "../../index/entries.js";
 import { keysDownTo } from "../../index/nodes/domain.js";
@@ -20,8 +22,10 @@ export function placeCohort(
   near: readonly NodeEntry[] = cohort.anchors,
 ): boolean {
   const fit = new BestFit(packing, cohort, near);
-  for (const domain of candidateDomains(packing, cohort, scope, fit, near.length > 0)) {
-    if (placeInside(packing, cohort, domain, fit)) return true;
+  for (const allowed of requiredDomains(packing, cohort, scope, fit)) {
+    for (const domain of candidateDomains(packing, cohort, allowed, fit, near.length > 0)) {
+      if (placeInside(packing, cohort, domain, fit)) return true;
+    }
   }
   return false;
 }
@@ -35,17 +39,32 @@ export function mayHold(
   return bounds.every(({ size, count }) => nodes.countSlots(size, domain) >= count);
 }
 
+/** The required domains in tiers: those that also hold the most surplus members come first. */
+function requiredDomains(
+  { transaction }: Packing,
+  cohort: Cohort,
+  scope: Domain,
+  fit: BestFit,
+): Iterable<readonly Domain[]> {
+  const allowed = allowedDomains(transaction.partition, cohort, scope).filter((domain) =>
+    mayHold(transaction, cohort, domain),
+  );
+  if (cohort.surplus === 0 || allowed.length < 2) return [allowed];
+  const wanted = fit.need + Math.ceil(cohort.surplus / (cohort.segment?.size ?? 1));
+  const shortfallOf = (domain: Domain): number => Math.max(0, wanted - fit.capacityOf(domain));
+  return groupBy(allowed.sort(ascending(shortfallOf)), shortfallOf).values();
+}
+
 /** Single domains from the preferred level up to the required one, each level best first. */
 function* candidateDomains(
   packing: Packing,
   cohort: Cohort,
-  scope: Domain,
+  allowed: readonly Domain[],
   fit: BestFit,
   isAnchored: boolean,
 ): Generator<Domain> {
   const { transaction } = packing;
   const holds = (domain: Domain): boolean => mayHold(transaction, cohort, domain);
-  const allowed = allowedDomains(transaction.partition, cohort, scope).filter(holds);
   const keys = preferredKeys(packing, cohort);
   const tried = new Set<Domain>();
   // Next to members that are placed, their domains come before a new one that holds all the rest.
@@ -93,17 +112,21 @@ function placeInside(packing: Packing, cohort: Cohort, domain: Domain, fit: Best
   if (isPlaced) return true;
   const areEqual =
     segment !== undefined &&
+    asks.length % segment.size === 0 &&
     bounds.length === 1 &&
     anchors.length === 0 &&
     packing.shapesOf(asks).length === 1;
   if (areEqual || (parts.length === 1 && segment === undefined)) return false;
-  const count = parts.reduce((sum, part) => sum + Math.max(1, part.parts.length), 0);
-  if (count > maxJointCohorts) return packing.mayBacktrack(-1);
+  if (countLeaves(cohort) > maxJointCohorts) return packing.mayBacktrack(-1);
   return assignDomains(
     packing,
     parts.map((part) => [part, domain]),
     [],
   );
+}
+
+function countLeaves({ parts }: Cohort): number {
+  return parts.reduce((sum, part) => sum + countLeaves(part), 0) || 1;
 }
 
 function placeGroups(

@@ -3,7 +3,10 @@ import type { AddApplication } from "../../contract/input.js";
 import type { RejectionCode } from "../../contract/reasons.js";
 import type { PartitionEntry } from "../../index/entries.js";
 import type { GangSpec, TopologyRequest } from "../../model/application/gang.js";
+import { type TopologyScope, topologyScopesOf } from "../../model/application/topology-scope.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
+
+const maxDepth = 16;
 
 /**
  * Why the gang, run-time limit or sort key of a submission is invalid. Source: B-02, B-30, B-40.
@@ -49,39 +52,51 @@ function refuseGang({ profile }: PartitionEntry, gang: GangSpec): Refusal | unde
       `gang.disruption must be "gang" or "member", got "${disruption}"`,
     );
   if (!isCount(gracePeriodMs)) return notCount("INVALID_GANG", "gang.gracePeriodMs", gracePeriodMs);
-  const names = new Set<string>();
-  for (const [i, { name, minMember }] of taskGroups.entries()) {
+  const depths = new Map<string, number>();
+  for (const [i, { name, minMember, parent }] of taskGroups.entries()) {
     const field = `gang.taskGroups[${i}]`;
-    if (!isName(name) || names.has(name))
+    if (!isName(name) || depths.has(name))
       return refusal("INVALID_GANG", `${field}.name must be unique and not empty, got "${name}"`);
     if (!isCount(minMember)) return notCount("INVALID_GANG", `${field}.minMember`, minMember);
-    names.add(name);
+    const depth = parent === undefined ? 0 : depths.get(parent);
+    if (depth === undefined)
+      return refusal(
+        "INVALID_GANG",
+        `${field}.parent must name an earlier task group, got "${parent}"`,
+      );
+    if (depth >= maxDepth)
+      return refusal("INVALID_GANG", `${field} is nested more than ${maxDepth} levels deep`);
+    depths.set(name, depth + 1);
   }
   return undefined;
 }
 
-function refuseTopologies(
-  levels: readonly string[],
-  { taskGroups, topology }: GangSpec,
-): Refusal | undefined {
-  const shared = taskGroups.reduce((sum, group) => sum + (group.topology ? 0 : group.minMember), 0);
-  const own = findTopologyError(levels, topology ?? {}, shared);
-  if (own !== undefined) return refusal("INVALID_TOPOLOGY", `gang.topology${own}`);
-  for (const [i, group] of taskGroups.entries()) {
-    if (!group.topology) continue;
+function refuseTopologies(levels: readonly string[], gang: GangSpec): Refusal | undefined {
+  if (!gang.topology && !gang.taskGroups.some(({ topology }) => topology)) return undefined;
+  const { root, byGroup } = topologyScopesOf(keepGangSpec(gang));
+  const check = (
+    field: string,
+    own: TopologyRequest,
+    { request, groups }: TopologyScope,
+  ): Refusal | undefined => {
+    const members = groups.reduce((sum, { minMember }) => sum + minMember, 0);
     const error =
-      findTopologyError(levels, group.topology, group.minMember) ??
-      findSegmentError(group.topology.segment ?? topology?.segment, group.minMember);
-    if (error !== undefined)
-      return refusal("INVALID_TOPOLOGY", `gang.taskGroups[${i}].topology${error}`);
+      findTopologyError(levels, own) ??
+      findSegmentError(request.segment, members, gang.allowPartialSegments ?? false);
+    return error === undefined
+      ? undefined
+      : refusal("INVALID_TOPOLOGY", `${field}.topology${error}`);
+  };
+  let found = check("gang", gang.topology ?? {}, root);
+  for (const [i, { name, topology }] of gang.taskGroups.entries()) {
+    if (topology) found ??= check(`gang.taskGroups[${i}]`, topology, byGroup.get(name) ?? root);
   }
-  return undefined;
+  return found;
 }
 
 function findTopologyError(
   levels: readonly string[],
   topology: TopologyRequest,
-  members: number,
 ): string | undefined {
   const { required, preferred, segment, ...unknown } = topology;
   if (Object.keys(unknown).length > 0)
@@ -93,14 +108,18 @@ function findTopologyError(
     if (levels.includes(level) && levels.indexOf(level) < levels.indexOf(required ?? ""))
       return `.${field} "${level}" is wider than the required level "${required}"`;
   }
-  return findSegmentError(segment, members);
+  return undefined;
 }
 
 function findSegmentError(
   segment: TopologyRequest["segment"],
   members: number,
+  isPartial: boolean,
 ): string | undefined {
-  if (segment === undefined || (isCount(segment.size) && members % segment.size === 0))
+  if (
+    segment === undefined ||
+    (isCount(segment.size) && (isPartial ? segment.size > 0 : members % segment.size === 0))
+  )
     return undefined;
   return `.segment.size must be a positive integer that divides ${members}, got ${segment.size}`;
 }
@@ -111,15 +130,22 @@ export function keepGangSpec({
   topology,
   disruption,
   gracePeriodMs,
+  allowPartialSegments,
 }: GangSpec): GangSpec {
-  const groups = taskGroups.map(({ name, minMember, topology }) =>
-    Object.freeze({ name, minMember, ...optional("topology", keepTopology(topology)) }),
+  const groups = taskGroups.map(({ name, minMember, topology, parent }) =>
+    Object.freeze({
+      name,
+      minMember,
+      ...optional("topology", keepTopology(topology)),
+      ...optional("parent", parent),
+    }),
   );
   return Object.freeze({
     taskGroups: Object.freeze(groups),
     ...optional("topology", keepTopology(topology)),
     ...optional("disruption", disruption),
     ...optional("gracePeriodMs", gracePeriodMs),
+    ...(allowPartialSegments && { allowPartialSegments: true }),
   });
 }
 

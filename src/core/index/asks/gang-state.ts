@@ -6,6 +6,7 @@ import type {
   GangMinimum,
   GangStatus,
 } from "../../model/application/gang.js";
+import { type TopologyScopes, topologyScopesOf } from "../../model/application/topology-scope.js";
 import { askOrder } from "../../policy/ask-order.js";
 import type { ApplicationEntry, MemberEntry } from "../entries.js";
 import { type Demand, demandOfGang } from "./demand.js";
@@ -49,6 +50,8 @@ export class GangState {
   readonly disruption: Disruption;
   /** Its topology requests as text; empty: it has none. */
   readonly topologyKey: string;
+  /** Undefined: it has no topology request. */
+  readonly scopes: TopologyScopes | undefined;
   /** Allocations in its task groups that were not asked to stop. */
   live = 0;
   lostTo: GangLoss | null = null;
@@ -68,6 +71,7 @@ export class GangState {
     this.disruption = gang?.disruption ?? (gangDisruption && style === "Hard" ? "gang" : "member");
     const hasTopology = gang?.topology ?? gang?.taskGroups.find(({ topology }) => topology);
     this.topologyKey = hasTopology ? JSON.stringify([gang?.topology, gang?.taskGroups]) : "";
+    this.scopes = gang && hasTopology && topologyScopesOf(gang);
     for (const { name, minMember } of gang?.taskGroups ?? [])
       this.groups.set(name, new GroupCount(name, minMember));
   }
@@ -142,6 +146,12 @@ export class GangState {
   surplusOf(name: string | null): number {
     const group = this.groups.get(name ?? "");
     return group === undefined ? Number.POSITIVE_INFINITY : group.live - group.minimum;
+  }
+
+  /** How many asks of a task group will be left pending when its minimum has started. */
+  pendingSurplusOf(name: string): number {
+    const group = this.groups.get(name);
+    return group === undefined ? 0 : Math.max(0, group.asks.size - group.missing);
   }
 
   /** The rank of a new member that names none. Only topology needs one. */

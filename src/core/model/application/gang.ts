@@ -19,6 +19,8 @@ export interface GangMinimum {
 /** One task group of a declared gang. */
 export interface GangTaskGroup extends GangMinimum {
   readonly topology?: TopologyRequest;
+  /** An earlier task group whose topology request also covers the members of this one. */
+  readonly parent?: string;
 }
 
 /**
@@ -35,6 +37,8 @@ export interface GangSpec {
   readonly disruption?: Disruption;
   /** How long a `gang` gang may stay degraded before it is released. Default: 5 minutes. */
   readonly gracePeriodMs?: Millis;
+  /** Accepts a minimum that is no multiple of the segment size; the last segment is smaller. */
+  readonly allowPartialSegments?: boolean;
 }
 
 /** Why a gang lost members against its will. */

@@ -14,8 +14,9 @@ import type { VictimSet, VictimUnit } from "./victim-set.js";
 /** Outside a domain, so many nodes are compared for each member. */
 const comparedNodes = 32;
 
-/** So many domains that could hold a segment are compared, the emptiest first. */
-const comparedSegmentDomains = 4;
+/** So many domains are compared for a segment, or one of many task groups, the emptiest first. */
+const comparedPartDomains = 4;
+const manyGroups = 8;
 
 /**
  * Places a cohort member by member, evicting the cheapest victims wherever nothing is free. Of the
@@ -33,7 +34,8 @@ export function clearCohort(
   const domains = allowedDomains(partition, cohort, scope).sort(
     (a, b) => nodes.countSlots(size, b) - nodes.countSlots(size, a),
   );
-  const perPart = cohort.segment === undefined ? Number.POSITIVE_INFINITY : comparedSegmentDomains;
+  const areFew = cohort.segment === undefined && cohort.parts.length < manyGroups;
+  const perPart = areFew ? Number.POSITIVE_INFINITY : comparedPartDomains;
   return takeCheapest(victims, packing, domains, compared, (domain) =>
     cohort.parts.length > 0
       ? cohort.parts.every((part) => clearCohort(victims, packing, part, domain, perPart))
