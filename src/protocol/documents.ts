@@ -1,4 +1,4 @@
-import { loadAll, YAMLException } from "js-yaml";
+import { CORE_SCHEMA, loadAll, mergeTag, YAMLException } from "js-yaml";
 import { isPlainObject } from "./plain-object.js";
 
 /** The documents of a YAML or JSON text, or its first error in one line. */
@@ -6,8 +6,11 @@ export type DocumentsRead =
   | { readonly ok: true; readonly documents: readonly unknown[] }
   | { readonly ok: false; readonly message: string };
 
-/** Aliases can multiply the size of a document. */
-const maxAliases = 30;
+/** kubectl resolves merge keys (`<<: *anchor`). */
+const schema = CORE_SCHEMA.withTags(mergeTag);
+
+/** Aliases can multiply the size of a text. This many more values and characters are allowed. */
+const maxGrowth = 4_000_000;
 
 /** The limit on nested lists and mappings. Kubernetes objects stay below 30. */
 export const maxNesting = 200;
@@ -18,8 +21,9 @@ export const tooDeep = `is nested more than ${maxNesting} levels deep`;
 /** Reads all documents of a text as plain data, without fields that are null. Never throws. */
 export function readDocuments(text: string): DocumentsRead {
   try {
-    const documents = readJson(text) ?? loadAll(text, { maxAliases, maxDepth: maxNesting });
-    if (isDeeperThan(documents, maxNesting + 1)) return { ok: false, message: tooDeep };
+    const documents = readJson(text) ?? loadAll(text, { schema, maxDepth: maxNesting });
+    const message = findExcess(documents, maxNesting + 1, { left: 2 * text.length + maxGrowth });
+    if (message !== undefined) return { ok: false, message };
     return { ok: true, documents: documents.map(withoutNulls) };
   } catch (error) {
     if (!(error instanceof YAMLException)) throw error;
@@ -38,10 +42,17 @@ function readJson(text: string): readonly unknown[] | undefined {
   }
 }
 
-/** Also true for an alias that contains itself. */
-function isDeeperThan(value: unknown, levels: number): boolean {
-  if (typeof value !== "object" || value === null) return false;
-  return levels === 0 || Object.values(value).some((inner) => isDeeperThan(inner, levels - 1));
+/** The limit that a value exceeds, if any. An alias that contains itself is too deep. */
+function findExcess(value: unknown, levels: number, size: { left: number }): string | undefined {
+  size.left -= typeof value === "string" ? value.length + 1 : 1;
+  if (size.left < 0) return "its aliases expand to too many values";
+  if (typeof value !== "object" || value === null) return undefined;
+  if (levels === 0) return tooDeep;
+  for (const inner of Object.values(value)) {
+    const excess = findExcess(inner, levels - 1, size);
+    if (excess !== undefined) return excess;
+  }
+  return undefined;
 }
 
 /** A deep copy without the fields that are null. */
