@@ -7,26 +7,36 @@ import type { WhatIfArguments } from "./arguments.js";
 import { hasName, type QueryContext, statusesOf } from "./context.js";
 
 /** A change to simulate, or why it is invalid. */
-export type ProposalRead = { readonly ok: true; readonly proposal: Proposal } | LoadError;
+export type ProposalRead =
+  | { readonly ok: true; readonly proposal: Proposal; readonly warnings: readonly string[] }
+  | LoadError;
 
-type Part = { readonly ok: true; readonly requests: readonly Request[] } | LoadError;
+type Part =
+  | {
+      readonly ok: true;
+      readonly requests: readonly Request[];
+      readonly warnings: readonly string[];
+    }
+  | LoadError;
 
 /** Combines the options of `what-if` into one proposal. */
 export function readProposal(context: QueryContext, what: WhatIfArguments): ProposalRead {
   const queues = what.newQueues === undefined ? undefined : loadQueues(what.newQueues);
   if (queues?.ok === false) return queues;
   const requests: Request[] = [];
+  const warnings: string[] = [];
   for (const read of [endApplication, removeNode, addNodes, submitJob]) {
     const part = read(context, what);
     if (!part.ok) return part;
     requests.push(...part.requests);
+    warnings.push(...part.warnings);
   }
   const config = queues === undefined ? {} : { config: queues.config };
   const asking = new Set(
     requests.flatMap((request) => (request.kind === "ask" ? [request.applicationID] : [])),
   );
   const explain = [...asking].map((applicationID) => ({ applicationID }));
-  return { ok: true, proposal: { requests, advanceBy: what.span, explain, ...config } };
+  return { ok: true, proposal: { requests, advanceBy: what.span, explain, ...config }, warnings };
 }
 
 function endApplication(context: QueryContext, { end }: WhatIfArguments): Part {
@@ -70,13 +80,15 @@ function submitJob({ cluster }: QueryContext, { job }: WhatIfArguments): Part {
   const read = loadObjects(job);
   if (!read.ok) return read;
   const planned = cluster.plan(read.objects);
-  return planned.ok ? accept(cluster.ask(planned.changes)) : reject(`${job}: ${planned.message}`);
+  return planned.ok
+    ? accept(cluster.ask(planned.changes), planned.warnings)
+    : reject(`${job}: ${planned.message}`);
 }
 
-const nothing: Part = { ok: true, requests: [] };
+const nothing: Part = accept([]);
 
-function accept(requests: readonly Request[]): Part {
-  return { ok: true, requests };
+function accept(requests: readonly Request[], warnings: readonly string[] = []): Part {
+  return { ok: true, requests, warnings };
 }
 
 function reject(message: string): Part {

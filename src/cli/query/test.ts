@@ -32,8 +32,9 @@ export function runTests({ file, junit, json, force }: TestArguments, io: Io): n
   if (!loaded.ok) return printError(io, loaded.message);
   const results: TestResult[] = [];
   const clusters = new Map<string, ClusterRead>();
+  const warnings = new Set<string>();
   for (const expectation of loaded.expectations) {
-    const tested = runTest(expectation, clusters);
+    const tested = runTest(expectation, clusters, warnings);
     if (!tested.ok) return printLoadError(tested, io);
     results.push(tested.result);
   }
@@ -48,35 +49,49 @@ export function runTests({ file, junit, json, force }: TestArguments, io: Io): n
     if (!(error instanceof OutputError)) throw error;
     return printError(io, error.message);
   }
-  warn(io, new Set([...clusters.values()].flatMap((read) => (read.ok ? read.warnings : []))));
+  warn(io, warnings);
   printResult(io, json, { tests: results }, linesOf(results));
   return results.every(({ passed }) => passed) ? exitCodes.ok : exitCodes.incomplete;
 }
 
 /** @param clusters  a cache, keyed by the cluster's files */
-function runTest(expectation: Expectation, clusters: Map<string, ClusterRead>): Tested {
+function runTest(
+  expectation: Expectation,
+  clusters: Map<string, ClusterRead>,
+  warnings: Set<string>,
+): Tested {
   const { cluster: files, after, submit, name } = expectation;
   const key = JSON.stringify(files);
   const read = clusters.get(key) ?? readCluster(files);
   clusters.set(key, read);
   if (!read.ok) return read;
   const cluster = new OfflineCluster(read.config, read.objects, files.schedulerName);
-  let ids: readonly string[] = [];
+  for (const warning of [...read.warnings, ...cluster.warnings]) warnings.add(warning);
+  let workloads: readonly (readonly string[])[] = [];
   for (const manifest of [...after, submit]) {
     const loaded = loadObjects(manifest);
     if (!loaded.ok) return loaded;
     const submitted = cluster.submit(loaded.objects);
     if (!submitted.ok) return { ok: false, message: `${manifest}: ${submitted.message}` };
-    ids = submitted.applicationIDs;
+    workloads = submitted.workloads;
+    for (const warning of submitted.warnings) warnings.add(warning);
   }
   const context = contextOf(cluster);
-  const statuses = statusesOf(context).filter(({ applicationID }) => ids.includes(applicationID));
+  const all = statusesOf(context);
+  const statusesIn = (ids: readonly string[]) =>
+    all.filter(({ applicationID }) => ids.includes(applicationID));
+  const isMet = (status: ApplicationStatus) => isAsExpected(context, status, expectation);
   const { expect, because } = expectation;
   const result = {
     name,
     expected: because === undefined ? expect : `${expect} because of ${because}`,
-    found: statuses.map(renderStatus).join("\n"),
-    passed: statuses.every((status) => isAsExpected(context, status, expectation)),
+    found: statusesIn(workloads.flat()).map(renderStatus).join("\n"),
+    // A workload waits or is refused if any of its applications is.
+    passed: workloads
+      .map(statusesIn)
+      .every((own) =>
+        expect === "waits" || expect === "refused" ? own.some(isMet) : own.every(isMet),
+      ),
   };
   return { ok: true, result };
 }

@@ -4,7 +4,7 @@ import { quote, renderDuration, renderSome } from "../../query/render-amount.js"
 import { renderExplanation } from "../../query/render-explanation.js";
 import type { NamedMember, Outcome } from "../../query/what-if/outcome.js";
 import { whatIf } from "../../query/what-if.js";
-import { exitCodes, type Io, printResult } from "../io.js";
+import { exitCodes, type Io, printResult, warn } from "../io.js";
 import { printLoadError } from "../load-queues.js";
 import type { WhatIfArguments } from "./arguments.js";
 import type { QueryContext } from "./context.js";
@@ -20,6 +20,7 @@ function answer(context: QueryContext, query: WhatIfArguments, io: Io): number {
   const { state, host } = context;
   const read = readProposal(context, query);
   if (!read.ok) return printLoadError(read, io);
+  warn(io, read.warnings);
   const outcome = whatIf(state, read.proposal, host);
   printResult(io, query.json, outcome, renderOutcome(context, outcome, query.span));
   return exitCodes.ok;

@@ -1,77 +1,122 @@
-import { firstAnswer } from "../../constraints/first-answer.js";
 import { findPodFault } from "../../constraints/index.js";
-import { type Fields, fieldsOf, maxPods, podTemplatesOf } from "./pod-templates.js";
-import { type KubernetesObject, type ObjectsRead, readItems } from "./read-objects.js";
+import { InvalidObject } from "../mapping/parse-object.js";
+import { type KubernetesObject, readItems } from "./read-objects.js";
+import { type AdmissionSettings, admissionFor } from "./workloads/admission.js";
+import { findController } from "./workloads/controllers.js";
+import { patch } from "./workloads/patch.js";
+import { expandUnknownKind } from "./workloads/unknown-kind.js";
+import { warnOfUnusedSettings } from "./workloads/unused-settings.js";
+import {
+  maxPods,
+  type NewPod,
+  TooManyPods,
+  type Workload,
+  withOwner,
+} from "./workloads/workload.js";
 
 /** What the API server and its controllers would add to a manifest. */
-export interface PodDefaults {
+export interface PodDefaults extends AdmissionSettings {
   /** Replaces the scheduler name in the manifest. */
   readonly schedulerName: string;
   /** An RFC 3339 timestamp. */
   readonly createdAt: string;
-  /** The values of priority classes, by name. */
-  readonly priorities: ReadonlyMap<string, number>;
+  /** The objects that a workload may refer to. Of two with one name, the first applies. */
+  readonly known?: readonly KubernetesObject[];
 }
 
-/**
- * The pods that a workload would create: one for each replica of each pod template, at any depth.
- * This covers Jobs and Deployments as well as the jobs of training operators.
- */
-export function expandWorkload(object: KubernetesObject, defaults: PodDefaults): ObjectsRead {
+/** What the controller of a workload would create. */
+export interface Expansion {
+  readonly ok: true;
+  readonly pods: readonly (KubernetesObject & NewPod)[];
+  /** PodGroups, claims and Jobs. */
+  readonly others: readonly KubernetesObject[];
+  readonly warnings: readonly string[];
+}
+
+/** Why a workload is not expanded. */
+export interface NotExpanded {
+  readonly ok: false;
+  readonly message: string;
+  /** It is valid, so the rest of its manifest can be submitted. */
+  readonly isSkipped?: boolean;
+}
+
+/** The pods and other objects that a workload would create. */
+export function expandWorkload(
+  object: KubernetesObject,
+  defaults: PodDefaults,
+): Expansion | NotExpanded {
   const { kind, metadata = {}, spec } = object;
-  const { name = nameFor(object), namespace = "default" } = metadata;
-  const refuse = (reason: string) => ({ ok: false, message: `${kind} ${name} ${reason}` }) as const;
-  if (kind === "DaemonSet") return refuse("cannot be submitted here: it has one pod per node");
-  const templates = kind === "Pod" ? [{ metadata, spec }] : podTemplatesOf(object, name);
-  if (templates.length === 0) return refuse("makes no pods");
-  if (templates.length > maxPods) return refuse(`makes more than ${maxPods} pods`);
-  const owner = { apiVersion: "", kind, name, uid: "", controller: true };
-  const pods = templates.map((template, i) => ({
+  const { name = nameFor(object), labels = {}, annotations = {} } = metadata;
+  const namespace = metadata.namespace || "default";
+  const refuse = (reason: string, isSkipped = false): NotExpanded => ({
+    ok: false,
+    message: `${kind} ${name} ${reason}`,
+    isSkipped,
+  });
+  if (kind === "DaemonSet")
+    return refuse("cannot be submitted here: it has one pod per node", true);
+  const others: KubernetesObject[] = [];
+  const warnings = new Set<string>();
+  const workload: Workload = {
+    kind,
+    name,
+    namespace,
+    labels,
+    annotations,
+    spec,
+    known: defaults.known ?? [],
+    create: (other) => others.push(patch(other, { metadata: { namespace } })),
+    warn: (warning) => warnings.add(`${kind} "${name}": ${warning}`),
+  };
+  try {
+    const pods = podsOf(object, workload, defaults);
+    if (pods.length === 0) return refuse("makes no pods", true);
+    const [fault] = pods.flatMap((pod) => findConstraintFault(pod) ?? []);
+    if (fault !== undefined) return refuse(`has a spec.${fault} that the API server would reject`);
+    const read = readItems([...others, ...pods]);
+    if (!read.ok) return read;
+    warnOfUnusedSettings(workload, pods);
+    return { ok: true, pods, others, warnings: [...warnings] };
+  } catch (error) {
+    if (error instanceof TooManyPods) return refuse(`makes more than ${maxPods} pods`);
+    if (!(error instanceof InvalidObject)) throw error;
+    return { ok: false, message: `${kind} ${name}: ${error.message}` };
+  }
+}
+
+function podsOf(
+  object: KubernetesObject,
+  workload: Workload,
+  { schedulerName, createdAt, ...settings }: PodDefaults,
+): Expansion["pods"] {
+  const { kind, name, namespace } = workload;
+  const { metadata = {}, spec = {} } = object;
+  const pods: readonly NewPod[] =
+    kind === "Pod"
+      ? [{ name, metadata, spec }]
+      : (findController(object) ?? expandUnknownKind)(workload).map((pod) =>
+          pod.metadata?.ownerReferences?.length ? pod : withOwner(pod, kind, name),
+        );
+  if (pods.length > maxPods) throw new TooManyPods();
+  return pods.map(admissionFor(workload, settings)).map((pod, i) => ({
     kind: "Pod",
     metadata: {
-      ...fieldsOf(template["metadata"]),
+      ...pod.metadata,
       namespace,
-      name: kind === "Pod" ? name : `${name}-${i}`,
-      creationTimestamp: defaults.createdAt,
-      ...(kind !== "Pod" && { ownerReferences: [owner] }),
+      name: pod.name ?? `${name}-${i}`,
+      creationTimestamp: createdAt,
     },
-    spec: completeSpec(fieldsOf(template["spec"]), defaults),
+    spec: { ...pod.spec, schedulerName },
+    isDeferred: pod.isDeferred === true,
   }));
-  const fault = findConstraintFault(pods.map((pod) => pod.spec));
-  return fault === undefined
-    ? readItems(pods)
-    : refuse(`has a spec.${fault} that the API server would reject`);
 }
 
 /** The path of the first invalid constraint, if any. */
-function findConstraintFault(specs: readonly Fields[]): string | undefined {
-  return firstAnswer(specs, (spec) => {
-    const { nodeSelector, affinity, tolerations, topologySpreadConstraints } = spec;
-    const constraints = { nodeSelector, affinity, tolerations, topologySpreadConstraints };
-    return findPodFault({ constraints })?.replace(/^constraints\./, "");
-  });
-}
-
-function completeSpec(spec: Fields, { schedulerName, priorities }: PodDefaults): Fields {
-  const { priorityClassName: name } = spec;
-  const priority = typeof name === "string" ? priorities.get(name) : undefined;
-  return {
-    ...spec,
-    schedulerName,
-    ...(priority !== undefined && { priority }),
-    containers: withRequests(spec["containers"]),
-    initContainers: withRequests(spec["initContainers"]),
-  };
-}
-
-/** Requests default to limits. */
-function withRequests(containers: unknown): unknown {
-  if (!Array.isArray(containers)) return containers;
-  return containers.map((container: unknown) => {
-    const { resources, ...others } = fieldsOf(container);
-    const { limits, requests } = fieldsOf(resources);
-    return { ...others, resources: { requests: { ...fieldsOf(limits), ...fieldsOf(requests) } } };
-  });
+function findConstraintFault({ spec = {} }: NewPod): string | undefined {
+  const { nodeSelector, affinity, tolerations, topologySpreadConstraints } = spec;
+  const constraints = { nodeSelector, affinity, tolerations, topologySpreadConstraints };
+  return findPodFault({ constraints })?.replace(/^constraints\./, "");
 }
 
 /** A name for an object that has only a `generateName`. */

@@ -14,12 +14,20 @@ function listOf(shape: Readonly<Record<string, z.ZodType>>): z.ZodType {
   return z.array(fields(shape), "a list of mappings");
 }
 
-const text = z.string("a string (true and 5 need quotes)");
+/** A string. The message of each schema completes "FIELD must be". */
+export const text = z.string("a string (true and 5 need quotes)");
 const integer = z.int("an integer");
-const flag = z.boolean("true or false");
+/** A boolean. */
+export const flag = z.boolean("true or false");
 const texts = z.array(text, "a list of strings");
-const labels = z.record(text, text, "a mapping");
-const amounts = z.record(text, z.union([text, z.number()], "an amount such as 1Gi"), "a mapping");
+/** Labels, annotations or a node selector. */
+export const labels = z.record(text, text, "a mapping");
+/** Quantities by resource name. */
+export const amounts = z.record(
+  text,
+  z.union([text, z.number()], "an amount such as 1Gi"),
+  "a mapping",
+);
 const resources = fields({ requests: amounts, limits: amounts });
 
 const expressions = listOf({ key: text, operator: text, values: texts });
@@ -61,11 +69,13 @@ const common = {
   }),
 };
 
-const pod = fields({
+/** A pod or a pod template. */
+export const podSchema = fields({
   ...common,
   spec: fields({
     schedulerName: text,
     nodeName: text,
+    hostNetwork: flag,
     priority: z.int32("a 32-bit integer"),
     priorityClassName: text,
     activeDeadlineSeconds: integer,
@@ -101,7 +111,7 @@ const node = fields({
 });
 
 const schemas: ReadonlyMap<string, z.ZodType> = new Map([
-  ["Pod", pod],
+  ["Pod", podSchema],
   ["Node", node],
   ["PriorityClass", fields({ ...common, value: integer })],
 ]);

@@ -3,14 +3,17 @@ import type { Millis } from "../../core/base/time.js";
 import type { Request } from "../../core/contract/input.js";
 import type { SchedulerConfig } from "../../core/model/config.js";
 import type { Change } from "../mapping/apply-change.js";
+import { groupKeyOf } from "../mapping/cluster-book.js";
 import type { PodFacts } from "../mapping/read-pod.js";
 import { Shim } from "../mapping/shim.js";
 import { toRequests } from "../mapping/to-requests.js";
 import { applicationIDIn } from "../mapping/update-pod.js";
-import { expandWorkload } from "./expand-workload.js";
-import { withClaims, withPodGroup } from "./implied-objects.js";
+import { expandManifest } from "./expand-manifest.js";
+import { withClaims } from "./implied-claims.js";
 import type { KubernetesObject } from "./read-objects.js";
 import { toChanges, uncheckedClaims } from "./to-changes.js";
+import { isManagedNode } from "./workloads/admission.js";
+import { podGroupResources } from "./workloads/pod-groups.js";
 
 /** The default scheduler name. */
 const defaultName = "ganger";
@@ -23,22 +26,22 @@ interface Refused {
   readonly message: string;
 }
 
+type PodsByWorkload = readonly (readonly PodFacts[])[];
+
+interface Accepted {
+  readonly ok: true;
+  readonly applicationIDs: readonly string[];
+  /** The same IDs by workload: a JobSet, for example, has one for each Job. */
+  readonly workloads: readonly (readonly string[])[];
+  readonly warnings: readonly string[];
+}
+
 /** The applications of a manifest, or what is wrong with it. */
-export type Submitted =
-  | {
-      readonly ok: true;
-      readonly applicationIDs: readonly string[];
-      readonly warnings: readonly string[];
-    }
-  | Refused;
+export type Submitted = Accepted | Refused;
 
 /** The same, with the changes that bring them. */
 export type Planned =
-  | {
-      readonly ok: true;
-      readonly applicationIDs: readonly string[];
-      readonly changes: readonly Change[];
-    }
+  | (Accepted & { readonly changes: readonly Change[]; readonly pods: PodsByWorkload })
   | Refused;
 
 /** How exported objects are interpreted. */
@@ -56,8 +59,11 @@ export class OfflineCluster {
   /** Pods with this `schedulerName` are scheduled. */
   readonly schedulerName: string;
   private readonly priorities: ReadonlyMap<string, number>;
-
-  private readonly storage: readonly KubernetesObject[];
+  /** The controller of each exported or planned pod, by UID. */
+  private readonly controllers: Map<string, string | undefined>;
+  private readonly toleratesDevices: boolean;
+  /** The objects that new pods may depend on, the latest manifest first. */
+  private known: readonly KubernetesObject[];
   /** The warning events that the live scheduler would record. */
   readonly warnings: readonly string[];
   /** All exported pods, including finished ones. */
@@ -70,66 +76,95 @@ export class OfflineCluster {
     schedulerName: string | undefined,
     private readonly options: OfflineOptions = {},
   ) {
-    this.storage = objects.filter(
-      ({ kind }) => kind === "StorageClass" || kind.startsWith("PersistentVolume"),
-    );
+    this.known = objects.filter(isDependency);
+    this.toleratesDevices = objects.some(isManagedNode);
     const changes = this.changesFor(objects);
-    const pods = changes.flatMap((change) => (change.kind === "pod" ? change.pod : []));
+    const pods = podsIn(changes);
     this.now = pods.reduce((latest, { createdAt }) => Math.max(latest, createdAt), 0);
     this.schedulerName = schedulerName ?? mostNamed(pods.map((pod) => pod.schedulerName));
-    this.priorities = new Map(prioritiesIn(objects));
+    // Most exports leave out the priority classes, but their pods show the values.
+    this.priorities = new Map(
+      pods.flatMap(({ priorityClassName: name, priority }) =>
+        name === null ? [] : [[name, priority]],
+      ),
+    );
     const settings = { schedulerName: this.schedulerName, gatherMs: 0, startGate: "fit" } as const;
     this.shim = new Shim(
       { ...settings, sharedApplicationIDs: options.sharedApplicationIDs },
       config,
     );
     this.pods = pods;
-    this.warnings = this.react(changes);
+    this.controllers = new Map(pods.map(({ uid, controller }) => [uid, controller]));
+    this.warnings = [...this.react(changes), ...this.warnOfMissingGroups(pods)];
   }
 
   /** Adds the objects of a manifest and the pods that they would create. */
   submit(objects: readonly KubernetesObject[]): Submitted {
     const planned = this.plan(objects);
     if (!planned.ok) return planned;
-    const warnings = this.react(planned.changes);
-    return { ok: true, applicationIDs: this.applicationsIn(planned.changes), warnings };
+    this.known = [...objects.filter(isDependency), ...this.known];
+    const warnings = [...planned.warnings, ...this.react(planned.changes)];
+    return { ok: true, ...this.applicationsOf(planned.pods), warnings };
   }
 
   /** The changes that `submit` would apply. */
   plan(objects: readonly KubernetesObject[]): Planned {
     const createdAt = new Date(this.now).toISOString();
-    const { schedulerName } = this;
-    const priorities = new Map([...this.priorities, ...prioritiesIn(objects)]);
-    const created = objects.filter(({ kind }) => kind !== "Pod");
-    for (const object of objects.filter(isWork)) {
-      const pods = expandWorkload(object, { schedulerName, createdAt, priorities });
-      if (!pods.ok) return pods;
-      created.push(...withPodGroup(object, pods.objects));
-    }
-    const changes = this.changesFor(created);
-    const applicationIDs = this.applicationsIn(changes);
+    const { schedulerName, known, toleratesDevices } = this;
+    const priorities = new Map([...this.priorities, ...prioritiesIn([...known, ...objects])]);
+    const defaults = { schedulerName, createdAt, priorities, known, toleratesDevices };
+    const expanded = expandManifest(objects, defaults, this.shim.book.podGroups);
+    if (!expanded.ok) return expanded;
+    const changes = this.changesFor([...expanded.others, ...expanded.workloads.flat()]).map(
+      (change) => this.withUniqueUID(change),
+    );
+    const facts = podsIn(changes);
+    const pods = expanded.workloads.map(({ length }) => facts.splice(0, length));
+    const { applicationIDs, workloads } = this.applicationsOf(pods);
     const duplicate = applicationIDs.find((id) => this.shim.book.applications.has(id));
     if (duplicate !== undefined) {
       return { ok: false, message: `there is an application ${duplicate} in the cluster already` };
     }
-    if (applicationIDs.length === 0)
-      return { ok: false, message: "it contains no pods or pod templates" };
-    return { ok: true, changes, applicationIDs };
+    return { ok: true, changes, pods, applicationIDs, workloads, warnings: expanded.warnings };
+  }
+
+  /** Workloads of different kinds may have the same name, and so would their pods here. */
+  private withUniqueUID(change: Change): Change {
+    if (change.kind !== "pod") return change;
+    const { uid, controller } = change.pod;
+    if (!this.controllers.has(uid)) this.controllers.set(uid, controller);
+    if (this.controllers.get(uid) === controller) return change;
+    return { kind: "pod", pod: { ...change.pod, uid: `${uid}/${controller ?? "Pod"}` } };
   }
 
   private changesFor(objects: readonly KubernetesObject[]): readonly Change[] {
-    const all = withClaims(objects, this.storage);
+    const all = withClaims(objects, this.known);
     return toChanges(
       all,
-      this.options.isComplete ? () => false : uncheckedClaims([...this.storage, ...all]),
+      this.options.isComplete ? () => false : uncheckedClaims([...this.known, ...all]),
     );
   }
 
-  private applicationsIn(changes: readonly Change[]): readonly string[] {
-    const ids = changes.flatMap((change) =>
-      change.kind === "pod" ? applicationIDIn(this.shim.book, change.pod) : [],
-    );
-    return [...new Set(ids)];
+  private applicationsOf(pods: PodsByWorkload): Pick<Accepted, "applicationIDs" | "workloads"> {
+    const workloads = pods.map((own) => [
+      ...new Set(own.map((pod) => applicationIDIn(this.shim.book, pod))),
+    ]);
+    return { applicationIDs: [...new Set(workloads.flat())], workloads };
+  }
+
+  /** `kubectl get pods` does not export PodGroups, although the live scheduler sees them. */
+  private warnOfMissingGroups(pods: readonly PodFacts[]): readonly string[] {
+    if (this.options.isComplete) return [];
+    const formats = pods
+      .filter(
+        (pod) => pod.podGroup !== null && !pod.hasEnded && pod.schedulerName === this.schedulerName,
+      )
+      .filter((pod) => !this.shim.book.podGroups.has(groupKeyOf(pod)))
+      .map(({ podGroupFormat = "native" }) => podGroupFormat);
+    if (formats.length === 0) return [];
+    const kinds = ["pods", ...podGroupResources(formats)].join(",");
+    const command = `kubectl get ${kinds} --all-namespaces -o yaml`;
+    return [`some pods name a PodGroup that is not in the export; use: ${command}`];
   }
 
   /** Returns each distinct warning once. */
@@ -159,9 +194,12 @@ export class OfflineCluster {
   }
 }
 
-/** Whether an object is a pod or contains a pod template. */
-export function isWork({ kind, spec }: KubernetesObject): boolean {
-  return kind === "Pod" || JSON.stringify(spec ?? {}).includes('"containers":');
+function isDependency({ kind }: KubernetesObject): boolean {
+  return /^PersistentVolume|^LimitRange$|Class$|TrainingRuntime$/.test(kind);
+}
+
+function podsIn(changes: readonly Change[]): PodFacts[] {
+  return changes.flatMap((change) => (change.kind === "pod" ? change.pod : []));
 }
 
 function prioritiesIn(

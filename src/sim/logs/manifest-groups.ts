@@ -2,9 +2,12 @@ import { podTags } from "../../constraints/index.js";
 import type { Millis } from "../../core/base/time.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { Application } from "../../kubernetes/mapping/cluster-book.js";
-import { jobIndexKey } from "../../kubernetes/mapping/declarations/kueue.js";
 import { coreGroupOf } from "../../kubernetes/mapping/gangs/find-gang.js";
 import type { MemberPlan } from "../workload.js";
+
+/** The labels with which controllers tell apart the pods of one template. */
+const replicaLabel =
+  /^job-name$|\/(.+-index|job-name|job-key|controller-uid|pod-name|partition-id|(sub)?group-key)$/;
 
 /** An existing or announced member. */
 interface Member {
@@ -39,10 +42,24 @@ export function groupsOf(app: Application, runsForMs: Millis): readonly MemberPl
 
 function podsOf({ members, submission }: Application): readonly Member[] {
   const gang = submission?.plan?.gang;
+  const selectors = JSON.stringify([
+    ...new Set([...members].map(({ facts }) => facts.constraints)),
+  ]);
+  const [first] = members;
+  // Replicas form one group, unless a constraint tells them apart.
+  const dropped = new Set(
+    [...members].flatMap(({ facts: { labels } }) =>
+      Object.keys(labels).filter(
+        (key) => replicaLabel.test(key) && labels[key] !== first?.facts.labels[key],
+      ),
+    ),
+  );
+  for (const key of dropped) if (selectors.includes(`"${key}"`)) dropped.delete(key);
   return [...members].map(({ facts }) => {
     const { taskGroupName, resources: size, namespace, constraints, hostPorts } = facts;
-    // The Jobs that a JobSet creates from one template are one group.
-    const { [jobIndexKey]: _, ...labels } = facts.labels;
+    const labels = Object.fromEntries(
+      Object.entries(facts.labels).filter(([key]) => !dropped.has(key)),
+    );
     const tags = podTags({ namespace, labels, constraints, hostPorts });
     return {
       group: taskGroupName ?? "pod",

@@ -1,9 +1,12 @@
 import type { Millis } from "../../core/base/time.js";
 import type { AddApplication } from "../../core/contract/input.js";
-import { isWork, OfflineCluster } from "../../kubernetes/exports/offline-cluster.js";
+import { OfflineCluster } from "../../kubernetes/exports/offline-cluster.js";
 import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
+import { isWork } from "../../kubernetes/exports/workloads/controllers.js";
 import type { Change } from "../../kubernetes/mapping/apply-change.js";
 import { type Application, applicationOf, firstOf } from "../../kubernetes/mapping/cluster-book.js";
+import { findController } from "../../kubernetes/mapping/object-meta.js";
+import type { Report } from "../../kubernetes/mapping/read-amounts.js";
 import { planSubmission } from "../../kubernetes/mapping/submission.js";
 import { defaultConfig } from "../../protocol/config/index.js";
 import type { Job } from "../workload.js";
@@ -24,10 +27,11 @@ interface Pods {
 export function jobsIn(
   objects: readonly KubernetesObject[],
   runTime: Millis | undefined,
+  warn: Report,
 ): readonly Job[] | LogFault {
   const others = objects.filter((object) => !isWork(object));
   const cluster = new OfflineCluster(defaultConfig(), others, undefined);
-  const pods = podsOf(cluster, objects.filter(isWork), runTime);
+  const pods = podsOf(cluster, withoutDependents(objects.filter(isWork)), runTime, warn);
   if ("message" in pods) return pods;
   const { changes, timesByID } = pods;
   const submitted = new Map<string, AddApplication>();
@@ -52,6 +56,7 @@ function podsOf(
   cluster: OfflineCluster,
   objects: readonly KubernetesObject[],
   runTime: Millis | undefined,
+  warn: Report,
 ): Pods | LogFault {
   const names = new Set<string>();
   const timesByID = new Map<string, Times>();
@@ -68,6 +73,7 @@ function podsOf(
     if (times === undefined) return { message: `${name} has no run time; add --run-time` };
     const planned = cluster.plan([withoutNode(object)]);
     if (!planned.ok) return planned;
+    for (const warning of planned.warnings) warn(warning);
     for (const id of planned.applicationIDs) timesByID.set(id, together(times, timesByID.get(id)));
     for (const change of planned.changes) {
       const fault = change.kind === "pod" ? change.pod.unsupported : null;
@@ -76,6 +82,12 @@ function podsOf(
     }
   }
   return { changes, timesByID };
+}
+
+/** An export may list both a workload and the Jobs or pods that it has created. */
+function withoutDependents(objects: readonly KubernetesObject[]): readonly KubernetesObject[] {
+  const uids = new Set(objects.flatMap(({ metadata }) => metadata?.uid || []));
+  return objects.filter(({ metadata = {} }) => !uids.has(findController(metadata)?.uid ?? ""));
 }
 
 /** An exported pod may already be bound. */

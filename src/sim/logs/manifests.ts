@@ -32,7 +32,8 @@ export function readManifests(text: string, options: ManifestOptions = {}): Work
   if (!read.ok) return read;
   const nodes = withPods(options.nodes ?? nodesIn(read.objects));
   if (nodes.length === 0) return refuse(missingNodes("4xvcore=64,memory=256Gi"));
-  const all = jobsIn(read.objects, options.runTime);
+  const warnings: string[] = [];
+  const all = jobsIn(read.objects, options.runTime, (warning) => warnings.push(warning));
   if ("message" in all) return refuse(all.message);
   const resource = mainResource(typesOn(nodes));
   const [capacity, tally] = [clusterCapacityOf(nodes), new RowTally()];
@@ -46,8 +47,17 @@ export function readManifests(text: string, options: ManifestOptions = {}): Work
   const count = plural(jobs.length, "application");
   const name = `${count} of manifests on ${plural(nodes.length, "node")}`;
   return catchInputError(() =>
-    withAccount({ name, config: defaultConfig(), nodes, jobs, resource }, tally),
+    withAccount({ name, config: defaultConfig(), nodes, jobs, resource }, tally, abridge(warnings)),
   );
+}
+
+const maxWarnings = 10;
+
+function abridge(warnings: readonly string[]): readonly string[] {
+  const rest = warnings.length - maxWarnings;
+  return rest > 0
+    ? [...warnings.slice(0, maxWarnings), `and ${plural(rest, "more warning")}`]
+    : warnings;
 }
 
 /** Only a gang has to fit as a whole. */

@@ -14,7 +14,7 @@ function podsOf(text: string) {
   if (object === undefined) throw new Error("no object");
   const pods = expandWorkload(object, defaults);
   if (!pods.ok) throw new Error(pods.message);
-  return pods.objects;
+  return pods.pods;
 }
 
 const template = "template: { spec: { containers: [{ name: c }] } }";
@@ -71,4 +71,19 @@ test("a workload with too many pods is rejected", () => {
   const inner = `{ replicas: 1e9, ${template} }`;
   const text = `kind: X\nmetadata: { name: x }\nspec: { a: { replicas: 1e9, b: ${inner} } }`;
   expect(() => podsOf(text)).toThrow("X x makes more than 10000 pods");
+});
+
+test("YAML merge keys are resolved, however many there are", () => {
+  const copies = Array.from({ length: 40 }, (_, i) => `W${i}: { <<: *first, replicas: 2 }`);
+  const text = `kind: TFJob\nspec: { tfReplicaSpecs: { PS: &first { ${template} }, ${copies} } }`;
+  expect(podsOf(text)).toHaveLength(81);
+});
+
+test("aliases cannot expand without bound", () => {
+  const levels = Array.from({ length: 40 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]`);
+  const text = [`a0: &a0 ${"x".repeat(100)}`, ...levels].join("\n");
+  expect(readObjects(text)).toEqual({
+    ok: false,
+    message: "its aliases expand to too many values",
+  });
 });

@@ -60,3 +60,22 @@ test("a known kind in the wrong case is rejected instead of skipped", () => {
     'not "Storageclass"',
   );
 });
+
+test("an export without its PodGroups says how to add them", () => {
+  expect(explain(pod("x", inPodGroup("g"))).stderr).toContain(
+    "kubectl get pods,podgroups.scheduling.k8s.io --all-namespaces",
+  );
+});
+
+test("a JobSet is expected to wait if one of its Jobs waits", () => {
+  const replicatedJobs = [{ name: "a", replicas: 2, template: { spec: { template: pod("p") } } }];
+  const expectations = {
+    queues: folder.file("queues.yaml", queueFile),
+    nodes: folder.file("node.json", JSON.stringify(nodes("a1")[0])),
+    tests: ["waits", "starts"].map((name) => ({ name, expect: name, submit: "set.json" })),
+  };
+  folder.file("set.json", JSON.stringify({ kind: "JobSet", spec: { replicatedJobs } }));
+  expect(ganger("test", folder.file("tests.yaml", JSON.stringify(expectations))).stdout).toMatch(
+    /ok +waits\nFAILED +starts/,
+  );
+});

@@ -167,3 +167,29 @@ test("a manifest is recognised by its kind key on any line", () => {
   const others = ["queues:\n  kind: x", "name: kind", "", '{"queues": {}}'];
   expect(others.map(isManifest)).toEqual([false, false, false, false]);
 });
+
+test("an indexed Job is one group, and its exported pods are not counted again", () => {
+  const read = readManifests(
+    `
+kind: Node
+metadata: { name: n }
+status: { allocatable: { cpu: 8 } }
+---
+kind: Job
+metadata: { name: j, uid: u }
+spec:
+  parallelism: 3
+  completionMode: Indexed
+  suspend: true
+  template: { spec: { containers: [] } }
+---
+kind: Pod
+metadata: { name: j-x, ownerReferences: [{ kind: Job, name: j, uid: u, controller: true }] }
+`,
+    { runTime: 1000 },
+  );
+  expect(read).toMatchObject({
+    workload: { jobs: [{ groups: [{ members: 3 }] }] },
+    warnings: [expect.stringContaining("suspended")],
+  });
+});

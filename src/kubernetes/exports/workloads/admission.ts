@@ -1,0 +1,129 @@
+import * as z from "zod";
+import type { ContainerObject, Quantities } from "../../mapping/pod-object.js";
+import { amounts, flag, labels, text } from "../object-schema.js";
+import type { KubernetesObject } from "../read-objects.js";
+import { patch } from "./patch.js";
+import { mapping, parseField } from "./spec-schema.js";
+import { findKnown, type NewPod, type Workload } from "./workload.js";
+
+const priorityClass = z.object({
+  metadata: z.object({ name: text }),
+  value: z.number().default(0),
+  globalDefault: flag.optional(),
+  preemptionPolicy: text.optional(),
+});
+
+const limitRange = z.object({
+  limits: z
+    .array(
+      z.object({ type: text, max: amounts, default: amounts, defaultRequest: amounts }).partial(),
+    )
+    .default([]),
+});
+
+const runtimeClass = z.object({
+  overhead: z.object({ podFixed: amounts.optional() }).optional(),
+  scheduling: z
+    .object({ nodeSelector: labels, tolerations: z.array(mapping) })
+    .partial()
+    .optional(),
+});
+
+/** The settings of a cluster that admission depends on. */
+export interface AdmissionSettings {
+  /** The values of priority classes, by name. */
+  readonly priorities: ReadonlyMap<string, number>;
+  /** The ExtendedResourceToleration plugin is enabled. */
+  readonly toleratesDevices?: boolean;
+}
+
+const managedLabel = /^(cloud\.google\.com\/gke-|eks\.amazonaws\.com\/|kubernetes\.azure\.com\/)/;
+
+/** Whether an object is a node of GKE, EKS or AKS, which enable ExtendedResourceToleration. */
+export function isManagedNode({ kind, metadata }: KubernetesObject): boolean {
+  return (
+    kind === "Node" && Object.keys(metadata?.labels ?? {}).some((key) => managedLabel.test(key))
+  );
+}
+
+/** Returns what the API server's defaulting and admission plugins do to the pods of a workload. */
+export function admissionFor(
+  workload: Workload,
+  { priorities, toleratesDevices }: AdmissionSettings,
+): (pod: NewPod) => NewPod {
+  const ofKind = (kind: string) => workload.known.filter((object) => object.kind === kind);
+  const classes = ofKind("PriorityClass").map((each) => parseField(priorityClass, each, each.kind));
+  const defaultClass = classes.find(({ globalDefault }) => globalDefault)?.metadata.name;
+  const limits = ofKind("LimitRange")
+    .filter(({ metadata }) => (metadata?.namespace ?? "default") === workload.namespace)
+    .flatMap(({ spec }) => parseField(limitRange, spec, "LimitRange.spec").limits)
+    .find(({ type }) => type === "Container");
+  const requests = { ...limits?.max, ...limits?.default, ...limits?.defaultRequest };
+  return (given) => {
+    // An exported pod has been admitted, and already has its priority.
+    const isNew = given.spec?.priority === undefined;
+    const priorityClassName = given.spec?.priorityClassName || (isNew ? defaultClass : undefined);
+    const priority = priorities.get(priorityClassName ?? "") ?? given.spec?.priority;
+    if (priorityClassName && priority === undefined) {
+      workload.warn(`PriorityClass "${priorityClassName}" was not found; priority 0 is assumed.`);
+    }
+    const { preemptionPolicy } =
+      classes.find(({ metadata }) => metadata.name === priorityClassName) ?? {};
+    const pod = patch(withRuntimeClass(withDefaultRequests(given, requests), workload), {
+      spec: { priorityClassName, priority, preemptionPolicy },
+    });
+    return toleratesDevices ? withDeviceTolerations(pod) : pod;
+  };
+}
+
+/** Requests default to limits, then to `defaults`. */
+export function withDefaultRequests(pod: NewPod, defaults: Quantities = {}): NewPod {
+  const { containers = [], initContainers = [], resources } = pod.spec ?? {};
+  const complete = ({ resources, ...container }: ContainerObject) => ({
+    ...container,
+    resources: { requests: { ...defaults, ...limitsOf(resources), ...resources?.requests } },
+  });
+  const spec = {
+    ...pod.spec,
+    containers: containers.map(complete),
+    initContainers: initContainers.map(complete),
+  };
+  // A pod-level limit applies only to a resource that no container requests.
+  const requested = requestedBy({ spec });
+  const limits = Object.entries(limitsOf(resources)).filter(([name]) => !requested.has(name));
+  const requests = { ...Object.fromEntries(limits), ...resources?.requests };
+  return { ...pod, spec: { ...spec, ...(resources && { resources: { requests } }) } };
+}
+
+function limitsOf(
+  resources: { readonly limits?: Quantities; readonly requests?: Quantities } = {},
+): Quantities {
+  return resources.limits ?? {};
+}
+
+function requestedBy({ spec }: NewPod): ReadonlySet<string> {
+  const containers = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])];
+  return new Set(containers.flatMap(({ resources }) => Object.keys(resources?.requests ?? {})));
+}
+
+function withRuntimeClass(pod: NewPod, { known }: Workload): NewPod {
+  const { spec = {} } = pod;
+  const found =
+    "runtimeClassName" in spec && findKnown(known, "RuntimeClass", String(spec.runtimeClassName));
+  if (!found) return pod;
+  const { overhead, scheduling } = parseField(runtimeClass, found, found.kind);
+  const added = { overhead: overhead?.podFixed, nodeSelector: scheduling?.nodeSelector };
+  return withTolerations(patch(pod, { spec: added }), scheduling?.tolerations ?? []);
+}
+
+function withDeviceTolerations(pod: NewPod): NewPod {
+  const devices = [...requestedBy(pod)].filter((name) => name.includes("/"));
+  return withTolerations(
+    pod,
+    devices.map((key) => ({ key, operator: "Exists", effect: "NoSchedule" })),
+  );
+}
+
+function withTolerations(pod: NewPod, added: readonly object[]): NewPod {
+  return patch(pod, { spec: { tolerations: [...(pod.spec?.tolerations ?? []), ...added] } });
+}

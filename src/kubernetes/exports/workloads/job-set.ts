@@ -1,0 +1,101 @@
+import * as z from "zod";
+import { jobIndexKey } from "../../mapping/declarations/kueue.js";
+import { text } from "../object-schema.js";
+import { claimTemplates, isMounted, mountingClaims } from "./claims.js";
+import { withExclusiveTopology } from "./exclusive-topology.js";
+import { jobTemplate, podsOfJob } from "./job.js";
+import { patch } from "./patch.js";
+import { inNativeGroup, nativeScheduling } from "./pod-groups.js";
+import { count, parseField } from "./spec-schema.js";
+import {
+  type Controller,
+  labelled,
+  type NewPod,
+  replicate,
+  type Workload,
+  withOwner,
+} from "./workload.js";
+
+const replicatedJobKey = "jobset.sigs.k8s.io/replicatedjob-name";
+const jobKey = "jobset.sigs.k8s.io/job-key";
+const exclusiveKey = "alpha.jobset.sigs.k8s.io/exclusive-topology";
+
+const replicatedJob = z.object({
+  name: text,
+  replicas: count.default(1),
+  dependsOn: z.array(z.object({ name: text, status: z.enum(["Ready", "Complete"]) })).default([]),
+  template: jobTemplate,
+});
+
+const targetedScheduling = nativeScheduling.extend({
+  targetReplicatedJobs: z.array(text),
+  job: nativeScheduling.optional(),
+});
+
+/** The spec of a JobSet. */
+export const jobSetSpec = z.object({
+  replicatedJobs: z.array(replicatedJob),
+  startupPolicy: z.object({ startupPolicyOrder: z.enum(["AnyOrder", "InOrder"]) }).optional(),
+  volumeClaimPolicies: z.array(z.object({ templates: claimTemplates })).default([]),
+  scheduling: nativeScheduling
+    .extend({ replicatedJobs: z.array(targetedScheduling).default([]) })
+    .optional(),
+});
+
+type JobSetSpec = z.infer<typeof jobSetSpec>;
+
+/** A JobSet. Outside a gang, each of its Jobs is an application. */
+export const expandJobSet: Controller = (set) => {
+  const spec = parseField(jobSetSpec, set.spec);
+  const pods = spec.replicatedJobs.flatMap((job) => podsOfReplicatedJob(set, spec, job));
+  if (spec.scheduling === undefined) return pods;
+  const { replicatedJobs: policies, ...whole } = spec.scheduling;
+  if (policies.length === 0) return inNativeGroup(set, whole, pods);
+  return policies.reduce((all, { targetReplicatedJobs: names, job, ...policy }) => {
+    if (job !== undefined) return all;
+    const isTarget = ({ metadata }: NewPod) =>
+      names.includes(metadata?.labels?.[replicatedJobKey] ?? "");
+    const group = { ...set, name: `${set.name}-${names[0]}` };
+    return [
+      ...all.filter((pod) => !isTarget(pod)),
+      ...inNativeGroup(group, policy, all.filter(isTarget)),
+    ];
+  }, pods);
+};
+
+function podsOfReplicatedJob(
+  set: Workload,
+  { replicatedJobs, startupPolicy, volumeClaimPolicies, scheduling }: JobSetSpec,
+  { name, replicas, dependsOn, template: { metadata, spec } }: z.infer<typeof replicatedJob>,
+): readonly NewPod[] {
+  for (const earlier of dependsOn.filter(({ status }) => status === "Complete")) {
+    set.warn(`"${name}" runs after "${earlier.name}", but both are counted at the same time.`);
+  }
+  const isInOrder = startupPolicy?.startupPolicyOrder === "InOrder";
+  const isDeferred = dependsOn.length > 0 || (isInOrder && name !== replicatedJobs[0]?.name);
+  const topologyKey = metadata.annotations[exclusiveKey] ?? set.annotations[exclusiveKey];
+  const { containers = [], initContainers = [] } = spec.template.spec ?? {};
+  const claims = volumeClaimPolicies
+    .flatMap(({ templates }) => templates)
+    .filter((claim) => isMounted(claim.metadata.name, [...containers, ...initContainers]));
+  const common = patch(spec.template, mountingClaims(set, claims, set.name), { isDeferred });
+  const policy = scheduling?.replicatedJobs.find((each) =>
+    each.targetReplicatedJobs.includes(name),
+  )?.job;
+  return replicate(replicas, (index) => {
+    const job = { ...set, name: `${set.name}-${name}-${index}` };
+    set.create(patch({ kind: "Job" }, { metadata: { ...metadata, name: job.name }, spec }));
+    const pod = patch(
+      withOwner(common, "Job", job.name),
+      labelled({
+        "jobset.sigs.k8s.io/jobset-name": set.name,
+        [replicatedJobKey]: name,
+        [jobIndexKey]: `${index}`,
+        [jobKey]: `${set.namespace}.${job.name}`,
+      }),
+    );
+    const template = withExclusiveTopology(pod, jobKey, topologyKey, { namespaceSelector: {} });
+    const pods = podsOfJob(job, { completionMode: "Indexed", ...spec, template });
+    return policy === undefined ? pods : inNativeGroup(job, policy, pods);
+  });
+}

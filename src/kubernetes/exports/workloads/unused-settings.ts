@@ -1,0 +1,34 @@
+import { isPlainObject } from "../../../protocol/plain-object.js";
+import { fieldKeys } from "../../mapping/field-keys.js";
+import { readPod } from "../../mapping/read-pod.js";
+import { kaiQueueKey, kueueQueueKey, volcanoQueueKey } from "./pod-groups.js";
+import type { NewPod, Workload } from "./workload.js";
+
+const queueKeys = [
+  fieldKeys.queue,
+  fieldKeys.olderQueue,
+  kueueQueueKey,
+  kaiQueueKey,
+  volcanoQueueKey,
+];
+const gangKeys = [
+  fieldKeys.taskGroups,
+  "scheduling.volcano.sh/group-min-member",
+  "kai.scheduler/batch-min-member",
+];
+
+/** Warns of scheduling settings on a workload that have no effect on the answer. */
+export function warnOfUnusedSettings(workload: Workload, [first = {}]: readonly NewPod[]): void {
+  const { kind, labels, annotations, spec, warn } = workload;
+  if (kind === "Pod") return;
+  const { queueName, flatQueueName, podGroupFormat, gang, podGroup } = readPod(first);
+  const hasQueue =
+    queueName || flatQueueName || podGroupFormat === "volcano" || podGroupFormat === "kai";
+  const unused = [...(hasQueue ? [] : queueKeys), ...(gang || podGroup ? [] : gangKeys)];
+  for (const key of unused.filter((key) => key in labels || key in annotations)) {
+    warn(`${key} is ignored: it is on the ${kind}, not on its pods.`);
+  }
+  if (kueueQueueKey in labels) warn("The answer assumes that Kueue admits it.");
+  else if (isPlainObject(spec) && spec["suspend"] === true)
+    warn("It is suspended. The answer assumes that it is resumed.");
+}
