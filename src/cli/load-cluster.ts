@@ -1,4 +1,4 @@
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { OfflineCluster } from "../kubernetes/exports/offline-cluster.js";
 import {
   type KubernetesObject,
@@ -50,10 +50,18 @@ export function readCluster({ nodes, pods, queues }: ClusterFiles): ClusterRead 
     return withAdvice(loaded, queues, "get configmap yunikorn-configs --namespace NAME");
   }
   const objects = [...machines.objects, ...others.objects];
-  return { ok: true, config: loaded.config, objects, warnings: warnOfMissingNodes(objects, nodes) };
+  const warnings = warnOfMissingNodes(objects, nodes);
+  if (pods !== null && isEmptyFile(pods))
+    warnings.push(`${pods} is empty, as after a failed export, so the cluster counts as idle`);
+  return { ok: true, config: loaded.config, objects, warnings };
 }
 
 const none: ObjectsRead = { ok: true, objects: [] };
+
+function isEmptyFile(file: string): boolean {
+  const stats = statSync(file, { throwIfNoEntry: false });
+  return stats?.isFile() === true && stats.size === 0;
+}
 
 function warnOfMissingNodes(objects: readonly KubernetesObject[], file: string): string[] {
   const nodes = objects.filter(({ kind }) => kind === "Node");

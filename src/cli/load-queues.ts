@@ -22,7 +22,13 @@ export function loadQueues(file: string): QueuesLoaded {
   const read = readQueueFile(file);
   if (!read.ok) return read;
   const decoded = decodeConfigFile(read.text);
-  if (!decoded.ok) return { ok: false, file, issues: decoded.issues };
+  if (!decoded.ok) {
+    // A ConfigMap with a misspelled kind was decoded as a plain queue file.
+    const map = readObjects(read.text);
+    if (!map.ok && map.message.startsWith("kind "))
+      return { ok: false, message: `${file}: ${map.message}` };
+    return { ok: false, file, issues: decoded.issues };
+  }
   if (decoded.config.partitions.length > 0) return decoded;
   return { ok: false, message: `${file}: there are no queues in it` };
 }

@@ -18,6 +18,14 @@ export const maxNesting = 200;
 /** The error message for deeper nesting. */
 export const tooDeep = `is nested more than ${maxNesting} levels deep`;
 
+/** Likely causes of a syntax error in the lines before it. */
+const hints: readonly (readonly [RegExp, string])[] = [
+  [/^```/m, "remove the Markdown fence"],
+  [/\u00a0/, "replace the no-break spaces"],
+  [/^ *\/\//m, "remove the // comment"],
+  [/\{\{/, "render the template first"],
+];
+
 /** Reads all documents of a text as plain data, without fields that are null. Never throws. */
 export function readDocuments(text: string): DocumentsRead {
   try {
@@ -28,7 +36,13 @@ export function readDocuments(text: string): DocumentsRead {
   } catch (error) {
     if (!(error instanceof YAMLException)) throw error;
     const { reason, mark } = error;
-    return { ok: false, message: mark === undefined ? reason : `line ${mark.line + 1}: ${reason}` };
+    if (mark === undefined) return { ok: false, message: reason };
+    const nearby = text
+      .split("\n", mark.line + 1)
+      .slice(-3)
+      .join("\n");
+    const hint = hints.find(([pattern]) => pattern.test(nearby))?.[1];
+    return { ok: false, message: `line ${mark.line + 1}: ${reason}${hint ? `; ${hint}` : ""}` };
   }
 }
 

@@ -117,15 +117,20 @@ const schemas: ReadonlyMap<string, z.ZodType> = new Map([
 ]);
 const anyKind = fields(common);
 
+const kindsByLowerCase = new Map(
+  ["List", "ConfigMap", ...knownKinds.flatMap(({ kind }) => [kind, `${kind}List`])].map((kind) => [
+    kind.toLowerCase(),
+    kind,
+  ]),
+);
+
 /** The first invalid field of an object. Of unknown kinds only the metadata is checked. */
 export function findObjectError(item: unknown): string | undefined {
   if (!isPlainObject(item) || typeof item["kind"] !== "string") {
     return "expected Kubernetes objects, each with a kind";
   }
   const { kind, metadata } = item;
-  const isMiscased = knownKinds.some(
-    (known) => known.kind !== kind && known.kind.toLowerCase() === kind.toLowerCase(),
-  );
+  const isMiscased = (kindsByLowerCase.get(kind.toLowerCase()) ?? kind) !== kind;
   if (!/^[A-Z][A-Za-z0-9-]*$/.test(kind) || isMiscased) {
     return `kind must be a name such as Pod or Node, not ${JSON.stringify(kind.slice(0, 60))}`;
   }

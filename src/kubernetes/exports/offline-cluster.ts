@@ -169,7 +169,13 @@ export class OfflineCluster {
 
   /** Returns each distinct warning once. */
   private react(changes: readonly Change[]): readonly string[] {
-    const warnings = this.shim.react(changes, this.now).filter((action) => action.kind === "warn");
+    const actions = this.shim.react(changes, this.now);
+    // A member is bound only after the placeholder pod that it replaces is deleted.
+    const deleted = actions.flatMap((action): Change[] =>
+      action.kind === "delete" ? [{ kind: "podGone", uid: action.pod.uid }] : [],
+    );
+    if (deleted.length > 0) this.shim.react(deleted, this.now);
+    const warnings = actions.filter((action) => action.kind === "warn");
     const subjects = new Map(warnings.map(({ message, about }) => [message, about]));
     return [...subjects].map(([message, { kind, name }]) => `${kind} "${name}": ${message}`);
   }

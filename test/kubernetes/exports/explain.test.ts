@@ -4,15 +4,21 @@ import { ganger } from "../../support/cli.js";
 import { Folder } from "../../support/folder.js";
 import type { Json } from "../bed/api.js";
 import {
+  annotated,
   claim,
+  driver,
   inPodGroup,
   inQueue,
+  labelled,
+  merge,
   nodes,
   object,
   pod,
   podGroup,
   pods,
   queueFile,
+  runningOn,
+  yunikorn,
 } from "../support/objects.js";
 
 const folder = new Folder();
@@ -78,4 +84,40 @@ test("a JobSet is expected to wait if one of its Jobs waits", () => {
   expect(ganger("test", folder.file("tests.yaml", JSON.stringify(expectations))).stdout).toMatch(
     /ok +waits\nFAILED +starts/,
   );
+});
+
+test("an exported executor takes the node of its placeholder", () => {
+  const member = merge(
+    labelled({ [`${yunikorn}/app-id`]: "etl" }),
+    annotated({ [`${yunikorn}/task-group-name`]: "workers" }),
+  );
+  const placeholder = merge(annotated({ [`internal.${yunikorn}/placeholder`]: "true" }), {
+    metadata: { ownerReferences: [{ kind: "Pod", name: "etl-driver" }] },
+  });
+  const { stdout } = explain(
+    driver("etl", 1, runningOn("a1")),
+    pod("tg-0", member, placeholder, runningOn("b1")),
+    pod("executor", member),
+  );
+  expect(stdout).toMatch(/starts at once .*executor on b1/);
+});
+
+test.each([
+  ["pods", "", "is empty"],
+  ["pods", "kind: LIST\nitems: []", 'not "LIST"'],
+  ["pods", "```yaml\nkind: List\n```", "remove the Markdown fence"],
+  ["pods", "apiVersion:\u00a0v1\nkind: List", "replace the no-break spaces"],
+  ["queues", "kind: Configmap\ndata: {}", 'not "Configmap"'],
+])("--%s with %j reports: %s", (option, text, message) => {
+  const files = {
+    nodes: JSON.stringify(nodes("a1")[0]),
+    pods: "",
+    queues: queueFile,
+    [option]: text,
+  };
+  const options = Object.entries(files).flatMap(([name, content]) => [
+    `--${name}`,
+    folder.file(name, content),
+  ]);
+  expect(ganger("explain", ...options).stderr).toContain(message);
 });
