@@ -18,6 +18,7 @@ import type { PodFacts } from "./read-pod.js";
 import type { PodGroupFacts } from "./read-pod-group.js";
 import type { PriorityClassFacts } from "./read-priority-class.js";
 import type { JobFacts } from "./resources.js";
+import { treeKeyOf } from "./subgroups/find-unit.js";
 import { removePod, updatePod } from "./update-pod.js";
 import { type Keyed, type StorageChange, setOrDelete } from "./volumes/storage.js";
 
@@ -133,9 +134,11 @@ function updateNode(book: ClusterBook, node: Node, facts: NodeFacts | null): voi
 function updatePodGroup(book: ClusterBook, key: string, facts: PodGroupFacts | null): void {
   const old = book.podGroups.get(key);
   setOrDelete(book.podGroups, key, facts);
-  if (isSameJson({ ...old, isScheduled: false }, { ...facts, isScheduled: false })) return;
+  const noStatus = { isScheduled: undefined, pendingOwner: undefined };
+  if (isSameJson({ ...old, ...noStatus }, { ...facts, ...noStatus })) return;
   for (const group of [old, facts]) {
-    if (group?.parent || group?.format === "composite") book.dirty.composites.add(group.namespace);
+    if (group?.parent || group?.subgroups || group?.format === "composite")
+      book.dirty.trees.add(treeKeyOf(group.namespace, group.name, group.format));
   }
   reviewApplications(book, book.podsByGroup.get(key));
 }

@@ -8,7 +8,6 @@ import type { PendingBinding } from "./bindings.js";
 import { groupKey } from "./declarations/pod-group-spec.js";
 import type { DeniedNodes } from "./denials.js";
 import { DisruptionBudgets } from "./disruption-budgets.js";
-import type { CompositeUnit } from "./gangs/composites.js";
 import type { GangStart } from "./gangs/start-deadline.js";
 import { MultiMap } from "./multi-map.js";
 import type { NamespaceFacts } from "./read-namespace.js";
@@ -16,6 +15,7 @@ import type { NodeFacts } from "./read-node.js";
 import type { PodFacts } from "./read-pod.js";
 import type { PodGroupFacts } from "./read-pod-group.js";
 import type { JobFacts } from "./resources.js";
+import type { Units } from "./subgroups/units.js";
 import type { Submission } from "./submission.js";
 import { Storage } from "./volumes/storage.js";
 
@@ -112,9 +112,9 @@ export class ClusterBook {
   readonly namespaces = new Map<string, NamespaceFacts>();
   /** By `groupKey`. */
   readonly podGroups = new Map<string, PodGroupFacts>();
-  /** For each PodGroup below a CompositePodGroup, by `groupKey`. */
-  readonly compositeUnits = new Map<string, CompositeUnit>();
-  /** Jobs with scheduling settings, by `namespace/name`. */
+  /** Of groups with a parent or with subgroups, by `treeKeyOf`. */
+  readonly units = new Map<string, Units>();
+  /** By `namespace/name`. */
   readonly jobs = new Map<string, JobFacts>();
   /** The levels of each KAI Topology. */
   readonly hierarchies = new Map<string, readonly string[]>();
@@ -144,6 +144,11 @@ export class ClusterBook {
     Application,
     { readonly reason: string; readonly until: Millis }
   >();
+  /** Declarations of started gangs that the core has rejected, as JSON. */
+  readonly rejectedGangs = new WeakMap<
+    Application,
+    { readonly declaration: string; readonly reason: string }
+  >();
   /** When applications must be reconciled even if nothing changes. */
   readonly timers = new MultiMap<Application, Millis>();
 
@@ -152,8 +157,8 @@ export class ClusterBook {
     pods: new Set<Pod>(),
     nodes: new Set<Node>(),
     applications: new Set<Application>(),
-    /** Namespaces in which composite groups have changed. */
-    composites: new Set<string>(),
+    /** By `treeKeyOf`. */
+    trees: new Set<string>(),
   };
   /** @deprecated Use `dirty`. */
   readonly restless = this.dirty;

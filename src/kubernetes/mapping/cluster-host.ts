@@ -10,6 +10,7 @@ import { type ClusterBook, findMember, firstOf } from "./cluster-book.js";
 import { denialHost } from "./denials.js";
 import type { TaskGroup } from "./gang.js";
 import { nominationHost } from "./nominations.js";
+import { sharedDomainHost } from "./subgroups/shared-domain.js";
 import { volumeHost } from "./volumes/volume-host.js";
 
 /** The callbacks through which the core filters and scores nodes, and ranks victims. */
@@ -20,6 +21,7 @@ export function clusterHost(book: ClusterBook): ConditionsHost & HostCallbacks {
       volumeHost(book),
       nominationHost(book),
       denialHost(book),
+      sharedDomainHost(book),
     ),
     budgetViolations: (victims) =>
       book.budgets.countViolations(

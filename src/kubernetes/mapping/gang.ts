@@ -21,11 +21,17 @@ export interface DisruptionPolicy {
   readonly gracePeriodMs?: Millis;
 }
 
-/** A subset of a task group with a minimum of its own: a Volcano task or a KAI subgroup. */
-export interface Role {
-  readonly name: string;
+/** A subset of a task group with a minimum of its own: a Volcano task or a subgroup. */
+export interface Role extends NestedGroup {
   readonly minMember: number;
-  readonly topology?: TopologyRequest;
+}
+
+/** A group of pods with its topology request. */
+export interface NestedGroup {
+  readonly name: string;
+  readonly topology?: TopologyRequest | undefined;
+  /** A wider group whose topology request also covers these pods. */
+  readonly parent?: NestedGroup | undefined;
 }
 
 /** Pods that start together or not at all. Every supported declaration is read into this model. */
@@ -36,6 +42,8 @@ export interface Gang extends DisruptionPolicy {
   readonly style: "Hard" | "Soft";
   /** How long an incomplete gang may hold resources; 0: the default. */
   readonly timeoutMs: Millis;
+  /** It is a gang of one only because its pods share a topology request. */
+  readonly hasNoMinimum?: boolean;
 }
 
 /** A named part of a gang, with its own minimum. */
@@ -52,6 +60,12 @@ export interface TaskGroup extends Role {
 
 /** The largest supported gang. */
 export const maxMembers = 100_000;
+
+/** The most subgroups in one gang. */
+export const maxTaskGroups = 2000;
+
+/** The most levels of subgroups or composite groups. */
+export const maxGroupDepth = 10;
 
 /** What all members of these task groups need together. */
 export function totalOf(taskGroups: readonly TaskGroup[]): Resources {

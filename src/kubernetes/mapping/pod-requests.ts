@@ -1,7 +1,7 @@
 import type { Member, Request } from "../../core/contract/input.js";
 import type { PlaceholderSlot } from "./action.js";
 import { type ClusterBook, groupKeyOf, keyOf, type Pod } from "./cluster-book.js";
-import { coreGroupOf } from "./gangs/find-gang.js";
+import { coreGroupOf } from "./gangs/core-group.js";
 import { isAwaitingVictims } from "./nominations.js";
 import { hasSucceeded, type PodFacts } from "./read-pod.js";
 

@@ -5,9 +5,10 @@ import { readKaiSpec, readKaiTopology } from "./declarations/kai.js";
 import { readNativeSpec } from "./declarations/native.js";
 import type { GroupFormat, PodGroupSpec, SpecReader } from "./declarations/pod-group-spec.js";
 import { readSchedulerPluginsSpec } from "./declarations/scheduler-plugins.js";
+import type { Subgroups } from "./declarations/subgroups.js";
 import { readVolcanoSpec } from "./declarations/volcano.js";
 import { type Gang, unsizedGroup } from "./gang.js";
-import type { ObjectMeta } from "./object-meta.js";
+import { findController, type ObjectMeta, type OwnerReference } from "./object-meta.js";
 import { InvalidObject } from "./parse-object.js";
 import { type Report, readAmounts } from "./read-amounts.js";
 import { readDisruption, readPolicy, readRunTimeLimit } from "./read-policy.js";
@@ -20,6 +21,7 @@ export interface PodGroupObject {
   readonly metadata?: ObjectMeta;
   readonly spec?: object;
   readonly status?: {
+    readonly phase?: string;
     readonly conditions?: readonly { readonly type?: string; readonly status?: string }[];
   };
 }
@@ -34,6 +36,7 @@ export interface PodGroupFacts {
   readonly format?: GroupFormat | undefined;
   /** Null: its pods need not start together. A composite group counts child groups as members. */
   readonly gang: Gang | null;
+  readonly subgroups?: Subgroups | undefined;
   readonly queue?: string | undefined;
   readonly priorityClassName?: string | undefined;
   readonly mayPreempt?: boolean | undefined;
@@ -43,6 +46,8 @@ export interface PodGroupFacts {
   readonly parent?: string | undefined;
   /** Whether its status already records that it was scheduled. */
   readonly isScheduled?: boolean | undefined;
+  /** The controller of a Volcano PodGroup that has not left the phase Pending. */
+  readonly pendingOwner?: OwnerReference | undefined;
   /** As for a pod: none of its pods is bound while this is set. */
   readonly unsupported: string | null;
   readonly warnings: readonly string[];
@@ -70,7 +75,7 @@ export function readPodGroup(object: PodGroupObject): PodGroupFacts {
     if (!(error instanceof InvalidObject)) throw error;
     faults.push(`The PodGroup has an invalid spec.${error.message}.`);
   }
-  warnOfIgnoredKeys(metadata, warn);
+  warnOfIgnoredKeys(metadata, warn, spec.subgroups !== undefined);
   const type = scheduledConditionOf(apiVersion, kind === "CompositePodGroup");
   return {
     namespace,
@@ -79,6 +84,7 @@ export function readPodGroup(object: PodGroupObject): PodGroupFacts {
     apiVersion,
     format: kind === "CompositePodGroup" ? "composite" : format,
     gang: faults.length === 0 ? gangOf(metadata, spec, warn) : null,
+    subgroups: faults.length === 0 ? spec.subgroups : undefined,
     queue: spec.queue || undefined,
     priorityClassName: spec.priorityClassName,
     mayPreempt: spec.mayPreempt,
@@ -86,6 +92,10 @@ export function readPodGroup(object: PodGroupObject): PodGroupFacts {
     runTimeLimitMs: readRunTimeLimit(annotations, undefined, warn),
     parent: spec.parent || undefined,
     isScheduled: status?.conditions?.some((each) => each.type === type && each.status === "True"),
+    pendingOwner:
+      format === "volcano" && (status?.phase || "Pending") === "Pending"
+        ? findController(metadata)
+        : undefined,
     unsupported: faults.length === 0 ? null : faults.join(" "),
     warnings,
   };
@@ -104,7 +114,7 @@ function gangOf(
 ): Gang | null {
   const { minMember, roles = [], disruption, topology = readKaiTopology(annotations) } = spec;
   // A topology request binds the pods together even without a minimum.
-  if (minMember === 0 && topology === undefined) return null;
+  if (minMember === 0 && topology === undefined && !spec.subgroups) return null;
   const { style, timeoutMs } = readPolicy(annotations, "Hard", warn);
   return {
     taskGroups: [
@@ -115,5 +125,6 @@ function gangOf(
     ...readDisruption(annotations, warn),
     ...(disruption && { disruption }),
     ...(topology && { topology }),
+    ...(minMember === 0 && !spec.subgroups && { hasNoMinimum: true }),
   };
 }

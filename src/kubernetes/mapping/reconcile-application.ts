@@ -37,7 +37,7 @@ export function reconcileApplication(book: ClusterBook, app: Application): reado
     JSON.stringify(current.request) === JSON.stringify(next.request)
   )
     return [];
-  if (!app.hasStarted) warnPod(book, firstOf(app), warnings);
+  if (!app.hasStarted) warnPod(book, firstOf(app), [...new Set(warnings)]);
   app.isResubmitted = current !== null;
   return [...withdraw(book, app), ...submit(book, app, next)];
 }

@@ -5,6 +5,7 @@ import { findNodeRefusal } from "./node-refusal.js";
 import { allocation, ask, foreign, release, releaseForeign } from "./pod-requests.js";
 import { isSchedulable } from "./pod-state.js";
 import type { PodFacts } from "./read-pod.js";
+import { markTreeDirty } from "./subgroups/find-unit.js";
 
 /** The requests that bring the core's view of a pod up to date. */
 export function reconcilePod(book: ClusterBook, pod: Pod): readonly Request[] {
@@ -42,6 +43,8 @@ export function notePlacement(book: ClusterBook, pod: Pod, nodeName: string): vo
     book.dirty.nodes.add(nodeOf(book, nodeName));
   }
   pod.held = { as: "allocation", nodeName };
+  // Optional groups may start now.
+  markTreeDirty(book, pod.facts);
   if (pod.facts.nodeName === null) book.bindings.set(pod, { nodeName, placedAt: book.now });
 }
 

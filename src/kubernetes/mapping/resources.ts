@@ -40,19 +40,21 @@ export interface Resource {
 
 /** The settings of a Job that its pods do not carry. */
 export interface JobFacts {
+  readonly createdAt?: Millis | undefined;
   readonly runTimeLimitMs: Millis | undefined;
   readonly topology: TopologyRequest | undefined;
 }
 
-/** Reads a Job; null if it has no such settings. */
-export function readJob({ metadata, spec }: ApiObject): JobFacts | null {
+/** Reads a Job. */
+export function readJob({ metadata, spec }: ApiObject): JobFacts {
   const runTimeLimitMs = readRunTimeLimit(
     metadata?.annotations,
     spec?.activeDeadlineSeconds,
     () => {},
   );
   const topology = readKaiTopology(metadata?.annotations);
-  return runTimeLimitMs || topology ? { runTimeLimitMs, topology } : null;
+  const createdAt = Date.parse(metadata?.creationTimestamp ?? "") || undefined;
+  return { createdAt, runTimeLimitMs, topology };
 }
 
 const byName = ({ metadata }: ApiObject) => metadata?.name ?? "";

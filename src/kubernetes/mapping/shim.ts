@@ -8,6 +8,7 @@ import type { Action } from "./action.js";
 import type { Change } from "./apply-change.js";
 import { ClusterBook, type MappingSettings } from "./cluster-book.js";
 import { clusterHost } from "./cluster-host.js";
+import { maxTaskGroups } from "./gang.js";
 import { toActions } from "./to-actions.js";
 import { nextReconcileAt, reconcileInSteps } from "./to-requests.js";
 
@@ -32,6 +33,7 @@ export class Shim {
     this.current = createState({
       config,
       profile: "batch",
+      caps: { taskGroups: maxTaskGroups },
       choices: { startGate: settings.startGate },
     });
     [this.book.partition] = this.current.partitions;

@@ -16,6 +16,7 @@ import { isSchedulable } from "./pod-state.js";
 import { quote } from "./quote.js";
 import type { Report } from "./read-amounts.js";
 import type { PodFacts } from "./read-pod.js";
+import { findUnit } from "./subgroups/find-unit.js";
 
 /** One submission of an application to the core. */
 export interface Submission {
@@ -45,8 +46,8 @@ export function planSubmission(
   warn: Report = () => {},
 ): PlannedSubmission | Wait {
   const first = app.detachedFrom ?? firstOf(app);
-  const key = groupKeyOf(first);
-  for (const warning of (book.compositeUnits.get(key) ?? book.podGroups.get(key))?.warnings ?? []) {
+  const group = findUnit(book, first) ?? book.podGroups.get(groupKeyOf(first));
+  for (const warning of group?.warnings ?? []) {
     warn(`PodGroup ${quote(first.podGroup)}: ${warning}`);
   }
   const gang = findGang(book, app);
@@ -56,7 +57,8 @@ export function planSubmission(
   const isWait = outcome !== null && "until" in outcome;
   // Bound pods are charged to their queue in any case.
   if (isWait && !app.hasStarted) return outcome;
-  const plan = isWait ? null : outcome;
+  const rejection = isWait ? null : findRejection(book, app, outcome);
+  const plan = isWait || rejection !== null ? null : outcome;
   const slots = plan?.slots ?? (app.hasStarted ? existingSlots(app) : []);
   const keptQueue = app.hasStarted ? app.submission?.queueName : undefined;
   const queueName = keptQueue ?? first.queueName ?? resolveFlatQueue(book, first);
@@ -90,11 +92,16 @@ export function planSubmission(
     request,
     plan,
     queueName,
-    blocker: typeof gang === "string" ? gang : null,
+    blocker: typeof gang === "string" ? gang : rejection,
     placeholders,
     hasBound: false,
     isDraining: false,
   };
+}
+
+function findRejection(book: ClusterBook, app: Application, plan: GangPlan | null): string | null {
+  const known = app.hasStarted ? book.rejectedGangs.get(app) : undefined;
+  return known && known.declaration === JSON.stringify(plan?.declaration) ? known.reason : null;
 }
 
 function hasTopologyRequest({ jobs }: ClusterBook, pod: PodFacts): boolean {

@@ -8,7 +8,6 @@ import {
   type ClusterBook,
   findPod,
   firstOf,
-  groupKeyOf,
   markDirty,
   nothing,
   type Pod,
@@ -90,6 +89,12 @@ function onAccepted(book: ClusterBook, app: Application): void {
 }
 
 function onRejected(book: ClusterBook, app: Application, reason: string): void {
+  const plan = app.submission?.plan;
+  if (plan && app.hasStarted) {
+    // Without the declaration, its bound pods can still be charged to their queue.
+    book.rejectedGangs.set(app, { declaration: JSON.stringify(plan.declaration), reason });
+    book.dirty.applications.add(app);
+  }
   forgetSubmission(book, app);
   app.isResubmitted = false;
   app.state = "refused";
@@ -100,9 +105,7 @@ function onAllocated(book: ClusterBook, app: Application, allocation: NewAllocat
   const { allocationKey, nodeID } = allocation;
   const pod = findPod(book, allocation);
   if (app.submission !== null && pod?.facts.isPlaceholder === false) app.submission.request = null;
-  // Further children of a composite group may start now.
-  if (pod && book.compositeUnits.has(groupKeyOf(pod.facts)))
-    book.dirty.composites.add(pod.facts.namespace);
+
   if (pod !== undefined) return notePlacement(book, pod, nodeID);
   const slot = app.submission?.placeholders?.get(allocationKey);
   if (slot === undefined) return;

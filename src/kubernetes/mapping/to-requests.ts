@@ -2,12 +2,13 @@ import type { Millis } from "../../core/base/time.js";
 import type { Request } from "../../core/contract/input.js";
 import { applyChange, type Change } from "./apply-change.js";
 import { type Application, type ClusterBook, markStale, type Pod } from "./cluster-book.js";
-import { regroupComposites } from "./gangs/composites.js";
 import { detachFormerMembers } from "./gangs/detach.js";
 import { isSchedulable } from "./pod-state.js";
 import { reconcileApplication } from "./reconcile-application.js";
 import { reconcileNode } from "./reconcile-node.js";
 import { reconcilePod } from "./reconcile-pod.js";
+import { markTreeDirty } from "./subgroups/find-unit.js";
+import { regroup } from "./subgroups/regroup.js";
 
 /**
  * Applies cluster changes, and returns the requests that bring the core up to date. Alternate
@@ -57,8 +58,9 @@ export function* reconcileInSteps(
   }
   if (!knowsQueues(book)) return book.answers.splice(0);
   fireTimers(book);
-  for (const namespace of dirty.composites) regroupComposites(book, namespace);
-  dirty.composites.clear();
+  for (const { facts } of dirty.pods) markTreeDirty(book, facts);
+  for (const key of dirty.trees) regroup(book, key);
+  dirty.trees.clear();
   for (const app of dirty.applications) if (app.isGang) detachFormerMembers(book, app);
   const answers = book.answers.splice(0);
   // Unbound members of started gangs get a round of their own. After a restart in the middle of

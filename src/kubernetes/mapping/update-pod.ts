@@ -12,16 +12,17 @@ import {
   type Pod,
   warnPod,
 } from "./cluster-book.js";
-import { groupApplicationID } from "./declarations/pod-group-spec.js";
+import { findSubgroup } from "./declarations/subgroups.js";
 import { noteBound } from "./gangs/start-deadline.js";
 import { release } from "./pod-requests.js";
 import { hasSucceeded, type PodFacts } from "./read-pod.js";
+import { findUnit, groupIDOf } from "./subgroups/find-unit.js";
 
 /** Stores a new or changed pod in the book and its indexes. */
 export function updatePod(book: ClusterBook, given: PodFacts): void {
   const isOurs = given.schedulerName === book.settings.schedulerName;
-  const applicationID = isOurs ? applicationIDIn(book, given) : given.applicationID;
-  const facts = applicationID === given.applicationID ? given : { ...given, applicationID };
+  const facts = isOurs ? withGroupOf(book, given) : given;
+  const { applicationID } = facts;
   const former = book.pods.get(facts.uid)?.facts;
   // A relabelled pod leaves one application and joins another.
   if (former?.applicationID !== applicationID || former.isPlaceholder !== facts.isPlaceholder) {
@@ -74,18 +75,22 @@ export function removePod(book: ClusterBook, uid: string): void {
   updateMembership(book, pod);
 }
 
-/** The application of a pod, after namespace scoping and composite groups. */
+/** The application of a pod, after namespace scoping, composite groups and subgroups. */
 export function applicationIDIn(book: ClusterBook, facts: PodFacts): string {
-  const { applicationID, namespace, podGroup, podGroupFormat } = facts;
-  if (podGroup !== null) {
-    return (
-      book.compositeUnits.get(groupKeyOf(facts))?.applicationID ??
-      groupApplicationID(namespace, podGroup, podGroupFormat)
-    );
-  }
-  return book.settings.sharedApplicationIDs
-    ? applicationID
-    : scopeToNamespace(applicationID, namespace);
+  return withGroupOf(book, facts).applicationID;
+}
+
+/** A pod with its subgroup and that application filled in; the same object if it has both. */
+export function withGroupOf(book: ClusterBook, given: PodFacts): PodFacts {
+  const subgroups = book.podGroups.get(groupKeyOf(given))?.subgroups;
+  const subgroup = subgroups && findSubgroup(subgroups, given);
+  const facts = subgroup === given.subgroup ? given : { ...given, subgroup };
+  let { applicationID } = facts;
+  if (facts.podGroup !== null)
+    applicationID = findUnit(book, facts)?.applicationID ?? groupIDOf(facts);
+  else if (!book.settings.sharedApplicationIDs)
+    applicationID = scopeToNamespace(applicationID, facts.namespace);
+  return applicationID === facts.applicationID ? facts : { ...facts, applicationID };
 }
 
 function updateMembership(book: ClusterBook, pod: Pod): void {
@@ -117,7 +122,6 @@ function index(book: ClusterBook, pod: Pod, operation: "add" | "delete"): void {
   const { namespace, nodeName, requiredNode, claims = [] } = facts;
   if (application !== null && facts.podGroup !== null) {
     book.podsByGroup[operation](groupKeyOf(facts), pod);
-    if (book.compositeUnits.has(groupKeyOf(facts))) book.dirty.composites.add(namespace);
   }
   if (facts.hasEnded) return book.succeeded[operation](facts.applicationID, pod);
   for (const { name } of claims) book.podsByClaim[operation](`${namespace}/${name}`, pod);

@@ -304,12 +304,15 @@ test("Volcano's tiers are the configured topology levels", () => {
 
 test.each<[RegExp, Json[]]>([
   [
-    /spec.minSubGroup is not supported/,
+    /spec.minSubGroup is ignored/,
     [kaiGroup({ minMember: 1, minSubGroup: 1 }), pod("train", inKai)],
   ],
   [
-    /spec.subGroupPolicy is not supported/,
-    [volcanoGroup({ subGroupPolicy: [{ name: "a" }] }), pod("train", inVolcano)],
+    /spec.subGroupPolicy\[0\].deviceTopology is not supported/,
+    [
+      volcanoGroup({ subGroupPolicy: [{ name: "a", deviceTopology: {} }] }),
+      pod("train", inVolcano),
+    ],
   ],
   [
     /spec.minResources/,

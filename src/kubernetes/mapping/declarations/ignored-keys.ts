@@ -15,14 +15,25 @@ const ignoredKeys = [
   "volcano.sh/task-topology-anti-affinity",
   "sla-waiting-time",
   "kai.scheduler/preemptibility",
-  "kai.scheduler/segment-topology-preferred-placement",
-  "kai.scheduler/segment-topology-required-placement",
+
   "kueue.x-k8s.io/podset-slice-required-topology-constraints",
 ];
 
+/** KAI's pod grouper turns these into subgroups. */
+const segmentKeys = [
+  "kai.scheduler/segment-topology-preferred-placement",
+  "kai.scheduler/segment-topology-required-placement",
+];
+
+const allKeys = [...ignoredKeys, ...segmentKeys];
+
 /** Warns of the labels and annotations of other schedulers that ganger does not honour. */
-export function warnOfIgnoredKeys({ labels, annotations }: ObjectMeta, warn: Report): void {
-  for (const key of ignoredKeys) {
+export function warnOfIgnoredKeys(
+  { labels, annotations }: ObjectMeta,
+  warn: Report,
+  hasSubgroups: boolean,
+): void {
+  for (const key of hasSubgroups ? ignoredKeys : allKeys) {
     if (findText(labels, key) ?? findText(annotations, key))
       warn(`${key} is not supported and is ignored.`);
   }

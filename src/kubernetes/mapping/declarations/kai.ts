@@ -1,9 +1,10 @@
 import * as z from "zod";
-import type { Role, TopologyRequest } from "../gang.js";
+import { maxGroupDepth, maxTaskGroups, type TopologyRequest } from "../gang.js";
 import { findText, type Texts } from "../object-meta.js";
 import { parseObject } from "../parse-object.js";
 import { quote } from "../quote.js";
 import { memberCount, parseSpec, type SpecReader } from "./pod-group-spec.js";
+import type { ListedSubgroup } from "./subgroups.js";
 
 const topologyConstraint = z
   .object({
@@ -16,6 +17,7 @@ const topologyConstraint = z
 const subGroup = z.object({
   name: z.string(),
   minMember: memberCount.default(0),
+  minSubGroup: memberCount.optional(),
   parent: z.string().optional(),
   topologyConstraint: topologyConstraint.optional(),
 });
@@ -23,38 +25,52 @@ const subGroup = z.object({
 const schema = z
   .object({
     minMember: memberCount,
+    minSubGroup: memberCount,
     queue: z.string(),
     priorityClassName: z.string(),
-    subGroups: z.array(subGroup),
+    subGroups: z.array(subGroup).max(maxTaskGroups),
     topologyConstraint,
   })
   .partial();
 
 /** Reads a PodGroup of scheduling.run.ai. Pods belong to the leaves of its tree of subgroups. */
 export const readKaiSpec: SpecReader = (given, refuse, warn) => {
-  const { subGroups = [], queue, priorityClassName, ...spec } = parseSpec(schema, given, warn);
-  const parents = new Set(subGroups.map(({ parent }) => parent));
-  const roles: Role[] = [];
-  for (const { name, minMember, topologyConstraint } of subGroups) {
-    const topology = topologyOf(topologyConstraint);
-    if (!parents.has(name)) roles.push({ name, minMember, ...(topology && { topology }) });
-    else if (topology !== undefined) {
-      const report = topology.required === undefined ? warn : refuse;
-      report(`A topologyConstraint on the parent subgroup ${quote(name)} is not supported.`);
-    }
-  }
-  const minMember = Math.max(
-    spec.minMember ?? 0,
-    roles.reduce((sum, role) => sum + role.minMember, 0),
-  );
+  const spec = parseSpec(schema, given, warn);
+  const { subGroups = [], minMember = 0, minSubGroup: minSubgroups } = spec;
+  const listed = subGroups.map((each) => ({
+    name: each.name,
+    parent: each.parent || undefined,
+    minMember: each.minMember,
+    minSubgroups: each.minSubGroup,
+    topology: topologyOf(each.topologyConstraint),
+  }));
+  const fault = findTreeFault(listed);
+  if (fault !== undefined) refuse(`The PodGroup has invalid spec.subGroups: ${fault}.`);
+  if (minSubgroups && listed.length === 0)
+    warn("spec.minSubGroup is ignored: there are no subGroups.");
   return {
     minMember,
-    roles,
+    subgroups: listed.length === 0 ? undefined : { listed, minSubgroups, policies: [], minMember },
     topology: topologyOf(spec.topologyConstraint),
-    queue,
-    priorityClassName,
+    queue: spec.queue,
+    priorityClassName: spec.priorityClassName,
   };
 };
+
+function findTreeFault(listed: readonly ListedSubgroup[]): string | undefined {
+  const byName = new Map(listed.map((each) => [each.name, each]));
+  for (const each of listed) {
+    if (each.name === "" || byName.get(each.name) !== each)
+      return `the name ${quote(each.name)} is empty or not unique`;
+    let depth = 1;
+    for (let { parent } = each; parent !== undefined; parent = byName.get(parent)?.parent) {
+      if (!byName.has(parent)) return `the parent ${quote(parent)} does not exist`;
+      if (++depth > maxGroupDepth)
+        return `${quote(each.name)} is in a cycle or more than ${maxGroupDepth} levels deep`;
+    }
+  }
+  return undefined;
+}
 
 /** Reads KAI's topology annotations. */
 export function readKaiTopology(annotations: Texts | undefined): TopologyRequest | undefined {

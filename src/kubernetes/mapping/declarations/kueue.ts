@@ -19,10 +19,16 @@ export interface PodSet {
 export function findKueueGroup({ labels, annotations }: ObjectMeta, warn: Report): string | null {
   const key = "kueue.x-k8s.io/pod-group-name";
   const name = findText(labels, key) ?? findText(annotations, key);
-  if (name === null || findText(annotations, "kueue.x-k8s.io/pod-group-fast-admission") !== "true")
-    return name;
+  if (name === null) return null;
   // A StatefulSet creates each pod only when the previous one is ready.
-  warn(`Pod group ${quote(name)} asks for fast admission, so its pods start one by one.`);
+  if (findText(annotations, "kueue.x-k8s.io/pod-group-fast-admission") === "true") {
+    warn(`Pod group ${quote(name)} asks for fast admission, so its pods start one by one.`);
+    return null;
+  }
+  if (findText(annotations, "leaderworkerset.sigs.k8s.io/exclusive-topology") === null) return name;
+  warn(
+    `Pod group ${quote(name)} starts pod by pod: its workers are created once its leader is bound.`,
+  );
   return null;
 }
 

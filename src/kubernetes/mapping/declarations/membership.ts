@@ -27,6 +27,8 @@ export interface Membership {
   /** A queue named in the way of Volcano, KAI or Kueue: by its own name, without a path. */
   readonly flatQueueName?: string;
   readonly role?: string;
+  /** Filled in from its PodGroup (see `findSubgroup`). */
+  readonly subgroup?: string | undefined;
   readonly rank?: number;
   /** When a gang member was bound. */
   readonly boundAt?: Millis;
@@ -48,7 +50,8 @@ export function readMembership(pod: PodObject, refuse: Report, warn: Report): Me
   const podSet = readPodSet(metadata, isMember ? refuse : warn);
   const topology = readKaiTopology(annotations);
   const gangDefaults = { ...readDisruption(annotations, warn), ...(topology && { topology }) };
-  warnOfIgnoredKeys(metadata, warn);
+  const kaiSubgroup = findText(labels, "kai.scheduler/subgroup-name");
+  warnOfIgnoredKeys(metadata, warn, kaiSubgroup !== null);
   if (!isMember) {
     if (podSet || topology) warn("The topology request is ignored: the pod is not in a gang.");
     return group;
@@ -56,7 +59,7 @@ export function readMembership(pod: PodObject, refuse: Report, warn: Report): Me
   const role =
     findText(annotations, "volcano.sh/task-spec") ??
     findText(labels, "volcano.sh/task-spec") ??
-    findText(labels, "kai.scheduler/subgroup-name");
+    kaiSubgroup;
   const rank = rankOf(metadata);
   const scheduled = pod.spec?.nodeName
     ? pod.status?.conditions?.find(({ type }) => type === "PodScheduled")

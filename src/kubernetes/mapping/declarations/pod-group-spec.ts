@@ -5,6 +5,7 @@ import { type DisruptionPolicy, maxMembers, type Role, type TopologyRequest } fr
 import { parseObject } from "../parse-object.js";
 import type { Quantities } from "../pod-object.js";
 import type { Report } from "../read-amounts.js";
+import type { Subgroups } from "./subgroups.js";
 
 /** The ways to declare a group of pods, besides YuniKorn's task groups. */
 export type GroupFormat =
@@ -20,6 +21,7 @@ export interface PodGroupSpec {
   /** For a composite group: the number of child groups. 0: not a gang. */
   readonly minMember: number;
   readonly roles?: readonly Role[];
+  readonly subgroups?: Subgroups | undefined;
   readonly topology?: TopologyRequest | undefined;
   readonly disruption?: DisruptionPolicy["disruption"];
   readonly timeoutMs?: Millis;

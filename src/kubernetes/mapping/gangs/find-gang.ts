@@ -1,4 +1,3 @@
-import { isZero } from "../../../core/model/resources/resources.js";
 import {
   type Application,
   type ClusterBook,
@@ -6,9 +5,10 @@ import {
   groupKeyOf,
   jobKeyOf,
 } from "../cluster-book.js";
-import type { Gang, TopologyRequest } from "../gang.js";
+import type { Gang } from "../gang.js";
 import { quote } from "../quote.js";
 import type { PodFacts } from "../read-pod.js";
+import { findUnit } from "../subgroups/find-unit.js";
 
 /** The gang of an application; null if it has none; a string says why it cannot be scheduled. */
 export function findGang(book: ClusterBook, app: Application): Gang | null | string {
@@ -26,33 +26,8 @@ export function findGang(book: ClusterBook, app: Application): Gang | null | str
 function findInPodGroup(book: ClusterBook, pod: PodFacts): Gang | null | string {
   const group = book.podGroups.get(groupKeyOf(pod));
   if (group === undefined) return `there is no PodGroup ${pod.podGroup} that ganger can read`;
+  const unit = findUnit(book, pod);
+  if (unit !== undefined) return unit.blocker ?? unit.gang;
   if (group.parent === undefined) return group.unsupported ?? group.gang;
-  const unit = book.compositeUnits.get(groupKeyOf(pod));
-  if (unit === undefined)
-    return `CompositePodGroup ${quote(group.parent)} or its parent was not found`;
-  return unit.blocker ?? unit.gang;
-}
-
-/** A task group of the core. */
-export interface CoreGroup {
-  readonly name: string;
-  readonly topology?: TopologyRequest | undefined;
-}
-
-/** Holds the pods outside all declared task groups, such as a driver. */
-export const ungrouped = "(ungrouped)";
-
-/** The core's task group for a pod: the declared one, split by role and by topology request. */
-export function coreGroupOf(
-  { taskGroups }: Gang,
-  pod: Pick<PodFacts, "taskGroupName" | "role" | "podSet">,
-): CoreGroup {
-  const group = taskGroups.find(({ name }) => name === pod.taskGroupName);
-  if (group === undefined) return { name: ungrouped };
-  const role = group.roles?.find(({ name }) => name === pod.role);
-  const topology = role?.topology ?? group.topology;
-  // The members of a YuniKorn task group come from one template, and share their placeholders.
-  const isSplit = topology === undefined && isZero(group.minResource);
-  const name = [group.name, role?.name, isSplit && pod.podSet?.name].filter(Boolean).join("/");
-  return { name, topology: topology ?? pod.podSet?.topology };
+  return `CompositePodGroup ${quote(group.parent)} or its parent was not found`;
 }

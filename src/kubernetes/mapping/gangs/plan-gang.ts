@@ -10,15 +10,15 @@ import {
 } from "../../../core/model/resources/resources.js";
 import type { PlaceholderSlot } from "../action.js";
 import { type Application, type ClusterBook, firstOf, groupKeyOf } from "../cluster-book.js";
-import { jobIndexKey, sizeOfJob } from "../declarations/kueue.js";
+import { groupApplicationID } from "../declarations/pod-group-spec.js";
 import type { Gang, TaskGroup } from "../gang.js";
 import { placeholderName } from "../placeholder-pod.js";
 import { isSchedulable } from "../pod-state.js";
 import { quote } from "../quote.js";
 import type { Report } from "../read-amounts.js";
-import { type CoreGroup, coreGroupOf } from "./find-gang.js";
+import { declareGang } from "./declaration.js";
 import { type Minimum, type Shortfall, selectMinimum } from "./minimum.js";
-import { resolveTopology } from "./topology.js";
+import { countNeverBound } from "./start-deadline.js";
 
 /** Why an application is not submitted to the core yet. */
 export interface Wait {
@@ -53,29 +53,20 @@ export function planGang(
   const wait = hasStarted ? undefined : waitForMembers(book, app, gang, minimum);
   if (wait !== undefined) return wait;
   const slots = hasStarted ? existingSlots(app) : shortfalls.flatMap((each) => slotsFor(app, each));
-  const faults: string[] = [];
-  const withTopology = (request: CoreGroup["topology"]) => {
-    const topology = resolveTopology(book, request, (fault) => faults.push(fault), warn);
-    return topology && { topology };
-  };
-  const { disruption = "member", gracePeriodMs } = gang;
-  const taskGroups = countGroups(app, gang, minimum).map(({ topology, ...group }) => ({
-    ...group,
-    ...withTopology(withSliceSize(app, gang, { name: group.name, topology })),
-  }));
-  const declaration = {
-    taskGroups,
-    disruption,
-    ...(gracePeriodMs && { gracePeriodMs }),
-    ...withTopology(gang.topology),
-  };
-  if (faults.length > 0 && !hasStarted) return { reason: faults.join("; "), until: null };
+  const faults = new Set<string>();
+  const refuse = (fault: string) => faults.add(fault);
+  const declaration = declareGang(book, app, gang, minimum, { refuse, warn });
+  const { taskGroups, disruption } = declaration;
+  if (faults.size > 0 && !hasStarted) return { reason: [...faults].join("; "), until: null };
   if (taskGroups.every(({ minMember }) => minMember === 0)) return null;
   const total = [...pods.map((pod) => pod.resources), ...slots.map(({ size }) => size)].reduce(
     plus,
     noResources,
   );
-  const { minResources = noResources } = book.podGroups.get(groupKeyOf(firstOf(app))) ?? {};
+  const group = book.podGroups.get(groupKeyOf(firstOf(app)));
+  const isWholeGroup =
+    group && app.id === groupApplicationID(group.namespace, group.name, group.format);
+  const minResources = (isWholeGroup && group.minResources) || noResources;
   if (typesOf(total).some((type) => amountOf(minResources, type) > amountOf(total, type))) {
     warn("spec.minResources of the PodGroup is ignored: its minMember pods request less.");
   }
@@ -88,20 +79,8 @@ export function planGang(
     declaration,
     slots,
     total,
-    startSize: hasStarted ? countNeverBound(app, minimum) : pods.length,
+    startSize: hasStarted ? countNeverBound(book, app, minimum) : pods.length,
   };
-}
-
-/**
- * Recognizes a start that the previous leader left unfinished: the pods are exactly the minimum,
- * and all of them existed at the first binding, so none is a replacement.
- */
-function countNeverBound({ members }: Application, { pods, shortfalls }: Minimum): number {
-  if (shortfalls.length > 0 || members.size > pods.length || pods.some((pod) => pod.isOriginator))
-    return 0;
-  const bound = pods.filter(({ nodeName }) => nodeName !== null);
-  const newest = pods.reduce((latest, { createdAt }) => Math.max(latest, createdAt), 0);
-  return bound.every(({ boundAt = -1 }) => boundAt >= newest) ? pods.length - bound.length : 0;
 }
 
 /** Undefined: the gang can be submitted. Null: a Soft gang has timed out. */
@@ -124,7 +103,7 @@ function waitForMembers(
       until: null,
     };
   const [first] = [...incomplete, ...shortfalls];
-  if (first === undefined) return undefined;
+  if (first === undefined) return gang.hasNoMinimum ? waitForSurplus(book, app) : undefined;
   const { name, minMember } = first.role ?? first.group;
   const reason = `group ${quote(name)} has ${first.present} of ${minMember} members`;
   const isSoft = gang.style === "Soft";
@@ -140,48 +119,18 @@ function waitForMembers(
   return until !== null && until <= book.now ? null : { reason, until };
 }
 
+/** The first pod fixes the domain, so the core should see the pods that are still being created. */
+function waitForSurplus(
+  { now, settings: { gatherMs } }: ClusterBook,
+  app: Application,
+): Wait | undefined {
+  const until = Math.min(app.joinedAt + gatherMs, firstOf(app).createdAt + 5 * gatherMs);
+  return until <= now ? undefined : { reason: "waiting for further pods of its group", until };
+}
+
 /** Whether a placeholder would reserve more than a pod slot. */
 function hasSize({ minResource }: TaskGroup): boolean {
   return typesOf(minResource).some((type) => type !== "pods");
-}
-
-/** The core's task groups with their minimums, sorted by name. */
-function countGroups(app: Application, gang: Gang, { pods, shortfalls }: Minimum) {
-  const groups = new Map<string, CoreGroup & { readonly minMember: number }>();
-  const add = ({ name, topology }: CoreGroup, count: number): void => {
-    const known = groups.get(name);
-    groups.set(name, {
-      name,
-      topology: known?.topology ?? topology,
-      minMember: (known?.minMember ?? 0) + count,
-    });
-  };
-  for (const pod of pods) add(coreGroupOf(gang, pod), 1);
-  for (const { group, role, missing } of shortfalls) {
-    const unseen = { taskGroupName: group.name, ...(role && { role: role.name }) };
-    const peers = pods.filter(
-      (pod) => pod.taskGroupName === group.name && (!role || pod.role === role.name),
-    );
-    add(coreGroupOf(gang, peers.at(-1) ?? unseen), missing);
-  }
-  for (const { facts } of app.members) add(coreGroupOf(gang, facts), 0);
-  return [...groups.keys()].sort().flatMap((name) => groups.get(name) ?? []);
-}
-
-/** Fills in the default slice size of a JobSet. */
-function withSliceSize(
-  { members }: Application,
-  gang: Gang,
-  { name, topology }: CoreGroup,
-): CoreGroup["topology"] {
-  if (topology?.segment?.size !== sizeOfJob) return topology;
-  const sizes = new Map<string | undefined, number>();
-  for (const { facts } of members) {
-    if (facts.isLeaving || coreGroupOf(gang, facts).name !== name) continue;
-    const job = facts.labels[jobIndexKey];
-    sizes.set(job, (sizes.get(job) ?? 0) + 1);
-  }
-  return { ...topology, segment: { ...topology.segment, size: Math.max(1, ...sizes.values()) } };
 }
 
 /** The placeholders whose pods exist. */

@@ -1,6 +1,7 @@
 import type { Millis } from "../../../core/base/time.js";
-import type { Application, ClusterBook, Pod } from "../cluster-book.js";
+import { type Application, type ClusterBook, groupKeyOf, type Pod } from "../cluster-book.js";
 import { isBinding, isRunning } from "../pod-state.js";
+import type { Minimum } from "./minimum.js";
 
 /** The core places a gang in one step, but the API server binds its pods one by one. */
 export interface GangStart {
@@ -10,6 +11,32 @@ export interface GangStart {
 }
 
 const defaultTimeoutMs = 5 * 60_000;
+
+/**
+ * A start that a crash interrupted looks like a gang that has lost a member and kept a surplus one.
+ * A new leader assumes the former only up to this age.
+ */
+export const maxStartAgeMs = 60 * 60_000;
+
+/**
+ * Recognizes a start that the previous leader left unfinished: the pods are exactly the minimum,
+ * and all of them existed at the first binding, so none is a replacement.
+ */
+export function countNeverBound(
+  book: ClusterBook,
+  { members, submission }: Application,
+  { pods, shortfalls }: Minimum,
+): number {
+  if (submission !== null || shortfalls.length > 0 || members.size > pods.length) return 0;
+  if (pods.some((pod) => pod.isOriginator)) return 0;
+  if (pods.every((pod) => book.podGroups.get(groupKeyOf(pod))?.isScheduled)) return 0;
+  const bound = pods.filter(({ nodeName }) => nodeName !== null);
+  const since = pods.reduce(
+    (latest, { createdAt }) => Math.max(latest, createdAt),
+    book.now - maxStartAgeMs,
+  );
+  return bound.every(({ boundAt = -1 }) => boundAt >= since) ? pods.length - bound.length : 0;
+}
 
 /** Once a member of a Hard gang is bound, sets the deadline for the others. */
 export function beginStart(book: ClusterBook, app: Application): void {

@@ -1,0 +1,155 @@
+import { groupBy } from "../../../core/base/group-by.js";
+import type { ClusterBook, Pod } from "../cluster-book.js";
+import { groupApplicationID, groupKey } from "../declarations/pod-group-spec.js";
+import {
+  findPolicy,
+  findSubgroup,
+  type ListedSubgroup,
+  type Subgroups,
+} from "../declarations/subgroups.js";
+import { maxGroupDepth, type TopologyRequest } from "../gang.js";
+import { quote } from "../quote.js";
+import type { PodGroupFacts } from "../read-pod-group.js";
+
+/** A CompositePodGroup, a PodGroup or a subgroup, with its pods and its children. */
+export interface GroupNode {
+  /** Its application, if it starts on its own. */
+  readonly id: string;
+  /** The object that declares it. */
+  readonly group: PodGroupFacts;
+  /** Undefined: it is that object itself. */
+  readonly subgroup?: string;
+  readonly topology: TopologyRequest | undefined;
+  /** Its own pods, including succeeded ones, and their minimum. */
+  readonly pods: readonly Pod[];
+  readonly minMember: number;
+  readonly children: readonly GroupNode[];
+  /** What the children that start with it must add up to. */
+  readonly quorums: readonly Quorum[];
+}
+
+/** A minimum number of child groups, or of pods in them. */
+export interface Quorum {
+  readonly subject: string;
+  readonly unit: "groups" | "subgroups" | "members";
+  readonly minimum: number;
+  /** How much is there without any child. */
+  readonly base: number;
+  readonly countIn: (child: GroupNode) => number;
+}
+
+/** The trees of native groups in a namespace. */
+export function compositeTreesOf(book: ClusterBook, namespace: string): GroupNode[] {
+  const groups = [...book.podGroups.values()].filter((group) => group.namespace === namespace);
+  const byParent = groupBy(groups, ({ parent }) => parent);
+  const nodeOf = (group: PodGroupFacts, depth: number): GroupNode => {
+    const { name, format, gang } = group;
+    const node = emptyNodeOf(group);
+    // A group with the basic policy counts for its parent once one member runs.
+    const minimum = gang?.taskGroups[0]?.minMember ?? Math.min(1, depth);
+    if (format !== "composite")
+      return {
+        ...node,
+        minMember: minimum,
+        pods: [...book.podsByGroup.get(groupKey(namespace, name))],
+      };
+    const children = depth < maxGroupDepth ? (byParent.get(name) ?? []) : [];
+    return {
+      ...node,
+      children: children.map((child) => nodeOf(child, depth + 1)),
+      quorums: [ofChildren(`CompositePodGroup ${quote(name)}`, "groups", minimum)],
+    };
+  };
+  return (byParent.get(undefined) ?? [])
+    .filter(({ format }) => format === "composite")
+    .map((root) => nodeOf(root, 0));
+}
+
+/** The tree of a PodGroup of KAI or Volcano. */
+export function subgroupTreeOf(
+  group: PodGroupFacts,
+  subgroups: Subgroups,
+  pods: Iterable<Pod>,
+): GroupNode {
+  const bySubgroup = groupBy(pods, ({ facts }) => findSubgroup(subgroups, facts));
+  const byParent = groupBy(subgroups.listed, ({ parent }) => parent);
+  const root = { ...emptyNodeOf(group), pods: bySubgroup.get(undefined) ?? [] };
+  const leafOf = (
+    subgroup: string,
+    { minMember, topology }: Pick<ListedSubgroup, "minMember" | "topology">,
+  ): GroupNode => {
+    const pods = bySubgroup.get(subgroup) ?? [];
+    return { ...root, id: `${root.id}/${subgroup}`, subgroup, minMember, topology, pods };
+  };
+  const withListed = (node: GroupNode, minimum: number | undefined): GroupNode => {
+    const children = byParent
+      .get(node.subgroup)
+      ?.map((each) => withListed(leafOf(each.name, each), each.minSubgroups));
+    if (children === undefined) return node;
+    const subject = `group ${quote(node.subgroup ?? group.name)}`;
+    return {
+      ...node,
+      minMember: 0,
+      children,
+      quorums: [ofChildren(subject, "subgroups", minimum ?? children.length)],
+    };
+  };
+  const policyOf = ([pod]: readonly Pod[]) => pod && findPolicy(subgroups, pod.facts.labels);
+  const derived = [...bySubgroup].flatMap(([name, members]) => {
+    const policy = policyOf(members);
+    return name !== undefined && policy !== undefined ? leafOf(name, policy) : [];
+  });
+  const ofPolicies = subgroups.policies.map(
+    (policy): Quorum => ({
+      ...ofChildren(`subGroupPolicy ${quote(policy.name)}`, "subgroups", policy.minSubgroups),
+      countIn: (child) => Number(policyOf(child.pods) === policy),
+    }),
+  );
+  const { children, quorums } = withListed(root, subgroups.minSubgroups);
+  return {
+    ...root,
+    children: [...children, ...derived],
+    quorums: [...quorums, ...ofPolicies, ...ofMembers(root, subgroups)],
+  };
+}
+
+/** The pods of a group and of its descendants. */
+export function podsWithin({ pods, children }: GroupNode): readonly Pod[] {
+  return children.length === 0 ? pods : [...pods, ...children.flatMap(podsWithin)];
+}
+
+function emptyNodeOf(group: PodGroupFacts): GroupNode {
+  const id = groupApplicationID(group.namespace, group.name, group.format);
+  return {
+    id,
+    group,
+    topology: group.gang?.topology,
+    pods: [],
+    minMember: 0,
+    children: [],
+    quorums: [],
+  };
+}
+
+function ofChildren(subject: string, unit: Quorum["unit"], minimum: number): Quorum {
+  return { subject, unit, minimum, base: 0, countIn: () => 1 };
+}
+
+/** `minTaskMember` and `minMember` may need more subgroups than the subgroups' own minimums. */
+function ofMembers({ group, pods, topology }: GroupNode, { minMember }: Subgroups): Quorum[] {
+  // Some member must fix the domain before further subgroups can join it.
+  const total = { name: group.name, minMember: Math.max(minMember, topology ? 1 : 0) };
+  return [...(group.gang?.taskGroups[0]?.roles ?? []), total].map((role) => {
+    const count = (members: readonly Pod[]): number =>
+      members.filter(
+        ({ facts }) => !facts.isLeaving && (role === total || facts.role === role.name),
+      ).length;
+    return {
+      subject: `group ${quote(role.name)}`,
+      unit: "members",
+      minimum: role.minMember,
+      base: count(pods),
+      countIn: (child) => count(podsWithin(child)),
+    };
+  });
+}

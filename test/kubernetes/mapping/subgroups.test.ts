@@ -1,0 +1,258 @@
+import { describe, expect, test } from "vitest";
+import { ObjectCluster } from "../support/object-cluster.js";
+import {
+  annotated,
+  inKai,
+  inPodGroup,
+  inVolcano,
+  kaiGroup,
+  labelled,
+  merge,
+  node,
+  object,
+  pod,
+  podGroup,
+  pods,
+  queueFile,
+  rack,
+  volcanoGroup,
+  zone,
+} from "../support/objects.js";
+
+const hour = 3_600_000;
+const queues = `${queueFile}    topologylevels: [${zone}, ${rack}]`;
+/** `ax1` is a node in rack x of zone a. */
+const nodes = (names) => names.split(" ").map((name) => node(name, labelled({ [rack]: name[1] })));
+const clusterOf = (names, objects) =>
+  new ObjectCluster([...nodes(names), ...objects], {}, queues).wait(3000);
+
+/** A group is `{ name, level?, size }` or `{ name, level?, minimum?, children }`. */
+const flatten = (group, parent?) => [
+  { ...group, parent },
+  ...(group.children ?? []).flatMap((child) => flatten(child, group.name)),
+];
+
+const kai = {
+  member: (name) => [inKai, labelled({ "kai.scheduler/subgroup-name": name })],
+  declare(root) {
+    const [{ name: _, ...spec }, ...subGroups] = flatten(root).map(
+      ({ name, parent, size, minimum, level }) => ({
+        name,
+        parent,
+        minMember: size,
+        minSubGroup: minimum,
+        topologyConstraint: { requiredTopologyLevel: level },
+      }),
+    );
+    return [kaiGroup({ ...spec, subGroups })];
+  },
+};
+
+const native = {
+  member: (name) => [inPodGroup(name)],
+  declare: (root) =>
+    flatten({ ...root, name: "train" }).map(
+      ({ name, parent, size, children, minimum = children?.length, level }) => {
+        const spec = {
+          parentCompositePodGroupName: parent,
+          schedulingConstraints: level && { topology: [{ key: level }] },
+        };
+        const schedulingPolicy = { gang: { minGroupCount: minimum } };
+        return children
+          ? object("scheduling.k8s.io/v1alpha3", "CompositePodGroup", name, {
+              spec: { ...spec, schedulingPolicy },
+            })
+          : podGroup(name, size, spec, "v1beta1");
+      },
+    ),
+};
+
+const tier = (level) => level && { highestTierName: level };
+const volcano = {
+  member: (part) => [
+    inVolcano,
+    labelled({ part }),
+    annotated({ "volcano.sh/task-spec": "worker" }),
+  ],
+  declare: ({ children, minimum = children.length, level, spec }) => [
+    volcanoGroup({
+      ...spec,
+      networkTopology: tier(level),
+      subGroupPolicy: [
+        {
+          name: "worker",
+          subGroupSize: children[0].size,
+          minSubGroups: minimum,
+          matchLabelKeys: ["part"],
+          networkTopology: tier(children[0].level),
+        },
+      ],
+    }),
+  ],
+};
+
+const objectsOf = ({ declare, member }, root) => [
+  ...declare(root),
+  ...flatten(root).flatMap(({ name, size = 0 }) => pods(name, size, ...member(name))),
+];
+const pairs = (names, level?) => [...names].map((name) => ({ name, size: 2, level }));
+const racksOf = (cluster, names) =>
+  [...names].map((name) => cluster.nodesOf(name).replace(/\d/g, "")).sort();
+
+describe.each(Object.entries({ kai, native, volcano }))("%s subgroups", (_, format) => {
+  test("start together, each in one rack", () => {
+    const cluster = clusterOf(
+      "ax1 ax2 ax3 ay1",
+      objectsOf(format, { children: pairs("pq", rack) }),
+    );
+    expect([cluster.nodesOf(""), cluster.pending("p-0")?.wantsNode]).toEqual(["", true]);
+    expect(racksOf(cluster.add(...nodes("ay2")), "pq")).toEqual(["ax ax", "ay ay"]);
+    expect(cluster.warnings).toEqual([]);
+  });
+
+  test("wait for the last pod of the minimum", () => {
+    const objects = objectsOf(format, { children: pairs("pq") });
+    const cluster = clusterOf("ax1 ax2 ax3 ax4", []);
+    for (const each of objects) {
+      expect(cluster.wait(hour).nodesOf("")).toBe("");
+      cluster.add(each);
+    }
+    expect(cluster.nodesOf("")).toBe("ax1 ax2 ax3 ax4");
+  });
+
+  test("a new leader completes an interrupted start before other work", () => {
+    const objects = objectsOf(format, { children: pairs("pq") });
+    const first = clusterOf("ax1 ax2 ax3 ax4", objects);
+    const partlyBound = objects.map((each) =>
+      each.metadata.name.startsWith("p-") ? first.objects.get(`Pod/${each.metadata.name}`) : each,
+    );
+    const cluster = clusterOf("ax1 ax2 ax3 ax4", [
+      pod("urgent", { spec: { priority: 9 } }),
+      ...partlyBound,
+    ]);
+    expect(racksOf(cluster, "pq")).toEqual(["ax ax", "ax ax"]);
+  });
+
+  describe.each([false, true])("with restarts: %s", (restarts) => {
+    const settle = (cluster) => (restarts ? cluster.restart() : cluster).wait(hour / 6);
+
+    test("an optional one starts whole, in the zone of the others", () => {
+      const cluster = clusterOf(
+        "ax1 ax2 ax3 ax4 ax5 bx1 bx2",
+        objectsOf(format, { level: zone, minimum: 2, children: pairs("pqr") }),
+      );
+      expect(racksOf(settle(cluster), "pqr")).toEqual(["", "ax ax", "ax ax"]);
+      expect(racksOf(cluster.add(...nodes("ay1")), "r")).toEqual(["ax ay"]);
+      expect(settle(cluster).evicted).toEqual([]);
+    });
+
+    test("a recreated one starts whole beside a running one", () => {
+      const cluster = clusterOf("ax1 ax2 ax3 ax4", objectsOf(format, { children: pairs("pq") }));
+      cluster.delete(`Node/${cluster.nodesOf("q-0")}`, "Pod/q-0", "Pod/q-1");
+      for (const each of pods("q", 2, ...format.member("q")))
+        expect(settle(cluster.add(each)).nodesOf("q")).toBe("");
+      expect(racksOf(cluster.add(...nodes("ax5")), "pq")).toEqual(["ax ax", "ax ax"]);
+      expect(settle(cluster).evicted).toEqual([]);
+    });
+
+    test("an optional one does not start in part when another is deleted", () => {
+      const cluster = clusterOf(
+        "ax1 ax2 ax3 ax4",
+        objectsOf(format, { minimum: 2, children: pairs("pqr") }),
+      );
+      cluster.wait(2 * hour).delete(`Node/${cluster.nodesOf("q-0")}`, "Pod/q-0", "Pod/q-1");
+      expect([settle(cluster).nodesOf("r"), cluster.evicted]).toEqual(["", []]);
+    });
+
+    test("the last one runs after the others have succeeded", () => {
+      const cluster = clusterOf(
+        "ax1 ax2 ax3 ax4",
+        objectsOf(format, { minimum: 2, children: pairs("pqr") }),
+      );
+      const first = ["p-0", "p-1", "q-0", "q-1"].map((name) => cluster.objects.get(`Pod/${name}`));
+      cluster.add(...first.map((each) => merge(each, { status: { phase: "Succeeded" } })));
+      expect(racksOf(settle(cluster), "r")).toEqual(["ax ax"]);
+    });
+  });
+});
+
+describe.each(Object.entries({ kai, native }))("a %s tree", (_, format) => {
+  test("keeps the children of a parent in its zone", () => {
+    const children = [{ name: "inner", level: zone, children: pairs("pq", rack) }, ...pairs("r")];
+    const cluster = clusterOf("ax1 ax2 bx1 bx2 by1 cx1", objectsOf(format, { children }));
+    expect(cluster.nodesOf("")).toBe("");
+    expect(racksOf(cluster.add(...nodes("by2")), "pq")).toEqual(["bx bx", "by by"]);
+    expect(cluster.nodesOf("r").split(" ")).toHaveLength(2);
+  });
+
+  test.each([1, 2])(
+    "with a minimum of %i children starts without one that is too large",
+    (minimum) => {
+      const children = [{ name: "o", size: 5 }, ...pairs("pq")];
+      const cluster = clusterOf("ax1 ax2 ax3 ax4", objectsOf(format, { minimum, children }));
+      expect(racksOf(cluster, "opq")).toEqual(["", "ax ax", "ax ax"]);
+    },
+  );
+});
+
+test.each([{ minMember: 4 }, { minMember: 3 }, { minTaskMember: { worker: 4 } }])(
+  "Volcano's %j takes whole subgroups",
+  (spec) => {
+    const cluster = clusterOf(
+      "ax1 ax2 ax3",
+      objectsOf(volcano, { spec, minimum: 0, children: pairs("pqr") }),
+    );
+    expect(cluster.nodesOf("")).toBe("");
+    expect(racksOf(cluster.add(...nodes("ax4 ax5")), "pqr")).toEqual(["", "ax ax", "ax ax"]);
+  },
+);
+
+test("the single-pod subgroups of a Ray cluster are a minimum per worker group", () => {
+  const subGroupPolicy = Object.entries({ head: 1, gpu: 2, extra: 0 }).map(
+    ([name, minSubGroups]) => ({
+      name,
+      minSubGroups,
+      labelSelector: { matchLabels: { group: name } },
+      matchLabelKeys: ["index"],
+    }),
+  );
+  const members = Object.entries({ extra: 2, gpu: 3, head: 1 }).flatMap(([group, length]) =>
+    Array.from({ length }, (_, i) =>
+      pod(`${group}-${i}`, inVolcano, labelled({ group, index: `${i}` })),
+    ),
+  );
+  const cluster = clusterOf("ax1 ax2", [
+    volcanoGroup({ minMember: 3, subGroupPolicy }),
+    ...members,
+  ]);
+  expect(cluster.nodesOf("")).toBe("");
+  expect(racksOf(cluster.add(...nodes("ax3")), "egh")).toEqual(["", "ax", "ax ax"]);
+  expect(
+    cluster
+      .add(...nodes("ax4 ax5 ax6"))
+      .nodesOf("")
+      .split(" "),
+  ).toHaveLength(6);
+});
+
+test("a Kueue pod set that spans two subgroups stays in one rack", () => {
+  const member = (name) => [
+    ...kai.member(name),
+    annotated({ "kueue.x-k8s.io/podset-required-topology": rack }),
+  ];
+  const cluster = clusterOf(
+    "ax1 ax2 ay1 ay2",
+    objectsOf({ ...kai, member }, { children: pairs("pq") }),
+  );
+  expect(cluster.nodesOf("")).toBe("");
+  expect(cluster.add(...nodes("ay3 ay4")).nodesOf("")).toBe("ay1 ay2 ay3 ay4");
+});
+
+test.each([
+  [/not unique/, [{ name: "p" }, { name: "p" }]],
+  [/"q" does not exist/, [{ name: "p", parent: "q" }]],
+  [/cycle/, [{ name: "p", parent: "p" }]],
+])("invalid subgroups hold their pods with the reason %s", (reason, subGroups) => {
+  const cluster = clusterOf("ax1", [kaiGroup({ subGroups }), pod("p", ...kai.member("p"))]);
+  expect(cluster.pending("p")?.sentence).toMatch(reason);
+});
