@@ -34,6 +34,13 @@ rules:
   - apiGroups: [kai.scheduler]
     resources: [topologies]
     verbs: [list, watch]
+  # Volcano and Kubeflow create the pods of a job only when its PodGroup is Inqueue.
+  - apiGroups: [batch.volcano.sh, kubeflow.org]
+    resources: [jobs, jaxjobs, mpijobs, mxjobs, paddlejobs, pytorchjobs, tfjobs, xgboostjobs]
+    verbs: [get]
+  - apiGroups: [scheduling.volcano.sh]
+    resources: [podgroups, podgroups/status]
+    verbs: [patch]
   # Run-time limits for backfill.
   - apiGroups: [batch]
     resources: [jobs]

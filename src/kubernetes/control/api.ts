@@ -173,3 +173,17 @@ async function orApiError<Answer>(action: () => Promise<Answer>): Promise<Answer
     throw new ApiError(null, fault instanceof Error ? fault.message : String(fault));
   }
 }
+
+/** Falls back to `second` if `first` fails with this status. */
+export async function orElse(
+  first: () => Promise<object>,
+  status: number,
+  second: () => Promise<object>,
+): Promise<void> {
+  try {
+    await first();
+  } catch (fault) {
+    if (!(fault instanceof ApiError) || fault.status !== status) throw fault;
+    await second();
+  }
+}

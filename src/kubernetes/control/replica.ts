@@ -13,6 +13,7 @@ import { PodGroupStatusWriter } from "./pod-group-status.js";
 import { writeQueueEvent } from "./queue-event.js";
 import { type ScheduleListener, scheduleCluster } from "./schedule-cluster.js";
 import { StatusWriter } from "./status-writer.js";
+import { VolcanoEnqueuer } from "./volcano-enqueuer.js";
 import type { QueueMaps } from "./watch-cluster.js";
 
 /** What is scheduled, and how. */
@@ -115,6 +116,7 @@ export class Replica {
   private async writeStatuses(signal: AbortSignal): Promise<void> {
     const writer = new StatusWriter(this.api, this.onFault);
     const groups = new PodGroupStatusWriter(this.api, this.onFault);
+    const volcano = new VolcanoEnqueuer(this.api, this.onFault);
     while (!signal.aborted) {
       while (this.shim.isBusy && !signal.aborted) await pauseFor(0, signal);
       if (signal.aborted) return;
@@ -124,6 +126,7 @@ export class Replica {
       await Promise.all([
         writer.update(waiting, Date.now()),
         groups.update(this.shim.book, waiting, Date.now()),
+        volcano.update(this.shim.book, Date.now()),
       ]);
       await pauseFor(Math.max(statusPeriodMs, tookMs / maxTimeShare), signal);
     }

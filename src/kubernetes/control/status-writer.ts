@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 import type { WaitingPod } from "../mapping/waiting-pods.js";
-import { type Api, ApiError } from "./api.js";
+import { type Api, ApiError, orElse } from "./api.js";
 import { timeOf, warningAbout } from "./event.js";
 import { StatusThrottle, type StatusUpdate } from "./status-throttle.js";
 
@@ -98,19 +98,5 @@ export class StatusWriter {
         contentType: "application/merge-patch+json",
       });
     await (times === 1 ? orElse(create, 409, change) : orElse(change, 404, create));
-  }
-}
-
-/** Falls back to `second` if `first` fails with this status. */
-async function orElse(
-  first: () => Promise<object>,
-  status: number,
-  second: () => Promise<object>,
-): Promise<void> {
-  try {
-    await first();
-  } catch (fault) {
-    if (!(fault instanceof ApiError) || fault.status !== status) throw fault;
-    await second();
   }
 }

@@ -2,7 +2,7 @@ import type { Json } from "./api.js";
 import type { Bed } from "./start-bed.js";
 
 const namespaced =
-  /^(Pod|Job|ConfigMap|PersistentVolumeClaim|CompositePodGroup|CSIStorageCapacity)/;
+  /^(Pod|\w*Job|ConfigMap|PersistentVolumeClaim|CompositePodGroup|CSIStorageCapacity)/;
 
 /** The collection of an object. Namespaced kinds default to the namespace `default`. */
 export function collectionOf({ apiVersion, kind, metadata }: Json): string {

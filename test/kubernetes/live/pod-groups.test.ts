@@ -7,6 +7,7 @@ import {
   inPodGroup,
   inQueue,
   inVolcano,
+  merge,
   node,
   nodes,
   object,
@@ -76,27 +77,49 @@ test("disruptionMode makes a gang be preempted as a unit", async () => {
   await cluster.untilBound("unit", 0);
 });
 
+function crd(apiVersion: string, kind: string, subresources = {}): Json {
+  const [group, name] = apiVersion.split("/");
+  const plural = `${kind.toLowerCase()}s`;
+  const schema = {
+    openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true },
+  };
+  const versions = [{ name, served: true, storage: true, schema, subresources }];
+  return object("apiextensions.k8s.io/v1", "CustomResourceDefinition", `${plural}.${group}`, {
+    spec: { group, scope: "Namespaced", names: { kind, plural }, versions },
+  });
+}
+
 test("a CRD that is installed later is discovered", async () => {
   await cluster.add(...nodes("a1 b1 b2"), ...pods("train", 4, inVolcano));
   await cluster.start();
   await cluster.untilPending("train-0", /there is no PodGroup train/);
-  const schema = {
-    openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true },
-  };
-  const spec = {
-    group: "scheduling.volcano.sh",
-    scope: "Namespaced",
-    names: { kind: "PodGroup", plural: "podgroups" },
-    versions: [{ name: "v1beta1", served: true, storage: true, schema }],
-  };
-  await cluster.add(
-    object("apiextensions.k8s.io/v1", "CustomResourceDefinition", `podgroups.${spec.group}`, {
-      spec,
-    }),
-  );
+  await cluster.add(crd("scheduling.volcano.sh/v1beta1", "PodGroup"));
   await until(() => cluster.add(volcanoGroup({ minMember: 4 })));
   await cluster.untilPending("train-0", /^Unschedulable/);
   expect(await cluster.nodesOf("")).toEqual([]);
   await cluster.add(node("c1"));
   await cluster.untilBound("train", 4);
 });
+
+test.each([
+  ["batch.volcano.sh/v1alpha1", "Job", {}],
+  ["kubeflow.org/v1", "PyTorchJob", { status: {} }],
+])(
+  "the PodGroup of a %s %s is enqueued only if it names ganger",
+  async (apiVersion, kind, subresources) => {
+    await until(() => cluster.add(crd("scheduling.volcano.sh/v1beta1", "PodGroup", subresources)));
+    await cluster.add(crd(apiVersion, kind));
+    const groups: Json[] = [];
+    for (const name of ["volcano", "ganger"]) {
+      const ownerReferences = [{ apiVersion, kind, name, uid: name, controller: true }];
+      groups.push(merge(volcanoGroup({ minMember: 2 }), { metadata: { name, ownerReferences } }));
+      const spec = { tasks: [{ template: { spec: { schedulerName: name } } }] };
+      await until(() => cluster.add(object(apiVersion, kind, name, { spec })));
+      await until(() => cluster.add(groups.at(-1)));
+    }
+    await cluster.start();
+    const phaseOf = async (group: Json) => (await cluster.bed.api.get(pathOf(group))).status?.phase;
+    await until(async () => expect(await phaseOf(groups[1])).toBe("Inqueue"));
+    expect(await phaseOf(groups[0])).toBeUndefined();
+  },
+);

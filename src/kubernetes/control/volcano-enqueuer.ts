@@ -1,0 +1,78 @@
+import type { Millis } from "../../core/base/time.js";
+import type { ClusterBook } from "../mapping/cluster-book.js";
+import type { OwnerReference } from "../mapping/object-meta.js";
+import type { PodGroupFacts } from "../mapping/read-pod-group.js";
+import { type Api, ApiError, orElse } from "./api.js";
+
+/** Volcano's and Kubeflow's jobs get no pods while their PodGroup is Pending. */
+const waitingKinds = /^(batch\.volcano\.sh|kubeflow\.org)\/\w+ \w*Job$/;
+const maxPerCall = 20;
+const retryMs = 30_000;
+
+/**
+ * Moves Volcano PodGroups to the phase Inqueue. Their pods do not exist yet, so the owning workload
+ * shows whether they are meant for this scheduler.
+ */
+export class VolcanoEnqueuer {
+  /** By UID, while the group is Pending. */
+  private dueAt = new Map<string | undefined, Millis>();
+
+  constructor(
+    private readonly api: Api,
+    private readonly onFault: (fault: ApiError) => void,
+  ) {}
+
+  /** Handles some of the Pending groups. Call it about once a second. */
+  async update({ podGroups, settings }: ClusterBook, now: Millis): Promise<void> {
+    const pending = [...podGroups.values()].flatMap((group) => {
+      const owner = group.pendingOwner;
+      return owner && waitingKinds.test(`${owner.apiVersion} ${owner.kind}`)
+        ? { group, owner, at: this.dueAt.get(group.uid) ?? now }
+        : [];
+    });
+    this.dueAt = new Map(pending.map(({ group, at }) => [group.uid, at]));
+    const due = pending
+      .filter(({ at }) => at <= now)
+      .sort((a, b) => a.at - b.at)
+      .slice(0, maxPerCall);
+    await Promise.all(
+      due.map(async ({ group, owner }) => {
+        this.dueAt.set(group.uid, now + retryMs);
+        try {
+          if (await this.namesScheduler(group, owner, settings.schedulerName))
+            await this.enqueue(group);
+          else this.dueAt.set(group.uid, Number.POSITIVE_INFINITY);
+        } catch (fault) {
+          if (!(fault instanceof ApiError)) throw fault;
+          if (fault.status !== 404 && fault.status !== 409) this.onFault(fault);
+        }
+      }),
+    );
+  }
+
+  /** The name may be on the workload itself or in any of its pod templates. */
+  private async namesScheduler(
+    { namespace }: PodGroupFacts,
+    { apiVersion, kind, name }: OwnerReference,
+    schedulerName: string,
+  ): Promise<boolean> {
+    const collection = `/apis/${apiVersion}/namespaces/${namespace}/${kind.toLowerCase()}s`;
+    const { spec = {} } = await this.api.request<{ readonly spec?: object }>(
+      "GET",
+      `${collection}/${encodeURIComponent(name)}`,
+    );
+    return JSON.stringify(spec).includes(`"schedulerName":${JSON.stringify(schedulerName)}`);
+  }
+
+  private async enqueue({ apiVersion, namespace, name, uid }: PodGroupFacts): Promise<void> {
+    const path = `/apis/${apiVersion}/namespaces/${namespace}/podgroups/${name}`;
+    const body = { metadata: { uid }, status: { phase: "Inqueue" } };
+    const options = { contentType: "application/merge-patch+json" };
+    // Not every release of the CRD has a status subresource.
+    await orElse(
+      () => this.api.request("PATCH", `${path}/status`, body, options),
+      404,
+      () => this.api.request("PATCH", path, body, options),
+    );
+  }
+}
