@@ -1,4 +1,5 @@
 import { optional } from "../core/base/optional.js";
+import { configuredLevels } from "../report/topology.js";
 import { renderRowWarnings } from "../sim/row-account.js";
 import { defaultSettings, type SimulationSettings } from "../sim/settings.js";
 import { warnOfUnusedQuotas } from "../sim/unused-quotas.js";
@@ -34,10 +35,10 @@ type RunLoaded =
 /** Reads the files of a run. Options override the files, which override the defaults. */
 export function loadRun(spec: RunSpec): RunLoaded {
   const { workload: given, settings: requested, seed } = spec;
-  const loaded = loadWorkload(given, seed);
-  if (!loaded.ok) return loaded;
   const queues = requested.queues === undefined ? undefined : loadQueues(requested.queues);
   if (queues?.ok === false) return queues;
+  const loaded = loadWorkload(given, seed, queues && configuredLevels(queues.config));
+  if (!loaded.ok) return loaded;
   const own = loaded.workload;
   const applied = applySettings(own, spec, queues?.config);
   if (!applied.ok) return applied;

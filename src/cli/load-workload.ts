@@ -86,8 +86,13 @@ export function sourceOf(file = standard): string | URL {
  * Reads a built-in workload or a file.
  *
  * @param seed  overrides the seed of a scenario
+ * @param levels  the topology levels of the queue file, to which a manifest may refer
  */
-export function loadWorkload(given: WorkloadArguments, seed: number | undefined): WorkloadRead {
+export function loadWorkload(
+  given: WorkloadArguments,
+  seed: number | undefined,
+  levels: readonly string[] = [],
+): WorkloadRead {
   const { file = standard } = given;
   const options = readOptions(given, seed);
   if ("message" in options) return { ok: false, ...options };
@@ -96,7 +101,10 @@ export function loadWorkload(given: WorkloadArguments, seed: number | undefined)
     mayBeLatin1: (text) => !readerOf(text, options).isDocument,
   });
   if (!read.ok) return read;
-  const loaded = decode(read.text, options);
+  const loaded = decode(read.text, {
+    ...options,
+    ...(levels.length > 0 && { topologyLevels: levels }),
+  });
   if (!loaded.ok) return { ok: false, message: `${file}: ${loaded.message}` };
   const { workload, warnings = [] } = loaded;
   return {

@@ -1,7 +1,7 @@
-import { type Io, printError, warn } from "../io.js";
+import { type Io, warn } from "../io.js";
 import { printLoadError } from "../load-queues.js";
 import { loadRun } from "../load-run.js";
-import { loadWorkload } from "../load-workload.js";
+
 import type { Runs } from "./arguments.js";
 
 /**
@@ -10,8 +10,6 @@ import type { Runs } from "./arguments.js";
  * @returns the exit code, or undefined if they are valid
  */
 export function checkFiles({ workload, settings }: Runs, io: Io): number | undefined {
-  const loaded = loadWorkload(workload, undefined);
-  if (!loaded.ok) return printError(io, loaded.message);
   const warnings = new Set<string>();
   for (const own of settings) {
     const run = loadRun({ workload, settings: own, seed: undefined });

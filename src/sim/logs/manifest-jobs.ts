@@ -1,23 +1,24 @@
 import type { Millis } from "../../core/base/time.js";
 import type { AddApplication } from "../../core/contract/input.js";
+import type { SchedulerConfig } from "../../core/model/config.js";
 import { OfflineCluster } from "../../kubernetes/exports/offline-cluster.js";
 import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
 import { isWork } from "../../kubernetes/exports/workloads/controllers.js";
 import type { Change } from "../../kubernetes/mapping/apply-change.js";
-import { type Application, applicationOf, firstOf } from "../../kubernetes/mapping/cluster-book.js";
+import { type Application, firstOf } from "../../kubernetes/mapping/cluster-book.js";
 import { findController } from "../../kubernetes/mapping/object-meta.js";
 import type { Report } from "../../kubernetes/mapping/read-amounts.js";
+import { findUnit } from "../../kubernetes/mapping/subgroups/find-unit.js";
 import { planSubmission } from "../../kubernetes/mapping/submission.js";
-import { defaultConfig } from "../../protocol/config/index.js";
 import type { Job } from "../workload.js";
 import type { LogFault } from "./input-error.js";
 import { groupsOf } from "./manifest-groups.js";
 import { type Times, timesOf, together } from "./manifest-times.js";
 
-/** The pods to create, and the times of each application. */
+/** The pods to create, and the times of each by UID. */
 interface Pods {
   readonly changes: readonly Change[];
-  readonly timesByID: ReadonlyMap<string, Times>;
+  readonly timesByPod: ReadonlyMap<string, Times>;
 }
 
 /**
@@ -26,26 +27,39 @@ interface Pods {
  */
 export function jobsIn(
   objects: readonly KubernetesObject[],
+  config: SchedulerConfig,
   runTime: Millis | undefined,
   warn: Report,
 ): readonly Job[] | LogFault {
   const others = objects.filter((object) => !isWork(object));
-  const cluster = new OfflineCluster(defaultConfig(), others, undefined);
+  const cluster = new OfflineCluster(config, others, undefined);
   const pods = podsOf(cluster, withoutDependents(objects.filter(isWork)), runTime, warn);
   if ("message" in pods) return pods;
-  const { changes, timesByID } = pods;
+  const { changes, timesByPod } = pods;
   const submitted = new Map<string, AddApplication>();
   for (const request of cluster.ask(changes)) {
     if (request.kind === "addApplication") submitted.set(request.applicationID, request);
   }
-  const [first, ...rest] = timesByID.values();
+  const timesByApp = new Map<Application, Times>();
+  for (const [uid, times] of timesByPod) {
+    const app = cluster.shim.book.pods.get(uid)?.application;
+    if (app) timesByApp.set(app, together(times, timesByApp.get(app)));
+  }
+  const [first, ...rest] = timesByApp.values();
   if (first === undefined) return { message: "it contains no pods or pod templates" };
   const { submitAt: beginning } = rest.reduce(together, first);
   const jobs: Job[] = [];
-  for (const [id, times] of timesByID) {
-    const app = applicationOf(cluster.shim.book, id);
+  for (const [app, times] of timesByApp) {
+    const { id } = app;
     const request = submitted.get(id);
+    const { book } = cluster.shim;
+    if (request === undefined && submitted.size > 0 && findUnit(book, firstOf(app)) !== undefined) {
+      warn(`${id} is left out: ${reasonOf(cluster, app)}.`);
+      continue;
+    }
     if (request === undefined) return { message: `${id} never starts: ${reasonOf(cluster, app)}` };
+    if (request.gang?.taskGroups.some(({ parent }) => parent !== undefined))
+      warn(`${id}: topology requests that span several subgroups are not simulated.`);
     const groups = groupsOf(app, times.runsForMs);
     jobs.push(jobOf(request, app, times.submitAt - beginning, groups));
   }
@@ -59,7 +73,7 @@ function podsOf(
   warn: Report,
 ): Pods | LogFault {
   const names = new Set<string>();
-  const timesByID = new Map<string, Times>();
+  const timesByPod = new Map<string, Times>();
   const changes: Change[] = [];
   for (const object of objects) {
     const { kind, metadata = {} } = object;
@@ -74,14 +88,14 @@ function podsOf(
     const planned = cluster.plan([withoutNode(object)]);
     if (!planned.ok) return planned;
     for (const warning of planned.warnings) warn(warning);
-    for (const id of planned.applicationIDs) timesByID.set(id, together(times, timesByID.get(id)));
+    for (const { uid } of planned.pods.flat()) timesByPod.set(uid, times);
     for (const change of planned.changes) {
       const fault = change.kind === "pod" ? change.pod.unsupported : null;
       if (fault !== null) return { message: `${name}: ${fault}` };
       changes.push(change);
     }
   }
-  return { changes, timesByID };
+  return { changes, timesByPod };
 }
 
 /** An export may list both a workload and the Jobs or pods that it has created. */

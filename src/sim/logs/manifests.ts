@@ -2,6 +2,7 @@ import type { Millis } from "../../core/base/time.js";
 import { amountOf } from "../../core/model/resources/resources.js";
 import { readObjects } from "../../kubernetes/exports/read-objects.js";
 import { defaultConfig } from "../../protocol/config/index.js";
+import { withTopologyLevels } from "../domains.js";
 import { type ClusterCapacity, clusterCapacityOf, findFitError } from "../fit.js";
 import { mainResource, typesOn } from "../main-resource.js";
 import { plural, RowTally } from "../row-account.js";
@@ -19,6 +20,8 @@ export interface ManifestOptions {
   readonly nodes?: readonly NodePlan[] | undefined;
   /** How long each pod runs. Absent: as long as its `activeDeadlineSeconds` allow. */
   readonly runTime?: Millis | undefined;
+  /** The node labels that Volcano's network tiers stand for, widest first. */
+  readonly topologyLevels?: readonly string[] | undefined;
 }
 
 /** Whether a text holds Kubernetes objects, as YAML or JSON. */
@@ -33,7 +36,8 @@ export function readManifests(text: string, options: ManifestOptions = {}): Work
   const nodes = withPods(options.nodes ?? nodesIn(read.objects));
   if (nodes.length === 0) return refuse(missingNodes("4xvcore=64,memory=256Gi"));
   const warnings: string[] = [];
-  const all = jobsIn(read.objects, options.runTime, (warning) => warnings.push(warning));
+  const config = withTopologyLevels(defaultConfig(), options.topologyLevels);
+  const all = jobsIn(read.objects, config, options.runTime, (warning) => warnings.push(warning));
   if ("message" in all) return refuse(all.message);
   const resource = mainResource(typesOn(nodes));
   const [capacity, tally] = [clusterCapacityOf(nodes), new RowTally()];
@@ -47,7 +51,7 @@ export function readManifests(text: string, options: ManifestOptions = {}): Work
   const count = plural(jobs.length, "application");
   const name = `${count} of manifests on ${plural(nodes.length, "node")}`;
   return catchInputError(() =>
-    withAccount({ name, config: defaultConfig(), nodes, jobs, resource }, tally, abridge(warnings)),
+    withAccount({ name, config, nodes, jobs, resource }, tally, abridge(warnings)),
   );
 }
 

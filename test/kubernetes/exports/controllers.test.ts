@@ -250,3 +250,12 @@ test.each<[string, Json]>([
     warnings: expect.stringContaining(warning),
   });
 });
+
+test("a LeaderWorkerSet with Kueue and an exclusive topology starts", () => {
+  const manifest = leaderWorkerSet(
+    groupOf(2, container(1)),
+    labelled({ "kueue.x-k8s.io/queue-name": "prod" }),
+    annotated({ "leaderworkerset.sigs.k8s.io/exclusive-topology": rack }),
+  );
+  expect(submit(manifest).nodes).toHaveLength(2);
+});

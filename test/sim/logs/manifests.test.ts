@@ -193,3 +193,41 @@ metadata: { name: j-x, ownerReferences: [{ kind: Job, name: j, uid: u, controlle
     warnings: [expect.stringContaining("suspended")],
   });
 });
+
+test.each([
+  [3, []],
+  [2, [expect.stringMatching(/w\/2 is left out/)]],
+])(
+  "a Volcano Job that needs %i of 3 partitions is one gang with a group for each",
+  (minPartitions, warnings) => {
+    const task = {
+      name: "w",
+      replicas: 6,
+      partitionPolicy: { partitionSize: 2, minPartitions },
+      template: { spec: { containers: [] } },
+    };
+    const manifest = {
+      apiVersion: "batch.volcano.sh/v1alpha1",
+      kind: "Job",
+      metadata: { name: "v" },
+      spec: { tasks: [task] },
+    };
+    expect(read(JSON.stringify(manifest))).toMatchObject({
+      workload: { jobs: [{ gang: true, groups: Array(minPartitions).fill({ members: 2 }) }] },
+      warnings,
+    });
+  },
+);
+
+test("a Volcano network tier is one of the given topology levels", () => {
+  const spec = {
+    networkTopology: { highestTierAllowed: 2 },
+    tasks: [{ replicas: 2, template: { spec: { containers: [] } } }],
+  };
+  const manifest = JSON.stringify({ apiVersion: "batch.volcano.sh/v1alpha1", kind: "Job", spec });
+  expect(
+    readManifests(manifest, { nodes, runTime: hour, topologyLevels: ["block", "rack"] }),
+  ).toMatchObject({
+    workload: { jobs: [{ topology: { required: "block" } }] },
+  });
+});

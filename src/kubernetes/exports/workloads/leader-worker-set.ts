@@ -16,6 +16,7 @@ import {
 } from "./workload.js";
 
 const prefix = "leaderworkerset.sigs.k8s.io/";
+const exclusiveKey = `${prefix}exclusive-topology`;
 
 const groupTemplate = z.object({
   size: size.default(1),
@@ -38,7 +39,7 @@ export const expandLeaderWorkerSet: Controller = (set) => {
   const { replicas, startupPolicy, leaderWorkerTemplate: template } = parseField(schema, set.spec);
   const isLeaderFirst = startupPolicy === "LeaderReady";
   // With an exclusive topology, the workers are given the domain of their scheduled leader.
-  const areWorkersDeferred = isLeaderFirst || `${prefix}exclusive-topology` in set.annotations;
+  const areWorkersDeferred = isLeaderFirst || exclusiveKey in set.annotations;
   return replicate(replicas, (group) => {
     const name = `${set.name}-${group}`;
     const pods = replicate(template.size, (index) => ({
@@ -76,14 +77,11 @@ function podOf(set: Workload, template: GroupTemplate, group: number, index: num
       [`${prefix}subgroup-index`]: subgroup,
       [`${prefix}subgroup-key`]: subgroup && `${leader}.${subgroup}`,
     }),
+    annotated({ [exclusiveKey]: set.annotations[exclusiveKey] }),
     mountingClaims(set, volumeClaimTemplates, name),
   );
   return withExclusiveTopology(
-    withExclusiveTopology(
-      pod,
-      `${prefix}group-key`,
-      set.annotations[`${prefix}exclusive-topology`],
-    ),
+    withExclusiveTopology(pod, `${prefix}group-key`, set.annotations[exclusiveKey]),
     `${prefix}subgroup-key`,
     set.annotations[`${prefix}subgroup-exclusive-topology`],
   );
