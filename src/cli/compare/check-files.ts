@@ -1,7 +1,6 @@
 import { type Io, warn } from "../io.js";
 import { printLoadError } from "../load-queues.js";
 import { loadRun } from "../load-run.js";
-
 import type { Runs } from "./arguments.js";
 
 /**
