@@ -1,9 +1,8 @@
-// Placements per second and the time of one call. Run it with `npm run bench`, or measure another
-// build in turn with this one: `node test/bench/bench.mjs --dist DIR`. `npm run bench -- --log FILE`
-// plays a real log alone.
+// Placements per second and the time of one call: `npm run bench -- [--dist DIR] [CASE ...]`.
+// DIR is another build to measure. `npm run bench -- --log FILE` simulates a real log instead.
 import { cpus, totalmem } from "node:os";
 import { argv } from "node:process";
-import { advance, createState } from "./built.mjs";
+import { advance, caseNames, createState } from "./built.mjs";
 import { decoding } from "./decoding.mjs";
 import { longLog, longLogOfCommand } from "./long-log.mjs";
 import { manyQueues } from "./many-queues.mjs";
@@ -105,12 +104,7 @@ function confirm(state, released) {
   return { state, placed, ms: performance.now() - begin, calls };
 }
 
-function everything() {
-  const [cpu] = cpus();
-  console.log(
-    `${cpu?.model ?? "unknown processor"}, ${cpus().length} cores, ` +
-      `${Math.round(totalmem() / 2 ** 30)} GiB, Node ${process.version}\n`,
-  );
+function placements() {
   flat(500, 100);
   for (const maxSteps of [1, 100]) {
     for (const count of [500, 1000, 2000, 5000]) {
@@ -118,16 +112,36 @@ function everything() {
       report(name, flat(count, maxSteps));
     }
   }
+}
+
+function binpacking() {
   for (const maxSteps of [1, 100]) {
     report(`binpacking, 5,000 nodes empty, ${maxSteps} per call`, packed(0, maxSteps));
     report(`binpacking, 5,000 nodes 90 % full, ${maxSteps} per call`, packed(4500, maxSteps));
   }
-  gangs();
-  manyQueues();
-  decoding();
-  besideWaiting();
-  longLog({ jobs: 20_000 });
+}
+
+const cases = {
+  placements,
+  binpacking,
+  gangs,
+  queues: manyQueues,
+  decoding,
+  waiting: besideWaiting,
+  log: () => longLog({ jobs: 20_000 }),
+};
+
+function runCases() {
+  const all = Object.keys(cases);
+  const unknown = caseNames.find((name) => !all.includes(name));
+  if (unknown !== undefined) throw new Error(`unknown case ${unknown}; use ${all.join(", ")}`);
+  const [cpu] = cpus();
+  console.log(
+    `${cpu?.model ?? "unknown processor"}, ${cpus().length} cores, ` +
+      `${Math.round(totalmem() / 2 ** 30)} GiB, Node ${process.version}\n`,
+  );
+  for (const name of caseNames.length > 0 ? caseNames : all) cases[name]();
 }
 
 if (argv.includes("--log")) await longLogOfCommand();
-else everything();
+else runCases();

@@ -19,3 +19,8 @@ export function ofBuild(folder, path) {
 
 export const dist = folderOf("--dist");
 export const { advance, createState } = await ofBuild(dist, "index.js");
+
+/** The arguments that are neither options nor their values. */
+export const caseNames = argv
+  .slice(2)
+  .filter((word, i, all) => ![word, all[i - 1]].some((each) => each?.startsWith("--")));

@@ -1,7 +1,7 @@
 // Cost ratios of gang scheduling, in CPU time: `npm run bench:gangs -- [--against DIST] [NAME ...]`.
 // DIST is the build of another commit; without it the comparisons between builds are left out.
 import { argv } from "node:process";
-import { dist, folderOf, ofBuild } from "./built.mjs";
+import { caseNames, dist, folderOf, ofBuild } from "./built.mjs";
 import { application, asks, configOf, cpuMsSince, key, nodes, two } from "./measure.mjs";
 
 const ours = await ofBuild(dist, "index.js");
@@ -235,11 +235,8 @@ const ratios = {
   ],
 };
 
-const names = argv
-  .slice(2)
-  .filter((word, i, all) => ![word, all[i - 1]].some((each) => each?.startsWith("--")));
 for (const [name, [rounds, ...sides]] of Object.entries(ratios)) {
-  if (names.length > 0 && !names.some((word) => name.includes(word))) continue;
+  if (caseNames.length > 0 && !caseNames.some((word) => name.includes(word))) continue;
   const runs = range(rounds).map(() => sides.map((run) => run()));
   const [a, b] = [0, 1].map((side) => Math.min(...runs.map((run) => run[side])));
   console.log(`${name.padEnd(54)} ${a.toFixed(1)} / ${b.toFixed(1)} = ${(a / b).toFixed(2)}`);
