@@ -7,9 +7,9 @@ import { enterNode, leaveNode } from "../index/nodes/sites.js";
 import { queuesUp } from "../index/queues/find-up.js";
 import {
   type Amounts,
+  addTo,
   listOf,
   type Sum,
-  shift,
   type TypeNames,
 } from "../model/resources/amounts.js";
 import type { Resources } from "../model/resources/resources.js";
@@ -89,8 +89,8 @@ export class Transaction {
 
   /** Adds a sum to totals, or subtracts it. */
   charge(totals: Amounts, sum: Sum, sign: 1 | -1): void {
-    add(totals, sum, sign);
-    this.undo.push(() => add(totals, sum, -sign));
+    addTo(totals, sum, sign);
+    this.undo.push(() => addTo(totals, sum, -sign));
   }
 
   /** Sets a field of an entry. */
@@ -175,7 +175,7 @@ export class Transaction {
   }
 
   private move(member: MemberEntry, node: NodeEntry, sign: 1 | -1): void {
-    add(node.allocated, member.size, sign);
+    addTo(node.allocated, member.size, sign);
     this.publish(member, node, sign);
   }
 
@@ -195,12 +195,8 @@ function nodeOf({ node }: MemberEntry): NodeEntry {
 
 function addUsage(member: MemberEntry, sign: number): void {
   const { app, size, released } = member;
-  add(nodeOf(member).allocated, size, sign);
-  for (const scope of app.scopes) add(scope.allocated, size, sign);
+  addTo(nodeOf(member).allocated, size, sign);
+  for (const scope of app.scopes) addTo(scope.allocated, size, sign);
   if (released !== "PREEMPTED_BY_SCHEDULER") return;
-  for (const queue of queuesUp(app.queue)) add(queue.preempting, size, sign);
-}
-
-function add(totals: Amounts, { types, amounts }: Sum, sign: number): void {
-  for (let i = 0; i < types.length; i++) shift(totals, types[i] ?? 0, sign * (amounts[i] ?? 0));
+  for (const queue of queuesUp(app.queue)) addTo(queue.preempting, size, sign);
 }

@@ -149,16 +149,14 @@ export function sumOf(parts: Iterable<Resources>): Resources {
   return names.resourcesOf(totals);
 }
 
-/** Adds a size to totals. */
-export function addTo(totals: Amounts, size: Sum): void {
-  for (let i = 0; i < size.types.length; i++)
-    shift(totals, size.types[i] ?? 0, size.amounts[i] ?? 0);
+/** Adds a size to totals, or subtracts it if `sign` is -1. */
+export function addTo(totals: Amounts, { types, amounts }: Sum, sign = 1): void {
+  for (let i = 0; i < types.length; i++) shift(totals, types[i] ?? 0, sign * (amounts[i] ?? 0));
 }
 
 /** Takes a size off totals. */
 export function takeFrom(totals: Amounts, size: Sum): void {
-  for (let i = 0; i < size.types.length; i++)
-    shift(totals, size.types[i] ?? 0, -(size.amounts[i] ?? 0));
+  addTo(totals, size, -1);
 }
 
 /** Adds one amount; totals stay without holes, so that they stay fast. */
