@@ -49,6 +49,14 @@ export class Transaction {
     while (this.undo.length > checkpoint) this.undo.pop()?.();
   }
 
+  /** Runs a step, and rolls its changes back if it fails. */
+  attempt(step: () => boolean): boolean {
+    const checkpoint = this.checkpoint();
+    if (step()) return true;
+    this.rollback(checkpoint);
+    return false;
+  }
+
   /** Registers how to undo a change that the caller has made. */
   onRollback(undo: () => void): void {
     this.undo.push(undo);

@@ -15,7 +15,7 @@ export function* affinityDomains(
   for (const node of uncovered) {
     const anchor = shapes.find(({ first }) => packing.filterFor(first).refuse(node) === undefined);
     if (anchor === undefined) continue;
-    const mark = packing.mark();
+    const checkpoint = packing.transaction.checkpoint();
     packing.place(anchor.first, node);
     const domain = new Set([node]);
     for (const { asks, hasAffinity } of shapes) {
@@ -24,7 +24,7 @@ export function* affinityDomains(
       const { refuse } = packing.filterFor(ask);
       for (const other of uncovered) if (refuse(other) === undefined) domain.add(other);
     }
-    packing.rollback(mark);
+    packing.transaction.rollback(checkpoint);
     for (const member of domain) uncovered.delete(member);
     yield domain;
   }

@@ -16,7 +16,9 @@ export function pack(
 ): boolean {
   const shapes = packing.shapesOf(asks, true);
   const { steps } = packing;
-  if (packing.attempt(() => shapes.every((shape) => placeFirstFit(packing, shape, nodes))))
+  if (
+    packing.transaction.attempt(() => shapes.every((shape) => placeFirstFit(packing, shape, nodes)))
+  )
     return true;
   // Where the first member has no node, only another shape could have helped it, by affinity.
   const cannotFit = packing.steps === steps && (shapes.length === 1 || !shapes[0]?.hasAffinity);
@@ -45,7 +47,7 @@ export function packMixed(packing: Packing, { asks, sizes, total, key }: Demand)
   );
   if (nodes.holds(largest, asks.length)) return pack(packing, asks);
   const shapes = packing.shapesOf(asks);
-  const mark = packing.mark();
+  const checkpoint = packing.transaction.checkpoint();
   if (
     !searchPlacement(
       packing,
@@ -57,10 +59,11 @@ export function packMixed(packing: Packing, { asks, sizes, total, key }: Demand)
   }
   // First fit follows the node sort policy, so its placement is preferred.
   const found = [...packing.placements];
-  packing.rollback(mark);
+  packing.transaction.rollback(checkpoint);
   return (
-    packing.attempt(() => shapes.every((shape) => placeFirstFit(packing, shape, undefined))) ||
-    placeAsPlanned(packing, found)
+    packing.transaction.attempt(() =>
+      shapes.every((shape) => placeFirstFit(packing, shape, undefined)),
+    ) || placeAsPlanned(packing, found)
   );
 }
 

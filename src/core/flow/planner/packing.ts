@@ -32,17 +32,12 @@ export interface Shape {
   readonly hasAffinity: boolean;
 }
 
-/** A point to which a packing can be rolled back. */
-export interface PackingMark {
-  readonly checkpoint: number;
-  readonly placed: number;
-}
-
 /** Above this, asks under a host predicate are assumed to be alike if their tags are. */
 const maxDistinctAsks = 32;
 
 /** One run of the planner: the placements so far, the steps spent, and what was in the way. */
 export class Packing {
+  /** They follow the rollbacks of the transaction. */
   readonly placements: Placement[] = [];
   /** The conditions that refused a node, one for each key. */
   readonly refusals = new Map<string | undefined, NodeFilter>();
@@ -51,6 +46,7 @@ export class Packing {
   steps = 0;
   /** The search was cut short, so a failure proves nothing. */
   isExhausted = false;
+  private readonly dropLast = (): void => void this.placements.pop();
 
   constructor(
     readonly view: View,
@@ -58,27 +54,11 @@ export class Packing {
     readonly options: PlanOptions = {},
   ) {}
 
-  mark(): PackingMark {
-    return { checkpoint: this.transaction.checkpoint(), placed: this.placements.length };
-  }
-
-  rollback({ checkpoint, placed }: PackingMark): void {
-    this.transaction.rollback(checkpoint);
-    this.placements.length = placed;
-  }
-
-  /** Runs a step that places asks, and rolls it back if it fails. */
-  attempt(step: () => boolean): boolean {
-    const mark = this.mark();
-    if (step()) return true;
-    this.rollback(mark);
-    return false;
-  }
-
   place(ask: MemberEntry, node: NodeEntry): void {
     this.steps += 1;
     this.transaction.allocate(ask, node);
     this.placements.push({ ask, node });
+    this.transaction.onRollback(this.dropLast);
   }
 
   /** Whether the search may go back on a choice. Source: B-11. */

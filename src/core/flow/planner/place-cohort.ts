@@ -104,7 +104,7 @@ function placeInside(packing: Packing, cohort: Cohort, domain: Domain, fit: Best
     const keys = cohort.preferred === undefined ? topologyLevels : preferredKeys(packing, cohort);
     return pack(packing, asks, fit.nodesOf(domain, keys));
   }
-  const isPlaced = packing.attempt(() =>
+  const isPlaced = packing.transaction.attempt(() =>
     segment === undefined
       ? placeGroups(packing, cohort, domain)
       : placeSegments(packing, cohort, segment.required, domain, fit),

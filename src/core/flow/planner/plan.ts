@@ -42,8 +42,9 @@ export function planPlacement(
     : isMixedOnly(view, demand, options)
       ? packMixed(packing, demand)
       : pack(packing, demand.asks);
+  const placements = [...packing.placements];
   transaction.rollback(checkpoint);
-  if (isPlaced) return packing.placements;
+  if (isPlaced) return placements;
   const { refusals, isExhausted } = packing;
   if (refusals.size > 0)
     return { at: "host", requeueHint: anyOf([...refusals.values()]), isExhausted };

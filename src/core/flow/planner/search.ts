@@ -5,7 +5,7 @@ import { slotsIn, slotsOn } from "../../index/nodes/node-pool.js";
 import { amountIn, type Sum } from "../../model/resources/amounts.js";
 import { anyNode } from "../member/node-filter.js";
 import { affinityDomains } from "./affinity-domains.js";
-import type { Packing, PackingMark, Shape } from "./packing.js";
+import type { Packing, Shape } from "./packing.js";
 
 /** A shape and the nodes that it may use. */
 export interface ScopedShape extends Shape {
@@ -74,7 +74,7 @@ function withUsableNodes(
 interface Choice {
   /** The next slot to try. */
   at: number;
-  readonly mark: PackingMark;
+  readonly checkpoint: number;
   /** The nodes on which it was tried. Later members of its shape need not try them again. */
   readonly tried: string[];
 }
@@ -109,7 +109,7 @@ class Backtracking {
     if (shape === undefined) return true;
     return (
       shapes.every((each) => this.hasSlots(each)) &&
-      this.packing.attempt(() => this.arrange(shape, rest))
+      this.packing.transaction.attempt(() => this.arrange(shape, rest))
     );
   }
 
@@ -127,7 +127,7 @@ class Backtracking {
     const { packing } = this;
     const slots = this.listSlots(shape, rest);
     const tried = new Set<string>();
-    const choices: Choice[] = [{ at: 0, mark: packing.mark(), tried: [] }];
+    const choices: Choice[] = [{ at: 0, checkpoint: packing.transaction.checkpoint(), tried: [] }];
     let wasComplete = false;
     for (let choice = choices.at(-1); choice !== undefined; choice = choices.at(-1)) {
       const ask = shape.asks[choices.length - 1];
@@ -137,7 +137,7 @@ class Backtracking {
       } else if (this.placeNext(ask, slots, choice, tried)) {
         choices.push({
           at: shape.hasAffinity ? 0 : choice.at + 1,
-          mark: packing.mark(),
+          checkpoint: packing.transaction.checkpoint(),
           tried: [],
         });
         continue;
@@ -147,7 +147,7 @@ class Backtracking {
       for (const name of choices.pop()?.tried ?? []) tried.delete(name);
       const previous = choices.at(-1);
       if (previous === undefined) break;
-      packing.rollback(previous.mark);
+      packing.transaction.rollback(previous.checkpoint);
       const name = this.nameOf(must(slots[previous.at], "a placed member has a slot"));
       previous.tried.push(name);
       tried.add(name);

@@ -52,8 +52,10 @@ function takeCheapest<Option>(
   clear: (option: Option) => boolean,
 ): boolean {
   const [only] = options;
-  if (only !== undefined && options.length === 1) return packing.attempt(() => clear(only));
-  const [mark, { position }] = [packing.mark(), victims];
+  if (only !== undefined && options.length === 1)
+    return packing.transaction.attempt(() => clear(only));
+  const [checkpoint, { position }] = [packing.transaction.checkpoint(), victims];
+  const placed = packing.placements.length;
   let best: { units: VictimUnit[]; placements: Placement[]; cost: VictimCost } | undefined;
   let left = compared;
   for (const option of options) {
@@ -61,10 +63,10 @@ function takeCheapest<Option>(
       const units = victims.chosen(position);
       const cost = totalCost(units);
       if (best === undefined || costOrder(cost, best.cost) < 0)
-        best = { units, cost, placements: packing.placements.slice(mark.placed) };
+        best = { units, cost, placements: packing.placements.slice(placed) };
       left = units.length === 0 ? 0 : left - 1;
     }
-    packing.rollback(mark);
+    packing.transaction.rollback(checkpoint);
     if (left === 0) break;
   }
   for (const unit of best?.units ?? []) victims.evict(unit);

@@ -81,7 +81,7 @@ export function planNominated(
   return tentatively(app.partition, (transaction) => {
     transaction.liftNominations(asks);
     const packing = new Packing(view, transaction);
-    const fits = !isPartial && packing.attempt(() => placeAsPlanned(packing, planned));
+    const fits = !isPartial && transaction.attempt(() => placeAsPlanned(packing, planned));
     const plan = fits ? planned : planPlacement(view, transaction, demand);
     const shortage = findShortage(app, total);
     if (isPlan(plan) && shortage === undefined) return plan;

@@ -68,13 +68,13 @@ export class VictimSearch {
     if (!this.clearGuarantee()) return victims.isAnyTooYoung ? "later" : "short";
     const isFound =
       this.fits() ||
-      this.attempt(() => this.clearNodes()) ||
-      this.attempt(() => this.evictAll()) ||
-      this.attempt(() => this.tryAllSets());
+      this.transaction.attempt(() => this.clearNodes()) ||
+      this.transaction.attempt(() => this.evictAll()) ||
+      this.transaction.attempt(() => this.tryAllSets());
     if (!isFound && victims.isAnyTooYoung) return "later";
     if (!isFound) return victims.candidates().next().done ? "no-help" : "short";
     this.spareUnneeded();
-    this.attempt(() => this.swapForOneGang());
+    this.transaction.attempt(() => this.swapForOneGang());
     // A victim evicted only to free the guarantee would restart at once and exceed it again.
     if (!this.isWithinGuarantee()) return "short";
     return { demand, units: victims.chosen(), placements: this.placements };
@@ -108,15 +108,9 @@ export class VictimSearch {
       if (tried.add(member.app).size > maxSingleGangs) break;
       // One unit may exceed an eviction limit, so it beats several whatever its size.
       const isBetter = minimizesCount || costOrder(victims.unitOf(member)?.cost ?? cost, cost) < 0;
-      if (isBetter && this.attempt(() => this.evict(member) && this.fits())) return true;
+      if (isBetter && this.transaction.attempt(() => this.evict(member) && this.fits()))
+        return true;
     }
-    return false;
-  }
-
-  private attempt(strategy: () => boolean): boolean {
-    const checkpoint = this.transaction.checkpoint();
-    if (strategy()) return true;
-    this.transaction.rollback(checkpoint);
     return false;
   }
 
@@ -183,7 +177,7 @@ export class VictimSearch {
     return (
       this.fits() ||
       members.some((member, i) =>
-        this.attempt(() => this.evict(member) && this.trySetsOf(members.slice(i + 1))),
+        this.transaction.attempt(() => this.evict(member) && this.trySetsOf(members.slice(i + 1))),
       )
     );
   }
@@ -212,7 +206,7 @@ export class VictimSearch {
   private spareUnneeded(): void {
     const { victims, demand } = this;
     if (victims.chosen().length > maxReplannedUnits)
-      this.attempt(() => this.spareAroundPlacements());
+      this.transaction.attempt(() => this.spareAroundPlacements());
     const isCountable =
       demand.bounds.length === 1 &&
       !demand.app.gangState?.topologyKey &&
@@ -227,9 +221,9 @@ export class VictimSearch {
     const packing = new Packing(victims.view, transaction);
     const byNode = groupBy(this.placements, ({ node }): NodeEntry | null => node);
     const stillFits = ({ node }: MemberEntry): boolean => {
-      const mark = packing.mark();
+      const checkpoint = transaction.checkpoint();
       const fits = placeAsPlanned(packing, byNode.get(node) ?? []);
-      packing.rollback(mark);
+      transaction.rollback(checkpoint);
       return fits;
     };
     const before = victims.chosen().length;
