@@ -71,7 +71,7 @@ describeBothForms("B-20 to B-25 reservations", (clusterOf) => {
     ]);
   });
 
-  test("a provisional node is exchanged for work that can run nowhere else", () => {
+  test("B-22 a provisional node is exchanged for work that can run nowhere else", () => {
     for (const name of ["x", "y"]) {
       const cluster = clusterOf(
         [...nodesOf(2, 8), ...["x", "y"].map((id) => ({ size: 8, attributes: { id } }))],
@@ -126,7 +126,7 @@ describeBothForms("B-20 to B-25 reservations", (clusterOf) => {
 describeBothForms("B-30 to B-33 backfill", (clusterOf) => {
   const lasting = (ms, more = {}) => ({ limit: ms, runs: ms, ...more });
 
-  test("work starts if it ends in time or leaves the holder enough", () => {
+  test("B-22 work starts if it ends in time or leaves the holder enough", () => {
     const cluster = clusterOf(nodesOf(5, 8));
     cluster.gang("busy", "a", [[2, 8]], lasting(hour));
     cluster.gang("g", "a", [[4, 8]], lasting(hour));
