@@ -11,7 +11,7 @@ import { podsOf, type Workload, workloads } from "./workloads.js";
 const usage = `Measures how fast pods are bound: a real API server, 100 simulated nodes of 32 cores.
 
 npm run bench:kubernetes -- [options]
-  --runs N      how often each is measured; the median counts (default 3)
+  --runs N      how often each is measured; the median counts (default 5)
   --only TEXT   only the schedulers whose name has this text
   --case TEXT   only the cases whose name has this text
   --startup     instead: memory and lease renewals at a start with 150,000 pods, on a mock server
@@ -22,7 +22,7 @@ export async function main(args: string[]): Promise<void> {
   const { values } = parseArgs({
     args,
     options: {
-      runs: { type: "string", default: "3" },
+      runs: { type: "string", default: "5" },
       only: { type: "string", default: "" },
       case: { type: "string", default: "" },
       startup: { type: "boolean", default: false },

@@ -12,10 +12,20 @@ import { container, inTaskGroups, node, pod, runningOn } from "../support/object
 
 const [podCount, nodeCount] = [150_000, 5000];
 
+const uidOf = (text: string) => text.padStart(36, "0");
+
+function jobAt(i: number, jobSize: number): Json {
+  const name = `job-${i}`;
+  const namespace = `team-${Math.floor((i * jobSize) / 3000)}`;
+  const creationTimestamp = "2026-01-01T00:00:00Z";
+  return {
+    metadata: { name, namespace, uid: uidOf(name), resourceVersion: `${i + 1}`, creationTimestamp },
+  };
+}
+
 /** A pod of about 5.5 kB. A third are finished, and the last one is pending. */
 function podAt(i: number, jobSize: number): Json {
   const job = `job-${Math.floor(i / jobSize)}`;
-  const uidOf = (text: string) => text.padStart(36, "0");
   const env = Array.from({ length: 48 }, (_, n) => ({
     name: `SETTING_${n}`,
     value: `${i}-${n}`.padEnd(70, "x"),
@@ -54,12 +64,20 @@ class MockServer {
       if (path.endsWith("/binding")) this.boundAt = performance.now();
       return response.end(JSON.stringify(await json(request)));
     }
-    if (path.startsWith("/apis/")) return response.writeHead(404).end("{}");
-    const total = { "/api/v1/pods": podCount, "/api/v1/nodes": nodeCount }[path] ?? 0;
+    const { jobSize } = this;
+    const list = {
+      "/api/v1/pods": { total: podCount, itemAt: (i: number) => podAt(i, jobSize) },
+      "/api/v1/nodes": { total: nodeCount, itemAt: (i: number) => node(`n${i}`) },
+      "/apis/batch/v1/jobs": {
+        total: podCount / jobSize,
+        itemAt: (i: number) => jobAt(i, jobSize),
+      },
+    }[path];
+    if (list === undefined && path.startsWith("/apis/")) return response.writeHead(404).end("{}");
+    const total = list?.total ?? 0;
     const from = Number(query.get("continue"));
     const to = Math.min(total, from + Number(query.get("limit") ?? total));
-    const itemAt = (i: number) => (total === podCount ? podAt(i, this.jobSize) : node(`n${i}`));
-    const items = Array.from({ length: to - from }, (_, i) => itemAt(from + i));
+    const items = Array.from({ length: to - from }, (_, i) => list?.itemAt(from + i));
     return response.end(
       JSON.stringify({
         metadata: { resourceVersion: "1", continue: to < total ? `${to}` : "" },
