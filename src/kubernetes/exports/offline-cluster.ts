@@ -93,6 +93,7 @@ export class OfflineCluster {
       { ...settings, sharedApplicationIDs: options.sharedApplicationIDs },
       config,
     );
+    this.shim.book.isOffline = true;
     this.pods = pods;
     this.controllers = new Map(pods.map(({ uid, controller }) => [uid, controller]));
     this.warnings = [...this.react(changes), ...this.warnOfMissingGroups(pods)];

@@ -18,7 +18,7 @@ import type { PodFacts } from "./read-pod.js";
 import type { PodGroupFacts } from "./read-pod-group.js";
 import type { PriorityClassFacts } from "./read-priority-class.js";
 import type { JobFacts } from "./resources.js";
-import { treeKeyOf } from "./subgroups/find-unit.js";
+import { markTreeDirty, parentKeyOf } from "./subgroups/find-unit.js";
 import { removePod, updatePod } from "./update-pod.js";
 import { type Keyed, type StorageChange, setOrDelete } from "./volumes/storage.js";
 
@@ -98,6 +98,7 @@ function updateQueues(book: ClusterBook, request: Configure | null): void {
 export function retryRefused(book: ClusterBook): void {
   // Nothing has been submitted yet.
   if (!book.hasQueues) return;
+  for (const key of book.units.keys()) book.dirty.trees.add(key);
   for (const app of book.applications.values()) {
     if (app.state !== "open" || (app.isGang && !app.hasStarted)) book.dirty.applications.add(app);
   }
@@ -136,10 +137,13 @@ function updatePodGroup(book: ClusterBook, key: string, facts: PodGroupFacts | n
   setOrDelete(book.podGroups, key, facts);
   const noStatus = { isScheduled: undefined, pendingOwner: undefined };
   if (isSameJson({ ...old, ...noStatus }, { ...facts, ...noStatus })) return;
-  for (const group of [old, facts]) {
-    if (group?.parent || group?.subgroups || group?.format === "composite")
-      book.dirty.trees.add(treeKeyOf(group.namespace, group.name, group.format));
-  }
+  const [oldParent, parent] = [parentKeyOf(old), parentKeyOf(facts)];
+  if (oldParent) book.childGroups.delete(oldParent, key);
+  if (parent) book.childGroups.add(parent, key);
+  markTreeDirty(book, key);
+  if (oldParent) markTreeDirty(book, oldParent);
+  // The pods below it may have left their tree.
+  if (oldParent || book.units.has(key)) book.dirty.trees.add(key);
   reviewApplications(book, book.podsByGroup.get(key));
 }
 

@@ -114,6 +114,10 @@ export class ClusterBook {
   readonly podGroups = new Map<string, PodGroupFacts>();
   /** Of groups with a parent or with subgroups, by `treeKeyOf`. */
   readonly units = new Map<string, Units>();
+  /** By `treeKeyOf`: the IDs of pending applications that could start with other children. */
+  readonly openChoices = new MultiMap<string, string>();
+  /** The keys of the groups that name a CompositePodGroup, by its `groupKey`. */
+  readonly childGroups = new MultiMap<string, string>();
   /** By `namespace/name`. */
   readonly jobs = new Map<string, JobFacts>();
   /** The levels of each KAI Topology. */
@@ -168,6 +172,8 @@ export class ClusterBook {
   partition: Partition | undefined;
   /** Whether the core has the right queues. False from the start while their file is invalid. */
   hasQueues = false;
+  /** Whether placed pods count as bound, because no API server will confirm them. */
+  isOffline = false;
   /** Why the queue file was rejected, if no valid one has been seen. */
   queuesFault: string | null = null;
   /** Requests to send before any others. */
@@ -283,7 +289,7 @@ export function firstOf(app: Application): PodFacts {
 
 /** The oldest member that matches. */
 export function findFirst(
-  { members }: Application,
+  { members }: { readonly members: Iterable<Pod> },
   matches: (facts: PodFacts) => boolean,
 ): PodFacts | undefined {
   let first: PodFacts | undefined;

@@ -44,6 +44,8 @@ export interface Gang extends DisruptionPolicy {
   readonly timeoutMs: Millis;
   /** It is a gang of one only because its pods share a topology request. */
   readonly hasNoMinimum?: boolean;
+  /** Even its pods above the minimum are preempted only with all others. */
+  readonly isIndivisible?: boolean;
 }
 
 /** A named part of a gang, with its own minimum. */

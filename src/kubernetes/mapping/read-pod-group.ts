@@ -123,7 +123,7 @@ function gangOf(
     style,
     timeoutMs: timeoutMs || (spec.timeoutMs ?? 0),
     ...readDisruption(annotations, warn),
-    ...(disruption && { disruption }),
+    ...(disruption && { disruption, isIndivisible: disruption === "gang" }),
     ...(topology && { topology }),
     ...(minMember === 0 && !spec.subgroups && { hasNoMinimum: true }),
   };

@@ -7,6 +7,7 @@ import {
   type Pod,
   warnPod,
 } from "./cluster-book.js";
+import { countTiedSurplus } from "./gangs/minimum.js";
 import { beginStart, enforceStartDeadline } from "./gangs/start-deadline.js";
 import { placeholderAsk } from "./pod-requests.js";
 import { isBinding, isRunning } from "./pod-state.js";
@@ -24,6 +25,8 @@ export function reconcileApplication(book: ClusterBook, app: Application): reado
   enforceStartDeadline(book, app);
   const members = [...app.members];
   app.hasStarted = members.some(({ facts }) => facts.nodeName !== null);
+  const plan = current?.plan;
+  if (plan && plan.tiedSurplus !== countTiedSurplus(book, app, plan.gang)) app.isStale = true;
   if (current !== null && !mayResubmit(book, app, current, members)) return [];
   app.isStale = false;
   const warnings: string[] = [];

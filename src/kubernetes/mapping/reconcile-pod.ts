@@ -1,6 +1,13 @@
 import type { Request } from "../../core/contract/input.js";
 import { isSame } from "../../core/model/resources/resources.js";
-import { type ClusterBook, type Held, nodeOf, nothing, type Pod } from "./cluster-book.js";
+import {
+  type ClusterBook,
+  groupKeyOf,
+  type Held,
+  nodeOf,
+  nothing,
+  type Pod,
+} from "./cluster-book.js";
 import { findNodeRefusal } from "./node-refusal.js";
 import { allocation, ask, foreign, release, releaseForeign } from "./pod-requests.js";
 import { isSchedulable } from "./pod-state.js";
@@ -44,7 +51,7 @@ export function notePlacement(book: ClusterBook, pod: Pod, nodeName: string): vo
   }
   pod.held = { as: "allocation", nodeName };
   // Optional groups may start now.
-  markTreeDirty(book, pod.facts);
+  markTreeDirty(book, groupKeyOf(pod.facts));
   if (pod.facts.nodeName === null) book.bindings.set(pod, { nodeName, placedAt: book.now });
 }
 

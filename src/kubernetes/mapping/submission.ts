@@ -46,7 +46,9 @@ export function planSubmission(
   warn: Report = () => {},
 ): PlannedSubmission | Wait {
   const first = app.detachedFrom ?? firstOf(app);
-  const group = findUnit(book, first) ?? book.podGroups.get(groupKeyOf(first));
+  const unit = findUnit(book, first);
+  const owner = unit?.owner ?? first;
+  const group = unit ?? book.podGroups.get(groupKeyOf(first));
   for (const warning of group?.warnings ?? []) {
     warn(`PodGroup ${quote(first.podGroup)}: ${warning}`);
   }
@@ -61,9 +63,9 @@ export function planSubmission(
   const plan = isWait || rejection !== null ? null : outcome;
   const slots = plan?.slots ?? (app.hasStarted ? existingSlots(app) : []);
   const keptQueue = app.hasStarted ? app.submission?.queueName : undefined;
-  const queueName = keptQueue ?? first.queueName ?? resolveFlatQueue(book, first);
+  const queueName = keptQueue ?? owner.queueName ?? resolveFlatQueue(book, owner);
   const runTimeLimitMs = runTimeLimitOf(book, app);
-  const { namespace, ugi } = first;
+  const { namespace, ugi } = owner;
   const request: AddApplication = {
     kind: "addApplication",
     applicationID: app.id,

@@ -7,7 +7,6 @@ import { isSchedulable } from "./pod-state.js";
 import { reconcileApplication } from "./reconcile-application.js";
 import { reconcileNode } from "./reconcile-node.js";
 import { reconcilePod } from "./reconcile-pod.js";
-import { markTreeDirty } from "./subgroups/find-unit.js";
 import { regroup } from "./subgroups/regroup.js";
 
 /**
@@ -58,9 +57,7 @@ export function* reconcileInSteps(
   }
   if (!knowsQueues(book)) return book.answers.splice(0);
   fireTimers(book);
-  for (const { facts } of dirty.pods) markTreeDirty(book, facts);
-  for (const key of dirty.trees) regroup(book, key);
-  dirty.trees.clear();
+  regroup(book);
   for (const app of dirty.applications) if (app.isGang) detachFormerMembers(book, app);
   const answers = book.answers.splice(0);
   // Unbound members of started gangs get a round of their own. After a restart in the middle of

@@ -87,10 +87,19 @@ export function withGroupOf(book: ClusterBook, given: PodFacts): PodFacts {
   const facts = subgroup === given.subgroup ? given : { ...given, subgroup };
   let { applicationID } = facts;
   if (facts.podGroup !== null)
-    applicationID = findUnit(book, facts)?.applicationID ?? groupIDOf(facts);
+    applicationID =
+      findEvictingApplication(book, facts) ??
+      findUnit(book, facts)?.applicationID ??
+      groupIDOf(facts);
   else if (!book.settings.sharedApplicationIDs)
     applicationID = scopeToNamespace(applicationID, facts.namespace);
   return applicationID === facts.applicationID ? facts : { ...facts, applicationID };
+}
+
+/** Moving a victim would confirm its release, and the preemptor would look for further victims. */
+function findEvictingApplication({ pods }: ClusterBook, { uid }: PodFacts): string | undefined {
+  const known = pods.get(uid);
+  return known?.releaseType ? known.facts.applicationID : undefined;
 }
 
 function updateMembership(book: ClusterBook, pod: Pod): void {

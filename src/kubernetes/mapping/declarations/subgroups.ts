@@ -1,5 +1,6 @@
 import type { LabelSelector } from "../../../constraints/index.js";
 import { labelOf, matchesLabels } from "../../../constraints/selectors.js";
+import { findByName } from "../find-by-name.js";
 import type { TopologyRequest } from "../gang.js";
 import type { Texts } from "../object-meta.js";
 
@@ -53,5 +54,5 @@ export function findSubgroup(
   const policy = findPolicy(subgroups, labels);
   if (policy)
     return [policy.name, ...policy.labelKeys.map((key) => labelOf(labels, key))].join("/");
-  return subgroups.listed.find(({ name }) => name === role)?.name;
+  return findByName(subgroups.listed, role)?.name;
 }

@@ -1,4 +1,5 @@
 import { isZero } from "../../../core/model/resources/resources.js";
+import { findByName } from "../find-by-name.js";
 import type { Gang, NestedGroup } from "../gang.js";
 import type { PodFacts } from "../read-pod.js";
 
@@ -15,9 +16,9 @@ export function roleNameOf({ subgroup, role }: Member): string | undefined {
 /** The core's task group for a pod: the declared one, split by role and by Kueue pod set. */
 export function coreGroupOf({ taskGroups }: Gang, pod: Member): NestedGroup {
   const { podSet } = pod;
-  const group = taskGroups.find(({ name }) => name === pod.taskGroupName);
+  const group = findByName(taskGroups, pod.taskGroupName);
   if (group === undefined) return { name: ungrouped };
-  const role = group.roles?.find(({ name }) => name === roleNameOf(pod));
+  const role = group.roles && findByName(group.roles, roleNameOf(pod));
   const { topology, parent } = role ?? group;
   const declared = { name: role ? `${group.name}/${role.name}` : group.name, topology, parent };
   if (podSet === undefined) return declared;

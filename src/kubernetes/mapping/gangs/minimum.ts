@@ -1,3 +1,4 @@
+import { groupBy } from "../../../core/base/group-by.js";
 import { ascending, inOrder } from "../../../core/base/order.js";
 import type { Application, ClusterBook, Pod } from "../cluster-book.js";
 import type { Gang, Role, TaskGroup } from "../gang.js";
@@ -34,26 +35,24 @@ export function selectMinimum(book: ClusterBook, app: Application, gang: Gang): 
     [...app.members].filter((pod) => isRunning(book, pod) || isSchedulable(book, pod)),
   ).sort(runningThenOldest);
   const hasStarted = candidates.some(({ nodeName }) => nodeName !== null);
-  const size = gang.taskGroups.reduce((sum, { minMember }) => sum + minMember, 0);
   const succeeded = successesOfRun(
     book,
     factsOf([...book.succeeded.get(app.id)]),
     candidates,
-    size,
+    sizeOf(gang),
   );
   const driver = candidates.find(
     (pod) => (pod.isOriginator || pod.gang !== null) && coreGroupOf(gang, pod).name === ungrouped,
   );
   const selected = new Set(driver && [driver]);
   const shortfalls: Shortfall[] = [];
+  const [candidatesIn, succeededIn] = [indexByRole(candidates), indexByRole(succeeded)];
   for (const group of gang.taskGroups) {
     let missingInRoles = 0;
     for (const role of [...(group.roles ?? []), undefined]) {
       const { minMember } = role ?? group;
-      const matches = (pod: PodFacts) =>
-        pod.taskGroupName === group.name && (!role || roleNameOf(pod) === role.name);
-      const pods = candidates.filter(matches);
-      const done = succeeded.filter(matches).length;
+      const pods = candidatesIn(group, role);
+      const done = succeededIn(group, role).length;
       // A gang that has not started takes its full minimum if the pods are there.
       const wanted = minMember - (hasStarted ? done : 0);
       const unselected = pods.filter((pod) => !selected.has(pod));
@@ -65,7 +64,31 @@ export function selectMinimum(book: ClusterBook, app: Application, gang: Gang): 
       missingInRoles += missing;
     }
   }
+  if (gang.isIndivisible)
+    for (const pod of candidates) if (pod.nodeName !== null) selected.add(pod);
   return { pods: [...selected], shortfalls, hasStarted };
+}
+
+/** How many running pods raise the minimum, because the core would preempt them one by one. */
+export function countTiedSurplus(book: ClusterBook, { members }: Application, gang: Gang): number {
+  if (!gang.isIndivisible) return 0;
+  const running = [...members].filter((pod) => isRunning(book, pod));
+  return Math.max(0, running.length - sizeOf(gang));
+}
+
+function sizeOf({ taskGroups }: Gang): number {
+  return taskGroups.reduce((sum, { minMember }) => sum + minMember, 0);
+}
+
+function indexByRole(
+  pods: readonly PodFacts[],
+): (group: TaskGroup, role: Role | undefined) => readonly PodFacts[] {
+  const byGroup = groupBy(pods, ({ taskGroupName }) => taskGroupName);
+  const byRole = groupBy(pods, roleNameOf);
+  return ({ name }, role) =>
+    (role
+      ? byRole.get(role.name)?.filter((pod) => pod.taskGroupName === name)
+      : byGroup.get(name)) ?? [];
 }
 
 function factsOf(pods: readonly Pod[]): PodFacts[] {

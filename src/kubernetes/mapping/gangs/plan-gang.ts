@@ -16,8 +16,9 @@ import { placeholderName } from "../placeholder-pod.js";
 import { isSchedulable } from "../pod-state.js";
 import { quote } from "../quote.js";
 import type { Report } from "../read-amounts.js";
+import { findUnit } from "../subgroups/find-unit.js";
 import { declareGang } from "./declaration.js";
-import { type Minimum, type Shortfall, selectMinimum } from "./minimum.js";
+import { countTiedSurplus, type Minimum, type Shortfall, selectMinimum } from "./minimum.js";
 import { countNeverBound } from "./start-deadline.js";
 
 /** Why an application is not submitted to the core yet. */
@@ -36,6 +37,8 @@ export interface GangPlan {
   readonly total: Resources;
   /** How many more pods must be bound for the start of the gang to be complete. */
   readonly startSize: number;
+  /** From `countTiedSurplus`. */
+  readonly tiedSurplus: number;
 }
 
 /** YuniKorn's default placeholder timeout. */
@@ -79,6 +82,7 @@ export function planGang(
     declaration,
     slots,
     total,
+    tiedSurplus: countTiedSurplus(book, app, gang),
     startSize: hasStarted ? countNeverBound(book, app, minimum) : pods.length,
   };
 }
@@ -103,7 +107,10 @@ function waitForMembers(
       until: null,
     };
   const [first] = [...incomplete, ...shortfalls];
-  if (first === undefined) return gang.hasNoMinimum ? waitForSurplus(book, app) : undefined;
+  if (first === undefined) {
+    const fixesDomain = gang.hasNoMinimum || findUnit(book, firstOf(app))?.fixesDomain;
+    return fixesDomain ? waitForSurplus(book, app) : undefined;
+  }
   const { name, minMember } = first.role ?? first.group;
   const reason = `group ${quote(name)} has ${first.present} of ${minMember} members`;
   const isSoft = gang.style === "Soft";

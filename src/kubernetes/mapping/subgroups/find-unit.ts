@@ -1,13 +1,19 @@
 import { type ClusterBook, groupKeyOf } from "../cluster-book.js";
-import { type GroupFormat, groupApplicationID, groupKey } from "../declarations/pod-group-spec.js";
+import { groupApplicationID, groupKey } from "../declarations/pod-group-spec.js";
+import { maxGroupDepth } from "../gang.js";
 import type { PodFacts } from "../read-pod.js";
-import type { Unit } from "./units.js";
+import type { PodGroupFacts } from "../read-pod-group.js";
+import type { Assignment, Unit } from "./units.js";
 
-/** Native groups are planned per namespace, and those of other formats one by one. */
-export function treeKeyOf(namespace: string, name: string, format?: GroupFormat): string {
-  return format === undefined || format === "composite"
-    ? namespace
-    : groupKey(namespace, name, format);
+/** The `groupKey` of the CompositePodGroup that a group names. */
+export function parentKeyOf(group: PodGroupFacts | null | undefined): string | undefined {
+  return group?.parent && groupKey(group.namespace, group.parent, "composite");
+}
+
+/** The `groupKey` of the outermost group around this one, which need not exist. */
+export function treeKeyOf(book: ClusterBook, key: string, depth = 0): string {
+  const parent = parentKeyOf(book.podGroups.get(key));
+  return parent && depth < maxGroupDepth ? treeKeyOf(book, parent, depth + 1) : key;
 }
 
 /** The ID of the `GroupNode` of a pod that names a PodGroup. */
@@ -16,15 +22,20 @@ export function groupIDOf({ namespace, podGroup, podGroupFormat, subgroup }: Pod
   return subgroup === undefined ? id : `${id}/${subgroup}`;
 }
 
-/** The unit of a pod whose PodGroup has a parent or subgroups. */
-export function findUnit({ units }: ClusterBook, pod: PodFacts): Unit | undefined {
-  if (pod.podGroup === null) return undefined;
-  return units.get(treeKeyOf(pod.namespace, pod.podGroup, pod.podGroupFormat))?.get(groupIDOf(pod));
+/** The assignment of a pod whose PodGroup has a parent or subgroups. */
+export function findAssignment(book: ClusterBook, pod: PodFacts): Assignment | undefined {
+  if (pod.podGroup === null || book.units.size === 0) return undefined;
+  return book.units.get(treeKeyOf(book, groupKeyOf(pod)))?.get(groupIDOf(pod));
 }
 
-/** Has the units of a pod's tree planned again, if it is in one. */
-export function markTreeDirty({ podGroups, dirty }: ClusterBook, pod: PodFacts): void {
-  const group = podGroups.get(groupKeyOf(pod));
-  if (group?.parent || group?.subgroups)
-    dirty.trees.add(treeKeyOf(group.namespace, group.name, group.format));
+/** The unit of such a pod. */
+export function findUnit(book: ClusterBook, pod: PodFacts): Unit | undefined {
+  return findAssignment(book, pod)?.unit;
+}
+
+/** Has the units of a group's tree planned again, if it is in one. */
+export function markTreeDirty(book: ClusterBook, key: string): void {
+  const group = book.podGroups.get(key);
+  if (group?.parent || group?.subgroups || group?.format === "composite")
+    book.dirty.trees.add(treeKeyOf(book, key));
 }

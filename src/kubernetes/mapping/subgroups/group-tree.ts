@@ -8,7 +8,9 @@ import {
   type Subgroups,
 } from "../declarations/subgroups.js";
 import { maxGroupDepth, type TopologyRequest } from "../gang.js";
+import { successesOfRun } from "../gangs/successes.js";
 import { quote } from "../quote.js";
+import type { PodFacts } from "../read-pod.js";
 import type { PodGroupFacts } from "../read-pod-group.js";
 
 /** A CompositePodGroup, a PodGroup or a subgroup, with its pods and its children. */
@@ -38,38 +40,66 @@ export interface Quorum {
   readonly countIn: (child: GroupNode) => number;
 }
 
-/** The trees of native groups in a namespace. */
-export function compositeTreesOf(book: ClusterBook, namespace: string): GroupNode[] {
-  const groups = [...book.podGroups.values()].filter((group) => group.namespace === namespace);
-  const byParent = groupBy(groups, ({ parent }) => parent);
-  const nodeOf = (group: PodGroupFacts, depth: number): GroupNode => {
-    const { name, format, gang } = group;
-    const node = emptyNodeOf(group);
-    // A group with the basic policy counts for its parent once one member runs.
-    const minimum = gang?.taskGroups[0]?.minMember ?? Math.min(1, depth);
-    if (format !== "composite")
-      return {
-        ...node,
-        minMember: minimum,
-        pods: [...book.podsByGroup.get(groupKey(namespace, name))],
-      };
-    const children = depth < maxGroupDepth ? (byParent.get(name) ?? []) : [];
-    return {
-      ...node,
-      children: children.map((child) => nodeOf(child, depth + 1)),
-      quorums: [ofChildren(`CompositePodGroup ${quote(name)}`, "groups", minimum)],
-    };
+/** The children that start together with a group. */
+export interface Selection {
+  readonly chosen: ReadonlySet<GroupNode>;
+  /** Why they are too few. */
+  readonly shortfall: string | null;
+}
+
+/** The tree whose root has this `groupKey`. */
+export function findTree(book: ClusterBook, key: string): GroupNode | undefined {
+  const group = book.podGroups.get(key);
+  if (group?.subgroups)
+    return subgroupTreeOf(book, group, group.subgroups, [...book.podsByGroup.get(key)]);
+  return group?.format === "composite" && !group.parent ? nativeTreeOf(book, group, 0) : undefined;
+}
+
+/** Takes the candidates that the quorums of a group need, in order. */
+export function fillQuorums(
+  { quorums }: GroupNode,
+  candidates: readonly GroupNode[],
+  accepts: (child: GroupNode) => boolean = () => true,
+): Selection {
+  const chosen = new Set<GroupNode>();
+  let shortfall: string | null = null;
+  for (const { subject, unit, minimum, base, countIn } of quorums) {
+    let count = [...chosen].reduce((sum, child) => sum + countIn(child), base);
+    for (const child of candidates) {
+      if (count >= minimum) break;
+      if (chosen.has(child) || countIn(child) === 0 || !accepts(child)) continue;
+      chosen.add(child);
+      count += countIn(child);
+    }
+    if (count < minimum) shortfall ??= `${subject} has ${count} of ${minimum} ${unit}`;
+  }
+  return { chosen, shortfall };
+}
+
+function nativeTreeOf(book: ClusterBook, group: PodGroupFacts, depth: number): GroupNode {
+  const { namespace, name, format, gang } = group;
+  const key = groupKey(namespace, name, format);
+  const node = emptyNodeOf(group);
+  // A group with the basic policy counts for its parent once one member runs.
+  const minimum = gang?.taskGroups[0]?.minMember ?? Math.min(1, depth);
+  if (format !== "composite")
+    return { ...node, minMember: minimum, pods: [...book.podsByGroup.get(key)] };
+  const children = depth < maxGroupDepth ? [...book.childGroups.get(key)] : [];
+  return {
+    ...node,
+    children: children
+      .flatMap((each) => book.podGroups.get(each) ?? [])
+      .map((child) => nativeTreeOf(book, child, depth + 1)),
+    quorums: [ofChildren(`CompositePodGroup ${quote(name)}`, "groups", minimum)],
   };
-  return (byParent.get(undefined) ?? [])
-    .filter(({ format }) => format === "composite")
-    .map((root) => nodeOf(root, 0));
 }
 
 /** The tree of a PodGroup of KAI or Volcano. */
-export function subgroupTreeOf(
+function subgroupTreeOf(
+  book: ClusterBook,
   group: PodGroupFacts,
   subgroups: Subgroups,
-  pods: Iterable<Pod>,
+  pods: readonly Pod[],
 ): GroupNode {
   const bySubgroup = groupBy(pods, ({ facts }) => findSubgroup(subgroups, facts));
   const byParent = groupBy(subgroups.listed, ({ parent }) => parent);
@@ -109,7 +139,11 @@ export function subgroupTreeOf(
   return {
     ...root,
     children: [...children, ...derived],
-    quorums: [...quorums, ...ofPolicies, ...ofMembers(root, subgroups)],
+    quorums: [
+      ...quorums,
+      ...ofPolicies,
+      ...ofMembers(root, subgroups, membersOfRun(book, pods, subgroups)),
+    ],
   };
 }
 
@@ -135,14 +169,30 @@ function ofChildren(subject: string, unit: Quorum["unit"], minimum: number): Quo
   return { subject, unit, minimum, base: 0, countIn: () => 1 };
 }
 
+/** Leaves out terminating pods, and those that succeeded in an earlier run. */
+function membersOfRun(
+  book: ClusterBook,
+  pods: readonly Pod[],
+  { minMember }: Subgroups,
+): ReadonlySet<PodFacts> {
+  const all = pods.map(({ facts }) => facts).filter(({ isLeaving }) => !isLeaving);
+  const current = all.filter(({ hasEnded }) => !hasEnded);
+  const succeeded = all.filter(({ hasEnded }) => hasEnded);
+  return new Set([...current, ...successesOfRun(book, succeeded, current, minMember)]);
+}
+
 /** `minTaskMember` and `minMember` may need more subgroups than the subgroups' own minimums. */
-function ofMembers({ group, pods, topology }: GroupNode, { minMember }: Subgroups): Quorum[] {
+function ofMembers(
+  { group, pods, topology }: GroupNode,
+  { minMember }: Subgroups,
+  ofRun: ReadonlySet<PodFacts>,
+): Quorum[] {
   // Some member must fix the domain before further subgroups can join it.
   const total = { name: group.name, minMember: Math.max(minMember, topology ? 1 : 0) };
   return [...(group.gang?.taskGroups[0]?.roles ?? []), total].map((role) => {
     const count = (members: readonly Pod[]): number =>
       members.filter(
-        ({ facts }) => !facts.isLeaving && (role === total || facts.role === role.name),
+        ({ facts }) => ofRun.has(facts) && (role === total || facts.role === role.name),
       ).length;
     return {
       subject: `group ${quote(role.name)}`,

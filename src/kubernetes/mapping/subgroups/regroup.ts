@@ -1,29 +1,65 @@
-import { type ClusterBook, markStale, type Pod } from "../cluster-book.js";
-import { groupKey } from "../declarations/pod-group-spec.js";
+import { type ClusterBook, groupKeyOf, markStale, type Pod } from "../cluster-book.js";
+import { isRunning } from "../pod-state.js";
 import { updatePod, withGroupOf } from "../update-pod.js";
-import { groupIDOf } from "./find-unit.js";
-import { compositeTreesOf, type GroupNode, subgroupTreeOf } from "./group-tree.js";
+import { groupIDOf, markTreeDirty } from "./find-unit.js";
+import { findTree } from "./group-tree.js";
 import { planUnits, type Unit, type Units } from "./units.js";
 
-/**
- * Plans the units of some trees of groups again, and moves the pods whose application has changed.
- *
- * @param treeKey  from `treeKeyOf`
- */
-export function regroup(book: ClusterBook, treeKey: string): void {
-  const previous: Units = book.units.get(treeKey) ?? new Map();
-  const { roots, pods } = readTrees(book, treeKey);
-  const units = planUnits(book, roots, previous);
-  if (units.size === 0) book.units.delete(treeKey);
-  else book.units.set(treeKey, units);
-  const all = new Set([...previous.values(), ...units.values()]);
-  const texts = new Map<Unit | undefined, string>(
-    [...all].map((unit) => [unit, JSON.stringify(unit)]),
+/** How long after a change of free capacity a pending gang reconsiders its choice of children. */
+const reconsiderMs = 5000;
+
+/** Plans the units of the changed trees again, and moves the pods whose application has changed. */
+export function regroup(book: ClusterBook): void {
+  const { dirty, timers } = book;
+  for (const pod of dirty.pods) {
+    if (pod.facts.podGroup !== null && !isStillRunning(book, pod))
+      markTreeDirty(book, groupKeyOf(pod.facts));
+  }
+  for (const [key, ids] of dirty.nodes.size > 0 ? book.openChoices.entries() : []) {
+    for (const id of dirty.trees.has(key) ? [] : ids) {
+      const app = book.applications.get(id);
+      if (app && timers.get(app).size === 0) timers.add(app, book.now + reconsiderMs);
+    }
+  }
+  const keys = [...dirty.trees];
+  dirty.trees.clear();
+  for (const key of keys) regroupTree(book, key);
+}
+
+/** Most updates of a pod only report the status of its containers. */
+function isStillRunning(book: ClusterBook, pod: Pod): boolean {
+  const { held, sent, facts } = pod;
+  return (
+    held.as === "allocation" &&
+    sent.nodeName !== null &&
+    isRunning(book, pod) &&
+    groupIDOf(sent) === groupIDOf(facts) &&
+    sent.gangDefaults?.disruption === facts.gangDefaults?.disruption
   );
-  for (const pod of pods) {
+}
+
+function regroupTree(book: ClusterBook, treeKey: string): void {
+  const previous: Units = book.units.get(treeKey) ?? new Map();
+  const root = findTree(book, treeKey);
+  const units: Units = root ? planUnits(book, root, previous) : new Map();
+  if (root) book.units.set(treeKey, units);
+  else book.units.delete(treeKey);
+  book.openChoices.deleteAll(treeKey);
+  for (const { unit } of units.values()) {
+    if (unit.hasAlternatives) book.openChoices.add(treeKey, unit.applicationID);
+    if (unit.isTentative) book.dirty.trees.add(treeKey);
+  }
+  const changes = new Map<Unit | undefined, boolean>();
+  for (const pod of podsBelow(book, treeKey)) {
     const id = groupIDOf(pod.facts);
+    const [before, after] = [previous.get(id), units.get(id)];
+    if (before?.domain.key !== after?.domain.key) markStale(book, [pod]);
     if (withGroupOf(book, pod.facts) !== pod.facts) updatePod(book, pod.facts);
-    else if (texts.get(previous.get(id)) === texts.get(units.get(id))) continue;
+    else {
+      const old = previous.get(pod.facts.applicationID)?.unit;
+      if (!changes.has(after?.unit)) changes.set(after?.unit, textOf(old) !== textOf(after?.unit));
+      if (!changes.get(after?.unit)) continue;
+    }
     const current = book.pods.get(pod.facts.uid);
     if (!current?.application) continue;
     current.application.isStale = true;
@@ -32,21 +68,14 @@ export function regroup(book: ClusterBook, treeKey: string): void {
   }
 }
 
-function readTrees(
-  book: ClusterBook,
-  treeKey: string,
-): { readonly roots: readonly GroupNode[]; readonly pods: readonly Pod[] } {
-  if (treeKey.includes("/")) {
-    const group = book.podGroups.get(treeKey);
-    const pods = [...book.podsByGroup.get(treeKey)];
-    return { roots: group?.subgroups ? [subgroupTreeOf(group, group.subgroups, pods)] : [], pods };
-  }
-  // Includes the pods of groups that have left their tree.
-  const pods = [...book.podsByGroup.entries()].flatMap(([key, members]) =>
-    key.startsWith(groupKey(treeKey, "")) ? [...members] : [],
-  );
-  return {
-    roots: compositeTreesOf(book, treeKey),
-    pods: pods.filter(({ facts }) => facts.podGroupFormat === undefined),
-  };
+/** What a submission depends on. A started application keeps its queue, whatever its owner. */
+function textOf(unit: Unit | undefined): string {
+  return JSON.stringify([unit?.applicationID, unit?.gang, unit?.blocker, unit?.warnings]);
+}
+
+/** Includes the pods of groups whose parent is missing or in a cycle. */
+function podsBelow({ childGroups, podsByGroup }: ClusterBook, treeKey: string): readonly Pod[] {
+  const keys = new Set([treeKey]);
+  for (const key of keys) for (const child of childGroups.get(key)) keys.add(child);
+  return [...keys].flatMap((key) => [...podsByGroup.get(key)]);
 }

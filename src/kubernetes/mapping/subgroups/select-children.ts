@@ -10,109 +10,70 @@ import {
 } from "../../../core/model/resources/resources.js";
 import type { ClusterBook, Pod } from "../cluster-book.js";
 import { maxStartAgeMs } from "../gangs/start-deadline.js";
-import { isBinding, isRunning, isSchedulable } from "../pod-state.js";
-import { type GroupNode, podsWithin } from "./group-tree.js";
+import { isSchedulable } from "../pod-state.js";
+import { fillQuorums, type GroupNode, podsWithin, type Selection } from "./group-tree.js";
+import {
+  findPlaced,
+  type GangProgress,
+  hasMinimum,
+  isComplete,
+  isSatisfied,
+  isSettled,
+} from "./progress.js";
 
-/** The children that start together with a group. */
-export interface Selection {
-  readonly chosen: ReadonlySet<GroupNode>;
-  /** Why they are too few. */
-  readonly shortfall: string | null;
-}
+type Criterion = (child: GroupNode) => boolean;
 
-/** The state of the gang for which children are selected. */
-export interface GangProgress {
-  /** Its pods that run or are being bound. */
-  readonly placed: readonly Pod[];
-  /** Whether the core would place further members one by one. */
-  readonly growsByPod: boolean;
-  /** Whether a group was part of it the last time; undefined after a restart. */
-  readonly contained: ((node: GroupNode) => boolean) | undefined;
-}
-
-/** Selects as few children as the quorums of a group need. The choice is stable while they run. */
+/**
+ * Selects the children that are one gang with a group: as few as its quorums need and, if it is
+ * disrupted as a unit, all others that run.
+ *
+ * @param fitting  the groups to prefer for a start
+ */
 export function selectChildren(
   book: ClusterBook,
   node: GroupNode,
   progress: GangProgress,
+  fitting: ReadonlySet<GroupNode> | undefined,
 ): Selection {
-  const candidates = rank(book, node.children.filter(mayJoin(book, node, progress)), progress);
-  return fillQuorums(node, candidates);
-}
-
-/** The pods of a group and of its descendants that run or are being bound. */
-export function placedWithin(book: ClusterBook, node: GroupNode): readonly Pod[] {
-  return podsWithin(node).filter((pod) => isRunning(book, pod) || isBinding(pod));
-}
-
-function fillQuorums({ quorums }: GroupNode, candidates: readonly GroupNode[]): Selection {
-  const chosen = new Set<GroupNode>();
-  let shortfall: string | null = null;
-  for (const { subject, unit, minimum, base, countIn } of quorums) {
-    let count = [...chosen].reduce((sum, child) => sum + countIn(child), base);
-    for (const child of candidates) {
-      if (count >= minimum) break;
-      if (chosen.has(child) || countIn(child) === 0) continue;
-      chosen.add(child);
-      count += countIn(child);
-    }
-    if (count < minimum) shortfall ??= `${subject} has ${count} of ${minimum} ${unit}`;
+  const { contained = () => false } = progress;
+  const isPlaced: Criterion = (child) => findPlaced(book, child) !== undefined;
+  const canStart: Criterion = (child) => podsWithin(child).length > 0 && isComplete(book, child);
+  const isMet: Criterion = (child) => isSatisfied(book, child);
+  if (!progress.isPlaced) {
+    const fits: Criterion = (child) => fitting?.has(child) === true;
+    const canResume: Criterion = (child) =>
+      hasMinimum(child, (pod) => pod.facts.hasEnded || isSchedulable(book, pod));
+    return fillQuorums(node, rank(node.children, [fits, canStart, canResume]));
   }
-  return { chosen, shortfall };
+  if (progress.isWhole && !progress.isSettled && progress.contained)
+    return { chosen: new Set(node.children.filter(contained)), shortfall: null };
+  const movable = node.children.filter((child) => {
+    const pod = contained(child) ? undefined : findPlaced(book, child);
+    return pod === undefined || (progress.isSettled && isSettled(book, pod.application));
+  });
+  if (progress.isWhole) {
+    const { chosen } = fillQuorums(node, rank(movable, [isMet, isPlaced, canStart, contained]));
+    const running = movable.filter((child) => isPlaced(child) && isMet(child));
+    return { chosen: new Set([...chosen, ...running]), shortfall: null };
+  }
+  const candidates = movable.filter(mayJoin(book, node, progress));
+  return fillQuorums(node, rank(candidates, [contained, isPlaced, canStart, isMet]));
 }
 
-/** A recreated or optional child must not join a gang in which it could start in part. */
-function mayJoin(
-  book: ClusterBook,
-  node: GroupNode,
-  { placed, growsByPod, contained }: GangProgress,
-): (child: GroupNode) => boolean {
-  if (!growsByPod) return () => true;
-  const startedAt = placed.reduce(
-    (first, { facts }) => Math.min(first, facts.boundAt ?? first),
-    Number.POSITIVE_INFINITY,
-  );
-  const isUnfinishedStart =
-    book.now - startedAt <= maxStartAgeMs &&
-    fillQuorums(node, node.children).chosen.size === node.children.length;
-  return (child) => {
-    const pods = podsWithin(child).filter(({ facts }) => !facts.hasEnded && !facts.isLeaving);
-    if (pods.length === 0 || (child.children.length === 0 && child.minMember <= 1)) return true;
-    if (pods.every(({ facts }) => facts.createdAt > startedAt)) return false;
-    return placedWithin(book, child).length > 0 || (contained?.(child) ?? isUnfinishedStart);
-  };
-}
-
-/** Those that can start come first, and of these the smallest, which are likeliest to fit. */
-function rank(
-  book: ClusterBook,
-  children: readonly GroupNode[],
-  { placed, contained }: GangProgress,
-): GroupNode[] {
-  const isPlaced = (child: GroupNode): boolean =>
-    placed.length > 0 && placedWithin(book, child).length > 0;
-  const isFixed = children.some((child) => contained?.(child) && isPlaced(child));
-  const total = requestsOf(children.flatMap(podsWithin));
-  return children
-    .map((child) => {
-      const pods = podsWithin(child);
-      const requests = requestsOf(pods);
-      const hasFinished = pods.length > 0 && pods.every(({ facts }) => facts.hasEnded);
-      const states = [
-        isFixed && contained?.(child),
-        isPlaced(child),
-        pods.length > 0 && isComplete(book, child),
-        hasFinished,
-        true,
-      ];
-      const shares = typesOf(requests).map(
-        (type) => amountOf(requests, type) / amountOf(total, type),
-      );
-      return { child, state: states.indexOf(true), share: Math.max(0, ...shares) };
-    })
+/** Orders groups by the largest share of any resource that their minimums need. */
+export function smallestFirst(children: readonly GroupNode[]): GroupNode[] {
+  const sized = children.map((child) => ({ child, requests: requestsOf(minimumOf(child)) }));
+  const total = sized.map(({ requests }) => requests).reduce(plus, noResources);
+  return sized
+    .map(({ child, requests }) => ({
+      child,
+      share: Math.max(
+        0,
+        ...typesOf(requests).map((type) => amountOf(requests, type) / (amountOf(total, type) || 1)),
+      ),
+    }))
     .sort(
       inOrder(
-        ascending(({ state }) => state),
         ascending(({ share }) => share),
         ascending(({ child }) => child.id.length),
         ascending(({ child }) => child.id),
@@ -121,10 +82,45 @@ function rank(
     .map(({ child }) => child);
 }
 
-function isComplete(book: ClusterBook, node: GroupNode): boolean {
-  const ready = node.pods.filter((pod) => isSchedulable(book, pod));
-  const children = node.children.filter((child) => isComplete(book, child));
-  return ready.length >= node.minMember && fillQuorums(node, children).shortfall === null;
+/** Which children may be in a started gang whose members are placed and evicted one by one. */
+function mayJoin(
+  book: ClusterBook,
+  node: GroupNode,
+  { hasPlacedMember, startedAt, isStarting, contained }: GangProgress,
+): Criterion {
+  const mayBeInterrupted =
+    contained === undefined &&
+    book.now - startedAt <= maxStartAgeMs &&
+    fillQuorums(node, node.children).chosen.size === node.children.length;
+  const isOriginal = ({ facts }: Pod): boolean => !facts.isLeaving && facts.createdAt <= startedAt;
+  return (child) => {
+    const isPartOfStart = mayBeInterrupted || (isStarting && hasPlacedMember && contained?.(child));
+    if (isPartOfStart && hasMinimum(child, isOriginal)) return true;
+    // Its eviction must not take its siblings with it.
+    if (child.group.gang?.disruption === "gang") return false;
+    if (findPlaced(book, child)) return contained?.(child) || podsWithin(child).some(isOriginal);
+    // A recreated or optional child could start in part.
+    const isSingle = child.children.length === 0 && child.minMember <= 1;
+    return (
+      hasPlacedMember &&
+      (isSingle || podsWithin(child).every(({ facts }) => facts.hasEnded || facts.isLeaving))
+    );
+  };
+}
+
+/** Those that meet the first criterion come first, and so on; then the smallest. */
+function rank(children: readonly GroupNode[], criteria: readonly Criterion[]): GroupNode[] {
+  return smallestFirst(children)
+    .map((child) => ({ child, misses: criteria.map((holds) => Number(!holds(child))).join() }))
+    .sort(ascending(({ misses }) => misses))
+    .map(({ child }) => child);
+}
+
+function minimumOf(node: GroupNode): readonly Pod[] {
+  if (node.children.length === 0) return node.pods.slice(0, node.minMember);
+  const minimums = new Map(node.children.map((child) => [child, minimumOf(child)]));
+  const order = [...node.children].sort(ascending((child) => minimums.get(child)?.length ?? 0));
+  return [...fillQuorums(node, order).chosen].flatMap((child) => minimums.get(child) ?? []);
 }
 
 function requestsOf(pods: readonly Pod[]): Resources {

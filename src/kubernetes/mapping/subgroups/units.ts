@@ -1,11 +1,13 @@
 import { ascending } from "../../../core/base/order.js";
-import type { ClusterBook } from "../cluster-book.js";
+import { type ClusterBook, findFirst } from "../cluster-book.js";
 import { type Gang, type NestedGroup, type Role, type TaskGroup, unsizedGroup } from "../gang.js";
-import type { Texts } from "../object-meta.js";
 import { quote } from "../quote.js";
+import type { PodFacts } from "../read-pod.js";
+import { findDomainsForAll, findFittingGroups, hasAlternatives } from "./fit-estimate.js";
 import { type GroupNode, podsWithin } from "./group-tree.js";
-import { type GangProgress, placedWithin, selectChildren } from "./select-children.js";
-import { sharedDomainOf } from "./shared-domain.js";
+import { type GangProgress, progressOf } from "./progress.js";
+import { selectChildren } from "./select-children.js";
+import { anyDomain, type SharedDomain, sharedDomainOf } from "./shared-domain.js";
 
 /**
  * Groups that start as one gang. The children that a group needs for its minimum are one unit with
@@ -16,76 +18,119 @@ export interface Unit {
   readonly gang: Gang;
   /** Why it cannot start yet. */
   readonly blocker: string | null;
-  /** The node attributes that keep it in the required domains of the groups above it. */
-  readonly domain: Texts;
+  /** The pod that decides its queue and user. Default: its own oldest. */
+  readonly owner: PodFacts | undefined;
+  /** Whether it is pending, and its choice of children depends on the free capacity. */
+  readonly hasAlternatives: boolean;
+  /** Whether its start will fix a domain that further children must join. */
+  readonly fixesDomain: boolean;
+  /** For one attempt, it is confined to domains that seem to hold those children too. */
+  readonly isTentative: boolean;
   readonly warnings: readonly string[];
 }
 
+/** Where the pods of one group are scheduled. */
+export interface Assignment {
+  readonly unit: Unit;
+  readonly domain: SharedDomain;
+}
+
 /** By the ID of each `GroupNode`. */
-export type Units = ReadonlyMap<string, Unit>;
+export type Units = ReadonlyMap<string, Assignment>;
 
 /** A group with the groups above it, outermost first. */
 interface Branch {
   readonly node: GroupNode;
   readonly ancestors: readonly GroupNode[];
+  readonly domain: SharedDomain;
 }
 
-/** Divides trees of groups into units. */
-export function planUnits(book: ClusterBook, roots: readonly GroupNode[], previous: Units): Units {
-  const units = new Map<string, Unit>();
-  const add = (top: Branch, inherited: string | null): void => {
+/** Divides a tree of groups into units. */
+export function planUnits(book: ClusterBook, root: GroupNode, previous: Units): Units {
+  const units = new Map<string, Assignment>();
+  const add = (top: Branch, inherited: string | null, outerOwner: PodFacts | undefined): void => {
     const { node, ancestors } = top;
-    const placed = placedWithin(book, node);
-    const { parts, optional, shortfall } = divide(book, top, {
-      placed,
-      growsByPod: placed.length > 0 && !isDisruptedWhole(top),
-      contained: previous.has(node.id)
-        ? ({ id }) => previous.get(id)?.applicationID === node.id
-        : undefined,
-    });
+    const progress = progressOf(book, node, previous, isDisruptedWhole(top));
+    const isOpen =
+      !progress.isPlaced &&
+      inherited === null &&
+      !startsWithAnyChild(node, progress) &&
+      hasAlternatives(node);
+    const fitting = isOpen ? findFittingGroups(book, node, top.domain) : undefined;
+    const { parts, optional, shortfall } = divide(book, top, progress, fitting);
+    // The children of a basic CompositePodGroup may be in different queues.
+    const members = outerOwner || node.group.gang === null ? [] : podsWithin(node);
+    const owner = outerOwner ?? findFirst({ members }, (pod) => !pod.hasEnded && !pod.isLeaving);
     const groups = [
       ...new Set([...ancestors, ...parts.map((part) => part.node)].map(({ group }) => group)),
     ];
     const unsupported = groups.find((group) => group.unsupported !== null)?.unsupported;
-    const blocker = unsupported ?? (placed.length > 0 ? null : (inherited ?? shortfall));
+    const blocker = unsupported ?? (progress.isPlaced ? null : (inherited ?? shortfall));
+    const fixesDomain =
+      !progress.isPlaced &&
+      blocker === null &&
+      (optional.length > 0 || Boolean(node.group.subgroups?.policies.length)) &&
+      parts.some((part) => part.node.children.length > 0 && part.node.topology);
+    const suggested =
+      fixesDomain && optional.length > 0 && !previous.get(node.id)?.unit.isTentative
+        ? findDomainsForAll(book, node, top.domain)
+        : undefined;
     const unit = {
       applicationID: node.id,
       gang: gangOf(top, parts),
       blocker,
-      domain: sharedDomainOf(book, ancestors),
+      owner,
+      hasAlternatives: isOpen,
+      fixesDomain,
+      isTentative: suggested !== undefined,
       warnings: groups.flatMap(({ warnings }) => warnings),
     };
-    for (const part of parts) units.set(part.node.id, unit);
-    const isPending = parts.some(
-      (part) =>
-        part.node.pods.some(({ facts }) => !facts.hasEnded) ||
-        part.node.minMember > part.node.pods.length,
-    );
-    const wait =
-      placed.length === 0 && isPending
-        ? `the minimum of group ${quote(nameOf(node))} has not started yet`
-        : null;
-    for (const branch of optional) add(branch, blocker ?? wait);
+    for (const part of parts)
+      units.set(part.node.id, { unit, domain: suggested?.get(part.node) ?? part.domain });
+    const wait = isPending(book, parts, progress)
+      ? `the minimum of group ${quote(nameOf(node))} has not started yet`
+      : null;
+    for (const branch of optional) add(branch, blocker ?? wait, owner);
   };
-  for (const node of roots) add({ node, ancestors: [] }, null);
+  add(
+    { node: root, ancestors: [], domain: sharedDomainOf(book, root, anyDomain) },
+    null,
+    undefined,
+  );
   return units;
 }
 
+/** Until a unit is bound, a volume or the API server may still refuse it. */
+function isPending(book: ClusterBook, parts: readonly Branch[], progress: GangProgress): boolean {
+  if (progress.isPlaced) return progress.isStarting && progress.hasPlacedMember && !book.isOffline;
+  return parts.some(
+    ({ node: { pods, minMember } }) =>
+      pods.some(({ facts }) => !facts.hasEnded) || minMember > pods.length,
+  );
+}
+
 /** The groups that start with `top`, and the branches that start after it. */
-function divide(book: ClusterBook, top: Branch, progress: GangProgress) {
+function divide(
+  book: ClusterBook,
+  top: Branch,
+  progress: GangProgress,
+  fitting: ReadonlySet<GroupNode> | undefined,
+) {
   const parts = [top];
   const optional: Branch[] = [];
   let shortfall: string | null = null;
-  for (const { node, ancestors } of parts) {
+  for (const { node, ancestors, domain } of parts) {
+    if (node.quorums.length === 0) continue;
     const selection =
-      node === top.node && startsWithAnyChild(top)
+      node === top.node && startsWithAnyChild(node, progress)
         ? undefined
-        : selectChildren(book, node, progress);
+        : selectChildren(book, node, progress, fitting);
     shortfall ??= selection?.shortfall ?? null;
     for (const child of node.children) {
       (selection?.chosen.has(child) ? parts : optional).push({
         node: child,
         ancestors: [...ancestors, node],
+        domain: sharedDomainOf(book, child, domain),
       });
     }
   }
@@ -93,8 +138,12 @@ function divide(book: ClusterBook, top: Branch, progress: GangProgress) {
 }
 
 /** Then the children are independent, and one that does not fit holds back no other. */
-function startsWithAnyChild({ node: { quorums, topology, pods, children } }: Branch): boolean {
+function startsWithAnyChild(
+  { quorums, topology, pods, children }: GroupNode,
+  { isWhole }: GangProgress,
+): boolean {
   return (
+    !isWhole &&
     topology === undefined &&
     pods.length === 0 &&
     children.length > 1 &&

@@ -1,0 +1,13 @@
+const positions = new WeakMap<readonly object[], ReadonlyMap<unknown, number>>();
+
+/** Looks up an item of an immutable list whose names are unique. Long lists are indexed once. */
+export function findByName<Item extends { readonly name: string }>(
+  items: readonly Item[],
+  name: string | null | undefined,
+): Item | undefined {
+  if (items.length < 16) return items.find((item) => item.name === name);
+  const index =
+    positions.get(items) ?? new Map<unknown, number>(items.map((item, i) => [item.name, i]));
+  positions.set(items, index);
+  return items[index.get(name) ?? items.length];
+}
