@@ -174,6 +174,32 @@ test("a Kueue pod set that spans two subgroups stays in one rack", () => {
   expect(cluster.add(...nodes("ay3 ay4")).nodesOf("")).toBe("ay1 ay2 ay3 ay4");
 });
 
+test.each(["kai.scheduler/topology-required-placement", "kueue.x-k8s.io/podset-required-topology"])(
+  "%s on the pods also holds for optional subgroups",
+  (key) => {
+    const member = (name) => [...kai.member(name), annotated({ [key]: zone })];
+    const objects = objectsOf({ ...kai, member }, { minimum: 1, children: pairs("pq") });
+    const cluster = clusterOf("ax1 ax2 bx1 bx2", objects);
+    expect([cluster.nodesOf(""), cluster.warnings]).toEqual(["ax1 ax2", []]);
+    expect(cluster.add(...nodes("ay1 ay2")).nodesOf("q")).toBe("ay1 ay2");
+  },
+);
+
+test("an optional subgroup in one of several Kueue pod sets gives a warning", () => {
+  const member = (name) => [
+    ...kai.member(name),
+    annotated({ "kueue.x-k8s.io/podset-required-topology": zone }),
+  ];
+  const objects = objectsOf({ ...kai, member }, { minimum: 1, children: pairs("pq") });
+  const cluster = clusterOf("ax1 ax2 ax3", [...objects, pod("leader", ...kai.member(""))]);
+  expect(cluster.warnings).toEqual([expect.stringContaining('"q" starts on its own')]);
+});
+
+test("a pod that names an unknown subgroup gives a warning", () => {
+  const objects = [...objectsOf(kai, { children: pairs("p") }), pod("s", ...kai.member("typo"))];
+  expect(clusterOf("ax1 ax2", objects).warnings).toEqual([expect.stringContaining('"typo"')]);
+});
+
 test.each([
   [/not unique/, [{ name: "p" }, { name: "p" }]],
   [/"q" does not exist/, [{ name: "p", parent: "q" }]],

@@ -1,5 +1,5 @@
 import { groupBy } from "../../../core/base/group-by.js";
-import type { ClusterBook, Pod } from "../cluster-book.js";
+import { type ClusterBook, findFirst, jobKeyOf, type Pod } from "../cluster-book.js";
 import { groupApplicationID, groupKey } from "../declarations/pod-group-spec.js";
 import {
   findPolicy,
@@ -103,7 +103,11 @@ function subgroupTreeOf(
 ): GroupNode {
   const bySubgroup = groupBy(pods, ({ facts }) => findSubgroup(subgroups, facts));
   const byParent = groupBy(subgroups.listed, ({ parent }) => parent);
-  const root = { ...emptyNodeOf(group), pods: bySubgroup.get(undefined) ?? [] };
+  const root = {
+    ...emptyNodeOf(group),
+    topology: group.gang?.topology ?? topologyOfPods(book, pods),
+    pods: bySubgroup.get(undefined) ?? [],
+  };
   const leafOf = (
     subgroup: string,
     { minMember, topology }: Pick<ListedSubgroup, "minMember" | "topology">,
@@ -145,6 +149,21 @@ function subgroupTreeOf(
       ...ofMembers(root, subgroups, membersOfRun(book, pods, subgroups)),
     ],
   };
+}
+
+/** A request on the pods or their Job, which must also hold for subgroups that start later. */
+function topologyOfPods(
+  { jobs }: ClusterBook,
+  members: readonly Pod[],
+): TopologyRequest | undefined {
+  const requestOf = (pod: PodFacts) =>
+    pod.gangDefaults?.topology ?? jobs.get(jobKeyOf(pod))?.topology;
+  const first = findFirst({ members }, (pod) => !pod.hasEnded && requestOf(pod) !== undefined);
+  if (first) return requestOf(first);
+  const { name, topology: { required } = {} } = members[0]?.facts.podSet ?? {};
+  return required && members.every(({ facts }) => facts.podSet?.name === name)
+    ? { required }
+    : undefined;
 }
 
 /** The pods of a group and of its descendants. */

@@ -83,7 +83,11 @@ export function planUnits(book: ClusterBook, root: GroupNode, previous: Units): 
       hasAlternatives: isOpen,
       fixesDomain,
       isTentative: suggested !== undefined,
-      warnings: groups.flatMap(({ warnings }) => warnings),
+      warnings: [
+        ...groups.flatMap(({ warnings }) => warnings),
+        ...warnOfUnknownSubgroups(node),
+        ...warnOfSplitPodSet(top),
+      ],
     };
     for (const part of parts)
       units.set(part.node.id, { unit, domain: suggested?.get(part.node) ?? part.domain });
@@ -98,6 +102,29 @@ export function planUnits(book: ClusterBook, root: GroupNode, previous: Units): 
     undefined,
   );
   return units;
+}
+
+function warnOfUnknownSubgroups({ group, subgroup, pods }: GroupNode): readonly string[] {
+  if (subgroup !== undefined || !group.subgroups?.listed.length) return [];
+  const names = new Set(pods.flatMap(({ facts }) => facts.role ?? []));
+  return [...names]
+    .sort()
+    .slice(0, 3)
+    .map((name) => `a pod names the subgroup ${quote(name)}, which is not in spec.subGroups.`);
+}
+
+function warnOfSplitPodSet({ node, ancestors }: Branch): readonly string[] {
+  const isSplit =
+    node.subgroup !== undefined &&
+    podsWithin(node).some(({ facts }) => {
+      const level = facts.podSet?.topology.required;
+      return level && !ancestors.some(({ topology }) => topology?.required === level);
+    });
+  return isSplit
+    ? [
+        `subgroup ${quote(node.subgroup)} starts on its own, and may leave the domain of its Kueue pod set.`,
+      ]
+    : [];
 }
 
 /** Until a unit is bound, a volume or the API server may still refuse it. */
