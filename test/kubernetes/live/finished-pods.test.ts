@@ -9,7 +9,7 @@ import { container, inGang, node, pod, pods } from "../support/objects.js";
 
 const count = Number(process.env.FINISHED_PODS ?? 2000);
 
-test("finished pods are listed in pages, and a gang on the first and last page starts", async () => {
+test("finished pods are listed in pages, and a gang that spans the pages starts", async () => {
   const bed = await startBed();
   onTestFinished(() => bed.stop());
   const { api } = bed;

@@ -70,6 +70,12 @@ describe.each(Object.entries({ kai, native, volcano }))("%s subgroups", (_, form
     expect(counts(clusterOf(four, objects))).toEqual([1, 0, 0]);
   });
 
+  test("stay pending above the maximum of their queue, although a zone would hold all", () => {
+    const objects = objectsOf(format, { level: zone, minimum: 1, children: pairs("pq") });
+    const cluster = clusterOf(four, patched(objects, /-/, inQueue("small")));
+    expect(cluster.pending("p-0")?.sentence).toContain("root.small");
+  });
+
   test("all wait for the claim of one", () => {
     const cluster = clusterOf(`${four} ax5 ax6`, [
       storageClass("disk"),

@@ -173,7 +173,7 @@ export function runTree(seed: number, steps = 12): { readonly starts: number } {
     const [member] = running(group);
     const isBehindReservation = () =>
       podsOf(root).some(({ metadata }) =>
-        /reserved for/.test(cluster.pending(metadata.name)?.sentence ?? ""),
+        /reserv(ed|ation) for/.test(cluster.pending(metadata.name)?.sentence ?? ""),
       );
     if (member === undefined) {
       const headroom = quota - running(root).length;

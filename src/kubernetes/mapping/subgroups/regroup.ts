@@ -53,7 +53,8 @@ function regroupTree(book: ClusterBook, treeKey: string): void {
   for (const pod of podsBelow(book, treeKey)) {
     const id = groupIDOf(pod.facts);
     const [before, after] = [previous.get(id), units.get(id)];
-    if (before?.domain.key !== after?.domain.key) markStale(book, [pod]);
+    // Only asks: a rejected application would be resubmitted for each tentative domain, endlessly.
+    if (pod.held.as === "ask" && before?.domain.key !== after?.domain.key) markStale(book, [pod]);
     if (withGroupOf(book, pod.facts) !== pod.facts) updatePod(book, pod.facts);
     else {
       const old = previous.get(pod.facts.applicationID)?.unit;

@@ -121,9 +121,7 @@ function warnOfSplitPodSet({ node, ancestors }: Branch): readonly string[] {
       return level && !ancestors.some(({ topology }) => topology?.required === level);
     });
   return isSplit
-    ? [
-        `subgroup ${quote(node.subgroup)} starts on its own, and may leave the domain of its Kueue pod set.`,
-      ]
+    ? [`subgroup ${quote(node.subgroup)} starts on its own, possibly outside its pod set's domain.`]
     : [];
 }
 
