@@ -220,7 +220,8 @@ export class Cluster {
         : [{ kind: "releaseAllocation", applicationID, allocationKey, terminationType }];
     if (release.preemption) this.evictions.push(release);
     if (!job.live.delete(allocationKey)) return confirmation;
-    this.later(job.options.stopsAfter ?? stopMs, () => {
+    const { stopsAfter = stopMs } = release.preemption ? job.options : {};
+    this.later(stopsAfter, () => {
       if (job.hasEnded) return;
       this.send([
         ...confirmation,

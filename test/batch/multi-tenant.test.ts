@@ -50,6 +50,8 @@ function randomRun(seed) {
     const options = {
       runs,
       retry: true,
+      // Some releases become overdue.
+      ...(seed % 2 === 1 && i % 3 === 0 && { stopsAfter: 20 * minute }),
       user: pick("ada", "bob"),
       priority: pick(0, 0, 0, 5),
       limit: oneIn(limitOdds) ? runs * pick(0.5, 1, 3) : 0,

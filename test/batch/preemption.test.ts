@@ -121,15 +121,6 @@ describeBothForms("B-12, B-14 reclaim", (clusterOf) => {
     expect(cluster.evicted).toHaveLength(3);
   });
 
-  test("a victim that never stops is overdue, and another is chosen", () => {
-    const cluster = clusterOf(nodesOf(2, 8), owner(8));
-    cluster.tasks("old", "b", 1, 8);
-    cluster.tasks("hung", "b", 1, 8, { stopsAfter: 9 * day });
-    cluster.gang("g", "a", [[1, 8]]);
-    expectStart(cluster, "g", 3 * hour);
-    expect(cluster.evicted).toEqual(["hung", "old"]);
-  });
-
   test("a gang reclaims headroom under a full parent", () => {
     const cluster = clusterOf(nodesOf(4, 8), { p: { max: { gpu: 16 }, queues: owner(8) } });
     cluster.tasks("borrower", "p.b", 4, 4, { retry: true });

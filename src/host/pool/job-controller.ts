@@ -29,7 +29,7 @@ import type { Timers } from "./timers.js";
 export interface JobContext {
   readonly timers: Timers;
   readonly outbox: Outbox;
-  readonly launcher: Pick<Launcher<unknown>, "launch" | "abort">;
+  readonly launcher: Pick<Launcher<unknown>, "launch" | "abort" | "gracePeriodMs">;
   readonly crashGuard: CrashGuard;
   readonly warn: (message: string) => void;
   readonly partition: () => Partition | undefined;
@@ -157,7 +157,10 @@ export class JobController implements AttemptListener, JobControl {
       if (avoidance === undefined || !this.spec.gang) avoidance = this.avoidanceOf(key);
       if (avoidance === undefined || avoidance === shape.tags[avoidTag]) continue;
       const tags = { [avoidTag]: avoidance };
-      this.context.outbox.send([withdraw(this.spec, key), ask(this.spec, key, tags)]);
+      this.context.outbox.send([
+        withdraw(this.spec, key),
+        ask(this.spec, key, tags, this.context.launcher.gracePeriodMs),
+      ]);
     }
   }
 
@@ -234,7 +237,9 @@ export class JobController implements AttemptListener, JobControl {
   private sendAsks(keys: readonly string[]): void {
     const avoidance = this.avoidanceOf(keys[0] ?? "");
     const tags = avoidance === undefined ? undefined : { [avoidTag]: avoidance };
-    this.context.outbox.send(keys.map((key) => ask(this.spec, key, tags)));
+    this.context.outbox.send(
+      keys.map((key) => ask(this.spec, key, tags, this.context.launcher.gracePeriodMs)),
+    );
   }
 
   private avoidanceOf(key: string): string | undefined {

@@ -1,4 +1,5 @@
 import { optional } from "../../core/base/optional.js";
+import type { Millis } from "../../core/base/time.js";
 import type {
   AddApplication,
   AllocationAsk,
@@ -10,6 +11,10 @@ import type {
 import type { Allocation, TerminationType } from "../../core/model/application/allocation.js";
 import type { PreemptionPolicy } from "../../core/model/application/ask.js";
 import type { TopologyRequest } from "../../core/model/application/gang.js";
+import {
+  defaultTerminationGraceMs,
+  terminationGraceTag,
+} from "../../core/model/application/termination-grace.js";
 import { resourcesOf } from "../../core/model/resources/resources.js";
 import type { JobSpec } from "./job-spec.js";
 
@@ -77,7 +82,14 @@ function withoutSegments({ segment, ...levels }: TopologyRequest): TopologyReque
 }
 
 /** Asks for one attempt of a member. */
-export function ask(spec: JobSpec, key: string, tags?: AllocationAsk["tags"]): AllocationAsk {
+export function ask(
+  spec: JobSpec,
+  key: string,
+  given?: AllocationAsk["tags"],
+  gracePeriodMs: Millis = 0,
+): AllocationAsk {
+  const tags =
+    gracePeriodMs > defaultTerminationGraceMs ? { ...given, ...graceTag(gracePeriodMs) } : given;
   return {
     kind: "ask",
     applicationID: spec.id,
@@ -89,6 +101,11 @@ export function ask(spec: JobSpec, key: string, tags?: AllocationAsk["tags"]): A
     ...(spec.topology && { rank: indexOf(key) }),
     ...(tags && { tags }),
   };
+}
+
+/** Without a limit on the grace period, a preemptor waits two hours for a victim. */
+function graceTag(ms: Millis): AllocationAsk["tags"] {
+  return { [terminationGraceTag]: String(Number.isFinite(ms) ? Math.ceil(ms / 1000) : 7200) };
 }
 
 /** Reports a member that is already running. */

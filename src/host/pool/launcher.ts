@@ -43,7 +43,7 @@ export class Launcher<Data> {
     private readonly executor: Workplace<Data>,
     private readonly timers: Timers,
     private readonly crashGuard: CrashGuard,
-    private readonly gracePeriodMs: Millis,
+    readonly gracePeriodMs: Millis,
   ) {}
 
   /** Counts a scheduler call towards the next yield to the event loop. */

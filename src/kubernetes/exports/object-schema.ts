@@ -79,6 +79,7 @@ export const podSchema = fields({
     priority: z.int32("a 32-bit integer"),
     priorityClassName: text,
     activeDeadlineSeconds: integer,
+    terminationGracePeriodSeconds: integer,
     containers,
     initContainers: containers,
     resources,

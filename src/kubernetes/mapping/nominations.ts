@@ -1,6 +1,8 @@
 import { refusePorts } from "../../constraints/host-ports.js";
 import type { ConditionsHost } from "../../constraints/index.js";
+import type { Millis } from "../../core/base/time.js";
 import type { AskedMember, Site } from "../../core/contract/host.js";
+import { terminationMarginMs } from "../../core/model/application/termination-grace.js";
 import { amountOf, typesOf } from "../../core/model/resources/resources.js";
 import { type ClusterBook, findMember, type Pod } from "./cluster-book.js";
 
@@ -55,9 +57,23 @@ function leavesEnough(book: ClusterBook, ask: AskedMember, site: Site): boolean 
   );
 }
 
-/** Whether the previous leader preempted for a pod, and its victims are still terminating. */
+/** Whether the previous leader preempted for a pod, and its victims are terminating on time. */
 export function isAwaitingVictims(book: ClusterBook, pod: Pod): boolean {
+  return victimsOverdueAt(book, pod) > book.now;
+}
+
+/** Reconciles such a pod again when it may preempt, in case its victims are stuck. */
+export function wakeWhenVictimsAreOverdue(book: ClusterBook, pod: Pod): void {
+  const at = victimsOverdueAt(book, pod);
+  if (at > book.now && pod.application !== null) book.timers.add(pod.application, at);
+}
+
+/** When the last terminating pod on an inherited nominated node is overdue; 0 without one. */
+function victimsOverdueAt(book: ClusterBook, pod: Pod): Millis {
   const { nominatedNodeName = "" } = pod.facts;
-  if (!book.nominated.get(nominatedNodeName).has(pod)) return false;
-  return [...(book.nodes.get(nominatedNodeName)?.pods ?? [])].some(({ facts }) => facts.isLeaving);
+  if (!book.nominated.get(nominatedNodeName).has(pod)) return 0;
+  let at = 0;
+  for (const { facts } of book.nodes.get(nominatedNodeName)?.pods ?? [])
+    if (facts.isLeaving) at = Math.max(at, (facts.deletionAt ?? book.now) + terminationMarginMs);
+  return at;
 }

@@ -14,6 +14,7 @@ export interface PodSpec extends Constraints {
   readonly schedulerName?: string;
   readonly nodeName?: string;
   readonly hostNetwork?: boolean;
+  readonly terminationGracePeriodSeconds?: number;
   readonly activeDeadlineSeconds?: number;
   readonly imagePullSecrets?: readonly { readonly name?: string }[];
   readonly priority?: number;

@@ -1,13 +1,18 @@
 import type { Member, Request } from "../../core/contract/input.js";
+import {
+  deletionTimeTag,
+  terminationGraceTag,
+} from "../../core/model/application/termination-grace.js";
 import type { PlaceholderSlot } from "./action.js";
 import { type ClusterBook, groupKeyOf, keyOf, type Pod } from "./cluster-book.js";
 import { coreGroupOf } from "./gangs/core-group.js";
-import { isAwaitingVictims } from "./nominations.js";
+import { isAwaitingVictims, wakeWhenVictimsAreOverdue } from "./nominations.js";
 import { hasSucceeded, type PodFacts } from "./read-pod.js";
 
 /** Asks the core for a node, or updates a pending ask. */
 export function ask(book: ClusterBook, pod: Pod): Request {
   const { resources: resourceAsk } = pod.facts;
+  wakeWhenVictimsAreOverdue(book, pod);
   return { kind: "ask", ...member(book, pod), resourceAsk, tags: tagsOf(pod.facts) };
 }
 
@@ -103,11 +108,16 @@ function priorityOf(
   };
 }
 
+const defaultGraceSeconds = 30;
+
 /** The creation time keeps the order of the pods across a restart. */
-function tagsOf({ createdAt, requiredNode }: PodFacts): Readonly<Record<string, string>> {
+function tagsOf(facts: PodFacts): Readonly<Record<string, string>> {
+  const { createdAt, requiredNode, deletionAt, terminationGracePeriodSeconds } = facts;
   const creationTime = String(Math.floor(createdAt / 1000));
   return {
     creationTime,
+    [terminationGraceTag]: String(terminationGracePeriodSeconds ?? defaultGraceSeconds),
+    ...(deletionAt && { [deletionTimeTag]: String(Math.ceil(deletionAt / 1000)) }),
     ...(requiredNode !== null && { "yunikorn.apache.org/requiredNode": requiredNode }),
   };
 }

@@ -27,6 +27,9 @@ export interface PodFacts extends Membership {
   readonly hasFailed?: boolean | undefined;
   /** Terminating: it has a deletion timestamp. */
   readonly isLeaving: boolean;
+  /** The deletion timestamp: when the grace period of a terminating pod ends. */
+  readonly deletionAt?: Millis | undefined;
+  readonly terminationGracePeriodSeconds?: number | undefined;
   /** It has scheduling gates. */
   readonly isGated: boolean;
   readonly schedulerName: string;
@@ -102,6 +105,8 @@ export function readPod(pod: PodObject, isFree: FindFreeClaim = () => false): Po
     hasEnded: status.phase === "Succeeded" || status.phase === "Failed",
     hasFailed: status.phase === "Failed" || undefined,
     isLeaving: Boolean(metadata.deletionTimestamp),
+    deletionAt: Date.parse(metadata.deletionTimestamp ?? "") || undefined,
+    terminationGracePeriodSeconds: spec.terminationGracePeriodSeconds,
     isGated: (spec.schedulingGates ?? []).length > 0,
     schedulerName: spec.schedulerName ?? "",
     resources,

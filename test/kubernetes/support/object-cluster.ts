@@ -9,7 +9,7 @@ import { selectedNodeKey } from "../../../src/kubernetes/mapping/volumes/read-st
 import { type WaitingPod, waitingPods } from "../../../src/kubernetes/mapping/waiting-pods.js";
 import { configureRequest, defaultConfig } from "../../../src/protocol/config/index.js";
 import type { Json } from "../bed/api.js";
-import { annotated, merge, queueFile, runningOn, terminating } from "./objects.js";
+import { annotated, merge, queueFile, runningOn } from "./objects.js";
 
 /** An in-memory API server of raw objects, which the shim reads as it does a live one. */
 export class ObjectCluster {
@@ -145,9 +145,14 @@ export class ObjectCluster {
       }
       case "delete":
         return this.drop(`Pod/${action.pod.name}`);
-      case "evict":
+      case "evict": {
         this.evicted.push(action.pod.name);
-        return update(`Pod/${action.pod.name}`, terminating);
+        const key = `Pod/${action.pod.name}`;
+        const { metadata, spec } = this.objects.get(key);
+        const endsAt = new Date(this.now + 1000 * (spec.terminationGracePeriodSeconds ?? 30));
+        const { deletionTimestamp = endsAt.toISOString() } = metadata;
+        return update(key, { metadata: { deletionTimestamp } });
+      }
       case "fail":
         return update(`Pod/${action.pod.name}`, { status: { phase: "Failed" } });
       case "warn":

@@ -45,6 +45,9 @@ export function applyDecision(view: View, decision: Decision): void {
     case "endNomination":
       endNominations(decision.demand.asks);
       return postponeSearch(view, decision.demand.asks, true);
+    case "renewClaims":
+      for (const { claim } of decision.asks) if (claim) makeClaim(view, claim, claim.releases);
+      return;
     case "releaseGang":
       return releaseGang(view, decision.app);
     case "preempt":

@@ -5,6 +5,7 @@ import { reconcileGangs } from "../application/reconcile-gangs.js";
 import { findExpiredGang } from "../preemption/gang/degraded-gangs.js";
 import type { Decision } from "./decision.js";
 import { expireDeadlines } from "./expire-deadlines.js";
+import { reviewNominations } from "./review-nominations.js";
 import { tryClaim } from "./try-claim.js";
 import { tryPreemption } from "./try-preemption.js";
 import { tryReplacement } from "./try-replacement.js";
@@ -18,6 +19,7 @@ const stages: readonly TryStage[] = [
   tryClaim,
   tryReplacement,
   tryPlacementOrReservation,
+  reviewNominations,
   tryPreemption,
 ];
 

@@ -23,6 +23,8 @@ export type Decision =
   /** Evicts victim units for a gang or an ask. */
   | { readonly kind: "nominate"; readonly nomination: Nomination }
   | { readonly kind: "endNomination"; readonly demand: Demand }
+  /** Preemptors that do not depend on an overdue release. */
+  | { readonly kind: "renewClaims"; readonly asks: readonly MemberEntry[] }
   /** A gang has stayed degraded for its grace period. */
   | { readonly kind: "releaseGang"; readonly app: ApplicationEntry }
   /** Preempts victims for an ask. */
@@ -60,6 +62,7 @@ export function membersOf(decision: Decision): readonly MemberEntry[] {
     case "setReservation":
     case "endReservation":
     case "endNomination":
+    case "renewClaims":
     case "releaseGang":
     case "backOff":
       return [];

@@ -1,8 +1,13 @@
 import type { Millis } from "../../base/time.js";
 import { addToAskSet, removeFromAskSet } from "../../index/asks/ask-set.js";
 import { markForReindex } from "../../index/asks/reindex.js";
-import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
-import { giveUpClaim } from "../../ledger/claims.js";
+import type {
+  ApplicationEntry,
+  ClaimEntry,
+  MemberEntry,
+  PartitionEntry,
+} from "../../index/entries.js";
+import { giveUpClaim, makeClaim } from "../../ledger/claims.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
 
 /** Requeues asks whose reservation deadline or backoff has passed. */
@@ -30,7 +35,8 @@ function endBackoff(app: ApplicationEntry): void {
 /** Expires an ask's reservation, or makes the ask eligible for one. Source: C-54, C-64. */
 function expireDeadline(view: View, ask: MemberEntry): void {
   if (ask.claim !== null) {
-    giveUpClaim(view, ask.claim);
+    if (awaitsGracePeriod(ask.claim, view.now)) makeClaim(view, ask.claim, ask.claim.releases);
+    else giveUpClaim(view, ask.claim);
     return;
   }
   const { deadlines, forUnreservedNode } = ask.app.partition.waiting;
@@ -42,4 +48,13 @@ function expireDeadline(view: View, ask: MemberEntry): void {
   markForReindex(ask.app);
   // The host may accept this ask on a node that it denied to the waiting ones.
   forUnreservedNode.requeueUpTo(0);
+}
+
+/** Whether a nomination may have counted on a release that is still within its grace period. */
+function awaitsGracePeriod({ ask, nominated, madeAt }: ClaimEntry, now: Millis): boolean {
+  const { ends } = ask.app.partition;
+  if (!nominated || ends.nextOverdueAfter(madeAt) <= now) return false;
+  for (const { releasedAt } of ends.awaitedAt(now))
+    if (releasedAt !== null && releasedAt <= madeAt) return true;
+  return false;
 }

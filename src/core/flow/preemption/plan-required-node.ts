@@ -1,6 +1,7 @@
 import { ascending, descending, inOrder, type Order } from "../../base/order.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
 import { fitsOn } from "../../index/nodes/capacity.js";
+import { isAwaited } from "../../index/reservations/expected-ends.js";
 import { hasRunEnough, mayBeEvicted, whenEvictable } from "../../ledger/evictions.js";
 import { findShortageFor } from "../../ledger/shortages.js";
 import { tentatively } from "../../ledger/transaction.js";
@@ -20,7 +21,12 @@ export function planRequiredNodeEviction(view: View, ask: MemberEntry): Eviction
   if (node === null || findShortageFor(ask) !== undefined) return "no-help";
   if (nodeFilterOf(view, ask).refuse(node) !== undefined) return "no-help";
   if (view.profile.choices.gangPreemption) {
-    const victims = unitsForRequiredNode(view, ask, node, freeingOn(node, ask));
+    const victims = unitsForRequiredNode(
+      view,
+      ask,
+      node,
+      freeingOn(node, ask, (member) => isAwaited(member, view.now)),
+    );
     return typeof victims === "string" ? victims : { ask, node, victims };
   }
   const victims = planForRequiredNode(ask, node, (member) => hasRunEnough(view, member));
@@ -59,9 +65,9 @@ export function planForRequiredNode(
 }
 
 /** The capacity being freed on a node, less what is held for other preemptors. */
-function freeingOn(node: NodeEntry, ask: MemberEntry): Amounts {
+function freeingOn(node: NodeEntry, ask: MemberEntry, isFreed = isLeaving): Amounts {
   const freeing: Amounts = [];
-  for (const member of node.members) if (isLeaving(member)) addTo(freeing, member.size);
+  for (const member of node.members) if (isFreed(member)) addTo(freeing, member.size);
   for (const other of node.claims) {
     if (other !== ask && isRequiredNodePreemptor(other)) takeFrom(freeing, other.size);
   }

@@ -43,7 +43,7 @@ function planNodes(view: View, ask: MemberEntry, victims: readonly MemberEntry[]
   const demand = findGangDemand(ask.app) ?? demandOfAsk(ask);
   const plan = tentatively(partition, (transaction) => {
     transaction.liftNominations(demand.asks);
-    for (const member of partition.ends.releasing) transaction.evict(member);
+    for (const member of partition.ends.awaitedAt(view.now)) transaction.evict(member);
     return planPlacement(view, transaction, demand);
   });
   if (isPlan(plan)) holdNominatedNodes(view, demand, plan, victims);

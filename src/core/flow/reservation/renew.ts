@@ -42,6 +42,7 @@ function isOutdated(view: View, { row, demand, nodes, scopes, app }: Reservation
   const isCharged = (member: MemberEntry): boolean =>
     scopes.some((scope) => member.app.scopes.includes(scope));
   return (
+    ends.nextOverdueAfter(row.plannedAt) <= view.now ||
     ends.hasOverrun(row.plannedAt, view.now, isCharged) ||
     countRefused(view, demand, nodes) !== row.refused
   );

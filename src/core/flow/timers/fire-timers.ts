@@ -44,7 +44,7 @@ export function fireTimers(
 /** The time of the next timer or scheduled retry; null if there is none. Source: X-03. */
 export function nextDueAt(view: View): Millis | null {
   let next = nextDue(view)?.timer.dueAt ?? Number.POSITIVE_INFINITY;
-  for (const { waiting, preemptionQueue } of view.partitions) {
+  for (const { waiting, preemptionQueue, ends, reservations } of view.partitions) {
     const { deadlines, inBackoff } = waiting;
     const pause = nextBackoffEnd(inBackoff, view.now);
     next = Math.min(
@@ -53,6 +53,8 @@ export function nextDueAt(view: View): Millis | null {
       deadlines.nextAfter(view.now),
       preemptionQueue.nextAfter(view.now),
     );
+    if (preemptionQueue.nominees.size + reservations.all.length > 0)
+      next = Math.min(next, ends.nextOverdueAfter(view.now));
   }
   return next === Number.POSITIVE_INFINITY ? null : next;
 }

@@ -7,6 +7,7 @@ import { OrderedList } from "../collections/ordered.js";
 export interface Preemptor<M extends Preemptor<M>> {
   readonly shape: MemberShape;
   status: MemberStatus;
+  readonly claim: { readonly madeAt: Millis } | null;
   /** When its last search for victims failed; null: never. */
   soughtAt: Millis | null;
   /** Its preemptor set, if it may preempt. */
@@ -16,6 +17,7 @@ export interface Preemptor<M extends Preemptor<M>> {
 /** The policy by which the preemption queue admits, orders and groups asks. */
 export interface PreemptorRules<M> {
   mayPreempt(ask: M): boolean;
+  isNominee(ask: M): boolean;
   entitledAt(ask: M): Millis;
   keyOf(ask: M): string;
 }
@@ -61,6 +63,10 @@ interface DueSearch<M> {
 export class PreemptionQueue<M extends Preemptor<M>> {
   /** Whether nodes or allocations changed since the last `recordChange`. */
   hasChanged = false;
+  /** The asks that wait for their victims, the oldest claim first. */
+  readonly nominees = new OrderedList<M>(
+    (a, b) => (a.claim?.madeAt ?? 0) - (b.claim?.madeAt ?? 0) || a.shape.arrival - b.shape.arrival,
+  );
   private readonly byKey = new Map<string, PreemptorSet<M>>();
   private readonly fresh = new OrderedList<PreemptorSet<M>>(
     (a, b) => a.entitledAt - b.entitledAt || a.arrival - b.arrival,
@@ -86,8 +92,9 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     this.hasChanged = false;
   }
 
-  /** Adds a pending ask, if it can preempt. */
+  /** Adds a pending ask, if it can preempt or has done so. */
   enter(ask: M): void {
+    if (this.rules.isNominee(ask)) this.nominees.insert(ask);
     if (!this.rules.mayPreempt(ask)) return;
     const key = this.rules.keyOf(ask);
     const preemptorSet = this.byKey.get(key) ?? new PreemptorSet(key, this.rules);
@@ -98,6 +105,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
 
   /** Removes an ask. Call this before its sort keys change. */
   leave(ask: M): void {
+    if (this.rules.isNominee(ask)) this.nominees.remove(ask);
     const { preemptorSet } = ask;
     if (preemptorSet === null) return;
     this.change(preemptorSet, () => preemptorSet.asks.remove(ask));

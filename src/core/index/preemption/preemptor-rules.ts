@@ -5,7 +5,12 @@ import { findUp } from "../queues/find-up.js";
 import type { PreemptorRules } from "./preemption-queue.js";
 
 /** Which asks may preempt, from when, and which of them are equivalent. */
-export const preemptorRules: PreemptorRules<MemberEntry> = { mayPreempt, entitledAt, keyOf };
+export const preemptorRules: PreemptorRules<MemberEntry> = {
+  mayPreempt,
+  isNominee,
+  entitledAt,
+  keyOf,
+};
 
 /**
  * When an ask may first search: after the preemption delay or `preemptionAgain`. A required-node
@@ -37,6 +42,11 @@ function mayPreempt({ app, shape, claim, preemptedAt }: MemberEntry): boolean {
     (preemptedAt === null || partition.profile.timing.preemptionAgain > 0) &&
     hasGuarantee(app.queue)
   );
+}
+
+/** The per-ask search does not count on releases in progress, so its preemptors are left out. */
+function isNominee({ claim, shape }: MemberEntry): boolean {
+  return claim?.kind === "preemption" && (claim.nominated === true || shape.requiredNode !== null);
 }
 
 function hasGuarantee(leaf: QueueEntry): boolean {

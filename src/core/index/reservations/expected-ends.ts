@@ -1,18 +1,17 @@
 import type { Order } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import type { Submission } from "../../model/application/application.js";
+import type { MemberShape } from "../../model/application/ask.js";
+import { releaseDeadlineOf } from "../../model/application/termination-grace.js";
 import type { Horizon } from "../../model/partition/reservation.js";
-import type { Profile } from "../../model/profile/profile.js";
 import { isLive, type MemberLifecycle } from "../asks/member-status.js";
 import { merged } from "../collections/merged.js";
 import { OrderedList } from "../collections/ordered.js";
 
 /** The fields of an allocation that determine its expected end. */
 interface TimedMember extends MemberLifecycle {
-  readonly app: {
-    readonly submission: Submission;
-    readonly partition: { readonly profile: Profile };
-  };
+  readonly app: { readonly submission: Submission };
+  readonly shape: MemberShape;
 }
 
 /** An allocation and the time at which it is expected to end. */
@@ -30,11 +29,20 @@ const byTime: Order<EndKey> = (a, b) => a.at - b.at || a.order - b.order;
 const never = Number.POSITIVE_INFINITY;
 const shortestOverrunMs = 60_000;
 
-/** Whether the shim should long have confirmed the release of an allocation. Source: B-13. */
-export function isOverdue({ app, releasedAt }: TimedMember, now: Millis): boolean {
-  return (
-    releasedAt !== null && now - releasedAt > app.partition.profile.timing.reservationWaitTimeout
-  );
+/** Only profiles with gang preemption record `releasedAt`; elsewhere nothing becomes overdue. */
+function overdueAt({ shape, releasedAt }: TimedMember): Millis {
+  const at = releasedAt === null ? never : releaseDeadlineOf(shape, releasedAt);
+  return Number.isSafeInteger(at) ? at : never;
+}
+
+/** Whether the shim should have confirmed the release of an allocation by now. Source: B-13. */
+function isOverdue(member: TimedMember, now: Millis): boolean {
+  return overdueAt(member) <= now;
+}
+
+/** Whether a member is being released, and is not overdue. */
+export function isAwaited(member: TimedMember, now: Millis): boolean {
+  return member.status === "allocated" && !isLive(member) && !isOverdue(member, now);
 }
 
 /**
@@ -67,6 +75,8 @@ export class ExpectedEnds<M extends TimedMember> {
   /** How many live allocations have a declared limit. */
   limitedCount = 0;
   private isSorted = false;
+  /** The releasing allocations by the time at which they become overdue. */
+  private readonly byOverdue: EndList<M> = new OrderedList(byTime);
   private readonly byLimit: EndList<M> = new OrderedList(byTime);
   /** These two hold the allocations without a limit. */
   private readonly byPrediction: EndList<M> = new OrderedList(byTime);
@@ -79,10 +89,24 @@ export class ExpectedEnds<M extends TimedMember> {
     if (!isLive(member)) {
       if (one > 0) this.releasing.add(member);
       else this.releasing.delete(member);
+      const end = { at: overdueAt(member), order: member.order, member };
+      this.byOverdue[one > 0 ? "insert" : "remove"](end);
       return;
     }
     if (member.app.submission.runTimeLimitMs !== undefined) this.limitedCount += one;
     if (this.isSorted) this.list(member, one > 0 ? "insert" : "remove");
+  }
+
+  /** The releasing allocations that are not overdue at a time. */
+  *awaitedAt(time: Millis): Generator<M> {
+    for (const { member } of this.byOverdue.from({ at: time, order: never })) yield member;
+  }
+
+  /** When the first release that is still awaited at a time becomes overdue; infinite: never. */
+  nextOverdueAfter(time: Millis): Millis {
+    if (this.byOverdue.size === 0) return never;
+    const [next] = this.byOverdue.from({ at: time, order: never });
+    return next?.at ?? never;
   }
 
   /** The allocations that are waited for, the earliest end first. */

@@ -1,7 +1,7 @@
 import { groupBy } from "../../../base/group-by.js";
 import type { Demand } from "../../../index/asks/demand.js";
-import { isLive } from "../../../index/asks/member-status.js";
 import type { MemberEntry, NodeEntry } from "../../../index/entries.js";
+import { isAwaited } from "../../../index/reservations/expected-ends.js";
 import { endNominations, makeClaim } from "../../../ledger/claims.js";
 import { endReservation } from "../../../ledger/reservations.js";
 import { findFull, findShortage } from "../../../ledger/shortages.js";
@@ -73,10 +73,17 @@ export function planNominated(
   demand: Demand,
 ): readonly Placement[] | AwaitingVictims | "void" {
   const { app, asks, total, isGang } = demand;
-  const { root } = app.partition;
-  if (isGang && !isEmpty(root.preempting) && findFull([root], total) !== undefined)
+  const { root, ends } = app.partition;
+  // Releases that have become overdue since then are left to `reviewNominations`.
+  const madeAt = asks.find(({ claim }) => claim?.nominated)?.claim?.madeAt ?? view.now;
+  const awaitsAny = (members: Iterable<MemberEntry> = []): boolean => {
+    for (const member of members) if (isAwaited(member, madeAt)) return true;
+    return false;
+  };
+  const isPreempting = !isEmpty(root.preempting) && !ends.awaitedAt(madeAt).next().done;
+  if (isGang && isPreempting && findFull([root], total) !== undefined)
     return { at: "victims", on: null };
-  const planned = asks.flatMap((ask) => (ask.claim?.node ? [{ ask, node: ask.claim.node }] : []));
+  const planned = nominatedPlacements(demand);
   const isPartial = planned.length < asks.length;
   return tentatively(app.partition, (transaction) => {
     transaction.liftNominations(asks);
@@ -88,12 +95,12 @@ export function planNominated(
     const [only] = planned;
     const isFull = !isPlan(plan) && plan.at === "nodes";
     const on =
-      !isGang && isFull && only !== undefined && isReleasing(only.node)
+      !isGang && isFull && only !== undefined && awaitsAny(only.node.members)
         ? { node: only.node, size: total }
         : null;
     const awaits =
-      planned.some(({ ask, node }) => ask.claim?.releases.length || isReleasing(node)) ||
-      (shortage !== undefined && !isEmpty(root.preempting));
+      planned.some(({ ask, node }) => awaitsAny(ask.claim?.releases) || awaitsAny(node.members)) ||
+      (shortage !== undefined && isPreempting);
     // The ask that lost its node is about to look for victims again.
     const isReplanned =
       isPartial && asks.some(({ preemptorSet }) => preemptorSet?.soughtAt === null);
@@ -101,7 +108,7 @@ export function planNominated(
   });
 }
 
-function isReleasing({ members }: NodeEntry): boolean {
-  for (const member of members) if (member.status === "allocated" && !isLive(member)) return true;
-  return false;
+/** The asks of a demand that have a nominated node. */
+export function nominatedPlacements({ asks }: Demand): Placement[] {
+  return asks.flatMap((ask) => (ask.claim?.node ? [{ ask, node: ask.claim.node }] : []));
 }

@@ -1,6 +1,5 @@
 import type { Demand } from "../../../index/asks/demand.js";
 import type { QueueEntry } from "../../../index/entries.js";
-import { isOverdue } from "../../../index/reservations/expected-ends.js";
 import { isFirstEviction, whenEvictable } from "../../../ledger/evictions.js";
 import { findGuarantor, findNearestGuarantee } from "../../../ledger/guarantees.js";
 import { findGuaranteeShortage } from "../../../ledger/never-preempt.js";
@@ -26,8 +25,7 @@ export function planNomination(view: View, demand: Demand): Nomination | NoEvict
     const shortage = findShortage(demand.app, demand.total);
     if (typeof shortage?.resource === "string" || isInfeasible(view, demand)) return "no-help";
     if (new VictimSearch(new VictimSet(view, transaction, rules), demand).fits()) return "no-help";
-    for (const member of partition.ends.releasing)
-      if (!isOverdue(member, view.now)) transaction.evict(member);
+    for (const member of partition.ends.awaitedAt(view.now)) transaction.evict(member);
     const outcome = planWithinLimits(view, demand, rules, null);
     if (typeof outcome !== "string" || outcome === "later" || guarantor !== undefined)
       return outcome;

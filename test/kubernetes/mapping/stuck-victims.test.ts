@@ -1,0 +1,34 @@
+import { describe, expect, test } from "vitest";
+import { ObjectCluster } from "../support/object-cluster.js";
+import { inGang, inQueue, nodes, pod, pods } from "../support/objects.js";
+
+const minute = 60_000;
+
+describe.each([
+  ["a pod", {}],
+  ["a gang", inGang("g", 1)],
+])("B-13 %s whose victim is stuck terminating", (_, membership) => {
+  test.each([
+    { seconds: undefined, restarts: false },
+    { seconds: undefined, restarts: true },
+    { seconds: 10_800, restarts: false },
+    { seconds: 10_800, restarts: true },
+  ])("preempts another after the grace period: %o", ({ seconds, restarts }) => {
+    const borrowers = pods("x", 3, { spec: { terminationGracePeriodSeconds: seconds } });
+    const cluster = new ObjectCluster([...nodes("a1 a2 a3"), ...borrowers])
+      .add(pod("urgent", inQueue("org.prod"), membership))
+      .wait(minute);
+    const [stuck = ""] = cluster.evicted;
+    cluster.patch("Pod/urgent", { status: { nominatedNodeName: cluster.nodesOf(stuck) } });
+    if (restarts) cluster.restart();
+    expect(cluster.wait((seconds ?? 30) * 1000).evicted).toEqual([stuck]);
+
+    // After a restart, the stuck pod may be chosen once more.
+    cluster.wait((restarts ? 3.25 : 1.25) * minute);
+    const others = cluster.evicted.filter((name) => name !== stuck);
+    expect(others).toHaveLength(1);
+    const nominatedNodeName = cluster.nodesOf(others.join());
+    cluster.patch("Pod/urgent", { status: { nominatedNodeName } });
+    expect(cluster.delete(`Pod/${others}`).nodesOf("urgent")).toBe(nominatedNodeName);
+  });
+});
