@@ -73,6 +73,7 @@ function conditionsOf(pod: Pod, topology: TopologyCounts, book: Book): Condition
   return {
     key: JSON.stringify([rules.text, banned, ...ports]),
     heeds: requeueHintOf([...together, ...spread], book),
+    ignoresMembers: isAlone && ports.length === 0,
     refuse: ({ id }) => {
       const node = topology.nodes.get(id);
       return node === undefined ? "the node is gone" : refuse(node);

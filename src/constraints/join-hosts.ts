@@ -21,6 +21,7 @@ function joined(conditions: readonly Conditions[]): Conditions {
   return {
     key: JSON.stringify(conditions.map(({ key }) => key)),
     heeds: hints.length === 0 ? undefined : (placed) => hints.some((heeds) => heeds(placed)),
+    ignoresMembers: conditions.every(({ ignoresMembers }) => ignoresMembers),
     refuse: (site) => firstAnswer(conditions, ({ refuse }) => refuse(site)),
     score:
       scores.length === 0

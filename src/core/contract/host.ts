@@ -48,6 +48,11 @@ export interface Conditions {
    * placement can.
    */
   readonly heeds?: ((placed: AskedMember) => boolean) | undefined;
+  /**
+   * True if the filter and the score do not depend on the members of any node, as with selectors
+   * and taints. It makes preemption cheaper.
+   */
+  readonly ignoresMembers?: boolean | undefined;
   /** The reason why the ask cannot run on a node; undefined if it can. */
   readonly refuse: (site: Site) => string | undefined;
   /** Higher scores are preferred. Ties follow the node sort policy. */

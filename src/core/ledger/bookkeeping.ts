@@ -22,6 +22,7 @@ import { type Amounts, addTo, type Size, takeFrom } from "../model/resources/amo
 import { refreshCounted } from "./count-state.js";
 import { countNeverPreempt } from "./never-preempt.js";
 import { noteClaims } from "./notes.js";
+import { noteReleaseOn } from "./release-forecast.js";
 import { endReservation, updateReservations } from "./reservations.js";
 import { groupOf, markMemberDirty, markNodeDirty, markQueueDirty, markUsageDirty } from "./view.js";
 
@@ -143,7 +144,10 @@ function holdsAmount(claim: ClaimEntry | null): boolean {
 /** Counts a member for its gang and, once it is allocated, among the expected ends. */
 function track(member: MemberEntry, one: 1 | -1): void {
   member.app.gangState?.count(member, one);
-  if (member.status === "allocated") member.app.partition.ends.count(member, one);
+  if (member.status !== "allocated") return;
+  const { app, node, released } = member;
+  app.partition.ends.count(member, one);
+  if (released !== null && node !== null) noteReleaseOn(app.partition, node);
 }
 
 /** A member's node, or the node that holds capacity for it. */

@@ -183,6 +183,7 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
     sites: null,
     note: null,
     emptyCluster: null,
+    releaseForecast: null,
     isDirty: false,
     dirty: { queues: [], timers: new Set(), nodes: [], applications: [], users: [], groups: [] },
   };

@@ -26,11 +26,22 @@ export function tentatively<Answer>(
   return found;
 }
 
+/** Releases that a transaction has taken out of the quotas, but not off their nodes yet. */
+export interface DeferredReleases {
+  /** Whether a node still has some. The planner does not use such a node. */
+  has(node: NodeEntry): boolean;
+  /** Call this before evicting from a node or reading its free capacity. */
+  applyOn(node: NodeEntry | null): void;
+  /** Call this before planning: it covers every node that the planner could choose. */
+  applyOnBestNodes(): void;
+}
+
 /**
  * Tentative changes to nodes, quotas and guarantees. They are made on the index itself, so every
  * check and the host see them, and they are always rolled back before a decision is applied.
  */
 export class Transaction {
+  deferred: DeferredReleases | null = null;
   private readonly undo: (() => void)[] = [];
   private lastNodeNumber = 0;
 

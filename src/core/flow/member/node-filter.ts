@@ -13,6 +13,8 @@ export interface NodeFilter {
   readonly requeueHint: RequeueHint;
   /** The host gave a requeue hint, as it does for pod affinity and topology spread. */
   readonly hasAffinity: boolean;
+  /** No placement or release changes its answers. */
+  readonly ignoresMembers: boolean;
   /** Why the ask cannot run on a node. */
   readonly refuse: (node: NodeEntry) => string | undefined;
   /** Why the ask cannot reserve a node. Source: C-57. */
@@ -26,6 +28,7 @@ export const anyNode: NodeFilter = {
   key: "",
   requeueHint: neverRequeue,
   hasAffinity: false,
+  ignoresMembers: true,
   refuse: () => undefined,
   refuseReservation: () => undefined,
   score: undefined,
@@ -56,6 +59,7 @@ export function nodeFilterOf(
   return {
     ...filter,
     key: undefined,
+    ignoresMembers: false,
     requeueHint: () => true,
     refuse: (node) => answerFor(node, node !== replaced?.node),
     refuseReservation: (node) => answerFor(node, false),
@@ -77,11 +81,12 @@ function replacedBy(placeholder: MemberEntry | null): Replaced | null {
   return { member: askedMember(placeholder), site: placeholder.node.site };
 }
 
-function nodeFilterFrom({ key, heeds, refuse, score }: Conditions): NodeFilter {
+function nodeFilterFrom({ key, heeds, ignoresMembers, refuse, score }: Conditions): NodeFilter {
   return {
     key,
     requeueHint: heeds === undefined ? neverRequeue : (member) => heeds(askedMember(member)),
     hasAffinity: heeds !== undefined,
+    ignoresMembers: ignoresMembers === true,
     refuse: ({ site }) => refuse(site),
     refuseReservation: ({ site }) => refuse(site),
     score: score === undefined ? undefined : ({ site }) => score(site),

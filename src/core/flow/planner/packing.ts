@@ -77,6 +77,7 @@ export class Packing {
   /** How many asks like this one a node has capacity for. */
   slotsFor({ size, shape }: MemberEntry, node: NodeEntry): number {
     if ((shape.requiredNode ?? node.id) !== node.id) return 0;
+    if (this.transaction.deferred?.has(node)) return 0;
     const slots = slotsOn(node, size);
     const { limitOn } = this.options;
     return slots === 0 || limitOn === undefined ? slots : Math.min(slots, limitOn(node, size));

@@ -44,6 +44,11 @@ export class NodeIndex<N extends IndexedNode> {
     this.weighted = weighted;
   }
 
+  /** An empty index with the same order. */
+  emptyCopy<Other extends N>(): NodeIndex<Other> {
+    return new NodeIndex<Other>(this.score, this.weighted);
+  }
+
   /** Indexes a node by its current score and free capacity. */
   insert(node: N): void {
     invariant(!this.slots.has(node.id), `node ${node.id} is filed once`);

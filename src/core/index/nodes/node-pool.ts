@@ -49,6 +49,8 @@ export function slotsIn(free: (type: number) => number, { types, amounts }: Sum)
 export class NodePool<N extends PooledNode> extends NodeIndex<N> {
   /** The nodes that an ask has reserved whole. */
   readonly claimed = new Set<N>();
+  /** While it is set, it collects the nodes that are refreshed. */
+  changed: Set<N> | null = null;
   private readonly unsorted: N[] = [];
   private root: DomainOf<N> | null = null;
 
@@ -88,6 +90,7 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
   override refresh(node: N): void {
     if (!node.isUnsorted) this.unsorted.push(node);
     node.isUnsorted = true;
+    this.changed?.add(node);
     // Beyond this length, counting afresh is cheaper than reading the log.
     if (
       this.counts.size + this.failures.size > 0 &&

@@ -63,6 +63,7 @@ function clearInOrder(
 ): Offer | undefined {
   const { transaction, position } = victims;
   const checkpoint = transaction.checkpoint();
+  transaction.deferred?.applyOn(node);
   const isLacking = (type: number): boolean =>
     amountIn(size, type) > Math.max(0, freeOn(node, type));
   let isEnough = fits();

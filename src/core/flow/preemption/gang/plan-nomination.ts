@@ -4,10 +4,11 @@ import { isFirstEviction, whenEvictable } from "../../../ledger/evictions.js";
 import { findGuarantor, findNearestGuarantee } from "../../../ledger/guarantees.js";
 import { findGuaranteeShortage } from "../../../ledger/never-preempt.js";
 import { findShortage } from "../../../ledger/shortages.js";
-import { tentatively } from "../../../ledger/transaction.js";
+import { type Transaction, tentatively } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
 import { isInfeasible } from "../../planner/feasibility.js";
 import type { NoEviction } from "../eviction.js";
+import { assumeReleases } from "./assume-releases.js";
 import { type VictimRules, victimRulesFor } from "./victim-rules.js";
 import { type Nomination, VictimSearch } from "./victim-search.js";
 import { VictimSet, type VictimUnit } from "./victim-set.js";
@@ -25,34 +26,39 @@ export function planNomination(view: View, demand: Demand): Nomination | NoEvict
     const shortage = findShortage(demand.app, demand.total);
     if (typeof shortage?.resource === "string" || isInfeasible(view, demand)) return "no-help";
     if (new VictimSearch(new VictimSet(view, transaction, rules), demand).fits()) return "no-help";
-    for (const member of partition.ends.awaitedAt(view.now)) transaction.evict(member);
-    const outcome = planWithinLimits(view, demand, rules, null);
+    assumeReleases(view, transaction, demand);
+    const outcome = planWithinLimits(view, transaction, demand, rules, null);
     if (typeof outcome !== "string" || outcome === "later" || guarantor !== undefined)
       return outcome;
-    return planCombined(view, demand) ?? outcome;
+    return planCombined(view, transaction, demand) ?? outcome;
   });
 }
 
 /** Preempts lower priorities of its leaf to get within its guarantee, and reclaims the rest. */
-function planCombined(view: View, demand: Demand): Nomination | NoEviction | undefined {
+function planCombined(
+  view: View,
+  transaction: Transaction,
+  demand: Demand,
+): Nomination | NoEviction | undefined {
   const guarantor = findNearestGuarantee(demand);
   if (guarantor === undefined || !demand.app.queue.settings.preemptsWithinQueue) return undefined;
   const rules = victimRulesFor(view, demand, guarantor);
-  return rules && planWithinLimits(view, demand, rules, guarantor);
+  return rules && planWithinLimits(view, transaction, demand, rules, guarantor);
 }
 
 /** The cheapest victims or, if those are too many for an eviction limit, the fewest. */
 function planWithinLimits(
   view: View,
+  transaction: Transaction,
   demand: Demand,
   rules: VictimRules,
   exceededGuarantor: QueueEntry | null,
 ): Nomination | NoEviction {
   for (const minimizesCount of [false, true]) {
-    const found = tentatively(demand.app.partition, (transaction) => {
-      const victims = new VictimSet(view, transaction, { ...rules, minimizesCount });
-      return new VictimSearch(victims, demand, exceededGuarantor).run();
-    });
+    const checkpoint = transaction.checkpoint();
+    const victims = new VictimSet(view, transaction, { ...rules, minimizesCount });
+    const found = new VictimSearch(victims, demand, exceededGuarantor).run();
+    transaction.rollback(checkpoint);
     if (typeof found === "string") return found;
     const when = checkEvictionLimits(view, found.units);
     if (when !== "short") return when === "now" ? found : when;

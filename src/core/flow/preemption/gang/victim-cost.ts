@@ -36,6 +36,8 @@ export function surplusAround({ app: { gangState }, shape }: MemberEntry): numbe
     : Number.POSITIVE_INFINITY;
 }
 
+const maxEndedVictims = 32;
+
 /** The allocations of a leaf, roughly the cheapest first. Some may have ended since. */
 export function victimsIn(leaf: QueueEntry): readonly MemberEntry[] {
   leaf.victims ??= [...leaf.applications]
@@ -47,6 +49,9 @@ export function victimsIn(leaf: QueueEntry): readonly MemberEntry[] {
     })
     .sort((a, b) => costOrderInLeaf(a.cost, b.cost))
     .map(({ member }) => member);
+  // Earlier victims gather at the front, where every search would pass them again.
+  const first = leaf.victims.findIndex(mayBeEvicted);
+  if (first > maxEndedVictims) leaf.victims = leaf.victims.slice(first);
   return leaf.victims;
 }
 

@@ -57,6 +57,7 @@ export class VictimSearch {
 
   fits(): boolean {
     if (this.findFullScope() !== undefined) return false;
+    this.transaction.deferred?.applyOnBestNodes();
     const plan = planPlacement(this.victims.view, this.transaction, this.demand);
     if (isPlan(plan)) this.placements = plan;
     return isPlan(plan);
@@ -121,6 +122,7 @@ export class VictimSearch {
   private clearNodes(): boolean {
     const { victims, transaction } = this;
     const packing = new Packing(victims.view, transaction);
+    transaction.deferred?.applyOnBestNodes();
     if (!clearCohort(victims, packing, cohortOf(this.demand), transaction.nodes.everywhere))
       return false;
     for (const { ask, node } of packing.placements) transaction.deallocate(ask, node);
@@ -190,8 +192,10 @@ export class VictimSearch {
     for (const member of evictable.flatMap((each) =>
       each.app.gangState?.disruption === "gang" ? [...each.app.members.values()] : [each],
     )) {
+      transaction.deferred?.applyOn(member.node);
       if (member.node?.members.has(member)) transaction.evict(member);
     }
+    transaction.deferred?.applyOnBestNodes();
     const mayFit = findShortBound(transaction.nodes, this.demand) === undefined;
     transaction.rollback(checkpoint);
     return mayFit;

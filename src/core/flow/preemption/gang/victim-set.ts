@@ -93,7 +93,10 @@ export class VictimSet {
   /** A whole gang takes the place of its surplus members that were chosen before. */
   evict(unit: VictimUnit): void {
     this.spareWithin(unit.members);
-    for (const member of unit.members) this.transaction.evict(member);
+    for (const member of unit.members) {
+      this.transaction.deferred?.applyOn(member.node);
+      this.transaction.evict(member);
+    }
     this.log.push(unit);
     this.count(unit, 1);
     this.transaction.onRollback(() => {

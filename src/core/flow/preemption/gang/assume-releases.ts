@@ -1,0 +1,68 @@
+import type { Demand } from "../../../index/asks/demand.js";
+import type { NodeEntry, ReleaseForecast } from "../../../index/entries.js";
+import { releaseForecastOf } from "../../../ledger/release-forecast.js";
+import type { DeferredReleases, Transaction } from "../../../ledger/transaction.js";
+import type { View } from "../../../ledger/view.js";
+import { listOf } from "../../../model/resources/amounts.js";
+import { nodeFilterOf } from "../../member/node-filter.js";
+
+/** A larger gang looks at so many nodes that deferring saves nothing. */
+const maxDeferringAsks = 32;
+
+/**
+ * Makes a transaction show the awaited releases as complete, for the victim search of a demand.
+ * Where that gives the same plan, a node is only updated once the search needs it, so that the cost
+ * does not grow with the number of earlier preemptors. Source: B-13.
+ */
+export function assumeReleases(view: View, transaction: Transaction, demand: Demand): void {
+  const { partition } = transaction;
+  if (partition.ends.releasing.size === 0) return;
+  if (!isPlacedByFirstFit(view, demand)) {
+    for (const member of partition.ends.awaitedAt(view.now)) transaction.evict(member);
+    return;
+  }
+  const forecast = releaseForecastOf(partition, view.now);
+  for (const [totals, freed] of forecast.freed) transaction.charge(totals, listOf(freed), -1);
+  transaction.set(transaction, "deferred", deferReleases(view, transaction, demand, forecast));
+}
+
+/** Whether the asks are few and alike, and what runs on one node has no bearing on another. */
+function isPlacedByFirstFit(view: View, { app, asks, sizes, first }: Demand): boolean {
+  if (asks.length > maxDeferringAsks || sizes.length > 1 || app.gangState?.topologyKey)
+    return false;
+  const { key } = nodeFilterOf(view, first);
+  return asks.every((ask) => {
+    const filter = nodeFilterOf(view, ask);
+    return filter.ignoresMembers && filter.key === key && ask.shape.requiredNode === null;
+  });
+}
+
+function deferReleases(
+  view: View,
+  transaction: Transaction,
+  { asks, first }: Demand,
+  { nodes, byNode }: ReleaseForecast,
+): DeferredReleases {
+  const applied = new Set<NodeEntry>();
+  const has = (node: NodeEntry): boolean => byNode.has(node) && !applied.has(node);
+  const applyOn = (node: NodeEntry | null): void => {
+    if (node === null || !has(node)) return;
+    applied.add(node);
+    transaction.onRollback(() => applied.delete(node));
+    for (const member of byNode.get(node)?.releasing ?? []) transaction.deallocate(member, node);
+  };
+  const applyOnBestNodes = (): void => {
+    const { refuse, score } = nodeFilterOf(view, first);
+    const best: NodeEntry[] = [];
+    let wanted = score === undefined ? asks.length : Number.POSITIVE_INFINITY;
+    nodes.firstFit(first.size, ({ original }) => {
+      if (!has(original)) return false;
+      const isAccepted = refuse(original) === undefined;
+      // The planner's slot counts include the nodes that the host refuses.
+      if (isAccepted || best.length < asks.length) best.push(original);
+      return isAccepted && --wanted === 0;
+    });
+    for (const node of best) applyOn(node);
+  };
+  return { has, applyOn, applyOnBestNodes };
+}
