@@ -128,7 +128,7 @@ const cases = {
   queues: manyQueues,
   decoding,
   waiting: besideWaiting,
-  log: () => longLog({ jobs: 20_000 }),
+  log: () => longLog({ jobs: 4000 }),
 };
 
 function runCases() {

@@ -43,6 +43,9 @@ export function besideWaiting() {
 function ratioOf(obstacle, apps, kinds) {
   const alone = new Visits(worldOf(obstacle), obstacle.small);
   const beside = new Visits(withWaiting(worldOf(obstacle), obstacle, apps, kinds), obstacle.small);
+  // The first visit passes the reservation delay of every ask, and can outlast the time limit.
+  alone.visit();
+  beside.visit();
   const end = performance.now() + 2000;
   for (let i = 0; i < 300 && performance.now() < end; i++) {
     alone.visit();
@@ -105,7 +108,7 @@ class Visits {
 
   /** The median: what collects garbage now and then does not count. */
   usual() {
-    const sorted = this.#times.sort((a, b) => a - b);
+    const sorted = this.#times.slice(1).sort((a, b) => a - b);
     return sorted[sorted.length >> 1];
   }
 
