@@ -219,15 +219,19 @@ export class Cluster {
         ? []
         : [{ kind: "releaseAllocation", applicationID, allocationKey, terminationType }];
     if (release.preemption) this.evictions.push(release);
+    // A victim that is slow to stop ends with its node.
+    const stopping = this.agenda.find(({ key }) => key === allocationKey);
+    if (stopping) stopping.at = Math.min(stopping.at, this.now + stopMs);
     if (!job.live.delete(allocationKey)) return confirmation;
     const { stopsAfter = stopMs } = release.preemption ? job.options : {};
-    this.later(stopsAfter, () => {
+    const act = () => {
       if (job.hasEnded) return;
       this.send([
         ...confirmation,
         ...(job.options.retry ? [this.ask(job, job.asked.get(allocationKey))] : []),
       ]);
-    });
+    };
+    this.agenda.push({ at: this.now + stopsAfter, act, key: allocationKey });
     return [];
   }
 

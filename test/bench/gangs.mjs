@@ -192,6 +192,13 @@ const tight = [
 ];
 const singles = (count) =>
   reclaim(count, 8, count / 5, tasks("t", "root.a", count / 5, { gpu: 8 }));
+const singleJobs = (count) =>
+  reclaim(
+    count,
+    8,
+    count / 5,
+    range(count / 5).flatMap((i) => tasks(`t${i}`, "root.a", 1, { gpu: 8 })),
+  );
 const betweenBuilds = {
   "plain placements, classic / other build": [
     9,
@@ -217,6 +224,11 @@ const ratios = {
     () => reclaim(500, 1, 50),
   ],
   "reclaim of a fifth by tasks, 5,000 / 500 nodes": [3, () => singles(5000), () => singles(500)],
+  "reclaim of a fifth by jobs, 5,000 / 500 nodes": [
+    3,
+    () => singleJobs(5000),
+    () => singleJobs(500),
+  ],
   "topology: gang of 1,024, with / without": [7, () => largeGang(compact), largeGang],
   "topology: 700 victims, with / without": [
     5,

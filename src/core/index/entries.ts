@@ -245,7 +245,7 @@ export interface QueueEntry extends QuotaScope {
   /** A leaf's victim candidates; null until first needed. */
   leafVictims: LeafVictims<MemberEntry, NodeEntry> | null;
   /** Of a leaf, built on first use: its allocations by cost, its applications by rank. */
-  victims: readonly MemberEntry[] | null;
+  victims: { members: readonly MemberEntry[]; readonly changedGangs: Set<ApplicationEntry> } | null;
   candidates: HolderCandidates | null;
   readonly rankOrder: Order<ApplicationRank>;
 }

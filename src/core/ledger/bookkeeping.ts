@@ -73,6 +73,8 @@ export function moveMember(member: MemberEntry, to: MemberPosition): void {
   if (left !== null) refreshNode(app.partition, left);
   if (reached !== null && reached !== left) refreshNode(app.partition, reached);
   if (before === "allocated" || before === "replacing" || ended?.nominated) markScopesFreed(app);
+  const startsAsNominated = ended?.nominated && left === to.node;
+  if (left !== null && !startsAsNominated) app.partition.waiting.forCapacity.requeueUpTo(0);
   if (before === "allocated" && left !== null) updateReservations(member, left, -1);
   if (to.node !== null) updateReservations(member, to.node, 1);
   if (holdsAmount(ended) || holdsAmount(to.claim)) app.partition.reservations.invalidateAll();

@@ -22,6 +22,7 @@ export function openView(state: SchedulerState, host: HostCallbacks, wantsEvents
     // Node filters may give different results in this call.
     requeueFiltered(partition);
     partition.waiting.forReservation.requeueUpTo(0);
+    partition.waiting.forCapacity.requeueUpTo(0);
   }
   const view: View = {
     index,

@@ -62,6 +62,10 @@ export function waitAt(partition: PartitionEntry, waiter: Waiter, failure: Failu
         waitAt(partition, waiter, { at: "host", requeueHint: failure.requeueHint });
       return;
     case "victims":
+      if (failure.on === "capacity") {
+        partition.waiting.forCapacity.wait(waiter, 0);
+        return;
+      }
       if (failure.on === null) {
         partition.waiting.forAnyNodeChange.wait(waiter, 0);
         partition.waiting.forReservation.wait(waiter, 0);

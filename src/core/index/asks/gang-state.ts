@@ -197,7 +197,9 @@ export class GangState {
     this.knownDemand = null;
     this.conditions = "";
     this.needsReindex = true;
-    this.app.queue.victims = null;
+    const { queue } = this.app;
+    if ((queue.victims?.changedGangs.add(this.app).size ?? 0) > maxChangedGangs)
+      queue.victims = null;
     if (!this.isUnreconciled) this.app.partition.gangs.changed.push(this.app);
     this.isUnreconciled = true;
   }
@@ -239,3 +241,6 @@ const selectionOrder = inOrder<MemberEntry>(
   ascending(({ claim }) => Number(claim === null)),
   rankOrder,
 );
+
+/** Bounds what the victim list of a leaf retains while no preemptor reads it. */
+const maxChangedGangs = 64;

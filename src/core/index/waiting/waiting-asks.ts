@@ -36,6 +36,8 @@ export class WaitingAsks<M extends DeadlineSubject<M>, App extends BackoffSubjec
   readonly forHost = new WaitList();
   /** Asks that a reservation blocks, until it changes or the next call. */
   readonly forReservation = new WaitList();
+  /** Preemptors that wait for victims, until an allocation or a claim ends, or the next call. */
+  readonly forCapacity = new WaitList();
   /** Asks that a host predicate refused one by one. */
   readonly refused: M[] = [];
   /** When asks are tried again although nothing else has happened. */

@@ -11,7 +11,7 @@ import { isEmpty, type Sum } from "../../../model/resources/amounts.js";
 import { preempt } from "../../member/request-release.js";
 import { placeAsPlanned } from "../../planner/pack.js";
 import { Packing, type Placement } from "../../planner/packing.js";
-import { isPlan, planPlacement } from "../../planner/plan.js";
+import { findShortBound, isPlan, planPlacement } from "../../planner/plan.js";
 import type { Nomination } from "./victim-search.js";
 
 /** Asks the shim to stop the victims, and holds their capacity for the preemptor. Source: B-12. */
@@ -59,8 +59,11 @@ export function holdNominatedNodes(
 /** A preemptor waits for its victims to stop. */
 export interface AwaitingVictims {
   readonly at: "victims";
-  /** The node and size of a single ask that waits for nothing else; null: any release may help. */
-  readonly on: { readonly node: NodeEntry; readonly size: Sum } | null;
+  /**
+   * The node and size of a single ask that waits for nothing else; "capacity": only more capacity
+   * or headroom can help; null: any change may.
+   */
+  readonly on: { readonly node: NodeEntry; readonly size: Sum } | "capacity" | null;
 }
 
 /**
@@ -82,7 +85,7 @@ export function planNominated(
   };
   const isPreempting = !isEmpty(root.preempting) && !ends.awaitedAt(madeAt).next().done;
   if (isGang && isPreempting && findFull([root], total) !== undefined)
-    return { at: "victims", on: null };
+    return { at: "victims", on: "capacity" };
   const planned = nominatedPlacements(demand);
   const isPartial = planned.length < asks.length;
   return tentatively(app.partition, (transaction) => {
@@ -94,10 +97,15 @@ export function planNominated(
     if (isPlan(plan) && shortage === undefined) return plan;
     const [only] = planned;
     const isFull = !isPlan(plan) && plan.at === "nodes";
+    const lacksCapacity = (): boolean =>
+      !isPartial &&
+      (findFull(app.scopes, total) ?? findShortBound(transaction.nodes, demand)) !== undefined;
     const on =
       !isGang && isFull && only !== undefined && awaitsAny(only.node.members)
         ? { node: only.node, size: total }
-        : null;
+        : lacksCapacity()
+          ? "capacity"
+          : null;
     const awaits =
       planned.some(({ ask, node }) => awaitsAny(ask.claim?.releases) || awaitsAny(node.members)) ||
       (shortage !== undefined && isPreempting);

@@ -40,7 +40,20 @@ const maxEndedVictims = 32;
 
 /** The allocations of a leaf, roughly the cheapest first. Some may have ended since. */
 export function victimsIn(leaf: QueueEntry): readonly MemberEntry[] {
-  leaf.victims ??= [...leaf.applications]
+  // A change to a gang reorders its members, unless none of them is left to evict.
+  for (const { members } of leaf.victims?.changedGangs ?? [])
+    if ([...members.values()].some(mayBeEvicted)) leaf.victims = null;
+  leaf.victims ??= { members: sortVictims(leaf), changedGangs: new Set() };
+  const { victims } = leaf;
+  victims.changedGangs.clear();
+  // Earlier victims gather at the front, where every search would pass them again.
+  const first = victims.members.findIndex(mayBeEvicted);
+  if (first > maxEndedVictims) victims.members = victims.members.slice(first);
+  return victims.members;
+}
+
+function sortVictims(leaf: QueueEntry): MemberEntry[] {
+  return [...leaf.applications]
     .flatMap(({ members }) => [...members.values()].filter(mayBeEvicted))
     .map((member) => {
       const cost = baseCostOf(member, surplusAround(member));
@@ -49,10 +62,6 @@ export function victimsIn(leaf: QueueEntry): readonly MemberEntry[] {
     })
     .sort((a, b) => costOrderInLeaf(a.cost, b.cost))
     .map(({ member }) => member);
-  // Earlier victims gather at the front, where every search would pass them again.
-  const first = leaf.victims.findIndex(mayBeEvicted);
-  if (first > maxEndedVictims) leaf.victims = leaf.victims.slice(first);
-  return leaf.victims;
 }
 
 /** A gang that is useless below its minimum does no work that an eviction could disrupt. */
