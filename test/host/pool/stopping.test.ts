@@ -61,6 +61,23 @@ describe("a member that ignores its signal", () => {
     expect([borrower.state, owner.state]).toEqual(["waiting", "running"]);
   });
 
+  test("costs no second victim during a long grace period", async () => {
+    const queues = queuesOf({ name: "a", resources: { guaranteed: each } }, { name: "b" });
+    const { pool, clock } = await open({
+      queues,
+      machines: machinesOf(2),
+      start: hang,
+      gracePeriod: "1h",
+    });
+    const older = await pool.submit({ queue: "root.b", each });
+    await pool.submit({ queue: "root.b", each });
+    const owner = await pool.submit({ queue: "root.a", each });
+    await pass(clock, 30 * minute, 6);
+    expect([older.state, owner.state]).toEqual(["running", "waiting"]);
+    await pass(clock, 40 * minute, 8);
+    expect([older.state, owner.state]).toEqual(["running", "running"]);
+  });
+
   test("keeps its resources with an infinite grace period", async () => {
     const { pool, clock } = await open({ start: hang, gracePeriod: Infinity });
     const job = await pool.submit({ each });
