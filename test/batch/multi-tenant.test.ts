@@ -17,6 +17,7 @@ import {
   selecting,
 } from "./cluster.js";
 
+const hasSlowVictims = (seed) => seed % 2 === 1;
 const textOf = (state) => [...snapshot(state)].join("");
 
 /** Tenants with guarantees, quotas, priorities, topology, node loss and resubmitted victims. */
@@ -51,7 +52,7 @@ function randomRun(seed) {
       runs,
       retry: true,
       // Some releases become overdue.
-      ...(seed % 2 === 1 && i % 3 === 0 && { stopsAfter: 20 * minute }),
+      ...(hasSlowVictims(seed) && i % 3 === 0 && { stopsAfter: 20 * minute }),
       user: pick("ada", "bob"),
       priority: pick(0, 0, 0, 5),
       limit: oneIn(limitOdds) ? runs * pick(0.5, 1, 3) : 0,
@@ -99,6 +100,8 @@ function liveCount(state, id) {
 test.each(seeds(4))("B-02 to B-24 gangs stay whole, start, and stop evicting: seed %i", (seed) => {
   const cluster = randomRun(seed);
   const brokenSince = new Map();
+  // A degraded gang also waits for slow releases that can repair it, until they are overdue.
+  const brokenLimitMs = (hasSlowVictims(seed) ? 6 + 12 : 6) * minute;
   const isBatch = cluster.state.profile.name === "batch";
   cluster.observe = ([before, input, now, host], { state, response }) => {
     expect(cluster.faults).toEqual([]);
@@ -111,7 +114,7 @@ test.each(seeds(4))("B-02 to B-24 gangs stay whole, start, and stop evicting: se
     for (const { settings, allocated } of cluster.partition.queues.rows())
       if (allocated.gpu > settings.max?.max.gpu) expect.fail("a quota is exceeded");
     for (const { id, members, options } of isBatch ? cluster.jobs.values() : []) {
-      if (brokenSince.has(id)) expect(now - brokenSince.get(id)).toBeLessThan(6 * minute);
+      if (brokenSince.has(id)) expect(now - brokenSince.get(id)).toBeLessThan(brokenLimitMs);
       const live = liveCount(state, id);
       if (live === 0 || live >= members.length) {
         brokenSince.delete(id);

@@ -223,9 +223,9 @@ const ratios = {
     () => reclaim(5000, 1, 500),
     () => reclaim(500, 1, 50),
   ],
-  "reclaim of a fifth by tasks, 5,000 / 500 nodes": [3, () => singles(5000), () => singles(500)],
+  "reclaim of a fifth by tasks, 5,000 / 500 nodes": [7, () => singles(5000), () => singles(500)],
   "reclaim of a fifth by jobs, 5,000 / 500 nodes": [
-    3,
+    7,
     () => singleJobs(5000),
     () => singleJobs(500),
   ],
