@@ -234,6 +234,30 @@ test("the pods of an earlier run do not count towards Volcano's minMember", () =
   expect(cluster.add(...pods("next-q", 2, ...volcano.member("q"))).nodesOf("next")).toBe(four);
 });
 
+test("a parent that takes the place of a lost child does not start in part", () => {
+  const inner = { name: "inner", minimum: 2, children: pairs("pqr") };
+  const children = [inner, { name: "s", size: 1 }, { name: "t", size: 1 }];
+  const cluster = clusterOf(
+    four,
+    patched(objectsOf(kai, { minimum: 2, children }), /^train$/, whole),
+  );
+  expect(counts(cluster.delete("Pod/s-0"))).toEqual([0, 0, 0]);
+  cluster.add(pod("s-1", ...kai.member("s"))).wait(hour);
+  expect([cluster.pending("s-1"), cluster.evicted]).toEqual([undefined, []]);
+});
+
+test("the smallest child is tried in every zone before a larger one", () => {
+  const children = [{ name: "p", size: 1 }, ...pairs("q")];
+  const objects = patched(
+    objectsOf(kai, { level: zone, minimum: 1, children }),
+    /^[pq]-/,
+    inQueue("small"),
+  );
+  expect(counts(clusterOf("ax1 ax2 bx1 bx2", patched(objects, /^p-/, inZone("b"))))).toEqual([
+    1, 0, 0,
+  ]);
+});
+
 test("a nested composite starts whichever of its objects comes last", () => {
   const objects = objectsOf(native, {
     children: [{ name: "inner", children: pairs("p") }, ...pairs("q")],

@@ -44,7 +44,9 @@ export function findFittingGroups(
 ): ReadonlySet<GroupNode> {
   const nodes = nodesIn(book, domain);
   return new Set(
-    new FirstFit(book).tryGroup(group, nodes) ??
+    // Quotas are not estimated, and the smallest are likeliest to be within them.
+    new FirstFit(book, { takes: "smallest" }).tryGroup(group, nodes) ??
+      new FirstFit(book).tryGroup(group, nodes) ??
       new FirstFit(book, { isIdle: true }).tryGroup(group, nodes),
   );
 }
@@ -55,7 +57,7 @@ export function findDomainsForAll(
   group: GroupNode,
   domain: SharedDomain,
 ): ReadonlyMap<GroupNode, SharedDomain> | undefined {
-  const fit = new FirstFit(book, { takesAll: true });
+  const fit = new FirstFit(book, { takes: "all" });
   if (!fit.tryGroup(group, nodesIn(book, domain))) return undefined;
   const domains = new Map<GroupNode, SharedDomain>();
   const visit = (node: GroupNode, outer: SharedDomain): void => {
@@ -77,7 +79,10 @@ class FirstFit {
 
   constructor(
     private readonly book: ClusterBook,
-    private readonly options: { readonly isIdle?: boolean; readonly takesAll?: boolean } = {},
+    private readonly options: {
+      readonly isIdle?: boolean;
+      readonly takes?: "all" | "smallest";
+    } = {},
   ) {}
 
   /** Returns the groups that were placed. On failure nothing stays placed. */
@@ -86,7 +91,8 @@ class FirstFit {
       .filter((pod) => isSchedulable(this.book, pod))
       .slice(0, group.minMember);
     if (pods.length < group.minMember || this.steps > maxSteps) return undefined;
-    const children = smallestFirst(group.children);
+    const all = smallestFirst(group.children);
+    const children = this.options.takes === "smallest" ? [...fillQuorums(group, all).chosen] : all;
     const checkpoint = this.undo.length;
     for (const domain of this.domainsOf(group, nodes)) {
       this.anchors.set(group, domain[0]);
@@ -114,9 +120,10 @@ class FirstFit {
       placed.push(...(groups ?? []));
       return groups !== undefined;
     };
-    const isPlaced = this.options.takesAll
-      ? order.every((child) => !isComplete(this.book, child) || tryChild(child))
-      : fillQuorums(group, order, tryChild).shortfall === null;
+    const isPlaced =
+      this.options.takes === "all"
+        ? order.every((child) => !isComplete(this.book, child) || tryChild(child))
+        : fillQuorums(group, order, tryChild).shortfall === null;
     return isPlaced ? placed : undefined;
   }
 

@@ -52,7 +52,7 @@ export function selectChildren(
     return pod === undefined || (progress.isSettled && isSettled(book, pod.application));
   });
   if (progress.isWhole) {
-    const { chosen } = fillQuorums(node, rank(movable, [isMet, isPlaced, canStart, contained]));
+    const { chosen } = fillQuorums(node, rank(movable, [isMet, isPlaced, canStart]));
     const running = movable.filter((child) => isPlaced(child) && isMet(child));
     return { chosen: new Set([...chosen, ...running]), shortfall: null };
   }

@@ -5,7 +5,7 @@ import { quote } from "../quote.js";
 import type { PodFacts } from "../read-pod.js";
 import { findDomainsForAll, findFittingGroups, hasAlternatives } from "./fit-estimate.js";
 import { type GroupNode, podsWithin } from "./group-tree.js";
-import { type GangProgress, progressOf } from "./progress.js";
+import { findPlaced, type GangProgress, isSatisfied, progressOf } from "./progress.js";
 import { selectChildren } from "./select-children.js";
 import { anyDomain, type SharedDomain, sharedDomainOf } from "./shared-domain.js";
 
@@ -83,18 +83,16 @@ export function planUnits(book: ClusterBook, root: GroupNode, previous: Units): 
       hasAlternatives: isOpen,
       fixesDomain,
       isTentative: suggested !== undefined,
-      warnings: [
-        ...groups.flatMap(({ warnings }) => warnings),
-        ...warnOfUnknownSubgroups(node),
-        ...warnOfSplitPodSet(top),
-      ],
+      warnings: warningsOf(top, groups),
     };
     for (const part of parts)
       units.set(part.node.id, { unit, domain: suggested?.get(part.node) ?? part.domain });
-    const wait = isPending(book, parts, progress)
-      ? `the minimum of group ${quote(nameOf(node))} has not started yet`
-      : null;
-    for (const branch of optional) add(branch, blocker ?? wait, owner);
+    const unstarted = unstartedOf(book, node, parts, progress);
+    for (const branch of optional) {
+      const awaited = branch.ancestors.find((each) => unstarted.has(each));
+      const wait = awaited && `the minimum of group ${quote(nameOf(awaited))} has not started yet`;
+      add(branch, blocker ?? wait ?? null, owner);
+    }
   };
   add(
     { node: root, ancestors: [], domain: sharedDomainOf(book, root, anyDomain) },
@@ -102,6 +100,14 @@ export function planUnits(book: ClusterBook, root: GroupNode, previous: Units): 
     undefined,
   );
   return units;
+}
+
+function warningsOf(top: Branch, groups: readonly GroupNode["group"][]): readonly string[] {
+  return [
+    ...groups.flatMap(({ warnings }) => warnings),
+    ...warnOfUnknownSubgroups(top.node),
+    ...warnOfSplitPodSet(top),
+  ];
 }
 
 function warnOfUnknownSubgroups({ group, subgroup, pods }: GroupNode): readonly string[] {
@@ -123,6 +129,20 @@ function warnOfSplitPodSet({ node, ancestors }: Branch): readonly string[] {
   return isSplit
     ? [`subgroup ${quote(node.subgroup)} starts on its own, possibly outside its pod set's domain.`]
     : [];
+}
+
+/** Even a started gang can have such a part, which it took in place of a lost one. */
+function unstartedOf(
+  book: ClusterBook,
+  top: GroupNode,
+  parts: readonly Branch[],
+  progress: GangProgress,
+): ReadonlySet<GroupNode> {
+  const isUnstarted = (node: GroupNode): boolean =>
+    node === top
+      ? isPending(book, parts, progress)
+      : !findPlaced(book, node) && !isSatisfied(book, node);
+  return new Set(parts.map(({ node }) => node).filter(isUnstarted));
 }
 
 /** Until a unit is bound, a volume or the API server may still refuse it. */
