@@ -19,6 +19,7 @@ export function openView(state: SchedulerState, host: HostCallbacks, wantsEvents
   const index = openIndex(state, host);
   for (const partition of index.partitions) {
     partition.sites = null;
+    partition.preemptionQueue.changes = null;
     // Node filters may give different results in this call.
     requeueFiltered(partition);
     partition.waiting.forReservation.requeueUpTo(0);

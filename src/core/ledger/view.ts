@@ -16,6 +16,7 @@ import type {
   PartitionEntry,
   QueueEntry,
 } from "../index/entries.js";
+import type { DuePreemptors } from "../index/preemption/due-preemptors.js";
 import type { Index } from "../index/state-index.js";
 import type { BlockTracker } from "../index/waiting/block-tracker.js";
 import type { Profile, ProfileTable } from "../model/profile/profile.js";
@@ -41,6 +42,8 @@ export interface View {
   evicted: number;
   /** By gang, ask or kind, the nodes that could take it. The host is asked once per call. */
   eligibleNodes?: Map<Demand | MemberEntry | string, ReadonlySet<NodeEntry>>;
+  /** Of the partition that last looked for victims in this call. */
+  duePreemptors?: DuePreemptors;
   /** The effects so far, in order. */
   effects: Effect[];
   ignored: Ignored[];

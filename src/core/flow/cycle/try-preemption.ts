@@ -6,6 +6,7 @@ import {
   usesGangPreemption,
 } from "../../index/asks/eligibility.js";
 import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
+import { DuePreemptors } from "../../index/preemption/due-preemptors.js";
 import { entitledAt } from "../../index/preemption/preemptor-rules.js";
 import { findStopped } from "../../index/queues/find-up.js";
 import { headroomAt } from "../../index/queues/headroom.js";
@@ -17,7 +18,6 @@ import { planNomination } from "../preemption/gang/plan-nomination.js";
 import type { Nomination } from "../preemption/gang/victim-search.js";
 import { planPreemption } from "../preemption/per-ask/plan-preemption.js";
 import { planRequiredNodeEviction } from "../preemption/plan-required-node.js";
-import { inSchedulingOrder } from "../preemption/scheduling-order.js";
 import type { Decision } from "./decision.js";
 import { isFailure } from "./failure.js";
 import { tryAsk } from "./try-ask.js";
@@ -27,11 +27,14 @@ import { tryAsk } from "./try-ask.js";
  * without victims retry later. Source: C-35, C-37, C-154.
  */
 export function tryPreemption(view: View, partition: PartitionEntry): Decision | undefined {
-  const { root, preemptionQueue } = partition;
+  const { preemptionQueue } = partition;
   preemptionQueue.recordChange(view.now);
+  if (!preemptionQueue.hasDue(view.now)) return undefined;
+  if (view.duePreemptors?.partition !== partition)
+    view.duePreemptors = new DuePreemptors(partition, view.now);
   const failed: MemberEntry[] = [];
   let retriesUnprompted = false;
-  for (const ask of inSchedulingOrder(root, preemptionQueue.due(view.now))) {
+  for (const ask of view.duePreemptors.inOrder()) {
     const eviction = findVictimsInSet(view, ask);
     if (typeof eviction === "string") {
       failed.push(ask);

@@ -52,6 +52,7 @@ function reindexApplication(app: ApplicationEntry): void {
   if (rank !== old || eligibilityFlags !== app.eligibilityFlags || isGangChanged) {
     for (const askSet of app.askSets.values()) unindex(askSet);
   }
+  if (rank !== old) app.partition.preemptionQueue.changes?.reranked.add(app);
   app.rank = rank;
   app.eligibilityFlags = eligibilityFlags;
   indexAskSets(app);

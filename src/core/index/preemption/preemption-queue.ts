@@ -5,6 +5,7 @@ import { OrderedList } from "../collections/ordered.js";
 
 /** The fields of an ask that the preemption queue reads and owns. */
 export interface Preemptor<M extends Preemptor<M>> {
+  readonly app: object;
   readonly shape: MemberShape;
   status: MemberStatus;
   readonly claim: { readonly madeAt: Millis } | null;
@@ -59,10 +60,18 @@ interface DueSearch<M> {
   readonly ask: M;
 }
 
+/** The preemptor sets that have changed, and the applications whose rank has. */
+interface Changes<M extends Preemptor<M>> {
+  readonly sets: Set<PreemptorSet<M>>;
+  readonly reranked: Set<M["app"]>;
+}
+
 /** The preemption queue: a partition's current and future preemptors. */
 export class PreemptionQueue<M extends Preemptor<M>> {
   /** Whether nodes or allocations changed since the last `recordChange`. */
   hasChanged = false;
+  /** Collected from `takeChanges` until the next call of the core. */
+  changes: Changes<M> | null = null;
   /** The asks that wait for their victims, the oldest claim first. */
   readonly nominees = new OrderedList<M>(
     (a, b) => (a.claim?.madeAt ?? 0) - (b.claim?.madeAt ?? 0) || a.shape.arrival - b.shape.arrival,
@@ -136,6 +145,26 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     return due;
   }
 
+  /** Whether `due` lists the first ask of a set. */
+  isDue({ asks, entitledAt, soughtAt }: PreemptorSet<M>, now: Millis): boolean {
+    if (asks.size === 0) return false;
+    if (soughtAt === null) return entitledAt <= now;
+    return soughtAt <= this.changedAt && this.retryAt(soughtAt) <= now;
+  }
+
+  /** Whether `due` lists any ask. */
+  hasDue(now: Millis): boolean {
+    return [this.fresh.first, this.stalled.first].some((set) => set && this.isDue(set, now));
+  }
+
+  /** The changes since they were last taken. */
+  takeChanges(): Changes<M> {
+    const none = (): Changes<M> => ({ sets: new Set(), reranked: new Set() });
+    const changes = this.changes ?? none();
+    this.changes = none();
+    return changes;
+  }
+
   /** The time of the next search; infinite if there is none. */
   nextAfter(now: Millis): Millis {
     let next = Number.POSITIVE_INFINITY;
@@ -160,12 +189,17 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   private *retries(): Generator<DueSearch<M>> {
     for (const { asks, soughtAt } of this.stalled) {
       if (asks.first === undefined || soughtAt === null || soughtAt > this.changedAt) return;
-      // Not twice at one instant, or a call would never end.
-      yield { at: soughtAt + Math.max(1, this.retry), ask: asks.first };
+      yield { at: this.retryAt(soughtAt), ask: asks.first };
     }
   }
 
+  /** Not twice at one instant, or a call would never end. */
+  private retryAt(soughtAt: Millis): Millis {
+    return soughtAt + Math.max(1, this.retry);
+  }
+
   private change(preemptorSet: PreemptorSet<M>, change: () => void): void {
+    this.changes?.sets.add(preemptorSet);
     if (preemptorSet.asks.size > 0) this.listOf(preemptorSet).remove(preemptorSet);
     change();
     if (preemptorSet.asks.size > 0) this.listOf(preemptorSet).insert(preemptorSet);

@@ -1,0 +1,84 @@
+import { must } from "../../base/fail.js";
+import { groupBy } from "../../base/group-by.js";
+import type { Millis } from "../../base/time.js";
+import type { ApplicationRank } from "../../policy/application-order.js";
+import { memberOrder } from "../asks/ask-set.js";
+import { OrderedList } from "../collections/ordered.js";
+import type { ApplicationEntry, MemberEntry, PartitionEntry, QueueEntry } from "../entries.js";
+import type { PreemptorSet } from "./preemption-queue.js";
+
+/** The first ask of a preemptor set, with the rank by which it was sorted. */
+interface Listed {
+  readonly ask: MemberEntry;
+  readonly rank: ApplicationRank;
+}
+
+/** The preemptors that may search during one cycle, kept in order from step to step. */
+export class DuePreemptors {
+  private readonly byLeaf = new Map<QueueEntry, OrderedList<Listed>>();
+  private readonly bySet = new Map<PreemptorSet<MemberEntry>, Listed>();
+  private readonly setsOf = new Map<ApplicationEntry, Set<PreemptorSet<MemberEntry>>>();
+  private changedAt: Millis | null = null;
+
+  constructor(
+    readonly partition: PartitionEntry,
+    private readonly now: Millis,
+  ) {}
+
+  /** The asks in the scheduling order of their queues and applications. Source: C-16. */
+  inOrder(): Iterable<MemberEntry> {
+    const { preemptionQueue: queue, root } = this.partition;
+    const { sets, reranked } = queue.takeChanges();
+    for (const app of reranked) for (const set of this.setsOf.get(app) ?? []) sets.add(set);
+    if (this.changedAt !== queue.changedAt) {
+      this.changedAt = queue.changedAt;
+      for (const { preemptorSet } of queue.due(this.now)) if (preemptorSet) sets.add(preemptorSet);
+    }
+    for (const set of sets) this.remove(set);
+    for (const set of sets) if (queue.isDue(set, this.now)) this.add(set);
+    return this.below(root, [...this.byLeaf.keys()]);
+  }
+
+  private *below(queue: QueueEntry, leaves: readonly QueueEntry[]): Generator<MemberEntry> {
+    if (leaves.length < 2) {
+      for (const leaf of leaves) for (const { ask } of this.byLeaf.get(leaf) ?? []) yield ask;
+      return;
+    }
+    const byChild = groupBy(leaves, (leaf) => childAbove(queue, leaf));
+    const children = byChild.size === 1 ? byChild.keys() : queue.waiting;
+    for (const child of children) yield* this.below(child, byChild.get(child) ?? []);
+  }
+
+  private add(set: PreemptorSet<MemberEntry>): void {
+    const ask = must(set.asks.first, "a set that is due has an ask");
+    const { app } = ask;
+    const { queue } = app;
+    const listed = { ask, rank: must(app.rank ?? undefined, "a pending application has a rank") };
+    const list =
+      this.byLeaf.get(queue) ??
+      new OrderedList<Listed>(
+        (a, b) => queue.rankOrder(a.rank, b.rank) || memberOrder(a.ask, b.ask),
+      );
+    list.insert(listed);
+    this.byLeaf.set(queue, list);
+    this.bySet.set(set, listed);
+    this.setsOf.set(app, (this.setsOf.get(app) ?? new Set<typeof set>()).add(set));
+  }
+
+  private remove(set: PreemptorSet<MemberEntry>): void {
+    const listed = this.bySet.get(set);
+    if (listed === undefined) return;
+    const { queue } = listed.ask.app;
+    const list = this.byLeaf.get(queue);
+    list?.remove(listed);
+    if (list?.size === 0) this.byLeaf.delete(queue);
+    this.bySet.delete(set);
+  }
+}
+
+/** The child of a queue whose subtree contains a leaf. */
+function childAbove(queue: QueueEntry, leaf: QueueEntry): QueueEntry {
+  let child = leaf;
+  while (child.parent !== null && child.parent !== queue) child = child.parent;
+  return child;
+}
