@@ -1,6 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
 import type { ClusterBook, Pod } from "../mapping/cluster-book.js";
 import { groupKey } from "../mapping/declarations/pod-group-spec.js";
+import { maxGroupDepth } from "../mapping/gang.js";
 import { type PodGroupFacts, scheduledConditionOf } from "../mapping/read-pod-group.js";
 import type { WaitingPod } from "../mapping/waiting-pods.js";
 import { type Api, ApiError } from "./api.js";
@@ -96,6 +97,7 @@ function conditionOf(
   book: ClusterBook,
   group: PodGroupFacts,
   reasons: ReadonlyMap<string, string>,
+  depth = 0,
 ): Condition | undefined {
   const { namespace, name, format, gang } = group;
   const ofPod = ({ facts }: Pod): Condition | undefined => {
@@ -105,17 +107,17 @@ function conditionOf(
       ? undefined
       : { status: "False", reason: "Unschedulable", message };
   };
-  // A nested composite counts by its stored status, so that a cycle of parents cannot recurse.
-  const ofChild = (child: PodGroupFacts): Condition | undefined => {
-    if (child.isScheduled) return scheduled;
-    return child.format === "composite" ? undefined : conditionOf(book, child, reasons);
+  const ofChild = (key: string): Condition | undefined => {
+    const child = book.podGroups.get(key);
+    // The parents may form a cycle.
+    if (child === undefined || depth >= maxGroupDepth) return undefined;
+    return child.isScheduled ? scheduled : conditionOf(book, child, reasons, depth + 1);
   };
+  const key = groupKey(namespace, name, format);
   const members =
     format === "composite"
-      ? [...book.podGroups.values()]
-          .filter((each) => each.parent === name && each.namespace === namespace)
-          .map(ofChild)
-      : [...book.podsByGroup.get(groupKey(namespace, name))].map(ofPod);
+      ? [...book.childGroups.get(key)].map(ofChild)
+      : [...book.podsByGroup.get(key)].map(ofPod);
   const count = members.filter((member) => member === scheduled).length;
   if (count >= (gang?.taskGroups[0]?.minMember ?? 1)) return scheduled;
   return members.find((member) => member?.status === "False");

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { PodGroupStatusWriter } from "../../../src/kubernetes/control/pod-group-status.js";
 import { waitingPods } from "../../../src/kubernetes/mapping/waiting-pods.js";
+import { clusterOf, native, objectsOf, pairs } from "../support/group-trees.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import { composite, node } from "../support/objects.js";
 import { fakeApi } from "./fake-api.js";
@@ -27,4 +28,17 @@ test("each status is written once, to a PodGroup and to its composite parent", a
       ),
     ]),
   );
+});
+
+test("a pending composite of composites gets the reason of its pods", async () => {
+  const api = fakeApi(() => ({}));
+  const { shim } = clusterOf(
+    "ax1",
+    objectsOf(native, { children: [{ name: "inner", children: pairs("p") }] }),
+  );
+  const waiting = waitingPods(shim, 0);
+  await new PodGroupStatusWriter(api, () => {}).update(shim.book, waiting, 0);
+  expect(api.asked.find(({ path }) => path.endsWith("/train/status"))?.body).toMatchObject({
+    status: { conditions: [{ status: "False", message: waiting[0].sentence }] },
+  });
 });
