@@ -3,6 +3,7 @@ import { findController, findText } from "../mapping/object-meta.js";
 import { type PodFacts, readPod } from "../mapping/read-pod.js";
 import { findResource } from "../mapping/resources.js";
 import type { KubernetesObject } from "./read-objects.js";
+import { withDefaultRequests } from "./workloads/admission.js";
 
 /** Whether the claim with the key `namespace/name` is assumed to be usable from every node. */
 export type IsUnchecked = (key: string) => boolean;
@@ -48,7 +49,9 @@ function withNamespace(object: KubernetesObject): KubernetesObject {
 /** Within one export names are unique, and more readable than UIDs, so they replace them. */
 function readByName(pod: KubernetesObject, isUnchecked: IsUnchecked): PodFacts {
   const { metadata = {} } = pod;
-  const facts = readPod(pod, (claim) => isUnchecked(`${metadata.namespace}/${claim}`));
+  // A pod that was written by hand has not been through the defaulting of an API server.
+  const defaulted = metadata.resourceVersion ? pod : withDefaultRequests(pod);
+  const facts = readPod(defaulted, (claim) => isUnchecked(`${metadata.namespace}/${claim}`));
   const { namespace, name, applicationID: id } = facts;
   const ending = `/${findController(metadata)?.uid ?? metadata.uid ?? ""}`;
   const applicationID = id.endsWith(ending) ? id.slice(0, -ending.length) : id;

@@ -144,3 +144,8 @@ test("a leader whose workers are created after its binding does not wait for the
     [expect.stringContaining("pod by pod")],
   ]);
 });
+
+test("offline, the requests of a handwritten pod default to its limits", () => {
+  const containers = [{ resources: { limits: { "nvidia.com/gpu": 8 } } }];
+  expect(offline(pods("train", 4, { spec: { containers } }))).toBe("a1 b1 b2");
+});
