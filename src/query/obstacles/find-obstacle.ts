@@ -150,7 +150,10 @@ export class ObstacleFinder {
     const conditions =
       failure.at === "host" || failure.at === "reserved" ? nodeFilterOf(view, ask).key : "";
     const reasons = cached(this.reasons, failure, () => new Map<string, Obstacle>());
-    return cached(reasons, `${askSet.key} ${conditions ?? ask.shape.arrival}`, () =>
+    // A gang with a topology request may have hundreds of task groups, which share their reason.
+    const isShared = eligibility === "gang" && ask.app.gangState?.scopes && ask.claim === null;
+    const subject = isShared ? `${ask.size.key} ${ask.shape.requiredNode}` : askSet.key;
+    return cached(reasons, `${subject}  ${conditions ?? ask.shape.arrival}`, () =>
       describeFailure(view, ask, failure),
     );
   }
