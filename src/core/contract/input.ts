@@ -69,6 +69,7 @@ export interface AddApplication {
    * Names are case-insensitive. The core reads those named by `tag` rules,
    * `application.create.force`, `namespace.resourcequota`, `namespace.resourceguaranteed`,
    * `namespace.resourcemaxapps`, and `yunikorn.apache.org/creationTime` (epoch seconds).
+   * `ganger/sharedApplicationSlot: "true"`, in this spelling, exempts it from `maxapplications`.
    */
   readonly tags?: Readonly<Record<string, string>>;
   /** Placeholder timeout in ms; 0, negative or too large: `timing.placeholderTimeout`. */

@@ -152,6 +152,8 @@ export interface ApplicationEntry extends Entry {
   readonly gang: Size;
   /** The announced size, less withdrawn and timed-out asks. */
   wholeGang: Size;
+  /** It neither needs nor occupies an application slot. */
+  readonly sharesSlot: boolean;
   /** Null: it is no gang. */
   gangState: GangState | null;
   reservation: ReservationEntry | null;

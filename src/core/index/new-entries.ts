@@ -1,6 +1,7 @@
 import { emptyTable } from "../base/table.js";
 import type { ApplicationLife, Submission } from "../model/application/application.js";
 import type { MemberShape } from "../model/application/ask.js";
+import { sharesSlot } from "../model/application/shared-slot.js";
 import type { TaskGroup } from "../model/application/task-group.js";
 import type { Node } from "../model/node/node.js";
 import type { Choices } from "../model/profile/profile.js";
@@ -141,6 +142,7 @@ export function newApplication(
     life: { ...life },
     gang,
     wholeGang: gang,
+    sharesSlot: sharesSlot(submission),
     gangState: null,
     reservation: null,
     candidate: null,

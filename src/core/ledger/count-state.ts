@@ -1,4 +1,4 @@
-import type { ApplicationEntry, QueueEntry } from "../index/entries.js";
+import type { ApplicationEntry, QueueEntry, QuotaScope } from "../index/entries.js";
 import { markScopesFreed } from "../index/waiting/mark-freed.js";
 import { isRunningState } from "../model/profile/life-cycle.js";
 import { markQueueDirty, markUsageDirty } from "./view.js";
@@ -13,14 +13,19 @@ export function countState(app: ApplicationEntry, one: 1 | -1): void {
   if (!occupiesSlot(app)) return;
   const running = isRunningState(app.life.state);
   for (let queue: QueueEntry | null = app.queue; queue !== null; queue = queue.parent) {
-    queue.slotsTaken += one;
+    if (!app.sharesSlot) queue.slotsTaken += one;
     if (!running) continue;
     queue.running += one;
     markQueueDirty(app.partition, queue);
   }
 }
 
-/** Whether an application occupies an application slot. Source. */
+/** Whether an application takes up an application slot of a queue, user or group. */
+export function occupiesSlotAt(app: ApplicationEntry, { kind }: QuotaScope): boolean {
+  return !app.sharesSlot && (kind === "queue" ? occupiesSlot(app) : app.life.counted);
+}
+
+/** Whether an application occupies an application slot, or shares one. Source. */
 export function occupiesSlot({ life }: ApplicationEntry): boolean {
   return isRunningState(life.state) || (life.state === "Accepted" && life.started);
 }
@@ -63,5 +68,5 @@ export function refreshCounted(app: ApplicationEntry): void {
 export function setCounted(app: ApplicationEntry, counted: boolean): void {
   const one = Number(counted) - Number(app.life.counted);
   app.life.counted = counted;
-  for (const usage of app.usages) usage.slotsTaken += one;
+  if (!app.sharesSlot) for (const usage of app.usages) usage.slotsTaken += one;
 }

@@ -100,8 +100,10 @@ export function lacksSlot(app: ApplicationEntry, scope: QuotaScope): boolean {
 }
 
 /** Whether an application still needs an application slot. */
-function needsSlot({ life }: ApplicationEntry, { kind }: QuotaScope): boolean {
-  return life.state === "Accepted" && !(kind === "queue" ? life.started : life.counted);
+function needsSlot({ life, sharesSlot }: ApplicationEntry, { kind }: QuotaScope): boolean {
+  return (
+    life.state === "Accepted" && !sharesSlot && !(kind === "queue" ? life.started : life.counted)
+  );
 }
 
 /** A scope whose maximum is too small for the whole gang. Source: L-16. */

@@ -13,7 +13,7 @@ import {
   type TypeNames,
 } from "../model/resources/amounts.js";
 import type { Resources } from "../model/resources/resources.js";
-import { occupiesSlot } from "./count-state.js";
+import { occupiesSlotAt } from "./count-state.js";
 
 /** Answers a question on tentative changes to a partition, and rolls them back. */
 export function tentatively<Answer>(
@@ -148,8 +148,7 @@ export class Transaction {
       if (member.status === "allocated") this.evict(member);
     for (const scope of app.scopes) {
       this.charge(scope.gangReserved, listOf(app.gangReserved), -1);
-      const isCounted = scope.kind === "queue" ? occupiesSlot(app) : app.life.counted;
-      if (isCounted) this.set(scope, "slotsTaken", scope.slotsTaken - 1);
+      if (occupiesSlotAt(app, scope)) this.set(scope, "slotsTaken", scope.slotsTaken - 1);
     }
     for (const { neverPreempt } of queuesUp(app.queue)) {
       const held = neverPreempt?.get(app);

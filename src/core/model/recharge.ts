@@ -1,5 +1,6 @@
 import { type Table, tableOf } from "../base/table.js";
 import type { Application } from "./application/application.js";
+import { occupiesUserSlot } from "./application/shared-slot.js";
 import type { Partition } from "./partition/partition.js";
 import { chargedGroup, findGroupLimit } from "./queue/limit.js";
 import type { Queue } from "./queue/queue.js";
@@ -64,6 +65,6 @@ function usageOf({ name, path, applications }: Charged): Usage {
     name,
     path,
     allocated: sumOf(held.map((allocation) => allocation.resources)),
-    applications: applications.length,
+    applications: applications.filter(occupiesUserSlot).length,
   });
 }

@@ -1,5 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 import type { AddApplication } from "../../core/contract/input.js";
+import { sharedSlotTag } from "../../core/model/application/shared-slot.js";
 import { noResources, plus } from "../../core/model/resources/resources.js";
 import type { PlaceholderSlot } from "./action.js";
 import {
@@ -12,6 +13,7 @@ import {
 import type { Gang } from "./gang.js";
 import { findGang } from "./gangs/find-gang.js";
 import { existingSlots, type GangPlan, planGang, type Wait } from "./gangs/plan-gang.js";
+import type { Texts } from "./object-meta.js";
 import { isSchedulable } from "./pod-state.js";
 import { quote } from "./quote.js";
 import type { Report } from "./read-amounts.js";
@@ -65,16 +67,11 @@ export function planSubmission(
   const keptQueue = app.hasStarted ? app.submission?.queueName : undefined;
   const queueName = keptQueue ?? owner.queueName ?? resolveFlatQueue(book, owner);
   const runTimeLimitMs = runTimeLimitOf(book, app);
-  const { namespace, ugi } = owner;
   const request: AddApplication = {
     kind: "addApplication",
     applicationID: app.id,
-    ugi,
-    tags: {
-      ...book.namespaces.get(namespace)?.tags,
-      namespace,
-      ...(app.hasStarted && { "application.create.force": "true" }),
-    },
+    ugi: owner.ugi,
+    tags: tagsOf(book, app, first),
     ...(queueName && { queueName }),
     ...(runTimeLimitMs && { runTimeLimitMs }),
     // The core rejects a total above the queue's maximum. Other schedulers let such a gang wait.
@@ -98,6 +95,15 @@ export function planSubmission(
     placeholders,
     hasBound: false,
     isDraining: false,
+  };
+}
+
+function tagsOf(book: ClusterBook, { hasStarted }: Application, first: PodFacts): Texts {
+  return {
+    ...book.namespaces.get(first.namespace)?.tags,
+    namespace: first.namespace,
+    ...(hasStarted && { "application.create.force": "true" }),
+    ...(findUnit(book, first)?.sharesSlot && { [sharedSlotTag]: "true" }),
   };
 }
 

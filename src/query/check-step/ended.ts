@@ -1,6 +1,7 @@
 import type { Table } from "../../core/base/table.js";
 import type { Application } from "../../core/model/application/application.js";
 import { heldOn } from "../../core/model/application/ask.js";
+import { occupiesUserSlot } from "../../core/model/application/shared-slot.js";
 import { sizesByNode } from "../../core/model/invariants/node-totals.js";
 import { heldBelow, pendingBelow } from "../../core/model/invariants/queue-totals.js";
 import { placedSizes, unlessEqual, unlessSame } from "../../core/model/invariants/rule.js";
@@ -80,7 +81,7 @@ function* noUsage(
     const usage = usages.get(usageKey(name, path));
     const where = `${label} ${name} at ${path}`;
     yield* unlessSame(where, usage?.allocated ?? {}, below.flatMap(placedSizes));
-    const counted = below.filter((one) => one.counted).length;
+    const counted = below.filter(occupiesUserSlot).length;
     yield* unlessEqual(`${where} applications`, usage?.applications ?? 0, counted);
   }
 }

@@ -9,7 +9,7 @@ import type {
 import { freeOn } from "../../core/index/nodes/capacity.js";
 import { isOpen } from "../../core/index/nodes/node-index.js";
 import { headroomAt } from "../../core/index/queues/headroom.js";
-import { occupiesSlot } from "../../core/ledger/count-state.js";
+import { occupiesSlotAt } from "../../core/ledger/count-state.js";
 import type { Shortage } from "../../core/ledger/shortages.js";
 import { tentatively } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
@@ -100,7 +100,7 @@ export function findAhead(view: View, ask: MemberEntry): ApplicationEntry[] {
 /** Whether stopping an application would cover a quota shortage. */
 function holdsEnough(other: ApplicationEntry, { scope, resource, need }: Shortage): boolean {
   if (!other.scopes.includes(scope)) return false;
-  if (resource === "slot") return scope.kind === "queue" ? occupiesSlot(other) : other.life.counted;
+  if (resource === "slot") return occupiesSlotAt(other, scope);
   if (resource === "guarantee") return scope.neverPreempt?.has(other) === true;
   if (resource === "start") return other.life.state === "Starting";
   if (resource === "gang") return !isEmpty(other.gangReserved);

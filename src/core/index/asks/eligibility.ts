@@ -66,6 +66,7 @@ export function eligibilityFlagsOf(app: ApplicationEntry): number {
     32 * Number(isAccepted) +
     64 * Number(app.partition.choices.startGate !== "off" && isBuilding(app)) +
     128 * Number(isInBackoff(app)) +
+    1024 * Number(app.sharesSlot) +
     512 * Number(hasShortLimit(app)) +
     256 * Number(app.gangState?.isBelowMinimum === true)
   );

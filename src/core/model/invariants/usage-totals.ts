@@ -1,5 +1,6 @@
 import type { Table } from "../../base/table.js";
 import type { Application } from "../application/application.js";
+import { occupiesUserSlot } from "../application/shared-slot.js";
 import type { Partition } from "../partition/partition.js";
 import { pathToRoot } from "../queue/tree.js";
 import { type Usage, usageKey } from "../queue/usage.js";
@@ -49,7 +50,7 @@ function* usageIsSum(
   for (const key of new Set([...usages.keys(), ...apps.keys()])) {
     const usage = usages.get(key);
     const its = apps.get(key) ?? [];
-    const counted = its.filter((app) => app.counted).length;
+    const counted = its.filter(occupiesUserSlot).length;
     const label = `I-16 ${kind} ${key}`;
     yield* unlessSame(label, usage?.allocated ?? {}, its.flatMap(placedSizes));
     yield* unlessEqual(`${label} applications`, usage?.applications ?? 0, counted);

@@ -78,6 +78,7 @@ export function hasMinimum(node: GroupNode, counts: (pod: Pod) => boolean): bool
   );
 }
 
-function isPlaced(book: ClusterBook, pod: Pod): boolean {
+/** Whether a pod runs or is being bound. */
+export function isPlaced(book: ClusterBook, pod: Pod): boolean {
   return isRunning(book, pod) || isBinding(pod);
 }

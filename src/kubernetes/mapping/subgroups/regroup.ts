@@ -71,7 +71,13 @@ function regroupTree(book: ClusterBook, treeKey: string): void {
 
 /** What a submission depends on. A started application keeps its queue, whatever its owner. */
 function textOf(unit: Unit | undefined): string {
-  return JSON.stringify([unit?.applicationID, unit?.gang, unit?.blocker, unit?.warnings]);
+  return JSON.stringify([
+    unit?.applicationID,
+    unit?.gang,
+    unit?.blocker,
+    unit?.sharesSlot,
+    unit?.warnings,
+  ]);
 }
 
 /** Includes the pods of groups whose parent is missing or in a cycle. */

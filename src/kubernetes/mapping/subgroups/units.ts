@@ -5,7 +5,7 @@ import { quote } from "../quote.js";
 import type { PodFacts } from "../read-pod.js";
 import { findDomainsForAll, findFittingGroups, hasAlternatives } from "./fit-estimate.js";
 import { type GroupNode, podsWithin } from "./group-tree.js";
-import { findPlaced, type GangProgress, isSatisfied, progressOf } from "./progress.js";
+import { findPlaced, type GangProgress, isPlaced, isSatisfied, progressOf } from "./progress.js";
 import { selectChildren } from "./select-children.js";
 import { anyDomain, type SharedDomain, sharedDomainOf } from "./shared-domain.js";
 
@@ -27,6 +27,8 @@ export interface Unit {
   /** For one attempt, it is confined to domains that seem to hold those children too. */
   readonly isTentative: boolean;
   readonly warnings: readonly string[];
+  /** Another unit of its tree occupies the application slot. */
+  sharesSlot: boolean;
 }
 
 /** Where the pods of one group are scheduled. */
@@ -81,6 +83,7 @@ export function planUnits(book: ClusterBook, root: GroupNode, previous: Units): 
       blocker,
       owner,
       hasAlternatives: isOpen,
+      sharesSlot: false,
       fixesDomain,
       isTentative: suggested !== undefined,
       warnings: warningsOf(top, groups),
@@ -99,7 +102,22 @@ export function planUnits(book: ClusterBook, root: GroupNode, previous: Units): 
     null,
     undefined,
   );
+  if (root.group.gang !== null) shareSlot(book, root, units, previous);
   return units;
+}
+
+/** A tree counts once towards `maxapplications`, through a unit that is placed. */
+function shareSlot(book: ClusterBook, root: GroupNode, units: Units, previous: Units): void {
+  const placedIn = ({ id, pods, children }: GroupNode): Unit[] => {
+    const own = pods.some((pod) => isPlaced(book, pod)) && units.get(id)?.unit;
+    return [...(own ? [own] : []), ...children.flatMap(placedIn)];
+  };
+  const placed = placedIn(root);
+  const holder =
+    placed.find(({ applicationID }) => previous.get(applicationID)?.unit.sharesSlot === false) ??
+    placed[0];
+  if (holder === undefined) return;
+  for (const { unit } of units.values()) unit.sharesSlot = unit !== holder;
 }
 
 function warningsOf(top: Branch, groups: readonly GroupNode["group"][]): readonly string[] {

@@ -1,0 +1,14 @@
+import type { Application, Submission } from "./application.js";
+
+/** With the value "true", marks a part of a job whose application slot another part occupies. */
+export const sharedSlotTag = "ganger/sharedApplicationSlot";
+
+/** Whether an application is exempt from every `maxapplications`. */
+export function sharesSlot({ tags }: Submission): boolean {
+  return tags[sharedSlotTag] === "true";
+}
+
+/** Whether an application occupies a slot of its user and of its group. Source: Q-189. */
+export function occupiesUserSlot({ counted, submission }: Application): boolean {
+  return counted && !sharesSlot(submission);
+}
