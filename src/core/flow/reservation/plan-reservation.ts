@@ -222,15 +222,16 @@ class ReservationPlanner {
     const keyOf = (): string | undefined => {
       const isPlain =
         scope !== undefined && !gangState?.live && conditionsKeyOf(view, demand) === "";
-      return isPlain
-        ? `${demand.key} ${horizon.timeoutMs} ${queue.path} ${limitKey} ${scope}`
-        : undefined;
+      return isPlain ? `${horizon.timeoutMs} ${queue.path} ${limitKey} ${scope}` : undefined;
     };
-    if (failed.size > 0 && failed.has(keyOf() ?? "")) return undefined;
+    // The key of a demand can be very long, so it is not copied into another string.
+    const known = failed.size > 0 ? failed.get(demand.key) : undefined;
+    if (known?.has(keyOf() ?? "")) return undefined;
     const found = forecast();
-    const key = found === undefined && failed.size < maxUnplannable ? keyOf() : undefined;
+    const isFull = failed.size + (known?.size ?? 0) >= maxUnplannable;
+    const key = found === undefined && !isFull ? keyOf() : undefined;
     if (key === undefined) return found;
-    failed.add(key);
+    failed.set(demand.key, (known ?? new Set<string>()).add(key));
     reservations.unplannableAt = view.now;
     return undefined;
   }

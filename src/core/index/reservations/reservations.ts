@@ -23,9 +23,9 @@ export class Reservations {
   starvingGangs = 0;
   /** No pending ask was created earlier. */
   oldestAskAt: Millis = Number.POSITIVE_INFINITY;
-  /** Kinds of demand for which no start time was found: by limits alone, and at all. */
-  readonly unplannableByLimits = new Set<string>();
-  readonly unplannable = new Set<string>();
+  /** By demand key, the contexts without a start time: by limits alone, and at all. */
+  readonly unplannableByLimits = new Map<string, Set<string>>();
+  readonly unplannable = new Map<string, Set<string>>();
   /** When the latest of them was tried. */
   unplannableAt: Millis = 0;
   /** These three last for one scheduling cycle at most. */
