@@ -50,9 +50,10 @@ export function notePlacement(book: ClusterBook, pod: Pod, nodeName: string): vo
     book.dirty.nodes.add(nodeOf(book, nodeName));
   }
   pod.held = { as: "allocation", nodeName };
+  if (pod.facts.nodeName !== null) return;
+  book.bindings.set(pod, { nodeName, placedAt: book.now });
   // Optional groups may start now.
   markTreeDirty(book, groupKeyOf(pod.facts));
-  if (pod.facts.nodeName === null) book.bindings.set(pod, { nodeName, placedAt: book.now });
 }
 
 function desiredState(book: ClusterBook, pod: Pod): Held {

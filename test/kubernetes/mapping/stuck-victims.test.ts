@@ -32,3 +32,22 @@ describe.each([
     expect(cluster.delete(`Pod/${others}`).nodesOf("urgent")).toBe(nominatedNodeName);
   });
 });
+
+test("B-13 a preemptor pauses after three victims in a row are stuck", () => {
+  const cluster = new ObjectCluster([...nodes("a1 a2 a3 a4 a5"), ...pods("x", 5)]).add(
+    pod("urgent", inQueue("org.prod")),
+  );
+  expect(cluster.wait(119 * minute).evicted).toHaveLength(3);
+  expect(cluster.wait(2 * minute).evicted).toHaveLength(4);
+  expect(cluster.delete(`Pod/${cluster.evicted[0]}`).nodesOf("urgent")).toMatch(/^a.$/);
+});
+
+test("a gang member that is replaced during a long grace period stays the only victim", () => {
+  const member = [inGang("train", 3), { spec: { terminationGracePeriodSeconds: 3600 } }];
+  const cluster = new ObjectCluster([...nodes("a1 a2 a3"), ...pods("x", 3, ...member)]);
+  cluster
+    .add(pod("urgent", inQueue("org.prod")))
+    .wait(minute)
+    .add(pod("new", ...member));
+  expect(cluster.wait(59 * minute).evicted).toHaveLength(1);
+});

@@ -271,6 +271,15 @@ test("a nested composite starts whichever of its objects comes last", () => {
   }
 });
 
+test.each([
+  ["a stuck victim whose unit changes", 20_149, true],
+  ["stuck victims that have replacements", 20_484, true],
+  ["a new node after an eviction", 40_273, false],
+  ["a surplus pod beside succeeded subgroups", 40_592, false],
+])("the invariants of a random tree hold with %s", (_, seed, hasStuckVictims) => {
+  expect(runTree(seed, { hasStuckVictims }).starts).toBeGreaterThan(0);
+});
+
 test("random trees start whole, keep their domains and quota, and lose no pod needlessly", () => {
   const starts = Array.from({ length: 12 }, (_, seed) => runTree(seed).starts);
   expect(starts.filter((count) => count > 0).length).toBeGreaterThan(7);

@@ -54,7 +54,10 @@ function fits(group, free, within, rest = (_) => true) {
 }
 
 /** Runs a random tree of groups through random events. Throws, with the history, on a violation. */
-export function runTree(seed: number, steps = 12): { readonly starts: number } {
+export function runTree(
+  seed: number,
+  { steps = 12, hasStuckVictims = false } = {},
+): { readonly starts: number } {
   const pick = picker(`tree ${seed}`);
   const [formatName, format] = pick(...Object.entries({ kai, native, volcano }));
   const root = randomTree(pick, format === volcano);
@@ -139,7 +142,7 @@ export function runTree(seed: number, steps = 12): { readonly starts: number } {
       .filter((name) => !doomed.some((leaf) => leaf.name === name));
     if (preempted.length === 0) return;
     const count = hasWholeLeaves ? new Set(preempted).size : preempted.length;
-    check(isPreempting && (isWhole || count === 1), "needless eviction");
+    check(isPreempting && (isWhole || count <= (hasStuckVictims ? 3 : 1)), "needless eviction");
   };
 
   /** Replaces evicted and deleted pods one by one, as a controller does. */
@@ -147,14 +150,18 @@ export function runTree(seed: number, steps = 12): { readonly starts: number } {
     const leaving = list("Pod/").filter(({ metadata }) => metadata.deletionTimestamp);
     if (leaving.length > 0) step("terminate", () => remove(leaving));
     for (const leaf of leavesOf(root)) {
-      const selector = leaf.only ? { spec: { nodeSelector: { [zone]: leaf.only } } } : {};
+      // Victims terminate only between steps, which are up to 4,000 seconds apart.
+      const spec = {
+        terminationGracePeriodSeconds: hasStuckVictims ? 30 : 5000,
+        nodeSelector: leaf.only ? { [zone]: leaf.only } : {},
+      };
       while (podsOf(leaf).length < leaf.size + leaf.surplus)
         step("create", () =>
           cluster.add(
             pod(
               `${leaf.name}-${serial++}`,
               ...format.member(leaf.name),
-              selector,
+              { spec },
               inQueue("small"),
             ),
           ),

@@ -2,7 +2,11 @@ import type { Order } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import type { Submission } from "../../model/application/application.js";
 import type { MemberShape } from "../../model/application/ask.js";
-import { releaseDeadlineOf } from "../../model/application/termination-grace.js";
+import {
+  deletionTimeTag,
+  findDeletion,
+  releaseDeadlineOf,
+} from "../../model/application/termination-grace.js";
 import type { Horizon } from "../../model/partition/reservation.js";
 import { isLive, type MemberLifecycle } from "../asks/member-status.js";
 import { merged } from "../collections/merged.js";
@@ -75,6 +79,8 @@ export class ExpectedEnds<M extends TimedMember> {
   /** How many live allocations have a declared limit. */
   limitedCount = 0;
   private isSorted = false;
+  /** Allocations that were already stopping when the shim reported them. */
+  private readonly stopping = new Set<M>();
   /** The releasing allocations by the time at which they become overdue. */
   private readonly byOverdue: EndList<M> = new OrderedList(byTime);
   private readonly byLimit: EndList<M> = new OrderedList(byTime);
@@ -86,6 +92,7 @@ export class ExpectedEnds<M extends TimedMember> {
 
   /** Counts an allocation in or out. */
   count(member: M, one: 1 | -1): void {
+    if (deletionTimeTag in member.shape.tags) this.stopping[one > 0 ? "add" : "delete"](member);
     if (!isLive(member)) {
       if (one > 0) this.releasing.add(member);
       else this.releasing.delete(member);
@@ -107,6 +114,24 @@ export class ExpectedEnds<M extends TimedMember> {
     if (this.byOverdue.size === 0) return never;
     const [next] = this.byOverdue.from({ at: time, order: never });
     return next?.at ?? never;
+  }
+
+  /** How many overdue releases were requested since a time, each after the last became overdue. */
+  countStuckRounds(since: Millis, now: Millis): number {
+    const stuck = [...this.stopping].flatMap(({ shape }) => findDeletion(shape) ?? []);
+    for (const { at, member } of this.byOverdue.from({ at: since, order: 0 })) {
+      if (at > now) break;
+      if (!this.stopping.has(member))
+        stuck.push({ requestedAt: member.releasedAt ?? 0, overdueAt: at });
+    }
+    let [rounds, from] = [0, since];
+    for (const each of stuck.sort((a, b) => a.overdueAt - b.overdueAt)) {
+      // Deletion times are in whole seconds.
+      if (each.overdueAt > now || each.requestedAt <= from - 1000) continue;
+      rounds += 1;
+      from = each.overdueAt;
+    }
+    return rounds;
   }
 
   /** The allocations that are waited for, the earliest end first. */

@@ -15,9 +15,21 @@ export const terminationMarginMs: Millis = 120_000;
 
 /** When a release that was requested at a time becomes overdue. Source: B-13. */
 export function releaseDeadlineOf({ tags }: MemberShape, releasedAt: Millis): Millis {
-  const graceMs = parseSeconds(tags[terminationGraceTag]) ?? defaultTerminationGraceMs;
-  const stopsAt = parseSeconds(tags[deletionTimeTag]) ?? releasedAt + graceMs;
+  const stopsAt = parseSeconds(tags[deletionTimeTag]) ?? releasedAt + graceOf(tags);
   return Math.max(releasedAt, stopsAt) + terminationMarginMs;
+}
+
+/** When a member that was reported as stopping was asked to stop, and when it is overdue. */
+export function findDeletion({
+  tags,
+}: MemberShape): { readonly requestedAt: Millis; readonly overdueAt: Millis } | undefined {
+  const stopsAt = parseSeconds(tags[deletionTimeTag]);
+  if (stopsAt === undefined) return undefined;
+  return { requestedAt: stopsAt - graceOf(tags), overdueAt: stopsAt + terminationMarginMs };
+}
+
+function graceOf(tags: MemberShape["tags"]): Millis {
+  return parseSeconds(tags[terminationGraceTag]) ?? defaultTerminationGraceMs;
 }
 
 function parseSeconds(text = ""): Millis | undefined {

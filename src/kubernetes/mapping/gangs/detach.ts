@@ -1,3 +1,4 @@
+import { terminationMarginMs } from "../../../core/model/application/termination-grace.js";
 import {
   type Application,
   applicationOf,
@@ -7,9 +8,6 @@ import {
 } from "../cluster-book.js";
 import { isBinding, isRunning, isSchedulable } from "../pod-state.js";
 import { addPod, removePod } from "../update-pod.js";
-
-/** How long a new attempt waits for the evicted pods of the previous one to terminate. */
-const terminationWaitMs = 2 * 60_000;
 
 /**
  * Moves pods that hold resources but are no longer members, such as terminating ones, to an
@@ -21,14 +19,17 @@ export function detachFormerMembers(book: ClusterBook, app: Application): void {
   const bound = members.filter(({ facts }) => facts.nodeName !== null);
   if (bound.length === 0 || !members.some((pod) => isSchedulable(book, pod))) return;
   const isAlive = members.some((pod) => isInGang(pod) && (isRunning(book, pod) || isBinding(pod)));
-  const deadline = app.evictedAt + terminationWaitMs;
+  const victims = bound.filter(({ releaseType }) => releaseType !== null);
+  // A new attempt waits for the evicted pods of the previous one until they are overdue.
+  const deadline =
+    victims.reduce((latest, { facts }) => Math.max(latest, facts.deletionAt ?? 0), app.evictedAt) +
+    terminationMarginMs;
   const former = bound.filter((pod) => {
     // Moving a victim confirms its release, and the preemptor would look for further victims.
     if (pod.releaseType !== null) return deadline <= book.now;
     return pod.facts.isLeaving || !isAlive;
   });
-  if (bound.some(({ releaseType }) => releaseType !== null) && deadline > book.now)
-    book.timers.add(app, deadline);
+  if (victims.length > 0 && deadline > book.now) book.timers.add(app, deadline);
   if (former.length === 0) return;
   const target = applicationOf(book, `${app.id}#detached`);
   target.detachedFrom ??= firstOf(app);

@@ -48,7 +48,8 @@ export function selectMinimum(book: ClusterBook, app: Application, gang: Gang): 
   const shortfalls: Shortfall[] = [];
   const [candidatesIn, succeededIn] = [indexByRole(candidates), indexByRole(succeeded)];
   for (const group of gang.taskGroups) {
-    let missingInRoles = 0;
+    // The absent members of a role, whether missing or succeeded, are not made up by other roles.
+    let [missingInRoles, absentInRoles] = [0, 0];
     for (const role of [...(group.roles ?? []), undefined]) {
       const { minMember } = role ?? group;
       const pods = candidatesIn(group, role);
@@ -56,12 +57,13 @@ export function selectMinimum(book: ClusterBook, app: Application, gang: Gang): 
       // A gang that has not started takes its full minimum if the pods are there.
       const wanted = minMember - (hasStarted ? done : 0);
       const unselected = pods.filter((pod) => !selected.has(pod));
-      const open = wanted - (pods.length - unselected.length) - (role ? 0 : missingInRoles);
+      const open = wanted - (pods.length - unselected.length) - (role ? 0 : absentInRoles);
       for (const pod of unselected.slice(0, Math.max(0, open))) selected.add(pod);
       if (pods.length >= wanted) continue;
       const missing = Math.max(0, minMember - done - pods.length - (role ? 0 : missingInRoles));
       shortfalls.push({ group, role, present: pods.length, missing });
       missingInRoles += missing;
+      absentInRoles += wanted - pods.length;
     }
   }
   if (gang.isIndivisible)

@@ -18,7 +18,8 @@ export function regroup(book: ClusterBook): void {
   for (const [key, ids] of dirty.nodes.size > 0 ? book.openChoices.entries() : []) {
     for (const id of dirty.trees.has(key) ? [] : ids) {
       const app = book.applications.get(id);
-      if (app && timers.get(app).size === 0) timers.add(app, book.now + reconsiderMs);
+      const dueAt = book.now + reconsiderMs;
+      if (app && [...timers.get(app)].every((at) => at > dueAt)) timers.add(app, dueAt);
     }
   }
   const keys = [...dirty.trees];
@@ -44,6 +45,8 @@ function regroupTree(book: ClusterBook, treeKey: string): void {
   const units: Units = root ? planUnits(book, root, previous) : new Map();
   if (root) book.units.set(treeKey, units);
   else book.units.delete(treeKey);
+  // The first plan allows for a start that the previous leader left unfinished.
+  if (root && previous.size === 0) book.dirty.trees.add(treeKey);
   book.openChoices.deleteAll(treeKey);
   for (const { unit } of units.values()) {
     if (unit.hasAlternatives) book.openChoices.add(treeKey, unit.applicationID);
@@ -51,6 +54,8 @@ function regroupTree(book: ClusterBook, treeKey: string): void {
   }
   const changes = new Map<Unit | undefined, boolean>();
   for (const pod of podsBelow(book, treeKey)) {
+    // A victim stays in its application, whatever becomes of its unit.
+    if (pod.releaseType !== null) continue;
     const id = groupIDOf(pod.facts);
     const [before, after] = [previous.get(id), units.get(id)];
     // Only asks: a rejected application would be resubmitted for each tentative domain, endlessly.

@@ -13,6 +13,9 @@ import { type VictimRules, victimRulesFor } from "./victim-rules.js";
 import { type Nomination, VictimSearch } from "./victim-search.js";
 import { VictimSet, type VictimUnit } from "./victim-set.js";
 
+/** If all victims get stuck, as in a storage outage, replacing them would empty the cluster. */
+const [maxStuckRounds, stuckWindowMs] = [3, 2 * 3_600_000];
+
 /** Chooses victims whose eviction lets a whole demand start, or none. Source: B-12 to B-15. */
 export function planNomination(view: View, demand: Demand): Nomination | NoEviction {
   const { partition } = demand.app;
@@ -26,6 +29,8 @@ export function planNomination(view: View, demand: Demand): Nomination | NoEvict
     const shortage = findShortage(demand.app, demand.total);
     if (typeof shortage?.resource === "string" || isInfeasible(view, demand)) return "no-help";
     if (new VictimSearch(new VictimSet(view, transaction, rules), demand).fits()) return "no-help";
+    const since = Math.max(demand.createdAt, view.now - stuckWindowMs);
+    if (partition.ends.countStuckRounds(since, view.now) >= maxStuckRounds) return "later";
     assumeReleases(view, transaction, demand);
     const outcome = planWithinLimits(view, transaction, demand, rules, null);
     if (typeof outcome !== "string" || outcome === "later" || guarantor !== undefined)
