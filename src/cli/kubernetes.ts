@@ -65,7 +65,7 @@ export async function runKubernetes(settings: KubernetesArguments, io: Io): Prom
 function limitHeapGrowth(): void {
   const timer = setInterval(() => {
     if (getHeapStatistics().used_heap_size < largeHeapBytes) return;
-    setFlagsFromString("--heap-growing-percent=25");
+    setFlagsFromString("--heap-growing-percent=12");
     clearInterval(timer);
   }, 200).unref();
 }
