@@ -33,7 +33,7 @@ describe.each([
   });
 });
 
-test("B-13 a preemptor pauses after three victims in a row are stuck", () => {
+test("B-13 a preemptor backs off after three victims in a row are stuck", () => {
   const cluster = new ObjectCluster([...nodes("a1 a2 a3 a4 a5"), ...pods("x", 5)]).add(
     pod("urgent", inQueue("org.prod")),
   );

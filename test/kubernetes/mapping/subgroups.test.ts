@@ -10,6 +10,7 @@ import {
 } from "../support/group-trees.js";
 import {
   annotated,
+  container,
   inVolcano,
   kaiGroup,
   labelled,
@@ -207,4 +208,25 @@ test.each([
 ])("invalid subgroups hold their pods with the reason %s", (reason, subGroups) => {
   const cluster = clusterOf("ax1", [kaiGroup({ subGroups }), pod("p", ...kai.member("p"))]);
   expect(cluster.pending("p")?.sentence).toMatch(reason);
+});
+
+const apart = [{ labelSelector: {}, topologyKey: "kubernetes.io/hostname" }];
+
+test.each([
+  ["a host port", container(1, { ports: [{ hostPort: 80 }] })],
+  [
+    "anti-affinity",
+    merge(container(1), {
+      spec: {
+        affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: apart } },
+      },
+    }),
+  ],
+])("a gang starts with a larger child if %s rules out the smallest", (_, more) => {
+  const member = (name) => [...kai.member(name), name === "p" ? more : container(4)];
+  const cluster = clusterOf(
+    "ax1",
+    objectsOf({ ...kai, member }, { minimum: 1, level: zone, children: pairs("pq") }),
+  );
+  expect(cluster.nodesOf("q")).toBe("ax1 ax1");
 });

@@ -1,5 +1,6 @@
+import { refusePorts } from "../../../constraints/host-ports.js";
 import { refuseNode } from "../../../constraints/index.js";
-import { labelOf } from "../../../constraints/selectors.js";
+import { labelOf, matchesLabels } from "../../../constraints/selectors.js";
 import { groupBy } from "../../../core/base/group-by.js";
 import { ascending } from "../../../core/base/order.js";
 import { fits, minus, type Resources } from "../../../core/model/resources/resources.js";
@@ -7,6 +8,7 @@ import type { ClusterBook, Pod } from "../cluster-book.js";
 import { attributesOf } from "../gangs/topology.js";
 import { isSchedulable } from "../pod-state.js";
 import type { NodeFacts } from "../read-node.js";
+import type { PodFacts } from "../read-pod.js";
 import { VolumePlan } from "../volumes/volume-plan.js";
 import { fillQuorums, type GroupNode, podsWithin } from "./group-tree.js";
 import { isComplete } from "./progress.js";
@@ -29,6 +31,7 @@ export function hasAlternatives(node: GroupNode): boolean {
     pods.some(({ facts }) => facts.claims) ||
     differ(children.map(({ topology }) => topology)) ||
     differ(pods.map(({ facts }) => facts.resources)) ||
+    differ(pods.map(({ facts }) => facts.hostPorts)) ||
     differ(pods.map(({ facts }) => facts.constraints))
   );
 }
@@ -69,12 +72,33 @@ export function findDomainsForAll(
   return domains;
 }
 
-/** Places minimums by resources, node constraints, volumes and required domains only. */
+/** The pods on a node, and what they leave free. */
+interface NodeLoad {
+  readonly pods: readonly PodFacts[];
+  readonly free: Resources;
+}
+
+/** Whether host ports or a required anti-affinity keep a pod off the node of other pods. */
+function conflictsWith(
+  { hostPorts = [], constraints, namespace }: PodFacts,
+  pods: readonly PodFacts[],
+): boolean {
+  const terms =
+    constraints?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  return (
+    refusePorts(hostPorts, pods) !== undefined ||
+    terms.some(({ labelSelector }) =>
+      pods.some((pod) => pod.namespace === namespace && matchesLabels(labelSelector, pod.labels)),
+    )
+  );
+}
+
+/** Places minimums within their required domains, looking at one node at a time. */
 class FirstFit {
   /** A node in the domain of each placed group. */
   readonly anchors = new Map<GroupNode, NodeFacts | undefined>();
-  private readonly free = new Map<NodeFacts, Resources>();
-  private readonly undo: (readonly [NodeFacts, Resources])[] = [];
+  private readonly loads = new Map<NodeFacts, NodeLoad>();
+  private readonly undo: (readonly [NodeFacts, NodeLoad])[] = [];
   private steps = 0;
 
   constructor(
@@ -101,8 +125,8 @@ class FirstFit {
         const placed =
           pods.every((pod) => this.tryPod(pod, domain)) && this.tryChildren(group, order, domain);
         if (placed) return [group, ...placed];
-        for (const [node, free] of this.undo.splice(checkpoint).reverse())
-          this.free.set(node, free);
+        for (const [node, load] of this.undo.splice(checkpoint).reverse())
+          this.loads.set(node, load);
         if (this.steps > maxSteps) return undefined;
       }
     }
@@ -127,9 +151,13 @@ class FirstFit {
     return isPlaced ? placed : undefined;
   }
 
-  private initialOf({ name, allocatable }: NodeFacts): Resources {
-    const pods = this.options.isIdle ? [] : [...(this.book.nodes.get(name)?.pods ?? [])];
-    return pods.reduce((free, { facts }) => minus(free, facts.resources), allocatable);
+  private initialOf({ name, allocatable }: NodeFacts): NodeLoad {
+    const bound = this.options.isIdle ? [] : [...(this.book.nodes.get(name)?.pods ?? [])];
+    const pods = bound.map(({ facts }) => facts);
+    return {
+      pods,
+      free: pods.reduce((free, { resources }) => minus(free, resources), allocatable),
+    };
   }
 
   private tryPod({ facts }: Pod, nodes: readonly NodeFacts[]): boolean {
@@ -138,13 +166,13 @@ class FirstFit {
     if (typeof volumes === "string") return false;
     for (const node of nodes) {
       this.steps++;
-      const free = this.free.get(node) ?? this.initialOf(node);
-      this.free.set(node, free);
-      if (!fits(free, resources) || refuseNode(constraints ?? {}, { id: node.name, ...node }))
-        continue;
+      const load = this.loads.get(node) ?? this.initialOf(node);
+      this.loads.set(node, load);
+      if (!fits(load.free, resources) || conflictsWith(facts, load.pods)) continue;
+      if (refuseNode(constraints ?? {}, { id: node.name, ...node })) continue;
       if (volumes && typeof new VolumePlan(this.book).tryNode(volumes, node) === "string") continue;
-      this.undo.push([node, free]);
-      this.free.set(node, minus(free, resources));
+      this.undo.push([node, load]);
+      this.loads.set(node, { pods: [...load.pods, facts], free: minus(load.free, resources) });
       return true;
     }
     return false;
