@@ -168,7 +168,10 @@ describe("--kubeconfig", () => {
     const io = { stdout: { write }, stderr: { write }, now: () => 0 };
     const args = ["--kubeconfig", kubeconfig, "--namespace", "q"];
     const code = await main(["explain", "depth", ...args], io);
+    expect(written).not.toContain("has no ConfigMap");
+    await main(["explain", "--kubeconfig", kubeconfig], io);
     await server.stop();
+    expect(written).toContain('namespace "default" has no ConfigMap with queues');
     expect(code).toBe(0);
     expect(written).toContain(
       'Ask "depth-q2v8z" of application "lab/Job/depth" is pending: the limit of user ' + '"ada"',

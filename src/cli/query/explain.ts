@@ -34,9 +34,15 @@ function answer(context: QueryContext, query: Query, io: Io): number {
     printResult(io, json, { applications: estimated }, overview(context, estimated, query.runTime));
     return exitCodes.ok;
   }
-  const matching = statuses.filter((status) => hasName(status, name));
+  const matching = statuses.filter((status) => hasName(status, name) || isSubgroupOf(status, name));
   if (matching.length === 0) return printError(io, notFound(context, statuses, name));
   return explainAll(context, matching, query, io);
+}
+
+/** An optional subgroup is an application of its own, whose ID extends that of its PodGroup. */
+function isSubgroupOf(status: ApplicationStatus, name: string): boolean {
+  const [applicationID] = /^[^/]+\/PodGroup\.[^/]+\/[^/]+/.exec(status.applicationID) ?? [];
+  return applicationID !== undefined && hasName({ ...status, applicationID }, name);
 }
 
 function explainJob({ cluster }: QueryContext, job: string, query: Query, io: Io): number {

@@ -80,9 +80,9 @@ function submitJob({ cluster }: QueryContext, { job }: WhatIfArguments): Part {
   const read = loadObjects(job);
   if (!read.ok) return read;
   const planned = cluster.plan(read.objects);
-  return planned.ok
-    ? accept(cluster.ask(planned.changes), planned.warnings)
-    : reject(`${job}: ${planned.message}`);
+  if (!planned.ok) return reject(`${job}: ${planned.message}`);
+  const requests = cluster.ask(planned.changes);
+  return accept(requests, [...planned.warnings, ...cluster.warnOfUnsent(planned.pods)]);
 }
 
 const nothing: Part = accept([]);

@@ -17,7 +17,7 @@ export function runQuery(
   const reply = (opened: Opened) =>
     opened.ok ? answer(opened.context) : printLoadError(opened, io);
   return source.kind === "cluster"
-    ? readLiveCluster(source.access).then(reply)
+    ? readLiveCluster(source.access, io).then(reply)
     : reply(openFiles(source, io));
 }
 

@@ -38,7 +38,10 @@ function renderOutcome(context: QueryContext, outcome: Outcome, span: Millis): r
     ...byApplication(context, evicted, () => "").map(
       ([id, members]) => `${quote(id)} would be evicted: ${members}.`,
     ),
-    ...refused.map(({ reason }) => `Rejected: ${reason}.`),
+    // The asks of a rejected application add nothing to its own rejection.
+    ...refused
+      .filter(({ reason }, i) => i === 0 || !reason.startsWith("APP_UNKNOWN"))
+      .map(({ reason }) => `Rejected: ${reason}.`),
     ...explanations.map((explanation) => renderWaiting(context, explanation)),
   ];
   return lines.length > 0 ? lines : [`Nothing would change within ${renderDuration(span)}.`];

@@ -2,12 +2,14 @@ import { compare } from "../../core/base/order.js";
 import type { Millis } from "../../core/base/time.js";
 import type { Request } from "../../core/contract/input.js";
 import type { SchedulerConfig } from "../../core/model/config.js";
+import type { Action } from "../mapping/action.js";
 import type { Change } from "../mapping/apply-change.js";
 import { groupKeyOf } from "../mapping/cluster-book.js";
 import type { PodFacts } from "../mapping/read-pod.js";
 import { Shim } from "../mapping/shim.js";
 import { toRequests } from "../mapping/to-requests.js";
 import { applicationIDIn } from "../mapping/update-pod.js";
+import { waitingPods } from "../mapping/waiting-pods.js";
 import { expandManifest } from "./expand-manifest.js";
 import { withClaims } from "./implied-claims.js";
 import type { KubernetesObject } from "./read-objects.js";
@@ -168,7 +170,7 @@ export class OfflineCluster {
     return [`some pods name a PodGroup that is not in the export; use: ${command}`];
   }
 
-  /** Returns each distinct warning once. */
+  /** Returns the warnings. */
   private react(changes: readonly Change[]): readonly string[] {
     const actions = this.shim.react(changes, this.now);
     // A member is bound only after the placeholder pod that it replaces is deleted.
@@ -176,9 +178,7 @@ export class OfflineCluster {
       action.kind === "delete" ? [{ kind: "podGone", uid: action.pod.uid }] : [],
     );
     if (deleted.length > 0) this.shim.react(deleted, this.now);
-    const warnings = actions.filter((action) => action.kind === "warn");
-    const subjects = new Map(warnings.map(({ message, about }) => [message, about]));
-    return [...subjects].map(([message, { kind, name }]) => `${kind} "${name}": ${message}`);
+    return warningsIn(actions);
   }
 
   /** Copies of a node; undefined if it does not exist. */
@@ -197,8 +197,33 @@ export class OfflineCluster {
    * the cluster cannot be used afterwards.
    */
   ask(changes: readonly Change[]): readonly Request[] {
-    return toRequests(this.shim.book, changes, this.now);
+    const requests = toRequests(this.shim.book, changes, this.now);
+    // The second round lifts what holds for one attempt only, such as a tentative domain.
+    return [...requests, ...toRequests(this.shim.book, [], this.now)];
   }
+
+  /** After `ask`: the ignored settings, and the applications of these pods that were not sent. */
+  warnOfUnsent(pods: PodsByWorkload): readonly string[] {
+    const { book } = this.shim;
+    const own = new Set(pods.flat().map(({ uid }) => uid));
+    const unsent = waitingPods(this.shim, this.now).flatMap(({ uid, sentence }) => {
+      const pod = book.pods.get(uid);
+      return own.has(uid) && pod?.held.as === "nothing"
+        ? [[pod.facts.applicationID, sentence] as const]
+        : [];
+    });
+    return [
+      ...warningsIn(book.actions),
+      ...[...new Map(unsent)].map(([id, reason]) => `pods of "${id}" are left out: ${reason}`),
+    ];
+  }
+}
+
+/** Each distinct warning once. */
+function warningsIn(actions: readonly Action[]): readonly string[] {
+  const warnings = actions.filter((action) => action.kind === "warn");
+  const subjects = new Map(warnings.map(({ message, about }) => [message, about]));
+  return [...subjects].map(([message, { kind, name }]) => `${kind} "${name}": ${message}`);
 }
 
 function isDependency({ kind }: KubernetesObject): boolean {

@@ -4,6 +4,7 @@ import {
   annotated,
   container,
   gpu,
+  inGang,
   inPodGroup,
   labelled,
   merge,
@@ -258,4 +259,12 @@ test("a LeaderWorkerSet with Kueue and an exclusive topology starts", () => {
     annotated({ "leaderworkerset.sigs.k8s.io/exclusive-topology": rack }),
   );
   expect(submit(manifest).nodes).toHaveLength(2);
+});
+
+test("a JobSet whose Jobs would each be a YuniKorn gang gets a warning", () => {
+  const gang = annotated(inGang("train", 2).metadata.annotations);
+  const warningsFor = (more: Json) =>
+    submit(jobSet({ replicatedJobs: [jobs("a", 2, 1, merge(template, gang, more))] })).warnings;
+  expect(warningsFor({})).toContain("For one gang, set yunikorn.apache.org/app-id");
+  expect(warningsFor(labelled({ applicationId: "train" }))).toBe("");
 });

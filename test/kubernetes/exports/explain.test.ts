@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { ganger } from "../../support/cli.js";
 import { Folder } from "../../support/folder.js";
 import type { Json } from "../bed/api.js";
+import { kai, objectsOf, pairs } from "../support/group-trees.js";
 import {
   annotated,
   claim,
@@ -24,14 +25,16 @@ import {
 const folder = new Folder();
 const binaryData = { "queues.yaml.gz": gzipSync(queueFile).toString("base64") };
 
-function explain(...items: readonly Json[]) {
+const explain = (...items: readonly Json[]) => query(["explain"], items);
+
+function query(args: readonly string[], items: readonly Json[]) {
   const files = {
     nodes: { kind: "List", items: nodes("a1 b1") },
     pods: { kind: "List", items },
     queues: object("v1", "ConfigMap", "yunikorn-configs", { binaryData }),
   };
   return ganger(
-    "explain",
+    ...args,
     ...Object.entries(files).flatMap(([name, content]) => [
       `--${name}`,
       folder.file(name, JSON.stringify(content)),
@@ -120,4 +123,24 @@ test.each([
     folder.file(name, content),
   ]);
   expect(ganger("explain", ...options).stderr).toContain(message);
+});
+
+test("the name of a PodGroup also selects its optional subgroups", () => {
+  const { stdout } = query(
+    ["explain", "train"],
+    objectsOf(kai, { minimum: 1, children: pairs("pq") }),
+  );
+  expect(stdout).toMatch(/train\/p" starts at once.*train\/q" is pending/s);
+});
+
+test.each([
+  [/left out: group "g" has 2 of 3 members/, [podGroup("g", 3), ...pods("x", 2, inPodGroup("g"))]],
+  [/preemptable is not supported/, [pod("x", annotated({ "volcano.sh/preemptable": "false" }))]],
+  [/^Rejected: PLACEHOLDER_ASK_OVER_QUOTA.*\n$/, [driver("spark", 2, inQueue("small"))]],
+])("what-if --job reports %s", (expected, items) => {
+  const { stdout, stderr } = query(
+    ["what-if", "--job", folder.file("job", JSON.stringify({ kind: "List", items }))],
+    [],
+  );
+  expect(stderr + stdout).toMatch(expected);
 });

@@ -1,5 +1,7 @@
 import * as z from "zod";
+import { applicationIDOf } from "../../mapping/application-id.js";
 import { jobIndexKey } from "../../mapping/declarations/kueue.js";
+import { fieldKeys } from "../../mapping/field-keys.js";
 import { text } from "../object-schema.js";
 import { claimTemplates, isMounted, mountingClaims } from "./claims.js";
 import { withExclusiveTopology } from "./exclusive-topology.js";
@@ -48,6 +50,7 @@ type JobSetSpec = z.infer<typeof jobSetSpec>;
 export const expandJobSet: Controller = (set) => {
   const spec = parseField(jobSetSpec, set.spec);
   const pods = spec.replicatedJobs.flatMap((job) => podsOfReplicatedJob(set, spec, job));
+  warnOfSeparateGangs(set, pods);
   if (spec.scheduling === undefined) return pods;
   const { replicatedJobs: policies, ...whole } = spec.scheduling;
   if (policies.length === 0) return inNativeGroup(set, whole, pods);
@@ -62,6 +65,14 @@ export const expandJobSet: Controller = (set) => {
     ];
   }, pods);
 };
+
+function warnOfSeparateGangs({ warn }: Workload, pods: readonly NewPod[]): void {
+  const ids = pods.flatMap(({ metadata }) =>
+    metadata?.annotations?.[fieldKeys.taskGroups] ? applicationIDOf(metadata) : [],
+  );
+  if (new Set(ids).size < 2) return;
+  warn(`Each Job is a gang of its own. For one gang, set ${fieldKeys.application} on the pods.`);
+}
 
 function podsOfReplicatedJob(
   set: Workload,
