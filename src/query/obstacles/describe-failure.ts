@@ -2,6 +2,8 @@ import { unreachable } from "../../core/base/fail.js";
 import { optional } from "../../core/base/optional.js";
 import { type Failure, isFailure } from "../../core/flow/cycle/failure.js";
 import { tryDemand } from "../../core/flow/cycle/try-demand.js";
+import { nodeFilterOf } from "../../core/flow/member/node-filter.js";
+import { pickNode } from "../../core/flow/member/pick-node.js";
 import { tallyRefusals } from "../../core/flow/member/tally-refusals.js";
 import {
   fitsEmptyCluster,
@@ -18,7 +20,7 @@ import { accountName } from "../../core/index/queues/usage.js";
 import { findInfeasibleQuota, type Shortage } from "../../core/ledger/shortages.js";
 import { tentatively } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
-import type { Obstacle } from "../../core/model/obstacle.js";
+import type { HostRefusal, Obstacle } from "../../core/model/obstacle.js";
 import {
   type Amounts,
   addTo,
@@ -151,7 +153,27 @@ function describeOrder(ask: MemberEntry): Obstacle {
 /** Without a refusal for the ask alone, the members of its gang conflict with each other. */
 function describeRefusals(view: View, ask: MemberEntry): Obstacle {
   const reasons = tallyRefusals(view, ask);
-  return reasons.length === 0 ? describeOrder(ask) : { kind: "refused", reasons };
+  if (reasons.length === 0) return describeOrder(ask);
+  const besidePeers = tallyBesidePeers(view, ask);
+  return { kind: "refused", reasons: besidePeers.length > reasons.length ? besidePeers : reasons };
+}
+
+/** Each member of a gang may need a tally of its own, so large gangs get none. */
+const maxPeers = 64;
+
+/** The refusals once the other members of its gang are placed, as they may take its host port. */
+function tallyBesidePeers(view: View, ask: MemberEntry): readonly HostRefusal[] {
+  const { asks, isGang } = demandFor(ask);
+  if (!isGang || asks.length > maxPeers || nodeFilterOf(view, ask).ignoresMembers) return [];
+  const { partition } = ask.app;
+  return tentatively(partition, (transaction) => {
+    for (const peer of asks.filter((each) => each !== ask)) {
+      const node = pickNode(partition.nodeIndex, peer, nodeFilterOf(view, peer));
+      if (node === undefined) break;
+      transaction.allocate(peer, node);
+    }
+    return tallyRefusals(view, ask);
+  });
 }
 
 function describeShortage(view: View, { askSet }: MemberEntry, shortage: Shortage): Obstacle {

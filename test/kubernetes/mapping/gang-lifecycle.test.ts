@@ -3,6 +3,7 @@ import type { Json } from "../bed/api.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import {
   annotated,
+  container,
   driver,
   inGang,
   inPodGroup,
@@ -268,4 +269,13 @@ test.each<[string, (name: string, seconds: number) => Json[]]>([
     sentence: expect.stringContaining("to start at t=1h"),
     wantsNode: true,
   });
+});
+
+test("the pending reason of a gang names a host port that its own members take", () => {
+  const cluster = started({}, container(1, { ports: [{ hostPort: 80 }] }), {
+    spec: { nodeSelector: { [rack]: "b" } },
+  });
+  expect(cluster.pending("train-0")?.sentence).toMatch(
+    /2 nodes: host port 80.*1 node: node selector/,
+  );
 });
