@@ -137,7 +137,7 @@ function send(
   });
 }
 
-/** `text` of node:stream/consumers costs several times as much for a small response. */
+/** Avoids the async iterator and the TextDecoder that `text` of node:stream/consumers creates. */
 function readBody(response: IncomingMessage): Promise<string> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];

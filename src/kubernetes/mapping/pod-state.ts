@@ -23,3 +23,8 @@ export function isBinding({ facts, held, releaseType }: Pod): boolean {
     held.as === "allocation" && nodeName === null && !hasEnded && !isLeaving && releaseType === null
   );
 }
+
+/** Whether a pod runs or is being bound. */
+export function isPlaced(book: ClusterBook, pod: Pod): boolean {
+  return isRunning(book, pod) || isBinding(pod);
+}

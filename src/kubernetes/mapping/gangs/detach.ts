@@ -6,7 +6,7 @@ import {
   firstOf,
   type Pod,
 } from "../cluster-book.js";
-import { isBinding, isRunning, isSchedulable } from "../pod-state.js";
+import { isPlaced, isSchedulable } from "../pod-state.js";
 import { addPod, removePod } from "../update-pod.js";
 
 /**
@@ -18,7 +18,7 @@ export function detachFormerMembers(book: ClusterBook, app: Application): void {
   const members = [...app.members];
   const bound = members.filter(({ facts }) => facts.nodeName !== null);
   if (bound.length === 0 || !members.some((pod) => isSchedulable(book, pod))) return;
-  const isAlive = members.some((pod) => isInGang(pod) && (isRunning(book, pod) || isBinding(pod)));
+  const isAlive = members.some((pod) => isInGang(pod) && isPlaced(book, pod));
   const victims = bound.filter(({ releaseType }) => releaseType !== null);
   // A new attempt waits for the evicted pods of the previous one until they are overdue.
   const deadline =

@@ -1,6 +1,6 @@
 import type { Millis } from "../../../core/base/time.js";
 import { type Application, type ClusterBook, groupKeyOf, type Pod } from "../cluster-book.js";
-import { isBinding, isRunning } from "../pod-state.js";
+import { isPlaced } from "../pod-state.js";
 import type { Minimum } from "./minimum.js";
 
 /** The core places a gang in one step, but the API server binds its pods one by one. */
@@ -71,7 +71,7 @@ export function enforceStartDeadline(book: ClusterBook, app: Application): void 
   app.evictedAt = book.now;
   const reason = `${start.remaining} of its gang's members could not be bound in time`;
   for (const pod of app.members) {
-    if (!isRunning(book, pod) && !isBinding(pod)) continue;
+    if (!isPlaced(book, pod)) continue;
     pod.releaseType = "PREEMPTED_BY_SCHEDULER";
     book.actions.push({ kind: "evict", pod: pod.facts, cause: "GangFailed", reason });
   }

@@ -1,6 +1,6 @@
 import type { Millis } from "../../../core/base/time.js";
 import type { Application, ClusterBook, Pod } from "../cluster-book.js";
-import { isBinding, isRunning, isSchedulable } from "../pod-state.js";
+import { isBinding, isPlaced, isSchedulable } from "../pod-state.js";
 import { fillQuorums, type GroupNode, podsWithin } from "./group-tree.js";
 import type { Units } from "./units.js";
 
@@ -76,9 +76,4 @@ export function hasMinimum(node: GroupNode, counts: (pod: Pod) => boolean): bool
     node.pods.filter(counts).length >= node.minMember &&
     fillQuorums(node, node.children, (child) => hasMinimum(child, counts)).shortfall === null
   );
-}
-
-/** Whether a pod runs or is being bound. */
-export function isPlaced(book: ClusterBook, pod: Pod): boolean {
-  return isRunning(book, pod) || isBinding(pod);
 }

@@ -1,11 +1,12 @@
 import { ascending } from "../../../core/base/order.js";
 import { type ClusterBook, findFirst } from "../cluster-book.js";
 import { type Gang, type NestedGroup, type Role, type TaskGroup, unsizedGroup } from "../gang.js";
+import { isPlaced } from "../pod-state.js";
 import { quote } from "../quote.js";
 import type { PodFacts } from "../read-pod.js";
 import { findDomainsForAll, findFittingGroups, hasAlternatives } from "./fit-estimate.js";
 import { type GroupNode, podsWithin } from "./group-tree.js";
-import { findPlaced, type GangProgress, isPlaced, isSatisfied, progressOf } from "./progress.js";
+import { findPlaced, type GangProgress, isSatisfied, progressOf } from "./progress.js";
 import { selectChildren } from "./select-children.js";
 import { anyDomain, type SharedDomain, sharedDomainOf } from "./shared-domain.js";
 
