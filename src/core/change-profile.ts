@@ -92,7 +92,7 @@ function adapt(view: View, app: ApplicationEntry, old: Profile): void {
   if (startGate !== old.choices.startGate || old.choices.gangDisruption) awaitAsks(view, app);
   if (takeoverNode === old.choices.takeoverNode) return;
   for (const { claim } of app.members.values()) {
-    if (claim?.kind !== "takeover") continue;
+    if (claim?.kind !== "replacement") continue;
     const node = takeoverNode === "before-release" ? (claim.releases[0]?.node ?? null) : null;
     makeClaim(view, { ...claim, node, counted: false }, claim.releases);
   }

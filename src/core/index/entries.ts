@@ -5,7 +5,6 @@ import type { EventNote } from "../contract/event.js";
 import type { Allocation } from "../model/application/allocation.js";
 import type { ApplicationLife, Submission } from "../model/application/application.js";
 import type { Ask } from "../model/application/ask.js";
-import type { ClaimKind } from "../model/application/claim.js";
 import type { TaskGroup } from "../model/application/task-group.js";
 import type { NodeID } from "../model/node/node.js";
 import type { Queue, QueueSettings } from "../model/queue/queue.js";
@@ -15,6 +14,7 @@ import type { Resources } from "../model/resources/resources.js";
 import type { QuotaAmounts } from "../model/resources/share.js";
 import type { ApplicationRank } from "../policy/application-order.js";
 import type { ActiveList, AskClassOf, StartGate } from "./asks/active-list.js";
+import type { ClaimTarget } from "./asks/claim-target.js";
 import type { GangState } from "./asks/gang-state.js";
 import type { MemberLifecycle, ReservationStatus } from "./asks/member-status.js";
 import type { OrderedList } from "./collections/ordered.js";
@@ -78,19 +78,12 @@ export interface MemberEntry extends Entry, HostMember, MemberLifecycle, Preempt
 }
 
 /** Capacity held for an ask, and the releases that must be confirmed before it is placed. */
-export interface ClaimEntry {
-  readonly kind: ClaimKind;
+export type ClaimEntry = ClaimTarget<NodeEntry> & {
   readonly ask: MemberEntry;
-  /** The target node; null if not chosen yet. */
-  readonly node: NodeEntry | null;
-  /** Whether the node's usage already includes the ask. */
-  readonly counted: boolean;
-  /** Node and quotas set the size of the ask aside, and the node stays open. Source: B-12. */
-  readonly nominated?: boolean;
   /** The unconfirmed releases. */
   readonly releases: MemberEntry[];
   readonly madeAt: Millis;
-}
+};
 
 /** An ask set: equivalent pending asks of one application. Only the first is tried. */
 export interface AskSet {

@@ -6,6 +6,7 @@ import {
   removeFromAskSet,
   withdrawPlaceholder,
 } from "../index/asks/ask-set.js";
+import { awaitsVictims, holdsAmount } from "../index/asks/claim-target.js";
 import type { MemberStatus } from "../index/asks/member-status.js";
 import type {
   ClaimEntry,
@@ -50,7 +51,7 @@ export function allocatedOn(node: NodeEntry): MemberPosition {
  * G-38.
  */
 export function claiming(claim: ClaimEntry): MemberPosition {
-  return { status: claim.kind === "takeover" ? "replacing" : "pending", node: null, claim };
+  return { status: claim.kind === "replacement" ? "replacing" : "pending", node: null, claim };
 }
 
 /**
@@ -72,8 +73,9 @@ export function moveMember(member: MemberEntry, to: MemberPosition): void {
   const reached = siteOf(member);
   if (left !== null) refreshNode(app.partition, left);
   if (reached !== null && reached !== left) refreshNode(app.partition, reached);
-  if (before === "allocated" || before === "replacing" || ended?.nominated) markScopesFreed(app);
-  const startsAsNominated = ended?.nominated && left === to.node;
+  if (before === "allocated" || before === "replacing" || ended?.kind === "nomination")
+    markScopesFreed(app);
+  const startsAsNominated = ended?.kind === "nomination" && left === to.node;
   if (left !== null && !startsAsNominated) app.partition.waiting.forCapacity.requeueUpTo(0);
   if (before === "allocated" && left !== null) updateReservations(member, left, -1);
   if (to.node !== null) updateReservations(member, to.node, 1);
@@ -127,7 +129,7 @@ export function count(
   if (member.shape.preemptionPolicy.neverPreempt) countNeverPreempt(member, change);
   const node = countedOn(member);
   if (node !== null) change(node.allocated, member.size);
-  if (node === null || !member.claim?.nominated) return;
+  if (node === null || member.claim?.kind !== "nomination") return;
   member.app.nominatedCount += one;
   node.nominated ??= [];
   change(node.nominated, member.size);
@@ -137,10 +139,6 @@ export function count(
 /** The node whose usage includes a member: its own, or the target of its replacement. */
 function countedOn({ node, claim }: MemberEntry): NodeEntry | null {
   return claim !== null && holdsAmount(claim) ? claim.node : node;
-}
-
-function holdsAmount(claim: ClaimEntry | null): boolean {
-  return claim !== null && (claim.counted || claim.nominated === true);
 }
 
 /** Counts a member for its gang and, once it is allocated, among the expected ends. */
@@ -197,12 +195,9 @@ function unindexMember(member: MemberEntry): void {
  * replacement already has its capacity.
  */
 function setClaim(ask: MemberEntry, claim: ClaimEntry | null): void {
-  const { node, kind, releases, nominated } = must(
-    claim ?? ask.claim ?? undefined,
-    "there is a claim",
-  );
-  if (nominated) ask.mayReserve = false;
-  else if (kind !== "takeover") {
+  const { node, kind, releases } = must(claim ?? ask.claim ?? undefined, "there is a claim");
+  if (kind === "nomination") ask.mayReserve = false;
+  else if (kind !== "replacement") {
     const { claimed } = ask.app.partition.nodeIndex;
     if (claim === null) {
       node?.claims.delete(ask);
@@ -243,7 +238,7 @@ function countPending(
   const jobs = !isGang || app.pendingCount === Math.max(0, one) ? one : 0;
   for (let queue: QueueEntry | null = app.queue; queue !== null; queue = queue.parent) {
     change(queue.pending, size);
-    if (claim?.kind === "preemption") change(queue.reclaiming, size);
+    if (awaitsVictims(claim)) change(queue.reclaiming, size);
     queue.pendingCount += one;
     queue.pendingJobs += jobs;
     if (queue.parent?.sharesByWeight) refreshShare(queue);

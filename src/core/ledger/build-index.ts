@@ -2,6 +2,7 @@ import { must } from "../base/fail.js";
 import { compare } from "../base/order.js";
 import { emptyTable, type Table } from "../base/table.js";
 import { refreshHold } from "../index/asks/ask-set.js";
+import { closesNode, decodeClaim } from "../index/asks/claim-target.js";
 import { demandOfAsk } from "../index/asks/demand.js";
 import { findGangDemand } from "../index/asks/eligibility.js";
 import type { GangState } from "../index/asks/gang-state.js";
@@ -245,24 +246,14 @@ function buildAsk(names: TypeNames, app: ApplicationEntry, row: Ask): void {
 }
 
 /** Victims may belong to applications that are built later; see `linkClaims`. */
-function buildClaim(
-  ask: MemberEntry,
-  { kind, nodeID, counted, madeAt, nominated }: Claim,
-): ClaimEntry {
-  const node = nodeID === null ? undefined : ask.app.partition.nodes.get(nodeID);
-  if (kind !== "takeover" && !nominated && node !== undefined) {
+function buildClaim(ask: MemberEntry, row: Claim): ClaimEntry {
+  const node = row.nodeID === null ? undefined : ask.app.partition.nodes.get(row.nodeID);
+  const target = decodeClaim(row, node);
+  if (closesNode(target) && node !== undefined) {
     node.claims.add(ask);
     ask.app.partition.nodeIndex.claimed.add(node);
   }
-  return {
-    kind,
-    ask,
-    node: node ?? null,
-    counted,
-    nominated: nominated === true,
-    releases: [],
-    madeAt,
-  };
+  return { ...target, ask, releases: [], madeAt: row.madeAt };
 }
 
 /** Links claims with their awaited releases, in request order. */

@@ -1,3 +1,4 @@
+import type { ClaimTarget } from "../index/asks/claim-target.js";
 import type { ClaimEntry, MemberEntry, NodeEntry } from "../index/entries.js";
 import { couldHold } from "../index/nodes/capacity.js";
 import { claiming, moveMember, pending } from "./bookkeeping.js";
@@ -6,14 +7,10 @@ import type { View } from "./view.js";
 /** Holds capacity for an ask until it is placed or the claim ends. Source: S-47. */
 export function makeClaim(
   view: View,
-  { kind, ask, node, counted, nominated = false }: Omit<ClaimEntry, "releases" | "madeAt">,
+  target: ClaimTarget<NodeEntry> & { readonly ask: MemberEntry },
   releases: readonly MemberEntry[] = [],
 ): void {
-  const { now: madeAt } = view;
-  moveMember(
-    ask,
-    claiming({ kind, ask, node, counted, nominated, releases: [...releases], madeAt }),
-  );
+  moveMember(target.ask, claiming({ ...target, releases: [...releases], madeAt: view.now }));
 }
 
 /**
@@ -39,5 +36,5 @@ export function endUselessClaims(node: NodeEntry): void {
 
 /** Gives up the nominated nodes of some asks. */
 export function endNominations(asks: Iterable<MemberEntry>): void {
-  for (const { claim } of asks) if (claim?.nominated) endClaim(claim);
+  for (const { claim } of asks) if (claim?.kind === "nomination") endClaim(claim);
 }

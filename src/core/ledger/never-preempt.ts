@@ -20,7 +20,7 @@ export function countNeverPreempt(
   { app, size, status, claim }: MemberEntry,
   change: (totals: Amounts, size: Size) => void,
 ): void {
-  if (status !== "allocated" && status !== "replacing" && !claim?.nominated) return;
+  if (status !== "allocated" && status !== "replacing" && claim?.kind !== "nomination") return;
   for (const queue of queuesUp(app.queue)) {
     queue.neverPreempt ??= new Map();
     const held = queue.neverPreempt.get(app) ?? [];
@@ -40,7 +40,7 @@ export function findGuaranteeShortage(
 ): GuaranteeShortage | undefined {
   if (!app.queue.settings.confinesNeverPreempt || !asks.some(isConfined)) return undefined;
   // Nominated asks have passed this check, and are counted already.
-  if (asks.some(({ claim }) => claim?.nominated)) return undefined;
+  if (asks.some(({ claim }) => claim?.kind === "nomination")) return undefined;
   const total = totalOf(isEvictedWhole(app) ? asks : asks.filter(isConfined));
   const guarantor = findUp(app.queue, ({ guaranteed }) =>
     total.types.some((type) => guaranteed?.[type] !== undefined),

@@ -43,7 +43,7 @@ export function noteRelease(member: MemberEntry, type: TerminationType): void {
   if (app.partition.note === null || node === null) return;
   noteOfApplication(member, "remove", endings[type]);
   noteUsage(member, "remove");
-  const isReplaced = type === "PLACEHOLDER_REPLACED" && releasedFor?.kind === "takeover";
+  const isReplaced = type === "PLACEHOLDER_REPLACED" && releasedFor?.kind === "replacement";
   if (!isReplaced) noteOnNode(member, node, "remove");
 }
 
@@ -101,11 +101,11 @@ export function noteClaims(ask: MemberEntry, ended: ClaimEntry | null): void {
 }
 
 function takenBy(claim: ClaimEntry | null): NodeEntry | null {
-  return claim?.counted === true ? claim.node : null;
+  return claim?.kind === "replacement" && claim.counted ? claim.node : null;
 }
 
 function reservedBy(claim: ClaimEntry | null): NodeEntry | null {
-  return claim === null || claim.kind === "takeover" ? null : claim.node;
+  return claim === null || claim.kind === "replacement" ? null : claim.node;
 }
 
 /** Emits user and group usage events for each queue on the path. */

@@ -1,6 +1,7 @@
 import { must } from "../base/fail.js";
 import { optional } from "../base/optional.js";
 import { ascending, inOrder } from "../base/order.js";
+import { storedClaimKinds } from "../index/asks/claim-target.js";
 import type {
   ApplicationEntry,
   ClaimEntry,
@@ -34,14 +35,15 @@ export function askRow(member: MemberEntry): Ask {
   });
 }
 
-function claimRow({ kind, node, counted, releases, madeAt, nominated }: ClaimEntry): Claim {
+function claimRow(claim: ClaimEntry): Claim {
+  const { kind, node, releases, madeAt } = claim;
   return Object.freeze({
-    kind,
+    kind: storedClaimKinds[kind],
     nodeID: node === null ? null : node.id,
-    counted,
+    counted: kind === "replacement" && claim.counted,
     releases: Object.freeze(releases.map(nameOf).sort(nameOrder)),
     madeAt,
-    ...optional("nominated", nominated || undefined),
+    ...optional("nominated", kind === "nomination" || undefined),
   });
 }
 

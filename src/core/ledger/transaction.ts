@@ -125,7 +125,7 @@ export class Transaction {
   liftNominations(asks: readonly MemberEntry[]): void {
     for (const ask of asks) {
       const { claim, app, size } = ask;
-      if (!claim?.nominated || !claim.node?.nominated) continue;
+      if (claim?.kind !== "nomination" || !claim.node?.nominated) continue;
       this.deallocate(ask, claim.node);
       this.charge(claim.node.nominated, size, -1);
       for (const scope of app.scopes) if (!scope.isCluster) this.charge(scope.nominated, size, -1);

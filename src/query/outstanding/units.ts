@@ -85,7 +85,7 @@ function findReason(askSet: AskSet): LeftOutReason | undefined {
   }
   const isNominated =
     eligibility === "gang"
-      ? demandOf(askSet).asks.every(({ claim }) => claim?.nominated)
+      ? demandOf(askSet).asks.every(({ claim }) => claim?.kind === "nomination")
       : askSet.reservationStatus === "nominated";
   if (isNominated) return { kind: "nominated" };
   if (nodeID !== null) return { kind: "required-node", nodeID };

@@ -26,7 +26,7 @@ export function applyDecision(view: View, decision: Decision): void {
       return;
     case "reserve":
       clearNode(decision.placement);
-      makeClaim(view, { kind: "reservation", ...decision.placement, counted: false });
+      makeClaim(view, { kind: "reservation", ...decision.placement });
       return;
     case "startGang":
       endReservation(decision.demand.app);

@@ -51,9 +51,9 @@ function expireDeadline(view: View, ask: MemberEntry): void {
 }
 
 /** Whether a nomination may have counted on a release that is still within its grace period. */
-function awaitsGracePeriod({ ask, nominated, madeAt }: ClaimEntry, now: Millis): boolean {
+function awaitsGracePeriod({ ask, kind, madeAt }: ClaimEntry, now: Millis): boolean {
   const { ends } = ask.app.partition;
-  if (!nominated || ends.nextOverdueAfter(madeAt) <= now) return false;
+  if (kind !== "nomination" || ends.nextOverdueAfter(madeAt) <= now) return false;
   for (const { releasedAt } of ends.awaitedAt(now))
     if (releasedAt !== null && releasedAt <= madeAt) return true;
   return false;

@@ -28,7 +28,7 @@ export function reviewNominations(view: View, partition: PartitionEntry): Decisi
   tentatively(partition, (transaction) => {
     for (const member of ends.awaitedAt(view.now)) transaction.evict(member);
     for (const ask of nominees) {
-      if (!isDue(ask) || !ask.claim?.nominated) break;
+      if (!isDue(ask) || ask.claim?.kind !== "nomination") break;
       if (unaffected.has(ask)) continue;
       const demand = nominatedDemand(ask);
       if (!fitsAsNominated(view, transaction, demand)) break;
@@ -56,7 +56,7 @@ function fitsAsNominated(view: View, transaction: Transaction, demand: Demand): 
 function replan(view: View, ask: MemberEntry): Decision {
   const { app, claim } = ask;
   const isStopped = findStopped(app.queue) !== undefined;
-  if (claim?.node && !claim.nominated) {
+  if (claim?.node && claim.kind !== "nomination") {
     const eviction = isStopped ? "no-help" : planRequiredNodeEviction(view, ask);
     return typeof eviction === "string"
       ? { kind: "reserve", placement: { ask, node: claim.node } }

@@ -71,7 +71,9 @@ function tryOnce(view: View, ask: MemberEntry, failures: Map<string, Failure>): 
   const known = failures.get(kind);
   if (known !== undefined) return known;
   const outcome =
-    ask.claim === null || ask.claim.nominated ? tryAsk(view, ask, filter) : failureOfClaimant(ask);
+    ask.claim === null || ask.claim.kind === "nomination"
+      ? tryAsk(view, ask, filter)
+      : failureOfClaimant(ask);
   if (!isFailure(outcome)) return outcome;
   const kept = ask.mayReserve && isAtNodes(outcome) ? findNodeToReserve(ask, filter) : undefined;
   if (kept !== undefined && kept !== "refused") return { kind: "reserve", placement: kept };

@@ -17,7 +17,7 @@ import { tryRequiredNode } from "./try-required-node.js";
  */
 export function tryAsk(view: View, ask: MemberEntry, filter?: NodeFilter): Decision | Failure {
   const { partition, gangState } = ask.app;
-  const needsPlanner = ask.claim?.nominated || gangState?.topologyKey;
+  const needsPlanner = ask.claim?.kind === "nomination" || gangState?.topologyKey;
   if (ask.shape.requiredNode === null && (needsPlanner || partition.reservations.all.length > 0)) {
     const demand = demandOfAsk(ask);
     const blocking = blockingReservations(view, demand);

@@ -35,5 +35,5 @@ export function tryDemand(
 }
 
 function isNominee({ claim }: MemberEntry): boolean {
-  return claim?.nominated === true;
+  return claim?.kind === "nomination";
 }

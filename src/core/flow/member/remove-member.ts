@@ -14,7 +14,7 @@ import { checkIdle } from "../application/check-idle.js";
  * that the application is never idle in between. Source: C-140, G-49.
  */
 export function removeAllocation(view: View, member: MemberEntry, type: TerminationType): void {
-  if (member.releasedFor?.kind === "takeover") endClaim(member.releasedFor);
+  if (member.releasedFor?.kind === "replacement") endClaim(member.releasedFor);
   removeMember(member, type);
   checkIdle(view, member.app, member.shape.placeholder ? "placeholder" : "real");
 }

@@ -1,4 +1,5 @@
 import { must } from "../../base/fail.js";
+import { holdsAmount } from "../../index/asks/claim-target.js";
 import type { ApplicationEntry, MemberEntry, NodeEntry } from "../../index/entries.js";
 import { fitsOn } from "../../index/nodes/capacity.js";
 import { allocatedOn, moveMember } from "../../ledger/bookkeeping.js";
@@ -28,7 +29,7 @@ export interface Replacement {
  */
 export function startReplacement(view: View, { ask, placeholder, node }: Replacement): void {
   const counted = node !== null && node !== placeholder.node;
-  makeClaim(view, { kind: "takeover", ask, node, counted }, [placeholder]);
+  makeClaim(view, { kind: "replacement", ask, node, counted }, [placeholder]);
   const message = `replacing allocationKey: ${ask.shape.key}`;
   requestRelease(view, [placeholder], "PLACEHOLDER_REPLACED", message);
 }
@@ -60,7 +61,7 @@ export function finishReplacement(view: View, placeholder: MemberEntry): MemberE
   ask.placedAt = view.now;
   ask.placeholderCreatedAt = placeholder.shape.createdAt;
   moveMember(ask, allocatedOn(node));
-  if (node !== own && !claim.counted) noteOnNode(ask, node, "add");
+  if (node !== own && !holdsAmount(claim)) noteOnNode(ask, node, "add");
   if (counts || isIdleState(app.life.state)) changeState(view, app, "run");
   noteAllocated(ask);
   return ask;

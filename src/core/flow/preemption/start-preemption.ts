@@ -21,7 +21,7 @@ export function startPreemption(view: View, { ask, node, victims }: Eviction): v
   app.partition.preemptionQueue.reindex(ask, () => {
     ask.preemptedAt = view.now;
   });
-  makeClaim(view, { kind: "preemption", ask, node, counted: false }, victims);
+  makeClaim(view, { kind: "preemption", ask, node }, victims);
 }
 
 /**

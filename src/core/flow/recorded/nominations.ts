@@ -59,7 +59,7 @@ function reserveNode(view: View, ask: MemberEntry, victims: readonly MemberEntry
     ask.app.partition.preemptionQueue.reindex(ask, () => {
       ask.preemptedAt = view.now;
     });
-    return makeClaim(view, { kind: "preemption", ask, node, counted: false }, victims);
+    return makeClaim(view, { kind: "preemption", ask, node }, victims);
   }
 }
 

@@ -38,7 +38,7 @@ export function loseClaim(claim: ClaimEntry): void {
 /** Removes one allocation. This completes a replacement that targets another node. */
 function clear(view: View, member: MemberEntry, node: NodeEntry): readonly MemberEntry[] {
   const { releasedFor: claim } = member;
-  const target = claim?.kind === "takeover" ? claim.node : null;
+  const target = claim?.kind === "replacement" ? claim.node : null;
   if (target === null || target === node) {
     noteLoss(member, "node");
     removeAllocation(view, member, "UNKNOWN_TERMINATION_TYPE");

@@ -130,5 +130,5 @@ function setSchedulable(
   setNodeSchedulable(partition, known, { schedulable });
   if (schedulable) return;
   for (const { claim } of [...known.members].sort(ascending(({ shape }) => shape.arrival)))
-    if (claim?.nominated) loseClaim(claim);
+    if (claim?.kind === "nomination") loseClaim(claim);
 }

@@ -27,7 +27,7 @@ export function releaseAllocation(view: View, request: ReleaseAllocation): void 
   if (request.succeeded === true && !member.shape.placeholder) lowerMinimum(member);
   switch (type) {
     case "PLACEHOLDER_REPLACED":
-      if (member.releasedFor?.kind === "takeover") return confirmReplacement(view, member);
+      if (member.releasedFor?.kind === "replacement") return confirmReplacement(view, member);
       return removeAllocation(view, member, type);
     case "TIMEOUT":
     case "PREEMPTED_BY_SCHEDULER":

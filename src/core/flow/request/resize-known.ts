@@ -30,7 +30,7 @@ export function resizeKnown(
   if (member.shape.placeholder && member.status === "pending") awaitAsks(view, member.app);
   if (member.claim?.node) endUselessClaims(member.claim.node);
   const claim = member.claim ?? member.releasedFor;
-  if (claim?.kind !== "takeover") return "changed";
+  if (claim?.kind !== "replacement") return "changed";
   const [placeholder] = claim.releases;
   if (!fits || placeholder === undefined || !fitsPlaceholder(claim.ask, placeholder)) {
     endClaim(claim);
@@ -40,7 +40,7 @@ export function resizeKnown(
 
 /** Whether the node that holds capacity for an ask can fit the increase. */
 function canGrow({ claim, size: old }: MemberEntry, { types, amounts }: Size): boolean {
-  if (claim === null || !claim.counted) return true;
+  if (claim?.kind !== "replacement" || !claim.counted) return true;
   const { node } = claim;
   return types.every((type, i) => {
     const more = (amounts[i] ?? 0) - (old.amounts[old.types.indexOf(type)] ?? 0);

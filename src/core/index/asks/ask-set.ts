@@ -147,7 +147,7 @@ function askSetFor(ask: MemberEntry): AskSet {
 }
 
 function reservationStatusOf({ claim, mayReserve }: MemberEntry): ReservationStatus {
-  if (claim !== null) return claim.nominated ? "nominated" : "claim";
+  if (claim !== null) return claim.kind === "nomination" ? "nominated" : "claim";
   return mayReserve ? "eligible" : "fresh";
 }
 

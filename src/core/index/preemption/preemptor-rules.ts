@@ -1,4 +1,5 @@
 import type { Millis } from "../../base/time.js";
+import { awaitsVictims } from "../asks/claim-target.js";
 import { confinedKey, usesGangPreemption } from "../asks/eligibility.js";
 import type { MemberEntry, QueueEntry } from "../entries.js";
 import { findUp } from "../queues/find-up.js";
@@ -36,7 +37,7 @@ function mayPreempt({ app, shape, claim, preemptedAt }: MemberEntry): boolean {
       hasGuarantee(app.queue) ||
       app.queue.settings.preemptsWithinQueue === true ||
       findUp(app.queue, ({ parent }) => parent?.settings.reclaimsFairShare === true) !== undefined;
-    return hasRule && claim?.kind !== "preemption";
+    return hasRule && !awaitsVictims(claim);
   }
   return (
     (preemptedAt === null || partition.profile.timing.preemptionAgain > 0) &&
@@ -46,7 +47,9 @@ function mayPreempt({ app, shape, claim, preemptedAt }: MemberEntry): boolean {
 
 /** The per-ask search does not count on releases in progress, so its preemptors are left out. */
 function isNominee({ claim, shape }: MemberEntry): boolean {
-  return claim?.kind === "preemption" && (claim.nominated === true || shape.requiredNode !== null);
+  return (
+    claim?.kind === "nomination" || (claim?.kind === "preemption" && shape.requiredNode !== null)
+  );
 }
 
 function hasGuarantee(leaf: QueueEntry): boolean {

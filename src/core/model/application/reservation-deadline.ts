@@ -1,12 +1,11 @@
 import type { Millis } from "../../base/time.js";
 import type { Profile } from "../profile/profile.js";
 import type { Ask } from "./ask.js";
-import type { Claim } from "./claim.js";
 
 /** The fields that determine an ask's reservation deadline. */
 export interface DeadlineInput extends Pick<Ask, "gaveUpAt"> {
   readonly shape: Pick<Ask["shape"], "createdAt" | "requiredNode">;
-  readonly claim: Pick<Claim, "madeAt" | "kind"> | null;
+  readonly claim: { readonly madeAt: Millis; readonly kind: string } | null;
 }
 
 /**

@@ -164,7 +164,7 @@ test("C-224 an ask awaiting replacement is not a victim", () => {
   const parked = ask("r", "v=4");
   const releases: MemberEntry[] = [];
   const claim = {
-    kind: "takeover",
+    kind: "replacement",
     ask: parked,
     node,
     counted: true,

@@ -46,11 +46,7 @@ export function holdNominatedNodes(
   );
   const victimsOf = groupBy(victims, ({ node }) => askOn.get(node) ?? first);
   for (const { ask, node } of placements) {
-    makeClaim(
-      view,
-      { kind: "preemption", ask, node, counted: false, nominated: true },
-      victimsOf.get(ask),
-    );
+    makeClaim(view, { kind: "nomination", ask, node }, victimsOf.get(ask));
     ask.preemptedAt = view.now;
     ask.soughtAt = null;
   }
@@ -78,7 +74,7 @@ export function planNominated(
   const { app, asks, total, isGang } = demand;
   const { root, ends } = app.partition;
   // Releases that have become overdue since then are left to `reviewNominations`.
-  const madeAt = asks.find(({ claim }) => claim?.nominated)?.claim?.madeAt ?? view.now;
+  const madeAt = asks.find(({ claim }) => claim?.kind === "nomination")?.claim?.madeAt ?? view.now;
   const awaitsAny = (members: Iterable<MemberEntry> = []): boolean => {
     for (const member of members) if (isAwaited(member, madeAt)) return true;
     return false;

@@ -1,3 +1,4 @@
+import { awaitsVictims } from "../../../index/asks/claim-target.js";
 import type { MemberEntry, QueueEntry } from "../../../index/entries.js";
 import { findUp, queuesUp } from "../../../index/queues/find-up.js";
 import { settledUsage } from "../../../ledger/guarantees.js";
@@ -22,7 +23,7 @@ export class GuaranteeRules {
   ) {
     this.path = queuesUp(ask.app.queue);
     // Do not count the ask twice if it has preempted before.
-    if (ask.claim?.kind === "preemption") this.countReclaimed(ask.size, -1);
+    if (awaitsVictims(ask.claim)) this.countReclaimed(ask.size, -1);
   }
 
   /** Whether a guarantee on the ask's path could still cover it. Source: C-163. */
