@@ -76,7 +76,7 @@ export function moveMember(member: MemberEntry, to: MemberPosition): void {
   if (before === "allocated" || before === "replacing" || ended?.kind === "nomination")
     markScopesFreed(app);
   const startsAsNominated = ended?.kind === "nomination" && left === to.node;
-  if (left !== null && !startsAsNominated) app.partition.waiting.forCapacity.requeueUpTo(0);
+  if (left !== null && !startsAsNominated) app.partition.waiting.notify("member-left");
   if (before === "allocated" && left !== null) updateReservations(member, left, -1);
   if (to.node !== null) updateReservations(member, to.node, 1);
   if (holdsAmount(ended) || holdsAmount(to.claim)) app.partition.reservations.invalidateAll();
@@ -202,7 +202,7 @@ function setClaim(ask: MemberEntry, claim: ClaimEntry | null): void {
     if (claim === null) {
       node?.claims.delete(ask);
       if (node?.claims.size === 0) claimed.delete(node);
-      ask.app.partition.waiting.forUnreservedNode.requeueUpTo(0);
+      ask.app.partition.waiting.notify("node-unreserved");
     } else {
       node?.claims.add(ask);
       if (node !== null) claimed.add(node);

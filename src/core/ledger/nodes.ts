@@ -17,8 +17,7 @@ export function addNode(view: View, partition: PartitionEntry, node: NodeEntry):
   partition.sites = null;
   partition.nodeIndex.insert(node);
   markNodeFreed(partition, node);
-  partition.waiting.forUnreservedNode.requeueUpTo(0);
-  partition.waiting.forNewNode.requeueUpTo(0);
+  partition.waiting.notify("node-added");
   markNodeDirty(partition, node);
   noteSchedulable(partition, node);
   resizeCluster(view, partition, noResources, node.capacity);
@@ -52,8 +51,7 @@ export function resizeNode(
     resources: capacity,
   });
   resizeCluster(view, partition, old, capacity);
-  partition.waiting.forUnreservedNode.requeueUpTo(0);
-  partition.waiting.forSmallerCluster.requeueUpTo(0);
+  partition.waiting.notify("node-changed");
 }
 
 /** Replaces the attributes of a node. Its allocations stay. */
@@ -135,8 +133,7 @@ function liftForeign(view: View, partition: PartitionEntry, node: NodeEntry, key
 /** Marks a change of the capacity that a node offers to this scheduler. */
 function refreshFeasibility(partition: PartitionEntry, node: NodeEntry): void {
   invalidateFeasibility(partition);
-  partition.waiting.forUnreservedNode.requeueUpTo(0);
-  partition.waiting.forSmallerCluster.requeueUpTo(0);
+  partition.waiting.notify("node-changed");
   refreshFreedNode(partition, node);
   markNodeDirty(partition, node);
 }
@@ -171,7 +168,7 @@ export function dropCapacity(view: View, partition: PartitionEntry, node: NodeEn
     objectID: node.id,
     message: "Node removed from the scheduler",
   });
-  partition.waiting.forSmallerCluster.requeueUpTo(0);
+  partition.waiting.notify("node-removed");
 }
 
 /** Updates the partition's capacity after that of a node changed. Source: C-108. */

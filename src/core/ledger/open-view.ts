@@ -22,8 +22,7 @@ export function openView(state: SchedulerState, host: HostCallbacks, wantsEvents
     partition.preemptionQueue.changes = null;
     // Node filters may give different results in this call.
     requeueFiltered(partition);
-    partition.waiting.forReservation.requeueUpTo(0);
-    partition.waiting.forCapacity.requeueUpTo(0);
+    partition.waiting.notify("call-started");
   }
   const view: View = {
     index,

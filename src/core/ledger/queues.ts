@@ -62,7 +62,7 @@ export function changeBounds(
   partition.preemptionQueue.hasChanged = true;
   partition.reservations.invalidateAll();
   partition.waiting.freeScope(leaf);
-  partition.waiting.forClusterChange.requeueUpTo(0);
+  partition.waiting.notify("feasibility-changed");
   markQueueDirty(partition, leaf);
   noteSettings(partition, before, leaf.settings);
 }

@@ -71,8 +71,7 @@ export function unreserveNode(
 
 function requeueBlocked(partition: PartitionEntry): void {
   partition.isDirty = true;
-  partition.waiting.forReservation.requeueUpTo(0);
-  partition.waiting.forUnreservedNode.requeueUpTo(0);
+  partition.waiting.notify("reservation-changed");
 }
 
 /**

@@ -39,15 +39,15 @@ function expireDeadline(view: View, ask: MemberEntry): void {
     else giveUpClaim(view, ask.claim);
     return;
   }
-  const { deadlines, forUnreservedNode } = ask.app.partition.waiting;
-  deadlines.clear(ask);
+  const { waiting } = ask.app.partition;
+  waiting.deadlines.clear(ask);
   const isListed = ask.askSet !== null;
   removeFromAskSet(ask);
   ask.mayReserve = true;
   if (isListed) addToAskSet(ask);
   markForReindex(ask.app);
   // The host may accept this ask on a node that it denied to the waiting ones.
-  forUnreservedNode.requeueUpTo(0);
+  waiting.notify("ask-may-reserve");
 }
 
 /** Whether a nomination may have counted on a release that is still within its grace period. */

@@ -52,38 +52,37 @@ export function waitAt(partition: PartitionEntry, waiter: Waiter, failure: Failu
       return;
     case "nodes": {
       const scarcest = partition.nodeIndex.scarcestOf(failure.size);
-      const need = failure.size.amounts[failure.size.types.indexOf(scarcest)] ?? 0;
-      partition.waiting.forResource(scarcest).wait(waiter, need, failure.size);
+      partition.waiting.waitForSize(failure.size, scarcest, waiter);
       return;
     }
     case "reserved":
-      partition.waiting.forReservation.wait(waiter, 0);
+      partition.waiting.waitFor("reservation", waiter);
       if (failure.requeueHint !== undefined)
         waitAt(partition, waiter, { at: "host", requeueHint: failure.requeueHint });
       return;
     case "victims":
       if (failure.on === "capacity") {
-        partition.waiting.forCapacity.wait(waiter, 0);
+        partition.waiting.waitFor("capacity", waiter);
         return;
       }
       if (failure.on === null) {
-        partition.waiting.forAnyNodeChange.wait(waiter, 0);
-        partition.waiting.forReservation.wait(waiter, 0);
+        partition.waiting.waitFor("any-node-change", waiter);
+        partition.waiting.waitFor("reservation", waiter);
         return;
       }
-      partition.waiting.forNode(failure.on.node).wait(waiter, 0);
+      partition.waiting.waitForNode(failure.on.node, waiter);
       return waitAt(partition, waiter, { at: "nodes", size: failure.on.size });
     case "gang":
       // It is requeued with the gang that blocks it.
       return;
     case "unknown-node":
-      partition.waiting.forNewNode.wait(waiter, 0);
+      partition.waiting.waitFor("new-node", waiter);
       return;
     case "order":
-      partition.waiting.forAnyNodeChange.wait(waiter, 0);
+      partition.waiting.waitFor("any-node-change", waiter);
       return;
     case "host":
-      partition.waiting.forHost.wait(waiter, 0, null, failure.requeueHint);
+      partition.waiting.waitForHost(failure.requeueHint, waiter);
       return;
     default:
       unreachable(failure);

@@ -51,8 +51,8 @@ export class GateWalk {
     this.dismissInfeasible();
     leaf.gate.close();
     for (const failure of this.failures) waitAt(this.partition, leaf.gate, failure);
-    if (admission.blocksLaterGangs) this.partition.waiting.forSmallerCluster.wait(leaf.gate, 0);
-    if (this.wouldReserve) this.partition.waiting.forUnreservedNode.wait(leaf.gate, 0);
+    if (admission.blocksLaterGangs) this.partition.waiting.waitFor("smaller-cluster", leaf.gate);
+    if (this.wouldReserve) this.partition.waiting.waitFor("unreserved-node", leaf.gate);
     return undefined;
   }
 
@@ -75,7 +75,7 @@ export class GateWalk {
   private dismissInfeasible(): void {
     for (const askClass of this.admission.infeasible) {
       askClass.leave();
-      this.partition.waiting.forClusterChange.wait(askClass, 0);
+      this.partition.waiting.waitFor("cluster-change", askClass);
     }
   }
 }

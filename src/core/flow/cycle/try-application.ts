@@ -36,7 +36,7 @@ export function tryApplication(
   }
   askClass.leave();
   for (const failure of failures.values()) waitAt(partition, askClass, failure);
-  partition.waiting.forUnreservedNode.wait(askClass, 0);
+  partition.waiting.waitFor("unreserved-node", askClass);
   return undefined;
 }
 

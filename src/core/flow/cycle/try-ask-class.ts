@@ -50,7 +50,7 @@ export function tryAskClass(view: View, askClass: AskClass, first: AskSet): Plac
   blockAskClass(partition, askClass, outcome);
   const { mayReserve, shape } = must(askSet.asks.first, "an ask set in an ask class has an ask");
   if (mayReserve || (shape.requiredNode !== null && isAtNodes(outcome)))
-    partition.waiting.forUnreservedNode.wait(askClass, 0);
+    partition.waiting.waitFor("unreserved-node", askClass);
   return undefined;
 }
 

@@ -28,16 +28,17 @@ export function reindexMarked({ waiting: { toReindex } }: PartitionEntry): void 
  * @param placed  the members just placed; absent: requeue all
  */
 export function requeueFiltered(
-  { waiting: { refused, forHost } }: PartitionEntry,
+  { waiting }: PartitionEntry,
   placed?: readonly MemberEntry[],
 ): void {
+  const { refused } = waiting;
   for (const ask of refused) {
     if (ask.status !== "pending" || ask.askSet !== null) continue;
     addToAskSet(ask);
     markForReindex(ask.app);
   }
   refused.length = 0;
-  forHost.requeueUpTo(0, ({ requeueHint }) => placed === undefined || placed.some(requeueHint));
+  waiting.notifyPlaced(placed);
 }
 
 function reindexApplication(app: ApplicationEntry): void {

@@ -21,5 +21,5 @@ export function markNodeFreed(partition: PartitionEntry, node: NodeEntry): void 
 export function invalidateFeasibility(partition: PartitionEntry): void {
   partition.emptyCluster = null;
   partition.reservations.invalidateAll();
-  partition.waiting.forClusterChange.requeueUpTo(0);
+  partition.waiting.notify("feasibility-changed");
 }

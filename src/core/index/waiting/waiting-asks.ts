@@ -1,12 +1,17 @@
 import type { Millis } from "../../base/time.js";
 import type { Sum } from "../../model/resources/amounts.js";
+import { amountIn } from "../../model/resources/amounts.js";
 import { OrderedList } from "../collections/ordered.js";
 import { fitsOn, freeOn } from "../nodes/capacity.js";
 import { type IndexedNode, isOpen } from "../nodes/node-index.js";
+import type { HostMember } from "../nodes/sites.js";
 import { headroomAt, type QuotaUsage } from "../queues/headroom.js";
 import { type BackoffSubject, backoffOrder } from "./backoff.js";
 import { type DeadlineSubject, ReservationDeadlines } from "./deadlines.js";
+import type { RequeueHint } from "./wait-list.js";
 import { requeue, type WaitEntry, type Waiter, WaitList, waitListIn } from "./wait-list.js";
+import type { WaitCondition, WakeUpEvent } from "./wake-ups.js";
+import { wakeUps } from "./wake-ups.js";
 
 /** A node with the asks that have reserved it. */
 interface ClaimedNode extends IndexedNode {
@@ -22,22 +27,6 @@ interface ClaimedNode extends IndexedNode {
  * Source: L-03.
  */
 export class WaitingAsks<M extends DeadlineSubject<M>, App extends BackoffSubject> {
-  /** Asks that would reserve a node, but found none unreserved. */
-  readonly forUnreservedNode = new WaitList();
-  /** Asks whose required node does not exist. */
-  readonly forNewNode = new WaitList();
-  /** Gangs that any change on any node may help. */
-  readonly forAnyNodeChange = new WaitList();
-  /** Gangs behind a blocked gang, which may turn out to be infeasible. Source: L-16. */
-  readonly forSmallerCluster = new WaitList();
-  /** Infeasible gangs, until nodes or quotas change. */
-  readonly forClusterChange = new WaitList();
-  /** Asks that the host refused, until the next call or a placement that matches their hint. */
-  readonly forHost = new WaitList();
-  /** Asks that a reservation blocks, until it changes or the next call. */
-  readonly forReservation = new WaitList();
-  /** Preemptors that wait for victims, until an allocation or a claim ends, or the next call. */
-  readonly forCapacity = new WaitList();
   /** Asks that a host predicate refused one by one. */
   readonly refused: M[] = [];
   /** When asks are tried again although nothing else has happened. */
@@ -46,19 +35,44 @@ export class WaitingAsks<M extends DeadlineSubject<M>, App extends BackoffSubjec
   readonly inBackoff = new OrderedList<App>(backoffOrder);
   /** Applications to be indexed again before the next scheduling attempt. */
   readonly toReindex: App[] = [];
+  private readonly byCondition = new Map<WaitCondition, WaitList>();
+  private readonly filtered = new WaitList();
   private readonly byResource = new Map<number, WaitList>();
   private readonly byNode = new Map<ClaimedNode, WaitList>();
   private readonly freedScopes = new Set<QuotaUsage>();
   private readonly freedNodes = new Set<ClaimedNode>();
 
-  /** Where asks wait that lack one resource type on every node. */
-  forResource(type: number): WaitList {
-    return waitListIn(this.byResource, type);
+  /** Waits until an event may have met a condition. */
+  waitFor(condition: WaitCondition, waiter: Waiter): void {
+    waitListIn(this.byCondition, condition).wait(waiter, 0);
   }
 
-  /** Where preemptors wait for any change on their nominated node. */
-  forNode(node: ClaimedNode): WaitList {
-    return waitListIn(this.byNode, node);
+  /** Waits until a size fits on one node. `type` is its scarcest resource. */
+  waitForSize(size: Sum, type: number, waiter: Waiter): void {
+    waitListIn(this.byResource, type).wait(waiter, amountIn(size, type), size);
+  }
+
+  /** Waits for any change on a nominated node. */
+  waitForNode(node: ClaimedNode, waiter: Waiter): void {
+    waitListIn(this.byNode, node).wait(waiter, 0);
+  }
+
+  /** Waits for the next call, or for a placement that matches the hint of the host's filter. */
+  waitForHost(hint: RequeueHint, waiter: Waiter): void {
+    this.filtered.wait(waiter, 0, null, hint);
+  }
+
+  /** Requeues the asks that an event may help. */
+  notify(event: WakeUpEvent): void {
+    for (const condition of wakeUps[event]) this.byCondition.get(condition)?.requeueUpTo(0);
+  }
+
+  /** Requeues the asks that the host refused and that these placements may help; absent: all. */
+  notifyPlaced(placed?: readonly HostMember[]): void {
+    this.filtered.requeueUpTo(
+      0,
+      ({ requeueHint }) => placed === undefined || placed.some(requeueHint),
+    );
   }
 
   /** Starts or ends an application's backoff. */
@@ -75,7 +89,7 @@ export class WaitingAsks<M extends DeadlineSubject<M>, App extends BackoffSubjec
 
   /** Notes that a node may have more free capacity. */
   freeNode(node: ClaimedNode): void {
-    this.forAnyNodeChange.requeueUpTo(0);
+    this.notify("node-usage-changed");
     if (this.byNode.size > 0) {
       this.byNode.get(node)?.requeueUpTo(0);
       this.byNode.delete(node);

@@ -1,0 +1,33 @@
+/** What pending asks can wait for, apart from an amount of a resource and the host's filters. */
+export type WaitCondition =
+  /** They would reserve a node, but found none unreserved. */
+  | "unreserved-node"
+  /** Their required node does not exist. */
+  | "new-node"
+  /** Any change on any node may help their gang. */
+  | "any-node-change"
+  /** They are behind a blocked gang, which may turn out to be infeasible. Source: L-16. */
+  | "smaller-cluster"
+  /** They are infeasible until nodes or quotas change. */
+  | "cluster-change"
+  /** A reservation blocks them. */
+  | "reservation"
+  /** They have preempted, and wait until an allocation or a claim ends. */
+  | "capacity";
+
+/** The conditions that each event may have met. Code that changes the cluster only names events. */
+export const wakeUps = {
+  "call-started": ["reservation", "capacity"],
+  "node-added": ["unreserved-node", "new-node"],
+  "node-changed": ["unreserved-node", "smaller-cluster"],
+  "node-removed": ["smaller-cluster"],
+  "node-usage-changed": ["any-node-change"],
+  "node-unreserved": ["unreserved-node"],
+  "ask-may-reserve": ["unreserved-node"],
+  "member-left": ["capacity"],
+  "feasibility-changed": ["cluster-change"],
+  "reservation-changed": ["reservation", "unreserved-node"],
+} as const satisfies Record<string, readonly WaitCondition[]>;
+
+/** A change after which some pending asks are tried again. */
+export type WakeUpEvent = keyof typeof wakeUps;
