@@ -1,16 +1,9 @@
 import { ascending, inOrder } from "../core/base/order.js";
 import type { HostCallbacks } from "../core/contract/host.js";
-import { type Failure, isFailure } from "../core/flow/cycle/failure.js";
-import { GangAdmission } from "../core/flow/cycle/gang-admission.js";
+import { GateIterator } from "../core/flow/cycle/gate/gate-iterator.js";
 import { findVictims } from "../core/flow/cycle/try-preemption.js";
 import type { NoEviction } from "../core/flow/preemption/eviction.js";
-import type {
-  ApplicationEntry,
-  AskSet,
-  MemberEntry,
-  PartitionEntry,
-  QueueEntry,
-} from "../core/index/entries.js";
+import type { MemberEntry, PartitionEntry, QueueEntry } from "../core/index/entries.js";
 import type { PreemptorSet } from "../core/index/preemption/preemption-queue.js";
 import type { View } from "../core/ledger/view.js";
 import type { Obstacle } from "../core/model/obstacle.js";
@@ -53,7 +46,10 @@ const byName = inOrder<WaitingAsk>(
 function obstaclesIn(view: View, partition: PartitionEntry, leaf: QueueEntry): WaitingAsk[] {
   const askSets = [...leaf.applications].flatMap((app) => [...app.askSets.values()]);
   const common = findCommon(partition, leaf);
-  const held = common === undefined ? runStartGate(view, askSets, leaf) : new Map();
+  const held =
+    common === undefined
+      ? new GateIterator(view, leaf).findFailures(askSets.filter(isGated))
+      : new Map();
   const finder = new ObstacleFinder(view);
   const known = new Map<PreemptorSet<MemberEntry>, NoEviction | undefined>();
   return askSets.flatMap((askSet) =>
@@ -91,21 +87,4 @@ function nameOf(
     obstacle: Object.freeze(obstacle),
     ...(noVictims === undefined ? {} : { noVictims }),
   });
-}
-
-/** The result of the start gate for each gang, evaluated in scheduling order. */
-function runStartGate(
-  view: View,
-  askSets: readonly AskSet[],
-  leaf: QueueEntry,
-): ReadonlyMap<ApplicationEntry, Failure> {
-  const admission = new GangAdmission(view);
-  const held = new Map<ApplicationEntry, Failure>();
-  const gangs = askSets.filter(isGated).sort(leaf.order);
-  for (const askSet of gangs) {
-    const outcome = admission.admit(askSet);
-    if (!isFailure(outcome)) break;
-    if (!held.has(askSet.app)) held.set(askSet.app, outcome);
-  }
-  return held;
 }

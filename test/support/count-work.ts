@@ -1,6 +1,6 @@
 import { vi } from "vitest";
 import { emptyTable, type Table } from "../../src/core/base/table.js";
-import { GangAdmission } from "../../src/core/flow/cycle/gang-admission.js";
+import { GangAdmission } from "../../src/core/flow/cycle/gate/gang-admission.js";
 import { OrderedList } from "../../src/core/index/collections/ordered.js";
 import { type IndexedNode, NodeIndex } from "../../src/core/index/nodes/node-index.js";
 import { WaitList } from "../../src/core/index/waiting/wait-list.js";

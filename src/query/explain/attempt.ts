@@ -1,5 +1,5 @@
 import { type Failure, isFailure } from "../../core/flow/cycle/failure.js";
-import { GangAdmission } from "../../core/flow/cycle/gang-admission.js";
+import { GangAdmission } from "../../core/flow/cycle/gate/gang-admission.js";
 import { tryAsk } from "../../core/flow/cycle/try-ask.js";
 import { tryDemand } from "../../core/flow/cycle/try-demand.js";
 import {

@@ -92,17 +92,19 @@ function afterBackoff(view: View, ask: MemberEntry, until: Millis): Remedy[] {
 
 function stopOne(view: View, ask: MemberEntry): Change[] | undefined {
   const other = findApplicationToStop(view, ask, otherConsumers(ask.app));
-  return other && [failure(other.submission.id)];
+  return other && [stopApplication(other.submission.id)];
 }
 
-function failure(applicationID: string): Change {
+function stopApplication(applicationID: string): Change {
   return { kind: "end-application", applicationID };
 }
 
 /** Stopping the applications that hold a reservation or block the start gate. */
 function stopping(view: View, ask: MemberEntry, ids: readonly string[]): Remedy[] {
   const others = ids.filter((id) => id !== ask.app.submission.id);
-  return others.length === 0 ? [] : verifyRemedy(view, ask, others.map(failure), () => undefined);
+  return others.length === 0
+    ? []
+    : verifyRemedy(view, ask, others.map(stopApplication), () => undefined);
 }
 
 /** A Starting application becomes Running at its timeout at the latest. Source: G-16. */

@@ -35,7 +35,8 @@ import { describeDomains, findUnknownLevel } from "./topology.js";
 /** Turns a failed scheduling attempt into a pending reason. Source: L-01, L-16. */
 export function describeFailure(view: View, ask: MemberEntry, failure: Failure): Obstacle {
   const demand = demandFor(ask);
-  const cause = failure.at === "reserved" ? (findUnreservedStop(view, demand) ?? failure) : failure;
+  const cause =
+    failure.at === "reserved" ? (findUnreservedFailure(view, demand) ?? failure) : failure;
   const permanent = findUnknownLevel(demand) ?? findNever(view, ask, cause);
   if (permanent !== undefined) return permanent;
   const lacksNodes = cause.at === "nodes" || cause.at === "order";
@@ -49,7 +50,7 @@ export function describeFailure(view: View, ask: MemberEntry, failure: Failure):
 }
 
 /** What would block a demand if there were no reservations. */
-function findUnreservedStop(view: View, demand: Demand): Failure | undefined {
+function findUnreservedFailure(view: View, demand: Demand): Failure | undefined {
   const outcome = tryDemand(
     view,
     needsNodesAtOnce(demand) ? demand : demandOfAsk(demand.first),
@@ -228,7 +229,7 @@ function describeClaimedNodes(view: View, ask: MemberEntry): Obstacle | undefine
     !demandFor(ask).isGang ||
     tentatively(partition, (transaction) => {
       transaction.reopenClaimedNodes();
-      return findUnreservedStop(view, demandFor(ask)) === undefined;
+      return findUnreservedFailure(view, demandFor(ask)) === undefined;
     });
   return wouldFit ? { kind: "kept-for-others", nodes: reserved.length, applicationID } : undefined;
 }

@@ -2,8 +2,7 @@ import { must } from "../../core/base/fail.js";
 import { optional } from "../../core/base/optional.js";
 import { graceDeadlineOf } from "../../core/flow/application/reconcile-gangs.js";
 import { type Failure, isFailure } from "../../core/flow/cycle/failure.js";
-import { GangAdmission } from "../../core/flow/cycle/gang-admission.js";
-import { gangsInOrder } from "../../core/flow/cycle/gate-walk.js";
+import { GateIterator } from "../../core/flow/cycle/gate/gate-iterator.js";
 import { tryAsk } from "../../core/flow/cycle/try-ask.js";
 import { canUseClaim } from "../../core/flow/cycle/try-claim.js";
 import { tryDemand } from "../../core/flow/cycle/try-demand.js";
@@ -55,20 +54,7 @@ export function runStartGateFor(
   app: ApplicationEntry,
   without: ReadonlySet<ApplicationEntry> = new Set(),
 ): Failure | undefined {
-  const { queue: leaf } = app;
-  const admission = new GangAdmission(view);
-  const refused = new Set<AskClass>();
-  const own = firstOfGang(app);
-  for (const rival of gangsInOrder(leaf, refused)) {
-    if (admission.first !== undefined || leaf.order(rival, own) >= 0) break;
-    const outcome = without.has(rival.app) ? undefined : admission.admit(rival);
-    if (outcome !== undefined && !isFailure(outcome)) return undefined;
-    // Later gangs of the same class may still block the gate.
-    const isPassed = outcome === undefined || outcome.at === "host";
-    if (isPassed && rival.askClass !== null) refused.add(rival.askClass);
-  }
-  const outcome = admission.admit(own);
-  return isFailure(outcome) ? outcome : undefined;
+  return new GateIterator(view, app.queue, without).findFailure(firstOfGang(app));
 }
 
 /** The ask set that gives a waiting gang its position in the leaf. */
@@ -94,8 +80,8 @@ export function isGated(askSet: AskSet): boolean {
 
 /** Finds the pending reasons within one leaf. Equivalent asks and gangs are evaluated once. */
 export class ObstacleFinder {
-  private readonly stopsByClass = new Map<string, Failure | undefined>();
-  private readonly stopsByGang = new Map<Demand, Failure | undefined>();
+  private readonly failuresByClass = new Map<string, Failure | undefined>();
+  private readonly failuresByGang = new Map<Demand, Failure | undefined>();
   private readonly reasons = new Map<Failure, Map<string, Obstacle>>();
   private readonly reservations = new Map<ReservationEntry, Obstacle["reservation"]>();
   private readonly replacements = new Map<AskClass, boolean>();
@@ -123,7 +109,7 @@ export class ObstacleFinder {
     };
   }
 
-  /** Whether the next cycle starts a placeholder replacement for a bundle or one ahead of it. */
+  /** Whether the next cycle starts a placeholder replacement for an ask set or one ahead of it. */
   mayReplace({ askClass }: AskSet): boolean {
     return (
       askClass !== null &&
@@ -164,7 +150,7 @@ export class ObstacleFinder {
   }
 
   private tryGang(demand: Demand): Failure | undefined {
-    return cached(this.stopsByGang, demand, () => {
+    return cached(this.failuresByGang, demand, () => {
       const { gangState, nominatedCount, eligibilityFlags, limitKey } = demand.app;
       const conditions =
         gangState?.live || nominatedCount > 0 || demand.asks.some(isConfined)
@@ -188,7 +174,7 @@ export class ObstacleFinder {
     };
     return key === undefined
       ? run()
-      : cached(this.stopsByClass, `${reservationsKey(view, demand)} ${key}`, run);
+      : cached(this.failuresByClass, `${reservationsKey(view, demand)} ${key}`, run);
   }
 }
 

@@ -63,7 +63,7 @@ function* asksWhile({ asks }: AskSet, isOpen: () => boolean): Generator<MemberEn
   }
 }
 
-/** @param stops collects the failed attempts */
+/** @param failures collects the failed attempts */
 function tryOnce(view: View, ask: MemberEntry, failures: Map<string, Failure>): Decision | Failure {
   const filter = nodeFilterOf(view, ask);
   const alike = filter.key === undefined ? `ask ${ask.shape.arrival}` : `all ${filter.key}`;

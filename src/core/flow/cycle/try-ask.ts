@@ -13,7 +13,7 @@ import { tryRequiredNode } from "./try-required-node.js";
 /**
  * Finds a placement for an ask, or returns why there is none. Source: C-35, Q-89, Q-192.
  *
- * @param terms  its node filter; default: requested from the host if needed
+ * @param filter  its node filter; default: requested from the host if needed
  */
 export function tryAsk(view: View, ask: MemberEntry, filter?: NodeFilter): Decision | Failure {
   const { partition, gangState } = ask.app;

@@ -8,7 +8,7 @@ import { comparePriority, isRepair } from "../reservation/precedence.js";
 import { BackfillChoice } from "./backfill-choice.js";
 import { type Decision, placedBy } from "./decision.js";
 import { isFailure } from "./failure.js";
-import { GateWalk } from "./gate-walk.js";
+import { GateWalk } from "./gate/gate-walk.js";
 import { tryApplication } from "./try-application.js";
 import { tryAskClass } from "./try-ask-class.js";
 import { tryDemand } from "./try-demand.js";

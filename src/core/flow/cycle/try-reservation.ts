@@ -8,7 +8,7 @@ import { chooseHolder, leavesInOrder, mayAnyReserve } from "../reservation/choos
 import { renewReservation } from "../reservation/renew.js";
 import { type Decision, placedBy } from "./decision.js";
 import { isFailure } from "./failure.js";
-import { GangAdmission } from "./gang-admission.js";
+import { GangAdmission } from "./gate/gang-admission.js";
 import { tryDemand } from "./try-demand.js";
 import { tryPlacement } from "./try-placement.js";
 

@@ -202,9 +202,8 @@ class Backtracking {
 function* permutationsOf<Item>(items: readonly Item[]): Generator<readonly Item[]> {
   if (items.length < 2) return yield items;
   for (const tail of permutationsOf(items.slice(1))) {
-    const expireDeadline = [...items.slice(0, 1), ...tail];
-    for (let i = 0; i < expireDeadline.length; i++)
-      yield [...expireDeadline.slice(i), ...expireDeadline.slice(0, i)];
+    const order = [...items.slice(0, 1), ...tail];
+    for (let i = 0; i < order.length; i++) yield [...order.slice(i), ...order.slice(0, i)];
   }
 }
 

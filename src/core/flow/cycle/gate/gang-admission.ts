@@ -1,17 +1,17 @@
-import type { AskClass } from "../../index/asks/ask-class.js";
-import { demandOf, needsNodesAtOnce } from "../../index/asks/eligibility.js";
-import type { ApplicationEntry, AskSet, QuotaScope } from "../../index/entries.js";
-import type { RequeueHint } from "../../index/waiting/wait-list.js";
-import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
-import { findGangShortage, type Shortage } from "../../ledger/shortages.js";
-import type { View } from "../../ledger/view.js";
-import { anyOf, nodeFilterOf } from "../member/node-filter.js";
-import { isInfeasible } from "../planner/feasibility.js";
-import { blockingReservations, findReservedHeadroom } from "../reservation/backfill.js";
-import type { Decision } from "./decision.js";
-import { type Failure, isFailure } from "./failure.js";
-import { tryAsk } from "./try-ask.js";
-import { tryDemand } from "./try-demand.js";
+import type { AskClass } from "../../../index/asks/ask-class.js";
+import { demandOf, needsNodesAtOnce } from "../../../index/asks/eligibility.js";
+import type { ApplicationEntry, AskSet, QuotaScope } from "../../../index/entries.js";
+import type { RequeueHint } from "../../../index/waiting/wait-list.js";
+import { findGuaranteeShortage } from "../../../ledger/never-preempt.js";
+import { findGangShortage, type Shortage } from "../../../ledger/shortages.js";
+import type { View } from "../../../ledger/view.js";
+import { anyOf, nodeFilterOf } from "../../member/node-filter.js";
+import { isInfeasible } from "../../planner/feasibility.js";
+import { blockingReservations, findReservedHeadroom } from "../../reservation/backfill.js";
+import type { Decision } from "../decision.js";
+import { type Failure, isFailure } from "../failure.js";
+import { tryAsk } from "../try-ask.js";
+import { tryDemand } from "../try-demand.js";
 
 /**
  * Gang admission for one leaf, with gangs checked in order. Head-of-line blocking: a gang blocked
