@@ -3,6 +3,7 @@ import type { HostCallbacks } from "../core/contract/host.js";
 import { GateIterator } from "../core/flow/cycle/gate/gate-iterator.js";
 import { findVictims } from "../core/flow/cycle/try-preemption.js";
 import type { NoEviction } from "../core/flow/preemption/eviction.js";
+import { summarizeCause } from "../core/flow/preemption/eviction.js";
 import type { MemberEntry, PartitionEntry, QueueEntry } from "../core/index/entries.js";
 import type { PreemptorSet } from "../core/index/preemption/preemption-queue.js";
 import type { View } from "../core/ledger/view.js";
@@ -70,7 +71,7 @@ function whyNoVictims(
   if (!preemptorSet || !first || preemptorSet.soughtAt === null) return undefined;
   if (known.has(preemptorSet)) return known.get(preemptorSet);
   const answer = findVictims(view, first);
-  const why = typeof answer === "string" ? answer : undefined;
+  const why = typeof answer === "string" ? summarizeCause(answer) : undefined;
   known.set(preemptorSet, why);
   return why;
 }

@@ -16,6 +16,7 @@ import type {
   QueueEntry,
 } from "../index/entries.js";
 import { enterNode, leaveNode } from "../index/nodes/sites.js";
+import { usesGangPreemption } from "../index/preemption/preemptor-rules.js";
 import { refreshShare } from "../index/queues/fair-base.js";
 import { markScopesFreed, refreshFreedNode } from "../index/waiting/mark-freed.js";
 import type { TerminationType } from "../model/application/allocation.js";
@@ -105,7 +106,7 @@ export function markReleased(member: MemberEntry, type: TerminationType, now: Mi
   if (isFreePlaceholder(member)) withdrawPlaceholder(groupOf(member), member);
   track(member, -1);
   member.released = type;
-  if (partition.choices.gangPreemption) member.releasedAt = now;
+  if (usesGangPreemption(partition)) member.releasedAt = now;
   track(member, 1);
   if (type !== "PLACEHOLDER_REPLACED") partition.reservations.invalidateAll();
   markMemberDirty(member);

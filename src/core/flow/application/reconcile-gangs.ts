@@ -1,9 +1,10 @@
 import { must } from "../../base/fail.js";
 import type { Millis } from "../../base/time.js";
-import { findGangDemand, isBeforeGate, usesGangPreemption } from "../../index/asks/eligibility.js";
+import { findGangDemand, isBeforeGate } from "../../index/asks/eligibility.js";
 import type { GangState } from "../../index/asks/gang-state.js";
 import { isLive } from "../../index/asks/member-status.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
+import { retryUnitSearches } from "../../index/preemption/preemptor-rules.js";
 import { endNominations } from "../../ledger/claims.js";
 import { endReservation } from "../../ledger/reservations.js";
 import { clearTimer, setTimer } from "../../ledger/timers.js";
@@ -39,7 +40,7 @@ function reconcileWait(view: View, app: ApplicationEntry, gang: GangState): void
     if (demand === undefined) endStarvation(app);
     else awaitStarvation(view, app);
   }
-  if (demand !== undefined && usesGangPreemption(app)) partition.preemptionQueue.hasChanged = true;
+  if (demand !== undefined) retryUnitSearches(app);
   const { reservation } = app;
   if (reservation === null) return;
   if (reservation.demand.isGang !== (demand !== undefined)) return endReservation(app);

@@ -2,7 +2,7 @@ import { reindexMarked } from "../../index/asks/reindex.js";
 import type { PartitionEntry } from "../../index/entries.js";
 import type { View } from "../../ledger/view.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
-import { findExpiredGang } from "../preemption/gang/degraded-gangs.js";
+import { findExpiredGang } from "../preemption/units/degraded-gangs.js";
 import type { Decision } from "./decision.js";
 import { expireDeadlines } from "./expire-deadlines.js";
 import { reviewNominations } from "./review-nominations.js";

@@ -4,7 +4,7 @@ import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import type { Replacement } from "../member/replacement.js";
 import type { Placement } from "../planner/packing.js";
 import type { Eviction } from "../preemption/eviction.js";
-import type { Nomination } from "../preemption/gang/victim-search.js";
+import type { Nomination } from "../preemption/units/victim-search.js";
 import type { ReservationPlan } from "../reservation/plan-reservation.js";
 
 /** The outcome of one step, not applied yet. */

@@ -6,7 +6,7 @@ import type { Waiter } from "../../index/waiting/wait-list.js";
 import type { Shortage } from "../../ledger/shortages.js";
 import type { NodeID } from "../../model/node/node.js";
 import type { PlanFailure } from "../planner/plan.js";
-import type { AwaitingVictims } from "../preemption/gang/nominate.js";
+import type { AwaitingVictims } from "../preemption/units/nominate.js";
 import type { Reserved } from "../reservation/backfill.js";
 import type { Decision } from "./decision.js";
 

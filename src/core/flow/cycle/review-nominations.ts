@@ -7,9 +7,9 @@ import { type Transaction, tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { placeAsPlanned } from "../planner/pack.js";
 import { Packing } from "../planner/packing.js";
-import { nominatedPlacements } from "../preemption/gang/nominate.js";
-import { planNomination } from "../preemption/gang/plan-nomination.js";
-import { planRequiredNodeEviction } from "../preemption/plan-required-node.js";
+import { planRequiredNodeEviction } from "../preemption/strategy.js";
+import { nominatedPlacements } from "../preemption/units/nominate.js";
+import { planNomination } from "../preemption/units/plan-nomination.js";
 import type { Decision } from "./decision.js";
 
 /**

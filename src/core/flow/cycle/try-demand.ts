@@ -6,7 +6,7 @@ import type { ReservationEntry } from "../../index/reservations/reservation-entr
 import { findDemandShortage } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { isPlan } from "../planner/plan.js";
-import { planNominated } from "../preemption/gang/nominate.js";
+import { planNominated } from "../preemption/units/nominate.js";
 import { blockingReservations, planAround } from "../reservation/backfill.js";
 import type { Decision } from "./decision.js";
 import type { Failure } from "./failure.js";

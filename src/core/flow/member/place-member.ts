@@ -1,4 +1,5 @@
 import type { ApplicationEntry, MemberEntry, NodeEntry } from "../../index/entries.js";
+import { retryUnitSearches } from "../../index/preemption/preemptor-rules.js";
 import { allocatedOn, moveMember } from "../../ledger/bookkeeping.js";
 import { markStarted } from "../../ledger/count-state.js";
 import { noteAllocated, noteOnNode } from "../../ledger/notes.js";
@@ -44,7 +45,7 @@ function bookOnNode(view: View, member: MemberEntry, node: NodeEntry): void {
   moveMember(member, allocatedOn(node));
   noteOnNode(member, node, "add");
   // Its queue may be borrowing now, which makes its other allocations victims.
-  if (view.profile.choices.gangPreemption) app.partition.preemptionQueue.hasChanged = true;
+  retryUnitSearches(app.partition);
   if (!member.shape.placeholder) return;
   countPlaced(app, member.size);
   if (app.gangState !== null && app.submission.gang === undefined) {

@@ -1,4 +1,5 @@
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
+import type { QuotaAmounts } from "../../model/resources/share.js";
 
 /** The victims for an ask, and its nominated node. */
 export interface Eviction {
@@ -13,3 +14,35 @@ export interface Eviction {
  * suffice, or an eviction limit applies. Source: C-94.
  */
 export type NoEviction = "guarantee" | "no-help" | "short" | "later";
+
+/** Why a search for victims failed, in the detail that explanations need. */
+export type NoVictims =
+  | NoEviction
+  /** A member lacks `allowPreemptOther`. */
+  | "not-allowed"
+  /** Its queue is stopped. */
+  | "stopped"
+  /** It waits for its own application: for members, placeholders or earlier victims. */
+  | "not-ready"
+  /** It lacks an application slot, which no eviction frees. */
+  | "no-slot"
+  /** It would not fit the empty cluster. */
+  | "infeasible"
+  /** It fits without an eviction. */
+  | "fits";
+
+/** The coarser cause that `obstacles` reports. */
+export function summarizeCause(cause: NoVictims): NoEviction {
+  return cause === "guarantee" || cause === "short" || cause === "later" ? cause : "no-help";
+}
+
+/** Victims that bring a queue back to its maximum. */
+export interface QuotaEviction {
+  /** What is to be freed. */
+  readonly amount: QuotaAmounts;
+  readonly victims: readonly MemberEntry[];
+  /** Those of them that may go now. */
+  readonly ready: readonly MemberEntry[];
+  /** An eviction limit holds others back. */
+  readonly isPostponed: boolean;
+}

@@ -5,7 +5,7 @@ import { noteRequest } from "../../ledger/notes.js";
 import { markMemberDirty, type View } from "../../ledger/view.js";
 import { preempt } from "../member/request-release.js";
 import type { Eviction } from "./eviction.js";
-import { planRequiredNodeEviction } from "./plan-required-node.js";
+import { planRequiredNodeEviction } from "./strategy.js";
 
 /** Preempts the victims and nominates the node for the preemptor. Source: C-184, C-196. */
 export function startPreemption(view: View, { ask, node, victims }: Eviction): void {

@@ -1,19 +1,16 @@
 import { groupBy } from "../../base/group-by.js";
 import type { Release } from "../../contract/response.js";
 import { demandOfAsk } from "../../index/asks/demand.js";
-import {
-  findGangDemand,
-  needsNodesAtOnce,
-  usesGangPreemption,
-} from "../../index/asks/eligibility.js";
+import { findGangDemand, needsNodesAtOnce } from "../../index/asks/eligibility.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
 import { freeOn } from "../../index/nodes/capacity.js";
+import { usesGangPreemption } from "../../index/preemption/preemptor-rules.js";
 import { endClaim, makeClaim } from "../../ledger/claims.js";
 import { tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
 import { isPlan, planPlacement } from "../planner/plan.js";
-import { holdNominatedNodes } from "../preemption/gang/nominate.js";
+import { holdNominatedNodes } from "../preemption/units/nominate.js";
 import { findNamedMember } from "./outcomes.js";
 
 /**

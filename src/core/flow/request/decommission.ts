@@ -1,4 +1,5 @@
 import type { ClaimEntry, MemberEntry, NodeEntry, PartitionEntry } from "../../index/entries.js";
+import { retryUnitSearches } from "../../index/preemption/preemptor-rules.js";
 import { endClaim } from "../../ledger/claims.js";
 import { dropCapacity, withdrawNode } from "../../ledger/nodes.js";
 import type { View } from "../../ledger/view.js";
@@ -22,7 +23,7 @@ export function decommission(view: View, partition: PartitionEntry, node: NodeEn
   for (const member of moved) emitNewAllocation(view, member);
   dropCapacity(view, partition, node);
   // A queue that lost allocations may be within its guarantee again.
-  if (partition.choices.gangPreemption) partition.preemptionQueue.hasChanged = true;
+  retryUnitSearches(partition);
 }
 
 /** A preemptor that loses its nominated node may preempt again. Source: C-68, C-187. */

@@ -1,8 +1,8 @@
 import type { AllocationAsk, Member, PlacedAllocation } from "../../contract/input.js";
 import { regroupByFilter } from "../../index/asks/ask-set.js";
-import { usesGangPreemption } from "../../index/asks/eligibility.js";
 import { markForReindex } from "../../index/asks/reindex.js";
 import type { ApplicationEntry, MemberEntry, NodeEntry } from "../../index/entries.js";
+import { retryUnitSearches } from "../../index/preemption/preemptor-rules.js";
 import { pending } from "../../ledger/bookkeeping.js";
 import { ignore, type View } from "../../ledger/view.js";
 import { typesIn } from "../../model/resources/resources.js";
@@ -32,11 +32,8 @@ export function applyAsk(view: View, request: AllocationAsk): void {
     const details = { resources, tags, executionTimeoutMs: executionTimeoutMilliSeconds };
     addMember(view, app, request, details, pending);
     // Its preemptor set may have searched in vain with a different node filter.
-    if (
-      usesGangPreemption(app) &&
-      app.members.get(request.allocationKey)?.preemptorSet?.soughtAt != null
-    )
-      app.partition.preemptionQueue.hasChanged = true;
+    if (app.members.get(request.allocationKey)?.preemptorSet?.soughtAt != null)
+      retryUnitSearches(app);
     return;
   }
   addNewAsk(known);

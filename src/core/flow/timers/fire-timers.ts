@@ -10,8 +10,8 @@ import type { FinishedApplication } from "../../model/application/application.js
 import { firingOrder, type Timer } from "../../model/timer/timer.js";
 import { awaitStart, markStarving } from "../application/await-start.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
-import { extendGraceTimer } from "../preemption/gang/degraded-gangs.js";
-import { enforceQuota } from "../preemption/quota/enforce-quota.js";
+import { enforceQuota } from "../preemption/enforce-quota.js";
+import { extendGraceTimer } from "../preemption/units/degraded-gangs.js";
 import { cleanQueues } from "../queue/clean-queues.js";
 import { expireReservation } from "../reservation/renew.js";
 import { endPlaceholders } from "./end-placeholders.js";

@@ -152,11 +152,6 @@ export function demandOf(askSet: AskSet): Demand {
   return demandOfAsk(must(askSet.asks.first, "an ask set has an ask"));
 }
 
-/** Whether the gang planner chooses the victims of an application. */
-export function usesGangPreemption({ partition, submission }: ApplicationEntry): boolean {
-  return partition.choices.gangPreemption === true || submission.gang !== undefined;
-}
-
 /** Whether an ask may only run within the guarantee of its queue. Source: B-16. */
 export function isConfined({ app, shape }: Pick<MemberEntry, "app" | "shape">): boolean {
   return (

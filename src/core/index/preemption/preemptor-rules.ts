@@ -1,7 +1,7 @@
 import type { Millis } from "../../base/time.js";
 import { awaitsVictims } from "../asks/claim-target.js";
-import { confinedKey, usesGangPreemption } from "../asks/eligibility.js";
-import type { MemberEntry, QueueEntry } from "../entries.js";
+import { confinedKey } from "../asks/eligibility.js";
+import type { ApplicationEntry, MemberEntry, PartitionEntry, QueueEntry } from "../entries.js";
 import { findUp } from "../queues/find-up.js";
 import type { PreemptorRules } from "./preemption-queue.js";
 
@@ -65,4 +65,16 @@ function keyOf({ app, shape, size }: MemberEntry): string {
   const kind = `${shape.placeholder ? "placeholder" : "real"}${confinedKey({ app, shape })}`;
   const where = shape.requiredNode === null ? "" : ` on ${shape.requiredNode}`;
   return `${app.submission.sequence} ${size.key} ${shape.priority} ${kind}${group}${where}`;
+}
+
+/** Whether victims are chosen by units. A declared gang always does; this is the only test. */
+export function usesGangPreemption(subject: ApplicationEntry | PartitionEntry): boolean {
+  if (!("submission" in subject)) return subject.choices.gangPreemption === true;
+  return subject.submission.gang !== undefined || usesGangPreemption(subject.partition);
+}
+
+/** Lets failed searches run again after a change that YuniKorn's search would not notice. */
+export function retryUnitSearches(subject: ApplicationEntry | PartitionEntry): void {
+  const { preemptionQueue } = "submission" in subject ? subject.partition : subject;
+  if (usesGangPreemption(subject)) preemptionQueue.hasChanged = true;
 }

@@ -1,18 +1,17 @@
-import { must } from "../../../base/fail.js";
-import { groupBy } from "../../../base/group-by.js";
-import { ascending } from "../../../base/order.js";
-import type { MemberEntry, PartitionEntry, QueueEntry } from "../../../index/entries.js";
-import { evictableNow } from "../../../ledger/evictions.js";
-import { setTimer } from "../../../ledger/timers.js";
-import type { View } from "../../../ledger/view.js";
-import { isBelow } from "../../../model/queue/tree.js";
-import { type Amounts, addTo, shift } from "../../../model/resources/amounts.js";
-import { noResources, renderResources } from "../../../model/resources/resources.js";
-import { quotaTimer } from "../../../model/timer/quota-timer.js";
-import { preempt } from "../../member/request-release.js";
-import { isAboveMax } from "../../queue/watch-quotas.js";
-import { unitsForQuota } from "../gang/unit-victims.js";
-import { excessOf, planForQuota, type QuotaPlan } from "./plan-quota.js";
+import { must } from "../../base/fail.js";
+import { groupBy } from "../../base/group-by.js";
+import { ascending } from "../../base/order.js";
+import type { MemberEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
+import { setTimer } from "../../ledger/timers.js";
+import type { View } from "../../ledger/view.js";
+import { isBelow } from "../../model/queue/tree.js";
+import { type Amounts, addTo, shift } from "../../model/resources/amounts.js";
+import { noResources, renderResources } from "../../model/resources/resources.js";
+import { quotaTimer } from "../../model/timer/quota-timer.js";
+import { preempt } from "../member/request-release.js";
+import { isAboveMax } from "../queue/watch-quotas.js";
+import type { QuotaEviction } from "./eviction.js";
+import { strategyFor } from "./strategy.js";
 
 /** The retry delay when eviction limits prevent further victims. */
 const pause = 60_000;
@@ -24,26 +23,14 @@ export function enforceQuota(view: View, partition: PartitionEntry, path: string
   const queue = must(partition.queues.get(path), "a timer goes with its queue");
   if (!isAboveMax(queue)) return;
   postponeBelow(view, partition, queue);
-  if (view.profile.choices.gangPreemption) return evictUnits(view, partition, queue);
-  const plans = planForQuota(queue);
-  const preempted: MemberEntry[] = [];
-  for (const { leaf, victims } of plans) {
-    const ready = evictableNow(view, leaf, victims);
-    preemptVictims(view, queue, leaf, ready);
-    preempted.push(...ready);
-    if (ready.length === victims.length) continue;
-    setTimer(partition, quotaTimer(path, view.now + pause, view.now));
+  const plans: QuotaEviction[] = [];
+  for (const plan of strategyFor(partition).forQuota(view, partition, queue)) {
+    plans.push(plan);
+    for (const [leaf, own] of groupBy(plan.ready, ({ app }) => app.queue))
+      preemptVictims(view, queue, leaf, own);
+    if (plan.isPostponed) setTimer(partition, quotaTimer(path, view.now + pause, view.now));
   }
-  if (view.events !== null) noteResult(view, partition, queue, plans, preempted);
-}
-
-function evictUnits(view: View, partition: PartitionEntry, queue: QueueEntry): void {
-  const { victims, isPostponed } = unitsForQuota(view, partition, queue);
-  const plan = { leaf: queue, amount: excessOf(queue), victims };
-  for (const [leaf, own] of groupBy(victims, ({ app }) => app.queue))
-    preemptVictims(view, queue, leaf, own);
-  if (isPostponed) setTimer(partition, quotaTimer(queue.path, view.now + pause, view.now));
-  if (view.events !== null) noteResult(view, partition, queue, [plan], victims);
+  if (view.events !== null) noteResult(view, partition, queue, plans);
 }
 
 /** Source: C-215. */
@@ -51,9 +38,9 @@ function noteResult(
   { names }: View,
   { note }: PartitionEntry,
   { path, settings }: QueueEntry,
-  plans: readonly QuotaPlan[],
-  preempted: readonly MemberEntry[],
+  plans: readonly QuotaEviction[],
 ): void {
+  const preempted = plans.flatMap(({ ready }) => ready);
   const selected = plans.flatMap(({ victims }) => victims).length;
   if (selected === 0) return;
   const [preemptable, claimed]: [Amounts, Amounts] = [[], []];

@@ -7,7 +7,7 @@ import { findShortage } from "../../../ledger/shortages.js";
 import { type Transaction, tentatively } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
 import { isInfeasible } from "../../planner/feasibility.js";
-import type { NoEviction } from "../eviction.js";
+import type { NoEviction, NoVictims } from "../eviction.js";
 import { assumeReleases } from "./assume-releases.js";
 import { type VictimRules, victimRulesFor } from "./victim-rules.js";
 import { type Nomination, VictimSearch } from "./victim-search.js";
@@ -17,9 +17,10 @@ import { VictimSet, type VictimUnit } from "./victim-set.js";
 const [maxStuckRounds, stuckWindowMs] = [3, 2 * 3_600_000];
 
 /** Chooses victims whose eviction lets a whole demand start, or none. Source: B-12 to B-15. */
-export function planNomination(view: View, demand: Demand): Nomination | NoEviction {
+export function planNomination(view: View, demand: Demand): Nomination | NoVictims {
   const { partition } = demand.app;
-  if (!demand.asks.every(({ shape }) => shape.preemptionPolicy.allowPreemptOther)) return "no-help";
+  if (!demand.asks.every(({ shape }) => shape.preemptionPolicy.allowPreemptOther))
+    return "not-allowed";
   if (findGuaranteeShortage(demand.app, demand.asks) !== undefined) return "guarantee";
   return tentatively(partition, (transaction) => {
     transaction.liftNominations(demand.asks);
@@ -27,8 +28,9 @@ export function planNomination(view: View, demand: Demand): Nomination | NoEvict
     const rules = victimRulesFor(view, demand, guarantor);
     if (rules === undefined) return "guarantee";
     const shortage = findShortage(demand.app, demand.total);
-    if (typeof shortage?.resource === "string" || isInfeasible(view, demand)) return "no-help";
-    if (new VictimSearch(new VictimSet(view, transaction, rules), demand).fits()) return "no-help";
+    if (typeof shortage?.resource === "string") return "no-slot";
+    if (isInfeasible(view, demand)) return "infeasible";
+    if (new VictimSearch(new VictimSet(view, transaction, rules), demand).fits()) return "fits";
     const since = Math.max(demand.createdAt, view.now - stuckWindowMs);
     if (partition.ends.countStuckRounds(since, view.now) >= maxStuckRounds) return "later";
     assumeReleases(view, transaction, demand);

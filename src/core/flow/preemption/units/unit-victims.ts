@@ -2,11 +2,13 @@ import { must } from "../../../base/fail.js";
 import type { MemberEntry, NodeEntry, PartitionEntry, QueueEntry } from "../../../index/entries.js";
 import { fitsOn } from "../../../index/nodes/capacity.js";
 import { headroomAt } from "../../../index/queues/headroom.js";
+import { isAwaited } from "../../../index/reservations/expected-ends.js";
 import { branchOf } from "../../../ledger/guarantees.js";
 import { tentatively } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
-import { type Amounts, listOf } from "../../../model/resources/amounts.js";
+import { listOf } from "../../../model/resources/amounts.js";
 import type { NoEviction } from "../eviction.js";
+import { freeingOn } from "../freeing-capacity.js";
 import { findOffer } from "./node-offers.js";
 import { checkEvictionLimits } from "./plan-nomination.js";
 import { excessOver, type VictimRules } from "./victim-rules.js";
@@ -17,9 +19,9 @@ export function unitsForRequiredNode(
   view: View,
   ask: MemberEntry,
   node: NodeEntry,
-  freeing: Amounts,
 ): readonly MemberEntry[] | NoEviction {
   const { app, shape, size } = ask;
+  const freeing = freeingOn(node, ask, (member) => isAwaited(member, view.now));
   const leaves = new Map([...node.members].map((member) => [member.app.queue, shape.priority]));
   return tentatively(app.partition, (transaction) => {
     transaction.charge(node.allocated, listOf(freeing), -1);

@@ -6,7 +6,8 @@ import { tentatively } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
 import { nodeFilterOf } from "../../member/node-filter.js";
 import { pickNode } from "../../member/pick-node.js";
-import type { Eviction, NoEviction } from "../eviction.js";
+import type { Eviction, NoEviction, NoVictims } from "../eviction.js";
+import { waitsOnlyForResources } from "../preempting-demand.js";
 import { victimQueuesOf } from "../victim-queues.js";
 import { Candidates } from "./candidates.js";
 import { GuaranteeRules } from "./guarantee-rules.js";
@@ -113,5 +114,28 @@ function leastHeadroom(queues: readonly QueueEntry[], type: number): number {
   return queues.reduce(
     (least, queue) => Math.min(least, headroomAt(queue, type)),
     Number.POSITIVE_INFINITY,
+  );
+}
+
+/** Tries to place an ask; undefined: it fits, or lacks something that no victim holds. */
+export type FindShortfall = (view: View, ask: MemberEntry) => FailedAttempt | undefined;
+
+/** The victims for one ask on one node. */
+export function victimsForAsk(
+  view: View,
+  ask: MemberEntry,
+  findShortfall: FindShortfall,
+): Eviction | NoVictims {
+  if (!waitsOnlyForResources(ask)) return "not-ready";
+  const shortfall = isWithinLimits(ask) ? findShortfall(view, ask) : undefined;
+  return shortfall === undefined ? "no-help" : planPreemption(view, ask, shortfall);
+}
+
+/** An ask that exceeds its user or group limit does not preempt. Source: C-33. */
+function isWithinLimits({ app, size }: MemberEntry): boolean {
+  return app.scopes.every(
+    (scope) =>
+      scope.kind === "queue" ||
+      size.types.every((type, i) => (size.amounts[i] ?? 0) <= headroomAt(scope, type)),
   );
 }

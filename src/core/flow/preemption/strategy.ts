@@ -1,0 +1,78 @@
+import type {
+  ApplicationEntry,
+  MemberEntry,
+  NodeEntry,
+  PartitionEntry,
+  QueueEntry,
+} from "../../index/entries.js";
+import { usesGangPreemption } from "../../index/preemption/preemptor-rules.js";
+import { evictableNow } from "../../ledger/evictions.js";
+import { findShortageFor } from "../../ledger/shortages.js";
+import type { View } from "../../ledger/view.js";
+import { nodeFilterOf } from "../member/node-filter.js";
+import type { Eviction, NoEviction, NoVictims, QuotaEviction } from "./eviction.js";
+import { unitsForAsk, unitsForSet } from "./units/preemptor-set.js";
+import { unitsForQuota, unitsForRequiredNode } from "./units/unit-victims.js";
+import type { Nomination } from "./units/victim-search.js";
+import type { FindShortfall } from "./yunikorn/plan-preemption.js";
+import { victimsForAsk } from "./yunikorn/plan-preemption.js";
+import { excessOf, planForQuota } from "./yunikorn/plan-quota.js";
+import { victimsForRequiredNode } from "./yunikorn/plan-required-node.js";
+
+type Search = (
+  view: View,
+  ask: MemberEntry,
+  findShortfall: FindShortfall,
+) => Eviction | Nomination | NoVictims;
+
+/** One way to choose victims. No search changes anything. */
+export interface PreemptionStrategy {
+  readonly forAsk: Search;
+  /** For the first ask of a preemptor set, or another ask of that set. */
+  readonly forSet: Search;
+  forRequiredNode(
+    view: View,
+    ask: MemberEntry,
+    node: NodeEntry,
+  ): readonly MemberEntry[] | NoEviction;
+  /** Apply each eviction before reading the next, so that it counts against the limits. */
+  forQuota(view: View, partition: PartitionEntry, queue: QueueEntry): Iterable<QuotaEviction>;
+}
+
+/** Evicts tasks, surplus members and whole gangs, for a whole demand. Source: B-12, B-13. */
+const byUnits: PreemptionStrategy = {
+  forAsk: unitsForAsk,
+  forSet: unitsForSet,
+  forRequiredNode: unitsForRequiredNode,
+  forQuota(view, partition, queue) {
+    const found = unitsForQuota(view, partition, queue);
+    return [{ ...found, amount: excessOf(queue), ready: found.victims }];
+  },
+};
+
+/** Evicts single allocations for one ask on one node, as Apache YuniKorn does. */
+const byAllocations: PreemptionStrategy = {
+  forAsk: victimsForAsk,
+  forSet: victimsForAsk,
+  forRequiredNode: victimsForRequiredNode,
+  *forQuota(view, _, queue) {
+    for (const { leaf, amount, victims } of planForQuota(queue)) {
+      const ready = evictableNow(view, leaf, victims);
+      yield { amount, victims, ready, isPostponed: ready.length < victims.length };
+    }
+  },
+};
+
+/** The strategy of an application, or of a partition for required nodes and quotas. */
+export function strategyFor(subject: ApplicationEntry | PartitionEntry): PreemptionStrategy {
+  return usesGangPreemption(subject) ? byUnits : byAllocations;
+}
+
+/** Plans the preemption for a required-node ask on its reserved node. Source: C-191, C-195. */
+export function planRequiredNodeEviction(view: View, ask: MemberEntry): Eviction | NoEviction {
+  const node = ask.claim?.node ?? null;
+  if (node === null || findShortageFor(ask) !== undefined) return "no-help";
+  if (nodeFilterOf(view, ask).refuse(node) !== undefined) return "no-help";
+  const victims = strategyFor(ask.app.partition).forRequiredNode(view, ask, node);
+  return typeof victims === "string" ? victims : { ask, node, victims };
+}
