@@ -11,6 +11,7 @@ import { slotsIn } from "../index/nodes/node-pool.js";
 import { expectedEndOf } from "../index/reservations/expected-ends.js";
 import { ReservationEntry } from "../index/reservations/reservation-entry.js";
 import type { Reservation } from "../model/partition/reservation.js";
+import { reservationLapseMs } from "../model/profile/reservation-times.js";
 import { amountIn, type Sum } from "../model/resources/amounts.js";
 import { clearTimer, setTimer } from "./timers.js";
 import type { View } from "./view.js";
@@ -105,7 +106,7 @@ function forgetUnplannable(member: MemberEntry): void {
     unplannableAt: plannedAt,
   } = member.app.partition.reservations;
   if (unplannable.size + unplannableByLimits.size === 0) return;
-  const timeoutMs = member.app.partition.profile.timing.gangClaimTimeoutMs;
+  const timeoutMs = reservationLapseMs(member.app.partition.profile.timing);
   const wasAwaited = (limitsOnly: boolean): boolean =>
     Number.isFinite(expectedEndOf(member, { plannedAt, timeoutMs, limitsOnly }));
   if (!wasAwaited(false)) unplannable.clear();

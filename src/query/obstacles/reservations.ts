@@ -12,7 +12,7 @@ import {
 import { forecastNodes } from "../../core/flow/reservation/forecast.js";
 import { horizonFor, isStarving } from "../../core/flow/reservation/run-time.js";
 import type { Demand } from "../../core/index/asks/demand.js";
-import { needsNodesAtOnce, shortLimitMs } from "../../core/index/asks/eligibility.js";
+import { needsNodesAtOnce } from "../../core/index/asks/eligibility.js";
 import { isLive } from "../../core/index/asks/member-status.js";
 import type { MemberEntry } from "../../core/index/entries.js";
 import { fitsOn, freeOn } from "../../core/index/nodes/capacity.js";
@@ -24,6 +24,7 @@ import { findShortScopes } from "../../core/ledger/shortages.js";
 import type { View } from "../../core/ledger/view.js";
 import type { MemberName } from "../../core/model/application/claim.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
+import { shortLimitMs } from "../../core/model/profile/reservation-times.js";
 import { amountIn } from "../../core/model/resources/amounts.js";
 
 const maxNamed = 10;
@@ -94,7 +95,7 @@ function findBackfillEnd(view: View, demand: Demand): Millis | undefined {
   })?.startAt;
   const isDraining = blocking.some((entry) => isDrainingFor(view, entry, demand));
   return end !== undefined && isDraining
-    ? Math.min(end, view.now + shortLimitMs(view.profile))
+    ? Math.min(end, view.now + shortLimitMs(view.profile.timing))
     : end;
 }
 

@@ -7,6 +7,7 @@ import type {
 } from "../../index/entries.js";
 import type { View } from "../../ledger/view.js";
 import { predictWithLimit, predictWithoutLimit, withRun } from "../../model/partition/run-times.js";
+import { predictionCapMs } from "../../model/profile/reservation-times.js";
 
 /**
  * Predicts the run time of a new application from the last runs of its user. Source: B-31, B-32.
@@ -19,7 +20,7 @@ export function predictRunTime(
 ): Millis | undefined {
   const runs = runTimes.get(user)?.runs;
   if (runs === undefined) return undefined;
-  if (limitMs === undefined) return predictWithoutLimit(runs, profile.timing.gangClaimTimeoutMs);
+  if (limitMs === undefined) return predictWithoutLimit(runs, predictionCapMs(profile.timing));
   return leaf.settings.applicationSortPolicy === "due"
     ? predictWithLimit(runs, limitMs)
     : undefined;

@@ -9,8 +9,7 @@ import type { View } from "../../ledger/view.js";
 import { hasHostFilter, nodeFilterOf } from "../member/node-filter.js";
 import { Packing } from "./packing.js";
 import { conditionsKeyOf, isPlan, planPlacement } from "./plan.js";
-
-const maxRememberedDemands = 1000;
+import { maxRememberedDemands } from "./tuning.js";
 
 /** Whether it is proven that a demand could not start even on the empty cluster. Source: L-16. */
 export function isInfeasible(view: View, demand: Demand): boolean {

@@ -7,6 +7,7 @@ import type { Sum } from "../../model/resources/amounts.js";
 import { shareOf } from "../../policy/node-order/packing.js";
 import { anyNode, type NodeFilter, nodeFilterOf } from "../member/node-filter.js";
 import { pickNode } from "../member/pick-node.js";
+import { maxDistinctAsks } from "./tuning.js";
 
 /** An ask and the node that takes it. */
 export interface Placement {
@@ -31,9 +32,6 @@ export interface Shape {
   /** Placing another member may make the host accept a node that it refuses now. */
   readonly hasAffinity: boolean;
 }
-
-/** Above this, asks under a host predicate are assumed to be alike if their tags are. */
-const maxDistinctAsks = 32;
 
 /** One run of the planner: the placements so far, the steps spent, and what was in the way. */
 export class Packing {

@@ -9,10 +9,7 @@ import { allowedDomains, type Cohort } from "./cohort.js";
 import { pack } from "./pack.js";
 import type { Packing } from "./packing.js";
 import { type ScopedShape, searchPlacement } from "./search.js";
-
-/** Limits of the search over all assignments of cohorts to domains. */
-const maxJointCohorts = 16;
-const jointBudget = 20_000;
+import { jointBudget, maxJointCohorts } from "./tuning.js";
 
 /** Places a cohort in the best domain of a scope that holds it. Source: B-41. */
 export function placeCohort(

@@ -10,7 +10,7 @@ import { cohortOf } from "./cohort.js";
 import { pack, packMixed } from "./pack.js";
 import { Packing, type Placement, type PlanOptions } from "./packing.js";
 import { placeCohort } from "./place-cohort.js";
-import { maxShapes } from "./search.js";
+import { maxShapes } from "./tuning.js";
 
 /** Why the planner found no placement. */
 export type PlanFailure =

@@ -6,19 +6,12 @@ import { amountIn, type Sum } from "../../model/resources/amounts.js";
 import { anyNode } from "../member/node-filter.js";
 import { affinityDomains } from "./affinity-domains.js";
 import type { Packing, Shape } from "./packing.js";
+import { exhaustiveBudget, maxShapeOrders, maxShapes, smallProblem } from "./tuning.js";
 
 /** A shape and the nodes that it may use. */
 export interface ScopedShape extends Shape {
   readonly nodes: readonly NodeEntry[];
 }
-
-/** Up to this product of members and nodes, the budget is meant for an exhaustive search. */
-const smallProblem = 128;
-const exhaustiveBudget = 100_000;
-
-/** With more shapes than this, only first fit is tried. */
-export const maxShapes = 128;
-const maxShapeOrders = 24;
 
 /**
  * Places shapes by backtracking, the most constrained first, within a step budget. Source: B-11.

@@ -9,6 +9,7 @@ import { neverRequeue, type RequeueHint } from "../../index/waiting/wait-list.js
 import { takesLastSlot } from "../../ledger/shortages.js";
 import { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
+import { drainAfterMs } from "../../model/profile/reservation-times.js";
 import { amountIn, type Sum } from "../../model/resources/amounts.js";
 import { eligibleNodes } from "../planner/feasibility.js";
 import type { Placement } from "../planner/packing.js";
@@ -45,8 +46,6 @@ export function blockingReservations(view: View, demand: Demand): readonly Reser
       );
 }
 
-const timeoutsUntilDraining = 3;
-
 /**
  * Whether a holder admits a demand on none of the nodes that it could use itself. That is so for a
  * gang that needs half of them, has waited for three timeouts and will start within three more:
@@ -58,7 +57,7 @@ export function isDrainingFor(
   demand: Demand,
 ): boolean {
   const { timing, choices } = view.profile;
-  const spanMs = timeoutsUntilDraining * timing.gangClaimTimeoutMs;
+  const spanMs = drainAfterMs(timing);
   if (view.now - holder.createdAt < spanMs || startAt - view.now > spanMs) return false;
   if (!choices.backfill || !row.isFirm || !holder.isGang || nodes.size === 0) return false;
   if (hasShortLimit(demand.app) || findOwnReservation(demand) !== undefined) return false;

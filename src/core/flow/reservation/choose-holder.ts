@@ -14,23 +14,7 @@ import { conditionsKeyOf } from "../planner/plan.js";
 import { planReservation, type ReservationPlan } from "./plan-reservation.js";
 import { comparePriority, findOwnReservation, isRepair, yieldsTo } from "./precedence.js";
 import { isStarving } from "./run-time.js";
-
-/**
- * How deep one cycle looks for holders in a leaf, and what each denial costs of that. Demands that
- * can get no reservation at all cost little, so that they do not hide those behind them.
- */
-const leafBudget = 64;
-const costs = {
-  unreservable: 1 / 64,
-  "nodes-taken": 1,
-  "quota-taken": 8,
-  "not-starving": 32,
-} as const;
-
-/**
- * Once nodes are reserved, only so many leaves are searched, besides that of the next placement.
- */
-const maxLeaves = 32;
+import { denialCosts, leafBudget, maxLeaves } from "./tuning.js";
 
 /**
  * The first blocked demand in scheduling order that gets a reservation. Source: B-20, B-31.
@@ -148,17 +132,18 @@ function consider(view: View, demand: Demand, { denied }: LeafScan): Reservation
   if (own !== undefined && (own.nodes.size > 0 || own.row.waitsFor !== "nodes")) return 0;
   const starving = isStarving(view, demand);
   if (isInfeasible(view, demand) || findGuaranteeShortage(app, demand.asks))
-    return costs.unreservable;
-  if (!starving && app.partition.ends.limitedCount === 0) return costs["quota-taken"];
+    return denialCosts.unreservable;
+  if (!starving && app.partition.ends.limitedCount === 0) return denialCosts["quota-taken"];
   const sibling = own === undefined ? app.reservation : null;
-  if (sibling !== null && !yieldsTo(sibling, demand)) return costs["nodes-taken"];
+  if (sibling !== null && !yieldsTo(sibling, demand)) return denialCosts["nodes-taken"];
   const conditions =
     own !== undefined || app.gangState?.live ? undefined : conditionsKeyOf(view, demand);
   const kind = `${demand.key} ${starving} ${app.limitKey} ${conditions ?? app.submission.id}`;
   const plan = denied.get(kind) ?? planReservation(view, demand);
   if (typeof plan === "number") return plan;
   if (typeof plan !== "string") return own === undefined || plan.row.nodes.length > 0 ? plan : 0;
-  const cost = costs[plan !== "no-start-time" ? plan : starving ? "unreservable" : "not-starving"];
+  const cost =
+    denialCosts[plan !== "no-start-time" ? plan : starving ? "unreservable" : "not-starving"];
   denied.set(kind, cost);
   return cost;
 }

@@ -15,6 +15,7 @@ import type { Placement, PlanOptions } from "../planner/packing.js";
 import { mayHold } from "../planner/place-cohort.js";
 import { isPlan, planPlacement } from "../planner/plan.js";
 import { Timeline } from "./timeline.js";
+import { maxGuessedDomains } from "./tuning.js";
 
 /** When a demand will fit, and where. */
 export interface Forecast {
@@ -43,9 +44,6 @@ export function forecastQuota(
     return { startAt: timeline.now, isFirm, placements: [], spare: 0 };
   });
 }
-
-/** So many of the emptiest domains are tried where the ends of running work are unknown. */
-const maxGuessedDomains = 3;
 
 /**
  * The earliest time at which a demand fits its quotas and the nodes. Where that is a mere guess, a

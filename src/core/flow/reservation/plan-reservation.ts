@@ -18,6 +18,7 @@ import { findReservedHeadroom } from "./backfill.js";
 import { type Forecast, forecastNodes, forecastQuota, outside } from "./forecast.js";
 import { findOwnReservation, passesTo, reservationsAhead } from "./precedence.js";
 import { horizonFor } from "./run-time.js";
+import { maxUnplannable } from "./tuning.js";
 
 /** A new or renewed reservation, and those that pass to its holder. */
 export interface ReservationPlan {
@@ -56,8 +57,6 @@ export function countRefused(
   }
   return refused;
 }
-
-const maxUnplannable = 1000;
 
 class ReservationPlanner {
   private readonly own: ReservationEntry | undefined;

@@ -4,7 +4,13 @@ import type { ApplicationEntry } from "../../index/entries.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import type { View } from "../../ledger/view.js";
 import type { Horizon } from "../../model/partition/reservation.js";
+import {
+  defaultRunTimeMs,
+  reservationLapseMs,
+  trustMs,
+} from "../../model/profile/reservation-times.js";
 import { findOwnReservation, isRepair } from "./precedence.js";
+import { maxTimeoutFactor } from "./tuning.js";
 
 /** How long the allocations of an application are assumed to run if they start now. */
 export type RunTime = (waiting: { readonly app: ApplicationEntry }) => Millis;
@@ -13,7 +19,7 @@ export type RunTime = (waiting: { readonly app: ApplicationEntry }) => Millis;
 export const likelyRunTime: RunTime = ({ app: { submission, partition } }) =>
   submission.predictedRunTimeMs ??
   submission.runTimeLimitMs ??
-  partition.profile.timing.gangClaimTimeoutMs;
+  defaultRunTimeMs(partition.profile.timing);
 
 const limitOrLikely: RunTime = (waiting) =>
   waiting.app.submission.runTimeLimitMs ?? likelyRunTime(waiting);
@@ -25,21 +31,14 @@ const limitOnly: RunTime = ({ app }) => app.submission.runTimeLimitMs ?? Number.
 
 const endless: RunTime = () => Number.POSITIVE_INFINITY;
 
-/** After this many timeouts a holder trusts no prediction, so wrong ones cannot starve it. */
-const timeoutsUntilLimitsOnly = 7;
-
-/** The timeout stops doubling here, which bounds the wait for a service that never ends. */
-const maxTimeoutFactor = 32;
-
 /**
  * What is assumed of work that wants to pass a holder: less, the longer that waits. Source: B-31.
  */
 export function runTimeAgainst({ now, profile }: View, { demand, app }: ReservationEntry): RunTime {
   if (!profile.choices.backfill) return endless;
   const waitedMs = now - demand.createdAt;
-  const { gangClaimTimeoutMs } = profile.timing;
-  if (waitedMs >= timeoutsUntilLimitsOnly * gangClaimTimeoutMs) return limitOnly;
-  if (waitedMs >= gangClaimTimeoutMs) return limitOrPredicted;
+  if (waitedMs >= trustMs(profile.timing, "predicted")) return limitOnly;
+  if (waitedMs >= trustMs(profile.timing, "assumed")) return limitOrPredicted;
   return app.queue.settings.applicationSortPolicy === "due" ? likelyRunTime : limitOrLikely;
 }
 
@@ -58,7 +57,7 @@ export function isStarving({ now, profile }: View, demand: Demand): boolean {
  * The assumptions for a plan made now. The timeout doubles each time it has passed. Source: B-24.
  */
 export function horizonFor(view: View, demand: Demand): Horizon {
-  const base = view.profile.timing.gangClaimTimeoutMs;
+  const base = reservationLapseMs(view.profile.timing);
   let factor = 1;
   while (factor < maxTimeoutFactor && view.now - demand.createdAt >= (2 * factor - 1) * base)
     factor *= 2;

@@ -1,6 +1,5 @@
 import { must } from "../../base/fail.js";
-import type { Millis } from "../../base/time.js";
-import type { Profile } from "../../model/profile/profile.js";
+import { shortLimitMs } from "../../model/profile/reservation-times.js";
 import type { ApplicationEntry, AskSet, GroupEntry, MemberEntry } from "../entries.js";
 import { type Demand, demandOfAsk } from "./demand.js";
 
@@ -170,15 +169,10 @@ export function findUngatedGang({ app, askSet }: MemberEntry): Demand | undefine
   return isWaiting ? app.gangState?.demand : undefined;
 }
 
-/** The longest limit that counts as short: an hour with the default `gangClaimTimeoutMs`. */
-export function shortLimitMs({ timing }: Profile): Millis {
-  return Math.floor(timing.gangClaimTimeoutMs / 24);
-}
-
 /** Whether an application may still be backfilled while nodes drain for a wide gang. */
 export function hasShortLimit({
   submission: { runTimeLimitMs },
   partition,
 }: ApplicationEntry): boolean {
-  return runTimeLimitMs !== undefined && runTimeLimitMs <= shortLimitMs(partition.profile);
+  return runTimeLimitMs !== undefined && runTimeLimitMs <= shortLimitMs(partition.profile.timing);
 }

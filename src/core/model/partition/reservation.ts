@@ -1,4 +1,5 @@
 import type { Millis } from "../../base/time.js";
+import { reservationLapseMs } from "../profile/reservation-times.js";
 import type { Timing } from "../profile/timing.js";
 import type { Resources } from "../resources/resources.js";
 import type { GangClaim } from "./gang-claim.js";
@@ -49,7 +50,7 @@ export function reservationsIn(
       ...gangClaim,
       nodes: none,
       plannedAt: gangClaim.madeAt,
-      timeoutMs: timing.gangClaimTimeoutMs,
+      timeoutMs: reservationLapseMs(timing),
       limitsOnly: false,
       allocationKey: null,
       waitsFor: "nodes",

@@ -5,9 +5,7 @@ import type { DeferredReleases, Transaction } from "../../../ledger/transaction.
 import type { View } from "../../../ledger/view.js";
 import { listOf } from "../../../model/resources/amounts.js";
 import { nodeFilterOf } from "../../member/node-filter.js";
-
-/** A larger gang looks at so many nodes that deferring saves nothing. */
-const maxDeferringAsks = 32;
+import { maxDeferringAsks } from "./tuning.js";
 
 /**
  * Makes a transaction show the awaited releases as complete, for the victim search of a demand.

@@ -9,14 +9,8 @@ import { allowedDomains, type Cohort } from "../../planner/cohort.js";
 import { holdsWhenEmpty } from "../../planner/feasibility.js";
 import type { Packing, Placement, Shape } from "../../planner/packing.js";
 import { findOffer, NodeOffers } from "./node-offers.js";
+import { comparedNodes, comparedPartDomains, manyGroups } from "./tuning.js";
 import type { VictimSet, VictimUnit } from "./victim-set.js";
-
-/** Outside a domain, so many nodes are compared for each member. */
-const comparedNodes = 32;
-
-/** So many domains are compared for a segment, or one of many task groups, the emptiest first. */
-const comparedPartDomains = 4;
-const manyGroups = 8;
 
 /**
  * Places a cohort member by member, evicting the cheapest victims wherever nothing is free. Of the

@@ -9,12 +9,10 @@ import type { View } from "../../../ledger/view.js";
 import { isInfeasible } from "../../planner/feasibility.js";
 import type { NoEviction, NoVictims } from "../eviction.js";
 import { assumeReleases } from "./assume-releases.js";
+import { maxStuckRounds, stuckWindowMs } from "./tuning.js";
 import { type VictimRules, victimRulesFor } from "./victim-rules.js";
 import { type Nomination, VictimSearch } from "./victim-search.js";
 import { VictimSet, type VictimUnit } from "./victim-set.js";
-
-/** If all victims get stuck, as in a storage outage, replacing them would empty the cluster. */
-const [maxStuckRounds, stuckWindowMs] = [3, 2 * 3_600_000];
 
 /** Chooses victims whose eviction lets a whole demand start, or none. Source: B-12 to B-15. */
 export function planNomination(view: View, demand: Demand): Nomination | NoVictims {

@@ -6,13 +6,8 @@ import { hasHostFilter, nodeFilterOf } from "../../member/node-filter.js";
 import type { NoVictims } from "../eviction.js";
 import { findPreemptingDemand } from "../preempting-demand.js";
 import { planNomination } from "./plan-nomination.js";
+import { maxComparedAsks, maxFilters } from "./tuning.js";
 import type { Nomination } from "./victim-search.js";
-
-/** How many asks of a preemptor set are read. Later ones search once the earlier have started. */
-const maxComparedAsks = 256;
-
-/** How many different node filters of a preemptor set are tried. */
-const maxFilters = 8;
 
 /** The victim units for an ask, or for the whole minimum of its gang. */
 export function unitsForAsk(view: View, ask: MemberEntry): Nomination | NoVictims {

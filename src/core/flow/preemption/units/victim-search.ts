@@ -19,6 +19,12 @@ import { Packing, type Placement } from "../../planner/packing.js";
 import { conditionsKeyOf, findShortBound, isPlan, planPlacement } from "../../planner/plan.js";
 import type { NoEviction } from "../eviction.js";
 import { clearCohort } from "./clear-cohort.js";
+import {
+  maxExhaustiveCandidates,
+  maxExhaustiveSets,
+  maxReplannedUnits,
+  maxSingleGangs,
+} from "./tuning.js";
 import type { VictimSet, VictimUnit } from "./victim-set.js";
 
 /** The victims of a demand, and the nodes that it gets once they have stopped. */
@@ -28,16 +34,6 @@ export interface Nomination {
   /** None if capacity that is already being released is enough. */
   readonly units: readonly VictimUnit[];
 }
-
-/** Above this many units, the planner is not asked again for each one that might be spared. */
-const maxReplannedUnits = 64;
-
-/** Limits of the search over all legal sets of victims. */
-const maxExhaustiveCandidates = 24;
-const maxExhaustiveSets = 2000;
-
-/** So many gangs are tried in place of several smaller victims. */
-const maxSingleGangs = 16;
 
 /** Searches for a minimal set of victims that lets a demand fit. Source: B-12, B-13. */
 export class VictimSearch {

@@ -17,6 +17,7 @@ import {
   totalCost,
   type VictimCost,
 } from "../../../policy/victim-order/unit-order.js";
+import { budgetWindow } from "./tuning.js";
 import { baseCostOf, isStalled, surplusAround, victimsIn } from "./victim-cost.js";
 import { excessOver, type VictimRules } from "./victim-rules.js";
 
@@ -30,9 +31,6 @@ export interface VictimUnit {
   readonly rule: Preemption["rule"];
   readonly cost: VictimCost;
 }
-
-/** The host is shown so many of the latest victims when it is asked about disruption budgets. */
-const budgetWindow = 128;
 
 /** The victims chosen so far. They are evicted in a transaction, and follow its rollbacks. */
 export class VictimSet {

@@ -1,0 +1,40 @@
+// The limits of the search for victim units.
+
+/** Above this many units, the planner is not asked again for each one that might be spared. */
+export const maxReplannedUnits = 64;
+
+/** With more candidates than this, only the greedy searches run. */
+export const maxExhaustiveCandidates = 24;
+
+/** After so many sets of victims, the exhaustive search gives up. */
+export const maxExhaustiveSets = 2000;
+
+/** So many gangs are tried in place of several smaller victims. */
+export const maxSingleGangs = 16;
+
+/** The host is shown so many of the latest victims when it is asked about disruption budgets. */
+export const budgetWindow = 128;
+
+/** Outside a domain, so many nodes are compared for each member. */
+export const comparedNodes = 32;
+
+/** So many domains are compared for a segment, or one of many task groups, the emptiest first. */
+export const comparedPartDomains = 4;
+
+/** From this many task groups on, `comparedPartDomains` applies to each. */
+export const manyGroups = 8;
+
+/** If all victims get stuck, as in a storage outage, replacing them would empty the cluster. */
+export const maxStuckRounds = 3;
+
+/** A stuck round is forgotten after this time, and the preemptor tries again. */
+export const stuckWindowMs = 2 * 3_600_000;
+
+/** A larger gang looks at so many nodes that deferring saves nothing. */
+export const maxDeferringAsks = 32;
+
+/** How many asks of a preemptor set are read. Later ones search once the earlier have started. */
+export const maxComparedAsks = 256;
+
+/** How many different node filters of a preemptor set are tried. */
+export const maxFilters = 8;

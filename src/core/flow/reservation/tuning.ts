@@ -1,0 +1,26 @@
+// The limits of the search for reservations.
+
+/** How deep one cycle looks for holders in a leaf. Later jobs get no reservation yet. */
+export const leafBudget = 64;
+
+/** What a denial costs of that. Unreservable demands cost little, so that they hide no others. */
+export const denialCosts = {
+  unreservable: 1 / 64,
+  "nodes-taken": 1,
+  "quota-taken": 8,
+  "not-starving": 32,
+} as const;
+
+/**
+ * Once nodes are reserved, only so many leaves are searched, besides that of the next placement.
+ */
+export const maxLeaves = 32;
+
+/** So many of the emptiest domains are tried where the ends of running work are unknown. */
+export const maxGuessedDomains = 3;
+
+/** The timeout stops doubling here, which bounds the wait for a service that never ends. */
+export const maxTimeoutFactor = 32;
+
+/** Further failed forecasts are repeated instead of remembered. No result depends on it. */
+export const maxUnplannable = 1000;
