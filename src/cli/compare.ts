@@ -8,12 +8,12 @@ import type { CompareArguments, Runs } from "./compare/arguments.js";
 import { checkFiles } from "./compare/check-files.js";
 import { executeAll, openThreads, RunError } from "./compare/execute-all.js";
 import type { RunOutcome } from "./compare/execute-run.js";
-import { exactSeed } from "./compare/execute-run.js";
 import { jobRowTitles } from "./compare/job-rows.js";
 import { missingRuns } from "./compare/missing-runs.js";
+import { warnOfPerturbation } from "./compare/perturbation-warnings.js";
 import { readResults } from "./compare/result-file.js";
 import { RunsBar } from "./compare/runs-bar.js";
-import { exitCodes, type Io, printError } from "./io.js";
+import { exitCodes, type Io, printError, warn } from "./io.js";
 import { sourcesOf } from "./load-run.js";
 import { OutputError, type OutputFile, openOutput } from "./output-file.js";
 
@@ -81,12 +81,7 @@ function printComparison(results: readonly RunResult[], json: boolean, io: Io): 
   if (comparison.seeds.length === 0) {
     return printError(io, "no seed was run with every setting, so nothing can be compared");
   }
-  if (
-    comparison.seeds.length > 1 &&
-    results.some(({ perturbed, seed }) => !perturbed && seed !== exactSeed)
-  ) {
-    io.stderr.write("ganger: warning: unperturbed runs make the intervals too narrow\n");
-  }
+  warn(io, warnOfPerturbation(results, comparison.seeds));
   io.stdout.write(
     json
       ? `${JSON.stringify(comparisonData(comparison), null, 2)}\n`

@@ -8,7 +8,7 @@
  * import { readSwf, simulate } from "ganger/sim";
  *
  * const read = readSwf(readFileSync("jobs.swf", "utf8"));
- * if (read.ok) console.log(renderSummary(summarize(simulate(read.workload))));
+ * console.log(renderSummary(summarize(simulate(read))));
  * ```
  *
  * @module ganger/report

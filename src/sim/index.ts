@@ -6,7 +6,7 @@
  * import { readSwf, simulate } from "ganger/sim";
  *
  * const read = readSwf("; MaxProcs: 8\n1 0 0 60 4 -1 -1 4 100 -1 1 1 1 -1 1 -1 -1 -1\n");
- * if (read.ok) console.log(simulate(read.workload).jobs.length); // 1
+ * console.log(simulate(read).jobs.length); // 1
  * ```
  *
  * @module ganger/sim

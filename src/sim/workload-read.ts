@@ -10,5 +10,7 @@ export type WorkloadRead =
       readonly settings: Partial<SimulationSettings>;
       /** Skipped rows, implausible units and the like, one line each. Show them to the user. */
       readonly warnings?: readonly string[];
+      /** Draws a scenario's distributions with another seed. Copies of this object lack it. */
+      readonly withSeed?: (seed: number) => WorkloadRead;
     }
   | { readonly ok: false; readonly message: string };

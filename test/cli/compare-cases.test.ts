@@ -145,3 +145,13 @@ test("node-sort applies with a queues file on nodes that have only GPUs", () => 
   });
   expect(waits).toEqual([0, 3_599_000]);
 });
+
+test("exact and perturbed results of one seed give a warning", async () => {
+  const run = ["simulate", ...log("0,60,1,a\n", 1).slice(1, 4), "--seed=2"];
+  const results = join(folder.path, "mixed");
+  ganger(...run, "--exact", "--out", join(results, "1.json"));
+  ganger(...run, "--set=sort=due", "--out", join(results, "2.json"));
+  expect((await gangerLater("compare", "--from", results)).stderr).toContain(
+    "the workloads differ: exact runs are paired with perturbed runs for seed 2",
+  );
+});

@@ -19,14 +19,15 @@ const modules = entryPoints.map((path) => {
 
 const concepts = readdirSync(join(root, "docs/concepts")).map((name) => `concepts/${name}`);
 /** The examples of the manual. The expected output is in the text block after each. */
-const manual = ["../README.md", "guides/embedding.md", ...concepts].flatMap((page) =>
-  readPage(page).sections.flatMap(({ title, blocks }) =>
-    blocks.flatMap(({ language, text: code }, index) => {
-      const next = blocks[index + 1];
-      const output = next?.language === "text" ? next.text.trimEnd() : undefined;
-      return language === "ts" && output ? [{ title: `${page}: ${title}`, code, output }] : [];
-    }),
-  ),
+const manual = ["../README.md", "guides/embedding.md", "guides/simulation.md", ...concepts].flatMap(
+  (page) =>
+    readPage(page).sections.flatMap(({ title, blocks }) =>
+      blocks.flatMap(({ language, text: code }, index) => {
+        const next = blocks[index + 1];
+        const output = next?.language === "text" ? next.text.trimEnd() : undefined;
+        return language === "ts" && output ? [{ title: `${page}: ${title}`, code, output }] : [];
+      }),
+    ),
 );
 const examples = [...modules, ...manual];
 

@@ -6,9 +6,11 @@ import { createState } from "../../core/create-state.js";
 import type { Choices } from "../../core/model/profile/profile.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { Scheduler } from "../../host/scheduler.js";
-import { defaultSettings, type SimulationSettings } from "../settings.js";
+import type { SimulationSettings } from "../settings.js";
 import { capacityOf, unitOf, type Workload } from "../workload.js";
+import type { WorkloadRead } from "../workload-read.js";
 import { callbacksFor } from "./callbacks.js";
+import { resolveInput } from "./resolve-input.js";
 import type { RunRecord } from "./run-record.js";
 import { Shim } from "./shim.js";
 import type { Stay } from "./stay.js";
@@ -39,30 +41,38 @@ export interface Witness {
 /**
  * Simulates a workload in virtual time, until every job has ended or no progress is possible. Equal
  * arguments give equal records.
+ *
+ * @param input  the result of a reader such as `readScenario`, which brings its own settings and
+ * throws if it is an error; or a bare workload, which has the default settings
+ * @param settings  overrides; a seed also draws the distributions of a scenario again
  */
 export function simulate(
-  workload: Workload,
-  settings: SimulationSettings = defaultSettings,
+  input: Workload | WorkloadRead,
+  settings: Partial<SimulationSettings> = {},
   observer: Witness = {},
 ): RunRecord {
-  const run = new Run(workload, settings, observer);
+  const run = new Run(...resolveInput(input, settings), observer);
   run.runUntil();
   return run.record();
 }
 
 /** The scheduler's state at a time of a simulation, or at its end if that is earlier. */
 export function stateAt(
-  workload: Workload,
-  settings: SimulationSettings,
+  input: Workload | WorkloadRead,
+  settings: Partial<SimulationSettings>,
   moment: Millis,
 ): SchedulerState {
-  const run = new Run(workload, settings, {});
+  const run = new Run(...resolveInput(input, settings), {});
   run.runUntil(moment);
   return run.state;
 }
 
 /** The initial state of a simulation, without nodes. */
-export function startOf(workload: Workload, settings: SimulationSettings): SchedulerState {
+export function startOf(
+  input: Workload | WorkloadRead,
+  overrides: Partial<SimulationSettings>,
+): SchedulerState {
+  const [workload, settings] = resolveInput(input, overrides);
   const startGate = gateOf(workload, settings);
   return createState({
     config: workload.config,

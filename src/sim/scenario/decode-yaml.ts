@@ -19,13 +19,19 @@ export type YamlDecoded<Value> =
     }
   | Refusal;
 
-/** Decodes one YAML document. The error for an empty one names `mainKeys`. Never throws. */
+/**
+ * Decodes one YAML document, as text or already parsed. The error for an empty one names
+ * `mainKeys`. Never throws.
+ */
 export function decodeYaml<Value>(
-  text: string,
+  source: string | object,
   schema: z.ZodType<Value>,
   mainKeys: string,
 ): YamlDecoded<Value> {
-  const read = readScenarioText(text);
+  const read =
+    typeof source === "string"
+      ? readScenarioText(source)
+      : { ok: true as const, value: source, lineOf: () => undefined };
   if (!read.ok) return read;
   if (read.value === null) return { ok: false, message: `is empty, must have ${mainKeys}` };
   const refuse = (fault: ScenarioError): Refusal => refusal(fault, read.lineOf);

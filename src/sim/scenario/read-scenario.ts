@@ -27,14 +27,18 @@ const maxKinds = 1000;
 
 const mainKeys = "nodes and applications";
 
-/** Reads a scenario (YAML). Never throws. */
-export function readScenario(text: string, options: ReadOptions = {}): WorkloadRead {
-  const decoded = decodeYaml(text, scenarioSchema, mainKeys);
+/** Reads a scenario: YAML text, or an object of the same shape. Never throws. */
+export function readScenario(source: string | object, options: ReadOptions = {}): WorkloadRead {
+  const decoded = decodeYaml(source, scenarioSchema, mainKeys);
   if (!decoded.ok) return decoded;
-  const settings = { ...settingsOf(decoded.value), ...optional("seed", options.seed) };
-  const workload = workloadOf(decoded.value, settings.seed ?? defaultSettings.seed);
-  if ("message" in workload) return decoded.refuse(workload);
-  return { ok: true, workload, settings };
+  const withSeed = (seed: number | undefined): WorkloadRead => {
+    const settings = { ...settingsOf(decoded.value), ...optional("seed", seed) };
+    const workload = workloadOf(decoded.value, settings.seed ?? defaultSettings.seed);
+    if ("message" in workload) return decoded.refuse(workload);
+    // Not enumerable, so that the result can still be sent to a worker thread.
+    return Object.defineProperty({ ok: true, workload, settings }, "withSeed", { value: withSeed });
+  };
+  return withSeed(options.seed);
 }
 
 function workloadOf(scenario: Scenario, seed: number): Workload | ScenarioError {
