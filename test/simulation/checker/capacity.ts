@@ -1,0 +1,69 @@
+import type { Check, Checker } from "./checker.js";
+import { type Node, type Pod, sumOf } from "./cluster.js";
+import {
+  conflicts,
+  deviceSize,
+  findFullQuota,
+  findFullSlots,
+  freeOn,
+  needsOneRack,
+  selects,
+} from "./fit.js";
+
+/** Promise 1: no start overfills a node, a device, a quota or a limit, or violates a constraint. */
+export function capacity(checker: Checker): Check {
+  const { cluster } = checker;
+  /** For each node, every assignment of its pods to devices that the starts so far allow. */
+  const layouts = new Map<Node, Pod[][][]>();
+  let replaced: Pod[] = [];
+
+  function takeDevice(pod: Pod, others: Pod[]): boolean {
+    const { node, size } = pod;
+    const next = new Map<string, Pod[][]>();
+    for (const old of layouts.get(node) ?? [Array(node.size.share / deviceSize).fill([])]) {
+      const devices = old.map((pods) => pods.filter((each) => others.includes(each)));
+      for (const [i, pods] of devices.entries()) {
+        if (sumOf(pods, "share") + size.share > deviceSize) continue;
+        const layout = devices.with(i, [...pods, pod]);
+        next.set(layout.map((on) => on.map(({ key }) => key)).join("|"), layout);
+      }
+    }
+    layouts.set(node, [...next.values()]);
+    return next.size > 0;
+  }
+
+  function checkStart(pod: Pod, others: Pod[]): void {
+    const { key, job, node, size } = pod;
+    if (size.share) checker.verify("1-device", !takeDevice(pod, others) && `no device fits ${key}`);
+    const siblings = others.filter((other) => other.job === job);
+    const isApart =
+      needsOneRack(job) &&
+      siblings.some(({ stopping }) => !stopping) &&
+      siblings.every((other) => other.node.rack !== node.rack);
+    const clashes = others.some((other) => other.node === node && conflicts(job, other.job));
+    const isRefused = !selects(job, node) || isApart || clashes;
+    checker.verify("1-constraint", isRefused && `${key} may not run on ${node.id}`);
+    // A member inherits its placeholder's capacity, even if the node or quota has shrunk since.
+    if (replaced.some((old) => old.job === job && old.startedAt < cluster.changedAt)) return;
+    const isFull = Object.keys(size).some((type) => freeOn(node, others, type) < size[type]);
+    const isClosed = node.isDraining && !job.requiredNode;
+    checker.verify("1-node", (isFull || isClosed) && `${node.id} has no capacity for ${key}`);
+    const occupants = [...new Set(cluster.running.map((other) => other.job))];
+    const scope = findFullQuota({ job, asks: [pod] }, others) ?? findFullSlots(job, occupants);
+    checker.verify("1-quota", scope && `${key} exceeds the limit of ${scope.name}`);
+  }
+
+  return {
+    request({ terminationType, allocationKey }) {
+      const placeholder = terminationType === "PLACEHOLDER_REPLACED" && cluster.find(allocationKey);
+      if (placeholder) replaced.push(placeholder);
+    },
+    start(pods) {
+      for (const [i, pod] of pods.entries())
+        checkStart(pod, [...cluster.placed, ...pods.slice(0, i)]);
+    },
+    rest() {
+      replaced = [];
+    },
+  };
+}

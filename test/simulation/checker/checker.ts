@@ -1,0 +1,170 @@
+import type { Call } from "../simulate.js";
+import { capacity } from "./capacity.js";
+import { Cluster, type Demand, type Pod } from "./cluster.js";
+import { guarantees } from "./guarantees.js";
+import { HeldCapacity } from "./held-capacity.js";
+import { noIdling, noStarvation, stability, trueReasons } from "./progress.js";
+import { protection } from "./protection.js";
+import { usefulEvictions } from "./useful-evictions.js";
+import { wholeGangs } from "./whole-gangs.js";
+
+export interface Violation {
+  /** The number of the promise and a name, such as `5-spared`. 0 is for crashes and invariants. */
+  check: string;
+  at: number;
+  message: string;
+}
+
+/** The victims of one decision. */
+export interface Eviction {
+  victims: Pod[];
+  rules: Map<Pod, string>;
+  /** Absent for quota preemption and the release of a degraded gang. */
+  preemptor?: Demand;
+}
+
+/** The check of a promise. The first three hooks see the cluster just before the change. */
+export interface Check {
+  request?(request): void;
+  /** Consecutive starts of one job. Their `node` is already set. */
+  start?(pods: Pod[]): void;
+  evict?(eviction: Eviction): void;
+  /** `more` is false, and nothing will be requested or decided before `until`. */
+  rest?(until: number): void;
+  reasons?(waiting): void;
+  finish?(): void;
+}
+
+/** Follows the requests and effects of a run and records broken promises. It reads no state. */
+export class Checker {
+  readonly violations: Violation[] = [];
+  readonly counters: Record<string, number> = {};
+  readonly cluster: Cluster;
+  readonly held: HeldCapacity;
+  readonly isBatch: boolean;
+  private readonly checks: Check[];
+
+  constructor({ config, profile, evictions }) {
+    this.cluster = new Cluster(config, evictions);
+    this.held = new HeldCapacity(this);
+    this.isBatch = profile === "batch";
+    const ofBatch = [
+      wholeGangs,
+      protection,
+      usefulEvictions,
+      guarantees,
+      noIdling,
+      () => this.held,
+    ];
+    const all = [capacity, stability, noStarvation, trueReasons, ...(this.isBatch ? ofBatch : [])];
+    this.checks = all.map((create) => create(this));
+  }
+
+  get isLooping(): boolean {
+    return this.violations.some(({ check }) => check === "4-loop");
+  }
+
+  count(name: string): void {
+    this.counters[name] = (this.counters[name] ?? 0) + 1;
+  }
+
+  fail(check: string, message: string, at = this.cluster.now): void {
+    if (this.violations.every((each) => each.check !== check))
+      this.violations.push({ check, at, message });
+  }
+
+  /** Counts that a check applied, and fails it if there is a complaint. */
+  verify(check: string, complaint: string | false | undefined): void {
+    this.count(`checked ${check}`);
+    if (complaint) this.fail(check, complaint);
+  }
+
+  observe({ at, requests, effects }: Call): void {
+    if (at > this.cluster.now) this.notify("rest", at);
+    this.cluster.now = at;
+    for (const request of requests) {
+      this.count(`events ${request.action ?? request.kind}`);
+      this.notify("request", request);
+      this.cluster.apply(request);
+    }
+    for (const decision of decisionsIn(effects)) {
+      if (decision[0].kind === "newAllocation") this.start(decision);
+      else if (decision[0].preemption) this.evict(decision);
+      else this.applyOther(decision[0]);
+    }
+  }
+
+  observeReasons(waiting): void {
+    this.notify("reasons", waiting);
+  }
+
+  finish(at: number): void {
+    this.notify("rest", at);
+    this.notify("finish");
+  }
+
+  private notify(hook: keyof Check, argument?: unknown): void {
+    for (const check of this.checks) check[hook]?.(argument);
+  }
+
+  private start(allocations): void {
+    const { cluster } = this;
+    const pods = allocations.flatMap(({ allocationKey, nodeID }) => {
+      const pod = cluster.find(allocationKey);
+      if (pod?.node) this.fail("1-twice", `${allocationKey} is started twice`);
+      // A later request of the same call may have removed the job or the node.
+      const node = cluster.nodes.find(({ id }) => id === nodeID);
+      if (!node) cluster.remove((each) => each === pod);
+      return pod && node ? [Object.assign(pod, { node })] : [];
+    });
+    if (pods.length > 0) this.notify("start", pods);
+    for (const pod of pods) cluster.start(pod);
+  }
+
+  private evict(releases): void {
+    const { cluster } = this;
+    const rules = new Map(releases.map((r) => [cluster.find(r.allocationKey), r.preemption.rule]));
+    rules.delete(undefined);
+    for (const rule of rules.values()) this.count(`evictions ${rule}`);
+    const victims = [...rules.keys()];
+    const ask = cluster.find(releases[0].preemption.ask?.allocationKey);
+    const whole = ask && cluster.demandsOf(ask.job).find(({ asks }) => asks.includes(ask));
+    const preemptor = whole ?? (ask && { job: ask.job, asks: [ask] });
+    this.notify("evict", { victims, rules, preemptor });
+    for (const pod of victims) {
+      pod.stopping = "PREEMPTED_BY_SCHEDULER";
+      pod.job.changedAt = cluster.now;
+    }
+  }
+
+  private applyOther({ kind, applicationID, allocationKey, terminationType, reason }): void {
+    const { cluster } = this;
+    const pod = cluster.find(allocationKey);
+    if (kind === "releasedAllocations") {
+      if (pod) pod.stopping = terminationType;
+    } else if (kind === "releasedAllocationAsks") cluster.remove((each) => each === pod);
+    else if (kind === "updatedApplication")
+      cluster.remove((p) => p.job.id === applicationID && !p.node);
+    else if (kind === "rejectedApplication" && /max|quota/i.test(reason))
+      cluster.removeJob(applicationID);
+    else if (kind !== "rejectedAllocation" || pod) this.fail("0-rejected", reason);
+  }
+}
+
+/** Groups the consecutive starts of one job, and the consecutive victims of one preemptor. */
+function decisionsIn(effects) {
+  const items = effects
+    .flatMap((effect) => effect.releases?.map((one) => ({ kind: effect.kind, ...one })) ?? [effect])
+    .filter(({ kind, state }) => (state ? state === "Failing" : !kind.startsWith("accepted")))
+    .filter(({ terminationType }) => terminationType !== "STOPPED_BY_RM");
+  const keyOf = (item) =>
+    item.kind === "newAllocation"
+      ? item.applicationID
+      : (item.preemption?.ask?.allocationKey ?? item.preemption?.rule ?? item);
+  const decisions = [];
+  for (const [i, item] of items.entries()) {
+    if (i > 0 && keyOf(item) === keyOf(items[i - 1])) decisions.at(-1).push(item);
+    else decisions.push([item]);
+  }
+  return decisions;
+}

@@ -1,0 +1,228 @@
+import type { Size } from "../scenario.js";
+
+export interface Node {
+  id: string;
+  size: Size;
+  rack: string;
+  isDraining: boolean;
+}
+
+export interface Queue {
+  path: string;
+  guaranteed?: Size;
+  max?: Size;
+  maxApplications?: number;
+  limits?: { maxResources: Size | null; maxApplications: number }[];
+  properties: Record<string, string>;
+}
+
+/** An application. All its asks have the same priority, policy and filters. */
+export interface Job {
+  id: string;
+  user: string;
+  /** From its leaf up to root. */
+  queues: Queue[];
+  /** By task group; empty for independent tasks. */
+  minimum: Record<string, number>;
+  /** It has `disruption: gang`. */
+  isIndivisible: boolean;
+  gang?: { topology?: { required?: string; preferred?: string }; minResources?: Size };
+  priority: number;
+  policy: { allowPreemptOther: boolean; neverPreempt?: boolean; movable?: boolean };
+  filters: { rack?: string; color?: string; avoids?: string; port?: boolean; together?: boolean };
+  requiredNode?: string;
+  hasLimit: boolean;
+  submittedAt: number;
+  hasStarted: boolean;
+  /** When it last asked for a member, or lost one. */
+  changedAt: number;
+}
+
+/** An ask or, once it has a node, an allocation. */
+export interface Pod {
+  key: string;
+  job: Job;
+  group?: string;
+  size: Size;
+  isPlaceholder: boolean;
+  node?: Node;
+  startedAt?: number;
+  /** The termination type of a release that is not yet confirmed. */
+  stopping?: string;
+}
+
+/** Asks that have to start together: what a gang lacks of its minimum, or a single ask. */
+export interface Demand {
+  job: Job;
+  asks: Pod[];
+}
+
+export const [second, minute] = [1000, 60_000];
+export const gracePeriodMs = 5 * minute;
+
+export function sumOf(pods: Pod[], type: string, counts = (_: Pod) => true): number {
+  let sum = 0;
+  for (const pod of pods) if (counts(pod)) sum += pod.size[type] ?? 0;
+  return sum;
+}
+
+export const usageOf = (queue: Queue, pods: Pod[], type: string) =>
+  sumOf(pods, type, ({ job }) => job.queues.includes(queue));
+export const typesOf = (pods: Pod[]) => [...new Set(pods.flatMap(({ size }) => Object.keys(size)))];
+export const without = (pods: Pod[], gone: Pod[]) => pods.filter((pod) => !gone.includes(pod));
+export const keysOf = (pods: Pod[]) => pods.map(({ key }) => key).join(" ");
+export const countIn = (pods: Pod[], job: Job, group: string) =>
+  pods.filter((pod) => pod.job === job && pod.group === group).length;
+export const hasMinimum = (job: Job, pods: Pod[]) =>
+  Object.keys(job.minimum).every((group) => countIn(pods, job, group) >= job.minimum[group]);
+
+/** A duration property of a job's leaf. Scenarios write them in seconds. */
+export const durationOf = ({ queues: [leaf] }: Job, name: string, absentMs: number) =>
+  Number.parseInt(leaf.properties[name], 10) * second || absentMs;
+
+/** What a shim knows of the cluster from its own requests and the scheduler's effects. */
+export class Cluster {
+  now = 0;
+  nodes: Node[] = [];
+  readonly queues = new Map<string, Queue>();
+  readonly jobs = new Map<string, Job>();
+  pending: Pod[] = [];
+  /** Includes those that are stopping. */
+  placed: Pod[] = [];
+  /** When a node or the configuration last changed. */
+  changedAt = 0;
+
+  constructor(
+    config,
+    readonly evictionLimits: { perQueueAndMinute?: number; minimumRunMs?: number } = {},
+  ) {
+    this.configure(config.partitions[0].root, "root");
+  }
+
+  /** The allocations that stay. A placeholder that is being replaced stands for its successor. */
+  get running(): Pod[] {
+    return this.placed.filter(({ stopping }) => !stopping || stopping === "PLACEHOLDER_REPLACED");
+  }
+
+  get hasReleases(): boolean {
+    return this.placed.some(({ stopping }) => stopping);
+  }
+
+  find(key: string): Pod | undefined {
+    return (
+      this.placed.find((pod) => pod.key === key) ?? this.pending.find((pod) => pod.key === key)
+    );
+  }
+
+  runs(job: Job): boolean {
+    return this.running.some((pod) => pod.job === job);
+  }
+
+  /** What each job could start next. */
+  demands(): Demand[] {
+    return [...new Set(this.pending.map(({ job }) => job))].flatMap((job) => this.demandsOf(job));
+  }
+
+  demandsOf(job: Job): Demand[] {
+    const { running } = this;
+    const pending = this.pending.filter((pod) => pod.job === job);
+    const missing = (group) => (job.minimum[group] ?? 0) - countIn(running, job, group);
+    const position = (pod, i) => countIn(pending.slice(0, i), job, pod.group);
+    const singly = (pods) => pods.map((pod) => ({ job, asks: [pod] }));
+    const firsts = pending.filter((pod, i) => position(pod, i) === 0);
+    if (hasMinimum(job, running)) return singly(firsts);
+    if (!job.isIndivisible && this.runs(job))
+      return singly(firsts.filter(({ group }) => missing(group) > 0));
+    const asks = pending.filter((pod, i) => position(pod, i) < missing(pod.group));
+    return hasMinimum(job, [...running, ...asks]) ? [{ job, asks }] : [];
+  }
+
+  apply(request): void {
+    const { kind, applicationID } = request;
+    if (kind === "node" || kind === "configure") this.changedAt = this.now;
+    if (kind === "node") this.changeNode(request);
+    if (kind === "configure") this.configure(request.config.partitions[0].root, "root");
+    if (kind === "addApplication") this.addJob(request);
+    if (kind === "removeApplication") this.removeJob(applicationID);
+    if (kind === "ask" && this.jobs.has(applicationID)) this.addAsk(request);
+    if (kind === "releaseAllocation") this.remove(({ key }) => key === request.allocationKey);
+  }
+
+  start(pod: Pod): void {
+    this.pending = without(this.pending, [pod]);
+    this.placed = [...this.placed, pod];
+    pod.startedAt = this.now;
+    pod.job.hasStarted = true;
+  }
+
+  removeJob(id: string): void {
+    this.remove(({ job }) => job.id === id);
+    this.jobs.delete(id);
+  }
+
+  remove(isGone: (pod: Pod) => boolean): void {
+    for (const { job } of this.placed.filter(isGone)) job.changedAt = this.now;
+    this.placed = this.placed.filter((pod) => !isGone(pod));
+    this.pending = this.pending.filter((pod) => !isGone(pod));
+  }
+
+  private configure(config, path: string): void {
+    const { guaranteed, max, maxApplications, limits, properties = {}, queues = [] } = config;
+    const settings = { path, guaranteed, max, maxApplications, limits, properties };
+    this.queues.set(path, Object.assign(this.queues.get(path) ?? {}, settings));
+    for (const child of queues) this.configure(child, `${path}.${child.name}`);
+  }
+
+  private changeNode({ action, nodeID: id, schedulableResource: size, attributes }): void {
+    if (action === "CREATE")
+      this.nodes.push({ id, size, rack: attributes.rack, isDraining: false });
+    const node = this.nodes.find((each) => each.id === id);
+    if (action === "UPDATE") node.size = size;
+    if (action.startsWith("DRAIN")) node.isDraining = action === "DRAIN_NODE";
+    if (action !== "DECOMISSION") return;
+    this.nodes = this.nodes.filter((each) => each !== node);
+    this.remove((pod) => pod.node === node);
+  }
+
+  private addJob({ applicationID: id, queueName, ugi, gang, placeholderAsk, runTimeLimitMs }) {
+    const above = [...this.queues.values()].filter((q) => `${queueName}.`.startsWith(`${q.path}.`));
+    this.jobs.set(id, {
+      id,
+      user: ugi.user,
+      queues: above.reverse(),
+      gang,
+      minimum: Object.fromEntries(gang?.taskGroups.map((g) => [g.name, g.minMember]) ?? []),
+      isIndivisible: Boolean(gang ?? placeholderAsk) && gang?.disruption !== "member",
+      hasLimit: runTimeLimitMs > 0,
+      submittedAt: this.now,
+      hasStarted: false,
+    });
+  }
+
+  private addAsk(ask): void {
+    const { allocationKey: key, taskGroupName: group, placeholder: isPlaceholder, tags } = ask;
+    const job = this.jobs.get(ask.applicationID);
+    job.priority = ask.priority;
+    job.policy = ask.preemptionPolicy;
+    job.filters ??= decodeFilters(tags);
+    job.requiredNode = tags["yunikorn.apache.org/requiredNode"];
+    job.changedAt = this.now;
+    if (isPlaceholder && !job.gang && !job.hasStarted)
+      job.minimum[group] = (job.minimum[group] ?? 0) + 1;
+    this.pending.push({ key, job, group, size: ask.resourceAsk, isPlaceholder });
+  }
+}
+
+function decodeFilters(tags: Record<string, string>): Job["filters"] {
+  const text = Object.values(tags).find((value) => value.startsWith("{"));
+  const { labels, hostPorts, constraints } = JSON.parse(text ?? "{}");
+  const { podAffinity, podAntiAffinity } = constraints?.affinity ?? {};
+  const [avoided] = podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  return {
+    rack: constraints?.nodeSelector?.rack,
+    color: labels?.color,
+    avoids: avoided?.labelSelector.matchLabels.color,
+    port: hostPorts !== undefined,
+    together: podAffinity !== undefined,
+  };
+}

@@ -1,0 +1,179 @@
+// Which job may take capacity from which. Where the promises leave a choice, a function named
+// `may...` errs towards yes and the others towards no, so that no check raises a false alarm.
+import {
+  type Cluster,
+  countIn,
+  type Demand,
+  durationOf,
+  hasMinimum,
+  type Job,
+  type Pod,
+  type Queue,
+  sumOf,
+  typesOf,
+  usageOf,
+  without,
+} from "./cluster.js";
+import { fits, lacks, mayFit, withRest } from "./fit.js";
+
+export const isExtended = (type: string) => type !== "vcore";
+
+/** The queues above `job` that do not contain `other`, from the leaf up. */
+export const branchOf = (job: Job, other: Job) =>
+  job.queues.filter((q) => !other.queues.includes(q));
+
+function priorityAgainst(job: Job, other: Job): number {
+  return branchOf(job, other).reduce(
+    (priority, { properties }) =>
+      (properties["priority.policy"] === "fence" ? 0 : priority) +
+      Number(properties["priority.offset"] ?? 0),
+    job.priority,
+  );
+}
+
+export const outranks = (a: Job, b: Job) => priorityAgainst(a, b) > priorityAgainst(b, a);
+
+/** What protects a pod from a preemptor, whatever the guarantees are. */
+export function findProtection(cluster: Cluster, pod: Pod, preemptor: Job, at = cluster.now) {
+  const { job, startedAt } = pod;
+  const policyOf = ({ properties }: Queue) => properties["preemption.policy"];
+  if (job.policy.neverPreempt) return "neverPreempt";
+  if (job.requiredNode) return "its required node";
+  if (policyOf(job.queues[0]) === "disabled") return "its queue's policy";
+  if (branchOf(preemptor, job).some((queue) => policyOf(queue) === "fence")) return "a fence";
+  if (outranks(job, preemptor)) return "its priority";
+  const minimumMs = durationOf(job, "preemption.minruntime", cluster.evictionLimits.minimumRunMs);
+  return at < startedAt + minimumMs ? "its minimum run time" : undefined;
+}
+
+/** Whether a guarantee names a type of the asks, and has enough left of each that it names. */
+export function mayCover(queue: Queue, asks: Pod[], pods: Pod[]): boolean {
+  const { guaranteed = {} } = queue;
+  const named = typesOf(asks).filter((type) => type in guaranteed);
+  const isLeft = (type) => usageOf(queue, pods, type) + sumOf(asks, type) <= guaranteed[type];
+  return named.length > 0 && named.every(isLeft);
+}
+
+/** The queues whose unused guarantee covers a demand, its extended resources included. */
+export function guarantorsOf(demand: Demand, pods: Pod[]): Queue[] {
+  const asks = withRest(demand);
+  return demand.job.queues.filter(
+    (queue) =>
+      mayCover(queue, asks, pods) &&
+      typesOf(asks).every((type) => !isExtended(type) || type in queue.guaranteed),
+  );
+}
+
+export const sharesFairly = ({ queues }: Job) =>
+  queues.some((q) => q.properties["fairshare.reclaim"]);
+
+/** Whether any rule could let one job take capacity that is held for another. */
+export function mayPreempt(job: Job, victim: Job): boolean {
+  if (job.requiredNode) return true;
+  if (!job.policy.allowPreemptOther || outranks(victim, job)) return false;
+  const [{ properties }] = victim.queues;
+  if (properties["preemption.consolidation"]) return true;
+  if (job.queues[0] === victim.queues[0]) return "preemption.withinqueue" in properties;
+  return sharesFairly(job) || branchOf(job, victim).some(({ guaranteed }) => guaranteed);
+}
+
+/** The other waiting demands that could hold a reservation: an infeasible one never does. */
+export function possibleHolders(cluster: Cluster, { asks }: Demand): Demand[] {
+  return cluster
+    .demands()
+    .filter((other) => !asks.includes(other.asks[0]) && mayFit(other, cluster.nodes, []));
+}
+
+/** The waiting demands whose reservation need not yield to a demand within `guarantor`. */
+export function rivalsOf(cluster: Cluster, demand: Demand, guarantor: Queue): Demand[] {
+  const { running, nodes } = cluster;
+  const [leaf] = demand.job.queues;
+  return possibleHolders(cluster, demand).filter((other) => {
+    const { job, asks } = other;
+    if (outranks(job, demand.job) || job.requiredNode) return true;
+    if (cluster.runs(job) && !hasMinimum(job, running)) return true;
+    if (job.queues[0] !== leaf)
+      return (
+        job.queues.includes(guarantor) ||
+        branchOf(job, demand.job).some((queue) => mayCover(queue, asks, running))
+      );
+    const ofOtherLeaves = running.filter((pod) => pod.job.queues[0] !== leaf);
+    const isGuaranteed = job.queues.some((queue) => mayCover(queue, asks, running));
+    return isGuaranteed || mayFit(other, nodes, ofOtherLeaves);
+  });
+}
+
+export const isSurplus = ({ job, group }: Pod, pods: Pod[]) =>
+  countIn(pods, job, group) > job.minimum[group];
+
+export const withoutSurplus = (pods: Pod[]) =>
+  pods.filter((pod, i) => !isSurplus(pod, pods.slice(0, i + 1)));
+
+/** The pods that have to be evicted together with one. */
+export function unitOf(pod: Pod, pods: Pod[]): Pod[] {
+  const isAlone = !pod.job.isIndivisible || isSurplus(pod, pods);
+  return isAlone ? [pod] : pods.filter(({ job }) => job === pod.job);
+}
+
+/**
+ * Evicts units of `candidates` in every order that `isLegal` allows, until the remaining pods
+ * satisfy `isDone`. Returns the victims, or undefined if no order does.
+ */
+export function searchVictims(
+  pods: Pod[],
+  candidates: Pod[],
+  isLegal: (unit: Pod[], left: Pod[]) => boolean,
+  isDone: (left: Pod[]) => boolean,
+): Pod[] | undefined {
+  const seen = new Set<string>();
+  const search = (left: Pod[]) => {
+    const open = candidates.filter((pod) => left.includes(pod));
+    const key = open
+      .map(({ job, group, node }) => job.id + group + node.id)
+      .sort()
+      .join();
+    if (seen.has(key)) return undefined;
+    seen.add(key);
+    if (isDone(left)) return without(pods, left);
+    for (const pod of open) {
+      const unit = unitOf(pod, left);
+      const isAllowed = unit.every((each) => open.includes(each)) && isLegal(unit, left);
+      const found = isAllowed && search(without(left, unit));
+      if (found) return found;
+    }
+    return undefined;
+  };
+  return isDone(without(pods, candidates)) ? search(pods) : undefined;
+}
+
+/** Victims that are legal under any reading of promise 3, and whose eviction starts the demand. */
+export function findReclaim(cluster: Cluster, demand: Demand, guarantor: Queue, at: number) {
+  const { nodes, placed } = cluster;
+  const isBorrowed = (unit: Pod[], type: string, pods: Pod[]) =>
+    sumOf(unit, type) > 0 &&
+    branchOf(unit[0].job, demand.job).every((queue) => {
+      const { guaranteed } = queue;
+      if (!guaranteed) return true;
+      const excess = (each) => usageOf(queue, pods, each) - (guaranteed[each] ?? 0);
+      const keeps = (each) =>
+        each === type || !isExtended(each) || excess(each) >= sumOf(unit, each);
+      return (
+        (isExtended(type) || type in guaranteed) && excess(type) > 0 && typesOf(unit).every(keeps)
+      );
+    });
+  const types = typesOf(demand.asks).filter((type) => type in guarantor.guaranteed);
+  const isLegal = (unit: Pod[], left: Pod[]) => {
+    const isMinimum = unit[0].group && (unit.length > 1 || !isSurplus(unit[0], left));
+    const counted = isMinimum ? withoutSurplus(left) : left;
+    return types.some(
+      (type) => isBorrowed(unit, type, counted) && lacks(demand, type, nodes, left),
+    );
+  };
+  const candidates = placed.filter(
+    (pod) =>
+      !pod.job.queues.includes(guarantor) &&
+      !findProtection(cluster, pod, demand.job, at) &&
+      types.some((type) => isBorrowed(unitOf(pod, placed), type, placed)),
+  );
+  return searchVictims(placed, candidates, isLegal, (left) => fits(demand, nodes, left));
+}

@@ -1,0 +1,113 @@
+// Whether asks fit, by trying every assignment of them to nodes.
+import {
+  type Cluster,
+  type Demand,
+  type Job,
+  type Node,
+  type Pod,
+  sumOf,
+  typesOf,
+} from "./cluster.js";
+
+export const deviceSize = 1000;
+
+export const needsOneRack = ({ gang, filters }: Job) =>
+  gang?.topology?.required || filters.together;
+
+export const selects = ({ filters, requiredNode }: Job, node: Node) =>
+  (filters.rack ?? node.rack) === node.rack && (requiredNode ?? node.id) === node.id;
+
+/** Whether a host port or anti-affinity keeps the pods of two jobs off the same node. */
+export const conflicts = ({ filters: a }: Job, { filters: b }: Job) =>
+  (a.port && b.port) || (a.avoids && a.avoids === b.color) || (b.avoids && b.avoids === a.color);
+
+export const freeOn = (node: Node, pods: Pod[], type: string) =>
+  (node.size[type] ?? 0) - sumOf(pods, type, (pod) => pod.node === node);
+
+/** The quotas and user limits that apply to a job, each with a test for the jobs that it counts. */
+export function scopesOf({ queues, user }: Job) {
+  const scopes = [];
+  for (const queue of queues) {
+    const { path, max, maxApplications: slots, limits = [] } = queue;
+    const has = (job: Job) => job.queues.includes(queue);
+    if (max || slots) scopes.push({ name: path, max, slots, has });
+    for (const limit of limits)
+      scopes.push({
+        name: `${user} in ${path}`,
+        max: limit.maxResources,
+        slots: limit.maxApplications,
+        has: (job: Job) => has(job) && job.user === user,
+      });
+  }
+  return scopes;
+}
+
+export function findFullQuota({ job, asks }: Demand, pods: Pod[], types = typesOf(asks)) {
+  return scopesOf(job).find(({ max, has }) =>
+    types.some((type) => sumOf(asks, type) + sumOf(pods, type, (p) => has(p.job)) > max?.[type]),
+  );
+}
+
+export function findFullSlots(job: Job, occupants: Job[]) {
+  const others = occupants.filter((other) => other !== job);
+  return scopesOf(job).find(({ slots, has }) => slots > 0 && others.filter(has).length >= slots);
+}
+
+/** An application may keep its slot after it has lost all its members. */
+export const hasSlot = ({ jobs }: Cluster, job: Job) =>
+  !findFullSlots(
+    job,
+    [...jobs.values()].filter(({ hasStarted }) => hasStarted),
+  );
+
+function canAssign(asks: Pod[], nodes: Node[], pods: Pod[], accepts): boolean {
+  const [ask, ...rest] = asks;
+  if (ask === undefined) return true;
+  return nodes.some(
+    (node) =>
+      !node.isDraining &&
+      selects(ask.job, node) &&
+      !(
+        needsOneRack(ask.job) && pods.some((p) => p.job === ask.job && p.node.rack !== node.rack)
+      ) &&
+      accepts(ask, node, pods) &&
+      canAssign(rest, nodes, [...pods, { job: ask.job, size: ask.size, node }], accepts),
+  );
+}
+
+function hasCapacity({ size, job }: Pod, node: Node, pods: Pod[]): boolean {
+  for (const type in size) if (freeOn(node, pods, type) < size[type]) return false;
+  return !pods.some((pod) => pod.node === node && conflicts(job, pod.job));
+}
+
+/** Effects do not name devices, so this assumes that each fraction occupies one of its own. */
+function hasDevice({ size }: Pod, node: Node, pods: Pod[]): boolean {
+  if (!size.share) return true;
+  return pods.filter((p) => p.node === node && p.size.share).length < node.size.share / deviceSize;
+}
+
+/** Whether a demand certainly fits the nodes and quotas beside `pods`. */
+export function fits(demand: Demand, nodes: Node[], pods: Pod[]): boolean {
+  const accepts = (ask, node, all) => hasCapacity(ask, node, all) && hasDevice(ask, node, all);
+  const asks = withRest(demand);
+  return !findFullQuota({ ...demand, asks }, pods) && canAssign(asks, nodes, pods, accepts);
+}
+
+/** Whether it fits under the most favourable assignment of devices. */
+export function mayFit(demand: Demand, nodes: Node[], pods: Pod[]): boolean {
+  return !findFullQuota(demand, pods) && canAssign(demand.asks, nodes, pods, hasCapacity);
+}
+
+/** Whether one resource type alone keeps a demand from starting. */
+export function lacks(demand: Demand, type: string, nodes: Node[], pods: Pod[]): boolean {
+  const accepts = ({ size }, node, all) => !size[type] || freeOn(node, all, type) >= size[type];
+  return (
+    Boolean(findFullQuota(demand, pods, [type])) || !canAssign(demand.asks, nodes, pods, accepts)
+  );
+}
+
+/** Adds the members that `minResources` announces. In scenarios they have the leader's size. */
+export function withRest({ job, asks }: Demand): Pod[] {
+  const [type, total] = Object.entries(job.gang?.minResources ?? {})[0] ?? [];
+  return type ? Array(total / asks[0].size[type]).fill(asks[0]) : asks;
+}

@@ -1,0 +1,95 @@
+import type { Check, Checker } from "./checker.js";
+import { type Demand, durationOf, hasMinimum, keysOf, type Pod, second } from "./cluster.js";
+import {
+  branchOf,
+  findReclaim,
+  guarantorsOf,
+  mayCover,
+  outranks,
+  rivalsOf,
+} from "./entitlement.js";
+import { fits, hasSlot, mayFit } from "./fit.js";
+
+/** A failed search for victims is repeated at most every 15 seconds. */
+const retryMs = 16 * second;
+
+/** Promise 6: a job within its guarantee reclaims in time, and no borrower starts in its place. */
+export function guarantees(checker: Checker): Check {
+  const { cluster, held } = checker;
+  const replacing = new Set<string>();
+
+  /** Each waiting demand that may preempt, with each queue whose guarantee covers it. */
+  const owners = () =>
+    cluster
+      .demands()
+      .filter(({ job }) => job.policy.allowPreemptOther && !job.requiredNode)
+      .flatMap((demand) => guarantorsOf(demand, cluster.placed).map((queue) => ({ demand, queue })))
+      .filter(({ demand }) => hasSlot(cluster, demand.job));
+
+  function checkBorrower(pods: Pod[]): void {
+    const [{ job }] = pods;
+    const { nodes, placed, running } = cluster;
+    // The first demand among the starts decides: surplus members may follow a guaranteed minimum.
+    const first = cluster.demandsOf(job).find(({ asks }) => asks.includes(pods[0]))?.asks ?? pods;
+    for (const { demand, queue } of owners()) {
+      if (job.queues.includes(queue) || outranks(job, demand.job)) continue;
+      let before = placed;
+      for (const step of [
+        pods.slice(0, first.length),
+        ...pods.slice(first.length).map((p) => [p]),
+      ]) {
+        const counted = [...running, ...before.slice(placed.length)];
+        const borrows = !branchOf(job, demand.job).some((own) => mayCover(own, step, counted));
+        const couldStart = borrows && fits(demand, nodes, before);
+        before = [...before, ...step];
+        if (!couldStart || rivalsOf(cluster, demand, queue).some((r) => r.job !== job)) continue;
+        checker.verify(
+          "6-borrower",
+          !mayFit(demand, nodes, before) &&
+            `${keysOf(step)} borrows what ${demand.job.id} could start on`,
+        );
+      }
+    }
+  }
+
+  return {
+    request({ terminationType, applicationID }) {
+      if (terminationType === "PLACEHOLDER_REPLACED") replacing.add(applicationID);
+    },
+    start(pods) {
+      const [{ job }] = pods;
+      const isRepair = cluster.runs(job) && !hasMinimum(job, cluster.running);
+      if (isRepair || job.requiredNode || replacing.size > 0 || cluster.hasReleases) return;
+      if (held.pods().length === 0) checkBorrower(pods);
+    },
+    rest(until) {
+      replacing.clear();
+      const at = until - retryMs;
+      if (at < cluster.now || cluster.hasReleases || held.pods(at).length > 0) return;
+      if (cluster.evictionLimits.perQueueAndMinute) return;
+      const isDue = ({ job }: Demand) =>
+        job.changedAt + durationOf(job, "preemption.delay", 30 * second) <= at;
+      let entitled = owners()
+        .filter(({ demand }) => isDue(demand))
+        .flatMap(({ demand, queue }) => {
+          checker.count("checked 6-reclaim");
+          const victims = findReclaim(cluster, demand, queue, at);
+          return victims
+            ? [{ demand, queue, victims, rivals: rivalsOf(cluster, demand, queue) }]
+            : [];
+        });
+      // A rival's reservation is no excuse if that rival should itself have started.
+      const isEntitled = ({ asks }: Demand) =>
+        entitled.some(({ demand }) => demand.asks[0] === asks[0]);
+      for (let rounds = entitled.length; rounds > 0; rounds--)
+        entitled = entitled.filter(
+          ({ rivals, victims }) => victims.length > 0 || rivals.every(isEntitled),
+        );
+      for (const { demand, queue, victims } of entitled) {
+        const waits = `${keysOf(demand.asks)} waits within the guarantee of ${queue.path}`;
+        if (victims.length === 0) checker.fail("6-reserved", `${waits}, and fits`, at);
+        else checker.fail("6-reclaim", `${waits}, and could evict ${keysOf(victims)}`, at);
+      }
+    },
+  };
+}

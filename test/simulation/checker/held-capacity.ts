@@ -1,0 +1,132 @@
+import type { Check, Checker, Eviction } from "./checker.js";
+import {
+  type Cluster,
+  gracePeriodMs,
+  hasMinimum,
+  type Job,
+  minute,
+  type Pod,
+  sumOf,
+  typesOf,
+} from "./cluster.js";
+import { mayPreempt } from "./entitlement.js";
+import { freeOn, withRest } from "./fit.js";
+
+/** Capacity for a member that has no ask yet. */
+interface Hold {
+  kind: "replacement" | "moved" | "workers";
+  pod: Pod;
+  /** It may be held until then. */
+  until: number;
+  /** It must be held until then; 0 once anything has happened that could have ended it. */
+  firmUntil: number;
+}
+
+/** The longest time for which capacity may be held for a moved job or a leader's workers. */
+const longestHoldMs = 30 * minute;
+/** After so many failures of one job, idle capacity counts as held indefinitely. */
+const maxFailures = 25;
+
+export function isFreeInSum({ nodes, placed }: Cluster, pods: Pod[]): boolean {
+  const free = (type) => nodes.reduce((n, node) => n + Math.max(0, freeOn(node, placed, type)), 0);
+  return typesOf(pods).every((type) => free(type) >= sumOf(pods, type));
+}
+
+/**
+ * Promise 7: an expected member does not lose its capacity to waiting work. Holding capacity emits
+ * no effect, so this also tells the other checks what may be held or nominated.
+ */
+export class HeldCapacity implements Check {
+  private holds: Hold[] = [];
+  private nominated: Pod[] = [];
+  private readonly failures = new Map<Job, number>();
+  private readonly cluster: Cluster;
+
+  constructor(private readonly checker: Checker) {
+    this.cluster = checker.cluster;
+  }
+
+  /** The asks and expected members for which capacity may be set aside. */
+  pods(at = this.cluster.now): Pod[] {
+    const expected = this.holds.filter(({ until }) => until >= at).map(({ pod }) => pod);
+    return [...expected, ...this.nominated.filter((ask) => this.cluster.pending.includes(ask))];
+  }
+
+  expects(job: Job): boolean {
+    return this.holds.some(({ pod }) => pod.job === job);
+  }
+
+  request({ kind, applicationID, allocationKey, terminationType, replacementExpected }): void {
+    const { cluster } = this;
+    if (kind === "node" || kind === "configure") this.loosen(() => true);
+    if (kind === "removeApplication")
+      this.holds = this.holds.filter(({ pod }) => pod.job.id !== applicationID);
+    if (terminationType === "STOPPED_BY_RM") this.loosen(({ id }) => id === applicationID);
+    const pod = replacementExpected && cluster.find(allocationKey);
+    if (!pod) return;
+    const count = (this.failures.get(pod.job) ?? 0) + 1;
+    this.failures.set(pod.job, count);
+    const isFirm =
+      count === 1 && cluster.changedAt <= pod.startedAt && hasMinimum(pod.job, cluster.running);
+    if (count <= maxFailures) this.add("replacement", pod, gracePeriodMs, isFirm);
+  }
+
+  start(pods: Pod[]): void {
+    const [{ job }] = pods;
+    this.loosen((holder) => holder !== job && mayPreempt(job, holder));
+    for (const { group } of pods) {
+      const taken = this.holds.find(({ pod }) => pod.job === job && pod.group === group);
+      if (taken) this.checker.count(`checked 7-${taken.kind}`);
+      this.holds = this.holds.filter((hold) => hold !== taken);
+    }
+    if (!job.gang?.minResources || this.cluster.runs(job)) return;
+    for (const pod of withRest({ job, asks: pods }).slice(pods.length))
+      this.add("workers", pod, longestHoldMs, !job.hasStarted);
+  }
+
+  evict({ preemptor, victims, rules }: Eviction): void {
+    this.loosen(
+      (holder) =>
+        !preemptor ||
+        mayPreempt(preemptor.job, holder) ||
+        victims.some(({ job }) => job === holder),
+    );
+    if (preemptor) this.nominated.push(...withRest(preemptor));
+    for (const [pod, rule] of rules)
+      if (rule === "consolidation") this.add("moved", pod, longestHoldMs, true);
+  }
+
+  rest(until: number): void {
+    const { cluster } = this;
+    if (cluster.hasReleases) {
+      // A preemptor needs no victims of its own to be nominated for capacity that is being freed.
+      this.nominated = cluster.pending
+        .filter(({ job }) => job.policy.allowPreemptOther || job.requiredNode)
+        .flatMap((ask) => withRest({ job: ask.job, asks: [ask] }));
+    } else {
+      this.nominated = [];
+      for (const { kind, pod, firmUntil } of this.holds) {
+        if (cluster.now >= firmUntil) continue;
+        const waits = cluster.demandsOf(pod.job).some(({ asks }) => asks[0].group === pod.group);
+        const isLost = !isFreeInSum(cluster, [pod]);
+        if (waits || isLost)
+          this.checker.fail(`7-${kind}`, `no capacity is held for ${pod.job.id}`);
+      }
+    }
+    this.holds = this.holds.filter((hold) => hold.until >= until);
+  }
+
+  private add(kind: Hold["kind"], pod: Pod, durationMs: number, isFirm: boolean): void {
+    const { now } = this.cluster;
+    this.holds.push({
+      kind,
+      pod,
+      until: now + durationMs,
+      firmUntil: isFirm ? now + gracePeriodMs : 0,
+    });
+  }
+
+  private loosen(isAffected: (holder: Job) => boolean): void {
+    for (const hold of this.holds) if (isAffected(hold.pod.job)) hold.firmUntil = 0;
+  }
+}

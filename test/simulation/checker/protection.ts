@@ -1,0 +1,109 @@
+import type { Check, Checker, Eviction } from "./checker.js";
+import {
+  type Demand,
+  keysOf,
+  minute,
+  type Pod,
+  sumOf,
+  typesOf,
+  usageOf,
+  without,
+} from "./cluster.js";
+import {
+  branchOf,
+  findProtection,
+  isExtended,
+  mayCover,
+  searchVictims,
+  sharesFairly,
+  withoutSurplus,
+} from "./entitlement.js";
+import { conflicts, findFullQuota, freeOn, lacks, withRest } from "./fit.js";
+
+/** Promise 3: a queue loses work to another only while it borrows what the preemptor lacks. */
+export function protection(checker: Checker): Check {
+  const { cluster, held } = checker;
+
+  /** Whether the configuration enables the rule that an eviction names. */
+  function isEnabled({ preemptor, victims, rules }: Eviction, pod: Pod): boolean {
+    const { job, asks } = preemptor;
+    const { properties } = pod.job.queues[0];
+    const left = without(cluster.running, victims);
+    const isCoveredBy = (queues) => queues.some((queue) => mayCover(queue, asks, left));
+    const waitedMs = cluster.now - job.submittedAt;
+    if (rules.get(pod) === "consolidation") {
+      const mode = properties["preemption.consolidation"];
+      const isEntitled = isCoveredBy(job.queues) || (mode === "always" && waitedMs >= 10 * minute);
+      return mode && isEntitled && pod.job.policy.movable !== false;
+    }
+    if (pod.job.queues[0] === job.queues[0]) {
+      const mode = properties["preemption.withinqueue"];
+      if (pod.job.priority < job.priority) return mode !== undefined;
+      return mode === "newer" && waitedMs >= 60 * minute && pod.job.submittedAt >= job.submittedAt;
+    }
+    return rules.get(pod) === "fair-share"
+      ? sharesFairly(job)
+      : isCoveredBy(branchOf(job, pod.job));
+  }
+
+  /** The requested types that are not plentiful. All count if a filter is the obstacle. */
+  function possiblyLacking(preemptor: Demand, victims: Pod[]): string[] {
+    const { job } = preemptor;
+    const { placed, nodes } = cluster;
+    if (victims.some((pod) => conflicts(job, pod.job)))
+      return typesOf([...preemptor.asks, ...victims]);
+    const asks = [...withRest(preemptor), ...held.pods()];
+    return typesOf(preemptor.asks).filter(
+      (type) =>
+        type === "share" ||
+        findFullQuota({ job, asks }, placed, [type]) ||
+        nodes.some((node) => freeOn(node, placed, type) < sumOf(asks, type)),
+    );
+  }
+
+  function checkBorrowing(preemptor: Demand, victims: Pod[]): void {
+    const { running, nodes } = cluster;
+    const types = possiblyLacking(preemptor, victims);
+    const borrows = (queue, pods, type) =>
+      usageOf(queue, [...pods, ...held.pods()], type) > (queue.guaranteed?.[type] ?? 0);
+    const isLegal = (unit: Pod[], left: Pod[]) => {
+      const counted = [...without(left, unit), ...withoutSurplus(unit)];
+      return branchOf(unit[0].job, preemptor.job).every(
+        (queue) => !queue.guaranteed || types.some((type) => borrows(queue, counted, type)),
+      );
+    };
+    const areGone = (left: Pod[]) => victims.every((pod) => !left.includes(pod));
+    checker.verify(
+      "3-borrowing",
+      !searchVictims(running, victims, isLegal, areGone) &&
+        `${keysOf(victims)} cannot all be evicted while their queues borrow ${types}`,
+    );
+    for (const type of types.filter((t) => isExtended(t) && lacks(preemptor, t, nodes, running))) {
+      const owner = victims
+        .flatMap(({ job, size }) => (size[type] ? branchOf(job, preemptor.job) : []))
+        .find((queue) => !borrows(queue, running, type));
+      checker.verify("3-scarce", owner && `${owner.path} loses ${type} within its guarantee`);
+    }
+  }
+
+  return {
+    evict(eviction) {
+      const { preemptor, victims, rules } = eviction;
+      for (const [{ job, key }, rule] of rules)
+        if (job.policy.neverPreempt && rule !== "degraded-gang")
+          checker.fail("3-protected", `${key} is protected by neverPreempt`);
+      if (!preemptor || preemptor.job.requiredNode) return;
+      const { job } = preemptor;
+      for (const pod of victims) {
+        const reason = findProtection(cluster, pod, job);
+        checker.verify("3-protected", reason && `${pod.key} is protected by ${reason}`);
+        const isAllowed = job.policy.allowPreemptOther && isEnabled(eviction, pod);
+        checker.verify("3-rule", !isAllowed && `no rule lets ${job.id} evict ${pod.key}`);
+      }
+      const reclaimed = victims.filter(
+        (pod) => rules.get(pod) !== "consolidation" && pod.job.queues[0] !== job.queues[0],
+      );
+      if (reclaimed.length > 0) checkBorrowing(preemptor, reclaimed);
+    },
+  };
+}

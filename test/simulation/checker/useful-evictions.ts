@@ -1,0 +1,112 @@
+import type { Check, Checker, Eviction } from "./checker.js";
+import { hasMinimum, keysOf, minute, type Pod, usageOf, without } from "./cluster.js";
+import { branchOf, findProtection, isSurplus, outranks, searchVictims } from "./entitlement.js";
+import { fits } from "./fit.js";
+
+/** After this time a release is overdue, and the preemptor may give up its nominated nodes. */
+const overdueAfterMs = 12 * minute;
+
+/** Promise 5: the preemptor starts, every victim is needed, and none has only just started. */
+export function usefulEvictions(checker: Checker): Check {
+  const { cluster, held } = checker;
+  let open: (Eviction & { at: number })[] = [];
+
+  /** Some victims of one job that could have kept running. */
+  function findSpared({ preemptor, victims }: Eviction, candidates: Pod[]): Pod[] | undefined {
+    const left = without(cluster.placed, victims);
+    const running = without(cluster.running, victims);
+    return [...new Set(candidates.map(({ job }) => job))]
+      .flatMap((job) => subsetsOf(candidates.filter((pod) => pod.job === job)).slice(1))
+      .filter(
+        (kept) => !kept[0].job.isIndivisible || hasMinimum(kept[0].job, [...running, ...kept]),
+      )
+      .find((kept) => fits(preemptor, cluster.nodes, [...left, ...kept]));
+  }
+
+  /** Surplus members of the same leaf and priority that would have saved a whole gang. */
+  function findSurplus({ preemptor, victims }: Eviction): Pod[] | undefined {
+    const { placed, nodes } = cluster;
+    const [{ job }] = victims;
+    const isWholeGang = hasMinimum(job, victims) && victims.every((pod) => pod.job === job);
+    if (!job.isIndivisible || !isWholeGang || hasMinimum(job, without(placed, victims)))
+      return undefined;
+    const candidates = placed.filter(
+      (pod) =>
+        pod.job.queues[0] === job.queues[0] &&
+        pod.job.priority === job.priority &&
+        isSurplus(pod, placed) &&
+        !findProtection(cluster, pod, preemptor.job),
+    );
+    // If the queue would lose more, its guarantee or fair share could justify the choice.
+    const losesLess = (left: Pod[]) =>
+      candidates
+        .flatMap(({ size }) => Object.keys(size))
+        .every(
+          (type) =>
+            usageOf(job.queues[0], left, type) >=
+            usageOf(job.queues[0], without(placed, victims), type),
+        );
+    const keepsGuarantees = (left: Pod[]) =>
+      branchOf(job, preemptor.job).every((queue) =>
+        Object.entries(queue.guaranteed ?? {}).every(
+          ([type, n]) => usageOf(queue, left, type) >= n,
+        ),
+      );
+    const isLegal = (unit: Pod[], left: Pod[]) =>
+      unit.every((pod) => isSurplus(pod, left)) &&
+      [losesLess, keepsGuarantees].every((holds) => holds(without(left, unit)));
+    return searchVictims(placed, candidates, isLegal, (left) => fits(preemptor, nodes, left));
+  }
+
+  function checkNeed(eviction: Eviction): void {
+    const { preemptor, victims, rules } = eviction;
+    const { job } = preemptor;
+    const isMoving = [...rules.values()].includes("consolidation");
+    if (held.pods().length > 0 || isMoving || job.gang?.topology?.preferred) return;
+    // Victims in its own leaf may serve to bring the preemptor within its guarantee.
+    const isOwn = (pod: Pod) => pod.job.queues[0] === job.queues[0];
+    const isByPriority = victims.every((pod) => isOwn(pod) && outranks(job, pod.job));
+    const candidates = victims.filter((pod) => isByPriority || !isOwn(pod));
+    const spared = findSpared(eviction, candidates);
+    checker.verify("5-spared", spared && `${job.id} would fit beside ${keysOf(spared)}`);
+    if (spared || candidates.length === 0 || cluster.hasReleases) return;
+    if (cluster.evictionLimits.perQueueAndMinute) return;
+    const surplus = findSurplus(eviction);
+    checker.verify("5-surplus", surplus && `the surplus members ${keysOf(surplus)} would suffice`);
+  }
+
+  return {
+    evict(eviction) {
+      const fresh = eviction.victims.find(({ startedAt }) => startedAt === cluster.now);
+      checker.verify("5-instant", fresh && `${fresh.key} is started and evicted at once`);
+      if (!eviction.preemptor) return;
+      checkNeed(eviction);
+      open.push({ ...eviction, at: cluster.now });
+    },
+    start(pods) {
+      const [{ job }] = pods;
+      for (const _ of pods) {
+        const served = open.find(({ preemptor }) => preemptor.job === job);
+        if (served) checker.count("checked 5-starts");
+        open = open.filter((each) => each !== served);
+      }
+    },
+    rest() {
+      // A preemptor may also count on releases that were requested for other reasons.
+      if (cluster.hasReleases) return;
+      for (const { preemptor, victims, at } of open.splice(0)) {
+        const { job, asks } = preemptor;
+        const isOutranked = [...cluster.jobs.values()].some(
+          (other) => other.submittedAt > at && (other.requiredNode || outranks(other, job)),
+        );
+        const hasChanged = cluster.changedAt > at || job.changedAt > at || isOutranked;
+        if (hasChanged || cluster.now >= at + overdueAfterMs) continue;
+        const waits = asks.some((ask) => cluster.pending.includes(ask));
+        checker.verify("5-starts", waits && `${job.id} evicted ${keysOf(victims)} and still waits`);
+      }
+    },
+  };
+}
+
+const subsetsOf = ([first, ...rest]: Pod[]): Pod[][] =>
+  first ? subsetsOf(rest).flatMap((set) => [set, [first, ...set]]) : [[]];

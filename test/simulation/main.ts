@@ -1,0 +1,100 @@
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { featureOdds, generate } from "./generate.js";
+import type { Scenario } from "./scenario.js";
+import { shrink } from "./shrink.js";
+import { simulate } from "./simulate.js";
+import { renderTimeline } from "./timeline.js";
+
+/** The command line; run.mjs describes it. */
+interface Options {
+  seed?: string;
+  seeds: string;
+  case?: string;
+  save?: string;
+  examples?: string;
+  shrink: boolean;
+  only?: string[];
+  with?: string[];
+  without?: string[];
+}
+
+/** Returns the exit code: 1 for a broken promise, 2 for a wrong argument. */
+export function main(options: Options): number {
+  const features = Object.keys(featureOdds);
+  const unknown = [options.with, options.without].flat().find((f) => f && !features.includes(f));
+  if (unknown) return refuse(`Unknown feature "${unknown}". There are: ${features.join(", ")}`);
+  if (options.case)
+    return runOne(JSON.parse(readFileSync(options.case, "utf8")), { ...options, shrink: false });
+  const match = options.seed ? /^((\d+))$/.exec(options.seed) : /^(\d+)-(\d+)$/.exec(options.seeds);
+  const [first, last] = [Number(match?.[1]), Number(match?.[2])];
+  if (!(first <= last)) return refuse("--seed takes a number, and --seeds a range such as 1-500");
+  if (!options.seed) return runMany(first, last, options);
+  return runOne(generate(first, options.with, options.without).scenario, options);
+}
+
+function refuse(message: string): number {
+  console.error(message);
+  return 2;
+}
+
+function run(scenario: Scenario, only?: string[]) {
+  const outcome = simulate(scenario);
+  const isWanted = ({ check }) => only?.some((name) => `${check}-`.startsWith(`${name}-`)) ?? true;
+  return { ...outcome, violations: outcome.violations.filter(isWanted) };
+}
+
+function runOne(original: Scenario, options: Options): number {
+  const checks = run(original, options.only).violations.map(({ check }) => check);
+  const first = checks.slice(0, 1);
+  const fails = (scenario: Scenario) => run(scenario, first).violations.length > 0;
+  const scenario = checks.length > 0 && options.shrink ? shrink(original, fails) : original;
+  const { calls, violations } = run(scenario, first);
+  console.log(renderTimeline(scenario, calls, violations[0]));
+  if (checks.length !== 1) console.log(`Failed checks: ${checks.join(", ") || "none"}`);
+  if (options.save) writeFileSync(options.save, `${JSON.stringify(scenario)}\n`);
+  return Math.min(checks.length, 1);
+}
+
+function printExample(seed: number, check: string, options: Options): void {
+  if (options.save) mkdirSync(options.save, { recursive: true });
+  const save = options.save && `${options.save}/${check}-${seed}.json`;
+  console.log(`\nseed ${seed}`);
+  runOne(generate(seed, options.with, options.without).scenario, {
+    ...options,
+    only: [check],
+    save,
+  });
+}
+
+function runMany(first: number, last: number, options: Options): number {
+  const totals = new Map(Object.keys(featureOdds).map((name) => [`features ${name}`, 0]));
+  const add = (name: string, count: number) => totals.set(name, (totals.get(name) ?? 0) + count);
+  const failures: Record<string, number[]> = {};
+  const startUsage = process.cpuUsage();
+  for (let seed = first; seed <= last; seed++) {
+    const { features, scenario } = generate(seed, options.with, options.without);
+    const { violations, counters, calls } = run(scenario, options.only);
+    for (const name of features) add(`features ${name}`, 1);
+    for (const name in counters) add(name, counters[name]);
+    add("events call", calls.length);
+    for (const { check } of violations) failures[check] = [...(failures[check] ?? []), seed];
+  }
+  const { compare } = new Intl.Collator("en", { numeric: true });
+  for (const title of ["features", "events", "evictions", "checked"]) {
+    const names = [...totals.keys()].filter((name) => name.startsWith(title)).sort(compare);
+    console.log(
+      `${title}:${names.map((name) => `${name.slice(title.length)} ${totals.get(name)}`)}\n`,
+    );
+  }
+  for (const check of Object.keys(failures).sort(compare)) {
+    const seeds = failures[check];
+    console.log(`FAILS ${check} in ${seeds.length} seeds: ${seeds.slice(0, 10).join(" ")}`);
+    for (const seed of seeds.slice(0, Number(options.examples ?? 0)))
+      printExample(seed, check, options);
+  }
+  const [count, failed] = [last - first + 1, new Set(Object.values(failures).flat()).size];
+  const { user, system } = process.cpuUsage(startUsage);
+  const cost = ((user + system) / 1000 / count).toFixed(1);
+  console.log(`${count - failed} of ${count} seeds pass, at ${cost} ms of CPU time each`);
+  return Math.min(failed, 1);
+}

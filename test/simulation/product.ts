@@ -1,0 +1,17 @@
+// All that the simulation uses of ganger. With `--build`, these imports go to another checkout.
+export { constraintsHost, joinHosts, podTags, sharedDevices } from "../../src/constraints/index.js";
+export { Scheduler } from "../../src/host/index.js";
+export {
+  advance,
+  checkInvariants,
+  createState,
+  entitlement,
+  estimateStart,
+  explain,
+  obstacles,
+  outstanding,
+  whatIf,
+} from "../../src/index.js";
+export { restore, snapshot } from "../../src/protocol/index.js";
+export { MemoryStore } from "../../src/testing/index.js";
+export { applyRemedy } from "../support/apply-remedy.js";

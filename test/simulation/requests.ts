@@ -1,0 +1,104 @@
+// Translates the parts of a scenario into the scheduler's options and requests.
+import { constraintsHost, joinHosts, podTags, sharedDevices } from "./product.js";
+import type { JobSpec, NodeSpec, QueueSpec, Scenario, Size } from "./scenario.js";
+
+export function startOptions({ queues, modern, evictions }: Scenario) {
+  return {
+    config: configOf(queues),
+    ...(modern ? { profile: "modern", choices: { startGate: "fit" } } : { profile: "batch" }),
+    ...(evictions && { evictions }),
+  };
+}
+
+export const hasDevices = ({ jobs }: Scenario) =>
+  jobs.some(({ groups }) => groups.some(({ size }) => size.share));
+
+export function createHost(scenario: Scenario) {
+  if (hasDevices(scenario)) return joinHosts(constraintsHost(), sharedDevices("share"));
+  return scenario.jobs.some(({ filters }) => isSet(filters)) ? constraintsHost() : {};
+}
+
+const isSet = (record = {}) => Object.keys(record).length > 0;
+
+export function configOf(queues: QueueSpec[]) {
+  const convert = ({ path, userMax, userApplications, guaranteed, ...rest }: QueueSpec) => {
+    const { properties = {} } = rest;
+    const children = queues.filter((each) => each.path.match(/^(.*)\./)?.[1] === path);
+    const limit = { maxResources: userMax ?? null, maxApplications: userApplications ?? 0 };
+    return {
+      ...rest,
+      name: path.split(".").at(-1),
+      submitAcl: "*",
+      applicationSortPolicy: properties["application.sort.policy"] ?? "fifo",
+      priorityPolicy: properties["priority.policy"] ?? "default",
+      priorityOffset: Number(properties["priority.offset"] ?? 0),
+      ...(isSet(guaranteed) && { guaranteed }),
+      ...((userMax || userApplications) && {
+        limits: [{ description: "", users: ["*"], groups: [], ...limit }],
+      }),
+      ...(children.length > 0 && { queues: children.map(convert) }),
+    };
+  };
+  const preemption = { enabled: true, quotaEnabled: true };
+  return { partitions: [{ name: "default", preemption, root: convert(queues[0]) }] };
+}
+
+export function addNode({ id, size, rack }: NodeSpec) {
+  const attributes = { rack };
+  return { kind: "node", action: "CREATE", nodeID: id, schedulableResource: size, attributes };
+}
+
+export function addApplication({ id, queue, user = "ada", limit, gang, groups }: JobSpec) {
+  const { placeholdersFor, workersAfter, surplus = 0, ...spec } = gang ?? {};
+  const total: Size = {};
+  for (const { count, size } of groups)
+    for (const type in size)
+      total[type] = (total[type] ?? 0) + size[type] * (count + (workersAfter ? surplus : 0));
+  const taskGroups = groups.map(({ count }, i) => ({ name: `g${i}`, minMember: count }));
+  const isDeclared = gang && (!placeholdersFor || isSet(spec));
+  return {
+    kind: "addApplication",
+    applicationID: id,
+    queueName: queue,
+    ugi: { user },
+    ...(limit && { runTimeLimitMs: limit * 1000 }),
+    ...(placeholdersFor && { placeholderAsk: total, gangSchedulingStyle: "Hard" }),
+    ...(isDeclared && {
+      gang: { taskGroups, ...spec, ...(workersAfter && { minResources: total }) },
+    }),
+  };
+}
+
+export function askFor(job: JobSpec, allocationKey: string, group: number, placeholder: boolean) {
+  return {
+    kind: "ask",
+    applicationID: job.id,
+    allocationKey,
+    resourceAsk: job.groups[group].size,
+    priority: job.priority ?? 0,
+    preemptionPolicy: { allowPreemptSelf: true, allowPreemptOther: true, ...job.policy },
+    ...(job.gang && { taskGroupName: `g${group}`, placeholder }),
+    tags: {
+      ...(isSet(job.filters) && filterTags(job)),
+      ...(job.requiredNode && { "yunikorn.apache.org/requiredNode": job.requiredNode }),
+    },
+  };
+}
+
+function filterTags({ id, filters }: JobSpec) {
+  const { rack, color, avoids, port, together } = filters;
+  const rule = (topologyKey, matchLabels) => ({
+    requiredDuringSchedulingIgnoredDuringExecution: [
+      { topologyKey, labelSelector: { matchLabels } },
+    ],
+  });
+  const affinity = {
+    podAffinity: together && rule("rack", { job: id }),
+    podAntiAffinity: avoids && rule("kubernetes.io/hostname", { color: avoids }),
+  };
+  return podTags({
+    labels: { job: together && id, color },
+    hostPorts: port && [{ hostPort: port }],
+    constraints: { nodeSelector: rack && { rack }, affinity },
+  });
+}

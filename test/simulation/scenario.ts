@@ -1,0 +1,84 @@
+/** Amounts by resource type. `share` comes in devices of 1000 units. */
+export type Size = Record<string, number>;
+
+/** One run of the simulation, as plain data that can be shrunk and saved. Times are in seconds. */
+export interface Scenario {
+  nodes: NodeSpec[];
+  /** Parents precede their children. */
+  queues: QueueSpec[];
+  jobs: JobSpec[];
+  events: ClusterEvent[];
+  /** Each repeats the run in a way that must change no decision. */
+  replays: Replay[];
+  /** Uses the profile `modern` with the start gate `fit`, which keeps only some promises. */
+  modern?: boolean;
+  evictions?: { perQueueAndMinute?: number; minimumRunMs?: number };
+}
+
+export interface NodeSpec {
+  id: string;
+  size: Size;
+  rack: string;
+}
+
+export interface QueueSpec {
+  path: string;
+  guaranteed?: Size;
+  max?: Size;
+  maxApplications?: number;
+  userMax?: Size;
+  userApplications?: number;
+  properties?: Record<string, string>;
+}
+
+export interface JobSpec {
+  id: string;
+  at: number;
+  queue: string;
+  groups: { count: number; size: Size }[];
+  /** Absent: independent tasks. */
+  gang?: {
+    /** Members of the last group above its minimum. */
+    surplus?: number;
+    disruption?: "member";
+    topology?: { required?: string; preferred?: string };
+    /** Starts with placeholders, and replaces them after this time. */
+    placeholdersFor?: number;
+    /** Declares its surplus as `minResources`, and asks for it this long after its start. */
+    workersAfter?: number;
+  };
+  /** Absent: a service, which runs until the calm phase is over. */
+  runs?: number;
+  limit?: number;
+  /** How long an evicted member takes to stop. Default: 5. */
+  stopsAfter?: number;
+  /** Submits a copy at this interval while other jobs have yet to end. */
+  every?: number;
+  user?: string;
+  priority?: number;
+  policy?: { allowPreemptOther?: false; neverPreempt?: true; movable?: false };
+  requiredNode?: string;
+  filters?: { rack?: string; color?: string; avoids?: string; port?: number; together?: boolean };
+}
+
+export type ClusterEvent = { at: number } & (
+  | { kind: "lose" | "drain"; node: string; backAfter?: number }
+  | { kind: "resize"; node: string; size: Size }
+  | { kind: "reload"; queue?: QueueSpec }
+  /** With `replacedAfter` the release announces a replacement, which fails `again` more times. */
+  | { kind: "fail"; job: string; replacedAfter?: number; again?: number }
+);
+
+export interface Replay {
+  kind: "queries" | "restores" | "recovery" | "recordedRecovery" | "maxSteps";
+  /** The number of calls between two disturbances, or the value of `maxSteps`. */
+  every: number;
+}
+
+export const [minute, hour] = [60, 3600];
+
+/** Submissions and failures end in the first hours. The cluster is then left alone until this. */
+export const calmUntil = 20 * hour;
+/** By then the jobs of the first phase have ended, and a stream of small jobs may begin. */
+export const streamAt = 48 * hour;
+export const endAt = 120 * hour;

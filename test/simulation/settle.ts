@@ -1,0 +1,14 @@
+import { advance } from "./product.js";
+
+/** Calls `advance` until `more` is false. */
+export function settle(start, { at, requests }, host, maxSteps = 1000) {
+  const effects = [];
+  let result = advance(start, { requests, maxSteps }, at, host);
+  for (let round = 0; round < 1000; round++) {
+    const { state, response } = result;
+    effects.push(...response.effects);
+    if (!response.more) return { state, effects, wakeAt: response.wakeAt ?? Infinity };
+    result = advance(state, { maxSteps }, at, host);
+  }
+  throw new Error("`more` stays true");
+}

@@ -1,0 +1,194 @@
+import type { Effect, Release, Request } from "../../src/index.js";
+import { addApplication, addNode, askFor, configOf } from "./requests.js";
+import { type ClusterEvent, calmUntil, type JobSpec, minute, type Scenario } from "./scenario.js";
+
+interface Member {
+  key: string;
+  group: number;
+  isPlaceholder: boolean;
+  phase: "pending" | "running" | "stopping";
+}
+
+interface Job {
+  spec: JobSpec;
+  members: Map<string, Member>;
+  askCount: number;
+  /** Placeholder gangs and leaders ask for their remaining members only after their start. */
+  hasAskedAll: boolean;
+  /** Identifies the current run. A job that loses all its members starts from the beginning. */
+  run?: object;
+}
+
+const maxStreamLength = 40;
+
+/** Plays the users, controllers and nodes of a scenario. Every lost member is asked for again. */
+export class Shim {
+  private nowMs = 0;
+  private readonly agenda: { atMs: number; act: () => Request[] }[] = [];
+  private readonly jobs = new Map<string, Job>();
+  private readonly lostNodes = new Set<string>();
+  private queues: Scenario["queues"];
+
+  constructor(private readonly scenario: Scenario) {
+    this.queues = scenario.queues;
+    this.after(0, () => scenario.nodes.map(addNode));
+    for (const job of scenario.jobs)
+      this.after(job.at, () => (job.every ? this.stream(job, 0) : this.submit(job)));
+    for (const event of scenario.events) this.after(event.at, () => this.play(event));
+  }
+
+  get nextAtMs(): number {
+    return this.agenda[0]?.atMs ?? Infinity;
+  }
+
+  /** All requests of one instant. */
+  takeRequests(nowMs: number): Request[] {
+    this.nowMs = nowMs;
+    const requests = [];
+    while (this.nextAtMs <= nowMs) requests.push(...this.agenda.shift().act());
+    return requests;
+  }
+
+  receive(effect: Effect): void {
+    const job = this.jobs.get(effect.applicationID);
+    if (effect.kind === "newAllocation" && job) this.started(job, effect.allocationKey);
+    if (effect.kind === "releasedAllocations") for (const one of effect.releases) this.stop(one);
+    // A placeholder gang above its queue's quota is rejected, and one that times out fails.
+    if (effect.kind === "rejectedApplication") this.jobs.delete(effect.applicationID);
+    if (job && ["Failing", "Completed"].includes(effect.state))
+      this.later(job, 1, () => this.end(job));
+  }
+
+  private after(seconds: number, act: () => Request[]): void {
+    const atMs = this.nowMs + Math.round(seconds * 1000);
+    this.agenda.splice(this.agenda.findLastIndex((each) => each.atMs <= atMs) + 1, 0, {
+      atMs,
+      act,
+    });
+  }
+
+  private later(job: Job, seconds: number, act: () => Request[]): void {
+    this.after(seconds, () => (this.jobs.has(job.spec.id) ? act() : []));
+  }
+
+  private stream(spec: JobSpec, index: number): Request[] {
+    const isNeeded = this.scenario.jobs.some(
+      ({ id, at }) => at > spec.at && (at * 1000 >= this.nowMs || this.jobs.has(id)),
+    );
+    if (!isNeeded || index === maxStreamLength) return [];
+    this.after(spec.every, () => this.stream(spec, index + 1));
+    const backlog = [...this.jobs.values()].filter((job) => job.spec.every && !job.run);
+    return backlog.length > 2 ? [] : this.submit({ ...spec, id: `${spec.id}${index}` });
+  }
+
+  private submit(spec: JobSpec): Request[] {
+    const { placeholdersFor, workersAfter } = spec.gang ?? {};
+    const hasAskedAll = !placeholdersFor && !workersAfter;
+    const job = { spec, members: new Map(), askCount: 0, hasAskedAll };
+    this.jobs.set(spec.id, job);
+    const minimum = this.askMinimum(job, Boolean(placeholdersFor));
+    return [addApplication(spec), ...minimum, ...(hasAskedAll ? this.askSurplus(job) : [])];
+  }
+
+  private askMinimum(job: Job, isPlaceholder: boolean): Request[] {
+    return job.spec.groups.flatMap(({ count }, group) =>
+      Array.from({ length: count }, () => this.ask(job, group, isPlaceholder)),
+    );
+  }
+
+  private askSurplus(job: Job): Request[] {
+    const { gang, groups } = job.spec;
+    return Array.from({ length: gang?.surplus ?? 0 }, () => this.ask(job, groups.length - 1));
+  }
+
+  private ask(job: Job, group: number, isPlaceholder = false): Request {
+    const key = `${job.spec.id}-${isPlaceholder ? "ph" : ""}${job.askCount++}`;
+    job.members.set(key, { key, group, isPlaceholder, phase: "pending" });
+    return askFor(job.spec, key, group, isPlaceholder);
+  }
+
+  private started(job: Job, key: string): void {
+    const { gang, runs } = job.spec;
+    const member = job.members.get(key);
+    member.phase = "running";
+    if (!job.hasAskedAll)
+      this.later(job, gang.placeholdersFor ?? gang.workersAfter, () => this.askRest(job));
+    if (member.isPlaceholder || job.run) return;
+    const run = {};
+    job.run = run;
+    const duration = runs ?? Math.max(calmUntil - this.nowMs / 1000, 10 * minute);
+    this.later(job, duration, () => (job.run === run ? this.end(job) : []));
+  }
+
+  private askRest(job: Job): Request[] {
+    if (job.hasAskedAll || runningIn(job).length < job.members.size) return [];
+    job.hasAskedAll = true;
+    const minimum = job.spec.gang.placeholdersFor ? this.askMinimum(job, false) : [];
+    return [...minimum, ...this.askSurplus(job)];
+  }
+
+  private end({ spec }: Job): Request[] {
+    this.jobs.delete(spec.id);
+    return [{ kind: "removeApplication", applicationID: spec.id }];
+  }
+
+  private stop({ applicationID, allocationKey, terminationType, preemption }: Release): void {
+    const job = this.jobs.get(applicationID);
+    const member = job?.members.get(allocationKey);
+    if (!member) return;
+    member.phase = "stopping";
+    if (runningIn(job).length === 0) job.run = undefined;
+    this.later(job, preemption ? (job.spec.stopsAfter ?? 5) : 1, () => {
+      // A victim that is slow to stop may have ended with its node.
+      if (!job.members.delete(allocationKey)) return [];
+      const requests = [];
+      if (terminationType !== "STOPPED_BY_RM")
+        requests.push({ kind: "releaseAllocation", applicationID, allocationKey, terminationType });
+      if (!member.isPlaceholder || !job.hasAskedAll)
+        requests.push(this.ask(job, member.group, member.isPlaceholder));
+      return requests;
+    });
+  }
+
+  private play(event: ClusterEvent): Request[] {
+    if (event.kind === "fail") return this.fail(event);
+    if (event.kind === "reload") {
+      const { queue } = event;
+      this.queues = this.queues.map((old) =>
+        old.path === queue?.path ? { ...old, ...queue } : old,
+      );
+      return [{ kind: "configure", config: configOf(this.queues) }];
+    }
+    const node = this.scenario.nodes.find(({ id }) => id === event.node);
+    if (!node || this.lostNodes.has(node.id)) return [];
+    const request = (action, more = {}) => [{ kind: "node", nodeID: node.id, action, ...more }];
+    if (event.kind === "resize") return request("UPDATE", { schedulableResource: event.size });
+    if (event.backAfter)
+      this.after(event.backAfter, () =>
+        this.lostNodes.delete(node.id) ? [addNode(node)] : request("DRAIN_TO_SCHEDULABLE"),
+      );
+    if (event.kind === "drain") return request("DRAIN_NODE");
+    this.lostNodes.add(node.id);
+    return request("DECOMISSION");
+  }
+
+  private fail(event: Extract<ClusterEvent, { kind: "fail" }>): Request[] {
+    const { replacedAfter, again } = event;
+    const job = this.jobs.get(event.job);
+    const member = job && runningIn(job).findLast(({ isPlaceholder }) => !isPlaceholder);
+    if (!member) return [];
+    job.members.delete(member.key);
+    this.later(job, replacedAfter ?? 0, () => [this.ask(job, member.group)]);
+    if (again)
+      this.after((replacedAfter ?? 0) + 1, () => this.fail({ ...event, again: again - 1 }));
+    const release = {
+      kind: "releaseAllocation",
+      applicationID: event.job,
+      allocationKey: member.key,
+      terminationType: "STOPPED_BY_RM",
+    };
+    return [replacedAfter ? { ...release, replacementExpected: true } : release];
+  }
+}
+
+const runningIn = (job: Job) => [...job.members.values()].filter((m) => m.phase === "running");

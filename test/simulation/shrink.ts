@@ -1,0 +1,60 @@
+import type { Scenario } from "./scenario.js";
+
+/** Fields that a scenario cannot do without, and names that only make sense as they are. */
+const required = new Set(
+  "nodes queues jobs events replays id at path queue groups count size kind node job every".split(
+    " ",
+  ),
+);
+
+/** Drops parts of a scenario and lowers its numbers for as long as it still fails. */
+export function shrink(start: Scenario, fails: (scenario: Scenario) => boolean): Scenario {
+  let best = start;
+  for (let before: Scenario; before !== best; ) {
+    before = best;
+    let candidates = simplerScenarios(best);
+    for (let i = 0; i < candidates.length; ) {
+      if (fails(candidates[i])) {
+        best = candidates[i];
+        candidates = simplerScenarios(best);
+      } else i++;
+    }
+  }
+  return best;
+}
+
+function simplerScenarios(scenario: Scenario): Scenario[] {
+  const { jobs, events, replays, ...rest } = scenario;
+  return simpler({ replays, jobs, events, ...rest }, "").filter(isValid);
+}
+
+function simpler(value, name: string) {
+  if (typeof value === "number") {
+    const lower = name === "at" ? [0, 60, Math.floor(value / 120) * 60] : [1, value - 1];
+    if (!["at", "count", "surplus"].includes(name) && !(name === "every" && value < 10)) return [];
+    return [...new Set(lower)].filter((each) => each < value && (each > 0 || name === "at"));
+  }
+  if (Array.isArray(value))
+    return [
+      ...value.map((_, i) => value.toSpliced(i, 1)),
+      ...value.flatMap((item, i) => simpler(item, "").map((each) => value.with(i, each))),
+    ];
+  if (typeof value !== "object") return [];
+  return Object.keys(value).flatMap((key) => {
+    const { [key]: field, ...without } = value;
+    const changed = simpler(field, key).map((each) => ({ ...value, [key]: each }));
+    return required.has(key) ? changed : [without, ...changed];
+  });
+}
+
+function isValid({ nodes, queues, jobs, events }: Scenario): boolean {
+  const has = (path: string) => queues.some((queue) => queue.path === path);
+  const hasSize = ({ size }) => Object.keys(size).length > 0;
+  return (
+    queues.length > 1 &&
+    events.every((event) => event.kind !== "resize" || hasSize(event)) &&
+    queues.every(({ path }) => has(path.replace(/\.\w+$/, ""))) &&
+    nodes.every((node) => node.rack && hasSize(node)) &&
+    jobs.every(({ queue, groups }) => has(queue) && groups.length > 0 && groups.every(hasSize))
+  );
+}

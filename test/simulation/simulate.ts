@@ -1,0 +1,55 @@
+import type { Effect, Request } from "../../src/index.js";
+import { Checker, type Violation } from "./checker/checker.js";
+import { createState, obstacles } from "./product.js";
+import { replay } from "./replay.js";
+import { createHost, startOptions } from "./requests.js";
+import { endAt, type Scenario } from "./scenario.js";
+import { settle } from "./settle.js";
+import { Shim } from "./shim.js";
+
+/** The requests of one instant (in ms), and all effects until `more` is false. */
+export interface Call {
+  at: number;
+  requests: Request[];
+  effects: Effect[];
+}
+
+export interface Outcome {
+  calls: Call[];
+  /** The first violation of each check. */
+  violations: Violation[];
+  counters: Record<string, number>;
+}
+
+const maxCalls = 20_000;
+
+/** Runs a scenario against the scheduler, and checks the promises. */
+export function simulate(scenario: Scenario): Outcome {
+  const options = startOptions(scenario);
+  const [shim, checker, host] = [new Shim(scenario), new Checker(options), createHost(scenario)];
+  const calls: Call[] = [];
+  const asksForReasons = scenario.replays.some(({ kind }) => kind === "queries");
+  try {
+    let state = createState(options);
+    let wakeAt = Infinity;
+    for (
+      let at = 0;
+      at < endAt * 1000 && !checker.isLooping;
+      at = Math.min(shim.nextAtMs, wakeAt)
+    ) {
+      const call = { at, requests: shim.takeRequests(at), effects: [] };
+      if (call.requests.length === 0 && at < wakeAt) continue;
+      if (calls.push(call) > maxCalls) throw new Error("the scheduler never comes to rest");
+      ({ state, wakeAt, effects: call.effects } = settle(state, call, host));
+      if (call.requests.length + call.effects.length === 0) continue;
+      checker.observe(call);
+      if (asksForReasons) checker.observeReasons(obstacles(state, host));
+      for (const effect of call.effects) shim.receive(effect);
+    }
+    if (!checker.isLooping) checker.finish(endAt * 1000);
+    for (const how of scenario.replays) replay(scenario, how, calls, checker);
+  } catch (error) {
+    checker.fail("0-throws", error.stack.split("\n").slice(0, 6).join("\n"), calls.at(-1)?.at);
+  }
+  return { calls, violations: checker.violations, counters: checker.counters };
+}
