@@ -17,7 +17,7 @@ import type { Nomination } from "./units/victim-search.js";
 import type { FindShortfall } from "./yunikorn/plan-preemption.js";
 import { victimsForAsk } from "./yunikorn/plan-preemption.js";
 import { excessOf, planForQuota } from "./yunikorn/plan-quota.js";
-import { victimsForRequiredNode } from "./yunikorn/plan-required-node.js";
+import { victimsForRequiredNode } from "./yunikorn/required-node.js";
 
 type Search = (
   view: View,

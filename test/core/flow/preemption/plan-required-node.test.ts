@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlacedAllocation } from "../../../../src/core/contract/input.js";
-import { planForRequiredNode } from "../../../../src/core/flow/preemption/yunikorn/plan-required-node.js";
+import { planForRequiredNode } from "../../../../src/core/flow/preemption/yunikorn/required-node.js";
 import type { MemberEntry } from "../../../../src/core/index/entries.js";
 import { newMember } from "../../../../src/core/index/new-entries.js";
 import { claiming, markReleased, moveMember } from "../../../../src/core/ledger/bookkeeping.js";
