@@ -31,7 +31,7 @@ export type * from "./core/contract/host.js";
 export type * from "./core/contract/input.js";
 export type { IgnoredCode, RejectionCode } from "./core/contract/reasons.js";
 export type * from "./core/contract/response.js";
-export { createState, type StartOptions } from "./core/create-state.js";
+export type { StartOptions } from "./core/create-state.js";
 export type { NoEviction } from "./core/flow/preemption/eviction.js";
 export type { Allocation, TerminationType } from "./core/model/application/allocation.js";
 export type {
@@ -75,6 +75,7 @@ export type { Quantity, Resources, ResourceType } from "./core/model/resources/r
 export type { SchedulerState } from "./core/model/state.js";
 export type { Timer, TimerKind } from "./core/model/timer/timer.js";
 export * from "./deprecated.js";
+export { createState } from "./protocol/create-state.js";
 export { checkStep } from "./query/check-step.js";
 export {
   type ConfigInForce,

@@ -9,6 +9,7 @@ import { reconcileGangs } from "./flow/application/reconcile-gangs.js";
 import { runCycle } from "./flow/cycle/run-cycle.js";
 import { noteBlocked, noteWaiting } from "./flow/cycle/waiting-notes.js";
 import { applyRequests } from "./flow/request/apply-requests.js";
+import { findWarnings } from "./flow/request/find-warnings.js";
 import { fireTimers, nextDueAt } from "./flow/timers/fire-timers.js";
 import { cacheIndex } from "./index/index-cache.js";
 import { commit } from "./ledger/commit.js";
@@ -51,9 +52,12 @@ export function advance(
   if (wantsEvents) noteBlocked(view);
   fireTimers(view, now);
   applyRequests(view, requests);
+  const warnings = findWarnings(view, input);
   const more = runCycle(view, maxSteps);
   if (wantsEvents) noteWaiting(view, state);
-  return finishCall(view, more);
+  const result = finishCall(view, more);
+  if (warnings === undefined) return result;
+  return { ...result, response: Object.freeze({ ...result.response, warnings }) };
 }
 
 /** Commits the view of a call and collects its response. */

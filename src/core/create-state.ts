@@ -23,15 +23,11 @@ export interface StartOptions {
   readonly caps?: Partial<Caps>;
   /** Overrides preemption limits: victims per call, per queue and minute, and minimum run time. */
   readonly evictions?: Partial<Evictions>;
+  /** Receives a message for each unknown key or ignored value. Default: `console.warn`. */
+  readonly warn?: (message: string) => void;
 }
 
-/**
- * Creates a scheduler state at time 0, without nodes or applications. Only the structure of the
- * configuration is checked: pass untrusted text through `decodeConfig` first.
- *
- * @throws if a name is invalid or duplicated, an ACL is malformed, the profile is unknown, or a
- *   quota, delay or cap is not an integer
- */
+/** The public `createState` without its warnings, whose default destination is I/O. */
 export function createState(options: StartOptions): SchedulerState {
   const { config, checksum, profile = "classic", ...replaced } = options;
   const resolved = resolveProfile(profile, replaced);
@@ -51,7 +47,7 @@ export function createState(options: StartOptions): SchedulerState {
     now: 0,
     sequence: 0,
     profile: resolved,
-    checksum: checksum ?? null,
+    checksum: checksum == null ? null : String(checksum),
     partitions: Object.freeze(partitions),
   });
 }

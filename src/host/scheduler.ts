@@ -5,8 +5,10 @@ import type { SchedulerEvent } from "../core/contract/event.js";
 import type { HostCallbacks } from "../core/contract/host.js";
 import type { Request } from "../core/contract/input.js";
 import type { Effect, Ignored, UpdateResponse } from "../core/contract/response.js";
-import { createState, type StartOptions } from "../core/create-state.js";
+import type { StartOptions } from "../core/create-state.js";
 import type { SchedulerState } from "../core/model/state.js";
+import { createState } from "../protocol/create-state.js";
+import { type OptionNames, Warnings } from "../protocol/warnings.js";
 import { nextWake } from "../query/next-wake.js";
 import { type Clock, systemClock } from "./clock.js";
 import { Journal } from "./journal.js";
@@ -42,7 +44,27 @@ export interface SchedulerOptions {
   readonly snapshotEvery?: number;
   /** Receives the errors of listeners. Default: the call throws them at its end. */
   readonly complain?: (fault: unknown) => void;
+  /** Receives each distinct warning once, such as a misspelled field. Default: `console.warn`. */
+  readonly warn?: (message: string) => void;
 }
+
+/** The keys of `SchedulerOptions`. */
+export const schedulerOptionNames: OptionNames<SchedulerOptions> = {
+  clock: true,
+  callbacks: true,
+  predicate: true,
+  store: true,
+  snapshotEvery: true,
+  complain: true,
+  warn: true,
+};
+
+const callbackNames: OptionNames<HostCallbacks> = {
+  predicate: true,
+  preemptionPredicate: true,
+  conditionsOf: true,
+  budgetViolations: true,
+};
 
 /**
  * Holds the state for a host: applies requests, schedules until nothing is left to do, emits the
@@ -57,6 +79,7 @@ export class Scheduler {
   private readonly time = new LogicalTime();
   private readonly callbacks: HostCallbacks;
   private readonly journal: Journal | undefined;
+  private readonly warnings: Warnings;
   private current: SchedulerState;
   private dueAt: Millis | null;
   /** The time that the caller passed to a deprecated form. It replaces the clock and its timers. */
@@ -82,8 +105,12 @@ export class Scheduler {
     this.callbacks = options.callbacks ?? (predicate === undefined ? {} : { predicate });
     this.journal = store && new Journal(store, snapshotEvery);
     try {
-      const initial = "partitions" in start ? start : createState(start);
-      const settings = "partitions" in start ? {} : start;
+      const settings: Partial<StartOptions> = "partitions" in start ? {} : start;
+      this.warnings = new Warnings(options.warn ?? settings.warn);
+      this.warnings.checkOptions("Scheduler", options, schedulerOptionNames);
+      this.warnings.checkOptions("callbacks", this.callbacks, callbackNames);
+      const warn = (message: string): void => this.warnings.report(message);
+      const initial = "partitions" in start ? start : createState({ ...start, warn });
       const recovered = this.journal?.recover(initial, settings, this.callbacks);
       this.current = recovered?.state ?? initial;
       this.undelivered = recovered?.undelivered.map((response) => ({ response, events: [] })) ?? [];
@@ -225,6 +252,11 @@ export class Scheduler {
   private deliver(): void {
     for (let next = this.undelivered.shift(); next; next = this.undelivered.shift()) {
       const { response, events } = next;
+      try {
+        for (const warning of response.warnings ?? []) this.warnings.reportRequest(warning);
+      } catch (error) {
+        this.onListenerError(error);
+      }
       for (const effect of response.effects) {
         this.events.emit(effect.kind, effect);
         this.events.emit("effect", effect);

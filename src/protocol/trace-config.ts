@@ -32,42 +32,46 @@ export const nodeSort = strict({
   weights,
 } satisfies Fields<NodeSort>);
 
-const properties = texts(atMost.requests, atMost.text, atMost.text);
-const names = list(text(atMost.text), atMost.requests);
 /** May exceed 2^53, because it is never summed. */
 const count = z.number().refine((number) => Number.isInteger(number) && number >= 0);
 
-/** Decodes the template for dynamic leaf queues. */
-export const template = strict({
-  maxApplications: count,
-  properties,
-  guaranteed: bounds.nullable(),
-  max: bounds.nullable(),
-} satisfies Fields<QueueTemplate>);
+/**
+ * Decoders for the settings that hold free text.
+ *
+ * @param maxLength  of each text; a snapshot has no limit, because `createState` has none
+ */
+export function textSettings(maxLength: number) {
+  const properties = texts(atMost.requests, maxLength, maxLength);
+  const names = list(text(maxLength), atMost.requests);
+  const template = strict({
+    maxApplications: count,
+    properties,
+    guaranteed: bounds.nullable(),
+    max: bounds.nullable(),
+  } satisfies Fields<QueueTemplate>);
+  const limit = strict({
+    description: text(maxLength),
+    users: names,
+    groups: names,
+    maxResources: bounds.nullable(),
+    maxApplications: count,
+  } satisfies Fields<Limit>);
+  const filter = strict({
+    type: z.enum(["allow", "deny"]),
+    users: names,
+    groups: names,
+  } satisfies Fields<PlacementFilter>);
+  const placementRule: z.ZodType<PlacementRule, unknown> = strict({
+    name: z.enum(["provided", "user", "fixed", "tag"]),
+    create: z.boolean(),
+    filter: filter.nullable(),
+    parent: z.lazy(() => placementRule.nullable()),
+    value: text(maxLength),
+  } satisfies Fields<PlacementRule>);
+  return { properties, names, template, limit, placementRule };
+}
 
-/** Decodes a user or group limit. */
-export const limit = strict({
-  description: text(atMost.text),
-  users: names,
-  groups: names,
-  maxResources: bounds.nullable(),
-  maxApplications: count,
-} satisfies Fields<Limit>);
-
-const filter = strict({
-  type: z.enum(["allow", "deny"]),
-  users: names,
-  groups: names,
-} satisfies Fields<PlacementFilter>);
-
-/** Decodes a placement rule. */
-export const placementRule: z.ZodType<PlacementRule, unknown> = strict({
-  name: z.enum(["provided", "user", "fixed", "tag"]),
-  create: z.boolean(),
-  filter: filter.nullable(),
-  parent: z.lazy(() => placementRule.nullable()),
-  value: text(atMost.text),
-} satisfies Fields<PlacementRule>);
+const { properties, names, template, limit, placementRule } = textSettings(atMost.text);
 
 const queue: z.ZodType<QueueConfig, unknown> = strict({
   name: text(atMost.id),

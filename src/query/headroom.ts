@@ -1,4 +1,4 @@
-import { must } from "../core/base/fail.js";
+import { describe } from "../core/base/fail.js";
 import type { QueueSettings } from "../core/model/queue/queue.js";
 import { pathToRoot, rootPath } from "../core/model/queue/tree.js";
 import type { Resources } from "../core/model/resources/resources.js";
@@ -101,5 +101,7 @@ function belowRoot(tree: QueueTree, path: string): QueueLevel[] {
 }
 
 function levelAt(tree: QueueTree, path: string): QueueLevel {
-  return must(tree.queues.get(path), `a path is that of a queue that exists, not ${path}`);
+  const level = tree.queues.get(path);
+  if (level !== undefined) return level;
+  throw new RangeError(`unknown queue ${describe(path)}: give a full path in lower case`);
 }

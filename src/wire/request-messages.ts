@@ -65,7 +65,7 @@ export interface AllocationRelease {
 /** An action on a node. */
 export interface NodeInfo {
   readonly nodeID: string;
-  readonly action: NodeAction;
+  readonly action: Exclude<NodeAction, "DECOMMISSION">;
   readonly attributes?: Readonly<Record<string, string>>;
   readonly schedulableResource?: Resource;
 }

@@ -211,10 +211,12 @@ test("no value in any field of a request makes the store unreadable", () => {
   }
 });
 
-test("settings that cannot be applied or stored are refused by name", () => {
+test("settings that cannot be applied are named, and leave the store usable", () => {
   const store = new MemoryStore();
   open(store).submit([...nodes, ...job]);
   expect(() => open(store, { profile: "modern" })).toThrow('profile from "classic" to "modern"');
-  expect(() => open(store, { choices: JSON.parse('{"startgate":"fit"}') })).toThrow("startgate");
+  const warnings: string[] = [];
+  open(store, { choices: JSON.parse('{"startgate":"fit"}'), warn: (text) => warnings.push(text) });
+  expect(warnings).toEqual([expect.stringContaining("startgate")]);
   expect(placements(open(store))).toEqual(["k@n1"]);
 });

@@ -123,7 +123,7 @@ const bad: readonly (readonly [object, string, string])[] = [
   [{ ...releaseAsk, terminationType: undefined }, "BAD_VALUE", "terminationType"],
   [{ ...release, message: "x".repeat(atMost.text + 1) }, "TOO_LONG", "message"],
   [{ ...node, nodeID: "" }, "BAD_VALUE", "nodeID"],
-  [{ ...node, action: "DECOMMISSION" }, "BAD_VALUE", "action"],
+  [{ ...node, action: "REMOVE" }, "BAD_VALUE", "action"],
   [{ ...node, schedulableResource: { gpu: -1 } }, "BAD_QUANTITY", "schedulableResource.gpu"],
   [{ ...node, attributes: { rack: null } }, "BAD_TYPE", "attributes.rack"],
   [

@@ -19,7 +19,8 @@ export function argumentError(caller: string, name: string, rule: string, value:
   return new RangeError(`${caller}: \`${name}\` must be ${rule}, got ${describe(value)}`);
 }
 
-function describe(value: unknown): string {
+/** A caller's value, shortened for a message. */
+export function describe(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value.slice(0, 100));
   if (typeof value !== "object" || value === null) return String(value);
   return Array.isArray(value) ? "an array" : `{ ${Object.keys(value).slice(0, 5).join(", ")} }`;

@@ -10,7 +10,7 @@ export interface Said {
   readonly wakeAt: Millis | null;
 }
 
-type Lists = Omit<UpdateResponse, keyof Said>;
+type Lists = Omit<UpdateResponse, keyof Said | "warnings">;
 type Growing<T> = {
   -readonly [Name in keyof T]: T[Name] extends readonly (infer E)[] ? E[] : never;
 };

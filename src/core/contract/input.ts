@@ -176,13 +176,14 @@ export interface ReleaseAllocation {
   readonly succeeded?: boolean;
 }
 
-/** The operation of a node request. Source: C-104. */
+/** The operation of a node request. `DECOMISSION` is YuniKorn's spelling. Source: C-104. */
 export type NodeAction =
   | "CREATE"
   | "CREATE_DRAIN"
   | "UPDATE"
   | "DRAIN_NODE"
   | "DRAIN_TO_SCHEDULABLE"
+  | "DECOMMISSION"
   | "DECOMISSION";
 
 /** Registers, changes, drains or removes a node. Only a creation is answered. */

@@ -180,6 +180,20 @@ export interface Ignored {
   readonly code: IgnoredCode;
 }
 
+/** A probable mistake in the input that did not cause a rejection. The shim should log it. */
+export interface Warning {
+  readonly code:
+    | "UNKNOWN_FIELD"
+    | "INVALID_VALUE"
+    | "UNDECLARED_TASK_GROUP"
+    | "GANG_OUTSIDE_BATCH"
+    | "VCORE_UNIT";
+  /** Names the mistake and the likely intent. It has no ids, so that repeats can be dropped. */
+  readonly message: string;
+  /** The first request of the call with this mistake; null if it is in the input itself. */
+  readonly request: Request | null;
+}
+
 /** The effects of one call, grouped by kind in the order in which to process them. Source: S-36. */
 export interface UpdateResponse {
   readonly acceptedConfigs: readonly AcceptedConfig[];
@@ -196,6 +210,8 @@ export interface UpdateResponse {
   /** The same effects in the order in which they happened. */
   readonly effects: readonly Effect[];
   readonly ignored: readonly Ignored[];
+  /** Probable mistakes, such as a misspelled field; at most 100. Absent if there are none. */
+  readonly warnings?: readonly Warning[];
   /** The budget ran out: call again without waiting. */
   readonly more: boolean;
   /** When to call `advance` again for the next timer; null if there is none. */

@@ -1,5 +1,6 @@
 import type { PartitionConfig, QueueConfig, SchedulerConfig } from "./config.js";
 import { defaultPartition } from "./partition/partition.js";
+import type { PlacementRule } from "./partition/placement-rule.js";
 import { parseAcl } from "./queue/acl.js";
 import { isQueueName, recoveryName } from "./queue/names.js";
 import { rootPath } from "./queue/tree.js";
@@ -76,6 +77,17 @@ export function findConfigError({ partitions }: SchedulerConfig): ConfigFault | 
   return firstOf(partitions, errorInPartition);
 }
 
+/** Rejects an object that has no queue trees, such as one in the form of queues.yaml. */
+export function findShapeError(config: SchedulerConfig): ConfigFault | undefined {
+  const hasRoot = (partition?: PartitionConfig): boolean =>
+    typeof partition?.root === "object" &&
+    partition.root !== null &&
+    !Array.isArray(partition.root);
+  if (Array.isArray(config?.partitions) && config.partitions.every(hasRoot)) return undefined;
+  const remedy = "pass the form of queues.yaml to decodeConfig or createScheduler";
+  return error("CFG_NO_QUEUES", "partitions", `each partition needs a \`root\` queue; ${remedy}`);
+}
+
 /** Why a list of topology levels is invalid, or undefined. */
 export function findLevelsError(levels: readonly string[]): string | undefined {
   if (levels.includes("")) return "a topology level must not be empty";
@@ -89,8 +101,15 @@ function errorInPartition(partition: PartitionConfig): ConfigFault | undefined {
   if (levelsError !== undefined) return error("CFG_YAML", name, levelsError);
   const weight = Object.values(nodeSort?.weights ?? {}).find((one) => !Number.isFinite(one));
   if (weight !== undefined) return error("CFG_WEIGHT", name, `invalid resource weight ${weight}`);
+  if (partition.placementRules?.some(lacksName)) {
+    return error("CFG_RULE_UNKNOWN", name, "a placement rule must be provided, user, fixed or tag");
+  }
   const found = errorInQueue(root, rootPath);
   return found && error(found.code, found.path, `${found.message}, in partition ${name}`);
+}
+
+function lacksName({ name, parent }: PlacementRule): boolean {
+  return name === undefined || (parent !== null && lacksName(parent));
 }
 
 function errorInQueue(queue: QueueConfig, path: string): ConfigFault | undefined {

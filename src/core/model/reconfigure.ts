@@ -1,10 +1,11 @@
 import { castDraft, edit } from "../base/edit.js";
 import { must } from "../base/fail.js";
+import { ignoreMistakes } from "../base/lenient.js";
 import { ascending } from "../base/order.js";
 import type { Table } from "../base/table.js";
 import type { Millis } from "../base/time.js";
 import type { SchedulerConfig } from "./config.js";
-import { type ConfigFault, findConfigError } from "./config-fault.js";
+import { type ConfigFault, findConfigError, findShapeError } from "./config-fault.js";
 import { type ConfiguredPartition, configuredPartition } from "./configured.js";
 import { newPartition, newQueueRow } from "./new-partition.js";
 import type { NodeSortChoices } from "./partition/default-node-sort.js";
@@ -13,6 +14,7 @@ import type { Queue, QueueSettings } from "./queue/queue.js";
 import { nextQueueState, type QueueEvent, type QueueState } from "./queue/queue-state.js";
 import { isBelow, pathToRoot } from "./queue/tree.js";
 import { quotaTimersUnder } from "./quota-timers.js";
+import { readConfig } from "./read-config.js";
 import { recharge } from "./recharge.js";
 
 /**
@@ -21,12 +23,13 @@ import { recharge } from "./recharge.js";
  * @param known  the existing partitions, whose run-time state is preserved
  */
 export function partitionsUnder(
-  config: SchedulerConfig,
+  given: SchedulerConfig,
   known: readonly Partition[],
   now: Millis,
   choices: NodeSortChoices,
 ): readonly Partition[] | ConfigFault {
-  const error = findConfigError(config);
+  const config = readConfig(given, ignoreMistakes);
+  const error = findShapeError(given) ?? findConfigError(config);
   if (error !== undefined) return error;
   const next: Partition[] = [];
   for (const configured of config.partitions.map((one) => configuredPartition(one, choices))) {

@@ -1,15 +1,9 @@
 import type { Millis } from "../../core/base/time.js";
 import type { TopologyRequest } from "../../core/model/application/gang.js";
 import type { Resources } from "../../core/model/resources/resources.js";
+import type { OptionNames, Warnings } from "../../protocol/warnings.js";
 import { type Amounts, decodeAmounts } from "./amounts.js";
-import {
-  checkOption,
-  decodeDuration,
-  isRecord,
-  isStringArray,
-  type OptionNames,
-  type UnknownOptions,
-} from "./option-checks.js";
+import { checkOption, decodeDuration, isRecord, isStringArray } from "./option-checks.js";
 
 /** A job to submit: equal members that start as a gang or independently. */
 export interface JobOptions<Data> {
@@ -107,9 +101,9 @@ const validID = /^[\w.-]{1,200}$/;
 export function decodeJobSpec(
   { id, number, queue, submittedAt, sortKey }: Assigned,
   options: JobOptions<unknown>,
-  unknown: UnknownOptions,
+  warnings: Warnings,
 ): JobSpec {
-  unknown.check("submit", options, jobOptionNames);
+  warnings.checkOptions("submit", options, jobOptionNames);
   const { members = 1, topology, gang = members > 1 || topology !== undefined } = options;
   const { restart = gang ? "all" : "member", retries = 0, priority = 0 } = options;
   const { user = "somebody", groups = noGroups, evictable = true } = options;
@@ -138,7 +132,7 @@ export function decodeJobSpec(
     members,
     each,
     gang,
-    topology: topology === undefined ? undefined : decodeTopology(topology, unknown),
+    topology: topology === undefined ? undefined : decodeTopology(topology, warnings),
     retries,
     retryDelayMs:
       retryDelay === undefined ? undefined : decodeDuration("retryDelay", retryDelay, 0),
@@ -160,9 +154,9 @@ function checkCount(name: string, value: number, min: number): void {
 }
 
 /** Checks the types and makes a copy. The scheduler checks that the levels and sizes agree. */
-function decodeTopology(topology: TopologyRequest, unknown: UnknownOptions): TopologyRequest {
+function decodeTopology(topology: TopologyRequest, warnings: Warnings): TopologyRequest {
   checkOption(isRecord(topology), "topology", 'an object such as { required: "rack" }', topology);
-  unknown.check("topology", topology, { required: true, preferred: true, segment: true });
+  warnings.checkOptions("topology", topology, { required: true, preferred: true, segment: true });
   const { required, preferred, segment } = topology;
   const level = (name: string, key: unknown): string => {
     checkOption(typeof key === "string" && key !== "", `topology.${name}`, "a label key", key);
@@ -170,7 +164,7 @@ function decodeTopology(topology: TopologyRequest, unknown: UnknownOptions): Top
   };
   if (segment !== undefined) {
     checkOption(isRecord(segment), "topology.segment", "{ size, required }", segment);
-    unknown.check("topology.segment", segment, { size: true, required: true });
+    warnings.checkOptions("topology.segment", segment, { size: true, required: true });
     checkCount("topology.segment.size", segment.size, 1);
   }
   return {

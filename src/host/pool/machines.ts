@@ -3,9 +3,10 @@ import type { NodeAction, NodeRequest } from "../../core/contract/input.js";
 import { availableOn, type Node } from "../../core/model/node/node.js";
 import { sumOf } from "../../core/model/resources/amounts.js";
 import { isSame, type Resources } from "../../core/model/resources/resources.js";
+import type { Warnings } from "../../protocol/warnings.js";
 import { canonicalJson } from "../../query/canonical.js";
 import { type Amounts, decodeAmounts, encodeAmounts } from "./amounts.js";
-import { checkOption, isRecord, isStringArray, type UnknownOptions } from "./option-checks.js";
+import { checkOption, isRecord, isStringArray } from "./option-checks.js";
 
 /** A machine that runs members. */
 export interface Machine {
@@ -36,9 +37,9 @@ export interface MachineSpec {
 }
 
 /** Validates a machine. Throws a RangeError that names the field. */
-export function decodeMachine(machine: Machine, unknown: UnknownOptions): MachineSpec {
+export function decodeMachine(machine: Machine, warnings: Warnings): MachineSpec {
   checkOption(isRecord(machine), "a machine", "{ name, capacity }", machine);
-  unknown.check("machine", machine, { name: true, capacity: true, labels: true });
+  warnings.checkOptions("machine", machine, { name: true, capacity: true, labels: true });
   const { name, capacity, labels } = machine;
   const isName = typeof name === "string" && name !== "";
   checkOption(isName, "a machine's name", "a non-empty string", name);
@@ -51,14 +52,11 @@ export function decodeMachine(machine: Machine, unknown: UnknownOptions): Machin
 }
 
 /** Validates the machines of a pool. */
-export function decodeMachines(
-  machines: readonly Machine[],
-  unknown: UnknownOptions,
-): MachineSpec[] {
+export function decodeMachines(machines: readonly Machine[], warnings: Warnings): MachineSpec[] {
   checkOption(Array.isArray(machines), "machines", "an array", machines);
   const names = new Set<string>();
   return machines.map((machine) => {
-    const spec = decodeMachine(machine, unknown);
+    const spec = decodeMachine(machine, warnings);
     checkOption(!names.has(spec.name), "a machine's name", "unique", spec.name);
     names.add(spec.name);
     return spec;

@@ -1,17 +1,12 @@
 import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
+import { type OptionNames, Warnings, warnOnConsole } from "../../protocol/warnings.js";
 import { type Clock, systemClock } from "../clock.js";
 import type { Store } from "../store.js";
 import { avoidFailedMachines } from "./avoid-machines.js";
 import type { Workplace } from "./executor.js";
 import { decodeMachines, type Machine } from "./machines.js";
-import {
-  checkOption,
-  decodeDuration,
-  isStringArray,
-  type OptionNames,
-  UnknownOptions,
-} from "./option-checks.js";
+import { checkOption, decodeDuration, isStringArray } from "./option-checks.js";
 import { Pool, type PoolSettings, throwUncaught } from "./pool.js";
 import { decodeQueues, defaultQueues, withLevels } from "./queues.js";
 
@@ -107,8 +102,8 @@ export async function decodePoolOptions<Data>(
   const { clock = systemClock, fail = throwUncaught, warn = warnOnConsole, start } = options;
   const { store, snapshotEvery, gracePeriod = "5m", topologyLevels } = options;
   checkOption(typeof warn === "function", "warn", "a function", warn);
-  const unknownOptions = new UnknownOptions(warn);
-  unknownOptions.check("openPool", options, poolOptionNames);
+  const warnings = new Warnings(warn);
+  warnings.checkOptions("openPool", options, poolOptionNames);
   checkOption(typeof start === "function", "start", "a function", start);
   checkOption(Object.hasOwn(profiles, profile), "profile", '"batch" or "modern"', profile);
   checkOption(keepEnded >= 0, "keepEnded", "0 or more", keepEnded);
@@ -120,7 +115,7 @@ export async function decodePoolOptions<Data>(
     profile: profiles[profile],
     queues: withLevels(decodeQueues(source), topologyLevels),
     topologyLevels,
-    machines: decodeMachines(options.machines, unknownOptions),
+    machines: decodeMachines(options.machines, warnings),
     executor: options,
     callbacks: avoidFailedMachines,
     clock,
@@ -129,12 +124,8 @@ export async function decodePoolOptions<Data>(
     gracePeriodMs: gracePeriod === Infinity ? Infinity : decodeDuration("gracePeriod", gracePeriod),
     fail,
     warn,
-    unknownOptions,
+    warnings,
   };
-}
-
-function warnOnConsole(message: string): void {
-  console.warn(`ganger: ${message}`);
 }
 
 /** Imports the file system on demand, so that the pool also loads in a browser. */

@@ -31,31 +31,3 @@ export function decodeDuration(name: string, value: string | Millis, minMs: 0 | 
   checkOption(ms !== undefined && Number.isSafeInteger(ms) && ms >= minMs, name, rule, value);
   return ms;
 }
-
-/** The option names of a type; the compiler keeps the list complete. */
-export type OptionNames<Options> = Readonly<Record<keyof Options, true>>;
-
-/** Bounds the memory and the log volume if callers keep making up names. */
-const maxReportedNames = 1000;
-
-/** Warns about unknown options, once per name. */
-export class UnknownOptions {
-  private readonly reported = new Set<string>();
-
-  constructor(private readonly warn: (message: string) => void) {}
-
-  check<Options extends object>(
-    subject: string,
-    options: Options | undefined,
-    known: OptionNames<Options>,
-  ): void {
-    if (options === undefined) return;
-    for (const name of Object.keys(options)) {
-      if (Object.hasOwn(known, name)) continue;
-      const message = `${subject}: unknown option ${JSON.stringify(name)} is ignored`;
-      if (this.reported.has(message) || this.reported.size >= maxReportedNames) continue;
-      this.reported.add(message);
-      this.warn(`${message} (known: ${Object.keys(known).join(", ")})`);
-    }
-  }
-}

@@ -8,6 +8,7 @@ import type { StartOptions } from "../../core/create-state.js";
 import type { Node } from "../../core/model/node/node.js";
 import { findPartition, type Partition } from "../../core/model/partition/partition.js";
 import type { SchedulerState } from "../../core/model/state.js";
+import type { Warnings } from "../../protocol/warnings.js";
 import { explain } from "../../query/explain.js";
 import { obstacleFor } from "../../query/obstacle-for.js";
 import { renderExplanation } from "../../query/render-explanation.js";
@@ -32,7 +33,7 @@ import {
   register,
 } from "./machines.js";
 import { migrateJobs } from "./migrate.js";
-import { checkOption, decodeDuration, isRecord, type UnknownOptions } from "./option-checks.js";
+import { checkOption, decodeDuration, isRecord } from "./option-checks.js";
 import { Outbox } from "./outbox.js";
 import { decodeQueues, findOnlyLeaf, withLevels } from "./queues.js";
 import { Timers } from "./timers.js";
@@ -51,7 +52,7 @@ export interface PoolSettings<Data> {
   readonly gracePeriodMs: Millis;
   readonly fail: (error: unknown) => void;
   readonly warn: (message: string) => void;
-  readonly unknownOptions: UnknownOptions;
+  readonly warnings: Warnings;
 }
 
 /** The note that lists the machines drained by `close`, which the next `openPool` reopens. */
@@ -83,7 +84,14 @@ export class Pool<Data = unknown> {
     this.timers = new Timers(clock, fail);
     this.scheduler = new Scheduler(
       { ...settings.profile, config, checksum },
-      { ...persistence, clock: this.timers, callbacks, complain: throwUncaught },
+      // The pool validates its own input, and gangs under `modern` are an explicit choice.
+      {
+        ...persistence,
+        warn: () => undefined,
+        clock: this.timers,
+        callbacks,
+        complain: throwUncaught,
+      },
     );
     this.outbox = new Outbox(this.scheduler, persistence.store !== undefined, fail);
     this.crashGuard = new CrashGuard(this.outbox, this.timers);
@@ -139,7 +147,7 @@ export class Pool<Data = unknown> {
 
   /** Adds a machine, or changes its capacity or labels. */
   async setMachine(machine: Machine): Promise<void> {
-    const spec = decodeMachine(machine, this.settings.unknownOptions);
+    const spec = decodeMachine(machine, this.settings.warnings);
     await this.change(() => this.outbox.send(register(spec, this.nodes.get(spec.name))));
   }
 
@@ -180,7 +188,7 @@ export class Pool<Data = unknown> {
   async close(options?: { readonly wait?: boolean | string | Millis }): Promise<void> {
     if (this.isClosed) return;
     // As a signal handler or a promise callback, `close` receives arbitrary arguments.
-    if (isRecord(options)) this.settings.unknownOptions.check("close", options, { wait: true });
+    if (isRecord(options)) this.settings.warnings.checkOptions("close", options, { wait: true });
     const wait = options?.wait ?? false;
     if (wait !== false) {
       const timeoutMs = wait === true ? Infinity : decodeDuration("wait", wait, 0);
@@ -294,7 +302,7 @@ export class Pool<Data = unknown> {
     const previousKey = latest?.sortKey ?? latest?.submittedAt ?? -Infinity;
     const sortKey = Math.max(submittedAt, previousKey + sortKeyStep);
     const assigned = { id, number, queue, submittedAt, sortKey };
-    return this.registry.submit(decodeJobSpec(assigned, options, this.settings.unknownOptions));
+    return this.registry.submit(decodeJobSpec(assigned, options, this.settings.warnings));
   }
 
   /** Applies a change of machines or queues in a call of its own, after all earlier changes. */

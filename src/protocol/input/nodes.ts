@@ -13,6 +13,7 @@ const action = z.enum({
   UPDATE: "UPDATE",
   DRAIN_NODE: "DRAIN_NODE",
   DRAIN_TO_SCHEDULABLE: "DRAIN_TO_SCHEDULABLE",
+  DECOMMISSION: "DECOMMISSION",
   DECOMISSION: "DECOMISSION",
 } satisfies { [Action in NodeAction]: Action });
 

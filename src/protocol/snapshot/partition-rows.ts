@@ -12,11 +12,13 @@ import type { Quota } from "../../core/model/resources/quota.js";
 import type { Timer, TimerKind } from "../../core/model/timer/timer.js";
 import { isBounded } from "../bounded.js";
 import type { Fields } from "../input/records.js";
-import { bounds, limit, nodeSort, placementRule, preemption, template } from "../trace-config.js";
+import { bounds, nodeSort, preemption, textSettings } from "../trace-config.js";
 import { caps, choices, evictions, profileName, timing } from "../trace-header.js";
 import { currentFormat } from "./lift.js";
 import type { ForeignRow, SnapshotRows } from "./rows.js";
 import { amounts, count, frozen, looseText, tags, whole } from "./scalars.js";
+
+const { limit, placementRule, template } = textSettings(Number.MAX_SAFE_INTEGER);
 
 /** Options that an older snapshot lacks get the profile's defaults. */
 const profile = z

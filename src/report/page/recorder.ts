@@ -52,7 +52,7 @@ export class Recorder {
       if (request.kind !== "node") continue;
       const { nodeID, action, schedulableResource: capacity = {} } = request;
       if (action === "CREATE") this.nodes.come(nodeID, amountOf(capacity, this.scene.resource), at);
-      if (action === "DECOMISSION") this.nodes.go(nodeID, at);
+      if (action === "DECOMISSION" || action === "DECOMMISSION") this.nodes.go(nodeID, at);
     }
   };
 

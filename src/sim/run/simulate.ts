@@ -117,7 +117,11 @@ class Run {
     const callbacks = callbacksFor(workload);
     this.host = callbacks;
     const clock = { now: () => this.now };
-    this.scheduler = new Scheduler(startOf(workload, settings), { clock, callbacks });
+    this.scheduler = new Scheduler(startOf(workload, settings), {
+      clock,
+      callbacks,
+      warn: () => undefined,
+    });
     this.scheduler.on("response", (response) => this.onResponse(response));
     this.shim = new Shim(workload, settings, {
       callbacks,

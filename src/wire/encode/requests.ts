@@ -68,7 +68,7 @@ export function encodeNode(request: NodeRequest): NodeInfo {
   const placed = { ...attributes, [nodePartition]: partitionName ?? "" };
   return settle({
     nodeID,
-    action,
+    action: action === "DECOMMISSION" ? "DECOMISSION" : action,
     attributes: partitionName === undefined ? attributes : placed,
     schedulableResource: total === undefined ? undefined : encodeResource(total),
   });

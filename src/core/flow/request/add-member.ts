@@ -98,7 +98,7 @@ function shapeOf(
 
 function policyOf({ preemptionPolicy }: Member): PreemptionPolicy {
   if (preemptionPolicy === undefined) return neither;
-  const { allowPreemptSelf, allowPreemptOther, neverPreempt } = preemptionPolicy;
+  const { allowPreemptSelf = false, allowPreemptOther = false, neverPreempt } = preemptionPolicy;
   if (neverPreempt === true)
     return Object.freeze({ allowPreemptSelf, allowPreemptOther, neverPreempt });
   return Object.freeze({ allowPreemptSelf, allowPreemptOther });

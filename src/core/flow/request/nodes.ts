@@ -1,7 +1,8 @@
-import { unreachable } from "../../base/fail.js";
+import { argumentError } from "../../base/fail.js";
 import { ascending } from "../../base/order.js";
 import { emptyTable } from "../../base/table.js";
 import type { NodeRequest } from "../../contract/input.js";
+import { nodeActions } from "../../contract/request-fields.js";
 import type { NodeEntry, PartitionEntry } from "../../index/entries.js";
 import { newNode } from "../../index/new-entries.js";
 import { endUselessClaims } from "../../ledger/claims.js";
@@ -40,9 +41,15 @@ export function applyNode(view: View, request: NodeRequest): void {
     case "DRAIN_TO_SCHEDULABLE":
       return setSchedulable(view, partition, known, request);
     case "DECOMISSION":
+    case "DECOMMISSION":
       return decommission(view, partition, known);
     default:
-      return unreachable(action);
+      throw argumentError(
+        "advance",
+        "request.action",
+        `one of ${nodeActions.join(", ")}`,
+        action satisfies never,
+      );
   }
 }
 

@@ -1,10 +1,12 @@
 import { argumentError } from "../../base/fail.js";
+import { ignoreMistakes, objectOf, type ReportMistake, unchecked } from "../../base/lenient.js";
 import { batch } from "./batch.js";
 import { type Caps, defaultCaps } from "./caps.js";
 import { classic } from "./classic.js";
 import { defaultEvictions, type Evictions } from "./evictions.js";
 import { modern } from "./modern.js";
 import type { Choices, Profile, ProfileName, ProfileTable } from "./profile.js";
+import { readChoices } from "./read-choices.js";
 import { defaultTiming, type Timing } from "./timing.js";
 
 const tables: Readonly<Record<ProfileName, ProfileTable>> = { classic, modern, batch };
@@ -22,17 +24,33 @@ export interface Replacements {
   readonly evictions?: Partial<Evictions> | undefined;
 }
 
-/** Applies overrides to a profile. Throws if a number is not a non-negative integer. */
-export function resolveProfile(name: ProfileName, replaced: Replacements = {}): Profile {
+/**
+ * Applies overrides to a profile. Unknown keys are reported and dropped. Throws if a number is not
+ * a non-negative integer.
+ */
+export function resolveProfile(
+  name: ProfileName,
+  replaced: Replacements = {},
+  report: ReportMistake = ignoreMistakes,
+): Profile {
   if (!Object.hasOwn(tables, name)) {
     throw argumentError("createState", "profile", `one of ${Object.keys(tables).join(", ")}`, name);
   }
+  const choices = readChoices(replaced.choices ?? {}, "choices", report);
+  const numbers = <Numbers extends object>(
+    part: keyof Replacements,
+    defaults: Numbers,
+  ): Numbers => {
+    const fields = Object.fromEntries(Object.keys(defaults).map((key) => [key, unchecked]));
+    const given = objectOf(fields)(replaced[part] ?? {}, part, report);
+    return wholeNumbers(part, Object.assign({}, defaults, given));
+  };
   return Object.freeze({
     name,
-    choices: Object.freeze({ ...tables[name].choices, ...replaced.choices }),
-    timing: wholeNumbers("timing", { ...defaultTiming, ...replaced.timing }),
-    caps: wholeNumbers("caps", { ...defaultCaps, ...replaced.caps }),
-    evictions: wholeNumbers("evictions", { ...defaultEvictions, ...replaced.evictions }),
+    choices: Object.freeze(Object.assign({}, tables[name].choices, choices)),
+    timing: numbers("timing", defaultTiming),
+    caps: numbers("caps", defaultCaps),
+    evictions: numbers("evictions", defaultEvictions),
   });
 }
 

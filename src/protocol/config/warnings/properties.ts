@@ -1,3 +1,4 @@
+import { findSimilar } from "../../../core/base/similar-name.js";
 import { fallbackOf, propertyNames } from "../../../core/model/queue/properties.js";
 import { clip } from "../../issue.js";
 import type { PropertiesDraft, TextDraft } from "../draft.js";
@@ -26,19 +27,9 @@ function warnOf(properties: PropertiesDraft, warn: Warn): void {
       const message = `invalid value "${clip(text)}" for ${name}; using ${fallback}`;
       warn("WARN_PROPERTY_VALUE", place, message);
     }
-    const similar = similarTo(name);
-    if (similar === undefined) continue;
+    const similar = findSimilar(name, propertyNames) ?? name;
+    if (similar === name) continue;
     const message = `unknown property "${clip(name)}"; did you mean ${similar}?`;
     warn("WARN_PROPERTY_NAME", place, message);
   }
-}
-
-/** The known property that differs only in case and separators. */
-function similarTo(name: string): string | undefined {
-  if (propertyNames.includes(name) || name.length > 100) return undefined;
-  return propertyNames.find((known) => plainly(known) === plainly(name));
-}
-
-function plainly(name: string): string {
-  return name.toLowerCase().replaceAll(/[^a-z]/g, "");
 }

@@ -1,0 +1,150 @@
+import type { TerminationType } from "../model/application/allocation.js";
+import type { PreemptionPolicy } from "../model/application/ask.js";
+import type { GangSpec, GangTaskGroup, TopologyRequest } from "../model/application/gang.js";
+import type {
+  Input,
+  Member,
+  NewConfig,
+  NodeAction,
+  PlacedAllocation,
+  RefusedConfig,
+  ReleaseAsk,
+  RemoveApplication,
+  Request,
+} from "./input.js";
+
+/** The known fields of an object: true for a plain value, or those of a nested object or list. */
+export interface KnownFields {
+  readonly [name: string]: true | KnownFields;
+}
+
+/** Makes the compiler keep a list of fields complete. */
+type FieldsOf<Type> = Readonly<Record<keyof Type, true | KnownFields>>;
+
+const topology: FieldsOf<TopologyRequest> = {
+  required: true,
+  preferred: true,
+  segment: { size: true, required: true },
+};
+
+const taskGroup: FieldsOf<GangTaskGroup> = {
+  name: true,
+  minMember: true,
+  topology,
+  parent: true,
+};
+
+const gang: FieldsOf<GangSpec> = {
+  taskGroups: taskGroup,
+  topology,
+  disruption: true,
+  gracePeriodMs: true,
+  allowPartialSegments: true,
+};
+
+const policy: FieldsOf<PreemptionPolicy> = {
+  allowPreemptSelf: true,
+  allowPreemptOther: true,
+  neverPreempt: true,
+};
+
+const application: FieldsOf<RemoveApplication> = {
+  kind: true,
+  applicationID: true,
+  partitionName: true,
+};
+
+const member: FieldsOf<Member & RemoveApplication> = {
+  ...application,
+  allocationKey: true,
+  priority: true,
+  taskGroupName: true,
+  rank: true,
+  placeholder: true,
+  originator: true,
+  preemptionPolicy: policy,
+};
+
+const allocation: FieldsOf<PlacedAllocation> = {
+  ...member,
+  nodeID: true,
+  resourcePerAlloc: true,
+  allocationTags: true,
+};
+
+const release: FieldsOf<ReleaseAsk> = {
+  ...application,
+  allocationKey: true,
+  terminationType: true,
+  message: true,
+};
+
+const configure: FieldsOf<NewConfig & RefusedConfig> = {
+  kind: true,
+  config: true,
+  checksum: true,
+  refused: true,
+};
+
+/** The fields of each kind of request. */
+export const requestFields: {
+  readonly [Kind in Request["kind"]]: FieldsOf<Extract<Request, { kind: Kind }>>;
+} = {
+  addApplication: {
+    ...application,
+    queueName: true,
+    ugi: { user: true, groups: true },
+    tags: true,
+    executionTimeoutMilliSeconds: true,
+    startDeadlineMilliSeconds: true,
+    placeholderAsk: true,
+    gangSchedulingStyle: true,
+    gang,
+    runTimeLimitMs: true,
+    sortKey: true,
+  },
+  removeApplication: application,
+  ask: {
+    ...member,
+    resourceAsk: true,
+    maxAllocations: true,
+    executionTimeoutMilliSeconds: true,
+    tags: true,
+  },
+  allocation,
+  releaseAsk: release,
+  releaseAllocation: { ...release, succeeded: true },
+  node: {
+    kind: true,
+    nodeID: true,
+    action: true,
+    partitionName: true,
+    attributes: true,
+    schedulableResource: true,
+    existingAllocations: allocation,
+  },
+  configure,
+};
+
+/** The fields of the input of `advance`. */
+export const inputFields: FieldsOf<Input> = { requests: true, maxSteps: true, events: true };
+
+/** The values of `action`. */
+export const nodeActions: readonly NodeAction[] = [
+  "CREATE",
+  "CREATE_DRAIN",
+  "UPDATE",
+  "DRAIN_NODE",
+  "DRAIN_TO_SCHEDULABLE",
+  "DECOMMISSION",
+  "DECOMISSION",
+];
+
+/** The values of `terminationType`. */
+export const terminationTypes: readonly TerminationType[] = [
+  "STOPPED_BY_RM",
+  "PLACEHOLDER_REPLACED",
+  "PREEMPTED_BY_SCHEDULER",
+  "TIMEOUT",
+  "UNKNOWN_TERMINATION_TYPE",
+];

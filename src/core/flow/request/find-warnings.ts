@@ -1,0 +1,159 @@
+import { describe } from "../../base/fail.js";
+import { renderSuggestion } from "../../base/similar-name.js";
+import type { AddApplication, Input, Member, NodeRequest, Request } from "../../contract/input.js";
+import {
+  inputFields,
+  type KnownFields,
+  nodeActions,
+  requestFields,
+  terminationTypes,
+} from "../../contract/request-fields.js";
+import type { Warning } from "../../contract/response.js";
+import type { View } from "../../ledger/view.js";
+import { findPartition } from "../../model/partition/partition.js";
+import { readConfig } from "../../model/read-config.js";
+import { amountOf, isPositive, noResources } from "../../model/resources/resources.js";
+
+const maxWarnings = 100;
+/** A node with less than this was probably described in cores. */
+const minPlausibleMillicores = 500;
+
+/**
+ * The probable mistakes in a call's input, each once; undefined if there are none. Call it after
+ * the requests have been applied. It changes nothing.
+ */
+export function findWarnings(view: View, input: Input): readonly Warning[] | undefined {
+  const check = new InputCheck(view);
+  // A recorded call or a line of a trace may serve as the input.
+  if (!("at" in input)) check.fields(input, inputFields, "input");
+  if (input.requests !== undefined) for (const request of input.requests) check.request(request);
+  return check.found && Object.freeze([...check.found.values()]);
+}
+
+class InputCheck {
+  /** By the message without its advice, which is too costly to compute for each repeat. */
+  found: Map<string, Warning> | undefined;
+  private current: Request | null = null;
+  private hasCheckedUnits = false;
+
+  constructor(private readonly view: View) {}
+
+  request(request: Request): void {
+    this.current = request;
+    this.fields(request, requestFields[request.kind], request.kind);
+    switch (request.kind) {
+      case "ask":
+      case "allocation":
+        return this.taskGroup(request);
+      case "releaseAsk":
+      case "releaseAllocation":
+        return this.oneOf("terminationType", request.terminationType, terminationTypes);
+      case "addApplication":
+        return this.gang(request);
+      case "node":
+        this.oneOf("action", request.action, nodeActions);
+        return this.units(request);
+      case "configure":
+        if ("config" in request) readConfig(request.config, (code, text) => this.warn(code, text));
+    }
+  }
+
+  fields(value: object, known: KnownFields, path: string): void {
+    for (const name in value) {
+      const inner = known[name];
+      if (inner === true || (inner === undefined && isCopied(name, value))) continue;
+      const field: unknown = Reflect.get(value, name);
+      if (typeof inner === "object") {
+        for (const item of Array.isArray(field) ? field : [field]) {
+          if (typeof item === "object") this.fields(item, inner, `${path}.${name}`);
+        }
+      } else if (field !== undefined) {
+        const problem = `${path}: unknown field ${describe(name)} is ignored`;
+        this.warn("UNKNOWN_FIELD", problem, name, Object.keys(known));
+      }
+    }
+  }
+
+  private oneOf(field: string, value: string, known: readonly string[]): void {
+    if (known.includes(value)) return;
+    const problem = `${this.current?.kind}: unknown ${field} ${describe(value)}`;
+    this.warn("INVALID_VALUE", problem, value, known);
+  }
+
+  private gang({ gang, gangSchedulingStyle: style }: AddApplication): void {
+    if (style) this.oneOf("gangSchedulingStyle", style, ["Hard", "Soft"]);
+    const { name, choices } = this.view.profile;
+    if (!gang || gang.disruption === "member") return;
+    if (choices.gangPreemption && (choices.gangDisruption || gang.disruption === "gang")) return;
+    const problem = `with these options of the profile "${name}", a gang can be preempted in part`;
+    this.warn("GANG_OUTSIDE_BATCH", `${problem} and run below its minimum; use profile: "batch"`);
+  }
+
+  private taskGroup(member: Member): void {
+    const { taskGroupName: name, placeholder } = member;
+    if (!name) {
+      if (placeholder) this.warn("INVALID_VALUE", "placeholder is ignored without a taskGroupName");
+      return;
+    }
+    const app = findPartition(this.view, member.partitionName)?.applications.get(
+      member.applicationID,
+    );
+    if (app === undefined) return;
+    const { gang, placeholderAsk } = app.submission;
+    if (gang ? gang.taskGroups.some((group) => group.name === name) : app.groups.has(name)) return;
+    const declared = gang?.taskGroups.map((group) => group.name) ?? [...app.groups.keys()].sort();
+    const problem = `task group ${describe(name)} is not declared, so its members start one by one`;
+    if (declared.length > 0) this.warn("UNDECLARED_TASK_GROUP", problem, name, declared);
+    else if (!isPositive(placeholderAsk)) {
+      this.warn("UNDECLARED_TASK_GROUP", `${problem}; list it in addApplication.gang`);
+    }
+  }
+
+  /** queues.yaml counts cores and requests count millicores, so a mix disables the quota. */
+  private units({ schedulableResource, partitionName }: NodeRequest): void {
+    const vcore = amountOf(schedulableResource ?? noResources, "vcore");
+    if (this.hasCheckedUnits || !(vcore > 0 && vcore < minPlausibleMillicores)) return;
+    this.hasCheckedUnits = true;
+    for (const { settings } of findPartition(this.view, partitionName)?.queues.values() ?? []) {
+      const quotas = [settings.max, settings.guaranteed];
+      if (quotas.every((quota) => amountOf(quota?.max ?? noResources, "vcore") < 1000)) continue;
+      const problem = `vcore: ${vcore} in a request means ${vcore} millicores`;
+      const remedy = `write ${vcore * 1000}, or use machineRequest and jobRequests`;
+      return this.warn("VCORE_UNIT", `${problem}, but the queues have whole cores; ${remedy}`);
+    }
+  }
+
+  private warn(
+    code: Warning["code"],
+    problem: string,
+    name?: string,
+    known?: readonly string[],
+  ): void {
+    this.found ??= new Map();
+    if (this.found.has(problem) || this.found.size >= maxWarnings) return;
+    const message = known ? `${problem}; ${renderSuggestion(String(name), known)}` : problem;
+    this.found.set(problem, Object.freeze({ code, message, request: this.current }));
+  }
+}
+
+const effectFields: readonly string[] = [
+  "submission",
+  "arrival",
+  "preemption",
+  "allocationKey",
+  "nodeID",
+  "resourcePerAlloc",
+  "taskGroupName",
+  "placeholder",
+  "originator",
+  "terminationType",
+  "message",
+  "state",
+  "at",
+];
+
+/** Shims spread an effect into their answer, or the result of `decodeConfig` into a reload. */
+function isCopied(name: string, request: object): boolean {
+  if ("arrival" in request || "submission" in request) return effectFields.includes(name);
+  return "config" in request && (name === "ok" || name === "warnings");
+}

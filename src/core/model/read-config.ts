@@ -1,0 +1,142 @@
+import { describe } from "../base/fail.js";
+import {
+  flag,
+  listOf,
+  numberFrom,
+  objectOf,
+  oneOf,
+  type Reader,
+  type ReportMistake,
+  recordOf,
+  text,
+} from "../base/lenient.js";
+import { findSimilar } from "../base/similar-name.js";
+import type { PartitionConfig, QueueConfig, SchedulerConfig } from "./config.js";
+import type { NodeSort, PreemptionSwitches } from "./partition/partition.js";
+import type { PlacementFilter, PlacementRule } from "./partition/placement-rule.js";
+import type { Limit } from "./queue/limit.js";
+import { fallbackOf, type Properties, propertyNames, settingsOf } from "./queue/properties.js";
+import type { QueueTemplate } from "./queue/template.js";
+
+/**
+ * A copy of a configuration object without unknown fields and values of the wrong type, which are
+ * reported. `findConfigError` checks the result.
+ */
+export function readConfig(config: SchedulerConfig, report: ReportMistake): SchedulerConfig {
+  return scheduler(config, "config", report) as SchedulerConfig;
+}
+
+const count = numberFrom(0);
+const amounts = recordOf(count);
+const names = listOf(text);
+
+const properties: Reader = (value, path, report) => {
+  const read = recordOf(text)(value, path, report) as Properties | undefined;
+  // `decodeConfig` returns records without a prototype, and has its own warnings for them.
+  if (read === undefined || Object.getPrototypeOf(value) === null) return read;
+  for (const [name, given] of Object.entries(read)) {
+    const fallback = fallbackOf(name, given);
+    if (fallback !== undefined) {
+      report("INVALID_VALUE", `${path}: invalid ${name} ${describe(given)}; using ${fallback}`);
+    }
+    const meant = findSimilar(name, propertyNames) ?? name;
+    if (meant === name) continue;
+    report("UNKNOWN_FIELD", `${path}: unknown property ${describe(name)}; did you mean ${meant}?`);
+  }
+  return read;
+};
+
+const fromYaml = "it belongs to the form of queues.yaml, which decodeConfig converts";
+const hints = {
+  resources: `write max and guaranteed in its place; ${fromYaml}`,
+  childtemplate: fromYaml,
+  nodesortpolicy: fromYaml,
+};
+
+const template = objectOf<QueueTemplate>(
+  { maxApplications: count, properties, guaranteed: amounts, max: amounts },
+  { maxApplications: 0, properties: {}, guaranteed: null, max: null },
+  hints,
+);
+
+const limit = objectOf<Limit>(
+  { description: text, users: names, groups: names, maxResources: amounts, maxApplications: count },
+  { description: "", users: [], groups: [], maxResources: null, maxApplications: 0 },
+);
+
+const queueFields = objectOf<QueueConfig>(
+  {
+    name: text,
+    parent: flag,
+    queues: listOf(queue),
+    max: amounts,
+    guaranteed: amounts,
+    maxApplications: count,
+    applicationSortPolicy: oneOf("fifo", "fair", "stateaware", "due"),
+    prioritySort: flag,
+    priorityPolicy: oneOf("default", "fence"),
+    priorityOffset: numberFrom(-Infinity),
+    properties,
+    submitAcl: text,
+    adminAcl: text,
+    template,
+    limits: listOf(limit),
+  },
+  { name: "" },
+  hints,
+);
+
+/** The core reads these from their own fields, which `decodeConfig` fills from the properties. */
+const parsedProperties = [
+  "applicationSortPolicy",
+  "prioritySort",
+  "priorityPolicy",
+  "priorityOffset",
+] as const;
+
+function queue(value: unknown, path: string, report: ReportMistake): QueueConfig | undefined {
+  const read = queueFields(value, path, report) as QueueConfig | undefined;
+  if (read?.properties === undefined) return read;
+  const [meant, defaults] = [settingsOf(read.properties), settingsOf({})];
+  for (const field of parsedProperties) {
+    if (read[field] !== undefined || meant[field] === defaults[field]) continue;
+    const remedy = `set ${field}: ${describe(meant[field])}, or use decodeConfig`;
+    report("INVALID_VALUE", `${path}: the property for ${field} has no effect here; ${remedy}`);
+  }
+  return read;
+}
+
+const rule: Reader = objectOf<PlacementRule>(
+  {
+    name: oneOf("provided", "user", "fixed", "tag"),
+    create: flag,
+    filter: objectOf<PlacementFilter>(
+      { type: oneOf("allow", "deny"), users: names, groups: names },
+      { type: "allow", users: [], groups: [] },
+    ),
+    parent: (value, path, report) => rule(value, path, report),
+    value: text,
+  },
+  { create: false, filter: null, parent: null, value: "" },
+);
+
+const partition = objectOf<PartitionConfig>(
+  {
+    name: text,
+    nodeSort: objectOf<NodeSort>(
+      { policy: oneOf("fair", "binpacking"), weights: amounts },
+      { policy: "fair", weights: {} },
+    ),
+    placementRules: listOf(rule),
+    preemption: objectOf<PreemptionSwitches>(
+      { enabled: flag, quotaEnabled: flag },
+      { enabled: false, quotaEnabled: false },
+    ),
+    topologyLevels: names,
+    root: queue,
+  },
+  { name: "" },
+  hints,
+);
+
+const scheduler = objectOf<SchedulerConfig>({ partitions: listOf(partition) });
