@@ -7,6 +7,9 @@ import { lockStore } from "./lock.js";
 import { openDatabase } from "./open.js";
 import { sidecarOf } from "./store-files.js";
 
+/** A long read or a large call grows the WAL. It is cut back to this size when it is reused. */
+const maxIdleWalBytes = 32 * 2 ** 20;
+
 /** The scheduler's exclusive connection to a store. */
 export class Connection {
   /** For reading. `forWriting` may replace it. */
@@ -14,6 +17,7 @@ export class Connection {
   private readonly unlock: (() => void) | undefined;
   /** The absolute path; undefined for a database in memory. */
   private readonly file: string | undefined;
+  private readonly inode: number | undefined;
   private walInode: number | undefined;
 
   /** Locks and checks a store, or creates it. */
@@ -29,6 +33,7 @@ export class Connection {
     this.db = openDatabase(path, hasWal);
     try {
       this.file = this.db.memory ? undefined : realpathSync(path);
+      this.inode = findStats(path)?.ino;
       this.unlock = this.db.memory ? undefined : lockStore(path);
       const isNew = isBlank(this.db, path);
       if (!isNew) checkIntegrity(this.db, path);
@@ -43,13 +48,16 @@ export class Connection {
   /**
    * A writable connection. After this process has copied the store's files, SQLite's own locks are
    * gone, and another program that closes the store merges and deletes the WAL. Writes to the
-   * deleted file would be lost, so the store is then opened again.
+   * deleted file would be lost, so the store is then opened again. Throws a `StoreFault` if the
+   * store itself is gone, because SQLite would accept writes that no restart can find.
    */
   forWriting(): Database {
     const { db, file } = this;
     if (file === undefined || !db.open) return db;
+    if (findStats(file)?.ino !== this.inode) {
+      throw new StoreFault(`${file} was deleted, moved or replaced while it was open`);
+    }
     if (!db.readonly && this.findWalInode() === this.walInode) return db;
-    if (findStats(file) === undefined) return db;
     db.close();
     this.db = openDatabase(file, false);
     this.configure();
@@ -65,6 +73,11 @@ export class Connection {
   private configure(): void {
     this.db.pragma("journal_mode = WAL");
     this.db.pragma(`synchronous = ${this.synchronous}`);
+    // On macOS, a plain fsync leaves the data in the drive's cache.
+    const waitsForDisk = Number(this.db.pragma("synchronous", { simple: true })) >= 2;
+    this.db.pragma(`fullfsync = ${waitsForDisk}`);
+    this.db.pragma("checkpoint_fullfsync = true");
+    this.db.pragma(`journal_size_limit = ${maxIdleWalBytes}`);
     // The first read creates the WAL.
     this.db.pragma("user_version");
     this.walInode = this.findWalInode();

@@ -19,6 +19,7 @@ export function lockStore(path: string): () => void {
   try {
     lock.exec("BEGIN EXCLUSIVE");
     if (hasLiveOwner(path, ownerFile)) throw new StoreFault(inUse);
+    if (statSync(path).nlink > 1) expectNoConnection(path);
     rmSync(ownerFile, { force: true });
     writeFileSync(ownerFile, describeOwner(path, process.pid) ?? "");
   } catch (error) {
@@ -33,6 +34,20 @@ export function lockStore(path: string): () => void {
       lock.close();
     }
   };
+}
+
+/**
+ * Throws SQLITE_BUSY if the store is open under any name. Each hard link has its own lock file and
+ * its own WAL, so only a lock on the store itself can reveal a scheduler that uses another link.
+ */
+function expectNoConnection(path: string): void {
+  const probe = new (loadSqlite())(path, { timeout: 0 });
+  try {
+    probe.pragma("locking_mode = EXCLUSIVE");
+    probe.pragma("user_version");
+  } finally {
+    probe.close();
+  }
 }
 
 function hasLiveOwner(path: string, ownerFile: string): boolean {

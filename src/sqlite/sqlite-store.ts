@@ -1,6 +1,7 @@
 import type { Database } from "better-sqlite3";
 import { argumentError } from "../core/base/fail.js";
 import type { Call, Kept, Notes, Store } from "../host/store.js";
+import { Warnings } from "../protocol/warnings.js";
 import { Connection } from "./connection.js";
 import { errorCode, toStoreFault, withStoreFaults } from "./errors.js";
 import { callsBetween, encodeNote, listSnapshots, piecesAfter, readNotes } from "./rows.js";
@@ -25,6 +26,15 @@ export interface SqliteStoreOptions {
  */
 export function sqliteStore(path: string, options: SqliteStoreOptions = {}): Store {
   const { history = 10_000, synchronous = "normal" } = options;
+  // For a blank path, as from an unset variable, SQLite would open a temporary database.
+  if (typeof path !== "string" || path.trim() === "") {
+    throw argumentError("sqliteStore", "path", 'a file name or ":memory:"', path);
+  }
+  // SQLite's own names for its levels pass. It would take any other value for NORMAL or OFF.
+  if (!/^(off|normal|full|extra|[0-3])$/i.test(synchronous)) {
+    throw argumentError("sqliteStore", "synchronous", '"normal" or "full"', synchronous);
+  }
+  new Warnings().checkOptions("sqliteStore", options, { history: true, synchronous: true });
   if (!(history >= 0)) throw argumentError("sqliteStore", "history", "0 or more", history);
   const connection = withStoreFaults(path, () => new Connection(path, synchronous));
   let writer: Writer;
@@ -54,8 +64,9 @@ export function sqliteStore(path: string, options: SqliteStoreOptions = {}): Sto
       last += 1;
     },
     markTold: () => write(() => writer.markDelivered(last)),
+    // A transaction that reads before it writes would not wait for another connection's lock.
     saveSnapshot: (pieces) =>
-      write(() => writer.db.transaction(saveSnapshot)(writer.db, last, pieces, history)),
+      write(() => writer.db.transaction(saveSnapshot).immediate(writer.db, last, pieces, history)),
     close: () => connection.close(),
   };
 }

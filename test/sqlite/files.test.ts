@@ -1,10 +1,23 @@
-import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  linkSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import Sqlite from "better-sqlite3";
 import { describe, expect, test } from "vitest";
 import { Scheduler } from "../../src/host/scheduler.js";
-import { backupStore, StoreFault, sqliteStore } from "../../src/sqlite/index.js";
+import { backupStore, readHistory, StoreFault, sqliteStore } from "../../src/sqlite/index.js";
 import { aConfig, aNode, ManualClock } from "../../src/testing/index.js";
 import { bundle } from "../support/bundle.js";
 import { ganger } from "../support/cli.js";
@@ -55,7 +68,8 @@ test("another process that now has the owner's pid does not hold the lock", () =
   expect(nodesIn(path)).toEqual(["n1"]);
 });
 
-test.each([":memory:", ""])("stores at %j are independent and create no file", (path) => {
+test("stores in memory are independent and create no file", () => {
+  const path = ":memory:";
   const first = open(path, "n1");
   expect(nodesIn(path)).toEqual([]);
   expect(existsSync(`${path}-lock`)).toBe(false);
@@ -129,4 +143,78 @@ describe("a damaged store is named and left untouched", () => {
     writeFileSync(copy, "");
     expectRefusal(copy);
   });
+});
+
+test.each<[string, (path: string) => void]>([
+  ["deleted with its folder", (path) => rmSync(dirname(path), { recursive: true })],
+  ["deleted without its WAL", (path) => rmSync(path)],
+  ["renamed", (path) => renameSync(path, `${path}.old`)],
+  ["replaced", (path) => renameSync(copyOf(path), path)],
+])("a write to a store that was %s is not acknowledged", (_, change) => {
+  const path = newPath();
+  const scheduler = open(path, "n1");
+  change(path);
+  expect(() => scheduler.submit([aNode("n2", "m=1")])).toThrow(StoreFault);
+});
+
+test.each([["-wal"], ["-shm"], ["-wal", "-shm"]])("deleting %s loses no write", (...suffixes) => {
+  const path = newPath();
+  const scheduler = open(path, "n1");
+  for (const suffix of suffixes) rmSync(path + suffix);
+  scheduler.submit([aNode("n2", "m=1")]);
+  expect(nodesIn(copyOf(path))).toEqual(["n1", "n2"]);
+  scheduler.stop();
+});
+
+test("a hard link does not pass the lock, and opens once the store is closed", () => {
+  const [path, link] = [newPath(), newPath()];
+  const scheduler = open(path, "n1");
+  linkSync(path, link);
+  expect(() => open(link)).toThrow("is in use by another scheduler");
+  scheduler.stop();
+  expect(nodesIn(link)).toEqual(["n1"]);
+});
+
+test.each(["", " ", undefined])("the path %j is refused", (path) => {
+  expect(() => sqliteStore(path as string)).toThrow("`path` must be a file name");
+});
+
+test.each(["ful", false, null, 7])("synchronous: %j is refused", (synchronous) => {
+  const options: object = { synchronous };
+  expect(() => sqliteStore(newPath(), options)).toThrow("`synchronous` must be");
+});
+
+test("a snapshot waits for another connection's write lock", async () => {
+  const path = newPath();
+  const scheduler = open(path, "n1");
+  const code = `const db = require("better-sqlite3")(process.argv[1]);
+    db.exec("BEGIN IMMEDIATE"); console.log(); setTimeout(() => db.close(), 200)`;
+  const child = spawn(process.execPath, ["-e", code, path]);
+  await once(child.stdout, "data");
+  expect(() => scheduler.stop()).not.toThrow();
+  await once(child, "exit");
+});
+
+test("the WAL shrinks after a long read", () => {
+  const path = newPath();
+  const scheduler = open(path);
+  const walMiBAfter = (writes: number): number => {
+    for (let i = 0; i < writes; i++) {
+      scheduler.submit([], new Map([["note", String(i % 10).repeat(1e6)]]));
+    }
+    return statSync(`${path}-wal`).size / 2 ** 20;
+  };
+  const history = readHistory(path);
+  expect(walMiBAfter(40)).toBeGreaterThan(32);
+  history.close();
+  expect(walMiBAfter(3)).toBeLessThanOrEqual(32);
+  scheduler.stop();
+});
+
+test.each([0o600, 0o640])("a backup has the mode of its store (%i)", async (mode) => {
+  const [path, copy] = [newPath(), newPath()];
+  open(path).stop();
+  chmodSync(path, mode);
+  await backupStore(path, copy);
+  expect(statSync(copy).mode).toBe(statSync(path).mode);
 });
