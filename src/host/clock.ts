@@ -22,3 +22,16 @@ export const systemClock: Required<Clock> = {
     return () => clearTimeout(timer);
   },
 };
+
+/** The system clock, but a timer keeps the process alive only if `hasWork` when it is set. */
+export function daemonClock(hasWork: () => boolean): Required<Clock> {
+  return {
+    now: systemClock.now,
+    after: (ms, run) => {
+      const timer = setTimeout(run, Math.min(ms, maxDelayMs));
+      // In a browser, a timer is a number.
+      if (!hasWork()) timer.unref?.();
+      return () => clearTimeout(timer);
+    },
+  };
+}

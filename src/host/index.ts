@@ -1,22 +1,25 @@
 /**
- * {@link Scheduler} adds timers, listeners and persistence to the core. {@link openPool} runs jobs.
+ * {@link createScheduler} adds timers, listeners and persistence to the core. {@link jobRequests}
+ * and {@link machineRequest} build its requests. {@link openPool} runs jobs.
  *
  * @example
  * ```ts
- * import { Scheduler } from "ganger/host";
- * import { aConfig, aNode, anApplication, anAsk } from "ganger/testing";
+ * import { createScheduler, jobRequests, machineRequest } from "ganger/host";
  *
- * const scheduler = new Scheduler({ config: aConfig(), profile: "batch" });
+ * const scheduler = createScheduler();
  * scheduler.on("newAllocation", ({ nodeID }) => console.log(nodeID)); // n1
- * scheduler.submit([aNode("n1", "gpu=8"), anApplication("job"), anAsk("job", "a", "gpu=2")]);
+ * scheduler.submit([machineRequest({ name: "n1", capacity: { gpu: 8 } })]);
+ * scheduler.submit(jobRequests({ id: "job", each: { gpu: 2 } }));
  * scheduler.stop();
  * ```
  *
  * @module ganger/host
  */
 
+export type { QueuesFile } from "../protocol/config/queues-file.js";
 export { cachedGroups, type GroupCache, type UserGroups } from "./cached-groups.js";
 export { type Clock, systemClock } from "./clock.js";
+export { type CreateSchedulerOptions, createScheduler } from "./create-scheduler.js";
 export {
   type EventBatch,
   EventRing,
@@ -26,10 +29,13 @@ export {
 export type { Amounts } from "./pool/amounts.js";
 export { notRunning, type Workplace } from "./pool/executor.js";
 export type { Job, JobChange, JobState } from "./pool/job.js";
-export type { JobOptions } from "./pool/job-spec.js";
+export type { GroupedJobOptions, JobOptions } from "./pool/job-spec.js";
 export type { Capacity, Machine, Room } from "./pool/machines.js";
 export type { Member } from "./pool/member.js";
+export { NonRetryableError } from "./pool/member-errors.js";
 export { openPool, type PoolOptions } from "./pool/open-pool.js";
 export type { Pool } from "./pool/pool.js";
+export type { TaskGroupOptions } from "./pool/task-groups.js";
+export { type JobRequestOptions, jobRequests, machineRequest } from "./requests.js";
 export { Scheduler, type SchedulerEvents, type SchedulerOptions } from "./scheduler.js";
 export type { Call, Kept, Notes, Store } from "./store.js";

@@ -42,19 +42,21 @@ export interface SchedulerOptions {
   readonly store?: Store;
   /** The number of calls between two snapshots in the store. Default 10,000. */
   readonly snapshotEvery?: number;
+  /** Whether the first call replaces the queues in the store with `config`. Default false. */
+  readonly reloadConfig?: boolean;
   /** Receives the errors of listeners. Default: the call throws them at its end. */
   readonly complain?: (fault: unknown) => void;
   /** Receives each distinct warning once, such as a misspelled field. Default: `console.warn`. */
   readonly warn?: (message: string) => void;
 }
 
-/** The keys of `SchedulerOptions`. */
-export const schedulerOptionNames: OptionNames<SchedulerOptions> = {
+const schedulerOptionNames: OptionNames<SchedulerOptions> = {
   clock: true,
   callbacks: true,
   predicate: true,
   store: true,
   snapshotEvery: true,
+  reloadConfig: true,
   complain: true,
   warn: true,
 };
@@ -87,6 +89,8 @@ export class Scheduler {
   private readonly undelivered: Omit<Advance, "state">[];
   private queuedRequests: Request[] = [];
   private queuedNotes = new Map<string, string | null>();
+  /** Precedes the requests of the first call that succeeds. */
+  private reload: Request | undefined;
   private isBusy = false;
   private isStopped = false;
   private cancelWake: (() => void) | undefined;
@@ -95,8 +99,8 @@ export class Scheduler {
 
   /**
    * @param start  start options, or a state to resume. A state in the store takes precedence: the
-   * profile, choices, timing and limits given here are applied to it, but a new `config` must be
-   * submitted as a `configure` request
+   * profile, choices, timing and limits given here are applied to it, but a new `config` needs
+   * `reloadConfig` or a `configure` request
    */
   constructor(start: StartOptions | SchedulerState, options: SchedulerOptions = {}) {
     const { clock = systemClock, predicate, store, snapshotEvery = 10_000 } = options;
@@ -115,6 +119,11 @@ export class Scheduler {
       this.current = recovered?.state ?? initial;
       this.undelivered = recovered?.undelivered.map((response) => ({ response, events: [] })) ?? [];
       this.notes = recovered?.notes ?? new Map();
+      const { config, checksum = null } = settings;
+      const isCurrent =
+        this.current === initial || (checksum && checksum === this.current.checksum);
+      if (options.reloadConfig && config && !isCurrent)
+        this.reload = { kind: "configure", config, checksum };
     } catch (error) {
       store?.close();
       throw error;
@@ -225,6 +234,7 @@ export class Scheduler {
   /** One call of `advance`. It takes effect only once it is persisted. */
   private step(): UpdateResponse {
     const { queuedRequests: requests, queuedNotes: notes, journal } = this;
+    if (this.reload !== undefined) requests.unshift(this.reload);
     this.queuedRequests = [];
     this.queuedNotes = new Map();
     const at = this.explicitNow ?? this.time.fromClock(this.clock.now(), this.current.now);
@@ -234,6 +244,7 @@ export class Scheduler {
       const call = storableCall(requests, next);
       this.persistOrStop(() => journal.append(call, notes));
     }
+    this.reload = undefined;
     this.current = next.state;
     this.dueAt = next.response.wakeAt;
     this.undelivered.push(next);

@@ -12,11 +12,12 @@ import {
   type ResourceType,
   resourcesOf,
 } from "../core/model/resources/resources.js";
+import { parseAmount } from "../host/pool/amounts.js";
 
 /** Extra request fields that override a builder's defaults. */
 type More<T> = Partial<Omit<T, "kind">>;
 
-/** Parses resources in base units: `vcore=2 memory=4`. */
+/** Parses `vcore=500m memory=4Gi`. A bare number is in base units: `vcore=2` is 2 millicores. */
 export function resources(text: string): Resources {
   return resourcesOf(amountsIn(text));
 }
@@ -42,7 +43,7 @@ export function anApplication(
   return { kind: "addApplication", applicationID, queueName: "root.a", ugi, ...more };
 }
 
-/** Submits a gang: `aGang("g", "vcore=4")`. */
+/** Submits a gang of placeholders: `aGang("g", "vcore=4")`. `jobRequests` declares one without. */
 export function aGang(
   applicationID: string,
   placeholderAsk: string,
@@ -108,6 +109,8 @@ export function anAskRelease(
 
 function amountOf(word: string): readonly [ResourceType, number] {
   const [type = "", value = ""] = word.split("=");
-  if (type === "" || !/^-?\d+$/.test(value)) throw new Error(`not an amount: ${word}`);
-  return [type, Number(value)];
+  const hasSuffix = /[a-z]$/i.test(value);
+  const amount = hasSuffix ? parseAmount(type, value) : Number(/^-?\d+$/.exec(value)?.[0]);
+  if (type === "" || Number.isNaN(amount)) throw new Error(`not an amount: ${word}`);
+  return [type, amount];
 }

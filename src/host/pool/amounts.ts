@@ -8,16 +8,22 @@ import { checkOption, isRecord } from "./option-checks.js";
 
 /**
  * Resource quantities: `{ vcore: 2, memory: "8Gi", gpu: 1 }`. Numbers are cores, bytes or units;
- * strings may have a suffix, as in queues.yaml.
+ * strings may have a suffix, as in queues.yaml, and a fraction: `"1.5Gi"`.
  */
 export type Amounts = Readonly<Record<string, number | string>>;
 
 /** Converts to integer base units. Throws a RangeError that starts with `name`. */
-export function decodeAmounts(amounts: Amounts, name: string): Resources {
-  checkOption(isRecord(amounts), name, "an object such as { vcore: 2 }", amounts);
+export function decodeAmounts(amounts: Amounts | undefined, name: string): Resources {
+  checkOption(
+    amounts !== undefined && isRecord(amounts),
+    name,
+    "an object such as { vcore: 2 }",
+    amounts,
+  );
   return resourcesOf(
     Object.entries(amounts).map(([type, written]) => {
-      const quantity = typeof written === "number" ? inUnits(type, written) : parse(type, written);
+      const quantity =
+        typeof written === "number" ? inUnits(type, written) : parseAmount(type, written);
       const isValid = Number.isSafeInteger(quantity) && quantity >= 0;
       checkOption(isValid, `${name}.${type}`, 'a quantity such as 2 or "8Gi"', written);
       return [type, quantity] as const;
@@ -40,8 +46,17 @@ function inUnits(type: string, written: number): Quantity {
   return thousandths / 1000 === written ? thousandths : Number.NaN;
 }
 
-function parse(type: string, written: string): Quantity {
+/** Parses a quantity with an optional fraction and suffix into base units; NaN if it is invalid. */
+export function parseAmount(type: string, written: string): Quantity {
   if (typeof written !== "string") return Number.NaN;
-  const parsed = parseQuantity(type, written);
-  return parsed.ok ? parsed.quantity : Number.NaN;
+  const [, whole, fraction = "", suffix = ""] =
+    /^\s*(\d{0,20})\.(\d{1,20})(\D*)$/.exec(written) ?? [];
+  const parsed = parseQuantity(type, whole === undefined ? written : `1${suffix}`);
+  if (!parsed.ok) return Number.NaN;
+  if (whole === undefined) return parsed.quantity;
+  const scaled = BigInt(whole + fraction) * BigInt(parsed.quantity);
+  const divisor = 10n ** BigInt(fraction.length);
+  if (scaled % divisor === 0n) return Number(scaled / divisor);
+  // "0.1Gi" is rounded up to a byte, as in Kubernetes. Half a GPU is a mistake.
+  return suffix.includes("i") ? Number(scaled / divisor) + 1 : Number.NaN;
 }

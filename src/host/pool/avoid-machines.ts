@@ -36,6 +36,8 @@ export interface RetryDemand {
   readonly members: number;
   /** The machine of each of them that is running. */
   readonly runningOn: readonly string[];
+  /** False once it has waited long enough for other machines. */
+  readonly mayWait: boolean;
 }
 
 /** The value of `avoidTag`. A retry waits for other machines only if they could hold it. */
@@ -44,7 +46,10 @@ export function encodeAvoidance(
   demand: RetryDemand,
   partition: Partition | undefined,
 ): string {
-  const required = partition !== undefined && fitsElsewhere(new Set(machines), demand, partition);
+  const required =
+    demand.mayWait &&
+    partition !== undefined &&
+    fitsElsewhere(new Set(machines), demand, partition);
   return JSON.stringify({ machines, required } satisfies Avoidance);
 }
 

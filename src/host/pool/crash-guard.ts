@@ -1,6 +1,6 @@
 import { jobNote } from "./job-notes.js";
 import type { Outbox } from "./outbox.js";
-import { nextTurn, type Timers } from "./timers.js";
+import type { Timers } from "./timers.js";
 
 /** Written before a recovered job is started again, and deleted if the host survives that. */
 export interface CrashRecord {
@@ -121,11 +121,11 @@ export class CrashGuard {
   private async admitWaiting(): Promise<void> {
     if (this.isAdmitting || this.waiting.size === 0) return;
     this.isAdmitting = true;
-    await nextTurn();
+    await this.timers.nextTurn();
     for (const restart of this.waiting) {
       if (restart.previous.count >= isolateAt) continue;
       this.startProbation(restart, restart.previous.count + 1);
-      await nextTurn();
+      await this.timers.nextTurn();
     }
     this.isAdmitting = false;
     if (this.isolated.size > 0 || this.waiting.size === 0) return;

@@ -1,10 +1,11 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Application } from "../../core/model/application/application.js";
-import type { Partition } from "../../core/model/partition/partition.js";
+import type { Ask } from "../../core/model/application/ask.js";
 import { renderDuration } from "../../query/render-amount.js";
+import { captureAsyncContext, noAsyncContext } from "./async-context.js";
 import { avoidTag, encodeAvoidance } from "./avoid-machines.js";
-import type { CrashGuard } from "./crash-guard.js";
 import { Job, type JobChange, type JobControl, type JobState } from "./job.js";
+import type { JobContext } from "./job-context.js";
 import { jobNote, type StoredJob, specNote } from "./job-notes.js";
 import { type Ending, type JobProgress, noProgress } from "./job-progress.js";
 import {
@@ -18,26 +19,10 @@ import {
   withdraw,
 } from "./job-requests.js";
 import type { JobSpec } from "./job-spec.js";
-import type { AttemptListener, Launcher } from "./launcher.js";
-import { Attempt } from "./member.js";
-import type { Outbox } from "./outbox.js";
-import { Retries, wholeJob } from "./retries.js";
+import type { AttemptListener } from "./launcher.js";
+import { Attempt, peersOf } from "./member.js";
+import { Retries, type RetryListener, wholeJob } from "./retries.js";
 import { StatusStream } from "./status-stream.js";
-import type { Timers } from "./timers.js";
-
-/** What job controllers need from their pool. */
-export interface JobContext {
-  readonly timers: Timers;
-  readonly outbox: Outbox;
-  readonly launcher: Pick<Launcher<unknown>, "launch" | "abort" | "gracePeriodMs">;
-  readonly crashGuard: CrashGuard;
-  readonly warn: (message: string) => void;
-  readonly partition: () => Partition | undefined;
-  readonly pendingReason: (id: string) => string | undefined;
-  readonly explain: (id: string) => string | undefined;
-  readonly onEnded: (id: string) => void;
-  readonly onRejected: (id: string) => void;
-}
 
 const preempted = "preempted by the scheduler";
 
@@ -46,7 +31,7 @@ const preempted = "preempted by the scheduler";
  * none of them it has succeeded. Recovery relies on that, so every change that ends an attempt
  * persists the next step in the same scheduler call.
  */
-export class JobController implements AttemptListener, JobControl {
+export class JobController implements AttemptListener, RetryListener, JobControl {
   readonly job: Job;
   /** Why the scheduler rejected the submission. */
   rejection: string | undefined;
@@ -61,6 +46,8 @@ export class JobController implements AttemptListener, JobControl {
   private state: JobState;
   /** Reports a member that was abandoned while the job was being stopped. */
   private abandoned: string | undefined;
+  /** Of the call to `submit`, or to `openPool` for a recovered job. */
+  private asyncContext = captureAsyncContext();
   private isClosed = false;
 
   constructor(
@@ -94,7 +81,7 @@ export class JobController implements AttemptListener, JobControl {
     if (stored.failures.size > 0) this.getRetries().recover(stored);
     this.remaining = placed.length + pending.length + (this.retries?.membersInBackoff ?? 0);
     for (const { key, nodeID, released, placedAt } of placed) {
-      this.launch(new Attempt(this.spec, key, nodeID, now - placedAt));
+      this.launch(key, nodeID, now - placedAt);
       if (released !== null) this.onPreempted(key);
     }
     if (this.progress.ending !== null) this.stopMembers(this.progress.ending);
@@ -117,7 +104,7 @@ export class JobController implements AttemptListener, JobControl {
   /** A member was placed. The same call may have removed the allocation again. */
   onAllocated(key: string, machine: string): void {
     if (this.attempts.has(key) || !this.isAllocated(key)) return;
-    if (this.progress.ending === null) this.launch(new Attempt(this.spec, key, machine));
+    if (this.progress.ending === null) this.launch(key, machine);
     else this.context.outbox.send([release(this.spec, key)]);
   }
 
@@ -149,11 +136,17 @@ export class JobController implements AttemptListener, JobControl {
     if (lost.length > 0) this.lose(lost, `machine ${JSON.stringify(name)} was removed`);
   }
 
+  onAvoidanceEnded(key?: string): void {
+    if (key !== undefined && this.attempts.has(key)) return;
+    const pending = key === undefined ? undefined : this.application?.asks.get(key);
+    this.reviewAvoidance(pending && [pending]);
+  }
+
   /** Decides again whether pending retries should wait for machines they have not failed on. */
-  onMachinesChanged(): void {
+  reviewAvoidance(asks?: Iterable<Ask>): void {
     if (this.retries === undefined || this.progress.ending !== null) return;
     let avoidance: string | undefined;
-    for (const { key, shape } of this.application?.asks.rows() ?? []) {
+    for (const { key, shape } of asks ?? this.application?.asks.rows() ?? []) {
       if (avoidance === undefined || !this.spec.gang) avoidance = this.avoidanceOf(key);
       if (avoidance === undefined || avoidance === shape.tags[avoidTag]) continue;
       const tags = { [avoidTag]: avoidance };
@@ -176,6 +169,7 @@ export class JobController implements AttemptListener, JobControl {
       return isPreempted ? this.replace([attempt], preempted) : this.retry(attempt, failure);
     }
     this.remaining -= 1;
+    this.retries?.recordSuccess(key);
     if (this.remaining === 0) this.conclude({ state: "succeeded", why: "all members succeeded" });
     else if (this.remaining === this.retries?.membersInBackoff) this.publish("waiting", "");
   }
@@ -195,7 +189,10 @@ export class JobController implements AttemptListener, JobControl {
   }
 
   explain(): string | undefined {
-    return this.context.explain(this.spec.id);
+    const { state, why } = this.statuses.latest.change;
+    if (state === "waiting") return this.context.explain(this.spec.id);
+    const pending = this.application?.asks.size && this.context.explain(this.spec.id);
+    return state === "running" && pending ? `${why}. ${pending}` : undefined;
   }
 
   /** Stops all members. The job enters `ending.state` when the last one has exited. */
@@ -224,12 +221,12 @@ export class JobController implements AttemptListener, JobControl {
   }
 
   private getRetries(): Retries {
-    this.retries ??= new Retries(this.spec, this.context, (key) => this.endBackoff(key));
+    this.retries ??= new Retries(this.spec, this.context, this);
     return this.retries;
   }
 
   private submitRound(): void {
-    this.context.outbox.send([addApplication(this.spec, this.remaining)]);
+    this.context.outbox.send([addApplication(this.spec)]);
     this.sendAsks(firstKeys(this.spec, this.progress.round));
   }
 
@@ -247,23 +244,26 @@ export class JobController implements AttemptListener, JobControl {
     if (machines.length === 0) return undefined;
     const { spec } = this;
     const runningOn = spec.gang ? [...this.attempts.values()].map(({ machine }) => machine) : [];
-    const demand = { spec, members: spec.gang ? this.remaining : 1, runningOn };
+    const mayWait = this.getRetries().mayWait(key);
+    const demand = { spec, members: spec.gang ? this.remaining : 1, runningOn, mayWait };
     return encodeAvoidance(machines, demand, this.context.partition());
   }
 
-  private launch(attempt: Attempt): void {
+  private launch(key: string, machine: string, recoveredAgeMs?: Millis): void {
+    const peers = peersOf(this.spec, this.application, machine);
+    const attempt = new Attempt(this.spec, key, machine, peers, recoveredAgeMs);
     this.attempts.set(attempt.key, attempt);
     if (this.state !== "running") this.publish("running", "resources were allocated");
-    this.context.launcher.launch(attempt, this);
+    this.asyncContext.runInAsyncScope(() => this.context.launcher.launch(attempt, this));
   }
 
   /** Restarts a failed member or its whole job, or fails the job if no retry is left. */
-  private retry({ key, machine }: Attempt, failure: string): void {
+  private retry({ key, machine, isRetryable }: Attempt, failure: string): void {
     const { retries, restart } = this.spec;
     const failures = this.progress.failures + 1;
     this.update({ failures });
     const what = `member ${indexOf(key)} failed on ${machine}: ${failure}`;
-    if (failures > retries) return this.stop({ state: "failed", why: what });
+    if (failures > retries || !isRetryable) return this.stop({ state: "failed", why: what });
     const why = `${what} (retry ${failures} of ${retries})`;
     const backoffMs = this.getRetries().recordFailure(key, machine);
     if (restart === "all") return this.stop({ state: "waiting", why, backoffMs });
@@ -272,12 +272,14 @@ export class JobController implements AttemptListener, JobControl {
     this.publish(this.attempts.size > 0 ? "running" : "waiting", why);
   }
 
-  private endBackoff(key: string): void {
+  onBackoffEnded(key: string): void {
     if (key === wholeJob) return this.submitRound();
     const { spec, remaining } = this;
     // The scheduler completes an application that has been left without asks and allocations.
-    const wasIdle = this.getRetries().membersInBackoff === remaining - 1;
-    if (wasIdle) this.context.outbox.send([remove(spec), addApplication(spec, remaining)]);
+    const { membersInBackoff, keysInBackoff } = this.getRetries();
+    if (membersInBackoff === remaining - 1) {
+      this.context.outbox.send([remove(spec), addApplication(spec, [key, ...keysInBackoff])]);
+    }
     this.sendAsks([key]);
   }
 
@@ -302,7 +304,9 @@ export class JobController implements AttemptListener, JobControl {
   private stopAttempt(attempt: Attempt, why: string): void {
     if (attempt.stopReason !== undefined) return;
     attempt.stopReason = why;
-    this.context.outbox.afterCommit(() => this.context.launcher.abort(attempt));
+    const { asyncContext, context } = this;
+    const abort = (): void => context.launcher.abort(attempt);
+    context.outbox.afterCommit(() => asyncContext.runInAsyncScope(abort));
   }
 
   private stopMembers(ending: Ending): void {
@@ -326,6 +330,7 @@ export class JobController implements AttemptListener, JobControl {
     }
     this.cancelDeadline?.();
     this.retries?.clear();
+    this.asyncContext = noAsyncContext;
     this.update({ ending: { state, why }, endedAt: this.context.timers.now() });
     this.context.onEnded(this.spec.id);
   }
@@ -345,7 +350,12 @@ export class JobController implements AttemptListener, JobControl {
   why(): string {
     const { state, why } = this.statuses.latest.change;
     const { crashGuard, timers, pendingReason } = this.context;
-    if (state === "waiting") {
+    const lacksMember =
+      state === "running" &&
+      this.spec.gang &&
+      this.progress.ending === null &&
+      this.attempts.size < this.remaining;
+    if (state === "waiting" || lacksMember) {
       const backoffMs = Math.max(0, (this.retries?.nextDueAt ?? Infinity) - timers.now());
       const backoff = backoffMs < Infinity && `next retry in ${renderDuration(backoffMs)}`;
       const reasons = [why, backoff, pendingReason(this.spec.id)];

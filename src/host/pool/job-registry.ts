@@ -1,6 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Effect, Release } from "../../core/contract/response.js";
-import { type JobContext, JobController } from "./job-controller.js";
+import type { JobContext } from "./job-context.js";
+import { JobController } from "./job-controller.js";
 import { jobNote, type StoredJob } from "./job-notes.js";
 import { release } from "./job-requests.js";
 import type { JobSpec } from "./job-spec.js";

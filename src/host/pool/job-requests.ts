@@ -15,10 +15,9 @@ import {
   defaultTerminationGraceMs,
   terminationGraceTag,
 } from "../../core/model/application/termination-grace.js";
-import { resourcesOf } from "../../core/model/resources/resources.js";
 import type { JobSpec } from "./job-spec.js";
+import { combineAmounts, taskGroupOf, taskGroupsOf } from "./task-groups.js";
 
-const taskGroupName = "members";
 const preemptible: PreemptionPolicy = { allowPreemptSelf: true, allowPreemptOther: true };
 const neverPreempted: PreemptionPolicy = {
   allowPreemptSelf: false,
@@ -50,9 +49,13 @@ export function attemptOf(key: string): number {
   return Number(key.slice(key.indexOf(".") + 1, dot)) + Number(key.slice(dot + 1)) - 1;
 }
 
-/** Registers a job of which `remaining` members have not succeeded yet. */
-export function addApplication(spec: JobSpec, remaining: number): AddApplication {
-  const { id, queue, user, groups, topology } = spec;
+/**
+ * Registers a job.
+ *
+ * @param remaining  the keys of the members that have not succeeded yet. Default: all members
+ */
+export function addApplication(spec: JobSpec, remaining?: readonly string[]): AddApplication {
+  const { id, queue, user, groups } = spec;
   const request: AddApplication = {
     kind: "addApplication",
     applicationID: id,
@@ -62,16 +65,27 @@ export function addApplication(spec: JobSpec, remaining: number): AddApplication
     ...optional("runTimeLimitMs", spec.runTimeLimitMs),
   };
   if (!spec.gang) return request;
-  const isWhole = remaining === spec.members;
-  const total = Object.entries(spec.each).map(([type, one]) => [type, one * remaining] as const);
+  const all = taskGroupsOf(spec);
+  const isWhole = remaining === undefined || remaining.length === spec.members;
+  const names = isWhole ? undefined : remaining.map((key) => taskGroupOf(spec, indexOf(key)).name);
+  const left = all.map((group) => ({
+    ...group,
+    members: names?.filter((name) => name === group.name).length ?? group.members,
+  }));
+  const topologyOf = ({ topology }: Pick<JobSpec, "topology">): object | undefined =>
+    optional("topology", topology && (isWhole ? topology : withoutSegments(topology)));
   return {
     ...request,
     // With `gang`, this only lets the scheduler reject a gang above the maximum of its queue.
-    placeholderAsk: resourcesOf(total),
+    placeholderAsk: combineAmounts(left, (total, amount, members) => total + amount * members),
     gang: {
-      taskGroups: [{ name: taskGroupName, minMember: remaining }],
+      taskGroups: left.map((group) => ({
+        name: group.name,
+        minMember: group.members,
+        ...topologyOf(group),
+      })),
       disruption: spec.restart === "all" ? "gang" : "member",
-      ...optional("topology", topology && (isWhole ? topology : withoutSegments(topology))),
+      ...topologyOf(spec),
     },
   };
 }
@@ -90,15 +104,16 @@ export function ask(
 ): AllocationAsk {
   const tags =
     gracePeriodMs > defaultTerminationGraceMs ? { ...given, ...graceTag(gracePeriodMs) } : given;
+  const group = taskGroupOf(spec, indexOf(key));
   return {
     kind: "ask",
     applicationID: spec.id,
     allocationKey: key,
-    resourceAsk: spec.each,
+    resourceAsk: group.each,
     priority: spec.priority,
     preemptionPolicy: spec.evictable ? preemptible : neverPreempted,
-    ...(spec.gang && { taskGroupName }),
-    ...(spec.topology && { rank: indexOf(key) }),
+    ...(spec.gang && { taskGroupName: group.name }),
+    ...((spec.topology ?? group.topology) && { rank: indexOf(key) - group.firstRank }),
     ...(tags && { tags }),
   };
 }

@@ -1,9 +1,14 @@
 import type { Millis } from "../../core/base/time.js";
 import type { TopologyRequest } from "../../core/model/application/gang.js";
-import type { Resources } from "../../core/model/resources/resources.js";
 import type { OptionNames, Warnings } from "../../protocol/warnings.js";
-import { type Amounts, decodeAmounts } from "./amounts.js";
-import { checkOption, decodeDuration, isRecord, isStringArray } from "./option-checks.js";
+import type { Amounts } from "./amounts.js";
+import { checkCount, checkOption, decodeDuration, isStringArray } from "./option-checks.js";
+import {
+  decodeJobSize,
+  decodeTopology,
+  type JobSize,
+  type TaskGroupOptions,
+} from "./task-groups.js";
 
 /** A job to submit: equal members that start as a gang or independently. */
 export interface JobOptions<Data> {
@@ -46,16 +51,20 @@ export interface JobOptions<Data> {
   readonly data?: Data;
 }
 
+/** A job whose members differ, such as a launcher and its workers. */
+export interface GroupedJobOptions<Data> extends Omit<JobOptions<Data>, "members" | "each"> {
+  /** Ranks follow this order, so the first group has rank 0. */
+  readonly taskGroups: readonly TaskGroupOptions[];
+}
+
 /** The validated, immutable description of a job. Persisted as JSON. */
-export interface JobSpec {
+export interface JobSpec extends JobSize {
   readonly id: string;
   /** Increases from job to job, even if an id is reused. */
   readonly number: number;
   readonly queue: string;
   readonly user: string;
   readonly groups: readonly string[];
-  readonly members: number;
-  readonly each: Resources;
   readonly gang: boolean;
   readonly topology?: TopologyRequest | undefined;
   readonly retries: number;
@@ -75,13 +84,15 @@ export interface JobSpec {
 /** The fields that the pool assigns. */
 type Assigned = Pick<JobSpec, "id" | "number" | "queue" | "submittedAt" | "sortKey">;
 
-const jobOptionNames: OptionNames<JobOptions<unknown>> = {
+/** The options of `Pool.submit`. */
+export const jobOptionNames: OptionNames<JobOptions<unknown> & GroupedJobOptions<unknown>> = {
   id: true,
   queue: true,
   user: true,
   groups: true,
   members: true,
   each: true,
+  taskGroups: true,
   gang: true,
   topology: true,
   retries: true,
@@ -95,34 +106,34 @@ const jobOptionNames: OptionNames<JobOptions<unknown>> = {
 };
 
 const noGroups: readonly string[] = [];
-const validID = /^[\w.-]{1,200}$/;
+
+/** A pool's ids become parts of note keys and file names, so they have few characters. */
+export function checkJobID(id: string): void {
+  const isID = typeof id === "string" && /^[\w.-]{1,200}$/.test(id);
+  checkOption(isID, "id", '1 to 200 letters, digits, "-", "_" or "."', id);
+}
 
 /** Validates the options and fills in the defaults. Throws a RangeError that names the option. */
 export function decodeJobSpec(
   { id, number, queue, submittedAt, sortKey }: Assigned,
-  options: JobOptions<unknown>,
+  options: JobOptions<unknown> | GroupedJobOptions<unknown>,
   warnings: Warnings,
 ): JobSpec {
-  warnings.checkOptions("submit", options, jobOptionNames);
-  const { members = 1, topology, gang = members > 1 || topology !== undefined } = options;
+  const { members, each, taskGroups } = decodeJobSize(options, warnings);
+  const hasTopology = [options, ...(taskGroups ?? [])].some((part) => part.topology !== undefined);
+  const { topology, gang = members > 1 || hasTopology } = options;
   const { restart = gang ? "all" : "member", retries = 0, priority = 0 } = options;
   const { user = "somebody", groups = noGroups, evictable = true } = options;
   const { deadline, retryDelay, runTimeLimit } = options;
-  const isID = typeof id === "string" && validID.test(id);
-  checkOption(isID, "id", '1 to 200 letters, digits, "-", "_" or "."', id);
-  checkCount("members", members, 1);
   checkCount("retries", retries, 0);
   checkOption(Number.isInteger(priority), "priority", "an integer", priority);
   checkOption(typeof queue === "string", "queue", "a string", queue);
   checkOption(typeof user === "string", "user", "a string", user);
   checkOption(isStringArray(groups), "groups", "an array of strings", groups);
   checkOption(typeof gang === "boolean", "gang", "true or false", gang);
-  checkOption(gang || topology === undefined, "gang", "true for a job with a topology", gang);
+  checkOption(gang || !hasTopology, "gang", "true for a job with a topology", gang);
   checkOption(typeof evictable === "boolean", "evictable", "true or false", evictable);
   checkOption(restart === "all" || restart === "member", "restart", '"all" or "member"', restart);
-  const each = decodeAmounts(options.each, "each");
-  const needsResources = Object.values(each).some((amount) => amount > 0);
-  checkOption(needsResources, "each", "above 0 in at least one resource", options.each);
   return {
     id,
     number,
@@ -131,6 +142,7 @@ export function decodeJobSpec(
     groups,
     members,
     each,
+    taskGroups,
     gang,
     topology: topology === undefined ? undefined : decodeTopology(topology, warnings),
     retries,
@@ -145,33 +157,5 @@ export function decodeJobSpec(
     priority,
     evictable,
     data: JSON.stringify(options.data) ?? null,
-  };
-}
-
-function checkCount(name: string, value: number, min: number): void {
-  const isValid = Number.isInteger(value) && value >= min && value <= 1_000_000;
-  checkOption(isValid, name, `an integer from ${min} to 1000000`, value);
-}
-
-/** Checks the types and makes a copy. The scheduler checks that the levels and sizes agree. */
-function decodeTopology(topology: TopologyRequest, warnings: Warnings): TopologyRequest {
-  checkOption(isRecord(topology), "topology", 'an object such as { required: "rack" }', topology);
-  warnings.checkOptions("topology", topology, { required: true, preferred: true, segment: true });
-  const { required, preferred, segment } = topology;
-  const level = (name: string, key: unknown): string => {
-    checkOption(typeof key === "string" && key !== "", `topology.${name}`, "a label key", key);
-    return key;
-  };
-  if (segment !== undefined) {
-    checkOption(isRecord(segment), "topology.segment", "{ size, required }", segment);
-    warnings.checkOptions("topology.segment", segment, { size: true, required: true });
-    checkCount("topology.segment.size", segment.size, 1);
-  }
-  return {
-    ...(required !== undefined && { required: level("required", required) }),
-    ...(preferred !== undefined && { preferred: level("preferred", preferred) }),
-    ...(segment && {
-      segment: { size: segment.size, required: level("segment.required", segment.required) },
-    }),
   };
 }

@@ -56,7 +56,7 @@ export class Job implements AsyncIterable<JobChange> {
 
   /** The pending reason in full: the numbers, the largest consumers, and what would help. */
   explain(): string {
-    return (this.state === "waiting" ? this.#control.explain() : undefined) ?? this.why;
+    return this.#control.explain() ?? this.why;
   }
 
   /** Aborts the signals of running members. The job is `cancelled` once they have stopped. */

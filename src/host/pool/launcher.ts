@@ -4,7 +4,8 @@ import type { CrashGuard } from "./crash-guard.js";
 import { notRunning, type Workplace } from "./executor.js";
 import { indexOf } from "./job-requests.js";
 import { type Attempt, type Member, memberFor } from "./member.js";
-import { nextTurn, type Timers } from "./timers.js";
+import { NonRetryableError, renderError } from "./member-errors.js";
+import type { Timers } from "./timers.js";
 
 /** Receives the events of launched attempts. */
 export interface AttemptListener {
@@ -58,7 +59,10 @@ export class Launcher<Data> {
     this.launches.set(attempt, launch);
     this.run(launch).then(
       (failure) => this.finish(launch, failure),
-      (error) => this.finish(launch, messageOf(error)),
+      (error) => {
+        attempt.isRetryable = !(error instanceof NonRetryableError);
+        this.finish(launch, renderError(error));
+      },
     );
   }
 
@@ -94,7 +98,7 @@ export class Launcher<Data> {
   private async run(launch: Launch): Promise<string | null> {
     const { attempt } = launch;
     const member = memberFor<Data>(attempt);
-    if (member.attempt > 1 || this.callsThisTurn >= maxCallsPerTurn) await this.endOfTurn();
+    if (this.callsThisTurn >= maxCallsPerTurn) await this.endOfTurn();
     if (attempt.recoveredAgeMs !== undefined) {
       if ((await this.attach(launch, member, attempt.recoveredAgeMs)) !== notRunning) return null;
       if (!this.isWanted(attempt)) return notStarted;
@@ -141,18 +145,10 @@ export class Launcher<Data> {
   }
 
   private endOfTurn(): Promise<void> {
-    this.turn ??= nextTurn().then(() => {
+    this.turn ??= this.timers.nextTurn().then(() => {
       this.turn = undefined;
       this.callsThisTurn = 0;
     });
     return this.turn;
-  }
-}
-
-function messageOf(error: unknown): string {
-  try {
-    return error instanceof Error ? error.message : String(error);
-  } catch {
-    return "the thrown value cannot be converted to a string";
   }
 }

@@ -63,16 +63,19 @@ export function decodeMachines(machines: readonly Machine[], warnings: Warnings)
   });
 }
 
-/** The request that creates or updates the machine's node; none if it is up to date. */
-export function register(
-  { name, total, labels }: MachineSpec,
-  known: Node | undefined,
-): NodeRequest[] {
+/** The request that creates the machine's node. */
+export function createNode({ name, total, labels }: MachineSpec): NodeRequest {
   const fields = { schedulableResource: total, ...optional("attributes", labels) };
-  if (known === undefined) return [{ ...nodeRequest(name, "CREATE"), ...fields }];
+  return { ...nodeRequest(name, "CREATE"), ...fields };
+}
+
+/** The request that creates or updates the machine's node; none if it is up to date. */
+export function register(machine: MachineSpec, known: Node | undefined): NodeRequest[] {
+  if (known === undefined) return [createNode(machine)];
+  const { total, labels } = machine;
   const hasLabels = !labels || canonicalJson(labels) === canonicalJson(known.attributes);
   if (hasLabels && isSame(known.total, total)) return [];
-  return [{ ...nodeRequest(name, "UPDATE"), ...fields }];
+  return [{ ...createNode(machine), action: "UPDATE" }];
 }
 
 /** A request that applies `action` to a machine's node. */

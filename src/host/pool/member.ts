@@ -1,7 +1,9 @@
 import type { Millis } from "../../core/base/time.js";
+import type { Application } from "../../core/model/application/application.js";
 import { encodeAmounts } from "./amounts.js";
 import { attemptOf, indexOf } from "./job-requests.js";
 import type { JobSpec } from "./job-spec.js";
+import { taskGroupOf } from "./task-groups.js";
 
 /** One attempt of one member of a job, as `start` and `attach` receive it. */
 export interface Member<Data> {
@@ -19,6 +21,14 @@ export interface Member<Data> {
   /** Counts from 1. */
   readonly attempt: number;
   readonly machine: string;
+  /** The name of its task group; `"members"` in a job without `taskGroups`. */
+  readonly taskGroup: string;
+  /**
+   * The machines of the gang by rank, as of this start: `peers[0]` is where rank 0 runs. A rank
+   * that is not running, as with `restart: "member"`, is undefined. Empty if the job's members
+   * start independently.
+   */
+  readonly peers: readonly (string | undefined)[];
   /** The allocated resources, in cores, bytes or units. */
   readonly room: Readonly<Record<string, number>>;
   /** A copy of the job's `data`. */
@@ -30,6 +40,8 @@ export interface Member<Data> {
 /** The pool's record of a member that has an allocation. */
 export class Attempt {
   isPreempted = false;
+  /** False once it has thrown a `NonRetryableError`. */
+  isRetryable = true;
   /** Its machine or its allocation is gone. */
   isLost = false;
   /** Set as soon as the pool decides to stop it; `abort` follows once that is persisted. */
@@ -44,6 +56,7 @@ export class Attempt {
     readonly spec: JobSpec,
     readonly key: string,
     readonly machine: string,
+    readonly peers: Member<unknown>["peers"],
     readonly recoveredAgeMs?: Millis,
   ) {}
 
@@ -61,7 +74,8 @@ export class Attempt {
 
 /** The view of an attempt that the executor gets. */
 export function memberFor<Data>(attempt: Attempt): Member<Data> {
-  const { spec, key, machine } = attempt;
+  const { spec, key, machine, peers } = attempt;
+  const group = taskGroupOf(spec, indexOf(key));
   return {
     key: `${spec.id}.${key}.${spec.number}`,
     job: spec.id,
@@ -69,10 +83,33 @@ export function memberFor<Data>(attempt: Attempt): Member<Data> {
     attempt: attemptOf(key),
     members: spec.members,
     machine,
-    room: encodeAmounts(spec.each),
+    taskGroup: group.name,
+    peers,
+    room: encodeAmounts(group.each),
     data: spec.data === null ? undefined : JSON.parse(spec.data),
     get signal() {
       return attempt.signal;
     },
   };
+}
+
+/** Members that start in one call share one list, so that a gang's start takes linear time. */
+const peersByRow = new WeakMap<Application, Member<unknown>["peers"]>();
+
+/** The `peers` of a member that starts on `machine`. */
+export function peersOf(
+  spec: JobSpec,
+  app: Application | undefined,
+  machine: string,
+): Member<unknown>["peers"] {
+  if (spec.members === 1) return [machine];
+  if (!spec.gang || app === undefined) return [];
+  const known = peersByRow.get(app);
+  if (known !== undefined) return known;
+  const peers = new Array<string | undefined>(spec.members).fill(undefined);
+  for (const { key, nodeID, shape } of app.allocations.rows()) {
+    if (!shape.placeholder) peers[indexOf(key)] = nodeID;
+  }
+  peersByRow.set(app, Object.freeze(peers));
+  return peers;
 }

@@ -44,7 +44,10 @@ function registerAgain(spec: JobSpec, app: Application): Request[] | undefined {
   pending.sort((a, b) => a.shape.arrival - b.shape.arrival);
   return [
     remove(spec),
-    addApplication(spec, running.length + pending.length),
+    addApplication(
+      spec,
+      [...running, ...pending].map(({ key }) => key),
+    ),
     ...running.map((allocation) => existingAllocation(spec, allocation)),
     ...pending.map(({ key }) => ask(spec, key)),
   ];

@@ -1,5 +1,6 @@
 import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
+import type { QueuesFile } from "../../protocol/config/queues-file.js";
 import { type OptionNames, Warnings, warnOnConsole } from "../../protocol/warnings.js";
 import { type Clock, systemClock } from "../clock.js";
 import type { Store } from "../store.js";
@@ -8,14 +9,14 @@ import type { Workplace } from "./executor.js";
 import { decodeMachines, type Machine } from "./machines.js";
 import { checkOption, decodeDuration, isStringArray } from "./option-checks.js";
 import { Pool, type PoolSettings, throwUncaught } from "./pool.js";
-import { decodeQueues, defaultQueues, withLevels } from "./queues.js";
+import { decodeQueues, defaultQueues, isPath, withLevels } from "./queues.js";
 
 /** The options of `openPool`. */
 export interface PoolOptions<Data> extends Workplace<Data> {
   /** All current machines. A machine in the store that is not listed here is removed. */
   readonly machines: readonly Machine[];
-  /** The path of a queues.yaml, or an object of the same form. Default: one queue, `root.jobs`. */
-  readonly queues?: string | object;
+  /** The path or text of a queues.yaml, or an object of that form. Default: only `root.jobs`. */
+  readonly queues?: string | QueuesFile | object;
   /** Machine label keys, widest first, such as `["block", "rack"]`, unless `queues` has them. */
   readonly topologyLevels?: readonly string[];
   /** Default `batch`, also for an existing store. `modern` lacks gang preemption and backfill. */
@@ -110,10 +111,10 @@ export async function decodePoolOptions<Data>(
   const levels = topologyLevels ?? [];
   const areLevels = isStringArray(levels) && new Set(["", ...levels]).size > levels.length;
   checkOption(areLevels, "topologyLevels", "an array of distinct label keys", levels);
-  const source = typeof queues === "string" ? await readText(queues) : queues;
+  const source = typeof queues === "string" && isPath(queues) ? await readText(queues) : queues;
   return {
     profile: profiles[profile],
-    queues: withLevels(decodeQueues(source), topologyLevels),
+    queues: withLevels(decodeQueues(source, warn), topologyLevels),
     topologyLevels,
     machines: decodeMachines(options.machines, warnings),
     executor: options,

@@ -31,3 +31,9 @@ export function decodeDuration(name: string, value: string | Millis, minMs: 0 | 
   checkOption(ms !== undefined && Number.isSafeInteger(ms) && ms >= minMs, name, rule, value);
   return ms;
 }
+
+/** Throws a RangeError unless the option is an integer from `min` to a million. */
+export function checkCount(name: string, value: number, min: number): void {
+  const isValid = Number.isInteger(value) && value >= min && value <= 1_000_000;
+  checkOption(isValid, name, `an integer from ${min} to 1000000`, value);
+}

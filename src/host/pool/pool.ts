@@ -8,6 +8,7 @@ import type { StartOptions } from "../../core/create-state.js";
 import type { Node } from "../../core/model/node/node.js";
 import { findPartition, type Partition } from "../../core/model/partition/partition.js";
 import type { SchedulerState } from "../../core/model/state.js";
+import type { QueuesFile } from "../../protocol/config/queues-file.js";
 import type { Warnings } from "../../protocol/warnings.js";
 import { explain } from "../../query/explain.js";
 import { obstacleFor } from "../../query/obstacle-for.js";
@@ -21,7 +22,13 @@ import type { Job } from "./job.js";
 import type { JobController } from "./job-controller.js";
 import { decodeJobs } from "./job-notes.js";
 import { JobRegistry } from "./job-registry.js";
-import { decodeJobSpec, type JobOptions } from "./job-spec.js";
+import {
+  checkJobID,
+  decodeJobSpec,
+  type GroupedJobOptions,
+  type JobOptions,
+  jobOptionNames,
+} from "./job-spec.js";
 import { Launcher } from "./launcher.js";
 import {
   type Capacity,
@@ -130,8 +137,9 @@ export class Pool<Data = unknown> {
   }
 
   /** Resolves once the job is persisted. Rejects if it is invalid or its queue rejects it. */
-  async submit(options: JobOptions<Data>): Promise<Job> {
-    this.expectOpen();
+  async submit(options: JobOptions<Data> | GroupedJobOptions<Data>): Promise<Job> {
+    // While `close` waits for members, a store can still take a job for the next start.
+    if (this.isClosed || this.settings.persistence.store === undefined) this.expectOpen();
     checkOption(isRecord(options), "a job", "an object such as { each: { vcore: 1 } }", options);
     const known = options.id === undefined ? undefined : this.job(options.id);
     const controller = known ? this.registry.active.get(known.id) : this.submitNew(options);
@@ -167,8 +175,9 @@ export class Pool<Data = unknown> {
   }
 
   /** Reloads the queues from the text of a queues.yaml, or an object of the same form. */
-  async setQueues(queues: string | object): Promise<void> {
-    const request = withLevels(decodeQueues(queues), this.settings.topologyLevels);
+  async setQueues(queues: string | QueuesFile | object): Promise<void> {
+    const { warn, topologyLevels } = this.settings;
+    const request = withLevels(decodeQueues(queues, warn), topologyLevels);
     await this.change(() => this.outbox.send([request]));
   }
 
@@ -289,7 +298,8 @@ export class Pool<Data = unknown> {
     return explanation && renderExplanation(explanation);
   }
 
-  private submitNew(options: JobOptions<Data>): JobController {
+  private submitNew(options: JobOptions<Data> | GroupedJobOptions<Data>): JobController {
+    this.settings.warnings.checkOptions("submit", options, jobOptionNames);
     const { latest, controllers } = this.registry;
     let number = Math.max(latest?.number ?? 0, this.scheduler.state.sequence);
     let id: string;
@@ -297,6 +307,7 @@ export class Pool<Data = unknown> {
       number += 1;
       id = options.id ?? `job-${String(number).padStart(10, "0")}`;
     } while (controllers.has(id));
+    checkJobID(id);
     const queue = options.queue ?? findOnlyLeaf(this.partition) ?? "";
     const submittedAt = this.timers.now();
     const previousKey = latest?.sortKey ?? latest?.submittedAt ?? -Infinity;
@@ -332,7 +343,7 @@ export class Pool<Data = unknown> {
     }
     if (rejections.length > 0) throw new Error(rejections.join("; "));
     this.outbox.batch(() => {
-      for (const controller of this.registry.active.values()) controller.onMachinesChanged();
+      for (const controller of this.registry.active.values()) controller.reviewAvoidance();
     });
   }
 

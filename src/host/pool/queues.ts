@@ -2,6 +2,7 @@ import type { NewConfig } from "../../core/contract/input.js";
 import type { Partition } from "../../core/model/partition/partition.js";
 import { decodeConfig } from "../../protocol/config/decode-config.js";
 import { decodeConfigFile } from "../../protocol/config/decode-file.js";
+import type { ConfigIssue, ConfigWarning } from "../../protocol/config/issue.js";
 
 /** One leaf. It is not named `default`, so that a job with a misspelled queue is rejected. */
 export const defaultQueues = {
@@ -11,13 +12,24 @@ export const defaultQueues = {
 };
 
 /** Decodes the text of a queues.yaml, or an object of the same form. Throws if it is invalid. */
-export function decodeQueues(source: string | object): NewConfig {
+export function decodeQueues(source: string | object, warn?: (message: string) => void): NewConfig {
   const decoded = typeof source === "string" ? decodeConfigFile(source) : decodeConfig(source);
-  if (decoded.ok) return { kind: "configure", config: decoded.config, checksum: decoded.checksum };
-  const issues = decoded.issues.map(({ code, path, message, line }) => {
-    return `${path}: ${message} (${code}${line === undefined ? "" : `, line ${line}`})`;
-  });
-  throw new Error(`invalid queue configuration: ${issues.join("; ")}`);
+  if (!decoded.ok) {
+    const isFileName = typeof source === "string" && isPath(source);
+    const hint = isFileName ? "; pass the text of the file, not its path" : "";
+    throw new Error(`invalid queue configuration: ${decoded.issues.map(render).join("; ")}${hint}`);
+  }
+  for (const warning of decoded.warnings) warn?.(`queues: ${render(warning)}`);
+  return { kind: "configure", config: decoded.config, checksum: decoded.checksum };
+}
+
+/** Tells the name of a queue file from its text. */
+export function isPath(source: string): boolean {
+  return !/\n|\bpartitions["']?\s*:/.test(source);
+}
+
+function render({ code, path, message, line }: ConfigIssue | ConfigWarning): string {
+  return `${path}: ${message} (${code}${line === undefined ? "" : `, line ${line}`})`;
 }
 
 /** Sets the topology levels of the partitions that have none. */

@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 import { jobNote, type StoredJob } from "./job-notes.js";
-import { indexOf } from "./job-requests.js";
+import { indexOf, nextKey } from "./job-requests.js";
 import type { JobSpec } from "./job-spec.js";
 import type { Outbox } from "./outbox.js";
 import type { Timers } from "./timers.js";
@@ -10,6 +10,16 @@ export interface FailureHistory {
   readonly count: number;
   /** Where they happened, latest last. */
   readonly machines: readonly string[];
+  /** Until then, the retry waits for other machines. Absent in stores of earlier versions. */
+  readonly avoidUntil?: Millis;
+}
+
+/** Receives the timers of `Retries`. */
+export interface RetryListener {
+  /** The delay of the key given to `backOff` is over. */
+  onBackoffEnded(key: string): void;
+  /** The ask with this key may return to the machines it failed on. Without a key: any ask. */
+  onAvoidanceEnded(key?: string): void;
 }
 
 /** Stands for the whole job where a member's key or index is expected. */
@@ -17,6 +27,8 @@ export const wholeJob = "all";
 
 const defaultDelayMs = 1000;
 const maxDelayMs = 5 * 60_000;
+/** Other machines may stay busy for ever, so a retry waits for them only this long. */
+const maxAvoidanceMs = 3 * 60_000;
 /** Bounds the size of notes and ask tags. */
 const maxRememberedMachines = 100;
 
@@ -24,17 +36,23 @@ const maxRememberedMachines = 100;
 export class Retries {
   private readonly failures = new Map<string, FailureHistory>();
   private readonly backoffs = new Map<string, { dueAt: Millis; cancel: () => void }>();
+  /** By scope, the cancellation of the timer that ends the wait for other machines. */
+  private readonly avoidances = new Map<string, () => void>();
 
-  /** @param retry  called with the key given to `backOff` when its delay is over */
   constructor(
     private readonly spec: JobSpec,
     private readonly context: { readonly outbox: Outbox; readonly timers: Timers },
-    private readonly retry: (key: string) => void,
+    private readonly listener: RetryListener,
   ) {}
 
   /** The members in backoff. The scheduler has neither an ask nor an allocation for them. */
   get membersInBackoff(): number {
     return this.backoffs.has(wholeJob) ? this.spec.members : this.backoffs.size;
+  }
+
+  /** The keys that were given to `backOff` and are still waiting. */
+  get keysInBackoff(): Iterable<string> {
+    return this.backoffs.keys();
   }
 
   /** When the next backoff ends; Infinity if there is none. */
@@ -44,8 +62,12 @@ export class Retries {
 
   /** Continues from the store. */
   recover({ failures, backoffs }: StoredJob): void {
-    for (const [scope, history] of failures) this.failures.set(scope, history);
     const now = this.context.timers.now();
+    for (const [scope, history] of failures) {
+      this.failures.set(scope, history);
+      const leftMs = (history.avoidUntil ?? now) - now;
+      if (leftMs > 0) this.avoidFor(scope, Math.min(leftMs, this.clamp(leftMs) + maxAvoidanceMs));
+    }
     for (const [key, dueAt] of backoffs) this.backOff(key, this.clamp(dueAt - now));
   }
 
@@ -54,11 +76,26 @@ export class Retries {
     const scope = this.scopeOf(key);
     const count = (this.failures.get(scope)?.count ?? 0) + 1;
     const earlier = this.failedMachines(key).filter((name) => name !== machine);
-    const history = { count, machines: [...earlier, machine].slice(-maxRememberedMachines) };
+    const machines = [...earlier, machine].slice(-maxRememberedMachines);
+    const { retryDelayMs = defaultDelayMs } = this.spec;
+    const backoffMs = count === 1 ? 0 : this.clamp(retryDelayMs * 2 ** Math.min(count - 2, 32));
+    const avoidMs = backoffMs + maxAvoidanceMs;
+    const history = { count, machines, avoidUntil: this.context.timers.now() + avoidMs };
     this.failures.set(scope, history);
     this.context.outbox.persist(jobNote("failures", this.pathOf(scope), history));
-    const { retryDelayMs = defaultDelayMs } = this.spec;
-    return count === 1 ? 0 : this.clamp(retryDelayMs * 2 ** Math.min(count - 2, 32));
+    this.avoidFor(scope, avoidMs, scope === wholeJob ? undefined : nextKey(key));
+    return backoffMs;
+  }
+
+  /** Cancels the timer of an independent member that has succeeded. */
+  recordSuccess(key: string): void {
+    const scope = this.scopeOf(key);
+    if (scope !== wholeJob) this.avoidances.get(scope)?.();
+  }
+
+  /** Whether the attempt with this key may still wait for machines that it has not failed on. */
+  mayWait(key: string): boolean {
+    return this.avoidances.has(this.scopeOf(key));
   }
 
   /** The machines that the attempt with this key should avoid. */
@@ -72,7 +109,7 @@ export class Retries {
     const dueAt = timers.now() + delayMs;
     const cancel = timers.after(delayMs, () => {
       this.endBackoff(key);
-      this.retry(key);
+      this.listener.onBackoffEnded(key);
     });
     this.backoffs.set(key, { dueAt, cancel });
     outbox.persist(jobNote("backoff", this.pathOf(key), dueAt));
@@ -85,6 +122,20 @@ export class Retries {
       this.context.outbox.persist(jobNote("failures", this.pathOf(scope), null));
     }
     this.failures.clear();
+    for (const cancel of this.avoidances.values()) cancel();
+    this.avoidances.clear();
+  }
+
+  private avoidFor(scope: string, ms: Millis, key?: string): void {
+    const { outbox, timers } = this.context;
+    this.avoidances.get(scope)?.();
+    const cancel = timers.after(ms, () => {
+      this.avoidances.delete(scope);
+      // The listener reads pending asks, which must not be placed between that and its requests.
+      outbox.flush();
+      outbox.batch(() => this.listener.onAvoidanceEnded(key));
+    });
+    this.avoidances.set(scope, cancel);
   }
 
   private endBackoff(key: string): void {

@@ -4,6 +4,9 @@ import type { Clock } from "../clock.js";
 /** Platform timers cannot be set for longer. */
 const maxDelayMs = 2 ** 31 - 1;
 
+/** Read on import, before a test installs fake timers. Browsers lack `setImmediate`. */
+const defer: (callback: () => void) => unknown = globalThis.setImmediate ?? globalThis.setTimeout;
+
 /** The pool's clock: takes delays of any length, catches errors, and can cancel every timer. */
 export class Timers implements Required<Clock> {
   private readonly pending = new Set<() => void>();
@@ -39,14 +42,21 @@ export class Timers implements Required<Clock> {
     return cancel;
   };
 
+  /**
+   * Resolves once the event loop or the pool's clock has run its due timers. Either is enough, so
+   * neither a manual clock that stands still nor fake timers can stall the pool.
+   */
+  nextTurn(): Promise<void> {
+    return new Promise((resolve) => {
+      const cancel = this.after(0, resolve);
+      // One immediate could run before the event loop reaches its timers.
+      defer(() => defer(() => resolve(cancel())));
+    });
+  }
+
   /** Cancels all timers, and ignores later ones. */
   close(): void {
     this.isClosed = true;
     for (const cancel of this.pending) cancel();
   }
-}
-
-/** Resolves after the event loop has run its due timers, whichever clock the pool uses. */
-export function nextTurn(): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve));
 }

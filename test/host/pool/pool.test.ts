@@ -204,7 +204,7 @@ describe("machines", () => {
     const job = await pool.submit({ id: "a", members: 2, each, restart: "member" });
     await pool.removeMachine("m2");
     expect(job.state).toBe("running");
-    expect(job.why).toBe('machine "m2" was removed');
+    expect(job.why).toMatch(/^machine "m2" was removed; .* 2 of 2 vcore in use/);
     await machines.end("a.0.1.1");
     expect(machines.started).toEqual(["a/0.1@m1", "a/1.1@m2", "a/1.2@m1"]);
     await machines.end("a.1.1.2");

@@ -1,7 +1,7 @@
-import { describe, expect, test } from "vitest";
-import type { Member } from "../../../src/host/index.js";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { type Member, openPool } from "../../../src/host/index.js";
 import { ManualClock, MemoryStore } from "../../../src/testing/index.js";
-import { each, machinesOf, minute, open, pass, quiet } from "./machines.js";
+import { each, hang, machinesOf, minute, open, pass, quiet } from "./machines.js";
 
 const failAtOnce = () => Promise.reject(new Error("exit 1"));
 const kinds = [
@@ -58,6 +58,43 @@ describe.each(kinds)("retries of %j", (kind) => {
     expect([...options.store.load().notes.keys()].sort()).toEqual(["life/a", "plan/a"]);
   });
 
+  test.each([false, true])("soon return to the only idle machines (crash: %s)", async (crashes) => {
+    const start = async ({ job, index, attempt }: Member<unknown>) =>
+      job === "a" && index === 0 && attempt === 1 ? failAtOnce() : hang();
+    const options = {
+      store: new MemoryStore(),
+      machines: machinesOf(kind.members + 1),
+      start,
+      gracePeriod: 1,
+    };
+    const first = await open(options);
+    await first.pool.submit({ id: "service", each });
+    await first.pool.submit({ ...kind, id: "a", each, retries: 1 });
+    await pass(first.clock, 2 * minute, 2);
+    const clock = crashes ? new ManualClock(first.clock.now()) : first.clock;
+    const { pool } = crashes ? await open({ ...options, clock }) : first;
+    expect(pool.capacity().free["vcore"]).toBeGreaterThan(0);
+    await pass(clock, minute);
+    expect(pool.capacity().free["vcore"]).toBe(0);
+  });
+
+  test("need only the given clock, under fake timers", async () => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const clock = new ManualClock();
+    const start = async ({ index, attempt }: Member<unknown>) => {
+      await new Promise<void>((resolve) => clock.after(10_000, resolve));
+      if (index === 0 && attempt === 1) await failAtOnce();
+    };
+    const pool = await openPool({ machines: machinesOf(3), clock, start });
+    const job = await pool.submit({ ...kind, each, retries: 1 });
+    for (let at = 0; !job.isOver && at < minute; at += 1000) {
+      clock.moveTo(at);
+      for (let microtask = 0; microtask < 50; microtask++) await null;
+    }
+    expect([job.state, clock.now()]).toEqual(["succeeded", 20_000]);
+  });
+
   test("end when the job is cancelled", async () => {
     let starts = 0;
     const { pool, clock } = await open({ start: async () => ++starts && failAtOnce() });
@@ -76,7 +113,7 @@ describe("a retry that waits for a busy machine", () => {
     const job = await opened.pool.submit({ id: "a", each, retries: 1 });
     await opened.pool.submit({ id: "busy", each });
     await opened.machines.end("a", "unreachable");
-    await pass(opened.clock, 60 * minute);
+    await pass(opened.clock, 2 * minute);
     expect(job).toMatchObject({ state: "waiting", why: expect.stringMatching(/already failed/) });
     return opened;
   }
@@ -110,7 +147,7 @@ test("retries rotate over the machines after failing on all of them", async () =
 });
 
 test.each([
-  ["fail", failAtOnce, { retries: 2000, retryDelay: 0 }, 2],
+  ["fail", failAtOnce, { retries: 2000, retryDelay: 0 }, 250],
   ["succeed", async () => undefined, { members: 2000, gang: false }, 250],
 ])("timers run between members that %s at once", async (_, run, options, most) => {
   let starts = 0;

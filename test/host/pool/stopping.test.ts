@@ -134,7 +134,7 @@ describe("close with wait", () => {
     const running = await pool.submit({ id: "a", each });
     await pool.submit({ id: "b", each });
     const closed = pool.close({ wait: true });
-    await expect(pool.submit({ each })).rejects.toThrow("closed");
+    await expect(pool.reopenMachine("m1")).rejects.toThrow("closed");
     await machines.end("a");
     await closed;
     expect([running.state, machines.started]).toEqual(["succeeded", ["a/0.1@m1"]]);

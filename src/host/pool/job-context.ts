@@ -1,0 +1,19 @@
+import type { Partition } from "../../core/model/partition/partition.js";
+import type { CrashGuard } from "./crash-guard.js";
+import type { Launcher } from "./launcher.js";
+import type { Outbox } from "./outbox.js";
+import type { Timers } from "./timers.js";
+
+/** What job controllers need from their pool. */
+export interface JobContext {
+  readonly timers: Timers;
+  readonly outbox: Outbox;
+  readonly launcher: Pick<Launcher<unknown>, "launch" | "abort" | "gracePeriodMs">;
+  readonly crashGuard: CrashGuard;
+  readonly warn: (message: string) => void;
+  readonly partition: () => Partition | undefined;
+  readonly pendingReason: (id: string) => string | undefined;
+  readonly explain: (id: string) => string | undefined;
+  readonly onEnded: (id: string) => void;
+  readonly onRejected: (id: string) => void;
+}
