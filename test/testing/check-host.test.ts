@@ -40,7 +40,7 @@ function saying(change: (request: Request) => Request): OpenHost {
 }
 
 describe("a host that does all", () => {
-  test.each(["classic", "modern"] as const)("has no findings (%s)", async (profile) => {
+  test.each(["classic", "modern", "batch"] as const)("has no findings (%s)", async (profile) => {
     expect(await checkHost((world) => open(world, { config, profile }))).toEqual([]);
   });
 

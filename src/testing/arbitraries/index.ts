@@ -12,6 +12,7 @@
  * @module ganger/testing/arbitraries
  */
 
+export { batchStories } from "./batch-stories.js";
 export { hostileRequests } from "./hostile-requests.js";
 export { podManners } from "./pod-manners.js";
 export { leafQueues, queueTrees } from "./queue-trees.js";

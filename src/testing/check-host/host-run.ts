@@ -10,6 +10,7 @@ import { FakePods } from "../fake-pods.js";
 import { ManualClock } from "../manual-clock.js";
 import { findInvalidReleases } from "./invalid-releases.js";
 import { HostProcess, type HostWorld } from "./process.js";
+import { scriptedSteps } from "./scripts.js";
 import { Users } from "./users.js";
 
 /** Starts a host, for the first time or after a crash, and returns the scheduler that it holds. */
@@ -56,6 +57,23 @@ export class HostRun {
     await this.quiesce();
     if (this.pods.started.size > 0) return;
     this.findings.add(`no pod was ever started: ${this.refusal ?? "the scheduler placed nothing"}`);
+  }
+
+  /** Continues after `run` with preemption, declared gangs and the other scripted situations. */
+  async runScripts(): Promise<void> {
+    if (this.scheduler === undefined) return;
+    for (const step of scriptedSteps(this.scheduler.state.profile, this.users.nodeIDs)) {
+      if (this.findings.size > 0 || this.isLost()) return;
+      // Most steps have no crash, because a shim that reconciles at its start would hide a fault.
+      const dies = this.random.within({ min: 0, max: 3 }) === 0;
+      if (dies) this.process.crashAfter(this.random.within({ min: 0, max: 6 }));
+      await (step === "lose-node" ? this.loseNode() : this.submit(step));
+      if (dies) {
+        await this.pass(this.random.within({ min: 0, max: 2 * minute }));
+        await this.restart();
+      }
+      await this.quiesce();
+    }
   }
 
   /** Performs one random action, during which the process may crash. */

@@ -15,7 +15,7 @@ export class Users {
   constructor(private readonly random: Random) {}
 
   nodes(): readonly Request[] {
-    return this.nodeIDs.map((id) => aNode(id, "slots=4"));
+    return this.nodeIDs.map(node);
   }
 
   /** Removes a node and registers a replacement. */
@@ -24,7 +24,7 @@ export class Users {
     const fresh = `n${Number(lost.slice(1)) + this.nodeIDs.length}`;
     this.nodeIDs = [...others, fresh];
     const gone = { kind: "node", nodeID: lost, action: "DECOMISSION" } as const;
-    return { lost, requests: [gone, aNode(fresh, "slots=4")] };
+    return { lost, requests: [gone, node(fresh)] };
   }
 
   /** The next random requests. */
@@ -82,4 +82,8 @@ export class Users {
     this.living.push(id);
     return id;
   }
+}
+
+function node(id: string): Request {
+  return aNode(id, "slots=4", { attributes: { rack: `r${Number(id.slice(1)) % 2}` } });
 }

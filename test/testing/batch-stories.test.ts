@@ -1,0 +1,17 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { advance, createState } from "../../src/index.js";
+import { batchStories } from "../../src/testing/arbitraries/index.js";
+
+test("batch stories are valid, and many preempt", () => {
+  const preempting = fc.sample(batchStories, { numRuns: 40, seed: 1 }).filter((story) => {
+    let state = createState({ config: story.config, profile: "batch" });
+    return story.calls.some(({ at, requests }) => {
+      const { state: next, response } = advance(state, { requests }, at);
+      state = next;
+      expect([response.warnings, response.rejectedApplications]).toEqual([undefined, []]);
+      return response.releasedAllocations.some(({ preemption }) => preemption !== undefined);
+    });
+  });
+  expect(preempting.length).toBeGreaterThan(5);
+});

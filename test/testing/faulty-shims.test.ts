@@ -1,0 +1,67 @@
+import { expect, test } from "vitest";
+import { createScheduler } from "../../src/host/index.js";
+import type { ProfileName, Release, Request } from "../../src/index.js";
+import { checkHost, FakeShim, type OpenHost, type Pods } from "../../src/testing/index.js";
+
+const queues = { partitions: [{ queues: [{ name: "a", submitacl: "*" }] }] };
+const preempted = "PREEMPTED_BY_SCHEDULER";
+
+interface Fault {
+  readonly ignores?: (release: Release) => boolean;
+  readonly confirmsEarly?: (release: Release) => boolean;
+  readonly confirmsAs?: Release["terminationType"];
+  readonly knowsPodsByKey?: boolean;
+}
+
+/** A correct shim, but for one fault. */
+function shimWith(fault: Fault, profile: ProfileName = "batch"): OpenHost {
+  return ({ clock, store, pods }) => {
+    const scheduler = createScheduler({ queues, profile, clock, store, warn: () => undefined });
+    const ignored = new Set<number>();
+    scheduler.on("releasedAllocations", ({ releases }) => {
+      for (const one of releases) {
+        if (fault.ignores?.(one)) ignored.add(one.arrival);
+        if (fault.confirmsEarly?.(one)) scheduler.submit([{ kind: "releaseAllocation", ...one }]);
+      }
+    });
+    const submit = scheduler.submit.bind(scheduler);
+    const alter = (request: Request): Request =>
+      request.kind === "releaseAllocation" && request.terminationType === preempted
+        ? { ...request, terminationType: fault.confirmsAs ?? preempted }
+        : request;
+    scheduler.submit = (requests) => submit(requests.map(alter));
+    const start: Pods["start"] = (pod) => {
+      const isKnown = [...pods.started.values()].some(
+        (old) => old.applicationID === pod.applicationID && old.allocationKey === pod.allocationKey,
+      );
+      if (!(isKnown && fault.knowsPodsByKey)) pods.start(pod);
+    };
+    const stop: Pods["stop"] = (pod) => ignored.has(pod.arrival) || pods.stop(pod);
+    new FakeShim(scheduler, { ...pods, start, stop });
+    return scheduler;
+  };
+}
+
+const is = (type: string) => (release: Release) =>
+  release.terminationType === type || release.preemption?.rule === type;
+
+test.each<[string, Fault, RegExp, ProfileName?]>([
+  ["ignores preemption", { ignores: is(preempted) }, /"victim".*PREEMPTED.*still running/],
+  ["ignores it in classic", { ignores: is(preempted) }, /"victim".*still running/, "classic"],
+  ["ignores it in modern", { ignores: is(preempted) }, /"victim".*still running/, "modern"],
+  ["keeps the survivors of a node loss", { ignores: is("degraded-gang") }, /"survivor".*running/],
+  ["ignores timeouts", { ignores: is("TIMEOUT") }, /TIMEOUT.*still running/],
+  ["keeps placeholders", { ignores: is("PLACEHOLDER_REPLACED") }, /REPLACED.*still running/],
+  ["keeps removed pods", { ignores: is("STOPPED_BY_RM") }, /running without an allocation/],
+  ["confirms a preemption early", { confirmsEarly: is(preempted) }, /while it was still running/],
+  ["confirms it as an exit", { confirmsAs: "STOPPED_BY_RM" }, /but requested as PREEMPTED/],
+  ["takes a reused key for a duplicate", { knowsPodsByKey: true }, /never started/],
+])("checkHost reports a shim that %s", async (...[, fault, finding, profile]) => {
+  expect(await checkHost(shimWith(fault, profile))).toContainEqual(expect.stringMatching(finding));
+});
+
+test("the same shim passes without a fault, and the basic checks omit preemption", async () => {
+  expect(await checkHost(shimWith({}), { lives: 3 })).toEqual([]);
+  const basic = { lives: 3, checks: "basic" } as const;
+  expect(await checkHost(shimWith({ ignores: is(preempted) }), basic)).toEqual([]);
+});
