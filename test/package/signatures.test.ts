@@ -13,19 +13,6 @@ symlinkSync(join(root, "node_modules"), join(folder.path, "node_modules"));
 
 /** Accepted changes since each release. The changelog has the upgrade steps. */
 const superseded: Readonly<Record<string, readonly string[]>> = {
-  // Bookkeeping fields in the entries of `ClusterBook`, whose types were never exported.
-  e8eb393: [
-    "Application.early",
-    "Application.kinds",
-    "Application.past",
-    "Application.seats",
-    "Node.strangers",
-    "Node.told",
-    "Pod.leaves",
-    "Pod.told",
-    "Seat.member",
-    "Seat.needsPod",
-  ].map((field) => `${field} is removed`),
   "6d7fc43": [
     "Allocation.replacedBy is removed",
     "Ask.chosenNode is removed",

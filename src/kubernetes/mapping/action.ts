@@ -1,4 +1,5 @@
 import type { Resources } from "../../core/model/resources/resources.js";
+import type { Seat } from "./deprecated-fields.js";
 import type { Gang } from "./gang.js";
 import type { PodFacts } from "./read-pod.js";
 import type { VolumeChoice } from "./volumes/volume-plan.js";
@@ -34,7 +35,7 @@ export type Action =
       /** The oldest pod of the application. The placeholder is garbage-collected with it. */
       readonly owner: PodFacts;
       readonly gang: Gang;
-      readonly seat: PlaceholderSlot;
+      readonly seat: Seat;
       /** Null: it is created pending, for an autoscaler to see. */
       readonly nodeName: string | null;
       /** Default: the pause image. */

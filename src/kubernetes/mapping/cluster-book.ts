@@ -7,6 +7,11 @@ import type { Action } from "./action.js";
 import type { PendingBinding } from "./bindings.js";
 import { groupKey } from "./declarations/pod-group-spec.js";
 import type { DeniedNodes } from "./denials.js";
+import {
+  DeprecatedApplicationFields,
+  DeprecatedNodeFields,
+  type DeprecatedPodFields,
+} from "./deprecated-fields.js";
 import { DisruptionBudgets } from "./disruption-budgets.js";
 import type { GangStart } from "./gangs/start-deadline.js";
 import { MultiMap } from "./multi-map.js";
@@ -29,7 +34,7 @@ export type Held =
 export const nothing: Held = Object.freeze({ as: "nothing" });
 
 /** A pod and its state in the core. */
-export interface Pod {
+export interface Pod extends DeprecatedPodFields {
   facts: PodFacts;
   /** Null: it belongs to another scheduler. */
   readonly application: Application | null;
@@ -45,7 +50,7 @@ export interface Pod {
 }
 
 /** Pods that are scheduled and charged together. */
-export interface Application {
+export interface Application extends DeprecatedApplicationFields {
   readonly id: string;
   /** Pods that have not finished, other than placeholder pods. */
   readonly members: Set<Pod>;
@@ -73,7 +78,7 @@ export interface Application {
 }
 
 /** A node and its pods. */
-export interface Node {
+export interface Node extends DeprecatedNodeFields {
   readonly name: string;
   /** Null: a pod names the node, but it does not exist. */
   facts: NodeFacts | null;
@@ -222,20 +227,27 @@ export function nodeOf({ nodes }: ClusterBook, name: string): Node {
   const known = nodes.get(name);
   if (known !== undefined) return known;
   const [pods, awaited] = [new Set<Pod>(), new Set<Pod>()];
-  const node: Node = { name, facts: null, pods, awaited, foreignPods: [], sent: null };
+  const node: Node = Object.assign(new DeprecatedNodeFields(), {
+    name,
+    facts: null,
+    pods,
+    awaited,
+    foreignPods: [],
+    sent: null,
+  });
   nodes.set(name, node);
   return node;
 }
 
 /** The entry of an application, created on first use. */
-export function applicationOf({ applications }: ClusterBook, id: string): Application {
+export function applicationOf({ applications, succeeded }: ClusterBook, id: string): Application {
   const known = applications.get(id);
   if (known !== undefined) return known;
-  const app: Application = {
+  const app: Application = Object.assign(new DeprecatedApplicationFields(succeeded), {
     id,
-    members: new Set(),
+    members: new Set<Pod>(),
     placeholders: new Map(),
-    state: "new",
+    state: "new" as const,
     refusal: "",
     submission: null,
     isResubmitted: false,
@@ -245,7 +257,7 @@ export function applicationOf({ applications }: ClusterBook, id: string): Applic
     hasStarted: false,
     isGang: false,
     detachedFrom: null,
-  };
+  });
   applications.set(id, app);
   return app;
 }

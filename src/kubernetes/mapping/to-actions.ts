@@ -13,6 +13,7 @@ import {
   type Pod,
   warnPod,
 } from "./cluster-book.js";
+import { seatOf } from "./deprecated-fields.js";
 import { quote } from "./quote.js";
 import { forgetSubmission } from "./reconcile-application.js";
 import { notePlacement } from "./reconcile-pod.js";
@@ -126,7 +127,7 @@ function createPlaceholder(
     kind: "createPlaceholder",
     owner: firstOf(app),
     gang,
-    seat,
+    seat: seatOf(seat),
     nodeName,
     image,
   });

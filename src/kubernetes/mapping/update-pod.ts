@@ -13,6 +13,7 @@ import {
   warnPod,
 } from "./cluster-book.js";
 import { findSubgroup } from "./declarations/subgroups.js";
+import { DeprecatedPodFields } from "./deprecated-fields.js";
 import { noteBound } from "./gangs/start-deadline.js";
 import { release } from "./pod-requests.js";
 import { hasSucceeded, type PodFacts } from "./read-pod.js";
@@ -49,7 +50,7 @@ export function updatePod(book: ClusterBook, given: PodFacts): void {
 
 /** Adds a pod that the core does not know yet. */
 export function addPod(book: ClusterBook, facts: PodFacts, application: Application | null): void {
-  const pod: Pod = {
+  const pod: Pod = Object.assign(new DeprecatedPodFields(), {
     facts,
     application,
     held: nothing,
@@ -57,7 +58,7 @@ export function addPod(book: ClusterBook, facts: PodFacts, application: Applicat
     isStale: false,
     releaseType: null,
     refusal: null,
-  };
+  });
   if (application !== null && !facts.isPlaceholder) application.joinedAt = book.now;
   book.pods.set(facts.uid, pod);
   index(book, pod, "add");
