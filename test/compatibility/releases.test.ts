@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { gunzipSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
-import { type Member, openPool, Scheduler } from "../../src/host/index.js";
+import { type Machine, type Member, openPool, Scheduler } from "../../src/host/index.js";
 import { advance, checkInvariants, createState, type SchedulerState } from "../../src/index.js";
 import { decodeTrace, restore } from "../../src/protocol/index.js";
 import { Replayer } from "../../src/protocol/replay/replayer.js";
@@ -37,7 +37,7 @@ function allocationsOf({ partitions }: SchedulerState): string[] {
 
 const noNode = { predicate: (): string => "not here" };
 
-describe.each(["6d7fc43", "e8eb393"])("release %s", (release) => {
+describe.each(["6d7fc43", "e8eb393", "2f7e9ef"])("release %s", (release) => {
   test("its scenario runs, and its trace is replayed and reported", () => {
     expect(ganger("simulate", unpack(release, "scenario.yaml")).code).toBe(0);
     const trace = unpack(release, "trace.jsonl");
@@ -56,26 +56,33 @@ describe.each(["6d7fc43", "e8eb393"])("release %s", (release) => {
     for (const [i, line] of trace.lines.entries()) {
       if ("effects" in line) replayer.apply({ ...trace.lines[i - 1], ...line });
     }
-    expect(replayer.difference?.recorded).toContain("newAllocation");
+    // A declared gang is reported as Running just before its allocations.
+    const firstDecision = release === "2f7e9ef" ? "Running" : "newAllocation";
+    expect(replayer.difference?.recorded).toContain(firstDecision);
     expect([...replayer.unapplied, ...checkInvariants(replayer.state)]).toEqual([]);
     expect(allocationsOf(replayer.state)).toEqual([]);
   });
 });
 
-describe("release e8eb393", () => {
-  const expected = JSON.parse(readFileSync(join(releases, "e8eb393/expected.json"), "utf8"));
+describe.each([
+  ["e8eb393", 5],
+  ["2f7e9ef", 4],
+])("release %s", (release, waitingJobs) => {
+  const expected = JSON.parse(readFileSync(join(releases, release, "expected.json"), "utf8"));
 
   test.each(["killed.db", "closed.db"])("the pool in %s resumes and finishes", async (name) => {
     const { at, machines, queues, jobs, running, ends, toStart } = expected;
     const clock = new ManualClock(at);
     const attached: Member<unknown>[] = [];
     const started: Member<unknown>[] = [];
+    const early: Member<unknown>[] = [];
     const run = (list: Member<unknown>[]) => async (member: Member<unknown>) => {
       list.push(member);
+      if (clock.now() < expected.notBefore?.[`${member.job}/${member.index}`]) early.push(member);
       await new Promise<void>((done) => clock.after(10_000, done));
       member.signal.throwIfAborted();
     };
-    const store = sqliteStore(unpack("e8eb393", name));
+    const store = sqliteStore(unpack(release, name));
     const pool = await openPool({
       clock,
       machines,
@@ -102,31 +109,36 @@ describe("release e8eb393", () => {
     expect(started.map(({ job, index }) => `${job}/${index}`)).toEqual(
       expect.arrayContaining(toStart),
     );
+    expect(early).toEqual([]);
+    for (const { job, peers } of started.filter(({ job }) => expected.oneRack?.includes(job))) {
+      const used: Machine[] = machines.filter(({ name }: Machine) => peers.includes(name));
+      expect(new Set(used.map(({ labels }) => labels?.["rack"])).size, job).toBe(1);
+    }
     await pool.close();
   });
 
   test("the killed store has its allocations under a predicate that rejects every node", () => {
-    const store = sqliteStore(unpack("e8eb393", "killed.db"));
+    const store = sqliteStore(unpack(release, "killed.db"));
     const scheduler = new Scheduler({ config: aConfig("root.a") }, { store, callbacks: noNode });
     scheduler.stop();
     expect(allocationsOf(scheduler.state)).toEqual(expected.placed);
   });
 
   test("explain names the waiting jobs of the killed store", () => {
-    const { stdout } = ganger("explain", "--state", unpack("e8eb393", "killed.db"));
+    const { stdout } = ganger("explain", "--state", unpack(release, "killed.db"));
     const waiting = Object.keys(expected.jobs).filter((id) => expected.jobs[id] === "waiting");
-    expect(waiting.filter((id) => stdout.includes(id))).toHaveLength(5);
+    expect(waiting.filter((id) => stdout.includes(id))).toHaveLength(waitingJobs);
   });
 
   test("explain refuses its trace if an allocation names an unknown node", () => {
-    const trace = unpack("e8eb393", "trace.jsonl");
+    const trace = unpack(release, "trace.jsonl");
     const text = readFileSync(trace, "utf8");
     writeFileSync(trace, text.replace('"newAllocation","nodeID":"', "$&lost-"));
     expect(ganger("explain", "--state", trace).stderr).toContain("an effect cannot be applied");
   });
 
   test("its snapshot is restored and can be advanced", () => {
-    const restored = restore(readFileSync(join(releases, "e8eb393/snapshot.jsonl"), "utf8"));
+    const restored = restore(readFileSync(join(releases, release, "snapshot.jsonl"), "utf8"));
     if (!restored.ok) throw new Error(JSON.stringify(restored.issues));
     expect(allocationsOf(restored.state)).toEqual(expected.placed);
     expect(checkInvariants(advance(restored.state, {}, expected.at + 86_400_000).state)).toEqual(
@@ -135,17 +147,12 @@ describe("release e8eb393", () => {
   });
 
   test("its result files are compared", async () => {
-    const { stdout } = await gangerLater(
-      "compare",
-      "--from",
-      unpack("e8eb393", "results"),
-      "--json",
-    );
+    const { stdout } = await gangerLater("compare", "--from", unpack(release, "results"), "--json");
     for (const name of expected.settings) expect(stdout).toContain(name);
   });
 
   test("its commands keep their flags", () => {
-    const api = readFileSync(join(releases, "e8eb393/api.txt"), "utf8");
+    const api = readFileSync(join(releases, release, "api.txt"), "utf8");
     const flags = [...api.matchAll(/^flag (\S+) (\S+)$/gm)];
     const lost = flags.filter(
       ([, command = "", flag = ""]) => !ganger(command, "--help").stdout.includes(flag),
