@@ -25,11 +25,19 @@ export function main(options: Options): number {
   if (unknown) return refuse(`Unknown feature "${unknown}". There are: ${features.join(", ")}`);
   if (options.case)
     return runOne(JSON.parse(readFileSync(options.case, "utf8")), { ...options, shrink: false });
-  const match = options.seed ? /^((\d+))$/.exec(options.seed) : /^(\d+)-(\d+)$/.exec(options.seeds);
-  const [first, last] = [Number(match?.[1]), Number(match?.[2])];
-  if (!(first <= last)) return refuse("--seed takes a number, and --seeds a range such as 1-500");
-  if (!options.seed) return runMany(first, last, options);
-  return runOne(generate(first, options.with, options.without).scenario, options);
+  const seeds = parseSeeds(options.seed ?? options.seeds);
+  if (seeds.length === 0 || (options.seed && seeds.length > 1))
+    return refuse("--seed takes a number, and --seeds numbers or ranges such as 1-500,731");
+  if (!options.seed) return runMany(seeds, options);
+  return runOne(generate(seeds[0], options.with, options.without).scenario, options);
+}
+
+function parseSeeds(text: string): number[] {
+  const ranges = text.split(",").map((part) => {
+    const [, first, last = first] = /^(\d+)(?:-(\d+))?$/.exec(part) ?? [];
+    return Array.from({ length: Number(last) - Number(first) + 1 }, (_, i) => Number(first) + i);
+  });
+  return ranges.every(({ length }) => length > 0) ? ranges.flat() : [];
 }
 
 function refuse(message: string): number {
@@ -66,12 +74,12 @@ function printExample(seed: number, check: string, options: Options): void {
   });
 }
 
-function runMany(first: number, last: number, options: Options): number {
+function runMany(allSeeds: number[], options: Options): number {
   const totals = new Map(Object.keys(featureOdds).map((name) => [`features ${name}`, 0]));
   const add = (name: string, count: number) => totals.set(name, (totals.get(name) ?? 0) + count);
   const failures: Record<string, number[]> = {};
   const startUsage = process.cpuUsage();
-  for (let seed = first; seed <= last; seed++) {
+  for (const seed of allSeeds) {
     const { features, scenario } = generate(seed, options.with, options.without);
     const { violations, counters, calls } = run(scenario, options.only);
     for (const name of features) add(`features ${name}`, 1);
@@ -92,7 +100,7 @@ function runMany(first: number, last: number, options: Options): number {
     for (const seed of seeds.slice(0, Number(options.examples ?? 0)))
       printExample(seed, check, options);
   }
-  const [count, failed] = [last - first + 1, new Set(Object.values(failures).flat()).size];
+  const [count, failed] = [allSeeds.length, new Set(Object.values(failures).flat()).size];
   const { user, system } = process.cpuUsage(startUsage);
   const cost = ((user + system) / 1000 / count).toFixed(1);
   console.log(`${count - failed} of ${count} seeds pass, at ${cost} ms of CPU time each`);

@@ -9,7 +9,7 @@ import { build } from "vite";
 const list = (text) => text.split(",");
 const options = new Command("npm run test:simulation --")
   .option("--seed <n>", "run one seed, and shrink its failure")
-  .option("--seeds <a-b>", "run a range of seeds, and print a summary", "1-200")
+  .option("--seeds <a-b>", "run seeds such as 1-500,731 and print a summary", "1-200")
   .option("--examples <n>", "with --seeds: shrink and print the first n failures of each check")
   .option("--case <file>", "run a saved case, and print its timeline")
   .option("--save <path>", "save the case of --seed in this file, or --examples in this folder")

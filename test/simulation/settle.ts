@@ -1,10 +1,10 @@
 import { advance } from "./product.js";
 
-/** Calls `advance` until `more` is false. */
+/** Calls `advance` until `more` is false. A small cluster never needs 1,000 steps for that. */
 export function settle(start, { at, requests }, host, maxSteps = 1000) {
   const effects = [];
   let result = advance(start, { requests, maxSteps }, at, host);
-  for (let round = 0; round < 1000; round++) {
+  for (let steps = 0; steps < 1000; steps += maxSteps) {
     const { state, response } = result;
     effects.push(...response.effects);
     if (!response.more) return { state, effects, wakeAt: response.wakeAt ?? Infinity };

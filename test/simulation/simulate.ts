@@ -1,3 +1,4 @@
+import { createContext, Script } from "node:vm";
 import type { Effect, Request } from "../../src/index.js";
 import { Checker, type Violation } from "./checker/checker.js";
 import { createState, obstacles } from "./product.js";
@@ -22,6 +23,7 @@ export interface Outcome {
 }
 
 const maxCalls = 20_000;
+const [watchdog, context] = [new Script("play()"), createContext()];
 
 /** Runs a scenario against the scheduler, and checks the promises. */
 export function simulate(scenario: Scenario): Outcome {
@@ -29,7 +31,7 @@ export function simulate(scenario: Scenario): Outcome {
   const [shim, checker, host] = [new Shim(scenario), new Checker(options), createHost(scenario)];
   const calls: Call[] = [];
   const asksForReasons = scenario.replays.some(({ kind }) => kind === "queries");
-  try {
+  const play = () => {
     let state = createState(options);
     let wakeAt = Infinity;
     for (
@@ -48,6 +50,13 @@ export function simulate(scenario: Scenario): Outcome {
     }
     if (!checker.isLooping) checker.finish(endAt * 1000);
     for (const how of scenario.replays) replay(scenario, how, calls, checker);
+  };
+  try {
+    // Only `vm` can interrupt an endless loop, which would otherwise hide its seed.
+    watchdog.runInContext(Object.assign(context, { play }), {
+      timeout: 100_000,
+      displayErrors: false,
+    });
   } catch (error) {
     checker.fail("0-throws", error.stack.split("\n").slice(0, 6).join("\n"), calls.at(-1)?.at);
   }
