@@ -1,6 +1,6 @@
 import { compare } from "../core/base/order.js";
-import { type ResourceType, typesOf } from "../core/model/resources/resources.js";
-import type { NodePlan } from "./workload.js";
+import { amountOf, type ResourceType, typesOf } from "../core/model/resources/resources.js";
+import type { NodePlan, Workload } from "./workload.js";
 
 /** The resource types of the nodes, sorted. */
 export function typesOn(nodes: readonly Pick<NodePlan, "capacity">[]): readonly ResourceType[] {
@@ -12,6 +12,14 @@ export function typesOn(nodes: readonly Pick<NodePlan, "capacity">[]): readonly 
 export function mainResource(types: readonly ResourceType[]): ResourceType {
   const preferred = ["nvidia.com/gpu", "gpu", "vcore"].find((type) => types.includes(type));
   return preferred ?? types[0] ?? "vcore";
+}
+
+/** Whether the nodes have GPUs although no job requests one. */
+export function hasUnrequestedGpus({ nodes, jobs }: Pick<Workload, "nodes" | "jobs">): boolean {
+  const gpus = typesOn(nodes).filter((type) => type.endsWith("gpu"));
+  const isRequested = (type: ResourceType): boolean =>
+    jobs.some(({ groups }) => groups.some(({ size }) => amountOf(size, type) > 0));
+  return gpus.length > 0 && !gpus.some(isRequested);
 }
 
 /** The only one of `types` that is `type` with or without a vendor: `gpu`, `nvidia.com/gpu`. */

@@ -45,7 +45,7 @@ function* draw(jobs: readonly Job[], random: Random): Generator<Job> {
   for (;;) yield must(jobs[random.within({ min: 0, max: jobs.length - 1 })], "there are jobs");
 }
 
-function atOnce({ after: _, ...job }: Job, number: string): Job {
+function atOnce({ after: _, recordedWaitMs: _wait, ...job }: Job, number: string): Job {
   const groups = job.groups.map((group) => ({ ...group, runsForMs: hour }));
   return { ...job, id: `${number}-${job.id}`, submitAt: 0, groups };
 }

@@ -1,8 +1,10 @@
 import { must } from "../core/base/fail.js";
 import { optional } from "../core/base/optional.js";
 import { amountOf } from "../core/model/resources/resources.js";
+import { renderAmount } from "../query/render-amount.js";
 import { DomainNumbering } from "./domains.js";
-import { isPartitionAttribute } from "./logs/partitions.js";
+import { isPartitionAttribute, partitionsOf } from "./logs/partitions.js";
+import { plural } from "./row-account.js";
 import type { NodePlan, Workload } from "./workload.js";
 
 /**
@@ -71,6 +73,32 @@ export function replaceNodes(workload: Workload, nodes: readonly NodePlan[]): Wo
   const ids = new Set(nodes.map(({ id }) => id));
   const faults = workload.faults?.filter(({ nodeID }) => ids.has(nodeID));
   return { ...workload, nodes, ...optional("faults", faults) };
+}
+
+/** Describes the nodes by which two clusters differ, such as `adds 2 nodes with 8 gpu`. */
+export function describeResize(before: Workload, after: Workload): string | undefined {
+  const changes = new Map<string, number>();
+  for (const [{ nodes }, sign] of [
+    [before, -1],
+    [after, 1],
+  ] as const) {
+    for (const kind of nodes.map(describeNode)) changes.set(kind, (changes.get(kind) ?? 0) + sign);
+  }
+  const parts = [...changes]
+    .filter(([, count]) => count !== 0)
+    .map(
+      ([kind, count]) =>
+        `${count > 0 ? "adds" : "removes"} ${plural(Math.abs(count), "node")} ${kind}`,
+    );
+  return parts.join("; ") || undefined;
+}
+
+function describeNode(node: NodePlan): string {
+  const amounts = Object.keys(node.capacity)
+    .sort()
+    .map((type) => `${renderAmount(type, amountOf(node.capacity, type))} ${type}`);
+  const partitions = partitionsOf(node).sort().join(" and ");
+  return `with ${amounts.join(", ")}${partitions && ` in partition ${partitions}`}`;
 }
 
 function largestFirst({ resource }: Workload, nodes: readonly NodePlan[]): NodePlan[] {

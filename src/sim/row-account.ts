@@ -16,6 +16,8 @@ const adjustReasons = {
   "whole-nodes": "rounded up to whole nodes",
   "whole-units": "fractional request rounded up",
   "more-nodes": "spread over more nodes than recorded",
+  "fewer-nodes": "too few nodes for the recorded node count, so members may share one",
+  "before-log": "no submission or start time, simulated from the start of the log",
   "zero-run-time": "run time rounded up to 0.5 s",
   "repeated-id": "repeated id, given a suffix such as #2",
   held: "held or dependent job, submitted at its Eligible time",

@@ -22,6 +22,8 @@ export interface SimulationSettings {
   readonly memberFailures: number;
   /** The probability that a release confirmation is lost and resent a minute later. */
   readonly lostConfirmations: number;
+  /** The run time between checkpoints. Absent or 0: interrupted work starts over. */
+  readonly checkpointIntervalMs?: Millis;
 }
 
 const second = 1000;

@@ -34,17 +34,24 @@ export function scaleLoad({ calendarStartAt: _, ...workload }: Workload, factor:
     ...job,
     submitAt: Math.round(job.submitAt / factor),
   }));
-  return { ...workload, jobs };
+  const { windowStartAt: at } = workload;
+  return { ...workload, jobs, ...(at !== undefined && { windowStartAt: Math.round(at / factor) }) };
 }
 
 /** The time from the first submission to the last. */
 export function arrivalPeriodOf(jobs: readonly Job[]): Millis {
+  const { first, last } = arrivalsOf(jobs);
+  return Math.max(0, last - first);
+}
+
+/** The times of the first and the last submission. */
+export function arrivalsOf(jobs: readonly Job[]): { first: Millis; last: Millis } {
   let [first, last] = [Number.POSITIVE_INFINITY, 0];
   for (const { submitAt } of jobs) {
     first = Math.min(first, submitAt);
     last = Math.max(last, submitAt);
   }
-  return Math.max(0, last - first);
+  return { first, last };
 }
 
 function maxDelayOf(jobs: readonly Job[]): Millis {

@@ -128,6 +128,15 @@ export interface Workload {
   readonly calendarStartAt?: Millis;
   /** What became of the rows of the log, if the workload was read from one. */
   readonly rows?: RowAccount;
+  /** The start of a log's export window. Earlier jobs are listed only if they lasted until then. */
+  readonly windowStartAt?: Millis;
+  /** The log's spelling of the queue paths and users whose characters had to be replaced. */
+  readonly displayNames?: Readonly<Record<string, string>>;
+  /**
+   * Queues that share one job order, as Slurm partitions on the same nodes do: the path of the leaf
+   * that schedules each one's jobs. Results still name the job's own queue.
+   */
+  readonly sharedLeaves?: Readonly<Record<string, string>>;
   /** Absent: no node is ever lost. */
   readonly faults?: readonly NodeFault[];
   /** Absent: the cluster keeps its size. */
@@ -164,6 +173,23 @@ export function sizeOf(groups: readonly MemberSeen[]): Resources {
 /** The capacity of all nodes in one resource. */
 export function capacityOf(workload: Workload): Quantity {
   return workload.nodes.reduce((sum, node) => sum + amountOf(node.capacity, workload.resource), 0);
+}
+
+/** The most common of the positive node capacities; among equally common ones, the largest. */
+export function typicalNodeSize(capacities: Iterable<Quantity>): Quantity | undefined {
+  const counts = new Map<Quantity, number>();
+  for (const size of capacities) if (size > 0) counts.set(size, (counts.get(size) ?? 0) + 1);
+  return [...counts].sort(([a, ofA], [b, ofB]) => ofB - ofA || b - a)[0]?.[0];
+}
+
+/** The typical capacity of a workload's nodes in its resource. */
+export function nodeSizeOf({ nodes, resource }: Workload): Quantity | undefined {
+  return typicalNodeSize(nodes.map(({ capacity }) => amountOf(capacity, resource)));
+}
+
+/** The run time of a job's longest task group. */
+export function runTimeOf({ groups }: Job): Millis {
+  return groups.reduce((longest, { runsForMs }) => Math.max(longest, runsForMs), 0);
 }
 
 /** Base units per displayed unit of the workload's resource. */

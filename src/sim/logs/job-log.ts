@@ -15,6 +15,8 @@ export interface LoggedJob {
   readonly recordedWaitMs: Millis | undefined;
   /** Whether the log ends before the job does. */
   readonly isRunning?: boolean;
+  /** Whether the job started before the log does. */
+  readonly isOlder?: boolean;
   /** A path below root, such as `research.vision`. It need not be a valid queue name. */
   readonly queue: string;
   /** The Slurm partitions that it may use, separated by commas. Default: its queue. */
@@ -52,7 +54,16 @@ export interface JobLog {
   readonly originAt: Millis | undefined;
   readonly tally: RowTally;
   readonly warnings: readonly string[];
+  /** The spelling in the log of the queues and users that lose characters as scheduler names. */
+  readonly spellings?: Readonly<Record<"queues" | "users", ReadonlyMap<string, string>>>;
+  /** `PriorityTier` by Slurm partition. */
+  readonly partitionTiers?: ReadonlyMap<string, number> | undefined;
+  /** How to get GPU requests into a log of this format. */
+  readonly gpuAdvice?: string;
 }
+
+/** The user of a job for which the log names none. */
+export const unknownUser = "somebody";
 
 /** The shortest simulated run time. Logs round to seconds, so 0 means less than this. */
 export const minRunTimeMs = 500;

@@ -1,3 +1,4 @@
+import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
 import type { AddApplication } from "../../core/contract/input.js";
 import type { SchedulerConfig } from "../../core/model/config.js";
@@ -10,9 +11,12 @@ import { findController } from "../../kubernetes/mapping/object-meta.js";
 import type { Report } from "../../kubernetes/mapping/read-amounts.js";
 import { findUnit } from "../../kubernetes/mapping/subgroups/find-unit.js";
 import { planSubmission } from "../../kubernetes/mapping/submission.js";
+import { plural, type RowTally } from "../row-account.js";
 import type { Job } from "../workload.js";
 import type { LogFault } from "./input-error.js";
+import { once } from "./job-log.js";
 import { groupsOf } from "./manifest-groups.js";
+import { ManifestHistory } from "./manifest-history.js";
 import { type Times, timesOf, together } from "./manifest-times.js";
 
 /** The pods to create, and the times of each by UID. */
@@ -22,18 +26,19 @@ interface Pods {
 }
 
 /**
- * The applications that the Kubernetes shim would submit for these objects. Without `runTime`, each
- * pod runs until its deadline.
+ * The applications that the Kubernetes shim would submit for these objects, with calendar
+ * times. Without a recorded run time or `runTime`, a pod runs until its deadline.
  */
 export function jobsIn(
   objects: readonly KubernetesObject[],
   config: SchedulerConfig,
   runTime: Millis | undefined,
   warn: Report,
+  tally: RowTally,
 ): readonly Job[] | LogFault {
   const others = objects.filter((object) => !isWork(object));
   const cluster = new OfflineCluster(config, others, undefined);
-  const pods = podsOf(cluster, withoutDependents(objects.filter(isWork)), runTime, warn);
+  const pods = podsOf(cluster, objects.filter(isWork), runTime, warn, tally);
   if ("message" in pods) return pods;
   const { changes, timesByPod } = pods;
   const submitted = new Map<string, AddApplication>();
@@ -45,9 +50,8 @@ export function jobsIn(
     const app = cluster.shim.book.pods.get(uid)?.application;
     if (app) timesByApp.set(app, together(times, timesByApp.get(app)));
   }
-  const [first, ...rest] = timesByApp.values();
-  if (first === undefined) return { message: "it contains no pods or pod templates" };
-  const { submitAt: beginning } = rest.reduce(together, first);
+  if (timesByApp.size === 0) return { message: "it contains no pods or pod templates" };
+
   const jobs: Job[] = [];
   for (const [app, times] of timesByApp) {
     const { id } = app;
@@ -60,10 +64,25 @@ export function jobsIn(
     if (request === undefined) return { message: `${id} never starts: ${reasonOf(cluster, app)}` };
     if (request.gang?.taskGroups.some(({ parent }) => parent !== undefined))
       warn(`${id}: topology requests that span several subgroups are not simulated.`);
-    const groups = groupsOf(app, times.runsForMs);
-    jobs.push(jobOf(request, app, times.submitAt - beginning, groups));
+    const parts = request.gang === undefined ? separateRuns(app, timesByPod) : [];
+    if (parts.length === 0) jobs.push(jobOf(request, app, times));
+    for (const [at, [own, part]] of parts.entries()) {
+      jobs.push({ ...jobOf(request, part, own), id: `${id}#${at + 1}` });
+    }
   }
   return jobs.sort((a, b) => a.submitAt - b.submitAt);
+}
+
+/** Recorded pods that share an application but are no gang keep their own arrival and run time. */
+function separateRuns(app: Application, timesByPod: Pods["timesByPod"]): [Times, Application][] {
+  const parts = new Map<Times, Application>();
+  for (const member of app.members) {
+    const times = timesByPod.get(member.facts.uid);
+    if (times)
+      once(parts, times, (): Application => ({ ...app, members: new Set() })).members.add(member);
+  }
+  const isRecorded = [...parts.keys()].some(({ recordedWaitMs }) => recordedWaitMs !== undefined);
+  return isRecorded && parts.size > 1 ? [...parts] : [];
 }
 
 function podsOf(
@@ -71,11 +90,13 @@ function podsOf(
   objects: readonly KubernetesObject[],
   runTime: Millis | undefined,
   warn: Report,
+  tally: RowTally,
 ): Pods | LogFault {
+  const history = new ManifestHistory(objects, runTime !== undefined);
   const names = new Set<string>();
   const timesByPod = new Map<string, Times>();
   const changes: Change[] = [];
-  for (const object of objects) {
+  for (const object of withoutDependents(objects)) {
     const { kind, metadata = {} } = object;
     const name = `${kind} ${metadata.name ?? metadata.generateName}`;
     if (names.size === names.add(`${metadata.namespace} ${name}`).size) {
@@ -83,10 +104,16 @@ function podsOf(
     }
     if (kind === "CronJob")
       return { message: `${name} makes no pods itself; give the Job that it creates` };
-    const times = timesOf(object, runTime);
-    if (times === undefined) return { message: `${name} has no run time; add --run-time` };
     const planned = cluster.plan([withoutNode(object)]);
+    const parallel = planned.ok ? planned.pods.flat().length : 1;
+    const times = history.timesOf(object, parallel) ?? timesOf(object, runTime);
+    if (times === undefined) return { message: `${name} has no run time; add --run-time` };
+    if (typeof times === "string") {
+      tally.skip(times, name);
+      continue;
+    }
     if (!planned.ok) return planned;
+    if (times.isRunning) tally.adjust("still-running", name);
     for (const warning of planned.warnings) warn(warning);
     for (const { uid } of planned.pods.flat()) timesByPod.set(uid, times);
     for (const change of planned.changes) {
@@ -94,6 +121,12 @@ function podsOf(
       if (fault !== null) return { message: `${name}: ${fault}` };
       changes.push(change);
     }
+  }
+  if (history.withoutPods > 0) {
+    warn(
+      `the run times of ${plural(history.withoutPods, "workload")} include any time that their ` +
+        "pods were pending; export the pods too, which also gives recorded waits",
+    );
   }
   return { changes, timesByPod };
 }
@@ -119,8 +152,7 @@ function reasonOf({ shim }: OfflineCluster, app: Application): string {
 function jobOf(
   { applicationID: id, queueName, ugi, tags = {}, ...request }: AddApplication,
   app: Application,
-  submitAt: Millis,
-  groups: Job["groups"],
+  { submitAt, runsForMs, recordedWaitMs }: Times,
 ): Job {
   return {
     id,
@@ -134,7 +166,8 @@ function jobOf(
     ...(request.gang?.topology && { topology: request.gang.topology }),
     ...(request.gang?.disruption && { disruption: request.gang.disruption }),
     ...(request.runTimeLimitMs && { runTimeLimitMs: request.runTimeLimitMs }),
-    groups,
+    ...optional("recordedWaitMs", recordedWaitMs),
+    groups: groupsOf(app, runsForMs),
     placeholderTimeoutMs: request.executionTimeoutMilliSeconds || null,
     style: request.gangSchedulingStyle === "Hard" ? "Hard" : "Soft",
   };

@@ -18,7 +18,7 @@ import { withAccount } from "./workload-of-log.js";
 export interface ManifestOptions {
   /** Default: the Node objects in the same text. */
   readonly nodes?: readonly NodePlan[] | undefined;
-  /** How long each pod runs. Absent: as long as its `activeDeadlineSeconds` allow. */
+  /** The run time of pods without a recorded one. Absent: their `activeDeadlineSeconds`. */
   readonly runTime?: Millis | undefined;
   /** The node labels that Volcano's network tiers stand for, widest first. */
   readonly topologyLevels?: readonly string[] | undefined;
@@ -37,21 +37,24 @@ export function readManifests(text: string, options: ManifestOptions = {}): Work
   if (nodes.length === 0) return refuse(missingNodes("4xvcore=64,memory=256Gi"));
   const warnings: string[] = [];
   const config = withTopologyLevels(defaultConfig(), options.topologyLevels);
-  const all = jobsIn(read.objects, config, options.runTime, (warning) => warnings.push(warning));
+  const tally = new RowTally();
+  const all = jobsIn(read.objects, config, options.runTime, (text) => warnings.push(text), tally);
   if ("message" in all) return refuse(all.message);
   const resource = mainResource(typesOn(nodes));
-  const [capacity, tally] = [clusterCapacityOf(nodes), new RowTally()];
+  const capacity = clusterCapacityOf(nodes);
+  const startAt = all[0]?.submitAt ?? 0;
+  const calendar = startAt > 0 && { calendarStartAt: startAt };
   const jobs: Job[] = [];
   for (const job of all) {
     const misfit = findMisfit(job, capacity);
     const amount = amountOf(jobSize(job), resource) / unitOf({ resource });
-    if (misfit === undefined) jobs.push(job);
+    if (misfit === undefined) jobs.push({ ...job, submitAt: job.submitAt - startAt });
     else tally.skip("too-large", misfit, (amount * (job.groups[0]?.runsForMs ?? 0)) / 3_600_000);
   }
   const count = plural(jobs.length, "application");
   const name = `${count} of manifests on ${plural(nodes.length, "node")}`;
   return catchInputError(() =>
-    withAccount({ name, config, nodes, jobs, resource }, tally, abridge(warnings)),
+    withAccount({ name, config, nodes, jobs, resource, ...calendar }, tally, abridge(warnings)),
   );
 }
 

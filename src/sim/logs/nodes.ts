@@ -11,6 +11,8 @@ export interface ClusterPlan {
   readonly nodes: readonly NodePlan[];
   /** `MaxTime` by Slurm partition. */
   readonly partitionLimits?: ReadonlyMap<string, Millis>;
+  /** `PriorityTier` by Slurm partition. */
+  readonly partitionTiers?: ReadonlyMap<string, number>;
   /** Node attribute keys, widest level first. */
   readonly topologyLevels?: readonly string[];
   readonly warnings?: readonly string[];

@@ -12,6 +12,7 @@ import { forEachOpenbRow, modelLabel, type OpenbRow } from "./openb-nodes.js";
 import { withAccount } from "./workload-of-log.js";
 
 const header = ["name", "cpu_milli", "memory_mib", "num_gpu", "gpu_milli"];
+const timeColumns = ["creation_time", "scheduled_time", "deletion_time"];
 const mebibyte = 2 ** 20;
 const second = 1000;
 const hour = 3600 * second;
@@ -34,8 +35,12 @@ export function readOpenb(
   const tags = new Map<string, Tags>();
   const [ids, tally] = [new UniqueNames("#"), new RowTally()];
   const jobs: Job[] = [];
+  let logEnd = 0;
+  const extendLog = ({ text, count }: OpenbRow): void => {
+    for (const name of timeColumns) if (text(name) !== "") logEnd = Math.max(logEnd, count(name));
+  };
   const add = (row: OpenbRow): void => {
-    const job = readPod(row, (models) => once(tags, models, tagsFor));
+    const job = readPod(row, logEnd, (models) => once(tags, models, tagsFor));
     const [size, runsForMs] = [jobSize(job), job.groups[0]?.runsForMs ?? 0];
     const hours = (amountOf(size, "gpu") * runsForMs) / 1000 / hour;
     const misfit = findFitError(job.id, job.groups, capacity);
@@ -44,11 +49,15 @@ export function readOpenb(
     else {
       const id = ids.take(job.id);
       if (id !== job.id) tally.adjust("repeated-id", row.line);
+      const lacks = (name: string): boolean => logEnd > 0 && row.text(name) === "";
+      if (lacks("creation_time")) tally.adjust("before-log", row.line, hours);
+      else if (lacks("deletion_time")) tally.adjust("still-running", row.line, hours);
       if (runsForMs === minRunTimeMs) tally.adjust("zero-run-time", row.line, hours);
       if (jobs.push({ ...job, id }) > maxJobs) throw new InputError(tooManyJobs);
     }
   };
   return catchInputError(() => {
+    forEachOpenbRow(text, header, new RowTally(), extendLog);
     forEachOpenbRow(text, header, tally, add);
     return withAccount(workloadOf(jobs, nodes), tally);
   });
@@ -56,7 +65,12 @@ export function readOpenb(
 
 type Tags = Readonly<Record<string, string>>;
 
-function readPod({ line, text, count }: OpenbRow, tagsOf: (models: string) => Tags): Job {
+/** @param logEnd  the latest time in the list, in seconds; 0 if it has no times */
+function readPod(
+  { line, text, count }: OpenbRow,
+  logEnd: number,
+  tagsOf: (models: string) => Tags,
+): Job {
   const [id, models] = [text("name"), text("gpu_spec")];
   if (id === "") throw new InputError("the pod has no name", line);
   const size = resourcesOf([
@@ -64,12 +78,11 @@ function readPod({ line, text, count }: OpenbRow, tagsOf: (models: string) => Ta
     ["memory", count("memory_mib") * mebibyte],
     ["gpu", count("num_gpu") * count("gpu_milli")],
   ]);
-  const hasTimes = text("creation_time") !== "" || text("deletion_time") !== "";
-  const created = hasTimes ? count("creation_time") : 0;
+  const hasTimes = logEnd > 0 || text("deletion_time") !== "";
+  const created = text("creation_time") === "" ? 0 : count("creation_time");
+  const deleted = text("deletion_time") === "" ? logEnd : count("deletion_time");
   const started = text("scheduled_time") === "" ? created : count("scheduled_time");
-  const runsForMs = hasTimes
-    ? Math.max(minRunTimeMs, (count("deletion_time") - started) * second)
-    : hour;
+  const runsForMs = hasTimes ? Math.max(minRunTimeMs, (deleted - started) * second) : hour;
   const pod = { name: "pod", members: 1, size, runsForMs };
   return {
     id,

@@ -6,14 +6,17 @@ import {
   resourcesOf,
   typesOf,
 } from "../../core/model/resources/resources.js";
+import { distinctNodesTag } from "../distinct-nodes.js";
 import { type ClusterCapacity, clusterCapacityOf, findFitError } from "../fit.js";
 import type { MemberPlan, MemberSeen, NodePlan } from "../workload.js";
+import { memberCount } from "../workload.js";
 import { type LoggedJob, minRunTimeMs, once } from "./job-log.js";
 
 /** The task groups of all jobs with the same request. */
 interface Packed {
   /** Empty if the nodes cannot hold the request. */
   readonly groups: readonly MemberSeen[];
+  readonly tags: MemberPlan["tags"];
   readonly byRunTime: Map<Millis, readonly MemberPlan[]>;
 }
 
@@ -35,16 +38,23 @@ export class Packer {
     const ofSize = once(this.cache, job.size, () => new Map<number, Packed>());
     // Positive: the number of members. Negative: the node count. Zero: whole nodes.
     const split = job.members ?? -1 - (job.nodeCount ?? -1);
-    const { tags } = this;
-    const { groups, byRunTime } = once(ofSize, split, () => ({
-      groups: this.divide(job),
-      byRunTime: new Map(),
-    }));
+    const { groups, tags, byRunTime } = once(ofSize, split, () => {
+      const groups = this.divide(job);
+      return { groups, tags: this.tagsFor(job, groups), byRunTime: new Map() };
+    });
     return once(byRunTime, Math.max(minRunTimeMs, job.runsForMs), (runsForMs) =>
       groups.map(({ name, members, size }) =>
         tags ? { name, members, size, runsForMs, tags } : { name, members, size, runsForMs },
       ),
     );
+  }
+
+  /** Whether there are enough nodes to give each member its own. */
+  canSpread(groups: readonly MemberSeen[]): boolean {
+    const usable = this.capacity.kinds.filter(({ capacity }) =>
+      groups.every(({ size }) => nodesNeeded(size, capacity) <= 1),
+    );
+    return usable.reduce((sum, { nodes }) => sum + nodes, 0) >= memberCount({ groups });
   }
 
   /** Why `pack` found no task groups. */
@@ -57,6 +67,20 @@ export class Packer {
     }
     const misfit = members === null ? undefined : this.misfit(id, members, size);
     return misfit ?? `${id} requests ${renderResources(size)}, which ${nodes} cannot hold`;
+  }
+
+  /** A job that ran on several nodes needs as many. Large members need no constraint for that. */
+  private tagsFor(
+    { members, nodeCount = 0 }: LoggedJob,
+    groups: readonly MemberSeen[],
+  ): MemberPlan["tags"] {
+    if (members !== null || nodeCount < 2 || !this.canSpread(groups)) return this.tags;
+    const couldShare = this.capacity.kinds.some(({ capacity }) =>
+      groups.some(({ size }) =>
+        typesOf(size).every((type) => 2 * amountOf(size, type) <= amountOf(capacity, type)),
+      ),
+    );
+    return couldShare ? { ...this.tags, [distinctNodesTag]: "true" } : this.tags;
   }
 
   private misfit(id: string, members: number, size: Resources): string | undefined {

@@ -1,7 +1,9 @@
 import { podTags } from "../../constraints/index.js";
+import { constraintTagIn, readPod } from "../../constraints/tags.js";
+import { amountOf } from "../../core/model/resources/resources.js";
 import { clusterCapacityOf } from "../fit.js";
 import { show } from "../scenario/messages.js";
-import type { NodePlan } from "../workload.js";
+import type { MemberPlan, NodePlan, Workload } from "../workload.js";
 import { type LoggedJob, once } from "./job-log.js";
 import { Packer } from "./packer.js";
 
@@ -17,27 +19,86 @@ export function isPartitionAttribute(key: string): boolean {
   return key.startsWith(prefix);
 }
 
+/** The names of a node's Slurm partitions. */
+export function partitionsOf({ attributes = {} }: NodePlan): string[] {
+  return Object.keys(attributes)
+    .filter(isPartitionAttribute)
+    .map((key) => key.slice(prefix.length));
+}
+
+/** The nodes of each Slurm partition. */
+export function nodesByPartition(nodes: readonly NodePlan[]): ReadonlyMap<string, NodePlan[]> {
+  const members = new Map<string, NodePlan[]>();
+  for (const node of nodes)
+    for (const name of partitionsOf(node)) once(members, name, () => []).push(node);
+  return members;
+}
+
+/** The parts of a workload that confine jobs to partitions. A recording has none of them. */
+interface PartitionedJobs extends Pick<Workload, "resource" | "sharedLeaves"> {
+  readonly nodes?: readonly NodePlan[];
+  readonly jobs: readonly {
+    readonly queue: string;
+    readonly groups: readonly Pick<MemberPlan, "name" | "tags">[];
+  }[];
+}
+
+/** For each queue whose jobs are all confined to Slurm partitions, the capacity of their nodes. */
+export function partitionCapacities({
+  nodes = [],
+  jobs,
+  resource,
+  sharedLeaves,
+}: PartitionedJobs): ReadonlyMap<string, number> {
+  const capacities = new Map<string, number>();
+  if (nodesByPartition(nodes).size === 0) return capacities;
+  const constraints = new Map<string, Set<string | undefined>>();
+  for (const { queue, groups } of jobs) {
+    for (const path of [queue, sharedLeaves?.[queue] ?? queue]) {
+      once(constraints, path, () => new Set<string | undefined>()).add(
+        constraintTagIn(groups[0]?.tags ?? {}),
+      );
+    }
+  }
+  for (const [queue, texts] of constraints) {
+    const lists = [...texts].map(requiredPartitions);
+    if (lists.some(({ length }) => length === 0)) continue;
+    const keys = lists.flat();
+    const allowed = nodes.filter(({ attributes }) => keys.some((key) => attributes?.[key]));
+    capacities.set(
+      queue,
+      allowed.reduce((sum, { capacity }) => sum + amountOf(capacity, resource), 0),
+    );
+  }
+  return capacities;
+}
+
+/** The partition attributes in a constraint that `packerFor` wrote. */
+function requiredPartitions(constraint: string | undefined): string[] {
+  const affinity = readPod(constraint).constraints?.affinity?.nodeAffinity;
+  const terms = affinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? [];
+  return terms
+    .flatMap((term) => term.matchExpressions?.[0]?.key ?? [])
+    .filter(isPartitionAttribute);
+}
+
 /** Restricts each job of a log to the nodes of its Slurm partition. */
 export class Partitions {
-  private readonly members = new Map<string, NodePlan[]>();
+  private readonly members: ReadonlyMap<string, readonly NodePlan[]>;
   private readonly packers = new Map<string, Packer>();
   private readonly anywhere: Packer;
   private readonly unknown = new Set<string>();
 
   constructor(private readonly nodes: readonly NodePlan[]) {
     this.anywhere = new Packer(nodes);
-    for (const node of nodes) {
-      for (const key of Object.keys(node.attributes ?? {})) {
-        if (key.startsWith(prefix)) once(this.members, key, () => []).push(node);
-      }
-    }
+    this.members = nodesByPartition(nodes);
   }
 
   /** The packer for the nodes that a job may use. */
   packerFor({ partition, queue }: LoggedJob): Packer {
     return once(this.packers, partition ?? queue, (list) => {
       const keys = list.split(",").map((name) => `${prefix}${name}`);
-      const allowed = new Set(keys.flatMap((key) => this.members.get(key) ?? []));
+      const allowed = new Set(list.split(",").flatMap((name) => this.members.get(name) ?? []));
       if (allowed.size === 0 && (partition !== undefined || this.members.size > 0)) {
         this.unknown.add(list);
       }

@@ -22,6 +22,8 @@ export interface TableOptions {
   readonly resource?: string | undefined;
   /** `MaxTime` by Slurm partition in lower case, for jobs whose limit is `Partition_Limit`. */
   readonly partitionLimits?: ReadonlyMap<string, Millis> | undefined;
+  /** `PriorityTier` by Slurm partition in lower case. Jobs of a higher tier go first. */
+  readonly partitionTiers?: ReadonlyMap<string, number> | undefined;
 }
 
 /** Whether a text looks like a table rather than YAML or JSON. */
@@ -33,14 +35,26 @@ export function isTable(text: string): boolean {
   return !/^[{[]/.test(first) && !/^(?:nodes|applications):/m.test(start) && rest.some(isRow);
 }
 
+/** Whether a text is an accounting log of PBS or Torque, whose records look like table rows. */
+export function isPbs(text: string): boolean {
+  return /^\d\d\/\d\d\/\d{4} [\d:.]+;[A-Za-z];[^;\n]*;\w+=/m.test(text.slice(0, 10_000));
+}
+
+const pbsAdvice =
+  "is a PBS accounting log, which ganger does not read; write the fields etime, start, end and " +
+  "Resource_List.ncpus of its E records as CSV, and add " +
+  "--columns submit=etime,start=start,end=end,vcore=Resource_List.ncpus";
+
 /** Reads a log with one job per row: CSV and the like, or the output of `sacct`. Never throws. */
 export function readTable(text: string, options: TableOptions): WorkloadRead {
   return catchInputError(() => {
     const { columns = new Map(), nodes = [], partitionLimits = new Map(), title } = options;
+    if (isPbs(text)) throw new InputError(pbsAdvice);
     const log = isSacct(text)
       ? readSacct(text, columns, nodes, partitionLimits)
       : readMapped(text, columns, nodes);
-    return workloadOf({ ...log, title: title ?? log.title }, nodes, options.resource);
+    const { partitionTiers, resource } = options;
+    return workloadOf({ ...log, title: title ?? log.title, partitionTiers }, nodes, resource);
   });
 }
 

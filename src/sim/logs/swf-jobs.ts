@@ -1,6 +1,6 @@
 import { type Resources, resourcesOf } from "../../core/model/resources/resources.js";
 import { RowTally } from "../row-account.js";
-import { type LoggedJob, type LoggedPrecedence, nameOf, once } from "./job-log.js";
+import { type LoggedJob, type LoggedPrecedence, nameOf, once, unknownUser } from "./job-log.js";
 
 const second = 1000;
 const kibibyte = 1024;
@@ -64,7 +64,7 @@ export class SwfJobs {
       runTimeLimitMs: read("limit") > 0 ? Math.ceil(read("limit") * second) : undefined,
       recordedWaitMs: read("waited") >= 0 ? Math.round(read("waited") * second) : undefined,
       queue: this.queueOf(read("queue"), read("partition")),
-      user: user < 0 ? "somebody" : once(this.users, user, () => nameOf("user", String(user))),
+      user: user < 0 ? unknownUser : once(this.users, user, () => nameOf("user", String(user))),
       userGroups:
         group < 0 ? noGroups : once(this.groups, group, () => [nameOf("group", String(group))]),
       priority: 0,

@@ -10,7 +10,15 @@ import { type Column, type Columns, getColumn, resourcesIn } from "./columns.js"
 import type { Row, Table } from "./csv.js";
 import { forEachDataRow } from "./data-rows.js";
 import { InputError } from "./input-error.js";
-import { type JobLog, type LoggedJob, maxJobs, nameOf, once, tooManyJobs } from "./job-log.js";
+import {
+  type JobLog,
+  type LoggedJob,
+  maxJobs,
+  nameOf,
+  once,
+  tooManyJobs,
+  unknownUser,
+} from "./job-log.js";
 import { isSerialDate, warnOfUnits } from "./unit-warnings.js";
 
 const day = 86_400_000;
@@ -33,7 +41,11 @@ export class TableJobs {
   protected readonly jobs: LoggedJob[] = [];
   /** The start times of the jobs that have no end, by index in `jobs`. */
   private readonly unfinished = new Map<number, Millis>();
+  /** The end times of the jobs that started before the log, by index in `jobs`. */
+  private readonly older = new Map<number, Millis | undefined>();
+  private logStartAt = Infinity;
   private logEndAt = 0;
+  private readonly queueSpellings = new Map<string, string>();
   private firstRow: Row | undefined;
   private readonly names = new Map<string, string>();
   private readonly users = new Map<string, string>();
@@ -75,8 +87,22 @@ export class TableJobs {
       const job = must(jobs[index], "an unfinished job is in the list");
       jobs[index] = { ...job, runsForMs: this.logEndAt - startAt, isRunning: true };
     }
+    this.startOlderJobs();
     const warnings = [...this.cells.warnings, ...warnOfUnits(this.unitless(), jobs, this.nodes)];
-    return { title, jobs, tally, warnings, originAt: this.originAt() };
+    const respelled = [...this.users].filter(([text, name]) => !name.endsWith(text));
+    const users = new Map(respelled.map(([text, name]) => [name, text]));
+    const spellings = { queues: this.queueSpellings, users };
+    return { title, jobs, tally, warnings, spellings, originAt: this.originAt() };
+  }
+
+  private startOlderJobs(): void {
+    const { jobs, logStartAt: submitAt } = this;
+    for (const [index, endAt] of this.older) {
+      const job = must(jobs[index], "an older job is in the list");
+      if (submitAt === Infinity) throw new InputError("no job has a submission time", job.line);
+      const runsForMs = Math.max(0, (endAt ?? this.logEndAt) - submitAt);
+      jobs[index] = { ...job, submitAt, runsForMs, isOlder: true };
+    }
   }
 
   /** Adds the job of a row, or returns why it has none. */
@@ -84,16 +110,24 @@ export class TableJobs {
     const { cells, fields } = this;
     const startAt = this.eventIn(row, "start");
     const runsForMs = this.runTimeIn(row, startAt);
-    if (runsForMs === undefined && startAt === undefined) {
-      return fields.has("start") ? "never-started" : "no-run-time";
-    }
-    const submitAt = this.submitIn(row, startAt);
-    this.logEndAt = Math.max(this.logEndAt, submitAt, (startAt ?? submitAt) + (runsForMs ?? 0));
+    const isUntimed = runsForMs === undefined && startAt === undefined;
+    if (isUntimed && !fields.has("start")) return "no-run-time";
+    // A job that never started still has a submission time. One without it predates the log.
+    const isOlder = isUntimed && fields.has("end") && textIn(row, fields.get("submit")) === "";
+    if (isUntimed && !isOlder) return "never-started";
+    const submitAt = isOlder ? 0 : this.submitIn(row, startAt);
+    const endAt = isOlder ? this.eventIn(row, "end") : (startAt ?? submitAt) + (runsForMs ?? 0);
+    if (!isOlder) this.logStartAt = Math.min(this.logStartAt, submitAt);
+    this.logEndAt = Math.max(this.logEndAt, submitAt, endAt ?? 0);
     const { size, roundedUpBy } = this.requestIn(row);
     if (typesOf(size).length === 0) return "no-resources";
-    if (runsForMs === undefined) this.unfinished.set(this.jobs.length, startAt ?? submitAt);
+    if (isOlder) this.older.set(this.jobs.length, endAt);
+    else if (runsForMs === undefined) this.unfinished.set(this.jobs.length, startAt ?? submitAt);
     const waitedMs = startAt === undefined || startAt < submitAt ? undefined : startAt - submitAt;
-    this.firstRow ??= row;
+    if (!isOlder) this.firstRow ??= row;
+    const queue = this.queueIn(row);
+    if (/[^ -~]/.test(queue))
+      once(this.queueSpellings, queue, () => textIn(row, fields.get("queue")));
     this.jobs.push({
       line: row.line,
       id: textIn(row, fields.get("id")) || null,
@@ -101,7 +135,7 @@ export class TableJobs {
       runsForMs: runsForMs ?? 0,
       runTimeLimitMs: this.limitIn(row),
       recordedWaitMs: cells.duration(row, fields.get("wait"), this.clockUnit) ?? waitedMs,
-      queue: this.queueIn(row),
+      queue,
       partition: this.nameIn(row, "partition") || undefined,
       user: once(this.users, textIn(row, fields.get("user")), userOf),
       userGroups: once(this.groups, textIn(row, fields.get("group")), groupsOf),
@@ -241,7 +275,7 @@ export class TableJobs {
 }
 
 function userOf(text: string): string {
-  return text === "" ? "somebody" : nameOf("user", text);
+  return text === "" ? unknownUser : nameOf("user", text);
 }
 
 function groupsOf(text: string): readonly string[] {

@@ -2,17 +2,19 @@ import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
 import type { NodeSort } from "../../core/model/partition/partition.js";
 import { amountOf, type ResourceType } from "../../core/model/resources/resources.js";
-import { mainResource, typesOn } from "../main-resource.js";
+import { hasUnrequestedGpus, mainResource, typesOn } from "../main-resource.js";
 import { plural, type RowTally, renderRowWarnings } from "../row-account.js";
 import { show } from "../scenario/messages.js";
 import { longest } from "../scenario/scalars.js";
 import type { SimulationSettings } from "../settings.js";
 import { type Job, memberCount, type NodePlan, unitOf, type Workload } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
+import { findWindowStart } from "./export-window.js";
 import { InputError } from "./input-error.js";
 import { type JobLog, type LoggedJob, minRunTimeMs, UniqueNames } from "./job-log.js";
 import { queuesOf } from "./leaf-queues.js";
 import { Partitions } from "./partitions.js";
+import { withSharedLeaves } from "./shared-leaves.js";
 
 /** A log is simulated without pod start-up and shutdown delays: its run times include them. */
 export const logSettings: Partial<SimulationSettings> = Object.freeze({
@@ -30,6 +32,7 @@ const day = 24 * hour;
 /** What turns logged jobs into simulated ones. */
 interface Conversion {
   readonly partitions: Partitions;
+  readonly tiers: ReadonlyMap<string, number>;
   /** The full path of each logged queue. */
   readonly paths: ReadonlyMap<string, string>;
   readonly resource: ResourceType;
@@ -48,7 +51,7 @@ export function workloadOf(
   nodes: readonly NodePlan[],
   counted?: ResourceType,
 ): WorkloadRead {
-  const { tally, originAt } = log;
+  const { tally, originAt, partitionTiers: tiers = new Map() } = log;
   const ordered = [...log.jobs].sort((a, b) => a.submitAt - b.submitAt);
   const startAt = Math.floor((ordered[0]?.submitAt ?? 0) / day) * day;
   const { root, paths, warnings } = queuesOf(log.jobs);
@@ -60,7 +63,7 @@ export function workloadOf(
   }
   const resource = counted ?? mainResource(used);
   const partitions = new Partitions(nodes);
-  const jobs = jobsOf(ordered, { partitions, paths, resource, tally, startAt });
+  const jobs = jobsOf(ordered, { partitions, tiers, paths, resource, tally, startAt });
   const nodeSort = optional("nodeSort", nodeSortFor(ordered, nodes, mainResource(used)));
   const title = jobs.length === 1 ? log.title.replace(/\bjobs\b/, "job") : log.title;
   const workload: Workload = {
@@ -70,8 +73,29 @@ export function workloadOf(
     jobs,
     resource,
     ...optional("calendarStartAt", originAt === undefined ? undefined : originAt + startAt),
+    ...optional("displayNames", displayNamesOf(log, paths)),
   };
-  return withAccount(workload, tally, [...log.warnings, ...warnings, ...partitions.warnings()]);
+  const { gpuAdvice = "waits for GPUs are not simulated" } = log;
+  return withAccount(withSharedLeaves(workload, ordered, paths, tiers), tally, [
+    ...log.warnings,
+    ...warnings,
+    ...partitions.warnings(),
+    ...(hasUnrequestedGpus(workload)
+      ? [`the nodes have GPUs, but no job requests a GPU; ${gpuAdvice}`]
+      : []),
+  ]);
+}
+
+function displayNamesOf(
+  { spellings }: JobLog,
+  paths: Conversion["paths"],
+): Workload["displayNames"] {
+  const queues = [...(spellings?.queues ?? [])].map(([queue, text]) => [
+    paths.get(queue),
+    `root.${text.replace(/^root\./i, "")}`,
+  ]);
+  const names = [...queues, ...(spellings?.users ?? [])];
+  return names.length === 0 ? undefined : Object.fromEntries(names);
 }
 
 /**
@@ -101,7 +125,12 @@ export function withAccount(
   const name = workload.name + (skipped === 0 ? "" : `, ${plural(skipped, "row")} skipped`);
   return {
     ok: true,
-    workload: { ...workload, name, rows },
+    workload: {
+      ...workload,
+      name,
+      rows,
+      ...optional("windowStartAt", findWindowStart(workload.jobs)),
+    },
     settings: logSettings,
     warnings: [...renderRowWarnings(rows, workload.resource), ...warnings],
   };
@@ -110,7 +139,7 @@ export function withAccount(
 function jobsOf(ordered: readonly LoggedJob[], conversion: Conversion): Job[] {
   const { partitions, paths, tally, startAt } = conversion;
   const nameOf = namesFor(ordered);
-  const priorityOf = prioritiesFor(ordered);
+  const priorityOf = prioritiesFor(ordered, conversion.tiers);
   const ids = hasDistinctNumbers(ordered) ? undefined : new UniqueNames("#");
   const byID = ordered.some(({ after }) => after !== null) ? new Map<string, Job>() : undefined;
   const jobs: Job[] = [];
@@ -136,7 +165,7 @@ function jobsOf(ordered: readonly LoggedJob[], conversion: Conversion): Job[] {
       queue: paths.get(logged.queue) ?? "",
       user: logged.user,
       userGroups: logged.userGroups,
-      priority: priorityOf(logged.priority),
+      priority: priorityOf(logged),
       submitAt,
       gang: memberCount({ groups }) > 1,
       groups,
@@ -173,7 +202,7 @@ function hasDistinctNumbers(jobs: readonly LoggedJob[]): boolean {
 function countLoad(
   logged: LoggedJob,
   groups: Job["groups"],
-  { tally, resource }: Conversion,
+  { tally, resource, partitions }: Conversion,
   explainMisfit: () => string,
 ): void {
   const { line, runsForMs, members, nodeCount, roundedUpBy } = logged;
@@ -188,6 +217,7 @@ function countLoad(
     return;
   }
   const count = memberCount({ groups });
+  if (logged.isOlder) tally.adjust("before-log", line, hours(requested - fraction));
   if (logged.isRunning) tally.adjust("still-running", line, hours(requested - fraction));
   if (roundedUpBy !== undefined) tally.adjust("whole-units", line, hours(fraction));
   if (runsForMs < minRunTimeMs) {
@@ -196,6 +226,9 @@ function countLoad(
   if (members !== null || count === 1) return;
   if (nodeCount !== undefined) {
     if (nodeCount > 0 && count > nodeCount) tally.adjust("more-nodes", line);
+    else if (nodeCount > 1 && !partitions.packerFor(logged).canSpread(groups)) {
+      tally.adjust("fewer-nodes", line);
+    }
   } else if (Object.entries(logged.size).some(([type, amount]) => totalOf(type) > amount)) {
     tally.adjust("whole-nodes", line, hours(totalOf(resource) - requested));
   }
@@ -209,12 +242,24 @@ function namesFor(jobs: readonly LoggedJob[]): (id: string | number) => string {
   return (id) => (typeof id === "string" ? id : `job-${String(id).padStart(digits, "0")}`);
 }
 
-/** Replaces priorities by their ranks if any exceeds the scheduler's 32 bits, as Slurm's can. */
-function prioritiesFor(jobs: readonly LoggedJob[]): (priority: number) => number {
-  if (jobs.every(({ priority }) => Math.abs(priority) < 2 ** 31)) return (priority) => priority;
+/**
+ * Replaces priorities by their ranks if any exceeds the scheduler's 32 bits, as Slurm's can, or if
+ * partitions have different tiers. A higher tier outranks every priority of a lower one.
+ */
+function prioritiesFor(
+  jobs: readonly LoggedJob[],
+  tiers: Conversion["tiers"],
+): (job: LoggedJob) => number {
+  const levels = [...new Set(tiers.values())].sort((a, b) => a - b);
+  if (levels.length < 2 && jobs.every(({ priority }) => Math.abs(priority) < 2 ** 31)) {
+    return ({ priority }) => priority;
+  }
   const sorted = [...new Set(jobs.map(({ priority }) => priority))].sort((a, b) => a - b);
   const ranks = new Map(sorted.map((priority, rank) => [priority, rank]));
-  return (priority) => ranks.get(priority) ?? 0;
+  return ({ priority, queue, partition = queue }) => {
+    const own = partition.split(",").map((name) => levels.indexOf(tiers.get(name) ?? 1));
+    return Math.max(0, ...own) * ranks.size + (ranks.get(priority) ?? 0);
+  };
 }
 
 /** With a think time, the end of the preceding job replaces the logged submit time. */

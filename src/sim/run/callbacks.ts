@@ -1,6 +1,7 @@
 import { constraintsHost, joinHosts, sharedDevices } from "../../constraints/index.js";
 import { nodeLabelsHost, type Tags } from "../../constraints/node-labels-host.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
+import { distinctNodesTag, withDistinctNodes } from "../distinct-nodes.js";
 import type { Workload } from "../workload.js";
 
 /**
@@ -14,5 +15,8 @@ export function callbacksFor({ devices, jobs }: Workload): HostCallbacks {
     ...(tagSets.size > 0 ? [nodeLabelsHost(tagSets) ?? constraintsHost()] : []),
     ...(devices === undefined ? [] : [sharedDevices(devices)]),
   ];
-  return hosts.length === 0 ? {} : joinHosts(...hosts);
+  const [first, second] = hosts;
+  if (first === undefined) return {};
+  const host = second === undefined ? first : joinHosts(...hosts);
+  return [...tagSets].some((tags) => distinctNodesTag in tags) ? withDistinctNodes(host) : host;
 }

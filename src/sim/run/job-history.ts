@@ -60,6 +60,8 @@ export class JobHistory<Owner extends JobSeen> {
       broken,
       worked: pods.worked,
       lost: pods.lost,
+      evictions: pods.evictions,
+      delayMs: endedAt === null ? null : endedAt - submittedAt - pods.runTimeMs,
       ...optional("recordedWaitMs", job.recordedWaitMs),
     };
   }

@@ -28,6 +28,8 @@ export interface JobContext extends PodContext {
   readonly world: World;
   /** The job is done, was rejected, or has used up its attempts. */
   onSettled(run: JobRun): void;
+  /** The leaf that schedules the jobs of a queue, where that is another one. */
+  readonly routes: ReadonlyMap<string, string>;
   /** A settled job has no pods and no application left. */
   onGone(run: JobRun): void;
 }
@@ -38,7 +40,7 @@ export interface JobContext extends PodContext {
  */
 export class JobRun {
   readonly history: JobHistory<Job>;
-  private readonly pods: Pods;
+  readonly pods: Pods;
   private readonly members: number;
   /** Whether the scheduler has an application for the job. */
   private isAlive = false;
@@ -58,6 +60,8 @@ export class JobRun {
   private isResuming = false;
   /** Whether the gang of this attempt has started running. */
   private hasStarted = false;
+  /** The run time in the last checkpoint of a gang that restarts as a whole. */
+  private checkpointMs: Millis = 0;
 
   /** @param index  the job's position in its workload */
   constructor(
@@ -82,7 +86,8 @@ export class JobRun {
     this.hasStarted = false;
     this.missing = this.members;
     this.unfinished = this.members;
-    world.send(submitJob(this.job, world.settings));
+    const queue = this.context.routes.get(this.job.queue);
+    world.send(submitJob(queue === undefined ? this.job : { ...this.job, queue }, world.settings));
     // A later attempt waits for acceptance: its id may still belong to the previous application.
     if (this.history.attempts === 1) this.askFirst();
   }
@@ -90,7 +95,7 @@ export class JobRun {
   /** @param queue  the leaf that the application was placed in */
   onAccepted({ submission }: AcceptedApplication, queue: string): void {
     this.submission = submission;
-    this.history.queue = queue;
+    if (!this.context.routes.has(this.job.queue)) this.history.queue = queue;
     if (this.pods.size === 0) this.askFirst();
   }
 
@@ -215,6 +220,7 @@ export class JobRun {
   private beginAll(): void {
     this.hasStarted = true;
     const members = [...this.pods].filter((pod) => !pod.placeholder);
+    for (const pod of members) pod.restoredMs = Math.min(this.checkpointMs, pod.group.runsForMs);
     for (const group of this.job.groups) {
       this.begin(
         group,
@@ -226,11 +232,12 @@ export class JobRun {
   /** Starts the run time of one task, or of one task group of a gang. */
   private begin({ runsForMs }: MemberPlan, pods: readonly Pod[]): void {
     const { world } = this.context;
+    const remainingMs = runsForMs - (pods[0]?.restoredMs ?? 0);
     for (const pod of pods) {
       this.pods.start(pod);
-      world.scheduleFailure(runsForMs, () => this.fail(pod));
+      if (remainingMs > 0) world.scheduleFailure(remainingMs, () => this.fail(pod));
     }
-    world.schedule(world.now + runsForMs, () => this.end(pods));
+    world.schedule(world.now + remainingMs, () => this.end(pods));
   }
 
   private fail(pod: Pod): void {
@@ -278,6 +285,7 @@ export class JobRun {
     if (members.length === 0) return;
     this.history.broken += members.length;
     if (this.restartsWhole()) {
+      for (const pod of members) this.checkpointMs = Math.max(this.checkpointMs, this.savedBy(pod));
       this.withdraw();
       return this.backOff();
     }
@@ -288,7 +296,19 @@ export class JobRun {
       return this.settle("unfinished", reason);
     }
     this.missing += members.length;
-    for (const pod of members) this.askFor(this.pods.addAgain(pod));
+    for (const pod of members) {
+      const replacement = this.pods.addAgain(pod);
+      replacement.restoredMs = this.savedBy(pod);
+      this.askFor(replacement);
+    }
+  }
+
+  /** The run time in a pod's latest checkpoint. */
+  private savedBy({ worksSince, restoredMs }: Pod): Millis {
+    const { now, settings } = this.context.world;
+    const { checkpointIntervalMs: intervalMs = 0 } = settings;
+    if (worksSince === null || intervalMs <= 0) return restoredMs;
+    return restoredMs + Math.floor((now - worksSince) / intervalMs) * intervalMs;
   }
 
   private restartsWhole(): boolean {

@@ -26,6 +26,8 @@ export interface Pod<Owner extends JobSeen = Job> {
   since: Millis;
   /** When it started running; null: not yet. */
   worksSince: Millis | null;
+  /** The run time that it takes over from the checkpoint of an earlier pod. */
+  restoredMs: Millis;
 }
 
 /** The pending and placed pods of one job, and the work done by its earlier pods. */
@@ -33,6 +35,13 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
   /** Amount times ms, of members that succeeded and of members that did not. */
   worked = 0;
   lost = 0;
+  /** The longest run time of a member that succeeded, including what it restored. */
+  runTimeMs: Millis = 0;
+  /** Preempted tasks. The members that a gang loses before it runs again count as one. */
+  evictions = 0;
+  /** Receives each change in the numbers of pending and placed pods of a group. */
+  onChange: ((group: MemberSeen, pending: number, placed: number) => void) | undefined;
+  private isGangEvicted = false;
   private readonly byKey = new Map<string, Pod<Owner>>();
 
   constructor(
@@ -67,7 +76,9 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
       nodeID: null,
       since: 0,
       worksSince: null,
+      restoredMs: 0,
     };
+    this.onChange?.(group, 1, 0);
     this.byKey.set(key, pod);
     return pod;
   }
@@ -84,19 +95,27 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
     pod.nodeID = nodeID;
     pod.since = world.now;
     cluster.take(nodeID, pod.group.size);
+    this.onChange?.(pod.group, -1, 1);
   }
 
   /** Starts running a placed pod. */
   start(pod: Pod<Owner>): void {
     const { world, cluster, resource } = this.context;
     pod.worksSince = world.now;
+    this.isGangEvicted = false;
+    // All work of an interrupted pod counts as lost until another pod restores it.
+    this.lost -= amountOf(pod.group.size, resource) * pod.restoredMs;
     cluster.meter.work(amountOf(pod.group.size, resource), world.now);
   }
 
   /** Removes a pending or placed pod. */
   remove(pod: Pod<Owner>, end: StayEnd): void {
     this.byKey.delete(pod.key);
-    if (pod.nodeID === null) return;
+    if (pod.nodeID === null) {
+      this.onChange?.(pod.group, -1, 0);
+      return;
+    }
+    this.onChange?.(pod.group, 0, -1);
     const { world, cluster, resource } = this.context;
     const { group, placeholder, nodeID, since: from, worksSince } = pod;
     const to = world.now;
@@ -104,8 +123,15 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
     cluster.free(nodeID, group.size);
     if (worksSince !== null) cluster.meter.work(-amount, to);
     const worksFrom = worksSince ?? to;
-    if (end === "ended") this.worked += amount * (to - worksFrom);
-    else this.lost += amount * (to - worksFrom);
+    const progressMs = worksSince === null ? 0 : pod.restoredMs + to - worksSince;
+    if (end === "ended") {
+      this.worked += amount * progressMs;
+      this.runTimeMs = Math.max(this.runTimeMs, progressMs);
+    } else this.lost += amount * progressMs;
+    if (end === "evicted" && !placeholder && !this.isGangEvicted) {
+      this.evictions += 1;
+      this.isGangEvicted = this.job.gang;
+    }
     if (from === to) return;
     this.context.onStay({ job: this.job, group, placeholder, nodeID, from, to, worksFrom, end });
   }

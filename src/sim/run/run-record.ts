@@ -37,6 +37,36 @@ export interface JobRecord {
   readonly worked: number;
   /** Amount times ms of work that was discarded. */
   readonly lost: number;
+  /** How often it was preempted. Each task counts, and a gang's members count together. */
+  readonly evictions?: number;
+  /**
+   * Completion less submission and run time: all waits and all repeated work. Null if it did not
+   * finish.
+   */
+  readonly delayMs?: Millis | null;
+}
+
+/** The time during which a leaf had a pending job that fitted its unused guarantee. */
+export interface GuaranteeWait {
+  readonly totalMs: Millis;
+  /** The longest uninterrupted period. */
+  readonly longestMs: Millis;
+}
+
+/** The utilisation during the period that a log covers completely. Fractions go from 0 to 1. */
+export interface WindowUsage {
+  /** In simulated time. */
+  readonly from: Millis;
+  readonly to: Millis;
+  /** The calendar time of simulated time 0, if the log has dates. */
+  readonly calendarStartAt?: Millis;
+  readonly busy: number;
+  /** By Slurm partition, if there are several. One without the run's resource counts cores. */
+  readonly partitions: readonly {
+    readonly name: string;
+    readonly resource: ResourceType;
+    readonly busy: number;
+  }[];
 }
 
 /** The use of a cluster over a period, in amount times ms. */
@@ -67,6 +97,16 @@ export interface RunRecord {
   readonly usage: Usage;
   /** The usage from the first submission to the last; null if they coincide. */
   readonly usageWhileSubmitting: Usage | null;
+  /** Present for a log with several partitions, or with jobs from before its export window. */
+  readonly window?: WindowUsage;
+  /** The most common capacity among the nodes that have the resource. */
+  readonly nodeSize?: Quantity;
+  /** By path, for the leaves with a guarantee of their own or of an ancestor. */
+  readonly guaranteeWaits?: Readonly<Record<string, GuaranteeWait>>;
+  /** If recorded and simulated waits are far apart: the likely cause, where the log shows one. */
+  readonly gapCause?: string;
+  /** As in the workload. */
+  readonly displayNames?: Readonly<Record<string, string>>;
   /** In the order of the workload. */
   readonly jobs: readonly JobRecord[];
   /** New allocations, including placeholders and their replacements. */

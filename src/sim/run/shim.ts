@@ -5,10 +5,12 @@ import type { Request } from "../../core/contract/input.js";
 import type { UpdateResponse } from "../../core/contract/response.js";
 import { findPartition } from "../../core/model/partition/partition.js";
 import type { SchedulerState } from "../../core/model/state.js";
+import { routesOf } from "../logs/shared-leaves.js";
 import type { SimulationSettings } from "../settings.js";
 import type { NodeFault, Workload } from "../workload.js";
 import { Autoscaler } from "./autoscaler.js";
 import { Cluster } from "./cluster.js";
+import { GuaranteeWaits } from "./guarantee-waits.js";
 import { type JobContext, JobRun } from "./job-run.js";
 import type { JobRecord } from "./run-record.js";
 import { Submissions } from "./submissions.js";
@@ -23,6 +25,7 @@ export interface ShimContext extends Pick<JobContext, "onStay"> {
 /** A simulated shim: submits jobs, runs and deletes their pods, and adds and removes nodes. */
 export class Shim {
   readonly cluster: Cluster;
+  readonly guaranteeWaits: GuaranteeWaits;
   /** Jobs that are done, were rejected, or have used up their attempts. */
   settled = 0;
   private readonly world: World;
@@ -46,7 +49,9 @@ export class Shim {
     this.cluster = new Cluster(this.world, resource);
     this.submissions = new Submissions(jobs);
     this.records = jobs.map(() => undefined);
+    this.guaranteeWaits = new GuaranteeWaits(stateOf);
     this.context = {
+      routes: routesOf(workload),
       world: this.world,
       cluster: this.cluster,
       resource,
@@ -88,7 +93,10 @@ export class Shim {
   react(response: UpdateResponse): void {
     for (const accepted of response.acceptedApplications) {
       const { applicationID: id } = accepted;
-      this.runs.get(id)?.onAccepted(accepted, this.queueOf(id));
+      const run = this.runs.get(id);
+      if (run === undefined) continue;
+      run.onAccepted(accepted, this.queueOf(id));
+      this.guaranteeWaits.watch(run);
     }
     for (const rejected of response.rejectedApplications) {
       this.runs.get(rejected.applicationID)?.onRejected(rejected);

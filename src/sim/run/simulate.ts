@@ -1,3 +1,4 @@
+import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Request } from "../../core/contract/input.js";
@@ -7,13 +8,15 @@ import type { Choices } from "../../core/model/profile/profile.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { Scheduler } from "../../host/scheduler.js";
 import type { SimulationSettings } from "../settings.js";
-import { capacityOf, unitOf, type Workload } from "../workload.js";
+import { findGapCause } from "../wait-gap.js";
+import { capacityOf, nodeSizeOf, unitOf, type Workload } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
 import { callbacksFor } from "./callbacks.js";
 import { resolveInput } from "./resolve-input.js";
 import type { RunRecord } from "./run-record.js";
 import { Shim } from "./shim.js";
 import type { Stay } from "./stay.js";
+import { WindowMeter } from "./window-meter.js";
 
 /** The progress of a simulation. */
 export interface Progress {
@@ -98,6 +101,7 @@ const maxIdleCalls = 1000;
 /** One simulation: a shim and a scheduler on a virtual clock. */
 class Run {
   private readonly shim: Shim;
+  private readonly window: WindowMeter | undefined;
   private readonly scheduler: Scheduler;
   private readonly host: HostCallbacks;
   private now: Millis = 0;
@@ -123,10 +127,14 @@ class Run {
       warn: () => undefined,
     });
     this.scheduler.on("response", (response) => this.onResponse(response));
+    this.window = WindowMeter.of(workload);
     this.shim = new Shim(workload, settings, {
       callbacks,
       stateOf: () => this.scheduler.state,
-      onStay: (stay) => this.observer.onStay?.(stay),
+      onStay: (stay) => {
+        this.window?.add(stay);
+        this.observer.onStay?.(stay);
+      },
     });
   }
 
@@ -140,6 +148,7 @@ class Run {
       this.now = now;
       this.shim.runDue(now);
       this.submit();
+      this.shim.guaranteeWaits.update(now);
       const { settled } = this.shim;
       const { state, host } = this;
       const jobs = this.workload.jobs.length;
@@ -160,6 +169,11 @@ class Run {
       unit: unitOf(this.workload),
       capacity: capacityOf(this.workload),
       ...meter.summary(),
+      ...optional("window", this.window?.result()),
+      ...optional("nodeSize", nodeSizeOf(this.workload)),
+      ...optional("guaranteeWaits", this.shim.guaranteeWaits.result()),
+      ...optional("gapCause", findGapCause(this.workload, jobs)),
+      ...optional("displayNames", this.workload.displayNames),
       jobs,
       placements: this.placements,
       requests: this.requests,

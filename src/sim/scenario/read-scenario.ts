@@ -89,7 +89,11 @@ function defaultQueues(jobs: readonly Job[]): SchedulerConfig {
 }
 
 function settingsOf(scenario: Scenario): Partial<SimulationSettings> {
-  const { placeholderTimeout, ...plain } = scenario.settings ?? {};
-  const given = { ...plain, placeholderTimeoutMs: placeholderTimeout };
+  const { placeholderTimeout, checkpointInterval, ...plain } = scenario.settings ?? {};
+  const given = {
+    ...plain,
+    placeholderTimeoutMs: placeholderTimeout,
+    checkpointIntervalMs: checkpointInterval,
+  };
   return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
 }

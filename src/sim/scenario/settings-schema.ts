@@ -23,6 +23,7 @@ export const settings = z.strictObject({
   backOff: span.optional().describe("The delay before a gang is resubmitted."),
   maxAttempts: countTo(1_000_000).optional().describe("The maximum submissions per job."),
   placeholderTimeout: positive.optional().describe("For gangs without their own."),
+  checkpointInterval: positive.optional().describe("The run time between checkpoints."),
   memberFailures: part.optional().describe("The probability that a member fails."),
   lostConfirmations: part
     .optional()

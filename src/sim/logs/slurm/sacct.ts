@@ -90,11 +90,14 @@ export function readSacct(
     );
   }
   const options = { given, ignored, partitionLimits };
-  const log = new SacctJobs(table, columns, nodes, options).read("jobs of a Slurm log");
+  const gpuAdvice = findColumn(header, ...resourceColumns.gpu)
+    ? "Slurm records GPUs only with AccountingStorageTRES=gres/gpu in slurm.conf"
+    : "there is no AllocTRES column";
+  const log = {
+    ...new SacctJobs(table, columns, nodes, options).read("jobs of a Slurm log"),
+    gpuAdvice,
+  };
   const warnings = [...log.warnings];
-  if (!isComplete && !columns.has("gpu") && types.some((type) => type.endsWith("gpu"))) {
-    warnings.push("there is no AllocTRES column, so no job requests a GPU");
-  }
   if (columns.get("submit") !== "Start") return { ...log, warnings };
   warnings.push("jobs arrive at their Start time, which understates waits; export Submit too");
   return { ...log, warnings, jobs: log.jobs.map((job) => ({ ...job, recordedWaitMs: undefined })) };

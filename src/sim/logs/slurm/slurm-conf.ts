@@ -9,6 +9,7 @@ import { parseClock } from "../numbers.js";
 import { partitionAttributes } from "../partitions.js";
 import { type ConfEntry, parseConf, type ReadInclude } from "./conf-entries.js";
 import { expandHostlist } from "./hostlist.js";
+import { warnOfIgnoredSettings } from "./ignored-settings.js";
 import { readTopology } from "./topology-conf.js";
 import { countGpus } from "./tres.js";
 
@@ -63,7 +64,14 @@ export function readSlurmConf(
         ["no NodeName line defines a usable node", ...warnings.slice(0, 1)].join(": "),
       );
     }
-    return { nodes, partitionLimits: limitsIn(entries), topologyLevels: topology.levels, warnings };
+    warnings.push(...warnOfIgnoredSettings(entries));
+    return {
+      nodes,
+      partitionLimits: limitsIn(entries),
+      partitionTiers: tiersIn(entries),
+      topologyLevels: topology.levels,
+      warnings,
+    };
   });
 }
 
@@ -148,6 +156,19 @@ function assignPartitions(
         ? []
         : `${partition.where}: node ${show(missing)} is not defined`;
     });
+}
+
+/** The older key `Priority` also sets the tier. */
+function tiersIn(entries: readonly ConfEntry[]): Map<string, number> {
+  const tiers = new Map<string, number>();
+  for (const { kind, name, values, where } of entries) {
+    if (kind !== "partitionname") continue;
+    const text = values.get("prioritytier") ?? values.get("priority") ?? "1";
+    if (!/^\d{1,9}$/.test(text))
+      throw new InputError(`${where}: PriorityTier must be an integer, not ${show(text)}`);
+    tiers.set(name.toLowerCase(), Number(text));
+  }
+  return tiers;
 }
 
 /** `MaxTime` is minutes, `MM:SS`, `HH:MM:SS`, `D-HH`, `D-HH:MM`, `D-HH:MM:SS` or unlimited. */

@@ -1,0 +1,142 @@
+import type { Millis } from "../core/base/time.js";
+import { amountOf } from "../core/model/resources/resources.js";
+import { findDisplayName } from "./display-names.js";
+import { once, unknownUser } from "./logs/job-log.js";
+import { hasUnrequestedGpus } from "./main-resource.js";
+import { plural } from "./row-account.js";
+import type { JobRecord } from "./run/run-record.js";
+import { capacityOf, type Job, runTimeOf, type Workload } from "./workload.js";
+
+const minute = 60_000;
+
+/** A job as it ran on the real cluster. */
+interface RecordedRun {
+  readonly job: Job;
+  readonly startAt: Millis;
+  readonly endAt: Millis;
+  /** The recorded wait less the simulated one. */
+  readonly excessMs: Millis;
+}
+
+/** Whether two mean waits differ by a minute and by a factor of 1.5, or more. */
+export function areFarApart(a: Millis, b: Millis): boolean {
+  return Math.abs(a - b) >= Math.max(minute, Math.min(a, b) / 2);
+}
+
+/**
+ * Looks in the log for the reason why its waits are far from the simulated ones.
+ *
+ * @param records  the results of the workload's jobs, in the same order
+ * @returns a clause for people; undefined if the waits are close or the log shows no cause
+ */
+export function findGapCause(
+  workload: Workload,
+  records: readonly JobRecord[],
+): string | undefined {
+  const runs: RecordedRun[] = [];
+  let [recorded, simulated] = [0, 0];
+  for (const [index, { submittedAt, startedAt }] of records.entries()) {
+    const job = workload.jobs[index];
+    if (job?.recordedWaitMs === undefined || startedAt === null) continue;
+    const startAt = job.submitAt + job.recordedWaitMs;
+    const excessMs = job.recordedWaitMs - (startedAt - submittedAt);
+    runs.push({ job, startAt, endAt: startAt + runTimeOf(job), excessMs });
+    recorded += job.recordedWaitMs;
+    simulated += startedAt - submittedAt;
+  }
+  if (runs.length === 0 || !areFarApart(recorded / runs.length, simulated / runs.length))
+    return undefined;
+  const { resource } = workload;
+  const amountIn = ({ groups }: Job): number =>
+    groups.reduce((sum, { members, size }) => sum + members * amountOf(size, resource), 0);
+  const peak = peakOf(runs, amountIn) / capacityOf(workload);
+  const usage = `the log's peak usage is ${percent(peak)} of these nodes' ${resource}`;
+  if (simulated > recorded)
+    return peak > 1.05 ? `missing nodes or oversubscription, since ${usage}` : undefined;
+  const cause = findMissingLoad(workload, runs) ?? findUserLimit(workload, runs);
+  if (peak > 0.8) return cause;
+  return cause === undefined
+    ? `nodes that were down or reserved, since ${usage}`
+    : `${cause}; ${usage}`;
+}
+
+function findMissingLoad(workload: Workload, runs: readonly RecordedRun[]): string | undefined {
+  if (hasUnrequestedGpus(workload))
+    return "GPU requests that the log lacks, since the nodes have GPUs and no job requests one";
+  const { windowStartAt = 0 } = workload;
+  const share = excessOf(runs.filter(({ job }) => job.submitAt < windowStartAt)) / excessOf(runs);
+  if (share < 0.5) return undefined;
+  return `load from before the export window, since jobs submitted then have ${renderShare(share)}`;
+}
+
+function findUserLimit(workload: Workload, runs: readonly RecordedRun[]): string | undefined {
+  const byUser = new Map<string, RecordedRun[]>();
+  for (const run of runs) once(byUser, run.job.user, () => []).push(run);
+  byUser.delete(unknownUser);
+  const total = excessOf(runs);
+  const users = [...byUser]
+    .map(([user, own]) => ({
+      name: findDisplayName(workload, user) ?? user,
+      own,
+      share: excessOf(own) / total,
+    }))
+    .filter(({ share }) => share > 0)
+    .sort((a, b) => b.share - a.share);
+  const chained = excessOf(users.flatMap(({ own }) => startedAfterAnother(own))) / total;
+  if (users[0] !== undefined && chained >= 0.6) {
+    const most = plural(
+      peakOf(users[0].own, () => 1),
+      "job",
+    );
+    return (
+      "per-user limits or dependencies, since jobs that started as another job of their user " +
+      `ended have ${renderShare(chained)} (${users[0].name} ran at most ${most} at a time)`
+    );
+  }
+  const top = users.slice(0, 3);
+  const share = top.reduce((sum, user) => sum + user.share, 0);
+  const jobs = top.reduce((sum, { own }) => sum + own.length, 0);
+  if (share < Math.max(0.6, (1.5 * jobs) / runs.length)) return undefined;
+  const names = top.map(({ name }) => name).join(", ");
+  return `user limits or node requirements, since the jobs of ${names} have ${renderShare(share)}`;
+}
+
+/** The runs that started within a minute after one of the others ended. */
+function startedAfterAnother(runs: readonly RecordedRun[]): RecordedRun[] {
+  const ends = Float64Array.from(runs, ({ endAt }) => endAt).sort();
+  let next = 0;
+  return [...runs]
+    .sort((a, b) => a.startAt - b.startAt)
+    .filter(({ startAt }) => {
+      while ((ends[next] ?? Infinity) < startAt - minute) next += 1;
+      return (ends[next] ?? Infinity) <= startAt;
+    });
+}
+
+/** The largest total of an amount over the jobs that ran at one time. */
+function peakOf(runs: readonly RecordedRun[], amountIn: (job: Job) => number): number {
+  const changes = new Map<Millis, number>();
+  for (const { job, startAt, endAt } of runs) {
+    const amount = amountIn(job);
+    changes.set(startAt, (changes.get(startAt) ?? 0) + amount);
+    changes.set(endAt, (changes.get(endAt) ?? 0) - amount);
+  }
+  let [used, peak] = [0, 0];
+  for (const at of Float64Array.from(changes.keys()).sort()) {
+    used += changes.get(at) ?? 0;
+    peak = Math.max(peak, used);
+  }
+  return peak;
+}
+
+function excessOf(runs: readonly RecordedRun[]): Millis {
+  return runs.reduce((sum, { excessMs }) => sum + Math.max(0, excessMs), 0);
+}
+
+function renderShare(share: number): string {
+  return `${percent(share)} of the extra waiting`;
+}
+
+function percent(part: number): string {
+  return `${Math.round(100 * part)} %`;
+}
