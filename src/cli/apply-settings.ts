@@ -6,6 +6,7 @@ import { typesOn } from "../sim/main-resource.js";
 import { orderJobs } from "../sim/order-jobs.js";
 import { putOnQueues } from "../sim/put-on-queues.js";
 import { addNodes, removeNodes, replaceNodes } from "../sim/resize-cluster.js";
+import { shareQuotas } from "../sim/share-quotas.js";
 import { arrivalPeriodOf, scaleLoad } from "../sim/vary-jobs.js";
 import { capacityOf, type NodePlan, type Workload } from "../sim/workload.js";
 import { loadNodes } from "./load-nodes.js";
@@ -29,10 +30,11 @@ export function applySettings(
   spec: RunSpec,
   queues: SchedulerConfig | undefined,
 ): Applied {
-  const { text, nodes, sort, nodeSort, load, topology } = spec.settings;
+  const { text, nodes, sort, nodeSort, load, topology, quotas } = spec.settings;
   try {
     let workload = nodes === undefined ? original : withCluster(original, nodes, spec);
     if (queues !== undefined) workload = putOnQueues(workload, queues);
+    if (quotas === "shared") workload = withSharing(workload);
     workload = resize(workload, spec.settings);
     if (load !== undefined) workload = withLoad(workload, load);
     if (topology !== undefined) workload = withTopology(workload, topology);
@@ -80,6 +82,14 @@ function readNodes(text: string, { devices }: Workload): readonly NodePlan[] {
     devices === undefined || amountOf(capacity, devices) % 1000 === 0;
   if (loaded.nodes.every(isWhole)) return loaded.nodes;
   throw new UsageError(`shared devices are counted in thousandths: write ${devices}=8k for 8`);
+}
+
+function withSharing(workload: Workload): Workload {
+  const config = shareQuotas(workload.config);
+  if (config !== undefined) return { ...workload, config };
+  throw new UsageError(
+    "no queue has a maximum to share; name a queue file, as in teams.yaml+quotas=shared",
+  );
 }
 
 function withLoad(workload: Workload, factor: number): Workload {

@@ -2,6 +2,7 @@ import { availableParallelism } from "node:os";
 import { compareRuns } from "../report/comparison/compare-runs.js";
 import { comparisonData } from "../report/comparison/comparison-data.js";
 import { renderComparison } from "../report/comparison/render-comparison.js";
+import { writeComparison } from "../report/page/write-report.js";
 import type { RunResult } from "../report/result.js";
 import { levelsIn } from "../report/topology.js";
 import type { CompareArguments, Runs } from "./compare/arguments.js";
@@ -13,29 +14,30 @@ import { missingRuns } from "./compare/missing-runs.js";
 import { warnOfPerturbation } from "./compare/perturbation-warnings.js";
 import { readResults } from "./compare/result-file.js";
 import { RunsBar } from "./compare/runs-bar.js";
+import { isSameFile } from "./files.js";
 import { exitCodes, type Io, printError, warn } from "./io.js";
 import { sourcesOf } from "./load-run.js";
-import { OutputError, type OutputFile, openOutput } from "./output-file.js";
+import { OutputError, type OutputFile, openOutput, writing } from "./output-file.js";
+import { renderWritten } from "./simulate.js";
 
 /** Runs `compare` and returns the exit code. */
-export async function runComparison({ source, json }: CompareArguments, io: Io): Promise<number> {
-  if ("from" in source) {
-    const read = readResults(source.from);
-    return read.ok ? printComparison(read.results, json, io) : printError(io, read.message);
-  }
-  const refused = checkFiles(source, io);
-  if (refused !== undefined) return refused;
+export async function runComparison(command: CompareArguments, io: Io): Promise<number> {
+  const { source, json } = command;
   try {
-    const file = openRows(source);
+    if ("from" in source) {
+      const read = readResults(source.from);
+      if (!read.ok) return printError(io, read.message);
+      return printComparison(read.results, json, openOutputs(command).report, io);
+    }
+    const refused = checkFiles(source, io);
+    if (refused !== undefined) return refused;
+    const { csv, report } = openOutputs(command);
     const outcomes = await runSettings(source, io);
-    file?.write(jobRowTitles);
-    for (const { jobs } of outcomes) file?.write(jobs);
-    file?.close();
-    return printComparison(
-      outcomes.map(({ result }) => result),
-      json,
-      io,
-    );
+    csv?.write(jobRowTitles);
+    for (const { jobs } of outcomes) csv?.write(jobs);
+    csv?.close();
+    const results = outcomes.map(({ result }) => result);
+    return printComparison(results, json, report, io);
   } catch (error) {
     if (error instanceof RunError) {
       printError(io, error.message);
@@ -46,11 +48,20 @@ export async function runComparison({ source, json }: CompareArguments, io: Io):
   }
 }
 
-/** Opens the `--csv` file, if any. */
-function openRows({ workload, settings, csv, force }: Runs): OutputFile | undefined {
-  if (csv === undefined) return undefined;
-  const sources = settings.flatMap((own) => sourcesOf({ workload, settings: own }));
-  return openOutput({ option: "csv", path: csv, kind: "csv", force }, sources);
+function openOutputs({
+  source,
+  report,
+  force,
+}: CompareArguments): Record<"csv" | "report", OutputFile | undefined> {
+  const runs = "from" in source ? undefined : source;
+  const csv = runs?.csv;
+  if (csv && report && writing(report, () => isSameFile(report, csv))) {
+    throw new OutputError(`--report ${report} would overwrite the job table`);
+  }
+  const sources = runs?.settings.flatMap((settings) => sourcesOf({ ...runs, settings })) ?? [];
+  const open = (kind: "csv" | "report", path: string | undefined): OutputFile | undefined =>
+    path === undefined ? undefined : openOutput({ option: kind, path, kind, force }, sources);
+  return { csv: open("csv", csv), report: open("report", report) };
 }
 
 /** Runs every setting with every seed, in seed order. */
@@ -74,18 +85,30 @@ async function runSettings(runs: Runs, io: Io): Promise<readonly RunOutcome[]> {
   }
 }
 
-function printComparison(results: readonly RunResult[], json: boolean, io: Io): number {
+function printComparison(
+  results: readonly RunResult[],
+  json: boolean,
+  report: OutputFile | undefined,
+  io: Io,
+): number {
   const comparison = compareRuns(results);
   const missing = missingRuns(results);
   for (const line of missing) io.stderr.write(`ganger: ${line}\n`);
   if (comparison.seeds.length === 0) {
     return printError(io, "no seed was run with every setting, so nothing can be compared");
   }
-  warn(io, warnOfPerturbation(results, comparison.seeds));
+  const pairing = warnOfPerturbation(results, comparison.seeds);
+  warn(io, pairing);
   io.stdout.write(
     json
       ? `${JSON.stringify(comparisonData(comparison), null, 2)}\n`
       : renderComparison(comparison),
   );
+  if (report !== undefined) {
+    const ofInputs = new Set(results.flatMap(({ warnings = [] }) => warnings));
+    report.write(writeComparison(comparison, [...missing, ...pairing, ...ofInputs]));
+    report.close();
+    if (!json) io.stdout.write(renderWritten(report.path));
+  }
   return missing.length === 0 ? exitCodes.ok : exitCodes.incomplete;
 }

@@ -1,6 +1,7 @@
 import { basename, dirname, join, resolve } from "node:path";
 import type { LogFault } from "../sim/logs/input-error.js";
 import { readNodes } from "../sim/logs/manifest-nodes.js";
+import { isManifest } from "../sim/logs/manifests.js";
 import { type ClusterPlan, namesNodes, parseCluster } from "../sim/logs/nodes.js";
 import { isOpenbNodes, readOpenbNodes } from "../sim/logs/openb-nodes.js";
 import { isSlurmConf, readSlurmConf } from "../sim/logs/slurm/slurm-conf.js";
@@ -26,8 +27,14 @@ export function loadNodes(given: string): NodesLoaded {
       readSlurmConf(text, (path) => readInclude(given, path)),
     );
   const nodes = (isOpenbNodes(text) ? readOpenbNodes : readNodes)(text);
-  return loaded(given, "message" in nodes ? nodes : { nodes });
+  if (!("message" in nodes)) return loaded(given, { nodes });
+  const isKnown = isOpenbNodes(text) || isManifest(text);
+  return loaded(given, isKnown ? nodes : { message: `has an unknown format; ${forms}` });
 }
+
+const forms =
+  "--nodes accepts a slurm.conf, the output of scontrol show nodes or of kubectl get nodes " +
+  "-o yaml, the node list of Alibaba's GPU trace, or node types such as 4xgpu=8+2xvcore=64";
 
 /** A configuration that was copied off its cluster has its included files next to it. */
 function readInclude(conf: string, path: string): string | undefined {

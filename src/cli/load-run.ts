@@ -1,7 +1,9 @@
 import { optional } from "../core/base/optional.js";
 import { configuredLevels } from "../report/topology.js";
+import { describeResize } from "../sim/resize-cluster.js";
 import { renderRowWarnings } from "../sim/row-account.js";
 import { defaultSettings, type SimulationSettings } from "../sim/settings.js";
+import { warnOfExcessGuarantees } from "../sim/share-quotas.js";
 import { warnOfUnusedQuotas } from "../sim/unused-quotas.js";
 import type { Workload } from "../sim/workload.js";
 import { applySettings } from "./apply-settings.js";
@@ -25,12 +27,15 @@ export interface LoadedRun {
   readonly settings: SimulationSettings;
   /** The workload before the run's settings were applied. */
   readonly given: Workload;
+  readonly warnings: readonly string[];
+  /** The nodes that the settings add or remove, if any. */
+  readonly nodeChange: string | undefined;
+  /** Set if the settings change the cluster, its load or its job order, and so its waits. */
+  readonly gapCause: string | undefined;
 }
 
 /** A loaded run, or an error. */
-type RunLoaded =
-  | ({ readonly ok: true; readonly warnings: readonly string[] } & LoadedRun)
-  | LoadError;
+type RunLoaded = ({ readonly ok: true } & LoadedRun) | LoadError;
 
 /** Reads the files of a run. Options override the files, which override the defaults. */
 export function loadRun(spec: RunSpec): RunLoaded {
@@ -42,13 +47,25 @@ export function loadRun(spec: RunSpec): RunLoaded {
   const own = loaded.workload;
   const applied = applySettings(own, spec, queues?.config);
   if (!applied.ok) return applied;
+  const nodeChange =
+    own.nodes === applied.workload.nodes ? undefined : describeResize(own, applied.workload);
+  const isWhatIf =
+    nodeChange !== undefined ||
+    (requested.load ?? 1) !== 1 ||
+    (requested.sort ?? "fifo") !== "fifo" ||
+    requested.quotas === "shared";
   return {
     ok: true,
     workload: applied.workload,
+    nodeChange,
+    gapCause: isWhatIf ? `the setting ${requested.text}; run as-is to check the model` : undefined,
     given: own,
     warnings: [
       ...(loaded.warnings ?? []),
-      ...warnOfOtherRows(own, applied.workload).map((warning) => `${requested.text}: ${warning}`),
+      ...[
+        ...warnOfOtherRows(own, applied.workload),
+        ...(requested.quotas === "shared" ? warnOfExcessGuarantees(applied.workload) : []),
+      ].map((warning) => `${requested.text}: ${warning}`),
       ...warnOfUnusedQuotas(applied.workload),
     ],
     settings: {
@@ -57,6 +74,7 @@ export function loadRun(spec: RunSpec): RunLoaded {
       ...optional("seed", seed),
       ...optional("profile", requested.profile),
       ...optional("startGate", requested.startGate),
+      ...optional("checkpointIntervalMs", requested.checkpointIntervalMs),
     },
   };
 }

@@ -7,7 +7,7 @@ import { stateAt } from "../sim/run/simulate.js";
 import { errorAt } from "./error-at.js";
 import type { LoadError } from "./load-queues.js";
 import { loadRun } from "./load-run.js";
-import { instantOf, type Moment } from "./moment.js";
+import { instantOf, type Moment, TimeError } from "./moment.js";
 import { builtInCallbacks, type Recording, readRecording, replaySegment } from "./recording.js";
 import { asItIs } from "./run-settings.js";
 import { openSource } from "./source-file.js";
@@ -18,6 +18,7 @@ export type StateLoaded =
       readonly ok: true;
       readonly state: SchedulerState;
       readonly host: HostCallbacks;
+      readonly warnings?: readonly string[];
     }
   | LoadError;
 
@@ -25,15 +26,22 @@ export type StateLoaded =
  * Reads a snapshot, applies the recorded decisions of a store or trace, or simulates a scenario.
  *
  * @param at  undefined: the end
+ * @param nodes  the cluster of a job log, as for `simulate`
  */
-export function loadState(file: string, at: Moment | undefined): StateLoaded {
+export function loadState(file: string, at: Moment | undefined, nodes?: string): StateLoaded {
   const source = openSource(file);
   if (!source.ok) return source;
+  if (nodes !== undefined && source.kind !== "scenario") {
+    return {
+      ok: false,
+      message: `--nodes cannot be used with a ${source.kind}, which has its own`,
+    };
+  }
   switch (source.kind) {
     case "snapshot":
       return readSnapshot(file, source.text, at);
     case "scenario":
-      return simulateScenario(file, at);
+      return simulateScenario(file, at, nodes);
     case "store":
     case "trace": {
       const read = readRecording(file, source, (recording) => stateIn(recording, at));
@@ -55,17 +63,31 @@ function readSnapshot(file: string, text: string, at: Moment | undefined): State
 
 /** Replays from the latest snapshot before `at`. */
 function stateIn(recording: Recording, at: Moment | undefined): SchedulerState {
-  const [last] = recording.until(instantOf(at, recording.beginsAt)).slice(-1);
+  const [last] = recording.until(instantOf(at, recording)).slice(-1);
   if (last === undefined) throw new Error("a recording has a beginning");
   const { state, unapplied } = replaySegment(last);
   if (unapplied.length === 0) return state;
   throw new MalformedCall(`an effect cannot be applied: ${JSON.stringify(unapplied[0])}`);
 }
 
-function simulateScenario(file: string, at: Moment | undefined): StateLoaded {
-  const loaded = loadRun({ workload: { file }, settings: asItIs, seed: undefined });
-  if (!loaded.ok) return loaded;
-  const { workload, settings } = loaded;
-  const state = stateAt(workload, settings, instantOf(at, 0));
-  return { ok: true, state, host: callbacksFor(workload) };
+function simulateScenario(file: string, at: Moment | undefined, nodes?: string): StateLoaded {
+  const loaded = loadRun({ workload: { file, nodes }, settings: asItIs, seed: undefined });
+  if (!loaded.ok) {
+    if (!("message" in loaded && /--columns|--run-time/.test(loaded.message))) return loaded;
+    const advice = "give that option to ganger simulate --trace FILE, then use --state FILE";
+    return { ok: false, message: `${loaded.message}; ${advice}` };
+  }
+  const { workload, settings, warnings } = loaded;
+  try {
+    const until = instantOf(at, { beginsAt: 0, calendarStartAt: workload.calendarStartAt });
+    return {
+      ok: true,
+      state: stateAt(workload, settings, until),
+      host: callbacksFor(workload),
+      warnings,
+    };
+  } catch (error) {
+    if (!(error instanceof TimeError)) throw error;
+    return { ok: false, message: `${file} ${error.message}` };
+  }
 }

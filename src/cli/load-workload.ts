@@ -7,7 +7,7 @@ import { isManifest, readManifests } from "../sim/logs/manifests.js";
 import type { ClusterPlan } from "../sim/logs/nodes.js";
 import { isOpenb, readOpenb } from "../sim/logs/openb.js";
 import { isPhilly, readPhilly } from "../sim/logs/philly.js";
-import { isTable, readTable } from "../sim/logs/read-table.js";
+import { isPbs, isTable, readTable } from "../sim/logs/read-table.js";
 import { isSacct } from "../sim/logs/slurm/sacct.js";
 import { isSwf, readSwf } from "../sim/logs/swf.js";
 import { readScenario } from "../sim/scenario/read-scenario.js";
@@ -55,7 +55,7 @@ const table = {
 /** The first reader that recognises a text reads it. */
 const readers: readonly Reader[] = [
   { name: "a log in SWF", takes: ["nodes"], recognises: isSwf, read: readSwf },
-  { ...table, recognises: (_, { columns }) => columns !== undefined },
+  { ...table, recognises: (text, { columns }) => columns !== undefined || isPbs(text) },
   { name: "the Philly log", takes: ["nodes"], recognises: isPhilly, read: readPhilly },
   { name: "a pod list", takes: ["nodes"], recognises: isOpenb, read: readOpenb },
   {

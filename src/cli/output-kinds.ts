@@ -22,7 +22,8 @@ export const outputFormats: Readonly<Record<OutputKind, OutputFormat>> = {
   },
   trace: {
     name: "trace",
-    start: /^\{("choices":\{[^{}]*\},)?"config":\{("checksum":"[^"]*",)?"partitions":\[/,
+    start:
+      /^\{("calendarStartAt":-?\d+,)?("choices":\{[^{}]*\},)?"config":\{"(checksum|partitions)":/,
     hint: simulateHint,
   },
   result: { name: "result", start: /^\{"format":"ganger-result",/, hint: simulateHint },

@@ -43,6 +43,8 @@ Settings (join several with +):
   remove-nodes=N      remove the N largest nodes
   nodes=NODES         replace the cluster; written as for --nodes
   load=FACTOR         multiply the arrival rate, such as load=1.2
+  quotas=shared       turn each queue's maximum into a guarantee, with borrowing and reclaim
+  checkpoint=TIME     the run time between checkpoints, such as 1h, or none (default)
   topology=REQUEST    for every gang: none, required:LEVEL, preferred:LEVEL, or both with a comma
 
 Brace expansion in the shell gives every combination:
@@ -130,7 +132,10 @@ function addSourceOptions(command: Command): void {
     .option("--shared-application-ids", "as for ganger kubernetes")
     .option("--kubeconfig <file>", "read a live cluster, without changing it")
     .option("--namespace <name>", "namespace of the queue ConfigMap (default: from the kubeconfig)")
-    .option("--state <file>", "read a store, snapshot, trace or scenario")
+    .option(
+      "--state <file>",
+      "read a store, snapshot, trace or scenario, or a job log with --nodes",
+    )
     .option("--at <time>", `with --state: ${time}`);
 }
 
@@ -174,6 +179,7 @@ function addSimulationCommands(program: Command): void {
     .option("--seeds <n>", "runs per setting; all but the first perturb the workload (default: 10)")
     .option("--exact", "do not perturb the workload; intervals then understate the uncertainty")
     .option("--threads <n>", "number of parallel runs (default: one per processor)")
+    .option("--report <file>", "write the comparison as an HTML page")
     .option("--csv <file>", "write one row per job and run")
     .option("--force", force)
     .option("--json", "print JSON")
@@ -207,7 +213,7 @@ function addWorkloadOptions(command: Command): void {
     )
     .option("--columns <mapping>", "table columns, such as submit=time,run=duration,gpu=num_gpus")
     .option("--resource <name>", "what the results of a table count (default: gpu, else vcore)")
-    .option("--run-time <duration>", "run time of each pod of a manifest");
+    .option("--run-time <duration>", "run time of a manifest's pods, unless they have finished");
 }
 
 function addRecordingCommands(program: Command): void {

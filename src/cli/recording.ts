@@ -8,9 +8,10 @@ import { avoidFailedMachines } from "../host/pool/avoid-machines.js";
 import { MalformedCall, type RecordedCall, Replayer } from "../protocol/replay/replayer.js";
 import { restore } from "../protocol/restore.js";
 import { type DecodedTrace, decodeTrace, type TraceLine } from "../protocol/trace.js";
+import { withDistinctNodes } from "../sim/distinct-nodes.js";
 import { type History, readHistory, StoreFault } from "../sqlite/index.js";
 import { errorAt, type FileError } from "./error-at.js";
-import { renderInstant } from "./moment.js";
+import { renderInstant, TimeError, type Timeline } from "./moment.js";
 import type { RecordingFile } from "./source-file.js";
 
 /** A recorded state and the calls after it. */
@@ -20,9 +21,7 @@ interface Segment {
 }
 
 /** The calls in a store or a trace. */
-export interface Recording {
-  /** The time of the first call. */
-  readonly beginsAt: Millis;
+export interface Recording extends Timeline {
   /** The segments up to a timestamp; never empty. */
   readonly until: (instant: Millis) => readonly Segment[];
 }
@@ -45,6 +44,7 @@ export function readRecording<Answer>(
       history.close();
     }
   } catch (fault) {
+    if (fault instanceof TimeError) return { ok: false, message: `${name} ${fault.message}` };
     if (fault instanceof MalformedCall)
       return { ok: false, message: `${name} is damaged: ${fault.message}` };
     if (!(fault instanceof StoreFault)) throw fault;
@@ -57,7 +57,7 @@ export function readRecording<Answer>(
  * partitions, and the machines that a pool's retries avoid.
  */
 export function builtInCallbacks(): HostCallbacks {
-  return joinHosts(constraintsHost(), avoidFailedMachines);
+  return joinHosts(withDistinctNodes(constraintsHost()), avoidFailedMachines);
 }
 
 /**
@@ -80,6 +80,7 @@ export function replaySegment(
 function inTrace({ header, lines }: Extract<DecodedTrace, { ok: true }>): Recording {
   return {
     beginsAt: lines[0]?.at ?? 0,
+    calendarStartAt: header.calendarStartAt ?? (header.seed === undefined ? 0 : undefined),
     until: (instant) => [{ start: () => createState(header), calls: callsOf(lines, instant) }],
   };
 }
@@ -98,6 +99,7 @@ function inStore(path: string, history: History): Recording {
   return {
     // If only a snapshot is retained, any duration selects it.
     beginsAt: history.beginsAt ?? Number.MAX_SAFE_INTEGER,
+    calendarStartAt: 0,
     until: (instant) =>
       history.until(instant).map(({ snapshot, calls }) => ({
         start: () => stateIn(path, snapshot, instant),

@@ -43,13 +43,15 @@ export function overviewOf(state: SchedulerState): Overview {
 export function renderReplay(
   emitted: readonly TimedEffect[],
   overview: Overview,
+  calendarStartAt: Millis = 0,
 ): readonly string[] {
+  const dateOf = (at: Millis): string => renderInstant(calendarStartAt + at);
   const { now, nodes, applications, waiting } = overview;
   const counts = Object.entries(applications).map(([state, number]) => `, ${number} ${state}`);
   return [
-    ...emitted.map(({ at, effect }) => `${renderInstant(at)} ${renderMessage(effect)}`),
+    ...emitted.map(({ at, effect }) => `${dateOf(at)} ${renderMessage(effect)}`),
     "",
-    `${renderInstant(now)}: ${count(nodes, "node")}${counts.join("")}`,
+    `${dateOf(now)}: ${count(nodes, "node")}${counts.join("")}`,
     ...waiting.map(renderStatus),
   ];
 }

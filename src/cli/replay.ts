@@ -24,7 +24,7 @@ export interface ReplayArguments {
   readonly json: boolean;
 }
 
-interface Replayed {
+interface Replayed extends Pick<Recording, "calendarStartAt"> {
   readonly emitted: readonly TimedEffect[];
   readonly state: SchedulerState;
   /** The first effect that this version would not emit. */
@@ -40,7 +40,7 @@ export function runReplay({ file, until, snapshot, json, force }: ReplayArgument
   }
   const read = readRecording(file, source, (recording) => replay(recording, until));
   if (!read.ok) return printError(io, read.message);
-  const { emitted, state, difference } = read.answer;
+  const { emitted, state, difference, calendarStartAt } = read.answer;
   const sources = source.kind === "store" ? filesOf(file) : [file];
   try {
     if (snapshot !== undefined) writeSnapshot(snapshot, sources, state, force);
@@ -51,7 +51,12 @@ export function runReplay({ file, until, snapshot, json, force }: ReplayArgument
 
   const overview = overviewOf(state);
   const messages = emitted.map(({ at, effect }) => ({ at, ...effect }));
-  printResult(io, json, { messages, state: overview, difference }, renderReplay(emitted, overview));
+  printResult(
+    io,
+    json,
+    { messages, state: overview, difference },
+    renderReplay(emitted, overview, calendarStartAt),
+  );
   if (difference === null) return exitCodes.ok;
   printError(io, renderDifference(difference));
   return exitCodes.incomplete;
@@ -73,7 +78,7 @@ function replay(recording: Recording, until: Moment | undefined): Replayed {
   const emitted: TimedEffect[] = [];
   let difference: Difference | null = null;
   let state: SchedulerState | undefined;
-  for (const segment of recording.until(instantOf(until, recording.beginsAt))) {
+  for (const segment of recording.until(instantOf(until, recording))) {
     const replayed = replaySegment(segment, ({ at, effects }, { response }) => {
       const recorded = effects?.filter(isRecordedEffect) ?? response.effects;
       for (const effect of recorded) emitted.push({ at, effect });
@@ -82,5 +87,5 @@ function replay(recording: Recording, until: Moment | undefined): Replayed {
     difference ??= replayed.difference;
   }
   if (state === undefined) throw new Error("a recording has a beginning");
-  return { emitted, state, difference };
+  return { emitted, state, difference, calendarStartAt: recording.calendarStartAt };
 }

@@ -87,9 +87,11 @@ function report(name: string, recording: Recording, file: OutputFile): Reported 
 }
 
 function followFrom(state: SchedulerState, recording: Recording): Follower {
-  const { beginsAt } = recording;
+  const { beginsAt, calendarStartAt } = recording;
   const resource = mainResource(typesOn(nodesIn(state, recording)));
-  return new Follower(state, resource, beginsAt < end ? beginsAt : state.now);
+  const follower = new Follower(state, resource, beginsAt < end ? beginsAt : state.now);
+  if (calendarStartAt) follower.calendarStartAt = calendarStartAt + follower.beginsAt;
+  return follower;
 }
 
 /** The capacities of all nodes that appear in a recording. */

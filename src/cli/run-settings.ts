@@ -1,5 +1,7 @@
+import type { Millis } from "../core/base/time.js";
 import type { TopologyRequest } from "../core/model/application/gang.js";
 import type { Choices, ProfileName } from "../core/model/profile/profile.js";
+import { parseDuration } from "../protocol/duration.js";
 import { splitSettings } from "../report/comparison/settings-text.js";
 import { namesNodes } from "../sim/logs/nodes.js";
 import { type JobOrder, jobOrders } from "../sim/order-jobs.js";
@@ -24,6 +26,10 @@ export interface RunSettings {
   readonly load?: number;
   /** Replaces the topology request of every gang; an empty one removes it. */
   readonly topology?: TopologyRequest;
+  /** `shared` turns the queues' maximums into guarantees. */
+  readonly quotas?: "fixed" | "shared";
+  /** 0: no checkpoints. */
+  readonly checkpointIntervalMs?: Millis;
 }
 
 /** The settings that change nothing. */
@@ -45,6 +51,8 @@ const settings: ReadonlyMap<string, Setting> = new Map<string, Setting>([
   ["nodes", (nodes) => ({ nodes })],
   ["topology", (text) => ({ topology: topologyOf(text) })],
   ["load", (text) => ({ load: factorOf(text) })],
+  ["quotas", (word, name) => ({ quotas: choiceOf(name, ["fixed", "shared"], word) })],
+  ["checkpoint", (text) => ({ checkpointIntervalMs: intervalOf(text) })],
 ]);
 
 /** The settings that are also command-line options. */
@@ -78,6 +86,13 @@ function topologyOf(text: string): TopologyRequest {
     return Object.fromEntries(text.split(",").map((part) => part.split(":")));
   }
   throw new UsageError(`topology must be none, required:LEVEL or preferred:LEVEL, not '${text}'`);
+}
+
+function intervalOf(text: string): Millis {
+  if (text === "none") return 0;
+  const intervalMs = parseDuration(text) ?? 0;
+  if (intervalMs > 0) return intervalMs;
+  throw new UsageError(`checkpoint must be none or a positive duration such as 30m, not '${text}'`);
 }
 
 function factorOf(text: string): number {

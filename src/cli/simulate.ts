@@ -1,3 +1,4 @@
+import { optional } from "../core/base/optional.js";
 import { amountOf } from "../core/model/resources/resources.js";
 import { escapeControls } from "../protocol/escape-controls.js";
 import { count } from "../query/render-amount.js";
@@ -9,22 +10,19 @@ import { costOf, type RunCost, type Summary, summarize } from "../report/summary
 import { renderRowTotals } from "../sim/row-account.js";
 import type { RunRecord } from "../sim/run/run-record.js";
 import { simulate, type Witness } from "../sim/run/simulate.js";
-import type { SimulationSettings } from "../sim/settings.js";
 import type { Workload } from "../sim/workload.js";
 import type { SimulateArguments } from "./arguments.js";
 import { writeRun } from "./compare/write-run.js";
 import { isSameFile } from "./files.js";
 import { exitCodes, type Io, printError, warn } from "./io.js";
 import { printLoadError } from "./load-queues.js";
-import { loadRun, sourcesOf } from "./load-run.js";
+import { type LoadedRun, loadRun, sourcesOf } from "./load-run.js";
 import { OutputError, type OutputFile, openOutput, writing } from "./output-file.js";
 import { ProgressLine } from "./progress.js";
 import { traceInto } from "./tracer.js";
 
 /** A simulation to run, and its output format. */
-interface Simulation {
-  readonly workload: Workload;
-  readonly settings: SimulationSettings;
+interface Simulation extends LoadedRun {
   readonly json: boolean;
 }
 
@@ -48,10 +46,15 @@ export function runSimulation(command: SimulateArguments, io: Io, reportOption =
   const loaded = loadRun(command);
   if (!loaded.ok) return printLoadError(loaded, io);
   warn(io, loaded.warnings);
-  const { workload, settings } = loaded;
-  const { queues } = command.settings;
+  const { workload, nodeChange } = loaded;
+  const { queues, text } = command.settings;
   const name = queues === undefined ? workload.name : `${workload.name}, queues of ${queues}`;
-  const simulation = { workload: { ...workload, name }, settings, json };
+  const simulation = {
+    ...loaded,
+    workload: { ...workload, name },
+    nodeChange: nodeChange && `${text} ${nodeChange}`,
+    json,
+  };
   try {
     return printSummary(
       runWithOutputs(simulation, openOutputs(command, reportOption), io),
@@ -104,8 +107,9 @@ function runWithReport(
   observer: Witness,
   file: OutputFile,
 ): Outcome {
-  const recorder = new Recorder(simulation.workload);
-  const sampler = new Sampler(simulation.workload);
+  const { workload, warnings, nodeChange = [] } = simulation;
+  const recorder = new Recorder({ ...workload, warnings: warnings.concat(nodeChange) });
+  const sampler = new Sampler(workload);
   const outcome = runWithProgress(simulation, io, {
     ...observer,
     onCall: (at, requests, response) => {
@@ -120,17 +124,22 @@ function runWithReport(
   return { ...outcome, report: file.path };
 }
 
-function runWithProgress({ workload, settings }: Simulation, io: Io, observer: Witness): Outcome {
+function runWithProgress(
+  { workload, settings, gapCause }: Simulation,
+  io: Io,
+  observer: Witness,
+): Outcome {
   const progress = new ProgressLine(io);
   const startedAt = io.now();
   try {
-    const run = simulate(workload, settings, {
+    const record = simulate(workload, settings, {
       ...observer,
       onProgress: (moment) => {
         progress.show(moment);
         observer.onProgress?.(moment);
       },
     });
+    const run = { ...record, ...optional("gapCause", gapCause) };
     const cost = costOf(run, Math.round(io.now() - startedAt));
     return { run, summary: summarize(run), cost };
   } finally {
@@ -140,10 +149,11 @@ function runWithProgress({ workload, settings }: Simulation, io: Io, observer: W
 
 function printSummary(
   { summary, cost, report }: Outcome,
-  { json, workload }: Simulation,
+  { json, workload, nodeChange }: Simulation,
   io: Io,
 ): number {
   io.stdout.write(json ? asJson(summary, cost, workload) : asText(summary, cost, workload));
+  if (nodeChange && !json) io.stdout.write(`nodes         ${escapeControls(nodeChange)}\n`);
   if (report !== undefined && !json) {
     io.stdout.write(renderWritten(report));
   }

@@ -1,3 +1,4 @@
+import { optional } from "../core/base/optional.js";
 import { encodeHeader, encodeLine } from "../protocol/trace.js";
 import type { TraceHeader } from "../protocol/trace-header.js";
 import { gateOf, type Witness } from "../sim/run/simulate.js";
@@ -23,5 +24,12 @@ export function traceInto(
 function headerOf(workload: Workload, settings: SimulationSettings): TraceHeader {
   const { profile, seed } = settings;
   const choices = { startGate: gateOf(workload, settings) };
-  return { format: 1, config: workload.config, profile, choices, seed };
+  return {
+    format: 1,
+    config: workload.config,
+    profile,
+    choices,
+    seed,
+    ...optional("calendarStartAt", workload.calendarStartAt),
+  };
 }

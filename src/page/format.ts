@@ -8,9 +8,9 @@ const parts: readonly (readonly [unit: string, ms: number])[] = [
   ["s", 1000],
 ];
 
-/** Formats a duration with its largest units: `2d 4h`, `12m 30s`, `0.4s`, `0`. */
+/** Formats a duration with its largest units: `2d 4h`, `12m 30s`, `0.4s`, `0 s`. */
 export function renderTime(ms: number, maximum = 2): string {
-  if (ms < 1000) return ms <= 0 ? "0" : `${Math.ceil(ms / 100) / 10}s`;
+  if (ms < 1000) return ms <= 0 ? "0 s" : `${Math.ceil(ms / 100) / 10}s`;
   const words: string[] = [];
   let rest = Math.round(ms / 1000) * 1000;
   for (const [unit, size] of parts) {

@@ -3,7 +3,10 @@ import "./styles/theme.css";
 import "./styles/page.css";
 import "./styles/charts.css";
 import "./styles/tables.css";
+import "./styles/comparison.css";
 import licence from "uplot/LICENSE?raw";
+import { drawComparison } from "./comparison.js";
+import { fillCosts, fillPartitions } from "./tables/summary-tables.js";
 import type { PageData } from "../report/page/page-data.js";
 import { fillCluster } from "./charts/cluster-section.js";
 import { fillPendingReasons } from "./charts/pending-section.js";
@@ -26,7 +29,9 @@ import { fillToolbar } from "./time/toolbar.js";
 
 const theme = new Theme();
 try {
-  draw(await readData(find("data").textContent ?? ""));
+  const data = await readData(find("data").textContent ?? "");
+  if ("findings" in data) drawComparison(data, theme);
+  else draw(data);
 } catch (error) {
   const text = `This report cannot be shown: ${error instanceof Error ? error.message : error}`;
   find("run").replaceChildren(make("p", { class: "opening", role: "alert" }, text));
@@ -54,6 +59,8 @@ function draw(data: PageData): void {
   fillPendingReasons(find("obstacles"), data, charts);
   fillWaits(find("waits"), data, queues.order, theme);
   fillCalibration(find("calibration"), head.summary);
+  fillPartitions(find("cluster"), head.summary);
+  fillCosts(find("costs"), head.summary);
   fillQueueTable(find("queue-table"), data);
   fillJobTable(find("job-table"), data, selection);
   const title = make("summary", {}, "Charts by uPlot");

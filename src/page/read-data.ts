@@ -1,10 +1,13 @@
+import type { ComparisonPage } from "../report/page/comparison-page.js";
 import { unpackPage } from "../report/page/pack.js";
 import type { PageData } from "../report/page/page-data.js";
+import { comparisonPrefix } from "../report/page/page-data.js";
 
 /** Decodes the gzipped, base64-encoded data embedded in the page. */
-export async function readData(text: string): Promise<PageData> {
-  const packed = bytesOf(text.trim());
+export async function readData(text: string): Promise<PageData | ComparisonPage> {
+  const packed = bytesOf(text.replace(comparisonPrefix, "").trim());
   const stream = new Blob([packed]).stream().pipeThrough(new DecompressionStream("gzip"));
+  if (text.startsWith(comparisonPrefix)) return new Response(stream).json();
   return unpackPage(new Uint8Array(await new Response(stream).arrayBuffer()));
 }
 

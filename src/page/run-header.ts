@@ -1,14 +1,16 @@
 import type { PageHead } from "../report/page/page-data.js";
 import type { Summary } from "../report/summary.js";
+import { headlineOf, renderPeriod } from "../report/utilisation.js";
 import { make } from "./dom.js";
 import { renderCount, renderDate, renderPercent, renderPlural, renderTime } from "./format.js";
+import { fillHeading } from "./heading.js";
 import type { Theme } from "./theme.js";
 
 /** Shows the run's settings and headline figures. */
 export function fillHeader(host: HTMLElement, head: PageHead, theme: Theme): void {
-  const { summary, beginsAt } = head;
+  const { summary, beginsAt, warnings = [] } = head;
   const { workload, nodes, capacity, resource, profile, startGate, seed } = summary;
-  document.title = `${workload} · ganger`;
+  const caveats = [summary.calibrationWarning ?? []].flat();
   const facts = [
     `${renderPlural(nodes, "node")} with ${renderCount(capacity)} ${resource}`,
     `profile ${profile}`,
@@ -16,34 +18,27 @@ export function fillHeader(host: HTMLElement, head: PageHead, theme: Theme): voi
     ...(beginsAt === null ? [] : [`from ${renderDate(beginsAt)} UTC`]),
     ...(seed === null ? [] : [`seed ${seed}`]),
   ];
-  host.replaceChildren(
-    make(
-      "div",
-      { class: "top" },
-      make("span", { class: "brand" }, "ganger report"),
-      theme.switch(),
-    ),
-    make("h1", {}, workload),
-    make("ul", { class: "facts" }, ...facts.map((fact) => make("li", {}, fact))),
-    make("dl", { class: "figures" }, ...figuresOf(summary)),
-  );
+  fillHeading(host, "report", { workload, facts, caveats, warnings }, theme);
+  host.append(make("dl", { class: "figures" }, ...figuresOf(summary)));
 }
 
 function figuresOf({ utilisation, total, done, gangs, ...summary }: Summary): HTMLElement[] {
-  const { busy, reserved, makespan, busyWhileSubmitting } = utilisation;
+  const { busy, reserved, makespan, busyWhileSubmitting, window } = utilisation;
   const { wait, applications } = total;
-  const headline = busyWhileSubmitting ?? busy;
+  const headline = headlineOf(utilisation);
+  const note =
+    busyWhileSubmitting === null
+      ? `${renderPercent(reserved)} allocated but idle`
+      : `${renderPercent(busy)} over the makespan`;
   const undone = [
     ...(summary.rejected > 0 ? [`${renderCount(summary.rejected)} rejected`] : []),
     ...(summary.unfinished > 0 ? [`${renderCount(summary.unfinished)} unfinished`] : []),
   ];
   return [
     figure(
-      busyWhileSubmitting === null ? "utilisation" : "utilisation during arrivals",
+      window || busyWhileSubmitting === null ? "utilisation" : "utilisation during arrivals",
       renderPercent(headline),
-      busyWhileSubmitting === null
-        ? `${renderPercent(reserved)} allocated but idle`
-        : `${renderPercent(busy)} over the makespan`,
+      window ? renderPeriod(window) : note,
       make("meter", { min: "0", max: "1", value: String(headline), "aria-hidden": "true" }),
     ),
     figure(
@@ -53,6 +48,15 @@ function figuresOf({ utilisation, total, done, gangs, ...summary }: Summary): HT
         ? "no job started"
         : `mean ${renderTime(wait.mean)}, p95 ${renderTime(wait.p95)}`,
     ),
+    ...(summary.lost.members > 0 && total.delay
+      ? [
+          figure(
+            "mean delay",
+            renderTime(total.delay.mean),
+            renderPlural(total.evictions ?? 0, "eviction"),
+          ),
+        ]
+      : []),
     figure(
       `of ${renderPlural(applications, "job")} done`,
       renderCount(done),

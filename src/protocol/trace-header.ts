@@ -27,6 +27,8 @@ export interface TraceHeader {
   readonly evictions?: Partial<Evictions>;
   /** The seed, if the simulator wrote the trace. */
   readonly seed?: number;
+  /** The calendar time of time 0, in ms since 1970, if the simulated workload has dates. */
+  readonly calendarStartAt?: number;
 }
 
 /** Decodes a profile name. */
@@ -112,4 +114,5 @@ export const traceHeader = strict({
   caps: caps.optional(),
   evictions: evictions.optional(),
   seed: int53.optional(),
+  calendarStartAt: int53.pipe(z.number().min(-1e15).max(1e15)).optional(),
 } satisfies Fields<TraceHeader>) satisfies z.ZodType<TraceHeader, unknown>;

@@ -9,11 +9,13 @@ import { sumOf } from "./sums.js";
  * capacity from the root down, within each queue's maximum.
  *
  * @param capacity  the cluster's total of the resource
+ * @param partitions  by path, the capacity of the Slurm partitions to which a leaf is confined
  */
 export function sampleQueues(
   queues: Iterable<Queue>,
   resource: ResourceType,
   capacity: number,
+  partitions: ReadonlyMap<string, number>,
 ): ReadonlyMap<string, QueueSample> {
   const samples = new Map<string, QueueSample>();
   const descend = ({ path, used, pending, below }: Branch, entitled: number): void => {
@@ -21,7 +23,8 @@ export function sampleQueues(
     const parts = fairShares(entitled, below);
     for (const [i, branch] of below.entries()) descend(branch, parts[i] ?? 0);
   };
-  for (const root of branchesOf(queues, resource)) descend(root, Math.min(capacity, root.demand));
+  for (const root of branchesOf(queues, resource, partitions))
+    descend(root, Math.min(capacity, root.demand));
   return samples;
 }
 
@@ -33,7 +36,11 @@ interface Branch extends ShareRequest {
   readonly below: readonly Branch[];
 }
 
-function branchesOf(queues: Iterable<Queue>, resource: ResourceType): readonly Branch[] {
+function branchesOf(
+  queues: Iterable<Queue>,
+  resource: ResourceType,
+  partitions: ReadonlyMap<string, number>,
+): readonly Branch[] {
   const byParent = new Map<string | null, Queue[]>();
   for (const queue of queues) {
     if (amountOf(queue.allocated, resource) + amountOf(queue.pending, resource) === 0) continue;
@@ -43,7 +50,10 @@ function branchesOf(queues: Iterable<Queue>, resource: ResourceType): readonly B
     else siblings.push(queue);
   }
   const branchesBelow = (path: string | null): readonly Branch[] =>
-    (byParent.get(path) ?? []).map((queue) => branchOf(queue, resource, branchesBelow(queue.path)));
+    (byParent.get(path) ?? []).map((queue) => {
+      const branch = branchOf(queue, resource, branchesBelow(queue.path));
+      return { ...branch, demand: Math.min(branch.demand, partitions.get(queue.path) ?? Infinity) };
+    });
   return branchesBelow(null);
 }
 

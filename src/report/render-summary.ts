@@ -1,16 +1,20 @@
 import type { Millis } from "../core/base/time.js";
 import { escapeControls } from "../protocol/escape-controls.js";
-import { renderShortDuration } from "./short-duration.js";
+import { hasCost } from "./metrics/preemption-cost.js";
 import type { QueueSummary, RunCost, Summary } from "./summary.js";
-import { type Column, renderTable } from "./table.js";
+import { type Column, renderTable, wrap } from "./table.js";
+import { renderPeriod } from "./utilisation.js";
+import type { Waiting } from "./waiting.js";
 
 /** Renders a summary as text. The output is deterministic. */
 export function renderSummary(summary: Summary): string {
+  const { calibrationWarning: warning } = summary;
   const lines = [
+    ...(warning === undefined ? [] : [...wrap(warning), ""]),
     ...heading(summary),
     "",
     ...queueTable(summary),
-    ...calibrationTable(summary),
+    ...costTable(summary),
     "",
     ...wholeRun(summary),
   ];
@@ -54,18 +58,37 @@ function queueTable(summary: Summary): string[] {
     { title: "p95", align: "right" },
     { title: `${summary.resource} hours`, align: "right" },
   ];
-  return renderTable(columns, [...summary.queues.map(queueRow), queueRow(summary.total)]);
+  const { queues, total } = summary;
+  const rows = [...queues, total].flatMap((each) => [
+    queueRow(each),
+    ...(each === total || queues.length > 1 ? recordedRows(each) : []),
+  ]);
+  return renderTable(columns, rows);
 }
 
 function queueRow(figures: QueueSummary): string[] {
-  const { queue, applications, gangs, wait, hours } = figures;
-  return [
-    queue,
-    group(applications),
-    group(gangs),
-    ...[wait?.mean, wait?.p50, wait?.p95].map((ms) => (ms === undefined ? "-" : renderSpan(ms))),
-    group(Math.round(hours)),
+  const { queue, displayName = queue, applications, gangs, wait, hours } = figures;
+  return [displayName, group(applications), group(gangs), ...waitCells(wait), group(hours)];
+}
+
+/** If only some jobs have both waits, their simulated waits get a row of their own. */
+function recordedRows({ calibration, applications }: QueueSummary): string[][] {
+  if (calibration === undefined) return [];
+  const row = (side: "recorded" | "simulated"): string[] => [
+    `  ${side}`,
+    group(calibration.jobs),
+    "",
+    ...waitCells(calibration[side]),
   ];
+  return [row("recorded"), ...(calibration.jobs < applications ? [row("simulated")] : [])];
+}
+
+function waitCells(wait: Waiting | null): string[] {
+  return [wait?.mean, wait?.p50, wait?.p95].map(spanCell);
+}
+
+function spanCell(ms: Millis | undefined): string {
+  return ms === undefined ? "-" : renderSpan(ms);
 }
 
 function wholeRun(summary: Summary): string[] {
@@ -78,6 +101,10 @@ function wholeRun(summary: Summary): string[] {
     ...why("unfinished", summary.firstUnfinished),
     `makespan      ${renderSpan(utilisation.makespan)}`,
     `utilisation   ${renderUtilisation(utilisation)}`,
+    ...(utilisation.window?.partitions ?? []).map(
+      ({ name, resource, busy }) =>
+        `              partition ${name}: ${percent(busy)} of its ${resource}`,
+    ),
     `gangs         ${group(gangs.timedOut)} timed out, ` +
       `${group(gangs.submittedAgain)} submitted again, ${group(gangs.partlyPlaced)} partly placed`,
     ...(summary.lost.members === 0 ? [] : [lostLine(summary)]),
@@ -90,24 +117,29 @@ function renderUtilisation({
   busy,
   busyWhileSubmitting,
   reserved,
+  window,
 }: Summary["utilisation"]): string {
+  if (window !== undefined) {
+    return `${percent(window.busy)} ${renderPeriod(window)}, ${percent(busy)} over the makespan`;
+  }
   const arrivals =
     busyWhileSubmitting === null ? "" : `${percent(busyWhileSubmitting)} during arrivals, `;
   return `${arrivals}${percent(busy)} over the makespan, ${percent(reserved)} allocated but idle`;
 }
 
-function calibrationTable({ queues, total }: Summary): string[] {
-  if (total.calibration === undefined) return [];
-  const statistics = ["mean", "p50", "p95"] as const;
-  const titles = ["jobs", ...statistics.flatMap((name) => [`${name}: recorded`, "simulated"])];
+function costTable({ queues, total, resource }: Summary): string[] {
+  if (!queues.some(hasCost)) return [];
+  const titles = ["delay mean", "max", "evictions", `lost ${resource} hours`, "wait in guarantee"];
   const columns = titles.map((title): Column => ({ title, align: "right" }));
-  const rows = [...(queues.length > 1 ? queues : []), total].flatMap(({ queue, calibration }) => {
-    if (calibration === undefined) return [];
-    const { jobs, recorded, simulated } = calibration;
-    const waits = statistics.flatMap((name) => [recorded[name], simulated[name]]);
-    return [[queue, group(jobs), ...waits.map(renderShortDuration)]];
-  });
-  return ["", ...renderTable([{ title: "waits", align: "left" }, ...columns], rows)];
+  const rows = [...queues, total].map((each) => [
+    each.displayName ?? each.queue,
+    spanCell(each.delay?.mean),
+    spanCell(each.delay?.max),
+    group(each.evictions ?? 0),
+    (each.lostHours ?? 0).toFixed(1),
+    spanCell(each.guaranteeWait?.totalMs),
+  ]);
+  return ["", ...renderTable([{ title: "queue", align: "left" }, ...columns], rows)];
 }
 
 function lostLine({ lost, resource }: Summary): string {

@@ -5,6 +5,7 @@ import { rootPath } from "../core/model/queue/tree.js";
 import { amountOf } from "../core/model/resources/resources.js";
 import type { SchedulerState } from "../core/model/state.js";
 import { tallyWaiting } from "../query/tally-waiting.js";
+import { partitionCapacities } from "../sim/logs/partitions.js";
 import { arrivalPeriodOf } from "../sim/vary-jobs.js";
 import type { Workload } from "../sim/workload.js";
 import { sampleQueues } from "./queue-samples.js";
@@ -32,9 +33,11 @@ const second: Millis = 1000;
 export class Sampler {
   private taken: Sample[] = [];
   private intervalMs: Millis;
+  private readonly partitions: ReadonlyMap<string, number>;
   private dueAt: Millis = Number.NEGATIVE_INFINITY;
 
-  constructor(private readonly workload: Pick<Workload, "resource" | "jobs">) {
+  constructor(private readonly workload: Pick<Workload, "resource" | "jobs"> & Partial<Workload>) {
+    this.partitions = partitionCapacities(workload);
     this.intervalMs = Math.max(
       second,
       Math.ceil((2 * arrivalPeriodOf(workload.jobs)) / maxSamples),
@@ -50,7 +53,7 @@ export class Sampler {
   onProgress({ now, nextAt = now + 1, state, host }: Moment): void {
     if (nextAt !== null && nextAt <= this.dueAt) return;
     while (this.taken.length >= maxSamples) this.halveRate(now);
-    this.taken.push(sampleOf(this.workload, now, state, host));
+    this.taken.push(sampleOf(this.workload, now, state, host, this.partitions));
     this.dueAt = this.firstDueFrom(nextAt ?? now + 1);
   }
 
@@ -72,6 +75,7 @@ function sampleOf(
   at: Millis,
   state: SchedulerState,
   host: HostCallbacks | undefined,
+  partitions: ReadonlyMap<string, number>,
 ): Sample {
   const partition = findPartition(state, undefined);
   const capacity = amountOf(partition?.total ?? {}, resource);
@@ -81,7 +85,7 @@ function sampleOf(
     capacity,
     used: amountOf(partition?.queues.get(rootPath)?.allocated ?? {}, resource),
     stranded: amountOf(stranded, resource),
-    queues: sampleQueues(partition?.queues.rows() ?? [], resource, capacity),
+    queues: sampleQueues(partition?.queues.rows() ?? [], resource, capacity, partitions),
     waiting: byObstacle,
   };
 }

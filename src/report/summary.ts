@@ -2,16 +2,21 @@ import { optional } from "../core/base/optional.js";
 import { compare } from "../core/base/order.js";
 import type { Millis } from "../core/base/time.js";
 import type { Choices, ProfileName } from "../core/model/profile/profile.js";
+import { findDisplayName } from "../sim/display-names.js";
 import type { JobRecord, RunRecord } from "../sim/run/run-record.js";
-import { type Calibration, calibrationOf } from "./metrics/calibration.js";
+import { type Calibration, calibrationOf, warnOfGap } from "./metrics/calibration.js";
+import { type PreemptionCost, preemptionCostOf } from "./metrics/preemption-cost.js";
 import { byQueue, waitsOf } from "./metrics/size-classes.js";
+import { hoursOf } from "./sums.js";
 import { type Utilisation, utilisationOf } from "./utilisation.js";
 import { type Waiting, waitingOf } from "./waiting.js";
 
 /** The figures of one queue, or of all of them. */
-export interface QueueSummary {
+export interface QueueSummary extends PreemptionCost {
   /** The path of a leaf. */
   readonly queue: string;
+  /** The path as the log spells it, if that differs. */
+  readonly displayName?: string;
   readonly applications: number;
   readonly gangs: number;
   /** From the first submission until all members run; null if no job started. */
@@ -24,6 +29,8 @@ export interface QueueSummary {
 
 /** The figures of a run. Equal runs give equal summaries, byte for byte. */
 export interface Summary {
+  /** Present if the simulated waits are far from the recorded ones. Show it before any figure. */
+  readonly calibrationWarning?: string;
   readonly workload: string;
   readonly profile: ProfileName;
   readonly startGate: Choices["startGate"];
@@ -78,7 +85,12 @@ export function summarize(run: ReportedRun): Summary {
   const { workload, profile, startGate, seed, nodes, resource, unit, capacity } = run;
   const { jobs, placements, requests, calls } = run;
   const queues = [...byQueue(jobs)].sort(([a], [b]) => compare(a, b));
+  const all = ofQueue("all", jobs, run);
+  const { calibration: waits } = all;
+  const warning =
+    waits && warnOfGap("The simulation", waits.recorded.mean, waits.simulated.mean, run.gapCause);
   return {
+    ...optional("calibrationWarning", warning),
     workload,
     profile,
     startGate,
@@ -86,8 +98,8 @@ export function summarize(run: ReportedRun): Summary {
     nodes,
     resource,
     capacity: capacity / unit,
-    queues: queues.map(([path, own]) => ofQueue(path, own, unit)),
-    total: ofQueue("all", jobs, unit),
+    queues: queues.map(([path, own]) => ofQueue(path, own, run)),
+    total: all,
     done: count(jobs, "done"),
     rejected: count(jobs, "rejected"),
     unfinished: count(jobs, "unfinished"),
@@ -119,23 +131,20 @@ export function costOf(run: RunRecord, wallMs: Millis): RunCost {
   return { wallMs, placementsPerSecond: Math.round(run.placements / seconds) };
 }
 
-function ofQueue(queue: string, jobs: readonly JobRecord[], unit: number): QueueSummary {
+function ofQueue(queue: string, jobs: readonly JobRecord[], run: ReportedRun): QueueSummary {
   return {
     queue,
+    ...optional("displayName", findDisplayName(run, queue)),
     applications: jobs.length,
     gangs: jobs.filter((job) => job.gang).length,
     wait: waitingOf(waitsOf(jobs)),
     ...optional("calibration", calibrationOf(jobs)),
     hours: hoursOf(
       total(jobs, (job) => job.worked),
-      unit,
+      run.unit,
     ),
+    ...preemptionCostOf(jobs, run, queue),
   };
-}
-
-/** Converts base units times ms to resource hours, rounded to two decimals. */
-function hoursOf(work: number, unit: number): number {
-  return Math.round(work / unit / 36_000) / 100;
 }
 
 function first(jobs: readonly JobRecord[], outcome: JobRecord["outcome"]): string | null {

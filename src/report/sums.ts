@@ -9,3 +9,8 @@ export function sumOf(numbers: Iterable<number>): number {
 export function roundRatio(part: number): number {
   return Math.round(10_000 * part) / 10_000;
 }
+
+/** Converts base units times ms to resource hours, rounded to two decimals. */
+export function hoursOf(work: number, unit: number): number {
+  return Math.round(work / unit / 36_000) / 100;
+}

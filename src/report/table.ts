@@ -12,7 +12,7 @@ export function renderTable(
   const titles = columns.map((column) => column.title);
   const lines = [titles, ...rows];
   const widths = columns.map((_, at) =>
-    lines.reduce((most, line) => Math.max(most, line[at]?.length ?? 0), 0),
+    lines.reduce((most, line) => Math.max(most, widthOf(line[at] ?? "")), 0),
   );
   return lines.map((line) =>
     columns
@@ -23,5 +23,16 @@ export function renderTable(
 }
 
 function pad(text: string, width: number, align: Column["align"]): string {
-  return align === "left" ? text.padEnd(width) : text.padStart(width);
+  const space = " ".repeat(width - widthOf(text));
+  return align === "left" ? text + space : space + text;
+}
+
+/** Chinese, Japanese and Korean characters take two columns of a terminal. */
+function widthOf(text: string): number {
+  return text.length + (text.match(/[\u3000-\u9fff\uac00-\ud7a3]/g)?.length ?? 0);
+}
+
+/** Wraps text at 100 characters. */
+export function wrap(text: string): readonly string[] {
+  return text.match(/\S.{0,99}(?=\s|$)|\S+/g) ?? [];
 }

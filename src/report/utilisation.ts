@@ -1,5 +1,6 @@
 import type { Millis } from "../core/base/time.js";
-import type { RunRecord, Usage } from "../sim/run/run-record.js";
+import type { RunRecord, Usage, WindowUsage } from "../sim/run/run-record.js";
+import { renderShortDuration } from "./short-duration.js";
 
 /** How the capacity was used. Fractions go from 0 to 1, rounded to four decimals. */
 export interface Utilisation {
@@ -14,11 +15,27 @@ export interface Utilisation {
    * at once.
    */
   readonly busyWhileSubmitting: number | null;
+  /** Present for a log with several partitions, or with jobs from before its export window. */
+  readonly window?: WindowUsage;
+}
+
+/** The most telling fraction: in a log's window, else during arrivals, else over the makespan. */
+export function headlineOf({ window, busyWhileSubmitting, busy }: Utilisation): number {
+  return window?.busy ?? busyWhileSubmitting ?? busy;
+}
+
+/** The measured period: `from 2026-03-02 00:00 to 2026-03-30 00:00`, or `from 2.0 d to 30 d`. */
+export function renderPeriod({ from, to, calendarStartAt }: WindowUsage): string {
+  const render = (at: Millis): string =>
+    calendarStartAt === undefined
+      ? renderShortDuration(at)
+      : (new Date(calendarStartAt + at).toJSON()?.slice(0, 16).replace("T", " ") ?? "?");
+  return `from ${render(from)} to ${render(to)}`;
 }
 
 /** Computes the utilisation of a run. An empty period gives zeros. */
 export function utilisationOf(
-  run: Pick<RunRecord, "makespan" | "usage" | "usageWhileSubmitting">,
+  run: Pick<RunRecord, "makespan" | "usage" | "usageWhileSubmitting" | "window">,
 ): Utilisation {
   const { makespan, usage, usageWhileSubmitting: early } = run;
   return {
@@ -26,6 +43,7 @@ export function utilisationOf(
     busy: partOf(usage, usage.worked),
     reserved: partOf(usage, usage.reserved),
     busyWhileSubmitting: early === null ? null : partOf(early, early.worked),
+    ...(run.window && { window: run.window }),
   };
 }
 

@@ -80,6 +80,8 @@ test.each([
   ["add-nodes=1xgpus=8", "no resource 'gpus', only gpu"],
   ["nodes=2xvcore=8", "have no 'gpu'"],
   ["load=2", "all jobs arrive at the same time"],
+  ["quotas=shared", "no queue has a maximum"],
+  ["checkpoint=often", "checkpoint must be none or"],
   ["load=120%", "load must be a factor"],
   ["topology=required:rack", "no node has the label 'rack'"],
   ["topology=rack", "topology must be none"],
@@ -102,7 +104,7 @@ test("recorded and simulated waits of the same jobs are shown side by side", asy
   );
   const file = folder.file("log.swf", `; MaxNodes: 1\n; MaxProcs: 1\n${rows.join("")}`);
   expect(ganger("simulate", file).stdout).toMatch(
-    /mean: recorded +simulated.*\nall +2 +2.5 h +30 min/,
+    /recorded +2 +02:30:00 .*\n +simulated +2 +00:30:00/,
   );
   const args = ["as-is", "add-nodes=1", "--workload", file, "--threads=1"];
   const { stdout } = await gangerLater("compare", ...args);

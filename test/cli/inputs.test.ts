@@ -96,7 +96,7 @@ test("a table in Latin-1 below a row of bare semicolons", () => {
   const path = join(folder.path, "excel.csv");
   writeFileSync(path, ";;;\nsubmit;seconds;gpus;team\n0;60;1;Génomique\n", "latin1");
   expect(ganger("simulate", path, ...words(`${T},queue=team ${gpus}`)).stdout).toContain(
-    "root.genomique",
+    "root.Génomique",
   );
 });
 

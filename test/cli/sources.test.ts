@@ -75,7 +75,8 @@ applications: [{ name: early, members: 1 }, { name: late, members: 1, at: 1h }]
 
   test.each([
     [["--at", "soon"], "2026-01-31T08:30:00Z, not 'soon'"],
-    [["--nodes", "n"], "--nodes cannot be used with --state"],
+    [["--nodes", "1xgpu=8"], "is a scenario, for which --nodes means nothing"],
+    [["--pods", "p"], "--pods cannot be used with --state"],
     [["--job", "j"], "--job needs a Kubernetes cluster, not --state"],
   ])("%j is a usage error", (args, message) => {
     const { code, stderr } = ganger("explain", "--state", scenario, ...args);

@@ -10,7 +10,7 @@ import { aPage } from "./a-page.js";
 test("durations are formatted to the requested precision", () => {
   const hour = 3_600_000;
   const rows: [ms: number, maximum: number, text: string][] = [
-    [0, 2, "0"],
+    [0, 2, "0 s"],
     [250, 2, "0.3s"],
     [57_970, 2, "58s"],
     [90_000, 2, "1m 30s"],
@@ -56,7 +56,7 @@ test("jobs are classified by size, without the rejected ones", () => {
   expect([single.name, single.jobs, wide.name, wide.jobs]).toEqual([
     "up to 1 gpu",
     3,
-    "above 8 gpu",
+    "above 4 gpu",
     1,
   ]);
   expect([9, 10, 29, 30].map((wait) => startedWithin(single, wait))).toEqual([

@@ -157,3 +157,27 @@ test("an unchanged wait is shown as such", () => {
   );
   expect(renderComparison(compareRuns(results))).toMatch(/^all jobs +4 min +4 min +none$/m);
 });
+
+test("a change of under half a second has no sign", () => {
+  const results = [3.001, 3].map((small) => aResult(`x=${small}`, 1, { small, large: 5 }));
+  expect(renderComparison(compareRuns(results))).toMatch(/^all jobs +4 min +4 min +0 s/m);
+});
+
+test("a result without delays is compared by waits, with a caveat if work was lost", () => {
+  const old = aResult("old", 1, { small: 10, large: 10 });
+  const { delay: _, ...metrics } = { ...old.metrics, lost: 0.1 };
+  const text = verdictOf(
+    compareRuns([{ ...old, metrics }, aResult("new", 1, { small: 5, large: 5 })]),
+  );
+  expect(text).toMatch(/^Results of an earlier release .*\n.*the mean wait falls by 5 min/);
+});
+
+test("a queue that finishes fewer jobs is worse off", () => {
+  const undone = { outcome: "unfinished", endedAt: null } as const;
+  const results = [{}, undone].map((rest, i) =>
+    resultOf(`x=${i}`, aRun([aJob("a"), aJob("b", { queue: "root.b", ...rest })]), []),
+  );
+  expect(verdictOf(compareRuns(results))).toContain(
+    "Worse off under x=1: queue root.b (1 job fewer done)",
+  );
+});

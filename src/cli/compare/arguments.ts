@@ -6,6 +6,10 @@ import { type WorkloadArguments, workloadArguments } from "../workload-arguments
 export interface CompareArguments {
   readonly source: Runs | { readonly from: string };
   readonly json: boolean;
+  /** The path of the HTML page, if any. */
+  readonly report: string | undefined;
+  /** Whether outputs may replace any existing file. */
+  readonly force: boolean;
 }
 
 /** The runs of one workload: every setting with every seed. */
@@ -19,8 +23,7 @@ export interface Runs {
   readonly threads: number | undefined;
   /** The path of the per-job CSV, if any. */
   readonly csv: string | undefined;
-  /** Whether outputs may replace any existing file. */
-  readonly force: boolean;
+
   /** Whether compared runs use the workload as it is, without perturbing it. */
   readonly exact: boolean;
 }
@@ -31,13 +34,17 @@ export function compareArguments(
   flags: ReadonlySet<string>,
   texts: OptionValues,
 ): CompareArguments {
-  const json = flags.has("json");
+  const output = {
+    json: flags.has("json"),
+    report: texts.get("report"),
+    force: flags.has("force"),
+  };
   const from = texts.get("from");
   if (from !== undefined) {
-    const other = [...texts.keys(), ...flags].find((name) => name !== "from" && name !== "json");
+    const other = [...texts.keys(), ...flags].find((name) => name !== "from" && !(name in output));
     if (other !== undefined) throw new UsageError(`--${other} cannot be used with --from`);
     if (settings.length > 0) throw new UsageError("--from takes no settings");
-    return { source: { from }, json };
+    return { source: { from }, ...output };
   }
   if (settings.length < 2) throw new UsageError("compare needs at least two settings");
   const duplicate = settings.find((text, index) => settings.indexOf(text) < index);
@@ -48,10 +55,10 @@ export function compareArguments(
     seeds: numberOf("seeds", texts) ?? 10,
     threads: numberOf("threads", texts),
     csv: texts.get("csv"),
-    force: flags.has("force"),
+
     exact: flags.has("exact"),
   };
-  return { source: runs, json };
+  return { source: runs, ...output };
 }
 
 function numberOf(option: string, texts: OptionValues): number | undefined {

@@ -1,14 +1,13 @@
 import { optional } from "../../core/base/optional.js";
-import { amountOf } from "../../core/model/resources/resources.js";
 import { DomainCounter } from "../../report/metrics/domain-counter.js";
-import { sizeClassesOf } from "../../report/metrics/size-classes.js";
 import { type RunResult, resultOf } from "../../report/result.js";
 import { Sampler } from "../../report/sampler.js";
 import { levelsIn } from "../../report/topology.js";
 import type { RunRecord } from "../../sim/run/run-record.js";
 import { simulate } from "../../sim/run/simulate.js";
 import { perturb } from "../../sim/vary-jobs.js";
-import { capacityOf } from "../../sim/workload.js";
+import { findGapCause } from "../../sim/wait-gap.js";
+import { capacityOf, nodeSizeOf } from "../../sim/workload.js";
 import { type LoadedRun, loadRun, type RunSpec } from "../load-run.js";
 import { renderJobRows } from "./job-rows.js";
 
@@ -50,7 +49,7 @@ export function measureRun(
     exact,
     levels = [],
   }: Pick<ComparedRun, "settings" | "exact" | "levels">,
-  { workload, settings, given }: LoadedRun,
+  { workload, settings, given, warnings, nodeChange, gapCause }: LoadedRun,
 ): { readonly run: RunRecord; readonly result: RunResult } {
   const sampler = new Sampler(workload);
   const requests = given.jobs.flatMap((job) => [job, ...job.groups].map((each) => each.topology));
@@ -59,17 +58,32 @@ export function measureRun(
     ...levelsIn([topology, ...requests]),
   ]);
   const perturbed = !exact && settings.seed !== exactSeed;
-  const run = simulate(perturbed ? perturb(workload, settings.seed) : workload, settings, {
-    onProgress: (progress) => sampler.onProgress(progress),
-    onCall: (_, sent) => domains.topology.observe(sent),
-    onStay: (stay) => domains.add(stay),
-  });
+  const { gapCause: ownCause, ...run } = simulate(
+    perturbed ? perturb(workload, settings.seed) : workload,
+    settings,
+    {
+      onProgress: (progress) => sampler.onProgress(progress),
+      onCall: (_, sent) => domains.topology.observe(sent),
+      onStay: (stay) => domains.add(stay),
+    },
+  );
   // Size classes follow from the original cluster, so that they are equal under all settings.
-  const original = { workload: given.name, nodes: given.nodes.length, capacity: capacityOf(given) };
-  const result = resultOf(text, { ...run, ...original }, sampler.samples);
-  // CPU nodes must not lower the mean size of a GPU node.
-  const equipped = given.nodes.filter(({ capacity }) => amountOf(capacity, run.resource) > 0);
-  const sizes = sizeClassesOf({ ...run, ...original, nodes: equipped.length });
-  const metrics = { ...result.metrics, sizes, ...optional("domains", domains.result()) };
-  return { run, result: { ...result, metrics, perturbed } };
+  const original = {
+    workload: given.name,
+    nodes: given.nodes.length,
+    capacity: capacityOf(given),
+    ...optional("nodeSize", nodeSizeOf(given)),
+  };
+  // Perturbed times would hide the coincidences in the log that show a cause.
+  const cause = gapCause ?? (perturbed ? findGapCause(workload, run.jobs) : ownCause);
+  const result = resultOf(
+    text,
+    { ...run, ...original, ...optional("gapCause", cause) },
+    sampler.samples,
+  );
+  const metrics = { ...result.metrics, ...optional("domains", domains.result()) };
+  return {
+    run,
+    result: { ...result, metrics, perturbed, warnings, ...optional("nodeChange", nodeChange) },
+  };
 }

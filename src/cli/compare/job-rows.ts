@@ -1,14 +1,19 @@
 import { stringify } from "csv-stringify/sync";
+import { findDisplayName } from "../../sim/display-names.js";
 import type { JobRecord, RunRecord } from "../../sim/run/run-record.js";
 
 /** The header line for `renderJobRows`. */
 export const jobRowTitles =
   "settings,seed,job,queue,user,gang,members,amount,outcome," +
-  "submitted_s,wait_s,run_s,attempts,timeouts,broken\n";
+  "submitted_s,wait_s,run_s,attempts,timeouts,broken,delay_s,evictions\n";
 
 /** One CSV row per job. Times are in seconds, and empty if unknown. */
-export function renderJobRows(settings: string, { seed, jobs }: RunRecord): string {
-  const rows = jobs.map((job) => [settings, seed, ...cellsOf(job)]);
+export function renderJobRows(settings: string, run: RunRecord): string {
+  const rows = run.jobs.map((job) => {
+    const queue = findDisplayName(run, job.queue) ?? job.queue;
+    const user = findDisplayName(run, job.user) ?? job.user;
+    return [settings, run.seed, ...cellsOf({ ...job, queue, user })];
+  });
   return stringify(rows, {
     escape_formulas: true,
     quoted_match: /[;\t\r]/,
@@ -17,12 +22,13 @@ export function renderJobRows(settings: string, { seed, jobs }: RunRecord): stri
 }
 
 function cellsOf(job: JobRecord): readonly (string | number | boolean | null)[] {
-  const { submittedAt, startedAt, endedAt } = job;
+  const { submittedAt, startedAt, endedAt, delayMs = null, evictions = 0 } = job;
+  const delay = delayMs === null ? null : delayMs / 1000;
   const wait = startedAt === null ? null : (startedAt - submittedAt) / 1000;
   const run = startedAt === null || endedAt === null ? null : (endedAt - startedAt) / 1000;
   const { id, queue, user, gang, members, amount, outcome, attempts, timeouts, broken } = job;
   const what = [id, queue, user, gang, members, amount, outcome];
-  return [...what, submittedAt / 1000, wait, run, attempts, timeouts, broken];
+  return [...what, submittedAt / 1000, wait, run, attempts, timeouts, broken, delay, evictions];
 }
 
 /** Spreadsheets may trim leading spaces, and in many locales split cells at a semicolon or tab. */

@@ -5,14 +5,39 @@ const figure = z.number();
 const waiting = z.object({ mean: figure, p50: figure, p95: figure, max: figure });
 const wait = waiting.nullable();
 
+const text = z.string().exactOptional();
+const cost = {
+  delay: wait.exactOptional(),
+  evictions: figure.exactOptional(),
+  lostHours: figure.exactOptional(),
+  guaranteeWait: z.object({ totalMs: figure, longestMs: figure }).exactOptional(),
+};
+const queue = z.object({
+  queue: z.string(),
+  displayName: text,
+  jobs: figure,
+  done: figure.exactOptional(),
+  wait,
+  ...cost,
+});
+const window = z.object({
+  from: figure,
+  to: figure,
+  calendarStartAt: figure.exactOptional(),
+  busy: figure,
+  partitions: z.array(z.object({ name: z.string(), resource: z.string(), busy: figure })),
+});
+
 const metrics = z.object({
   jobs: figure,
   rejected: figure,
   unfinished: figure,
   wait,
-  sizes: z.array(z.object({ name: z.string(), jobs: figure, wait })),
-  queues: z.array(z.object({ queue: z.string(), jobs: figure, wait })).exactOptional(),
+  ...cost,
+  sizes: z.array(z.object({ name: z.string(), jobs: figure, wait, delay: cost.delay })),
+  queues: z.array(queue).exactOptional(),
   calibration: z.object({ jobs: figure, recorded: waiting, simulated: waiting }).exactOptional(),
+  gapCause: text,
   domains: z.array(z.object({ level: z.string(), mean: figure, max: figure })).exactOptional(),
   slowdown: figure.nullable(),
   utilisation: z.object({
@@ -20,6 +45,7 @@ const metrics = z.object({
     busy: figure,
     reserved: figure,
     busyWhileSubmitting: figure.nullable(),
+    window: window.exactOptional(),
   }),
   stranded: figure,
   fairness: z.object({
@@ -42,5 +68,7 @@ export const resultSchema = z.object({
   settings: z.string(),
   seed: z.int().min(0),
   perturbed: z.boolean().exactOptional(),
+  nodeChange: text,
+  warnings: z.array(z.string()).exactOptional(),
   metrics,
 }) satisfies z.ZodType<RunResult>;

@@ -27,8 +27,13 @@ export interface ClusterAccess {
 export type Source =
   | { readonly kind: "files"; readonly files: ClusterFiles }
   | { readonly kind: "cluster"; readonly access: ClusterAccess }
-  /** A store, trace, scenario or snapshot. `at` defaults to its end. */
-  | { readonly kind: "state"; readonly file: string; readonly at: Moment | undefined };
+  /** A store, trace, workload or snapshot. `at` defaults to its end; `nodes` is for a job log. */
+  | {
+      readonly kind: "state";
+      readonly file: string;
+      readonly at: Moment | undefined;
+      readonly nodes: string | undefined;
+    };
 
 /** The arguments of `explain`. */
 export interface ExplainArguments {
@@ -152,8 +157,13 @@ function sourceOf(texts: OptionValues, flags: ReadonlySet<string>): Source {
   const schedulerName = texts.get("scheduler-name");
   const [file, kubeconfig] = [texts.get("state"), texts.get("kubeconfig")];
   if (file !== undefined) {
-    rejectOtherOptions(texts, "--state", ["at"]);
-    return { kind: "state", file, at: timeOption("at", texts.get("at")) };
+    rejectOtherOptions(texts, "--state", ["at", "nodes"]);
+    return {
+      kind: "state",
+      file,
+      at: timeOption("at", texts.get("at")),
+      nodes: texts.get("nodes"),
+    };
   }
   if (kubeconfig !== undefined) {
     rejectOtherOptions(texts, "--kubeconfig", ["kubeconfig", "namespace", "scheduler-name"]);

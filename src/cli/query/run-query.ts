@@ -27,8 +27,9 @@ function openFiles(source: Exclude<Source, { readonly kind: "cluster" }>, io: Io
     if (loaded.ok) warn(io, loaded.warnings);
     return loaded.ok ? { ok: true, context: contextOf(loaded.cluster) } : loaded;
   }
-  const loaded = loadState(source.file, source.at);
+  const loaded = loadState(source.file, source.at, source.nodes);
   if (!loaded.ok) return loaded;
-  const { state, host } = loaded;
+  const { state, host, warnings = [] } = loaded;
+  warn(io, warnings);
   return { ok: true, context: { state, host, cluster: null } };
 }

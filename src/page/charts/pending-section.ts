@@ -21,8 +21,10 @@ export function fillPendingReasons(
   }
   const valuesOf = (kind: number) =>
     columns.waiting.subarray(kind * at.length, (kind + 1) * at.length);
+  // A Slurm partition is a node filter: it refuses the free nodes outside a full partition.
+  const hasPartitions = head.queues.some(({ partition }) => partition !== undefined);
   const layers: Layer[] = head.obstacles.slice(0, hues).map((kind, rank) => ({
-    name: reasonLabels[kind],
+    name: hasPartitions && kind === "refused" ? "partition full" : reasonLabels[kind],
     colour: hueName(rank),
     steps: new Steps(at, valuesOf(rank)),
   }));

@@ -16,9 +16,10 @@ const entries = {
   share: { name: "fair share", colour: "--soft", look: "dotted" },
   guaranteed: { name: "guaranteed", colour: "--ink", look: "dashed" },
   max: { name: "max", colour: "--ink", look: "line" },
+  partition: { name: "partition capacity", colour: "--stranded", look: "line" },
 } as const satisfies Record<string, Entry>;
 
-const quotas = ["guaranteed", "max"] as const;
+const quotas = ["guaranteed", "max", "partition"] as const;
 
 /** Draws usage against quota for the queues that used the most. */
 export function fillQueues(
@@ -30,7 +31,9 @@ export function fillQueues(
   const { head, columns } = data;
   const active = new Set(columns.barJob.map((job) => columns.jobQueue[job] ?? 0));
   const shown = order.filter((queue) => active.has(queue));
-  const set = quotas.filter((quota) => head.queues.some((queue) => queue[quota] !== null));
+  const set = quotas.filter((quota) =>
+    head.queues.some((queue) => typeof queue[quota] === "number"),
+  );
   const legend = [
     entries.running,
     entries.idle,
@@ -83,11 +86,13 @@ function drawQueue(
 
 function linesOf({ head, columns }: PageData, queue: number): Layer[] {
   const { sampleAt: at, queueEntitled } = columns;
-  const share = new Steps(at, queueEntitled.subarray(queue * at.length, (queue + 1) * at.length));
+  const shares = queueEntitled.subarray(queue * at.length, (queue + 1) * at.length);
   const limits = quotas.flatMap((quota) => {
     const amount = head.queues[queue]?.[quota] ?? null;
     if (amount === null) return [];
     return [{ ...entries[quota], steps: Steps.fromChanges(new Map([[0, amount]])) }];
   });
-  return [{ ...entries.share, steps: share }, ...limits];
+  // Partitions that share one job order have no fair share of their own.
+  if (shares.every((amount) => amount === 0)) return limits;
+  return [{ ...entries.share, steps: new Steps(at, shares) }, ...limits];
 }

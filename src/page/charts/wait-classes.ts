@@ -1,6 +1,7 @@
 import { sizeOf, sizesOn } from "../../report/metrics/size-classes.js";
 import type { PageData } from "../../report/page/page-data.js";
 import { outcomes } from "../../report/page/page-data.js";
+import { typicalNodeSize } from "../../sim/workload.js";
 import { renderCount, renderQueue } from "../format.js";
 
 /** Jobs whose waits form one distribution. */
@@ -15,9 +16,8 @@ export interface WaitClass {
 /** Groups jobs into the size classes of `ganger compare`. */
 export function bySize(data: PageData): WaitClass[] {
   const { summary, unit } = data.head;
-  const equipped = data.columns.nodeCapacity.filter((amount) => amount > 0).length;
-  const nodes = Math.min(summary.nodes, equipped);
-  const sizes = sizesOn({ ...summary, nodes, unit, capacity: summary.capacity * unit });
+  const nodeSize = typicalNodeSize(data.columns.nodeCapacity) ?? unit;
+  const sizes = sizesOn({ ...summary, unit, nodeSize });
   return classify(
     data,
     sizes.map(({ name }) => name),

@@ -1,6 +1,7 @@
 import type { Summary } from "../../report/summary.js";
 import { make } from "../dom.js";
 import { renderCount, renderQueue, renderTime } from "../format.js";
+import { plainTable } from "./plain-table.js";
 
 /** Shows recorded and simulated waits side by side, if the log records any. */
 export function fillCalibration(host: HTMLElement, { queues, total }: Summary): void {
@@ -10,7 +11,8 @@ export function fillCalibration(host: HTMLElement, { queues, total }: Summary): 
     "jobs",
     ...["mean", "median", "p95"].flatMap((name) => [`recorded ${name}`, `simulated ${name}`]),
   ];
-  const rows = [total, ...(queues.length > 1 ? queues : [])].flatMap(({ queue, calibration }) => {
+  const rows = [total, ...(queues.length > 1 ? queues : [])].flatMap((each) => {
+    const { queue, displayName = queue, calibration } = each;
     if (calibration === undefined) return [];
     const { jobs, recorded, simulated } = calibration;
     const waits = (["mean", "p50", "p95"] as const).flatMap((name) => [
@@ -18,12 +20,9 @@ export function fillCalibration(host: HTMLElement, { queues, total }: Summary): 
       simulated[name],
     ]);
     const cells = [renderCount(jobs), ...waits.map((ms) => renderTime(ms))];
-    const name = make("th", { scope: "row" }, renderQueue(queue));
-    return [make("tr", {}, name, ...cells.map((text) => make("td", {}, text)))];
+    return [[renderQueue(displayName), ...cells]];
   });
-  const head = make("tr", {}, ...titles.map((title) => make("th", { scope: "col" }, title)));
-  const table = make("table", {}, make("thead", {}, head), make("tbody", {}, ...rows));
   const hint = "A large gap suggests limits, outages or policies that the simulation lacks.";
-  host.append(make("p", { class: "hint" }, hint), make("div", { class: "wide" }, table));
+  host.append(make("p", { class: "hint" }, hint), plainTable(titles, rows));
   host.hidden = false;
 }

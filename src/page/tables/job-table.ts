@@ -40,11 +40,15 @@ function columnsOf({ head, columns }: PageData): Column[] {
     key: of(column),
     text: (job) => (of(column)(job) < 0 ? "–" : render(of(column)(job))),
   });
-  const { resource } = head.summary;
+  const { resource, total, lost } = head.summary;
   // The most useful columns come first, because a phone shows only a few.
   return [
     { title: "job", width: "minmax(8rem, 2fr)", text: name, key: name },
     figure("wait", columns.jobWait, renderTime),
+    ...(total.calibration
+      ? [figure("recorded wait", columns.jobRecordedWait, renderTime, "6rem")]
+      : []),
+    ...(lost.members > 0 ? [figure("delay", columns.jobDelay, renderTime)] : []),
     figure("turnaround", columns.jobLasts, renderTime),
     { title: "queue", width: "minmax(7.5rem, 1.4fr)", text: queue, key: queue },
     { title: "user", width: "minmax(6rem, 1.2fr)", text: user, key: user },

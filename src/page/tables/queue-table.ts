@@ -4,7 +4,11 @@ import { type Column, Table } from "./table.js";
 
 /** The table of all queues. */
 export function fillQueueTable(host: HTMLElement, { head }: PageData): void {
-  const { queues, resource } = head.summary;
+  const { resource } = head.summary;
+  const queues = head.summary.queues.map((each) => ({
+    ...each,
+    queue: each.displayName ?? each.queue,
+  }));
   const bounds = new Map(head.queues.map((queue) => [queue.path, queue]));
   const figure = (
     title: string,

@@ -1,35 +1,51 @@
 import { renderShortDuration } from "../short-duration.js";
-import { type Column, renderTable } from "../table.js";
 import { type Change, findChange, isUnchanged } from "./change.js";
-import { type Contender, meanOf } from "./contender.js";
-import { jobClassesIn } from "./job-classes.js";
+import type { Contender } from "./contender.js";
+import { criterionOf, jobClassesIn } from "./job-classes.js";
+import { type ComparisonTable, left, right, span } from "./tables.js";
 
-const columns: readonly Column[] = [
-  { title: "mean wait of", align: "left" },
-  { title: "before", align: "right" },
-  { title: "after", align: "right" },
-  { title: "change", align: "right" },
-  { title: "95 % interval", align: "left" },
-  { title: "", align: "left" },
-];
-
-/** The mean wait of every class of jobs under the baseline and under another setting. */
-export function renderChangeTable(base: Contender, other: Contender): string[] {
-  const rows = jobClassesIn([base, other]).map((jobs) => {
-    const means = [base, other].map((contender) => meanOf(contender, jobs.meanWait));
-    const waits = means.map((mean) => (mean === null ? "-" : renderShortDuration(mean)));
-    return [jobs.name, ...waits, ...cellsOf(findChange(base, other, jobs))];
-  });
-  return [`from ${base.settings} to ${other.settings}`, ...renderTable(columns, rows)];
+/** A table with one change per row; null where no job of the class ran under both settings. */
+export interface ChangeTable extends ComparisonTable {
+  readonly changes: readonly (Change | null)[];
 }
 
-function cellsOf(change: Change | undefined): string[] {
-  if (change === undefined) return ["-"];
+/** For each setting but the baseline, the mean delay of every class of jobs before and after. */
+export function changeTables(
+  base: Contender | undefined,
+  contenders: readonly Contender[],
+): ChangeTable[] {
+  if (base === undefined) return [];
+  return contenders.filter((other) => other !== base).map((other) => changeTable(base, other));
+}
+
+function changeTable(base: Contender, other: Contender): ChangeTable {
+  const pair = [base, other];
+  const classes = jobClassesIn(pair);
+  const changes = classes.map((jobs) => findChange(base, other, jobs) ?? null);
+  return {
+    title: `from ${base.settings} to ${other.settings}`,
+    columns: [
+      left(`mean ${criterionOf(pair)} of`),
+      ...["before", "after", "change"].map(right),
+      ...["95 % interval", ""].map(left),
+    ],
+    rows: classes.map(({ name, measure }, i) => [
+      name,
+      ...pair.map((each) => span(each, measure)),
+      ...cellsOf(changes[i] ?? null),
+    ]),
+    changes,
+  };
+}
+
+function cellsOf(change: Change | null): string[] {
+  if (change === null) return ["-"];
   if (isUnchanged(change)) return ["none"];
   const { mean, margin, isInsignificant, isSmall } = change;
   const size = isSmall ? "small" : "";
+  const amount = renderShortDuration(Math.abs(mean));
   return [
-    `${mean < 0 ? "-" : "+"}${renderShortDuration(Math.abs(mean))}`,
+    amount === "0 s" ? amount : `${mean < 0 ? "-" : "+"}${amount}`,
     margin === null ? "-" : `± ${renderShortDuration(Math.max(1000, margin))}`,
     isInsignificant ? "not significant" : size,
   ];

@@ -3,9 +3,10 @@ import { type Contender, differenceTo, meanOf } from "./contender.js";
 import type { Difference } from "./difference.js";
 import type { JobClass } from "./job-classes.js";
 
-/** How the mean wait of a class of jobs changes from one setting to another. */
+/** How the mean delay of a class of jobs changes from one setting to another. */
 export interface Change extends Difference {
   readonly name: string;
+  readonly kind: JobClass["kind"];
   readonly before: Millis;
   readonly after: Millis;
   /** Whether the confidence interval includes zero. False if there is no interval. */
@@ -21,14 +22,14 @@ export const negligibleMs: Millis = 60_000;
 export function findChange(
   from: Contender,
   to: Contender,
-  { name, meanWait }: JobClass,
+  { name, kind, measure }: JobClass,
 ): Change | undefined {
-  const difference = differenceTo(from, to, meanWait);
-  const [before, after] = [meanOf(from, meanWait), meanOf(to, meanWait)];
+  const difference = differenceTo(from, to, measure);
+  const [before, after] = [meanOf(from, measure), meanOf(to, measure)];
   if (difference === null || before === null || after === null) return undefined;
   const isInsignificant = difference.margin !== null && difference.mayBeChance;
   const isSmall = Math.abs(difference.mean) < Math.max(negligibleMs, before / 20, after / 20);
-  return { ...difference, name, before, after, isInsignificant, isSmall };
+  return { ...difference, name, kind, before, after, isInsignificant, isSmall };
 }
 
 /** Whether every run has the same wait under both settings. */

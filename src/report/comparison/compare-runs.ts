@@ -1,3 +1,4 @@
+import { optional } from "../../core/base/optional.js";
 import type { Metrics } from "../metrics/metrics.js";
 import type { RunResult } from "../result.js";
 import type { Contender } from "./contender.js";
@@ -31,6 +32,7 @@ export function compareRuns(results: readonly RunResult[]): Comparison {
     .sort((a, b) => a - b);
   const contenders = [...bySettings].map(([settings, own]) => ({
     settings,
+    ...optional("nodeChange", results.find((each) => each.settings === settings)?.nodeChange),
     runs: seeds.flatMap((seed) => own.get(seed) ?? []),
   }));
   const [first] = results;

@@ -1,9 +1,17 @@
 import type { Waiting } from "../waiting.js";
+import { findCalibrationWarning } from "./caveats.js";
 import type { Comparison } from "./compare-runs.js";
 import { type Contender, differenceTo, eligibleOf, meanOf } from "./contender.js";
 import type { Difference } from "./difference.js";
 import { queuesIn } from "./job-classes.js";
-import { domainMeasures, type Measure, queueWaitOf, runMeasures, waitOf } from "./measures.js";
+import {
+  costMeasures,
+  domainMeasures,
+  type Measure,
+  queueWaitOf,
+  runMeasures,
+  waitOf,
+} from "./measures.js";
 import { findWinner, verdictOf } from "./verdict.js";
 
 /** A mean over all seeds, and its difference from the baseline (null for the baseline itself). */
@@ -23,31 +31,38 @@ export function comparisonData(comparison: Comparison): object {
     difference:
       base === undefined || base === contender ? null : differenceTo(base, contender, measure),
   });
+  const figures = (contender: Contender, measures: Readonly<Record<string, Measure>>): object =>
+    Object.fromEntries(
+      Object.entries(measures).map(([name, measure]) => [name, figureOf(contender, measure)]),
+    );
   const waits = (contender: Contender, measureOf: (statistic: keyof Waiting) => Measure): object =>
     Object.fromEntries(statistics.map((name) => [name, figureOf(contender, measureOf(name))]));
   return {
+    calibrationWarning: findCalibrationWarning(contenders),
     ...whole,
     verdict: verdictOf(comparison),
     winner: findWinner(comparison)?.settings ?? null,
     base: base?.settings,
     settings: contenders.map((contender) => ({
       settings: contender.settings,
+      nodeChange: contender.nodeChange,
       sizes: (contender.runs[0]?.sizes ?? []).map(({ name, jobs }, index) => ({
         name,
         jobs,
         wait: waits(contender, (statistic) => waitOf(index, statistic)),
+        delay: waits(contender, (statistic) => waitOf(index, statistic, "delay")),
       })),
       queues: queuesIn([contender]).map((queue) => ({
         queue,
         wait: waits(contender, (statistic) => queueWaitOf(queue, statistic)),
+        delay: waits(contender, (statistic) => queueWaitOf(queue, statistic, "delay")),
+        ...figures(contender, costMeasures(queue)),
       })),
       domains: domainMeasures(contender.runs).map(({ level, measure }) => ({
         level,
         ...figureOf(contender, measure),
       })),
-      figures: Object.fromEntries(
-        Object.entries(runMeasures).map(([name, measure]) => [name, figureOf(contender, measure)]),
-      ),
+      figures: figures(contender, runMeasures),
       runs: contender.runs,
     })),
   };

@@ -6,6 +6,8 @@ import { jobsDone, type Measure } from "./measures.js";
 /** The runs of one setting. */
 export interface Contender {
   readonly settings: string;
+  /** The nodes that the settings add or remove. */
+  readonly nodeChange?: string;
   /** By seed, ascending; at least one. */
   readonly runs: readonly Metrics[];
 }

@@ -1,18 +1,40 @@
 import type { Contender } from "./contender.js";
-import { type Measure, queueWaitOf, runMeasures, waitOf } from "./measures.js";
+import { type Criterion, type Measure, queueWaitOf, runMeasures, waitOf } from "./measures.js";
 
-/** Jobs whose waits are compared together. */
+/** Jobs that are compared together. */
 export interface JobClass {
   readonly name: string;
-  readonly meanWait: Measure;
+  readonly kind: "all" | "size" | "queue";
+  /** Their mean delay or wait. */
+  readonly measure: Measure;
+}
+
+/**
+ * Settings are judged by delay. It is called wait where the two are equal, as without
+ * interruptions, and the wait also stands in for it in results of earlier releases.
+ */
+export function criterionOf(contenders: readonly Contender[]): Criterion {
+  const runs = contenders.flatMap(({ runs }) => runs);
+  if (runs.some(({ delay }) => delay === undefined)) return "wait";
+  return runs.some(({ delay, wait }) => delay?.mean !== wait?.mean) ? "delay" : "wait";
 }
 
 /** The whole workload. */
-export const allJobs: JobClass = { name: "all jobs", meanWait: runMeasures.wait };
+export function allJobsIn(contenders: readonly Contender[]): JobClass {
+  return { name: "all jobs", kind: "all", measure: runMeasures[criterionOf(contenders)] };
+}
+
+/** A queue's path as its log spells it. */
+export function queueNameIn(contenders: readonly Contender[], path: string): string {
+  const named = contenders.map(({ runs }) => runs[0]?.queues?.find(({ queue }) => queue === path));
+  return named.find((queue) => queue?.displayName)?.displayName ?? path;
+}
 
 /** The size classes in which a job started, each with its index in `Metrics.sizes`. */
 export function sizesIn(contenders: readonly Contender[]): { name: string; index: number }[] {
   const runs = contenders.flatMap(({ runs }) => runs);
+  // Releases define the classes differently on a cluster with several kinds of node.
+  if (new Set(runs.map(({ sizes }) => sizes.map(({ name }) => name).join())).size > 1) return [];
   return (runs[0]?.sizes ?? [])
     .map(({ name }, index) => ({ name, index }))
     .filter(({ index }) => runs.some((run) => waitOf(index, "mean")(run) !== null));
@@ -26,13 +48,20 @@ export function queuesIn(contenders: readonly Contender[]): string[] {
 
 /** All jobs, each size class and each queue. A lone size or queue would only repeat the first. */
 export function jobClassesIn(contenders: readonly Contender[]): JobClass[] {
-  const sizes = sizesIn(contenders).map(({ name, index }) => ({
-    name: `jobs ${name}`,
-    meanWait: waitOf(index, "mean"),
-  }));
-  const queues = queuesIn(contenders).map((path) => ({
-    name: `queue ${path}`,
-    meanWait: queueWaitOf(path, "mean"),
-  }));
-  return [allJobs, ...[sizes, queues].filter(({ length }) => length > 1).flat()];
+  const criterion = criterionOf(contenders);
+  const sizes = sizesIn(contenders).map(
+    ({ name, index }): JobClass => ({
+      name: `jobs ${name}`,
+      kind: "size",
+      measure: waitOf(index, "mean", criterion),
+    }),
+  );
+  const queues = queuesIn(contenders).map(
+    (path): JobClass => ({
+      name: `queue ${queueNameIn(contenders, path)}`,
+      kind: "queue",
+      measure: queueWaitOf(path, "mean", criterion),
+    }),
+  );
+  return [allJobsIn(contenders), ...[sizes, queues].filter(({ length }) => length > 1).flat()];
 }

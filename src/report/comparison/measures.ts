@@ -1,4 +1,5 @@
-import type { Metrics } from "../metrics/metrics.js";
+import type { Metrics, QueueMetrics } from "../metrics/metrics.js";
+import { headlineOf } from "../utilisation.js";
 import type { Waiting } from "../waiting.js";
 
 /** Reads one figure of a run; null if the run lacks it. */
@@ -7,6 +8,8 @@ export type Measure = (metrics: Metrics) => number | null;
 /** The measures of a whole run. */
 export const runMeasures = {
   wait: (metrics) => metrics.wait?.mean ?? null,
+  delay: (metrics) => metrics.delay?.mean ?? null,
+  evictions: (metrics) => metrics.evictions ?? null,
   rejected: (metrics) => metrics.rejected,
   unfinished: (metrics) => metrics.unfinished,
   starved: (metrics) => metrics.starved,
@@ -22,18 +25,42 @@ export const runMeasures = {
   gangsTimedOut: (metrics) => metrics.gangsTimedOut,
 } as const satisfies Readonly<Record<string, Measure>>;
 
-/** Utilisation during arrivals, or over the makespan if all jobs arrive at once. */
-export const headlineUtilisation: Measure = ({ utilisation: { busy, busyWhileSubmitting } }) =>
-  busyWhileSubmitting ?? busy;
+/** Utilisation in a log's window, else during arrivals, else over the makespan. */
+export const headlineUtilisation: Measure = ({ utilisation }) => headlineOf(utilisation);
 
-/** A wait statistic of the size class with the given index. */
-export function waitOf(index: number, figure: keyof Waiting): Measure {
-  return ({ sizes }) => sizes[index]?.wait?.[figure] ?? null;
+/** The time by which settings are judged. */
+export type Criterion = "wait" | "delay";
+
+/** A statistic of the size class with the given index. */
+export function waitOf(index: number, figure: keyof Waiting, of: Criterion = "wait"): Measure {
+  return ({ sizes }) => sizes[index]?.[of]?.[figure] ?? null;
 }
 
-/** A wait statistic of one queue. */
-export function queueWaitOf(path: string, statistic: keyof Waiting): Measure {
-  return ({ queues }) => queues?.find(({ queue }) => queue === path)?.wait?.[statistic] ?? null;
+/** A statistic of one queue. */
+export function queueWaitOf(path: string, figure: keyof Waiting, of: Criterion = "wait"): Measure {
+  return queueMeasure(path, (queue) => queue[of]?.[figure]);
+}
+
+/** Any figure of one queue. */
+export function queueMeasure(
+  path: string,
+  read: (queue: QueueMetrics) => number | undefined,
+): Measure {
+  return ({ queues }) => {
+    const found = queues?.find(({ queue }) => queue === path);
+    return (found && read(found)) ?? null;
+  };
+}
+
+/** The measures of what preemption costs one queue. */
+export function costMeasures(
+  path: string,
+): Record<"evictions" | "lostHours" | "guaranteeWait", Measure> {
+  return {
+    evictions: queueMeasure(path, (queue) => queue.evictions),
+    lostHours: queueMeasure(path, (queue) => queue.lostHours),
+    guaranteeWait: queueMeasure(path, (queue) => queue.guaranteeWait?.totalMs),
+  };
 }
 
 /** The number of jobs that finished. */

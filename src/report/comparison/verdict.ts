@@ -1,12 +1,20 @@
 import { count } from "../../query/render-amount.js";
 import { renderShortDuration } from "../short-duration.js";
+import { caveatsOf, findCalibrationWarning } from "./caveats.js";
 import { type Change, findChange, isUnchanged, negligibleMs } from "./change.js";
 import type { Comparison } from "./compare-runs.js";
 import { type Contender, differenceTo, eligibleOf, meanOf, variesBySeed } from "./contender.js";
-import { allJobs, jobClassesIn } from "./job-classes.js";
-import { domainMeasures, jobsDone, type Measure, runMeasures } from "./measures.js";
+import { allJobsIn, criterionOf, jobClassesIn, queueNameIn, queuesIn } from "./job-classes.js";
+import {
+  type Criterion,
+  domainMeasures,
+  jobsDone,
+  type Measure,
+  queueMeasure,
+  runMeasures,
+} from "./measures.js";
 
-/** What switching from one setting to another does to waits. */
+/** What switching from one setting to another does to delays. */
 interface Assessment {
   readonly overall: Change | undefined;
   /** The classes that wait less, by descending size of the change. */
@@ -16,26 +24,37 @@ interface Assessment {
   readonly risks: readonly Change[];
 }
 
-/** One line for each setting against the baseline, and a conclusion. */
+/** The reasons for distrust, if any, and then the findings, one per line. */
 export function verdictOf(comparison: Comparison): string {
+  return [...caveatsOf(comparison.contenders), ...findingsOf(comparison)].join("\n");
+}
+
+/** The changes to the cluster, each setting against the baseline, and last a conclusion. */
+export function findingsOf(comparison: Comparison): string[] {
   const { contenders } = comparison;
   const eligible = eligibleOf(contenders);
   const [base] = eligible;
-  if (base === undefined || contenders.length < 2) return "There is nothing to compare.";
+  if (base === undefined || contenders.length < 2) return ["There is nothing to compare."];
+  const resized = contenders.flatMap(({ settings, nodeChange }) =>
+    nodeChange === undefined ? [] : `${settings} ${nodeChange}.`,
+  );
   const lines = contenders
     .filter((other) => other !== base)
     .map((other) => (eligible.includes(other) ? describe(base, other) : exclusion(base, other)));
-  return [...lines, conclusion(comparison)].join("\n");
+  // Teams care about the step from the first setting, whether or not both settings are ranked.
+  const [first = base, ...others] = contenders;
+  const losers = others.flatMap((other) => worseOff(first, other));
+  return [...resized, ...lines, ...losers, conclusion(comparison)];
 }
 
 /**
- * The setting that beats every other eligible one: it shortens the mean wait of all jobs
+ * The setting that beats every other eligible one: it shortens the mean delay of all jobs
  * significantly and by more than a small amount, and no class of jobs loses. A gain in a single
  * class is not enough, because among many classes some look significant by chance.
  */
 export function findWinner({ contenders }: Comparison): Contender | undefined {
   const eligible = eligibleOf(contenders);
-  if (eligible.length < 2) return undefined;
+  if (eligible.length < 2 || findCalibrationWarning(contenders) !== undefined) return undefined;
   return eligible.find((one) => eligible.every((other) => other === one || beats(one, other)));
 }
 
@@ -43,13 +62,13 @@ function beats(one: Contender, other: Contender): boolean {
   const { overall, losses, risks } = assess(other, one);
   if (overall === undefined || overall.mayBeChance || overall.isSmall) return false;
   if (domainChanges(other, one).some(({ before, after }) => after > before)) return false;
-  return overall.mean < 0 && losses.length + risks.length === 0;
+  return overall.mean < 0 && losses.length + risks.length + finishFewer(other, one).length === 0;
 }
 
 function assess(from: Contender, to: Contender): Assessment {
-  const overall = findChange(from, to, allJobs);
+  const overall = findChange(from, to, allJobsIn([from, to]));
   const changes = jobClassesIn([from, to])
-    .flatMap((jobs) => (jobs === allJobs ? [] : (findChange(from, to, jobs) ?? [])))
+    .flatMap((jobs) => (jobs.kind === "all" ? [] : (findChange(from, to, jobs) ?? [])))
     .filter(({ mean }) => Math.abs(mean) >= negligibleMs)
     .sort((a, b) => Math.abs(b.mean) - Math.abs(a.mean));
   const isLarge = ({ mean, before }: Change): boolean =>
@@ -64,20 +83,61 @@ function assess(from: Contender, to: Contender): Assessment {
 
 function describe(base: Contender, other: Contender): string {
   const { overall, gains, losses, risks } = assess(base, other);
-  const sentences = [`${other.settings} against ${base.settings}: ${describeOverall(overall)}.`];
+  const noun = criterionOf([base, other]);
+  const subject = noun === "wait" ? "Waits" : "Delays";
+  const sentences = [
+    `${other.settings} against ${base.settings}: ${describeOverall(overall, noun)}.`,
+  ];
   if (gains.length > 0 && losses.length > 0) {
     sentences.push(
-      `Trade-off: waits are shorter for ${list(gains)}, but longer for ${list(losses)}.`,
+      `Trade-off: ${noun}s are shorter for ${list(gains)}, but longer for ${list(losses)}.`,
     );
-  } else if (gains.length > 0) sentences.push(`Waits are shorter for ${list(gains)}.`);
-  else if (losses.length > 0) sentences.push(`Waits are longer for ${list(losses)}.`);
-  if (risks.length > 0) sentences.push(`Waits may be longer for ${list(risks)}; run more seeds.`);
+  } else if (gains.length > 0) sentences.push(`${subject} are shorter for ${list(gains)}.`);
+  else if (losses.length > 0) sentences.push(`${subject} are longer for ${list(losses)}.`);
+  if (risks.length > 0)
+    sentences.push(`${subject} may be longer for ${list(risks)}; run more seeds.`);
   for (const { level, before, after } of domainChanges(base, other)) {
     sentences.push(
       `Gangs span ${after.toFixed(2)} ${level} domains instead of ${before.toFixed(2)}.`,
     );
   }
   return sentences.join(" ");
+}
+
+/** Names every queue that loses, however many there are. */
+function worseOff(from: Contender, to: Contender): string[] {
+  const changes = jobClassesIn([from, to]).flatMap(
+    (jobs) => (jobs.kind === "queue" && findChange(from, to, jobs)) || [],
+  );
+  const longer = changes.filter(({ mean }) => mean >= negligibleMs).sort((a, b) => b.mean - a.mean);
+  const certain = [
+    ...finishFewer(from, to),
+    ...longer.filter(({ isInsignificant }) => !isInsignificant).map(renderChange),
+  ];
+  const possible = longer.filter(({ isInsignificant, isSmall }) => isInsignificant && !isSmall);
+  const lines: string[] = [];
+  if (certain.length > 0) lines.push(`Worse off under ${to.settings}: ${join(certain)}.`);
+  if (possible.length > 0) {
+    const names = join(possible.map(renderChange));
+    lines.push(`Possibly worse off under ${to.settings} (not significant): ${names}.`);
+  }
+  // A queue that exists under only one of the settings cannot be judged.
+  const areAllJudged = changes.length > 0 && changes.length === queuesIn([from]).length;
+  return lines.length === 0 && areAllJudged
+    ? [`No queue is worse off under ${to.settings}.`]
+    : lines;
+}
+
+/** Describes the queues that leave more jobs undone, which their delays do not show. */
+function finishFewer(from: Contender, to: Contender): string[] {
+  const paths = queuesIn([from]);
+  return (paths.length > 1 ? paths : []).flatMap((path) => {
+    const undone = queueMeasure(path, ({ jobs, done }) =>
+      done === undefined ? undefined : jobs - done,
+    );
+    const more = Number(differenceTo(from, to, undone)?.mean.toFixed(1));
+    return more > 0 ? `queue ${queueNameIn([from], path)} (${count(more, "job")} fewer done)` : [];
+  });
 }
 
 interface DomainChange {
@@ -100,27 +160,30 @@ function domainChanges(from: Contender, to: Contender): DomainChange[] {
   });
 }
 
-function describeOverall(change: Change | undefined): string {
-  if (change === undefined) return "no job starts";
-  if (isUnchanged(change)) return "the mean wait is the same";
+function describeOverall(change: Change | undefined, noun: Criterion): string {
+  if (change === undefined) return noun === "wait" ? "no job starts" : "no job finishes";
+  if (isUnchanged(change)) return `the mean ${noun} is the same`;
   const { mean, before, isInsignificant, isSmall } = change;
-  if (isInsignificant) return "the change in the mean wait is not significant";
+  if (isInsignificant) return `the change in the mean ${noun} is not significant`;
   const percent = before < 1000 ? "" : ` (${Math.round((100 * Math.abs(mean)) / before)} %)`;
   const size = `${renderShortDuration(Math.abs(mean))}${percent}`;
   const note = isSmall ? ", a small change" : "";
-  return `the mean wait ${mean < 0 ? "falls" : "rises"} by ${size}${note}`;
+  return `the mean ${noun} ${mean < 0 ? "falls" : "rises"} by ${size}${note}`;
 }
 
 const maxListed = 2;
 
 function list(changes: readonly Change[]): string {
-  const items = changes
-    .slice(0, maxListed)
-    .map(
-      ({ name, before, after }) =>
-        `${name} (${[before, after].map(renderShortDuration).join(" to ")})`,
-    );
+  const items = changes.slice(0, maxListed).map(renderChange);
   if (changes.length > maxListed) items.push(`${changes.length - maxListed} more`);
+  return join(items);
+}
+
+function renderChange({ name, before, after }: Change): string {
+  return `${name} (${[before, after].map(renderShortDuration).join(" to ")})`;
+}
+
+function join(items: readonly string[]): string {
   return new Intl.ListFormat("en-GB").format(items);
 }
 
@@ -135,10 +198,15 @@ function conclusion(comparison: Comparison): string {
   const { contenders, seeds } = comparison;
   const [first, second] = eligibleOf(contenders);
   if (second === undefined) return `Most jobs finished: ${first?.settings}.`;
+  if (findCalibrationWarning(contenders) !== undefined) {
+    return "No winner: the baseline does not reproduce the recorded waits.";
+  }
   if (seeds.length < 2) return "No winner: one seed gives no confidence interval.";
   if (!contenders.some(variesBySeed)) {
     return "No winner: every seed gives the same run, so there is no confidence interval.";
   }
   const winner = findWinner(comparison);
-  return winner === undefined ? "No clear winner." : `Shortest waits: ${winner.settings}.`;
+  return winner === undefined
+    ? "No clear winner."
+    : `Shortest ${criterionOf(contenders)}s: ${winner.settings}.`;
 }

@@ -1,4 +1,7 @@
+import type { Millis } from "../../core/base/time.js";
 import type { JobRecord } from "../../sim/run/run-record.js";
+import { areFarApart } from "../../sim/wait-gap.js";
+import { renderShortDuration } from "../short-duration.js";
 import { type Waiting, waitingOf } from "../waiting.js";
 import { waitsOf } from "./size-classes.js";
 
@@ -8,6 +11,29 @@ export interface Calibration {
   readonly jobs: number;
   readonly recorded: Waiting;
   readonly simulated: Waiting;
+}
+
+/**
+ * The warning for mean waits that are far apart; undefined if they are close.
+ *
+ * @param subject  what was simulated, such as "The baseline"
+ */
+export function warnOfGap(
+  subject: string,
+  recorded: Millis,
+  simulated: Millis,
+  cause: string | undefined,
+): string | undefined {
+  if (!areFarApart(recorded, simulated)) return undefined;
+  const [real, model] = [recorded, simulated].map(renderShortDuration);
+  const why =
+    cause === undefined
+      ? "The log shows no cause; check for limits, priorities, reservations and outages."
+      : `Likely cause: ${cause}.`;
+  return (
+    `${subject} is far from the recorded waits (mean ${model} simulated, ${real} recorded), ` +
+    `so its figures may not hold for the real cluster. ${why}`
+  );
 }
 
 /** Compares the simulation with its log; undefined if the log records no waits. */

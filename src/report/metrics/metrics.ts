@@ -1,6 +1,7 @@
 import { optional } from "../../core/base/optional.js";
 import { compare } from "../../core/base/order.js";
 import type { Millis } from "../../core/base/time.js";
+import { findDisplayName } from "../../sim/display-names.js";
 import type { JobRecord, RunRecord } from "../../sim/run/run-record.js";
 import { type Sample, timeAverage } from "../sample.js";
 import { roundRatio, sumOf } from "../sums.js";
@@ -9,17 +10,22 @@ import { type Waiting, waitingOf } from "../waiting.js";
 import { type Calibration, calibrationOf } from "./calibration.js";
 import type { DomainUse } from "./domain-counter.js";
 import { type Fairness, fairnessOf } from "./fairness.js";
+import { delayOf, type PreemptionCost, preemptionCostOf } from "./preemption-cost.js";
 import { byQueue, type SizeClass, sizeClassesOf, waitsOf } from "./size-classes.js";
 
-/** The waits in one leaf queue. */
-interface QueueWaits {
+/** The figures of one leaf queue. */
+export interface QueueMetrics extends PreemptionCost {
   readonly queue: string;
+  /** The path as the log spells it, if that differs. */
+  readonly displayName?: string;
+  /** The number of jobs that finished. */
+  readonly done?: number;
   readonly jobs: number;
   readonly wait: Waiting | null;
 }
 
 /** The quality metrics of a run. Fractions go from 0 to 1, rounded to four decimals. */
-export interface Metrics {
+export interface Metrics extends PreemptionCost {
   readonly jobs: number;
   readonly rejected: number;
   readonly unfinished: number;
@@ -27,12 +33,14 @@ export interface Metrics {
   readonly wait: Waiting | null;
   readonly sizes: readonly SizeClass[];
   /** Ascending by path. Absent in result files of earlier releases. */
-  readonly queues?: readonly QueueWaits[];
+  readonly queues?: readonly QueueMetrics[];
   /** Present if the log records waits. */
   readonly calibration?: Calibration;
+  /** Why recorded and simulated waits are far apart, if they are and the log shows it. */
+  readonly gapCause?: string;
   /** Domains per gang at each topology level; measured by `ganger compare`. */
   readonly domains?: readonly DomainUse[];
-  /** Mean bounded slowdown: (wait + run time) / max(run time, 10 s), at least 1. */
+  /** Mean bounded slowdown: (delay + run time) / max(run time, 10 s), at least 1. */
   readonly slowdown: number | null;
   readonly utilisation: Utilisation;
   /** The mean fraction of the capacity that was free on nodes where no pending ask fitted. */
@@ -59,11 +67,20 @@ export function metricsOf(run: RunRecord, samples: readonly Sample[]): Metrics {
     rejected: jobs.filter(({ outcome }) => outcome === "rejected").length,
     unfinished: jobs.filter(({ outcome }) => outcome === "unfinished").length,
     wait: waitingOf(waitsOf(jobs)),
+    ...preemptionCostOf(jobs, run),
     sizes: sizeClassesOf(run),
     queues: [...byQueue(jobs)]
       .sort(([a], [b]) => compare(a, b))
-      .map(([queue, own]) => ({ queue, jobs: own.length, wait: waitingOf(waitsOf(own)) })),
+      .map(([queue, own]) => ({
+        queue,
+        ...optional("displayName", findDisplayName(run, queue)),
+        jobs: own.length,
+        done: own.filter(({ outcome }) => outcome === "done").length,
+        wait: waitingOf(waitsOf(own)),
+        ...preemptionCostOf(own, run, queue),
+      })),
     ...optional("calibration", calibrationOf(jobs)),
+    ...optional("gapCause", run.gapCause),
     slowdown: slowdowns.length === 0 ? null : roundRatio(sumOf(slowdowns) / slowdowns.length),
     utilisation: utilisationOf(run),
     stranded: strandedOf(samples),
@@ -78,9 +95,11 @@ export function metricsOf(run: RunRecord, samples: readonly Sample[]): Metrics {
 const second: Millis = 1000;
 const day: Millis = 86_400 * second;
 
-function slowdownOf({ submittedAt, startedAt, endedAt }: JobRecord): number[] {
-  if (startedAt === null || endedAt === null) return [];
-  const counted = Math.max(10 * second, endedAt - startedAt);
+function slowdownOf(job: JobRecord): number[] {
+  const { submittedAt, endedAt } = job;
+  const delay = delayOf(job);
+  if (delay === null || endedAt === null) return [];
+  const counted = Math.max(10 * second, endedAt - submittedAt - delay);
   return [Math.max(1, (endedAt - submittedAt) / counted)];
 }
 

@@ -2,6 +2,7 @@ import type { Millis } from "../../core/base/time.js";
 import type { JobRecord, RunRecord } from "../../sim/run/run-record.js";
 import { type Counted, renderUnits } from "../render-units.js";
 import { type Waiting, waitingOf } from "../waiting.js";
+import { delaysOf } from "./preemption-cost.js";
 
 /** The waits of the jobs in one size class. */
 export interface SizeClass {
@@ -10,6 +11,8 @@ export interface SizeClass {
   readonly jobs: number;
   /** From the first submission until all members run, over the jobs that started. */
   readonly wait: Waiting | null;
+  /** Completion less submission and run time. Absent in result files of earlier releases. */
+  readonly delay?: Waiting | null;
 }
 
 /** A range of job sizes. A job's size is the total of its members. */
@@ -19,13 +22,13 @@ export interface JobSize {
   readonly most: number;
 }
 
-/** The sizes of jobs on a cluster: up to an eighth of a node, up to a node, and more. */
+/** The sizes of jobs: up to an eighth of a typical node, up to a node, more, and nothing. */
 export function sizesOn(
-  cluster: Counted & Pick<RunRecord, "nodes" | "capacity">,
+  cluster: Counted & Pick<RunRecord, "nodes" | "capacity" | "nodeSize">,
 ): readonly JobSize[] {
-  const { nodes, capacity, resource } = cluster;
-  const node = Math.max(1, Math.round(capacity / Math.max(1, nodes)));
-  const eighth = Math.max(1, Math.floor(node / 8));
+  const { nodes, capacity, resource, unit } = cluster;
+  const node = cluster.nodeSize ?? Math.max(1, Math.round(capacity / Math.max(1, nodes)));
+  const eighth = Math.min(node, unit * Math.max(1, Math.floor(node / 8 / unit)));
   // `nvidia.com/gpu` is too long for a column heading.
   const name = resource.slice(resource.lastIndexOf("/") + 1);
   const named = (amount: number) => `${renderUnits(cluster, amount)} ${name}`;
@@ -33,20 +36,22 @@ export function sizesOn(
     { name: `up to ${named(eighth)}`, most: eighth },
     { name: `up to ${named(node)}`, most: node },
     { name: `above ${named(node)}`, most: Number.POSITIVE_INFINITY },
+    { name: `without ${name}`, most: 0 },
   ];
 }
 
 /** The index of a job's size class. */
 export function sizeOf(sizes: readonly JobSize[], amount: number): number {
-  return sizes.findIndex(({ most }) => amount <= most);
+  return sizes.findIndex(({ most }) => (amount === 0 ? most === 0 : amount <= most));
 }
 
-/** The waits of each size class, including empty classes. */
+/** The waits of each size class. The first three are listed even if they are empty. */
 export function sizeClassesOf(run: RunRecord): SizeClass[] {
   const sizes = sizesOn(run);
-  return sizes.map(({ name }, index) => {
+  return sizes.flatMap(({ name, most }, index) => {
     const own = run.jobs.filter(({ amount }) => sizeOf(sizes, amount) === index);
-    return { name, jobs: own.length, wait: waitingOf(waitsOf(own)) };
+    if (most === 0 && own.length === 0) return [];
+    return { name, jobs: own.length, wait: waitingOf(waitsOf(own)), delay: delaysOf(own) };
   });
 }
 

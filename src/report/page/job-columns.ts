@@ -1,5 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 import type { JobRecord } from "../../sim/run/run-record.js";
+import { delayOf } from "../metrics/preemption-cost.js";
 import { type Columns, outcomes } from "./page-data.js";
 
 /** The page columns that describe jobs. */
@@ -45,6 +46,8 @@ export function jobColumns(
     jobReason: column(({ reason }) => (reason === null ? -1 : reasons.numberOf(reason))),
     jobSubmitted: column(({ submittedAt }) => submittedAt),
     jobWait: column(({ submittedAt, startedAt }) => since(submittedAt, startedAt)),
+    jobRecordedWait: column(({ recordedWaitMs = -1 }) => recordedWaitMs),
+    jobDelay: column((job) => delayOf(job) ?? -1),
     jobLasts: column(({ submittedAt, endedAt }) => since(submittedAt, endedAt)),
     jobAttempts: column(({ attempts }) => attempts),
     jobBroken: column(({ broken }) => broken),

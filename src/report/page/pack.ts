@@ -71,6 +71,8 @@ function everyColumn(column: (name: keyof Columns) => Float64Array): Columns {
     jobReason: column("jobReason"),
     jobSubmitted: column("jobSubmitted"),
     jobWait: column("jobWait"),
+    jobRecordedWait: column("jobRecordedWait"),
+    jobDelay: column("jobDelay"),
     jobLasts: column("jobLasts"),
     jobAttempts: column("jobAttempts"),
     jobBroken: column("jobBroken"),

@@ -5,7 +5,10 @@ import type { Summary } from "../summary.js";
 
 /** A queue's quota in the run's resource; null if not set. */
 export interface PageQueue {
+  /** As the log spells it. */
   readonly path: string;
+  /** The capacity of the Slurm partitions to which its jobs are confined. */
+  readonly partition?: number;
   readonly guaranteed: number | null;
   /** The smallest maximum of the queue and its ancestors. */
   readonly max: number | null;
@@ -14,6 +17,7 @@ export interface PageQueue {
 /** The JSON part of the page data. Columns refer to its lists by index. */
 export interface PageHead {
   readonly summary: Summary;
+  readonly warnings?: readonly string[];
   /** Base units per displayed unit, such as 1000 for vcore. */
   readonly unit: number;
   /** The timestamp of time 0; null if the run has no calendar dates. */
@@ -68,6 +72,9 @@ export interface Columns {
   readonly jobSubmitted: Float64Array;
   /** From submission until all members run. */
   readonly jobWait: Float64Array;
+  readonly jobRecordedWait: Float64Array;
+  /** Completion less submission and run time. */
+  readonly jobDelay: Float64Array;
   /** From submission until all members have ended. */
   readonly jobLasts: Float64Array;
   readonly jobAttempts: Float64Array;
@@ -86,6 +93,9 @@ export interface PageData {
   readonly head: PageHead;
   readonly columns: Columns;
 }
+
+/** Precedes the embedded data if it is a comparison rather than a run. */
+export const comparisonPrefix = "comparison:";
 
 /** Job outcomes, in the order of their codes. */
 export const outcomes = Object.freeze(["done", "rejected", "unfinished"] as const);

@@ -19,6 +19,10 @@ export interface Scene extends Pick<Workload, "config" | "resource" | "calendarS
   readonly jobs: readonly JobSeen[];
   /** The timestamp of a recording's time 0. Absent or 0 if there is none. */
   readonly beginsAt?: Millis;
+  /** Gives the capacities of Slurm partitions. */
+  readonly nodes?: Workload["nodes"];
+  /** Shown in the report's header, such as the warnings of the workload's reader. */
+  readonly warnings?: readonly string[];
 }
 
 type Stay = StayOf<JobSeen>;

@@ -1,11 +1,17 @@
 import { readFileSync } from "node:fs";
 import { gzipSync } from "node:zlib";
+import { optional } from "../../core/base/optional.js";
+import { findDisplayName } from "../../sim/display-names.js";
+import { partitionCapacities } from "../../sim/logs/partitions.js";
+import type { Comparison } from "../comparison/compare-runs.js";
 import type { Sample } from "../sample.js";
 import { type ReportedRun, summarize } from "../summary.js";
+import { comparisonPage } from "./comparison-page.js";
 import { groupNodes } from "./group-nodes.js";
 import { jobColumns, StringTable } from "./job-columns.js";
 import { packPage } from "./pack.js";
 import type { PageData } from "./page-data.js";
+import { comparisonPrefix } from "./page-data.js";
 import { queueBounds } from "./queue-bounds.js";
 import type { Recorder } from "./recorder.js";
 import { obstaclesIn, sampleColumns } from "./sample-columns.js";
@@ -31,8 +37,17 @@ export function writeReport(
   template: string = readFileSync(page, "utf8"),
 ): string {
   const packed = gzipSync(packPage(pageData(run, recorder, samples)));
-  const [before = "", after = ""] = template.split(slot);
-  return `${before}${packed.toString("base64")}${after}`;
+  return template.replace(slot, packed.toString("base64"));
+}
+
+/** Renders a comparison as one self-contained HTML file, from the same template. */
+export function writeComparison(
+  comparison: Comparison,
+  warnings: readonly string[],
+  template: string = readFileSync(page, "utf8"),
+): string {
+  const packed = gzipSync(JSON.stringify(comparisonPage(comparison, warnings)));
+  return template.replace(slot, comparisonPrefix + packed.toString("base64"));
 }
 
 /** The data that a report embeds. */
@@ -49,6 +64,7 @@ export function pageData(
   const paths = words.queues.list();
   const bounds = queueBounds(scene.config, scene.resource);
   const obstacles = obstaclesIn(samples);
+  const capacities = partitionCapacities(scene);
   const data: PageData = {
     head: {
       summary: summarize(run),
@@ -56,8 +72,15 @@ export function pageData(
       beginsAt: scene.calendarStartAt ?? (scene.beginsAt || null),
       nodes: nodes.names,
       domains: [],
-      queues: paths.map((path) => bounds.get(path) ?? { path, guaranteed: null, max: null }),
-      users: words.users.list(),
+      queues: paths.map((path) => ({
+        guaranteed: null,
+        max: null,
+        ...bounds.get(path),
+        path: findDisplayName(run, path) ?? path,
+        ...optional("partition", capacities.get(path)),
+      })),
+      users: words.users.list().map((user) => findDisplayName(run, user) ?? user),
+      ...optional("warnings", scene.warnings),
       reasons: words.reasons.list(),
       jobs: run.jobs.map((job) => job.id),
       obstacles,

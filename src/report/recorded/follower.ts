@@ -23,6 +23,8 @@ import { RecordedNodes } from "./recorded-nodes.js";
  */
 export class Follower implements Scene {
   readonly recorder = new Recorder(this);
+  /** The calendar time of the first call, if the calls have simulated times. */
+  calendarStartAt?: Millis;
   private readonly world: { now: Millis } = { now: 0 };
   private readonly cluster: RecordedNodes;
   private readonly past: PastJobs;

@@ -1,0 +1,158 @@
+import { hasCost } from "../metrics/preemption-cost.js";
+import { renderShortDuration } from "../short-duration.js";
+import type { Column } from "../table.js";
+import { renderPeriod } from "../utilisation.js";
+import { calibratedOf } from "./caveats.js";
+import type { Comparison } from "./compare-runs.js";
+import { type Contender, meanOf } from "./contender.js";
+import { queueNameIn, queuesIn } from "./job-classes.js";
+import { labelsOf } from "./labels.js";
+import {
+  costMeasures,
+  domainMeasures,
+  headlineUtilisation,
+  type Measure,
+  queueWaitOf,
+  runMeasures,
+} from "./measures.js";
+
+/** A table of a comparison, for the terminal and the page. */
+export interface ComparisonTable {
+  readonly title: string;
+  readonly columns: readonly Column[];
+  readonly rows: readonly (readonly string[])[];
+}
+
+/** A column of text. */
+export const left = (title: string): Column => ({ title, align: "left" });
+
+/** A column of figures. */
+export const right = (title: string): Column => ({ title, align: "right" });
+
+/** The tables of mean figures that apply to a comparison. */
+export function figureTables({ contenders, resource }: Comparison): ComparisonTable[] {
+  const domains = domainMeasures(contenders.flatMap(({ runs }) => runs)).map(
+    ({ level, measure }): Figure => ({
+      title: level,
+      measure,
+      render: (mean) => mean?.toFixed(2) ?? "-",
+    }),
+  );
+  const shown = runFigures.filter(
+    ({ measure, isAlwaysShown }) =>
+      isAlwaysShown || contenders.some((each) => (meanOf(each, measure) ?? 0) > 0),
+  );
+  const window = contenders[0]?.runs[0]?.utilisation.window;
+  const period = window === undefined ? "" : ` (utilisation ${renderPeriod(window)})`;
+  return [
+    ...bySetting(`whole cluster${period}`, contenders, shown),
+    ...partitionTable(contenders),
+    ...bySetting("domains per gang", contenders, domains),
+    ...calibrationTable(calibratedOf(contenders)),
+    ...contenders.flatMap((contender) => costTable(contender, resource)),
+  ];
+}
+
+/** A column with one mean per setting. By default it is omitted if all its values are zero. */
+interface Figure {
+  readonly title: string;
+  readonly measure: Measure;
+  readonly render: (mean: number | null) => string;
+  readonly isAlwaysShown?: true;
+}
+
+const runFigures: readonly Figure[] = [
+  { title: "rejected", measure: runMeasures.rejected, render: number },
+  { title: "unfinished", measure: runMeasures.unfinished, render: number },
+  { title: "starved", measure: runMeasures.starved, render: number, isAlwaysShown: true },
+  { title: "slowdown", measure: runMeasures.slowdown, render: number, isAlwaysShown: true },
+  { title: "timed out", measure: runMeasures.gangsTimedOut, render: number },
+  { title: "disrupted", measure: runMeasures.gangsBroken, render: number },
+  { title: "work lost", measure: runMeasures.lost, render: percent },
+  { title: "utilisation", measure: headlineUtilisation, render: percent, isAlwaysShown: true },
+  { title: "stranded", measure: runMeasures.stranded, render: percent },
+  { title: "fairness", measure: runMeasures.jain, render: percent },
+];
+
+function bySetting(
+  title: string,
+  contenders: readonly Contender[],
+  figures: readonly Figure[],
+): ComparisonTable[] {
+  if (figures.length === 0) return [];
+  const labels = labelsOf(contenders.map(({ settings }) => settings));
+  const rows = contenders.map((contender, i) => [
+    ...(labels.rows[i] ?? []),
+    ...figures.map(({ measure, render }) => render(meanOf(contender, measure))),
+  ]);
+  return [
+    { title, columns: [...labels.columns, ...figures.map((each) => right(each.title))], rows },
+  ];
+}
+
+function partitionTable(contenders: readonly Contender[]): ComparisonTable[] {
+  const all = contenders.flatMap(({ runs }) => runs[0]?.utilisation.window?.partitions ?? []);
+  const titleOf = ({ name, resource }: (typeof all)[number]): string => `${name} (${resource})`;
+  const figures = [...new Set(all.map(titleOf))].map(
+    (title): Figure => ({
+      title,
+      measure: ({ utilisation: { window } }) =>
+        window?.partitions.find((each) => titleOf(each) === title)?.busy ?? null,
+      render: percent,
+    }),
+  );
+  return bySetting("utilisation by partition", contenders, figures);
+}
+
+function calibrationTable(contender: Contender | undefined): ComparisonTable[] {
+  if (contender?.runs[0]?.calibration === undefined) return [];
+  const cells = (side: "recorded" | "simulated"): string[] =>
+    (["mean", "p50", "p95"] as const).map((name) =>
+      span(contender, ({ calibration }) => calibration?.[side][name] ?? null),
+    );
+  const rows = [
+    ["recorded in the log", ...cells("recorded")],
+    [`simulated (${contender.settings})`, ...cells("simulated")],
+  ];
+  const columns = [left("wait"), ...["mean", "median", "p95"].map(right)];
+  return [{ title: "calibration", columns, rows }];
+}
+
+function costTable(contender: Contender, resource: string): ComparisonTable[] {
+  if (!contender.runs.some(({ queues }) => queues?.some(hasCost))) return [];
+  const titles = [
+    "mean wait",
+    "mean delay",
+    "evictions",
+    `lost ${resource} hours`,
+    "wait in guarantee",
+  ];
+  const rows = queuesIn([contender]).map((path) => {
+    const { evictions, lostHours, guaranteeWait } = costMeasures(path);
+    return [
+      queueNameIn([contender], path),
+      span(contender, queueWaitOf(path, "mean")),
+      span(contender, queueWaitOf(path, "mean", "delay")),
+      number(meanOf(contender, evictions)),
+      number(meanOf(contender, lostHours)),
+      span(contender, guaranteeWait),
+    ];
+  });
+  const columns = [left("queue"), ...titles.map(right)];
+  return [{ title: `interruptions under ${contender.settings}`, columns, rows }];
+}
+
+/** Formats the mean of a duration. */
+export function span(contender: Contender, measure: Measure): string {
+  const mean = meanOf(contender, measure);
+  return mean === null ? "-" : renderShortDuration(mean);
+}
+
+function number(mean: number | null): string {
+  if (mean === null) return "-";
+  return String(mean < 10 ? Math.round(mean * 10) / 10 : Math.round(mean));
+}
+
+function percent(part: number | null): string {
+  return part === null ? "-" : `${(part * 100).toFixed(1)} %`;
+}

@@ -1,0 +1,48 @@
+import { optional } from "../../core/base/optional.js";
+import type { Millis } from "../../core/base/time.js";
+import type { GuaranteeWait, JobRecord, RunRecord } from "../../sim/run/run-record.js";
+import { hoursOf, sumOf } from "../sums.js";
+import { type Waiting, waitingOf } from "../waiting.js";
+
+/** What interruptions cost some jobs. Result files of earlier releases lack these fields. */
+export interface PreemptionCost {
+  /** Completion less submission and run time, over the jobs that finished; null if none did. */
+  readonly delay?: Waiting | null;
+  readonly evictions?: number;
+  /** The resource hours that evictions and failures discarded, rounded to two decimals. */
+  readonly lostHours?: number;
+  /** Present for a simulated queue with a guarantee. */
+  readonly guaranteeWait?: GuaranteeWait;
+}
+
+/** The cost for the jobs of one queue, or without `queue` for any jobs of a run. */
+export function preemptionCostOf(
+  jobs: readonly JobRecord[],
+  { unit, guaranteeWaits = {} }: Pick<RunRecord, "unit" | "guaranteeWaits">,
+  queue = "",
+): PreemptionCost {
+  return {
+    delay: delaysOf(jobs),
+    evictions: sumOf(jobs.map(({ evictions = 0 }) => evictions)),
+    lostHours: hoursOf(sumOf(jobs.map(({ lost }) => lost)), unit),
+    ...optional(
+      "guaranteeWait",
+      Object.hasOwn(guaranteeWaits, queue) ? guaranteeWaits[queue] : undefined,
+    ),
+  };
+}
+
+/** The delay of a finished job. A record that does not state one counts as uninterrupted. */
+export function delayOf({ delayMs, submittedAt, startedAt, endedAt }: JobRecord): Millis | null {
+  return delayMs ?? (startedAt === null || endedAt === null ? null : startedAt - submittedAt);
+}
+
+/** Delay statistics; null if no job finished. */
+export function delaysOf(jobs: readonly JobRecord[]): Waiting | null {
+  return waitingOf(jobs.flatMap((job) => delayOf(job) ?? []));
+}
+
+/** Whether jobs lost anything that their waits do not show. */
+export function hasCost({ evictions = 0, lostHours = 0, guaranteeWait }: PreemptionCost): boolean {
+  return evictions + lostHours + (guaranteeWait?.totalMs ?? 0) > 0;
+}

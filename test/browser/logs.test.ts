@@ -1,0 +1,102 @@
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { compareRuns, Recorder, resultOf, Sampler, writeReport } from "../../src/report/index.js";
+import { writeComparison } from "../../src/report/page/write-report.js";
+import { simulate } from "../../src/sim/index.js";
+import { logSettings } from "../../src/sim/logs/workload-of-log.js";
+import { aJob, aRun } from "../report/a-run.js";
+import { cpuBacklog, mixedNodes, oneAtATime } from "../sim/logs/a-sacct.js";
+import { readLog } from "../sim/logs/read-log.js";
+import { minutes } from "../sim/run/a-workload.js";
+import { type OpenBrowser, type OpenPage, openBrowser } from "./open-browser.js";
+import { pageTemplate } from "./page-template.js";
+
+let browser: OpenBrowser;
+let template: string;
+
+beforeAll(async () => {
+  template = await pageTemplate();
+  browser = await openBrowser();
+});
+
+afterAll(() => browser?.close());
+
+async function open(html: string): Promise<OpenPage["page"]> {
+  const { page, complaints, requests } = await browser.open({ "index.html": html });
+  await page.waitForSelector("#main:not([hidden])");
+  expect(complaints).toEqual([]);
+  expect(requests.filter((url) => !url.startsWith("data:"))).toHaveLength(1);
+  return page;
+}
+
+async function reportOf(log: string, nodes: string) {
+  const workload = { ...readLog(log, "", nodes), resource: "vcore" };
+  const [recorder, sampler] = [new Recorder(workload), new Sampler(workload)];
+  const { onCall, onStay } = recorder;
+  const run = simulate(workload, logSettings, {
+    onCall,
+    onStay,
+    onProgress: (at) => sampler.onProgress(at),
+  });
+  const { samples } = sampler;
+  return { run, samples, page: await open(writeReport(run, recorder, samples, template)) };
+}
+
+test("a comparison shows its verdict, intervals and the change of each queue", async () => {
+  const markup = "<img src=x></script>";
+  const job = (queue: string, delay: number) =>
+    aJob(queue, { queue, delayMs: minutes(delay), endedAt: minutes(500), evictions: 1 });
+  const results = [1, 2, 3].flatMap((seed) => [
+    resultOf("as-is", aRun([job("a", 50), job(markup, 10)], { seed }), []),
+    resultOf("shared", aRun([job("a", 10), job(markup, 28 + seed)], { seed }), []),
+  ]);
+  const page = await open(writeComparison(compareRuns(results), [markup], template));
+  expect(await page.getByLabel("verdict").textContent()).toContain(
+    `Worse off under shared: queue ${markup} (10 min to 30 min)`,
+  );
+  expect(await page.locator("img").count()).toBe(0);
+  const rows = page.getByLabel("from as-is to shared").locator("tbody tr");
+  expect((await rows.nth(1).locator("td").allTextContents()).slice(0, 4)).toEqual([
+    "10 min",
+    "30 min",
+    "+20 min",
+    "± 2 min",
+  ]);
+  const loss = await rows.nth(1).locator(".loss").boundingBox();
+  const gain = await rows.nth(2).locator(".gain").boundingBox();
+  expect(Number(gain?.width) / Number(loss?.width)).toBeCloseTo(2, 1);
+  expect(Number(gain?.x) + Number(gain?.width)).toBeCloseTo(Number(loss?.x), 0);
+  expect(await page.getByLabel("interruptions under shared").textContent()).toContain("evictions");
+  await page.setViewportSize({ width: 375, height: 700 });
+  expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(375);
+});
+
+test("both pages start with a failed calibration", async () => {
+  const { page, run } = await reportOf(oneAtATime, "4xvcore=8");
+  const comparison = compareRuns(["as-is", "other"].map((name) => resultOf(name, run, [])));
+  for (const each of [page, await open(writeComparison(comparison, [], template))]) {
+    expect(await each.textContent("header [role=alert]")).toMatch(
+      /far from the recorded.*per-user/,
+    );
+  }
+  expect(await page.textContent("#job-table .head")).toContain("recorded wait");
+  const cells = await page
+    .locator("#job-table .rows .row")
+    .nth(1)
+    .getByRole("cell")
+    .allTextContents();
+  expect(cells.slice(0, 3)).toEqual(["101", "0 s", "2h"]);
+});
+
+test("a report shows the reader's warnings", async () => {
+  const { page } = await reportOf(cpuBacklog, "6xvcore=16");
+  expect(await page.textContent("header .warnings")).toContain("requests for gpu are ignored");
+});
+
+test("a full partition is named, and bounds its fair share", async () => {
+  const { page, samples } = await reportOf(cpuBacklog, mixedNodes);
+  expect(await page.textContent("#obstacles")).toContain("partition full");
+  expect(await page.textContent("#queues")).toContain("partition capacity");
+  expect(await page.textContent("#cluster")).toContain("cpu100 % of its vcore");
+  expect(await page.textContent("#waits")).toContain("up to 8 vcore");
+  expect(samples[0]?.queues.get("root.cpu")?.entitled).toBe(32_000);
+});

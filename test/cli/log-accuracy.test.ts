@@ -1,0 +1,152 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { aSacct, cpuBacklog, mixedNodes, oneAtATime } from "../sim/logs/a-sacct.js";
+import { ganger, gangerLater } from "../support/cli.js";
+import { Folder } from "../support/folder.js";
+
+const folder = new Folder();
+const day = 86_400;
+
+function log(text: string, nodes: string): string[] {
+  return [folder.file("log.txt", text), `--nodes=${nodes}`];
+}
+
+async function compare(setting: string, ...workload: string[]): Promise<string> {
+  const args = ["as-is", setting, "--threads=1", "--seeds=2", "--workload", ...workload];
+  return (await gangerLater("compare", ...args)).stdout;
+}
+
+const month = [
+  { submit: -28 * day, run: 29 * day, cores: 1 },
+  ...Array.from({ length: 30 }, (_, i) => ({ submit: i * day, run: day, cores: i ? 64 : 63 })),
+];
+
+test("utilisation covers the export window", () => {
+  const args = log(
+    aSacct(month.map((job) => ({ ...job, tres: `cpu=${job.cores}` }))),
+    "1xvcore=64",
+  );
+  expect(ganger("simulate", ...args).stdout).toContain(
+    "100.0 % from 2026-03-02 00:00 to 2026-03-30 00:00",
+  );
+  const { utilisation } = JSON.parse(ganger("simulate", ...args, "--json").stdout);
+  expect(utilisation.busyWhileSubmitting).toBeCloseTo(0.516, 2);
+});
+
+test("so it does in a log of another format", async () => {
+  const rows = month.map(
+    ({ submit, run, cores }, i) =>
+      `${i + 1} ${submit + 28 * day} 0 ${run} ${cores}${" -1".repeat(13)}\n`,
+  );
+  expect(
+    await compare("add-nodes=1", ...log(`; Version: 2\n${rows.join("")}`, "1xvcore=64"), "--exact"),
+  ).toMatch(/from 29 d to 57 d\)\n.*\nas-is .* 100.0 %.*\nadd-nodes=1 .* 50.0 %/);
+});
+
+test("a failed calibration comes first and prevents a winner", async () => {
+  const args = log(oneAtATime, "4xvcore=8");
+  expect(ganger("simulate", ...args).stdout).toMatch(/^The simulation is far from the recorded/);
+  expect(await compare("add-nodes=4", ...args)).toMatch(/^The baseline is far/);
+  expect(JSON.parse(await compare("add-nodes=4", ...args, "--json"))).toMatchObject({
+    winner: null,
+    verdict: expect.stringMatching(/^The baseline .* 11 h recorded.*ann ran at most 1 job/),
+  });
+});
+
+test("a gap that a setting causes is not blamed on the log", () => {
+  const { stdout } = ganger("simulate", ...log(oneAtATime, "1xvcore=8"), "--set=add-nodes=3");
+  expect(stdout).toContain("Likely cause: the setting add-nodes=3");
+  expect(stdout).toContain("add-nodes=3 adds 3 nodes with 8 vcore");
+});
+
+test("a comparison names the changed nodes, and shows partitions and CPU jobs", async () => {
+  const args = log(cpuBacklog, mixedNodes);
+  const text = await compare("add-nodes=4", ...args);
+  expect(text).toContain("adds 4 nodes with 4 gpu, 16 vcore in partition gpu.");
+  expect(text).toMatch(/cpu \(vcore\) +gpu \(gpu\)\nas-is +100.0 % +0.0 %/);
+  expect(text).toMatch(/^jobs without gpu +1.5 h/m);
+  const inCores = await compare("remove-nodes=1", ...args, "--resource=vcore");
+  expect(inCores).toContain("removes 1 node with 4 gpu, 16 vcore in partition gpu.");
+  expect(inCores).toMatch(/up to 1 vcore +up to 8 vcore/);
+});
+
+test("jobs that are older than the log run from its start", () => {
+  const rows = ["a,4,,,", "b,2,,,18000", "c,1,0,0,3600", "d,1,32400,32400,36000"];
+  const table = log(`id,g,c,s,e\n${rows.join("\n")}\nnever,8,5,,9\n`, "1xgpu=8");
+  const first = ganger("simulate", ...table, "--columns=submit=c,start=s,end=e,gpu=g", "--json");
+  const header =
+    "name,num_gpu,creation_time,scheduled_time,deletion_time,cpu_milli,memory_mib,gpu_milli";
+  const pods = log([header, ...rows.map((row) => `${row},0,0,1000`)].join("\n"), "1xgpu=8k");
+  for (const { stdout, stderr } of [first, ganger("simulate", ...pods, "--json")]) {
+    expect(stderr).toContain("simulated from the start of the log; this adds 50 gpu hours");
+    expect(JSON.parse(stdout).total.hours).toBe(52);
+  }
+});
+
+test("a log and its trace answer for a date as for an offset", () => {
+  const args = log(
+    aSacct([{ run: 7200 }, { submit: 5, run: 60, tres: "cpu=2,node=2" }]),
+    "2xvcore=8",
+  );
+  const trace = join(folder.path, "dated.jsonl");
+  // The second run has to recognise the first one's trace in order to replace it.
+  expect([1, 2].map(() => ganger("simulate", ...args, "--trace", trace).code)).toEqual([0, 0]);
+  const explain = (at: string, ...state: string[]) =>
+    ganger("explain", "101", "--at", at, "--state", ...state);
+  const { stdout } = explain("1h", trace);
+  expect(stdout).toContain("is pending");
+  expect(explain("2026-03-01T01:00:00Z", trace).stdout).toBe(stdout);
+  expect(explain("2026-03-01T01:00:00Z", ...args).stdout).toBe(stdout);
+  expect(explain("2026-02-01T01:00:00Z", trace).stderr).toContain("starts later, at 2026-03-01");
+  expect(ganger("replay", trace)).toMatchObject({
+    code: 0,
+    stderr: "",
+    stdout: expect.stringMatching(/^2026-03-01T/),
+  });
+});
+
+test("a table points to a trace, which says if it has no dates", () => {
+  const [args, trace] = [log("s,r\n0,60\n", "1xgpu=8"), join(folder.path, "undated.jsonl")];
+  expect(ganger("explain", "--state", ...args).stderr).toContain("ganger simulate --trace");
+  ganger("simulate", ...args, "--columns=submit=s,run=r,gpu=1", "--trace", trace);
+  expect(ganger("explain", "--state", trace, "--at=2026-03-01T01:00:00Z").stderr).toContain(
+    "has no dates",
+  );
+});
+
+test("a PBS log is refused with a remedy that works", () => {
+  const { code, stderr } = ganger(
+    "simulate",
+    ...log("03/02/2026 10:00:00;E;1.host;user=ann\n", "2xvcore=8"),
+  );
+  expect([code, stderr]).toEqual([2, expect.stringContaining("is a PBS accounting log")]);
+  const table = log(
+    "etime,start,end,Resource_List.ncpus\n0,0,7200,16\n3600,7200,10800,4\n",
+    "2xvcore=8",
+  );
+  const { stdout } = ganger("simulate", ...table, ...stderr.trim().split(" ").slice(-2), "--json");
+  expect(JSON.parse(stdout).total).toMatchObject({ hours: 36, wait: { max: 3_600_000 } });
+});
+
+test.each(["name,gpus\nn1,4\n", '{"meta":{},"sinfo":[]}'])(
+  "--nodes lists its forms for %j",
+  (text) => {
+    expect(ganger("simulate", ...log(oneAtATime, folder.file("nodes", text))).stderr).toContain(
+      "--nodes accepts a slurm.conf, the output of scontrol",
+    );
+  },
+);
+
+test("names are shown as the log spells them", async () => {
+  const args = [
+    ...log("q,u,s\n研究,Müller,0\nФизика,=Zoë,9\n", "1xgpu=8"),
+    "--columns=submit=s,run=60,gpu=1,queue=q,user=u",
+  ];
+  const csv = join(folder.path, "names.csv");
+  expect(ganger("simulate", ...args).stdout).toContain("root.Физика");
+  expect(await compare("add-nodes=1", ...args, "--csv", csv)).toContain("queue root.研究");
+  expect(readFileSync(csv, "utf8")).toMatch(/root.研究,Müller,.*\n.*root.Физика,'=Zoë,/);
+  const { queues } = JSON.parse(ganger("simulate", ...args, "--json").stdout);
+  expect(queues[1]).toMatchObject({ queue: "root._7814_7a76", displayName: "root.研究" });
+});
