@@ -16,7 +16,7 @@ export interface RunResult {
   readonly seed: number;
   /** Whether the seed also perturbed the workload. Default: false. */
   readonly perturbed?: boolean;
-  /** The nodes that the settings add or remove, such as `adds 2 nodes with 8 gpu`. */
+  /** The nodes that the settings add or remove, such as `adds 2 nodes of 8 gpu`. */
   readonly nodeChange?: string;
   /** The warnings about the run's input. */
   readonly warnings?: readonly string[];

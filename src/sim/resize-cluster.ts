@@ -75,7 +75,7 @@ export function replaceNodes(workload: Workload, nodes: readonly NodePlan[]): Wo
   return { ...workload, nodes, ...optional("faults", faults) };
 }
 
-/** Describes the nodes by which two clusters differ, such as `adds 2 nodes with 8 gpu`. */
+/** Describes the nodes by which two clusters differ, such as `adds 2 nodes of 8 gpu`. */
 export function describeResize(before: Workload, after: Workload): string | undefined {
   const changes = new Map<string, number>();
   for (const [{ nodes }, sign] of [
@@ -98,7 +98,7 @@ function describeNode(node: NodePlan): string {
     .sort()
     .map((type) => `${renderAmount(type, amountOf(node.capacity, type))} ${type}`);
   const partitions = partitionsOf(node).sort().join(" and ");
-  return `with ${amounts.join(", ")}${partitions && ` in partition ${partitions}`}`;
+  return `of ${amounts.join(", ")}${partitions && ` in partition ${partitions}`}`;
 }
 
 function largestFirst({ resource }: Workload, nodes: readonly NodePlan[]): NodePlan[] {

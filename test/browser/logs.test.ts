@@ -84,6 +84,11 @@ test("both pages start with a failed calibration", async () => {
     .nth(1)
     .getByRole("cell")
     .allTextContents();
+  expect(
+    await page.evaluate(
+      "[...document.querySelectorAll('.rows')].some((e) => e.scrollWidth > e.clientWidth)",
+    ),
+  ).toBe(false);
   expect(cells.slice(0, 3)).toEqual(["101", "0 s", "2h"]);
 });
 

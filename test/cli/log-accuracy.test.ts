@@ -57,17 +57,17 @@ test("a failed calibration comes first and prevents a winner", async () => {
 test("a gap that a setting causes is not blamed on the log", () => {
   const { stdout } = ganger("simulate", ...log(oneAtATime, "1xvcore=8"), "--set=add-nodes=3");
   expect(stdout).toContain("Likely cause: the setting add-nodes=3");
-  expect(stdout).toContain("add-nodes=3 adds 3 nodes with 8 vcore");
+  expect(stdout).toContain("add-nodes=3 adds 3 nodes of 8 vcore");
 });
 
 test("a comparison names the changed nodes, and shows partitions and CPU jobs", async () => {
   const args = log(cpuBacklog, mixedNodes);
   const text = await compare("add-nodes=4", ...args);
-  expect(text).toContain("adds 4 nodes with 4 gpu, 16 vcore in partition gpu.");
+  expect(text).toContain("adds 4 nodes of 4 gpu, 16 vcore in partition gpu.");
   expect(text).toMatch(/cpu \(vcore\) +gpu \(gpu\)\nas-is +100.0 % +0.0 %/);
   expect(text).toMatch(/^jobs without gpu +1.5 h/m);
   const inCores = await compare("remove-nodes=1", ...args, "--resource=vcore");
-  expect(inCores).toContain("removes 1 node with 4 gpu, 16 vcore in partition gpu.");
+  expect(inCores).toContain("removes 1 node of 4 gpu, 16 vcore in partition gpu.");
   expect(inCores).toMatch(/up to 1 vcore +up to 8 vcore/);
 });
 

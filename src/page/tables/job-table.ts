@@ -40,16 +40,20 @@ function columnsOf({ head, columns }: PageData): Column[] {
     key: of(column),
     text: (job) => (of(column)(job) < 0 ? "–" : render(of(column)(job))),
   });
-  const { resource, total, lost } = head.summary;
+  const { resource, total, lost, gangs } = head.summary;
+  // Columns that say little about this run make way, so that the table fits a laptop's screen.
+  const isInterrupted = lost.members > 0;
+  const recorded =
+    total.calibration && figure("recorded wait", columns.jobRecordedWait, renderTime, "6rem");
+  const showsAttempts = !recorded || (!isInterrupted && gangs.submittedAgain > 0);
   // The most useful columns come first, because a phone shows only a few.
   return [
     { title: "job", width: "minmax(8rem, 2fr)", text: name, key: name },
     figure("wait", columns.jobWait, renderTime),
-    ...(total.calibration
-      ? [figure("recorded wait", columns.jobRecordedWait, renderTime, "6rem")]
-      : []),
-    ...(lost.members > 0 ? [figure("delay", columns.jobDelay, renderTime)] : []),
-    figure("turnaround", columns.jobLasts, renderTime),
+    recorded,
+    isInterrupted
+      ? figure("delay", columns.jobDelay, renderTime)
+      : figure("turnaround", columns.jobLasts, renderTime),
     { title: "queue", width: "minmax(7.5rem, 1.4fr)", text: queue, key: queue },
     { title: "user", width: "minmax(6rem, 1.2fr)", text: user, key: user },
     figure("members", columns.jobMembers, renderCount, "4.2rem"),
@@ -65,10 +69,10 @@ function columnsOf({ head, columns }: PageData): Column[] {
       (at) => renderInstant(head.beginsAt, at),
       head.beginsAt === null ? "8.5rem" : "10rem",
     ),
-    figure("attempts", columns.jobAttempts, renderCount, "4.2rem"),
-    figure("interrupted", columns.jobBroken, renderCount),
+    showsAttempts && figure("attempts", columns.jobAttempts, renderCount, "4.2rem"),
+    (!recorded || isInterrupted) && figure("interrupted", columns.jobBroken, renderCount),
     { title: "outcome", width: "minmax(5rem, 2fr)", text: outcomeText, key: outcomeText },
-  ];
+  ].flatMap((column) => column || []);
 }
 
 /** Searches the names of jobs, queues and users. */

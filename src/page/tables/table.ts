@@ -53,7 +53,6 @@ export class Table {
     const head = make("div", { class: "row head", role: "row" }, ...this.heads);
     this.grid = make("div", { class: "table", role: "table", "aria-label": `All ${plan.noun}s` });
     this.grid.style.setProperty("--tracks", plan.columns.map(({ width }) => width).join(" "));
-    this.grid.style.setProperty("--columns", String(plan.columns.length));
     this.body.append(this.space);
     this.grid.append(make("div", { role: "rowgroup" }, head), this.body);
     host.append(this.search(), make("div", { class: "wide" }, this.grid));

@@ -33,8 +33,10 @@ export function queueNameIn(contenders: readonly Contender[], path: string): str
 /** The size classes in which a job started, each with its index in `Metrics.sizes`. */
 export function sizesIn(contenders: readonly Contender[]): { name: string; index: number }[] {
   const runs = contenders.flatMap(({ runs }) => runs);
-  // Releases define the classes differently on a cluster with several kinds of node.
-  if (new Set(runs.map(({ sizes }) => sizes.map(({ name }) => name).join())).size > 1) return [];
+  // Releases without delays had other bounds on mixed nodes, and no fourth class.
+  const compared = runs.some(({ delay }) => delay === undefined) ? 4 : 3;
+  const bounds = runs.map(({ sizes }) => sizes.slice(0, compared).map(({ name }) => name));
+  if (new Set(bounds.map(String)).size > 1) return [];
   return (runs[0]?.sizes ?? [])
     .map(({ name }, index) => ({ name, index }))
     .filter(({ index }) => runs.some((run) => waitOf(index, "mean")(run) !== null));
