@@ -9,6 +9,9 @@ import type { MemberPlan } from "../workload.js";
 const replicaLabel =
   /^job-name$|\/(.+-index|job-name|job-key|controller-uid|pod-name|partition-id|(sub)?group-key)$/;
 
+/** An application, or some of its pods. */
+export type Members = Pick<Application, "members" | "submission">;
+
 /** An existing or announced member. */
 interface Member {
   readonly group: string;
@@ -22,7 +25,7 @@ interface Member {
  * Groups the identical members of an application: its pods, and the members that its gang
  * announces, such as a driver's executors.
  */
-export function groupsOf(app: Application, runsForMs: Millis): readonly MemberPlan[] {
+export function groupsOf(app: Members, runsForMs: Millis): readonly MemberPlan[] {
   const kinds = new Map<string, Member & { members: number }>();
   for (const member of [...podsOf(app), ...announcedIn(app)]) {
     const key = JSON.stringify(member);
@@ -40,7 +43,7 @@ export function groupsOf(app: Application, runsForMs: Millis): readonly MemberPl
   });
 }
 
-function podsOf({ members, submission }: Application): readonly Member[] {
+function podsOf({ members, submission }: Members): readonly Member[] {
   const gang = submission?.plan?.gang;
   const selectors = JSON.stringify([
     ...new Set([...members].map(({ facts }) => facts.constraints)),
@@ -70,7 +73,7 @@ function podsOf({ members, submission }: Application): readonly Member[] {
   });
 }
 
-function announcedIn({ members, submission }: Application): readonly Member[] {
+function announcedIn({ members, submission }: Members): readonly Member[] {
   const [first] = members;
   const namespace = first?.facts.namespace;
   const { gang, slots = [] } = submission?.plan ?? {};

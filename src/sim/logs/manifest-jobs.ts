@@ -15,7 +15,7 @@ import { plural, type RowTally } from "../row-account.js";
 import type { Job } from "../workload.js";
 import type { LogFault } from "./input-error.js";
 import { once } from "./job-log.js";
-import { groupsOf } from "./manifest-groups.js";
+import { groupsOf, type Members } from "./manifest-groups.js";
 import { ManifestHistory } from "./manifest-history.js";
 import { type Times, timesOf, together } from "./manifest-times.js";
 
@@ -67,19 +67,19 @@ export function jobsIn(
     const parts = request.gang === undefined ? separateRuns(app, timesByPod) : [];
     if (parts.length === 0) jobs.push(jobOf(request, app, times));
     for (const [at, [own, part]] of parts.entries()) {
-      jobs.push({ ...jobOf(request, part, own), id: `${id}#${at + 1}` });
+      jobs.push({ ...jobOf(request, app, own, part), id: `${id}#${at + 1}` });
     }
   }
   return jobs.sort((a, b) => a.submitAt - b.submitAt);
 }
 
 /** Recorded pods that share an application but are no gang keep their own arrival and run time. */
-function separateRuns(app: Application, timesByPod: Pods["timesByPod"]): [Times, Application][] {
-  const parts = new Map<Times, Application>();
+function separateRuns(app: Application, timesByPod: Pods["timesByPod"]): [Times, Members][] {
+  const parts = new Map<Times, Members>();
+  const newPart = (): Members => ({ submission: app.submission, members: new Set() });
   for (const member of app.members) {
     const times = timesByPod.get(member.facts.uid);
-    if (times)
-      once(parts, times, (): Application => ({ ...app, members: new Set() })).members.add(member);
+    if (times) once(parts, times, newPart).members.add(member);
   }
   const isRecorded = [...parts.keys()].some(({ recordedWaitMs }) => recordedWaitMs !== undefined);
   return isRecorded && parts.size > 1 ? [...parts] : [];
@@ -153,6 +153,7 @@ function jobOf(
   { applicationID: id, queueName, ugi, tags = {}, ...request }: AddApplication,
   app: Application,
   { submitAt, runsForMs, recordedWaitMs }: Times,
+  members: Members = app,
 ): Job {
   return {
     id,
@@ -167,7 +168,7 @@ function jobOf(
     ...(request.gang?.disruption && { disruption: request.gang.disruption }),
     ...(request.runTimeLimitMs && { runTimeLimitMs: request.runTimeLimitMs }),
     ...optional("recordedWaitMs", recordedWaitMs),
-    groups: groupsOf(app, runsForMs),
+    groups: groupsOf(members, runsForMs),
     placeholderTimeoutMs: request.executionTimeoutMilliSeconds || null,
     style: request.gangSchedulingStyle === "Hard" ? "Hard" : "Soft",
   };
