@@ -1,9 +1,11 @@
+import { must } from "../core/base/fail.js";
 import { changeProfile, type ProfileSettings } from "../core/change-profile.js";
 import { collect } from "../core/contract/collect.js";
 import type { HostCallbacks } from "../core/contract/host.js";
 import type { UpdateResponse } from "../core/contract/response.js";
 import type { SchedulerState } from "../core/model/state.js";
 import { Replayer } from "../protocol/replay/replayer.js";
+import { applyChanges, encodeChanges } from "../protocol/replay/state-changes.js";
 import { restore } from "../protocol/restore.js";
 import { snapshot } from "../protocol/snapshot.js";
 import { checkSettings } from "./storable.js";
@@ -24,6 +26,8 @@ export class Journal {
   private isDelivered = true;
   /** The store has no snapshot, or one from which this version would not replay exactly. */
   private needsSnapshot = false;
+  /** The state that the store holds, which the changes of the next call refer to. */
+  private stored: SchedulerState | undefined;
 
   /** @param snapshotEvery  the number of calls between two snapshots */
   constructor(
@@ -40,28 +44,39 @@ export class Journal {
    */
   recover(initial: SchedulerState, settings: ProfileSettings, callbacks: HostCallbacks): Recovered {
     const { snapshot: pieces, calls, untold, notes } = this.store.load();
-    const replayer = new Replayer(pieces === null ? initial : this.restore(pieces), callbacks);
+    const start = pieces === null ? initial : this.restore(pieces);
+    const replayer = new Replayer(start, callbacks);
     const undelivered: UpdateResponse[] = [];
     for (const [index, call] of calls.entries()) {
       const response = this.replay(replayer, call);
       if (index < calls.length - untold) continue;
       undelivered.push(collect({ ...response, effects: call.effects }));
     }
-    const state = changeProfile(replayer.state, settings);
+    // Earlier versions recorded no changes, and a custom store may drop them.
+    const changes = calls.flatMap((call) => call.changes ?? []);
+    const exact =
+      changes.length === calls.length ? applyChanges(start, changes, replayer.state) : undefined;
+    this.stored = exact ?? replayer.state;
+    const state = changeProfile(this.stored, settings);
     checkSettings(state);
     this.callsSinceSnapshot = calls.length;
     this.isDelivered = undelivered.length === 0;
     this.needsSnapshot =
-      pieces === null || state !== replayer.state || replayer.difference !== null;
+      pieces === null ||
+      exact === undefined ||
+      state !== replayer.state ||
+      replayer.difference !== null;
     // A snapshot replaces the calls before it, so it has to wait until they are delivered.
     if (this.needsSnapshot && this.isDelivered) this.saveSnapshot(state);
     return { state, undelivered, notes };
   }
 
-  /** Persists a call. Its response may be delivered only afterwards. */
-  append(call: Call, notes: Notes): void {
+  /** Persists a call that led to `state`. Its response may be delivered only afterwards. */
+  append(call: Call, notes: Notes, state: SchedulerState): void {
+    const changes = encodeChanges(must(this.stored, "recovery precedes the first call"), state);
     this.isDelivered = false;
-    this.store.append(call, notes);
+    this.store.append({ ...call, changes }, notes);
+    this.stored = state;
     this.callsSinceSnapshot += 1;
   }
 
@@ -112,6 +127,7 @@ export class Journal {
 
   private saveSnapshot(state: SchedulerState): void {
     this.store.saveSnapshot(snapshot(state));
+    this.stored = state;
     this.callsSinceSnapshot = 0;
     this.needsSnapshot = false;
   }

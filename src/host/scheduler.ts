@@ -242,7 +242,7 @@ export class Scheduler {
     const next = advance(this.current, input, at, this.callbacks);
     if (journal !== undefined) {
       const call = storableCall(requests, next);
-      this.persistOrStop(() => journal.append(call, notes));
+      this.persistOrStop(() => journal.append(call, notes, next.state));
     }
     this.reload = undefined;
     this.current = next.state;

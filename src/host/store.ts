@@ -7,6 +7,11 @@ export interface Call {
   readonly at: Millis;
   readonly requests: readonly Request[];
   readonly effects: readonly Effect[];
+  /**
+   * How the call changed the state, as opaque text. It restores decisions that emit no effect, such
+   * as reservations. Only the calls after the latest snapshot need it.
+   */
+  readonly changes?: string;
 }
 
 /** The host's own key-value data, persisted atomically with a call. Null deletes a key. */

@@ -1,4 +1,5 @@
 import type { Database } from "better-sqlite3";
+import { clearChanges } from "./changes.js";
 import { listSnapshots } from "./rows.js";
 
 /** The minimum length of each chunk but the last, in characters. */
@@ -26,6 +27,7 @@ export function saveSnapshot(
   // Only a snapshot records a change of settings, which the calls after it need for their replay.
   if (isClose && profileAt(db, earlier) === profileAt(db, latest)) drop.run(latest);
   drop.run(call);
+  clearChanges(db);
 
   const insert = db.prepare<[number, number, string]>("INSERT INTO snapshots VALUES (?, ?, ?)");
   let number = 0;

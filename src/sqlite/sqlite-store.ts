@@ -1,7 +1,9 @@
 import type { Database } from "better-sqlite3";
 import { argumentError } from "../core/base/fail.js";
+import { optional } from "../core/base/optional.js";
 import type { Call, Kept, Notes, Store } from "../host/store.js";
 import { Warnings } from "../protocol/warnings.js";
+import { prepareChanges, readChanges } from "./changes.js";
 import { Connection } from "./connection.js";
 import { errorCode, toStoreFault, withStoreFaults } from "./errors.js";
 import { callsBetween, encodeNote, listSnapshots, piecesAfter, readNotes } from "./rows.js";
@@ -83,13 +85,19 @@ function prepareWriter(db: Database): Writer {
   const setNote = db.prepare("REPLACE INTO notes VALUES (?, ?)");
   const deleteNote = db.prepare("DELETE FROM notes WHERE key = ?");
   const setDelivered = db.prepare("UPDATE told SET call = ?");
-  const append = db.transaction((number: number, call: Call, notes: Notes) => {
+  let addChanges: ReturnType<typeof prepareChanges> | undefined;
+  const commit = db.transaction((number: number, call: Call, notes: Notes) => {
     addCall.run(number, call.at, JSON.stringify(call.requests), JSON.stringify(call.effects));
+    if (call.changes !== undefined) addChanges?.(number, call.changes);
     for (const [key, text] of notes) {
       if (text === null) deleteNote.run(encodeNote(key));
       else setNote.run(encodeNote(key), encodeNote(text));
     }
   });
+  const append: Writer["append"] = (number, call, notes) => {
+    addChanges ??= prepareChanges(db);
+    commit(number, call, notes);
+  };
   return { db, append, markDelivered: (number) => void setDelivered.run(number) };
 }
 
@@ -105,7 +113,11 @@ function lastDelivered(db: Database): number {
 
 function load(db: Database, last: number): Kept {
   const latest = listSnapshots(db).at(-1);
-  const calls = [...callsBetween(db, latest ?? 0, last)];
+  const changes = readChanges(db);
+  const calls = Array.from(callsBetween(db, latest ?? 0, last), (call, i) => ({
+    ...call,
+    ...optional("changes", changes.get((latest ?? 0) + 1 + i)),
+  }));
   return {
     snapshot: latest === undefined ? null : piecesAfter(db, latest),
     calls,

@@ -1,7 +1,16 @@
 import { Leaf } from "./collision-tree.js";
 import { invariant } from "./fail.js";
 import { hashOf } from "./hash.js";
-import { Change, dropRow, findLeaf, putRow, type Trie, Walk } from "./trie.js";
+import {
+  Change,
+  compareTries,
+  dropRow,
+  findLeaf,
+  putRow,
+  type Trie,
+  type VisitChange,
+  Walk,
+} from "./trie.js";
 
 /** An immutable map from strings to rows. Every change returns a new table. */
 export interface Table<Row> {
@@ -36,10 +45,25 @@ export function tableOf<Row>(entries: Iterable<readonly [string, Row]>): Table<R
   return edit.done();
 }
 
+/** Whether a value is a table. */
+export function isTable(value: unknown): value is Table<unknown> {
+  return value instanceof TrieTable;
+}
+
+/** Visits the rows that differ between two versions of a table, in time proportional to them. */
+export function compareTables<Row>(
+  before: Table<Row>,
+  after: Table<Row>,
+  visit: VisitChange<Row>,
+): void {
+  invariant(before instanceof TrieTable && after instanceof TrieTable, "a table is a trie");
+  compareTries(before.root, after.root, visit);
+}
+
 /** Iterates by unsigned key hash, then key. As a class instance, it is opaque to immer. */
 class TrieTable<Row> implements Table<Row> {
   constructor(
-    private readonly root: Trie<Row> | undefined,
+    readonly root: Trie<Row> | undefined,
     readonly size: number,
   ) {
     Object.freeze(this);

@@ -87,6 +87,38 @@ export function dropRow<Row>(
   return replaceChild(node, at, rest, change);
 }
 
+/** Receives a key whose row differs; undefined stands for an absent row. */
+export type VisitChange<Row> = (
+  key: string,
+  before: Row | undefined,
+  after: Row | undefined,
+) => void;
+
+/** Visits the keys whose rows are not identical. Shared branches are skipped. */
+export function compareTries<Row>(
+  before: Trie<Row> | undefined,
+  after: Trie<Row> | undefined,
+  visit: VisitChange<Row>,
+): void {
+  if (before === after) return;
+  if (before instanceof Branch && after instanceof Branch) {
+    for (let slots = before.map | after.map, i = 0, k = 0; slots !== 0; slots &= slots - 1) {
+      const bit = slots & -slots;
+      const old = before.map & bit ? before.children[i++] : undefined;
+      compareTries(old, after.map & bit ? after.children[k++] : undefined, visit);
+    }
+    return;
+  }
+  const rows = new Map<string, Row>();
+  const [old, current] = [new Walk(before), new Walk(after)];
+  for (let leaf = old.next(); leaf !== undefined; leaf = old.next()) rows.set(leaf.key, leaf.row);
+  for (let leaf = current.next(); leaf !== undefined; leaf = current.next()) {
+    if (rows.get(leaf.key) !== leaf.row) visit(leaf.key, rows.get(leaf.key), leaf.row);
+    rows.delete(leaf.key);
+  }
+  for (const [key, row] of rows) visit(key, row, undefined);
+}
+
 /** Goes through the leaves by unsigned hash, then key. */
 export class Walk<Row> {
   private readonly lists: (readonly Trie<Row>[])[] = [];
