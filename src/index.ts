@@ -4,10 +4,13 @@
  * @example
  * ```ts
  * import { advance, createState } from "ganger";
- * import { aConfig, aNode, anApplication, anAsk } from "ganger/testing";
+ * import { jobRequests, machineRequest } from "ganger/host";
  *
- * const state = createState({ config: aConfig(), profile: "batch" });
- * const requests = [aNode("n1", "gpu=8"), anApplication("job"), anAsk("job", "a", "gpu=2")];
+ * const root = { name: "root", submitAcl: "*", queues: [{ name: "default" }] };
+ * const config = { partitions: [{ name: "default", root }] };
+ * const state = createState({ config, profile: "batch" });
+ * const node = machineRequest({ name: "n1", capacity: { gpu: 8 } });
+ * const requests = [node, ...jobRequests({ id: "job", each: { gpu: 2 } })];
  * const { response } = advance(state, { requests }, 0);
  * console.log(response.newAllocations[0]?.nodeID); // n1
  * ```

@@ -3,15 +3,19 @@
  *
  * @example
  * ```ts
- * import { advance, createState } from "ganger";
  * import { constraintsHost, podTags } from "ganger/constraints";
- * import { aConfig, aNode, anApplication, anAsk } from "ganger/testing";
+ * import { createScheduler, jobRequests, machineRequest } from "ganger/host";
  *
+ * const scheduler = createScheduler({ callbacks: constraintsHost() });
+ * scheduler.on("newAllocation", ({ nodeID }) => console.log(nodeID)); // ssd-1
+ * for (const disk of ["hdd", "ssd"]) {
+ *   const machine = { name: `${disk}-1`, capacity: { gpu: 8 }, labels: { disk } };
+ *   scheduler.submit([machineRequest(machine)]);
+ * }
  * const tags = podTags({ constraints: { nodeSelector: { disk: "ssd" } } });
- * const nodes = [aNode("n1", "gpu=8"), aNode("n2", "gpu=8", { attributes: { disk: "ssd" } })];
- * const requests = [...nodes, anApplication("job"), anAsk("job", "a", "gpu=1", { tags })];
- * const next = advance(createState({ config: aConfig() }), { requests }, 0, constraintsHost());
- * console.log(next.response.newAllocations[0]?.nodeID); // n2
+ * const [job, ...asks] = jobRequests({ id: "job", each: { gpu: 1 } });
+ * scheduler.submit([job, ...asks.map((ask) => ({ ...ask, tags }))]);
+ * scheduler.stop();
  * ```
  *
  * @module ganger/constraints

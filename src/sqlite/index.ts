@@ -3,12 +3,11 @@
  *
  * @example
  * ```ts
- * import { defaultConfig } from "ganger/config";
- * import { Scheduler } from "ganger/host";
+ * import { createScheduler } from "ganger/host";
  * import { sqliteStore } from "ganger/sqlite";
  *
  * const store = sqliteStore("scheduler.db");
- * new Scheduler({ config: defaultConfig() }, { store }).tick();
+ * createScheduler({ store }).tick();
  * ```
  *
  * @module ganger/sqlite

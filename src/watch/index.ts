@@ -3,12 +3,11 @@
  *
  * @example
  * ```ts
- * import { createState } from "ganger";
- * import { aConfig } from "ganger/testing";
+ * import { createScheduler } from "ganger/host";
  * import { queueTree } from "ganger/watch";
  *
- * const root = queueTree(createState({ config: aConfig("root.lab") }));
- * console.log(root?.children?.[0]?.queuename); // root.lab
+ * const root = queueTree(createScheduler().state);
+ * console.log(root?.children?.[0]?.queuename); // root.default
  * ```
  *
  * @module ganger/watch

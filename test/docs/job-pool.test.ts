@@ -2,7 +2,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
-import type { Pool } from "../../src/host/index.js";
+import type { Member, Pool } from "../../src/host/index.js";
+import { machinesOf, open, queuesOf, each as wholeMachine } from "../host/pool/machines.js";
 import { Folder } from "../support/folder.js";
 
 const examples = join(import.meta.dirname, "../..", "docs", "examples", "pool");
@@ -11,6 +12,8 @@ const { openCommands }: { openCommands: (folder: string, cores: number) => Promi
 const { openThreads }: { openThreads: (cores: number) => Promise<Pool> } = await import(
   join(examples, "threads.mjs")
 );
+const { runProcess }: { runProcess: (member: Member<unknown>, ms: number) => Promise<void> } =
+  await import(join(examples, "training.mjs"));
 
 const folder = new Folder();
 const each = { vcore: 1 };
@@ -58,4 +61,35 @@ test("threads run in the pool of the docs", async () => {
   expect((await bad.ended).why).toBe("member 0 failed on here: where to?");
   expect(readFileSync(join(folder.path, "task"), "utf8")).toBe("done");
   await pool.close();
+});
+
+test.each([
+  ["exits with 0", "exit 0"],
+  ["ignores SIGTERM", ""],
+])("a preempted process that %s is gone before the next starts, and reruns", async (name, trap) => {
+  const { pool, clock } = await open({
+    machines: machinesOf(1),
+    queues: queuesOf({ name: "a" }, { name: "b", resources: { guaranteed: wholeMachine } }),
+    start: (member) => runProcess(member, 200),
+  });
+  const file = folder.file(name, "");
+  const submit = (queue: string, script: string) =>
+    pool.submit({ queue, each: wholeMachine, data: ["sh", "-c", script, file] });
+  const rerun = 'if [ -s "$0" ]; then echo "$RANK $MASTER_ADDR" > "$0"; exit; fi';
+  await submit(
+    "root.a",
+    `${rerun}; trap "${trap}" TERM; echo $$ > "$0"; while sleep 0.05; do :; done`,
+  );
+  await expect.poll(() => readFileSync(file, "utf8"), { timeout: 60_000 }).not.toBe("");
+  await submit("root.b", '! kill -0 "$(cat "$0")" 2>&-');
+  clock.moveTo(60_000);
+  await pool.idle();
+  expect(pool.jobs.map(({ state }) => state)).toEqual(["succeeded", "succeeded"]);
+  expect(readFileSync(file, "utf8")).toBe("0 m1\n");
+});
+
+test("a command that does not exist is not retried", async () => {
+  const { pool } = await open({ start: (member) => runProcess(member, 200) });
+  const job = await pool.submit({ each, retries: 9, data: [join(folder.path, "missing")] });
+  expect((await job.ended).why).toMatch(/no such command: .*ENOENT$/);
 });

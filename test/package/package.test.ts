@@ -75,6 +75,20 @@ test("the example of docs/guides/reports.md writes a page", () => {
   expect(readFileSync(join(installed.folder, "run.html"), "utf8")).toContain("<!doctype html>");
 });
 
+test("the shim of docs/guides/embedding.md compiles, runs its gangs and exits by itself", () => {
+  const page = readFileSync("docs/guides/embedding.md", "utf8");
+  const [, example = ""] = /```ts\n(.*?)```/s.exec(page) ?? [];
+  writeFileSync(join(installed.folder, "shim.ts"), example);
+  expect(compile(["./shim.js"], { module: "nodenext", types: ["node"], noEmit: false })).toBe("");
+  const options = { cwd: installed.folder, encoding: "utf8", timeout: 100_000 } as const;
+  const { status, stdout, stderr } = spawnSync(process.execPath, ["shim.js"], options);
+  expect([status, stderr]).toEqual([0, ""]);
+  // It runs in real time, so on a slow machine the node loss may hit either gang.
+  expect(stdout.split("\n")).toEqual(
+    expect.arrayContaining(["sweep requeued", "train succeeded", "sweep succeeded"]),
+  );
+});
+
 function modulesForAll(): readonly string[] {
   return installed.modules.filter((name) => name !== arbitraries);
 }

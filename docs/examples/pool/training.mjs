@@ -1,0 +1,60 @@
+// Runs a launcher and two workers as child processes, which start and stop together:
+//
+//   node docs/examples/pool/training.mjs python3 train.py
+import { spawn } from "node:child_process";
+import { pathToFileURL } from "node:url";
+import { NonRetryableError, openPool } from "ganger/host";
+
+/**
+ * Runs a member's command. It settles only after the process has exited, because the pool then
+ * gives its resources to the next job. A command that has children must pass SIGTERM on to them.
+ */
+export async function runProcess(member, killAfterMs = 10_000) {
+  const {
+    data: [command, ...args],
+    signal,
+  } = member;
+  const env = {
+    ...process.env,
+    ROLE: member.taskGroup,
+    RANK: member.index,
+    WORLD_SIZE: member.members,
+    MASTER_ADDR: member.peers[0],
+  };
+  const child = spawn(command, args, { env, stdio: "inherit" });
+  let timer;
+  const stop = () => {
+    child.kill("SIGTERM");
+    timer = setTimeout(() => child.kill("SIGKILL"), killAfterMs);
+  };
+  signal.addEventListener("abort", stop);
+  let cause;
+  child.on("error", (error) => {
+    cause = error;
+  });
+  await new Promise((resolve) => child.on("close", resolve));
+  signal.removeEventListener("abort", stop);
+  clearTimeout(timer);
+  // A process that saves a checkpoint on SIGTERM and exits with 0 has not finished its work.
+  signal.throwIfAborted();
+  if (cause?.code === "ENOENT") throw new NonRetryableError("no such command", { cause });
+  if (child.exitCode !== 0)
+    throw new Error(`exit ${child.signalCode ?? child.exitCode}`, { cause });
+}
+
+if (import.meta.url === pathToFileURL(process.argv[1] ?? "").href) {
+  const machines = [{ name: "localhost", capacity: { vcore: 5, memory: "4Gi" } }];
+  const pool = await openPool({ machines, start: runProcess });
+  const job = await pool.submit({
+    taskGroups: [
+      { name: "launcher", each: { vcore: 0.5 } },
+      { name: "worker", members: 2, each: { vcore: 2, memory: "1.5Gi" } },
+    ],
+    retries: 2,
+    data: process.argv.slice(2),
+  });
+  for (const name of ["SIGINT", "SIGTERM"]) process.once(name, () => job.cancel());
+  for await (const { state, why } of job) console.log(state, why);
+  await pool.close();
+  process.exitCode = job.state === "succeeded" ? 0 : 1;
+}
