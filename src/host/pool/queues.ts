@@ -29,7 +29,8 @@ export function isPath(source: string): boolean {
 }
 
 function render({ code, path, message, line }: ConfigIssue | ConfigWarning): string {
-  return `${path}: ${message} (${code}${line === undefined ? "" : `, line ${line}`})`;
+  const place = path === "" ? "" : `${path}: `;
+  return `${place}${message} (${code}${line === undefined ? "" : `, line ${line}`})`;
 }
 
 /** Sets the topology levels of the partitions that have none. */
