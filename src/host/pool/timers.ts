@@ -5,7 +5,7 @@ import type { Clock } from "../clock.js";
 const maxDelayMs = 2 ** 31 - 1;
 
 /** Read on import, before a test installs fake timers. Browsers lack `setImmediate`. */
-const defer: (callback: () => void) => unknown = globalThis.setImmediate ?? globalThis.setTimeout;
+const { setTimeout: realTimeout, setImmediate: realImmediate } = globalThis;
 
 /** The pool's clock: takes delays of any length, catches errors, and can cancel every timer. */
 export class Timers implements Required<Clock> {
@@ -49,8 +49,11 @@ export class Timers implements Required<Clock> {
   nextTurn(): Promise<void> {
     return new Promise((resolve) => {
       const cancel = this.after(0, resolve);
-      // One immediate could run before the event loop reaches its timers.
-      defer(() => defer(() => resolve(cancel())));
+      const done = (): void => resolve(cancel());
+      // This precedes any timer that the caller sets later.
+      realTimeout(done);
+      // These take no real time. One immediate could run before the event loop reaches its timers.
+      realImmediate?.(() => realImmediate(done));
     });
   }
 

@@ -1,8 +1,18 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { expect, test } from "vitest";
-import { type Member, NonRetryableError } from "../../../src/host/index.js";
-import { MemoryStore } from "../../../src/testing/index.js";
-import { each, hang, machinesOf, minute, open, pass, queuesOf, quiet } from "./machines.js";
+import { type Member, NonRetryableError, openPool } from "../../../src/host/index.js";
+import { ManualClock, MemoryStore } from "../../../src/testing/index.js";
+import {
+  each,
+  hang,
+  Machines,
+  machinesOf,
+  minute,
+  open,
+  pass,
+  queuesOf,
+  quiet,
+} from "./machines.js";
 
 const taskGroups = [
   { name: "launcher", each: { vcore: 0.5 } },
@@ -105,4 +115,15 @@ test("queues may be text, and their warnings reach warn at the start and on a re
   await pool.setQueues(queues);
   expect(warnings.map((text) => text.includes("preemption.delay"))).toEqual([true, true]);
   await expect(pool.setQueues("queues.yaml")).rejects.toThrow("not its path");
+});
+
+test("the first members start before a timer that is set after opening", async () => {
+  const { start, started } = new Machines();
+  await new Promise(setImmediate);
+  const pool = await openPool({ machines: machinesOf(1), clock: new ManualClock(), start });
+  await pool.submit({ id: "a", each });
+  const seen = new Promise((resolve) => setTimeout(() => resolve([...started])));
+  // Block until the timer is due, so that it precedes any immediate.
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
+  expect(await seen).toEqual(["a/0.1@m1"]);
 });
