@@ -8,6 +8,7 @@ const skipReasons = {
   "never-started": "never started",
   "no-run-time": "unknown run time",
   "no-resources": "requests no simulated resource",
+  unsupported: "uses a feature that is not simulated",
   "too-large": "too large for the nodes",
 } as const;
 

@@ -14,6 +14,8 @@ export type Members = Pick<Application, "members" | "submission">;
 
 /** An existing or announced member. */
 interface Member {
+  /** Absent for an announced member. */
+  readonly uid?: string;
   readonly group: string;
   /** Its task group in the core, which carries the topology request. */
   readonly coreGroup: string | undefined;
@@ -23,18 +25,21 @@ interface Member {
 
 /**
  * Groups the identical members of an application: its pods, and the members that its gang
- * announces, such as a driver's executors.
+ * announces, such as a driver's executors. A group runs for the mean time of its members, which
+ * preserves the resource hours.
  */
-export function groupsOf(app: Members, runsForMs: Millis): readonly MemberPlan[] {
-  const kinds = new Map<string, Member & { members: number }>();
-  for (const member of [...podsOf(app), ...announcedIn(app)]) {
+export function groupsOf(app: Members, runTimeOf: (uid: string) => Millis): readonly MemberPlan[] {
+  const kinds = new Map<string, Member & { members: number; totalMs: Millis }>();
+  for (const { uid = "", ...member } of [...podsOf(app), ...announcedIn(app)]) {
     const key = JSON.stringify(member);
-    const kind = kinds.get(key) ?? { ...member, members: 0 };
+    const kind = kinds.get(key) ?? { ...member, members: 0, totalMs: 0 };
     kind.members += 1;
+    kind.totalMs += runTimeOf(uid);
     kinds.set(key, kind);
   }
   const names = new Set<string>();
-  return [...kinds.values()].map(({ group, coreGroup, members, size, tags }) => {
+  return [...kinds.values()].map(({ group, coreGroup, members, size, tags, totalMs }) => {
+    const runsForMs = Math.round(totalMs / members);
     const name = names.has(group) ? `${group}-${names.size + 1}` : group;
     names.add(name);
     const { taskGroups } = app.submission?.plan?.declaration ?? {};
@@ -65,6 +70,7 @@ function podsOf({ members, submission }: Members): readonly Member[] {
     );
     const tags = podTags({ namespace, labels, constraints, hostPorts });
     return {
+      uid: facts.uid,
       group: taskGroupName ?? "pod",
       coreGroup: gang && coreGroupOf(gang, facts).name,
       size,

@@ -27,20 +27,27 @@ const statusSchema = z.object({
   startTime: time,
   completionTime: time,
   endTime: time,
+  succeeded: z.number().catch(0),
+  // A Volcano Job has its phase here, and its earlier phases as conditions without a type.
+  state: z.object({ phase: z.string(), lastTransitionTime: time }).optional().catch(undefined),
   conditions: z
-    .array(z.object({ type: z.string(), status: z.coerce.string(), lastTransitionTime: time }))
+    .array(
+      z.object({ type: z.string().catch(""), status: z.coerce.string(), lastTransitionTime: time }),
+    )
     .catch([]),
   containerStatuses: containers,
   initContainerStatuses: containers,
 });
 
-const finished = /^(?:Completed?|Succeeded|Failed)$/;
+const finished = /^(?:Completed?|Succeeded|Failed|Aborted|Terminated)$/;
 
 /** What the status of a pod or workload says about its run. */
 interface Run {
   readonly startAt: Millis | undefined;
   readonly endAt: Millis | undefined;
   readonly isFinished: boolean;
+  /** The number of a Job's pods that succeeded. */
+  readonly succeeded?: number;
 }
 
 /** The real run times and waits in an export that has finished pods or workloads. */
@@ -49,7 +56,8 @@ export class ManifestHistory {
   withoutPods = 0;
   private readonly runs = new Map<KubernetesObject, Run>();
   private readonly dependents = new Map<string, KubernetesObject[]>();
-  private readonly hasFinished: boolean;
+  /** Whether the objects are a history, rather than work to submit. */
+  readonly hasFinished: boolean;
   /** The latest time in the export. */
   private readonly endAt: Millis = 0;
 
@@ -77,7 +85,9 @@ export class ManifestHistory {
    */
   timesOf(object: KubernetesObject, parallel: number): Times | SkipReason | undefined {
     const own = this.runs.get(object);
-    const pods = this.podsOf(object).flatMap((pod) => this.runs.get(pod) ?? []);
+    const listed = this.podsOf(object).flatMap((pod) => this.runs.get(pod) ?? []);
+    // After garbage collection, the remaining pods cover only part of a Job with many completions.
+    const pods = (own?.succeeded ?? 0) > Math.max(parallel, listed.length) ? [] : listed;
     const all = pods.length === 0 && own !== undefined ? [own] : pods;
     if (!this.hasFinished || all.length === 0) return undefined;
     const runs = all
@@ -118,15 +128,19 @@ export class ManifestHistory {
 
 function runOf(object: KubernetesObject): Run | undefined {
   const { data: status } = statusSchema.safeParse(object.status);
-  if (status === undefined || Object.keys(object.status ?? {}).length === 0) return undefined;
+  // `kubectl --dry-run` writes an empty status too, but no creation time.
+  const isDraft = Object.keys(object.status ?? {}).length === 0 && createdAt(object) === 0;
+  if (status === undefined || isDraft) return undefined;
   if (object.kind === "Pod") return runOfPod(status);
-  const end = status.conditions.find(
-    (each) => finished.test(each.type) && /^true$/i.test(each.status),
-  );
+  const end = finished.test(status.state?.phase ?? "")
+    ? status.state
+    : status.conditions.find((each) => finished.test(each.type) && /^true$/i.test(each.status));
   const endAt = status.completionTime ?? status.endTime ?? end?.lastTransitionTime;
+  const running = status.conditions.find((each) => each.status === "Running");
   // Some kinds, such as JobSet, record only their end.
-  const startAt = status.startTime ?? (endAt && (createdAt(object) || undefined));
-  return { startAt, endAt, isFinished: endAt !== undefined };
+  const startAt =
+    status.startTime ?? running?.lastTransitionTime ?? (endAt && (createdAt(object) || undefined));
+  return { startAt, endAt, isFinished: endAt !== undefined, succeeded: status.succeeded };
 }
 
 function runOfPod(status: z.output<typeof statusSchema>): Run {

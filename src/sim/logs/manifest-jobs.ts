@@ -14,9 +14,9 @@ import { planSubmission } from "../../kubernetes/mapping/submission.js";
 import { plural, type RowTally } from "../row-account.js";
 import type { Job } from "../workload.js";
 import type { LogFault } from "./input-error.js";
-import { once } from "./job-log.js";
-import { groupsOf, type Members } from "./manifest-groups.js";
+import { UniqueNames } from "./job-log.js";
 import { ManifestHistory } from "./manifest-history.js";
+import { type ApplicationRun, runsOf } from "./manifest-runs.js";
 import { type Times, timesOf, together } from "./manifest-times.js";
 
 /** The pods to create, and the times of each by UID. */
@@ -50,12 +50,15 @@ export function jobsIn(
     const app = cluster.shim.book.pods.get(uid)?.application;
     if (app) timesByApp.set(app, together(times, timesByApp.get(app)));
   }
-  if (timesByApp.size === 0) return { message: "it contains no pods or pod templates" };
+  if (timesByApp.size === 0 && tally.account(0).read === 0)
+    return { message: "it contains no pods or pod templates" };
 
   const jobs: Job[] = [];
   for (const [app, times] of timesByApp) {
     const { id } = app;
-    const request = submitted.get(id);
+    const isRecorded = times.recordedWaitMs !== undefined;
+    const request =
+      submitted.get(id) ?? (isRecorded ? submitAsStarted(cluster, app, warn) : undefined);
     const { book } = cluster.shim;
     if (request === undefined && submitted.size > 0 && findUnit(book, firstOf(app)) !== undefined) {
       warn(`${id} is left out: ${reasonOf(cluster, app)}.`);
@@ -64,25 +67,29 @@ export function jobsIn(
     if (request === undefined) return { message: `${id} never starts: ${reasonOf(cluster, app)}` };
     if (request.gang?.taskGroups.some(({ parent }) => parent !== undefined))
       warn(`${id}: topology requests that span several subgroups are not simulated.`);
-    const parts = request.gang === undefined ? separateRuns(app, timesByPod) : [];
-    if (parts.length === 0) jobs.push(jobOf(request, app, times));
-    for (const [at, [own, part]] of parts.entries()) {
-      jobs.push({ ...jobOf(request, app, own, part), id: `${id}#${at + 1}` });
+    const gang = request.gang !== undefined || !submitted.has(id);
+    const runs = runsOf(app, gang, timesByPod);
+    for (const [at, run] of runs.entries()) {
+      jobs.push({
+        ...jobOf(request, app, run),
+        gang,
+        id: runs.length > 1 ? `${id}#${at + 1}` : id,
+      });
     }
   }
   return jobs.sort((a, b) => a.submitAt - b.submitAt);
 }
 
-/** Recorded pods that share an application but are no gang keep their own arrival and run time. */
-function separateRuns(app: Application, timesByPod: Pods["timesByPod"]): [Times, Members][] {
-  const parts = new Map<Times, Members>();
-  const newPart = (): Members => ({ submission: app.submission, members: new Set() });
-  for (const member of app.members) {
-    const times = timesByPod.get(member.facts.uid);
-    if (times) once(parts, times, newPart).members.add(member);
-  }
-  const isRecorded = [...parts.keys()].some(({ recordedWaitMs }) => recordedWaitMs !== undefined);
-  return isRecorded && parts.size > 1 ? [...parts] : [];
+/** Submits pods that did run as the shim submits bound pods: without their PodGroup or peers. */
+function submitAsStarted(
+  cluster: OfflineCluster,
+  app: Application,
+  warn: Report,
+): AddApplication | undefined {
+  warn(`${app.id} runs as a gang of its exported pods: ${reasonOf(cluster, app)}.`);
+  app.hasStarted = true;
+  const planned = planSubmission(cluster.shim.book, app);
+  return "until" in planned ? undefined : planned.request;
 }
 
 function podsOf(
@@ -96,15 +103,19 @@ function podsOf(
   const names = new Set<string>();
   const timesByPod = new Map<string, Times>();
   const changes: Change[] = [];
-  for (const object of withoutDependents(objects)) {
+  const reused = new UniqueNames("-");
+  // A history lists the Jobs that a CronJob has created.
+  const listed = objects.filter(({ kind }) => !history.hasFinished || kind !== "CronJob");
+  for (const object of withoutDependents(listed)) {
     const { kind, metadata = {} } = object;
     const name = `${kind} ${metadata.name ?? metadata.generateName}`;
-    if (names.size === names.add(`${metadata.namespace} ${name}`).size) {
+    const key = `${metadata.namespace} ${name}`;
+    if (names.size === names.add(history.hasFinished ? `${key} ${metadata.uid}` : key).size) {
       return { message: `${name} is defined twice` };
     }
     if (kind === "CronJob")
       return { message: `${name} makes no pods itself; give the Job that it creates` };
-    const planned = cluster.plan([withoutNode(object)]);
+    const planned = cluster.plan([asCreated(object, reused.take(key).slice(key.length))]);
     const parallel = planned.ok ? planned.pods.flat().length : 1;
     const times = history.timesOf(object, parallel) ?? timesOf(object, runTime);
     if (times === undefined) return { message: `${name} has no run time; add --run-time` };
@@ -113,14 +124,16 @@ function podsOf(
       continue;
     }
     if (!planned.ok) return planned;
+    const fault = planned.pods.flat().find(({ unsupported }) => unsupported !== null)?.unsupported;
+    if (fault && !history.hasFinished) return { message: `${name}: ${fault}` };
+    if (fault) {
+      tally.skip("unsupported", `${name}: ${fault}`);
+      continue;
+    }
     if (times.isRunning) tally.adjust("still-running", name);
     for (const warning of planned.warnings) warn(warning);
     for (const { uid } of planned.pods.flat()) timesByPod.set(uid, times);
-    for (const change of planned.changes) {
-      const fault = change.kind === "pod" ? change.pod.unsupported : null;
-      if (fault !== null) return { message: `${name}: ${fault}` };
-      changes.push(change);
-    }
+    for (const change of planned.changes) changes.push(change);
   }
   if (history.withoutPods > 0) {
     warn(
@@ -137,10 +150,19 @@ function withoutDependents(objects: readonly KubernetesObject[]): readonly Kuber
   return objects.filter(({ metadata = {} }) => !uids.has(findController(metadata)?.uid ?? ""));
 }
 
-/** An exported pod may already be bound. */
-function withoutNode(object: KubernetesObject): KubernetesObject {
-  const { nodeName, ...spec } = object.spec ?? {};
-  return nodeName === undefined ? object : { ...object, spec };
+/**
+ * An exported object may already be bound or terminating.
+ *
+ * @param suffix  tells it from an earlier object of the same name
+ */
+function asCreated(object: KubernetesObject, suffix: string): KubernetesObject {
+  const { nodeName: _node, ...spec } = object.spec ?? {};
+  const { deletionTimestamp: _deleted, ...metadata } = object.metadata ?? {};
+  return {
+    ...object,
+    ...(object.spec && { spec }),
+    metadata: suffix === "" ? metadata : { ...metadata, name: `${metadata.name}${suffix}` },
+  };
 }
 
 /** Why the shim would never submit an application. */
@@ -150,25 +172,22 @@ function reasonOf({ shim }: OfflineCluster, app: Application): string {
 }
 
 function jobOf(
-  { applicationID: id, queueName, ugi, tags = {}, ...request }: AddApplication,
+  { queueName, ugi, tags = {}, ...request }: AddApplication,
   app: Application,
-  { submitAt, runsForMs, recordedWaitMs }: Times,
-  members: Members = app,
-): Job {
+  { times: { submitAt, recordedWaitMs }, groups }: ApplicationRun,
+): Omit<Job, "id" | "gang"> {
   return {
-    id,
     queue: queueName ?? "",
     user: ugi.user,
     userGroups: ugi.groups ?? [],
     tags,
     priority: firstOf(app).priority,
     submitAt,
-    gang: request.gang !== undefined,
     ...(request.gang?.topology && { topology: request.gang.topology }),
     ...(request.gang?.disruption && { disruption: request.gang.disruption }),
     ...(request.runTimeLimitMs && { runTimeLimitMs: request.runTimeLimitMs }),
     ...optional("recordedWaitMs", recordedWaitMs),
-    groups: groupsOf(members, runsForMs),
+    groups,
     placeholderTimeoutMs: request.executionTimeoutMilliSeconds || null,
     style: request.gangSchedulingStyle === "Hard" ? "Hard" : "Soft",
   };

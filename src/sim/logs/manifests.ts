@@ -1,3 +1,4 @@
+import { optional } from "../../core/base/optional.js";
 import type { Millis } from "../../core/base/time.js";
 import { amountOf } from "../../core/model/resources/resources.js";
 import { readObjects } from "../../kubernetes/exports/read-objects.js";
@@ -8,6 +9,7 @@ import { mainResource, typesOn } from "../main-resource.js";
 import { plural, RowTally } from "../row-account.js";
 import { type Job, jobSize, type NodePlan, unitOf } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
+import { findWindowStart } from "./export-window.js";
 import { catchInputError } from "./input-error.js";
 import { jobsIn } from "./manifest-jobs.js";
 import { nodesIn, withPods } from "./manifest-nodes.js";
@@ -51,10 +53,20 @@ export function readManifests(text: string, options: ManifestOptions = {}): Work
     if (misfit === undefined) jobs.push({ ...job, submitAt: job.submitAt - startAt });
     else tally.skip("too-large", misfit, (amount * (job.groups[0]?.runsForMs ?? 0)) / 3_600_000);
   }
+  // System pods, even finished ones, are kept for months longer than the jobs that use GPUs.
+  const counted = jobs.filter((job) => amountOf(jobSize(job), resource) > 0);
+  const window = optional(
+    "windowStartAt",
+    findWindowStart(counted) ?? (counted[0]?.submitAt || undefined),
+  );
   const count = plural(jobs.length, "application");
   const name = `${count} of manifests on ${plural(nodes.length, "node")}`;
   return catchInputError(() =>
-    withAccount({ name, config, nodes, jobs, resource, ...calendar }, tally, abridge(warnings)),
+    withAccount(
+      { name, config, nodes, jobs, resource, ...calendar, ...window },
+      tally,
+      abridge(warnings),
+    ),
   );
 }
 

@@ -129,7 +129,7 @@ export function withAccount(
       ...workload,
       name,
       rows,
-      ...optional("windowStartAt", findWindowStart(workload.jobs)),
+      ...optional("windowStartAt", workload.windowStartAt ?? findWindowStart(workload.jobs)),
     },
     settings: logSettings,
     warnings: [...renderRowWarnings(rows, workload.resource), ...warnings],

@@ -46,7 +46,8 @@ function replay(items: readonly object[], runTime?: number) {
   const nodes = [{ id: "n", capacity: { "nvidia.com/gpu": 8 } }];
   const read = readManifests(JSON.stringify({ kind: "List", items }), { nodes, runTime });
   assert(read.ok, JSON.stringify(read));
-  return { ...summarize(simulate(read)).total, warnings: read.warnings?.join("\n") };
+  const { total, utilisation } = summarize(simulate(read));
+  return { ...total, utilisation, warnings: read.warnings?.join("\n") };
 }
 
 test("finished and failed Jobs run as long as their status says", () => {
@@ -90,4 +91,91 @@ test("unfinished pods end with the export or are skipped, unless a run time is g
     warnings: expect.stringMatching(/never started.*\n.*still running/),
   });
   expect(replay(pods, hour).hours).toBe(48);
+});
+
+/** Adds fields to one part of an object. */
+function patch(object: object, part: "metadata" | "spec" | "status", fields: object): object {
+  return { ...object, [part]: { ...Reflect.get(object, part), ...fields } };
+}
+
+const done = job("done", 8, { completionTime: at(9) });
+const volcanoJob = {
+  ...job("v", 8, {}),
+  apiVersion: "batch.volcano.sh/v1alpha1",
+  spec: { tasks: [{ name: "worker", replicas: 1, template: { spec } }] },
+  status: {
+    state: { phase: "Completed", lastTransitionTime: at(12) },
+    conditions: [{ status: "Running", lastTransitionTime: at(10) }],
+  },
+};
+
+test.each<[string, number, ...object[]]>([
+  ["a terminating pod", 16, patch(pod("a", [8, 8, 10]), "metadata", { deletionTimestamp: at(10) })],
+  ["a Job that never started", 0, { ...job("a", 8, {}), status: {} }],
+  ["a reused name", 8, patch(done, "metadata", { uid: "another" })],
+  [
+    "a CronJob",
+    0,
+    {
+      ...job("a", 8, {}),
+      kind: "CronJob",
+      spec: { jobTemplate: { spec: { template: { spec } } } },
+    },
+  ],
+  ["a Volcano Job", 16, volcanoJob],
+  [
+    "a Job with most pods deleted",
+    80,
+    job("a", 8, { completionTime: at(18), succeeded: 10 }),
+    pod("a-9", [17, 17, 18], "a"),
+  ],
+])("%s adds %d GPU hours to a history", (_, hours, ...items) => {
+  expect(replay([done, ...items]).hours).toBe(8 + hours);
+});
+
+test("one unsupported pod does not refuse a whole history", () => {
+  const claiming = patch(pod("a", [8, 8, 9]), "spec", { resourceClaims: [{ name: "gpu" }] });
+  expect(replay([done, claiming]).warnings).toMatch(/1 of 2 rows skipped.*Pod a: Resource claims/);
+});
+
+const podGroup = {
+  apiVersion: "scheduling.x-k8s.io/v1alpha1",
+  kind: "PodGroup",
+  metadata: { name: "g" },
+  spec: { minMember: 2 },
+};
+
+function member(times: number[], index: number): object {
+  const containers = [{ name: "main", resources: { limits: { "nvidia.com/gpu": 1 } } }];
+  const labels = { "scheduling.x-k8s.io/pod-group": "g" };
+  return patch(patch(pod(`m${index}`, times), "spec", { containers }), "metadata", { labels });
+}
+
+test.each([[[podGroup]], [[]]])("a gang's pods keep their hours and retries (%#)", (groups) => {
+  const pods = [
+    [1, 1, 2],
+    [1, 1, 4],
+    [6, 6, 9],
+    [6, 6, 9],
+  ].map(member);
+  expect(replay([...groups, ...pods])).toMatchObject({
+    gangs: 2,
+    hours: 10,
+    calibration: { recorded: { max: 0 } },
+  });
+});
+
+test("a gang runs although some of its pods were deleted", () => {
+  expect(replay([podGroup, member([1, 1, 4], 0)])).toMatchObject({
+    hours: 3,
+    warnings: expect.stringContaining("has 1 of 2 members"),
+  });
+});
+
+test("old system pods do not dilute the utilisation of GPUs", () => {
+  const installer = patch(pod("install", [-900, -900, -899]), "spec", {
+    containers: [{ name: "main" }],
+  });
+  const { utilisation } = replay([installer, pod("a", [8, 8, 9]), pod("b", [9, 9, 10])]);
+  expect(utilisation.window?.busy).toBe(1);
 });
