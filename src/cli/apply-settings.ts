@@ -15,9 +15,9 @@ import { loadWorkload } from "./load-workload.js";
 import { UsageError } from "./options.js";
 import type { RunSettings } from "./run-settings.js";
 
-/** The changed workload, or why a setting does not apply to it. */
+/** The changed workload with the warnings about its new nodes, or why a setting does not apply. */
 type Applied =
-  | { readonly ok: true; readonly workload: Workload }
+  | { readonly ok: true; readonly workload: Workload; readonly warnings: readonly string[] }
   | { readonly ok: false; readonly message: string };
 
 /**
@@ -32,7 +32,10 @@ export function applySettings(
 ): Applied {
   const { text, nodes, sort, nodeSort, load, topology, quotas } = spec.settings;
   try {
-    let workload = nodes === undefined ? original : withCluster(original, nodes, spec);
+    let { workload, warnings } =
+      nodes === undefined
+        ? { workload: original, warnings: [] }
+        : withCluster(original, nodes, spec);
     if (queues !== undefined) workload = putOnQueues(workload, queues);
     if (quotas === "shared") workload = withSharing(workload);
     workload = resize(workload, spec.settings);
@@ -40,7 +43,7 @@ export function applySettings(
     if (topology !== undefined) workload = withTopology(workload, topology);
     if (sort !== undefined) workload = orderJobs(workload, sort);
     if (nodeSort !== undefined) workload = withNodeSort(workload, nodeSort);
-    return { ok: true, workload };
+    return { ok: true, workload, warnings };
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     return { ok: false, message: `${text}: ${error.message}` };
@@ -48,12 +51,21 @@ export function applySettings(
 }
 
 /** A log is read again, since the node size decides how its jobs are split into members. */
-function withCluster(workload: Workload, nodes: string, spec: RunSpec): Workload {
+function withCluster(
+  workload: Workload,
+  nodes: string,
+  spec: RunSpec,
+): { workload: Workload; warnings: readonly string[] } {
   const { resource } = workload;
   const replaced = replaceNodes(workload, readNodes(nodes, workload));
   if (capacityOf(replaced) === 0) throw new UsageError(`these nodes have no '${resource}'`);
   const log = loadWorkload({ ...spec.workload, nodes }, spec.seed);
-  return log.ok ? { ...log.workload, resource } : replaced;
+  if (!log.ok) return { workload: replaced, warnings: [] };
+  const prefix = `${spec.workload.file}: `;
+  const warnings = (log.warnings ?? []).map((text) =>
+    text.startsWith(prefix) ? text.slice(prefix.length) : text,
+  );
+  return { workload: { ...log.workload, resource }, warnings };
 }
 
 function resize(workload: Workload, settings: RunSettings): Workload {

@@ -1,7 +1,6 @@
 import { optional } from "../core/base/optional.js";
 import { configuredLevels } from "../report/topology.js";
 import { describeResize } from "../sim/resize-cluster.js";
-import { renderRowWarnings } from "../sim/row-account.js";
 import { defaultSettings, type SimulationSettings } from "../sim/settings.js";
 import { warnOfExcessGuarantees } from "../sim/share-quotas.js";
 import { warnOfUnusedQuotas } from "../sim/unused-quotas.js";
@@ -63,7 +62,9 @@ export function loadRun(spec: RunSpec): RunLoaded {
     warnings: [
       ...(loaded.warnings ?? []),
       ...[
-        ...warnOfOtherRows(own, applied.workload),
+        ...applied.warnings.filter(
+          (text) => !loaded.warnings?.some((known) => known.endsWith(text)),
+        ),
         ...(requested.quotas === "shared" ? warnOfExcessGuarantees(applied.workload) : []),
       ].map((warning) => `${requested.text}: ${warning}`),
       ...warnOfUnusedQuotas(applied.workload),
@@ -77,13 +78,6 @@ export function loadRun(spec: RunSpec): RunLoaded {
       ...optional("checkpointIntervalMs", requested.checkpointIntervalMs),
     },
   };
-}
-
-/** On other nodes, other jobs of a log may be too large or rounded. */
-function warnOfOtherRows(original: Workload, { rows, resource }: Workload): string[] {
-  if (original.rows === undefined || rows === undefined) return [];
-  const known = renderRowWarnings(original.rows, original.resource);
-  return renderRowWarnings(rows, resource).filter((warning) => !known.includes(warning));
 }
 
 /** The files that a run needs, which no output of it may overwrite. */

@@ -17,7 +17,7 @@ const optionNames: OptionNames<StartOptions> = {
 };
 
 /** Callers pass a trace's header, or spread the result of `decodeConfig`. */
-const copiedFields: readonly string[] = ["format", "seed", "ok", "warnings"];
+const copiedFields: readonly string[] = ["format", "seed", "calendarStartAt", "ok", "warnings"];
 
 /**
  * Creates a scheduler state at time 0, without nodes or applications. Only the structure of the

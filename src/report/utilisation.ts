@@ -26,10 +26,12 @@ export function headlineOf({ window, busyWhileSubmitting, busy }: Utilisation): 
 
 /** The measured period: `from 2026-03-02 00:00 to 2026-03-30 00:00`, or `from 2.0 d to 30 d`. */
 export function renderPeriod({ from, to, calendarStartAt }: WindowUsage): string {
+  // A period of a few minutes needs its seconds.
+  const length = to - from < 600_000 ? 19 : 16;
   const render = (at: Millis): string =>
     calendarStartAt === undefined
       ? renderShortDuration(at)
-      : (new Date(calendarStartAt + at).toJSON()?.slice(0, 16).replace("T", " ") ?? "?");
+      : (new Date(calendarStartAt + at).toJSON()?.slice(0, length).replace("T", " ") ?? "?");
   return `from ${render(from)} to ${render(to)}`;
 }
 

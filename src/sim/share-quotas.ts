@@ -22,19 +22,31 @@ export function shareQuotas(config: SchedulerConfig): SchedulerConfig | undefine
   return { partitions };
 }
 
-/** Quotas often add up to more than the cluster, but guarantees that do cannot all be kept. */
+/** Quotas often add up to more than their parent, but guarantees that do cannot all be kept. */
 export function warnOfExcessGuarantees(workload: Workload): string[] {
   const { config, resource, autoscaler } = workload;
   const totalOf = ({ guaranteed, queues = [] }: QueueConfig): number =>
     guaranteed?.[resource] ?? queues.reduce((sum, queue) => sum + totalOf(queue), 0);
   const root = config.partitions.find(({ name }) => name === "default")?.root;
-  const [total, capacity] = [root === undefined ? 0 : totalOf(root), capacityOf(workload)];
-  if (total <= capacity || autoscaler !== undefined) return [];
-  const [promised, present] = [total, capacity].map((amount) => renderAmount(resource, amount));
-  return [
-    `the guarantees add up to ${promised} ${resource} but the cluster has ${present}, ` +
-      "so jobs can wait within their guarantee",
-  ];
+  const check = (
+    { queues = [] }: QueueConfig,
+    path: string,
+    available: number | undefined,
+  ): string[] => {
+    const below = queues.flatMap((each) =>
+      check(each, `${path}.${each.name}`, each.guaranteed?.[resource]),
+    );
+    const total = queues.reduce((sum, queue) => sum + totalOf(queue), 0);
+    if (available === undefined || total <= available) return below;
+    const [promised, present] = [total, available].map((amount) => renderAmount(resource, amount));
+    const owner = path === "root" ? "the cluster" : `their parent ${path}`;
+    return [
+      `the guarantees add up to ${promised} ${resource} but ${owner} has ${present}, ` +
+        "so jobs can wait within their guarantee",
+      ...below,
+    ];
+  };
+  return root ? check(root, "root", autoscaler ? undefined : capacityOf(workload)) : [];
 }
 
 function hasQuota(queue: QueueConfig): boolean {

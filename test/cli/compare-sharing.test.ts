@@ -132,3 +132,23 @@ test("sharing keeps guarantees and forbidden resources, and covers dynamic queue
     [{ gpu: 0 }, { vcore: 4, memory: 9 }],
   ]);
 });
+
+test("quotas that exceed their parent's give a warning", () => {
+  const scenario = JSON.parse(readFileSync(teams(["a"], "30s", 3), "utf8"));
+  const quota = (name: string) => ({ name, resources: { max: { gpu: 8 } } });
+  scenario.queues.partitions[0].queues[0].queues.push({
+    ...quota("org"),
+    queues: [quota("x"), quota("y")],
+  });
+  const file = folder.file("nested.yaml", JSON.stringify(scenario));
+  expect(ganger("simulate", file, "--set=quotas=shared").stderr).toContain(
+    "add up to 16 gpu but their parent root.org has 8",
+  );
+});
+
+test("results without delays cannot show that no queue is worse off", async () => {
+  const results = join(import.meta.dirname, "../compatibility/releases/2f7e9ef/results");
+  const { stdout } = await gangerLater("compare", "--from", results);
+  expect(stdout).toContain("Repeat those runs to compare delays");
+  expect(stdout).not.toContain("No queue is worse off");
+});

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { createState } from "../../src/index.js";
 import { aSacct, cpuBacklog, mixedNodes, oneAtATime } from "../sim/logs/a-sacct.js";
 import { ganger, gangerLater } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
@@ -32,6 +33,17 @@ test("utilisation covers the export window", () => {
   );
   const { utilisation } = JSON.parse(ganger("simulate", ...args, "--json").stdout);
   expect(utilisation.busyWhileSubmitting).toBeCloseTo(0.516, 2);
+});
+
+test("so it does if many jobs were pending when the window began", () => {
+  const hourly = Array.from({ length: 36 }, (_, i) => ({
+    submit: 3600 * (i - 12),
+    wait: day / 2,
+    run: 3600,
+  }));
+  expect(ganger("simulate", ...log(aSacct(hourly), "1xvcore=8")).stdout).toContain(
+    "from 2026-03-01 01:00 to",
+  );
 });
 
 test("so it does in a log of another format", async () => {
@@ -149,4 +161,56 @@ test("names are shown as the log spells them", async () => {
   expect(readFileSync(csv, "utf8")).toMatch(/root.研究,Müller,.*\n.*root.Физика,'=Zoë,/);
   const { queues } = JSON.parse(ganger("simulate", ...args, "--json").stdout);
   expect(queues[1]).toMatchObject({ queue: "root._7814_7a76", displayName: "root.研究" });
+});
+
+test("so are names with spaces and punctuation", () => {
+  const args = [...log("q,s\nR&D Team,0\n", "1xgpu=8"), "--columns=submit=s,run=60,gpu=1,queue=q"];
+  expect(ganger("simulate", ...args).stdout).toContain("root.R&D Team");
+});
+
+test("perturbed runs do not fail the calibration of a log that is reproduced exactly", async () => {
+  const args = log(
+    aSacct(month.map((job) => ({ ...job, tres: `cpu=${job.cores}` }))),
+    "1xvcore=64",
+  );
+  const text = await compare("add-nodes=1", ...args);
+  expect(text).not.toContain("far from");
+  expect(text).toMatch(/simulated \(as-is\) +0 s +0 s +0 s/);
+});
+
+test("a pod list is calibrated too", () => {
+  const header =
+    "name,num_gpu,creation_time,scheduled_time,deletion_time,cpu_milli,memory_mib,gpu_milli";
+  expect(
+    ganger("simulate", ...log(`${header}\na,1,0,600,900,0,0,1000\n`, "1xgpu=8k")).stdout,
+  ).toContain("0 s simulated, 10 min recorded");
+});
+
+test("the ignored settings of a replacement cluster are named", () => {
+  const conf = folder.file(
+    "new.conf",
+    "NodeName=n CPUs=8\nPartitionName=cpu Nodes=n OverSubscribe=FORCE\n",
+  );
+  expect(
+    ganger("simulate", ...log(oneAtATime, "1xvcore=8"), `--set=nodes=${conf}`).stderr,
+  ).toContain("not simulated: OverSubscribe");
+});
+
+test("a node list lacks tiers, an array's limit is named, and a short period has seconds", () => {
+  const nodes = folder.file("nodes.txt", "NodeName=n CPUTot=8 Partitions=cpu,urgent\n");
+  const pending = "7_[5-11%2]|ann|cpu|2026-03-01T00:00:00|None|None|\n";
+  const jobs = aSacct([{ run: 60 }, { submit: 9, run: 60 }]) + pending;
+  const { stdout, stderr } = ganger("simulate", ...log(jobs, nodes));
+  expect(stderr).toContain("not simulated: PriorityTier");
+  expect(stderr).toContain("not simulated: ArrayTaskThrottle (%2)");
+  expect(stdout).toContain("from 2026-03-01 00:00:00 to 2026-03-01 00:00:09");
+});
+
+test("the header of a trace with dates creates a state without warnings", () => {
+  const trace = join(folder.path, "header.jsonl");
+  ganger("simulate", ...log(oneAtATime, "1xvcore=8"), "--trace", trace);
+  const header = JSON.parse(readFileSync(trace, "utf8").split("\n")[0] ?? "");
+  const warnings: unknown[] = [];
+  createState({ ...header, warn: (warning) => warnings.push(warning) });
+  expect([header.calendarStartAt, warnings]).toEqual([Date.UTC(2026, 2), []]);
 });

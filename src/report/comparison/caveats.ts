@@ -1,9 +1,13 @@
 import { warnOfGap } from "../metrics/calibration.js";
 import { type Contender, meanOf } from "./contender.js";
 
-/** The setting that stands for the real cluster: `as-is`, or else the first. */
+/**
+ * The runs that stand for the real cluster: those of `as-is`, or else of the first setting.
+ * Perturbed runs are a last resort, because jobs that ran back to back overlap in them.
+ */
 export function calibratedOf(contenders: readonly Contender[]): Contender | undefined {
-  return contenders.find(({ settings }) => settings === "as-is") ?? contenders[0];
+  const base = contenders.find(({ settings }) => settings === "as-is") ?? contenders[0];
+  return base && { ...base, runs: base.exactRuns ?? base.runs };
 }
 
 /** The warning if that setting does not reproduce the waits of its log. */
@@ -18,13 +22,18 @@ export function findCalibrationWarning(contenders: readonly Contender[]): string
 
 /** The reasons to distrust a comparison, which come before its findings. */
 export function caveatsOf(contenders: readonly Contender[]): string[] {
-  const runs = contenders.flatMap(({ runs }) => runs);
   const caveats = [findCalibrationWarning(contenders) ?? []].flat();
-  if (runs.some(({ delay }) => delay === undefined) && runs.some(({ lost }) => lost > 0)) {
+  if (hasUnknownDelays(contenders)) {
     caveats.push(
       "Results of an earlier release have only waits, which leave out the time lost after " +
         "interruptions. Repeat those runs to compare delays.",
     );
   }
   return caveats;
+}
+
+/** Whether work was lost, and results of an earlier release do not say whose. */
+export function hasUnknownDelays(contenders: readonly Contender[]): boolean {
+  const runs = contenders.flatMap(({ runs }) => runs);
+  return runs.some(({ delay }) => delay === undefined) && runs.some(({ lost }) => lost > 0);
 }

@@ -1,5 +1,4 @@
 import { optional } from "../../core/base/optional.js";
-import type { Metrics } from "../metrics/metrics.js";
 import type { RunResult } from "../result.js";
 import type { Contender } from "./contender.js";
 
@@ -21,20 +20,26 @@ export interface Comparison {
  * @param results  runs of one workload, at most one per setting and seed
  */
 export function compareRuns(results: readonly RunResult[]): Comparison {
-  const bySettings = new Map<string, Map<number, Metrics>>();
-  for (const { settings, seed, metrics } of results) {
-    const own = bySettings.get(settings) ?? new Map<number, Metrics>();
-    bySettings.set(settings, own.set(seed, metrics));
+  const bySettings = new Map<string, Map<number, RunResult>>();
+  for (const result of results) {
+    const { settings, seed } = result;
+    const own = bySettings.get(settings) ?? new Map<number, RunResult>();
+    bySettings.set(settings, own.set(seed, result));
   }
   const all = [...bySettings.values()];
   const seeds = [...new Set(results.map(({ seed }) => seed))]
     .filter((seed) => all.every((own) => own.has(seed)))
     .sort((a, b) => a - b);
-  const contenders = [...bySettings].map(([settings, own]) => ({
-    settings,
-    ...optional("nodeChange", results.find((each) => each.settings === settings)?.nodeChange),
-    runs: seeds.flatMap((seed) => own.get(seed) ?? []),
-  }));
+  const contenders = [...bySettings].map(([settings, own]): Contender => {
+    const paired = seeds.flatMap((seed) => own.get(seed) ?? []);
+    const exactRuns = paired.filter(({ perturbed }) => !perturbed).map(({ metrics }) => metrics);
+    return {
+      settings,
+      ...optional("nodeChange", paired[0]?.nodeChange),
+      runs: paired.map(({ metrics }) => metrics),
+      ...(exactRuns.length > 0 && exactRuns.length < paired.length && { exactRuns }),
+    };
+  });
   const [first] = results;
   return {
     workload: first?.workload ?? "",

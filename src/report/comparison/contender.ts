@@ -10,6 +10,8 @@ export interface Contender {
   readonly nodeChange?: string;
   /** By seed, ascending; at least one. */
   readonly runs: readonly Metrics[];
+  /** The runs of the workload as it was logged, if the others are perturbed. */
+  readonly exactRuns?: readonly Metrics[];
 }
 
 /**

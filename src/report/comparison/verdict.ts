@@ -1,6 +1,6 @@
 import { count } from "../../query/render-amount.js";
 import { renderShortDuration } from "../short-duration.js";
-import { caveatsOf, findCalibrationWarning } from "./caveats.js";
+import { caveatsOf, findCalibrationWarning, hasUnknownDelays } from "./caveats.js";
 import { type Change, findChange, isUnchanged, negligibleMs } from "./change.js";
 import type { Comparison } from "./compare-runs.js";
 import { type Contender, differenceTo, eligibleOf, meanOf, variesBySeed } from "./contender.js";
@@ -123,7 +123,7 @@ function worseOff(from: Contender, to: Contender): string[] {
   }
   // A queue that exists under only one of the settings cannot be judged.
   const areAllJudged = changes.length > 0 && changes.length === queuesIn([from]).length;
-  return lines.length === 0 && areAllJudged
+  return lines.length === 0 && areAllJudged && !hasUnknownDelays([from, to])
     ? [`No queue is worse off under ${to.settings}.`]
     : lines;
 }

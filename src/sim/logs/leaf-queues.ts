@@ -52,7 +52,8 @@ export function queuesOf(jobs: readonly LoggedJob[]): LogQueues {
   };
 }
 
-function isPath(text: string): boolean {
+/** Whether a logged queue can keep its name. */
+export function isPath(text: string): boolean {
   return text.split(".").every((name) => isQueueName(name) && name !== recoveryName);
 }
 

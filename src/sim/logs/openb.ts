@@ -83,12 +83,14 @@ function readPod(
   const deleted = text("deletion_time") === "" ? logEnd : count("deletion_time");
   const started = text("scheduled_time") === "" ? created : count("scheduled_time");
   const runsForMs = hasTimes ? Math.max(minRunTimeMs, (deleted - started) * second) : hour;
+  const isWaitKnown = text("creation_time") !== "" && text("scheduled_time") !== "";
   const pod = { name: "pod", members: 1, size, runsForMs };
   return {
     id,
     queue: "root.pods",
     user: "openb",
     submitAt: created * second,
+    ...(isWaitKnown && started >= created && { recordedWaitMs: (started - created) * second }),
     gang: false,
     groups: [models === "" ? pod : { ...pod, tags: tagsOf(models) }],
     placeholderTimeoutMs: null,

@@ -19,6 +19,7 @@ import {
   tooManyJobs,
   unknownUser,
 } from "./job-log.js";
+import { isPath } from "./leaf-queues.js";
 import { isSerialDate, warnOfUnits } from "./unit-warnings.js";
 
 const day = 86_400_000;
@@ -126,8 +127,8 @@ export class TableJobs {
     const waitedMs = startAt === undefined || startAt < submitAt ? undefined : startAt - submitAt;
     if (!isOlder) this.firstRow ??= row;
     const queue = this.queueIn(row);
-    if (/[^ -~]/.test(queue))
-      once(this.queueSpellings, queue, () => textIn(row, fields.get("queue")));
+    if (!this.queueSpellings.has(queue) && !isPath(queue))
+      this.queueSpellings.set(queue, textIn(row, fields.get("queue")));
     this.jobs.push({
       line: row.line,
       id: textIn(row, fields.get("id")) || null,

@@ -100,5 +100,12 @@ function nodeAndPartitionFindings(entries: readonly ConfEntry[]): Finding[] {
   ) {
     findings.push(["the State of partitions", "all of them run jobs"]);
   }
+  const isShared = nodes.some((node) => node.get("partitions")?.includes(","));
+  if (isShared && !entries.some(({ kind }) => kind === "partitionname")) {
+    findings.push([
+      "PriorityTier and other partition settings",
+      "a list of nodes lacks them, so pass slurm.conf",
+    ]);
+  }
   return findings;
 }

@@ -98,6 +98,13 @@ export function readSacct(
     gpuAdvice,
   };
   const warnings = [...log.warnings];
+  // Only the row of an array's pending tasks shows its limit, as in `7_[5-11%2]`.
+  const throttle = /_\[[\d,:-]+(%\d+)\]/.exec(text)?.[1];
+  if (throttle !== undefined) {
+    warnings.push(
+      `not simulated: ArrayTaskThrottle (${throttle}); all tasks of a job array can run at once`,
+    );
+  }
   if (columns.get("submit") !== "Start") return { ...log, warnings };
   warnings.push("jobs arrive at their Start time, which understates waits; export Submit too");
   return { ...log, warnings, jobs: log.jobs.map((job) => ({ ...job, recordedWaitMs: undefined })) };
