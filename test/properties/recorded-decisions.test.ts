@@ -5,8 +5,10 @@ import { applyRecorded } from "../../src/core/apply-recorded.js";
 import { changeProfile, type ProfileSettings } from "../../src/core/change-profile.js";
 import type { Effect } from "../../src/core/contract/response.js";
 import { checkInvariants } from "../../src/core/model/invariants.js";
+import { createState, type HostCallbacks, type Request } from "../../src/index.js";
 import { Replayer } from "../../src/protocol/replay/replayer.js";
 import { hash } from "../../src/query/hash.js";
+import { aConfig, aNode, anApplication, anAsk, aPlaceholder } from "../../src/testing/index.js";
 import { Script } from "../reference/script.js";
 import { contestedCommands, contestedWorldsOf } from "../support/contested-worlds.js";
 import { hostView } from "../support/host-view.js";
@@ -81,4 +83,51 @@ test.each<ProfileSettings>([
     expect(hostView(changed)).toBe(hostView(after));
     expect(checkInvariants(advance(changed, {}, changed.now + day).state)).toEqual([]);
   }
+});
+
+test("a replacement keeps its placeholder when the node that replay guessed for it is taken", () => {
+  let state = createState({ config: aConfig(), profile: "modern" });
+  const replayer = new Replayer(state, {
+    predicate: (_ask, node) => node.id !== "n1" || "not here",
+  });
+  const confirmation = {
+    applicationID: "g",
+    allocationKey: "p",
+    terminationType: "PLACEHOLDER_REPLACED",
+  } as const;
+  const calls: Request[][] = [
+    [aNode("n1", "gpu=1"), anApplication("g"), aPlaceholder("g", "p", "gpu=1", "x")],
+    [aNode("n2", "gpu=1"), anAsk("g", "real", "gpu=1", { taskGroupName: "x" })],
+    [anApplication("other"), anAsk("other", "a", "gpu=1")],
+    [{ kind: "releaseAllocation", ...confirmation }],
+  ];
+  for (const requests of calls) {
+    const live = advance(state, { requests }, 0);
+    state = live.state;
+    replayer.apply({ at: 0, requests, effects: live.response.effects });
+    expect(hostView(replayer.state)).toBe(hostView(state));
+    expect(checkInvariants(replayer.state)).toEqual([]);
+  }
+  expect(hostView(state)).toMatch(/g real #\d+ n1/);
+});
+
+test("a replacement that a node loss completes elsewhere leaves its application Accepted", () => {
+  let state = createState({ config: aConfig(), profile: "modern" });
+  const replayer = new Replayer(state);
+  const host: HostCallbacks = {
+    predicate: (ask, node) => ask.placeholder || node.id !== "n1" || "not here",
+  };
+  const calls: Request[][] = [
+    [aNode("n1", "gpu=1"), anApplication("g"), aPlaceholder("g", "p", "gpu=1", "x")],
+    [aNode("n2", "gpu=1"), anAsk("g", "real", "gpu=1", { taskGroupName: "x" })],
+    [{ kind: "node", nodeID: "n1", action: "DECOMMISSION" }],
+  ];
+  for (const requests of calls) {
+    const live = advance(state, { requests }, 0, host);
+    state = live.state;
+    replayer.apply({ at: 0, requests, effects: live.response.effects });
+  }
+  expect(hostView(state)).toMatch(/Accepted\ng real #\d+ n2/);
+  expect(hostView(replayer.state)).toBe(hostView(state));
+  expect(checkInvariants(replayer.state)).toEqual([]);
 });

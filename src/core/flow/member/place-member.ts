@@ -19,6 +19,13 @@ export function placeMember(view: View, member: MemberEntry, node: NodeEntry): v
   emitNewAllocation(view, member);
 }
 
+/** Like `placeMember` for a real member, but the application stays in its state. */
+export function placeWithoutRunning(view: View, member: MemberEntry, node: NodeEntry): void {
+  bookOnNode(view, member, node);
+  noteAllocated(member);
+  emitNewAllocation(view, member);
+}
+
 /** Registers a member that the shim says is already placed. Source: G-81, G-84. */
 export function recoverMember(view: View, member: MemberEntry, node: NodeEntry): void {
   putOnNode(view, member, node);

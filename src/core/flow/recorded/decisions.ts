@@ -3,18 +3,24 @@ import { ascending, inOrder } from "../../base/order.js";
 import type { NewAllocation, Release } from "../../contract/response.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
 import { fitsOn } from "../../index/nodes/capacity.js";
-import { endClaim } from "../../ledger/claims.js";
+import { endClaim, makeClaim } from "../../ledger/claims.js";
 import type { View } from "../../ledger/view.js";
 import { checkIdle } from "../application/check-idle.js";
 import { nodeFilterOf } from "../member/node-filter.js";
 import { pickOtherNode } from "../member/pick-node.js";
-import { placeMember } from "../member/place-member.js";
+import { placeMember, placeWithoutRunning } from "../member/place-member.js";
 import { removeAllocation, removeAsk } from "../member/remove-member.js";
 import { fitsPlaceholder, startReplacement } from "../member/replacement.js";
 import { preempt, requestRelease } from "../member/request-release.js";
 import { emitDroppedAsks, emitReleased } from "../messages/release-messages.js";
 import { restoreNominations } from "./nominations.js";
-import { findNamedMember, memberKey, missingOutcomes, type Outcome } from "./outcomes.js";
+import {
+  applicationKey,
+  findNamedMember,
+  memberKey,
+  missingOutcomes,
+  type Outcome,
+} from "./outcomes.js";
 
 /**
  * Takes the place of the scheduling cycle: makes the recorded allocations and releases that timers
@@ -25,8 +31,11 @@ import { findNamedMember, memberKey, missingOutcomes, type Outcome } from "./out
 export function applyDecisions(view: View, recorded: readonly Outcome[]): NewAllocation[] {
   const missing = missingOutcomes(view, recorded);
   const unknown = new Map<string, NewAllocation>();
+  const updated = new Set(
+    recorded.filter((outcome) => outcome.kind === "updatedApplication").map(applicationKey),
+  );
   for (const outcome of missing) {
-    if (outcome.kind === "newAllocation" && !allocate(view, outcome)) {
+    if (outcome.kind === "newAllocation" && !allocate(view, outcome, updated)) {
       unknown.set(memberKey(outcome), outcome);
     }
     if (outcome.kind !== "release") continue;
@@ -64,16 +73,29 @@ export function recordedNodes(
   };
 }
 
-function allocate(view: View, allocation: NewAllocation): boolean {
+/** @param updated  the keys of the applications whose state changes in the record */
+function allocate(view: View, allocation: NewAllocation, updated: ReadonlySet<string>): boolean {
   const ask = findNamedMember(view, allocation);
   const node = ask?.app.partition.nodes.get(allocation.nodeID);
   if (ask === undefined || node === undefined) return false;
   if (ask.status === "allocated") return ask.node === node;
   // The target of a placeholder replacement is not recorded, and may have been guessed wrongly.
-  if (!fitsOn(node, ask.size)) {
-    for (const { claim } of [...node.members]) if (claim !== null) endClaim(claim);
+  const displaced = fitsOn(node, ask.size) ? [] : [...node.members].flatMap((m) => m.claim ?? []);
+  const replacements = displaced
+    .filter((claim) => claim.kind === "replacement" && claim.ask !== ask)
+    .flatMap((claim) => claim.releases.map((placeholder) => [claim.ask, placeholder] as const));
+  for (const claim of displaced) endClaim(claim);
+  // In some profiles, an application stays Accepted after its first replacement.
+  const staysAccepted =
+    ask.app.life.state === "Accepted" && !updated.has(applicationKey(allocation));
+  if (staysAccepted && !ask.shape.placeholder) placeWithoutRunning(view, ask, node);
+  else placeMember(view, ask, node);
+  // Each keeps its placeholder, whose release is still to be confirmed.
+  for (const [real, placeholder] of replacements) {
+    const target = guessTarget(view, real, placeholder);
+    const counted = target !== null && target !== placeholder.node;
+    makeClaim(view, { kind: "replacement", ask: real, node: target, counted }, [placeholder]);
   }
-  placeMember(view, ask, node);
   return true;
 }
 
@@ -97,16 +119,19 @@ function release(view: View, recorded: Release): void {
 
 function replacePlaceholder(view: View, placeholder: MemberEntry, message: string): void {
   const ask = findReplacement(placeholder, message);
-  const { node: own } = placeholder;
-  if (ask === undefined || own === null) {
+  if (ask === undefined || placeholder.node === null) {
     return requestRelease(view, [placeholder], "PLACEHOLDER_REPLACED", message);
   }
-  if (view.profile.choices.takeoverNode === "at-confirmation") {
-    return startReplacement(view, { ask, placeholder, node: null });
-  }
+  startReplacement(view, { ask, placeholder, node: guessTarget(view, ask, placeholder) });
+}
+
+/** The node on which an ask would replace its placeholder; null if the confirmation decides. */
+function guessTarget(view: View, ask: MemberEntry, placeholder: MemberEntry): NodeEntry | null {
+  const { node: own } = placeholder;
+  if (own === null || view.profile.choices.takeoverNode === "at-confirmation") return null;
   const filter = nodeFilterOf(view, ask, placeholder);
   const other = filter.refuse(own) === undefined ? undefined : pickOtherNode(ask, own, filter);
-  startReplacement(view, { ask, placeholder, node: other ?? own });
+  return other ?? own;
 }
 
 const schedulingOrder = inOrder<MemberEntry>(
