@@ -3,7 +3,7 @@ import type { Millis } from "./base/time.js";
 import { collect } from "./contract/collect.js";
 import type { SchedulerEvent } from "./contract/event.js";
 import type { HostCallbacks } from "./contract/host.js";
-import type { Input } from "./contract/input.js";
+import type { Input, SubmittedRequest } from "./contract/input.js";
 import type { UpdateResponse } from "./contract/response.js";
 import { reconcileGangs } from "./flow/application/reconcile-gangs.js";
 import { runCycle } from "./flow/cycle/run-cycle.js";
@@ -41,18 +41,20 @@ export const defaultMaxSteps = 1000;
  */
 export function advance(
   state: SchedulerState,
-  input: Input,
+  input: Omit<Input, "requests"> & { readonly requests?: readonly SubmittedRequest[] },
   now: Millis,
   host: HostCallbacks = {},
 ): Advance {
-  checkArguments(state, input, now);
-  const { requests = [], maxSteps = defaultMaxSteps, events: wantsEvents = false } = input;
+  // `policyOf` fills in the flags that a submitted request may omit.
+  const call = input as Input;
+  checkArguments(state, call, now);
+  const { requests = [], maxSteps = defaultMaxSteps, events: wantsEvents = false } = call;
 
   const view = openView(state, host, wantsEvents);
   if (wantsEvents) noteBlocked(view);
   fireTimers(view, now);
   applyRequests(view, requests);
-  const warnings = findWarnings(view, input);
+  const warnings = findWarnings(view, call);
   const more = runCycle(view, maxSteps);
   if (wantsEvents) noteWaiting(view, state);
   const result = finishCall(view, more);

@@ -65,6 +65,11 @@ export function createScheduler(options: CreateSchedulerOptions = {}): Scheduler
       warn(`a request for ${subjectOf(effect)} was rejected: ${effect.reason}`);
     }
   });
+  scheduler.on("ignored", ({ request, code }) => {
+    // Repeated releases and removals are routine, but a node that stays as it was is a surprise.
+    if (request.kind !== "node" || code === "NO_CHANGE") return;
+    warn(`${request.action} of node ${JSON.stringify(request.nodeID)} was ignored: ${code}`);
+  });
   return scheduler;
 }
 

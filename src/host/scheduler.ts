@@ -1,9 +1,10 @@
 import mitt, { type Emitter } from "mitt";
 import { type Advance, advance } from "../core/advance.js";
+import { argumentError } from "../core/base/fail.js";
 import type { Millis } from "../core/base/time.js";
 import type { SchedulerEvent } from "../core/contract/event.js";
 import type { HostCallbacks } from "../core/contract/host.js";
-import type { Request } from "../core/contract/input.js";
+import type { Request, SubmittedRequest } from "../core/contract/input.js";
 import type { Effect, Ignored, UpdateResponse } from "../core/contract/response.js";
 import type { StartOptions } from "../core/create-state.js";
 import type { SchedulerState } from "../core/model/state.js";
@@ -15,6 +16,7 @@ import { Journal } from "./journal.js";
 import { LogicalTime } from "./logical-time.js";
 import { checkNotes, storableCall } from "./storable.js";
 import type { Notes, Store } from "./store.js";
+import { checkStore } from "./store.js";
 
 /** The events of a scheduler: each effect under its kind, and four more. */
 export type SchedulerEvents = {
@@ -104,6 +106,7 @@ export class Scheduler {
    */
   constructor(start: StartOptions | SchedulerState, options: SchedulerOptions = {}) {
     const { clock = systemClock, predicate, store, snapshotEvery = 10_000 } = options;
+    checkStore("Scheduler", store);
     this.clock = clock;
     this.onListenerError = options.complain ?? ((error) => this.listenerErrors.push(error));
     this.callbacks = options.callbacks ?? (predicate === undefined ? {} : { predicate });
@@ -166,9 +169,12 @@ export class Scheduler {
    *
    * @param notes  persisted atomically with the requests
    */
-  submit(requests: readonly Request[], notes?: Notes): void;
+  submit(requests: readonly SubmittedRequest[], notes?: Notes): void;
   submit(requests: readonly Request[], second?: Notes | Millis): unknown {
     if (this.isStopped) throw new Error("this scheduler was stopped");
+    if (typeof requests?.[Symbol.iterator] !== "function") {
+      throw argumentError("submit", "requests", "an array", requests);
+    }
     const notes = typeof second === "number" ? undefined : second;
     if (this.journal !== undefined && notes) checkNotes(notes);
     for (const request of requests) this.queuedRequests.push(request);

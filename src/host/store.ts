@@ -1,3 +1,4 @@
+import { argumentError } from "../core/base/fail.js";
 import type { Millis } from "../core/base/time.js";
 import type { Request } from "../core/contract/input.js";
 import type { Effect } from "../core/contract/response.js";
@@ -42,4 +43,10 @@ export interface Store {
   readonly saveSnapshot: (pieces: Iterable<string>) => void;
   /** Releases files and locks. */
   readonly close: () => void;
+}
+
+/** Throws if a `store` option holds something else, such as a path or a promise. */
+export function checkStore(caller: string, store: Store | undefined): void {
+  if (!store || typeof store.load === "function") return;
+  throw argumentError(caller, "store", "a store such as sqliteStore(path)", store);
 }

@@ -6,7 +6,9 @@ import {
   machineRequest,
   type QueuesFile,
 } from "../../src/host/index.js";
-import { ManualClock, MemoryStore, resources } from "../../src/testing/index.js";
+import { advance } from "../../src/index.js";
+import { decodeInput } from "../../src/protocol/index.js";
+import { anAsk, ManualClock, MemoryStore, resources } from "../../src/testing/index.js";
 
 const machine = machineRequest({ name: "m", capacity: { vcore: 64 } });
 const quotaOf = (vcore: number): QueuesFile => ({
@@ -90,4 +92,44 @@ test.each<[string, object]>([
   ["each.memory", { taskGroups: [{ ...group, each: { memory: "1,5Gi" } }] }],
 ])("jobRequests throws %j", (message, options) => {
   expect(() => jobRequests({ id: "j", taskGroups: [group], ...options })).toThrow(message);
+});
+
+const [application, member] = jobRequests({ id: "j", each: { vcore: 1 } });
+
+test.each<[string, unknown]>([
+  ["`requests` must be an array", machine],
+  ["spread a list", [[application, member]]],
+  ["`request` must be an object", [undefined]],
+  ["a request with ugi", [{ ...application, ugi: undefined }]],
+  ["a request with resourceAsk", [application, { ...member, resourceAsk: undefined }]],
+])("submit throws %j and remains usable", (message, requests) => {
+  const { scheduler, started } = open({});
+  expect(() => scheduler.submit(requests as never)).toThrow(message);
+  scheduler.submit([machine, ...jobRequests({ id: "j", each: { vcore: 1 } })]);
+  expect(started).toEqual(["0@m"]);
+});
+
+test("a path in place of a store is named", () => {
+  expect(() => open({ store: "jobs.db" as never })).toThrow('sqliteStore(path), got "jobs.db"');
+});
+
+test("a node request without effect is reported, unless it repeats what is known", () => {
+  const { scheduler, warnings } = open({});
+  scheduler.submit([machine, { ...machine, action: "UPDATE" }]);
+  scheduler.submit([{ kind: "node", nodeID: "typo", action: "DECOMMISSION" }]);
+  expect(warnings).toEqual(['DECOMMISSION of node "typo" was ignored: UNKNOWN_NODE']);
+});
+
+test("allowPreemptOther alone compiles, decodes and survives a restart", () => {
+  const preemptionPolicy = { allowPreemptOther: true };
+  const requests = [application, { ...anAsk("j", "0", "vcore=1"), preemptionPolicy }];
+  const store = new MemoryStore();
+  const { scheduler } = open({ store });
+  const pure = advance(scheduler.state, { requests }, 0);
+  scheduler.submit(requests);
+  for (const { state } of [pure, open({ store }).scheduler]) {
+    const ask = state.partitions[0]?.applications.get("j")?.asks.get("0");
+    expect(ask?.shape.preemptionPolicy).toEqual({ allowPreemptSelf: false, ...preemptionPolicy });
+  }
+  expect(decodeInput({ requests }).ok).toBe(true);
 });

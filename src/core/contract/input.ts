@@ -199,3 +199,13 @@ export interface NodeRequest {
   /** Allocations to recover with the node. If one is invalid, the node is rejected. */
   readonly existingAllocations?: readonly ExistingAllocation[];
 }
+
+/**
+ * A request as `advance` and `Scheduler.submit` take it: an omitted flag of `preemptionPolicy` is
+ * false. `Request` itself requires both flags, because programs read them as booleans.
+ */
+export type SubmittedRequest = WithPartialPolicy<Request>;
+
+type WithPartialPolicy<Each> = Each extends AllocationAsk | PlacedAllocation
+  ? Omit<Each, "preemptionPolicy"> & { readonly preemptionPolicy?: Partial<PreemptionPolicy> }
+  : Each;

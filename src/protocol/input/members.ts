@@ -12,8 +12,8 @@ import { type Fields, strict } from "./records.js";
 import { anyID, givenID, int32, int53, int64Millis } from "./scalars.js";
 
 const preemptionPolicy = strict({
-  allowPreemptSelf: z.boolean(),
-  allowPreemptOther: z.boolean(),
+  allowPreemptSelf: z.boolean().default(false),
+  allowPreemptOther: z.boolean().default(false),
   neverPreempt: z.boolean().optional(),
 } satisfies Fields<PreemptionPolicy>);
 

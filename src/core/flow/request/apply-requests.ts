@@ -10,7 +10,29 @@ import { releaseAllocation, releaseAsk } from "./releases.js";
 
 /** Applies the requests in the order given; each is complete before the next. Source: G-96. */
 export function applyRequests(view: View, requests: readonly Request[]): void {
-  for (const request of requests) apply(view, request);
+  for (const request of requests) {
+    try {
+      apply(view, request);
+    } catch (error) {
+      // Checked only now, because a request that is rejected first has never needed its fields.
+      if (error instanceof TypeError) checkRequiredFields(request);
+      throw error;
+    }
+  }
+}
+
+const requiredFields: Partial<Record<Request["kind"], readonly string[]>> = {
+  addApplication: ["applicationID", "ugi"],
+  ask: ["allocationKey", "resourceAsk"],
+  allocation: ["allocationKey", "resourcePerAlloc"],
+  node: ["nodeID"],
+};
+
+function checkRequiredFields(request: Request): void {
+  if (request == null) throw argumentError("advance", "request", "an object", request);
+  const missing = requiredFields[request.kind]?.find((name) => Reflect.get(request, name) == null);
+  if (missing === undefined) return;
+  throw argumentError("advance", request.kind, `a request with ${missing}`, request);
 }
 
 function apply(view: View, request: Request): void {
@@ -36,6 +58,9 @@ function apply(view: View, request: Request): void {
       return applyNode(view, request);
     default: {
       const { kind }: { kind: unknown } = request satisfies never;
+      if (Array.isArray(request)) {
+        throw argumentError("advance", "request", "one request (spread a list with ...)", request);
+      }
       throw argumentError("advance", "request.kind", "a known kind of request", kind);
     }
   }
