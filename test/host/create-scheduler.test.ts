@@ -133,3 +133,12 @@ test("allowPreemptOther alone compiles, decodes and survives a restart", () => {
   }
   expect(decodeInput({ requests }).ok).toBe(true);
 });
+
+test("an empty queue file is refused, because it would remove the stored jobs", () => {
+  const store = new MemoryStore();
+  open({ store }).scheduler.submit(jobRequests({ id: "j", each: { vcore: 1 } }));
+  expect(() => open({ store, queues: "" })).toThrow("no partitions");
+  const { scheduler, started } = open({ store });
+  scheduler.submit([machine]);
+  expect(started).toEqual(["0@m"]);
+});

@@ -9,7 +9,7 @@ import type { Workplace } from "./executor.js";
 import { decodeMachines, type Machine } from "./machines.js";
 import { checkOption, decodeDuration, isStringArray } from "./option-checks.js";
 import { Pool, type PoolSettings, throwUncaught } from "./pool.js";
-import { decodeQueues, defaultQueues, isPath, withLevels } from "./queues.js";
+import { decodePoolQueues, defaultQueues, isPath, withLevels } from "./queues.js";
 
 /** The options of `openPool`. */
 export interface PoolOptions<Data> extends Workplace<Data> {
@@ -114,7 +114,7 @@ export async function decodePoolOptions<Data>(
   const source = typeof queues === "string" && isPath(queues) ? await readText(queues) : queues;
   return {
     profile: profiles[profile],
-    queues: withLevels(decodeQueues(source, warn), topologyLevels),
+    queues: withLevels(decodePoolQueues(source, warn), topologyLevels),
     topologyLevels,
     machines: decodeMachines(options.machines, warnings),
     executor: options,

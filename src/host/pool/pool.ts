@@ -42,7 +42,7 @@ import {
 import { migrateJobs } from "./migrate.js";
 import { checkOption, decodeDuration, isRecord } from "./option-checks.js";
 import { Outbox } from "./outbox.js";
-import { decodeQueues, findOnlyLeaf, withLevels } from "./queues.js";
+import { decodePoolQueues, findOnlyLeaf, withLevels } from "./queues.js";
 import { Timers } from "./timers.js";
 
 /** The validated options of a pool. */
@@ -177,7 +177,7 @@ export class Pool<Data = unknown> {
   /** Reloads the queues from the text of a queues.yaml, or an object of the same form. */
   async setQueues(queues: string | QueuesFile | object): Promise<void> {
     const { warn, topologyLevels } = this.settings;
-    const request = withLevels(decodeQueues(queues, warn), topologyLevels);
+    const request = withLevels(decodePoolQueues(queues, warn), topologyLevels);
     await this.change(() => this.outbox.send([request]));
   }
 

@@ -1,5 +1,5 @@
 import type { NewConfig } from "../../core/contract/input.js";
-import type { Partition } from "../../core/model/partition/partition.js";
+import { findPartition, type Partition } from "../../core/model/partition/partition.js";
 import { decodeConfig } from "../../protocol/config/decode-config.js";
 import { decodeConfigFile } from "../../protocol/config/decode-file.js";
 import type { ConfigIssue, ConfigWarning } from "../../protocol/config/issue.js";
@@ -19,8 +19,22 @@ export function decodeQueues(source: string | object, warn?: (message: string) =
     const hint = isFileName ? "; pass the text of the file, not its path" : "";
     throw new Error(`invalid queue configuration: ${decoded.issues.map(render).join("; ")}${hint}`);
   }
+  // Applying a truncated file would remove every job from the store.
+  if (decoded.config.partitions.length === 0) {
+    throw new Error("invalid queue configuration: it is empty or has no partitions");
+  }
   for (const warning of decoded.warnings) warn?.(`queues: ${render(warning)}`);
   return { kind: "configure", config: decoded.config, checksum: decoded.checksum };
+}
+
+/** The same for a pool, whose jobs and machines would be removed with the default partition. */
+export function decodePoolQueues(
+  source: string | object,
+  warn: (message: string) => void,
+): NewConfig {
+  const queues = decodeQueues(source, warn);
+  if (findPartition(queues.config, undefined) !== undefined) return queues;
+  throw new Error('invalid queue configuration: a pool needs a partition named "default"');
 }
 
 /** Tells the name of a queue file from its text. */

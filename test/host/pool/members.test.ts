@@ -127,3 +127,19 @@ test("the first members start before a timer that is set after opening", async (
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5);
   expect(await seen).toEqual(["a/0.1@m1"]);
 });
+
+test.each([
+  ["# truncated\n", "no partitions"],
+  ["partitions: [{ name: gpu, queues: [{ name: jobs, submitacl: '*' }] }]", 'named "default"'],
+])("the queues %j are refused, and the stored jobs still run", async (queues, message) => {
+  const options = { store: new MemoryStore(), machines: [], start: async () => undefined };
+  const first = await openPool(options);
+  await first.submit({ id: "a", each });
+  await expect(first.setQueues(queues)).rejects.toThrow(message);
+  await first.close();
+  await expect(openPool({ ...options, queues })).rejects.toThrow(message);
+  const second = await openPool({ ...options, machines: machinesOf(1) });
+  await second.idle();
+  expect(second.job("a")?.state).toBe("succeeded");
+  await second.close();
+});
