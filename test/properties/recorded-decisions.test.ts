@@ -85,7 +85,7 @@ test.each<ProfileSettings>([
   }
 });
 
-test("a replacement keeps its placeholder when the node that replay guessed for it is taken", () => {
+test("a replacement keeps its placeholder when its guessed node is taken", () => {
   let state = createState({ config: aConfig(), profile: "modern" });
   const replayer = new Replayer(state, {
     predicate: (_ask, node) => node.id !== "n1" || "not here",

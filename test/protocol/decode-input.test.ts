@@ -112,7 +112,7 @@ const bad: readonly (readonly [object, string, string])[] = [
   [{ ...ask, maxAllocations: 1.5 }, "BAD_TYPE", "maxAllocations"],
   [{ ...ask, placeholder: "true" }, "BAD_TYPE", "placeholder"],
   [
-    { ...ask, preemptionPolicy: { allowPreemptSelf: true } },
+    { ...ask, preemptionPolicy: { allowPreemptOther: "yes" } },
     "BAD_TYPE",
     "preemptionPolicy.allowPreemptOther",
   ],
