@@ -3,6 +3,7 @@ import type { Millis } from "../core/base/time.js";
 import type { HostCallbacks } from "../core/contract/host.js";
 import { findVictims } from "../core/flow/cycle/try-preemption.js";
 import type { Demand } from "../core/index/asks/demand.js";
+import { mayPreemptOthers } from "../core/index/asks/demand.js";
 import type { ApplicationEntry, AskSet, MemberEntry } from "../core/index/entries.js";
 import { entitledAt, usesGangPreemption } from "../core/index/preemption/preemptor-rules.js";
 import { isGuaranteedAgainst } from "../core/ledger/guarantees.js";
@@ -94,8 +95,7 @@ function whyNoPreemption(
   const queues = [...new Set(others.map(({ queue }) => queue))];
   if (!queues.some((queue) => queue !== demand.app.queue && isGuaranteedAgainst(demand, queue)))
     return undefined;
-  if (!demand.asks.some(({ shape }) => shape.preemptionPolicy.allowPreemptOther))
-    return "not-allowed";
+  if (!mayPreemptOthers(demand)) return "not-allowed";
   const preemptor = demand.asks.find(
     ({ preemptorSet }) => preemptorSet !== null && preemptorSet.soughtAt !== null,
   );

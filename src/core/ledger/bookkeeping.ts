@@ -132,6 +132,10 @@ export function count(
   if (node !== null) change(node.allocated, member.size);
   if (node === null || member.claim?.kind !== "nomination") return;
   member.app.nominatedCount += one;
+  for (const scope of member.app.scopes) {
+    scope.nominees ??= new Set();
+    scope.nominees[member.app.nominatedCount > 0 ? "add" : "delete"](member.app);
+  }
   node.nominated ??= [];
   change(node.nominated, member.size);
   for (const scope of member.app.scopes) if (!scope.isCluster) change(scope.nominated, member.size);

@@ -27,6 +27,7 @@ import { ExpectedEnds } from "../index/reservations/expected-ends.js";
 import { ReservationEntry } from "../index/reservations/reservation-entry.js";
 import { Reservations } from "../index/reservations/reservations.js";
 import type { Index } from "../index/state-index.js";
+import { trackOvercommit } from "../index/waiting/mark-freed.js";
 import { WaitingAsks } from "../index/waiting/waiting-asks.js";
 import type { Allocation } from "../model/application/allocation.js";
 import { type Application, lifeOf } from "../model/application/application.js";
@@ -77,7 +78,10 @@ function buildPartition(names: TypeNames, profile: Profile, row: Partition): Par
   for (const app of applications) buildApplication(names, partition, app);
   for (const app of applications) linkClaims(partition, app);
   partition.gangs.changed.length = 0;
-  for (const node of partition.nodes.values()) partition.nodeIndex.insert(node);
+  for (const node of partition.nodes.values()) {
+    partition.nodeIndex.insert(node);
+    trackOvercommit(partition, node);
+  }
   for (const timer of row.timers.rows()) partition.due.insert(timer);
   refreshFairBase(partition);
   for (const app of partition.applications.values()) markForReindex(app);

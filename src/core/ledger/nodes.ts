@@ -5,6 +5,7 @@ import {
   invalidateFeasibility,
   markNodeFreed,
   refreshFreedNode,
+  trackOvercommit,
 } from "../index/waiting/mark-freed.js";
 import { addTo, takeFrom } from "../model/resources/amounts.js";
 import { isSame, noResources, type Resources } from "../model/resources/resources.js";
@@ -154,6 +155,7 @@ export function withdrawNode(view: View, partition: PartitionEntry, node: NodeEn
   partition.sites = null;
   partition.nodeIndex.remove(node);
   node.isRemoved = true;
+  trackOvercommit(partition, node);
   partition.waiting.freeNode(node);
   markNodeDirty(partition, node);
 }

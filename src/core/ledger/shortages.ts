@@ -1,6 +1,7 @@
 import type { Demand } from "../index/asks/demand.js";
 import { isBeforeGate, isConfined, needsNodesAtOnce } from "../index/asks/eligibility.js";
 import type { ApplicationEntry, MemberEntry, QuotaScope } from "../index/entries.js";
+import type { SlotUser } from "../index/queues/headroom.js";
 import { type BlockingResource, headroomAt, maximumAt } from "../index/queues/headroom.js";
 import { markScopesFreed } from "../index/waiting/mark-freed.js";
 import { type Amounts, isEmpty, listOf, type Sum, shift } from "../model/resources/amounts.js";
@@ -88,7 +89,7 @@ export function findShortScopes(demand: Demand): ShortScopes {
 export function takesLastSlot(app: ApplicationEntry, scope: QuotaScope): boolean {
   return (
     needsSlot(app, scope) &&
-    (scope.maxApplications === 0 || isStateAware(app) || headroomAt(scope, "slot") <= 1)
+    (scope.maxApplications === 0 || isStateAware(app) || freeSlotsFor(app, scope) <= 1)
   );
 }
 
@@ -96,11 +97,19 @@ export function takesLastSlot(app: ApplicationEntry, scope: QuotaScope): boolean
 export function lacksSlot(app: ApplicationEntry, scope: QuotaScope): boolean {
   if (!needsSlot(app, scope)) return false;
   const isTurn = scope === app.queue && isStateAware(app);
-  return headroomAt(scope, "slot") <= 0 || (isTurn && headroomAt(scope, "start") <= 0);
+  return freeSlotsFor(app, scope) <= 0 || (isTurn && headroomAt(scope, "start") <= 0);
+}
+
+/** Each preemptor that waits for its victims must still find a slot. Source: B-12. */
+function freeSlotsFor(app: ApplicationEntry, scope: QuotaScope): number {
+  let free = headroomAt(scope, "slot");
+  if (scope.maxApplications === 0 || app.nominatedCount > 0) return free;
+  for (const nominee of scope.nominees ?? []) free -= Number(needsSlot(nominee, scope));
+  return free;
 }
 
 /** Whether an application still needs an application slot. */
-function needsSlot({ life, sharesSlot }: ApplicationEntry, { kind }: QuotaScope): boolean {
+function needsSlot({ life, sharesSlot }: SlotUser, { kind }: QuotaScope): boolean {
   return (
     life.state === "Accepted" && !sharesSlot && !(kind === "queue" ? life.started : life.counted)
   );
@@ -133,12 +142,7 @@ function findSlotShortage(app: ApplicationEntry): Shortage | undefined {
     return { at: "quota", scope: app.queue, resource: "start", need: 1 };
   }
   if (app.life.started && app.life.counted) return undefined;
-  // A preemptor that waits for its victims must still find a slot. Source: B-12.
-  const heldAt = ({ nominated }: QuotaScope): number =>
-    Number(app.nominatedCount === 0 && !isEmpty(nominated));
-  const full = app.scopes.find(
-    (scope) => headroomAt(scope, "slot") <= heldAt(scope) && needsSlot(app, scope),
-  );
+  const full = app.scopes.find((scope) => needsSlot(app, scope) && freeSlotsFor(app, scope) <= 0);
   return full === undefined ? undefined : { at: "quota", scope: full, resource: "slot", need: 1 };
 }
 

@@ -145,3 +145,8 @@ function keyOf({ gangState }: ApplicationEntry, asks: readonly MemberEntry[]): s
   });
   return `${key}${asks.length}`;
 }
+
+/** A gang preempts only if every member of its minimum may. */
+export function mayPreemptOthers({ asks }: Demand): boolean {
+  return asks.every(({ shape }) => shape.preemptionPolicy.allowPreemptOther);
+}

@@ -1,6 +1,19 @@
+import type { ApplicationLife } from "../../model/application/application.js";
 import { type Amounts, isEmpty } from "../../model/resources/amounts.js";
 import type { QuotaAmounts } from "../../model/resources/share.js";
 import { type WaitList, waitListIn } from "../waiting/wait-list.js";
+
+/** The fields that decide whether an application still needs an application slot. */
+export interface SlotUser {
+  readonly life: ApplicationLife;
+  readonly sharesSlot: boolean;
+}
+
+interface OvercommittedNode {
+  readonly total: Amounts;
+  readonly allocated: Amounts;
+  readonly nominated: Amounts | null;
+}
 
 /** The usage and limits of a queue, or of one user or group in it. */
 export interface QuotaUsage {
@@ -24,6 +37,10 @@ export interface QuotaUsage {
   readonly maxApplications: number;
   /** Set aside for preemptors that wait for their victims. Root has none: its nodes do. */
   readonly nominated: Amounts;
+  /** The applications that wait for victims, and hold a slot meanwhile. */
+  nominees?: Set<SlotUser>;
+  /** At root under backfill: the nodes that have shrunk below their usage. */
+  overcommitted?: Set<OvercommittedNode>;
 }
 
 /**
@@ -44,8 +61,20 @@ export function headroomAt(scope: QuotaUsage, resource: BlockingResource): numbe
   if (resource === "guarantee") return free;
   if (resource === "gang") return isEmpty(scope.gangReserved) ? free : 0;
   return (
-    maximumAt(scope, resource) - (scope.allocated[resource] ?? 0) - (scope.nominated[resource] ?? 0)
+    maximumAt(scope, resource) -
+    (scope.allocated[resource] ?? 0) -
+    (scope.nominated[resource] ?? 0) +
+    overcommitAt(scope, resource)
   );
+}
+
+/** Usage above a node's capacity takes nothing from other nodes, so it leaves headroom alone. */
+export function overcommitAt({ overcommitted }: QuotaUsage, type: number): number {
+  if (!overcommitted?.size) return 0;
+  let sum = 0;
+  for (const { total, allocated, nominated } of overcommitted)
+    sum += Math.max(0, (allocated[type] ?? 0) - (nominated?.[type] ?? 0) - (total[type] ?? 0));
+  return sum;
 }
 
 /** A scope's maximum for a type. Root limits every type to the cluster's capacity. */

@@ -8,6 +8,7 @@ export function markScopesFreed({ partition, scopes }: ApplicationEntry): void {
 /** Reindexes a node and marks its capacity as freed. */
 export function refreshFreedNode(partition: PartitionEntry, node: NodeEntry): void {
   partition.nodeIndex.refresh(node);
+  trackOvercommit(partition, node);
   markNodeFreed(partition, node);
 }
 
@@ -22,4 +23,15 @@ export function invalidateFeasibility(partition: PartitionEntry): void {
   partition.emptyCluster = null;
   partition.reservations.invalidateAll();
   partition.waiting.notify("feasibility-changed");
+}
+
+/** Lists a node at root while it is overcommitted. YuniKorn charges that usage to the cluster. */
+export function trackOvercommit({ root, choices }: PartitionEntry, node: NodeEntry): void {
+  if (!choices.backfill) return;
+  root.overcommitted ??= new Set();
+  const isOver = node.allocated.some(
+    (amount, type) => amount - (node.nominated?.[type] ?? 0) > (node.total[type] ?? 0),
+  );
+  if (isOver && !node.isRemoved) root.overcommitted.add(node);
+  else root.overcommitted.delete(node);
 }

@@ -1,4 +1,5 @@
 import type { Demand } from "../../../index/asks/demand.js";
+import { mayPreemptOthers } from "../../../index/asks/demand.js";
 import type { QueueEntry } from "../../../index/entries.js";
 import { isFirstEviction, whenEvictable } from "../../../ledger/evictions.js";
 import { findGuarantor, findNearestGuarantee } from "../../../ledger/guarantees.js";
@@ -17,8 +18,7 @@ import { VictimSet, type VictimUnit } from "./victim-set.js";
 /** Chooses victims whose eviction lets a whole demand start, or none. Source: B-12 to B-15. */
 export function planNomination(view: View, demand: Demand): Nomination | NoVictims {
   const { partition } = demand.app;
-  if (!demand.asks.every(({ shape }) => shape.preemptionPolicy.allowPreemptOther))
-    return "not-allowed";
+  if (!mayPreemptOthers(demand)) return "not-allowed";
   if (findGuaranteeShortage(demand.app, demand.asks) !== undefined) return "guarantee";
   return tentatively(partition, (transaction) => {
     transaction.liftNominations(demand.asks);
