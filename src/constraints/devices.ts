@@ -1,88 +1,76 @@
-import type { AskedMember } from "../core/contract/host.js";
-import { amountOf, type Quantity, type ResourceType } from "../core/model/resources/resources.js";
+import type { AskedMember, Site } from "../core/contract/host.js";
+import type { Quantity, ResourceType } from "../core/model/resources/resources.js";
+import { amountOf } from "../core/model/resources/resources.js";
 
 /** The amount that represents one whole device. */
 const device = 1000;
 
-/** An equal amount on each of some devices, by index. */
-interface Holding {
-  readonly devices: readonly number[];
-  readonly each: Quantity;
-}
+/** After so many steps, members that have not been arranged are taken not to fit. */
+const maxSteps = 2000;
 
-/** The assignment of one node's devices to its allocations. */
+/**
+ * The devices of one node, derived from its members. A running member stays on the devices that the
+ * state records for it. Tentative members have none yet, and are arranged together.
+ */
 export class Devices {
   private readonly left: Quantity[];
-  /** By the member's order of arrival. */
-  private readonly holdings = new Map<number, Holding>();
-  private seen: readonly AskedMember[] = [];
+  private readonly unassigned: AskedMember[] = [];
 
   constructor(
     private readonly type: ResourceType,
-    readonly total: Quantity,
+    { total, members }: Site,
+    without?: AskedMember,
   ) {
-    this.left = Array.from({ length: Math.floor(total / device) }, () => device);
-  }
-
-  /**
-   * Follows the node's allocations. Existing ones keep their devices. New ones are assigned before
-   * released ones are freed, as they may have been placed first.
-   */
-  update(members: readonly AskedMember[]): void {
-    if (members === this.seen) return;
-    this.seen = members;
-    const unassigned = members.filter((member) => !this.take(member));
-    const there = new Set(members.map(({ arrival }) => arrival));
-    for (const arrival of this.holdings.keys()) if (!there.has(arrival)) this.free(arrival);
-    for (const member of unassigned) this.take(member);
-  }
-
-  /** Whether an amount fits, optionally in place of a placeholder. */
-  fit(wanted: Quantity, replaced: AskedMember | undefined): boolean {
-    const holding = replaced && this.holdings.get(replaced.arrival);
-    if (holding === undefined) return this.find(wanted) !== undefined;
-    this.add(holding, 1);
-    const found = this.find(wanted);
-    this.add(holding, -1);
-    return found !== undefined;
-  }
-
-  /** Gives a member its devices, unless it has them; false: there are none for it. */
-  private take({ arrival, resources }: AskedMember): boolean {
-    if (this.holdings.has(arrival)) return true;
-    const holding = this.find(amountOf(resources, this.type));
-    if (holding === undefined) return false;
-    this.holdings.set(arrival, holding);
-    this.add(holding, -1);
-    return true;
-  }
-
-  private free(arrival: number): void {
-    const holding = this.holdings.get(arrival);
-    if (holding !== undefined) this.add(holding, 1);
-    this.holdings.delete(arrival);
-  }
-
-  private add({ devices, each }: Holding, sign: 1 | -1): void {
-    for (const number of devices) this.left[number] = (this.left[number] ?? 0) + sign * each;
-  }
-
-  /** Best fit on one device for a fraction, otherwise whole devices. */
-  private find(wanted: Quantity): Holding | undefined {
-    if (wanted === 0) return { devices: [], each: 0 };
-    if (wanted >= device) return this.findWhole(Math.ceil(wanted / device));
-    let found: number | undefined;
-    let least = Number.POSITIVE_INFINITY;
-    for (const [number, left] of this.left.entries()) {
-      if (left < wanted || left >= least) continue;
-      found = number;
-      least = left;
+    this.left = new Array<Quantity>(Math.floor(amountOf(total, type) / device)).fill(device);
+    for (const member of members) {
+      const wanted = this.wantedBy(member);
+      if (wanted === 0 || member === without) continue;
+      const own = member.devices?.[type];
+      // A resize of the member or of the node may have outdated its devices.
+      if (own?.length === Math.ceil(wanted / device) && own.every((at) => at < this.left.length))
+        this.add(own, wanted, -1);
+      else this.unassigned.push(member);
     }
-    return found === undefined ? undefined : { devices: [found], each: wanted };
   }
 
-  private findWhole(count: number): Holding | undefined {
-    const whole = [...this.left.keys()].filter((number) => this.left[number] === device);
-    return whole.length < count ? undefined : { devices: whole.slice(0, count), each: device };
+  /** The devices for one more member that leave enough for the tentative ones; undefined: none. */
+  findFor(member: AskedMember): readonly number[] | undefined {
+    const open = [...this.unassigned, member].sort((a, b) => this.wantedBy(b) - this.wantedBy(a));
+    let steps = 0;
+    const arrange = (at: number): (readonly number[])[] | undefined => {
+      const next = open[at];
+      if (next === undefined) return [];
+      for (const choice of this.choicesFor(next)) {
+        if (++steps > maxSteps) break;
+        this.add(choice, this.wantedBy(next), -1);
+        const rest = arrange(at + 1);
+        this.add(choice, this.wantedBy(next), 1);
+        if (rest !== undefined) return [choice, ...rest];
+      }
+      return undefined;
+    };
+    return arrange(0)?.[open.indexOf(member)];
+  }
+
+  /** Whole devices or, for a fraction, one device of each fill level, the fullest first. */
+  private choicesFor(member: AskedMember): (readonly number[])[] {
+    const { left } = this;
+    const wanted = this.wantedBy(member);
+    if (wanted < device) {
+      const levels = [...new Set(left)].filter((free) => free >= wanted);
+      return levels.sort((a, b) => a - b).map((free) => [left.indexOf(free)]);
+    }
+    const count = Math.ceil(wanted / device);
+    const whole = [...left.keys()].filter((at) => left[at] === device);
+    return whole.length < count ? [] : [whole.slice(0, count)];
+  }
+
+  private wantedBy({ resources }: AskedMember): Quantity {
+    return amountOf(resources, this.type);
+  }
+
+  private add(devices: readonly number[], wanted: Quantity, sign: 1 | -1): void {
+    for (const at of devices)
+      this.left[at] = (this.left[at] ?? 0) + sign * Math.min(device, wanted);
   }
 }

@@ -18,10 +18,15 @@ export function joinHosts(...hosts: readonly ConditionsHost[]): ConditionsHost {
 function joined(conditions: readonly Conditions[]): Conditions {
   const hints = conditions.flatMap(({ heeds }) => heeds ?? []);
   const scores = conditions.flatMap(({ score }) => score ?? []);
+  const assigners = conditions.flatMap(({ assign }) => assign ?? []);
   return {
     key: JSON.stringify(conditions.map(({ key }) => key)),
     heeds: hints.length === 0 ? undefined : (placed) => hints.some((heeds) => heeds(placed)),
     ignoresMembers: conditions.every(({ ignoresMembers }) => ignoresMembers),
+    assign:
+      assigners.length === 0
+        ? undefined
+        : (site) => Object.assign({}, ...assigners.map((assign) => assign(site))),
     refuse: (site) => firstAnswer(conditions, ({ refuse }) => refuse(site)),
     score:
       scores.length === 0

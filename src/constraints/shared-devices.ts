@@ -4,14 +4,13 @@ import type { ConditionsHost } from "./join-hosts.js";
 
 /**
  * Host callbacks for a resource that comes in devices of 1000 units, such as shared GPUs. An ask
- * for less than 1000 must fit on one device; a larger one gets whole devices. They track the
- * assignments, so create them once.
+ * for less than 1000 must fit on one device; a larger one gets whole devices. The state records
+ * the devices of each allocation.
  */
 export function sharedDevices(type: ResourceType): ConditionsHost {
-  const known = new Map<string, Devices>();
   return {
-    conditionsOf: ({ resources }, { partitionName }, replaced) => {
-      const wanted = amountOf(resources, type);
+    conditionsOf: (ask, _, replaced) => {
+      const wanted = amountOf(ask.resources, type);
       if (wanted === 0) return null;
       const reason =
         wanted < 1000
@@ -20,14 +19,12 @@ export function sharedDevices(type: ResourceType): ConditionsHost {
       return {
         key: `${wanted} ${type}`,
         refuse: (site) => {
-          const id = `${partitionName} ${site.id}`;
-          const total = amountOf(site.total, type);
-          const old = known.get(id);
-          const devices = old?.total === total ? old : new Devices(type, total);
-          known.set(id, devices);
-          devices.update(site.members);
           const own = replaced?.site === site ? replaced.member : undefined;
-          return devices.fit(wanted, own) ? undefined : reason;
+          return new Devices(type, site, own).findFor(ask) === undefined ? reason : undefined;
+        },
+        assign: (site) => {
+          const devices = new Devices(type, site, ask).findFor(ask);
+          return devices && { [type]: devices };
         },
       };
     },

@@ -1,3 +1,4 @@
+import type { Allocation } from "../model/application/allocation.js";
 import type { MemberShape } from "../model/application/ask.js";
 import type { Node, NodeID } from "../model/node/node.js";
 import type { Resources } from "../model/resources/resources.js";
@@ -5,6 +6,8 @@ import type { Resources } from "../model/resources/resources.js";
 /** An ask or allocation, as passed to host callbacks. */
 export interface AskedMember extends MemberShape {
   readonly resources: Resources;
+  /** The result of `assign`; absent until it is allocated, and for tentative placements. */
+  readonly devices?: Allocation["devices"];
 }
 
 /** A node and its allocations. */
@@ -57,6 +60,11 @@ export interface Conditions {
   readonly refuse: (site: Site) => string | undefined;
   /** Higher scores are preferred. Ties follow the node sort policy. */
   readonly score?: ((site: Site) => number) | undefined;
+  /**
+   * Chooses the devices of a member that has just been allocated, and is among `site.members`. The
+   * state stores them: a callback cannot, because it also sees placements that never happen.
+   */
+  readonly assign?: ((site: Site) => Allocation["devices"]) | undefined;
 }
 
 /**

@@ -203,6 +203,7 @@ export function newMember(app: ApplicationEntry, shape: MemberShape, size: Size)
     askSet: null,
     conditions: "",
     asked: null,
+    devices: undefined,
     isDirty: false,
   };
 }

@@ -237,6 +237,7 @@ function buildAllocation(names: TypeNames, app: ApplicationEntry, row: Allocatio
   member.status = "allocated";
   member.node = node;
   member.written = "allocations";
+  member.devices = row.devices;
   registerMember(member);
 }
 

@@ -71,6 +71,7 @@ export function allocationRow(member: MemberEntry): Allocation {
     makesRoomFor: releasedFor === null ? null : nameOf(releasedFor.ask),
     placeholderCreatedAt: member.placeholderCreatedAt,
     ...optional("releasedAt", member.releasedAt ?? undefined),
+    ...optional("devices", member.devices),
   });
 }
 

@@ -147,6 +147,7 @@ export const allocation = z.strictObject({
   makesRoomFor: memberName.nullable(),
   placeholderCreatedAt: whole.nullable(),
   releasedAt: whole.exactOptional(),
+  devices: z.record(z.string(), z.array(count).readonly()).readonly().exactOptional(),
 } satisfies Fields<SnapshotRows["allocation"]>);
 
 /** Decodes the record of an application that ended. */

@@ -105,6 +105,7 @@ export class PartitionRebuild {
       makesRoomFor: row.makesRoomFor,
       placeholderCreatedAt: row.placeholderCreatedAt,
       ...optional("releasedAt", row.releasedAt),
+      ...optional("devices", row.devices),
     };
     return put(app.allocations, allocation.key, allocation, "shape.key");
   }

@@ -5,6 +5,7 @@ import { noteRequest } from "../../ledger/notes.js";
 import { endReservation } from "../../ledger/reservations.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
 import { renderResources } from "../../model/resources/resources.js";
+import { assignDevices } from "../member/assign-devices.js";
 import { placeMember } from "../member/place-member.js";
 import { startReplacement } from "../member/replacement.js";
 import { requestRelease } from "../member/request-release.js";
@@ -14,6 +15,7 @@ import { releaseGang } from "../preemption/units/degraded-gangs.js";
 import { nominate } from "../preemption/units/nominate.js";
 import { applyReservation } from "../reservation/renew.js";
 import type { Decision } from "./decision.js";
+import { membersOf } from "./decision.js";
 import { noteUnblocked } from "./waiting-notes.js";
 
 /** Applies the decision of one step. */
@@ -23,7 +25,7 @@ export function applyDecision(view: View, decision: Decision): void {
       clearNode(decision.placement);
       noteUnblocked(view, decision.placement.ask);
       placeMember(view, decision.placement.ask, decision.placement.node);
-      return;
+      return assignDevices(view, membersOf(decision));
     case "reserve":
       clearNode(decision.placement);
       makeClaim(view, { kind: "reservation", ...decision.placement });
@@ -32,7 +34,7 @@ export function applyDecision(view: View, decision: Decision): void {
       endReservation(decision.demand.app);
       for (const { ask } of decision.placements) noteUnblocked(view, ask);
       for (const { ask, node } of decision.placements) placeMember(view, ask, node);
-      return;
+      return assignDevices(view, membersOf(decision));
     case "replace":
       startReplacement(view, decision.replacement);
       return;

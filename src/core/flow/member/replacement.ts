@@ -11,6 +11,7 @@ import { changeState } from "../application/change-state.js";
 import { checkIdle } from "../application/check-idle.js";
 import { resetStart } from "../application/reset-start.js";
 import { emitNewAllocation } from "../messages/allocation-messages.js";
+import { assignDevices } from "./assign-devices.js";
 import { nodeFilterOf } from "./node-filter.js";
 import { pickOtherNode } from "./pick-node.js";
 import { removeMember } from "./remove-member.js";
@@ -61,6 +62,7 @@ export function finishReplacement(view: View, placeholder: MemberEntry): MemberE
   ask.placedAt = view.now;
   ask.placeholderCreatedAt = placeholder.shape.createdAt;
   moveMember(ask, allocatedOn(node));
+  assignDevices(view, [ask]);
   if (node !== own && !holdsAmount(claim)) noteOnNode(ask, node, "add");
   if (counts || isIdleState(app.life.state)) changeState(view, app, "run");
   noteAllocated(ask);

@@ -1,5 +1,7 @@
+import { optional } from "../../base/optional.js";
 import { ascending } from "../../base/order.js";
 import type { AskedMember, Site, Sites } from "../../contract/host.js";
+import type { DeviceAssignment } from "../../model/application/allocation.js";
 import type { MemberShape } from "../../model/application/ask.js";
 import type { NodeID } from "../../model/node/node.js";
 import type { Size } from "../../model/resources/amounts.js";
@@ -9,6 +11,7 @@ import type { Resources } from "../../model/resources/resources.js";
 export interface HostMember {
   readonly shape: MemberShape;
   size: Size;
+  devices: DeviceAssignment | undefined;
   /** Its cached form for host callbacks. */
   asked: AskedMember | null;
 }
@@ -77,8 +80,12 @@ export class PartitionSites implements Sites {
 /** A member as passed to host callbacks. */
 export function askedMember(member: HostMember): AskedMember {
   const { resources } = member.size;
-  if (member.asked?.resources !== resources) {
-    member.asked = Object.freeze({ ...member.shape, resources });
+  if (member.asked?.resources !== resources || member.asked.devices !== member.devices) {
+    member.asked = Object.freeze({
+      ...member.shape,
+      resources,
+      ...optional("devices", member.devices),
+    });
   }
   return member.asked;
 }
@@ -100,7 +107,8 @@ export function leaveNode(member: PlacedMember, node: HostNode): void {
   if (node.members.delete(member)) noteSite(member.app.partition, node);
 }
 
-function noteSite({ sites }: HostPartition, { site }: HostNode): void {
+/** Tells the host that the members of a node have changed. */
+export function noteSite({ sites }: HostPartition, { site }: HostNode): void {
   site.renew();
   sites?.changed.push(site);
 }

@@ -29,4 +29,9 @@ export interface Allocation {
   readonly placeholderCreatedAt: Millis | null;
   /** When its release was requested. Only gang-aware preemption records it. */
   readonly releasedAt?: Millis;
+  /** What the host's `assign` gave it on its node. */
+  readonly devices?: DeviceAssignment;
 }
+
+/** The indexes of the devices that an allocation uses on its node, by resource type. */
+export type DeviceAssignment = Readonly<Record<string, readonly number[]>>;
