@@ -73,7 +73,8 @@ function tryGang(view: View, gang: GangState): Decision | Failure | undefined {
   const { demand } = gang;
   const outcome = tryDemand(view, demand);
   if (!isFailure(outcome) || !("requeueHint" in outcome)) return outcome;
-  const conditions = conditionsKeyOf(view, demand) || `of ${demand.app.submission.id}`;
+  const conditions =
+    (!("isByTags" in outcome) && conditionsKeyOf(view, demand)) || `of ${demand.app.submission.id}`;
   if (conditions === gang.conditions) return outcome;
   gang.conditions = conditions;
   gang.needsReindex = true;
@@ -97,11 +98,14 @@ function trySingle(view: View, ask: MemberEntry): Decision | Failure | undefined
   const reserved = shouldReserve ? findNodeToReserve(ask, filter) : undefined;
   if (reserved !== undefined && reserved !== "refused")
     return { kind: "reserve", placement: reserved };
-  if (isSorted || !("requeueHint" in outcome || reserved === "refused")) return outcome;
+  const sortKey =
+    "isByTags" in outcome && key !== undefined ? key + JSON.stringify(ask.shape.tags) : key;
+  if (sortKey === ask.conditions || !("requeueHint" in outcome || reserved === "refused"))
+    return outcome;
   // Placeholders are not sorted by their conditions: a gang counts them by size alone.
-  if (key === undefined || ask.shape.placeholder) {
+  if (sortKey === undefined || ask.shape.placeholder) {
     removeFromAskSet(ask);
     ask.app.partition.waiting.refused.push(ask);
-  } else regroupByFilter(key, ask);
+  } else regroupByFilter(sortKey, ask);
   return undefined;
 }

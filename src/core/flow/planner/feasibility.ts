@@ -4,7 +4,7 @@ import type { MemberEntry, NodeEntry, PartitionEntry } from "../../index/entries
 import { couldHold } from "../../index/nodes/capacity.js";
 import { type EmptyCluster, NodePool, slotsIn } from "../../index/nodes/node-pool.js";
 import { findInfeasibleQuota } from "../../ledger/shortages.js";
-import { Transaction } from "../../ledger/transaction.js";
+import { Transaction, tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { hasHostFilter, nodeFilterOf } from "../member/node-filter.js";
 import { Packing } from "./packing.js";
@@ -53,15 +53,29 @@ function findEligibleNodes(view: View, demand: Demand): ReadonlySet<NodeEntry> {
   if (known !== undefined) return known;
   const nodes = new Set<NodeEntry>();
   for (const { first } of new Packing(view, new Transaction(partition)).shapesOf(demand.asks)) {
-    const { refuseReservation } = nodeFilterOf(view, first);
-    for (const node of partition.nodes.values()) {
-      if (node.schedulable && couldHold(node, first.size) && refuseReservation(node) === undefined)
-        nodes.add(node);
-    }
+    for (const node of acceptingNodes(view, first)) nodes.add(node);
   }
   if (conditions === "" && eligible.size >= 64) eligible.clear();
   if (key !== undefined) eligible.set(key, nodes);
   return nodes;
+}
+
+/** A node that the host refuses only for what runs there, as with a host port, counts too. */
+function acceptingNodes(view: View, ask: MemberEntry): NodeEntry[] {
+  const { partition } = ask.app;
+  const { refuseReservation, ignoresMembers } = nodeFilterOf(view, ask);
+  const [accepted, refused]: [NodeEntry[], NodeEntry[]] = [[], []];
+  for (const node of partition.nodes.values()) {
+    if (node.schedulable && couldHold(node, ask.size))
+      (refuseReservation(node) === undefined ? accepted : refused).push(node);
+  }
+  if (ignoresMembers || refused.every(({ members }) => members.size === 0)) return accepted;
+  return tentatively(partition, (transaction) => {
+    for (const node of refused)
+      for (const member of [...node.members]) transaction.deallocate(member, node);
+    const filter = nodeFilterOf(view, ask);
+    return [...accepted, ...refused.filter((node) => filter.refuseReservation(node) === undefined)];
+  });
 }
 
 function emptyClusterOf(partition: PartitionEntry): EmptyCluster<NodeEntry> {

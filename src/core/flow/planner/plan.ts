@@ -92,3 +92,11 @@ export function isPlan(
 ): outcome is readonly Placement[] {
   return Array.isArray(outcome);
 }
+
+/** Whether the host's filter for a demand depends on what else runs, as anti-affinity does. */
+export function dependsOnNeighbours(view: View, { asks }: Demand): boolean {
+  return (
+    view.host.conditionsOf !== undefined &&
+    asks.some((ask) => !nodeFilterOf(view, ask).ignoresMembers)
+  );
+}

@@ -15,14 +15,16 @@ import { eligibleNodes } from "../planner/feasibility.js";
 import type { Placement } from "../planner/packing.js";
 import {
   conditionsKeyOf,
+  dependsOnNeighbours,
   findShortBound,
   isPlan,
   type PlanFailure,
   planPlacement,
 } from "../planner/plan.js";
-import { canRelocate } from "./forecast.js";
+import { canRelocate, outside } from "./forecast.js";
 import { findOwnReservation, reservationsAhead } from "./precedence.js";
 import { runTimeAgainst } from "./run-time.js";
+import { maxBackfillRounds } from "./tuning.js";
 
 /** A demand would delay the holder of a reservation. */
 export interface Reserved {
@@ -32,6 +34,8 @@ export interface Reserved {
   readonly scope: QuotaScope | null;
   /** Set if the host refused nodes as well, so that an equal demand may still fit. */
   readonly requeueHint?: RequeueHint;
+  /** The holder's filter objects to this demand, and may accept an equal one with other tags. */
+  readonly isByTags?: boolean;
 }
 
 /** The reservations ahead of a demand that start before it is expected to end. Source: B-31. */
@@ -86,11 +90,44 @@ export function findReservedHeadroom(
   return undefined;
 }
 
-/** Places a demand so that each holder still fits at its start time. Source: B-22, B-31. */
+/**
+ * Places a demand so that each holder still fits at its start time. Capacity is not enough for a
+ * holder with a host port or an anti-affinity, so the planner is asked whether it would still fit
+ * beside the new work. If not, the demand tries other nodes. Source: B-22, B-31.
+ */
 export function planAround(
   view: View,
   demand: Demand,
   blocking: readonly ReservationEntry[],
+): readonly Placement[] | PlanFailure | Reserved {
+  const excluded = new Set<NodeEntry>();
+  let plan = planInSpareCapacity(view, demand, blocking, excluded);
+  if (!isPlan(plan) || blocking.length === 0) return plan;
+  const sensitive = blocking.filter(
+    (entry) => entry.nodes.size > 0 && dependsOnNeighbours(view, entry.demand),
+  );
+  for (let round = 1; ; round++) {
+    const placements: readonly Placement[] = plan;
+    const reservation = sensitive.find(
+      (entry) => !canRelocate(view, entry, placements) && canRelocate(view, entry, []),
+    );
+    if (reservation === undefined) return plan;
+    const culprit = placements.find((each) => !canRelocate(view, reservation, [each]));
+    for (const { node } of culprit ? [culprit] : placements.slice(-1)) excluded.add(node);
+    // The last round keeps away from every node that the holder could use.
+    if (round === maxBackfillRounds)
+      for (const node of eligibleNodes(view, reservation.demand)) excluded.add(node);
+    plan = planInSpareCapacity(view, demand, blocking, excluded);
+    if (!isPlan(plan) || round > maxBackfillRounds)
+      return { at: "reserved", reservation, scope: null, requeueHint: () => true, isByTags: true };
+  }
+}
+
+function planInSpareCapacity(
+  view: View,
+  demand: Demand,
+  blocking: readonly ReservationEntry[],
+  excluded: ReadonlySet<NodeEntry>,
 ): readonly Placement[] | PlanFailure | Reserved {
   const transaction = new Transaction(demand.app.partition);
   if (blocking.length === 0) return planPlacement(view, transaction, demand);
@@ -103,6 +140,7 @@ export function planAround(
     return { at: "reserved", reservation: draining, scope: null };
   const met = new Set<ReservationEntry>();
   const limitOn = (node: NodeEntry, size: Sum): number => {
+    if (excluded.has(node)) return 0;
     const holder = closed?.has(node) ? draining : blocking.find(({ nodes }) => nodes.has(node));
     if (holder === undefined) return Number.POSITIVE_INFINITY;
     met.add(holder);
@@ -118,7 +156,9 @@ export function planAround(
     ...optional("requeueHint", plan.at === "host" ? plan.requeueHint : undefined),
   };
   if (draining || blocking.every(({ row }) => row.spare === 0)) return blocked;
-  const free = planPlacement(view, transaction, demand);
+  const free = planPlacement(view, transaction, demand, {
+    limitOn: outside(excluded.size > 0 ? [excluded] : []),
+  });
   if (!isPlan(free)) return free;
   if (blocking.every((entry) => isUndelayed(view, entry, free))) return free;
   return conditionsKeyOf(view, demand) === "" ? blocked : { requeueHint: neverRequeue, ...blocked };

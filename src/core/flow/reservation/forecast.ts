@@ -9,6 +9,7 @@ import { tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import type { Horizon } from "../../model/partition/reservation.js";
 import { fairShare } from "../../model/resources/share.js";
+import { assignDevicesIn } from "../member/assign-devices.js";
 import { allowedDomains, cohortOf } from "../planner/cohort.js";
 import { eligibleNodes, holdsWhenEmpty } from "../planner/feasibility.js";
 import type { Placement, PlanOptions } from "../planner/packing.js";
@@ -164,6 +165,7 @@ export function canRelocate(
   return tentatively(entry.app.partition, (transaction) => {
     transaction.reopenClaimedNodes();
     for (const { ask, node } of placements) transaction.allocate(ask, node);
+    for (const { ask, node } of placements) assignDevicesIn(view, transaction, ask, node);
     new Timeline(transaction, entry.row).moveTo(Number.POSITIVE_INFINITY, entry.startAt);
     const limitOn = outside(
       contested.map((nodes) => ({

@@ -13,7 +13,7 @@ import type { Resources } from "../../model/resources/resources.js";
 import { anyNode, hasHostFilter, nodeFilterOf } from "../member/node-filter.js";
 import { eligibleNodes } from "../planner/feasibility.js";
 import type { Placement } from "../planner/packing.js";
-import { conditionsKeyOf } from "../planner/plan.js";
+import { conditionsKeyOf, dependsOnNeighbours } from "../planner/plan.js";
 import { findReservedHeadroom } from "./backfill.js";
 import { type Forecast, forecastNodes, forecastQuota, outside } from "./forecast.js";
 import { findOwnReservation, passesTo, reservationsAhead } from "./precedence.js";
@@ -200,9 +200,12 @@ class ReservationPlanner {
     return eligibleNodes(this.view, this.demand).size > 0;
   }
 
-  /** A gang may be refused everywhere only because of what runs now, as with host ports. */
+  /** A demand may be refused everywhere because of work on nodes that it could not use itself. */
   private mayBeRefusedForNeighbours(): boolean {
-    return this.demand.isGang && !this.horizon.limitsOnly;
+    return (
+      (this.demand.isGang || dependsOnNeighbours(this.view, this.demand)) &&
+      !this.horizon.limitsOnly
+    );
   }
 
   /** Skips a forecast that has failed before, unless the host may have changed its mind. */

@@ -24,3 +24,6 @@ export const maxTimeoutFactor = 32;
 
 /** Further failed forecasts are repeated instead of remembered. No result depends on it. */
 export const maxUnplannable = 1000;
+
+/** So many placements of a job are checked against a holder's filter before the job waits. */
+export const maxBackfillRounds = 8;
