@@ -28,6 +28,7 @@ export class BestFit {
   private readonly sample: MemberEntry;
   /** Whether free capacity alone decides, so that the counts of the node pool apply. */
   private readonly isPlain: boolean;
+  private readonly hasScore: boolean;
   private readonly capacities = new Map<Domain, number>();
 
   /** @param near  nodes whose domains the gang already uses, and which are filled first */
@@ -41,8 +42,9 @@ export class BestFit {
       asks.find(({ size }) => size.key === bounds[0]?.size.key),
       "the first bound is a member's size",
     );
-    this.isPlain =
-      packing.options.limitOn === undefined && packing.filterFor(this.sample) === anyNode;
+    const filter = packing.filterFor(this.sample);
+    this.isPlain = packing.options.limitOn === undefined && filter === anyNode;
+    this.hasScore = filter.score !== undefined;
     this.need = segment === undefined ? unitsIn(cohort, this.sample.size) : parts.length;
   }
 
@@ -50,6 +52,17 @@ export class BestFit {
     const capacity = this.capacities.get(domain) ?? this.countUnits(domain);
     this.capacities.set(domain, capacity);
     return capacity;
+  }
+
+  /** The host's score for the best places of `need` members in a domain; 0 without preferences. */
+  scoreOf(domain: Domain, need: number = this.cohort.asks.length): number {
+    if (!this.hasScore) return 0;
+    let [total, left] = [0, need];
+    for (const { capacity, score } of this.sortByScore(this.binsOf(domain))) {
+      total += score * Math.min(left, capacity);
+      left = Math.max(0, left - capacity);
+    }
+    return total;
   }
 
   /** A measure of how many domains of the levels `keys` it takes to hold `need` in a scope. */
@@ -87,16 +100,28 @@ export class BestFit {
   }
 
   /** The nodes of a scope in the order of filling. Those that should not be needed come last. */
-  nodesOf(scope: Domain, keys: readonly string[]): NodeEntry[] {
+  nodesOf(scope: Domain, keys: readonly string[]): readonly NodeEntry[] {
     const nodes: NodeEntry[] = [];
     for (const [domain, share] of this.spread(scope, keys)) {
       const sorted =
         share === 0
           ? domain.nodes
           : sortForFilling(this.binsOf(domain), share, () => 0).map(({ item }) => item);
-      for (const node of sorted) nodes.push(node);
+      for (const node of this.preferredFirst(sorted)) nodes.push(node);
     }
-    return nodes;
+    // Without a preferred level, closeness is only a default, and the host's preferences win.
+    return this.cohort.preferred === undefined ? this.preferredFirst(nodes) : nodes;
+  }
+
+  private preferredFirst(nodes: readonly NodeEntry[]): readonly NodeEntry[] {
+    return this.hasScore ? this.sortByScore(this.binsOf({ nodes })).map(({ item }) => item) : nodes;
+  }
+
+  private sortByScore(bins: readonly Bin<NodeEntry>[]): (Bin<NodeEntry> & { score: number })[] {
+    const { score } = this.packing.filterFor(this.sample);
+    return bins
+      .map((bin) => ({ ...bin, score: score?.(bin.item) ?? 0 }))
+      .sort((a, b) => b.score - a.score);
   }
 
   private partsOf(
@@ -116,8 +141,11 @@ export class BestFit {
     );
     let left = need;
     return (["used", "new", "unlabelled"] as const).flatMap((tier) => {
-      const sorted = sortForFilling(tiers.get(tier) ?? [], left, (part, share) =>
-        this.costOf(part, narrower, share),
+      const sorted = sortForFilling(
+        tiers.get(tier) ?? [],
+        left,
+        (part, share) => this.costOf(part, narrower, share),
+        (part, share) => this.scoreOf(part, share),
       );
       for (const { capacity } of sorted) left -= capacity;
       return sorted;
@@ -138,7 +166,7 @@ export class BestFit {
     return this.binsOf(domain).reduce((sum, { capacity }) => sum + capacity, 0);
   }
 
-  private binsOf({ nodes }: Domain): Bin<NodeEntry>[] {
+  private binsOf({ nodes }: Pick<Domain, "nodes">): Bin<NodeEntry>[] {
     const { packing, sample } = this;
     const filter = packing.filterFor(sample);
     return nodes.map((item) => ({
@@ -159,27 +187,33 @@ function unitsIn({ asks, bounds }: Cohort, size: Sum): number {
 }
 
 /**
- * Largest first, but the remainder of `need` goes to the cheapest, then tightest, that holds it.
+ * Largest first, but the remainder of `need` goes to the cheapest, best, then tightest that holds
+ * it.
  */
 function sortForFilling<Item>(
   bins: Bin<Item>[],
   need: number,
   costOf: (item: Item, share: number) => number,
+  scoreOf: (item: Item, share: number) => number = () => 0,
 ): Bin<Item>[] {
-  bins.sort((a, b) => b.capacity - a.capacity);
+  bins.sort((a, b) => b.capacity - a.capacity || scoreOf(b.item, need) - scoreOf(a.item, need));
   let [filled, left] = [0, need];
   for (const { capacity } of bins) {
     if (capacity >= left) break;
     filled += 1;
     left -= capacity;
   }
-  let best: { at: number; cost: number; capacity: number } | undefined;
+  let best: { at: number; cost: number; score: number; capacity: number } | undefined;
   for (let at = filled; left > 0; at++) {
     const bin = bins[at];
     if (bin === undefined || bin.capacity < left) break;
     const cost = costOf(bin.item, left);
-    if (best === undefined || (cost - best.cost || bin.capacity - best.capacity) < 0)
-      best = { at, cost, capacity: bin.capacity };
+    const score = scoreOf(bin.item, left);
+    if (
+      best === undefined ||
+      (cost - best.cost || best.score - score || bin.capacity - best.capacity) < 0
+    )
+      best = { at, cost, score, capacity: bin.capacity };
   }
   if (best !== undefined) bins.splice(filled, 0, ...bins.splice(best.at, 1));
   return bins;

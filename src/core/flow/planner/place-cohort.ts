@@ -78,12 +78,14 @@ function* candidateDomains(
       .map((domain) => ({
         domain,
         capacity: fit.capacityOf(domain),
+        score: fit.scoreOf(domain),
         cost: fit.costOf(domain, keys.slice(depth)),
       }))
       .sort(
         (a, b) =>
           Number(a.capacity < fit.need) - Number(b.capacity < fit.need) ||
           a.cost - b.cost ||
+          b.score - a.score ||
           a.capacity - b.capacity,
       )
       .map(({ domain }) => domain);
