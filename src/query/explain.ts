@@ -6,7 +6,7 @@ import type { Demand } from "../core/index/asks/demand.js";
 import { mayPreemptOthers } from "../core/index/asks/demand.js";
 import type { ApplicationEntry, AskSet, MemberEntry } from "../core/index/entries.js";
 import { entitledAt, usesGangPreemption } from "../core/index/preemption/preemptor-rules.js";
-import { isGuaranteedAgainst } from "../core/ledger/guarantees.js";
+import { isGuaranteedAgainst } from "../core/ledger/entitlement/guarantees.js";
 import type { View } from "../core/ledger/view.js";
 import type { Obstacle } from "../core/model/obstacle.js";
 import { rootPath } from "../core/model/queue/tree.js";

@@ -1,15 +1,12 @@
 import type { Order } from "../../core/base/order.js";
 import { findNext } from "../../core/flow/cycle/decide.js";
 import { membersOf } from "../../core/flow/cycle/decision.js";
-import {
-  comparePriority,
-  isRepair,
-  reservationsAhead,
-} from "../../core/flow/reservation/precedence.js";
+import { isRepair, reservationsAhead } from "../../core/flow/reservation/precedence.js";
 import type { Demand } from "../../core/index/asks/demand.js";
 import { findGangDemand } from "../../core/index/asks/eligibility.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../core/index/entries.js";
 import { gangsUnderRepair } from "../../core/index/reservations/holder-candidates.js";
+import { comparePriority } from "../../core/ledger/entitlement/priority.js";
 import type { View } from "../../core/ledger/view.js";
 import { pendingOrder, queueOrder } from "../../core/policy/queue-order/queue-order.js";
 import { demandFor } from "../obstacles/describe-failure.js";

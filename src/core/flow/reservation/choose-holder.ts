@@ -7,12 +7,13 @@ import { findUp } from "../../index/queues/find-up.js";
 import { candidatesOf, gangsUnderRepair } from "../../index/reservations/holder-candidates.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import type { LeafScan } from "../../index/reservations/reservations.js";
+import { comparePriority } from "../../ledger/entitlement/priority.js";
 import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
 import type { View } from "../../ledger/view.js";
 import { eligibleNodes, isInfeasible } from "../planner/feasibility.js";
 import { conditionsKeyOf } from "../planner/plan.js";
 import { planReservation, type ReservationPlan } from "./plan-reservation.js";
-import { comparePriority, findOwnReservation, isRepair, yieldsTo } from "./precedence.js";
+import { findOwnReservation, isRepair, yieldsTo } from "./precedence.js";
 import { isStarving } from "./run-time.js";
 import { denialCosts, leafBudget, maxLeaves } from "./tuning.js";
 

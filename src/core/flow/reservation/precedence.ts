@@ -4,25 +4,13 @@ import type { Demand } from "../../index/asks/demand.js";
 import { isBuilding, needsNodesAtOnce } from "../../index/asks/eligibility.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import { noReservations } from "../../index/reservations/reservations.js";
-import { couldReclaimFrom } from "../../ledger/fair-share-reclaim.js";
-import { branchOf, isGuaranteedAgainst } from "../../ledger/guarantees.js";
+import { couldReclaimFrom } from "../../ledger/entitlement/fair-share.js";
+import { hasBetterGuarantee } from "../../ledger/entitlement/guarantees.js";
+import { comparePriority } from "../../ledger/entitlement/priority.js";
 
 /** Whether a demand replaces lost members, and so comes before new work. Source: B-05. */
 export function isRepair({ app: { gangState }, first }: Demand): boolean {
   return gangState?.isUnderRepair === true && gangState.surplusOf(first.shape.taskGroupName) < 0;
-}
-
-/** Compares priorities where two leaves branch, after the offsets and fences on the way. */
-export function comparePriority(a: Demand, b: Demand): number {
-  return priorityAgainst(a, b) - priorityAgainst(b, a);
-}
-
-function priorityAgainst({ app, priority }: Demand, other: Demand): number {
-  return branchOf(app.queue, other.app.queue).reduce(
-    (below, { settings }) =>
-      settings.priorityOffset + (settings.priorityPolicy === "fence" ? 0 : below),
-    priority,
-  );
 }
 
 /** Whether a reservation yields to a demand. Shares count only under reclaim. Source: B-23. */
@@ -39,10 +27,6 @@ export function yieldsTo({ demand: holder }: ReservationEntry, demand: Demand): 
 /** Whether a reservation passes to a demand. Against priority, a guarantee wins. */
 export function passesTo(reservation: ReservationEntry, demand: Demand): boolean {
   return yieldsTo(reservation, demand) && !hasBetterGuarantee(reservation.demand, demand);
-}
-
-function hasBetterGuarantee(a: Demand, b: Demand): boolean {
-  return isGuaranteedAgainst(a, b.app.queue) && !isGuaranteedAgainst(b, a.app.queue);
 }
 
 function isEarlierInLeaf({ app, first, isGang }: Demand, holder: Demand): boolean {

@@ -1,8 +1,8 @@
 import type { Demand } from "../../../index/asks/demand.js";
 import { mayPreemptOthers } from "../../../index/asks/demand.js";
 import type { QueueEntry } from "../../../index/entries.js";
+import { findGuarantor, findNearestGuarantee } from "../../../ledger/entitlement/guarantees.js";
 import { isFirstEviction, whenEvictable } from "../../../ledger/evictions.js";
-import { findGuarantor, findNearestGuarantee } from "../../../ledger/guarantees.js";
 import { findGuaranteeShortage } from "../../../ledger/never-preempt.js";
 import { findShortage } from "../../../ledger/shortages.js";
 import { type Transaction, tentatively } from "../../../ledger/transaction.js";

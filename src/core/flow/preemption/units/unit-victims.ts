@@ -3,7 +3,7 @@ import type { MemberEntry, NodeEntry, PartitionEntry, QueueEntry } from "../../.
 import { fitsOn } from "../../../index/nodes/capacity.js";
 import { headroomAt } from "../../../index/queues/headroom.js";
 import { isAwaited } from "../../../index/reservations/expected-ends.js";
-import { branchOf } from "../../../ledger/guarantees.js";
+import { branchOf, excessOver } from "../../../ledger/entitlement/guarantees.js";
 import { tentatively } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
 import { listOf } from "../../../model/resources/amounts.js";
@@ -11,7 +11,7 @@ import type { NoEviction } from "../eviction.js";
 import { freeingOn } from "../freeing-capacity.js";
 import { findOffer } from "./node-offers.js";
 import { checkEvictionLimits } from "./plan-nomination.js";
-import { excessOver, type VictimRules } from "./victim-rules.js";
+import type { VictimRules } from "./victim-rules.js";
 import { VictimSet } from "./victim-set.js";
 
 /** The victim units that make space for an ask on its required node. Source: B-13, C-194. */

@@ -2,8 +2,8 @@ import type { Preemption } from "../../../contract/response.js";
 import type { Demand } from "../../../index/asks/demand.js";
 import type { ApplicationEntry, QueueEntry } from "../../../index/entries.js";
 import { queuesUp } from "../../../index/queues/find-up.js";
-import { findFairShareRule } from "../../../ledger/fair-share-reclaim.js";
-import { branchOf } from "../../../ledger/guarantees.js";
+import { findFairShareRule } from "../../../ledger/entitlement/fair-share.js";
+import { branchOf, excessOver } from "../../../ledger/entitlement/guarantees.js";
 import type { View } from "../../../ledger/view.js";
 import { acceleratorTypes } from "../../../model/partition/default-node-sort.js";
 import { amountIn, isEmpty, type Sum } from "../../../model/resources/amounts.js";
@@ -89,12 +89,4 @@ function isBorrowing(queue: QueueEntry, wanted: readonly number[], victim: Sum):
   const isNamed = (type: number): boolean => guaranteed[type] !== undefined;
   const named = (wanted.some(isNamed) ? wanted : victim.types).filter(isNamed);
   return named.length === 0 || named.some((type) => excessOver(queue, type) > 0);
-}
-
-/** How much of a type a queue holds above its guarantee, not counting what it is releasing. */
-export function excessOver(
-  { allocated, preempting, guaranteed }: QueueEntry,
-  type: number,
-): number {
-  return (allocated[type] ?? 0) - (preempting[type] ?? 0) - (guaranteed?.[type] ?? 0);
 }

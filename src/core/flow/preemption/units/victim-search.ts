@@ -7,7 +7,7 @@ import type {
   NodeEntry,
   QueueEntry,
 } from "../../../index/entries.js";
-import { findGuarantor } from "../../../ledger/guarantees.js";
+import { findGuarantor } from "../../../ledger/entitlement/guarantees.js";
 import { findFull, type Shortage } from "../../../ledger/shortages.js";
 import type { Transaction } from "../../../ledger/transaction.js";
 import { amountIn } from "../../../model/resources/amounts.js";

@@ -5,8 +5,8 @@ import { isLive } from "../../../index/asks/member-status.js";
 import { Cursor } from "../../../index/collections/cursor.js";
 import type { ApplicationEntry, MemberEntry } from "../../../index/entries.js";
 import { askedMember } from "../../../index/nodes/sites.js";
+import { branchOf, excessOver } from "../../../ledger/entitlement/guarantees.js";
 import { hasRunEnough, mayBeEvicted } from "../../../ledger/evictions.js";
-import { branchOf } from "../../../ledger/guarantees.js";
 import type { Transaction } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
 import { amountIn, type Sum } from "../../../model/resources/amounts.js";
@@ -19,7 +19,7 @@ import {
 } from "../../../policy/victim-order/unit-order.js";
 import { budgetWindow } from "./tuning.js";
 import { baseCostOf, isStalled, surplusAround, victimsIn } from "./victim-cost.js";
-import { excessOver, type VictimRules } from "./victim-rules.js";
+import type { VictimRules } from "./victim-rules.js";
 
 /**
  * What is evicted together: a task, a member that its gang can lose, or a whole gang. Source: B-13.

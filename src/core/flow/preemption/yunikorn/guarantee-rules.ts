@@ -1,7 +1,7 @@
 import { awaitsVictims } from "../../../index/asks/claim-target.js";
 import type { MemberEntry, QueueEntry } from "../../../index/entries.js";
 import { findUp, queuesUp } from "../../../index/queues/find-up.js";
-import { settledUsage } from "../../../ledger/guarantees.js";
+import { settledUsage } from "../../../ledger/entitlement/guarantees.js";
 import type { Transaction } from "../../../ledger/transaction.js";
 import type { Size } from "../../../model/resources/amounts.js";
 

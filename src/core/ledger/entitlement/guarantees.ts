@@ -1,6 +1,6 @@
-import type { Demand } from "../index/asks/demand.js";
-import type { QueueEntry } from "../index/entries.js";
-import { findUp, queuesUp } from "../index/queues/find-up.js";
+import type { Demand } from "../../index/asks/demand.js";
+import type { QueueEntry } from "../../index/entries.js";
+import { findUp, queuesUp } from "../../index/queues/find-up.js";
 
 /** What a queue will use of a type once the preemptions in progress are complete. Source: C-188. */
 export function settledUsage(
@@ -44,4 +44,17 @@ export function branchOf(leaf: QueueEntry, other: QueueEntry): QueueEntry[] {
 export function isGuaranteedAgainst(demand: Demand, other: QueueEntry): boolean {
   const guarantor = findGuarantor(demand);
   return guarantor !== undefined && findUp(other, (queue) => queue === guarantor) === undefined;
+}
+
+/** Whether `a` is within a guarantee against `b`, which would borrow. */
+export function hasBetterGuarantee(a: Demand, b: Demand): boolean {
+  return isGuaranteedAgainst(a, b.app.queue) && !isGuaranteedAgainst(b, a.app.queue);
+}
+
+/** How much of a type a queue holds above its guarantee, not counting what it is releasing. */
+export function excessOver(
+  { allocated, preempting, guaranteed }: QueueEntry,
+  type: number,
+): number {
+  return (allocated[type] ?? 0) - (preempting[type] ?? 0) - (guaranteed?.[type] ?? 0);
 }

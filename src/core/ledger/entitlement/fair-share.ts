@@ -1,14 +1,14 @@
-import type { Demand } from "../index/asks/demand.js";
-import type { QueueEntry } from "../index/entries.js";
-import { queuesUp } from "../index/queues/find-up.js";
+import type { Demand } from "../../index/asks/demand.js";
+import type { QueueEntry } from "../../index/entries.js";
+import { queuesUp } from "../../index/queues/find-up.js";
 import {
   borrowedShare,
   listFairParts,
   tolerance,
   usagePerWeight,
   weightOf,
-} from "../index/queues/weighted-share.js";
-import { amountIn, type Sum } from "../model/resources/amounts.js";
+} from "../../index/queues/weighted-share.js";
+import { amountIn, type Sum } from "../../model/resources/amounts.js";
 import { branchOf, settledUsage } from "./guarantees.js";
 
 /** Whether a queue, which is a sibling of one on the preemptor's path, may lose `size` now. */
