@@ -240,8 +240,14 @@ export interface QueueEntry extends QuotaScope {
   /** A leaf's victim candidates; null until first needed. */
   leafVictims: LeafVictims<MemberEntry, NodeEntry> | null;
   /** Of a leaf, built on first use: its allocations by cost, its applications by rank. */
-  victims: { members: readonly MemberEntry[]; readonly changedGangs: Set<ApplicationEntry> } | null;
+  victims: {
+    readonly at: Millis;
+    members: readonly MemberEntry[];
+    readonly changedGangs: Set<ApplicationEntry>;
+  } | null;
   candidates: HolderCandidates | null;
+  /** The gangs in its subtree that run more members than their minimum. */
+  readonly surplusGangs: Set<GangState>;
   readonly rankOrder: Order<ApplicationRank>;
 }
 
@@ -297,6 +303,7 @@ interface PartitionNodes {
 interface PartitionQuotas {
   readonly root: QueueEntry;
   readonly queues: Map<string, QueueEntry>;
+  readonly guaranteedQueues: Set<QueueEntry>;
   readonly queuesWithHistory: Set<QueueEntry>;
   readonly users: Map<string, UsageEntry>;
   readonly groups: Map<string, UsageEntry>;

@@ -108,6 +108,7 @@ export function newQueue(
     leafVictims: null,
     victims: null,
     candidates: null,
+    surplusGangs: new Set(),
     rankOrder,
     isDirty: false,
   };

@@ -158,6 +158,7 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
     placeholderCount: 0,
     root,
     queues,
+    guaranteedQueues: new Set(),
     queuesWithHistory: new Set(),
     dynamicQueues: 0,
     configuredTypes: new NamedTypes(types),

@@ -32,6 +32,7 @@ export function countQueue(partition: PartitionEntry, queue: QueueEntry, one: 1 
   const { managed } = queue.settings;
   const types = managed ? partition.configuredTypes : partition.requestedTypes;
   if (!managed) partition.dynamicQueues += one;
+  if (queue.guaranteed !== null) partition.guaranteedQueues[one > 0 ? "add" : "delete"](queue);
   for (const bound of [queue.max, queue.guaranteed]) {
     bound?.forEach((_, type) => {
       types.count([type], one);

@@ -10,6 +10,7 @@ import { BackfillChoice } from "./backfill-choice.js";
 import { type Decision, placedBy } from "./decision.js";
 import { isFailure } from "./failure.js";
 import { GateWalk } from "./gate/gate-walk.js";
+import { ownersFirst } from "./owners-first.js";
 import { tryApplication } from "./try-application.js";
 import { tryAskClass } from "./try-ask-class.js";
 import { tryDemand } from "./try-demand.js";
@@ -20,10 +21,13 @@ import { walkQueues } from "./walk-queues.js";
  * class, and is not tried until what blocked it has changed. Source: C-16, C-17, C-41, L-03.
  */
 export function tryPlacement(view: View, partition: PartitionEntry): Decision | undefined {
-  const next = walkQueues(partition.root, "placement", (leaf) => tryLeaf(view, partition, leaf));
+  const first = walkQueues(partition.root, "placement", (leaf) => tryLeaf(view, partition, leaf));
   const demand =
-    next !== undefined && partition.gangs.degraded.size > 0 ? placedBy(next) : undefined;
-  return (demand && tryRepairs(view, partition, demand)) ?? next;
+    first !== undefined && partition.gangs.degraded.size > 0 ? placedBy(first) : undefined;
+  const next = (demand && tryRepairs(view, partition, demand)) ?? first;
+  return next && partition.choices.backfill && partition.guaranteedQueues.size > 0
+    ? ownersFirst(view, partition, next)
+    : next;
 }
 
 /** Replacements come before other work of equal or lower priority, in any queue. Source: B-05. */

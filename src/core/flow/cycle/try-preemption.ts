@@ -1,9 +1,13 @@
+import type { Demand } from "../../index/asks/demand.js";
 import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { DuePreemptors } from "../../index/preemption/due-preemptors.js";
 import { findStopped } from "../../index/queues/find-up.js";
+import { couldEvict } from "../../ledger/entitlement/priority.js";
 import type { View } from "../../ledger/view.js";
 import type { Eviction, NoVictims } from "../preemption/eviction.js";
+import { findPreemptingDemand } from "../preemption/preempting-demand.js";
 import { planRequiredNodeEviction, strategyFor } from "../preemption/strategy.js";
+import { maxEarlyPreemptors } from "../preemption/units/tuning.js";
 import type { Nomination } from "../preemption/units/victim-search.js";
 import type { FailedAttempt } from "../preemption/yunikorn/plan-preemption.js";
 import type { Decision } from "./decision.js";
@@ -11,10 +15,15 @@ import { isAtNodes, isFailure } from "./failure.js";
 import { tryAsk } from "./try-ask.js";
 
 /**
- * The next preemption. This is the last stage, so it runs only if nothing can be placed. Asks
- * without victims retry later. Source: C-35, C-37, C-154.
+ * The next preemption. Asks without victims retry later. Source: C-35, C-37, C-154.
+ *
+ * @param next  a demand that is about to start; only preemptors that could evict it are tried
  */
-export function tryPreemption(view: View, partition: PartitionEntry): Decision | undefined {
+export function tryPreemption(
+  view: View,
+  partition: PartitionEntry,
+  next?: Demand,
+): Decision | undefined {
   const { preemptionQueue } = partition;
   preemptionQueue.recordChange(view.now);
   if (!preemptionQueue.hasDue(view.now)) return undefined;
@@ -22,7 +31,8 @@ export function tryPreemption(view: View, partition: PartitionEntry): Decision |
     view.duePreemptors = new DuePreemptors(partition, view.now);
   const failed: MemberEntry[] = [];
   let retriesUnprompted = false;
-  for (const ask of view.duePreemptors.inOrder()) {
+  const due = view.duePreemptors.inOrder();
+  for (const ask of next === undefined ? due : threatsTo(next, due)) {
     const eviction = findVictims(view, ask, "forSet");
     if (typeof eviction === "string") {
       failed.push(ask);
@@ -36,6 +46,15 @@ export function tryPreemption(view: View, partition: PartitionEntry): Decision |
   return failed.length === 0
     ? undefined
     : { kind: "postponeSearch", asks: failed, retriesUnprompted };
+}
+
+function* threatsTo(next: Demand, due: Iterable<MemberEntry>): Generator<MemberEntry> {
+  let read = 0;
+  for (const ask of due) {
+    if (++read > maxEarlyPreemptors) return;
+    const demand = ask.app === next.app ? undefined : findPreemptingDemand(ask);
+    if (demand !== undefined && couldEvict(demand, next)) yield ask;
+  }
 }
 
 /** The victims for an ask, or the reason why there are none. */

@@ -147,6 +147,6 @@ function keyOf({ gangState }: ApplicationEntry, asks: readonly MemberEntry[]): s
 }
 
 /** A gang preempts only if every member of its minimum may. */
-export function mayPreemptOthers({ asks }: Demand): boolean {
+export function mayPreemptOthers({ asks }: Pick<Demand, "asks">): boolean {
   return asks.every(({ shape }) => shape.preemptionPolicy.allowPreemptOther);
 }

@@ -1,3 +1,4 @@
+import { groupBy } from "../../base/group-by.js";
 import { ascending, inOrder, type Order } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import type {
@@ -9,6 +10,7 @@ import type {
 import { type TopologyScopes, topologyScopesOf } from "../../model/application/topology-scope.js";
 import { askOrder } from "../../policy/ask-order.js";
 import type { ApplicationEntry, MemberEntry } from "../entries.js";
+import { queuesUp } from "../queues/find-up.js";
 import { type Demand, demandOfGang } from "./demand.js";
 import { isBeforeGate } from "./eligibility.js";
 import { FreeRanks } from "./free-ranks.js";
@@ -63,6 +65,8 @@ export class GangState {
   isUnreconciled = false;
   private readonly groups = new Map<string, GroupCount>();
   private knownDemand: Demand | null = null;
+  private knownSurplus: MemberEntry[][] | null = null;
+  private readonly aboveMinimum = new Set<GroupCount>();
 
   constructor(private readonly app: ApplicationEntry) {
     const { gang, style } = app.submission;
@@ -138,6 +142,21 @@ export class GangState {
     return Object.freeze({ minimums: Object.freeze(minimums), lostTo, degradedSince });
   }
 
+  get hasSurplus(): boolean {
+    return this.aboveMinimum.size > 0;
+  }
+
+  /** For each task group above its minimum, as many of its youngest members as it could lose. */
+  listSurplus(): readonly (readonly MemberEntry[])[] {
+    if (this.knownSurplus !== null) return this.knownSurplus;
+    const running = [...this.app.members.values()].filter(isLive).sort((a, b) => a.order - b.order);
+    const byGroup = groupBy(running, ({ shape }) => shape.taskGroupName);
+    this.knownSurplus = [...this.aboveMinimum].map(
+      ({ name, minimum }) => byGroup.get(name)?.slice(minimum) ?? [],
+    );
+    return this.knownSurplus;
+  }
+
   minimumOf(name: string | null): number {
     return this.groups.get(name ?? "")?.minimum ?? 0;
   }
@@ -163,6 +182,7 @@ export class GangState {
     const group = this.findGroup(name);
     if (group === undefined || !this.keepsMinimum) return;
     group.minimum = Math.max(0, minimum);
+    this.trackSurplus(group);
     this.noteChange();
   }
 
@@ -189,6 +209,7 @@ export class GangState {
     } else if (isLive(member)) {
       group.live += one;
       this.live += one;
+      this.trackSurplus(group);
     }
     this.noteChange();
   }
@@ -202,6 +223,16 @@ export class GangState {
       queue.victims = null;
     if (!this.isUnreconciled) this.app.partition.gangs.changed.push(this.app);
     this.isUnreconciled = true;
+  }
+
+  private trackSurplus(group: GroupCount): void {
+    if (!this.keepsMinimum) return;
+    const { hasSurplus: before } = this;
+    this.knownSurplus = null;
+    this.aboveMinimum[group.live > group.minimum ? "add" : "delete"](group);
+    if (before === this.hasSurplus) return;
+    for (const { surplusGangs } of queuesUp(this.app.queue))
+      surplusGangs[before ? "delete" : "add"](this);
   }
 
   /** Without a declaration, the members name the task groups. */

@@ -25,3 +25,8 @@ export function queuesUp(lowest: QueueEntry): QueueEntry[] {
   });
   return queues;
 }
+
+/** Whether a queue is another or one of its ancestors. */
+export function contains(queue: QueueEntry, other: QueueEntry): boolean {
+  return queue === other || (other.parent !== null && contains(queue, other.parent));
+}

@@ -68,12 +68,17 @@ function historyCharge({ parent, path, pending, pendingJobs }: QueueEntry): numb
   return (charge * job) / (charge + job);
 }
 
-/** What each child would borrow if all that is borrowed now were divided by weight and demand. */
+/**
+ * What each child would borrow if all that is borrowed were divided by weight and demand.
+ *
+ * @param change  how much more will be borrowed than now
+ */
 export function listFairParts(
   { children }: QueueEntry,
   shareOf = (child: QueueEntry): number => borrowedShare(child, child.allocated),
+  change = 0,
 ): number[] {
-  let borrowed = 0;
+  let borrowed = change;
   const demands = children.map((child) => {
     const held = shareOf(child);
     borrowed += held;

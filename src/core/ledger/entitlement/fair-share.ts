@@ -1,6 +1,8 @@
+import { must } from "../../base/fail.js";
 import type { Demand } from "../../index/asks/demand.js";
 import type { QueueEntry } from "../../index/entries.js";
-import { queuesUp } from "../../index/queues/find-up.js";
+import { findUp, queuesUp } from "../../index/queues/find-up.js";
+import { maximumAt } from "../../index/queues/headroom.js";
 import {
   borrowedShare,
   listFairParts,
@@ -8,50 +10,117 @@ import {
   usagePerWeight,
   weightOf,
 } from "../../index/queues/weighted-share.js";
-import { amountIn, type Sum } from "../../model/resources/amounts.js";
+import { amountIn, emptySum, type Sum } from "../../model/resources/amounts.js";
+import { shareOf } from "../../policy/node-order/packing.js";
+import type { Loss } from "./borrowing.js";
 import { branchOf, settledUsage } from "./guarantees.js";
 
-/** Whether a queue, which is a sibling of one on the preemptor's path, may lose `size` now. */
-export type FairShareRule = (sibling: QueueEntry, size: Sum) => boolean;
-
-/** A queue that is below its fair share, and one of its siblings. */
-interface Rivalry {
+/** A queue on the preemptor's path that is below its fair share. */
+interface Claimant {
   readonly own: QueueEntry;
-  /** The borrowed share of `own` once the preemptor runs. */
+  /** Its borrowed share once the preemptor runs. */
   readonly ownShare: number;
-  readonly siblingFairPart: number;
 }
 
-const nothing: Sum = { types: [], amounts: [] };
+/** The fair shares of weighted queues as they will be once a preemptor runs. Source: B-34. */
+export class FairShares {
+  /** By parent. */
+  private readonly claimants = new Map<QueueEntry | null, Claimant>();
+  /** By queue: its part of what is borrowed, and the same if free capacity is counted too. */
+  private readonly parts = new Map<
+    QueueEntry,
+    { readonly ofUsed: number; readonly ofAll: number }
+  >();
+  /** The part of the demand that free capacity does not cover. */
+  private readonly deficit: Sum;
 
-/**
- * What a demand may reclaim under `fairshare.reclaim`; undefined: nothing. The victim's queue keeps
- * at least the share of the preemptor's, so it cannot preempt back. Source: B-34.
- */
-export function findFairShareRule({ app, total }: Demand): FairShareRule | undefined {
-  const rivalries = new Map<QueueEntry, Rivalry>();
-  for (const own of queuesUp(app.queue)) {
-    const { parent } = own;
-    if (!parent?.settings.reclaimsFairShare) continue;
-    const ownShare = settledShare(own, total);
-    const level = (ownShare + tolerance) / weightOf(own);
-    const isAhead = (queue: QueueEntry): boolean =>
-      queue !== own && borrowedShare(queue, queue.allocated) > level * weightOf(queue);
-    // The common case in a balanced cluster, and much cheaper than what follows.
-    if (!parent.children.some(isAhead)) continue;
-    const parts = listFairParts(parent, settledShare);
-    const isBelow = settledShare(own) < (parts[parent.children.indexOf(own)] ?? 0) - tolerance;
-    if (!isBelow && ownShare > 0) continue;
-    parent.children.forEach((sibling, i) => {
-      if (isAhead(sibling))
-        rivalries.set(sibling, { own, ownShare, siblingFairPart: parts[i] ?? 0 });
-    });
+  constructor(private readonly demand: Demand) {
+    const { app, total } = demand;
+    const path = queuesUp(app.queue);
+    const free = (type: number): number =>
+      Math.max(
+        0,
+        Math.min(...path.map((queue) => maximumAt(queue, type) - settledUsage(queue, type))),
+      );
+    this.deficit = {
+      types: total.types,
+      amounts: total.types.map((type) => Math.max(0, amountIn(total, type) - free(type))),
+    };
+    for (const own of path) {
+      if (!own.parent?.settings.reclaimsFairShare) continue;
+      const claimant = { own, ownShare: settledShare(own, total) };
+      // None is ahead in a balanced cluster, which is much cheaper to see than the fair parts.
+      if (!own.parent.children.some((sibling) => isAhead(sibling, claimant))) continue;
+      if (claimant.ownShare === 0 || settledShare(own) < this.partOf(own).ofUsed - tolerance)
+        this.claimants.set(own.parent, claimant);
+    }
   }
-  if (rivalries.size === 0) return undefined;
-  return (sibling, size) => {
-    const rivalry = rivalries.get(sibling);
-    return rivalry !== undefined && mayLose(sibling, size, rivalry);
-  };
+
+  /** Whether the demand may preempt under `fairshare.reclaim` at any level. */
+  get mayReclaim(): boolean {
+    return this.claimants.size > 0;
+  }
+
+  /**
+   * Whether a sibling of a queue on the preemptor's path may lose a unit. Either it keeps at least
+   * the preemptor's share, or the preemptor stays within its fair share while the sibling exceeds
+   * its own even without surplus members. In both cases the victim cannot preempt back.
+   */
+  mayLose(sibling: QueueEntry, { size, surplusIn }: Loss): boolean {
+    const claimant = this.claimants.get(sibling.parent);
+    if (claimant === undefined || !isAhead(sibling, claimant)) return false;
+    const { own, ownShare } = claimant;
+    // A queue that stays within its guarantee has a claim on everything that is borrowed.
+    if (ownShare === 0) return settledShare(sibling) > tolerance;
+    const part = this.partOf(sibling);
+    if (settledShare(sibling) <= part.ofUsed + tolerance) return false;
+    const wanted = ownShare - 2 * tolerance;
+    const left = settledShare(sibling, size, -1);
+    const needed = settledShare(sibling, surplusIn(sibling), -1);
+    const keepsOrder = wanted / weightOf(own) <= left / weightOf(sibling);
+    if (!keepsOrder && (wanted > this.partOf(own).ofAll || needed <= part.ofAll + tolerance))
+      return false;
+    // Otherwise a heavy past user would evict each job that the queue order has just preferred.
+    const countsPast = own.parent?.settings.fairShareHalfLifeMs !== undefined;
+    return (
+      !countsPast ||
+      usagePerWeight(own, wanted) <= usagePerWeight(sibling, keepsOrder ? left : needed)
+    );
+  }
+
+  /** Whether a loss takes a weighted queue below its fair share. */
+  fallsBelow(queue: QueueEntry, size: Sum): boolean {
+    return (
+      queue.parent?.sharesByWeight === true &&
+      settledShare(queue, size, -1) < this.partOf(queue).ofAll - tolerance
+    );
+  }
+
+  /** Siblings are divided on first use, which comes before any of them loses a victim. */
+  private partOf(queue: QueueEntry): { readonly ofUsed: number; readonly ofAll: number } {
+    const parent = queue.parent ?? queue;
+    if (!this.parts.has(queue)) {
+      const { app, total } = this.demand;
+      const own = findUp(app.queue, (each) => each.parent === parent);
+      const gained = own === undefined ? 0 : settledShare(own, total) - settledShare(own);
+      const capacity = Array.from(parent.fairMax ?? [], (amount) => amount ?? 0);
+      // What the preemptor takes within its guarantee is no longer there to be borrowed.
+      const guaranteed =
+        own?.guaranteed === null ? 0 : Math.max(0, shareOf(total, capacity) - gained);
+      const free = shareOf(total, capacity) - shareOf(this.deficit, capacity);
+      const ofUsed = listFairParts(parent, settledShare, Math.min(0, free - guaranteed));
+      const ofAll =
+        free <= guaranteed ? ofUsed : listFairParts(parent, settledShare, free - guaranteed);
+      for (const [i, child] of parent.children.entries())
+        this.parts.set(child, { ofUsed: ofUsed[i] ?? 0, ofAll: ofAll[i] ?? 0 });
+    }
+    return must(this.parts.get(queue), "a queue is a child of its parent");
+  }
+}
+
+function isAhead(sibling: QueueEntry, { own, ownShare }: Claimant): boolean {
+  const level = (ownShare + tolerance) / weightOf(own);
+  return sibling !== own && borrowedShare(sibling, sibling.allocated) > level * weightOf(sibling);
 }
 
 /**
@@ -67,24 +136,8 @@ export function couldReclaimFrom(holder: Demand, { app, total }: Demand): boolea
   return isBehind && (settledShare(own, total) - tolerance) / weightOf(own) <= held;
 }
 
-function mayLose(
-  sibling: QueueEntry,
-  size: Sum,
-  { own, ownShare, siblingFairPart }: Rivalry,
-): boolean {
-  // A queue that stays within its guarantee has a claim on everything that is borrowed.
-  if (ownShare === 0) return settledShare(sibling) > tolerance;
-  if (settledShare(sibling) <= siblingFairPart + tolerance) return false;
-  const left = settledShare(sibling, size, -1);
-  const wanted = ownShare - 2 * tolerance;
-  if (wanted / weightOf(own) > left / weightOf(sibling)) return false;
-  // Otherwise a heavy past user would evict each job that the queue order has just preferred.
-  const countsPast = own.parent?.settings.fairShareHalfLifeMs !== undefined;
-  return !countsPast || usagePerWeight(own, wanted) <= usagePerWeight(sibling, left);
-}
-
 /** The borrowed share after the preemptions in progress, with `change` added or taken away. */
-function settledShare(queue: QueueEntry, change: Sum = nothing, sign: 1 | -1 = 1): number {
+function settledShare(queue: QueueEntry, change: Sum = emptySum, sign: 1 | -1 = 1): number {
   const held = (queue.parent?.fairMax ?? []).map(
     (_, type) => settledUsage(queue, type) + sign * amountIn(change, type),
   );

@@ -1,6 +1,7 @@
 import type { Demand } from "../../index/asks/demand.js";
 import type { QueueEntry } from "../../index/entries.js";
-import { findUp, queuesUp } from "../../index/queues/find-up.js";
+import { contains, findUp } from "../../index/queues/find-up.js";
+import type { Sum } from "../../model/resources/amounts.js";
 
 /** What a queue will use of a type once the preemptions in progress are complete. Source: C-188. */
 export function settledUsage(
@@ -11,18 +12,31 @@ export function settledUsage(
 }
 
 /**
- * The lowest queue that guarantees a type of a demand, if the demand stays within it. Source: B-14.
+ * The lowest queue whose guarantee covers a demand. It serves against the queues outside that one:
+ * a job too large for its team's guarantee may still use its department's. Source: B-14.
  */
-export function findGuarantor(demand: Demand): QueueEntry | undefined {
-  const { total } = demand;
-  const queue = findNearestGuarantee(demand);
-  if (queue === undefined) return undefined;
-  const isWithin = total.types.every(
+export function findGuarantor({ app, total }: Demand): QueueEntry | undefined {
+  return findUp(app.queue, (queue) => covers(queue, total));
+}
+
+/** Whether the guarantee of a queue names a type of a size, and has enough left of all it names. */
+export function covers(queue: QueueEntry, { types, amounts }: Sum): boolean {
+  const { guaranteed } = queue;
+  if (guaranteed === null || types.every((type) => guaranteed[type] === undefined)) return false;
+  return types.every(
     (type, i) =>
-      settledUsage(queue, type) + (total.amounts[i] ?? 0) <=
-      (queue.guaranteed?.[type] ?? Number.POSITIVE_INFINITY),
+      settledUsage(queue, type) + (amounts[i] ?? 0) <=
+      (guaranteed[type] ?? Number.POSITIVE_INFINITY),
   );
-  return isWithin ? queue : undefined;
+}
+
+/** Whether a queue waits for a resource of which it uses less than its guarantee. */
+export function hasUnusedGuarantee(queue: QueueEntry): boolean {
+  return (
+    queue.guaranteed?.some(
+      (amount, type) => (queue.pending[type] ?? 0) > 0 && settledUsage(queue, type) < (amount ?? 0),
+    ) ?? false
+  );
 }
 
 /** The lowest queue that guarantees a type of a demand. */
@@ -36,14 +50,20 @@ export function findNearestGuarantee({ app, total }: Demand): QueueEntry | undef
 
 /** The queues from `leaf` upwards that do not contain `other`. */
 export function branchOf(leaf: QueueEntry, other: QueueEntry): QueueEntry[] {
-  const shared = queuesUp(other);
-  return queuesUp(leaf).filter((queue) => !shared.includes(queue));
+  const branch: QueueEntry[] = [];
+  for (
+    let queue: QueueEntry | null = leaf;
+    queue !== null && !contains(queue, other);
+    queue = queue.parent
+  )
+    branch.push(queue);
+  return branch;
 }
 
 /** Whether a demand is within a guarantee that it does not share with another leaf. */
 export function isGuaranteedAgainst(demand: Demand, other: QueueEntry): boolean {
   const guarantor = findGuarantor(demand);
-  return guarantor !== undefined && findUp(other, (queue) => queue === guarantor) === undefined;
+  return guarantor !== undefined && !contains(guarantor, other);
 }
 
 /** Whether `a` is within a guarantee against `b`, which would borrow. */

@@ -1,5 +1,6 @@
 import type { Demand } from "../../index/asks/demand.js";
-import { branchOf } from "./guarantees.js";
+import { couldReclaimFrom } from "./fair-share.js";
+import { branchOf, hasBetterGuarantee, isGuaranteedAgainst } from "./guarantees.js";
 
 /** Compares priorities where two leaves branch, after the offsets and fences on the way. */
 export function comparePriority(a: Demand, b: Demand): number {
@@ -12,4 +13,18 @@ function priorityAgainst({ app, priority }: Demand, other: Demand): number {
       settings.priorityOffset + (settings.priorityPolicy === "fence" ? 0 : below),
     priority,
   );
+}
+
+/** Whether a demand is within a guarantee against a borrower of equal or lower priority. */
+export function outranksByGuarantee(demand: Demand, other: Demand): boolean {
+  return hasBetterGuarantee(demand, other) && comparePriority(demand, other) >= 0;
+}
+
+/** Whether a preemptor could evict another demand as soon as that had started. */
+export function couldEvict(preemptor: Demand, other: Demand): boolean {
+  const { queue } = preemptor.app;
+  if (queue === other.app.queue)
+    return queue.settings.preemptsWithinQueue === true && preemptor.priority > other.priority;
+  if (comparePriority(preemptor, other) < 0 || isGuaranteedAgainst(other, queue)) return false;
+  return isGuaranteedAgainst(preemptor, other.app.queue) || couldReclaimFrom(other, preemptor);
 }

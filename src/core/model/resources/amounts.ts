@@ -201,3 +201,6 @@ export function amountIn({ types, amounts }: Sum, type: number): number {
 
 /** A prime, because amounts are often multiples of round numbers. */
 const recordSlots = 1021;
+
+/** The sum of nothing. */
+export const emptySum: Sum = Object.freeze({ types: [], amounts: [] });

@@ -5,44 +5,45 @@ export interface VictimCost {
   /** Reasons to be chosen last, as a sum of `penalties`. */
   readonly penalty: number;
   readonly priority: number;
-  /** How far its queue is above its guarantee, as a share of the cluster. */
+  /** How far its queue is above its guarantee, as a share of the cluster per unit of weight. */
   readonly excess: number;
   readonly isSurplus: boolean;
-  /** The resources disrupted, as a share of the cluster. */
-  readonly disrupted: number;
+  /** Its share of the cluster times the time for which it has run. */
+  readonly lostWork: number;
   /** Its place in the order of allocation; unique. */
   readonly order: number;
 }
 
 /** Each outweighs all those after it. */
 export const penalties = Object.freeze({
-  violatesBudget: 16,
-  originator: 8,
-  optedOut: 4,
-  breaksGuarantee: 2,
+  violatesBudget: 32,
+  originator: 16,
+  optedOut: 8,
+  breaksGuarantee: 4,
+  breaksFairShare: 2,
   ownQueue: 1,
 });
 
+/** The criteria that come before any amount of lost work. */
+export const costClassOrder: Order<VictimCost> = (a, b) =>
+  a.penalty - b.penalty || a.priority - b.priority || Number(b.isSurplus) - Number(a.isSurplus);
+
 /** The order among the victims of one leaf. */
 export const costOrderInLeaf: Order<VictimCost> = (a, b) =>
-  a.penalty - b.penalty ||
-  a.priority - b.priority ||
-  Number(b.isSurplus) - Number(a.isSurplus) ||
-  a.disrupted - b.disrupted ||
-  b.order - a.order;
+  costClassOrder(a, b) || a.lostWork - b.lostWork || b.order - a.order;
 
 /** The order among all victims, cheapest first. */
 export const costOrder: Order<VictimCost> = (a, b) =>
-  a.penalty - b.penalty || a.priority - b.priority || b.excess - a.excess || costOrderInLeaf(a, b);
+  costClassOrder(a, b) || a.lostWork - b.lostWork || b.excess - a.excess || b.order - a.order;
 
-/** Several units cost the worst of each criterion, and the sum of what they disrupt. */
+/** Several units cost the worst of each criterion, and the sum of their lost work. */
 export function totalCost(units: readonly { readonly cost: VictimCost }[]): VictimCost {
   const total = {
     penalty: 0,
     priority: -Number.MAX_SAFE_INTEGER,
     excess: 0,
     isSurplus: true,
-    disrupted: 0,
+    lostWork: 0,
     order: Number.MAX_SAFE_INTEGER,
   };
   for (const { cost } of units) {
@@ -50,7 +51,7 @@ export function totalCost(units: readonly { readonly cost: VictimCost }[]): Vict
     total.priority = Math.max(total.priority, cost.priority);
     total.excess = Math.max(total.excess, cost.excess);
     total.isSurplus &&= cost.isSurplus;
-    total.disrupted += cost.disrupted;
+    total.lostWork += cost.lostWork;
     total.order = Math.min(total.order, cost.order);
   }
   return total;

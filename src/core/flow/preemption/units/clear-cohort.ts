@@ -1,20 +1,33 @@
 import { must } from "../../../base/fail.js";
 import { ascending } from "../../../base/order.js";
+import { totalOf } from "../../../index/asks/demand.js";
 import type { Domain, MemberEntry, NodeEntry } from "../../../index/entries.js";
-import { couldHold, fitsOn } from "../../../index/nodes/capacity.js";
+import { couldHold, fitsOn, freeOn } from "../../../index/nodes/capacity.js";
+import { DomainOf, keysDownTo } from "../../../index/nodes/domain.js";
 import { isOpen } from "../../../index/nodes/node-index.js";
-import { costOrder, totalCost, type VictimCost } from "../../../policy/victim-order/unit-order.js";
+import { slotsIn, slotsOn } from "../../../index/nodes/node-pool.js";
+import type { Sum } from "../../../model/resources/amounts.js";
+import { amountIn } from "../../../model/resources/amounts.js";
 import { affinityDomains } from "../../planner/affinity-domains.js";
 import { allowedDomains, type Cohort } from "../../planner/cohort.js";
 import { holdsWhenEmpty } from "../../planner/feasibility.js";
-import type { Packing, Placement, Shape } from "../../planner/packing.js";
+import type { Packing, Shape } from "../../planner/packing.js";
+import type { Affordable, Clearing } from "./clearing.js";
+import { applyClearing, costsAtMost, findClearing } from "./clearing.js";
+import { hostApproves } from "./host-approval.js";
 import { findOffer, NodeOffers } from "./node-offers.js";
-import { comparedNodes, comparedPartDomains, manyGroups } from "./tuning.js";
-import type { VictimSet, VictimUnit } from "./victim-set.js";
+import {
+  comparedNodes,
+  comparedPartDomains,
+  comparedPreferredDomains,
+  manyGroups,
+} from "./tuning.js";
+import type { VictimSet } from "./victim-set.js";
 
 /**
  * Places a cohort member by member, evicting the cheapest victims wherever nothing is free. Of the
- * domains that it may use, it takes the one with the cheapest victims. Source: B-13, B-42.
+ * domains that it may use, it takes the one with the cheapest victims. It keeps to a
+ * preferred level if that evicts no more. Source: B-13, B-42.
  */
 export function clearCohort(
   victims: VictimSet,
@@ -30,42 +43,81 @@ export function clearCohort(
   );
   const areFew = cohort.segment === undefined && cohort.parts.length < manyGroups;
   const perPart = areFew ? Number.POSITIVE_INFINITY : comparedPartDomains;
-  return takeCheapest(victims, packing, domains, compared, (domain) =>
+  const clear = (domain: Domain): boolean =>
     cohort.parts.length > 0
       ? cohort.parts.every((part) => clearCohort(victims, packing, part, domain, perPart))
-      : clearDomain(victims, packing, cohort, domain),
-  );
+      : clearDomain(victims, packing, cohort, domain);
+  const [only, other] = domains;
+  if (only !== undefined && other === undefined && cohort.preferred === undefined)
+    return packing.transaction.attempt(() => clear(only));
+  let best = findClearing(victims, packing, domains, compared, clear);
+  if (best === undefined || cohort.preferred === undefined || cohort.asks.length === 1)
+    return applyClearing(victims, packing, best);
+  const isAffordable = costsAtMost(best, partition.total);
+  const keys = keysDownTo(partition.topologyLevels, cohort.preferred);
+  for (let depth = 1; depth <= keys.length; depth++) {
+    const parts = domains.flatMap((domain) => domain.domainsAt(keys.slice(0, depth)));
+    const largest = sortByPotential(victims, parts, size);
+    const single = findClearing(
+      victims,
+      packing,
+      largest.slice(0, comparedPreferredDomains),
+      compared,
+      clear,
+      isAffordable,
+    );
+    best = single ?? findInFewest(victims, packing, cohort, best, largest, isAffordable) ?? best;
+  }
+  return applyClearing(victims, packing, best);
 }
 
-/** Tries each option, and applies the one with the cheapest victims. */
-function takeCheapest<Option>(
+/** For a cohort that no single preferred domain holds: fewer of them than `known` uses. */
+function findInFewest(
   victims: VictimSet,
   packing: Packing,
-  options: readonly Option[],
-  compared: number,
-  clear: (option: Option) => boolean,
-): boolean {
-  const [only] = options;
-  if (only !== undefined && options.length === 1)
-    return packing.transaction.attempt(() => clear(only));
-  const [checkpoint, { position }] = [packing.transaction.checkpoint(), victims];
-  const placed = packing.placements.length;
-  let best: { units: VictimUnit[]; placements: Placement[]; cost: VictimCost } | undefined;
-  let left = compared;
-  for (const option of options) {
-    if (clear(option)) {
-      const units = victims.chosen(position);
-      const cost = totalCost(units);
-      if (best === undefined || costOrder(cost, best.cost) < 0)
-        best = { units, cost, placements: packing.placements.slice(placed) };
-      left = units.length === 0 ? 0 : left - 1;
-    }
-    packing.transaction.rollback(checkpoint);
-    if (left === 0) break;
+  cohort: Cohort,
+  known: Clearing<Domain>,
+  largest: readonly Domain[],
+  isAffordable: Affordable,
+): Clearing<Domain> | undefined {
+  if (cohort.parts.length > 0) return undefined;
+  const [allowed, used] = [
+    new Set(known.option.nodes),
+    new Set(known.placements.map(({ node }) => node)),
+  ];
+  const parts = largest.filter(({ nodes }) => nodes.some((node) => allowed.has(node)));
+  const { length: spanned } = parts.filter(({ nodes }) => nodes.some((node) => used.has(node)));
+  for (let count = 2; count < spanned; count += 1 + Math.floor(count / 8)) {
+    const nodes = parts.slice(0, count).flatMap((part) => part.nodes);
+    const union = new DomainOf(nodes, must(parts[0], "a placement has a domain").labels);
+    const found = findClearing(
+      victims,
+      packing,
+      [union],
+      1,
+      () => clearDomain(victims, packing, cohort, union),
+      isAffordable,
+    );
+    if (found !== undefined) return found;
   }
-  for (const unit of best?.units ?? []) victims.evict(unit);
-  for (const { ask, node } of best?.placements ?? []) packing.place(ask, node);
-  return best !== undefined;
+  return undefined;
+}
+
+/** Domains by how many members would fit without their candidates, then by how many fit now. */
+function sortByPotential(victims: VictimSet, domains: readonly Domain[], size: Sum): Domain[] {
+  const rated = domains.map((domain) => {
+    let [potential, free] = [0, 0];
+    for (const node of domain.nodes) {
+      const freed = totalOf([...node.members].filter((member) => victims.isCandidate(member)));
+      if (isOpen(node))
+        potential += slotsIn((type) => freeOn(node, type) + amountIn(freed, type), size);
+      free += slotsOn(node, size);
+    }
+    return { domain, potential, free };
+  });
+  return rated
+    .sort((a, b) => b.potential - a.potential || b.free - a.free)
+    .map(({ domain }) => domain);
 }
 
 function clearDomain(
@@ -84,7 +136,13 @@ function clearDomain(
       clearShape(victims, packing, shape, near && shape.hasAffinity ? [...near] : all),
     );
   const regions = asks.length === 1 ? [] : [...affinityDomains(packing, shapes, domain.nodes)];
-  return takeCheapest(victims, packing, regions, Number.POSITIVE_INFINITY, clear) || clear();
+  return (
+    applyClearing(
+      victims,
+      packing,
+      findClearing(victims, packing, regions, Number.POSITIVE_INFINITY, clear),
+    ) || clear()
+  );
 }
 
 /** The most constrained shapes first, but last those that wait for another to be placed. */
@@ -131,7 +189,10 @@ function clearShape(
               victims,
               each,
               ask.size,
-              () => fitsOn(each, ask.size) && packing.accepts(ask, packing.filterFor(ask), each),
+              () =>
+                fitsOn(each, ask.size) &&
+                packing.accepts(ask, packing.filterFor(ask), each) &&
+                hostApproves(victims, ask, each),
             )
           : undefined,
       );

@@ -7,13 +7,15 @@ import { byNodeID } from "../../../index/nodes/node-index.js";
 import { amountIn, type Sum } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import {
+  costClassOrder,
   costOrder,
   costOrderInLeaf,
   penalties,
   totalCost,
   type VictimCost,
 } from "../../../policy/victim-order/unit-order.js";
-import type { VictimSet, VictimUnit } from "./victim-set.js";
+import type { VictimSet } from "./victim-set.js";
+import type { VictimUnit } from "./victim-unit.js";
 
 /** The victims whose eviction lets one more member run on a node. */
 export interface Offer {
@@ -37,9 +39,9 @@ export function findOffer(
     const cost = victims.unitOf(member)?.cost;
     return cost === undefined ? [] : [{ member, cost }];
   });
-  local.sort((a, b) => costOrder(a.cost, b.cost) || b.member.order - a.member.order);
+  local.sort(pricedOrder);
   const members = local.map(({ member }) => member);
-  const cheapestFirst = clearInOrder(victims, node, size, members, fits);
+  const cheapestFirst = clearInOrder(victims, node, size, inCostOrder(victims, local), fits);
   const isUniform = members.every((member) => member.size.key === members[0]?.size.key);
   if (
     isUniform ||
@@ -48,17 +50,44 @@ export function findOffer(
     return cheapestFirst;
   // Small victims may use up what a queue has to give, where one large one would have done.
   members.sort((a, b) => shareOf(b.size, node.total) - shareOf(a.size, node.total));
-  const largestFirst = clearInOrder(victims, node, size, members, fits);
+  const largestFirst = clearInOrder(victims, node, size, [...members, ...members], fits);
   if (cheapestFirst === undefined || largestFirst === undefined)
     return cheapestFirst ?? largestFirst;
   return costOrder(largestFirst.cost, cheapestFirst.cost) < 0 ? largestFirst : cheapestFirst;
 }
 
+interface Priced {
+  readonly member: MemberEntry;
+  readonly cost: VictimCost;
+}
+
+const pricedOrder: Order<Priced> = (a, b) =>
+  costOrder(a.cost, b.cost) || b.member.order - a.member.order;
+
+/**
+ * Each eviction may make others more expensive: after a gang's last surplus member, the next costs
+ * the whole gang. Such a member goes back to its new position.
+ */
+function* inCostOrder(victims: VictimSet, sorted: readonly Priced[]): Generator<MemberEntry> {
+  const open = [...sorted];
+  const { position } = victims;
+  for (let next = open.shift(); next !== undefined; next = open.shift()) {
+    const cost = victims.position === position ? undefined : victims.unitOf(next.member)?.cost;
+    if (cost === undefined || costClassOrder(cost, next.cost) <= 0) yield next.member;
+    else {
+      open.push({ member: next.member, cost });
+      open.sort(pricedOrder);
+    }
+  }
+  for (const { member } of sorted) yield member;
+}
+
+/** @param members  each twice: the host may object to a neighbour that holds nothing lacking */
 function clearInOrder(
   victims: VictimSet,
   node: NodeEntry,
   size: Sum,
-  members: readonly MemberEntry[],
+  members: Iterable<MemberEntry>,
   fits: () => boolean,
 ): Offer | undefined {
   const { transaction, position } = victims;
@@ -67,14 +96,13 @@ function clearInOrder(
   const isLacking = (type: number): boolean =>
     amountIn(size, type) > Math.max(0, freeOn(node, type));
   let isEnough = fits();
-  // The second round is for the host, which may object to a neighbour of any size.
-  for (const member of [...members, ...members]) {
-    if (isEnough) break;
+  for (const member of isEnough ? [] : members) {
     const unit =
       member.size.types.some(isLacking) || fitsOn(node, size) ? victims.unitOf(member) : undefined;
     if (unit === undefined) continue;
     victims.evict(unit);
     isEnough = fits();
+    if (isEnough) break;
   }
   if (isEnough && victims.position > position + 1) victims.spareUnneeded(fits, position);
   const units = victims.chosen(position);

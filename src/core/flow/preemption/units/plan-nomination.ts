@@ -4,16 +4,19 @@ import type { QueueEntry } from "../../../index/entries.js";
 import { findGuarantor, findNearestGuarantee } from "../../../ledger/entitlement/guarantees.js";
 import { isFirstEviction, whenEvictable } from "../../../ledger/evictions.js";
 import { findGuaranteeShortage } from "../../../ledger/never-preempt.js";
-import { findShortage } from "../../../ledger/shortages.js";
+import { findFull, findShortage } from "../../../ledger/shortages.js";
 import { type Transaction, tentatively } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
 import { isInfeasible } from "../../planner/feasibility.js";
+import { isPlan, planPlacement } from "../../planner/plan.js";
+import { planPassing } from "../../reservation/guaranteed-passing.js";
 import type { NoEviction, NoVictims } from "../eviction.js";
 import { assumeReleases } from "./assume-releases.js";
 import { maxStuckRounds, stuckWindowMs } from "./tuning.js";
 import { type VictimRules, victimRulesFor } from "./victim-rules.js";
 import { type Nomination, VictimSearch } from "./victim-search.js";
-import { VictimSet, type VictimUnit } from "./victim-set.js";
+import { VictimSet } from "./victim-set.js";
+import type { VictimUnit } from "./victim-unit.js";
 
 /** Chooses victims whose eviction lets a whole demand start, or none. Source: B-12 to B-15. */
 export function planNomination(view: View, demand: Demand): Nomination | NoVictims {
@@ -28,12 +31,21 @@ export function planNomination(view: View, demand: Demand): Nomination | NoVicti
     const shortage = findShortage(demand.app, demand.total);
     if (typeof shortage?.resource === "string") return "no-slot";
     if (isInfeasible(view, demand)) return "infeasible";
-    if (new VictimSearch(new VictimSet(view, transaction, rules), demand).fits()) return "fits";
+    const free =
+      findFull(demand.app.scopes, demand.total) ?? planPlacement(view, transaction, demand);
+    if (isPlan(free)) {
+      const placements = planPassing(view, transaction, demand);
+      return placements === undefined ? "fits" : { demand, placements, units: [] };
+    }
     const since = Math.max(demand.createdAt, view.now - stuckWindowMs);
     if (partition.ends.countStuckRounds(since, view.now) >= maxStuckRounds) return "later";
     assumeReleases(view, transaction, demand);
     const outcome = planWithinLimits(view, transaction, demand, rules, null);
-    if (typeof outcome !== "string" || outcome === "later" || guarantor !== undefined)
+    if (
+      typeof outcome !== "string" ||
+      outcome === "later" ||
+      guarantor === findNearestGuarantee(demand)
+    )
       return outcome;
     return planCombined(view, transaction, demand) ?? outcome;
   });
@@ -65,6 +77,9 @@ function planWithinLimits(
     const found = new VictimSearch(victims, demand, exceededGuarantor).run();
     transaction.rollback(checkpoint);
     if (typeof found === "string") return found;
+    // A shim cannot start and stop a pod at once.
+    if (found.units.some(({ members }) => members.some(({ placedAt }) => placedAt === view.now)))
+      return "later";
     const when = checkEvictionLimits(view, found.units);
     if (when !== "short") return when === "now" ? found : when;
   }

@@ -51,7 +51,7 @@ export function unitsForQuota(
     headroomAt(queue, type) + (queue.nominated[type] ?? 0) + (queue.preempting[type] ?? 0) < 0;
   const types = listOf(queue.allocated).types.filter(isOver);
   const leaves = new Map(leavesBelow(queue).map((leaf) => [leaf, Number.POSITIVE_INFINITY]));
-  const ruleFor: VictimRules["ruleFor"] = (leaf, size) =>
+  const ruleFor: VictimRules["ruleFor"] = ({ app: { queue: leaf }, size }) =>
     size.types.some(
       (type) => isOver(type) && branchOf(leaf, queue).every((each) => excessOver(each, type) > 0),
     )

@@ -1,3 +1,4 @@
+import type { Millis } from "../../../base/time.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
 import { mayBeEvicted } from "../../../ledger/evictions.js";
 import { listOf } from "../../../model/resources/amounts.js";
@@ -7,12 +8,20 @@ import {
   penalties,
   type VictimCost,
 } from "../../../policy/victim-order/unit-order.js";
+import { leastLostMs } from "./tuning.js";
 
 /** The cost of a member as far as it does not depend on the preemptor. */
-export function baseCostOf({ app, shape, size, order }: MemberEntry, surplus: number): VictimCost {
+export function baseCostOf(
+  { app, shape, size, order, placedAt }: MemberEntry,
+  surplus: number,
+  now: Millis,
+): VictimCost {
   const { gangState, partition, allocated, allocatedPlaceholder } = app;
   const isWhole = shape.originator || (surplus <= 0 && gangState?.disruption === "gang");
   const { total } = partition;
+  const share = isWhole
+    ? shareOf(listOf(allocated), total) + shareOf(listOf(allocatedPlaceholder), total)
+    : shareOf(size, total);
   return {
     penalty:
       penalties.originator * Number(shape.originator) +
@@ -20,11 +29,7 @@ export function baseCostOf({ app, shape, size, order }: MemberEntry, surplus: nu
     priority: shape.priority,
     excess: 0,
     isSurplus: surplus > 0 && Number.isFinite(surplus),
-    disrupted: isStalled(app)
-      ? 0
-      : isWhole
-        ? shareOf(listOf(allocated), total) + shareOf(listOf(allocatedPlaceholder), total)
-        : shareOf(size, total),
+    lostWork: isStalled(app) ? 0 : share * countedRunMs(placedAt, now),
     order,
   };
 }
@@ -39,11 +44,12 @@ export function surplusAround({ app: { gangState }, shape }: MemberEntry): numbe
 const maxEndedVictims = 32;
 
 /** The allocations of a leaf, roughly the cheapest first. Some may have ended since. */
-export function victimsIn(leaf: QueueEntry): readonly MemberEntry[] {
+export function victimsIn(leaf: QueueEntry, now: Millis): readonly MemberEntry[] {
+  if (leaf.victims?.at !== now) leaf.victims = null;
   // A change to a gang reorders its members, unless none of them is left to evict.
   for (const { members } of leaf.victims?.changedGangs ?? [])
     if ([...members.values()].some(mayBeEvicted)) leaf.victims = null;
-  leaf.victims ??= { members: sortVictims(leaf), changedGangs: new Set() };
+  leaf.victims ??= { at: now, members: sortVictims(leaf, now), changedGangs: new Set() };
   const { victims } = leaf;
   victims.changedGangs.clear();
   // Earlier victims gather at the front, where every search would pass them again.
@@ -52,16 +58,29 @@ export function victimsIn(leaf: QueueEntry): readonly MemberEntry[] {
   return victims.members;
 }
 
-function sortVictims(leaf: QueueEntry): MemberEntry[] {
-  return [...leaf.applications]
-    .flatMap(({ members }) => [...members.values()].filter(mayBeEvicted))
-    .map((member) => {
-      const cost = baseCostOf(member, surplusAround(member));
+function sortVictims(leaf: QueueEntry, now: Millis): MemberEntry[] {
+  const priced: { member: MemberEntry; cost: VictimCost }[] = [];
+  for (const { members, gangState } of leaf.applications) {
+    const own = [...members.values()].filter(mayBeEvicted);
+    // Any member could go as surplus, but only as many as there are: the youngest are listed so.
+    const surplus = gangState?.hasSurplus ? new Set(gangState.listSurplus().flat()) : undefined;
+    for (const member of own) {
+      const around = surplusAround(member);
+      const cost = baseCostOf(
+        member,
+        surplus?.has(member) || !Number.isFinite(around) ? around : 0,
+        now,
+      );
       // The list is kept while the tasks of an originator end.
-      return { member, cost: member.shape.originator ? { ...cost, disrupted: 0 } : cost };
-    })
-    .sort((a, b) => costOrderInLeaf(a.cost, b.cost))
-    .map(({ member }) => member);
+      priced.push({ member, cost: member.shape.originator ? { ...cost, lostWork: 0 } : cost });
+    }
+  }
+  return priced.sort((a, b) => costOrderInLeaf(a.cost, b.cost)).map(({ member }) => member);
+}
+
+/** The run time that an eviction is taken to waste. */
+export function countedRunMs(placedAt: Millis, now: Millis): Millis {
+  return Math.max(leastLostMs, now - placedAt);
 }
 
 /** A gang that is useless below its minimum does no work that an eviction could disrupt. */

@@ -1,13 +1,16 @@
 import type { Preemption } from "../../../contract/response.js";
 import type { Demand } from "../../../index/asks/demand.js";
 import type { ApplicationEntry, QueueEntry } from "../../../index/entries.js";
-import { queuesUp } from "../../../index/queues/find-up.js";
-import { findFairShareRule } from "../../../ledger/entitlement/fair-share.js";
-import { branchOf, excessOver } from "../../../ledger/entitlement/guarantees.js";
+import { contains } from "../../../index/queues/find-up.js";
+import type { Loss } from "../../../ledger/entitlement/borrowing.js";
+import { Borrowing, noLoss } from "../../../ledger/entitlement/borrowing.js";
+import { FairShares } from "../../../ledger/entitlement/fair-share.js";
+import { branchOf } from "../../../ledger/entitlement/guarantees.js";
 import type { View } from "../../../ledger/view.js";
-import { acceleratorTypes } from "../../../model/partition/default-node-sort.js";
-import { amountIn, isEmpty, type Sum } from "../../../model/resources/amounts.js";
+import { isEmpty } from "../../../model/resources/amounts.js";
 import { victimQueuesFrom } from "../victim-queues.js";
+import { Scarcity } from "./scarcity.js";
+import type { Candidate } from "./victim-unit.js";
 
 /** Which allocations one preemption may take. Answers follow the open transaction. */
 export interface VictimRules {
@@ -19,74 +22,56 @@ export interface VictimRules {
   readonly types: readonly number[];
   /** Whether the fewest victims are wanted rather than the cheapest, to meet an eviction limit. */
   readonly minimizesCount?: boolean;
-  /** The rule by which a leaf may lose `size` now; undefined: it may not. */
-  readonly ruleFor: (leaf: QueueEntry, size: Sum) => Preemption["rule"] | undefined;
+  /** The rule by which a unit may be evicted now; undefined: it may not. */
+  readonly ruleFor: (unit: Candidate) => Preemption["rule"] | undefined;
+  readonly fairShares?: FairShares;
 }
 
 /** What a demand may preempt; undefined: it is entitled to nothing. Source: B-12, B-14, B-15. */
 export function victimRulesFor(
-  { names }: View,
+  { names, now }: View,
   demand: Demand,
   guarantor: QueueEntry | undefined,
 ): VictimRules | undefined {
-  const {
-    app,
-    asks,
-    total: { types },
-  } = demand;
+  const { app, total } = demand;
   const { queue: ownLeaf } = app;
   const { preemptsWithinQueue, preemptionPolicy } = ownLeaf.settings;
-  const fairShare = findFairShareRule(demand);
-  if (guarantor === undefined && fairShare === undefined && !preemptsWithinQueue) return undefined;
-  const priority = asks.reduce(
-    (lowest, { shape }) => Math.min(lowest, shape.priority),
-    demand.priority,
-  );
-  const isAccelerator = (type: number): boolean => acceleratorTypes.includes(names.nameOf(type));
-  const accelerators = types.filter(isAccelerator);
-  const owned = accelerators.filter((type) => guarantor?.guaranteed?.[type] !== undefined);
-  // A guarantee of only CPU and memory does not protect accelerators from their owner.
-  const borrowsAccelerators = ({ guaranteed }: QueueEntry, size: Sum): boolean =>
-    owned.some((type) => size === nothing || size.types.includes(type)) &&
-    !guaranteed?.some((amount, type) => amount !== undefined && isAccelerator(type));
-  // Nor does it reclaim them from their owner, which would preempt back.
-  const keepsAccelerators = (queue: QueueEntry, size: Sum): boolean =>
-    owned.length > 0 ||
-    accelerators.every(
-      (type) =>
-        queue.guaranteed?.[type] === undefined ||
-        amountIn(size, type) <= Math.max(0, excessOver(queue, type)),
-    );
-  const ruleFor: VictimRules["ruleFor"] = (leaf, size) => {
-    if (leaf === ownLeaf) return "priority";
-    const reclaims = guarantor !== undefined && !queuesUp(leaf).includes(guarantor);
-    const branch = branchOf(leaf, ownLeaf);
-    const isReclaimable = (queue: QueueEntry): boolean =>
-      (isBorrowing(queue, types, size) || borrowsAccelerators(queue, size)) &&
-      keepsAccelerators(queue, size);
-    if (reclaims) return branch.every(isReclaimable) ? "guarantee" : undefined;
-    if (!branch.every((queue) => isBorrowing(queue, types, size))) return undefined;
-    return fairShare?.(branch.at(-1) ?? leaf, size) ? "fair-share" : undefined;
+  const fairShares = new FairShares(demand);
+  if (guarantor === undefined && !fairShares.mayReclaim && !preemptsWithinQueue) return undefined;
+  const priority = lowestPriorityOf(demand);
+  const borrowing = new Borrowing(names, total.types, guarantor);
+  let scarcity: Scarcity | undefined;
+  const claimOn = (
+    leaf: QueueEntry,
+    top: QueueEntry,
+    loss: Loss,
+  ): Preemption["rule"] | undefined => {
+    if (guarantor !== undefined && !contains(guarantor, leaf)) return "guarantee";
+    return fairShares.mayLose(top, loss) ? "fair-share" : undefined;
   };
-  const victimQueues = [...victimQueuesFrom(ownLeaf, priority)];
-  const leaves = new Map(
-    victimQueues.filter(
-      ([leaf]) => !isEmpty(leaf.allocated) && ruleFor(leaf, nothing) !== undefined,
-    ),
-  );
+  const ruleFor: VictimRules["ruleFor"] = (unit) => {
+    const { queue: leaf } = unit.app;
+    scarcity ??= new Scarcity(now, demand);
+    const scarce = scarcity.typesIn(unit);
+    if (leaf === ownLeaf)
+      return preemptsWithinQueue && unit.cost.priority < priority ? "priority" : undefined;
+    const branch = branchOf(leaf, ownLeaf);
+    return branch.every((queue) => borrowing.mayLose(queue, unit, scarce))
+      ? claimOn(leaf, branch.at(-1) ?? leaf, unit)
+      : undefined;
+  };
+  const leaves = new Map<QueueEntry, number>();
+  for (const [leaf, highest] of victimQueuesFrom(ownLeaf, priority)) {
+    const branch = branchOf(leaf, ownLeaf);
+    if (isEmpty(leaf.allocated) || !branch.every((queue) => borrowing.mayLoseAny(queue))) continue;
+    if (claimOn(leaf, branch.at(-1) ?? leaf, noLoss) !== undefined) leaves.set(leaf, highest);
+  }
   if (preemptsWithinQueue && preemptionPolicy !== "disabled") leaves.set(ownLeaf, priority - 1);
-  return { leaves, preemptor: app, types: accelerators.length > 0 ? accelerators : types, ruleFor };
+  const types = borrowing.extended.length > 0 ? borrowing.extended : total.types;
+  return { leaves, preemptor: app, types, ruleFor, fairShares };
 }
 
-const nothing: Sum = { types: [], amounts: [] };
-
-/**
- * Whether a queue is above its guarantee in a wanted type or, if none is named, in the victim's.
- */
-function isBorrowing(queue: QueueEntry, wanted: readonly number[], victim: Sum): boolean {
-  const { guaranteed } = queue;
-  if (guaranteed === null) return true;
-  const isNamed = (type: number): boolean => guaranteed[type] !== undefined;
-  const named = (wanted.some(isNamed) ? wanted : victim.types).filter(isNamed);
-  return named.length === 0 || named.some((type) => excessOver(queue, type) > 0);
+/** No victim outranks any member of its preemptor. */
+export function lowestPriorityOf({ asks, priority }: Demand): number {
+  return asks.reduce((lowest, { shape }) => Math.min(lowest, shape.priority), priority);
 }

@@ -7,25 +7,27 @@ import type {
   NodeEntry,
   QueueEntry,
 } from "../../../index/entries.js";
-import { findGuarantor } from "../../../ledger/entitlement/guarantees.js";
+import { covers } from "../../../ledger/entitlement/guarantees.js";
 import { findFull, type Shortage } from "../../../ledger/shortages.js";
 import type { Transaction } from "../../../ledger/transaction.js";
 import { amountIn } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
-import { costOrder, totalCost } from "../../../policy/victim-order/unit-order.js";
+import { costClassOrder, costOrder, totalCost } from "../../../policy/victim-order/unit-order.js";
 import { cohortOf } from "../../planner/cohort.js";
 import { placeAsPlanned } from "../../planner/pack.js";
 import { Packing, type Placement } from "../../planner/packing.js";
 import { conditionsKeyOf, findShortBound, isPlan, planPlacement } from "../../planner/plan.js";
 import type { NoEviction } from "../eviction.js";
 import { clearCohort } from "./clear-cohort.js";
+import { hostApprovesAll } from "./host-approval.js";
 import {
   maxExhaustiveCandidates,
   maxExhaustiveSets,
   maxReplannedUnits,
   maxSingleGangs,
 } from "./tuning.js";
-import type { VictimSet, VictimUnit } from "./victim-set.js";
+import type { VictimSet } from "./victim-set.js";
+import type { VictimUnit } from "./victim-unit.js";
 
 /** The victims of a demand, and the nodes that it gets once they have stopped. */
 export interface Nomination {
@@ -55,30 +57,59 @@ export class VictimSearch {
     if (this.findFullScope() !== undefined) return false;
     this.transaction.deferred?.applyOnBestNodes();
     const plan = planPlacement(this.victims.view, this.transaction, this.demand);
-    if (isPlan(plan)) this.placements = plan;
-    return isPlan(plan);
+    if (!isPlan(plan) || !hostApprovesAll(this.victims, this.demand, plan)) return false;
+    this.placements = plan;
+    return true;
   }
 
   /** The first strategy finds cheap victims. The others find those that it misses. */
   run(): Nomination | NoEviction {
     const { victims, demand } = this;
     if (!this.clearGuarantee()) return victims.isAnyTooYoung ? "later" : "short";
-    const isFound =
-      this.fits() ||
-      this.transaction.attempt(() => this.clearNodes()) ||
-      this.transaction.attempt(() => this.evictAll()) ||
-      this.transaction.attempt(() => this.tryAllSets());
+    const isFound = this.complete();
     if (!isFound && victims.isAnyTooYoung) return "later";
     if (!isFound) return victims.candidates().next().done ? "no-help" : "short";
     this.spareUnneeded();
     this.transaction.attempt(() => this.swapForOneGang());
+    this.swapForSurplus();
     // A victim evicted only to free the guarantee would restart at once and exceed it again.
     if (!this.isWithinGuarantee()) return "short";
     return { demand, units: victims.chosen(), placements: this.placements };
   }
 
+  /** Adds victims until the demand fits. */
+  private complete(): boolean {
+    return (
+      this.fits() ||
+      this.transaction.attempt(() => this.clearNodes()) ||
+      this.transaction.attempt(() => this.evictAll()) ||
+      this.transaction.attempt(() => this.tryAllSets())
+    );
+  }
+
+  /** Surplus members, perhaps of several gangs, may do what a whole gang was chosen for. */
+  private swapForSurplus(): void {
+    const { victims, transaction } = this;
+    if (transaction.partition.root.surplusGangs.size === 0) return;
+    const minimums = victims.chosen().filter(({ cost }) => !cost.isSurplus);
+    const gangs = minimums.filter(({ app }) => app.gangState?.hasSurplus).slice(0, maxSingleGangs);
+    for (const units of [minimums, ...(minimums.length > 1 ? gangs.map((unit) => [unit]) : [])]) {
+      const chosen = new Set(victims.chosen());
+      if (units.length === 0 || !units.every((unit) => chosen.has(unit))) continue;
+      const limit = totalCost(units);
+      const isCheaper = ({ app, cost }: VictimUnit): boolean =>
+        cost.isSurplus &&
+        (costClassOrder(cost, limit) < 0 || units.some((unit) => unit.app === app));
+      const isSwapped = transaction.attempt(() => {
+        for (const unit of units) victims.spare(unit);
+        return victims.only(isCheaper, () => this.complete());
+      });
+      if (isSwapped) this.spareUnneeded();
+    }
+  }
+
   private isWithinGuarantee(): boolean {
-    return this.exceededGuarantor === null || findGuarantor(this.demand) === this.exceededGuarantor;
+    return this.exceededGuarantor === null || covers(this.exceededGuarantor, this.demand.total);
   }
 
   private clearGuarantee(): boolean {

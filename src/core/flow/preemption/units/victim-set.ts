@@ -1,15 +1,16 @@
 import { ascending } from "../../../base/order.js";
-import type { Preemption } from "../../../contract/response.js";
-import { totalOf } from "../../../index/asks/demand.js";
+import { mayPreemptOthers, totalOf } from "../../../index/asks/demand.js";
 import { isLive } from "../../../index/asks/member-status.js";
 import { Cursor } from "../../../index/collections/cursor.js";
-import type { ApplicationEntry, MemberEntry } from "../../../index/entries.js";
+import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
 import { askedMember } from "../../../index/nodes/sites.js";
+import { weightOf } from "../../../index/queues/weighted-share.js";
+import { noLoss } from "../../../ledger/entitlement/borrowing.js";
 import { branchOf, excessOver } from "../../../ledger/entitlement/guarantees.js";
 import { hasRunEnough, mayBeEvicted } from "../../../ledger/evictions.js";
 import type { Transaction } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
-import { amountIn, type Sum } from "../../../model/resources/amounts.js";
+import { amountIn, emptySum, type Sum } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import {
   costOrder,
@@ -18,19 +19,9 @@ import {
   type VictimCost,
 } from "../../../policy/victim-order/unit-order.js";
 import { budgetWindow } from "./tuning.js";
-import { baseCostOf, isStalled, surplusAround, victimsIn } from "./victim-cost.js";
+import { baseCostOf, countedRunMs, isStalled, surplusAround, victimsIn } from "./victim-cost.js";
 import type { VictimRules } from "./victim-rules.js";
-
-/**
- * What is evicted together: a task, a member that its gang can lose, or a whole gang. Source: B-13.
- */
-export interface VictimUnit {
-  readonly app: ApplicationEntry;
-  readonly members: readonly MemberEntry[];
-  readonly size: Sum;
-  readonly rule: Preemption["rule"];
-  readonly cost: VictimCost;
-}
+import type { VictimUnit } from "./victim-unit.js";
 
 /** The victims chosen so far. They are evicted in a transaction, and follow its rollbacks. */
 export class VictimSet {
@@ -40,6 +31,8 @@ export class VictimSet {
   isAnyProtected = false;
   /** In the order of their eviction, including those that were spared again. */
   private readonly log: VictimUnit[] = [];
+  private allows: (unit: VictimUnit) => boolean = () => true;
+  private readonly byPriority = new Map<QueueEntry, readonly MemberEntry[]>();
   private readonly unitByMember = new Map<MemberEntry, VictimUnit>();
   private readonly evictedByGroup = new Map<string, number>();
   private readonly gangs = new Map<ApplicationEntry, Omit<VictimUnit, "rule"> | null>();
@@ -71,11 +64,18 @@ export class VictimSet {
     const isWhole = surplus <= 0 && app.gangState?.disruption === "gang";
     const base = isWhole
       ? this.wholeGang(member)
-      : { app, members: [member], size, cost: baseCostOf(member, surplus) };
+      : { app, members: [member], size, cost: baseCostOf(member, surplus, this.view.now) };
     if (base === null) return undefined;
     const checkpoint = this.transaction.checkpoint();
     if (isWhole) this.spareWithin(base.members);
-    const rule = this.rules.ruleFor(app.queue, base.size);
+    const { surplusIn } = surplus > 0 ? noLoss : this;
+    const rule = this.rules.ruleFor({
+      app,
+      members: base.members,
+      size: base.size,
+      cost: base.cost,
+      surplusIn,
+    });
     const unit = rule && {
       app,
       members: base.members,
@@ -85,8 +85,28 @@ export class VictimSet {
     };
     this.transaction.rollback(checkpoint);
     this.isAnyProtected ||= rule === undefined;
-    return unit;
+    return unit && this.allows(unit) ? unit : undefined;
   }
+
+  /** Runs a step in which only some units are offered. */
+  only(allows: (unit: VictimUnit) => boolean, step: () => boolean): boolean {
+    const { allows: before } = this;
+    this.allows = (unit) => before(unit) && allows(unit);
+    const result = step();
+    this.allows = before;
+    return result;
+  }
+
+  /** The surplus members of a queue that are not among the victims. */
+  readonly surplusIn = ({ surplusGangs }: QueueEntry): Sum => {
+    if (surplusGangs.size === 0) return emptySum;
+    const groups = [...surplusGangs].flatMap((gang) => gang.listSurplus());
+    return totalOf(
+      groups.flatMap((members) =>
+        members.slice(members[0] && this.evictedByGroup.get(groupKeyOf(members[0]))),
+      ),
+    );
+  };
 
   /** A whole gang takes the place of its surplus members that were chosen before. */
   evict(unit: VictimUnit): void {
@@ -120,7 +140,9 @@ export class VictimSet {
 
   /** The matching members that may be evicted, the cheapest first at each moment. */
   *candidates(matches: (member: MemberEntry) => boolean = () => true): Generator<MemberEntry> {
-    let heads = [...this.rules.leaves.keys()].map((leaf) => new Cursor(victimsIn(leaf)));
+    let heads = [...this.rules.leaves.keys()].map(
+      (leaf) => new Cursor(victimsIn(leaf, this.view.now)),
+    );
     for (;;) {
       let best: { head: Cursor<MemberEntry>; member: MemberEntry; cost: VictimCost } | undefined;
       for (const head of heads) {
@@ -150,16 +172,14 @@ export class VictimSet {
     for (const member of unit.members) {
       if (one > 0) this.unitByMember.set(member, unit);
       else this.unitByMember.delete(member);
+      if (unit.app.gangState === null) continue;
+      const key = groupKeyOf(member);
+      this.evictedByGroup.set(key, (this.evictedByGroup.get(key) ?? 0) + one);
     }
-    const [only, other] = unit.members;
-    if (only === undefined || other !== undefined || unit.app.gangState === null) return;
-    this.evictedByGroup.set(
-      groupKeyOf(only),
-      (this.evictedByGroup.get(groupKeyOf(only)) ?? 0) + one,
-    );
   }
 
-  private isCandidate(member: MemberEntry): boolean {
+  /** Whether its queue, priority and protections let a member be a victim at all. */
+  isCandidate(member: MemberEntry): boolean {
     const highest = this.rules.leaves.get(member.app.queue);
     if (
       highest === undefined ||
@@ -179,13 +199,22 @@ export class VictimSet {
     const members = [...app.members.values()].filter(isLive).sort(ascending(({ order }) => order));
     const size = totalOf(members);
     const cost = totalCost(
-      members.map((member) => ({ cost: baseCostOf(member, Number.POSITIVE_INFINITY) })),
+      members.map((member) => ({
+        cost: baseCostOf(member, Number.POSITIVE_INFINITY, this.view.now),
+      })),
     );
     // An originator costs its whole application, which this unit already is.
     const whole = {
       ...cost,
       penalty: cost.penalty & ~penalties.originator,
-      disrupted: isStalled(app) ? 0 : shareOf(size, app.partition.total),
+      lostWork: isStalled(app)
+        ? 0
+        : members.reduce(
+            (sum, each) =>
+              sum +
+              shareOf(each.size, app.partition.total) * countedRunMs(each.placedAt, this.view.now),
+            0,
+          ),
     };
     const gang = members.every((member) => this.isCandidate(member))
       ? { app, members, size, cost: whole }
@@ -195,27 +224,53 @@ export class VictimSet {
   }
 
   private costOf({ app, size, cost, members }: Omit<VictimUnit, "rule">): VictimCost {
-    const { preemptor, types } = this.rules;
+    const { preemptor, types, fairShares } = this.rules;
     const ownLeaf = preemptor?.queue;
     const { queue: leaf, partition } = app;
-    const breaks = branchOf(leaf, ownLeaf ?? partition.root).some((queue) =>
-      size.types.some(
-        (type) =>
-          queue.guaranteed?.[type] !== undefined && excessOver(queue, type) < amountIn(size, type),
-      ),
-    );
+    const branch = branchOf(leaf, ownLeaf ?? partition.root);
+    const cascades = leaf !== ownLeaf && this.wouldPreemptInLeaf(leaf, members, cost.priority);
+    const isUnfair = cascades || branch.some((queue) => fairShares?.fallsBelow(queue, size));
+    const breaks =
+      cascades ||
+      branch.some((queue) =>
+        size.types.some(
+          (type) =>
+            queue.guaranteed?.[type] !== undefined &&
+            excessOver(queue, type) < amountIn(size, type),
+        ),
+      );
     const penalty =
       cost.penalty +
       penalties.breaksGuarantee * Number(breaks) +
+      penalties.breaksFairShare * Number(isUnfair) +
       penalties.ownQueue * Number(leaf === ownLeaf) +
       penalties.violatesBudget * Number(this.violatesBudget(members));
     if (this.rules.minimizesCount)
-      return { ...cost, penalty: 0, priority: 0, isSurplus: false, disrupted: members.length };
+      return { ...cost, penalty: 0, priority: 0, isSurplus: false, lostWork: members.length };
     const excess = shareOf(
       { types, amounts: types.map((type) => excessOver(leaf, type)) },
       partition.total,
     );
-    return { ...cost, penalty, excess };
+    return { ...cost, penalty, excess: excess / weightOf(leaf) };
+  }
+
+  /** Such a victim would go on to evict a lower priority of its leaf, so it spares nothing. */
+  private wouldPreemptInLeaf(
+    leaf: QueueEntry,
+    members: readonly MemberEntry[],
+    priority: number,
+  ): boolean {
+    if (!leaf.settings.preemptsWithinQueue || !mayPreemptOthers({ asks: members })) return false;
+    const sorted =
+      this.byPriority.get(leaf) ??
+      victimsIn(leaf, this.view.now)
+        .filter(mayBeEvicted)
+        .sort(ascending(({ shape }) => shape.priority));
+    this.byPriority.set(leaf, sorted);
+    return (
+      (sorted.find((member) => !this.unitByMember.has(member))?.shape.priority ?? priority) <
+      priority
+    );
   }
 
   private violatesBudget(members: readonly MemberEntry[]): boolean {

@@ -1,0 +1,88 @@
+import { must } from "../../base/fail.js";
+import type { Demand } from "../../index/asks/demand.js";
+import { demandOf, eligibilityOf } from "../../index/asks/eligibility.js";
+import type { AskSet, PartitionEntry, QueueEntry } from "../../index/entries.js";
+import { contains } from "../../index/queues/find-up.js";
+import { WaitList } from "../../index/waiting/wait-list.js";
+import {
+  branchOf,
+  findGuarantor,
+  hasUnusedGuarantee,
+} from "../../ledger/entitlement/guarantees.js";
+import { outranksByGuarantee } from "../../ledger/entitlement/priority.js";
+import type { View } from "../../ledger/view.js";
+import type { Decision } from "./decision.js";
+import { placedBy } from "./decision.js";
+import { isFailure } from "./failure.js";
+import { tryAsk } from "./try-ask.js";
+import type { Placeable } from "./try-ask-class.js";
+import { tryAskClass } from "./try-ask-class.js";
+import { walkQueues } from "./walk-queues.js";
+
+/**
+ * Lets a job within its guarantee start before a borrower of equal or lower priority. The queue
+ * order alone does not, as it compares usage before the start: of two idle queues that are
+ * guaranteed 8, one may ask for 16.
+ */
+export function ownersFirst(view: View, partition: PartitionEntry, next: Decision): Decision {
+  const borrower = placedBy(next);
+  if (
+    borrower === undefined ||
+    borrower.first.claim !== null ||
+    borrower.first.shape.requiredNode !== null
+  )
+    return next;
+  // Outside its own guarantor it is no borrower.
+  const top = findGuarantor(borrower) ?? partition.root;
+  if (!hasOwnerBelow(top, borrower.app.queue)) return next;
+  const owner = walkQueues(top, "placement", (leaf) =>
+    branchOf(leaf, borrower.app.queue).some(hasUnusedGuarantee)
+      ? tryOwners(view, leaf, borrower)
+      : undefined,
+  );
+  return owner === undefined ? next : ownersFirst(view, partition, owner);
+}
+
+function hasOwnerBelow({ placement }: QueueEntry, borrower: QueueEntry): boolean {
+  for (const child of placement.below) {
+    if ((hasUnusedGuarantee(child) && !contains(child, borrower)) || hasOwnerBelow(child, borrower))
+      return true;
+  }
+  return false;
+}
+
+function tryOwners(view: View, leaf: QueueEntry, borrower: Demand): Decision | undefined {
+  const { askClasses } = leaf.placement;
+  const isOwner = (askSet: AskSet): boolean => outranksByGuarantee(demandOf(askSet), borrower);
+  const passed = new WaitList();
+  let best: Placeable | undefined;
+  for (
+    let { first: askClass } = askClasses;
+    askClass !== undefined;
+    { first: askClass } = askClasses
+  ) {
+    const first = must(askClass.askSets.first, "an ask class that is listed has an ask");
+    if (best !== undefined && leaf.order(best.askSet, first) <= 0) break;
+    // With backoff a class holds asks of any size, so one failure says nothing about the others.
+    const isUniform = leaf.settings.backoff === 0 || eligibilityOf(first) === "gang";
+    if (isOwner(first)) {
+      const found = isUniform ? tryAskClass(view, askClass, first) : tryAlone(view, first);
+      if (found === undefined && isUniform) continue;
+      if (
+        found !== undefined &&
+        isOwner(found.askSet) &&
+        (best === undefined || leaf.order(found.askSet, best.askSet) < 0)
+      )
+        best = found;
+    }
+    askClass.leave();
+    passed.wait(askClass, 0);
+  }
+  passed.requeueUpTo(0);
+  return best?.decision;
+}
+
+function tryAlone(view: View, askSet: AskSet): Placeable | undefined {
+  const decision = tryAsk(view, demandOf(askSet).first);
+  return isFailure(decision) ? undefined : { askSet, decision };
+}

@@ -1,0 +1,65 @@
+import type { Millis } from "../../../base/time.js";
+import type { Demand } from "../../../index/asks/demand.js";
+import { totalOf } from "../../../index/asks/demand.js";
+import type { MemberEntry, NodeEntry, QuotaScope } from "../../../index/entries.js";
+import { freeOn } from "../../../index/nodes/capacity.js";
+import { slotsIn } from "../../../index/nodes/node-pool.js";
+import { headroomAt } from "../../../index/queues/headroom.js";
+import { isAwaited } from "../../../index/reservations/expected-ends.js";
+import { amountIn } from "../../../model/resources/amounts.js";
+import type { Candidate } from "./victim-unit.js";
+
+/** The resource types that a demand lacks before any victim is chosen: by quota and by node. */
+export class Scarcity {
+  private readonly byNode = new Map<NodeEntry, readonly number[]>();
+  private readonly byScope: readonly (readonly [QuotaScope, number])[];
+
+  constructor(
+    private readonly now: Millis,
+    private readonly demand: Demand,
+  ) {
+    const { app, total } = demand;
+    this.byScope = app.scopes.flatMap((scope) =>
+      total.types
+        .filter((type) => amountIn(total, type) > headroomAt(scope, type))
+        .map((type) => [scope, type] as const),
+    );
+  }
+
+  /**
+   * The lacking types that a unit holds. Where it holds none, only a node filter can make it a
+   * useful victim, and every type of the demand counts.
+   */
+  typesIn({ app, members, size }: Pick<Candidate, "app" | "members" | "size">): readonly number[] {
+    const { types } = this.demand.total;
+    if (types.length === 1) return types;
+    const onNodes = members.flatMap(({ node }) => (node === null ? [] : this.lackingOn(node)));
+    const isLacking = (type: number): boolean =>
+      onNodes.includes(type) ||
+      this.byScope.some(([scope, short]) => short === type && app.scopes.includes(scope));
+    const scarce = size.types.filter(isLacking);
+    return scarce.length > 0 ? scarce : types;
+  }
+
+  /** Read on first use, which comes before any eviction from the node. */
+  private lackingOn(node: NodeEntry): readonly number[] {
+    const known = this.byNode.get(node);
+    if (known !== undefined) return known;
+    const { app, total, sizes } = this.demand;
+    const isFree = (member: MemberEntry): boolean =>
+      isAwaited(member, this.now) ||
+      (member.app === app && member.status === "pending" && this.demand.asks.includes(member));
+    const freed = totalOf([...node.members].filter(isFree));
+    const lacking = total.types.filter((type) => {
+      let usable = 0;
+      for (const size of sizes)
+        usable += amountIn(size, type) * slotsIn((each) => node.total[each] ?? 0, size);
+      return (
+        usable > 0 &&
+        Math.min(usable, amountIn(total, type)) > freeOn(node, type) + amountIn(freed, type)
+      );
+    });
+    this.byNode.set(node, lacking);
+    return lacking;
+  }
+}

@@ -1,0 +1,74 @@
+import type { Demand } from "../../index/asks/demand.js";
+import type { QueueEntry } from "../../index/entries.js";
+import { maximumAt } from "../../index/queues/headroom.js";
+import {
+  findGuarantor,
+  isGuaranteedAgainst,
+  settledUsage,
+} from "../../ledger/entitlement/guarantees.js";
+import { comparePriority } from "../../ledger/entitlement/priority.js";
+import { findFull } from "../../ledger/shortages.js";
+import type { Transaction } from "../../ledger/transaction.js";
+import type { View } from "../../ledger/view.js";
+import { amountIn } from "../../model/resources/amounts.js";
+import type { Placement } from "../planner/packing.js";
+import { isPlan, planPlacement } from "../planner/plan.js";
+import { blockingReservations, planAround } from "./backfill.js";
+
+/**
+ * Places a preemptor that fits, and that only reservations keep waiting, provided that it is
+ * within its guarantee. It could evict running work, so idle capacity does not stop it either.
+ */
+export function planPassing(
+  view: View,
+  transaction: Transaction,
+  demand: Demand,
+): readonly Placement[] | undefined {
+  if (!view.profile.choices.backfill || findGuarantor(demand) === undefined) return undefined;
+  const blocking = blockingReservations(view, demand);
+  const kept = blocking.filter((entry) => !mayPass(view, transaction, demand, entry.demand));
+  if (kept.length === blocking.length) return undefined;
+  const plan = planAround(view, demand, kept);
+  return isPlan(plan) ? plan : undefined;
+}
+
+function mayPass(view: View, transaction: Transaction, demand: Demand, holder: Demand): boolean {
+  const { queue } = holder.app;
+  if (comparePriority(demand, holder) < 0) return false;
+  if (queue === demand.app.queue) return !fitsWithoutLeaf(view, transaction, holder);
+  return isGuaranteedAgainst(demand, queue) && guaranteesFit(demand, holder);
+}
+
+/**
+ * A holder that waits only for its own leaf keeps its place, or small jobs there would starve it.
+ */
+function fitsWithoutLeaf(view: View, transaction: Transaction, holder: Demand): boolean {
+  const { queue, scopes } = holder.app;
+  const checkpoint = transaction.checkpoint();
+  for (const app of queue.applications) {
+    if (app === holder.app && holder.isGang) continue;
+    for (const member of app.members.values())
+      if (member.status === "allocated") transaction.evict(member);
+  }
+  const fits =
+    findFull(scopes, holder.total) === undefined &&
+    isPlan(planPlacement(view, transaction, holder));
+  transaction.rollback(checkpoint);
+  return fits;
+}
+
+/** Where guarantees exceed the cluster, as after a node loss, their owners have to take turns. */
+function guaranteesFit({ app, total }: Demand, holder: Demand): boolean {
+  const { root } = app.partition;
+  return total.types.every(
+    (type) =>
+      usedGuarantee(root, type) + amountIn(total, type) + amountIn(holder.total, type) <=
+      maximumAt(root, type),
+  );
+}
+
+function usedGuarantee(queue: QueueEntry, type: number): number {
+  const guaranteed = queue.guaranteed?.[type];
+  if (guaranteed !== undefined) return Math.min(guaranteed, settledUsage(queue, type));
+  return queue.children.reduce((sum, child) => sum + usedGuarantee(child, type), 0);
+}
