@@ -71,6 +71,7 @@ export function newQueue(
     isCluster: parent === null,
     maxApplications: settings.maxApplications,
     slotsTaken: 0,
+    slotsInUse: 0,
     nominated: [],
     reservations: noReservations,
     parent,

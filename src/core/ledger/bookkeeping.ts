@@ -267,7 +267,11 @@ function countAllocated(
     change(app.allocated, size);
   }
   if (isPreempted(member)) countPreempting(member, change);
-  for (const scope of app.scopes) change(scope.allocated, size);
+  const isFirstOrLast = app.realCount + app.placeholderCount === Math.max(0, one);
+  for (const scope of app.scopes) {
+    change(scope.allocated, size);
+    if (isFirstOrLast && !app.sharesSlot) scope.slotsInUse += one;
+  }
   for (let queue: QueueEntry | null = app.queue; queue !== null; queue = queue.parent) {
     refreshShare(queue);
   }

@@ -1,5 +1,10 @@
 import type { Demand } from "../index/asks/demand.js";
-import { isBeforeGate, isConfined, needsNodesAtOnce } from "../index/asks/eligibility.js";
+import {
+  isBeforeGate,
+  isConfined,
+  isRestarting,
+  needsNodesAtOnce,
+} from "../index/asks/eligibility.js";
 import type { ApplicationEntry, MemberEntry, QuotaScope } from "../index/entries.js";
 import type { SlotUser } from "../index/queues/headroom.js";
 import { type BlockingResource, headroomAt, maximumAt } from "../index/queues/headroom.js";
@@ -95,6 +100,13 @@ export function takesLastSlot(app: ApplicationEntry, scope: QuotaScope): boolean
 
 /** Whether a scope has no application slot for an application. */
 export function lacksSlot(app: ApplicationEntry, scope: QuotaScope): boolean {
+  if (isRestarting(app)) {
+    if (scope.maxApplications === 0) return false;
+    const nominees = [...(scope.nominees ?? [])].filter(
+      (other) => other !== app && other.realCount + other.placeholderCount === 0,
+    );
+    return scope.slotsInUse + nominees.length >= scope.maxApplications;
+  }
   if (!needsSlot(app, scope)) return false;
   const isTurn = scope === app.queue && isStateAware(app);
   return freeSlotsFor(app, scope) <= 0 || (isTurn && headroomAt(scope, "start") <= 0);
@@ -104,7 +116,11 @@ export function lacksSlot(app: ApplicationEntry, scope: QuotaScope): boolean {
 function freeSlotsFor(app: ApplicationEntry, scope: QuotaScope): number {
   let free = headroomAt(scope, "slot");
   if (scope.maxApplications === 0 || app.nominatedCount > 0) return free;
-  for (const nominee of scope.nominees ?? []) free -= Number(needsSlot(nominee, scope));
+  for (const nominee of scope.nominees ?? [])
+    free -= Number(
+      needsSlot(nominee, scope) ||
+        (scope.kind !== "queue" && !nominee.life.counted && !nominee.sharesSlot),
+    );
   return free;
 }
 
@@ -137,6 +153,11 @@ function wantedToStart(app: ApplicationEntry): { scopes: readonly QuotaScope[]; 
 
 /** Why an Accepted application may not get its first allocation, if anything prevents it. */
 function findSlotShortage(app: ApplicationEntry): Shortage | undefined {
+  if (isRestarting(app)) {
+    const scope = app.scopes.find((each) => lacksSlot(app, each));
+    // It is counted among the slots taken, so any release may help it.
+    return scope && { at: "quota", scope, resource: "slot", need: Number.MIN_SAFE_INTEGER };
+  }
   if (app.life.state !== "Accepted") return undefined;
   if (isStateAware(app) && app.queue.starting > 0) {
     return { at: "quota", scope: app.queue, resource: "start", need: 1 };

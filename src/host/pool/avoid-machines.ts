@@ -22,10 +22,19 @@ export const avoidFailedMachines: Required<Pick<HostCallbacks, "conditionsOf">> 
     if (key === undefined) return null;
     const { machines, required }: Avoidance = JSON.parse(key);
     if (!required) {
-      return { key, refuse: () => undefined, score: ({ id }) => -1 - machines.indexOf(id) };
+      return {
+        key,
+        ignoresMembers: true,
+        refuse: () => undefined,
+        score: ({ id }) => -1 - machines.indexOf(id),
+      };
     }
     const reason = "the job has already failed on this machine";
-    return { key, refuse: ({ id }) => (machines.includes(id) ? reason : undefined) };
+    return {
+      key,
+      ignoresMembers: true,
+      refuse: ({ id }) => (machines.includes(id) ? reason : undefined),
+    };
   },
 };
 

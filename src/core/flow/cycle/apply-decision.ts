@@ -1,4 +1,5 @@
 import { unreachable } from "../../base/fail.js";
+import type { Demand } from "../../index/asks/demand.js";
 import type { MemberEntry } from "../../index/entries.js";
 import { endClaim, endNominations, makeClaim } from "../../ledger/claims.js";
 import { noteRequest } from "../../ledger/notes.js";
@@ -6,6 +7,7 @@ import { endReservation } from "../../ledger/reservations.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
 import { renderResources } from "../../model/resources/resources.js";
 import { assignDevices } from "../member/assign-devices.js";
+import { membersIn } from "../member/members-in.js";
 import { placeMember } from "../member/place-member.js";
 import { startReplacement } from "../member/replacement.js";
 import { requestRelease } from "../member/request-release.js";
@@ -46,7 +48,7 @@ export function applyDecision(view: View, decision: Decision): void {
       return nominate(view, decision.nomination);
     case "endNomination":
       endNominations(decision.demand.asks);
-      return postponeSearch(view, decision.demand.asks, true);
+      return postponeSearch(view, searchingFor(decision.demand), true);
     case "renewClaims":
       for (const { claim } of decision.asks) if (claim) makeClaim(view, claim, claim.releases);
       return;
@@ -91,4 +93,9 @@ function clearNode({ ask, node }: Placement): void {
   for (const { claim, shape } of [...node.claims]) {
     if (shape.requiredNode === null && claim !== null) endClaim(claim);
   }
+}
+
+/** A pending surplus member also searches for its gang's minimum. */
+function searchingFor({ app, asks, isGang }: Demand): readonly MemberEntry[] {
+  return isGang ? membersIn(app.members.values(), "pending") : asks;
 }

@@ -14,10 +14,10 @@ export function victimQueuesOf({ app, shape, size }: MemberEntry): VictimQueues 
 }
 
 /** The other leaves in reach of a priority, up to a preemption fence or the queue that `isTop`. */
-export function victimQueuesFrom(
+function victimQueuesFrom(
   leaf: QueueEntry,
   priority: number,
-  isTop: (queue: QueueEntry) => boolean = () => false,
+  isTop: (queue: QueueEntry) => boolean,
 ): VictimQueues {
   const priorities = new Map<QueueEntry, number>();
   let above = priority;
@@ -33,6 +33,23 @@ export function victimQueuesFrom(
   addLeaves(victimQueues, top, above, priorities);
   victimQueues.delete(leaf);
   return victimQueues;
+}
+
+/**
+ * The same for a whole demand, up to a preemption fence. Priorities are compared where two leaves
+ * branch, as in the queue order: the offset of a common ancestor applies to both sides.
+ */
+export function reachableLeaves(leaf: QueueEntry, priority: number): VictimQueues {
+  const priorities = new Map<QueueEntry, number>([[leaf, priority]]);
+  let [top, inside] = [leaf, priority];
+  for (; top.parent !== null && top.settings.preemptionPolicy !== "fence"; top = top.parent) {
+    inside = top.settings.priorityOffset + (top.settings.priorityPolicy === "fence" ? 0 : inside);
+    priorities.set(top.parent, inside);
+  }
+  const leaves = new Map<QueueEntry, number>();
+  addLeaves(leaves, top, inside, priorities);
+  leaves.delete(leaf);
+  return leaves;
 }
 
 function addLeaves(

@@ -65,6 +65,7 @@ export function eligibilityFlagsOf(app: ApplicationEntry): number {
     32 * Number(isAccepted) +
     64 * Number(app.partition.choices.startGate !== "off" && isBuilding(app)) +
     128 * Number(isInBackoff(app)) +
+    2048 * Number(isRestarting(app)) +
     1024 * Number(app.sharesSlot) +
     512 * Number(hasShortLimit(app)) +
     256 * Number(app.gangState?.isBelowMinimum === true)
@@ -175,4 +176,23 @@ export function hasShortLimit({
   partition,
 }: ApplicationEntry): boolean {
   return runTimeLimitMs !== undefined && runTimeLimitMs <= shortLimitMs(partition.profile.timing);
+}
+
+/**
+ * Whether an application that has lost all its allocations asks again. It may have lost its slot
+ * meanwhile, which YuniKorn does not check.
+ */
+export function isRestarting({
+  life,
+  realCount,
+  placeholderCount,
+  sharesSlot,
+  partition,
+}: ApplicationEntry): boolean {
+  return (
+    life.state === "Running" &&
+    realCount + placeholderCount === 0 &&
+    !sharesSlot &&
+    partition.choices.backfill === true
+  );
 }

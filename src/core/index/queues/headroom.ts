@@ -7,6 +7,8 @@ import { type WaitList, waitListIn } from "../waiting/wait-list.js";
 export interface SlotUser {
   readonly life: ApplicationLife;
   readonly sharesSlot: boolean;
+  readonly realCount: number;
+  readonly placeholderCount: number;
 }
 
 interface OvercommittedNode {
@@ -33,6 +35,8 @@ export interface QuotaUsage {
   readonly waitLists: Map<BlockingResource, WaitList>;
   /** The occupied application slots: running applications and Accepted ones with allocations. */
   slotsTaken: number;
+  /** How many of the applications that need a slot have allocations. */
+  slotsInUse: number;
   /** The number of application slots; 0: unlimited. Source. */
   readonly maxApplications: number;
   /** Set aside for preemptors that wait for their victims. Root has none: its nodes do. */

@@ -104,6 +104,7 @@ function newUsage(
     allocated: [],
     gangReserved: [],
     slotsTaken: 0,
+    slotsInUse: 0,
     nominated: [],
     reservations: noReservations,
     starting: 0,

@@ -7,11 +7,11 @@ import { endReservation } from "../../../ledger/reservations.js";
 import { findFull, findShortage } from "../../../ledger/shortages.js";
 import { tentatively } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
-import { isEmpty, type Sum } from "../../../model/resources/amounts.js";
+import type { Sum } from "../../../model/resources/amounts.js";
 import { preempt } from "../../member/request-release.js";
 import { placeAsPlanned } from "../../planner/pack.js";
 import { Packing, type Placement } from "../../planner/packing.js";
-import { findShortBound, isPlan, planPlacement } from "../../planner/plan.js";
+import { dependsOnNeighbours, findShortBound, isPlan, planPlacement } from "../../planner/plan.js";
 import type { Nomination } from "./victim-search.js";
 
 /** Asks the shim to stop the victims, and holds their capacity for the preemptor. Source: B-12. */
@@ -79,8 +79,8 @@ export function planNominated(
     for (const member of members) if (isAwaited(member, madeAt)) return true;
     return false;
   };
-  const isPreempting = !isEmpty(root.preempting) && !ends.awaitedAt(madeAt).next().done;
-  if (isGang && isPreempting && findFull([root], total) !== undefined)
+  const isReleasing = !ends.awaitedAt(madeAt).next().done;
+  if (isGang && isReleasing && findFull([root], total) !== undefined)
     return { at: "victims", on: "capacity" };
   const planned = nominatedPlacements(demand);
   const isPartial = planned.length < asks.length;
@@ -104,7 +104,7 @@ export function planNominated(
           : null;
     const awaits =
       planned.some(({ ask, node }) => awaitsAny(ask.claim?.releases) || awaitsAny(node.members)) ||
-      (shortage !== undefined && isPreempting);
+      (isReleasing && (shortage !== undefined || dependsOnNeighbours(view, demand)));
     // The ask that lost its node is about to look for victims again.
     const isReplanned =
       isPartial && asks.some(({ preemptorSet }) => preemptorSet?.soughtAt === null);

@@ -8,7 +8,7 @@ import { FairShares } from "../../../ledger/entitlement/fair-share.js";
 import { branchOf } from "../../../ledger/entitlement/guarantees.js";
 import type { View } from "../../../ledger/view.js";
 import { isEmpty } from "../../../model/resources/amounts.js";
-import { victimQueuesFrom } from "../victim-queues.js";
+import { reachableLeaves } from "../victim-queues.js";
 import { Scarcity } from "./scarcity.js";
 import type { Candidate } from "./victim-unit.js";
 
@@ -61,7 +61,7 @@ export function victimRulesFor(
       : undefined;
   };
   const leaves = new Map<QueueEntry, number>();
-  for (const [leaf, highest] of victimQueuesFrom(ownLeaf, priority)) {
+  for (const [leaf, highest] of reachableLeaves(ownLeaf, priority)) {
     const branch = branchOf(leaf, ownLeaf);
     if (isEmpty(leaf.allocated) || !branch.every((queue) => borrowing.mayLoseAny(queue))) continue;
     if (claimOn(leaf, branch.at(-1) ?? leaf, noLoss) !== undefined) leaves.set(leaf, highest);
