@@ -59,6 +59,8 @@ export interface AllocationRelease {
   readonly terminationType: TerminationType;
   /** An extension that YuniKorn does not have. */
   readonly succeeded?: boolean;
+  /** Also an extension. */
+  readonly replacementExpected?: boolean;
   readonly message?: string;
 }
 

@@ -174,6 +174,11 @@ export interface ReleaseAllocation {
   readonly message?: string;
   /** The member finished its work, which lowers the minimum of its gang. Source: B-05. */
   readonly succeeded?: boolean;
+  /**
+   * The shim will ask for a replacement. The capacity is held for it during the gang's grace period
+   * (five minutes by default), unless the scheduler had asked for the release.
+   */
+  readonly replacementExpected?: boolean;
 }
 
 /** The operation of a node request. `DECOMISSION` is YuniKorn's spelling. Source: C-104. */

@@ -40,12 +40,14 @@ const gang: FieldsOf<GangSpec> = {
   disruption: true,
   gracePeriodMs: true,
   allowPartialSegments: true,
+  minResources: true,
 };
 
 const policy: FieldsOf<PreemptionPolicy> = {
   allowPreemptSelf: true,
   allowPreemptOther: true,
   neverPreempt: true,
+  movable: true,
 };
 
 const application: FieldsOf<RemoveApplication> = {
@@ -113,7 +115,7 @@ export const requestFields: {
   },
   allocation,
   releaseAsk: release,
-  releaseAllocation: { ...release, succeeded: true },
+  releaseAllocation: { ...release, succeeded: true, replacementExpected: true },
   node: {
     kind: true,
     nodeID: true,

@@ -106,8 +106,9 @@ export interface Preemption {
    * - `guarantee`: an ask reclaims the guarantee of its queue.
    * - `required-node`: an ask can run only on this node.
    * - `quota`: the queue is above a maximum that was lowered.
-   * - `priority`: an ask of the same queue has a higher priority.
+   * - `priority`: an ask of the same queue has a higher priority or, under `newer`, is older.
    * - `fair-share`: the queue of an ask is below its fair share.
+   * - `consolidation`: the member makes way for a larger job. A place is held for its next ask.
    * - `degraded-gang`: the gang stayed below its minimum for its grace period.
    */
   readonly rule:
@@ -116,6 +117,7 @@ export interface Preemption {
     | "quota"
     | "priority"
     | "fair-share"
+    | "consolidation"
     | "degraded-gang";
   /** The queue of the ask, or the one that is above its quota. */
   readonly queue: string;

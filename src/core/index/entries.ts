@@ -5,6 +5,7 @@ import type { EventNote } from "../contract/event.js";
 import type { Allocation } from "../model/application/allocation.js";
 import type { ApplicationLife, Submission } from "../model/application/application.js";
 import type { Ask } from "../model/application/ask.js";
+import type { Hold } from "../model/application/held-place.js";
 import type { TaskGroup } from "../model/application/task-group.js";
 import type { NodeID } from "../model/node/node.js";
 import type { Queue, QueueSettings } from "../model/queue/queue.js";
@@ -69,6 +70,8 @@ export interface MemberEntry extends Entry, HostMember, MemberLifecycle, Preempt
   /** The claim of the ask that preempts or replaces it. */
   releasedFor: ClaimEntry | null;
   placeholderCreatedAt: Millis | null;
+  /** As in `Hold`. */
+  failures: number;
   /** Which table has its row, as last written. */
   written: "asks" | "allocations" | null;
   /** Its ask set; null while it is skipped because of its node filter. */
@@ -152,6 +155,8 @@ export interface ApplicationEntry extends Entry {
   reservation: ReservationEntry | null;
   candidate: HolderCandidate | null;
   nominatedCount: number;
+  /** Its held places, oldest first; null: none. They are not among its `members`. */
+  held: Map<MemberEntry, Hold> | null;
   isRemoved: boolean;
   readonly pending: Amounts;
   readonly allocated: Amounts;
@@ -209,6 +214,8 @@ export interface QueueEntry extends QuotaScope {
   evictions: Queue["evictions"];
   /** The resources of pending asks in its subtree that have preempted. Source: C-188. */
   readonly reclaiming: Amounts;
+  /** The part of `reclaiming` that is held for expected members. */
+  readonly held: Amounts;
   /** How many of its applications are running. Source: I-25. */
   running: number;
   /** How many asks are pending below. */
@@ -303,6 +310,8 @@ interface PartitionNodes {
 interface PartitionQuotas {
   readonly root: QueueEntry;
   readonly queues: Map<string, QueueEntry>;
+  /** The configuration has `preemption.consolidation: always`, so any job may preempt. */
+  readonly consolidatesAlways: boolean;
   readonly guaranteedQueues: Set<QueueEntry>;
   readonly queuesWithHistory: Set<QueueEntry>;
   readonly users: Map<string, UsageEntry>;
@@ -326,6 +335,8 @@ export interface PartitionEntry
   readonly waiting: WaitingAsks<MemberEntry, ApplicationEntry>;
   readonly reservations: Reservations;
   readonly ends: ExpectedEnds<MemberEntry>;
+  /** The applications with held places. */
+  readonly holding: Set<ApplicationEntry>;
   /** Null until a preemptor needs it. */
   releaseForecast: ReleaseForecast | null;
   /** The gangs whose members have changed, and those that are degraded. */

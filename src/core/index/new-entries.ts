@@ -8,7 +8,7 @@ import type { Choices } from "../model/profile/profile.js";
 import type { QueueSettings } from "../model/queue/queue.js";
 import { type Amounts, addTo, type Size, type TypeNames } from "../model/resources/amounts.js";
 import type { Quota } from "../model/resources/quota.js";
-import { amountOf, typesOf } from "../model/resources/resources.js";
+import { amountOf, noResources, typesOf } from "../model/resources/resources.js";
 import type { QuotaAmounts } from "../model/resources/share.js";
 import { applicationOrder } from "../policy/application-order.js";
 import { ActiveList, StartGate } from "./asks/active-list.js";
@@ -87,6 +87,7 @@ export function newQueue(
     preempting: [],
     evictions: null,
     reclaiming: [],
+    held: [],
     gangReserved: [],
     running: 0,
     starting: 0,
@@ -149,6 +150,7 @@ export function newApplication(
     reservation: null,
     candidate: null,
     nominatedCount: 0,
+    held: null,
     isRemoved: false,
     pending: [],
     allocated: [],
@@ -176,7 +178,8 @@ export function newApplication(
     allocations: emptyTable(),
     taskGroups: emptyTable(),
   };
-  if (submission.gang !== undefined || gang.types.length > 0) app.gangState = new GangState(app);
+  if (submission.gang !== undefined || gang.types.length > 0)
+    app.gangState = new GangState(app, names.sizeOf(submission.gang?.minResources ?? noResources));
   return app;
 }
 
@@ -205,6 +208,7 @@ export function newMember(app: ApplicationEntry, shape: MemberShape, size: Size)
     askSet: null,
     conditions: "",
     asked: null,
+    failures: 0,
     devices: undefined,
     isDirty: false,
   };

@@ -20,7 +20,7 @@ import { NamedTypes } from "../index/named-types.js";
 import { newApplication, newGroup, newMember, newNode, newQueue } from "../index/new-entries.js";
 import { NodePool } from "../index/nodes/node-pool.js";
 import { PreemptionQueue } from "../index/preemption/preemption-queue.js";
-import { preemptorRules } from "../index/preemption/preemptor-rules.js";
+import { consolidatesAlways, preemptorRules } from "../index/preemption/preemptor-rules.js";
 import { refreshFairBase } from "../index/queues/fair-base.js";
 import { chargeGroup } from "../index/queues/usage.js";
 import { ExpectedEnds } from "../index/reservations/expected-ends.js";
@@ -45,6 +45,7 @@ import { acceleratorScore } from "../policy/node-order/pack-accelerators.js";
 import { joinApplication, registerApplication } from "./applications.js";
 import { claiming, count, indexMember, pending } from "./bookkeeping.js";
 import { countState, setCounted } from "./count-state.js";
+import { linkHeldPlace } from "./held-places.js";
 import { loadUsageHistories } from "./past-usage.js";
 import { countQueue } from "./queues.js";
 import { refreshGangReserved } from "./shortages.js";
@@ -158,6 +159,8 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
     placeholderCount: 0,
     root,
     queues,
+    holding: new Set(),
+    consolidatesAlways: [...queues.values()].some(consolidatesAlways),
     guaranteedQueues: new Set(),
     queuesWithHistory: new Set(),
     dynamicQueues: 0,
@@ -225,6 +228,10 @@ function buildApplication(names: TypeNames, partition: PartitionEntry, row: Appl
   for (const group of row.taskGroups.rows()) app.groups.set(group.name, newGroup(group));
   for (const allocation of row.allocations.rows()) buildAllocation(names, app, allocation);
   for (const ask of row.asks.rows()) buildAsk(names, app, ask);
+  for (const { shape, resources, nodeID, ...hold } of row.held ?? []) {
+    const node = must(partition.nodes.get(nodeID), "a held place has a node");
+    linkHeldPlace({ app, shape, size: names.sizeOf(resources), node, hold });
+  }
   for (const group of app.groups.values()) refreshHold(app, group);
   refreshGangReserved(app);
   if (app.gangState !== null) buildGang(app, app.gangState, row);
@@ -239,6 +246,7 @@ function buildAllocation(names: TypeNames, app: ApplicationEntry, row: Allocatio
   member.node = node;
   member.written = "allocations";
   member.devices = row.devices;
+  member.failures = row.failures ?? 0;
   registerMember(member);
 }
 

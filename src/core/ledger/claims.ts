@@ -2,6 +2,7 @@ import type { ClaimTarget } from "../index/asks/claim-target.js";
 import type { ClaimEntry, MemberEntry, NodeEntry } from "../index/entries.js";
 import { couldHold } from "../index/nodes/capacity.js";
 import { claiming, moveMember, pending } from "./bookkeeping.js";
+import { allocationsIn } from "./evictions.js";
 import type { View } from "./view.js";
 
 /** Holds capacity for an ask until it is placed or the claim ends. Source: S-47. */
@@ -10,7 +11,10 @@ export function makeClaim(
   target: ClaimTarget<NodeEntry> & { readonly ask: MemberEntry },
   releases: readonly MemberEntry[] = [],
 ): void {
-  moveMember(target.ask, claiming({ ...target, releases: [...releases], madeAt: view.now }));
+  moveMember(
+    target.ask,
+    claiming({ ...target, releases: allocationsIn(releases), madeAt: view.now }),
+  );
 }
 
 /**

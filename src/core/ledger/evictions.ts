@@ -62,8 +62,14 @@ export function mayBeEvicted({ status, released, shape }: MemberEntry): boolean 
 }
 
 /** Whether an allocation has run for `minimumRunMs`. */
-export function hasRunEnough({ profile, now }: View, { placedAt }: MemberEntry): boolean {
-  return now - placedAt >= profile.evictions.minimumRunMs;
+export function hasRunEnough(
+  { profile, now }: View,
+  { app, placedAt, status }: MemberEntry,
+): boolean {
+  return (
+    status === "held" ||
+    now - placedAt >= (app.queue.settings.minimumRunMs ?? profile.evictions.minimumRunMs)
+  );
 }
 
 /** Counts victims against the eviction limits. */
@@ -86,4 +92,16 @@ function countAt({ evictions }: QueueEntry, now: Millis): number {
 /** Whether nothing counts against the eviction limits yet, in this call or in a leaf. */
 export function isFirstEviction(view: View, leaf: QueueEntry): boolean {
   return view.evicted === 0 && countAt(leaf, view.now) === 0;
+}
+
+/** The victims that the shim has to stop. Held places end at once, and count against no limit. */
+export function allocationsIn(victims: readonly MemberEntry[]): MemberEntry[] {
+  return victims.filter(({ status }) => status === "allocated");
+}
+
+/** Like `mayBeEvicted`, but for a search by units, which can also take a held place. */
+export function mayBeReclaimed(member: MemberEntry): boolean {
+  return member.status === "held"
+    ? member.shape.preemptionPolicy.neverPreempt !== true
+    : mayBeEvicted(member);
 }

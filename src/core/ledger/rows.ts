@@ -15,6 +15,7 @@ import type { Allocation } from "../model/application/allocation.js";
 import type { Application } from "../model/application/application.js";
 import type { Ask } from "../model/application/ask.js";
 import type { Claim, MemberName } from "../model/application/claim.js";
+import type { HeldPlace, Hold } from "../model/application/held-place.js";
 import type { TaskGroup } from "../model/application/task-group.js";
 import type { Node } from "../model/node/node.js";
 import type { Queue } from "../model/queue/queue.js";
@@ -72,6 +73,7 @@ export function allocationRow(member: MemberEntry): Allocation {
     placeholderCreatedAt: member.placeholderCreatedAt,
     ...optional("releasedAt", member.releasedAt ?? undefined),
     ...optional("devices", member.devices),
+    ...optional("failures", member.failures || undefined),
   });
 }
 
@@ -107,7 +109,16 @@ export function applicationRow(names: TypeNames, app: ApplicationEntry): Applica
     asks,
     allocations,
     ...optional("gang", app.gangState?.status),
+    ...optional("held", app.held === null ? undefined : Object.freeze([...app.held].map(heldRow))),
   });
+}
+
+function heldRow([{ shape, size, node }, { purpose, expiresAt, failures }]: [
+  MemberEntry,
+  Hold,
+]): HeldPlace {
+  const { id: nodeID } = must(node ?? undefined, "a held place has a node");
+  return Object.freeze({ shape, resources: size.resources, nodeID, purpose, expiresAt, failures });
 }
 
 /** The row of a queue. */

@@ -36,3 +36,9 @@ function markTimerDirty(partition: PartitionEntry, key: string): void {
   partition.isDirty = true;
   partition.dirty.timers.add(key);
 }
+
+/** Arms a timer, unless it is already due sooner. */
+export function setEarlierTimer(partition: PartitionEntry, timer: Timer): void {
+  const known = partition.timers.get(timerKey(timer.kind, timer.subject));
+  if (known === undefined || timer.dueAt < known.dueAt) setTimer(partition, timer);
+}

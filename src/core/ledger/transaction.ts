@@ -1,5 +1,6 @@
 import { must } from "../base/fail.js";
 import { emptyTable } from "../base/table.js";
+import type { Demand } from "../index/asks/demand.js";
 import type { ApplicationEntry, MemberEntry, NodeEntry, PartitionEntry } from "../index/entries.js";
 import { newNode } from "../index/new-entries.js";
 import type { NodePool } from "../index/nodes/node-pool.js";
@@ -14,6 +15,7 @@ import {
 } from "../model/resources/amounts.js";
 import type { Resources } from "../model/resources/resources.js";
 import { occupiesSlotAt } from "./count-state.js";
+import { chargeHeldPlace, heldPlacesOf, placesFor } from "./held-places.js";
 
 /** Answers a question on tentative changes to a partition, and rolls them back. */
 export function tentatively<Answer>(
@@ -133,6 +135,13 @@ export class Transaction {
     }
   }
 
+  /** Frees the places that are held for a demand, and returns them. */
+  liftHeldPlaces(demand: Demand): readonly MemberEntry[] {
+    const places = placesFor(demand).filter((place) => place.node?.members.has(place));
+    for (const place of places) this.evict(place);
+    return places;
+  }
+
   /** Opens the nodes that single asks have reserved whole. */
   reopenClaimedNodes(): void {
     for (const node of this.nodes.claimed) {
@@ -144,6 +153,7 @@ export class Transaction {
 
   /** Removes an application from its nodes, quotas and application slots. */
   endApplication(app: ApplicationEntry): void {
+    for (const place of heldPlacesOf(app)) this.evict(place);
     for (const member of app.members.values())
       if (member.status === "allocated") this.evict(member);
     for (const scope of app.scopes) {
@@ -214,6 +224,7 @@ function nodeOf({ node }: MemberEntry): NodeEntry {
 }
 
 function addUsage(member: MemberEntry, sign: number): void {
+  if (member.status === "held") return chargeHeldPlace(member, sign);
   const { app, size, released } = member;
   addTo(nodeOf(member).allocated, size, sign);
   for (const scope of app.scopes) addTo(scope.allocated, size, sign);

@@ -4,6 +4,7 @@ import { type ClusterBook, findPod } from "./cluster-book.js";
 const causes: Readonly<Record<Preemption["rule"], string>> = {
   guarantee: "its queue is below its guarantee",
   "fair-share": "its queue is below its fair share",
+  consolidation: "this pod is moved to make space for it",
   priority: "it has a higher priority",
   "required-node": "it can run only on this node",
   quota: "the queue is above its maximum",

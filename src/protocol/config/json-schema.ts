@@ -48,7 +48,11 @@ const properties = z.union([
       "priority.offset": text.describe("A 32-bit integer."),
       "preemption.policy": text.describe("default, fence or disabled."),
       "preemption.delay": text.describe("A duration such as 30s or 1m30s."),
-      "preemption.withinqueue": text.describe("enabled or disabled (default)."),
+      "preemption.withinqueue": text.describe("enabled, newer or disabled (default)."),
+      "preemption.consolidation": text.describe("guaranteed, always or disabled (default)."),
+      "preemption.minruntime": text.describe(
+        "How long work runs before it can be preempted, such as 30m.",
+      ),
       "preemption.neverpreempt": text.describe("guaranteed or unlimited (default)."),
       "fairshare.weight": text.describe("A positive number, relative to siblings. Default: 1."),
       "fairshare.reclaim": text.describe("On a parent: enabled or disabled (default)."),

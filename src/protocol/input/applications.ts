@@ -34,6 +34,7 @@ export const gang = strict({
   disruption: z.enum(["gang", "member"]).optional(),
   gracePeriodMs: z.number().optional(),
   allowPartialSegments: z.boolean().optional(),
+  minResources: resources.optional(),
 } satisfies Fields<GangSpec>);
 
 /** Decodes a submission. Source: A-07. */

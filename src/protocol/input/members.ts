@@ -15,6 +15,7 @@ const preemptionPolicy = strict({
   allowPreemptSelf: z.boolean().default(false),
   allowPreemptOther: z.boolean().default(false),
   neverPreempt: z.boolean().optional(),
+  movable: z.boolean().optional(),
 } satisfies Fields<PreemptionPolicy>);
 
 const member = {

@@ -33,4 +33,5 @@ export const releaseAllocation = strict({
   ...release,
   kind: z.literal("releaseAllocation"),
   succeeded: z.boolean().optional(),
+  replacementExpected: z.boolean().optional(),
 } satisfies Fields<ReleaseAllocation>) satisfies z.ZodType<ReleaseAllocation, unknown>;

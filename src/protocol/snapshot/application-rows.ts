@@ -3,6 +3,7 @@ import type { FinishedApplication, Submission } from "../../core/model/applicati
 import type { MemberShape, PreemptionPolicy } from "../../core/model/application/ask.js";
 import type { Claim, MemberName } from "../../core/model/application/claim.js";
 import type { GangSpec, GangStatus, TopologyRequest } from "../../core/model/application/gang.js";
+import type { HeldPlace } from "../../core/model/application/held-place.js";
 import type { TaskGroup } from "../../core/model/application/task-group.js";
 import { applicationState } from "../application-state.js";
 import type { Fields } from "../input/records.js";
@@ -35,6 +36,7 @@ const gangSpec = frozen({
   disruption: z.enum(["gang", "member"]).exactOptional(),
   gracePeriodMs: count.exactOptional(),
   allowPartialSegments: z.boolean().exactOptional(),
+  minResources: amounts.exactOptional(),
 } satisfies Fields<GangSpec>);
 
 /** Decodes the immutable part of an application. */
@@ -63,6 +65,39 @@ const taskGroup = frozen({
   timedOut: count,
 } satisfies Fields<TaskGroup>);
 
+const preemptionPolicy = frozen({
+  allowPreemptSelf: z.boolean().default(false),
+  allowPreemptOther: z.boolean().default(false),
+  neverPreempt: z.boolean().exactOptional(),
+  movable: z.boolean().exactOptional(),
+} satisfies Fields<PreemptionPolicy>);
+
+/** Decodes the immutable part of an ask or allocation. */
+export const shape = z.strictObject({
+  applicationID: z.string(),
+  key: z.string(),
+  taskGroupName: z.string().nullable(),
+  placeholder: z.boolean(),
+  priority: whole,
+  createdAt: whole,
+  arrival: count,
+  originator: z.boolean(),
+  preemptionPolicy,
+  requiredNode: z.string().nullable(),
+  tags: readTags,
+  executionTimeoutMs: whole,
+  rank: count.exactOptional(),
+} satisfies Fields<MemberShape>);
+
+const heldPlace = frozen({
+  shape: frozen({ ...shape.shape, tags }),
+  resources: amounts,
+  nodeID: z.string(),
+  purpose: z.enum(["replacement", "move", "remainder"]),
+  expiresAt: whole,
+  failures: count,
+} satisfies Fields<HeldPlace>);
+
 /** Decodes an application without its members. */
 export const application = z.strictObject({
   submission,
@@ -83,34 +118,12 @@ export const application = z.strictObject({
   allocatedPlaceholder: amounts,
   gang: frozen({
     minimums: z.array(frozen({ name: z.string(), minMember: count })).readonly(),
-    lostTo: z.enum(["node", "preemption", "timeout", "grace-period"]).nullable(),
+    lostTo: z.enum(["node", "failure", "preemption", "timeout", "grace-period"]).nullable(),
     degradedSince: whole.nullable(),
   } satisfies Fields<GangStatus>).exactOptional(),
+  held: z.array(heldPlace).readonly().exactOptional(),
   taskGroups: z.array(taskGroup),
 } satisfies Fields<SnapshotRows["application"]>);
-
-const preemptionPolicy = frozen({
-  allowPreemptSelf: z.boolean().default(false),
-  allowPreemptOther: z.boolean().default(false),
-  neverPreempt: z.boolean().exactOptional(),
-} satisfies Fields<PreemptionPolicy>);
-
-/** Decodes the immutable part of an ask or allocation. */
-export const shape = z.strictObject({
-  applicationID: z.string(),
-  key: z.string(),
-  taskGroupName: z.string().nullable(),
-  placeholder: z.boolean(),
-  priority: whole,
-  createdAt: whole,
-  arrival: count,
-  originator: z.boolean(),
-  preemptionPolicy,
-  requiredNode: z.string().nullable(),
-  tags: readTags,
-  executionTimeoutMs: whole,
-  rank: count.exactOptional(),
-} satisfies Fields<MemberShape>);
 
 const memberName = frozen({
   applicationID: z.string(),
@@ -148,6 +161,7 @@ export const allocation = z.strictObject({
   placeholderCreatedAt: whole.nullable(),
   releasedAt: whole.exactOptional(),
   devices: z.record(z.string(), z.array(count).readonly()).readonly().exactOptional(),
+  failures: count.exactOptional(),
 } satisfies Fields<SnapshotRows["allocation"]>);
 
 /** Decodes the record of an application that ended. */

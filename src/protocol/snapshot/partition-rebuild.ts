@@ -106,6 +106,7 @@ export class PartitionRebuild {
       placeholderCreatedAt: row.placeholderCreatedAt,
       ...optional("releasedAt", row.releasedAt),
       ...optional("devices", row.devices),
+      ...optional("failures", row.failures),
     };
     return put(app.allocations, allocation.key, allocation, "shape.key");
   }

@@ -131,6 +131,9 @@ const settings = z.strictObject({
   template: template.nullable(),
   limits: z.array(limit).readonly(),
   preemptsWithinQueue: z.boolean().exactOptional(),
+  preemptsNewer: z.boolean().exactOptional(),
+  consolidation: z.enum(["guaranteed", "always"]).exactOptional(),
+  minimumRunMs: count.exactOptional(),
   confinesNeverPreempt: z.boolean().exactOptional(),
   fairShareWeight: z.number().positive().exactOptional(),
   reclaimsFairShare: z.boolean().exactOptional(),
@@ -182,6 +185,8 @@ const timerKind = z.enum({
   cleanup: "cleanup",
   quota: "quota",
   grace: "grace",
+  hold: "hold",
+  search: "search",
 } satisfies { [Kind in TimerKind]: Kind });
 
 /** Decodes a timer. */

@@ -16,6 +16,7 @@ const preemptionPolicy = message({
   allowPreemptSelf: z.boolean().default(false),
   allowPreemptOther: z.boolean().default(false),
   neverPreempt: z.boolean().optional(),
+  movable: z.boolean().optional(),
 });
 
 const member = {
@@ -45,6 +46,7 @@ export const release = message({
   allocationKey: anyID.optional(),
   terminationType: oneOf(terminationTypes),
   succeeded: z.boolean().optional(),
+  replacementExpected: z.boolean().optional(),
   message: text(atMost.text).optional(),
 });
 

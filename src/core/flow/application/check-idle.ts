@@ -1,4 +1,5 @@
 import type { ApplicationEntry } from "../../index/entries.js";
+import { heldPlacesOf } from "../../ledger/held-places.js";
 import { hasTimer } from "../../ledger/timers.js";
 import type { View } from "../../ledger/view.js";
 import { isIdleState } from "../../model/profile/life-cycle.js";
@@ -36,9 +37,17 @@ export function checkIdle(view: View, app: ApplicationEntry, removed: Removal): 
   changeState(view, app, view.table.idleEvent);
 }
 
-/** Whether it has no asks and no real allocations. Allocated placeholders do not count. */
+/**
+ * Whether it has no asks, real allocations or expected replacements. Allocated placeholders do not
+ * count.
+ */
 function isIdle(app: ApplicationEntry): boolean {
-  return app.pendingCount === 0 && app.replacingCount === 0 && app.realCount === 0;
+  return (
+    app.pendingCount === 0 &&
+    app.replacingCount === 0 &&
+    app.realCount === 0 &&
+    heldPlacesOf(app).length === heldPlacesOf(app, "remainder").length
+  );
 }
 
 /** Finishes a failing application after its last release. Failing already reported the cause. */

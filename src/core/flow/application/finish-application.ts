@@ -2,6 +2,7 @@ import { ascending, inOrder } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { unregisterApplication } from "../../ledger/applications.js";
+import { dropHeldPlace, heldPlacesOf } from "../../ledger/held-places.js";
 import { dropMember } from "../../ledger/members.js";
 import { keepRecord } from "../../ledger/records.js";
 import { refreshGangReserved } from "../../ledger/shortages.js";
@@ -46,6 +47,7 @@ const asksFirst = inOrder<MemberEntry>(
 export function takeOut(view: View, app: ApplicationEntry): void {
   const { partition, submission } = app;
   leaveState(app);
+  for (const place of heldPlacesOf(app)) dropHeldPlace(place);
   for (const member of [...app.members.values()].sort(asksFirst))
     dropMember(member, "STOPPED_BY_RM");
   clearTimer(partition, "placeholder", submission.id);

@@ -6,6 +6,7 @@ import { isLive } from "../../index/asks/member-status.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { retryUnitSearches } from "../../index/preemption/preemptor-rules.js";
 import { endNominations } from "../../ledger/claims.js";
+import { dropHeldPlace, heldPlacesOf } from "../../ledger/held-places.js";
 import { endReservation } from "../../ledger/reservations.js";
 import { clearTimer, setTimer } from "../../ledger/timers.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
@@ -20,6 +21,9 @@ export function reconcileGangs(view: View, { gangs: { changed } }: PartitionEntr
     if (!app.isRemoved) {
       reconcileWait(view, app, gang);
       reconcileDegradation(view, app, gang);
+      // Without a leader, no ask for the rest of the gang will come.
+      if (gang.live + app.nominatedCount === 0 && heldPlacesOf(app, "replacement").length === 0)
+        for (const place of heldPlacesOf(app, "remainder")) dropHeldPlace(place);
       markApplicationDirty(app);
     }
     gang.isUnreconciled = false;

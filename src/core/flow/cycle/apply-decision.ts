@@ -2,6 +2,7 @@ import { unreachable } from "../../base/fail.js";
 import type { Demand } from "../../index/asks/demand.js";
 import type { MemberEntry } from "../../index/entries.js";
 import { endClaim, endNominations, makeClaim } from "../../ledger/claims.js";
+import { dropHeldPlace, heldPlacesOf, holdPlace } from "../../ledger/held-places.js";
 import { noteRequest } from "../../ledger/notes.js";
 import { endReservation } from "../../ledger/reservations.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
@@ -12,6 +13,7 @@ import { placeMember } from "../member/place-member.js";
 import { startReplacement } from "../member/replacement.js";
 import { requestRelease } from "../member/request-release.js";
 import type { Placement } from "../planner/packing.js";
+import { spreadRemainder } from "../planner/remainder.js";
 import { postponeSearch, startPreemption } from "../preemption/start-preemption.js";
 import { releaseGang } from "../preemption/units/degraded-gangs.js";
 import { nominate } from "../preemption/units/nominate.js";
@@ -33,10 +35,7 @@ export function applyDecision(view: View, decision: Decision): void {
       makeClaim(view, { kind: "reservation", ...decision.placement });
       return;
     case "startGang":
-      endReservation(decision.demand.app);
-      for (const { ask } of decision.placements) noteUnblocked(view, ask);
-      for (const { ask, node } of decision.placements) placeMember(view, ask, node);
-      return assignDevices(view, membersOf(decision));
+      return startGang(view, decision.demand, decision.placements);
     case "replace":
       startReplacement(view, decision.replacement);
       return;
@@ -73,6 +72,16 @@ export function applyDecision(view: View, decision: Decision): void {
     default:
       unreachable(decision);
   }
+}
+
+function startGang(view: View, demand: Demand, placements: readonly Placement[]): void {
+  const { app, asks, remainder } = demand;
+  endReservation(app);
+  if (remainder !== undefined) for (const place of heldPlacesOf(app)) dropHeldPlace(place);
+  for (const { ask } of placements) noteUnblocked(view, ask);
+  for (const { ask, node } of placements) placeMember(view, ask, node);
+  assignDevices(view, asks);
+  for (const planned of spreadRemainder(view, demand, placements)) holdPlace(planned);
 }
 
 /** Source: C-77. */

@@ -42,6 +42,8 @@ export function blockAskClass(
 ): void {
   askClass.leave();
   waitAt(partition, askClass, failure);
+  // The amounts that it lacks were measured with its held places lifted.
+  if (askClass.askSets.first?.app.held) partition.waiting.waitFor("capacity", askClass);
 }
 
 /** Adds a waiter to the wait list for a failure. */

@@ -10,6 +10,7 @@ import {
   hasUnusedGuarantee,
 } from "../../ledger/entitlement/guarantees.js";
 import { outranksByGuarantee } from "../../ledger/entitlement/priority.js";
+import { placesFor } from "../../ledger/held-places.js";
 import type { View } from "../../ledger/view.js";
 import type { Decision } from "./decision.js";
 import { placedBy } from "./decision.js";
@@ -32,6 +33,7 @@ export function ownersFirst(view: View, partition: PartitionEntry, next: Decisio
     borrower.first.shape.requiredNode !== null
   )
     return next;
+  if (placesFor(borrower).length > 0) return next;
   // Outside its own guarantor it is no borrower.
   const top = findGuarantor(borrower) ?? partition.root;
   if (!hasOwnerBelow(top, borrower.app.queue)) return next;

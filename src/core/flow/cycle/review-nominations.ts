@@ -46,6 +46,7 @@ function nominatedDemand(ask: MemberEntry): Demand {
 function fitsAsNominated(view: View, transaction: Transaction, demand: Demand): boolean {
   const checkpoint = transaction.checkpoint();
   transaction.liftNominations(demand.asks);
+  if (demand.remainder !== undefined) transaction.liftHeldPlaces(demand);
   const fits =
     findFull(demand.app.scopes, demand.total) === undefined &&
     placeAsPlanned(new Packing(view, transaction), nominatedPlacements(demand));

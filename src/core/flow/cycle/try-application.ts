@@ -37,6 +37,7 @@ export function tryApplication(
   askClass.leave();
   for (const failure of failures.values()) waitAt(partition, askClass, failure);
   partition.waiting.waitFor("unreserved-node", askClass);
+  if (app.held !== null) partition.waiting.waitFor("capacity", askClass);
   return undefined;
 }
 

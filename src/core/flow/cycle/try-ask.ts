@@ -1,5 +1,6 @@
 import { demandOfAsk } from "../../index/asks/demand.js";
 import type { MemberEntry } from "../../index/entries.js";
+import { placesFor } from "../../ledger/held-places.js";
 import { findShortageFor } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { type NodeFilter, nodeFilterOf } from "../member/node-filter.js";
@@ -17,6 +18,8 @@ import { tryRequiredNode } from "./try-required-node.js";
  */
 export function tryAsk(view: View, ask: MemberEntry, filter?: NodeFilter): Decision | Failure {
   const { partition, gangState } = ask.app;
+  if (ask.app.held !== null && placesFor(demandOfAsk(ask)).length > 0)
+    return tryDemand(view, demandOfAsk(ask));
   const needsPlanner = ask.claim?.kind === "nomination" || gangState?.topologyKey;
   if (ask.shape.requiredNode === null && (needsPlanner || partition.reservations.all.length > 0)) {
     const demand = demandOfAsk(ask);

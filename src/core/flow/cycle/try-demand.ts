@@ -1,11 +1,18 @@
 import { must } from "../../base/fail.js";
 import { memberOrder } from "../../index/asks/ask-set.js";
 import type { Demand } from "../../index/asks/demand.js";
+import { totalOf } from "../../index/asks/demand.js";
 import type { MemberEntry } from "../../index/entries.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
+import { matchHeldPlaces } from "../../ledger/held-places.js";
 import { findDemandShortage } from "../../ledger/shortages.js";
+import { type Transaction, tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
-import { isPlan } from "../planner/plan.js";
+import { amountIn } from "../../model/resources/amounts.js";
+import { placeAsPlanned } from "../planner/pack.js";
+import type { Placement } from "../planner/packing.js";
+import { Packing } from "../planner/packing.js";
+import { isPlan, planPlacement } from "../planner/plan.js";
 import { planNominated } from "../preemption/units/nominate.js";
 import { blockingReservations, planAround } from "../reservation/backfill.js";
 import type { Decision } from "./decision.js";
@@ -20,10 +27,7 @@ export function tryDemand(
   const isNominated = demand.isGang
     ? demand.app.nominatedCount > 0 && demand.asks.some(isNominee)
     : isNominee(demand.first);
-  const plan = isNominated
-    ? planNominated(view, demand)
-    : (findDemandShortage(demand) ??
-      planAround(view, demand, blocking ?? blockingReservations(view, demand)));
+  const plan = isNominated ? planNominated(view, demand) : planFresh(view, demand, blocking);
   if (plan === "void") return { kind: "endNomination", demand };
   if (!isPlan(plan)) return plan;
   if (!demand.isGang) return { kind: "place", placement: must(plan[0], "a plan places its ask") };
@@ -32,6 +36,51 @@ export function tryDemand(
     demand,
     placements: [...plan].sort((a, b) => memberOrder(a.ask, b.ask)),
   };
+}
+
+/** Capacity that is held for a demand is its own, so no reservation keeps it from there. */
+function planFresh(
+  view: View,
+  demand: Demand,
+  blocking: readonly ReservationEntry[] | undefined,
+): readonly Placement[] | Failure {
+  return tentatively(demand.app.partition, (transaction) => {
+    const places = transaction.liftHeldPlaces(demand);
+    return (
+      findDemandShortage(demand) ??
+      planOnHeld(view, transaction, demand, places) ??
+      planAround(view, demand, blocking ?? blockingReservations(view, demand))
+    );
+  });
+}
+
+function planOnHeld(
+  view: View,
+  transaction: Transaction,
+  demand: Demand,
+  places: readonly MemberEntry[],
+): readonly Placement[] | undefined {
+  if (places.length === 0) return undefined;
+  const { total, asks, app, remainder } = demand;
+  const matched = [...matchHeldPlaces(demand)].flatMap(([ask, { node }]) =>
+    node === null ? [] : [{ ask, node }],
+  );
+  const isPlain =
+    matched.length === asks.length && !app.gangState?.topologyKey && remainder === undefined;
+  if (isPlain && transaction.attempt(() => placeAsPlanned(new Packing(view, transaction), matched)))
+    return matched;
+  const held = totalOf(places);
+  if (
+    total.types.some(
+      (type) => amountIn(held, type) > 0 && amountIn(total, type) > amountIn(held, type),
+    )
+  )
+    return undefined;
+  const nodes = new Set(places.map(({ node }) => node));
+  const plan = planPlacement(view, transaction, demand, {
+    limitOn: (node) => (nodes.has(node) ? Number.POSITIVE_INFINITY : 0),
+  });
+  return isPlan(plan) ? plan : undefined;
 }
 
 function isNominee({ claim }: MemberEntry): boolean {

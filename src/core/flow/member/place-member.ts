@@ -2,6 +2,7 @@ import type { ApplicationEntry, MemberEntry, NodeEntry } from "../../index/entri
 import { retryUnitSearches } from "../../index/preemption/preemptor-rules.js";
 import { allocatedOn, moveMember } from "../../ledger/bookkeeping.js";
 import { markStarted } from "../../ledger/count-state.js";
+import { takeHeldPlace } from "../../ledger/held-places.js";
 import { noteAllocated, noteOnNode } from "../../ledger/notes.js";
 import { refreshGangReserved } from "../../ledger/shortages.js";
 import { clearTimer } from "../../ledger/timers.js";
@@ -49,6 +50,7 @@ function bookOnNode(view: View, member: MemberEntry, node: NodeEntry): void {
   member.order = nextSequence(view);
   member.placedAt = view.now;
   if (!app.life.started) start(member);
+  if (member.claim?.kind !== "nomination") takeHeldPlace(view.names, member, node);
   moveMember(member, allocatedOn(node));
   noteOnNode(member, node, "add");
   // Its queue may be borrowing now, which makes its other allocations victims.

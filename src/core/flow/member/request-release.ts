@@ -1,12 +1,14 @@
 import type { Preemption } from "../../contract/response.js";
 import type { MemberEntry } from "../../index/entries.js";
 import { markReleased } from "../../ledger/bookkeeping.js";
-import { countEvictions } from "../../ledger/evictions.js";
+import { allocationsIn, countEvictions } from "../../ledger/evictions.js";
+import { heldPlacesOf } from "../../ledger/held-places.js";
 import { noteRequest } from "../../ledger/notes.js";
 import type { View } from "../../ledger/view.js";
 import type { TerminationType } from "../../model/application/allocation.js";
 import { lowerMinimum, noteLoss } from "../application/reconcile-gangs.js";
 import { emitReleased } from "../messages/release-messages.js";
+import { releaseHeldPlaces } from "./expected-members.js";
 
 /**
  * Requests releases in one effect. The allocations count until they are confirmed. Source: G-54.
@@ -31,16 +33,21 @@ export function requestRelease(
 /** Requests the preemption of allocations in one effect. */
 export function preempt(
   view: View,
-  victims: readonly MemberEntry[],
+  chosen: readonly MemberEntry[],
   why: Preemption,
   message: string,
 ): void {
+  releaseHeldPlaces(view, chosen);
+  const victims = allocationsIn(chosen);
   countEvictions(view, victims);
   for (const victim of victims) {
     noteLoss(victim, why.rule === "degraded-gang" ? "grace-period" : "preemption");
     markReleased(victim, "PREEMPTED_BY_SCHEDULER", view.now);
     if (view.events !== null) noteRequest(victim, `Preempted by ${preemptorOf(victim, why)}`);
   }
+  for (const app of new Set(victims.map((victim) => victim.app)))
+    if (app.gangState?.live === 0 && app.gangState.disruption === "gang")
+      releaseHeldPlaces(view, heldPlacesOf(app, "replacement"));
   emitReleased(view, victims, "PREEMPTED_BY_SCHEDULER", message, why);
 }
 

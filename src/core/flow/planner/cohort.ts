@@ -25,10 +25,13 @@ export interface Cohort {
 }
 
 /** The cohorts of a demand as a tree, with one for each topology scope that has asks. */
-export function cohortOf({ app, asks }: Demand, withRunning = true): Cohort {
+export function cohortOf({ app, asks, leaving }: Demand, withRunning = true): Cohort {
   const { gangState } = app;
   if (gangState?.scopes === undefined) return cohortWith(asks, {}, []);
-  const running = withRunning && gangState.live > 0 ? [...app.members.values()].filter(isLive) : [];
+  const running =
+    withRunning && gangState.live > 0
+      ? [...app.members.values()].filter((member) => isLive(member) && !leaving?.has(member))
+      : [];
   const byGroup = groupBy([...running, ...asks], ({ shape }) => shape.taskGroupName);
   for (const members of byGroup.values()) members.sort(rankOrder);
   const membersOf = ({ name }: GangTaskGroup): MemberEntry[] => byGroup.get(name) ?? [];

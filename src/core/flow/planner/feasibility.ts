@@ -83,8 +83,9 @@ function emptyClusterOf(partition: PartitionEntry): EmptyCluster<NodeEntry> {
   return partition.emptyCluster;
 }
 
-function isCountable({ bounds, app, asks }: Demand): boolean {
+function isCountable({ bounds, app, asks, remainder }: Demand): boolean {
   return (
+    remainder === undefined &&
     bounds.length === 1 &&
     !app.gangState?.topologyKey &&
     asks.every(({ shape }) => shape.requiredNode === null)

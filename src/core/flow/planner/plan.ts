@@ -10,6 +10,7 @@ import { cohortOf } from "./cohort.js";
 import { pack, packMixed } from "./pack.js";
 import { Packing, type Placement, type PlanOptions } from "./packing.js";
 import { placeCohort } from "./place-cohort.js";
+import { remainderFits } from "./remainder.js";
 import { maxShapes } from "./tuning.js";
 
 /** Why the planner found no placement. */
@@ -43,8 +44,9 @@ export function planPlacement(
       ? packMixed(packing, demand)
       : pack(packing, demand.asks);
   const placements = [...packing.placements];
+  const isWhole = isPlaced && remainderFits(transaction, demand);
   transaction.rollback(checkpoint);
-  if (isPlaced) return placements;
+  if (isPlaced) return isWhole ? placements : { at: "order" };
   const { refusals, isExhausted } = packing;
   if (refusals.size > 0)
     return { at: "host", requeueHint: anyOf([...refusals.values()]), isExhausted };

@@ -1,7 +1,10 @@
+import { demandOfAsk } from "../../index/asks/demand.js";
 import { findGangDemand } from "../../index/asks/eligibility.js";
 import type { MemberEntry } from "../../index/entries.js";
+import { movesOthersAt, preemptsNewerAt } from "../../index/preemption/preemptor-rules.js";
 import { endNominations, makeClaim } from "../../ledger/claims.js";
 import { noteRequest } from "../../ledger/notes.js";
+import { setEarlierTimer } from "../../ledger/timers.js";
 import { markMemberDirty, type View } from "../../ledger/view.js";
 import { preempt } from "../member/request-release.js";
 import type { Eviction } from "./eviction.js";
@@ -44,6 +47,7 @@ export function postponeSearch(
       ask.soughtAt = view.now;
     });
     markMemberDirty(ask);
+    armSearchTimer(view, ask);
     if (retriesUnprompted) preemptionQueue.hasChanged = true;
   }
 }
@@ -54,4 +58,14 @@ function noteNoVictims(view: View, ask: MemberEntry): void {
   if (requiredNode === null || planRequiredNodeEviction(view, ask) !== "short") return;
   const where = `with required node '${requiredNode}'`;
   noteRequest(ask, `Unschedulable request '${key}' ${where}, no preemption victim found`);
+}
+
+/** Some rules apply only after a wait, so the search is repeated then even if nothing changes. */
+function armSearchTimer({ now }: View, ask: MemberEntry): void {
+  const { partition, queue } = ask.app;
+  if (!partition.consolidatesAlways && !queue.settings.preemptsNewer) return;
+  const demand = findGangDemand(ask.app) ?? demandOfAsk(ask);
+  for (const dueAt of [preemptsNewerAt(demand), movesOthersAt(demand)])
+    if (dueAt > now && Number.isFinite(dueAt))
+      setEarlierTimer(partition, { kind: "search", subject: "", dueAt, sequence: 0 });
 }

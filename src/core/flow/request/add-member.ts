@@ -98,10 +98,18 @@ function shapeOf(
 
 function policyOf({ preemptionPolicy }: Member): PreemptionPolicy {
   if (preemptionPolicy === undefined) return neither;
-  const { allowPreemptSelf = false, allowPreemptOther = false, neverPreempt } = preemptionPolicy;
-  if (neverPreempt === true)
-    return Object.freeze({ allowPreemptSelf, allowPreemptOther, neverPreempt });
-  return Object.freeze({ allowPreemptSelf, allowPreemptOther });
+  const {
+    allowPreemptSelf = false,
+    allowPreemptOther = false,
+    neverPreempt,
+    movable,
+  } = preemptionPolicy;
+  return Object.freeze({
+    allowPreemptSelf,
+    allowPreemptOther,
+    ...(neverPreempt === true && { neverPreempt }),
+    ...(movable === false && { movable }),
+  });
 }
 
 /** Source: C-70. */

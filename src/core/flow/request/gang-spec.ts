@@ -4,6 +4,7 @@ import type { RejectionCode } from "../../contract/reasons.js";
 import type { PartitionEntry } from "../../index/entries.js";
 import type { GangSpec, TopologyRequest } from "../../model/application/gang.js";
 import { type TopologyScope, topologyScopesOf } from "../../model/application/topology-scope.js";
+import { copyOf, noResources } from "../../model/resources/resources.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
 
 const maxDepth = 16;
@@ -52,6 +53,14 @@ function refuseGang({ profile }: PartitionEntry, gang: GangSpec): Refusal | unde
       `gang.disruption must be "gang" or "member", got "${disruption}"`,
     );
   if (!isCount(gracePeriodMs)) return notCount("INVALID_GANG", "gang.gracePeriodMs", gracePeriodMs);
+  const { minResources = noResources } = gang;
+  if (typeof minResources !== "object" || minResources === null)
+    return refusal(
+      "INVALID_GANG",
+      `gang.minResources must map resources to amounts, got ${minResources}`,
+    );
+  for (const [type, amount] of Object.entries(minResources))
+    if (!isCount(amount)) return notCount("INVALID_GANG", `gang.minResources.${type}`, amount);
   const depths = new Map<string, number>();
   for (const [i, { name, minMember, parent }] of taskGroups.entries()) {
     const field = `gang.taskGroups[${i}]`;
@@ -131,6 +140,7 @@ export function keepGangSpec({
   disruption,
   gracePeriodMs,
   allowPartialSegments,
+  minResources,
 }: GangSpec): GangSpec {
   const groups = taskGroups.map(({ name, minMember, topology, parent }) =>
     Object.freeze({
@@ -146,6 +156,7 @@ export function keepGangSpec({
     ...optional("disruption", disruption),
     ...optional("gracePeriodMs", gracePeriodMs),
     ...(allowPartialSegments && { allowPartialSegments: true }),
+    ...optional("minResources", minResources && copyOf(minResources)),
   });
 }
 

@@ -2,11 +2,13 @@ import { unreachable } from "../../base/fail.js";
 import type { ReleaseAllocation, ReleaseAsk } from "../../contract/input.js";
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import { endClaim } from "../../ledger/claims.js";
+import { dropHeldPlace, heldPlacesOf } from "../../ledger/held-places.js";
 import { ignore, type View } from "../../ledger/view.js";
 import { isIdleState } from "../../model/profile/life-cycle.js";
 import { checkIdle } from "../application/check-idle.js";
 import { lowerMinimum } from "../application/reconcile-gangs.js";
 import { recordRun } from "../application/run-history.js";
+import { expectReplacement } from "../member/expected-members.js";
 import { membersIn } from "../member/members-in.js";
 import { removeAllocation, removeAsk, removeMember } from "../member/remove-member.js";
 import { confirmReplacement } from "../member/replacement.js";
@@ -24,7 +26,7 @@ export function releaseAllocation(view: View, request: ReleaseAllocation): void 
   const member = app.members.get(allocationKey);
   if (member === undefined) return ignore(view, request, "UNKNOWN_KEY");
   if (member.status !== "allocated") return releasePendingAsk(view, member, request);
-  if (request.succeeded === true && !member.shape.placeholder) lowerMinimum(member);
+  noteOutcome(view, member, request);
   switch (type) {
     case "PLACEHOLDER_REPLACED":
       if (member.releasedFor?.kind === "replacement") return confirmReplacement(view, member);
@@ -40,6 +42,15 @@ export function releaseAllocation(view: View, request: ReleaseAllocation): void 
     default:
       return unreachable(type);
   }
+}
+
+/** A member that succeeded needs no successor, even if it was being moved. Source: B-05. */
+function noteOutcome(view: View, member: MemberEntry, request: ReleaseAllocation): void {
+  if (request.succeeded === true && !member.shape.placeholder) {
+    lowerMinimum(member);
+    for (const place of heldPlacesOf(member.app, "move"))
+      if (place.shape.arrival === member.shape.arrival) dropHeldPlace(place);
+  } else if (request.replacementExpected === true) expectReplacement(view, member);
 }
 
 /** Withdraws an ask, or all of an application. Source: A-09, G-48. */
@@ -85,8 +96,7 @@ function releaseEverything(view: View, app: ApplicationEntry, request: ReleaseAl
   const members = [...app.members.values()];
   const placed = membersIn(members, "allocated");
   recordRun(view, app, placed);
-  if (request.succeeded === true)
-    for (const member of placed) if (!member.shape.placeholder) lowerMinimum(member);
+  for (const member of placed) noteOutcome(view, member, request);
   for (const { claim } of membersIn(members, "replacing")) if (claim !== null) endClaim(claim);
   const asks = view.profile.choices.releaseAllTakesAsks ? membersIn(members, "pending") : [];
   for (const ask of asks) removeAsk(view, ask, "STOPPED_BY_RM");

@@ -93,6 +93,7 @@ function forecastEarliest(
   const { app, total } = demand;
   return tentatively(app.partition, (transaction) => {
     transaction.reopenClaimedNodes();
+    transaction.liftHeldPlaces(demand);
     const timeline = new Timeline(transaction, horizon);
     const { everywhere } = transaction.nodes;
     // Without backfill no end is predicted, so the holder keeps the nodes that are closest to free.

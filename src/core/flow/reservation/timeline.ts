@@ -1,8 +1,11 @@
 import type { Millis } from "../../base/time.js";
 import { isLive } from "../../index/asks/member-status.js";
 import { Cursor } from "../../index/collections/cursor.js";
-import type { MemberEntry, NodeEntry } from "../../index/entries.js";
+import { merged } from "../../index/collections/merged.js";
+import type { ApplicationEntry, MemberEntry, NodeEntry } from "../../index/entries.js";
 import type { ExpectedEnd } from "../../index/reservations/expected-ends.js";
+import { byTime, expectedEndOf } from "../../index/reservations/expected-ends.js";
+import { heldPlacesOf } from "../../ledger/held-places.js";
 import type { Transaction } from "../../ledger/transaction.js";
 import type { Horizon } from "../../model/partition/reservation.js";
 
@@ -17,7 +20,13 @@ export class Timeline {
     private readonly horizon: Horizon,
     private readonly matters: (member: MemberEntry) => boolean = () => true,
   ) {
-    this.ends = new Cursor(transaction.partition.ends.inOrder(horizon));
+    const { ends, holding } = transaction.partition;
+    const running = ends.inOrder(horizon);
+    this.ends = new Cursor(
+      holding.size === 0
+        ? running
+        : merged<ExpectedEnd<MemberEntry>>([running, endsOfHeld(holding, horizon)], byTime),
+    );
   }
 
   get now(): Millis {
@@ -29,7 +38,9 @@ export class Timeline {
       .slice(0, this.position)
       .every(({ members }) =>
         members.every(
-          (member) => member.app.submission.runTimeLimitMs !== undefined || !isLive(member),
+          (member) =>
+            member.app.submission.runTimeLimitMs !== undefined ||
+            (!isLive(member) && member.status !== "held"),
         ),
       );
   }
@@ -84,4 +95,20 @@ export class Timeline {
     for (; ends.item?.at === at; ends.step()) members.push(ends.item.member);
     this.instants.push({ at, members: members.filter(this.matters), checkpoint: 0 });
   }
+}
+
+/** A held place is expected to end as if its member started now. */
+function endsOfHeld(
+  holding: ReadonlySet<ApplicationEntry>,
+  horizon: Horizon,
+): ExpectedEnd<MemberEntry>[] {
+  return [...holding]
+    .flatMap((app) => heldPlacesOf(app))
+    .map((member) => ({
+      at: expectedEndOf({ ...member, placedAt: horizon.plannedAt }, horizon),
+      order: member.order,
+      member,
+    }))
+    .filter(({ at, member }) => Number.isFinite(at) && member.node?.members.has(member))
+    .sort(byTime);
 }

@@ -10,6 +10,7 @@ import type { FinishedApplication } from "../../model/application/application.js
 import { firingOrder, type Timer } from "../../model/timer/timer.js";
 import { awaitStart, markStarving } from "../application/await-start.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
+import { expireHeldPlaces } from "../member/expected-members.js";
 import { enforceQuota } from "../preemption/enforce-quota.js";
 import { extendGraceTimer } from "../preemption/units/degraded-gangs.js";
 import { cleanQueues } from "../queue/clean-queues.js";
@@ -91,6 +92,11 @@ function fire(view: View, partition: PartitionEntry, timer: Timer): void {
       return;
     case "grace":
       extendGraceTimer(view, applicationOf(partition, timer), timer);
+      return;
+    case "hold":
+      return expireHeldPlaces(view, applicationOf(partition, timer));
+    case "search":
+      partition.preemptionQueue.hasChanged = true;
       return;
     case "start":
       endStart(view, applicationOf(partition, timer));

@@ -266,9 +266,12 @@ function dropAskClass({ queue }: ApplicationEntry, askClass: AskClass): void {
   if (queue.askClasses.get(askClass.key) === askClass) queue.askClasses.delete(askClass.key);
 }
 
-/** Whether asks fare unlike others of their size: by a nominated node, a domain or a repair. */
-function hasOwnClass({ reservationStatus, app: { gangState } }: AskSet): boolean {
+/**
+ * Whether asks fare unlike others of their size: by a nominated or held node, a domain or a repair.
+ */
+function hasOwnClass({ reservationStatus, app: { gangState, held } }: AskSet): boolean {
   return (
+    held !== null ||
     reservationStatus === "nominated" ||
     (gangState !== null && (gangState.topologyKey !== "" || gangState.isBelowMinimum))
   );

@@ -26,6 +26,10 @@ export interface Demand {
   /** False for an ask that is scheduled on its own. */
   readonly isGang: boolean;
   readonly total: Sum;
+  /** The part of `total` that has no asks yet, and is held from the start on. */
+  readonly remainder?: Sum;
+  /** For a move: the running members that its asks stand for. They fix no topology domain. */
+  readonly leaving?: ReadonlySet<MemberEntry>;
   readonly priority: number;
   /** When its latest ask was created. */
   readonly createdAt: Millis;
@@ -80,8 +84,23 @@ export function demandOfGang(app: ApplicationEntry, asks: readonly MemberEntry[]
   };
 }
 
+/** Raises the total of a demand to the `minResources` of its gang. */
+export function withRemainder(demand: Demand, minResources: Sum): Demand {
+  const missing = (type: number): number =>
+    amountIn(minResources, type) - amountIn(demand.total, type);
+  const types = minResources.types.filter((type) => missing(type) > 0);
+  if (types.length === 0) return demand;
+  const remainder = keyedSum(types, types.map(missing));
+  return {
+    ...demand,
+    remainder,
+    total: totalOf([{ size: demand.total }, { size: remainder }]),
+    key: `${demand.key} +${remainder.key}`,
+  };
+}
+
 /** The sum of the sizes of members, with its types in order of first appearance. */
-export function totalOf(members: readonly MemberEntry[]): Sum {
+export function totalOf(members: readonly { readonly size: Sum }[]): Sum {
   const totals: Amounts = [];
   const types: number[] = [];
   for (const { size } of members) {

@@ -8,10 +8,12 @@ import type {
   GangStatus,
 } from "../../model/application/gang.js";
 import { type TopologyScopes, topologyScopesOf } from "../../model/application/topology-scope.js";
+import type { Sum } from "../../model/resources/amounts.js";
+import { emptySum } from "../../model/resources/amounts.js";
 import { askOrder } from "../../policy/ask-order.js";
 import type { ApplicationEntry, MemberEntry } from "../entries.js";
 import { queuesUp } from "../queues/find-up.js";
-import { type Demand, demandOfGang } from "./demand.js";
+import { type Demand, demandOfGang, withRemainder } from "./demand.js";
 import { isBeforeGate } from "./eligibility.js";
 import { FreeRanks } from "./free-ranks.js";
 import { isLive } from "./member-status.js";
@@ -68,7 +70,10 @@ export class GangState {
   private knownSurplus: MemberEntry[][] | null = null;
   private readonly aboveMinimum = new Set<GroupCount>();
 
-  constructor(private readonly app: ApplicationEntry) {
+  constructor(
+    private readonly app: ApplicationEntry,
+    readonly minResources: Sum,
+  ) {
     const { gang, style } = app.submission;
     const { gangDisruption = false } = app.partition.choices;
     this.keepsMinimum = gang !== undefined || gangDisruption;
@@ -117,7 +122,10 @@ export class GangState {
 
   /** The asks that start together. It must be waiting for its start or its repair. */
   get demand(): Demand {
-    this.knownDemand ??= demandOfGang(this.app, this.selectAsks());
+    this.knownDemand ??= withRemainder(
+      demandOfGang(this.app, this.selectAsks()),
+      this.live === 0 ? this.minResources : emptySum,
+    );
     return this.knownDemand;
   }
 

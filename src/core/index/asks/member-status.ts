@@ -2,7 +2,7 @@ import type { Millis } from "../../base/time.js";
 import type { TerminationType } from "../../model/application/allocation.js";
 
 /** A member's status, which determines the totals that it counts in. */
-export type MemberStatus = "pending" | "replacing" | "allocated" | "removed";
+export type MemberStatus = "pending" | "replacing" | "allocated" | "held" | "removed";
 
 /** Whether a pending ask is too young to reserve, eligible for a reservation, or has one. */
 export type ReservationStatus = "fresh" | "eligible" | "claim" | "nominated";

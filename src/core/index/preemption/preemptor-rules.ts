@@ -1,5 +1,7 @@
 import type { Millis } from "../../base/time.js";
+import { batchSettingsOf } from "../../model/queue/properties.js";
 import { awaitsVictims } from "../asks/claim-target.js";
+import type { Demand } from "../asks/demand.js";
 import { confinedKey } from "../asks/eligibility.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry, QueueEntry } from "../entries.js";
 import { findUp } from "../queues/find-up.js";
@@ -34,6 +36,7 @@ function mayPreempt({ app, shape, claim, preemptedAt }: MemberEntry): boolean {
   if (!shape.preemptionPolicy.allowPreemptOther || !partition.preemption.enabled) return false;
   if (usesGangPreemption(app)) {
     const hasRule =
+      partition.consolidatesAlways ||
       hasGuarantee(app.queue) ||
       app.queue.settings.preemptsWithinQueue === true ||
       findUp(app.queue, ({ parent }) => parent?.settings.reclaimsFairShare === true) !== undefined;
@@ -77,4 +80,24 @@ export function usesGangPreemption(subject: ApplicationEntry | PartitionEntry): 
 export function retryUnitSearches(subject: ApplicationEntry | PartitionEntry): void {
   const { preemptionQueue } = "submission" in subject ? subject.partition : subject;
   if (usesGangPreemption(subject)) preemptionQueue.hasChanged = true;
+}
+
+/** Whether a configured queue, or those created from its template, can be moved for any job. */
+export function consolidatesAlways({ state, settings }: QueueEntry): boolean {
+  const sources = [settings, batchSettingsOf(settings.template?.properties ?? {})];
+  return (
+    settings.managed &&
+    state !== "Draining" &&
+    sources.some(({ consolidation }) => consolidation === "always")
+  );
+}
+
+/** From when a demand may evict later jobs of its leaf; infinite: never. */
+export function preemptsNewerAt({ app, createdAt }: Demand): Millis {
+  return app.queue.settings.preemptsNewer ? createdAt + 3_600_000 : Number.POSITIVE_INFINITY;
+}
+
+/** From when a demand outside its guarantee may move other work. */
+export function movesOthersAt({ app, createdAt }: Demand): Millis {
+  return createdAt + app.partition.profile.timing.gangPatienceMs;
 }

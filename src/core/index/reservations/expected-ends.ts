@@ -28,7 +28,8 @@ export interface ExpectedEnd<M> {
 type EndKey = Pick<ExpectedEnd<unknown>, "at" | "order">;
 type EndList<M> = OrderedList<ExpectedEnd<M>, EndKey>;
 
-const byTime: Order<EndKey> = (a, b) => a.at - b.at || a.order - b.order;
+/** The order of expected ends. */
+export const byTime: Order<EndKey> = (a, b) => a.at - b.at || a.order - b.order;
 
 const never = Number.POSITIVE_INFINITY;
 const shortestOverrunMs = 60_000;

@@ -10,7 +10,7 @@ import {
   usagePerWeight,
   weightOf,
 } from "../../index/queues/weighted-share.js";
-import { amountIn, emptySum, type Sum } from "../../model/resources/amounts.js";
+import { amountIn, emptySum, isEmpty, type Sum } from "../../model/resources/amounts.js";
 import { shareOf } from "../../policy/node-order/packing.js";
 import type { Loss } from "./borrowing.js";
 import { branchOf, settledUsage } from "./guarantees.js";
@@ -120,7 +120,11 @@ export class FairShares {
 
 function isAhead(sibling: QueueEntry, { own, ownShare }: Claimant): boolean {
   const level = (ownShare + tolerance) / weightOf(own);
-  return sibling !== own && borrowedShare(sibling, sibling.allocated) > level * weightOf(sibling);
+  return (
+    sibling !== own &&
+    (isEmpty(sibling.held) ? borrowedShare(sibling, sibling.allocated) : settledShare(sibling)) >
+      level * weightOf(sibling)
+  );
 }
 
 /**

@@ -40,7 +40,10 @@ export function hasUnusedGuarantee(queue: QueueEntry): boolean {
 }
 
 /** The lowest queue that guarantees a type of a demand. */
-export function findNearestGuarantee({ app, total }: Demand): QueueEntry | undefined {
+export function findNearestGuarantee({
+  app,
+  total,
+}: Pick<Demand, "app" | "total">): QueueEntry | undefined {
   return findUp(
     app.queue,
     ({ guaranteed }) =>
@@ -73,8 +76,10 @@ export function hasBetterGuarantee(a: Demand, b: Demand): boolean {
 
 /** How much of a type a queue holds above its guarantee, not counting what it is releasing. */
 export function excessOver(
-  { allocated, preempting, guaranteed }: QueueEntry,
+  { allocated, preempting, guaranteed, held }: QueueEntry,
   type: number,
 ): number {
-  return (allocated[type] ?? 0) - (preempting[type] ?? 0) - (guaranteed?.[type] ?? 0);
+  return (
+    (allocated[type] ?? 0) - (preempting[type] ?? 0) + (held[type] ?? 0) - (guaranteed?.[type] ?? 0)
+  );
 }

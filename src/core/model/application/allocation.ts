@@ -31,6 +31,8 @@ export interface Allocation {
   readonly releasedAt?: Millis;
   /** What the host's `assign` gave it on its node. */
   readonly devices?: DeviceAssignment;
+  /** The `failures` of the held place that it took. Absent: 0. */
+  readonly failures?: number;
 }
 
 /** The indexes of the devices that an allocation uses on its node, by resource type. */

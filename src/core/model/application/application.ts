@@ -6,6 +6,7 @@ import type { Resources } from "../resources/resources.js";
 import type { Allocation } from "./allocation.js";
 import type { Ask } from "./ask.js";
 import type { GangSpec, GangStatus } from "./gang.js";
+import type { HeldPlace } from "./held-place.js";
 import type { TaskGroup } from "./task-group.js";
 
 /** The name of an application; unique among the active ones of its partition. */
@@ -96,6 +97,8 @@ export interface Application extends ApplicationLife {
   readonly allocatedPlaceholder: Resources;
   /** Absent: it is no gang, or its minimums are as declared and it has lost nothing. */
   readonly gang?: GangStatus;
+  /** The capacity held for its expected members, oldest first. Absent: none. */
+  readonly held?: readonly HeldPlace[];
   readonly taskGroups: Table<TaskGroup>;
   /** Pending asks and those awaiting replacement, by key. */
   readonly asks: Table<Ask>;
@@ -118,7 +121,7 @@ export interface FinishedApplication {
 
 /** Extracts the lifecycle fields of an application. */
 export function lifeOf(app: Application): ApplicationLife {
-  const { id, submission, wholeGang, placeholdersPlaced, gang, ...rest } = app;
+  const { id, submission, wholeGang, placeholdersPlaced, gang, held, ...rest } = app;
   const { pending, allocated, allocatedPlaceholder, taskGroups, asks, allocations, ...life } = rest;
   return life;
 }

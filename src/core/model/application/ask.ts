@@ -12,6 +12,8 @@ export interface PreemptionPolicy {
   readonly allowPreemptOther: boolean;
   /** Never a victim. (`allowPreemptSelf: false` only sorts a member last.) Source: B-16. */
   readonly neverPreempt?: boolean;
+  /** False: consolidation never moves it, as nothing would recreate it. Default: true. */
+  readonly movable?: boolean;
 }
 
 /** The immutable fields of a member. */

@@ -1,4 +1,5 @@
 import type { Millis } from "../../base/time.js";
+import type { Resources } from "../resources/resources.js";
 
 /** How close together members must run. Each level is a node attribute key. Source: B-40. */
 export interface TopologyRequest {
@@ -39,10 +40,16 @@ export interface GangSpec {
   readonly gracePeriodMs?: Millis;
   /** Accepts a minimum that is no multiple of the segment size; the last segment is smaller. */
   readonly allowPartialSegments?: boolean;
+  /**
+   * Its total size, including members that are created only after the start, such as the executors
+   * of a driver. It starts only if this fits. The rest is held for its later asks until its
+   * placeholder timeout.
+   */
+  readonly minResources?: Resources;
 }
 
 /** Why a gang lost members against its will. */
-export type GangLoss = "node" | "preemption" | "timeout" | "grace-period";
+export type GangLoss = "node" | "failure" | "preemption" | "timeout" | "grace-period";
 
 /** What the scheduler tracks of a gang beyond its members. Source: B-05, B-06. */
 export interface GangStatus {

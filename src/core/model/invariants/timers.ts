@@ -18,6 +18,7 @@ function* timersHaveSubjects(partition: Partition): Iterable<string> {
 /** every transient state and every record has a timer. */
 function* timersAreThere(partition: Partition): Iterable<string> {
   for (const app of partition.applications.rows()) {
+    if (app.held !== undefined) yield* unlessTimer(partition, "hold", app.id);
     if (needsStateTimer(app)) yield* unlessTimer(partition, "state", app.id);
   }
   for (const { applicationID } of holdersIn(partition))
@@ -48,7 +49,7 @@ export const timers: readonly Rule[] = [
 ];
 
 function hasSubject(partition: Partition, timer: Timer): boolean {
-  if (timer.kind === "cleanup") return timer.subject === "";
+  if (timer.kind === "cleanup" || timer.kind === "search") return timer.subject === "";
   if (timer.kind === "expiry") return partition.finished.has(timer.subject);
   if (timer.kind === "rejection") return partition.rejected.has(timer.subject);
   if (timer.kind === "quota") return partition.queues.has(timer.subject);

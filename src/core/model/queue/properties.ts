@@ -70,7 +70,17 @@ const table: { readonly [Field in keyof PropertySettings]: Property<PropertySett
 };
 
 const batchTable = {
-  withinQueue: { name: "preemption.withinqueue", absent: false, parse: parseFlag },
+  withinQueue: {
+    name: "preemption.withinqueue",
+    absent: false,
+    parse: (text: string) => find(["newer"], text) ?? parseFlag(text),
+  },
+  consolidation: {
+    name: "preemption.consolidation",
+    absent: "disabled" as const,
+    parse: (text: string) => find(["disabled", "guaranteed", "always"] as const, text),
+  },
+  minRunTime: { name: "preemption.minruntime", absent: 0, parse: parseLongDuration },
   neverPreempt: {
     name: "preemption.neverpreempt",
     absent: "unlimited",
@@ -78,7 +88,7 @@ const batchTable = {
   },
   weight: { name: "fairshare.weight", absent: 1, parse: parseWeight },
   reclaim: { name: "fairshare.reclaim", absent: false, parse: parseFlag },
-  halfLife: { name: "fairshare.halflife", absent: 0, parse: parseHalfLife },
+  halfLife: { name: "fairshare.halflife", absent: 0, parse: parseLongDuration },
 } satisfies Record<string, Property<unknown>>;
 
 /** The supported properties. */
@@ -106,10 +116,16 @@ export function settingsOf(properties: Properties): PropertySettings {
 
 /** The batch settings that the properties turn on; an invalid value counts as absent. */
 export function batchSettingsOf(properties: Properties): BatchSettings {
-  const { withinQueue, neverPreempt, weight, reclaim, halfLife } = batchTable;
+  const { withinQueue, neverPreempt, weight, reclaim, halfLife, consolidation, minRunTime } =
+    batchTable;
+  const within = findValue(properties, withinQueue);
+  const moves = findValue(properties, consolidation);
   const isConfined = findValue(properties, neverPreempt) === "guaranteed";
   return {
-    ...optional("preemptsWithinQueue", findValue(properties, withinQueue) || undefined),
+    ...optional("preemptsWithinQueue", Boolean(within) || undefined),
+    ...optional("preemptsNewer", within === "newer" || undefined),
+    ...((moves === "guaranteed" || moves === "always") && { consolidation: moves }),
+    ...optional("minimumRunMs", findValue(properties, minRunTime)),
     ...optional("confinesNeverPreempt", isConfined || undefined),
     ...optional("fairShareWeight", findValue(properties, weight)),
     ...optional("reclaimsFairShare", findValue(properties, reclaim) || undefined),
@@ -119,9 +135,14 @@ export function batchSettingsOf(properties: Properties): BatchSettings {
 
 /** The inverse of `batchSettingsOf`. */
 export function batchPropertiesOf(settings: BatchSettings): Properties {
-  const { withinQueue, neverPreempt, weight, reclaim, halfLife } = batchTable;
+  const { withinQueue, neverPreempt, weight, reclaim, halfLife, consolidation, minRunTime } =
+    batchTable;
   const properties: Record<string, string> = {};
-  if (settings.preemptsWithinQueue) properties[withinQueue.name] = "enabled";
+  if (settings.preemptsWithinQueue)
+    properties[withinQueue.name] = settings.preemptsNewer ? "newer" : "enabled";
+  if (settings.consolidation) properties[consolidation.name] = settings.consolidation;
+  if (settings.minimumRunMs !== undefined)
+    properties[minRunTime.name] = `${settings.minimumRunMs}ms`;
   if (settings.confinesNeverPreempt) properties[neverPreempt.name] = "guaranteed";
   if (settings.fairShareWeight) properties[weight.name] = String(settings.fairShareWeight);
   if (settings.reclaimsFairShare) properties[reclaim.name] = "enabled";
@@ -180,8 +201,8 @@ function parseFlag(text: string): boolean | undefined {
   return word === undefined ? switchOf(text) : word === "true";
 }
 
-/** A duration that may start with days, such as `7d` or `1d12h`; 0 turns the history off. */
-function parseHalfLife(text: string): Millis | undefined {
+/** A duration that may start with days, such as `7d` or `1d12h`, or 0. */
+function parseLongDuration(text: string): Millis | undefined {
   if (/^0(?:ms|s|m|h|d)?$/.test(text)) return 0;
   return parseDelay(text.replace(/^([0-9.]+)d/, (_, days: string) => `${Number(days) * 24}h`));
 }

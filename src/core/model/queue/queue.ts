@@ -18,6 +18,12 @@ export type PriorityPolicy = "default" | "fence";
 export interface BatchSettings {
   /** `preemption.withinqueue`: asks may preempt lower priorities of the same leaf. */
   readonly preemptsWithinQueue?: boolean;
+  /** `preemption.withinqueue: newer`: after an hour, also later jobs of equal priority. */
+  readonly preemptsNewer?: boolean;
+  /** `preemption.consolidation`: for which jobs the work of this queue may be moved. */
+  readonly consolidation?: "guaranteed" | "always";
+  /** `preemption.minruntime`: replaces `evictions.minimumRunMs` for the work of this queue. */
+  readonly minimumRunMs?: Millis;
   /** `preemption.neverpreempt: guaranteed`: never-preemptible work must fit in the guarantee. */
   readonly confinesNeverPreempt?: boolean;
   /** `fairshare.weight`: its part of the capacity beyond guarantees, relative to its siblings. */

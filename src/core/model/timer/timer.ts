@@ -13,12 +13,14 @@ export type TimerKind =
   | "rejection"
   | "cleanup"
   | "quota"
-  | "grace";
+  | "grace"
+  | "hold"
+  | "search";
 
 /** A timer, stored in the state, that fires for its subject at `dueAt`. */
 export interface Timer {
   readonly kind: TimerKind;
-  /** An application id, the key of a finished record, or a queue; empty for the cleanup. */
+  /** An application id, the key of a finished record, or a queue; empty for the whole partition. */
   readonly subject: string;
   readonly dueAt: Millis;
   /** The application's sequence number, which breaks ties. Queue timers have 0 and fire first. */
@@ -37,6 +39,8 @@ const rank: Readonly<Record<TimerKind, number>> = {
   cleanup: 8,
   quota: 9,
   grace: 10,
+  hold: 11,
+  search: 12,
 };
 
 /** The key of a timer in its table; a kind has no blank, so no two timers share one. */

@@ -12,10 +12,15 @@ import { maxDeferringAsks } from "./tuning.js";
  * Where that gives the same plan, a node is only updated once the search needs it, so that the cost
  * does not grow with the number of earlier preemptors. Source: B-13.
  */
-export function assumeReleases(view: View, transaction: Transaction, demand: Demand): void {
+export function assumeReleases(
+  view: View,
+  transaction: Transaction,
+  demand: Demand,
+  mayDefer = true,
+): void {
   const { partition } = transaction;
   if (partition.ends.releasing.size === 0) return;
-  if (!isPlacedByFirstFit(view, demand)) {
+  if (!mayDefer || demand.remainder !== undefined || !isPlacedByFirstFit(view, demand)) {
     for (const member of partition.ends.awaitedAt(view.now)) transaction.evict(member);
     return;
   }

@@ -9,20 +9,25 @@ import { slotsIn, slotsOn } from "../../../index/nodes/node-pool.js";
 import type { Sum } from "../../../model/resources/amounts.js";
 import { amountIn } from "../../../model/resources/amounts.js";
 import { affinityDomains } from "../../planner/affinity-domains.js";
-import { allowedDomains, type Cohort } from "../../planner/cohort.js";
+import { allowedDomains, type Cohort, cohortOf } from "../../planner/cohort.js";
 import { holdsWhenEmpty } from "../../planner/feasibility.js";
-import type { Packing, Shape } from "../../planner/packing.js";
+import { Packing, type Placement, type Shape } from "../../planner/packing.js";
 import type { Affordable, Clearing } from "./clearing.js";
 import { applyClearing, costsAtMost, findClearing } from "./clearing.js";
 import { hostApproves } from "./host-approval.js";
+import type { Offer } from "./node-offers.js";
 import { findOffer, NodeOffers } from "./node-offers.js";
+import { relocate } from "./relocation.js";
 import {
   comparedNodes,
   comparedPartDomains,
   comparedPreferredDomains,
   manyGroups,
+  maxRejectedMoves,
 } from "./tuning.js";
 import type { VictimSet } from "./victim-set.js";
+import type { VictimUnit } from "./victim-unit.js";
+import { isMoved } from "./victim-unit.js";
 
 /**
  * Places a cohort member by member, evicting the cheapest victims wherever nothing is free. Of the
@@ -166,6 +171,7 @@ function clearShape(
   const allowed = only && new Set(only);
   const mayHaveSpace = only?.filter((node) => fitsOn(node, first.size)) ?? [];
   let offers: NodeOffers | undefined;
+  const rejected = new Set<NodeEntry>();
   const findFree = (ask: MemberEntry): NodeEntry | undefined => {
     const filter = packing.filterFor(ask);
     if (only === undefined && offers === undefined) return packing.pick(ask, filter);
@@ -183,19 +189,7 @@ function clearShape(
         only?.length ??
           (victims.rules.minimizesCount ? Number.POSITIVE_INFINITY : comparedNodes + asks.length),
       );
-      const offer = offers.findCheapest((each) =>
-        isOpen(each) && couldHold(each, ask.size)
-          ? findOffer(
-              victims,
-              each,
-              ask.size,
-              () =>
-                fitsOn(each, ask.size) &&
-                packing.accepts(ask, packing.filterFor(ask), each) &&
-                hostApproves(victims, ask, each),
-            )
-          : undefined,
-      );
+      const offer = findViableOffer(victims, packing, offers, ask, rejected);
       if (offer === undefined) return false;
       for (const unit of offer.units) {
         victims.evict(unit);
@@ -206,6 +200,58 @@ function clearShape(
     }
     packing.place(ask, node);
     return true;
+  });
+}
+
+/** The cheapest offer for an ask after which every moved victim still has a new place. */
+function findViableOffer(
+  victims: VictimSet,
+  packing: Packing,
+  offers: NodeOffers,
+  ask: MemberEntry,
+  rejected: Set<NodeEntry>,
+): Offer | undefined {
+  const { transaction } = packing;
+  const fits = (node: NodeEntry): boolean =>
+    fitsOn(node, ask.size) &&
+    packing.accepts(ask, packing.filterFor(ask), node) &&
+    hostApproves(victims, ask, node);
+  while (rejected.size < maxRejectedMoves) {
+    const offer = offers.findCheapest((node) =>
+      isOpen(node) && couldHold(node, ask.size) && !rejected.has(node)
+        ? findOffer(victims, node, ask.size, () => fits(node))
+        : undefined,
+    );
+    if (!offer?.units.some(isMoved)) return offer;
+    const checkpoint = transaction.checkpoint();
+    for (const unit of offer.units) victims.evict(unit);
+    transaction.allocate(ask, offer.node);
+    const isViable = clearForMoved(victims) !== undefined;
+    transaction.rollback(checkpoint);
+    if (isViable) return offer;
+    rejected.add(offer.node);
+  }
+  return undefined;
+}
+
+/** Places the moved victims, reclaiming space for them where nothing is free. */
+export function clearForMoved(victims: VictimSet): readonly Placement[] | undefined {
+  const { view, transaction } = victims;
+  const moving = new Set(
+    victims
+      .chosen()
+      .filter(isMoved)
+      .map(({ app }) => app),
+  );
+  const isReclaimed = (unit: VictimUnit): boolean =>
+    !isMoved(unit) && !(unit.app.gangState && moving.has(unit.app));
+  return relocate(victims, (demand) => {
+    if (victims.rules.moves === "only") return undefined;
+    const packing = new Packing(view, transaction);
+    const isCleared = victims.only(isReclaimed, () =>
+      clearCohort(victims, packing, cohortOf(demand), transaction.nodes.everywhere),
+    );
+    return isCleared ? packing.placements : undefined;
   });
 }
 

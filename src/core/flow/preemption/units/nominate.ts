@@ -3,6 +3,12 @@ import type { Demand } from "../../../index/asks/demand.js";
 import type { MemberEntry, NodeEntry } from "../../../index/entries.js";
 import { isAwaited } from "../../../index/reservations/expected-ends.js";
 import { endNominations, makeClaim } from "../../../ledger/claims.js";
+import {
+  dropHeldPlace,
+  heldPlacesOf,
+  holdPlace,
+  takeHeldPlace,
+} from "../../../ledger/held-places.js";
 import { endReservation } from "../../../ledger/reservations.js";
 import { findFull, findShortage } from "../../../ledger/shortages.js";
 import { tentatively } from "../../../ledger/transaction.js";
@@ -15,7 +21,7 @@ import { dependsOnNeighbours, findShortBound, isPlan, planPlacement } from "../.
 import type { Nomination } from "./victim-search.js";
 
 /** Asks the shim to stop the victims, and holds their capacity for the preemptor. Source: B-12. */
-export function nominate(view: View, { demand, placements, units }: Nomination): void {
+export function nominate(view: View, { demand, placements, units, holds }: Nomination): void {
   const { app, first, isGang } = demand;
   const name = { applicationID: app.submission.id, allocationKey: first.shape.key };
   const preemptor = isGang ? `gang: ${name.applicationID}` : `ask: ${name.allocationKey}`;
@@ -29,7 +35,11 @@ export function nominate(view: View, { demand, placements, units }: Nomination):
     );
   }
   const victims = units.flatMap(({ members }) => members);
+  if (demand.remainder !== undefined) for (const place of heldPlacesOf(app)) dropHeldPlace(place);
+  for (const { ask, node } of placements)
+    if (ask.claim === null) takeHeldPlace(view.names, ask, node);
   holdNominatedNodes(view, demand, placements, victims);
+  for (const planned of holds) holdPlace(planned);
 }
 
 /** Replaces the reservation and earlier nominations of a preemptor with its planned nodes. */
@@ -86,6 +96,7 @@ export function planNominated(
   const isPartial = planned.length < asks.length;
   return tentatively(app.partition, (transaction) => {
     transaction.liftNominations(asks);
+    if (demand.remainder !== undefined) transaction.liftHeldPlaces(demand);
     const packing = new Packing(view, transaction);
     const fits = !isPartial && transaction.attempt(() => placeAsPlanned(packing, planned));
     const plan = fits ? planned : planPlacement(view, transaction, demand);

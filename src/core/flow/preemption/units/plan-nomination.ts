@@ -1,17 +1,25 @@
 import type { Demand } from "../../../index/asks/demand.js";
 import { mayPreemptOthers } from "../../../index/asks/demand.js";
 import type { QueueEntry } from "../../../index/entries.js";
-import { findGuarantor, findNearestGuarantee } from "../../../ledger/entitlement/guarantees.js";
-import { isFirstEviction, whenEvictable } from "../../../ledger/evictions.js";
+import { preemptsNewerAt } from "../../../index/preemption/preemptor-rules.js";
+import {
+  covers,
+  findGuarantor,
+  findNearestGuarantee,
+} from "../../../ledger/entitlement/guarantees.js";
+import { allocationsIn, isFirstEviction, whenEvictable } from "../../../ledger/evictions.js";
 import { findGuaranteeShortage } from "../../../ledger/never-preempt.js";
 import { findFull, findShortage } from "../../../ledger/shortages.js";
 import { type Transaction, tentatively } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
 import { isInfeasible } from "../../planner/feasibility.js";
 import { isPlan, planPlacement } from "../../planner/plan.js";
+import { holdRemainder } from "../../planner/remainder.js";
 import { planPassing } from "../../reservation/guaranteed-passing.js";
 import type { NoEviction, NoVictims } from "../eviction.js";
 import { assumeReleases } from "./assume-releases.js";
+import { consolidationRules } from "./consolidation.js";
+import { withNewerJobs } from "./newer-jobs.js";
 import { maxStuckRounds, stuckWindowMs } from "./tuning.js";
 import { type VictimRules, victimRulesFor } from "./victim-rules.js";
 import { type Nomination, VictimSearch } from "./victim-search.js";
@@ -25,9 +33,11 @@ export function planNomination(view: View, demand: Demand): Nomination | NoVicti
   if (findGuaranteeShortage(demand.app, demand.asks) !== undefined) return "guarantee";
   return tentatively(partition, (transaction) => {
     transaction.liftNominations(demand.asks);
+    transaction.liftHeldPlaces(demand);
     const guarantor = findGuarantor(demand);
     const rules = victimRulesFor(view, demand, guarantor);
-    if (rules === undefined) return "guarantee";
+    const moves = consolidationRules(view, demand, guarantor && rules);
+    if (rules === undefined && moves === undefined) return "guarantee";
     const shortage = findShortage(demand.app, demand.total);
     if (typeof shortage?.resource === "string") return "no-slot";
     if (isInfeasible(view, demand)) return "infeasible";
@@ -35,32 +45,47 @@ export function planNomination(view: View, demand: Demand): Nomination | NoVicti
       findFull(demand.app.scopes, demand.total) ?? planPlacement(view, transaction, demand);
     if (isPlan(free)) {
       const placements = planPassing(view, transaction, demand);
-      return placements === undefined ? "fits" : { demand, placements, units: [] };
+      return placements === undefined
+        ? "fits"
+        : {
+            demand,
+            placements,
+            units: [],
+            holds: holdRemainder(view, transaction, demand, placements),
+          };
     }
     const since = Math.max(demand.createdAt, view.now - stuckWindowMs);
     if (partition.ends.countStuckRounds(since, view.now) >= maxStuckRounds) return "later";
-    assumeReleases(view, transaction, demand);
-    const outcome = planWithinLimits(view, transaction, demand, rules, null);
-    if (
-      typeof outcome !== "string" ||
-      outcome === "later" ||
-      guarantor === findNearestGuarantee(demand)
-    )
-      return outcome;
-    return planCombined(view, transaction, demand) ?? outcome;
+    assumeReleases(view, transaction, demand, moves === undefined);
+    let outcome: NoEviction = "guarantee";
+    for (const [each, exceeded] of attempts(view, demand, rules, moves)) {
+      const found = planWithinLimits(view, transaction, demand, each, exceeded);
+      if (typeof found !== "string") return found;
+      if (outcome !== "later") outcome = found;
+    }
+    return outcome;
   });
 }
 
-/** Preempts lower priorities of its leaf to get within its guarantee, and reclaims the rest. */
-function planCombined(
+/**
+ * The rules to try in turn, each with the queue that the victims must bring within its guarantee.
+ * With 8 GPUs guaranteed and 4 used at low priority, a job of 8 evicts those 4 and reclaims 4 more.
+ */
+function* attempts(
   view: View,
-  transaction: Transaction,
   demand: Demand,
-): Nomination | NoEviction | undefined {
-  const guarantor = findNearestGuarantee(demand);
-  if (guarantor === undefined || !demand.app.queue.settings.preemptsWithinQueue) return undefined;
-  const rules = victimRulesFor(view, demand, guarantor);
-  return rules && planWithinLimits(view, transaction, demand, rules, guarantor);
+  plain: VictimRules | undefined,
+  moves: VictimRules | undefined,
+): Generator<readonly [VictimRules, QueueEntry | null]> {
+  if (plain !== undefined) yield [plain, null];
+  const nearest = demand.app.queue.settings.preemptsWithinQueue
+    ? findNearestGuarantee(demand)
+    : undefined;
+  const combined = nearest && victimRulesFor(view, demand, nearest);
+  if (nearest && combined && !covers(nearest, demand.total)) yield [combined, nearest];
+  if (moves !== undefined) yield [moves, null];
+  if (nearest && combined && view.now >= preemptsNewerAt(demand))
+    yield [withNewerJobs(combined, demand), nearest];
 }
 
 /** The cheapest victims or, if those are too many for an eviction limit, the fewest. */
@@ -88,7 +113,7 @@ function planWithinLimits(
 
 /** Whether the eviction limits allow some units now. One larger than a limit may go alone. */
 export function checkEvictionLimits(view: View, units: readonly VictimUnit[]): "now" | NoEviction {
-  const members = units.flatMap((unit) => unit.members);
+  const members = allocationsIn(units.flatMap((unit) => unit.members));
   const when = whenEvictable(view, members);
   if (when !== "never") return when;
   const [only, other] = units;

@@ -47,3 +47,6 @@ export const comparedPreferredDomains = 16;
 
 /** So many due preemptors are read before each start. Later ones search once nothing can start. */
 export const maxEarlyPreemptors = 32;
+
+/** After so many nodes whose work has no new place, consolidation gives up. */
+export const maxRejectedMoves = 32;

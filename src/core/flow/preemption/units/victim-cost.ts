@@ -1,6 +1,6 @@
 import type { Millis } from "../../../base/time.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
-import { mayBeEvicted } from "../../../ledger/evictions.js";
+import { mayBeReclaimed } from "../../../ledger/evictions.js";
 import { listOf } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import {
@@ -12,7 +12,7 @@ import { leastLostMs } from "./tuning.js";
 
 /** The cost of a member as far as it does not depend on the preemptor. */
 export function baseCostOf(
-  { app, shape, size, order, placedAt }: MemberEntry,
+  { app, shape, size, order, placedAt, status }: MemberEntry,
   surplus: number,
   now: Millis,
 ): VictimCost {
@@ -29,15 +29,15 @@ export function baseCostOf(
     priority: shape.priority,
     excess: 0,
     isSurplus: surplus > 0 && Number.isFinite(surplus),
-    lostWork: isStalled(app) ? 0 : share * countedRunMs(placedAt, now),
+    lostWork: isStalled(app) || status === "held" ? 0 : share * countedRunMs(placedAt, now),
     order,
   };
 }
 
 /** How many members a member's task group has above its minimum; infinite without one. */
-export function surplusAround({ app: { gangState }, shape }: MemberEntry): number {
+export function surplusAround({ app: { gangState }, shape, status }: MemberEntry): number {
   return gangState?.keepsMinimum
-    ? gangState.surplusOf(shape.taskGroupName)
+    ? gangState.surplusOf(shape.taskGroupName) + Number(status === "held")
     : Number.POSITIVE_INFINITY;
 }
 
@@ -48,20 +48,20 @@ export function victimsIn(leaf: QueueEntry, now: Millis): readonly MemberEntry[]
   if (leaf.victims?.at !== now) leaf.victims = null;
   // A change to a gang reorders its members, unless none of them is left to evict.
   for (const { members } of leaf.victims?.changedGangs ?? [])
-    if ([...members.values()].some(mayBeEvicted)) leaf.victims = null;
+    if ([...members.values()].some(mayBeReclaimed)) leaf.victims = null;
   leaf.victims ??= { at: now, members: sortVictims(leaf, now), changedGangs: new Set() };
   const { victims } = leaf;
   victims.changedGangs.clear();
   // Earlier victims gather at the front, where every search would pass them again.
-  const first = victims.members.findIndex(mayBeEvicted);
+  const first = victims.members.findIndex(mayBeReclaimed);
   if (first > maxEndedVictims) victims.members = victims.members.slice(first);
   return victims.members;
 }
 
 function sortVictims(leaf: QueueEntry, now: Millis): MemberEntry[] {
   const priced: { member: MemberEntry; cost: VictimCost }[] = [];
-  for (const { members, gangState } of leaf.applications) {
-    const own = [...members.values()].filter(mayBeEvicted);
+  for (const { members, gangState, held } of leaf.applications) {
+    const own = [...members.values(), ...(held?.keys() ?? [])].filter(mayBeReclaimed);
     // Any member could go as surplus, but only as many as there are: the youngest are listed so.
     const surplus = gangState?.hasSurplus ? new Set(gangState.listSurplus().flat()) : undefined;
     for (const member of own) {

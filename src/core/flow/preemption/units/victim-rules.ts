@@ -24,6 +24,10 @@ export interface VictimRules {
   readonly minimizesCount?: boolean;
   /** The rule by which a unit may be evicted now; undefined: it may not. */
   readonly ruleFor: (unit: Candidate) => Preemption["rule"] | undefined;
+  /** Whether a victim may serve only to bring the preemptor within its guarantee. */
+  readonly evictsForGuarantee?: boolean;
+  /** Whether some units, or all, may be evicted only if they get a new place. */
+  readonly moves?: "some" | "only";
   readonly fairShares?: FairShares;
 }
 
@@ -63,7 +67,11 @@ export function victimRulesFor(
   const leaves = new Map<QueueEntry, number>();
   for (const [leaf, highest] of reachableLeaves(ownLeaf, priority)) {
     const branch = branchOf(leaf, ownLeaf);
-    if (isEmpty(leaf.allocated) || !branch.every((queue) => borrowing.mayLoseAny(queue))) continue;
+    if (
+      (isEmpty(leaf.allocated) && isEmpty(leaf.held)) ||
+      !branch.every((queue) => borrowing.mayLoseAny(queue))
+    )
+      continue;
     if (claimOn(leaf, branch.at(-1) ?? leaf, noLoss) !== undefined) leaves.set(leaf, highest);
   }
   if (preemptsWithinQueue && preemptionPolicy !== "disabled") leaves.set(ownLeaf, priority - 1);

@@ -8,6 +8,7 @@ import type {
   QueueEntry,
 } from "../../../index/entries.js";
 import { covers } from "../../../ledger/entitlement/guarantees.js";
+import type { PlannedHold } from "../../../ledger/held-places.js";
 import { findFull, type Shortage } from "../../../ledger/shortages.js";
 import type { Transaction } from "../../../ledger/transaction.js";
 import { amountIn } from "../../../model/resources/amounts.js";
@@ -17,9 +18,11 @@ import { cohortOf } from "../../planner/cohort.js";
 import { placeAsPlanned } from "../../planner/pack.js";
 import { Packing, type Placement } from "../../planner/packing.js";
 import { conditionsKeyOf, findShortBound, isPlan, planPlacement } from "../../planner/plan.js";
+import { remainderFits, spreadRemainder } from "../../planner/remainder.js";
 import type { NoEviction } from "../eviction.js";
-import { clearCohort } from "./clear-cohort.js";
+import { clearCohort, clearForMoved } from "./clear-cohort.js";
 import { hostApprovesAll } from "./host-approval.js";
+import { holdForMove, relocate } from "./relocation.js";
 import {
   maxExhaustiveCandidates,
   maxExhaustiveSets,
@@ -28,6 +31,7 @@ import {
 } from "./tuning.js";
 import type { VictimSet } from "./victim-set.js";
 import type { VictimUnit } from "./victim-unit.js";
+import { isMoved } from "./victim-unit.js";
 
 /** The victims of a demand, and the nodes that it gets once they have stopped. */
 export interface Nomination {
@@ -35,12 +39,15 @@ export interface Nomination {
   readonly placements: readonly Placement[];
   /** None if capacity that is already being released is enough. */
   readonly units: readonly VictimUnit[];
+  /** The new places of moved victims, and the remainder of the demand. */
+  readonly holds: readonly PlannedHold[];
 }
 
 /** Searches for a minimal set of victims that lets a demand fit. Source: B-12, B-13. */
 export class VictimSearch {
   /** The latest plan that fitted. */
   private placements: readonly Placement[] = [];
+  private holds: readonly PlannedHold[] = [];
   private readonly transaction: Transaction;
   private setsLeft = maxExhaustiveSets;
 
@@ -57,7 +64,27 @@ export class VictimSearch {
     if (this.findFullScope() !== undefined) return false;
     this.transaction.deferred?.applyOnBestNodes();
     const plan = planPlacement(this.victims.view, this.transaction, this.demand);
-    if (!isPlan(plan) || !hostApprovesAll(this.victims, this.demand, plan)) return false;
+    return isPlan(plan) && this.accept(plan);
+  }
+
+  /** Keeps a plan if the host approves of the victims, and the moved ones fit beside it. */
+  private accept(plan: readonly Placement[]): boolean {
+    const { victims, transaction, demand } = this;
+    if (!hostApprovesAll(victims, demand, plan)) return false;
+    if (victims.rules.evictsForGuarantee && !this.isWithinGuarantee()) return false;
+    if (victims.rules.moves || demand.remainder) {
+      const checkpoint = transaction.checkpoint();
+      for (const { ask, node } of plan) transaction.allocate(ask, node);
+      const moved = relocate(victims);
+      const fits = moved !== undefined && remainderFits(transaction, demand);
+      if (fits)
+        this.holds = [
+          ...moved.map((each) => holdForMove(victims.view, each)),
+          ...spreadRemainder(victims.view, demand, plan),
+        ];
+      transaction.rollback(checkpoint);
+      if (!fits) return false;
+    }
     this.placements = plan;
     return true;
   }
@@ -74,7 +101,7 @@ export class VictimSearch {
     this.swapForSurplus();
     // A victim evicted only to free the guarantee would restart at once and exceed it again.
     if (!this.isWithinGuarantee()) return "short";
-    return { demand, units: victims.chosen(), placements: this.placements };
+    return { demand, units: victims.chosen(), placements: this.placements, holds: this.holds };
   }
 
   /** Adds victims until the demand fits. */
@@ -152,7 +179,10 @@ export class VictimSearch {
     transaction.deferred?.applyOnBestNodes();
     if (!clearCohort(victims, packing, cohortOf(this.demand), transaction.nodes.everywhere))
       return false;
-    for (const { ask, node } of packing.placements) transaction.deallocate(ask, node);
+    const moved = clearForMoved(victims);
+    if (moved === undefined) return false;
+    for (const { ask, node } of [...packing.placements, ...moved])
+      transaction.deallocate(ask, node);
     let full = this.findFullScope();
     while (full !== undefined) {
       const { scope, resource } = full;
@@ -160,17 +190,26 @@ export class VictimSearch {
         app.scopes.includes(scope) && size.types.includes(Number(resource));
       const isSame = (): boolean => full?.scope === scope && full.resource === resource;
       for (const member of victims.candidates(helps)) {
-        this.evict(member);
+        victims.only(
+          (unit) => !isMoved(unit),
+          () => this.evict(member),
+        );
         full = this.findFullScope();
         if (!isSame()) break;
       }
       if (isSame()) return false;
     }
-    return this.fits();
+    return this.fits() || (moved.length > 0 && this.accept([...packing.placements]));
   }
 
   /** For members that only fit in a certain combination, or not beside victims on other nodes. */
   private evictAll(): boolean {
+    // Moving everything would repack the whole cluster.
+    if (
+      this.victims.rules.moves &&
+      this.transaction.partition.allocationCount > maxExhaustiveCandidates
+    )
+      return false;
     let nextTry = 1;
     for (const member of this.victims.candidates()) {
       this.evict(member);

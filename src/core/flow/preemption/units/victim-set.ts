@@ -7,7 +7,7 @@ import { askedMember } from "../../../index/nodes/sites.js";
 import { weightOf } from "../../../index/queues/weighted-share.js";
 import { noLoss } from "../../../ledger/entitlement/borrowing.js";
 import { branchOf, excessOver } from "../../../ledger/entitlement/guarantees.js";
-import { hasRunEnough, mayBeEvicted } from "../../../ledger/evictions.js";
+import { allocationsIn, hasRunEnough, mayBeReclaimed } from "../../../ledger/evictions.js";
 import type { Transaction } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
 import { amountIn, emptySum, type Sum } from "../../../model/resources/amounts.js";
@@ -22,6 +22,7 @@ import { budgetWindow } from "./tuning.js";
 import { baseCostOf, countedRunMs, isStalled, surplusAround, victimsIn } from "./victim-cost.js";
 import type { VictimRules } from "./victim-rules.js";
 import type { VictimUnit } from "./victim-unit.js";
+import { isMoved } from "./victim-unit.js";
 
 /** The victims chosen so far. They are evicted in a transaction, and follow its rollbacks. */
 export class VictimSet {
@@ -31,7 +32,9 @@ export class VictimSet {
   isAnyProtected = false;
   /** In the order of their eviction, including those that were spared again. */
   private readonly log: VictimUnit[] = [];
-  private allows: (unit: VictimUnit) => boolean = () => true;
+  /** A move is optional, so it never violates a disruption budget. */
+  private allows: (unit: VictimUnit) => boolean = (unit) =>
+    !isMoved(unit) || unit.cost.penalty < penalties.violatesBudget;
   private readonly byPriority = new Map<QueueEntry, readonly MemberEntry[]>();
   private readonly unitByMember = new Map<MemberEntry, VictimUnit>();
   private readonly evictedByGroup = new Map<string, number>();
@@ -61,7 +64,8 @@ export class VictimSet {
     const surplus =
       surplusAround(member) -
       (app.gangState ? (this.evictedByGroup.get(groupKeyOf(member)) ?? 0) : 0);
-    const isWhole = surplus <= 0 && app.gangState?.disruption === "gang";
+    const isWhole =
+      member.status !== "held" && surplus <= 0 && app.gangState?.disruption === "gang";
     const base = isWhole
       ? this.wholeGang(member)
       : { app, members: [member], size, cost: baseCostOf(member, surplus, this.view.now) };
@@ -81,7 +85,7 @@ export class VictimSet {
       members: base.members,
       size: base.size,
       rule,
-      cost: this.costOf(base),
+      cost: this.costOf(base, rule === "consolidation"),
     };
     this.transaction.rollback(checkpoint);
     this.isAnyProtected ||= rule === undefined;
@@ -113,7 +117,8 @@ export class VictimSet {
     this.spareWithin(unit.members);
     for (const member of unit.members) {
       this.transaction.deferred?.applyOn(member.node);
-      this.transaction.evict(member);
+      if (isMoved(unit) && member.node !== null) this.transaction.deallocate(member, member.node);
+      else this.transaction.evict(member);
     }
     this.log.push(unit);
     this.count(unit, 1);
@@ -124,7 +129,10 @@ export class VictimSet {
   }
 
   spare(unit: VictimUnit): void {
-    for (const member of unit.members) this.transaction.restore(member);
+    for (const member of unit.members) {
+      if (isMoved(unit) && member.node !== null) this.transaction.allocate(member, member.node);
+      else this.transaction.restore(member);
+    }
     this.count(unit, -1);
     this.transaction.onRollback(() => this.count(unit, 1));
   }
@@ -172,7 +180,7 @@ export class VictimSet {
     for (const member of unit.members) {
       if (one > 0) this.unitByMember.set(member, unit);
       else this.unitByMember.delete(member);
-      if (unit.app.gangState === null) continue;
+      if (unit.app.gangState === null || member.status === "held") continue;
       const key = groupKeyOf(member);
       this.evictedByGroup.set(key, (this.evictedByGroup.get(key) ?? 0) + one);
     }
@@ -189,7 +197,7 @@ export class VictimSet {
       return false;
     const isReady = member.released !== "PLACEHOLDER_REPLACED" && hasRunEnough(this.view, member);
     this.isAnyTooYoung ||= !isReady && isLive(member);
-    return isReady && mayBeEvicted(member);
+    return isReady && mayBeReclaimed(member);
   }
 
   /** Null if one of its members may not be evicted. */
@@ -223,12 +231,16 @@ export class VictimSet {
     return gang;
   }
 
-  private costOf({ app, size, cost, members }: Omit<VictimUnit, "rule">): VictimCost {
+  private costOf(
+    { app, size, cost, members }: Omit<VictimUnit, "rule">,
+    isMove: boolean,
+  ): VictimCost {
     const { preemptor, types, fairShares } = this.rules;
     const ownLeaf = preemptor?.queue;
     const { queue: leaf, partition } = app;
-    const branch = branchOf(leaf, ownLeaf ?? partition.root);
-    const cascades = leaf !== ownLeaf && this.wouldPreemptInLeaf(leaf, members, cost.priority);
+    const branch = isMove ? [] : branchOf(leaf, ownLeaf ?? partition.root);
+    const cascades =
+      !isMove && leaf !== ownLeaf && this.wouldPreemptInLeaf(leaf, members, cost.priority);
     const isUnfair = cascades || branch.some((queue) => fairShares?.fallsBelow(queue, size));
     const breaks =
       cascades ||
@@ -243,7 +255,7 @@ export class VictimSet {
       cost.penalty +
       penalties.breaksGuarantee * Number(breaks) +
       penalties.breaksFairShare * Number(isUnfair) +
-      penalties.ownQueue * Number(leaf === ownLeaf) +
+      penalties.ownQueue * Number(leaf === ownLeaf && !isMove) +
       penalties.violatesBudget * Number(this.violatesBudget(members));
     if (this.rules.minimizesCount)
       return { ...cost, penalty: 0, priority: 0, isSurplus: false, lostWork: members.length };
@@ -264,7 +276,7 @@ export class VictimSet {
     const sorted =
       this.byPriority.get(leaf) ??
       victimsIn(leaf, this.view.now)
-        .filter(mayBeEvicted)
+        .filter(mayBeReclaimed)
         .sort(ascending(({ shape }) => shape.priority));
     this.byPriority.set(leaf, sorted);
     return (
@@ -275,8 +287,10 @@ export class VictimSet {
 
   private violatesBudget(members: readonly MemberEntry[]): boolean {
     const { budgetViolations } = this.view.host;
-    if (budgetViolations === undefined) return false;
-    const before = this.chosen(-budgetWindow).flatMap((unit) => unit.members.map(askedMember));
+    if (budgetViolations === undefined || members[0]?.status === "held") return false;
+    const before = this.chosen(-budgetWindow).flatMap((unit) =>
+      allocationsIn(unit.members).map(askedMember),
+    );
     const violations = budgetViolations([...before, ...members.map(askedMember)]);
     return violations > 0 && (before.length === 0 || violations > budgetViolations(before));
   }

@@ -17,3 +17,8 @@ export interface VictimUnit {
 
 /** A unit that no rule has allowed yet. */
 export interface Candidate extends Omit<VictimUnit, "rule">, Loss {}
+
+/** Whether a victim restarts elsewhere, and so keeps its quota. */
+export function isMoved({ rule }: VictimUnit): boolean {
+  return rule === "consolidation";
+}

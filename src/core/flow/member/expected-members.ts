@@ -1,0 +1,48 @@
+import { ascending } from "../../base/order.js";
+import type { Millis } from "../../base/time.js";
+import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
+import { armHoldTimer, dropHeldPlace, holdPlace } from "../../ledger/held-places.js";
+import type { View } from "../../ledger/view.js";
+import { defaultGracePeriodMs } from "../../model/application/gang.js";
+import type { Hold, HoldPurpose } from "../../model/application/held-place.js";
+import { checkIdle } from "../application/check-idle.js";
+import { noteLoss } from "../application/reconcile-gangs.js";
+
+/** A member that fails this often in a row, each time within `healthyRunMs`, loses its place. */
+const maxFailures = 5;
+const healthyRunMs = 600_000;
+
+/** Holds the capacity of an allocation that is about to be released, for its replacement. */
+export function expectReplacement({ now }: View, member: MemberEntry): void {
+  const { app, shape, size, node, released, placedAt } = member;
+  if (node === null || released !== null || shape.placeholder || app.life.doomed) return;
+  noteLoss(member, "failure");
+  const failures = now - placedAt < healthyRunMs ? member.failures + 1 : 0;
+  const graceMs = app.submission.gang?.gracePeriodMs ?? defaultGracePeriodMs;
+  if (!node.schedulable || failures > maxFailures || graceMs === 0) return;
+  holdPlace({ app, shape, size, node, hold: holdUntil("replacement", now + graceMs, failures) });
+}
+
+/** The terms of a new held place. */
+export function holdUntil(purpose: HoldPurpose, at: Millis, failures = 0): Hold {
+  return { purpose, expiresAt: Math.min(at, Number.MAX_SAFE_INTEGER), failures };
+}
+
+/** Frees the held places among some members. An application with nothing else left becomes idle. */
+export function releaseHeldPlaces(view: View, members: Iterable<MemberEntry>): void {
+  const places = [...members].filter(({ status }) => status === "held");
+  for (const place of places.sort(ascending(({ order }) => order))) {
+    dropHeldPlace(place);
+    if (place.app.held === null) checkIdle(view, place.app, "ask");
+  }
+}
+
+/** The timer of an application's held places. */
+export function expireHeldPlaces(view: View, app: ApplicationEntry): void {
+  const expired: MemberEntry[] = [];
+  for (const [place, { expiresAt }] of app.held ?? []) {
+    if (expiresAt <= view.now) expired.push(place);
+    else armHoldTimer(app, expiresAt);
+  }
+  releaseHeldPlaces(view, expired);
+}

@@ -1,0 +1,53 @@
+import type { Demand } from "../../../index/asks/demand.js";
+import { totalOf } from "../../../index/asks/demand.js";
+import type { ApplicationEntry, MemberEntry } from "../../../index/entries.js";
+import { excessOver, findNearestGuarantee } from "../../../ledger/entitlement/guarantees.js";
+import { mayBeEvicted } from "../../../ledger/evictions.js";
+import { amountIn } from "../../../model/resources/amounts.js";
+import type { VictimRules } from "./victim-rules.js";
+import { lowestPriorityOf } from "./victim-rules.js";
+import type { Candidate } from "./victim-unit.js";
+
+/**
+ * Adds `preemption.withinqueue: newer` to the rules of a demand: it may evict jobs of its leaf and
+ * priority that were submitted after it. It spares a job that could answer in the same way.
+ */
+export function withNewerJobs(rules: VictimRules, demand: Demand): VictimRules {
+  const { app } = demand;
+  if (!rules.leaves.has(app.queue)) return rules;
+  return {
+    ...rules,
+    leaves: new Map(rules.leaves).set(app.queue, lowestPriorityOf(demand)),
+    evictsForGuarantee: true,
+    ruleFor: (unit) => {
+      const rule = rules.ruleFor(unit);
+      if (unit.app.queue === app.queue) return isNewer(unit.app, app) ? "priority" : rule;
+      return rule && couldAnswer(unit) ? undefined : rule;
+    },
+  };
+}
+
+function isNewer(app: ApplicationEntry, other: ApplicationEntry): boolean {
+  return (
+    (app.life.submittedAt - other.life.submittedAt ||
+      app.submission.sequence - other.submission.sequence) > 0
+  );
+}
+
+/** Whether a unit would be within its guarantee without the jobs that it may evict in its leaf. */
+function couldAnswer({ app, size, cost }: Candidate): boolean {
+  const guarantor = findNearestGuarantee({ app, total: size });
+  if (guarantor === undefined || !app.queue.settings.preemptsNewer || cost.isSurplus) return false;
+  const yields = (member: MemberEntry): boolean =>
+    mayBeEvicted(member) &&
+    member.node?.members.has(member) === true &&
+    member.shape.priority < cost.priority + Number(isNewer(member.app, app));
+  const later = totalOf(
+    [...app.queue.applications].flatMap(({ members }) => [...members.values()].filter(yields)),
+  );
+  return size.types.every(
+    (type) =>
+      guarantor.guaranteed?.[type] === undefined ||
+      excessOver(guarantor, type) <= amountIn(later, type),
+  );
+}

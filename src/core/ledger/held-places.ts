@@ -1,0 +1,176 @@
+import { must } from "../base/fail.js";
+import { ascending } from "../base/order.js";
+import type { Millis } from "../base/time.js";
+import type { Demand } from "../index/asks/demand.js";
+import type { ApplicationEntry, MemberEntry, NodeEntry } from "../index/entries.js";
+import { newMember } from "../index/new-entries.js";
+import { enterNode, leaveNode } from "../index/nodes/sites.js";
+import { refreshShare } from "../index/queues/fair-base.js";
+import { queuesUp } from "../index/queues/find-up.js";
+import { markScopesFreed, refreshFreedNode } from "../index/waiting/mark-freed.js";
+import type { Hold, HoldPurpose } from "../model/application/held-place.js";
+import { addTo, amountIn, isEmpty, type TypeNames, takeFrom } from "../model/resources/amounts.js";
+import { clearTimer, setEarlierTimer } from "./timers.js";
+import { markApplicationDirty } from "./view.js";
+
+/** A place to be held for an expected member. */
+export interface PlannedHold extends Pick<MemberEntry, "app" | "shape" | "size"> {
+  readonly node: NodeEntry;
+  readonly hold: Hold;
+}
+
+/** Holds capacity on a node and in the quotas of an application until it is taken or expires. */
+export function holdPlace(planned: PlannedHold): void {
+  linkHeldPlace(planned);
+  armHoldTimer(planned.app, planned.hold.expiresAt);
+  publish(planned.app, planned.node);
+}
+
+/** Adds a held place to the index. */
+export function linkHeldPlace({ app, shape, size, node, hold }: PlannedHold): void {
+  const place = Object.assign(newMember(app, shape, size), { node, order: shape.arrival });
+  place.status = "held";
+  app.held = (app.held ?? new Map()).set(place, hold);
+  app.partition.holding.add(app);
+  chargeHeldPlace(place, 1);
+  enterNode(place, node);
+}
+
+/** Frees a held place. */
+export function dropHeldPlace(place: MemberEntry): void {
+  const { app, node } = place;
+  if (node === null || !app.held?.delete(place)) return;
+  chargeHeldPlace(place, -1);
+  leaveNode(place, node);
+  if (app.held.size === 0) {
+    app.held = null;
+    app.partition.holding.delete(app);
+    clearTimer(app.partition, "hold", app.submission.id);
+  }
+  publish(app, node);
+}
+
+/** The held places of an application, or those with one purpose. */
+export function heldPlacesOf({ held }: ApplicationEntry, purpose?: HoldPurpose): MemberEntry[] {
+  if (held === null) return [];
+  return [...held.keys()].filter(
+    (place) => purpose === undefined || held.get(place)?.purpose === purpose,
+  );
+}
+
+/** Makes the timer of an application's held places fire no later than at a time. */
+export function armHoldTimer({ partition, submission }: ApplicationEntry, dueAt: Millis): void {
+  setEarlierTimer(partition, {
+    kind: "hold",
+    subject: submission.id,
+    dueAt,
+    sequence: submission.sequence,
+  });
+}
+
+/** Counts a held place in or out, in the same totals as a nomination. */
+export function chargeHeldPlace({ app, size, node }: MemberEntry, sign: number): void {
+  const site = must(node ?? undefined, "a held place has a node");
+  site.nominated ??= [];
+  addTo(site.allocated, size, sign);
+  addTo(site.nominated, size, sign);
+  for (const scope of app.scopes) if (!scope.isCluster) addTo(scope.nominated, size, sign);
+  for (const { reclaiming, held } of queuesUp(app.queue)) {
+    addTo(reclaiming, size, sign);
+    addTo(held, size, sign);
+  }
+}
+
+/** The held place that each ask would take: one that is large enough and of its task group. */
+export function matchHeldPlaces({
+  app,
+  asks,
+}: Pick<Demand, "app" | "asks">): Map<MemberEntry, MemberEntry> {
+  const open = new Set([...heldPlacesOf(app, "replacement"), ...heldPlacesOf(app, "move")]);
+  const matches = new Map<MemberEntry, MemberEntry>();
+  for (const isExact of [true, false]) {
+    for (const ask of asks) {
+      for (const place of matches.has(ask) ? [] : open) {
+        if (!suits(place, ask, isExact)) continue;
+        matches.set(ask, place);
+        open.delete(place);
+        break;
+      }
+    }
+  }
+  return matches;
+}
+
+/**
+ * The held places that are a demand's own to use. A new start of a gang with a remainder replaces
+ * them all.
+ */
+export function placesFor(demand: Demand): MemberEntry[] {
+  if (demand.app.held === null || demand.remainder !== undefined) return heldPlacesOf(demand.app);
+  return [...matchHeldPlaces(demand).values(), ...heldPlacesOf(demand.app, "remainder")];
+}
+
+/** Uses up what was held for an ask that now gets a node, so that it counts only once. */
+export function takeHeldPlace(names: TypeNames, ask: MemberEntry, node: NodeEntry): void {
+  const { app } = ask;
+  if (app.held === null) return;
+  const match = matchHeldPlaces({ app, asks: [ask] }).get(ask);
+  if (match === undefined) return shrinkRemainder(names, ask, node);
+  const local = heldPlacesOf(app).find(
+    (each) => each.node === node && each.size.key === match.size.key && suits(each, ask, false),
+  );
+  ask.failures = app.held.get(local ?? match)?.failures ?? 0;
+  dropHeldPlace(local ?? match);
+}
+
+function shrinkRemainder(names: TypeNames, { app, size }: MemberEntry, node: NodeEntry): void {
+  const due = names.amountsOf(size.resources);
+  for (const place of heldPlacesOf(app, "remainder").sort(
+    ascending((each) => Number(each.node !== node)),
+  )) {
+    if (isEmpty(due)) return;
+    const hold = must(app.held?.get(place), "a held place has its terms");
+    const left = names.amountsOf(place.size.resources);
+    const taken = {
+      types: size.types,
+      amounts: size.types.map((type) => Math.min(due[type] ?? 0, left[type] ?? 0)),
+    };
+    takeFrom(left, taken);
+    takeFrom(due, taken);
+    dropHeldPlace(place);
+    if (!isEmpty(left))
+      holdPlace({
+        app,
+        shape: place.shape,
+        size: names.sizeOf(names.resourcesOf(left)),
+        node: place.node ?? node,
+        hold,
+      });
+  }
+}
+
+/** Only a member of the same task group may be smaller than its place. */
+function suits(place: MemberEntry, { shape, size }: MemberEntry, isExact: boolean): boolean {
+  const [group, other] = [shape.taskGroupName, place.shape.taskGroupName];
+  if (size.key === place.size.key)
+    return isExact
+      ? group === other && shape.rank === place.shape.rank
+      : (group ?? other) === (other ?? group);
+  return (
+    !isExact &&
+    group !== null &&
+    group === other &&
+    size.types.every((type) => amountIn(size, type) <= amountIn(place.size, type))
+  );
+}
+
+function publish(app: ApplicationEntry, node: NodeEntry): void {
+  const { partition } = app;
+  if (!node.isRemoved) refreshFreedNode(partition, node);
+  for (const queue of queuesUp(app.queue)) refreshShare(queue);
+  app.queue.victims = null;
+  markScopesFreed(app);
+  markApplicationDirty(app);
+  partition.reservations.invalidateAll();
+  partition.waiting.notify("member-left");
+}

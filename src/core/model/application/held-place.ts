@@ -1,0 +1,29 @@
+import type { Millis } from "../../base/time.js";
+import type { NodeID } from "../node/node.js";
+import type { Resources } from "../resources/resources.js";
+import type { MemberShape } from "./ask.js";
+
+/**
+ * Why capacity is held: for the replacement of a member that ended, for a member that consolidation
+ * has moved, or for the part of `minResources` that has no asks yet.
+ */
+export type HoldPurpose = "replacement" | "move" | "remainder";
+
+/** The terms on which capacity is held. */
+export interface Hold {
+  readonly purpose: HoldPurpose;
+  readonly expiresAt: Millis;
+  /** How many members in a row have ended in this place soon after their start. */
+  readonly failures: number;
+}
+
+/**
+ * Capacity on a node for a member that has no ask yet: a placeholder that needs no pod. It emits no
+ * effect. Like a nomination it reduces free capacity and headroom, but is in no `allocated` total.
+ */
+export interface HeldPlace extends Hold {
+  /** The member that it stands for. Node filters see it on the node. */
+  readonly shape: MemberShape;
+  readonly resources: Resources;
+  readonly nodeID: NodeID;
+}
