@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { PlacedAllocation } from "../../../../src/core/contract/input.js";
-import { planForRequiredNode } from "../../../../src/core/flow/preemption/yunikorn/required-node.js";
+import { planOnNode } from "../../../../src/core/flow/preemption/yunikorn/required-node.js";
 import type { MemberEntry } from "../../../../src/core/index/entries.js";
 import { newMember } from "../../../../src/core/index/new-entries.js";
 import { claiming, markReleased, moveMember } from "../../../../src/core/ledger/bookkeeping.js";
@@ -128,7 +128,7 @@ const cases: readonly (readonly [
 
 test.each(cases)("%s", (_, capacity, members, [size, priority], victims) => {
   const { node, ask } = nodeWith(capacity, members);
-  const plan = planForRequiredNode(ask("k", size, priority), node);
+  const plan = planOnNode(ask("k", size, priority), node);
   expect(
     plan
       ?.map(({ shape }) => shape.key)
@@ -139,8 +139,7 @@ test.each(cases)("%s", (_, capacity, members, [size, priority], victims) => {
 
 test("C-197 victims and freed capacity are not counted twice", () => {
   const { node, ask, member } = nodeWith("v=9", [placed("a", "v=4"), placed("b", "v=4")]);
-  const plan = (wanted: MemberEntry) =>
-    planForRequiredNode(wanted, node)?.map(({ shape }) => shape.key);
+  const plan = (wanted: MemberEntry) => planOnNode(wanted, node)?.map(({ shape }) => shape.key);
   const first = ask("k-1", "v=4");
   expect(plan(first)).toEqual(["a"]);
   markReleased(member("a"), "PREEMPTED_BY_SCHEDULER", 0);
@@ -172,6 +171,6 @@ test("C-224 an ask awaiting replacement is not a victim", () => {
     madeAt: 0,
   } as const;
   moveMember(parked, claiming(claim));
-  expect(planForRequiredNode(ask("k", "v=1"), node)).toHaveLength(1);
-  expect(planForRequiredNode(ask("k", "v=2"), node)).toBeUndefined();
+  expect(planOnNode(ask("k", "v=1"), node)).toHaveLength(1);
+  expect(planOnNode(ask("k", "v=2"), node)).toBeUndefined();
 });

@@ -18,9 +18,9 @@ export function victimsForRequiredNode(
   ask: MemberEntry,
   node: NodeEntry,
 ): readonly MemberEntry[] | NoEviction {
-  const victims = planForRequiredNode(ask, node, (member) => hasRunEnough(view, member));
+  const victims = planOnNode(ask, node, (member) => hasRunEnough(view, member));
   if (victims === undefined) {
-    return planForRequiredNode(ask, node) === undefined ? "short" : "later";
+    return planOnNode(ask, node) === undefined ? "short" : "later";
   }
   const when = whenEvictable(view, victims);
   if (when === "now") return victims;
@@ -34,7 +34,7 @@ export function victimsForRequiredNode(
  * @param mayEvict  filters the candidates; default: all on the node
  * @returns undefined if all candidates do not suffice
  */
-export function planForRequiredNode(
+export function planOnNode(
   ask: MemberEntry,
   node: NodeEntry,
   mayEvict: (member: MemberEntry) => boolean = () => true,
