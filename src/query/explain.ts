@@ -1,3 +1,4 @@
+import { must } from "../core/base/fail.js";
 import { optional } from "../core/base/optional.js";
 import type { Millis } from "../core/base/time.js";
 import type { HostCallbacks } from "../core/contract/host.js";
@@ -16,10 +17,12 @@ import { findAsk } from "./explain/find-ask.js";
 import { findConsumers, levelOf, otherConsumers, queueHeadroom } from "./explain/find-consumers.js";
 import { findPosition } from "./explain/find-position.js";
 import { findRemedies } from "./explain/find-remedies.js";
+import { findPropertyRemedies } from "./explain/property-remedies.js";
 import { tallyNodes } from "./explain/tally-nodes.js";
 import { lookInto } from "./look-into.js";
 import { demandFor } from "./obstacles/describe-failure.js";
 import { obstacleOf } from "./obstacles/find-obstacle.js";
+import { heldAgainst } from "./obstacles/held-places.js";
 import { findLongRunning } from "./obstacles/reservations.js";
 
 /** The subject of a query: an application, or one of its asks. */
@@ -64,8 +67,13 @@ function explainAsk(view: View, ask: MemberEntry, askSet: AskSet): Explanation {
     left: queueHeadroom(view, app, obstacle),
     nodes: tallyNodes(view, ask),
     holders: findConsumers(view, ask, obstacle, others),
-    remedies: Object.freeze(obstacle === null ? [] : findRemedies(view, ask, obstacle)),
+    remedies: Object.freeze(
+      obstacle === null
+        ? []
+        : [...findRemedies(view, ask, obstacle), ...findPropertyRemedies(view, ask, others)],
+    ),
     turn: findPosition(view, ask, obstacle === null),
+    ...optional("held", obstacle === null ? undefined : listHeld(ask)),
     ...optional("longRunning", needsNodes ? findLongRunning(view, demandFor(ask)) : undefined),
     ...optional("preemptsAt", obstacle === null ? undefined : findPreemptionTime(view, ask)),
     ...optional(
@@ -73,6 +81,23 @@ function explainAsk(view: View, ask: MemberEntry, askSet: AskSet): Explanation {
       needsNodes ? whyNoPreemption(view, demandFor(ask), others) : undefined,
     ),
   });
+}
+
+function listHeld(ask: MemberEntry): Explanation["held"] {
+  const held = heldAgainst(ask)
+    .slice(0, 10)
+    .map((place) => {
+      const { app, node, size } = place;
+      const { purpose, expiresAt } = must(app.held?.get(place), "a held place has its terms");
+      return Object.freeze({
+        applicationID: app.submission.id,
+        nodeID: node?.id ?? "",
+        resources: size.resources,
+        purpose,
+        expiresAt,
+      });
+    });
+  return held.length === 0 ? undefined : Object.freeze(held);
 }
 
 function lacksNodes(obstacle: Obstacle): boolean {
@@ -100,5 +125,5 @@ function whyNoPreemption(
     ({ preemptorSet }) => preemptorSet !== null && preemptorSet.soughtAt !== null,
   );
   const outcome = preemptor && findVictims(view, preemptor);
-  return typeof outcome === "string" && outcome !== "later" ? "no-victims" : undefined;
+  return outcome === "short" || outcome === "no-help" ? "no-victims" : undefined;
 }

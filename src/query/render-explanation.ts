@@ -1,5 +1,6 @@
 import { unreachable } from "../core/base/fail.js";
 import type { Millis } from "../core/base/time.js";
+import type { HoldPurpose } from "../core/model/application/held-place.js";
 import type { AccountName } from "../core/model/queue/account-name.js";
 import type { Change, Explanation } from "./explain/explanation.js";
 import {
@@ -31,6 +32,7 @@ export function renderExplanation(explanation: Explanation): string {
     `${ask} is pending: ${renderObstacleAt(obstacle, explanation.now)}.`,
     renderQueueHeadroom(explanation),
     renderLargestConsumer(explanation),
+    renderHeld(explanation),
     renderLongRunning(explanation),
     renderNoPreemption(explanation),
     renderRemedies(explanation),
@@ -56,6 +58,20 @@ function renderLargestConsumer({ holders: [largest] }: Explanation): string {
   if (largest === undefined) return "";
   const { applicationID, resources } = largest;
   return `Largest consumer: ${quote(applicationID)} (${renderResources(resources)}).`;
+}
+
+const expected: Readonly<Record<HoldPurpose, string>> = {
+  replacement: "a replacement member",
+  move: "a moved member",
+  remainder: "the remaining members",
+};
+
+function renderHeld({ held: [first] = [], now = 0 }: Explanation): string {
+  if (first === undefined) return "";
+  const { nodeID, resources, purpose, applicationID, expiresAt } = first;
+  const holds = `Node ${quote(nodeID)} holds ${renderResources(resources)}`;
+  const member = `${expected[purpose]} of ${quote(applicationID)}`;
+  return `${holds} for ${member}, for up to ${renderDuration(expiresAt - now)}.`;
 }
 
 function renderLongRunning({ longRunning }: Explanation): string {
@@ -123,6 +139,8 @@ function renderChange(change: Change, now: Millis | undefined): string {
       const keys = change.releases.map(({ allocationKey }) => allocationKey);
       return `confirm the release of ${renderKeys(keys)}`;
     }
+    case "set-property":
+      return `set ${change.name}: ${change.value} on ${renderSome(change.paths, 5)}`;
     case "submit-again":
       return "resubmit it";
     default:

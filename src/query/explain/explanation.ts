@@ -1,6 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
 import type { MemberName } from "../../core/model/application/claim.js";
 import type { GangMinimum } from "../../core/model/application/gang.js";
+import type { HeldPlace } from "../../core/model/application/held-place.js";
 import type { HostRefusal, Obstacle } from "../../core/model/obstacle.js";
 import type { AccountName } from "../../core/model/queue/account-name.js";
 import type { Quantity, Resources, ResourceType } from "../../core/model/resources/resources.js";
@@ -31,6 +32,10 @@ export interface Explanation {
   readonly noPreemption?: "not-allowed" | "no-victims";
   /** When its preemption delay ends, if it would find victims now. */
   readonly preemptsAt?: Millis;
+  /** Capacity that it could use, and that is held for expected members; ten places at most. */
+  readonly held?: readonly (Pick<HeldPlace, "nodeID" | "resources" | "purpose" | "expiresAt"> & {
+    readonly applicationID: string;
+  })[];
 }
 
 /** How the nodes of a partition suit one ask: each is counted once. */
@@ -126,6 +131,13 @@ export type Change =
   | { readonly kind: "withdraw-asks"; readonly allocationKeys: readonly string[] }
   /** Confirm these pending releases. */
   | { readonly kind: "confirm-releases"; readonly releases: readonly MemberName[] }
+  /** Set a queue property, with which it would preempt and start once its victims have stopped. */
+  | {
+      readonly kind: "set-property";
+      readonly paths: readonly string[];
+      readonly name: string;
+      readonly value: string;
+    }
   /** Resubmit its application, which is ending. */
   | { readonly kind: "submit-again" };
 

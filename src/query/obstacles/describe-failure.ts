@@ -15,7 +15,7 @@ import { demandOf, eligibilityOf, needsNodesAtOnce } from "../../core/index/asks
 import type { ApplicationEntry, MemberEntry } from "../../core/index/entries.js";
 import { couldHold, fitsOn, freeOn } from "../../core/index/nodes/capacity.js";
 import { isOpen } from "../../core/index/nodes/node-index.js";
-import { maximumAt } from "../../core/index/queues/headroom.js";
+import { maximumAt, overcommitAt } from "../../core/index/queues/headroom.js";
 import { accountName } from "../../core/index/queues/usage.js";
 import { findInfeasibleQuota, type Shortage } from "../../core/ledger/shortages.js";
 import { tentatively } from "../../core/ledger/transaction.js";
@@ -29,6 +29,7 @@ import {
   type Sum,
 } from "../../core/model/resources/amounts.js";
 import type { Resources } from "../../core/model/resources/resources.js";
+import { describeHeld } from "./held-places.js";
 import { describeReserved } from "./reservations.js";
 import { describeDomains, findUnknownLevel } from "./topology.js";
 
@@ -40,7 +41,9 @@ export function describeFailure(view: View, ask: MemberEntry, failure: Failure):
   const permanent = findUnknownLevel(demand) ?? findNever(view, ask, cause);
   if (permanent !== undefined) return permanent;
   const lacksNodes = cause.at === "nodes" || cause.at === "order";
-  const reserved = lacksNodes ? describeClaimedNodes(view, ask) : undefined;
+  const reserved = lacksNodes
+    ? (describeClaimedNodes(view, ask) ?? describeHeld(view, demand))
+    : undefined;
   if (reserved !== undefined) return reserved;
   if (lacksNodes || cause.at === "host" || isClusterFull(cause)) {
     const closest = describeDomains(view, demand, false);
@@ -203,7 +206,7 @@ function describeShortage(view: View, { askSet }: MemberEntry, shortage: Shortag
   const lack = {
     at,
     resource: view.names.nameOf(resource),
-    used: scope.allocated[resource] ?? 0,
+    used: (scope.allocated[resource] ?? 0) - overcommitAt(scope, resource),
     max: maximumAt(scope, resource),
     wanted,
     ...optional("nominated", scope.nominated[resource] || undefined),

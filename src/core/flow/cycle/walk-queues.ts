@@ -24,7 +24,8 @@ export function walkQueues(
 function* activeChildren(queue: QueueEntry, stage: Stage): Generator<QueueEntry> {
   const { below } = queue[stage];
   if (below.size <= 1) {
-    yield* below;
+    // A copy, because the visit may remove the child and add it again.
+    yield* [...below];
     return;
   }
   for (const child of queue.waiting) if (below.has(child)) yield child;
