@@ -10,7 +10,7 @@ import { configureRequest, decodeConfig } from "../../src/protocol/config/index.
 import { checkStep } from "../../src/query/check-step.js";
 import { hash } from "../../src/query/hash.js";
 import { missingConfirmations } from "../../src/testing/index.js";
-import { profiles } from "../core/flow/queue/world.js";
+import { allProfiles } from "../core/flow/queue/world.js";
 import { clearingOf } from "../support/reload-commands.js";
 
 type Any = fc.Arbitrary<unknown>;
@@ -306,47 +306,50 @@ function call(before: SchedulerState, requests: readonly Request[], wait = 0): S
   return state;
 }
 
-test.each(profiles)("Q-67, Q-105, X-01 whatever is configured, nothing throws (%s)", (profile) => {
-  const seen = { files: 0, accepted: 0, reloads: 0, reloaded: 0, placed: 0, charged: 0 };
-  fc.assert(
-    fc.property(files, files, moves, moves, (first, second, early, late) => {
-      seen.files += 1;
-      const decoded = decodeConfig(Object(first));
-      const reload = configureRequest(Object(second));
-      if (!decoded.ok) {
-        expect(decoded.issues.length).toBeGreaterThan(0);
-        return;
-      }
-      seen.accepted += 1;
-      let state = createState({ config: decoded.config, profile });
-      const play = (all: typeof early, name: string) => {
-        for (const [i, { wait, of }] of all.entries()) {
-          const requests = of.flatMap((move, k) => move(state, `${name}-${i}-${k}`));
-          state = call(state, requests, wait);
-          seen.placed += state.partitions[0]?.allocationCount ?? 0;
-          seen.charged += state.partitions[0]?.groups.size ?? 0;
+test.each(allProfiles)(
+  "Q-67, Q-105, X-01 whatever is configured, nothing throws (%s)",
+  (profile) => {
+    const seen = { files: 0, accepted: 0, reloads: 0, reloaded: 0, placed: 0, charged: 0 };
+    fc.assert(
+      fc.property(files, files, moves, moves, (first, second, early, late) => {
+        seen.files += 1;
+        const decoded = decodeConfig(Object(first));
+        const reload = configureRequest(Object(second));
+        if (!decoded.ok) {
+          expect(decoded.issues.length).toBeGreaterThan(0);
+          return;
         }
-      };
-      state = call(state, nodesFor(state));
-      play(early, "early");
-      const before = hash(state);
-      state = call(state, [reload]);
-      seen.reloads += 1;
-      if ("refused" in reload) expect(hash(state)).toBe(before);
-      else seen.reloaded += 1;
-      state = call(state, nodesFor(state));
-      play(late, "late");
-      state = call(state, clearingOf(state));
-      expect(state.partitions.map(({ users, groups }) => [users.size, groups.size])).toEqual(
-        state.partitions.map(() => [0, 0]),
-      );
-      call(state, [], 400_000_000);
-    }),
-    { numRuns: 150, seed: 2021 },
-  );
-  // Enough of it is more than a refusal, or an empty scheduler.
-  expect(seen.accepted).toBeGreaterThan(0.45 * seen.files);
-  expect(seen.reloaded).toBeGreaterThan(0.45 * seen.reloads);
-  expect(seen.placed).toBeGreaterThan(2 * seen.accepted);
-  expect(seen.charged).toBeGreaterThan(seen.accepted);
-});
+        seen.accepted += 1;
+        let state = createState({ config: decoded.config, profile });
+        const play = (all: typeof early, name: string) => {
+          for (const [i, { wait, of }] of all.entries()) {
+            const requests = of.flatMap((move, k) => move(state, `${name}-${i}-${k}`));
+            state = call(state, requests, wait);
+            seen.placed += state.partitions[0]?.allocationCount ?? 0;
+            seen.charged += state.partitions[0]?.groups.size ?? 0;
+          }
+        };
+        state = call(state, nodesFor(state));
+        play(early, "early");
+        const before = hash(state);
+        state = call(state, [reload]);
+        seen.reloads += 1;
+        if ("refused" in reload) expect(hash(state)).toBe(before);
+        else seen.reloaded += 1;
+        state = call(state, nodesFor(state));
+        play(late, "late");
+        state = call(state, clearingOf(state));
+        expect(state.partitions.map(({ users, groups }) => [users.size, groups.size])).toEqual(
+          state.partitions.map(() => [0, 0]),
+        );
+        call(state, [], 400_000_000);
+      }),
+      { numRuns: 150, seed: 2021 },
+    );
+    // Enough of it is more than a refusal, or an empty scheduler.
+    expect(seen.accepted).toBeGreaterThan(0.45 * seen.files);
+    expect(seen.reloaded).toBeGreaterThan(0.45 * seen.reloads);
+    expect(seen.placed).toBeGreaterThan(2 * seen.accepted);
+    expect(seen.charged).toBeGreaterThan(seen.accepted);
+  },
+);

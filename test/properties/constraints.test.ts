@@ -71,11 +71,15 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 const room = 4;
 
 /** Plays calls beside plain lists of who stands where, and holds every answer against these. */
-function play(machines: readonly Machine[], calls: readonly (readonly Step[])[]): void {
+function play(
+  machines: readonly Machine[],
+  calls: readonly (readonly Step[])[],
+  profile: string,
+): void {
   const nodes = Object.fromEntries(
     machines.map((each, i) => [`n${i}`, { ...each, labels: { host: `n${i}`, ...each.labels } }]),
   );
-  const options = { profile: "modern", choices: { startGate: "fit" } } as const;
+  const options = { profile, choices: { startGate: "fit" } } as const;
   const cluster = new Cluster(nodes, options, `m=${room}`);
   const standing = new Map<string, Standing & { readonly app: string }>();
   const podOf = (key: string) => cluster.podOf({ key }) ?? {};
@@ -129,5 +133,6 @@ function take(
 test("C-88 no allocation violates a constraint, and no schedulable ask waits", () => {
   const machines = fc.array(machine, { minLength: 1, maxLength: 5 });
   const calls = fc.array(fc.array(step, { maxLength: 4 }), { minLength: 1, maxLength: 6 });
-  fc.assert(fc.property(machines, calls, play), { numRuns: 300, seed: 2026 });
+  const profile = fc.constantFrom("modern", "batch");
+  fc.assert(fc.property(machines, calls, profile, play), { numRuns: 300, seed: 2026 });
 });

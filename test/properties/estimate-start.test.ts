@@ -49,7 +49,7 @@ const workloads: fc.Arbitrary<Workload> = fc
   }));
 
 const settings: fc.Arbitrary<SimulationSettings> = fc
-  .constantFrom("classic" as const, "modern" as const)
+  .constantFrom("classic" as const, "modern" as const, "batch" as const)
   .map((profile) => ({
     ...defaultSettings,
     profile,

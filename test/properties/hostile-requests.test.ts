@@ -5,7 +5,7 @@ import { createState } from "../../src/core/create-state.js";
 import { checkInvariants } from "../../src/core/model/invariants.js";
 import { hash } from "../../src/query/hash.js";
 import { hostileRequests } from "../../src/testing/arbitraries/index.js";
-import { openConfig, profiles } from "../core/flow/queue/world.js";
+import { allProfiles, openConfig } from "../core/flow/queue/world.js";
 
 const configs = [
   openConfig("{name: provided, create: true}", "queues: [{name: a}, {name: b}]"),
@@ -19,7 +19,7 @@ const calls = fc.array(fc.array(hostileRequests(...configs), { maxLength: 8, siz
 
 test("L-20 L-23 no request makes a call throw or the index affect a result", () => {
   fc.assert(
-    fc.property(fc.constantFrom(...profiles), calls, (profile, all) => {
+    fc.property(fc.constantFrom(...allProfiles), calls, (profile, all) => {
       let state = createState({ config: configs[0], profile });
       all.forEach((requests, i) => {
         const unseen = advance({ ...state }, { requests }, i * 20_000);

@@ -73,7 +73,11 @@ test("C-260, C-261 a step places one ask or one gang, and in the end nothing is 
         while (next.response.more) {
           next = script.advance(next.state, { maxSteps: 1 }, at);
           const placed = next.response.newAllocations;
-          const isGang = placed.every(({ placeholder }) => placeholder);
+          const gang = next.state.partitions[0].applications.get(placed[0]?.applicationID ?? "");
+          const isGang = placed.every(
+            ({ placeholder, applicationID }) =>
+              placeholder || (applicationID === gang.id && gang.submission.gang),
+          );
           expect(placed.length <= 1 || (isGang && script.world.startGate === "fit")).toBe(true);
         }
         ({ state } = next);

@@ -74,92 +74,97 @@ function about({ held, asks }: Omit<App, "id">, id: string, queueName: string): 
   ];
 }
 
-describe.each(profiles)("%s: ties by id or name do not depend on arrival order", (profile) => {
-  const paths = ["a", "b", "b-1", "b1", "b10", "b2", "p.a", "p.b", "p.q.a", "p.q.b", "p-1.a"];
-  const queue = fc.record({
-    path: fc.constantFrom(...paths.map((path) => `root.${path}`)),
-    guaranteed: fc.constantFrom("", "guaranteed m=2", "guaranteed m=1 c=4", "guaranteed c=2"),
-    max: fc.constantFrom("", "", "max m=9", "max m=8 c=5"),
-    app,
-  });
-
-  test("Q-132, Q-141 queues among siblings", () => {
-    const queues = fc.uniqueArray(queue, {
-      selector: ({ path }) => path,
-      maxLength: 8,
-      size: "max",
+describe.each([...profiles, "batch"] as const)(
+  "%s: ties by id or name do not depend on arrival order",
+  (profile) => {
+    const paths = ["a", "b", "b-1", "b1", "b10", "b2", "p.a", "p.b", "p.q.a", "p.q.b", "p-1.a"];
+    const queue = fc.record({
+      path: fc.constantFrom(...paths.map((path) => `root.${path}`)),
+      guaranteed: fc.constantFrom("", "guaranteed m=2", "guaranteed m=1 c=4", "guaranteed c=2"),
+      max: fc.constantFrom("", "", "max m=9", "max m=8 c=5"),
+      app,
     });
-    const check = fc.property(
-      twice(queues),
-      twice(fc.constant(cluster)),
-      fc.subarray(["root", "root.p", "root.p.q"]),
-      ([some, others], [nodes, otherNodes], off) => {
-        const switches = off.map((path) => `${path} parent priorities=off`);
-        const configOf = (all: typeof some) => {
-          const lines = all.map(({ path, guaranteed, max }) => `${path} ${guaranteed} ${max}`);
-          return aConfig(...switches, ...lines);
-        };
+
+    test("Q-132, Q-141 queues among siblings", () => {
+      const queues = fc.uniqueArray(queue, {
+        selector: ({ path }) => path,
+        maxLength: 8,
+        size: "max",
+      });
+      const check = fc.property(
+        twice(queues),
+        twice(fc.constant(cluster)),
+        fc.subarray(["root", "root.p", "root.p.q"]),
+        ([some, others], [nodes, otherNodes], off) => {
+          const switches = off.map((path) => `${path} parent priorities=off`);
+          const configOf = (all: typeof some) => {
+            const lines = all.map(({ path, guaranteed, max }) => `${path} ${guaranteed} ${max}`);
+            return aConfig(...switches, ...lines);
+          };
+          const requestsOf = (all: typeof some) =>
+            all.flatMap((one) => about(one.app, one.path, one.path));
+          const one = heard(configOf(some), [...nodes, ...requestsOf(some)], profile, now);
+          const turned = [...otherNodes, ...requestsOf(others)];
+          expectSame(one, heardOneByOne(configOf(others), turned, profile));
+          expectSame(one, heard(configOf(some), turned, profile, now));
+        },
+      );
+      fc.assert(check, settings);
+    });
+
+    test.each([
+      ["fifo", ""],
+      ["fifo", "priorities=off"],
+      ["fair", ""],
+      ["fair", "priorities=off"],
+      ["fair", "guaranteed m=4"],
+      ["fair", "guaranteed m=4 c=3 priorities=off"],
+    ])("Q-132, Q-145 applications of a leaf: %s %s", (sort, words) => {
+      const config = aConfig(`root.a sort=${sort} ${words}`);
+      const check = fc.property(
+        twice(apps),
+        twice(fc.constant(cluster)),
+        ([some, others], [nodes, otherNodes]) => {
+          const requestsOf = (all: typeof some) =>
+            all.flatMap((one) => about(one, one.id, "root.a"));
+          const one = heard(config, [...nodes, ...requestsOf(some)], profile, now);
+          // In `batch`, applications tie by order of submission, so only the nodes are shuffled.
+          const turned = [...otherNodes, ...requestsOf(profile === "batch" ? some : others)];
+          expectSame(one, heardOneByOne(config, turned, profile));
+        },
+      );
+      fc.assert(check, settings);
+    });
+
+    test("Q-147 asks of an application that differ in priority or age", () => {
+      const ask = fc.record({
+        priority: fc.integer({ min: -2, max: 2 }),
+        created: fc.integer({ min: 0, max: 4 }),
+        size: positive,
+      });
+      const asks = fc.uniqueArray(ask, {
+        selector: ({ priority: urgency, created }) => `${urgency} ${created}`,
+        maxLength: 12,
+        size: "max",
+      });
+      const check = fc.property(twice(asks), ([some, others]) => {
         const requestsOf = (all: typeof some) =>
-          all.flatMap((one) => about(one.app, one.path, one.path));
-        const one = heard(configOf(some), [...nodes, ...requestsOf(some)], profile, now);
-        const turned = [...otherNodes, ...requestsOf(others)];
-        expectSame(one, heardOneByOne(configOf(others), turned, profile));
-        expectSame(one, heard(configOf(some), turned, profile, now));
-      },
-    );
-    fc.assert(check, settings);
-  });
-
-  test.each([
-    ["fifo", ""],
-    ["fifo", "priorities=off"],
-    ["fair", ""],
-    ["fair", "priorities=off"],
-    ["fair", "guaranteed m=4"],
-    ["fair", "guaranteed m=4 c=3 priorities=off"],
-  ])("Q-132, Q-145 applications of a leaf: %s %s", (sort, words) => {
-    const config = aConfig(`root.a sort=${sort} ${words}`);
-    const check = fc.property(
-      twice(apps),
-      twice(fc.constant(cluster)),
-      ([some, others], [nodes, otherNodes]) => {
-        const requestsOf = (all: typeof some) => all.flatMap((one) => about(one, one.id, "root.a"));
-        const one = heard(config, [...nodes, ...requestsOf(some)], profile, now);
-        const turned = [...otherNodes, ...requestsOf(others)];
-        expectSame(one, heardOneByOne(config, turned, profile));
-      },
-    );
-    fc.assert(check, settings);
-  });
-
-  test("Q-147 asks of an application that differ in priority or age", () => {
-    const ask = fc.record({
-      priority: fc.integer({ min: -2, max: 2 }),
-      created: fc.integer({ min: 0, max: 4 }),
-      size: positive,
+          all.map(({ priority: urgency, created, size: wanted }) => {
+            const tags = { creationTime: `${created}` };
+            return anAsk("x", `${urgency} ${created}`, wanted, { priority: urgency, tags });
+          });
+        const first = [...cluster, anApplication("x")];
+        const one = heard(aConfig(), [...first, ...requestsOf(some)], profile, now);
+        const turned = [...first, ...requestsOf(others)];
+        expectSame(one, heardOneByOne(aConfig(), turned, profile));
+        const sorted = [...some].sort((a, b) => b.priority - a.priority || a.created - b.created);
+        const keys = [...new Set(triedKeys(one))];
+        expect(keys).toEqual(sorted.map((each) => `${each.priority} ${each.created}`));
+      });
+      fc.assert(check, settings);
     });
-    const asks = fc.uniqueArray(ask, {
-      selector: ({ priority: urgency, created }) => `${urgency} ${created}`,
-      maxLength: 12,
-      size: "max",
-    });
-    const check = fc.property(twice(asks), ([some, others]) => {
-      const requestsOf = (all: typeof some) =>
-        all.map(({ priority: urgency, created, size: wanted }) => {
-          const tags = { creationTime: `${created}` };
-          return anAsk("x", `${urgency} ${created}`, wanted, { priority: urgency, tags });
-        });
-      const first = [...cluster, anApplication("x")];
-      const one = heard(aConfig(), [...first, ...requestsOf(some)], profile, now);
-      const turned = [...first, ...requestsOf(others)];
-      expectSame(one, heardOneByOne(aConfig(), turned, profile));
-      const sorted = [...some].sort((a, b) => b.priority - a.priority || a.created - b.created);
-      const keys = [...new Set(triedKeys(one))];
-      expect(keys).toEqual(sorted.map((each) => `${each.priority} ${each.created}`));
-    });
-    fc.assert(check, settings);
-  });
-});
+  },
+);
 
 describe.each(["fair", "binpacking"] as const)("nodes, %s", (policy) => {
   const weight = fc.constantFrom(0, 1e-9, 0.1, 1 / 3, 0.7, 1, 3, 1e9);

@@ -17,7 +17,7 @@ import {
   aPlaceholder,
   aRelease,
 } from "../../src/testing/index.js";
-import { profiles, World } from "../core/flow/queue/world.js";
+import { allProfiles, World } from "../core/flow/queue/world.js";
 
 const leaves = ["root.p.a", "root.p.b", "root.c"] as const;
 const sizes = ["v=1", "v=2", "v=3", "v=1 m=1"] as const;
@@ -65,7 +65,7 @@ const someCommand: fc.Arbitrary<Command> = fc.oneof(
 );
 
 const someLife = fc.record({
-  profile: fc.constantFrom(...profiles),
+  profile: fc.constantFrom(...allProfiles),
   evictions: fc.constantFrom({}, {}, { perCall: 1, perQueueAndMinute: 3, minimumRunMs: 4000 }),
   start: fc.array(guaranteed, { minLength: 4, maxLength: 4 }),
   commands: fc.array(fc.tuple(fc.constantFrom(0, 10, 1000, 6000, 16_000), someCommand), {

@@ -38,7 +38,7 @@ const someLoop: fc.Arbitrary<Loop> = fc.record({
     minLength: 4,
     maxLength: 16,
   }),
-  profile: fc.constantFrom("classic", "modern"),
+  profile: fc.constantFrom("classic", "modern", "batch"),
 });
 
 /** Whoever is evicted is asked for again, for ever. Answers when somebody was, and the trace. */

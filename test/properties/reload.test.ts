@@ -58,7 +58,7 @@ const filesOfStory = fc.oneof(
 const stories = filesOfStory.chain((files) =>
   fc.record({
     files: fc.constant(files),
-    profile: fc.constantFrom<ProfileName>("classic", "modern"),
+    profile: fc.constantFrom<ProfileName>("classic", "modern", "batch"),
     moves: fc.array(movesUnder(files), { maxLength: 30, size: "max" }),
   }),
 );
@@ -82,7 +82,9 @@ test("I-18, Q-105 when everything is removed and time has passed nothing is held
       const rest = call(last, {}, last.now + 10_000);
       const fresh = startUnder(files[1] ?? "", profile);
       const { now, sequence, checksum } = rest;
-      expect(hash(rest)).toBe(hash({ ...fresh, now, sequence, checksum }));
+      // `batch` keeps a bounded history of run times for its predictions.
+      const partitions = rest.partitions.map(({ runTimes: _, ...partition }) => partition);
+      expect(hash({ ...rest, partitions })).toBe(hash({ ...fresh, now, sequence, checksum }));
     }),
     settings,
   );

@@ -25,7 +25,7 @@ test("L-24 shims that read the lists and the effects end in the same state", () 
   );
 });
 
-describe.each(["classic", "modern"] as const)("%s", (profile) => {
+describe.each(["classic", "modern", "batch"] as const)("%s", (profile) => {
   test("L-24 an id that ends and is used again in one call names a new application", () => {
     const start = createState({ config: aConfig(), profile });
     const submission = [anApplication("g"), anAsk("g", "r-1", "m=1")];

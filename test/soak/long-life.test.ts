@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { peekIndex } from "../../src/core/index/index-cache.js";
-import { profiles } from "../core/flow/queue/world.js";
+import { allProfiles } from "../core/flow/queue/world.js";
 import { ClusterLife } from "./cluster-life.js";
 import { footprint } from "./footprint.js";
 
@@ -17,14 +17,17 @@ function usualSize(life: ClusterLife, from: number, to: number): number {
   return sizes.reduce((sum, size) => sum + size) / moments;
 }
 
-test.each(profiles)("S-64 %s: a state and its index do not grow with what has been", (profile) => {
-  const size = { machines: 30, owners: 60, services: 5 };
-  const life = new ClusterLife({ ...size, profile, caps, choices: { keepsRejected: true } });
-  life.liveUntil(4000);
-  life.reload();
-  life.restart();
-  const early = usualSize(life, 5000, 9000);
-  const late = usualSize(life, 21_000, 25_000);
-  expect(late / early).toBeLessThan(1.1);
-  expect(late / early).toBeGreaterThan(0.9);
-});
+test.each(allProfiles)(
+  "S-64 %s: a state and its index do not grow with what has been",
+  (profile) => {
+    const size = { machines: 30, owners: 60, services: 5 };
+    const life = new ClusterLife({ ...size, profile, caps, choices: { keepsRejected: true } });
+    life.liveUntil(4000);
+    life.reload();
+    life.restart();
+    const early = usualSize(life, 5000, 9000);
+    const late = usualSize(life, 21_000, 25_000);
+    expect(late / early).toBeLessThan(1.1);
+    expect(late / early).toBeGreaterThan(0.9);
+  },
+);

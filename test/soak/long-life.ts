@@ -1,3 +1,4 @@
+import type { ProfileName } from "../../src/index.js";
 import { ClusterLife } from "./cluster-life.js";
 
 /** By how much the end may differ from the beginning. */
@@ -13,15 +14,15 @@ const slices = 25;
  *
  * @returns whether the end costs what the beginning did
  */
-export function longLife(requests: number): boolean {
+export function longLife(requests: number, profile: ProfileName): boolean {
   const length = requests / 20 / slices;
   const atFirst = heapInUse();
-  const old = grownUp(requests / 10);
+  const old = grownUp(requests / 10, profile);
   const early = usualHeap(old, length) - atFirst;
   disturb(old, requests / 2);
   old.liveUntil(requests - 2 * slices * length);
   const late = usualHeap(old, length) - atFirst;
-  const young = grownUp(requests / 10);
+  const young = grownUp(requests / 10, profile);
   const times = Array.from({ length: slices }, () => [cost(young, length), cost(old, length)]);
   const [first, last] = [0, 1].map((which) => median(times.map((pair) => pair[which] ?? 0)));
   const time = compare("us of processor time a request", first ?? 0, last ?? 0);
@@ -30,10 +31,11 @@ export function longLife(requests: number): boolean {
 }
 
 /** A life that has had its first tenth. */
-function grownUp(requests: number): ClusterLife {
+function grownUp(requests: number, profile: ProfileName): ClusterLife {
   const caps = { rejectedRecords: 1000 };
   const choices = { keepsRejected: true };
-  const life = new ClusterLife({ machines: 100, owners: 200, services: 20, choices, caps });
+  const size = { machines: 100, owners: 200, services: 20 };
+  const life = new ClusterLife({ ...size, profile, choices, caps });
   disturb(life, requests);
   return life;
 }

@@ -2,13 +2,14 @@ import { soak } from "../support/soak.js";
 import { longLife } from "./long-life.js";
 
 /**
- * `npm run soak [REQUESTS]`: one long life, 5,000,000 requests; fails where its end costs more or
- * less than its beginning. `npm run soak -- random [COMMANDS] [SEED]`: 200,000 random commands on
- * small clusters, and what memory is in use.
+ * `npm run soak [REQUESTS] [PROFILE]`: one long run, by default 5,000,000 requests under `batch`;
+ * fails if its end costs more or less than its beginning.
+ * `npm run soak -- random [COMMANDS] [SEED]`: 200,000 random commands on small clusters, and what
+ * memory is in use.
  */
 export function main([first = "5000000", ...more]: readonly string[]): void {
   if (first === "random") return playRandom(more);
-  if (!longLife(Number(first))) process.exitCode = 1;
+  if (!longLife(Number(first), more[0] ?? "batch")) process.exitCode = 1;
 }
 
 function playRandom([commands = "200000", seed = "2021", perCluster = "200"]: string[]): void {

@@ -75,7 +75,8 @@ function parseSetup(lines: readonly string[]): Setup {
   const odd = lines.find((line) => !headWords.includes(line.split(" ")[0] ?? ""));
   if (odd !== undefined) throw new Error(`not a line of a story's head: ${odd}`);
   const profile = linesOf(lines, "profile")[0]?.[0];
-  if (profile !== "classic" && profile !== "modern") throw new Error("a story names its profile");
+  if (profile !== "classic" && profile !== "modern" && profile !== "batch")
+    throw new Error("a story names its profile");
   return {
     config: configOf(lines),
     profile,

@@ -19,6 +19,7 @@ import { anApplication } from "../../../../src/testing/index.js";
 
 /** Both generations. */
 export const profiles: readonly ProfileName[] = ["classic", "modern"];
+export const allProfiles: readonly ProfileName[] = [...profiles, "batch"];
 
 /** What a queues.yaml says. */
 export function configOf(yaml: string): SchedulerConfig {
