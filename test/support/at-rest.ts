@@ -47,10 +47,26 @@ class Look {
     const placeholders = pending.filter(({ shape }) => shape.placeholder);
     // Only who does not run yet needs a place among those that may.
     if (app.state === "Accepted" && !haveAPlace(this.accounts)) return [];
+
+    if (minimumsOf(app).length > 0 && app.allocations.size === 0)
+      return this.findRoomForMinimum(app, pending);
     if (!this.mayStart(app, placeholders)) return [];
     return this.firstOf(app, pending, placeholders).flatMap((ask) =>
       this.nodesFor(ask, {}).map(({ id }) => `${app.id} ${ask.key} has room on ${id}`),
     );
+  }
+
+  /** In `batch`, a gang without members starts only with its whole minimum. Source: B-02. */
+  private findRoomForMinimum(app: Application, pending: readonly Ask[]): string[] {
+    const inOrder = [...pending].sort(
+      (a, b) =>
+        Number(b.shape.placeholder) - Number(a.shape.placeholder) || askOrder(a.shape, b.shape),
+    );
+    const minimum = minimumsOf(app).flatMap(({ name, minMember }) => {
+      const asks = inOrder.filter(({ shape }) => shape.taskGroupName === name);
+      return Array.from({ length: minMember }, (_, i) => asks[i]);
+    });
+    return minimum.every(Boolean) && this.canBePlanned(minimum) ? [`the gang ${app.id} fits`] : [];
   }
 
   /** Whether the gate lets a gang in: as a whole, where it has yet to start. Source: L-13, L-17. */
@@ -122,6 +138,9 @@ class Look {
     });
   }
 }
+
+const minimumsOf = ({ gang, submission }: Application) =>
+  gang?.minimums ?? submission.gang?.taskGroups ?? [];
 
 const bySize = (a: Ask, b: Ask) => Number(isWithin(a, b)) - Number(isWithin(b, a));
 

@@ -41,7 +41,7 @@ const group = fc.record({
 
 const index = fc.nat({ max: 30 });
 
-const submit: fc.Arbitrary<Choose> = fc
+const submitPlaceholders: fc.Arbitrary<Choose> = fc
   .record({
     index,
     queueName: fc.constantFrom("root.p.a", "root.p.a", "root.p.b", "root.c"),
@@ -64,6 +64,25 @@ const submit: fc.Arbitrary<Choose> = fc
     );
     const add = { kind: "addApplication", applicationID, ugi, placeholderAsk, ...fields } as const;
     return asksAlong ? [add, ...asks] : [add];
+  });
+
+/** In `batch`, also declared gangs, whose members need no placeholders, and run-time limits. */
+const submit: fc.Arbitrary<Choose> = fc
+  .record({
+    choose: submitPlaceholders,
+    isDeclared: fc.boolean(),
+    placeholder: fc.constantFrom(false, false, true),
+    runTimeLimitMs: fc.constantFrom(0, 5000, 60_000),
+  })
+  .map(({ choose, isDeclared, placeholder, runTimeLimitMs }) => (run) => {
+    const [add, ...asks] = choose(run);
+    if (run.world.profile !== "batch") return [add, ...asks];
+    const groups = run.gangs.get(add.applicationID) ?? [];
+    if (!isDeclared || groups.length === 0) return [{ ...add, runTimeLimitMs }, ...asks];
+    const taskGroups = groups.map(({ name, members }) => ({ name, minMember: members }));
+    const preemptionPolicy = { allowPreemptSelf: true, allowPreemptOther: true };
+    const members = asks.map((ask) => ({ ...ask, placeholder, preemptionPolicy }));
+    return [{ ...add, runTimeLimitMs, gang: { taskGroups, gracePeriodMs: 10_000 } }, ...members];
   });
 
 const askPlaceholders: fc.Arbitrary<Choose> = fc
@@ -318,6 +337,7 @@ export const ways = [
   { profile: "classic", startGate: "off" },
   { profile: "classic", startGate: "fit" },
   { profile: "modern", startGate: "off" },
+  { profile: "batch", startGate: "fit" },
 ] as const;
 
 /** Nodes that take placeholders and no member: then room is held on another node. */

@@ -9,10 +9,13 @@ import type { PlainApp, PlainMember } from "./plain-scheduler.js";
 
 type Way = Pick<World, "profile" | "startGate">;
 
-/** Both profiles with every gate. */
-export const livelyWays: readonly Way[] = (["classic", "modern"] as const).flatMap((profile) =>
-  (["off", "quota", "fit"] as const).map((startGate) => ({ profile, startGate })),
-);
+/** The YuniKorn profiles with every gate, and `batch` with its own. */
+export const livelyWays: readonly Way[] = [
+  ...(["classic", "modern"] as const).flatMap((profile) =>
+    (["off", "quota", "fit"] as const).map((startGate) => ({ profile, startGate })),
+  ),
+  { profile: "batch", startGate: "fit" },
+];
 
 const counts = fc.constantFrom<LivelyWorld["maxApplications"]>(
   ...[{}, {}, {}, { root: 2 }, { "root.p": 1 }, { "root.p.a": 1, root: 3 }],
