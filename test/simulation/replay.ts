@@ -2,7 +2,7 @@
 // The replay with queries also tries the remedies of promise 10.
 import type { Checker } from "./checker/checker.js";
 import * as ganger from "./product.js";
-import { createHost, hasDevices, startOptions } from "./requests.js";
+import { createHost, startOptions } from "./requests.js";
 import type { Replay, Scenario } from "./scenario.js";
 import { settle } from "./settle.js";
 import type { Call } from "./simulate.js";
@@ -32,21 +32,19 @@ const textOf = (state) => [...ganger.snapshot(state)].join("");
 function corePlayer(scenario: Scenario, { kind, every }: Replay, checker: Checker) {
   const host = createHost(scenario);
   let state = ganger.createState(startOptions(scenario));
-  // `sharedDevices` follows one history, so its callbacks cannot serve a fork of the state.
-  const forkHost = hasDevices(scenario) ? undefined : createHost(scenario);
   return (call: Call, disturbs: boolean) => {
     const before = state;
     const result = settle(state, call, host, kind === "maxSteps" ? every : undefined);
     state = result.state;
-    if (disturbs && kind === "queries") query(state, host, forkHost, checker);
+    if (disturbs && kind === "queries") query(state, host, checker);
     if (kind !== "restores") return result.effects;
     for (const fault of ganger.checkInvariants(state))
       checker.fail("0-invariant", JSON.stringify(fault), call.at);
     if (!disturbs) return result.effects;
     const text = textOf(state);
     // A copy of a state has no index, so nothing that was cached can make a difference.
-    const again = forkHost && settle({ ...before }, call, forkHost);
-    if (again && (textOf(again.state) !== text || again.wakeAt !== result.wakeAt))
+    const again = settle({ ...before }, call, host);
+    if (textOf(again.state) !== text || again.wakeAt !== result.wakeAt)
       checker.fail("11-index", "the call gives another state without the index", call.at);
     const restored = ganger.restore(text);
     if (restored.ok && textOf(restored.state) === text) state = restored.state;
@@ -55,7 +53,7 @@ function corePlayer(scenario: Scenario, { kind, every }: Replay, checker: Checke
   };
 }
 
-function query(state, host, forkHost, checker: Checker): void {
+function query(state, host, checker: Checker): void {
   const waiting = ganger.obstacles(state, host);
   if (waiting.length === 0) return;
   const { applicationID } = waiting[state.sequence % waiting.length];
@@ -67,11 +65,9 @@ function query(state, host, forkHost, checker: Checker): void {
     () => ganger.estimateStart(state, { applicationID }, {}, host),
   ];
   others[state.sequence % (2 * others.length)]?.();
-  for (const remedy of forkHost && checker.isBatch
-    ? remedies.filter(({ isEnough }) => isEnough)
-    : []) {
+  for (const remedy of checker.isBatch ? remedies.filter(({ isEnough }) => isEnough) : []) {
     checker.count("checked 10-remedy");
-    if (startsWith(remedy, state, applicationID, forkHost)) continue;
+    if (startsWith(remedy, state, applicationID, host)) continue;
     const changes = JSON.stringify(remedy.changes);
     checker.fail("10-remedy", `${applicationID} does not start after ${changes}`, state.now);
   }
@@ -100,13 +96,12 @@ function startsWith(remedy, before, id: string, host): boolean {
 /** A scheduler that crashes and recovers from its store. */
 function storePlayer(scenario: Scenario, { kind }: Replay) {
   const store = new ganger.MemoryStore();
-  // Device assignments are not in a snapshot: only a replay of all calls rebuilds them.
-  const snapshotEvery = hasDevices(scenario) ? 1e6 : 16;
+  const snapshotEvery = 16;
   let [now, effects] = [0, []];
   const open = () => {
     const callbacks = { ...createHost(scenario) };
     // If the filters answer differently during recovery, only the record restores the decisions.
-    if (kind === "recordedRecovery" && !hasDevices(scenario)) callbacks.predicate = () => "unknown";
+    if (kind === "recordedRecovery") callbacks.predicate = () => "unknown";
     const options = { store, snapshotEvery, callbacks, clock: { now: () => now } };
     const opened = new ganger.Scheduler(startOptions(scenario), options);
     delete callbacks.predicate;

@@ -67,6 +67,8 @@ export function isUncontended(ask: MemberEntry): boolean {
   const { root, reservations, nodeIndex } = app.partition;
   return (
     needsNodesAtOnce(demand) &&
+    // Under backfill a later job may go first, and a surplus member comes last.
+    (!app.partition.choices.backfill || app.pendingCount === root.pendingCount) &&
     app.pendingCount === demand.asks.length &&
     app.queue.pendingCount === root.pendingCount &&
     app.queue.settings.backoff === 0 &&

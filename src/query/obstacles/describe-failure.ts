@@ -5,16 +5,13 @@ import { tryDemand } from "../../core/flow/cycle/try-demand.js";
 import { nodeFilterOf } from "../../core/flow/member/node-filter.js";
 import { pickNode } from "../../core/flow/member/pick-node.js";
 import { tallyRefusals } from "../../core/flow/member/tally-refusals.js";
-import {
-  fitsEmptyCluster,
-  holdsWhenEmpty,
-  isInfeasible,
-} from "../../core/flow/planner/feasibility.js";
+import { fitsEmptyCluster, isInfeasible } from "../../core/flow/planner/feasibility.js";
 import { type Demand, demandOfAsk, type SlotBound } from "../../core/index/asks/demand.js";
 import { demandOf, eligibilityOf, needsNodesAtOnce } from "../../core/index/asks/eligibility.js";
 import type { ApplicationEntry, MemberEntry } from "../../core/index/entries.js";
 import { couldHold, fitsOn, freeOn } from "../../core/index/nodes/capacity.js";
 import { isOpen } from "../../core/index/nodes/node-index.js";
+import { holdsWhenEmpty } from "../../core/index/nodes/node-pool.js";
 import { maximumAt, overcommitAt } from "../../core/index/queues/headroom.js";
 import { accountName } from "../../core/index/queues/usage.js";
 import { findInfeasibleQuota, type Shortage } from "../../core/ledger/shortages.js";

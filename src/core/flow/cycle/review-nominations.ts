@@ -5,6 +5,7 @@ import { findStopped } from "../../index/queues/find-up.js";
 import { findFull } from "../../ledger/shortages.js";
 import { type Transaction, tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
+import { graceDeadlineOf } from "../application/reconcile-gangs.js";
 import { placeAsPlanned } from "../planner/pack.js";
 import { Packing } from "../planner/packing.js";
 import { planRequiredNodeEviction } from "../preemption/strategy.js";
@@ -64,7 +65,8 @@ function replan(view: View, ask: MemberEntry): Decision {
       : { kind: "preempt", eviction };
   }
   const demand = nominatedDemand(ask);
-  const mayPreempt = app.partition.preemption.enabled && !isStopped;
+  const mayPreempt =
+    app.partition.preemption.enabled && !isStopped && view.now <= graceDeadlineOf(app);
   const nomination = mayPreempt ? planNomination(view, demand) : "no-help";
   return typeof nomination === "string"
     ? { kind: "endNomination", demand }

@@ -29,7 +29,7 @@ export function tryAsk(view: View, ask: MemberEntry, filter?: NodeFilter): Decis
   const shortage = findShortageFor(ask);
   if (shortage !== undefined) return shortage;
   if (ask.shape.requiredNode !== null)
-    return tryRequiredNode(view, ask, filter ?? nodeFilterOf(view, ask));
+    return tryRequiredNode(ask, filter ?? nodeFilterOf(view, ask));
   const node = findNode(ask, filter ?? nodeFilterOf(view, ask));
   return "at" in node ? node : { kind: "place", placement: { ask, node } };
 }

@@ -1,9 +1,6 @@
-import type { MemberEntry, NodeEntry } from "../../index/entries.js";
+import type { MemberEntry } from "../../index/entries.js";
 import { couldHold, fitsOn } from "../../index/nodes/capacity.js";
-import { tentatively } from "../../ledger/transaction.js";
-import type { View } from "../../ledger/view.js";
 import type { NodeFilter } from "../member/node-filter.js";
-import { nodeFilterOf } from "../member/node-filter.js";
 import type { Decision } from "./decision.js";
 import type { Failure } from "./failure.js";
 
@@ -12,7 +9,6 @@ import type { Failure } from "./failure.js";
  * earlier required-node asks take precedence. Source: C-70 to C-75.
  */
 export function tryRequiredNode(
-  view: View,
   ask: MemberEntry,
   { refuse, requeueHint }: NodeFilter,
 ): Decision | Failure {
@@ -22,15 +18,8 @@ export function tryRequiredNode(
   if (!couldHold(node, ask.size)) return { at: "nodes", size: ask.size };
   const isFree = [...node.claims].every(({ shape }) => shape.requiredNode === null);
   const fits = isFree && fitsOn(node, ask.size) && refuse(node) === undefined;
-  // A node that the filter refuses even when it is empty would stay closed for ever.
-  if (!fits && view.profile.choices.backfill && !acceptsWhenEmpty(view, ask, node))
+  // It evicts only for capacity, so closing a node that its filter refuses might never help.
+  if (!fits && ask.app.partition.choices.backfill && refuse(node) !== undefined)
     return { at: "host", requeueHint };
   return { kind: fits ? "place" : "reserve", placement: { ask, node } };
-}
-
-function acceptsWhenEmpty(view: View, ask: MemberEntry, node: NodeEntry): boolean {
-  return tentatively(ask.app.partition, (transaction) => {
-    for (const member of [...node.members]) transaction.deallocate(member, node);
-    return nodeFilterOf(view, ask).refuseReservation(node) === undefined;
-  });
 }

@@ -17,7 +17,8 @@ export function tryRenewal(view: View, { reservations }: PartitionEntry): Decisi
   const stale =
     reservations.staleCount === 0 ? undefined : reservations.all.find(({ row }) => row.isStale);
   if (stale === undefined) return undefined;
-  const start = isFirstInOrder(stale) ? tryHolder(view, stale) : undefined;
+  const start =
+    isFirstInOrder(stale) && !mayBeOutranked(view, stale) ? tryHolder(view, stale) : undefined;
   if (start !== undefined) return start;
   const plan = renewReservation(view, stale);
   return plan === undefined
@@ -33,6 +34,12 @@ function isFirstInOrder({ app, demand }: ReservationEntry): boolean {
   return (
     candidatesOf(app.queue).first?.app === app && leavesInOrder(root).next().value === app.queue
   );
+}
+
+/** Owners and due preemptors go before the queue order. */
+function mayBeOutranked({ now }: View, { app: { partition } }: ReservationEntry): boolean {
+  partition.preemptionQueue.recordChange(now);
+  return partition.guaranteedQueues.size > 0 || partition.preemptionQueue.hasDue(now);
 }
 
 function tryHolder(view: View, { demand }: ReservationEntry): Decision | undefined {

@@ -1,8 +1,8 @@
-import type { Demand, SlotBound } from "../../index/asks/demand.js";
+import type { Demand } from "../../index/asks/demand.js";
 import { needsNodesAtOnce } from "../../index/asks/eligibility.js";
 import type { MemberEntry, NodeEntry, PartitionEntry } from "../../index/entries.js";
 import { couldHold } from "../../index/nodes/capacity.js";
-import { type EmptyCluster, NodePool, slotsIn } from "../../index/nodes/node-pool.js";
+import { type EmptyCluster, holdsWhenEmpty, NodePool } from "../../index/nodes/node-pool.js";
 import { findInfeasibleQuota } from "../../ledger/shortages.js";
 import { Transaction, tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
@@ -90,16 +90,6 @@ function isCountable({ bounds, app, asks, remainder }: Demand): boolean {
     !app.gangState?.topologyKey &&
     asks.every(({ shape }) => shape.requiredNode === null)
   );
-}
-
-/** Whether some nodes would meet a bound if only foreign allocations ran on them. */
-export function holdsWhenEmpty(nodes: Iterable<NodeEntry>, { size, count }: SlotBound): boolean {
-  let slots = 0;
-  for (const { schedulable, total, occupied } of nodes) {
-    if (schedulable) slots += slotsIn((type) => (total[type] ?? 0) - (occupied[type] ?? 0), size);
-    if (slots >= count) return true;
-  }
-  return false;
 }
 
 function mayBePlanned(view: View, demand: Demand): boolean {

@@ -6,11 +6,11 @@ import type { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import type { Sum } from "../../model/resources/amounts.js";
 import { anyOf, hasHostFilter, nodeFilterOf } from "../member/node-filter.js";
+import { remainderFits, withAssumedMembers } from "./assumed-members.js";
 import { cohortOf } from "./cohort.js";
 import { pack, packMixed } from "./pack.js";
 import { Packing, type Placement, type PlanOptions } from "./packing.js";
 import { placeCohort } from "./place-cohort.js";
-import { remainderFits } from "./remainder.js";
 import { maxShapes } from "./tuning.js";
 
 /** Why the planner found no placement. */
@@ -33,6 +33,11 @@ export function planPlacement(
   demand: Demand,
   options: PlanOptions = {},
 ): readonly Placement[] | PlanFailure {
+  const whole = withAssumedMembers(demand);
+  if (whole !== undefined) {
+    const plan = planPlacement(view, transaction, whole, options);
+    return isPlan(plan) ? plan.filter(({ ask }) => ask.shape.key !== "") : plan;
+  }
   const short = findShortBound(transaction.nodes, demand);
   if (short !== undefined) return short;
   const { gangState } = demand.app;

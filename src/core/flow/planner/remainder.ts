@@ -1,40 +1,56 @@
-import { frozenCopy } from "../../base/frozen-copy.js";
 import { ascending, descending, inOrder } from "../../base/order.js";
 import type { Demand } from "../../index/asks/demand.js";
-import type { NodeEntry } from "../../index/entries.js";
+import { demandOfGang } from "../../index/asks/demand.js";
+import type { ApplicationEntry, NodeEntry } from "../../index/entries.js";
 import { freeOn } from "../../index/nodes/capacity.js";
 import { isOpen } from "../../index/nodes/node-index.js";
 import type { PlannedHold } from "../../ledger/held-places.js";
-import type { Transaction } from "../../ledger/transaction.js";
+import { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
-import type { Amounts } from "../../model/resources/amounts.js";
+import type { Amounts, Sum } from "../../model/resources/amounts.js";
 import { amountIn, shift } from "../../model/resources/amounts.js";
 import { holdUntil } from "../member/expected-members.js";
+import { remainderShapeOf, withAssumedMembers } from "./assumed-members.js";
 import type { Placement } from "./packing.js";
+import { isPlan, planPlacement } from "./plan.js";
 
 /**
- * Whether the nodes have, in sum, enough free for the remainder of a demand whose asks are placed.
+ * The places to hold for the remainder of a gang whose asks are on their nodes.
  */
-export function remainderFits({ nodes }: Transaction, { remainder }: Demand): boolean {
-  return (remainder?.types ?? []).every((type, i) => {
-    let free = 0;
-    for (const node of nodes.everywhere.nodes)
-      if (isOpen(node)) free += Math.max(0, freeOn(node, type));
-    return free >= (remainder?.amounts[i] ?? 0);
-  });
+export function spreadRemainder(
+  view: View,
+  demand: Demand,
+  placements: readonly Placement[],
+): PlannedHold[] {
+  const { app, asks, remainder, first } = demand;
+  if (remainder === undefined) return [];
+  const hold = holdUntil("remainder", view.now + app.submission.placeholderTimeoutMs);
+  for (const keepsTags of [true, false]) {
+    const assumed = withAssumedMembers(demand, keepsTags)?.asks.slice(asks.length);
+    const plan =
+      assumed && planPlacement(view, new Transaction(app.partition), demandOfGang(app, assumed));
+    if (plan && isPlan(plan))
+      return plan.map(({ ask: { shape, size }, node }) => ({ app, shape, size, node, hold }));
+  }
+  const shape = remainderShapeOf(first, false);
+  return [...splitRemainder(app, remainder, placements)].map(([node, piece]) => ({
+    app,
+    shape,
+    size: view.names.sizeOf(view.names.resourcesOf(piece)),
+    node,
+    hold,
+  }));
 }
 
 /**
- * The places to hold for the remainder of a gang whose asks are on their nodes. The sizes of the
- * later members are unknown, so it is kept in few, large pieces with its types in proportion, and
- * in the gang's topology domain if possible.
+ * For members of unknown sizes: few, large pieces with the types in proportion, in the gang's
+ * topology domain if possible.
  */
-export function spreadRemainder(
-  { names, now }: View,
-  { app, first, remainder }: Demand,
+function splitRemainder(
+  app: ApplicationEntry,
+  remainder: Sum,
   placements: readonly Placement[],
-): PlannedHold[] {
-  if (remainder === undefined) return [];
+): Map<NodeEntry, Amounts> {
   const { topology } = app.submission.gang ?? {};
   const level = topology?.required ?? topology?.preferred ?? "";
   const domain = placements[0]?.node.attributes[level];
@@ -71,23 +87,7 @@ export function spreadRemainder(
       }
     }
   }
-  // The leader's tags would make node filters take each piece for another leader.
-  const shape = Object.freeze({
-    ...first.shape,
-    key: "",
-    taskGroupName: null,
-    placeholder: false,
-    originator: false,
-    tags: frozenCopy<string>({}),
-  });
-  const hold = holdUntil("remainder", now + app.submission.placeholderTimeoutMs);
-  return [...pieces].map(([node, piece]) => ({
-    app,
-    shape,
-    size: names.sizeOf(names.resourcesOf(piece)),
-    node,
-    hold,
-  }));
+  return pieces;
 }
 
 /** The same for asks that are only planned. Leaves the transaction unchanged. */

@@ -23,3 +23,6 @@ export const jointBudget = 20_000;
 
 /** At this size the cache of feasibility verdicts is emptied. No result depends on it. */
 export const maxRememberedDemands = 1000;
+
+/** A remainder of more members than this is planned as a sum. */
+export const maxAssumedMembers = 4096;

@@ -115,11 +115,14 @@ function demandsOf(app: ApplicationEntry): Demand[] {
   if (gang !== undefined) return app.nominatedCount > 0 ? [] : [gang];
   const askSets = [...app.askSets.values()].filter(
     (askSet) =>
-      askSet.requiredNode === null &&
+      (askSet.requiredNode === null || app.partition.choices.backfill) &&
       askSet.reservationStatus !== "nominated" &&
       eligibilityOf(askSet) === "placement",
   );
-  const bySize = groupBy(askSets.sort(app.queue.order), ({ size }) => size.key);
+  const bySize = groupBy(
+    askSets.sort(app.queue.order),
+    ({ size, requiredNode }) => size.key + requiredNode,
+  );
   return [...bySize.values()].flatMap(([askSet]) =>
     askSet?.asks.first ? [demandOfAsk(askSet.asks.first)] : [],
   );

@@ -3,6 +3,7 @@ import { descending } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/asks/demand.js";
 import type { Domain, NodeEntry, QuotaScope } from "../../index/entries.js";
+import { holdsWhenEmpty } from "../../index/nodes/node-pool.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import { findFull } from "../../ledger/shortages.js";
 import { tentatively } from "../../ledger/transaction.js";
@@ -10,8 +11,9 @@ import type { View } from "../../ledger/view.js";
 import type { Horizon } from "../../model/partition/reservation.js";
 import { fairShare } from "../../model/resources/share.js";
 import { assignDevicesIn } from "../member/assign-devices.js";
+import { withAssumedMembers } from "../planner/assumed-members.js";
 import { allowedDomains, cohortOf } from "../planner/cohort.js";
-import { eligibleNodes, holdsWhenEmpty } from "../planner/feasibility.js";
+import { eligibleNodes } from "../planner/feasibility.js";
 import type { Placement, PlanOptions } from "../planner/packing.js";
 import { mayHold } from "../planner/place-cohort.js";
 import { isPlan, planPlacement } from "../planner/plan.js";
@@ -101,8 +103,9 @@ function forecastEarliest(
     while (findFull(app.scopes, total) !== undefined || !mayHold(transaction, demand, everywhere)) {
       if (!timeline.advance()) return undefined;
     }
+    const whole = withAssumedMembers(demand) ?? demand;
     const placements = findEarliest(timeline, () => {
-      const plan = planPlacement(view, transaction, demand, {
+      const plan = planPlacement(view, transaction, whole, {
         limitOn,
         preferred: emptiest ?? timeline.freedNodes,
       });
@@ -110,7 +113,7 @@ function forecastEarliest(
     });
     if (placements === undefined) return undefined;
     const spare = Math.max(
-      ...demand.bounds.map(({ size, count }) => transaction.nodes.countSlots(size) - count),
+      ...whole.bounds.map(({ size, count }) => transaction.nodes.countSlots(size) - count),
     );
     return {
       startAt: timeline.now,

@@ -212,3 +212,16 @@ export interface EmptyCluster<N extends PooledNode> {
   readonly verdicts: Map<string, boolean>;
   readonly eligible: Map<string, ReadonlySet<N>>;
 }
+
+/** Whether some nodes would meet a bound if only foreign allocations ran on them. */
+export function holdsWhenEmpty(
+  nodes: Iterable<IndexedNode>,
+  { size, count }: { readonly size: Sum; readonly count: number },
+): boolean {
+  let slots = 0;
+  for (const { schedulable, total, occupied } of nodes) {
+    if (schedulable) slots += slotsIn((type) => (total[type] ?? 0) - (occupied[type] ?? 0), size);
+    if (slots >= count) return true;
+  }
+  return false;
+}

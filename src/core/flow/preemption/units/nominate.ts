@@ -98,7 +98,10 @@ export function planNominated(
     transaction.liftNominations(asks);
     if (demand.remainder !== undefined) transaction.liftHeldPlaces(demand);
     const packing = new Packing(view, transaction);
-    const fits = !isPartial && transaction.attempt(() => placeAsPlanned(packing, planned));
+    const fits =
+      !isPartial &&
+      !demand.remainder &&
+      transaction.attempt(() => placeAsPlanned(packing, planned));
     const plan = fits ? planned : planPlacement(view, transaction, demand);
     const shortage = findShortage(app, total);
     if (isPlan(plan) && shortage === undefined) return plan;
@@ -115,7 +118,10 @@ export function planNominated(
           : null;
     const awaits =
       planned.some(({ ask, node }) => awaitsAny(ask.claim?.releases) || awaitsAny(node.members)) ||
-      (isReleasing && (shortage !== undefined || dependsOnNeighbours(view, demand)));
+      (isReleasing &&
+        (shortage !== undefined ||
+          demand.remainder !== undefined ||
+          dependsOnNeighbours(view, demand)));
     // The ask that lost its node is about to look for victims again.
     const isReplanned =
       isPartial && asks.some(({ preemptorSet }) => preemptorSet?.soughtAt === null);

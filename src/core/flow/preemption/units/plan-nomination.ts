@@ -102,9 +102,7 @@ function planWithinLimits(
     const found = new VictimSearch(victims, demand, exceededGuarantor).run();
     transaction.rollback(checkpoint);
     if (typeof found === "string") return found;
-    // A shim cannot start and stop a pod at once.
-    if (found.units.some(({ members }) => members.some(({ placedAt }) => placedAt === view.now)))
-      return "later";
+
     const when = checkEvictionLimits(view, found.units);
     if (when !== "short") return when === "now" ? found : when;
   }
@@ -114,6 +112,8 @@ function planWithinLimits(
 /** Whether the eviction limits allow some units now. One larger than a limit may go alone. */
 export function checkEvictionLimits(view: View, units: readonly VictimUnit[]): "now" | NoEviction {
   const members = allocationsIn(units.flatMap((unit) => unit.members));
+  // A shim cannot start and stop a pod at once.
+  if (members.some(({ placedAt }) => placedAt === view.now)) return "later";
   const when = whenEvictable(view, members);
   if (when !== "never") return when;
   const [only, other] = units;

@@ -2,14 +2,13 @@ import { groupBy } from "../../../base/group-by.js";
 import { descending } from "../../../base/order.js";
 import type { Demand } from "../../../index/asks/demand.js";
 import { demandOfGang } from "../../../index/asks/demand.js";
-import type { MemberEntry } from "../../../index/entries.js";
-import { newMember } from "../../../index/new-entries.js";
 import type { PlannedHold } from "../../../ledger/held-places.js";
 import type { View } from "../../../ledger/view.js";
 import { defaultGracePeriodMs } from "../../../model/application/gang.js";
 import { releaseDeadlineOf } from "../../../model/application/termination-grace.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import { holdUntil } from "../../member/expected-members.js";
+import { expectedAsk } from "../../planner/assumed-members.js";
 import type { Placement } from "../../planner/packing.js";
 import { isPlan, planPlacement } from "../../planner/plan.js";
 import type { VictimSet } from "./victim-set.js";
@@ -33,7 +32,7 @@ export function relocate(
     .flatMap(({ members }) => members);
   const demands = [...groupBy(moved, ({ app }) => app)].map(
     ([app, members]): Demand => ({
-      ...demandOfGang(app, members.map(successorOf)),
+      ...demandOfGang(app, members.map(expectedAsk)),
       leaving: new Set(members),
     }),
   );
@@ -47,11 +46,6 @@ export function relocate(
     placements.push(...found);
   }
   return placements;
-}
-
-/** The ask that is expected once a member has stopped. */
-function successorOf({ app, shape, size }: MemberEntry): MemberEntry {
-  return { ...newMember(app, shape, size), status: "pending" };
 }
 
 /** The new place of a moved member is held while it stops, and for a grace period after that. */

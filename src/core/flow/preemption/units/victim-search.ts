@@ -14,11 +14,12 @@ import type { Transaction } from "../../../ledger/transaction.js";
 import { amountIn } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import { costClassOrder, costOrder, totalCost } from "../../../policy/victim-order/unit-order.js";
+import { remainderFits, withAssumedMembers } from "../../planner/assumed-members.js";
 import { cohortOf } from "../../planner/cohort.js";
 import { placeAsPlanned } from "../../planner/pack.js";
 import { Packing, type Placement } from "../../planner/packing.js";
 import { conditionsKeyOf, findShortBound, isPlan, planPlacement } from "../../planner/plan.js";
-import { remainderFits, spreadRemainder } from "../../planner/remainder.js";
+import { spreadRemainder } from "../../planner/remainder.js";
 import type { NoEviction } from "../eviction.js";
 import { clearCohort, clearForMoved } from "./clear-cohort.js";
 import { hostApprovesAll } from "./host-approval.js";
@@ -177,7 +178,14 @@ export class VictimSearch {
     const { victims, transaction } = this;
     const packing = new Packing(victims.view, transaction);
     transaction.deferred?.applyOnBestNodes();
-    if (!clearCohort(victims, packing, cohortOf(this.demand), transaction.nodes.everywhere))
+    if (
+      !clearCohort(
+        victims,
+        packing,
+        cohortOf(withAssumedMembers(this.demand) ?? this.demand),
+        transaction.nodes.everywhere,
+      )
+    )
       return false;
     const moved = clearForMoved(victims);
     if (moved === undefined) return false;
@@ -199,7 +207,10 @@ export class VictimSearch {
       }
       if (isSame()) return false;
     }
-    return this.fits() || (moved.length > 0 && this.accept([...packing.placements]));
+    return (
+      this.fits() ||
+      (moved.length > 0 && !this.demand.remainder && this.accept([...packing.placements]))
+    );
   }
 
   /** For members that only fit in a certain combination, or not beside victims on other nodes. */

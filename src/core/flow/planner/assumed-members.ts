@@ -1,0 +1,75 @@
+import { frozenCopy } from "../../base/frozen-copy.js";
+import type { Demand } from "../../index/asks/demand.js";
+import { demandOfGang } from "../../index/asks/demand.js";
+import type { MemberEntry } from "../../index/entries.js";
+import { newMember } from "../../index/new-entries.js";
+import { freeOn } from "../../index/nodes/capacity.js";
+import { isOpen } from "../../index/nodes/node-index.js";
+import { holdsWhenEmpty, slotsIn } from "../../index/nodes/node-pool.js";
+import type { Transaction } from "../../ledger/transaction.js";
+import type { MemberShape } from "../../model/application/ask.js";
+import { amountIn } from "../../model/resources/amounts.js";
+import { maxAssumedMembers } from "./tuning.js";
+
+/**
+ * A demand with its remainder as further members, if that is a whole multiple of a member's size:
+ * a leader of 8 GPUs with `minResources` of 32 most likely gets three workers of 8. Undefined if
+ * no size divides it or such members could never fit; the remainder then only has to fit in sum.
+ *
+ * @param keepsTags  whether they also have the node filters of that member
+ */
+export function withAssumedMembers(
+  { app, asks, remainder }: Demand,
+  keepsTags = false,
+): Demand | undefined {
+  if (remainder === undefined) return undefined;
+  const countOf = ({ size }: MemberEntry): number =>
+    slotsIn((type) => amountIn(remainder, type), size);
+  const model = [...asks]
+    .reverse()
+    .find((ask) =>
+      remainder.types.every(
+        (type) => countOf(ask) * amountIn(ask.size, type) === amountIn(remainder, type),
+      ),
+    );
+  if (model === undefined || countOf(model) > maxAssumedMembers) return undefined;
+  const shape = remainderShapeOf(model, keepsTags);
+  const assumed = Array.from({ length: countOf(model) }, () => expectedAsk({ ...model, shape }));
+  const whole = demandOfGang(app, [...asks, ...assumed]);
+  return whole.bounds.every((bound) => holdsWhenEmpty(app.partition.nodes.values(), bound))
+    ? whole
+    : undefined;
+}
+
+/** How node filters see a part of a remainder. Its key is empty, as no ask's can be. */
+export function remainderShapeOf(
+  { shape: { rank, ...shape } }: MemberEntry,
+  keepsTags: boolean,
+): MemberShape {
+  const tags = keepsTags ? shape.tags : frozenCopy<string>({});
+  return Object.freeze({
+    ...shape,
+    key: "",
+    placeholder: false,
+    originator: false,
+    requiredNode: null,
+    tags,
+  });
+}
+
+/** An ask that does not exist yet, for the planner. */
+export function expectedAsk({ app, shape, size }: MemberEntry): MemberEntry {
+  return { ...newMember(app, shape, size), status: "pending" };
+}
+
+/**
+ * Whether the nodes have, in sum, enough free for the remainder of a demand whose asks are placed.
+ */
+export function remainderFits({ nodes }: Transaction, { remainder }: Demand): boolean {
+  return (remainder?.types ?? []).every((type, i) => {
+    let free = 0;
+    for (const node of nodes.everywhere.nodes)
+      if (isOpen(node)) free += Math.max(0, freeOn(node, type));
+    return free >= (remainder?.amounts[i] ?? 0);
+  });
+}
