@@ -62,7 +62,9 @@ export class ReclaimOracle {
       seen.add(key);
       if (this.fits(job, running)) return true;
       const left = candidates.filter(
-        (member) => running.includes(member) && this.isBorrowing(member.job, job, running),
+        (member) =>
+          running.includes(member) &&
+          this.isBorrowing(member.job, job, countedFor(member, running)),
       );
       const without = (victims) => running.filter((member) => !victims.includes(member));
       return (
@@ -87,4 +89,12 @@ function unitOf(member, running) {
   const gang = running.filter(({ job }) => job === member.job);
   const isAlone = options.spec?.disruption === "member" || gang.length > members.length;
   return isAlone ? [member] : gang;
+}
+
+/** A gang's minimum is safe if its queue is within its guarantee without surplus members. */
+function countedFor(member, running) {
+  const isSurplus = ({ job }, among) =>
+    among.filter((each) => each.job === job).length > job.members.length;
+  if (member.job.options.plain || isSurplus(member, running)) return running;
+  return running.filter((each, i) => !isSurplus(each, running.slice(0, i + 1)));
 }

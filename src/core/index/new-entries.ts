@@ -12,6 +12,7 @@ import { amountOf, noResources, typesOf } from "../model/resources/resources.js"
 import type { QuotaAmounts } from "../model/resources/share.js";
 import { applicationOrder } from "../policy/application-order.js";
 import { ActiveList, StartGate } from "./asks/active-list.js";
+import type { Stage } from "./asks/ask-class.js";
 import { markActive } from "./asks/ask-class.js";
 import { askSetOrder, claimOrder, placeholderOrder } from "./asks/ask-set.js";
 import { GangState } from "./asks/gang-state.js";
@@ -63,7 +64,7 @@ export function newQueue(
 ): QueueEntry {
   const rankOrder = applicationOrder(settings, choices);
   const order = askSetOrder(rankOrder);
-  const notePlacement = () => markActive(queue, "placement");
+
   const queue: QueueEntry = {
     kind: "queue",
     settings,
@@ -103,10 +104,7 @@ export function newQueue(
     waitLists: new Map(),
     order,
     askClasses: new Map(),
-    claim: new ActiveList(claimOrder, () => markActive(queue, "claim")),
-    replacement: new ActiveList(order, () => markActive(queue, "replacement")),
-    placement: new ActiveList(order, notePlacement),
-    gate: new StartGate(order, notePlacement),
+    ...newStages(order, (stage) => markActive(queue, stage)),
     leafVictims: null,
     victims: null,
     candidates: null,
@@ -116,6 +114,18 @@ export function newQueue(
   };
   if (parent !== null) insertChild(parent.children, queue);
   return queue;
+}
+
+function newStages(
+  order: QueueEntry["order"],
+  note: (stage: Stage) => void,
+): Pick<QueueEntry, Stage | "gate"> {
+  return {
+    claim: new ActiveList(claimOrder, () => note("claim")),
+    replacement: new ActiveList(order, () => note("replacement")),
+    placement: new ActiveList(order, () => note("placement")),
+    gate: new StartGate(order, () => note("placement")),
+  };
 }
 
 /** Replaces a queue's settings, except for its application order. */

@@ -167,6 +167,7 @@ export function indexMember(member: MemberEntry): void {
     const { reservations } = member.app.partition;
     reservations.oldestAskAt = Math.min(reservations.oldestAskAt, member.shape.createdAt);
     addToAskSet(member);
+    member.app.partition.waiting.trackRequiredNode(member, "add");
     member.app.partition.waiting.deadlines.set(member);
     member.app.partition.preemptionQueue.enter(member);
   }
@@ -184,6 +185,7 @@ function unindexMember(member: MemberEntry): void {
   if (member.status === "pending") {
     if (member.app.reservation?.row.allocationKey === member.shape.key) endReservation(member.app);
     removeFromAskSet(member);
+    member.app.partition.waiting.trackRequiredNode(member, "delete");
     member.app.partition.waiting.deadlines.clear(member);
     member.app.partition.preemptionQueue.leave(member);
   }

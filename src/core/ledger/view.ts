@@ -44,6 +44,8 @@ export interface View {
   eligibleNodes?: Map<Demand | MemberEntry | string, ReadonlySet<NodeEntry>>;
   /** Of the partition that last looked for victims in this call. */
   duePreemptors?: DuePreemptors;
+  /** A node filter of this call had `assign`. */
+  assignsDevices?: boolean;
   /** The effects so far, in order. */
   effects: Effect[];
   ignored: Ignored[];

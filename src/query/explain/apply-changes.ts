@@ -16,6 +16,7 @@ export function applyChanges(
   { state, host }: View,
   partitionName: string,
   changes: readonly Change[],
+  nodePrefix: string,
 ): SchedulerState {
   const index = state.partitions.findIndex(({ name }) => name === partitionName);
   let partition = must(state.partitions[index], "an ask has its partition");
@@ -32,7 +33,7 @@ export function applyChanges(
       });
     if (change.kind !== "add-nodes") continue;
     for (let i = 0; i < change.count; i++) {
-      let nodeID = `new-${requests.length}`;
+      let nodeID = `${nodePrefix}new-${requests.length}`;
       while (state.partitions.some(({ nodes }) => nodes.has(nodeID))) nodeID += "'";
       const attributes = change.attributes ?? {};
       requests.push({

@@ -3,6 +3,7 @@ import type { ApplicationEntry, MemberEntry } from "../../core/index/entries.js"
 import type { View } from "../../core/ledger/view.js";
 import { findPartition } from "../../core/model/partition/partition.js";
 import { isEmpty } from "../../core/model/resources/amounts.js";
+import type { SchedulerState } from "../../core/model/state.js";
 import { lookInto } from "../look-into.js";
 import { demandFor } from "../obstacles/describe-failure.js";
 import { applyChanges } from "./apply-changes.js";
@@ -30,17 +31,13 @@ export function verifyRemedy(
   first: readonly Change[],
   propose: Propose,
 ): Remedy[] {
-  const { app, asks } = demandFor(ask);
+  const { app } = ask;
   const name = { partitionName: app.partition.name, applicationID: app.submission.id };
   let changes = first;
   for (let rounds = affordableRounds(view, ask); rounds > 0; rounds--) {
-    const state = applyChanges(view, name.partitionName, changes);
-    const after = findPartition(state, name.partitionName)?.applications.get(name.applicationID);
-    const pending = asks.find(
-      ({ shape: { key } }) =>
-        !after?.allocations.has(key) && after?.asks.get(key)?.claim?.kind !== "takeover",
-    );
-    if (pending === undefined) return [remedyOf(changes, true)];
+    const failure = findStillPending(view, ask, changes);
+    if (failure === undefined) return [remedyOf(changes, true)];
+    const { state, pending } = failure;
     const more = lookInto(state, view.host, (next) => {
       const found = findAsk(next, { ...name, allocationKey: pending.shape.key });
       return found && propose(next, found.ask);
@@ -50,6 +47,26 @@ export function verifyRemedy(
     if (changes.filter(({ kind }) => kind === "end-application").length > maxStopped) break;
   }
   return [remedyOf(first, false)];
+}
+
+/** Names break ties between nodes, so new nodes are tried both first and last in that order. */
+function findStillPending(
+  view: View,
+  ask: MemberEntry,
+  changes: readonly Change[],
+): { state: SchedulerState; pending: MemberEntry } | undefined {
+  const { app, asks } = demandFor(ask);
+  const { name } = app.partition;
+  for (const prefix of changes.some(({ kind }) => kind === "add-nodes") ? ["~", "!"] : [""]) {
+    const state = applyChanges(view, name, changes, prefix);
+    const after = findPartition(state, name)?.applications.get(app.submission.id);
+    const pending = asks.find(
+      ({ shape: { key } }) =>
+        !after?.allocations.has(key) && after?.asks.get(key)?.claim?.kind !== "takeover",
+    );
+    if (pending !== undefined) return { state, pending };
+  }
+  return undefined;
 }
 
 /** A frozen remedy. */
@@ -67,8 +84,6 @@ export function isUncontended(ask: MemberEntry): boolean {
   const { root, reservations, nodeIndex } = app.partition;
   return (
     needsNodesAtOnce(demand) &&
-    // Under backfill a later job may go first, and a surplus member comes last.
-    (!app.partition.choices.backfill || app.pendingCount === root.pendingCount) &&
     app.pendingCount === demand.asks.length &&
     app.queue.pendingCount === root.pendingCount &&
     app.queue.settings.backoff === 0 &&

@@ -80,8 +80,10 @@ export class HeldCapacity implements Check {
       this.holds = this.holds.filter((hold) => hold !== taken);
     }
     if (!job.gang?.minResources || this.cluster.runs(job)) return;
+    // `minResources` states amounts, so the filters of later members may refuse what is held.
+    const isFirm = !job.hasStarted && !Object.values(job.filters).some(Boolean);
     for (const pod of withRest({ job, asks: pods }).slice(pods.length))
-      this.add("workers", pod, longestHoldMs, !job.hasStarted);
+      this.add("workers", pod, longestHoldMs, isFirm);
   }
 
   evict({ preemptor, victims, rules }: Eviction): void {

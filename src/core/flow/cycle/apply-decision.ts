@@ -29,7 +29,8 @@ export function applyDecision(view: View, decision: Decision): void {
       clearNode(decision.placement);
       noteUnblocked(view, decision.placement.ask);
       placeMember(view, decision.placement.ask, decision.placement.node);
-      return assignDevices(view, membersOf(decision));
+      if (view.assignsDevices) assignDevices(view, membersOf(decision));
+      return;
     case "reserve":
       clearNode(decision.placement);
       makeClaim(view, { kind: "reservation", ...decision.placement });
@@ -80,7 +81,7 @@ function startGang(view: View, demand: Demand, placements: readonly Placement[])
   if (remainder !== undefined) for (const place of heldPlacesOf(app)) dropHeldPlace(place);
   for (const { ask } of placements) noteUnblocked(view, ask);
   for (const { ask, node } of placements) placeMember(view, ask, node);
-  assignDevices(view, asks);
+  if (view.assignsDevices) assignDevices(view, asks);
   for (const planned of spreadRemainder(view, demand, placements)) holdPlace(planned);
 }
 

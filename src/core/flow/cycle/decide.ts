@@ -1,17 +1,16 @@
 import { reindexMarked } from "../../index/asks/reindex.js";
 import type { PartitionEntry } from "../../index/entries.js";
-import { usesGangPreemption } from "../../index/preemption/preemptor-rules.js";
 import type { View } from "../../ledger/view.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
 import { findExpiredGang } from "../preemption/units/degraded-gangs.js";
 import type { Decision } from "./decision.js";
-import { placedBy } from "./decision.js";
 import { expireDeadlines } from "./expire-deadlines.js";
 import { reviewNominations } from "./review-nominations.js";
 import { tryClaim } from "./try-claim.js";
 import { tryPreemption } from "./try-preemption.js";
 import { tryReplacement } from "./try-replacement.js";
 import { tryPlacementOrReservation, tryRenewal } from "./try-reservation.js";
+import { tryStart } from "./try-start.js";
 
 /** A scheduling stage. It leaves nothing changed except the index's caches. */
 type TryStage = (view: View, partition: PartitionEntry) => Decision | undefined;
@@ -40,15 +39,6 @@ export function decide(view: View, partition: PartitionEntry): Decision | undefi
   }
   const app = findExpiredGang(view, partition);
   return app && { kind: "releaseGang", app };
-}
-
-/** A job does not start ahead of a due preemptor that would then evict it. */
-function tryStart(view: View, partition: PartitionEntry): Decision | undefined {
-  const next = tryPlacementOrReservation(view, partition);
-  if (next === undefined || !usesGangPreemption(partition)) return next;
-  partition.preemptionQueue.recordChange(view.now);
-  const demand = partition.preemptionQueue.hasDue(view.now) ? placedBy(next) : undefined;
-  return (demand?.first.claim === null && tryPreemption(view, partition, demand)) || next;
 }
 
 /** False if the partition is stopped, or has no pending asks or no capacity. Source: C-07. */

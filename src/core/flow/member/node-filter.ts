@@ -51,6 +51,7 @@ export function nodeFilterOf(
     replacedBy(replaced),
   );
   const filter = conditions == null ? anyNode : nodeFilterFrom(conditions);
+  if (conditions?.assign !== undefined) view.assignsDevices = true;
   if (predicate === undefined) return filter;
   const answerFor = (node: NodeEntry, allocate: boolean) => {
     const answer = predicate(askedMember(ask), nodeRow(view.names, node), allocate);

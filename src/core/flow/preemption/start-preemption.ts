@@ -2,10 +2,11 @@ import { demandOfAsk } from "../../index/asks/demand.js";
 import { findGangDemand } from "../../index/asks/eligibility.js";
 import type { MemberEntry } from "../../index/entries.js";
 import { movesOthersAt, preemptsNewerAt } from "../../index/preemption/preemptor-rules.js";
-import { endNominations, makeClaim } from "../../ledger/claims.js";
+import { endClaim, endNominations, makeClaim } from "../../ledger/claims.js";
 import { noteRequest } from "../../ledger/notes.js";
 import { setEarlierTimer } from "../../ledger/timers.js";
 import { markMemberDirty, type View } from "../../ledger/view.js";
+import { nodeFilterOf } from "../member/node-filter.js";
 import { preempt } from "../member/request-release.js";
 import type { Eviction } from "./eviction.js";
 import { planRequiredNodeEviction } from "./strategy.js";
@@ -39,6 +40,7 @@ export function postponeSearch(
 ): void {
   for (const ask of asks) {
     if (view.events !== null) noteNoVictims(view, ask);
+    reopenRefusedNode(view, ask);
     // A gang that lost a nominated node and finds no other gives up the rest.
     const gang = ask.app.nominatedCount > 0 ? findGangDemand(ask.app) : undefined;
     if (gang?.asks.includes(ask)) endNominations(gang.asks);
@@ -68,4 +70,11 @@ function armSearchTimer({ now }: View, ask: MemberEntry): void {
   for (const dueAt of [preemptsNewerAt(demand), movesOthersAt(demand)])
     if (dueAt > now && Number.isFinite(dueAt))
       setEarlierTimer(partition, { kind: "search", subject: "", dueAt, sequence: 0 });
+}
+
+/** A required node that the host has come to refuse does not stay closed to other work. */
+function reopenRefusedNode(view: View, ask: MemberEntry): void {
+  const { claim } = ask;
+  if (claim?.kind !== "reservation" || !view.profile.choices.backfill) return;
+  if (nodeFilterOf(view, ask).refuse(claim.node) !== undefined) endClaim(claim);
 }

@@ -1,4 +1,5 @@
 import type { Millis } from "../../base/time.js";
+import type { NodeID } from "../../model/node/node.js";
 import type { Sum } from "../../model/resources/amounts.js";
 import { amountIn } from "../../model/resources/amounts.js";
 import { OrderedList } from "../collections/ordered.js";
@@ -29,6 +30,8 @@ interface ClaimedNode extends IndexedNode {
 export class WaitingAsks<M extends DeadlineSubject<M>, App extends BackoffSubject> {
   /** Asks that a host predicate refused one by one. */
   readonly refused: M[] = [];
+  /** The pending asks that have a required node and no claim on it, by its id. */
+  readonly byRequiredNode = new Map<NodeID, Set<M>>();
   /** When asks are tried again although nothing else has happened. */
   readonly deadlines = new ReservationDeadlines<M>();
   /** Applications in backoff, the earliest to resume first. */
@@ -73,6 +76,16 @@ export class WaitingAsks<M extends DeadlineSubject<M>, App extends BackoffSubjec
       0,
       ({ requeueHint }) => placed === undefined || placed.some(requeueHint),
     );
+  }
+
+  /** Counts a pending ask in or out of `byRequiredNode`. */
+  trackRequiredNode(ask: M, change: "add" | "delete"): void {
+    const { requiredNode } = ask.shape;
+    if (requiredNode === null || ask.claim !== null) return;
+    const asks = this.byRequiredNode.get(requiredNode) ?? new Set<M>();
+    asks[change](ask);
+    if (asks.size > 0) this.byRequiredNode.set(requiredNode, asks);
+    else this.byRequiredNode.delete(requiredNode);
   }
 
   /** Starts or ends an application's backoff. */

@@ -73,10 +73,11 @@ export class FairShares {
     // A queue that stays within its guarantee has a claim on everything that is borrowed.
     if (ownShare === 0) return settledShare(sibling) > tolerance;
     const part = this.partOf(sibling);
-    if (settledShare(sibling) <= part.ofUsed + tolerance) return false;
+    const needed = settledShare(sibling, surplusIn(sibling), -1);
+    if (needed <= part.ofUsed + tolerance) return false;
     const wanted = ownShare - 2 * tolerance;
     const left = settledShare(sibling, size, -1);
-    const needed = settledShare(sibling, surplusIn(sibling), -1);
+
     const keepsOrder = wanted / weightOf(own) <= left / weightOf(sibling);
     if (!keepsOrder && (wanted > this.partOf(own).ofAll || needed <= part.ofAll + tolerance))
       return false;

@@ -81,6 +81,8 @@ test("Q-41 only YuniKorn's nine properties and the batch properties are known", 
     "fairshare.reclaim",
     "fairshare.halflife",
     "preemption.withinqueue",
+    "preemption.consolidation",
+    "preemption.minruntime",
     "preemption.neverpreempt",
   ];
   expect([...propertyNames].sort()).toEqual([...Object.keys(fields), ...batch].sort());

@@ -109,11 +109,20 @@ function planWithinLimits(
   return "short";
 }
 
-/** Whether the eviction limits allow some units now. One larger than a limit may go alone. */
-export function checkEvictionLimits(view: View, units: readonly VictimUnit[]): "now" | NoEviction {
+/**
+ * Whether the eviction limits allow some units now. One larger than a limit may go alone.
+ *
+ * @param arrival  members that started before this sequence number may go at that same instant
+ */
+export function checkEvictionLimits(
+  view: View,
+  units: readonly VictimUnit[],
+  arrival = 0,
+): "now" | NoEviction {
   const members = allocationsIn(units.flatMap((unit) => unit.members));
   // A shim cannot start and stop a pod at once.
-  if (members.some(({ placedAt }) => placedAt === view.now)) return "later";
+  if (members.some(({ placedAt, order }) => placedAt === view.now && order > arrival))
+    return "later";
   const when = whenEvictable(view, members);
   if (when !== "never") return when;
   const [only, other] = units;

@@ -33,7 +33,7 @@ export function unitsForRequiredNode(
     });
     const offer = findOffer(victims, node, size, () => fitsOn(node, size));
     if (offer === undefined) return victims.isAnyTooYoung ? "later" : "short";
-    const when = checkEvictionLimits(view, offer.units);
+    const when = checkEvictionLimits(view, offer.units, shape.arrival);
     return when === "now" ? offer.units.flatMap(({ members }) => members) : when;
   });
 }
