@@ -82,7 +82,8 @@ export interface HostCallbacks {
   /**
    * Returns the index of the last victim that must be evicted for the ask to run on the node, or
    * null if evicting all would not help. Absent: the other callbacks are evaluated without the
-   * victims. Source: C-90.
+   * victims. In `batch` it is shown only the victims chosen so far, and again with more after a
+   * null. Source: C-90.
    *
    * @param victims  in eviction order
    * @param first  the index up to which victims are needed for their resources; -1: none

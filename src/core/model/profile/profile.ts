@@ -52,7 +52,10 @@ export interface Choices {
   readonly timeoutFromCreationTag: boolean;
   /** Whether an unschedulable ask reserves a node after `reservationDelay`. Source: C-53. */
   readonly reservesNodes: boolean;
-  /** Whether preemption avoids taking a queue below its guarantee. Source: C-150. */
+  /**
+   * Whether preemption avoids taking a queue below its guarantee. It does not apply to
+   * `gangPreemption`, and so not to `batch`. Source: C-150.
+   */
   readonly keepsGuarantees: boolean;
   /** Whether victims that break no gang are preferred. */
   readonly sparesGangs: boolean;
