@@ -169,6 +169,7 @@ function publish(app: ApplicationEntry, node: NodeEntry): void {
   if (!node.isRemoved) refreshFreedNode(partition, node);
   for (const queue of queuesUp(app.queue)) refreshShare(queue);
   app.queue.victims = null;
+  app.gangState?.noteChange();
   markScopesFreed(app);
   markApplicationDirty(app);
   partition.reservations.invalidateAll();

@@ -115,7 +115,8 @@ export function lacksSlot(app: ApplicationEntry, scope: QuotaScope): boolean {
 /** Each preemptor that waits for its victims must still find a slot. Source: B-12. */
 function freeSlotsFor(app: ApplicationEntry, scope: QuotaScope): number {
   let free = headroomAt(scope, "slot");
-  if (scope.maxApplications === 0 || app.nominatedCount > 0) return free;
+  if (scope.maxApplications === 0) return free;
+  if (app.nominatedCount > 0) return scope.maxApplications - scope.slotsInUse;
   for (const nominee of scope.nominees ?? [])
     free -= Number(
       needsSlot(nominee, scope) ||

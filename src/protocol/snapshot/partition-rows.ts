@@ -187,6 +187,7 @@ const timerKind = z.enum({
   grace: "grace",
   hold: "hold",
   search: "search",
+  "crash-loop": "crash-loop",
 } satisfies { [Kind in TimerKind]: Kind });
 
 /** Decodes a timer. */

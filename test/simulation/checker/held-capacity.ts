@@ -10,7 +10,7 @@ import {
   typesOf,
 } from "./cluster.js";
 import { mayPreempt } from "./entitlement.js";
-import { freeOn, withRest } from "./fit.js";
+import { fits, freeOn, withRest } from "./fit.js";
 
 /** Capacity for a member that has no ask yet. */
 interface Hold {
@@ -75,13 +75,17 @@ export class HeldCapacity implements Check {
     const [{ job }] = pods;
     this.loosen((holder) => holder !== job && mayPreempt(job, holder));
     for (const { group } of pods) {
-      const taken = this.holds.find(({ pod }) => pod.job === job && pod.group === group);
+      const own = this.holds.filter(({ pod }) => pod.job === job && pod.group === group);
+      const taken = own.find(({ kind }) => kind !== "workers") ?? own[0];
       if (taken) this.checker.count(`checked 7-${taken.kind}`);
       this.holds = this.holds.filter((hold) => hold !== taken);
     }
     if (!job.gang?.minResources || this.cluster.runs(job)) return;
-    // `minResources` states amounts, so the filters of later members may refuse what is held.
-    const isFirm = !job.hasStarted && !Object.values(job.filters).some(Boolean);
+    // `minResources` states amounts, so later members may have filters or sizes that fit nowhere.
+    const isFirm =
+      !job.hasStarted &&
+      !Object.values(job.filters).some(Boolean) &&
+      fits({ job, asks: pods }, this.cluster.nodes, []);
     for (const pod of withRest({ job, asks: pods }).slice(pods.length))
       this.add("workers", pod, longestHoldMs, isFirm);
   }

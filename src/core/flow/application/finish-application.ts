@@ -53,6 +53,7 @@ export function takeOut(view: View, app: ApplicationEntry): void {
   clearTimer(partition, "placeholder", submission.id);
   endWait(app);
   endDegradation(app);
+  clearTimer(partition, "crash-loop", submission.id);
   clearTimer(partition, "start", submission.id);
   app.partition.waiting.setBackoff(app, null);
   app.isRemoved = true;

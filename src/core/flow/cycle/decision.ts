@@ -22,7 +22,7 @@ export type Decision =
   | { readonly kind: "endReservation"; readonly app: ApplicationEntry }
   /** Evicts victim units for a gang or an ask. */
   | { readonly kind: "nominate"; readonly nomination: Nomination }
-  | { readonly kind: "endNomination"; readonly demand: Demand }
+  | { readonly kind: "endNomination"; readonly demand: Demand; readonly givesUp?: boolean }
   /** Preemptors that do not depend on an overdue release. */
   | { readonly kind: "renewClaims"; readonly asks: readonly MemberEntry[] }
   /** A gang has stayed degraded for its grace period. */

@@ -9,7 +9,7 @@ import { graceDeadlineOf } from "../application/reconcile-gangs.js";
 import { placeAsPlanned } from "../planner/pack.js";
 import { Packing } from "../planner/packing.js";
 import { planRequiredNodeEviction } from "../preemption/strategy.js";
-import { nominatedPlacements } from "../preemption/units/nominate.js";
+import { nominatedPlacements, outwaitsVictims } from "../preemption/units/nominate.js";
 import { planNomination } from "../preemption/units/plan-nomination.js";
 import type { Decision } from "./decision.js";
 
@@ -68,7 +68,8 @@ function replan(view: View, ask: MemberEntry): Decision {
   const mayPreempt =
     app.partition.preemption.enabled && !isStopped && view.now <= graceDeadlineOf(app);
   const nomination = mayPreempt ? planNomination(view, demand) : "no-help";
-  return typeof nomination === "string"
-    ? { kind: "endNomination", demand }
-    : { kind: "nominate", nomination };
+  if (typeof nomination !== "string") return { kind: "nominate", nomination };
+  return mayPreempt && outwaitsVictims(demand)
+    ? { kind: "renewClaims", asks: demand.asks }
+    : { kind: "endNomination", demand, givesUp: true };
 }

@@ -2,6 +2,7 @@ import { ascending } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import { armHoldTimer, dropHeldPlace, holdPlace } from "../../ledger/held-places.js";
+import { hasTimer, setTimer } from "../../ledger/timers.js";
 import type { View } from "../../ledger/view.js";
 import { defaultGracePeriodMs } from "../../model/application/gang.js";
 import type { Hold, HoldPurpose } from "../../model/application/held-place.js";
@@ -12,6 +13,9 @@ import { noteLoss } from "../application/reconcile-gangs.js";
 const maxFailures = 5;
 const healthyRunMs = 600_000;
 
+/** Its application then gets no place for such a failure until it has had none for this long. */
+const crashLoopMs = 3_600_000;
+
 /** Holds the capacity of an allocation that is about to be released, for its replacement. */
 export function expectReplacement({ now }: View, member: MemberEntry): void {
   const { app, shape, size, node, released, placedAt } = member;
@@ -19,7 +23,15 @@ export function expectReplacement({ now }: View, member: MemberEntry): void {
   noteLoss(member, "failure");
   const failures = now - placedAt < healthyRunMs ? member.failures + 1 : 0;
   const graceMs = app.submission.gang?.gracePeriodMs ?? defaultGracePeriodMs;
-  if (!node.schedulable || failures > maxFailures || graceMs === 0) return;
+  const { id: subject, sequence } = app.submission;
+  if (failures > (hasTimer(app.partition, "crash-loop", subject) ? 0 : maxFailures))
+    return setTimer(app.partition, {
+      kind: "crash-loop",
+      subject,
+      dueAt: now + crashLoopMs,
+      sequence,
+    });
+  if (!node.schedulable || graceMs === 0) return;
   holdPlace({ app, shape, size, node, hold: holdUntil("replacement", now + graceMs, failures) });
 }
 

@@ -42,7 +42,12 @@ export function removeAsk(view: View, member: MemberEntry, type: TerminationType
 
 /** The timeout ends with the last placeholder, placed or pending. Source: L-12. */
 function endTimeout(app: ApplicationEntry): void {
-  if (app.placeholderCount + app.pendingPlaceholders > 0) return;
+  // A gang that was evicted whole waits like a new one, and must not fail for that.
+  const isEvicted =
+    app.gangState?.live === 0 &&
+    app.gangState.lostTo !== null &&
+    app.partition.choices.gangDisruption;
+  if (app.placeholderCount + (isEvicted ? 0 : app.pendingPlaceholders) > 0) return;
   clearTimer(app.partition, "placeholder", app.submission.id);
   refreshGangReserved(app);
 }

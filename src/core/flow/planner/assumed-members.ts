@@ -58,7 +58,11 @@ export function remainderShapeOf(
 }
 
 /** An ask that does not exist yet, for the planner. */
-export function expectedAsk({ app, shape, size }: MemberEntry): MemberEntry {
+export function expectedAsk({
+  app,
+  shape,
+  size,
+}: Pick<MemberEntry, "app" | "shape" | "size">): MemberEntry {
   return { ...newMember(app, shape, size), status: "pending" };
 }
 

@@ -95,6 +95,9 @@ function fire(view: View, partition: PartitionEntry, timer: Timer): void {
       return;
     case "hold":
       return expireHeldPlaces(view, applicationOf(partition, timer));
+    case "crash-loop":
+      // Only its presence matters.
+      return;
     case "search":
       partition.preemptionQueue.hasChanged = true;
       return;

@@ -28,8 +28,11 @@ export function eligibilityOf({
   if (app.life.doomed || app.life.announced !== null) return "ending";
   const { gangState: gang } = app;
   if (gang?.needsAllOrNothing && !isBeforeGate(app)) {
+    // Surplus members are of no use before the repair, so they wait with it.
+    const surplus = gang.surplusOf(group);
     const isMissing =
-      gang.surplusOf(group) < 0 && app.groups.get(group ?? "")?.hold !== "replacement";
+      (surplus < 0 || (Number.isFinite(surplus) && gang.isComplete)) &&
+      app.groups.get(group ?? "")?.hold !== "replacement";
     if (placeholder || gang.live === 0 || isMissing)
       return gang.isComplete ? "gang" : "incomplete-gang";
   }

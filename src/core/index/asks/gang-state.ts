@@ -120,11 +120,19 @@ export class GangState {
     return this.keepsMinimum && this.live > 0 && !this.isBelowMinimum;
   }
 
+  /** Nothing of it runs, and it expects no replacement or moved member. */
+  private get startsAnew(): boolean {
+    return (
+      this.live === 0 &&
+      [...(this.app.held?.values() ?? [])].every(({ purpose }) => purpose === "remainder")
+    );
+  }
+
   /** The asks that start together. It must be waiting for its start or its repair. */
   get demand(): Demand {
     this.knownDemand ??= withRemainder(
       demandOfGang(this.app, this.selectAsks()),
-      this.live === 0 ? this.minResources : emptySum,
+      this.startsAnew ? this.minResources : emptySum,
     );
     return this.knownDemand;
   }

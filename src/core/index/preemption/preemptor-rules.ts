@@ -94,7 +94,9 @@ export function consolidatesAlways({ state, settings }: QueueEntry): boolean {
 
 /** From when a demand may evict later jobs of its leaf; infinite: never. */
 export function preemptsNewerAt({ app, createdAt }: Demand): Millis {
-  return app.queue.settings.preemptsNewer ? createdAt + 3_600_000 : Number.POSITIVE_INFINITY;
+  return app.queue.settings.preemptsNewer && !app.gangState?.wantsOnlySurplus
+    ? createdAt + 3_600_000
+    : Number.POSITIVE_INFINITY;
 }
 
 /** From when a demand outside its guarantee may move other work. */

@@ -15,7 +15,8 @@ export type TimerKind =
   | "quota"
   | "grace"
   | "hold"
-  | "search";
+  | "search"
+  | "crash-loop";
 
 /** A timer, stored in the state, that fires for its subject at `dueAt`. */
 export interface Timer {
@@ -41,6 +42,7 @@ const rank: Readonly<Record<TimerKind, number>> = {
   grace: 10,
   hold: 11,
   search: 12,
+  "crash-loop": 13,
 };
 
 /** The key of a timer in its table; a kind has no blank, so no two timers share one. */

@@ -125,11 +125,19 @@ export function planNominated(
     // The ask that lost its node is about to look for victims again.
     const isReplanned =
       isPartial && asks.some(({ preemptorSet }) => preemptorSet?.soughtAt === null);
-    return awaits || isReplanned ? { at: "victims", on } : "void";
+    return awaits || isReplanned || outwaitsVictims(demand) ? { at: "victims", on } : "void";
   });
 }
 
 /** The asks of a demand that have a nominated node. */
 export function nominatedPlacements({ asks }: Demand): Placement[] {
   return asks.flatMap((ask) => (ask.claim?.node ? [{ ask, node: ask.claim.node }] : []));
+}
+
+/**
+ * Whether a preemptor keeps waiting for overdue victims, because it has given up on some before.
+ * Victims that are merely slow would otherwise restart and be evicted again, without end.
+ */
+export function outwaitsVictims({ asks }: Demand): boolean {
+  return asks.some(({ gaveUpAt, claim }) => gaveUpAt !== null && Boolean(claim?.releases.length));
 }

@@ -14,7 +14,7 @@ import type { Transaction } from "../../../ledger/transaction.js";
 import { amountIn } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import { costClassOrder, costOrder, totalCost } from "../../../policy/victim-order/unit-order.js";
-import { remainderFits, withAssumedMembers } from "../../planner/assumed-members.js";
+import { expectedAsk, withAssumedMembers } from "../../planner/assumed-members.js";
 import { cohortOf } from "../../planner/cohort.js";
 import { placeAsPlanned } from "../../planner/pack.js";
 import { Packing, type Placement } from "../../planner/packing.js";
@@ -76,15 +76,12 @@ export class VictimSearch {
     if (victims.rules.moves || demand.remainder) {
       const checkpoint = transaction.checkpoint();
       for (const { ask, node } of plan) transaction.allocate(ask, node);
+      const rest = spreadRemainder(victims.view, demand, plan);
+      for (const place of rest) transaction.allocate(expectedAsk(place), place.node);
       const moved = relocate(victims);
-      const fits = moved !== undefined && remainderFits(transaction, demand);
-      if (fits)
-        this.holds = [
-          ...moved.map((each) => holdForMove(victims.view, each)),
-          ...spreadRemainder(victims.view, demand, plan),
-        ];
       transaction.rollback(checkpoint);
-      if (!fits) return false;
+      if (moved === undefined) return false;
+      this.holds = [...rest, ...moved.map((each) => holdForMove(victims.view, each))];
     }
     this.placements = plan;
     return true;
