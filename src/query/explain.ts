@@ -108,7 +108,9 @@ function lacksNodes(obstacle: Obstacle): boolean {
 function findPreemptionTime(view: View, ask: MemberEntry): Millis | undefined {
   if (ask.preemptorSet === null || !usesGangPreemption(ask.app)) return undefined;
   const at = entitledAt(ask);
-  return at > view.now && typeof findVictims(view, ask) !== "string" ? at : undefined;
+  return at > view.now && typeof findVictims({ ...view, now: at }, ask) !== "string"
+    ? at
+    : undefined;
 }
 
 function whyNoPreemption(

@@ -92,7 +92,8 @@ export function updateReservations(member: MemberEntry, node: NodeEntry, one: 1 
       const matters =
         one > 0
           ? endAt > entry.startAt && mayDelay(entry, scope, node, member.size)
-          : endAt >= entry.startAt && mayAdvance(entry, scope, node, member.size);
+          : endAt >= entry.startAt &&
+            (isInWayOf(entry, node, endAt) || mayAdvance(entry, scope, node, member.size));
       if (matters) reservations.invalidate(entry);
     }
   }
@@ -123,6 +124,15 @@ function mayDelay(entry: ReservationEntry, scope: QuotaScope, node: NodeEntry, s
     entry.row.spare > 0 &&
     isUsableBy(entry.demand, size, (type) => free(type) + amountIn(size, type))
   );
+}
+
+/** A holder may wait for a neighbour that its filter refuses, whatever capacity that frees. */
+function isInWayOf(
+  { row, nodes, startAt }: ReservationEntry,
+  node: NodeEntry,
+  endAt: Millis,
+): boolean {
+  return row.refused > 0 || (endAt === startAt && nodes.has(node));
 }
 
 function mayAdvance(

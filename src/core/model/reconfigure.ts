@@ -57,6 +57,7 @@ export function reconfigure(
   if (flipped !== undefined) return kindChangeError(partition, flipped);
   const { nodeSort, placementRules, preemption } = configured;
   const queues = reconfigureQueues(partition.queues, configured.queues);
+  const isSame = hasSameSettings(partition, { ...configured, queues });
   return edit(partition, (draft) => {
     Object.assign(draft, recharge(partition, queues));
     draft.nodeSort = castDraft(nodeSort);
@@ -64,13 +65,34 @@ export function reconfigure(
     draft.preemption = preemption;
     if (configured.topologyLevels === undefined) delete draft.topologyLevels;
     else draft.topologyLevels = castDraft(configured.topologyLevels);
+    draft.queues = queues;
+    draft.timers = quotaTimersUnder(partition, { queues, preemption }, now);
+    if (isSame) return;
     // Quotas, limits and groups may have changed, so gang reservations are planned again.
     if (draft.gangClaim !== null) Object.assign(draft.gangClaim, { accounts: [], places: [] });
     for (const each of draft.reservations ?? [])
       Object.assign(each, { accounts: [], places: [], isStale: true });
-    draft.queues = queues;
-    draft.timers = quotaTimersUnder(partition, { queues, preemption }, now);
   });
+}
+
+type Settings = Pick<Partition, "nodeSort" | "preemption" | "queues"> &
+  Pick<ConfiguredPartition, "topologyLevels">;
+
+/** Whether a reload has left everything that plans and searches depend on as it was. */
+export function hasSameSettings(before: Settings, after: Settings): boolean {
+  // The order of keys differs after a restore.
+  const sorted = (_: string, value: unknown): unknown =>
+    Array.isArray(value) || typeof value !== "object" || value === null
+      ? value
+      : Object.entries(value).sort(ascending(([key]) => key));
+  const textOf = ({ nodeSort, preemption, topologyLevels, queues }: Settings): string => {
+    const rows = [...queues.rows()].sort(ascending(({ path }) => path));
+    return JSON.stringify(
+      [nodeSort, preemption, topologyLevels, rows.map(({ settings, state }) => [settings, state])],
+      sorted,
+    );
+  };
+  return textOf(before) === textOf(after);
 }
 
 /** Whether a queue that holds applications would change between leaf and parent. Source: Q-109. */

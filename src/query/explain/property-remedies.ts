@@ -1,12 +1,20 @@
+import type { Millis } from "../../core/base/time.js";
 import { findVictims } from "../../core/flow/cycle/try-preemption.js";
 import { summarizeCause } from "../../core/flow/preemption/eviction.js";
+import type { Demand } from "../../core/index/asks/demand.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../core/index/entries.js";
-import { entitledAt, usesGangPreemption } from "../../core/index/preemption/preemptor-rules.js";
+import {
+  entitledAt,
+  movesOthersAt,
+  newerDelayMs,
+  usesGangPreemption,
+} from "../../core/index/preemption/preemptor-rules.js";
 import { branchOf } from "../../core/ledger/entitlement/guarantees.js";
 import { tentatively } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
 import type { QueueSettings } from "../../core/model/queue/queue.js";
-import type { Remedy } from "./explanation.js";
+import { demandFor } from "../obstacles/describe-failure.js";
+import type { Change, Remedy } from "./explanation.js";
 import { remedyOf } from "./verify-remedy.js";
 
 /** A queue property that may let a demand preempt. */
@@ -14,6 +22,8 @@ interface Option {
   readonly name: string;
   readonly value: string;
   readonly settings: Partial<QueueSettings>;
+  /** From when it applies to a demand. */
+  readonly appliesAt?: (demand: Demand) => Millis;
   /** The queues that need it so that the leaf `own` can preempt in the leaf `victim`. */
   readonly queuesFor: (own: QueueEntry, victim: QueueEntry) => readonly QueueEntry[];
 }
@@ -41,12 +51,14 @@ const options: readonly Option[] = [
     name: "preemption.consolidation",
     value: "always",
     settings: { consolidation: "always" },
+    appliesAt: movesOthersAt,
     queuesFor: atVictim,
   },
   {
     name: "preemption.withinqueue",
     value: "newer",
     settings: { preemptsWithinQueue: true, preemptsNewer: true },
+    appliesAt: ({ createdAt }) => createdAt + newerDelayMs,
     queuesFor: (own) => [own],
   },
   {
@@ -58,7 +70,7 @@ const options: readonly Option[] = [
 ];
 
 /**
- * The queue properties with which an ask that finds no victims would find some now. They are not
+ * The queue properties with which an ask that finds no victims would find some. They are not
  * marked as enough, because it starts only after its victims have stopped.
  *
  * @param others  the other applications with allocations
@@ -71,7 +83,8 @@ export function findPropertyRemedies(
   const { partition, queue: own } = ask.app;
   if (!usesGangPreemption(partition) || !partition.preemption.enabled || ask.claim !== null)
     return [];
-  const cause = entitledAt(ask) <= view.now ? findVictims(view, ask) : undefined;
+  const dueAt = Math.max(view.now, entitledAt(ask));
+  const cause = findVictims({ ...view, now: dueAt }, ask);
   if (typeof cause !== "string" || summarizeCause(cause) !== cause) return [];
   const leaves = [...new Set(others.map(({ queue }) => queue))];
   const remedies = new Map<string, Remedy>();
@@ -80,14 +93,19 @@ export function findPropertyRemedies(
     const queuesOf = (victims: readonly QueueEntry[]): QueueEntry[] => [
       ...new Set(victims.flatMap((leaf) => queuesFor(own, leaf))),
     ];
-    const victims = remedies.has(name) ? [] : victimLeavesWith(view, ask, option, queuesOf(leaves));
+    const later = { ...view, now: Math.max(dueAt, option.appliesAt?.(demandFor(ask)) ?? 0) };
+    const victims = remedies.has(name)
+      ? []
+      : victimLeavesWith(later, ask, option, queuesOf(leaves));
     if (victims.length === 0) continue;
+    const wait: Change[] = later.now > dueAt ? [{ kind: "wait", until: later.now }] : [];
+    if (wait.length > 0 && typeof findVictims(later, ask) !== "string") continue;
     const paths = Object.freeze(
       queuesOf(victims)
         .map(({ path }) => path)
         .sort(),
     );
-    remedies.set(name, remedyOf([{ kind: "set-property", paths, name, value }], false));
+    remedies.set(name, remedyOf([{ kind: "set-property", paths, name, value }, ...wait], false));
   }
   return [...remedies.values()];
 }

@@ -4,7 +4,8 @@ import { commit } from "../../ledger/commit.js";
 import { reopen } from "../../ledger/open-view.js";
 import type { View } from "../../ledger/view.js";
 import type { Partition } from "../../model/partition/partition.js";
-import { partitionsUnder } from "../../model/reconfigure.js";
+import { findPartition } from "../../model/partition/partition.js";
+import { hasSameSettings, partitionsUnder } from "../../model/reconfigure.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
 import { emitAcceptedConfig, emitRejectedConfig } from "../messages/config-messages.js";
 import { armCleanup } from "../queue/arm-cleanup.js";
@@ -39,7 +40,8 @@ export function configure(view: View, request: Configure): void {
   reopen(view, next);
   noteReload(view, written.partitions);
   for (const partition of view.partitions) {
-    partition.preemptionQueue.hasChanged = true;
+    const [before, after] = [written, next].map((state) => findPartition(state, partition.name));
+    partition.preemptionQueue.hasChanged = !(before && after && hasSameSettings(before, after));
     partition.isDirty = true;
   }
   armCleanups(view);

@@ -92,10 +92,13 @@ export function consolidatesAlways({ state, settings }: QueueEntry): boolean {
   );
 }
 
+/** How long a job waits before `preemption.withinqueue: newer` applies to it. */
+export const newerDelayMs = 3_600_000;
+
 /** From when a demand may evict later jobs of its leaf; infinite: never. */
 export function preemptsNewerAt({ app, createdAt }: Demand): Millis {
   return app.queue.settings.preemptsNewer && !app.gangState?.wantsOnlySurplus
-    ? createdAt + 3_600_000
+    ? createdAt + newerDelayMs
     : Number.POSITIVE_INFINITY;
 }
 

@@ -29,7 +29,8 @@ export function baseCostOf(
     priority: shape.priority,
     excess: 0,
     isSurplus: surplus > 0 && Number.isFinite(surplus),
-    lostWork: isStalled(app) || status === "held" ? 0 : share * countedRunMs(placedAt, now),
+    // A held place goes even before work that is stalled.
+    lostWork: status === "held" ? -1 : isStalled(app) ? 0 : share * countedRunMs(placedAt, now),
     order,
   };
 }
