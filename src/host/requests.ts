@@ -20,6 +20,7 @@ const optionNames = {
   runTimeLimit: true,
   priority: true,
   evictable: true,
+  movable: true,
 } as const;
 
 type PoolOnly = "retries" | "retryDelay" | "deadline" | "data";

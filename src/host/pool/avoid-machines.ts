@@ -62,6 +62,28 @@ export function encodeAvoidance(
   return JSON.stringify({ machines, required } satisfies Avoidance);
 }
 
+/**
+ * Whether a retry merely prefers other machines, and one of them is free. Its capacity is then not
+ * held, because the scheduler puts a held place before any preference.
+ *
+ * @param avoidance  the retry's value of `avoidTag`
+ */
+export function prefersFreeMachine(
+  avoidance: string | undefined,
+  { each }: JobSpec,
+  partition: Partition | undefined,
+): boolean {
+  if (avoidance === undefined || partition === undefined) return false;
+  const { machines, required }: Avoidance = JSON.parse(avoidance);
+  const isFree = ({ id, schedulable, total, allocated }: Node): boolean =>
+    schedulable &&
+    id !== machines.at(-1) &&
+    Object.entries(each).every(
+      ([type, amount]) => amountOf(allocated, type) + amount <= amountOf(total, type),
+    );
+  return !required && [...partition.nodes.rows()].some(isFree);
+}
+
 /** Whether the schedulable machines outside `avoided` would hold the members if they were idle. */
 function fitsElsewhere(
   avoided: ReadonlySet<string>,

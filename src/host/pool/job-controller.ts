@@ -3,7 +3,7 @@ import type { Application } from "../../core/model/application/application.js";
 import type { Ask } from "../../core/model/application/ask.js";
 import { renderDuration } from "../../query/render-amount.js";
 import { captureAsyncContext, noAsyncContext } from "./async-context.js";
-import { avoidTag, encodeAvoidance } from "./avoid-machines.js";
+import { avoidTag, encodeAvoidance, prefersFreeMachine } from "./avoid-machines.js";
 import { Job, type JobChange, type JobControl, type JobState } from "./job.js";
 import type { JobContext } from "./job-context.js";
 import { jobNote, type StoredJob, specNote } from "./job-notes.js";
@@ -15,13 +15,14 @@ import {
   indexOf,
   nextKey,
   release,
+  releaseForRetry,
   remove,
   withdraw,
 } from "./job-requests.js";
 import type { JobSpec } from "./job-spec.js";
 import type { AttemptListener } from "./launcher.js";
 import { Attempt, peersOf } from "./member.js";
-import { Retries, type RetryListener, wholeJob } from "./retries.js";
+import { isWorthHolding, Retries, type RetryListener, wholeJob } from "./retries.js";
 import { StatusStream } from "./status-stream.js";
 
 const preempted = "preempted by the scheduler";
@@ -162,12 +163,13 @@ export class JobController implements AttemptListener, RetryListener, JobControl
     if (this.attempts.get(key) !== attempt) return;
     this.attempts.delete(key);
     const { ending } = this.progress;
+    if (ending === null && failure !== null && !isPreempted) return this.retry(attempt, failure);
     const type = isPreempted ? "PREEMPTED_BY_SCHEDULER" : "STOPPED_BY_RM";
-    this.context.outbox.send([release(this.spec, key, type, ending === null && failure === null)]);
+    const { spec, context } = this;
+    if (ending?.keepsCapacity && !isPreempted) context.outbox.send([releaseForRetry(spec, key)]);
+    else context.outbox.send([release(spec, key, type, ending === null && failure === null)]);
     if (ending !== null) return this.concludeIfStopped(ending);
-    if (failure !== null) {
-      return isPreempted ? this.replace([attempt], preempted) : this.retry(attempt, failure);
-    }
+    if (failure !== null) return this.replace([attempt], preempted);
     this.remaining -= 1;
     this.retries?.recordSuccess(key);
     if (this.remaining === 0) this.conclude({ state: "succeeded", why: "all members succeeded" });
@@ -225,8 +227,8 @@ export class JobController implements AttemptListener, RetryListener, JobControl
     return this.retries;
   }
 
-  private submitRound(): void {
-    this.context.outbox.send([addApplication(this.spec)]);
+  private submitRound(hasApplication = false): void {
+    if (!hasApplication) this.context.outbox.send([addApplication(this.spec)]);
     this.sendAsks(firstKeys(this.spec, this.progress.round));
   }
 
@@ -234,9 +236,8 @@ export class JobController implements AttemptListener, RetryListener, JobControl
   private sendAsks(keys: readonly string[]): void {
     const avoidance = this.avoidanceOf(keys[0] ?? "");
     const tags = avoidance === undefined ? undefined : { [avoidTag]: avoidance };
-    this.context.outbox.send(
-      keys.map((key) => ask(this.spec, key, tags, this.context.launcher.gracePeriodMs)),
-    );
+    const { outbox, launcher } = this.context;
+    outbox.send(keys.map((key) => ask(this.spec, key, tags, launcher.gracePeriodMs)));
   }
 
   private avoidanceOf(key: string): string | undefined {
@@ -257,27 +258,39 @@ export class JobController implements AttemptListener, RetryListener, JobControl
     this.asyncContext.runInAsyncScope(() => this.context.launcher.launch(attempt, this));
   }
 
-  /** Restarts a failed member or its whole job, or fails the job if no retry is left. */
+  /** Releases a failed member, and restarts it or its whole job if a retry is left. */
   private retry({ key, machine, isRetryable }: Attempt, failure: string): void {
-    const { retries, restart } = this.spec;
+    const { spec, context } = this;
+    const { retries, restart } = spec;
     const failures = this.progress.failures + 1;
     this.update({ failures });
     const what = `member ${indexOf(key)} failed on ${machine}: ${failure}`;
-    if (failures > retries || !isRetryable) return this.stop({ state: "failed", why: what });
+    if (failures > retries || !isRetryable) {
+      context.outbox.send([release(spec, key)]);
+      return this.stop({ state: "failed", why: what });
+    }
     const why = `${what} (retry ${failures} of ${retries})`;
     const backoffMs = this.getRetries().recordFailure(key, machine);
-    if (restart === "all") return this.stop({ state: "waiting", why, backoffMs });
+    const keepsCapacity =
+      isWorthHolding(spec, backoffMs, this.remaining) &&
+      !prefersFreeMachine(this.avoidanceOf(key), spec, context.partition());
+    context.outbox.send([keepsCapacity ? releaseForRetry(spec, key) : release(spec, key)]);
+    if (restart === "all") return this.stop({ state: "waiting", why, backoffMs, keepsCapacity });
     if (backoffMs === 0) this.sendAsks([nextKey(key)]);
     else this.getRetries().backOff(nextKey(key), backoffMs);
     this.publish(this.attempts.size > 0 ? "running" : "waiting", why);
   }
 
   onBackoffEnded(key: string): void {
-    if (key === wholeJob) return this.submitRound();
-    const { spec, remaining } = this;
-    // The scheduler completes an application that has been left without asks and allocations.
+    const { spec, remaining, application } = this;
+    // The scheduler completes an application without asks, allocations and held capacity.
+    const isHeld = application?.held !== undefined;
+    if (key === wholeJob) {
+      if (application !== undefined && !isHeld) this.context.outbox.send([remove(spec)]);
+      return this.submitRound(isHeld);
+    }
     const { membersInBackoff, keysInBackoff } = this.getRetries();
-    if (membersInBackoff === remaining - 1) {
+    if (membersInBackoff === remaining - 1 && !isHeld) {
       this.context.outbox.send([remove(spec), addApplication(spec, [key, ...keysInBackoff])]);
     }
     this.sendAsks([key]);
@@ -296,7 +309,11 @@ export class JobController implements AttemptListener, RetryListener, JobControl
   private replace(lost: readonly Attempt[], why: string): void {
     const { ending } = this.progress;
     if (ending !== null) return this.concludeIfStopped(ending);
-    if (this.spec.restart === "all") return this.stop({ state: "waiting", why });
+    if (this.spec.restart === "all") {
+      const isMoved = this.application?.held?.some(({ purpose }) => purpose === "move") ?? false;
+      const keepsCapacity = isMoved && this.remaining === this.spec.members;
+      return this.stop({ state: "waiting", why, keepsCapacity });
+    }
     for (const { key } of lost) this.sendAsks([nextKey(key)]);
     this.publish(this.attempts.size > 0 ? "running" : "waiting", why);
   }
@@ -318,15 +335,16 @@ export class JobController implements AttemptListener, RetryListener, JobControl
     if (this.attempts.size === 0) this.conclude(ending);
   }
 
-  private conclude({ state, why: cause, backoffMs = 0 }: Ending): void {
+  private conclude({ state, why: cause, backoffMs = 0, keepsCapacity }: Ending): void {
     const why = this.abandoned === undefined ? cause : `${cause}; ${this.abandoned}`;
     this.abandoned = undefined;
-    this.context.outbox.send([remove(this.spec)]);
+    if (!keepsCapacity) this.context.outbox.send([remove(this.spec)]);
     this.publish(state, why);
     if (state === "waiting") {
       this.update({ round: this.progress.round + 1, ending: null });
       this.remaining = this.spec.members;
-      return backoffMs === 0 ? this.submitRound() : this.getRetries().backOff(wholeJob, backoffMs);
+      if (backoffMs === 0) return this.submitRound(keepsCapacity);
+      return this.getRetries().backOff(wholeJob, backoffMs);
     }
     this.cancelDeadline?.();
     this.retries?.clear();

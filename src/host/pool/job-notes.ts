@@ -45,6 +45,7 @@ const omitted: Partial<JobSpec> = {
   deadlineAt: null,
   priority: 0,
   evictable: true,
+  movable: true,
   data: null,
 };
 

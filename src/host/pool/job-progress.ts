@@ -8,6 +8,8 @@ export interface Ending {
   readonly why: string;
   /** The delay before the restart. Absent: none. */
   readonly backoffMs?: Millis;
+  /** The job restarts within its application, for which the scheduler holds capacity. */
+  readonly keepsCapacity?: boolean;
 }
 
 /** What the scheduler's state does not record about a job. Persisted as JSON. */

@@ -19,6 +19,7 @@ import type { JobSpec } from "./job-spec.js";
 import { combineAmounts, taskGroupOf, taskGroupsOf } from "./task-groups.js";
 
 const preemptible: PreemptionPolicy = { allowPreemptSelf: true, allowPreemptOther: true };
+const immovable: PreemptionPolicy = { ...preemptible, movable: false };
 const neverPreempted: PreemptionPolicy = {
   allowPreemptSelf: false,
   allowPreemptOther: true,
@@ -105,17 +106,32 @@ export function ask(
   const tags =
     gracePeriodMs > defaultTerminationGraceMs ? { ...given, ...graceTag(gracePeriodMs) } : given;
   const group = taskGroupOf(spec, indexOf(key));
+  // By its rank, a retry finds the place that is held for it among those of its gang.
+  const needsRank = spec.topology ?? group.topology ?? (spec.gang && spec.retries > 0);
   return {
     kind: "ask",
     applicationID: spec.id,
     allocationKey: key,
     resourceAsk: group.each,
     priority: spec.priority,
-    preemptionPolicy: spec.evictable ? preemptible : neverPreempted,
+    preemptionPolicy: preemptionPolicyOf(spec),
     ...(spec.gang && { taskGroupName: group.name }),
-    ...((spec.topology ?? group.topology) && { rank: indexOf(key) - group.firstRank }),
+    ...(needsRank && { rank: indexOf(key) - group.firstRank }),
     ...(tags && { tags }),
   };
+}
+
+function preemptionPolicyOf({
+  evictable,
+  movable,
+  gang,
+  restart,
+  members,
+}: JobSpec): PreemptionPolicy {
+  if (!evictable) return neverPreempted;
+  // The scheduler would move one such member alone, and the others would restart without a place.
+  const restartsOthers = !gang && restart === "all" && members > 1;
+  return movable && !restartsOthers ? preemptible : immovable;
 }
 
 /** Without a limit on the grace period, a preemptor waits two hours for a victim. */
@@ -137,6 +153,11 @@ export function release(
   succeeded = false,
 ): ReleaseAllocation {
   return { kind: "releaseAllocation", applicationID, allocationKey, terminationType, succeeded };
+}
+
+/** Releases an allocation, and has its capacity held for the member's next attempt. */
+export function releaseForRetry(spec: JobSpec, key: string): ReleaseAllocation {
+  return { ...release(spec, key), replacementExpected: true };
 }
 
 /** Withdraws one pending ask, or all of them. */

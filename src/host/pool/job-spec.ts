@@ -47,6 +47,8 @@ export interface JobOptions<Data> {
   readonly priority?: number;
   /** Whether the job can be preempted; it then restarts without using a retry. Default true. */
   readonly evictable?: boolean;
+  /** Whether `preemption.consolidation` may restart the job on other machines. Default true. */
+  readonly movable?: boolean;
   /** Passed to each member. Stored as JSON. */
   readonly data?: Data;
 }
@@ -77,6 +79,7 @@ export interface JobSpec extends JobSize {
   readonly runTimeLimitMs?: Millis | undefined;
   readonly priority: number;
   readonly evictable: boolean;
+  readonly movable: boolean;
   /** JSON text, so that each attempt gets its own copy. */
   readonly data: string | null;
 }
@@ -102,6 +105,7 @@ export const jobOptionNames: OptionNames<JobOptions<unknown> & GroupedJobOptions
   runTimeLimit: true,
   priority: true,
   evictable: true,
+  movable: true,
   data: true,
 };
 
@@ -123,7 +127,7 @@ export function decodeJobSpec(
   const hasTopology = [options, ...(taskGroups ?? [])].some((part) => part.topology !== undefined);
   const { topology, gang = members > 1 || hasTopology } = options;
   const { restart = gang ? "all" : "member", retries = 0, priority = 0 } = options;
-  const { user = "somebody", groups = noGroups, evictable = true } = options;
+  const { user = "somebody", groups = noGroups, evictable = true, movable = true } = options;
   const { deadline, retryDelay, runTimeLimit } = options;
   checkCount("retries", retries, 0);
   checkOption(Number.isInteger(priority), "priority", "an integer", priority);
@@ -133,6 +137,7 @@ export function decodeJobSpec(
   checkOption(typeof gang === "boolean", "gang", "true or false", gang);
   checkOption(gang || !hasTopology, "gang", "true for a job with a topology", gang);
   checkOption(typeof evictable === "boolean", "evictable", "true or false", evictable);
+  checkOption(typeof movable === "boolean", "movable", "true or false", movable);
   checkOption(restart === "all" || restart === "member", "restart", '"all" or "member"', restart);
   return {
     id,
@@ -156,6 +161,7 @@ export function decodeJobSpec(
       runTimeLimit === undefined ? undefined : decodeDuration("runTimeLimit", runTimeLimit),
     priority,
     evictable,
+    movable,
     data: JSON.stringify(options.data) ?? null,
   };
 }

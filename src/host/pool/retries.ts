@@ -1,4 +1,5 @@
 import type { Millis } from "../../core/base/time.js";
+import { defaultGracePeriodMs } from "../../core/model/application/gang.js";
 import { jobNote, type StoredJob } from "./job-notes.js";
 import { indexOf, nextKey } from "./job-requests.js";
 import type { JobSpec } from "./job-spec.js";
@@ -31,6 +32,24 @@ const maxDelayMs = 5 * 60_000;
 const maxAvoidanceMs = 3 * 60_000;
 /** Bounds the size of notes and ask tags. */
 const maxRememberedMachines = 100;
+
+/** A gang that is stopped for this long lets other jobs use its machines. */
+const longBackoffMs = 60_000;
+
+/**
+ * Whether capacity is held during a backoff. A gang would otherwise have to collect it again, and
+ * its running members would wait. An independent member only waits for its turn.
+ */
+export function isWorthHolding(
+  { gang, restart, members }: JobSpec,
+  backoffMs: Millis,
+  unfinished: number,
+): boolean {
+  if (!gang) return false;
+  // A success lowers the gang's minimum, so a whole restart then needs a new application.
+  if (restart === "all") return unfinished === members && backoffMs < longBackoffMs;
+  return unfinished > 1 && backoffMs < defaultGracePeriodMs;
+}
 
 /** The failure history and the backoff timers of one job. Both are persisted. */
 export class Retries {
