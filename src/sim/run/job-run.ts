@@ -148,7 +148,8 @@ export class JobRun {
       return this.checkGone();
     }
     const { world } = this.context;
-    world.scheduleConfirmation(() => this.confirm({ of, key, type }));
+    const isMove = release.preemption?.rule === "consolidation";
+    world.scheduleConfirmation(() => this.confirm({ of, key, type }, isMove));
   }
 
   /** Ignores the previous attempt, which can end in the call that accepts this one. */
@@ -214,7 +215,8 @@ export class JobRun {
   }
 
   private askFor(pod: Pod): void {
-    this.context.world.send(askForPod(this.job, pod));
+    const { world } = this.context;
+    world.send(askForPod(this.job, pod, world.settings));
   }
 
   private beginAll(): void {
@@ -222,10 +224,8 @@ export class JobRun {
     const members = [...this.pods].filter((pod) => !pod.placeholder);
     for (const pod of members) pod.restoredMs = Math.min(this.checkpointMs, pod.group.runsForMs);
     for (const group of this.job.groups) {
-      this.begin(
-        group,
-        members.filter((pod) => pod.group === group),
-      );
+      const pods = members.filter((pod) => pod.group === group);
+      if (pods.length > 0) this.begin(group, pods);
     }
   }
 
@@ -242,7 +242,10 @@ export class JobRun {
 
   private fail(pod: Pod): void {
     if (!this.pods.has(pod)) return;
-    this.context.world.send(stopPod(this.job, pod.key, false));
+    const { world } = this.context;
+    const release = stopPod(this.job, pod.key, false);
+    const isReplaced = world.settings.profile === "batch" && !this.restartsWhole();
+    world.send(isReplaced ? { ...release, replacementExpected: true } : release);
     this.lose([pod], "failed");
   }
 
@@ -264,12 +267,13 @@ export class JobRun {
     this.settle("done");
   }
 
-  private confirm(confirmation: Confirmation): void {
+  private confirm(confirmation: Confirmation, isMove: boolean): void {
     const { key, type } = confirmation;
     this.context.world.send(confirmRelease(this.job, confirmation));
     const pod = this.pods.find(key);
     if (pod === undefined) return;
-    if (type === "PREEMPTED_BY_SCHEDULER") this.lose([pod], "evicted");
+    if (isMove) this.move(pod);
+    else if (type === "PREEMPTED_BY_SCHEDULER") this.lose([pod], "evicted");
     else this.pods.remove(pod, type === "PLACEHOLDER_REPLACED" ? "ended" : "dropped");
     this.resubmitWhenClean();
     this.checkGone();
@@ -290,17 +294,31 @@ export class JobRun {
       return this.backOff();
     }
     const { maxAttempts } = this.context.world.settings;
-    if (members.some(({ tries }) => tries >= maxAttempts)) {
+    if (members.some(({ tries, moves }) => tries - moves >= maxAttempts)) {
       this.withdraw();
       const reason = `given up after one of its members was lost ${maxAttempts} times`;
       return this.settle("unfinished", reason);
     }
-    this.missing += members.length;
-    for (const pod of members) {
-      const replacement = this.pods.addAgain(pod);
-      replacement.restoredMs = this.savedBy(pod);
-      this.askFor(replacement);
+    for (const pod of members) this.replace(pod, pod.moves);
+  }
+
+  /** A moved pod asks again at once in the same application, which holds its new place. */
+  private move(pod: Pod): void {
+    this.pods.remove(pod, "evicted");
+    this.history.broken += 1;
+    if (this.restartsWhole() && this.hasStarted) {
+      this.hasStarted = false;
+      this.checkpointMs = this.savedBy(pod);
     }
+    this.replace(pod, pod.moves + 1);
+  }
+
+  private replace(pod: Pod, moves: number): void {
+    const replacement = this.pods.addAgain(pod);
+    replacement.restoredMs = this.savedBy(pod);
+    replacement.moves = moves;
+    this.missing += 1;
+    this.askFor(replacement);
   }
 
   /** The run time in a pod's latest checkpoint. */

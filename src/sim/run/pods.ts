@@ -21,6 +21,8 @@ export interface Pod<Owner extends JobSeen = Job> {
   readonly placeholder: boolean;
   /** How many pods there have been for this member in one attempt, this one included. */
   readonly tries: number;
+  /** How many of the earlier ones were moved by consolidation, which uses no attempt. */
+  moves: number;
   /** Null while the pod is pending. */
   nodeID: string | null;
   since: Millis;
@@ -73,6 +75,7 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
       group,
       placeholder,
       tries,
+      moves: 0,
       nodeID: null,
       since: 0,
       worksSince: null,

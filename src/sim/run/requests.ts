@@ -83,9 +83,10 @@ export function removeJob(job: Job): RemoveApplication {
 
 /** Pods can preempt and be preempted, as on Kubernetes. */
 const preemptionPolicy = Object.freeze({ allowPreemptSelf: true, allowPreemptOther: true });
+const immovable = Object.freeze({ ...preemptionPolicy, movable: false });
 
 /** Asks for one pod. Only the members of a gang belong to a task group. */
-export function askForPod(job: Job, pod: Pod): AllocationAsk {
+export function askForPod(job: Job, pod: Pod, settings: SimulationSettings): AllocationAsk {
   const { key, group, placeholder } = pod;
   // This runs for every pod, so it avoids the temporary objects of spreads.
   const ask: { -readonly [Field in keyof AllocationAsk]: AllocationAsk[Field] } = {
@@ -100,6 +101,9 @@ export function askForPod(job: Job, pod: Pod): AllocationAsk {
   if (job.gang) {
     ask.taskGroupName = group.name;
     ask.placeholder = placeholder;
+    // It would come back with placeholders in a new application, for which nothing is held.
+    if (settings.profile === "batch" && usesPlaceholders(settings))
+      ask.preemptionPolicy = immovable;
     if (job.topology ?? group.topology) ask.rank = rankOf(key);
   }
   return ask;
