@@ -69,6 +69,8 @@ export interface Application extends DeprecatedApplicationFields {
   joinedAt: Millis;
   /** When ganger last evicted a member. */
   evictedAt: Millis;
+  /** By UID, the pods whose replacements have a place held by consolidation. */
+  moved?: Map<string, PodFacts> | undefined;
   /** Whether a member is bound. */
   hasStarted: boolean;
   /** Whether a member declares a gang or names a PodGroup. */

@@ -45,7 +45,10 @@ function listerOf(book: ClusterBook): Book {
     return pod;
   };
   return {
-    podOf: (member) => findMember(book, member)?.facts ?? expectedMember(member),
+    podOf: (member) =>
+      findMember(book, member)?.facts ??
+      book.applications.get(member.applicationID)?.moved?.get(member.key) ??
+      expectedMember(member),
     nodeOf: (name) => book.nodes.get(name)?.facts ?? null,
     othersOn: (name) => book.nodes.get(name)?.foreignPods ?? [],
     labelsOfNamespace: (name) => book.namespaces.get(name)?.labels ?? {},

@@ -6,6 +6,7 @@ import {
 import type { PlaceholderSlot } from "./action.js";
 import { type ClusterBook, groupKeyOf, keyOf, type Pod } from "./cluster-book.js";
 import { coreGroupOf } from "./gangs/core-group.js";
+import { isMovable } from "./moves.js";
 import { isAwaitingVictims, wakeWhenVictimsAreOverdue } from "./nominations.js";
 import { hasSucceeded, type PodFacts } from "./read-pod.js";
 
@@ -27,7 +28,7 @@ export function placeholderAsk(book: ClusterBook, owner: PodFacts, slot: Placeho
     taskGroupName,
     placeholder: true,
     resourceAsk,
-    ...priorityOf(book, owner, mayPreempt),
+    ...priorityOf(book, owner, mayPreempt, false),
   };
 }
 
@@ -85,7 +86,7 @@ function member(book: ClusterBook, pod: Pod): Member {
     allocationKey: keyOf(pod),
     applicationID: application?.id ?? "",
     originator: facts.isOriginator,
-    ...priorityOf(book, facts, facts.mayPreempt && !isAwaitingVictims(book, pod)),
+    ...priorityOf(book, facts, facts.mayPreempt && !isAwaitingVictims(book, pod), isMovable(facts)),
     ...(taskGroupName !== null && { taskGroupName, placeholder: isPlaceholder }),
     ...(rank !== undefined && { rank }),
   };
@@ -96,6 +97,7 @@ function priorityOf(
   book: ClusterBook,
   pod: PodFacts,
   allowPreemptOther: boolean,
+  movable: boolean,
 ): Pick<Member, "priority" | "preemptionPolicy"> {
   const { priorityClassName = "", mayPreempt = true } = book.podGroups.get(groupKeyOf(pod)) ?? {};
   const isSpared = book.sparedClasses.has(priorityClassName || (pod.priorityClassName ?? ""));
@@ -104,6 +106,7 @@ function priorityOf(
     preemptionPolicy: {
       allowPreemptSelf: !isSpared,
       allowPreemptOther: allowPreemptOther && mayPreempt,
+      ...(!movable && { movable }),
     },
   };
 }

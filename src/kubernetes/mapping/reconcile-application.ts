@@ -9,6 +9,7 @@ import {
 } from "./cluster-book.js";
 import { countTiedSurplus } from "./gangs/minimum.js";
 import { beginStart, enforceStartDeadline } from "./gangs/start-deadline.js";
+import { awaitMovedPods } from "./moves.js";
 import { placeholderAsk } from "./pod-requests.js";
 import { isBinding, isRunning } from "./pod-state.js";
 import { type PlannedSubmission, planSubmission, type Submission } from "./submission.js";
@@ -19,7 +20,8 @@ import { type PlannedSubmission, planSubmission, type Submission } from "./submi
  */
 export function reconcileApplication(book: ClusterBook, app: Application): readonly Request[] {
   book.dirty.applications.delete(app);
-  if (app.members.size === 0) return dissolve(book, app);
+  const isMoving = awaitMovedPods(book, app);
+  if (app.members.size === 0) return isMoving ? [] : dissolve(book, app);
   const current = app.submission;
   if (current !== null && !app.isGang && !app.isStale) return [];
   enforceStartDeadline(book, app);
@@ -28,6 +30,7 @@ export function reconcileApplication(book: ClusterBook, app: Application): reado
   const plan = current?.plan;
   if (plan && plan.tiedSurplus !== countTiedSurplus(book, app, plan.gang)) app.isStale = true;
   if (current !== null && !mayResubmit(book, app, current, members)) return [];
+  if (isMoving) return [];
   app.isStale = false;
   const warnings: string[] = [];
   const next = planSubmission(book, app, (warning) => warnings.push(warning));

@@ -14,6 +14,7 @@ import {
   warnPod,
 } from "./cluster-book.js";
 import { seatOf } from "./deprecated-fields.js";
+import { noteMove } from "./moves.js";
 import { quote } from "./quote.js";
 import { forgetSubmission } from "./reconcile-application.js";
 import { notePlacement } from "./reconcile-pod.js";
@@ -146,6 +147,7 @@ function onReleased(book: ClusterBook, release: Release): void {
     return;
   }
   pod.releaseType = terminationType;
+  if (release.preemption?.rule === "consolidation") noteMove(app, pod.facts);
   if (pod.held.as === "ask") pod.held = nothing;
   if (!pod.facts.isPlaceholder) app.evictedAt = book.now;
   book.dirty.applications.add(app);
