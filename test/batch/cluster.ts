@@ -63,6 +63,7 @@ export class Cluster {
   nodeCount = 0;
   /** Called after each `advance`, with its arguments and its result. */
   observe = null;
+  collected = null;
 
   constructor(nodes, queues = { a: {} }, options = {}) {
     const { constraints, host, placeholders = false, partition, ...start } = options;
@@ -179,6 +180,7 @@ export class Cluster {
   }
 
   send(first) {
+    if (this.collected) return void this.collected.push(...first);
     for (let requests = first, more = true; more || requests.length > 0; ) {
       const call = [this.state, { requests }, this.now, this.host];
       const result = advance(...call);
@@ -241,6 +243,35 @@ export class Cluster {
 
   loseNode(node) {
     this.send([{ kind: "node", action: "DECOMISSION", nodeID: `n${node}` }]);
+  }
+
+  /** Ends the oldest running member and announces a replacement. Returns how to ask for it. */
+  fail(id) {
+    const job = this.jobs.get(id);
+    const [allocationKey] = job.live.keys();
+    job.live.delete(allocationKey);
+    const release = { kind: "releaseAllocation", applicationID: id, allocationKey };
+    this.send([{ ...release, terminationType: "STOPPED_BY_RM", replacementExpected: true }]);
+    return (fields = {}) =>
+      this.send([{ ...this.ask(job, job.asked.get(allocationKey)), ...fields }]);
+  }
+
+  /** Sends all that `submit` sends in one call. */
+  together(submit) {
+    const requests = [];
+    this.collected = requests;
+    submit();
+    this.collected = null;
+    this.send(requests);
+  }
+
+  /** How many members of a job were evicted. */
+  lost(id) {
+    return this.evicted.filter((each) => each === id).length;
+  }
+
+  nodesOf(id) {
+    return [...this.jobs.get(id).live.values()].sort();
   }
 
   running(id) {

@@ -1,0 +1,180 @@
+import { describe, expect, test } from "vitest";
+import { renderExplanation } from "../../src/index.js";
+import { hour, minute, nodesOf, owner, range, second } from "./cluster.js";
+import { SharedCluster, tenants } from "./shared-cluster.js";
+
+describe.each([
+  ["a gang", false],
+  ["independent tasks", true],
+])("a failed member of %s", (_, plain) => {
+  /** A job fills the cluster, and a rival of a higher priority waits. */
+  function contested() {
+    const cluster = new SharedCluster(nodesOf(2, 8), { a: { max: { gpu: 16 } }, b: {} });
+    cluster.gang("train", "a", [[2, 8]], { plain });
+    cluster.tasks("rival", "b", 1, 8, { priority: 5 });
+    cluster.wait(hour);
+    return cluster;
+  }
+
+  test.each([false, true])(
+    "is replaced in its place, in a full queue (restart: %s)",
+    (restarts) => {
+      const cluster = contested();
+      const replace = cluster.fail("train");
+      cluster.wait(4 * minute);
+      if (restarts) cluster.restart();
+      replace();
+      expect(cluster.running("train")).toBe(2);
+      cluster.wait(hour);
+      expect([cluster.running("rival"), cluster.evicted]).toEqual([0, []]);
+    },
+  );
+
+  test("keeps its place when all others fail too", () => {
+    const cluster = contested();
+    for (const replace of [cluster.fail("train"), cluster.fail("train")]) {
+      cluster.wait(2 * minute);
+      replace();
+    }
+    expect(cluster.running("train")).toBe(2);
+  });
+
+  test.each([false, true])("loses its place after five minutes (restart: %s)", (restarts) => {
+    const cluster = contested();
+    cluster.fail("train");
+    if (restarts) cluster.restart();
+    cluster.wait(hour);
+    expect(cluster.waitOf("rival")).toBe(65 * minute);
+    expect(cluster.rules).toEqual(plain ? [] : ["degraded-gang"]);
+  });
+
+  test("causes no effect but its release", () => {
+    const cluster = contested();
+    const kinds = [];
+    cluster.observe = (_, { response }) => kinds.push(...response.effects.map(({ kind }) => kind));
+    cluster.fail("train");
+    cluster.wait(4 * minute);
+    expect(kinds).toEqual(["releasedAllocations"]);
+  });
+
+  test("frees its place when the job is removed", () => {
+    const cluster = contested();
+    cluster.fail("train");
+    cluster.end("train");
+    cluster.tasks("next", "a", 1, 8);
+    expect([cluster.running("rival"), cluster.running("next")]).toEqual([1, 1]);
+  });
+
+  test.each([
+    [second, 1],
+    [hour, 0],
+  ])("that fails every %i ms lets %i rivals start", (runMs, count) => {
+    const cluster = contested();
+    for (let round = 0; round < 20 && cluster.running("rival") === 0; round++) {
+      const replace = cluster.fail("train");
+      cluster.wait(minute);
+      replace();
+      cluster.restart();
+      cluster.wait(runMs);
+    }
+    expect(cluster.running("rival")).toBe(count);
+  });
+
+  test("is named by explain", () => {
+    const cluster = contested();
+    cluster.fail("train");
+    const explanation = cluster.explain("rival");
+    expect(explanation.held).toMatchObject([
+      {
+        applicationID: "train",
+        purpose: "replacement",
+        resources: { gpu: 8 },
+        expiresAt: 65 * minute,
+      },
+    ]);
+    expect(renderExplanation(explanation)).toContain(
+      'holds 8 gpu for a replacement member of "train"',
+    );
+  });
+
+  test("counts once against its queue", () => {
+    const cluster = new SharedCluster(nodesOf(5, 8), { a: { max: { gpu: 24 } } });
+    cluster.gang("train", "a", [[2, 8]], { plain });
+    const replace = cluster.fail("train");
+    cluster.tasks("sweep", "a", 3, 8);
+    expect(cluster.running("sweep")).toBe(1);
+    replace();
+    expect([cluster.running("train"), cluster.running("sweep")]).toEqual([2, 1]);
+  });
+
+  test.each([
+    [0, 1],
+    [16, 0],
+  ])("with a guarantee of %i yields its place to %i owners", (b, count) => {
+    const cluster = new SharedCluster(nodesOf(2, 8), tenants({ a: 8, b }));
+    cluster.gang("train", "b", [[2, 8]], { plain });
+    cluster.fail("train");
+    cluster.tasks("owner", "a", 1, 8);
+    cluster.wait(minute);
+    // A gang that loses a held place stops whole, as it does when it loses a running member.
+    expect([cluster.running("owner"), cluster.lost("train")]).toEqual([count, plain ? 0 : count]);
+  });
+});
+
+describe("a leader with minResources", () => {
+  const submit = (cluster) =>
+    cluster.gang("leader", "a", [[1, 8]], { spec: { minResources: { gpu: 24 } } });
+  function addWorkers(cluster, count, fields = {}) {
+    const worker = { size: { gpu: 16 / count }, ...fields };
+    for (const _ of range(count)) cluster.send([cluster.ask(cluster.jobs.get("leader"), worker)]);
+  }
+
+  test("starts only when the total fits", () => {
+    const cluster = new SharedCluster(nodesOf(3, 8));
+    cluster.tasks("earlier", "a", 1, 1, { runs: hour });
+    submit(cluster);
+    cluster.wait(2 * hour);
+    expect(cluster.waitOf("leader")).toBe(hour);
+  });
+
+  test.each([
+    [2, {}],
+    [2, { group: "g0" }],
+    [8, {}],
+  ])("keeps the rest for %i later workers %j", (count, fields) => {
+    const cluster = new SharedCluster(nodesOf(4, 8), { a: { max: { gpu: 24 } }, b: {} });
+    submit(cluster);
+    cluster.tasks("rival", "b", 32, 1, { priority: 5 });
+    cluster.wait(2 * minute);
+    cluster.restart();
+    expect(cluster.explain("rival").held[0]).toMatchObject({ purpose: "remainder" });
+    addWorkers(cluster, count, fields);
+    expect([cluster.running("leader"), cluster.running("rival")]).toEqual([1 + count, 8]);
+  });
+
+  test("frees the rest if no worker comes", () => {
+    const cluster = new SharedCluster(nodesOf(3, 8));
+    submit(cluster);
+    cluster.tasks("rival", "a", 2, 8);
+    expect(cluster.running("rival")).toBe(0);
+    cluster.wait(hour);
+    expect(cluster.running("rival")).toBe(2);
+  });
+
+  test("reclaims for the total", () => {
+    const cluster = new SharedCluster(nodesOf(4, 8), owner(24));
+    cluster.tasks("sweep", "b", 32, 1);
+    submit(cluster);
+    cluster.wait(2 * minute);
+    addWorkers(cluster, 2);
+    expect([cluster.running("leader"), cluster.lost("sweep")]).toEqual([3, 24]);
+  });
+
+  test("loses a borrowed rest to an owner", () => {
+    const cluster = new SharedCluster(nodesOf(3, 8), tenants({ a: 8, b: 16 }));
+    submit(cluster);
+    cluster.gang("owner", "b", [[2, 8]]);
+    cluster.wait(minute);
+    expect([cluster.running("owner"), cluster.evicted]).toEqual([2, []]);
+  });
+});
