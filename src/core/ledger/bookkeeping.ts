@@ -21,7 +21,7 @@ import { refreshShare } from "../index/queues/fair-base.js";
 import { markScopesFreed, refreshFreedNode } from "../index/waiting/mark-freed.js";
 import type { TerminationType } from "../model/application/allocation.js";
 import { type Amounts, addTo, type Size, takeFrom } from "../model/resources/amounts.js";
-import { refreshCounted } from "./count-state.js";
+import { refreshCounted, trackNominee } from "./count-state.js";
 import { countNeverPreempt } from "./never-preempt.js";
 import { noteClaims } from "./notes.js";
 import { noteReleaseOn } from "./release-forecast.js";
@@ -132,10 +132,7 @@ export function count(
   if (node !== null) change(node.allocated, member.size);
   if (node === null || member.claim?.kind !== "nomination") return;
   member.app.nominatedCount += one;
-  for (const scope of member.app.scopes) {
-    scope.nominees ??= new Set();
-    scope.nominees[member.app.nominatedCount > 0 ? "add" : "delete"](member.app);
-  }
+  trackNominee(member.app);
   node.nominated ??= [];
   change(node.nominated, member.size);
   for (const scope of member.app.scopes) if (!scope.isCluster) change(scope.nominated, member.size);

@@ -70,3 +70,11 @@ export function setCounted(app: ApplicationEntry, counted: boolean): void {
   app.life.counted = counted;
   if (!app.sharesSlot) for (const usage of app.usages) usage.slotsTaken += one;
 }
+
+/** An application keeps a slot while capacity is nominated or held for it. */
+export function trackNominee(app: ApplicationEntry): void {
+  for (const scope of app.scopes) {
+    scope.nominees ??= new Set();
+    scope.nominees[app.nominatedCount > 0 || app.held !== null ? "add" : "delete"](app);
+  }
+}

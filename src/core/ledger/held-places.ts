@@ -10,6 +10,7 @@ import { queuesUp } from "../index/queues/find-up.js";
 import { markScopesFreed, refreshFreedNode } from "../index/waiting/mark-freed.js";
 import type { Hold, HoldPurpose } from "../model/application/held-place.js";
 import { addTo, amountIn, isEmpty, type TypeNames, takeFrom } from "../model/resources/amounts.js";
+import { trackNominee } from "./count-state.js";
 import { clearTimer, setEarlierTimer } from "./timers.js";
 import { markApplicationDirty } from "./view.js";
 
@@ -32,6 +33,7 @@ export function linkHeldPlace({ app, shape, size, node, hold }: PlannedHold): vo
   place.status = "held";
   app.held = (app.held ?? new Map()).set(place, hold);
   app.partition.holding.add(app);
+  trackNominee(app);
   chargeHeldPlace(place, 1);
   enterNode(place, node);
 }
@@ -45,6 +47,7 @@ export function dropHeldPlace(place: MemberEntry): void {
   if (app.held.size === 0) {
     app.held = null;
     app.partition.holding.delete(app);
+    trackNominee(app);
     clearTimer(app.partition, "hold", app.submission.id);
   }
   publish(app, node);

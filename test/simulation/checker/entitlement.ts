@@ -81,11 +81,20 @@ export function mayPreempt(job: Job, victim: Job): boolean {
 export function possibleHolders(cluster: Cluster, { asks }: Demand): Demand[] {
   return cluster
     .demands()
-    .filter((other) => !asks.includes(other.asks[0]) && mayFit(other, cluster.nodes, []));
+    .filter(
+      (other) =>
+        !asks.includes(other.asks[0]) &&
+        (other.job.gang?.minResources || mayFit(other, cluster.nodes, [])),
+    );
 }
 
 /** The waiting demands whose reservation need not yield to a demand within `guarantor`. */
-export function rivalsOf(cluster: Cluster, demand: Demand, guarantor: Queue): Demand[] {
+export function rivalsOf(
+  cluster: Cluster,
+  demand: Demand,
+  guarantor: Queue,
+  at = cluster.now,
+): Demand[] {
   const { running, nodes } = cluster;
   const [leaf] = demand.job.queues;
   return possibleHolders(cluster, demand).filter((other) => {
@@ -97,6 +106,8 @@ export function rivalsOf(cluster: Cluster, demand: Demand, guarantor: Queue): De
         job.queues.includes(guarantor) ||
         branchOf(job, demand.job).some((queue) => mayCover(queue, asks, running))
       );
+    // Within a leaf, a reservation yields only after the preemption delay.
+    if (at < demand.job.changedAt + durationOf(demand.job, "preemption.delay", 30_000)) return true;
     const ofOtherLeaves = running.filter((pod) => pod.job.queues[0] !== leaf);
     const isGuaranteed = job.queues.some((queue) => mayCover(queue, asks, running));
     return isGuaranteed || mayFit(other, nodes, ofOtherLeaves);
@@ -175,5 +186,13 @@ export function findReclaim(cluster: Cluster, demand: Demand, guarantor: Queue, 
       !findProtection(cluster, pod, demand.job, at) &&
       types.some((type) => isBorrowed(unitOf(pod, placed), type, placed)),
   );
-  return searchVictims(placed, candidates, isLegal, (left) => fits(demand, nodes, left));
+  return searchVictims(placed, candidates, isLegal, (left) =>
+    fits(demand, openNodes(cluster, demand), left),
+  );
 }
+
+/** A waiting ask with a required node may have closed that node to other jobs. */
+export const openNodes = ({ nodes, pending }: Cluster, { job }: Demand) =>
+  nodes.filter(
+    ({ id }) => id === job.requiredNode || pending.every((ask) => ask.job.requiredNode !== id),
+  );

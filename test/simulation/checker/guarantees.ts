@@ -75,7 +75,7 @@ export function guarantees(checker: Checker): Check {
           checker.count("checked 6-reclaim");
           const victims = findReclaim(cluster, demand, queue, at);
           return victims
-            ? [{ demand, queue, victims, rivals: rivalsOf(cluster, demand, queue) }]
+            ? [{ demand, queue, victims, rivals: rivalsOf(cluster, demand, queue, at) }]
             : [];
         });
       // A rival's reservation is no excuse if that rival should itself have started.

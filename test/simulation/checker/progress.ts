@@ -87,7 +87,9 @@ export function noIdling(checker: Checker): Check {
           cluster.now >= job.submittedAt + gangPatienceMs,
       );
     if (scopesOf(demand.job).some(({ has }) => holders.some(has))) return false;
-    const unwanted = cluster.nodes.filter((node) => !holders.some((job) => selects(job, node)));
+    const unwanted = cluster.nodes.filter(
+      (node) => !holders.some((job) => job.gang?.minResources || selects(job, node)),
+    );
     return fitsNow(cluster, demand, unwanted);
   }
 

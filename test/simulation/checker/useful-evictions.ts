@@ -1,6 +1,13 @@
 import type { Check, Checker, Eviction } from "./checker.js";
 import { hasMinimum, keysOf, minute, type Pod, usageOf, without } from "./cluster.js";
-import { branchOf, findProtection, isSurplus, outranks, searchVictims } from "./entitlement.js";
+import {
+  branchOf,
+  findProtection,
+  isSurplus,
+  openNodes,
+  outranks,
+  searchVictims,
+} from "./entitlement.js";
 import { fits } from "./fit.js";
 
 /** After this time a release is overdue, and the preemptor may give up its nominated nodes. */
@@ -20,12 +27,12 @@ export function usefulEvictions(checker: Checker): Check {
       .filter(
         (kept) => !kept[0].job.isIndivisible || hasMinimum(kept[0].job, [...running, ...kept]),
       )
-      .find((kept) => fits(preemptor, cluster.nodes, [...left, ...kept]));
+      .find((kept) => fits(preemptor, openNodes(cluster, preemptor), [...left, ...kept]));
   }
 
   /** Surplus members of the same leaf and priority that would have saved a whole gang. */
   function findSurplus({ preemptor, victims }: Eviction): Pod[] | undefined {
-    const { placed, nodes } = cluster;
+    const { placed } = cluster;
     const [{ job }] = victims;
     const isWholeGang = hasMinimum(job, victims) && victims.every((pod) => pod.job === job);
     if (!job.isIndivisible || !isWholeGang || hasMinimum(job, without(placed, victims)))
@@ -55,7 +62,9 @@ export function usefulEvictions(checker: Checker): Check {
     const isLegal = (unit: Pod[], left: Pod[]) =>
       unit.every((pod) => isSurplus(pod, left)) &&
       [losesLess, keepsGuarantees].every((holds) => holds(without(left, unit)));
-    return searchVictims(placed, candidates, isLegal, (left) => fits(preemptor, nodes, left));
+    return searchVictims(placed, candidates, isLegal, (left) =>
+      fits(preemptor, openNodes(cluster, preemptor), left),
+    );
   }
 
   function checkNeed(eviction: Eviction): void {

@@ -31,7 +31,7 @@ export function eligibilityOf({
     // Surplus members are of no use before the repair, so they wait with it.
     const surplus = gang.surplusOf(group);
     const isMissing =
-      (surplus < 0 || (Number.isFinite(surplus) && gang.isComplete)) &&
+      (surplus < 0 || (Number.isFinite(surplus) && gang.isDegraded)) &&
       app.groups.get(group ?? "")?.hold !== "replacement";
     if (placeholder || gang.live === 0 || isMissing)
       return gang.isComplete ? "gang" : "incomplete-gang";

@@ -41,7 +41,7 @@ export interface QuotaUsage {
   readonly maxApplications: number;
   /** Set aside for preemptors that wait for their victims. Root has none: its nodes do. */
   readonly nominated: Amounts;
-  /** The applications that wait for victims, and hold a slot meanwhile. */
+  /** The applications that wait for victims or expected members, and hold a slot meanwhile. */
   nominees?: Set<SlotUser>;
   /** At root under backfill: the nodes that have shrunk below their usage. */
   overcommitted?: Set<OvercommittedNode>;

@@ -1,7 +1,8 @@
 import type { QueueEntry } from "../../index/entries.js";
+import { contains, queuesUp } from "../../index/queues/find-up.js";
 import type { Sum } from "../../model/resources/amounts.js";
 import { amountIn, emptySum, type TypeNames } from "../../model/resources/amounts.js";
-import { excessOver } from "./guarantees.js";
+import { covers, excessOver } from "./guarantees.js";
 
 /** What a queue would lose by the eviction of one unit. */
 export interface Loss {
@@ -24,13 +25,16 @@ const standardResource = /^(vcore|cpu|memory|pods|ephemeral-storage|hugepages-.*
 export class Borrowing {
   /** The extended resources among those that the preemptor wants. */
   readonly extended: readonly number[];
+  private readonly wanted: readonly number[];
+  private readonly guarantors: readonly QueueEntry[];
 
-  constructor(
-    names: TypeNames,
-    private readonly wanted: readonly number[],
-    private readonly guarantor: QueueEntry | undefined,
-  ) {
-    this.extended = wanted.filter((type) => !standardResource.test(names.nameOf(type)));
+  constructor(names: TypeNames, total: Sum, guarantor: QueueEntry | undefined) {
+    this.wanted = total.types;
+    this.guarantors =
+      guarantor === undefined
+        ? []
+        : queuesUp(guarantor).filter((queue) => queue === guarantor || covers(queue, total));
+    this.extended = this.wanted.filter((type) => !standardResource.test(names.nameOf(type)));
   }
 
   /** False if `mayLose` would be false for every unit of a queue. */
@@ -49,7 +53,8 @@ export class Borrowing {
   private borrows(queue: QueueEntry, type: number, loss: Loss): boolean {
     const isNamed = (each: number): boolean => queue.guaranteed?.[each] !== undefined;
     if (isNamed(type)) return excessFor(queue, type, loss) > 0;
-    if (queue.guaranteed === null || (this.extended.includes(type) && this.owns(type))) return true;
+    if (queue.guaranteed === null || (this.extended.includes(type) && this.owns(type, queue)))
+      return true;
     // A guarantee of GPUs also covers the CPUs that come with them.
     const named = (this.wanted.some(isNamed) ? this.wanted : loss.size.types).filter(isNamed);
     return named.length === 0 || named.some((each) => excessFor(queue, each, loss) > 0);
@@ -60,13 +65,15 @@ export class Borrowing {
     if (queue.guaranteed?.[type] === undefined || !this.extended.includes(type)) return false;
     const excess = excessFor(queue, type, loss);
     // Below its guarantee, it would reclaim the resource from a preemptor that is guaranteed none.
-    return this.guarantor === undefined || this.owns(type)
+    return this.guarantors.length === 0 || this.owns(type, queue)
       ? excess <= 0
       : excess < amountIn(loss.size, type);
   }
 
-  private owns(type: number): boolean {
-    return this.guarantor?.guaranteed?.[type] !== undefined;
+  private owns(type: number, against: QueueEntry): boolean {
+    return this.guarantors.some(
+      (queue) => queue.guaranteed?.[type] !== undefined && !contains(queue, against),
+    );
   }
 }
 

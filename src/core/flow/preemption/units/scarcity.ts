@@ -28,17 +28,20 @@ export class Scarcity {
 
   /**
    * The lacking types that a unit holds. Where it holds none, only a node filter can make it a
-   * useful victim, and every type of the demand counts.
+   * useful victim, and all that it holds of the wanted types counts, or else all that it holds.
    */
   typesIn({ app, members, size }: Pick<Candidate, "app" | "members" | "size">): readonly number[] {
     const { types } = this.demand.total;
-    if (types.length === 1) return types;
+    for (const { node } of types.length > 1 ? members : []) if (node !== null) this.lackingOn(node);
+    if (size.types.length === 1) return size.types;
     const onNodes = members.flatMap(({ node }) => (node === null ? [] : this.lackingOn(node)));
     const isLacking = (type: number): boolean =>
       onNodes.includes(type) ||
       this.byScope.some(([scope, short]) => short === type && app.scopes.includes(scope));
     const scarce = size.types.filter(isLacking);
-    return scarce.length > 0 ? scarce : types;
+    if (scarce.length > 0) return scarce;
+    const wanted = size.types.filter((type) => types.includes(type));
+    return wanted.length > 0 ? wanted : size.types;
   }
 
   /** Read on first use, which comes before any eviction from the node. */

@@ -43,7 +43,7 @@ export function victimRulesFor(
   const fairShares = new FairShares(demand);
   if (guarantor === undefined && !fairShares.mayReclaim && !preemptsWithinQueue) return undefined;
   const priority = lowestPriorityOf(demand);
-  const borrowing = new Borrowing(names, total.types, guarantor);
+  const borrowing = new Borrowing(names, total, guarantor);
   let scarcity: Scarcity | undefined;
   const claimOn = (
     leaf: QueueEntry,

@@ -125,10 +125,12 @@ export class VictimSearch {
       const isCheaper = ({ app, cost }: VictimUnit): boolean =>
         cost.isSurplus &&
         (costClassOrder(cost, limit) < 0 || units.some((unit) => unit.app === app));
+      victims.shrinking = units.filter(({ app }) => app.gangState?.disruption === "gang");
       const isSwapped = transaction.attempt(() => {
         for (const unit of units) victims.spare(unit);
         return victims.only(isCheaper, () => this.complete());
       });
+      victims.shrinking = [];
       if (isSwapped) this.spareUnneeded();
     }
   }

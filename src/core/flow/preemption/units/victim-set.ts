@@ -30,6 +30,8 @@ export class VictimSet {
   isAnyTooYoung = false;
   /** A victim was passed over because its queue had nothing more to give. */
   isAnyProtected = false;
+  /** Whole gangs that were legal victims, so that their surplus members alone are too. */
+  shrinking: readonly VictimUnit[] = [];
   /** In the order of their eviction, including those that were spared again. */
   private readonly log: VictimUnit[] = [];
   /** A move is optional, so it never violates a disruption budget. */
@@ -73,13 +75,15 @@ export class VictimSet {
     const checkpoint = this.transaction.checkpoint();
     if (isWhole) this.spareWithin(base.members);
     const { surplusIn } = surplus > 0 ? noLoss : this;
-    const rule = this.rules.ruleFor({
-      app,
-      members: base.members,
-      size: base.size,
-      cost: base.cost,
-      surplusIn,
-    });
+    const rule =
+      this.shrinking.find((whole) => whole.app === app)?.rule ??
+      this.rules.ruleFor({
+        app,
+        members: base.members,
+        size: base.size,
+        cost: base.cost,
+        surplusIn,
+      });
     const unit = rule && {
       app,
       members: base.members,
