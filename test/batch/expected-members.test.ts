@@ -116,8 +116,10 @@ describe.each([
     cluster.fail("train");
     cluster.tasks("owner", "a", 1, 8);
     cluster.wait(minute);
-    // A gang that loses a held place stops whole, as it does when it loses a running member.
-    expect([cluster.running("owner"), cluster.lost("train")]).toEqual([count, plain ? 0 : count]);
+    // The held place is enough, so the survivor runs on until its grace period ends.
+    expect([cluster.running("owner"), cluster.lost("train")]).toEqual([count, 0]);
+    cluster.wait(5 * minute);
+    expect(cluster.lost("train")).toBe(plain ? 0 : 1);
   });
 });
 
