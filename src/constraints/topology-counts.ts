@@ -15,6 +15,7 @@ export interface NodeInfo extends NamedMachine {
 }
 
 interface Source {
+  readonly site: Site;
   readonly machine: Machine | null;
   readonly members: readonly AskedMember[];
   readonly others: readonly Pod[];
@@ -120,8 +121,12 @@ export class TopologyCounts {
       known.source.machine === machine;
     if (isSame && (!this.isTrackingPods || this.hasSamePods(known))) return;
     const pods = [...members.flatMap((member) => this.book.podOf(member) ?? []), ...others];
-    const { labels, taints } = machine ?? { labels: labelsBy(id, attributes), taints: [] };
-    this.put(id, { id, labels, taints, pods, source: { machine, members, others } });
+    const { labels, taints } =
+      machine ??
+      (known?.source.site === site && known.source.machine === null
+        ? known
+        : { labels: labelsBy(id, attributes), taints: [] });
+    this.put(id, { id, labels, taints, pods, source: { site, machine, members, others } });
   }
 
   /** Whether the allocations of a node still map to the same pod objects. */

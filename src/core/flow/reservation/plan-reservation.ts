@@ -129,7 +129,11 @@ class ReservationPlanner {
     const taken = this.own?.nodes.size
       ? []
       : ahead.map((rival) => eligibleNodes(view, rival.demand));
-    if (taken.length > 0 && isCovered(eligibleNodes(view, demand), taken)) return "nodes-taken";
+    if (
+      taken.length > 0 &&
+      isCovered(eligibleNodes(view, demand), taken, demand.app.partition.nodes.size)
+    )
+      return "nodes-taken";
 
     const forecast = this.remembering(this.describeExcluded(ahead), () =>
       this.hasEligibleNodes() || this.own !== undefined || this.mayBeRefusedForNeighbours()
@@ -282,8 +286,9 @@ function amountOn({ names }: View, local: readonly Placement[]): Resources {
 function isCovered(
   nodes: ReadonlySet<NodeEntry>,
   taken: readonly ReadonlySet<NodeEntry>[],
+  nodeCount: number,
 ): boolean {
-  if (taken.includes(nodes)) return true;
+  if (taken.some((other) => other === nodes || other.size === nodeCount)) return true;
   for (const node of nodes) if (!taken.some((other) => other.has(node))) return false;
   return true;
 }

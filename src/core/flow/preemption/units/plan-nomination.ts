@@ -96,6 +96,12 @@ function planWithinLimits(
   rules: VictimRules,
   exceededGuarantor: QueueEntry | null,
 ): Nomination | NoEviction {
+  // Without candidates, only releases in progress can help.
+  if (
+    rules.leaves.size + transaction.partition.ends.releasing.size === 0 &&
+    exceededGuarantor === null
+  )
+    return "no-help";
   for (const minimizesCount of [false, true]) {
     const checkpoint = transaction.checkpoint();
     const victims = new VictimSet(view, transaction, { ...rules, minimizesCount });

@@ -50,3 +50,6 @@ export const maxEarlyPreemptors = 32;
 
 /** After so many nodes whose work has no new place, consolidation gives up. */
 export const maxRejectedMoves = 32;
+
+/** Up to this many candidates, counting first shows whether any set of them could help. */
+export const maxCountedCandidates = 128;

@@ -1,5 +1,4 @@
 import { groupBy } from "../../../base/group-by.js";
-import { ascending } from "../../../base/order.js";
 import type { Demand } from "../../../index/asks/demand.js";
 import type {
   ApplicationEntry,
@@ -11,25 +10,19 @@ import { covers } from "../../../ledger/entitlement/guarantees.js";
 import type { PlannedHold } from "../../../ledger/held-places.js";
 import { findFull, type Shortage } from "../../../ledger/shortages.js";
 import type { Transaction } from "../../../ledger/transaction.js";
-import { amountIn } from "../../../model/resources/amounts.js";
-import { shareOf } from "../../../policy/node-order/packing.js";
 import { costClassOrder, costOrder, totalCost } from "../../../policy/victim-order/unit-order.js";
 import { expectedAsk, withAssumedMembers } from "../../planner/assumed-members.js";
 import { cohortOf } from "../../planner/cohort.js";
 import { placeAsPlanned } from "../../planner/pack.js";
 import { Packing, type Placement } from "../../planner/packing.js";
-import { conditionsKeyOf, findShortBound, isPlan, planPlacement } from "../../planner/plan.js";
+import { conditionsKeyOf, isPlan, planPlacement } from "../../planner/plan.js";
 import { spreadRemainder } from "../../planner/remainder.js";
 import type { NoEviction } from "../eviction.js";
 import { clearCohort, clearForMoved } from "./clear-cohort.js";
+import { ExhaustiveSearch, isHopeless } from "./exhaustive-search.js";
 import { hostApprovesAll } from "./host-approval.js";
 import { holdForMove, relocate } from "./relocation.js";
-import {
-  maxExhaustiveCandidates,
-  maxExhaustiveSets,
-  maxReplannedUnits,
-  maxSingleGangs,
-} from "./tuning.js";
+import { maxExhaustiveCandidates, maxReplannedUnits, maxSingleGangs } from "./tuning.js";
 import type { VictimSet } from "./victim-set.js";
 import type { VictimUnit } from "./victim-unit.js";
 import { isMoved } from "./victim-unit.js";
@@ -50,7 +43,6 @@ export class VictimSearch {
   private placements: readonly Placement[] = [];
   private holds: readonly PlannedHold[] = [];
   private readonly transaction: Transaction;
-  private setsLeft = maxExhaustiveSets;
 
   /** @param exceededGuarantor  a queue that the victims must bring within its guarantee */
   constructor(
@@ -104,11 +96,12 @@ export class VictimSearch {
 
   /** Adds victims until the demand fits. */
   private complete(): boolean {
+    if (this.fits()) return true;
+    if (isHopeless(this.victims, this.demand)) return false;
     return (
-      this.fits() ||
       this.transaction.attempt(() => this.clearNodes()) ||
       this.transaction.attempt(() => this.evictAll()) ||
-      this.transaction.attempt(() => this.tryAllSets())
+      new ExhaustiveSearch(this.victims, this.demand, () => this.fits()).run()
     );
   }
 
@@ -228,53 +221,6 @@ export class VictimSearch {
       nextTry *= 2;
     }
     return this.fits();
-  }
-
-  /** For queues that have little to give, where it matters which of their allocations go. */
-  private tryAllSets(): boolean {
-    if (!this.victims.isAnyProtected) return false;
-    const members: MemberEntry[] = [];
-    for (const member of this.victims.candidates())
-      if (members.push(member) > maxExhaustiveCandidates) return false;
-    // Only the last victim may take a queue below its guarantee, so the largest come last.
-    const { types } = this.victims.rules;
-    members.sort(
-      ascending((member) => {
-        const { size } = this.victims.unitOf(member) ?? member;
-        return shareOf(
-          { types, amounts: types.map((type) => amountIn(size, type)) },
-          member.app.partition.total,
-        );
-      }),
-    );
-    return this.trySetsOf(members);
-  }
-
-  private trySetsOf(members: readonly MemberEntry[]): boolean {
-    if (this.setsLeft-- <= 0 || !this.mayFitWithout(members)) return false;
-    return (
-      this.fits() ||
-      members.some((member, i) =>
-        this.transaction.attempt(() => this.evict(member) && this.trySetsOf(members.slice(i + 1))),
-      )
-    );
-  }
-
-  /** An upper bound: counts the slots with all of `members` and their gangs gone. */
-  private mayFitWithout(members: readonly MemberEntry[]): boolean {
-    const { transaction, victims } = this;
-    const checkpoint = transaction.checkpoint();
-    const evictable = members.filter((member) => victims.unitOf(member) !== undefined);
-    for (const member of evictable.flatMap((each) =>
-      each.app.gangState?.disruption === "gang" ? [...each.app.members.values()] : [each],
-    )) {
-      transaction.deferred?.applyOn(member.node);
-      if (member.node?.members.has(member)) transaction.evict(member);
-    }
-    transaction.deferred?.applyOnBestNodes();
-    const mayFit = findShortBound(transaction.nodes, this.demand) === undefined;
-    transaction.rollback(checkpoint);
-    return mayFit;
   }
 
   private evict(member: MemberEntry): boolean {

@@ -1,0 +1,156 @@
+import { ascending } from "../../../base/order.js";
+import type { Demand } from "../../../index/asks/demand.js";
+import { isLive } from "../../../index/asks/member-status.js";
+import type { MemberEntry } from "../../../index/entries.js";
+import { fitsOn } from "../../../index/nodes/capacity.js";
+import { findFull } from "../../../ledger/shortages.js";
+import { amountIn } from "../../../model/resources/amounts.js";
+import { shareOf } from "../../../policy/node-order/packing.js";
+import { allowedDomains, cohortOf } from "../../planner/cohort.js";
+import { eligibleNodes } from "../../planner/feasibility.js";
+import { mayHold } from "../../planner/place-cohort.js";
+import { dependsOnNeighbours, findShortBound } from "../../planner/plan.js";
+import { maxCountedCandidates, maxExhaustiveCandidates, maxExhaustiveSets } from "./tuning.js";
+import { victimsIn } from "./victim-cost.js";
+import type { VictimSet } from "./victim-set.js";
+
+/**
+ * Tries every legal set of a few candidates. A queue that borrows 3 GPUs can lose a task of 2 and
+ * then one of 4, but not the reverse, so a greedy search may miss the only set that works.
+ */
+export class ExhaustiveSearch {
+  private setsLeft = maxExhaustiveSets;
+
+  constructor(
+    private readonly victims: VictimSet,
+    private readonly demand: Demand,
+    private readonly fits: () => boolean,
+  ) {}
+
+  /** Leaves the victims of the first set that fits evicted. */
+  run(): boolean {
+    const { victims } = this;
+    const members = victims.isAnyProtected ? listFew(victims, maxCountedCandidates) : undefined;
+    const useful = members && findUseful(victims, this.demand, members);
+    if (useful === undefined || useful.length > maxExhaustiveCandidates) return false;
+    // Only the last victim may take a queue below its guarantee, so the largest come last.
+    const { types } = victims.rules;
+    const shares = new Map(
+      useful.map((member) => {
+        const { size } = victims.unitOf(member) ?? member;
+        return [
+          member,
+          shareOf(
+            { types, amounts: types.map((type) => amountIn(size, type)) },
+            member.app.partition.total,
+          ),
+        ];
+      }),
+    );
+    return this.trySetsOf(useful.sort(ascending((member) => shares.get(member) ?? 0)));
+  }
+
+  private trySetsOf(members: readonly MemberEntry[]): boolean {
+    const { victims, demand } = this;
+    const tried = new Set<unknown>();
+    const areAlike = isByCapacity(victims, demand);
+    for (const [i, member] of members.entries()) {
+      const unit = victims.unitOf(member);
+      const kind =
+        unit && (unit.members.length > 1 ? unit.app : areAlike ? kindOf(member) : member);
+      if (unit === undefined || tried.has(kind)) continue;
+      tried.add(kind);
+      if (this.setsLeft-- <= 0) return false;
+      const isFound = victims.transaction.attempt(() => {
+        victims.evict(unit);
+        const rest = findUseful(victims, demand, members.slice(i + 1));
+        return rest !== undefined && (this.fits() || this.trySetsOf(rest));
+      });
+      if (isFound) return true;
+    }
+    return false;
+  }
+}
+
+/** Whether counting shows that a demand would not fit even without all of a few candidates. */
+export function isHopeless(victims: VictimSet, demand: Demand): boolean {
+  if (victims.transaction.partition.allocationCount > 4 * maxCountedCandidates) return false;
+  const members = listFew(victims, maxCountedCandidates);
+  return members !== undefined && findUseful(victims, demand, members) === undefined;
+}
+
+function listFew(victims: VictimSet, limit: number): MemberEntry[] | undefined {
+  const members: MemberEntry[] = [];
+  for (const leaf of victims.rules.leaves.keys()) {
+    for (const member of victimsIn(leaf, victims.view.now))
+      if (victims.unitOf(member) !== undefined && members.push(member) > limit) return undefined;
+  }
+  return members;
+}
+
+/** Equal for members that free the same capacity at the same cost to their queue. */
+function kindOf({ app, node, size, shape }: MemberEntry): string {
+  return JSON.stringify([
+    node?.id,
+    size.key,
+    app.queue.path,
+    app.limitKey,
+    app.gangState && [app.submission.sequence, shape.taskGroupName],
+  ]);
+}
+
+/** Whether a victim matters only by the capacity that it frees for the asks. */
+function isByCapacity({ view, rules }: VictimSet, demand: Demand): boolean {
+  const { predicate, preemptionPredicate } = view.host;
+  return !(
+    rules.moves ||
+    demand.remainder ||
+    predicate ||
+    preemptionPredicate ||
+    dependsOnNeighbours(view, demand)
+  );
+}
+
+/**
+ * An upper bound, by counting slots with all of `members` and their gangs gone.
+ *
+ * @returns those that free a node which the demand could then use; undefined: it would not fit
+ */
+function findUseful(
+  victims: VictimSet,
+  demand: Demand,
+  members: readonly MemberEntry[],
+): MemberEntry[] | undefined {
+  const { transaction, view } = victims;
+  const { partition, nodes } = transaction;
+  const eligible = isByCapacity(victims, demand) ? eligibleNodes(view, demand) : undefined;
+  const lacksQuota = findFull(demand.app.scopes, demand.total)?.scope.isCluster === false;
+  const withGang = (member: MemberEntry): MemberEntry[] =>
+    member.app.gangState?.disruption === "gang"
+      ? [member, ...[...member.app.members.values()].filter(isLive)]
+      : [member];
+  const evictable = members.filter((member) => victims.unitOf(member) !== undefined);
+  const checkpoint = transaction.checkpoint();
+  for (const member of evictable.flatMap(withGang)) {
+    transaction.deferred?.applyOn(member.node);
+    if (member.node?.members.has(member) && eligible?.has(member.node) !== false)
+      transaction.deallocate(member, member.node);
+  }
+  transaction.deferred?.applyOnBestNodes();
+  const domains = findShortBound(nodes, demand)
+    ? []
+    : allowedDomains(partition, cohortOf(demand), nodes.everywhere).filter((domain) =>
+        mayHold(transaction, demand, domain),
+      );
+  const isUsable = ({ node }: MemberEntry): boolean =>
+    node !== null &&
+    eligible?.has(node) === true &&
+    demand.sizes.some((size) => fitsOn(node, size)) &&
+    domains.some((domain) => domain === nodes.everywhere || domain.nodes.includes(node));
+  const useful =
+    eligible === undefined || lacksQuota
+      ? evictable
+      : evictable.filter((member) => withGang(member).some(isUsable));
+  transaction.rollback(checkpoint);
+  return domains.length > 0 ? useful : undefined;
+}
