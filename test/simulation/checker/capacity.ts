@@ -46,7 +46,8 @@ export function capacity(checker: Checker): Check {
     // A member inherits its placeholder's capacity, even if the node or quota has shrunk since.
     if (replaced.some((old) => old.job === job && old.startedAt < cluster.changedAt)) return;
     const isFull = Object.keys(size).some((type) => freeOn(node, others, type) < size[type]);
-    const isClosed = node.isDraining && !job.requiredNode;
+    // Outside `batch`, an ask may use a node that it had reserved before the drain.
+    const isClosed = node.isDraining && !job.requiredNode && checker.isBatch;
     checker.verify("1-node", (isFull || isClosed) && `${node.id} has no capacity for ${key}`);
     const occupants = [...new Set(cluster.running.map((other) => other.job))];
     const scope = findFullQuota({ job, asks: [pod] }, others) ?? findFullSlots(job, occupants);

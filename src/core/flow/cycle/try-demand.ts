@@ -67,7 +67,13 @@ function planOnHeld(
   );
   const isPlain =
     matched.length === asks.length && !app.gangState?.topologyKey && remainder === undefined;
-  if (isPlain && transaction.attempt(() => placeAsPlanned(new Packing(view, transaction), matched)))
+  if (
+    isPlain &&
+    transaction.attempt(() => {
+      transaction.reopenClaimedNodes();
+      return placeAsPlanned(new Packing(view, transaction), matched);
+    })
+  )
     return matched;
   const held = totalOf(places);
   if (

@@ -1,6 +1,7 @@
 import { ascending } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
+import { endClaim } from "../../ledger/claims.js";
 import { armHoldTimer, dropHeldPlace, holdPlace } from "../../ledger/held-places.js";
 import { hasTimer, setTimer } from "../../ledger/timers.js";
 import type { View } from "../../ledger/view.js";
@@ -32,6 +33,9 @@ export function expectReplacement({ now }: View, member: MemberEntry): void {
       sequence,
     });
   if (!node.schedulable || graceMs === 0) return;
+  // Its own asks that have reserved the node would otherwise wait for this place to expire.
+  for (const { claim } of [...node.claims])
+    if (claim?.kind === "reservation" && claim.ask.app === app) endClaim(claim);
   holdPlace({ app, shape, size, node, hold: holdUntil("replacement", now + graceMs, failures) });
 }
 

@@ -92,8 +92,9 @@ export class VictimSet {
       cost: this.costOf(base, rule === "consolidation"),
     };
     this.transaction.rollback(checkpoint);
-    this.isAnyProtected ||= rule === undefined;
-    return unit && this.allows(unit) ? unit : undefined;
+    if (unit && this.allows(unit)) return unit;
+    this.isAnyProtected = true;
+    return undefined;
   }
 
   /** Runs a step in which only some units are offered. */
