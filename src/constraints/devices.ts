@@ -5,8 +5,8 @@ import { amountOf } from "../core/model/resources/resources.js";
 /** The amount that represents one whole device. */
 const device = 1000;
 
-/** After so many steps, members that have not been arranged are taken not to fit. */
-const maxSteps = 2000;
+/** After so many dead ends, members that have not been arranged are taken not to fit. */
+const maxSteps = 200;
 
 /**
  * The devices of one node, derived from its members. A running member stays on the devices that the
@@ -22,6 +22,7 @@ export class Devices {
     without?: AskedMember,
   ) {
     this.left = new Array<Quantity>(Math.floor(amountOf(total, type) / device)).fill(device);
+    const outdated: AskedMember[] = [];
     for (const member of members) {
       const wanted = this.wantedBy(member);
       if (wanted === 0 || member === without) continue;
@@ -29,27 +30,38 @@ export class Devices {
       // A resize of the member or of the node may have outdated its devices.
       if (own?.length === Math.ceil(wanted / device) && own.every((at) => at < this.left.length))
         this.add(own, wanted, -1);
-      else this.unassigned.push(member);
+      else (own === undefined ? this.unassigned : outdated).push(member);
     }
+    for (const member of outdated)
+      this.add(this.choicesFor(member)[0] ?? [], this.wantedBy(member), -1);
   }
 
   /** The devices for one more member that leave enough for the tentative ones; undefined: none. */
   findFor(member: AskedMember): readonly number[] | undefined {
     const open = [...this.unassigned, member].sort((a, b) => this.wantedBy(b) - this.wantedBy(a));
+    if (!this.hasSlotsFor(open)) return undefined;
     let steps = 0;
     const arrange = (at: number): (readonly number[])[] | undefined => {
       const next = open[at];
       if (next === undefined) return [];
       for (const choice of this.choicesFor(next)) {
-        if (++steps > maxSteps) break;
         this.add(choice, this.wantedBy(next), -1);
         const rest = arrange(at + 1);
         this.add(choice, this.wantedBy(next), 1);
         if (rest !== undefined) return [choice, ...rest];
+        if (++steps > maxSteps) break;
       }
       return undefined;
     };
     return arrange(0)?.[open.indexOf(member)];
+  }
+
+  /** For each size, the members that are at least as large need a slot of that size each. */
+  private hasSlotsFor(largestFirst: readonly AskedMember[]): boolean {
+    return largestFirst.every((member, i) => {
+      const size = Math.min(device, this.wantedBy(member));
+      return i < this.left.reduce((slots, free) => slots + Math.max(0, Math.floor(free / size)), 0);
+    });
   }
 
   /** Whole devices or, for a fraction, one device of each fill level, the fullest first. */

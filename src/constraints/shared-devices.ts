@@ -1,3 +1,4 @@
+import type { Site } from "../core/contract/host.js";
 import { amountOf, type ResourceType } from "../core/model/resources/resources.js";
 import { Devices } from "./devices.js";
 import type { ConditionsHost } from "./join-hosts.js";
@@ -8,6 +9,8 @@ import type { ConditionsHost } from "./join-hosts.js";
  * the devices of each allocation.
  */
 export function sharedDevices(type: ResourceType): ConditionsHost {
+  // A node gets a new list of members whenever they change.
+  const known = new WeakMap<Site["members"], Map<string, boolean>>();
   return {
     conditionsOf: (ask, _, replaced) => {
       const wanted = amountOf(ask.resources, type);
@@ -20,7 +23,12 @@ export function sharedDevices(type: ResourceType): ConditionsHost {
         key: `${wanted} ${type}`,
         refuse: (site) => {
           const own = replaced?.site === site ? replaced.member : undefined;
-          return new Devices(type, site, own).findFor(ask) === undefined ? reason : undefined;
+          const answers = known.get(site.members) ?? new Map<string, boolean>();
+          const question = `${wanted} ${amountOf(site.total, type)} ${own?.arrival}`;
+          const fits =
+            answers.get(question) ?? new Devices(type, site, own).findFor(ask) !== undefined;
+          known.set(site.members, answers.set(question, fits));
+          return fits ? undefined : reason;
         },
         assign: (site) => {
           const devices = new Devices(type, site, ask).findFor(ask);

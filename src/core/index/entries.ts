@@ -3,7 +3,7 @@ import type { Table } from "../base/table.js";
 import type { Millis } from "../base/time.js";
 import type { EventNote } from "../contract/event.js";
 import type { Allocation } from "../model/application/allocation.js";
-import type { ApplicationLife, Submission } from "../model/application/application.js";
+import type { ApplicationLife, Contention, Submission } from "../model/application/application.js";
 import type { Ask } from "../model/application/ask.js";
 import type { Hold } from "../model/application/held-place.js";
 import type { TaskGroup } from "../model/application/task-group.js";
@@ -337,6 +337,7 @@ export interface PartitionEntry
   readonly ends: ExpectedEnds<MemberEntry>;
   /** The applications with held places. */
   readonly holding: Set<ApplicationEntry>;
+  readonly contention: Map<ApplicationEntry, Contention>;
   /** Null until a preemptor needs it. */
   releaseForecast: ReleaseForecast | null;
   /** The gangs whose members have changed, and those that are degraded. */

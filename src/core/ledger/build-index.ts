@@ -161,6 +161,7 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
     root,
     queues,
     holding: new Set(),
+    contention: new Map(),
     consolidatesAlways: [...queues.values()].some(consolidatesAlways),
     guaranteedQueues: new Set(),
     queuesWithHistory: new Set(),
@@ -219,6 +220,7 @@ function buildApplication(names: TypeNames, partition: PartitionEntry, row: Appl
   app.wholeGang = names.sizeOf(row.wholeGang);
   addTo(app.placeholdersPlaced, names.sizeOf(row.placeholdersPlaced));
   countState(app, 1);
+  if (row.contention !== undefined) partition.contention.set(app, row.contention);
   if (row.counted) setCounted(app, true);
   if (row.impatientSince !== null) partition.reservations.starvingGangs += 1;
   app.partition.waiting.setBackoff(app, row.pausedUntil);

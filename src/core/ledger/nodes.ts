@@ -9,6 +9,7 @@ import {
 } from "../index/waiting/mark-freed.js";
 import { addTo, takeFrom } from "../model/resources/amounts.js";
 import { isSame, noResources, type Resources } from "../model/resources/resources.js";
+import { forgetTurns } from "./entitlement/contention.js";
 import { unreserveNode } from "./reservations.js";
 import { markNodeDirty, markQueueDirty, type View } from "./view.js";
 
@@ -184,6 +185,7 @@ function resizeCluster(
   addTo(partition.total, view.names.sizeOf(capacity));
   partition.capacity = view.names.resourcesOf(partition.total);
   refreshFairBase(partition);
+  forgetTurns(partition, view.now);
   for (const queue of partition.queues.values()) queue.victims = null;
   invalidateFeasibility(partition);
   partition.waiting.freeScope(partition.root);

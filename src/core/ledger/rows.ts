@@ -109,6 +109,7 @@ export function applicationRow(names: TypeNames, app: ApplicationEntry): Applica
     asks,
     allocations,
     ...optional("gang", app.gangState?.status),
+    ...optional("contention", app.partition.contention.get(app)),
     ...optional("held", app.held === null ? undefined : Object.freeze([...app.held].map(heldRow))),
   });
 }

@@ -46,6 +46,8 @@ export interface View {
   duePreemptors?: DuePreemptors;
   /** A node filter of this call had `assign`. */
   assignsDevices?: boolean;
+  /** When a victim that the searches of this step passed over becomes legal. */
+  searchAgainAt?: Millis | undefined;
   /** The effects so far, in order. */
   effects: Effect[];
   ignored: Ignored[];

@@ -121,6 +121,7 @@ export const application = z.strictObject({
     lostTo: z.enum(["node", "failure", "preemption", "timeout", "grace-period"]).nullable(),
     degradedSince: whole.nullable(),
   } satisfies Fields<GangStatus>).exactOptional(),
+  contention: frozen({ turns: count, at: whole }).exactOptional(),
   held: z.array(heldPlace).readonly().exactOptional(),
   taskGroups: z.array(taskGroup),
 } satisfies Fields<SnapshotRows["application"]>);

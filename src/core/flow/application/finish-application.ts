@@ -2,6 +2,7 @@ import { ascending, inOrder } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { unregisterApplication } from "../../ledger/applications.js";
+import { forgetTurns } from "../../ledger/entitlement/contention.js";
 import { dropHeldPlace, heldPlacesOf } from "../../ledger/held-places.js";
 import { dropMember } from "../../ledger/members.js";
 import { keepRecord } from "../../ledger/records.js";
@@ -53,6 +54,8 @@ export function takeOut(view: View, app: ApplicationEntry): void {
   clearTimer(partition, "placeholder", submission.id);
   endWait(app);
   endDegradation(app);
+  partition.contention.delete(app);
+  forgetTurns(partition, view.now);
   clearTimer(partition, "crash-loop", submission.id);
   clearTimer(partition, "start", submission.id);
   app.partition.waiting.setBackoff(app, null);

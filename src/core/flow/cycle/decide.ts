@@ -26,6 +26,7 @@ const stages: readonly TryStage[] = [
 
 /** The next decision for a partition; undefined if there is none. */
 export function decide(view: View, partition: PartitionEntry): Decision | undefined {
+  view.searchAgainAt = undefined;
   expireDeadlines(view, partition);
   reconcileGangs(view, partition);
   // Reindex even if there is nothing to do, so that removed applications are not retained.

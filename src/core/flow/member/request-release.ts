@@ -1,6 +1,7 @@
 import type { Preemption } from "../../contract/response.js";
 import type { MemberEntry } from "../../index/entries.js";
 import { markReleased } from "../../ledger/bookkeeping.js";
+import { countTurn } from "../../ledger/entitlement/contention.js";
 import { allocationsIn, countEvictions } from "../../ledger/evictions.js";
 import { heldPlacesOf } from "../../ledger/held-places.js";
 import { noteRequest } from "../../ledger/notes.js";
@@ -43,6 +44,7 @@ export function preempt(
   for (const victim of victims) {
     noteLoss(victim, why.rule === "degraded-gang" ? "grace-period" : "preemption");
     markReleased(victim, "PREEMPTED_BY_SCHEDULER", view.now);
+    if (why.rule !== "consolidation") countTurn(victim.app, "victim", view.now);
     if (view.events !== null) noteRequest(victim, `Preempted by ${preemptorOf(victim, why)}`);
   }
   for (const app of new Set(victims.map((victim) => victim.app)))

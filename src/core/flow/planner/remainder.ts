@@ -25,15 +25,19 @@ export function spreadRemainder(
   const { app, asks, remainder, first } = demand;
   if (remainder === undefined) return [];
   const hold = holdUntil("remainder", view.now + app.submission.placeholderTimeoutMs);
+  const preferred = largestFirst(app, remainder, placements);
   for (const keepsTags of [true, false]) {
     const assumed = withAssumedMembers(demand, keepsTags)?.asks.slice(asks.length);
     const plan =
-      assumed && planPlacement(view, new Transaction(app.partition), demandOfGang(app, assumed));
+      assumed &&
+      planPlacement(view, new Transaction(app.partition), demandOfGang(app, assumed), {
+        preferred,
+      });
     if (plan && isPlan(plan))
       return plan.map(({ ask: { shape, size }, node }) => ({ app, shape, size, node, hold }));
   }
   const shape = remainderShapeOf(first, false);
-  return [...splitRemainder(app, remainder, placements)].map(([node, piece]) => ({
+  return [...splitRemainder(remainder, preferred)].map(([node, piece]) => ({
     app,
     shape,
     size: view.names.sizeOf(view.names.resourcesOf(piece)),
@@ -43,31 +47,37 @@ export function spreadRemainder(
 }
 
 /**
- * For members of unknown sizes: few, large pieces with the types in proportion, in the gang's
- * topology domain if possible.
+ * The nodes that hold the most of a remainder, those in the gang's topology domain first. Few,
+ * large pieces suit members of any size.
  */
-function splitRemainder(
+function largestFirst(
   app: ApplicationEntry,
   remainder: Sum,
   placements: readonly Placement[],
-): Map<NodeEntry, Amounts> {
+): NodeEntry[] {
   const { topology } = app.submission.gang ?? {};
   const level = topology?.required ?? topology?.preferred ?? "";
   const domain = placements[0]?.node.attributes[level];
-  const partOn = (node: NodeEntry): number =>
-    Math.max(
-      0,
-      Math.min(1, ...remainder.types.map((type) => freeOn(node, type) / amountIn(remainder, type))),
-    );
-  const nodes = app.partition.nodeIndex
+  return app.partition.nodeIndex
     .inOrder()
     .filter(isOpen)
     .sort(
       inOrder(
         ascending(({ attributes }) => Number(attributes[level] !== domain)),
-        descending(partOn),
+        descending((node) => partOn(node, remainder)),
       ),
     );
+}
+
+function partOn(node: NodeEntry, remainder: Sum): number {
+  return Math.max(
+    0,
+    Math.min(1, ...remainder.types.map((type) => freeOn(node, type) / amountIn(remainder, type))),
+  );
+}
+
+/** Divides a remainder among nodes, with its types in proportion as far as possible. */
+function splitRemainder(remainder: Sum, nodes: readonly NodeEntry[]): Map<NodeEntry, Amounts> {
   const pieces = new Map<NodeEntry, Amounts>();
   for (const type of remainder.types) {
     const whole = amountIn(remainder, type);
@@ -78,7 +88,7 @@ function splitRemainder(
         const taken = Math.min(
           left,
           freeOn(node, type) - (piece[type] ?? 0),
-          isProportional ? Math.floor(partOn(node) * whole + 0.5) : left,
+          isProportional ? Math.floor(partOn(node, remainder) * whole + 0.5) : left,
         );
         if (taken <= 0) continue;
         shift(piece, type, taken);

@@ -63,11 +63,11 @@ function noteNoVictims(view: View, ask: MemberEntry): void {
 }
 
 /** Some rules apply only after a wait, so the search is repeated then even if nothing changes. */
-function armSearchTimer({ now }: View, ask: MemberEntry): void {
+function armSearchTimer({ now, searchAgainAt = 0 }: View, ask: MemberEntry): void {
   const { partition, queue } = ask.app;
-  if (!partition.consolidatesAlways && !queue.settings.preemptsNewer) return;
+  if (!partition.consolidatesAlways && !queue.settings.preemptsNewer && searchAgainAt === 0) return;
   const demand = findGangDemand(ask.app) ?? demandOfAsk(ask);
-  for (const dueAt of [preemptsNewerAt(demand), movesOthersAt(demand)])
+  for (const dueAt of [preemptsNewerAt(demand), movesOthersAt(demand), searchAgainAt])
     if (dueAt > now && Number.isFinite(dueAt))
       setEarlierTimer(partition, { kind: "search", subject: "", dueAt, sequence: 0 });
 }

@@ -7,6 +7,7 @@ import { newGroup, newMember } from "../../index/new-entries.js";
 import { chargeGroup, groupFor } from "../../index/queues/usage.js";
 import { joinApplication } from "../../ledger/applications.js";
 import { type MemberPosition, moveMember } from "../../ledger/bookkeeping.js";
+import { forgetTurns } from "../../ledger/entitlement/contention.js";
 import {
   markApplicationDirty,
   markGroupDirty,
@@ -56,6 +57,7 @@ export function addMember(
 /** Chooses the charged group. Only a reload changes it afterwards. */
 function begin(view: View, app: ApplicationEntry): void {
   chargeGroup(view.names, app, groupFor(app));
+  forgetTurns(app.partition, view.now);
   changeState(view, app, "run");
 }
 
@@ -77,7 +79,7 @@ function shapeOf(
   request: Member,
   details: MemberDetails,
 ): MemberShape {
-  const { taskGroupName = "" } = request;
+  const taskGroupName = request.taskGroupName || expectedGroup(view, app, details);
   const placeholder = request.placeholder === true && taskGroupName !== "";
   return Object.freeze({
     applicationID: request.applicationID,
@@ -94,6 +96,18 @@ function shapeOf(
     executionTimeoutMs: details.executionTimeoutMs,
     ...optional("rank", request.rank ?? app.gangState?.defaultRank(taskGroupName, placeholder)),
   });
+}
+
+/** A replacement that names no task group joins that of the member which it replaces. */
+function expectedGroup(
+  { names }: View,
+  { held }: ApplicationEntry,
+  { resources }: MemberDetails,
+): string {
+  for (const [{ size, shape }, { purpose }] of held ?? [])
+    if (purpose !== "remainder" && size.key === names.sizeOf(resources).key)
+      return shape.taskGroupName ?? "";
+  return "";
 }
 
 function policyOf({ preemptionPolicy }: Member): PreemptionPolicy {

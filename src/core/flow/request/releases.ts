@@ -2,6 +2,7 @@ import { unreachable } from "../../base/fail.js";
 import type { ReleaseAllocation, ReleaseAsk } from "../../contract/input.js";
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import { endClaim } from "../../ledger/claims.js";
+import { forgetTurns } from "../../ledger/entitlement/contention.js";
 import { dropHeldPlace, heldPlacesOf } from "../../ledger/held-places.js";
 import { ignore, type View } from "../../ledger/view.js";
 import { isIdleState } from "../../model/profile/life-cycle.js";
@@ -37,6 +38,7 @@ export function releaseAllocation(view: View, request: ReleaseAllocation): void 
     case "STOPPED_BY_RM":
     case "UNKNOWN_TERMINATION_TYPE":
       recordRun(view, app, [member]);
+      forgetTurns(app.partition, view.now);
       removeAllocation(view, member, "STOPPED_BY_RM");
       return emitReleased(view, [member], "STOPPED_BY_RM", byShim);
     default:

@@ -13,6 +13,7 @@ import {
 import { amountIn, emptySum, isEmpty, type Sum } from "../../model/resources/amounts.js";
 import { shareOf } from "../../policy/node-order/packing.js";
 import type { Loss } from "./borrowing.js";
+import { mayContend } from "./contention.js";
 import { branchOf, settledUsage } from "./guarantees.js";
 
 /** A queue on the preemptor's path that is below its fair share. */
@@ -33,6 +34,7 @@ export class FairShares {
   >();
   /** The part of the demand that free capacity does not cover. */
   private readonly deficit: Sum;
+  private readonly free: Sum;
 
   constructor(private readonly demand: Demand) {
     const { app, total } = demand;
@@ -42,11 +44,12 @@ export class FairShares {
         0,
         Math.min(...path.map((queue) => maximumAt(queue, type) - settledUsage(queue, type))),
       );
+    this.free = { types: total.types, amounts: total.types.map(free) };
     this.deficit = {
       types: total.types,
       amounts: total.types.map((type) => Math.max(0, amountIn(total, type) - free(type))),
     };
-    for (const own of path) {
+    for (const own of mayContend(app) ? path : []) {
       if (!own.parent?.settings.reclaimsFairShare) continue;
       const claimant = { own, ownShare: settledShare(own, total) };
       // None is ahead in a balanced cluster, which is much cheaper to see than the fair parts.
@@ -65,8 +68,10 @@ export class FairShares {
    * Whether a sibling of a queue on the preemptor's path may lose a unit. Either it keeps at least
    * the preemptor's share, or the preemptor stays within its fair share while the sibling exceeds
    * its own even without surplus members. In both cases the victim cannot preempt back.
+   *
+   * @param hadItsTurn  asked in the second case
    */
-  mayLose(sibling: QueueEntry, { size, surplusIn }: Loss): boolean {
+  mayLose(sibling: QueueEntry, { size, surplusIn }: Loss, hadItsTurn: () => boolean): boolean {
     const claimant = this.claimants.get(sibling.parent);
     if (claimant === undefined || !isAhead(sibling, claimant)) return false;
     const { own, ownShare } = claimant;
@@ -79,7 +84,10 @@ export class FairShares {
     const left = settledShare(sibling, size, -1);
 
     const keepsOrder = wanted / weightOf(own) <= left / weightOf(sibling);
-    if (!keepsOrder && (wanted > this.partOf(own).ofAll || needed <= part.ofAll + tolerance))
+    if (
+      !keepsOrder &&
+      (wanted > this.partOf(own).ofAll || needed <= part.ofAll + tolerance || !hadItsTurn())
+    )
       return false;
     // Otherwise a heavy past user would evict each job that the queue order has just preferred.
     const countsPast = own.parent?.settings.fairShareHalfLifeMs !== undefined;
@@ -110,8 +118,12 @@ export class FairShares {
         own?.guaranteed === null ? 0 : Math.max(0, shareOf(total, capacity) - gained);
       const free = shareOf(total, capacity) - shareOf(this.deficit, capacity);
       const ofUsed = listFairParts(parent, settledShare, Math.min(0, free - guaranteed));
+      const idle = Math.max(
+        free,
+        Math.min(...total.types.map((type) => amountIn(this.free, type) / (capacity[type] || 1))),
+      );
       const ofAll =
-        free <= guaranteed ? ofUsed : listFairParts(parent, settledShare, free - guaranteed);
+        idle <= guaranteed ? ofUsed : listFairParts(parent, settledShare, idle - guaranteed);
       for (const [i, child] of parent.children.entries())
         this.parts.set(child, { ofUsed: ofUsed[i] ?? 0, ofAll: ofAll[i] ?? 0 });
     }

@@ -99,6 +99,8 @@ export interface Application extends ApplicationLife {
   readonly gang?: GangStatus;
   /** The capacity held for its expected members, oldest first. Absent: none. */
   readonly held?: readonly HeldPlace[];
+  /** Absent: it has not preempted for its fair share or by age lately. */
+  readonly contention?: Contention;
   readonly taskGroups: Table<TaskGroup>;
   /** Pending asks and those awaiting replacement, by key. */
   readonly asks: Table<Ask>;
@@ -121,7 +123,13 @@ export interface FinishedApplication {
 
 /** Extracts the lifecycle fields of an application. */
 export function lifeOf(app: Application): ApplicationLife {
-  const { id, submission, wholeGang, placeholdersPlaced, gang, held, ...rest } = app;
+  const { id, submission, wholeGang, placeholdersPlaced, gang, held, contention, ...rest } = app;
   const { pending, allocated, allocatedPlaceholder, taskGroups, asks, allocations, ...life } = rest;
   return life;
+}
+
+/** How often an application has preempted and been evicted in turns, and when it last did. */
+export interface Contention {
+  readonly turns: number;
+  readonly at: Millis;
 }

@@ -18,28 +18,28 @@ import type { Candidate } from "./victim-unit.js";
  * unit the rule `consolidation`. With one 1-GPU task on each of two 8-GPU nodes, one task restarts
  * beside the other, and a job of 8 starts.
  *
- * @param reclaim  the rules under its guarantee; undefined: it would borrow
+ * @param reclaim  what it may evict without a new place
  * @returns undefined if no work may be moved for it
  */
 export function consolidationRules(
   view: View,
   demand: Demand,
   reclaim: VictimRules | undefined,
+  isGuaranteed: boolean,
 ): VictimRules | undefined {
   const { app, total } = demand;
-  if (reclaim === undefined && view.now < movesOthersAt(demand)) return undefined;
+  if (!isGuaranteed && view.now < movesOthersAt(demand)) return undefined;
   if (!reclaim?.leaves.size && !fitsInSum(demand)) return undefined;
   const allows = ({ settings }: QueueEntry): boolean =>
     settings.preemptionPolicy !== "disabled" &&
-    (settings.consolidation === "always" ||
-      (settings.consolidation !== undefined && reclaim !== undefined));
+    (settings.consolidation === "always" || (settings.consolidation !== undefined && isGuaranteed));
   const priority = lowestPriorityOf(demand);
   const movable = [...reachableLeaves(app.queue, priority), [app.queue, priority] as const].filter(
     ([leaf]) => allows(leaf),
   );
   if (movable.length === 0) return undefined;
   // Moves free nothing in sum, so a borrower must not need what is being collected for a holder.
-  if (reclaim === undefined && findReservedHeadroom(demand, blockingReservations(view, demand)))
+  if (!isGuaranteed && findReservedHeadroom(demand, blockingReservations(view, demand)))
     return undefined;
   const share = shareOf(total, app.partition.total);
   return {
@@ -71,9 +71,15 @@ function fitsInSum({ app, total }: Demand): boolean {
  * A unit that would not come back as it is stays: a placeholder, a lone driver, a degraded gang.
  */
 function isMovable({ app, members }: Candidate): boolean {
-  if (app.held !== null || app.nominatedCount > 0 || app.gangState?.isBelowMinimum) return false;
+  if (
+    (app.held !== null && app.gangState?.disruption === "gang") ||
+    app.nominatedCount > 0 ||
+    app.gangState?.isBelowMinimum
+  )
+    return false;
   return members.every(
-    ({ shape }) =>
+    ({ shape, status }) =>
+      status === "allocated" &&
       shape.preemptionPolicy.movable !== false &&
       !shape.placeholder &&
       (!shape.originator || members.length === app.realCount),

@@ -14,6 +14,7 @@ import {
   totalCost,
   type VictimCost,
 } from "../../../policy/victim-order/unit-order.js";
+import { weightOfCombinedOffer } from "./tuning.js";
 import type { VictimSet } from "./victim-set.js";
 import type { VictimUnit } from "./victim-unit.js";
 
@@ -41,7 +42,10 @@ export function findOffer(
   });
   local.sort(pricedOrder);
   const members = local.map(({ member }) => member);
-  const cheapestFirst = clearInOrder(victims, node, size, inCostOrder(victims, local), fits);
+  let cheapestFirst = clearInOrder(victims, node, size, inCostOrder(victims, local), fits);
+  // The host may have objected to one of the cheaper victims.
+  for (let i = 1; victims.view.host.preemptionPredicate && !cheapestFirst && i < local.length; i++)
+    cheapestFirst = clearInOrder(victims, node, size, inCostOrder(victims, local.slice(i)), fits);
   const isUniform = members.every((member) => member.size.key === members[0]?.size.key);
   if (
     isUniform ||
@@ -152,7 +156,8 @@ export class NodeOffers {
     for (; wanted > 0 && this.unseen.item !== undefined; this.unseen.step()) {
       const offer = evaluate(this.unseen.item);
       this.replace(this.unseen.item, offer);
-      if (offer !== undefined && offer.cost.penalty < penalties.violatesBudget) wanted -= 1;
+      if (offer !== undefined && offer.cost.penalty < penalties.violatesBudget)
+        wanted -= offer.units.length > 1 ? weightOfCombinedOffer : 1;
     }
   }
 

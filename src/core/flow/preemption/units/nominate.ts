@@ -3,6 +3,7 @@ import type { Demand } from "../../../index/asks/demand.js";
 import type { MemberEntry, NodeEntry } from "../../../index/entries.js";
 import { isAwaited } from "../../../index/reservations/expected-ends.js";
 import { endNominations, makeClaim } from "../../../ledger/claims.js";
+import { countTurn } from "../../../ledger/entitlement/contention.js";
 import {
   dropHeldPlace,
   heldPlacesOf,
@@ -18,6 +19,7 @@ import { preempt } from "../../member/request-release.js";
 import { placeAsPlanned } from "../../planner/pack.js";
 import { Packing, type Placement } from "../../planner/packing.js";
 import { dependsOnNeighbours, findShortBound, isPlan, planPlacement } from "../../planner/plan.js";
+import { lowestPriorityOf } from "./victim-rules.js";
 import type { Nomination } from "./victim-search.js";
 
 /** Asks the shim to stop the victims, and holds their capacity for the preemptor. Source: B-12. */
@@ -34,6 +36,14 @@ export function nominate(view: View, { demand, placements, units, holds }: Nomin
       message,
     );
   }
+  if (
+    units.some(
+      ({ rule, cost }) =>
+        rule === "fair-share" ||
+        (rule === "priority" && cost.priority === lowestPriorityOf(demand)),
+    )
+  )
+    countTurn(app, "preemptor", view.now);
   const victims = units.flatMap(({ members }) => members);
   if (demand.remainder !== undefined) for (const place of heldPlacesOf(app)) dropHeldPlace(place);
   for (const { ask, node } of placements)

@@ -1,12 +1,6 @@
 import type { Demand } from "../../../index/asks/demand.js";
 import { mayPreemptOthers } from "../../../index/asks/demand.js";
 import type { QueueEntry } from "../../../index/entries.js";
-import { preemptsNewerAt } from "../../../index/preemption/preemptor-rules.js";
-import {
-  covers,
-  findGuarantor,
-  findNearestGuarantee,
-} from "../../../ledger/entitlement/guarantees.js";
 import { allocationsIn, isFirstEviction, whenEvictable } from "../../../ledger/evictions.js";
 import { findGuaranteeShortage } from "../../../ledger/never-preempt.js";
 import { findFull, findShortage } from "../../../ledger/shortages.js";
@@ -18,10 +12,9 @@ import { holdRemainder } from "../../planner/remainder.js";
 import { planPassing } from "../../reservation/guaranteed-passing.js";
 import type { NoEviction, NoVictims } from "../eviction.js";
 import { assumeReleases } from "./assume-releases.js";
-import { consolidationRules } from "./consolidation.js";
-import { withNewerJobs } from "./newer-jobs.js";
+import { listAttempts } from "./attempts.js";
 import { maxStuckRounds, stuckWindowMs } from "./tuning.js";
-import { type VictimRules, victimRulesFor } from "./victim-rules.js";
+import type { VictimRules } from "./victim-rules.js";
 import { type Nomination, VictimSearch } from "./victim-search.js";
 import { VictimSet } from "./victim-set.js";
 import type { VictimUnit } from "./victim-unit.js";
@@ -34,10 +27,8 @@ export function planNomination(view: View, demand: Demand): Nomination | NoVicti
   return tentatively(partition, (transaction) => {
     transaction.liftNominations(demand.asks);
     transaction.liftHeldPlaces(demand);
-    const guarantor = findGuarantor(demand);
-    const rules = victimRulesFor(view, demand, guarantor);
-    const moves = consolidationRules(view, demand, guarantor && rules);
-    if (rules === undefined && moves === undefined) return "guarantee";
+    const attempts = listAttempts(view, demand);
+    if (attempts.length === 0) return "guarantee";
     const shortage = findShortage(demand.app, demand.total);
     if (typeof shortage?.resource === "string") return "no-slot";
     if (isInfeasible(view, demand)) return "infeasible";
@@ -56,36 +47,20 @@ export function planNomination(view: View, demand: Demand): Nomination | NoVicti
     }
     const since = Math.max(demand.createdAt, view.now - stuckWindowMs);
     if (partition.ends.countStuckRounds(since, view.now) >= maxStuckRounds) return "later";
-    assumeReleases(view, transaction, demand, moves === undefined);
+    assumeReleases(
+      view,
+      transaction,
+      demand,
+      attempts.every(([{ moves }]) => moves === undefined),
+    );
     let outcome: NoEviction = "guarantee";
-    for (const [each, exceeded] of attempts(view, demand, rules, moves)) {
+    for (const [each, exceeded] of attempts) {
       const found = planWithinLimits(view, transaction, demand, each, exceeded);
       if (typeof found !== "string") return found;
       if (outcome !== "later") outcome = found;
     }
     return outcome;
   });
-}
-
-/**
- * The rules to try in turn, each with the queue that the victims must bring within its guarantee.
- * With 8 GPUs guaranteed and 4 used at low priority, a job of 8 evicts those 4 and reclaims 4 more.
- */
-function* attempts(
-  view: View,
-  demand: Demand,
-  plain: VictimRules | undefined,
-  moves: VictimRules | undefined,
-): Generator<readonly [VictimRules, QueueEntry | null]> {
-  if (plain !== undefined) yield [plain, null];
-  const nearest = demand.app.queue.settings.preemptsWithinQueue
-    ? findNearestGuarantee(demand)
-    : undefined;
-  const combined = nearest && victimRulesFor(view, demand, nearest);
-  if (nearest && combined && !covers(nearest, demand.total)) yield [combined, nearest];
-  if (moves !== undefined) yield [moves, null];
-  if (nearest && combined && view.now >= preemptsNewerAt(demand))
-    yield [withNewerJobs(combined, demand), nearest];
 }
 
 /** The cheapest victims or, if those are too many for an eviction limit, the fewest. */

@@ -12,6 +12,7 @@ import { expectedAsk } from "../../planner/assumed-members.js";
 import type { Placement } from "../../planner/packing.js";
 import { isPlan, planPlacement } from "../../planner/plan.js";
 import type { VictimSet } from "./victim-set.js";
+import type { VictimUnit } from "./victim-unit.js";
 import { isMoved } from "./victim-unit.js";
 
 /**
@@ -60,4 +61,15 @@ export function holdForMove(
     node,
     hold: holdUntil("move", releaseDeadlineOf(shape, now) + defaultGracePeriodMs),
   };
+}
+
+/** False for a moved unit with a member for which no other node has enough free. */
+export function mayFitElsewhere(unit: VictimUnit): boolean {
+  const { nodeIndex } = unit.app.partition;
+  return (
+    !isMoved(unit) ||
+    unit.members.every(
+      ({ size, node }) => nodeIndex.firstFit(size, (other) => other !== node) !== undefined,
+    )
+  );
 }

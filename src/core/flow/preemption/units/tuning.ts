@@ -53,3 +53,15 @@ export const maxRejectedMoves = 32;
 
 /** Up to this many candidates, counting first shows whether any set of them could help. */
 export const maxCountedCandidates = 128;
+
+/**
+ * Nodes are read in the order of their cheapest victim, which says little where several are needed.
+ * Such a node counts less against `comparedNodes`.
+ */
+export const weightOfCombinedOffer = 1 / 4;
+
+/**
+ * Bounds the turn of a job above its fair share, because a recovered job seems to have waited since
+ * its creation.
+ */
+export const longestTurnMs = 86_400_000;

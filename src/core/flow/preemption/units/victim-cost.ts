@@ -1,4 +1,6 @@
+import { ascending } from "../../../base/order.js";
 import type { Millis } from "../../../base/time.js";
+import { isLive } from "../../../index/asks/member-status.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
 import { mayBeReclaimed } from "../../../ledger/evictions.js";
 import { listOf } from "../../../model/resources/amounts.js";
@@ -29,8 +31,13 @@ export function baseCostOf(
     priority: shape.priority,
     excess: 0,
     isSurplus: surplus > 0 && Number.isFinite(surplus),
-    // A held place goes even before work that is stalled.
-    lostWork: status === "held" ? -1 : isStalled(app) ? 0 : share * countedRunMs(placedAt, now),
+    // A held place goes just before the gang that needs it.
+    lostWork:
+      status === "held"
+        ? (isWhole ? lostWorkOf(app, now) : 0) - 1
+        : isStalled(app)
+          ? 0
+          : share * countedRunMs(placedAt, now),
     order,
   };
 }
@@ -80,11 +87,23 @@ function sortVictims(leaf: QueueEntry, now: Millis): MemberEntry[] {
 }
 
 /** The run time that an eviction is taken to waste. */
-export function countedRunMs(placedAt: Millis, now: Millis): Millis {
+function countedRunMs(placedAt: Millis, now: Millis): Millis {
   return Math.max(leastLostMs, now - placedAt);
 }
 
-/** A gang that is useless below its minimum does no work that an eviction could disrupt. */
-export function isStalled({ gangState }: ApplicationEntry): boolean {
-  return gangState?.disruption === "gang" && gangState.isDegraded;
+/**
+ * A gang that is useless below its minimum does no work that an eviction could disrupt, unless its
+ * replacement has a place.
+ */
+export function isStalled({ gangState, held }: ApplicationEntry): boolean {
+  return gangState?.disruption === "gang" && gangState.isDegraded && held === null;
+}
+
+/** The work that evicting all members of an application would waste. */
+export function lostWorkOf({ members, partition }: ApplicationEntry, now: Millis): number {
+  const running = [...members.values()].filter(isLive).sort(ascending(({ order }) => order));
+  return running.reduce(
+    (sum, { size, placedAt }) => sum + shareOf(size, partition.total) * countedRunMs(placedAt, now),
+    0,
+  );
 }

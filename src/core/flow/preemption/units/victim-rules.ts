@@ -1,6 +1,6 @@
 import type { Preemption } from "../../../contract/response.js";
 import type { Demand } from "../../../index/asks/demand.js";
-import type { ApplicationEntry, QueueEntry } from "../../../index/entries.js";
+import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
 import { contains } from "../../../index/queues/find-up.js";
 import type { Loss } from "../../../ledger/entitlement/borrowing.js";
 import { Borrowing, noLoss } from "../../../ledger/entitlement/borrowing.js";
@@ -10,6 +10,7 @@ import type { View } from "../../../ledger/view.js";
 import { isEmpty } from "../../../model/resources/amounts.js";
 import { reachableLeaves } from "../victim-queues.js";
 import { Scarcity } from "./scarcity.js";
+import { longestTurnMs } from "./tuning.js";
 import type { Candidate } from "./victim-unit.js";
 
 /** Which allocations one preemption may take. Answers follow the open transaction. */
@@ -33,10 +34,11 @@ export interface VictimRules {
 
 /** What a demand may preempt; undefined: it is entitled to nothing. Source: B-12, B-14, B-15. */
 export function victimRulesFor(
-  { names, now }: View,
+  view: View,
   demand: Demand,
   guarantor: QueueEntry | undefined,
 ): VictimRules | undefined {
+  const { names, now } = view;
   const { app, total } = demand;
   const { queue: ownLeaf } = app;
   const { preemptsWithinQueue, preemptionPolicy } = ownLeaf.settings;
@@ -49,9 +51,12 @@ export function victimRulesFor(
     leaf: QueueEntry,
     top: QueueEntry,
     loss: Loss,
+    members: readonly MemberEntry[] = [],
   ): Preemption["rule"] | undefined => {
     if (guarantor !== undefined && !contains(guarantor, leaf)) return "guarantee";
-    return fairShares.mayLose(top, loss) ? "fair-share" : undefined;
+    return fairShares.mayLose(top, loss, () => hadTheirTurn(view, members))
+      ? "fair-share"
+      : undefined;
   };
   const ruleFor: VictimRules["ruleFor"] = (unit) => {
     const { queue: leaf } = unit.app;
@@ -61,7 +66,7 @@ export function victimRulesFor(
       return preemptsWithinQueue && unit.cost.priority < priority ? "priority" : undefined;
     const branch = branchOf(leaf, ownLeaf);
     return branch.every((queue) => borrowing.mayLose(queue, unit, scarce))
-      ? claimOn(leaf, branch.at(-1) ?? leaf, unit)
+      ? claimOn(leaf, branch.at(-1) ?? leaf, unit, unit.members)
       : undefined;
   };
   const leaves = new Map<QueueEntry, number>();
@@ -82,4 +87,16 @@ export function victimRulesFor(
 /** No victim outranks any member of its preemptor. */
 export function lowestPriorityOf({ asks, priority }: Demand): number {
   return asks.reduce((lowest, { shape }) => Math.min(lowest, shape.priority), priority);
+}
+
+/**
+ * A job that is too large for its fair share first runs for as long as it has waited. Otherwise the
+ * cluster would drain for it again and again, only for a waiting job to evict it at once.
+ */
+function hadTheirTurn(view: View, [first]: readonly MemberEntry[]): boolean {
+  if (first?.status !== "allocated") return true;
+  const waitedMs = first.placedAt - (first.placeholderCreatedAt ?? first.shape.createdAt);
+  const endsAt = first.placedAt + Math.min(waitedMs, longestTurnMs);
+  if (endsAt > view.now) view.searchAgainAt = Math.min(view.searchAgainAt ?? endsAt, endsAt);
+  return endsAt <= view.now;
 }

@@ -6,7 +6,7 @@ import type {
   NodeEntry,
   QueueEntry,
 } from "../../../index/entries.js";
-import { covers } from "../../../ledger/entitlement/guarantees.js";
+import { branchOf, covers } from "../../../ledger/entitlement/guarantees.js";
 import type { PlannedHold } from "../../../ledger/held-places.js";
 import { findFull, type Shortage } from "../../../ledger/shortages.js";
 import type { Transaction } from "../../../ledger/transaction.js";
@@ -21,7 +21,7 @@ import type { NoEviction } from "../eviction.js";
 import { clearCohort, clearForMoved } from "./clear-cohort.js";
 import { ExhaustiveSearch, isHopeless } from "./exhaustive-search.js";
 import { hostApprovesAll } from "./host-approval.js";
-import { holdForMove, relocate } from "./relocation.js";
+import { holdForMove, mayFitElsewhere, relocate } from "./relocation.js";
 import { maxExhaustiveCandidates, maxReplannedUnits, maxSingleGangs } from "./tuning.js";
 import type { VictimSet } from "./victim-set.js";
 import type { VictimUnit } from "./victim-unit.js";
@@ -91,6 +91,11 @@ export class VictimSearch {
     this.swapForSurplus();
     // A victim evicted only to free the guarantee would restart at once and exceed it again.
     if (!this.isWithinGuarantee()) return "short";
+    // Together the victims may take their queue so far down that one could reclaim its guarantee.
+    const reclaimsBack = ({ rule, app, size }: VictimUnit): boolean =>
+      rule === "fair-share" &&
+      branchOf(app.queue, demand.app.queue).some((queue) => covers(queue, size));
+    if (victims.chosen().some(reclaimsBack)) return "short";
     return { demand, units: victims.chosen(), placements: this.placements, holds: this.holds };
   }
 
@@ -98,8 +103,11 @@ export class VictimSearch {
   private complete(): boolean {
     if (this.fits()) return true;
     if (isHopeless(this.victims, this.demand)) return false;
+    const { victims } = this;
+    const clear = (): boolean => this.transaction.attempt(() => this.clearNodes());
     return (
-      this.transaction.attempt(() => this.clearNodes()) ||
+      (victims.rules.moves !== undefined && victims.only(mayFitElsewhere, clear)) ||
+      (victims.rules.moves !== "only" && clear()) ||
       this.transaction.attempt(() => this.evictAll()) ||
       new ExhaustiveSearch(this.victims, this.demand, () => this.fits()).run()
     );
@@ -135,7 +143,7 @@ export class VictimSearch {
   private clearGuarantee(): boolean {
     if (this.isWithinGuarantee()) return true;
     for (const member of this.victims.candidates(({ app }) => app.queue === this.demand.app.queue))
-      if (this.evict(member) && this.isWithinGuarantee()) return true;
+      if (this.freeQuota(member) && this.isWithinGuarantee()) return true;
     return false;
   }
 
@@ -190,10 +198,7 @@ export class VictimSearch {
         app.scopes.includes(scope) && size.types.includes(Number(resource));
       const isSame = (): boolean => full?.scope === scope && full.resource === resource;
       for (const member of victims.candidates(helps)) {
-        victims.only(
-          (unit) => !isMoved(unit),
-          () => this.evict(member),
-        );
+        this.freeQuota(member);
         full = this.findFullScope();
         if (!isSame()) break;
       }
@@ -221,6 +226,14 @@ export class VictimSearch {
       nextTry *= 2;
     }
     return this.fits();
+  }
+
+  /** A move would keep its quota. */
+  private freeQuota(member: MemberEntry): boolean {
+    return this.victims.only(
+      (unit) => !isMoved(unit),
+      () => this.evict(member),
+    );
   }
 
   private evict(member: MemberEntry): boolean {

@@ -19,7 +19,7 @@ import {
   type VictimCost,
 } from "../../../policy/victim-order/unit-order.js";
 import { budgetWindow } from "./tuning.js";
-import { baseCostOf, countedRunMs, isStalled, surplusAround, victimsIn } from "./victim-cost.js";
+import { baseCostOf, isStalled, lostWorkOf, surplusAround, victimsIn } from "./victim-cost.js";
 import type { VictimRules } from "./victim-rules.js";
 import type { VictimUnit } from "./victim-unit.js";
 import { isMoved } from "./victim-unit.js";
@@ -220,14 +220,7 @@ export class VictimSet {
     const whole = {
       ...cost,
       penalty: cost.penalty & ~penalties.originator,
-      lostWork: isStalled(app)
-        ? 0
-        : members.reduce(
-            (sum, each) =>
-              sum +
-              shareOf(each.size, app.partition.total) * countedRunMs(each.placedAt, this.view.now),
-            0,
-          ),
+      lostWork: isStalled(app) ? 0 : lostWorkOf(app, this.view.now),
     };
     const gang = members.every((member) => this.isCandidate(member))
       ? { app, members, size, cost: whole }
