@@ -141,3 +141,16 @@ test("the rest of a small leader is held on whole nodes", () => {
   cluster.send(range(2).map(() => cluster.ask(cluster.jobs.get("leader"), { size: { gpu: 8 } })));
   expect(cluster.running("leader")).toBe(3);
 });
+
+test("a gang reclaims its fair share from a sibling and from a cousin at once", () => {
+  const cluster = new SharedCluster(
+    nodesOf(8, 8),
+    { d: { queues: { a: {}, b: {} } }, e: {} },
+    { root: fairShare },
+  );
+  cluster.tasks("sibling", "d.a", 3, 8);
+  cluster.tasks("cousin", "e", 5, 8);
+  cluster.gang("gang", "d.b", [[2, 8]]);
+  cluster.wait(hour);
+  expect([cluster.running("gang"), ...cluster.evicted.sort()]).toEqual([2, "cousin", "sibling"]);
+});

@@ -3,6 +3,15 @@ import { seeds } from "../batch/cluster.js";
 import { generate } from "./generate.js";
 import { simulate } from "./simulate.js";
 
-test.each(seeds(60))("the promises hold: npm run test:simulation -- --seed %i", (seed) => {
-  expect(simulate(generate(seed).scenario).violations).toEqual([]);
-});
+/** Each reaches a rare combination of features that a small sample misses. */
+const rare = [
+  256, 336, 396, 403, 432, 1150, 1229, 1504, 1637, 1663, 1684, 1987, 2094, 2530, 2572, 3414, 4173,
+  5307, 6367, 7558, 7813, 14850,
+];
+
+test.each([...seeds(60), ...rare])(
+  "the promises hold: npm run test:simulation -- --seed %i",
+  (seed) => {
+    expect(simulate(generate(seed).scenario).violations).toEqual([]);
+  },
+);

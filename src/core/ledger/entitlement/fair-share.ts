@@ -21,6 +21,8 @@ interface Claimant {
   readonly own: QueueEntry;
   /** Its borrowed share once the preemptor runs. */
   readonly ownShare: number;
+  /** Victims inside it may offset the demand, so `ownShare` is only a lower bound. */
+  readonly hasInnerVictims: boolean;
 }
 
 /** The fair shares of weighted queues as they will be once a preemptor runs. Source: B-34. */
@@ -51,12 +53,22 @@ export class FairShares {
     };
     for (const own of mayContend(app) ? path : []) {
       if (!own.parent?.settings.reclaimsFairShare) continue;
-      const claimant = { own, ownShare: settledShare(own, total) };
+      const hasInnerVictims = this.claimants.size > 0;
+      const claimant = {
+        own,
+        hasInnerVictims,
+        ownShare: settledShare(own, hasInnerVictims ? emptySum : total),
+      };
       // None is ahead in a balanced cluster, which is much cheaper to see than the fair parts.
       if (!own.parent.children.some((sibling) => isAhead(sibling, claimant))) continue;
       if (claimant.ownShare === 0 || settledShare(own) < this.partOf(own).ofUsed - tolerance)
         this.claimants.set(own.parent, claimant);
     }
+  }
+
+  /** Whether it reclaims at several levels, so that inner victims can make outer ones legal. */
+  get isNested(): boolean {
+    return this.claimants.size > 1;
   }
 
   /** Whether the demand may preempt under `fairshare.reclaim` at any level. */
@@ -74,7 +86,11 @@ export class FairShares {
   mayLose(sibling: QueueEntry, { size, surplusIn }: Loss, hadItsTurn: () => boolean): boolean {
     const claimant = this.claimants.get(sibling.parent);
     if (claimant === undefined || !isAhead(sibling, claimant)) return false;
-    const { own, ownShare } = claimant;
+    const { own, hasInnerVictims } = claimant;
+    const ownShare =
+      hasInnerVictims && size !== emptySum
+        ? settledShare(own, this.demand.total)
+        : claimant.ownShare;
     // A queue that stays within its guarantee has a claim on everything that is borrowed.
     if (ownShare === 0) return settledShare(sibling) > tolerance;
     const part = this.partOf(sibling);

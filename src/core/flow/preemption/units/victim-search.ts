@@ -108,7 +108,9 @@ export class VictimSearch {
     return (
       (victims.rules.moves !== undefined && victims.only(mayFitElsewhere, clear)) ||
       (victims.rules.moves !== "only" && clear()) ||
-      this.transaction.attempt(() => this.evictAll()) ||
+      this.transaction.attempt(
+        () => this.evictAll() || (victims.rules.fairShares?.isNested === true && this.clearNodes()),
+      ) ||
       new ExhaustiveSearch(this.victims, this.demand, () => this.fits()).run()
     );
   }
