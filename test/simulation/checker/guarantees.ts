@@ -42,7 +42,9 @@ export function guarantees(checker: Checker): Check {
         const borrows = !branchOf(job, demand.job).some((own) => mayCover(own, step, counted));
         const couldStart = borrows && fits(demand, nodes, before);
         before = [...before, ...step];
-        if (!couldStart || rivalsOf(cluster, demand, queue).some((r) => r.job !== job)) continue;
+        // A holder in its own leaf yields only to a search, which may be up to 15 s away.
+        if (!couldStart || rivalsOf(cluster, demand, queue, -Infinity).some((r) => r.job !== job))
+          continue;
         checker.verify(
           "6-borrower",
           !mayFit(demand, nodes, before) &&

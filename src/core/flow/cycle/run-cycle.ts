@@ -1,7 +1,7 @@
 import { requeueFiltered } from "../../index/asks/reindex.js";
 import type { View } from "../../ledger/view.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
-import { reviewReservations } from "../reservation/renew.js";
+import { reviewAfterStep, reviewReservations } from "../reservation/renew.js";
 import { applyDecision } from "./apply-decision.js";
 import { decide } from "./decide.js";
 import { isStep, membersOf } from "./decision.js";
@@ -25,7 +25,10 @@ export function runCycle(view: View, maxSteps: number): boolean {
       applyDecision(view, decision);
       // Node filters see a node's members, so a placement may change their result.
       if (isHostAsked) requeueFiltered(partition, membersOf(decision));
-      if (isStep(decision)) steps += 1;
+      if (!isStep(decision)) continue;
+      steps += 1;
+      reconcileGangs(view, partition);
+      reviewAfterStep(view, partition);
     }
   }
   return steps >= maxSteps;

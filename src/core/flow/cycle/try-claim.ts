@@ -1,8 +1,10 @@
 import { must } from "../../base/fail.js";
 import type { AskClass } from "../../index/asks/ask-class.js";
+import { totalOf } from "../../index/asks/demand.js";
 import { isBeforeGate } from "../../index/asks/eligibility.js";
 import type { MemberEntry, NodeEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
 import { fitsOn } from "../../index/nodes/capacity.js";
+import { usesGangPreemption } from "../../index/preemption/preemptor-rules.js";
 import { findGangShortage, findShortageFor, type Shortage } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { type NodeFilter, nodeFilterOf } from "../member/node-filter.js";
@@ -68,8 +70,17 @@ function claimantOf({ askSets }: AskClass): MemberEntry {
 /** The ask's reserved node if it fits now, even if the node is draining. */
 function findOwn(ask: MemberEntry, { requeueHint, refuse }: NodeFilter): NodeEntry | Failure {
   const node = ask.claim?.node ?? undefined;
-  if (node === undefined || !fitsOn(node, ask.size)) return atNodes(ask);
+  if (node === undefined || !fitsOn(node, totalOf([ask, ...preemptorsAhead(ask, node)])))
+    return atNodes(ask);
   return refuse(node) === undefined ? node : { at: "host", requeueHint };
+}
+
+/**
+ * What victims free on a node belongs to their preemptors. YuniKorn gives it to the oldest claim.
+ */
+function preemptorsAhead({ app, claim }: MemberEntry, { claims }: NodeEntry): MemberEntry[] {
+  if (claim?.kind !== "reservation" || !usesGangPreemption(app.partition)) return [];
+  return [...claims].filter((other) => other.claim?.kind === "preemption");
 }
 
 function findOther(ask: MemberEntry, filter: NodeFilter): NodeEntry | Failure {

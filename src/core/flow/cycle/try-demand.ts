@@ -48,7 +48,9 @@ function planFresh(
     const places = transaction.liftHeldPlaces(demand);
     return (
       findDemandShortage(demand) ??
-      planOnHeld(view, transaction, demand, places) ??
+      (places.length > 0
+        ? tentatively(demand.app.partition, (inner) => planOnHeld(view, inner, demand, places))
+        : undefined) ??
       planAround(view, demand, blocking ?? blockingReservations(view, demand))
     );
   });
@@ -60,20 +62,14 @@ function planOnHeld(
   demand: Demand,
   places: readonly MemberEntry[],
 ): readonly Placement[] | undefined {
-  if (places.length === 0) return undefined;
+  transaction.reopenClaimedNodes();
   const { total, asks, app, remainder } = demand;
   const matched = [...matchHeldPlaces(demand)].flatMap(([ask, { node }]) =>
     node === null ? [] : [{ ask, node }],
   );
   const isPlain =
     matched.length === asks.length && !app.gangState?.topologyKey && remainder === undefined;
-  if (
-    isPlain &&
-    transaction.attempt(() => {
-      transaction.reopenClaimedNodes();
-      return placeAsPlanned(new Packing(view, transaction), matched);
-    })
-  )
+  if (isPlain && transaction.attempt(() => placeAsPlanned(new Packing(view, transaction), matched)))
     return matched;
   const held = totalOf(places);
   if (

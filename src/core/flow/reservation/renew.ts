@@ -87,3 +87,17 @@ export function expireReservation(view: View, app: ApplicationEntry): void {
   demand.first.gaveUpAt = view.now;
   moveMember(demand.first, pending);
 }
+
+/**
+ * A start can change which slot or quota a holder lacks. The next call would see that, so the next
+ * step does too, and `maxSteps` changes nothing.
+ */
+export function reviewAfterStep(view: View, { reservations }: PartitionEntry): void {
+  if (reservations.displaced.size > 0) {
+    reservations.displaced.clear();
+    reservations.restartScan();
+  }
+  for (const entry of reservations.all)
+    if (entry.nodes.size === 0 && !entry.row.isStale && isOutdated(view, entry))
+      reservations.invalidate(entry);
+}
