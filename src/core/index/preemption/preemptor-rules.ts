@@ -39,7 +39,7 @@ function mayPreempt({ app, shape, claim, preemptedAt }: MemberEntry): boolean {
       partition.consolidatesAlways ||
       hasGuarantee(app.queue) ||
       app.queue.settings.preemptsWithinQueue === true ||
-      findUp(app.queue, ({ parent }) => parent?.settings.reclaimsFairShare === true) !== undefined;
+      reclaimsFairShare(app.queue);
     return hasRule && !awaitsVictims(claim);
   }
   return (
@@ -53,6 +53,11 @@ function isNominee({ claim, shape }: MemberEntry): boolean {
   return (
     claim?.kind === "nomination" || (claim?.kind === "preemption" && shape.requiredNode !== null)
   );
+}
+
+/** Whether `fairshare.reclaim` applies to a leaf at any level. */
+export function reclaimsFairShare(leaf: QueueEntry): boolean {
+  return findUp(leaf, ({ parent }) => parent?.settings.reclaimsFairShare === true) !== undefined;
 }
 
 function hasGuarantee(leaf: QueueEntry): boolean {

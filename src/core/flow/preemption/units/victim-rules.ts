@@ -1,6 +1,7 @@
 import type { Preemption } from "../../../contract/response.js";
 import type { Demand } from "../../../index/asks/demand.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
+import { reclaimsFairShare } from "../../../index/preemption/preemptor-rules.js";
 import { contains } from "../../../index/queues/find-up.js";
 import type { Loss } from "../../../ledger/entitlement/borrowing.js";
 import { Borrowing, noLoss } from "../../../ledger/entitlement/borrowing.js";
@@ -42,8 +43,10 @@ export function victimRulesFor(
   const { app, total } = demand;
   const { queue: ownLeaf } = app;
   const { preemptsWithinQueue, preemptionPolicy } = ownLeaf.settings;
+  const hasOtherRule = guarantor !== undefined || preemptsWithinQueue;
+  if (!hasOtherRule && !reclaimsFairShare(ownLeaf)) return undefined;
   const fairShares = new FairShares(demand);
-  if (guarantor === undefined && !fairShares.mayReclaim && !preemptsWithinQueue) return undefined;
+  if (!hasOtherRule && !fairShares.mayReclaim) return undefined;
   const priority = lowestPriorityOf(demand);
   const borrowing = new Borrowing(names, total, guarantor);
   let scarcity: Scarcity | undefined;
