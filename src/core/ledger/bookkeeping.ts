@@ -8,6 +8,7 @@ import {
 } from "../index/asks/ask-set.js";
 import { awaitsVictims, holdsAmount } from "../index/asks/claim-target.js";
 import type { MemberStatus } from "../index/asks/member-status.js";
+import { requeueFiltered } from "../index/asks/reindex.js";
 import type {
   ClaimEntry,
   MemberEntry,
@@ -78,6 +79,7 @@ export function moveMember(member: MemberEntry, to: MemberPosition): void {
     markScopesFreed(app);
   const startsAsNominated = ended?.kind === "nomination" && left === to.node;
   if (left !== null && !startsAsNominated) app.partition.waiting.notify("member-left");
+  if (ended?.kind === "nomination" && !startsAsNominated) requeueFiltered(app.partition);
   if (before === "allocated" && left !== null) updateReservations(member, left, -1);
   if (to.node !== null) updateReservations(member, to.node, 1);
   if (holdsAmount(ended) || holdsAmount(to.claim)) app.partition.reservations.invalidateAll();

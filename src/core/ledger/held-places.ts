@@ -2,6 +2,7 @@ import { must } from "../base/fail.js";
 import { ascending } from "../base/order.js";
 import type { Millis } from "../base/time.js";
 import type { Demand } from "../index/asks/demand.js";
+import { requeueFiltered } from "../index/asks/reindex.js";
 import type { ApplicationEntry, MemberEntry, NodeEntry } from "../index/entries.js";
 import { newMember } from "../index/new-entries.js";
 import { enterNode, leaveNode } from "../index/nodes/sites.js";
@@ -177,4 +178,5 @@ function publish(app: ApplicationEntry, node: NodeEntry): void {
   markApplicationDirty(app);
   partition.reservations.invalidateAll();
   partition.waiting.notify("member-left");
+  requeueFiltered(partition);
 }

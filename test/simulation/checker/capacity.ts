@@ -50,7 +50,10 @@ export function capacity(checker: Checker): Check {
     const isClosed = node.isDraining && !job.requiredNode && checker.isBatch;
     checker.verify("1-node", (isFull || isClosed) && `${node.id} has no capacity for ${key}`);
     const occupants = [...new Set(cluster.running.map((other) => other.job))];
-    const scope = findFullQuota({ job, asks: [pod] }, others) ?? findFullSlots(job, occupants);
+    // As in YuniKorn, an application outside `batch` needs a slot only for its first start.
+    const needsSlot = checker.isBatch || !job.hasStarted;
+    const scope =
+      findFullQuota({ job, asks: [pod] }, others) ?? (needsSlot && findFullSlots(job, occupants));
     checker.verify("1-quota", scope && `${key} exceeds the limit of ${scope.name}`);
   }
 

@@ -9,6 +9,7 @@ import { endReservation, lapseTimeOf, setReservation } from "../../ledger/reserv
 import { findShortScopes } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { abandonGangReservation } from "../application/await-start.js";
+import { nodeFilterOf } from "../member/node-filter.js";
 import { eligibleNodes, isInfeasible } from "../planner/feasibility.js";
 import {
   countRefused,
@@ -89,8 +90,8 @@ export function expireReservation(view: View, app: ApplicationEntry): void {
 }
 
 /**
- * A start can change which slot or quota a holder lacks. The next call would see that, so the next
- * step does too, and `maxSteps` changes nothing.
+ * A start can change which slot or quota a holder lacks, and what its filter refuses. The next call
+ * would see that, so the next step does too, and `maxSteps` changes nothing.
  */
 export function reviewAfterStep(view: View, { reservations }: PartitionEntry): void {
   if (reservations.displaced.size > 0) {
@@ -98,6 +99,10 @@ export function reviewAfterStep(view: View, { reservations }: PartitionEntry): v
     reservations.restartScan();
   }
   for (const entry of reservations.all)
-    if (entry.nodes.size === 0 && !entry.row.isStale && isOutdated(view, entry))
+    if (
+      (entry.nodes.size === 0 || !nodeFilterOf(view, entry.demand.first).ignoresMembers) &&
+      !entry.row.isStale &&
+      isOutdated(view, entry)
+    )
       reservations.invalidate(entry);
 }

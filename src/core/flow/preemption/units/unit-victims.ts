@@ -1,9 +1,11 @@
 import { must } from "../../../base/fail.js";
+import { totalOf } from "../../../index/asks/demand.js";
 import type { MemberEntry, NodeEntry, PartitionEntry, QueueEntry } from "../../../index/entries.js";
 import { fitsOn } from "../../../index/nodes/capacity.js";
 import { headroomAt } from "../../../index/queues/headroom.js";
 import { isAwaited } from "../../../index/reservations/expected-ends.js";
 import { branchOf, excessOver } from "../../../ledger/entitlement/guarantees.js";
+import { findFull } from "../../../ledger/shortages.js";
 import { tentatively } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
 import { listOf } from "../../../model/resources/amounts.js";
@@ -21,6 +23,7 @@ export function unitsForRequiredNode(
   node: NodeEntry,
 ): readonly MemberEntry[] | NoEviction {
   const { app, shape, size } = ask;
+  if (lacksHeadroom(ask)) return "no-help";
   const freeing = freeingOn(node, ask, (member) => isAwaited(member, view.now));
   const leaves = new Map([...node.members].map((member) => [member.app.queue, shape.priority]));
   return tentatively(app.partition, (transaction) => {
@@ -67,6 +70,19 @@ export function unitsForQuota(
     while (count > 0 && checkEvictionLimits(view, all.slice(0, count)) !== "now") count -= 1;
     const isPostponed = count < all.length || (victims.isAnyTooYoung && types.some(isOver));
     return { victims: all.slice(0, count).flatMap(({ members }) => members), isPostponed };
+  });
+}
+
+/** Other required-node preemptors have set no quota aside, but will use some first. */
+function lacksHeadroom(ask: MemberEntry): boolean {
+  const { scopes, partition } = ask.app;
+  return scopes.some((scope) => {
+    if (scope.isCluster || scope.max === null) return false;
+    const ahead = [...partition.preemptionQueue.nominees].filter(
+      (other) =>
+        other !== ask && other.claim?.kind === "preemption" && other.app.scopes.includes(scope),
+    );
+    return findFull([scope], totalOf([ask, ...ahead])) !== undefined;
   });
 }
 
