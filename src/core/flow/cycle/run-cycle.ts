@@ -29,6 +29,9 @@ export function runCycle(view: View, maxSteps: number): boolean {
       steps += 1;
       reconcileGangs(view, partition);
       reviewAfterStep(view, partition);
+      // Victims give start times to demands that were denied a reservation.
+      if (decision.kind === "nominate" || decision.kind === "preempt")
+        partition.reservations.restartScan();
     }
   }
   return steps >= maxSteps;
