@@ -1,4 +1,5 @@
 import { type CompareArguments, compareArguments } from "./compare/arguments.js";
+import { findInfoRequest, type InfoRequest } from "./info.js";
 import type { RunSpec } from "./load-run.js";
 import {
   choiceOf,
@@ -25,10 +26,8 @@ import { settingsFrom } from "./run-settings.js";
 import { workloadArguments } from "./workload-arguments.js";
 
 /** A parsed command line. */
-type Command =
-  /** `about` names a command; undefined asks for the overview. */
-  | { readonly kind: "help"; readonly about: string | undefined }
-  | { readonly kind: "version" }
+export type Command =
+  | InfoRequest
   | ({ readonly kind: "simulate" } & SimulateArguments)
   | ({ readonly kind: "compare" } & CompareArguments)
   | ({ readonly kind: "report" } & ReportArguments)
@@ -85,12 +84,9 @@ const maxSeed = 2 ** 32 - 1;
 
 /** Reads the arguments that follow the program's name. */
 export function readArguments(args: readonly string[]): ArgumentsRead {
+  const info = findInfoRequest(args);
+  if (info !== undefined) return { ok: true, command: info };
   const { name, command, rest } = findCommand(args);
-  const options = args.includes("--") ? args.slice(0, args.indexOf("--")) : args;
-  if (args.length === 0 || options.includes("--help") || options.includes("-h")) {
-    return { ok: true, command: { kind: "help", about: name } };
-  }
-  if (options.includes("--version")) return { ok: true, command: { kind: "version" } };
   if (command === undefined) {
     const problem = name === undefined ? "missing command" : `unknown command '${name}'`;
     return { ok: false, message: `${problem} (see ganger --help)` };

@@ -1,57 +1,48 @@
-import { readArguments } from "./arguments.js";
-import { runComparison } from "./compare.js";
-import { readText } from "./files.js";
-import { exitCodes, type Io, printError } from "./io.js";
-import { runKubernetes } from "./kubernetes.js";
-import { renderHelp } from "./program.js";
-import { runEntitlement } from "./query/entitlement.js";
-import { runExplain } from "./query/explain.js";
-import { runTests } from "./query/test.js";
-import { runWhatIf } from "./query/what-if.js";
-import { runReplay } from "./replay.js";
-import { runReport } from "./report.js";
-import { runSimulation } from "./simulate.js";
-import { runValidation } from "./validate.js";
+import { type Command, readArguments } from "./arguments.js";
+import { type InfoRequest, printInfo } from "./info.js";
+import { type Io, printError } from "./io.js";
 
-/** Runs a command line and returns the exit code. */
-export function main(args: readonly string[], io: Io): number | Promise<number> {
+type ArgumentsByName = { [Each in Exclude<Command, InfoRequest> as Each["kind"]]: Each };
+
+/** For each command, the function that runs it and returns the exit code. */
+export type Runners = {
+  readonly [Name in keyof ArgumentsByName]: (
+    args: ArgumentsByName[Name],
+    io: Io,
+  ) => number | Promise<number>;
+};
+
+/** Each imports its command on first use, because loading all commands dominates a short run. */
+const lazyRunners: Runners = {
+  simulate: async (args, io) => (await import("./simulate.js")).runSimulation(args, io),
+  compare: async (args, io) => (await import("./compare.js")).runComparison(args, io),
+  report: async (args, io) => (await import("./report.js")).runReport(args, io),
+  replay: async (args, io) => (await import("./replay.js")).runReplay(args, io),
+  validate: async (args, io) => (await import("./validate.js")).runValidation(args, io),
+  kubernetes: async (args, io) => (await import("./kubernetes.js")).runKubernetes(args, io),
+  entitlement: async (args, io) =>
+    (await import("./query/entitlement.js")).runEntitlement(args, io),
+  "what-if": async (args, io) => (await import("./query/what-if.js")).runWhatIf(args, io),
+  test: async (args, io) => (await import("./query/test.js")).runTests(args, io),
+  explain: async (args, io) => (await import("./query/explain.js")).runExplain(args, io),
+};
+
+/**
+ * Runs a command line and returns the exit code.
+ *
+ * @param runners  with preloaded ones, a synchronous command returns synchronously
+ */
+export function main(
+  args: readonly string[],
+  io: Io,
+  runners: Runners = lazyRunners,
+): number | Promise<number> {
   const read = readArguments(args);
   if (!read.ok) return printError(io, read.message);
   const { command } = read;
-  switch (command.kind) {
-    case "help":
-      io.stdout.write(renderHelp(command.about));
-      return exitCodes.ok;
-    case "version":
-      io.stdout.write(`${version()}\n`);
-      return exitCodes.ok;
-    case "simulate":
-      return runSimulation(command, io);
-    case "compare":
-      return runComparison(command, io);
-    case "report":
-      return runReport(command, io);
-    case "replay":
-      return runReplay(command, io);
-    case "validate":
-      return runValidation(command, io);
-    case "kubernetes":
-      return runKubernetes(command, io);
-    case "entitlement":
-      return runEntitlement(command, io);
-    case "what-if":
-      return runWhatIf(command, io);
-    case "test":
-      return runTests(command, io);
-    case "explain":
-      return runExplain(command, io);
-  }
-}
-
-/** The version in package.json. */
-function version(): string {
-  const read = readText(new URL("../../package.json", import.meta.url));
-  const description: unknown = read.ok ? JSON.parse(read.text) : null;
-  if (typeof description !== "object" || description === null) return "unknown";
-  return "version" in description ? String(description.version) : "unknown";
+  if (command.kind === "help" || command.kind === "version") return printInfo(command, io);
+  // The type parameter lets TypeScript match a runner with its arguments.
+  const run = <Name extends keyof Runners>(name: Name, parsed: ArgumentsByName[Name]) =>
+    runners[name](parsed, io);
+  return run(command.kind, command);
 }

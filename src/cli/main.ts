@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 import { reasonOf } from "./files.js";
-import { main } from "./ganger.js";
+import { findInfoRequest, printInfo } from "./info.js";
 import { type Io, printError } from "./io.js";
 
 const io: Io = {
@@ -18,4 +18,12 @@ process.stdout.on("error", (error: NodeJS.ErrnoException) => {
 // If stderr fails too, only the exit code can report an error.
 process.stderr.on("error", () => undefined);
 
-process.exitCode = await main(process.argv.slice(2), io);
+const args = process.argv.slice(2);
+const info = findInfoRequest(args);
+if (info === undefined) {
+  // Imported lazily: reading a command's arguments needs zod, which is slow to load.
+  const { main } = await import("./ganger.js");
+  process.exitCode = await main(args, io);
+} else {
+  process.exitCode = printInfo(info, io);
+}

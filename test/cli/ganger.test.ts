@@ -12,8 +12,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { main } from "../../src/cli/ganger.js";
 import { decodeTrace } from "../../src/protocol/trace.js";
+import { main } from "./preloaded.js";
 
 const folder = mkdtempSync(join(tmpdir(), "ganger-"));
 afterAll(() => rmSync(folder, { recursive: true }));

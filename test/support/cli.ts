@@ -1,4 +1,4 @@
-import { main } from "../../src/cli/ganger.js";
+import { main } from "../cli/preloaded.js";
 
 /** What the program wrote, and its exit code. */
 export interface Outcome {

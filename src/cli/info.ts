@@ -1,0 +1,32 @@
+import { readText } from "./files.js";
+import { exitCodes, type Io } from "./io.js";
+import { findCommand } from "./options.js";
+import { renderHelp } from "./program.js";
+
+/** A request for help or the version, which needs no command's code. */
+export type InfoRequest =
+  /** `about` names a command; undefined asks for the overview. */
+  { readonly kind: "help"; readonly about: string | undefined } | { readonly kind: "version" };
+
+/** Finds `--help` or `--version`, which take precedence over all other arguments. */
+export function findInfoRequest(args: readonly string[]): InfoRequest | undefined {
+  const options = args.includes("--") ? args.slice(0, args.indexOf("--")) : args;
+  if (args.length === 0 || options.includes("--help") || options.includes("-h")) {
+    return { kind: "help", about: findCommand(args).name };
+  }
+  return options.includes("--version") ? { kind: "version" } : undefined;
+}
+
+/** Prints the help or the version, and returns the exit code. */
+export function printInfo(request: InfoRequest, io: Io): number {
+  io.stdout.write(request.kind === "help" ? renderHelp(request.about) : `${version()}\n`);
+  return exitCodes.ok;
+}
+
+/** The version in package.json. */
+function version(): string {
+  const read = readText(new URL("../../package.json", import.meta.url));
+  const description: unknown = read.ok ? JSON.parse(read.text) : null;
+  if (typeof description !== "object" || description === null) return "unknown";
+  return "version" in description ? String(description.version) : "unknown";
+}
