@@ -19,7 +19,11 @@
  */
 
 export { type Advance, advance, defaultMaxSteps } from "./core/advance.js";
-export type { Table } from "./core/base/table.js";
+export type {
+  Table,
+  /** @deprecated An internal helper, exported only for compatibility. */
+  TableEdit,
+} from "./core/base/table.js";
 export type { Millis } from "./core/base/time.js";
 export type {
   ApplicationEvent,
@@ -95,7 +99,20 @@ export { estimateStart, type StartEstimate } from "./query/estimate-start.js";
 export type * from "./query/explain/explanation.js";
 export { explain, type Question } from "./query/explain.js";
 export { hash } from "./query/hash.js";
-export { headroom, maxResource, type QueueLevel, type QueueTree } from "./query/headroom.js";
+export {
+  /** @deprecated An internal helper, exported only for compatibility. */
+  actualGuaranteed,
+  headroom,
+  /** @deprecated An internal helper, exported only for compatibility. */
+  maxHeadroom,
+  /** @deprecated An internal helper, exported only for compatibility. */
+  maxQueueSet,
+  maxResource,
+  /** @deprecated An internal helper, exported only for compatibility. */
+  preemptable,
+  type QueueLevel,
+  type QueueTree,
+} from "./query/headroom.js";
 export { nextWake } from "./query/next-wake.js";
 export { obstacles, type WaitingAsk } from "./query/obstacles.js";
 export type { NodeShape } from "./query/outstanding/new-nodes.js";
