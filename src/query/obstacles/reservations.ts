@@ -128,8 +128,7 @@ export function findLongRunning(view: View, demand: Demand): readonly MemberName
         member.size.types.some((type) => total.types.includes(type)),
     ),
   );
-  if (endless.length === 0 || forecastNodes(view, demand, horizon, undefined) !== undefined)
-    return undefined;
+  if (endless.length === 0 || forecastNodes(view, demand, horizon) !== undefined) return undefined;
   return namesOf(endless.sort(ascending(({ order }) => order)));
 }
 

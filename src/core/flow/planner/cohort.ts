@@ -68,7 +68,7 @@ export function allowedDomains(
   { topologyLevels }: PartitionEntry,
   { required, anchors }: Cohort,
   scope: Domain,
-): Domain[] {
+): readonly Domain[] {
   if (required === undefined) return [scope];
   const keys = keysDownTo(topologyLevels, required);
   const anchor = anchors.find(({ attributes }) => attributes[required] !== undefined);

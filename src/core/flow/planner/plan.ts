@@ -107,3 +107,13 @@ export function dependsOnNeighbours(view: View, { asks }: Demand): boolean {
     asks.some((ask) => !nodeFilterOf(view, ask).ignoresMembers)
   );
 }
+
+/** Whether the asks of a demand are alike, and what runs on one node has no bearing on another. */
+export function isUniform(view: View, { asks, sizes, first }: Demand): boolean {
+  if (sizes.length > 1) return false;
+  const { key } = nodeFilterOf(view, first);
+  return asks.every((ask) => {
+    const filter = nodeFilterOf(view, ask);
+    return filter.ignoresMembers && filter.key === key && ask.shape.requiredNode === null;
+  });
+}

@@ -21,6 +21,7 @@ import {
   type PlanFailure,
   planPlacement,
 } from "../planner/plan.js";
+import { limitTo } from "./count-forecast.js";
 import { canRelocate, outside } from "./forecast.js";
 import { findOwnReservation, reservationsAhead } from "./precedence.js";
 import { runTimeAgainst } from "./run-time.js";
@@ -83,8 +84,9 @@ export function findReservedHeadroom(
         continue;
       const takesSlot = reservation.slotScopes.includes(scope) && takesLastSlot(app, scope);
       if (takesSlot) return { at: "reserved", reservation, scope };
-      if (!reservation.scopes.includes(scope) || reservation.hasHeadroomFor(scope, total)) continue;
-      return { at: "reserved", reservation, scope: scope.isCluster ? null : scope };
+      // The capacity of the cluster is checked node by node.
+      if (scope.isCluster || !reservation.scopes.includes(scope)) continue;
+      if (!reservation.hasHeadroomFor(scope, total)) return { at: "reserved", reservation, scope };
     }
   }
   return undefined;
@@ -157,7 +159,7 @@ function planInSpareCapacity(
   };
   if (draining || blocking.every(({ row }) => row.spare === 0)) return blocked;
   const free = planPlacement(view, transaction, demand, {
-    limitOn: outside(excluded.size > 0 ? [excluded] : []),
+    limitOn: limitTo(outside(excluded.size > 0 ? [excluded] : [])),
   });
   if (!isPlan(free)) return free;
   if (blocking.every((entry) => isUndelayed(view, entry, free))) return free;

@@ -1,22 +1,22 @@
 import { must } from "../../base/fail.js";
-import { descending } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/asks/demand.js";
 import type { Domain, NodeEntry, QuotaScope } from "../../index/entries.js";
 import { holdsWhenEmpty } from "../../index/nodes/node-pool.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
+import type { NodeTest } from "../../index/reservations/slot-forecast.js";
 import { findFull } from "../../ledger/shortages.js";
 import { tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import type { Horizon } from "../../model/partition/reservation.js";
-import { fairShare } from "../../model/resources/share.js";
 import { assignDevicesIn } from "../member/assign-devices.js";
 import { withAssumedMembers } from "../planner/assumed-members.js";
-import { allowedDomains, cohortOf } from "../planner/cohort.js";
+import { allowedDomains } from "../planner/cohort.js";
 import { eligibleNodes } from "../planner/feasibility.js";
-import type { Placement, PlanOptions } from "../planner/packing.js";
+import type { Placement } from "../planner/packing.js";
 import { mayHold } from "../planner/place-cohort.js";
 import { isPlan, planPlacement } from "../planner/plan.js";
+import { CountForecast, emptiestFirst, innermostCohort, limitTo } from "./count-forecast.js";
 import { Timeline } from "./timeline.js";
 import { maxGuessedDomains } from "./tuning.js";
 
@@ -25,8 +25,6 @@ export interface Forecast {
   readonly startAt: Millis;
   /** It waits only for allocations with a declared limit. */
   readonly isFirm: boolean;
-  /** `startAt` is only the timeout of work with neither a limit nor a prediction. */
-  readonly isGuess?: boolean;
   readonly placements: readonly Placement[];
   /** How many more members would fit at that time. */
   readonly spare: number;
@@ -56,57 +54,75 @@ export function forecastNodes(
   view: View,
   demand: Demand,
   horizon: Horizon,
-  limitOn: PlanOptions["limitOn"],
+  allowed?: NodeTest,
 ): Forecast | undefined {
-  const earliest = forecastEarliest(view, demand, horizon, limitOn);
-  if (!earliest?.isGuess || !demand.app.gangState?.topologyKey) return earliest;
-  for (const { nodes } of emptiestDomains(demand).slice(0, maxGuessedDomains)) {
-    const inside = new Set(nodes);
-    const confined = forecastEarliest(view, demand, horizon, (node, size) =>
-      inside.has(node) ? (limitOn?.(node, size) ?? Number.POSITIVE_INFINITY) : 0,
-    );
-    if (confined !== undefined) return { ...confined, spare: 0 };
-  }
-  return earliest;
+  const { partition, gangState } = demand.app;
+  return tentatively(partition, (transaction) => {
+    transaction.reopenClaimedNodes();
+    transaction.liftHeldPlaces(demand);
+    const counted = CountForecast.of(view, demand, horizon, allowed);
+    const findEarliest = (only?: Domain): Forecast | undefined => {
+      if (counted !== undefined) return counted.findEarliest(transaction, only);
+      const inside = only && new Set(only.nodes);
+      const isInside: NodeTest = (node) => inside?.has(node) === true && allowed?.(node) !== false;
+      return forecastByPlanner(view, demand, horizon, inside ? isInside : allowed);
+    };
+    const earliest = findEarliest();
+    if (
+      !earliest ||
+      !gangState?.topologyKey ||
+      !partition.ends.isTimeout(horizon, earliest.startAt)
+    )
+      return earliest;
+    for (const domain of emptiestDomains(demand)) {
+      const confined = findEarliest(domain);
+      if (confined !== undefined) return { ...confined, spare: 0 };
+    }
+    return earliest;
+  });
 }
 
 /** The required domains that are large enough for a demand; none if it needs no single one. */
 function emptiestDomains(demand: Demand): Domain[] {
   const { partition } = demand.app;
   const { nodeIndex } = partition;
-  const whole = cohortOf(demand);
-  const cohort = whole.required === undefined && whole.parts.length === 1 ? whole.parts[0] : whole;
-  if (cohort?.required === undefined) return [];
+  const cohort = innermostCohort(demand);
+  if (cohort.required === undefined) return [];
   const { size } = must(cohort.bounds[0], "a cohort has a bound");
-  return allowedDomains(partition, cohort, nodeIndex.everywhere)
-    .filter(({ nodes }) => cohort.bounds.every((bound) => holdsWhenEmpty(nodes, bound)))
-    .sort(descending((domain) => nodeIndex.countSlots(size, domain)));
+  const rated = allowedDomains(partition, cohort, nodeIndex.everywhere)
+    .map((domain) => ({ domain, slots: nodeIndex.countSlots(size, domain) }))
+    .sort((a, b) => b.slots - a.slots);
+  const emptiest: Domain[] = [];
+  for (const { domain } of rated) {
+    if (cohort.bounds.every((bound) => holdsWhenEmpty(domain.nodes, bound))) emptiest.push(domain);
+    if (emptiest.length === maxGuessedDomains) break;
+  }
+  return emptiest;
 }
 
 /**
  * Counting finds the first candidate time; from there the planner is asked in a galloping search.
  */
-function forecastEarliest(
+function forecastByPlanner(
   view: View,
   demand: Demand,
   horizon: Horizon,
-  limitOn: PlanOptions["limitOn"],
+  allowed: NodeTest | undefined,
 ): Forecast | undefined {
   const { app, total } = demand;
   return tentatively(app.partition, (transaction) => {
-    transaction.reopenClaimedNodes();
-    transaction.liftHeldPlaces(demand);
     const timeline = new Timeline(transaction, horizon);
     const { everywhere } = transaction.nodes;
-    // Without backfill no end is predicted, so the holder keeps the nodes that are closest to free.
-    const emptiest = view.profile.choices.backfill ? undefined : sortByUse(everywhere.nodes);
+    const emptiest = view.profile.choices.backfill
+      ? undefined
+      : emptiestFirst(everywhere.nodes.map((node) => ({ node }))).map(({ node }) => node);
     while (findFull(app.scopes, total) !== undefined || !mayHold(transaction, demand, everywhere)) {
       if (!timeline.advance()) return undefined;
     }
     const whole = withAssumedMembers(demand) ?? demand;
-    const placements = findEarliest(timeline, () => {
+    const placements = gallop(timeline, () => {
       const plan = planPlacement(view, transaction, whole, {
-        limitOn,
+        limitOn: limitTo(allowed),
         preferred: emptiest ?? timeline.freedNodes,
       });
       return isPlan(plan) ? plan : undefined;
@@ -118,25 +134,14 @@ function forecastEarliest(
     return {
       startAt: timeline.now,
       isFirm: timeline.isFirm,
-      isGuess: timeline.isGuess,
       placements,
       spare: emptiest ? 0 : spare,
     };
   });
 }
 
-function sortByUse(nodes: readonly NodeEntry[]): NodeEntry[] {
-  return nodes
-    .map((node) => ({ node, use: fairShare(node.allocated, null, node.total) }))
-    .sort((a, b) => a.use - b.use)
-    .map(({ node }) => node);
-}
-
 /** Leaves the timeline at the first position at which `attempt` succeeds. */
-function findEarliest<Result>(
-  timeline: Timeline,
-  attempt: () => Result | undefined,
-): Result | undefined {
+function gallop<Result>(timeline: Timeline, attempt: () => Result | undefined): Result | undefined {
   let failed = timeline.position - 1;
   let result = attempt();
   for (let stride = 1; result === undefined; stride *= 2) {
@@ -170,20 +175,22 @@ export function canRelocate(
     transaction.reopenClaimedNodes();
     for (const { ask, node } of placements) transaction.allocate(ask, node);
     for (const { ask, node } of placements) assignDevicesIn(view, transaction, ask, node);
-    new Timeline(transaction, entry.row).moveTo(Number.POSITIVE_INFINITY, entry.startAt);
-    const limitOn = outside(
+    const allowed = outside(
       contested.map((nodes) => ({
         has: (node: NodeEntry) => nodes.has(node) && !entry.nodes.has(node),
       })),
     );
-    return isPlan(planPlacement(view, transaction, entry.demand, { limitOn }));
+    const counted = CountForecast.of(view, entry.demand, entry.row, allowed);
+    if (counted !== undefined) return counted.fitsAt(entry.startAt);
+    new Timeline(transaction, entry.row).moveTo(Number.POSITIVE_INFINITY, entry.startAt);
+    return isPlan(planPlacement(view, transaction, entry.demand, { limitOn: limitTo(allowed) }));
   });
 }
 
-/** A planner limit that rules out some sets of nodes. */
+/** A test that rules out some sets of nodes. */
 export function outside(
   excluded: readonly { has(node: NodeEntry): boolean }[],
-): PlanOptions["limitOn"] {
+): NodeTest | undefined {
   if (excluded.length === 0) return undefined;
-  return (node) => (excluded.some((nodes) => nodes.has(node)) ? 0 : Number.POSITIVE_INFINITY);
+  return (node) => !excluded.some((nodes) => nodes.has(node));
 }

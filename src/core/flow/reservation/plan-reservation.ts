@@ -197,7 +197,7 @@ class ReservationPlanner {
     if (!this.hasEligibleNodes()) return false;
     if (!demand.isGang || !needsNodesAtOnce(demand) || conditionsKeyOf(view, demand) === "")
       return true;
-    return forecastNodes(view, demand, horizon, undefined) !== undefined;
+    return forecastNodes(view, demand, horizon) !== undefined;
   }
 
   private hasEligibleNodes(): boolean {

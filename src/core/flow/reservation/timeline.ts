@@ -3,8 +3,8 @@ import { isLive } from "../../index/asks/member-status.js";
 import { Cursor } from "../../index/collections/cursor.js";
 import { merged } from "../../index/collections/merged.js";
 import type { ApplicationEntry, MemberEntry, NodeEntry } from "../../index/entries.js";
-import type { ExpectedEnd } from "../../index/reservations/expected-ends.js";
-import { byTime, expectedEndOf } from "../../index/reservations/expected-ends.js";
+import { byTime, type ExpectedEnd } from "../../index/reservations/expected-ends.js";
+import { plannedEndOf } from "../../index/reservations/slot-forecast.js";
 import { heldPlacesOf } from "../../ledger/held-places.js";
 import type { Transaction } from "../../ledger/transaction.js";
 import type { Horizon } from "../../model/partition/reservation.js";
@@ -33,25 +33,9 @@ export class Timeline {
     return this.instants[this.position - 1]?.at ?? this.horizon.plannedAt;
   }
 
+  /** Whether all that has ended so far had a declared limit or was being released. */
   get isFirm(): boolean {
-    return this.instants
-      .slice(0, this.position)
-      .every(({ members }) =>
-        members.every(
-          (member) =>
-            member.app.submission.runTimeLimitMs !== undefined ||
-            (!isLive(member) && member.status !== "held"),
-        ),
-      );
-  }
-
-  /** Whether the present instant is only the timeout of work about which nothing is known. */
-  get isGuess(): boolean {
-    return (this.instants[this.position - 1]?.members ?? []).some(
-      ({ app, placedAt }) =>
-        app.submission.runTimeLimitMs === undefined &&
-        placedAt + this.horizon.timeoutMs === this.now,
-    );
+    return this.instants.slice(0, this.position).every(({ members }) => members.every(hasFirmEnd));
   }
 
   /** The nodes on which anything has ended, the latest first: holding these idles the least. */
@@ -97,7 +81,6 @@ export class Timeline {
   }
 }
 
-/** A held place is expected to end as if its member started now. */
 function endsOfHeld(
   holding: ReadonlySet<ApplicationEntry>,
   horizon: Horizon,
@@ -105,10 +88,18 @@ function endsOfHeld(
   return [...holding]
     .flatMap((app) => heldPlacesOf(app))
     .map((member) => ({
-      at: expectedEndOf({ ...member, placedAt: horizon.plannedAt }, horizon),
+      at: plannedEndOf(member, horizon),
       order: member.order,
       member,
     }))
     .filter(({ at, member }) => Number.isFinite(at) && member.node?.members.has(member))
     .sort(byTime);
+}
+
+/** Whether the expected end of a member is more than a prediction. */
+export function hasFirmEnd(member: MemberEntry): boolean {
+  return (
+    member.app.submission.runTimeLimitMs !== undefined ||
+    (!isLive(member) && member.status !== "held")
+  );
 }

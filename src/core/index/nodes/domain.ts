@@ -2,18 +2,25 @@ import { groupBy } from "../../base/group-by.js";
 import type { Node } from "../../model/node/node.js";
 
 /** The nodes that share the values of some attributes: a rack, a block, or the whole partition. */
-export class DomainOf<N extends Pick<Node, "attributes">> {
+export class DomainOf<N extends Pick<Node, "attributes"> & { readonly ordinal: number }> {
   private readonly children = new Map<string, ReadonlyMap<string | undefined, DomainOf<N>>>();
+  private readonly byLevel = new Map<string, readonly DomainOf<N>[]>();
+  private knownOrdinals: Int32Array | null = null;
 
   /**
    * @param nodes  ascending by id
    * @param labels  widest level first; undefined for nodes that lack the attribute
-   
    */
   constructor(
     readonly nodes: readonly N[],
     readonly labels: ReadonlyMap<string, string | undefined>,
   ) {}
+
+  /** The positions of its nodes in the partition, for scans that do not need the nodes themselves. */
+  get ordinals(): Int32Array {
+    this.knownOrdinals ??= Int32Array.from(this.nodes, ({ ordinal }) => ordinal);
+    return this.knownOrdinals;
+  }
 
   /** Visits this domain and, of the parts created so far, those that contain a node. */
   visitAround(node: N, visit: (domain: DomainOf<N>) => void): void {
@@ -29,10 +36,15 @@ export class DomainOf<N extends Pick<Node, "attributes">> {
   }
 
   /** Its domains at the last of `keys`, each identified by its values for all. Source: B-41. */
-  domainsAt(keys: readonly string[]): DomainOf<N>[] {
+  domainsAt(keys: readonly string[]): readonly DomainOf<N>[] {
+    const level = JSON.stringify(keys);
+    const known = this.byLevel.get(level);
+    if (known !== undefined) return known;
     let parts: DomainOf<N>[] = [this];
     for (const key of keys) parts = parts.flatMap((part) => part.split(key));
-    return parts.filter(({ labels }) => labels.get(keys.at(-1) ?? "") !== undefined);
+    const domains = parts.filter(({ labels }) => labels.get(keys.at(-1) ?? "") !== undefined);
+    if (domains.length > 0) this.byLevel.set(level, domains);
+    return domains;
   }
 
   /** Its part at the last of `keys` whose values are those of a node. */

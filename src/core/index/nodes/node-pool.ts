@@ -51,6 +51,10 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
   readonly claimed = new Set<N>();
   /** While it is set, it collects the nodes that are refreshed. */
   changed: Set<N> | null = null;
+  /** How many changes there have been, tentative ones included. */
+  version = 0;
+  /** By ordinal, the version of a node's last change. It is replaced when the ordinals change. */
+  versions: Float64Array = new Float64Array(0);
   private readonly unsorted: N[] = [];
   private root: DomainOf<N> | null = null;
 
@@ -69,7 +73,7 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
     nodes.forEach((node, ordinal) => {
       node.ordinal = ordinal;
     });
-
+    this.versions = new Float64Array(nodes.length);
     this.root = new DomainOf(nodes, new Map());
     return this.root;
   }
@@ -90,13 +94,20 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
   override refresh(node: N): void {
     if (!node.isUnsorted) this.unsorted.push(node);
     node.isUnsorted = true;
-    this.changed?.add(node);
+    this.touch(node);
     // Beyond this length, counting afresh is cheaper than reading the log.
     if (
       this.counts.size + this.failures.size > 0 &&
       this.changes.push(node) > 4 * this.everywhere.nodes.length + 64
     )
       this.dropCounts();
+  }
+
+  /** Notes a change on a node that leaves its free capacity as it is. */
+  touch(node: N): void {
+    this.changed?.add(node);
+    this.version += 1;
+    if (this.root !== null) this.versions[node.ordinal] = this.version;
   }
 
   override firstFit(size: Sum, accepts: (node: N) => boolean): N | undefined {

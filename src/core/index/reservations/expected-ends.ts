@@ -73,6 +73,12 @@ export function expectedEndOf(
   return placedAt + timeoutMs > plannedAt ? placedAt + timeoutMs : never;
 }
 
+/** Whether the expected end of an allocation, if finite, is fixed rather than relative to the plan. */
+export function hasFixedEnd({ app, placedAt, released }: TimedMember, plannedAt: Millis): boolean {
+  const isReleasing = released !== null && released !== "PLACEHOLDER_REPLACED";
+  return !isReleasing && plannedAt - placedAt <= (app.submission.runTimeLimitMs ?? never);
+}
+
 /** The allocations of a partition by expected end. They are sorted from the first use on. */
 export class ExpectedEnds<M extends TimedMember> {
   /** Allocations whose release was requested and is not confirmed yet. */
@@ -150,6 +156,31 @@ export class ExpectedEnds<M extends TimedMember> {
       last = end.member;
       yield end;
     }
+  }
+
+  /** Whether all allocations that are expected to end by a time have a limit or are releasing. */
+  isFirmUntil(horizon: Horizon, time: Millis): boolean {
+    if (horizon.limitsOnly) return true;
+    this.sort();
+    const from = { at: horizon.plannedAt, order: 0 };
+    for (const list of [this.byPrediction.from(from), this.byTimeout(horizon)]) {
+      for (const { at, member } of list) {
+        if (at > time) break;
+        if (expectedEndOf(member, horizon) === at) return false;
+      }
+    }
+    return true;
+  }
+
+  /** Whether a time is only the timeout of an allocation about which nothing is known. */
+  isTimeout(horizon: Horizon, time: Millis): boolean {
+    this.sort();
+    const placedAt = time - horizon.timeoutMs;
+    for (const { at, member } of this.byStart.from({ at: placedAt, order: 0 })) {
+      if (at > placedAt) break;
+      if (expectedEndOf(member, horizon) === time) return true;
+    }
+    return false;
   }
 
   /** Whether a matching allocation has passed its limit or prediction from `since` until `now`. */

@@ -64,7 +64,7 @@ export class ReservationEntry {
     const { total } = this.demand;
     return size.types.every((type, i) => {
       const needed = amountIn(total, type);
-      const gangReserved = scope.isCluster ? 0 : (scope.gangReserved[type] ?? 0);
+      const gangReserved = scope.gangReserved[type] ?? 0;
       return (
         needed === 0 ||
         (size.amounts[i] ?? 0) <=
@@ -109,7 +109,7 @@ export class ReservationEntry {
     const released: Amounts = [];
     for (const { at, member } of this.app.partition.ends.inOrder(this.row)) {
       if (at > this.startAt) break;
-      if (scope.isCluster || member.app.scopes.includes(scope)) addTo(released, member.size);
+      if (member.app.scopes.includes(scope)) addTo(released, member.size);
     }
     this.released = (this.released ?? new Map()).set(scope, released);
     return released;

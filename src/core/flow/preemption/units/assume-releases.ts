@@ -5,6 +5,7 @@ import type { DeferredReleases, Transaction } from "../../../ledger/transaction.
 import type { View } from "../../../ledger/view.js";
 import { listOf } from "../../../model/resources/amounts.js";
 import { nodeFilterOf } from "../../member/node-filter.js";
+import { isUniform } from "../../planner/plan.js";
 import { maxDeferringAsks } from "./tuning.js";
 
 /**
@@ -29,15 +30,9 @@ export function assumeReleases(
   transaction.set(transaction, "deferred", deferReleases(view, transaction, demand, forecast));
 }
 
-/** Whether the asks are few and alike, and what runs on one node has no bearing on another. */
-function isPlacedByFirstFit(view: View, { app, asks, sizes, first }: Demand): boolean {
-  if (asks.length > maxDeferringAsks || sizes.length > 1 || app.gangState?.topologyKey)
-    return false;
-  const { key } = nodeFilterOf(view, first);
-  return asks.every((ask) => {
-    const filter = nodeFilterOf(view, ask);
-    return filter.ignoresMembers && filter.key === key && ask.shape.requiredNode === null;
-  });
+function isPlacedByFirstFit(view: View, demand: Demand): boolean {
+  if (demand.asks.length > maxDeferringAsks || demand.app.gangState?.topologyKey) return false;
+  return isUniform(view, demand);
 }
 
 function deferReleases(

@@ -42,7 +42,7 @@ export function clearCohort(
 ): boolean {
   const { partition, nodes } = packing.transaction;
   const size = must(cohort.bounds[0], "a cohort has a bound").size;
-  const domains = allowedDomains(partition, cohort, scope).sort(
+  const domains = [...allowedDomains(partition, cohort, scope)].sort(
     (a, b) => nodes.countSlots(size, b) - nodes.countSlots(size, a),
   );
   const areFew = cohort.segment === undefined && cohort.parts.length < manyGroups;
