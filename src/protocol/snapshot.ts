@@ -65,6 +65,7 @@ export function partitionLine(partition: Partition): string {
     allocationCount: partition.allocationCount,
     placeholderCount: partition.placeholderCount,
     changedAt: partition.changedAt,
+    ...optional("retriedAt", partition.retriedAt),
     gangClaim: partition.gangClaim,
     ...optional("reservations", partition.reservations),
   });

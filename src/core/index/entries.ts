@@ -16,6 +16,7 @@ import type { QuotaAmounts } from "../model/resources/share.js";
 import type { ApplicationRank } from "../policy/application-order.js";
 import type { ActiveList, AskClassOf, StartGate } from "./asks/active-list.js";
 import type { ClaimTarget } from "./asks/claim-target.js";
+import type { Demand } from "./asks/demand.js";
 import type { GangState } from "./asks/gang-state.js";
 import type { MemberLifecycle, ReservationStatus } from "./asks/member-status.js";
 import type { OrderedList } from "./collections/ordered.js";
@@ -39,6 +40,7 @@ import type { ExpectedEnds } from "./reservations/expected-ends.js";
 import type { ReservationEntry } from "./reservations/reservation-entry.js";
 import type { Reservations } from "./reservations/reservations.js";
 import type { ReservationDeadline } from "./waiting/deadlines.js";
+import type { EqualDemandGroups } from "./waiting/equal-demands.js";
 import type { WaitingAsks } from "./waiting/waiting-asks.js";
 
 /**
@@ -76,6 +78,8 @@ export interface MemberEntry extends Entry, HostMember, MemberLifecycle, Preempt
   written: "asks" | "allocations" | null;
   /** Its ask set; null while it is skipped because of its node filter. */
   askSet: AskSet | null;
+  /** Its demand as a single ask; null until that is needed, and once it is no longer pending. */
+  demand: Demand | null;
   /** Its last node filter key; empty if it has none or it is not known yet. */
   conditions: string;
 }
@@ -333,6 +337,7 @@ export interface PartitionEntry
   /** The preemption queue. */
   readonly preemptionQueue: PreemptionQueue<MemberEntry>;
   readonly waiting: WaitingAsks<MemberEntry, ApplicationEntry>;
+  readonly equalDemands: EqualDemandGroups;
   readonly reservations: Reservations;
   readonly ends: ExpectedEnds<MemberEntry>;
   /** The applications with held places. */

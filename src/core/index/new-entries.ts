@@ -205,6 +205,7 @@ export function newMember(app: ApplicationEntry, shape: MemberShape, size: Size)
     gaveUpAt: null,
     preemptedAt: null,
     soughtAt: null,
+    demand: null,
     preemptorSet: null,
     mayReserve: false,
     deadline: null,

@@ -68,6 +68,7 @@ export function moveMember(member: MemberEntry, to: MemberPosition): void {
   if (member.claim !== null) setClaim(member, null);
   member.status = to.status;
   member.node = to.node;
+  member.demand = null;
   if (to.claim !== null) setClaim(member, to.claim);
   count(member, addTo, 1);
   indexMember(member);

@@ -27,6 +27,7 @@ import { ExpectedEnds } from "../index/reservations/expected-ends.js";
 import { ReservationEntry } from "../index/reservations/reservation-entry.js";
 import { Reservations } from "../index/reservations/reservations.js";
 import type { Index } from "../index/state-index.js";
+import { EqualDemandGroups } from "../index/waiting/equal-demands.js";
 import { trackOvercommit } from "../index/waiting/mark-freed.js";
 import { WaitingAsks } from "../index/waiting/waiting-asks.js";
 import type { Allocation } from "../model/application/allocation.js";
@@ -180,7 +181,12 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
     due: new DueTimers(),
     profile,
     choices: profile.choices,
-    preemptionQueue: new PreemptionQueue(row.changedAt, timing.preemptionRetry, preemptorRules),
+    preemptionQueue: new PreemptionQueue(
+      row.changedAt,
+      row.retriedAt ?? 0,
+      timing.preemptionRetry,
+      preemptorRules,
+    ),
     waiting: new WaitingAsks(),
     reservations: new Reservations(),
     ends: new ExpectedEnds(nodes),
@@ -191,6 +197,7 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
     note: null,
     emptyCluster: null,
     releaseForecast: null,
+    equalDemands: new EqualDemandGroups(),
     isDirty: false,
     dirty: { queues: [], timers: new Set(), nodes: [], applications: [], users: [], groups: [] },
   };

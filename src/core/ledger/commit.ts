@@ -78,6 +78,7 @@ function partitionRow(base: Partition, partition: PartitionEntry, names: TypeNam
     timers: writeTimers(base.timers, partition),
   };
   if (partition.topologyLevels !== undefined) row.topologyLevels = partition.topologyLevels;
+  if (partition.preemptionQueue.retriedAt > 0) row.retriedAt = partition.preemptionQueue.retriedAt;
   if (reservations !== undefined) row.reservations = reservations;
   if (partition.runTimes.size > 0) row.runTimes = partition.runTimes;
   return Object.freeze(row);

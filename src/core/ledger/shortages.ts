@@ -137,7 +137,9 @@ export function findInfeasibleQuota({ app, isGang, total }: Demand): Shortage | 
   const { scopes, size } =
     isGang && isBeforeGate(app) ? wantedToStart(app) : { scopes: app.scopes, size: total };
   for (const scope of scopes) {
-    for (const [i, resource] of size.types.entries()) {
+    if (scope.max === null && !scope.isCluster) continue;
+    for (let i = 0; i < size.types.length; i++) {
+      const resource = size.types[i] ?? 0;
       const need = size.amounts[i] ?? 0;
       if (need > maximumAt(scope, resource)) return { at: "quota", scope, resource, need };
     }

@@ -90,6 +90,7 @@ export const partition = z
       allocationCount: count,
       placeholderCount: count,
       changedAt: whole,
+      retriedAt: whole.exactOptional(),
       gangClaim: frozen(holder).nullable(),
       reservations: z.array(reservation).readonly().exactOptional(),
     } satisfies Fields<SnapshotRows["partition"]>),

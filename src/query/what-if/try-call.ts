@@ -78,15 +78,17 @@ function restoreIndex(
   if (!partitions.every((partition, i) => isAsBefore(partition, state.partitions[i]))) return false;
   view.partitions.forEach(({ preemptionQueue }, i) => {
     preemptionQueue.changedAt = state.partitions[i]?.changedAt ?? 0;
+    preemptionQueue.retriedAt = state.partitions[i]?.retriedAt ?? 0;
     preemptionQueue.hasChanged = false;
   });
   cacheIndex(state, view.index);
   return true;
 }
 
-/** Whether two partitions are equal apart from `changedAt`. */
+/** Whether two partitions are equal apart from the times that pace the searches for victims. */
 function isAsBefore(now: Partition, before: Partition | undefined): boolean {
-  return before !== undefined && isSame({ ...now, changedAt: before.changedAt }, before);
+  const times = { changedAt: 0, retriedAt: 0 };
+  return before !== undefined && isSame({ ...now, ...times }, { ...before, ...times });
 }
 
 /** Deep equality that skips shared references, which make up most of two equal tables. */

@@ -14,12 +14,11 @@ import { startReplacement } from "../member/replacement.js";
 import { requestRelease } from "../member/request-release.js";
 import type { Placement } from "../planner/packing.js";
 import { spreadRemainder } from "../planner/remainder.js";
-import { postponeSearch, startPreemption } from "../preemption/start-preemption.js";
+import { postponeSearch, retrySearches, startPreemption } from "../preemption/start-preemption.js";
 import { releaseGang } from "../preemption/units/degraded-gangs.js";
 import { nominate } from "../preemption/units/nominate.js";
 import { applyReservation } from "../reservation/renew.js";
-import type { Decision } from "./decision.js";
-import { membersOf } from "./decision.js";
+import { type Decision, membersOf } from "./decision.js";
 import { noteUnblocked } from "./waiting-notes.js";
 
 /** Applies the decision of one step. */
@@ -61,6 +60,8 @@ export function applyDecision(view: View, decision: Decision): void {
     case "postponeSearch":
       postponeSearch(view, decision.asks, decision.retriesUnprompted);
       return;
+    case "retrySearches":
+      return retrySearches(view, decision.partition, decision.asks);
     case "backOff":
       decision.app.partition.waiting.setBackoff(
         decision.app,

@@ -7,7 +7,7 @@ import type { Decision } from "./decision.js";
 import { expireDeadlines } from "./expire-deadlines.js";
 import { reviewNominations } from "./review-nominations.js";
 import { tryClaim } from "./try-claim.js";
-import { tryPreemption } from "./try-preemption.js";
+import { tryPreemption, tryRound } from "./try-preemption.js";
 import { tryReplacement } from "./try-replacement.js";
 import { tryPlacementOrReservation, tryRenewal } from "./try-reservation.js";
 import { tryStart } from "./try-start.js";
@@ -32,8 +32,8 @@ export function decide(view: View, partition: PartitionEntry): Decision | undefi
   // Reindex even if there is nothing to do, so that removed applications are not retained.
   reindexMarked(partition);
   partition.waiting.requeue();
-  const renewal = tryRenewal(view, partition);
-  if (renewal !== undefined) return renewal;
+  const upkeep = tryRound(view, partition) ?? tryRenewal(view, partition);
+  if (upkeep !== undefined) return upkeep;
   for (const stage of canSchedule(partition) ? stages : []) {
     const decision = stage(view, partition);
     if (decision !== undefined) return decision;

@@ -1,6 +1,6 @@
 import { unreachable } from "../../base/fail.js";
 import { type Demand, demandOfAsk } from "../../index/asks/demand.js";
-import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
+import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
 import type { Replacement } from "../member/replacement.js";
 import type { Placement } from "../planner/packing.js";
 import type { Eviction } from "../preemption/eviction.js";
@@ -35,6 +35,12 @@ export type Decision =
       readonly asks: readonly MemberEntry[];
       readonly retriesUnprompted: boolean;
     }
+  /** A round of retries, with the preemptors that search again. */
+  | {
+      readonly kind: "retrySearches";
+      readonly asks: readonly MemberEntry[];
+      readonly partition: PartitionEntry;
+    }
   /** Too many asks of an application found no node. */
   | { readonly kind: "backOff"; readonly app: ApplicationEntry }
   /** A placeholder that is too small for its member. This alone does not end a step (G-95). */
@@ -59,6 +65,7 @@ export function membersOf(decision: Decision): readonly MemberEntry[] {
     case "nominate":
       return decision.nomination.demand.asks;
     case "postponeSearch":
+    case "retrySearches":
     case "setReservation":
     case "endReservation":
     case "endNomination":

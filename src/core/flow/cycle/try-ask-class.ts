@@ -14,6 +14,7 @@ import { runTimeAgainst } from "../reservation/run-time.js";
 import type { Decision } from "./decision.js";
 import { blockAskClass, type Failure, isAtNodes, isFailure } from "./failure.js";
 import { findNodeToReserve } from "./find-node-to-reserve.js";
+import { shareFailure } from "./share-failure.js";
 import { tryAsk } from "./try-ask.js";
 import { tryDemand } from "./try-demand.js";
 
@@ -47,6 +48,7 @@ export function tryAskClass(view: View, askClass: AskClass, first: AskSet): Plac
   }
   if (outcome === undefined) return undefined;
   if (!isFailure(outcome)) return { askSet, decision: outcome };
+  if (shareFailure(askClass, demandOf(askSet), outcome)) return undefined;
   blockAskClass(partition, askClass, outcome);
   const { mayReserve, shape } = must(askSet.asks.first, "an ask set in an ask class has an ask");
   if (mayReserve || (shape.requiredNode !== null && isAtNodes(outcome)))

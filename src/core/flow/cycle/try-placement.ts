@@ -11,6 +11,7 @@ import { type Decision, placedBy } from "./decision.js";
 import { isFailure } from "./failure.js";
 import { GateWalk } from "./gate/gate-walk.js";
 import { ownersFirst } from "./owners-first.js";
+import { reviewSharedFailures } from "./share-failure.js";
 import { tryApplication } from "./try-application.js";
 import { tryAskClass } from "./try-ask-class.js";
 import { tryDemand } from "./try-demand.js";
@@ -21,6 +22,7 @@ import { walkQueues } from "./walk-queues.js";
  * class, and is not tried until what blocked it has changed. Source: C-16, C-17, C-41, L-03.
  */
 export function tryPlacement(view: View, partition: PartitionEntry): Decision | undefined {
+  reviewSharedFailures(view, partition);
   const first = walkQueues(partition.root, "placement", (leaf) => tryLeaf(view, partition, leaf));
   const demand =
     first !== undefined && partition.gangs.degraded.size > 0 ? placedBy(first) : undefined;

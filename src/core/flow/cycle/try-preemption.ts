@@ -1,7 +1,10 @@
 import type { Demand } from "../../index/asks/demand.js";
 import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { DuePreemptors } from "../../index/preemption/due-preemptors.js";
+import { usesGangPreemption } from "../../index/preemption/preemptor-rules.js";
 import { findStopped } from "../../index/queues/find-up.js";
+import { FairShareFilter } from "../../ledger/entitlement/fair-share.js";
+import { findGuarantor } from "../../ledger/entitlement/guarantees.js";
 import { couldEvict } from "../../ledger/entitlement/priority.js";
 import type { View } from "../../ledger/view.js";
 import type { Eviction, NoVictims } from "../preemption/eviction.js";
@@ -31,9 +34,10 @@ export function tryPreemption(
     view.duePreemptors = new DuePreemptors(partition, view.now);
   const failed: MemberEntry[] = [];
   let retriesUnprompted = false;
+  const fairShares = new FairShareFilter();
   const due = view.duePreemptors.inOrder();
   for (const ask of next === undefined ? due : threatsTo(next, due)) {
-    const eviction = findVictims(view, ask, "forSet");
+    const eviction = mayHaveRule(ask, fairShares) ? findVictims(view, ask, "forSet") : "guarantee";
     if (typeof eviction === "string") {
       failed.push(ask);
       retriesUnprompted ||= eviction === "later";
@@ -46,6 +50,28 @@ export function tryPreemption(
   return failed.length === 0
     ? undefined
     : { kind: "postponeSearch", asks: failed, retriesUnprompted };
+}
+
+/** The round of retries that is due, if any. Source: C-154. */
+export function tryRound(view: View, partition: PartitionEntry): Decision | undefined {
+  const { preemptionQueue } = partition;
+  preemptionQueue.recordChange(view.now);
+  if (preemptionQueue.roundAt > view.now) return undefined;
+  const fairShares = new FairShareFilter();
+  const asks = preemptionQueue.listRound(view.now, (ask) => mayHaveRule(ask, fairShares));
+  return { kind: "retrySearches", partition, asks };
+}
+
+/** False if `listAttempts` would be empty, which is much cheaper to see for many asks at once. */
+function mayHaveRule(ask: MemberEntry, fairShares: FairShareFilter): boolean {
+  const { app, shape } = ask;
+  if (shape.requiredNode !== null || !usesGangPreemption(app)) return true;
+  if (app.partition.consolidatesAlways || app.queue.settings.preemptsWithinQueue) return true;
+  // Capacity that is set aside for it counts as usage until the search lifts it.
+  if (app.nominatedCount > 0 || app.held !== null) return true;
+  const demand = findPreemptingDemand(ask);
+  if (demand === undefined) return false;
+  return findGuarantor(demand) !== undefined || fairShares.mayReclaim(demand);
 }
 
 function* threatsTo(next: Demand, due: Iterable<MemberEntry>): Generator<MemberEntry> {

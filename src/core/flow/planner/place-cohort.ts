@@ -29,7 +29,7 @@ export function placeCohort(
 
 /** Whether the free capacity of a domain meets the necessary conditions of a cohort. */
 export function mayHold(
-  { nodes }: Transaction,
+  { nodes }: Pick<Transaction, "nodes">,
   { bounds }: Pick<Cohort, "bounds">,
   domain: Domain,
 ): boolean {

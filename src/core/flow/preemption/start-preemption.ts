@@ -1,6 +1,6 @@
 import { demandOfAsk } from "../../index/asks/demand.js";
 import { findGangDemand } from "../../index/asks/eligibility.js";
-import type { MemberEntry } from "../../index/entries.js";
+import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { movesOthersAt, preemptsNewerAt } from "../../index/preemption/preemptor-rules.js";
 import { endClaim, endNominations, makeClaim } from "../../ledger/claims.js";
 import { noteRequest } from "../../ledger/notes.js";
@@ -51,6 +51,22 @@ export function postponeSearch(
     markMemberDirty(ask);
     armSearchTimer(view, ask);
     if (retriesUnprompted) preemptionQueue.hasChanged = true;
+  }
+}
+
+/** Starts a round of retries: some preemptors are due again, as if they had never searched. */
+export function retrySearches(
+  { now }: View,
+  partition: PartitionEntry,
+  asks: readonly MemberEntry[],
+): void {
+  partition.preemptionQueue.retriedAt = now;
+  partition.isDirty = true;
+  for (const ask of asks) {
+    partition.preemptionQueue.reindex(ask, () => {
+      ask.soughtAt = null;
+    });
+    markMemberDirty(ask);
   }
 }
 

@@ -7,6 +7,7 @@ import { findUp } from "../../index/queues/find-up.js";
 import { candidatesOf, gangsUnderRepair } from "../../index/reservations/holder-candidates.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import type { LeafScan } from "../../index/reservations/reservations.js";
+import { hasUnusedGuarantee } from "../../ledger/entitlement/guarantees.js";
 import { comparePriority } from "../../ledger/entitlement/priority.js";
 import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
 import type { View } from "../../ledger/view.js";
@@ -77,7 +78,7 @@ function chooseRepair(
 }
 
 function scanOf(leaf: QueueEntry, { reservations: { scans } }: PartitionEntry): LeafScan {
-  const scan = scans.get(leaf) ?? { from: null, budget: leafBudget, denied: new Map() };
+  const scan = scans.get(leaf) ?? { from: null, budget: leafBudget, denied: null };
   scans.set(leaf, scan);
   return scan;
 }
@@ -119,6 +120,8 @@ function demandsOf(app: ApplicationEntry): Demand[] {
       askSet.reservationStatus !== "nominated" &&
       eligibilityOf(askSet) === "placement",
   );
+  const only = askSets.length === 1 ? askSets[0]?.asks.first : undefined;
+  if (only !== undefined) return [demandOfAsk(only)];
   const bySize = groupBy(
     askSets.sort(app.queue.order),
     ({ size, requiredNode }) => size.key + requiredNode,
@@ -129,30 +132,33 @@ function demandsOf(app: ApplicationEntry): Demand[] {
 }
 
 /** A reservation for a demand, or what its denial costs of the budget of the leaf. */
-function consider(view: View, demand: Demand, { denied }: LeafScan): ReservationPlan | number {
+function consider(view: View, demand: Demand, scan: LeafScan): ReservationPlan | number {
   const { app } = demand;
   const own = findOwnReservation(demand);
-  if (isBehindLastHolder(view, demand, own)) return leafBudget;
+  const isBehind = isBehindLastHolder(view, demand, own);
+  // A later and smaller job of the leaf may be within a guarantee, and so outrank the holder.
+  if (isBehind && findUp(app.queue, hasUnusedGuarantee) === undefined) return leafBudget;
   if (own !== undefined && (own.nodes.size > 0 || own.row.waitsFor !== "nodes")) return 0;
   const starving = isStarving(view, demand);
   if (isInfeasible(view, demand) || findGuaranteeShortage(app, demand.asks))
     return denialCosts.unreservable;
   if (!starving && app.partition.ends.limitedCount === 0) return denialCosts["quota-taken"];
+  if (isBehind) return denialCosts["nodes-taken"];
   const sibling = own === undefined ? app.reservation : null;
   if (sibling !== null && !yieldsTo(sibling, demand)) return denialCosts["nodes-taken"];
   const conditions =
     own !== undefined || app.gangState?.live ? undefined : conditionsKeyOf(view, demand);
   const kind = `${demand.key} ${starving} ${app.limitKey} ${conditions ?? app.submission.id}`;
-  const plan = denied.get(kind) ?? planReservation(view, demand);
+  const plan = scan.denied?.get(kind) ?? planReservation(view, demand);
   if (typeof plan === "number") return plan;
   if (typeof plan !== "string") return own === undefined || plan.row.nodes.length > 0 ? plan : 0;
   const cost =
     denialCosts[plan !== "no-start-time" ? plan : starving ? "unreservable" : "not-starving"];
-  denied.set(kind, cost);
+  scan.denied = (scan.denied ?? new Map<string, number>()).set(kind, cost);
   return cost;
 }
 
-/** Whether nothing is left to reserve from this demand on: one holder competes for every node. */
+/** Whether nothing is left for a demand to reserve: one holder competes for every node. */
 function isBehindLastHolder(
   view: View,
   demand: Demand,
@@ -165,8 +171,6 @@ function isBehindLastHolder(
   return eligibleNodes(view, holder.demand).size === partition.nodes.size;
 }
 
-function hasBounds({
-  settings: { max, guaranteed, maxApplications, limits },
-}: QueueEntry): boolean {
-  return max !== null || guaranteed !== null || maxApplications > 0 || limits.length > 0;
+function hasBounds({ settings: { max, maxApplications, limits } }: QueueEntry): boolean {
+  return max !== null || maxApplications > 0 || limits.length > 0;
 }

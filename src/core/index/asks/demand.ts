@@ -44,9 +44,10 @@ export interface Demand {
 /** The demand of an ask that is scheduled on its own. */
 export function demandOfAsk(ask: MemberEntry): Demand {
   const { app, size, shape } = ask;
+  if (ask.demand?.first === ask && ask.demand.total === size) return ask.demand;
   const asks = [ask];
   const { priority, createdAt } = shape;
-  return {
+  ask.demand = {
     app,
     asks,
     first: ask,
@@ -58,6 +59,7 @@ export function demandOfAsk(ask: MemberEntry): Demand {
     bounds: [{ size, count: 1 }],
     key: keyOf(app, asks),
   };
+  return ask.demand;
 }
 
 /** The demand of asks that start together. */

@@ -74,7 +74,7 @@ export class OrderedList<T extends Keys, Keys = T> {
   }
 
   /** Takes out the item that ties with this one, which must be there. */
-  remove(item: T): void {
+  remove(item: Keys): void {
     // The first item is the one removed most often.
     const isFirst = this.first === item;
     const at = isFirst ? 0 : this.chunkOf(item);

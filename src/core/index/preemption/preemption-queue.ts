@@ -1,3 +1,4 @@
+import type { Order } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import type { MemberShape } from "../../model/application/ask.js";
 import type { MemberStatus } from "../asks/member-status.js";
@@ -19,6 +20,8 @@ export interface Preemptor<M extends Preemptor<M>> {
 export interface PreemptorRules<M> {
   mayPreempt(ask: M): boolean;
   isNominee(ask: M): boolean;
+  /** Whether its failed search is repeated in a round, rather than on its own timer. */
+  retriesInRounds(ask: M): boolean;
   entitledAt(ask: M): Millis;
   keyOf(ask: M): string;
 }
@@ -66,7 +69,13 @@ interface Changes<M extends Preemptor<M>> {
   readonly reranked: Set<M["app"]>;
 }
 
-/** The preemption queue: a partition's current and future preemptors. */
+/**
+ * The preemption queue: a partition's current and future preemptors.
+ *
+ * A failed search is repeated after a change, and after the retry interval. YuniKorn's preemptors
+ * each count that interval from their own search. The others are reviewed together in a round,
+ * which passes over those that no rule allows to preempt, without rewriting their rows.
+ */
 export class PreemptionQueue<M extends Preemptor<M>> {
   /** Whether nodes or allocations changed since the last `recordChange`. */
   hasChanged = false;
@@ -80,25 +89,48 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   private readonly fresh = new OrderedList<PreemptorSet<M>>(
     (a, b) => a.entitledAt - b.entitledAt || a.arrival - b.arrival,
   );
-  private readonly stalled = new OrderedList<PreemptorSet<M>>(
-    (a, b) => (a.soughtAt ?? 0) - (b.soughtAt ?? 0) || a.arrival - b.arrival,
-  );
+  private readonly stalled = new OrderedList<PreemptorSet<M>>(bySearchTime);
+  private readonly awaitingRound = new OrderedList<PreemptorSet<M>>(bySearchTime);
 
   /**
    * @param changedAt the last change since a failed search
+   * @param retriedAt the last round; 0 while no preemptor waits for one
    * @param retry  the minimum interval between searches
    */
   constructor(
     public changedAt: Millis,
+    public retriedAt: Millis,
     private readonly retry: Millis,
     private readonly rules: PreemptorRules<M>,
   ) {}
 
   /** Records the time of a change, if a preemptor is waiting for one. */
   recordChange(now: Millis): void {
-    if (this.stalled.size === 0) this.changedAt = 0;
+    if (this.awaitingRound.size === 0) this.retriedAt = 0;
+    if (this.stalled.size + this.awaitingRound.size === 0) this.changedAt = 0;
     else if (this.hasChanged) this.changedAt = now;
     this.hasChanged = false;
+  }
+
+  /** When the next round is due; infinite if nothing has changed since the last. */
+  get roundAt(): Millis {
+    const soughtAt = this.awaitingRound.first?.soughtAt ?? Number.POSITIVE_INFINITY;
+    const lastAt = Math.max(soughtAt, this.retriedAt);
+    return lastAt <= this.changedAt ? this.retryAt(lastAt) : Number.POSITIVE_INFINITY;
+  }
+
+  /** The preemptors of a round that have seen a change since their search, and that pass a test. */
+  listRound(now: Millis, mayHelp: (ask: M) => boolean): M[] {
+    const asks: M[] = [];
+    for (const {
+      asks: { first },
+      soughtAt,
+    } of this.awaitingRound) {
+      if (first === undefined || soughtAt === null || soughtAt > Math.min(this.changedAt, now - 1))
+        break;
+      if (mayHelp(first)) asks.push(first);
+    }
+    return asks;
   }
 
   /** Adds a pending ask, if it can preempt or has done so. */
@@ -147,14 +179,17 @@ export class PreemptionQueue<M extends Preemptor<M>> {
 
   /** Whether `due` lists the first ask of a set. */
   isDue({ asks, entitledAt, soughtAt }: PreemptorSet<M>, now: Millis): boolean {
-    if (asks.size === 0) return false;
+    const { first } = asks;
+    if (first === undefined) return false;
     if (soughtAt === null) return entitledAt <= now;
+    if (this.rules.retriesInRounds(first)) return false;
     return soughtAt <= this.changedAt && this.retryAt(soughtAt) <= now;
   }
 
   /** Whether `due` lists any ask. */
   hasDue(now: Millis): boolean {
-    return [this.fresh.first, this.stalled.first].some((set) => set && this.isDue(set, now));
+    const [fresh, stalled] = [this.fresh.first, this.stalled.first];
+    return Boolean((fresh && this.isDue(fresh, now)) || (stalled && this.isDue(stalled, now)));
   }
 
   /** The changes since they were last taken. */
@@ -167,7 +202,8 @@ export class PreemptionQueue<M extends Preemptor<M>> {
 
   /** The time of the next search; infinite if there is none. */
   nextAfter(now: Millis): Millis {
-    let next = Number.POSITIVE_INFINITY;
+    let next = this.roundAt > now ? this.roundAt : Number.POSITIVE_INFINITY;
+    if (this.fresh.size + this.stalled.size === 0) return next;
     for (const searches of [this.firstSearches(), this.retries()]) {
       for (const { at } of searches) {
         if (at > now) next = Math.min(next, at);
@@ -205,7 +241,13 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     if (preemptorSet.asks.size > 0) this.listOf(preemptorSet).insert(preemptorSet);
   }
 
-  private listOf({ soughtAt }: PreemptorSet<M>): OrderedList<PreemptorSet<M>> {
-    return soughtAt === null ? this.fresh : this.stalled;
+  private listOf({ asks: { first } }: PreemptorSet<M>): OrderedList<PreemptorSet<M>> {
+    if (first === undefined || first.soughtAt === null) return this.fresh;
+    return this.rules.retriesInRounds(first) ? this.awaitingRound : this.stalled;
   }
 }
+
+const bySearchTime: Order<{ readonly soughtAt: Millis | null; readonly arrival: number }> = (
+  a,
+  b,
+) => (a.soughtAt ?? 0) - (b.soughtAt ?? 0) || a.arrival - b.arrival;

@@ -11,6 +11,7 @@ import type { PreemptorRules } from "./preemption-queue.js";
 export const preemptorRules: PreemptorRules<MemberEntry> = {
   mayPreempt,
   isNominee,
+  retriesInRounds: ({ app, shape }) => shape.requiredNode === null && usesGangPreemption(app),
   entitledAt,
   keyOf,
 };

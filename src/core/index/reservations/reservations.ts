@@ -12,7 +12,7 @@ export interface LeafScan {
   from: ApplicationRank | null;
   budget: number;
   /** The kinds of demand that were denied, and what that cost of the budget. */
-  readonly denied: Map<string, number>;
+  denied: Map<string, number> | null;
 }
 
 /** The reservations of a partition, and what is remembered while holders are chosen. */

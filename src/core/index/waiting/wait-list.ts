@@ -1,4 +1,4 @@
-import { ascending, inOrder } from "../../base/order.js";
+import { compare, type Order } from "../../base/order.js";
 import type { Sum } from "../../model/resources/amounts.js";
 import { OrderedList } from "../collections/ordered.js";
 import type { HostMember } from "../nodes/sites.js";
@@ -18,9 +18,9 @@ export type RequeueHint = (placed: HostMember) => boolean;
 export const neverRequeue: RequeueHint = () => false;
 
 /** A wait list entry: a waiter and the amount that it needs. */
-export interface WaitEntry {
-  readonly waitList: WaitList;
-  readonly waiter: Waiter;
+export interface WaitEntry<W extends Waiter = Waiter> {
+  readonly waitList: { leave(entry: WaitOrder): void };
+  readonly waiter: W;
   readonly need: number;
   /** For node wait lists: the size that must fit on one node. */
   readonly size: Sum | null;
@@ -34,24 +34,29 @@ export interface WaitEntry {
  * A wait list of asks blocked on one resource, sorted by the amount they need. A release visits
  * only those that could now fit. Source: L-03.
  */
-export class WaitList {
-  private readonly waitEntries = new OrderedList<WaitEntry>(leastNeed);
+export class WaitList<W extends Waiter = Waiter> {
+  private readonly entries = new OrderedList<WaitEntry<W>, WaitOrder>(leastNeed);
   private arrivals = 0;
 
+  /** The waiter that needs least. */
+  get first(): W | undefined {
+    return this.entries.first?.waiter;
+  }
+
   /** Adds a waiter. */
-  wait(waiter: Waiter, need: number, size: Sum | null = null, requeueHint = neverRequeue): void {
+  wait(waiter: W, need: number, size: Sum | null = null, requeueHint = neverRequeue): void {
     this.arrivals += 1;
     const entry = { waitList: this, waiter, need, size, requeueHint, arrival: this.arrivals };
-    this.waitEntries.insert(entry);
+    this.entries.insert(entry);
     waiter.waitEntries.push(entry);
   }
 
   /** Requeues the waiters that need at most the available amount and pass the check. */
-  requeueUpTo(available: number, isEnough: (entry: WaitEntry) => boolean = () => true): void {
-    const { first } = this.waitEntries;
+  requeueUpTo(available: number, isEnough: (entry: WaitEntry<W>) => boolean = () => true): void {
+    const { first } = this.entries;
     if (first === undefined || first.need > available) return;
-    const ready: WaitEntry[] = [];
-    for (const entry of this.waitEntries) {
+    const ready: WaitEntry<W>[] = [];
+    for (const entry of this.entries) {
       if (entry.need > available) break;
       if (isEnough(entry)) ready.push(entry);
     }
@@ -60,15 +65,18 @@ export class WaitList {
   }
 
   /** Removes an entry. */
-  leave(entry: WaitEntry): void {
-    this.waitEntries.remove(entry);
+  leave(entry: WaitOrder): void {
+    this.entries.remove(entry);
   }
 }
 
-const leastNeed = inOrder<WaitEntry>(
-  ascending((entry) => entry.need),
-  ascending((entry) => entry.arrival),
-);
+/** The keys by which a wait list is sorted. */
+export interface WaitOrder {
+  readonly need: number;
+  readonly arrival: number;
+}
+
+const leastNeed: Order<WaitOrder> = (a, b) => compare(a.need, b.need) || a.arrival - b.arrival;
 
 /** Requeues a waiter. */
 export function requeue(waiter: Waiter): void {

@@ -10,11 +10,17 @@ import {
   usagePerWeight,
   weightOf,
 } from "../../index/queues/weighted-share.js";
-import { amountIn, emptySum, isEmpty, type Sum } from "../../model/resources/amounts.js";
+import {
+  type Amounts,
+  amountIn,
+  emptySum,
+  isEmpty,
+  type Sum,
+} from "../../model/resources/amounts.js";
 import { shareOf } from "../../policy/node-order/packing.js";
 import type { Loss } from "./borrowing.js";
 import { mayContend } from "./contention.js";
-import { branchOf, settledUsage } from "./guarantees.js";
+import { settledUsage, topOfBranch } from "./guarantees.js";
 
 /** A queue on the preemptor's path that is below its fair share. */
 interface Claimant {
@@ -149,11 +155,11 @@ export class FairShares {
 
 function isAhead(sibling: QueueEntry, { own, ownShare }: Claimant): boolean {
   const level = (ownShare + tolerance) / weightOf(own);
-  return (
-    sibling !== own &&
-    (isEmpty(sibling.held) ? borrowedShare(sibling, sibling.allocated) : settledShare(sibling)) >
-      level * weightOf(sibling)
-  );
+  return sibling !== own && presentShare(sibling) > level * weightOf(sibling);
+}
+
+function presentShare(queue: QueueEntry): number {
+  return isEmpty(queue.held) ? borrowedShare(queue, queue.allocated) : settledShare(queue);
 }
 
 /**
@@ -161,9 +167,9 @@ function isAhead(sibling: QueueEntry, { own, ownShare }: Claimant): boolean {
  * reservation then yields, which saves the eviction. A queue that borrows nothing never yields.
  */
 export function couldReclaimFrom(holder: Demand, { app, total }: Demand): boolean {
-  const own = branchOf(app.queue, holder.app.queue).at(-1);
-  if (!own?.parent?.settings.reclaimsFairShare) return false;
-  const sibling = branchOf(holder.app.queue, app.queue).at(-1) ?? own;
+  const own = topOfBranch(app.queue, holder.app.queue);
+  if (app.queue === holder.app.queue || !own.parent?.settings.reclaimsFairShare) return false;
+  const sibling = topOfBranch(holder.app.queue, app.queue);
   const held = settledShare(sibling) / weightOf(sibling);
   const isBehind = settledShare(own) / weightOf(own) < held;
   return isBehind && (settledShare(own, total) - tolerance) / weightOf(own) <= held;
@@ -171,8 +177,58 @@ export function couldReclaimFrom(holder: Demand, { app, total }: Demand): boolea
 
 /** The borrowed share after the preemptions in progress, with `change` added or taken away. */
 function settledShare(queue: QueueEntry, change: Sum = emptySum, sign: 1 | -1 = 1): number {
-  const held = (queue.parent?.fairMax ?? []).map(
-    (_, type) => settledUsage(queue, type) + sign * amountIn(change, type),
-  );
+  const held: Amounts = [];
+  const types = queue.parent?.fairMax?.length ?? 0;
+  for (let type = 0; type < types; type++)
+    held.push(settledUsage(queue, type) + sign * amountIn(change, type));
   return borrowedShare(queue, held);
+}
+
+/**
+ * Rules out fair-share reclaim for many demands at the cost of one division per parent. It holds
+ * while no usage changes.
+ */
+export class FairShareFilter {
+  private readonly byParent = new Map<QueueEntry, Siblings>();
+
+  /** False if `FairShares.mayReclaim` would be. */
+  mayReclaim({ app, total }: Demand): boolean {
+    return mayContend(app) && findUp(app.queue, (own) => this.mayClaim(own, total)) !== undefined;
+  }
+
+  private mayClaim(own: QueueEntry, total: Sum): boolean {
+    const { parent } = own;
+    if (!parent?.settings.reclaimsFairShare) return false;
+    const siblings = this.byParent.get(parent) ?? new Siblings(parent);
+    this.byParent.set(parent, siblings);
+    const ownShare = settledShare(own, total);
+    const claimant = { own, ownShare, hasInnerVictims: false };
+    if (!siblings.furthestAhead.some((sibling) => isAhead(sibling, claimant))) return false;
+    return ownShare === 0 || settledShare(own) < siblings.largestPartOf(own);
+  }
+}
+
+class Siblings {
+  /** The two that borrow most for their weight: one of them may be the preemptor's. */
+  readonly furthestAhead: readonly QueueEntry[];
+  private parts: ReadonlyMap<QueueEntry, number> | undefined;
+
+  constructor(private readonly parent: QueueEntry) {
+    let top: { readonly queue: QueueEntry; readonly level: number }[] = [];
+    for (const queue of parent.children) {
+      const level = presentShare(queue) / weightOf(queue);
+      if (level > (top[1]?.level ?? 0))
+        top = [...top, { queue, level }].sort((a, b) => b.level - a.level).slice(0, 2);
+    }
+    this.furthestAhead = top.map(({ queue }) => queue);
+  }
+
+  /** A preemptor can only reduce what is borrowed, and with it every fair part. */
+  largestPartOf(queue: QueueEntry): number {
+    if (this.parts === undefined) {
+      const parts = listFairParts(this.parent, settledShare);
+      this.parts = new Map(this.parent.children.map((child, i) => [child, parts[i] ?? 0]));
+    }
+    return this.parts.get(queue) ?? 0;
+  }
 }

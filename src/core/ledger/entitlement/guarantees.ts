@@ -16,18 +16,24 @@ export function settledUsage(
  * a job too large for its team's guarantee may still use its department's. Source: B-14.
  */
 export function findGuarantor({ app, total }: Demand): QueueEntry | undefined {
-  return findUp(app.queue, (queue) => covers(queue, total));
+  let queue: QueueEntry | null = app.queue;
+  while (queue !== null && !covers(queue, total)) queue = queue.parent;
+  return queue ?? undefined;
 }
 
 /** Whether the guarantee of a queue names a type of a size, and has enough left of all it names. */
 export function covers(queue: QueueEntry, { types, amounts }: Sum): boolean {
   const { guaranteed } = queue;
-  if (guaranteed === null || types.every((type) => guaranteed[type] === undefined)) return false;
-  return types.every(
-    (type, i) =>
-      settledUsage(queue, type) + (amounts[i] ?? 0) <=
-      (guaranteed[type] ?? Number.POSITIVE_INFINITY),
-  );
+  if (guaranteed === null) return false;
+  let isNamed = false;
+  for (let i = 0; i < types.length; i++) {
+    const type = types[i] ?? 0;
+    const guarantee = guaranteed[type];
+    if (guarantee === undefined) continue;
+    if (settledUsage(queue, type) + (amounts[i] ?? 0) > guarantee) return false;
+    isNamed = true;
+  }
+  return isNamed;
 }
 
 /** Whether a queue waits for a resource of which it uses less than its guarantee. */
@@ -61,6 +67,13 @@ export function branchOf(leaf: QueueEntry, other: QueueEntry): QueueEntry[] {
   )
     branch.push(queue);
   return branch;
+}
+
+/** The last queue of `branchOf`, for two different leaves. */
+export function topOfBranch(leaf: QueueEntry, other: QueueEntry): QueueEntry {
+  let top = leaf;
+  while (top.parent !== null && !contains(top.parent, other)) top = top.parent;
+  return top;
 }
 
 /** Whether a demand is within a guarantee that it does not share with another leaf. */

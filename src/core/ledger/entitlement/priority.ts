@@ -1,6 +1,8 @@
 import type { Demand } from "../../index/asks/demand.js";
+import type { QueueEntry } from "../../index/entries.js";
+import { contains } from "../../index/queues/find-up.js";
 import { couldReclaimFrom } from "./fair-share.js";
-import { branchOf, hasBetterGuarantee, isGuaranteedAgainst } from "./guarantees.js";
+import { hasBetterGuarantee, isGuaranteedAgainst } from "./guarantees.js";
 
 /** Compares priorities where two leaves branch, after the offsets and fences on the way. */
 export function comparePriority(a: Demand, b: Demand): number {
@@ -8,11 +10,16 @@ export function comparePriority(a: Demand, b: Demand): number {
 }
 
 function priorityAgainst({ app, priority }: Demand, other: Demand): number {
-  return branchOf(app.queue, other.app.queue).reduce(
-    (below, { settings }) =>
-      settings.priorityOffset + (settings.priorityPolicy === "fence" ? 0 : below),
-    priority,
-  );
+  let effective = priority;
+  for (
+    let queue: QueueEntry | null = app.queue;
+    queue !== null && !contains(queue, other.app.queue);
+    queue = queue.parent
+  ) {
+    const { priorityOffset, priorityPolicy } = queue.settings;
+    effective = priorityOffset + (priorityPolicy === "fence" ? 0 : effective);
+  }
+  return effective;
 }
 
 /** Whether a demand is within a guarantee against a borrower of equal or lower priority. */

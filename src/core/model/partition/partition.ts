@@ -54,6 +54,8 @@ export interface Partition {
   readonly placeholderCount: number;
   /** The last change of nodes or allocations since a search for victims failed. Source: C-154. */
   readonly changedAt: Millis;
+  /** The last round in which failed searches for victims were reviewed. Absent: none yet. */
+  readonly retriedAt?: Millis;
   /** The oldest of `reservations` that a gang holds; null: there is none. */
   readonly gangClaim: GangClaim | null;
   /** Oldest first. Absent: none. */

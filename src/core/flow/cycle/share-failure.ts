@@ -1,0 +1,127 @@
+import type { AskClass } from "../../index/asks/ask-class.js";
+import type { Demand } from "../../index/asks/demand.js";
+import { demandOf } from "../../index/asks/eligibility.js";
+import type { AskSet, PartitionEntry } from "../../index/entries.js";
+import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
+import type { EqualDemands } from "../../index/waiting/equal-demands.js";
+import type { View } from "../../ledger/view.js";
+import { allowedDomains } from "../planner/cohort.js";
+import { mayHold } from "../planner/place-cohort.js";
+import { conditionsKeyOf, findShortBound, isPlan } from "../planner/plan.js";
+import {
+  blockingReservations,
+  findReservedHeadroom,
+  isDrainingFor,
+  planAround,
+  type Reserved,
+} from "../reservation/backfill.js";
+import { innermostCohort } from "../reservation/count-forecast.js";
+import { likelyRunTime, runTimeAgainst } from "../reservation/run-time.js";
+import { type Failure, waitAt } from "./failure.js";
+
+// A full cluster has the same few job shapes waiting in every queue. Whether one fits depends on
+// the nodes and on the reservations ahead of it, not on its queue. So the classes of all leaves
+// that failed for such a reason wait together, and one check answers for all of them. The check
+// only rules out: a class that passes it returns to its leaf and is tried in its turn.
+
+/** Lets a class wait with equal demands. False if its failure is its own. */
+export function shareFailure(askClass: AskClass, demand: Demand, failure: Failure): boolean {
+  if (!dependsOnlyOnKey(demand) || (failure.at !== "nodes" && !lacksSpareNodes(failure)))
+    return false;
+  const { partition } = demand.app;
+  askClass.leave();
+  wait(partition, partition.equalDemands.join(demand.key, askClass), failure);
+  return true;
+}
+
+/** Requeues the classes of the woken groups, unless they would fail again. */
+export function reviewSharedFailures(view: View, partition: PartitionEntry): void {
+  const { woken } = partition.equalDemands;
+  for (const group of woken) {
+    woken.delete(group);
+    const askSet = group.first?.askSets.first;
+    const demand = askSet && demandOf(askSet);
+    if (demand?.key === group.key && dependsOnlyOnKey(demand) && lacksCapacity(demand)) {
+      wait(partition, group, { at: "nodes", size: demand.first.size });
+      continue;
+    }
+    const check = new BackfillCheck(view, group.key);
+    group.requeueUpTo(0, ({ waiter }) => !check.isBlocked(waiter));
+    if (group.first !== undefined && check.failure !== undefined)
+      wait(partition, group, check.failure);
+  }
+}
+
+function wait(partition: PartitionEntry, group: EqualDemands, failure: Failure): void {
+  if (group.waitsFor.has(failure.at) || partition.equalDemands.woken.has(group)) return;
+  group.waitsFor.add(failure.at);
+  waitAt(partition, group, failure);
+}
+
+/** Not so with held or nominated capacity, a required node, or members that fix a domain. */
+function dependsOnlyOnKey({ app, asks, first, sizes, remainder }: Demand): boolean {
+  if (sizes.length > 1 || remainder !== undefined || app.held !== null) return false;
+  if (app.nominatedCount > 0 || first.mayReserve || first.shape.requiredNode !== null) return false;
+  const { gangState } = app;
+  return !gangState?.topologyKey || (gangState.live === 0 && app.pendingCount === asks.length);
+}
+
+function lacksSpareNodes(failure: Failure): failure is Reserved {
+  return failure.at === "reserved" && failure.scope === null && failure.requeueHint === undefined;
+}
+
+function lacksCapacity(demand: Demand): boolean {
+  const { partition, gangState } = demand.app;
+  const { nodeIndex: nodes } = partition;
+  if (findShortBound(nodes, demand) !== undefined) return true;
+  if (!gangState?.topologyKey) return false;
+  const cohort = innermostCohort(demand);
+  return !allowedDomains(partition, cohort, nodes.everywhere).some((domain) =>
+    mayHold({ nodes }, cohort, domain),
+  );
+}
+
+/** Finds the classes that reservations still block, planning once per set of reservations. */
+class BackfillCheck {
+  /** Of a class that is blocked. */
+  failure: Reserved | undefined;
+  private readonly known: { blocking: readonly ReservationEntry[]; isBlocked: boolean }[] = [];
+
+  constructor(
+    private readonly view: View,
+    private readonly key: string,
+  ) {}
+
+  isBlocked({ askSets }: AskClass): boolean {
+    const { first } = askSets;
+    if (first === undefined || !this.blocks(first, askSets)) return false;
+    // A `due` leaf may start with its shortest job.
+    const isDue = askSets.size > 1 && first.app.queue.settings.applicationSortPolicy === "due";
+    return !isDue || this.blocks(askSets.findLeast(likelyRunTime) ?? first, askSets);
+  }
+
+  private blocks(askSet: AskSet, askSets: AskClass["askSets"]): boolean {
+    const { view } = this;
+    const demand = demandOf(askSet);
+    if (demand.key !== this.key || !dependsOnlyOnKey(demand)) return false;
+    const blocking = blockingReservations(view, demand);
+    const isOrdinary = (entry: ReservationEntry): boolean =>
+      !isDrainingFor(view, entry, demand) &&
+      (askSets.size === 1 ||
+        askSets.findAtMost(runTimeAgainst(view, entry), entry.startAt - view.now) === undefined);
+    if (blocking.length === 0 || !blocking.every(isOrdinary)) return false;
+    if (findReservedHeadroom(demand, blocking) || conditionsKeyOf(view, demand) !== "")
+      return false;
+    const same = this.known.find(
+      (each) =>
+        each.blocking.length === blocking.length &&
+        each.blocking.every((entry, i) => entry === blocking[i]),
+    );
+    if (same !== undefined) return same.isBlocked;
+    const outcome = planAround(view, demand, blocking);
+    const isBlocked = !isPlan(outcome) && lacksSpareNodes(outcome);
+    if (isBlocked) this.failure = outcome;
+    this.known.push({ blocking, isBlocked });
+    return isBlocked;
+  }
+}
