@@ -10,7 +10,7 @@ import type { TaskGroup } from "../model/application/task-group.js";
 import type { NodeID } from "../model/node/node.js";
 import type { Queue, QueueSettings } from "../model/queue/queue.js";
 import type { QueueState } from "../model/queue/queue-state.js";
-import type { Amounts, Size } from "../model/resources/amounts.js";
+import type { Amounts, Size, Sum } from "../model/resources/amounts.js";
 import type { Resources } from "../model/resources/resources.js";
 import type { QuotaAmounts } from "../model/resources/share.js";
 import type { ApplicationRank } from "../policy/application-order.js";
@@ -254,6 +254,8 @@ export interface QueueEntry extends QuotaScope {
   victims: {
     readonly at: Millis;
     members: readonly MemberEntry[];
+    /** For each of them the size of its victim unit; null where that depends on earlier victims. */
+    unitSizes: readonly (Sum | null)[];
     readonly changedGangs: Set<ApplicationEntry>;
   } | null;
   candidates: HolderCandidates | null;

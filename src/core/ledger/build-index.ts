@@ -140,7 +140,6 @@ function nodeScoringOf(
 
 function emptyPartition(names: TypeNames, profile: Profile, row: Partition): PartitionEntry {
   const { weights, score } = nodeScoringOf(names, profile, row);
-  const { timing } = profile;
   const types = weights.map(([type]) => type);
   const queues = buildQueues(names, profile.choices, row);
   const root = must(queues.get(rootPath), "a partition has a root");
@@ -181,12 +180,7 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
     due: new DueTimers(),
     profile,
     choices: profile.choices,
-    preemptionQueue: new PreemptionQueue(
-      row.changedAt,
-      row.retriedAt ?? 0,
-      timing.preemptionRetry,
-      preemptorRules,
-    ),
+    preemptionQueue: new PreemptionQueue(row, profile.timing.preemptionRetry, preemptorRules),
     waiting: new WaitingAsks(),
     reservations: new Reservations(),
     ends: new ExpectedEnds(nodes),

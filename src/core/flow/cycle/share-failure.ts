@@ -5,7 +5,7 @@ import type { AskSet, PartitionEntry } from "../../index/entries.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import type { EqualDemands } from "../../index/waiting/equal-demands.js";
 import type { View } from "../../ledger/view.js";
-import { allowedDomains } from "../planner/cohort.js";
+import { allowedDomains, innermostCohort } from "../planner/cohort.js";
 import { mayHold } from "../planner/place-cohort.js";
 import { conditionsKeyOf, findShortBound, isPlan } from "../planner/plan.js";
 import {
@@ -15,7 +15,6 @@ import {
   planAround,
   type Reserved,
 } from "../reservation/backfill.js";
-import { innermostCohort } from "../reservation/count-forecast.js";
 import { likelyRunTime, runTimeAgainst } from "../reservation/run-time.js";
 import { type Failure, waitAt } from "./failure.js";
 

@@ -3,7 +3,7 @@ import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { DuePreemptors } from "../../index/preemption/due-preemptors.js";
 import { usesGangPreemption } from "../../index/preemption/preemptor-rules.js";
 import { findStopped } from "../../index/queues/find-up.js";
-import { FairShareFilter } from "../../ledger/entitlement/fair-share.js";
+import { FairShareFilter } from "../../ledger/entitlement/fair-share-filter.js";
 import { findGuarantor } from "../../ledger/entitlement/guarantees.js";
 import { couldEvict } from "../../ledger/entitlement/priority.js";
 import type { View } from "../../ledger/view.js";

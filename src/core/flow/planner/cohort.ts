@@ -59,6 +59,13 @@ export function cohortOf({ app, asks, leaving }: Demand, withRunning = true): Co
   return ofScope(gangState.scopes.root)[0] ?? cohortWith(asks, {}, []);
 }
 
+/** The cohort of a demand, less a level that has one part and requires nothing. */
+export function innermostCohort(demand: Demand): Cohort {
+  const whole = cohortOf(demand);
+  const [only, other] = whole.parts;
+  return whole.required === undefined && only !== undefined && other === undefined ? only : whole;
+}
+
 function groupsWithin({ groups, children }: TopologyScope): GangTaskGroup[] {
   return [...groups, ...children.flatMap(groupsWithin)];
 }

@@ -17,7 +17,7 @@ import type { View } from "../../ledger/view.js";
 import type { Horizon } from "../../model/partition/reservation.js";
 import { fairShare } from "../../model/resources/share.js";
 import { nodeFilterOf } from "../member/node-filter.js";
-import { allowedDomains, type Cohort, cohortOf } from "../planner/cohort.js";
+import { allowedDomains, innermostCohort } from "../planner/cohort.js";
 import type { Placement, PlanOptions } from "../planner/packing.js";
 import { isPlan, isUniform, planPlacement } from "../planner/plan.js";
 import type { Forecast } from "./forecast.js";
@@ -127,13 +127,6 @@ export class CountForecast {
     transaction.rollback(checkpoint);
     return isPlan(plan) ? plan : undefined;
   }
-}
-
-/** The cohort of a demand, less a level that has one part and requires nothing. */
-export function innermostCohort(demand: Demand): Cohort {
-  const whole = cohortOf(demand);
-  const [only, other] = whole.parts;
-  return whole.required === undefined && only !== undefined && other === undefined ? only : whole;
 }
 
 /** A planner limit that rules out the nodes which fail a test. */

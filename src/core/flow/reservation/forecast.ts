@@ -11,12 +11,12 @@ import type { View } from "../../ledger/view.js";
 import type { Horizon } from "../../model/partition/reservation.js";
 import { assignDevicesIn } from "../member/assign-devices.js";
 import { withAssumedMembers } from "../planner/assumed-members.js";
-import { allowedDomains } from "../planner/cohort.js";
+import { allowedDomains, innermostCohort } from "../planner/cohort.js";
 import { eligibleNodes } from "../planner/feasibility.js";
 import type { Placement } from "../planner/packing.js";
 import { mayHold } from "../planner/place-cohort.js";
 import { isPlan, planPlacement } from "../planner/plan.js";
-import { CountForecast, emptiestFirst, innermostCohort, limitTo } from "./count-forecast.js";
+import { CountForecast, emptiestFirst, limitTo } from "./count-forecast.js";
 import { Timeline } from "./timeline.js";
 import { maxGuessedDomains } from "./tuning.js";
 

@@ -16,7 +16,7 @@ export class DomainOf<N extends Pick<Node, "attributes"> & { readonly ordinal: n
     readonly labels: ReadonlyMap<string, string | undefined>,
   ) {}
 
-  /** The positions of its nodes in the partition, for scans that do not need the nodes themselves. */
+  /** The positions of its nodes in the partition, for scans of flat arrays. */
   get ordinals(): Int32Array {
     this.knownOrdinals ??= Int32Array.from(this.nodes, ({ ordinal }) => ordinal);
     return this.knownOrdinals;

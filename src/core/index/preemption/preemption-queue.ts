@@ -1,6 +1,7 @@
 import type { Order } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import type { MemberShape } from "../../model/application/ask.js";
+import type { Partition } from "../../model/partition/partition.js";
 import type { MemberStatus } from "../asks/member-status.js";
 import { OrderedList } from "../collections/ordered.js";
 
@@ -77,6 +78,10 @@ interface Changes<M extends Preemptor<M>> {
  * which passes over those that no rule allows to preempt, without rewriting their rows.
  */
 export class PreemptionQueue<M extends Preemptor<M>> {
+  /** The last change since a failed search. */
+  changedAt: Millis;
+  /** The last round; 0 while no preemptor waits for one. */
+  retriedAt: Millis;
   /** Whether nodes or allocations changed since the last `recordChange`. */
   hasChanged = false;
   /** Collected from `takeChanges` until the next call of the core. */
@@ -92,17 +97,15 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   private readonly stalled = new OrderedList<PreemptorSet<M>>(bySearchTime);
   private readonly awaitingRound = new OrderedList<PreemptorSet<M>>(bySearchTime);
 
-  /**
-   * @param changedAt the last change since a failed search
-   * @param retriedAt the last round; 0 while no preemptor waits for one
-   * @param retry  the minimum interval between searches
-   */
+  /** @param retry  the minimum interval between searches */
   constructor(
-    public changedAt: Millis,
-    public retriedAt: Millis,
+    { changedAt, retriedAt = 0 }: Pick<Partition, "changedAt" | "retriedAt">,
     private readonly retry: Millis,
     private readonly rules: PreemptorRules<M>,
-  ) {}
+  ) {
+    this.changedAt = changedAt;
+    this.retriedAt = retriedAt;
+  }
 
   /** Records the time of a change, if a preemptor is waiting for one. */
   recordChange(now: Millis): void {

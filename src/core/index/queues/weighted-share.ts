@@ -122,10 +122,10 @@ function wantsGuaranteedType({ guaranteed, pending, pendingCount }: QueueEntry):
 
 /** What a queue holds or waits for. A maximum on one type limits the other types in proportion. */
 export function cappedDemand({ children, allocated, pending, max }: QueueEntry): Amounts {
-  const parts = children.length === 0 ? [allocated, pending] : children.map(cappedDemand);
   const wanted: Amounts = [];
-  for (const part of parts)
-    for (const [type, amount] of part.entries()) wanted[type] = (wanted[type] ?? 0) + amount;
+  for (const part of children.length === 0 ? [allocated, pending] : children.map(cappedDemand))
+    for (let type = 0; type < part.length; type++)
+      wanted[type] = (wanted[type] ?? 0) + (part[type] ?? 0);
   if (max === null) return wanted;
   const held = (type: number): number => allocated[type] ?? 0;
   let fraction = 1;

@@ -73,7 +73,7 @@ export function expectedEndOf(
   return placedAt + timeoutMs > plannedAt ? placedAt + timeoutMs : never;
 }
 
-/** Whether the expected end of an allocation, if finite, is fixed rather than relative to the plan. */
+/** Whether the expected end of an allocation is a fixed time rather than relative to the plan. */
 export function hasFixedEnd({ app, placedAt, released }: TimedMember, plannedAt: Millis): boolean {
   const isReleasing = released !== null && released !== "PLACEHOLDER_REPLACED";
   return !isReleasing && plannedAt - placedAt <= (app.submission.runTimeLimitMs ?? never);

@@ -31,6 +31,14 @@ interface Claimant {
   readonly hasInnerVictims: boolean;
 }
 
+type Verdict = "yes" | "after-its-turn" | "no";
+
+/** What is known about the loss of one size from a queue. Most of its victims have equal sizes. */
+interface Answers {
+  verdict?: Verdict | undefined;
+  fallsBelow?: boolean | undefined;
+}
+
 /** The fair shares of weighted queues as they will be once a preemptor runs. Source: B-34. */
 export class FairShares {
   /** By parent. */
@@ -40,6 +48,7 @@ export class FairShares {
     QueueEntry,
     { readonly ofUsed: number; readonly ofAll: number }
   >();
+  private readonly answers = new Map<QueueEntry, Map<Sum, Answers>>();
   /** The part of the demand that free capacity does not cover. */
   private readonly deficit: Sum;
   private readonly free: Sum;
@@ -91,40 +100,61 @@ export class FairShares {
    */
   mayLose(sibling: QueueEntry, { size, surplusIn }: Loss, hadItsTurn: () => boolean): boolean {
     const claimant = this.claimants.get(sibling.parent);
-    if (claimant === undefined || !isAhead(sibling, claimant)) return false;
+    if (claimant === undefined) return false;
+    const surplus = surplusIn(sibling);
+    const answers: Answers = surplus === emptySum ? this.answersFor(sibling, size) : {};
+    answers.verdict ??= this.judge(claimant, sibling, size, surplus);
+    return answers.verdict === "yes" || (answers.verdict === "after-its-turn" && hadItsTurn());
+  }
+
+  /** Call this when the usage of a queue has changed. The fair parts stay as they are. */
+  forgetAnswers(): void {
+    if (this.answers.size > 0) this.answers.clear();
+  }
+
+  private answersFor(queue: QueueEntry, size: Sum): Answers {
+    const bySize = this.answers.get(queue) ?? new Map<Sum, Answers>();
+    const known = bySize.get(size);
+    if (known !== undefined) return known;
+    const answers: Answers = { verdict: undefined, fallsBelow: undefined };
+    this.answers.set(queue, bySize.set(size, answers));
+    return answers;
+  }
+
+  private judge(claimant: Claimant, sibling: QueueEntry, size: Sum, surplus: Sum): Verdict {
+    if (!isAhead(sibling, claimant)) return "no";
     const { own, hasInnerVictims } = claimant;
     const ownShare =
       hasInnerVictims && size !== emptySum
         ? settledShare(own, this.demand.total)
         : claimant.ownShare;
     // A queue that stays within its guarantee has a claim on everything that is borrowed.
-    if (ownShare === 0) return settledShare(sibling) > tolerance;
+    if (ownShare === 0) return settledShare(sibling) > tolerance ? "yes" : "no";
     const part = this.partOf(sibling);
-    const needed = settledShare(sibling, surplusIn(sibling), -1);
-    if (needed <= part.ofUsed + tolerance) return false;
+    const needed = settledShare(sibling, surplus, -1);
+    if (needed <= part.ofUsed + tolerance) return "no";
     const wanted = ownShare - 2 * tolerance;
     const left = settledShare(sibling, size, -1);
 
     const keepsOrder = wanted / weightOf(own) <= left / weightOf(sibling);
-    if (
-      !keepsOrder &&
-      (wanted > this.partOf(own).ofAll || needed <= part.ofAll + tolerance || !hadItsTurn())
-    )
-      return false;
+    if (!keepsOrder && (wanted > this.partOf(own).ofAll || needed <= part.ofAll + tolerance))
+      return "no";
     // Otherwise a heavy past user would evict each job that the queue order has just preferred.
     const countsPast = own.parent?.settings.fairShareHalfLifeMs !== undefined;
-    return (
-      !countsPast ||
-      usagePerWeight(own, wanted) <= usagePerWeight(sibling, keepsOrder ? left : needed)
-    );
+    if (
+      countsPast &&
+      usagePerWeight(own, wanted) > usagePerWeight(sibling, keepsOrder ? left : needed)
+    )
+      return "no";
+    return keepsOrder ? "yes" : "after-its-turn";
   }
 
   /** Whether a loss takes a weighted queue below its fair share. */
   fallsBelow(queue: QueueEntry, size: Sum): boolean {
-    return (
-      queue.parent?.sharesByWeight === true &&
-      settledShare(queue, size, -1) < this.partOf(queue).ofAll - tolerance
-    );
+    if (queue.parent?.sharesByWeight !== true) return false;
+    const answers = this.answersFor(queue, size);
+    answers.fallsBelow ??= settledShare(queue, size, -1) < this.partOf(queue).ofAll - tolerance;
+    return answers.fallsBelow;
   }
 
   /** Siblings are divided on first use, which comes before any of them loses a victim. */
@@ -153,12 +183,17 @@ export class FairShares {
   }
 }
 
-function isAhead(sibling: QueueEntry, { own, ownShare }: Claimant): boolean {
+/** Whether a sibling borrows more for its weight than the preemptor's queue will. */
+export function isAhead(
+  sibling: QueueEntry,
+  { own, ownShare }: Pick<Claimant, "own" | "ownShare">,
+): boolean {
   const level = (ownShare + tolerance) / weightOf(own);
   return sibling !== own && presentShare(sibling) > level * weightOf(sibling);
 }
 
-function presentShare(queue: QueueEntry): number {
+/** What a queue borrows now, including what it is releasing. */
+export function presentShare(queue: QueueEntry): number {
   return isEmpty(queue.held) ? borrowedShare(queue, queue.allocated) : settledShare(queue);
 }
 
@@ -176,59 +211,10 @@ export function couldReclaimFrom(holder: Demand, { app, total }: Demand): boolea
 }
 
 /** The borrowed share after the preemptions in progress, with `change` added or taken away. */
-function settledShare(queue: QueueEntry, change: Sum = emptySum, sign: 1 | -1 = 1): number {
+export function settledShare(queue: QueueEntry, change: Sum = emptySum, sign: 1 | -1 = 1): number {
   const held: Amounts = [];
   const types = queue.parent?.fairMax?.length ?? 0;
   for (let type = 0; type < types; type++)
     held.push(settledUsage(queue, type) + sign * amountIn(change, type));
   return borrowedShare(queue, held);
-}
-
-/**
- * Rules out fair-share reclaim for many demands at the cost of one division per parent. It holds
- * while no usage changes.
- */
-export class FairShareFilter {
-  private readonly byParent = new Map<QueueEntry, Siblings>();
-
-  /** False if `FairShares.mayReclaim` would be. */
-  mayReclaim({ app, total }: Demand): boolean {
-    return mayContend(app) && findUp(app.queue, (own) => this.mayClaim(own, total)) !== undefined;
-  }
-
-  private mayClaim(own: QueueEntry, total: Sum): boolean {
-    const { parent } = own;
-    if (!parent?.settings.reclaimsFairShare) return false;
-    const siblings = this.byParent.get(parent) ?? new Siblings(parent);
-    this.byParent.set(parent, siblings);
-    const ownShare = settledShare(own, total);
-    const claimant = { own, ownShare, hasInnerVictims: false };
-    if (!siblings.furthestAhead.some((sibling) => isAhead(sibling, claimant))) return false;
-    return ownShare === 0 || settledShare(own) < siblings.largestPartOf(own);
-  }
-}
-
-class Siblings {
-  /** The two that borrow most for their weight: one of them may be the preemptor's. */
-  readonly furthestAhead: readonly QueueEntry[];
-  private parts: ReadonlyMap<QueueEntry, number> | undefined;
-
-  constructor(private readonly parent: QueueEntry) {
-    let top: { readonly queue: QueueEntry; readonly level: number }[] = [];
-    for (const queue of parent.children) {
-      const level = presentShare(queue) / weightOf(queue);
-      if (level > (top[1]?.level ?? 0))
-        top = [...top, { queue, level }].sort((a, b) => b.level - a.level).slice(0, 2);
-    }
-    this.furthestAhead = top.map(({ queue }) => queue);
-  }
-
-  /** A preemptor can only reduce what is borrowed, and with it every fair part. */
-  largestPartOf(queue: QueueEntry): number {
-    if (this.parts === undefined) {
-      const parts = listFairParts(this.parent, settledShare);
-      this.parts = new Map(this.parent.children.map((child, i) => [child, parts[i] ?? 0]));
-    }
-    return this.parts.get(queue) ?? 0;
-  }
 }

@@ -184,8 +184,13 @@ function shiftFar(totals: Amounts, type: number, amount: number): void {
 
 /** The non-zero entries of totals. */
 export function listOf(totals: Amounts): Sum {
-  const types = totals.flatMap((amount, type) => (amount === 0 ? [] : [type]));
-  return { types, amounts: types.map((type) => totals[type] ?? 0) };
+  const [types, amounts]: [number[], number[]] = [[], []];
+  totals.forEach((amount, type) => {
+    if (amount === 0) return;
+    types.push(type);
+    amounts.push(amount);
+  });
+  return { types, amounts };
 }
 
 /** True when nothing is left in any type. */

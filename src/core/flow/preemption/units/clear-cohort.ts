@@ -1,32 +1,36 @@
 import { must } from "../../../base/fail.js";
 import { ascending } from "../../../base/order.js";
-import { totalOf } from "../../../index/asks/demand.js";
 import type { Domain, MemberEntry, NodeEntry } from "../../../index/entries.js";
-import { couldHold, fitsOn, freeOn } from "../../../index/nodes/capacity.js";
+import { couldHold, fitsOn } from "../../../index/nodes/capacity.js";
 import { DomainOf, keysDownTo } from "../../../index/nodes/domain.js";
 import { isOpen } from "../../../index/nodes/node-index.js";
-import { holdsWhenEmpty, slotsIn, slotsOn } from "../../../index/nodes/node-pool.js";
+import { holdsWhenEmpty, slotsOn } from "../../../index/nodes/node-pool.js";
 import type { Sum } from "../../../model/resources/amounts.js";
-import { amountIn } from "../../../model/resources/amounts.js";
 import { affinityDomains } from "../../planner/affinity-domains.js";
 import { allowedDomains, type Cohort, cohortOf } from "../../planner/cohort.js";
 import { Packing, type Placement, type Shape } from "../../planner/packing.js";
-import type { Affordable, Clearing } from "./clearing.js";
-import { applyClearing, costsAtMost, findClearing } from "./clearing.js";
+import {
+  type Affordable,
+  applyClearing,
+  type Clearing,
+  costsAtMost,
+  findClearing,
+} from "./clearing.js";
+import { estimateOffer, potentialOn, promisingNodes, rankDomains } from "./estimates.js";
 import { hostApproves } from "./host-approval.js";
-import type { Offer } from "./node-offers.js";
-import { findOffer, NodeOffers } from "./node-offers.js";
+import { findOffer, NodeOffers, type Offer } from "./node-offers.js";
 import { relocate } from "./relocation.js";
 import {
+  comparedEstimates,
   comparedNodes,
   comparedPartDomains,
   comparedPreferredDomains,
   manyGroups,
+  maxComparedDomains,
   maxRejectedMoves,
 } from "./tuning.js";
 import type { VictimSet } from "./victim-set.js";
-import type { VictimUnit } from "./victim-unit.js";
-import { isMoved } from "./victim-unit.js";
+import { isMoved, type VictimUnit } from "./victim-unit.js";
 
 /**
  * Places a cohort member by member, evicting the cheapest victims wherever nothing is free. Of the
@@ -41,10 +45,13 @@ export function clearCohort(
   compared = Number.POSITIVE_INFINITY,
 ): boolean {
   const { partition, nodes } = packing.transaction;
-  const size = must(cohort.bounds[0], "a cohort has a bound").size;
-  const domains = [...allowedDomains(partition, cohort, scope)].sort(
+  const bound = must(cohort.bounds[0], "a cohort has a bound");
+  const { size } = bound;
+  const emptiest = [...allowedDomains(partition, cohort, scope)].sort(
     (a, b) => nodes.countSlots(size, b) - nodes.countSlots(size, a),
   );
+  const areMany = Math.min(emptiest.length, compared) > maxComparedDomains;
+  const domains = areMany ? rankDomains(victims, emptiest, bound) : emptiest;
   const areFew = cohort.segment === undefined && cohort.parts.length < manyGroups;
   const perPart = areFew ? Number.POSITIVE_INFINITY : comparedPartDomains;
   const clear = (domain: Domain): boolean =>
@@ -54,18 +61,22 @@ export function clearCohort(
   const [only, other] = domains;
   if (only !== undefined && other === undefined && cohort.preferred === undefined)
     return packing.transaction.attempt(() => clear(only));
-  let best = findClearing(victims, packing, domains, compared, clear);
+  let best = findClearing(victims, packing, domains, areMany ? comparedEstimates : compared, clear);
   if (best === undefined || cohort.preferred === undefined || cohort.asks.length === 1)
     return applyClearing(victims, packing, best);
   const isAffordable = costsAtMost(best, partition.total);
   const keys = keysDownTo(partition.topologyLevels, cohort.preferred);
   for (let depth = 1; depth <= keys.length; depth++) {
-    const parts = domains.flatMap((domain) => domain.domainsAt(keys.slice(0, depth)));
-    const largest = sortByPotential(victims, parts, size);
+    const level = keys.slice(0, depth);
+    if (level.every((key) => domains[0]?.labels.get(key) !== undefined)) continue;
+    const parts = domains.flatMap((domain) => domain.domainsAt(level));
+    const rated = sortByPotential(victims, parts, size);
+    const largest = rated.map(({ domain }) => domain);
+    const sufficient = rated.filter(({ potential }) => potential >= bound.count).length;
     const single = findClearing(
       victims,
       packing,
-      largest.slice(0, comparedPreferredDomains),
+      largest.slice(0, Math.min(sufficient, comparedPreferredDomains)),
       compared,
       clear,
       isAffordable,
@@ -108,20 +119,20 @@ function findInFewest(
 }
 
 /** Domains by how many members would fit without their candidates, then by how many fit now. */
-function sortByPotential(victims: VictimSet, domains: readonly Domain[], size: Sum): Domain[] {
+function sortByPotential(
+  victims: VictimSet,
+  domains: readonly Domain[],
+  size: Sum,
+): { readonly domain: Domain; readonly potential: number }[] {
   const rated = domains.map((domain) => {
     let [potential, free] = [0, 0];
     for (const node of domain.nodes) {
-      const freed = totalOf([...node.members].filter((member) => victims.isCandidate(member)));
-      if (isOpen(node))
-        potential += slotsIn((type) => freeOn(node, type) + amountIn(freed, type), size);
+      potential += potentialOn(victims, node, size);
       free += slotsOn(node, size);
     }
     return { domain, potential, free };
   });
-  return rated
-    .sort((a, b) => b.potential - a.potential || b.free - a.free)
-    .map(({ domain }) => domain);
+  return rated.sort((a, b) => b.potential - a.potential || b.free - a.free);
 }
 
 function clearDomain(
@@ -184,9 +195,11 @@ function clearShape(
     let node = findFree(ask);
     if (node === undefined) {
       offers ??= new NodeOffers(
-        only ?? nodesOf(victims),
-        only?.length ??
-          (victims.rules.minimizesCount ? Number.POSITIVE_INFINITY : comparedNodes + asks.length),
+        only ?? promisingNodes(victims, first.size),
+        only || victims.rules.minimizesCount
+          ? Number.POSITIVE_INFINITY
+          : comparedNodes + asks.length,
+        (each) => estimateOffer(victims, each, first.size),
       );
       const offer = findViableOffer(victims, packing, offers, ask, rejected);
       if (offer === undefined) return false;
@@ -252,13 +265,4 @@ export function clearForMoved(victims: VictimSet): readonly Placement[] | undefi
     );
     return isCleared ? packing.placements : undefined;
   });
-}
-
-/** The nodes of the candidates, in the order of their cheapest one. */
-function* nodesOf(victims: VictimSet): Generator<NodeEntry> {
-  const seen = new Set<NodeEntry | null>();
-  for (const { node } of victims.candidates((member) => !seen.has(member.node))) {
-    seen.add(node);
-    if (node !== null) yield node;
-  }
 }

@@ -47,6 +47,7 @@ export function consolidationRules(
     ...reclaim,
     leaves: new Map([...(reclaim?.leaves ?? []), ...movable]),
     preemptor: app,
+    refusesSize: undefined,
     moves: reclaim?.leaves.size ? "some" : "only",
     ruleFor: (unit) =>
       reclaim?.ruleFor(unit) ??

@@ -11,7 +11,6 @@ import { eligibleNodes } from "../../planner/feasibility.js";
 import { mayHold } from "../../planner/place-cohort.js";
 import { dependsOnNeighbours, findShortBound } from "../../planner/plan.js";
 import { maxCountedCandidates, maxExhaustiveCandidates, maxExhaustiveSets } from "./tuning.js";
-import { victimsIn } from "./victim-cost.js";
 import type { VictimSet } from "./victim-set.js";
 
 /**
@@ -83,7 +82,7 @@ export function isHopeless(victims: VictimSet, demand: Demand): boolean {
 function listFew(victims: VictimSet, limit: number): MemberEntry[] | undefined {
   const members: MemberEntry[] = [];
   for (const leaf of victims.rules.leaves.keys()) {
-    for (const member of victimsIn(leaf, victims.view.now))
+    for (const member of victims.likelyIn(leaf))
       if (victims.unitOf(member) !== undefined && members.push(member) > limit) return undefined;
   }
   return members;

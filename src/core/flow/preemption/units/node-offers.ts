@@ -117,14 +117,25 @@ function clearInOrder(
 const offerOrder: Order<Offer> = (a, b) =>
   costOrderInLeaf(a.cost, b.cost) || byNodeID(a.node, b.node);
 
+/** An offer that is being compared. */
+interface ListedOffer extends Offer {
+  /** How much of the window it takes. */
+  readonly weight: number;
+  /** The search that last evaluated it; 0: it is only an estimate. */
+  readonly search: number;
+}
+
 /**
- * The offers of many nodes. Each eviction changes the costs, so the best offer of each victim queue
- * is checked again before one is taken.
+ * The offers of many nodes. They are listed by an estimate, and each eviction changes the costs, so
+ * the cheapest is evaluated again before it is taken. Evictions from a queue change the costs of
+ * all its victims alike, which is why each queue has a list of its own.
  */
 export class NodeOffers {
-  private readonly byLeaf = new Map<QueueEntry | undefined, OrderedList<Offer>>();
-  private readonly listed = new Map<NodeEntry, Offer>();
+  private readonly byLeaf = new Map<QueueEntry | undefined, OrderedList<ListedOffer>>();
+  private readonly listed = new Map<NodeEntry, ListedOffer>();
   private readonly unseen: Cursor<NodeEntry>;
+  private weight = 0;
+  private searches = 0;
 
   /**
    * @param nodes  the most promising first
@@ -133,58 +144,45 @@ export class NodeOffers {
   constructor(
     nodes: Iterable<NodeEntry>,
     private readonly window: number,
+    private readonly estimate: (node: NodeEntry) => Offer | undefined,
   ) {
     this.unseen = new Cursor(nodes);
   }
 
   /** The cheapest offer by `evaluate`. Its node stays listed. */
   findCheapest(evaluate: (node: NodeEntry) => Offer | undefined): Offer | undefined {
-    let best: Offer | undefined;
-    do {
-      this.fillWindow(evaluate);
-      for (const offers of this.byLeaf.values()) {
-        const offer = this.confirmFirst(offers, evaluate);
-        if (offer !== undefined && (best === undefined || costOrder(offer.cost, best.cost) < 0))
-          best = offer;
-      }
-    } while (best === undefined && (this.unseen.item !== undefined || this.listed.size > 0));
-    return best;
-  }
-
-  private fillWindow(evaluate: (node: NodeEntry) => Offer | undefined): void {
-    let wanted = this.window - this.listed.size;
-    for (; wanted > 0 && this.unseen.item !== undefined; this.unseen.step()) {
-      const offer = evaluate(this.unseen.item);
-      this.replace(this.unseen.item, offer);
-      if (offer !== undefined && offer.cost.penalty < penalties.violatesBudget)
-        wanted -= offer.units.length > 1 ? weightOfCombinedOffer : 1;
+    this.searches += 1;
+    for (;;) {
+      for (; this.weight < this.window && this.unseen.item !== undefined; this.unseen.step())
+        this.replace(this.unseen.item, this.estimate(this.unseen.item), 0);
+      let best: ListedOffer | undefined;
+      for (const { first } of this.byLeaf.values())
+        if (first && (best === undefined || costOrder(first.cost, best.cost) < 0)) best = first;
+      if (best === undefined || best.search === this.searches) return best;
+      this.replace(best.node, evaluate(best.node), this.searches);
     }
   }
 
-  private confirmFirst(
-    offers: OrderedList<Offer>,
-    evaluate: (node: NodeEntry) => Offer | undefined,
-  ): Offer | undefined {
-    for (let old = offers.first; old !== undefined; old = offers.first) {
-      const offer = evaluate(old.node);
-      this.replace(old.node, offer);
-      if (offer === offers.first) return offer;
-    }
-    return undefined;
-  }
-
-  private replace(node: NodeEntry, offer: Offer | undefined): void {
+  private replace(node: NodeEntry, offer: Offer | undefined, search: number): void {
     const old = this.listed.get(node);
-    if (old !== undefined) this.offersLike(old).remove(old);
-    this.listed.delete(node);
+    if (old !== undefined) {
+      this.offersLike(old).remove(old);
+      this.listed.delete(node);
+      this.weight -= old.weight;
+    }
     if (offer === undefined) return;
-    this.offersLike(offer).insert(offer);
-    this.listed.set(node, offer);
+    const { units, cost } = offer;
+    const isLastResort = cost.penalty >= penalties.violatesBudget;
+    const weight = isLastResort ? 0 : units.length > 1 ? weightOfCombinedOffer : 1;
+    const listed = { node, units, cost, weight, search };
+    this.offersLike(listed).insert(listed);
+    this.listed.set(node, listed);
+    this.weight += weight;
   }
 
-  private offersLike({ units }: Offer): OrderedList<Offer> {
+  private offersLike({ units }: Offer): OrderedList<ListedOffer> {
     const leaf = units[0]?.app.queue;
-    const offers = this.byLeaf.get(leaf) ?? new OrderedList(offerOrder);
+    const offers = this.byLeaf.get(leaf) ?? new OrderedList<ListedOffer>(offerOrder);
     this.byLeaf.set(leaf, offers);
     return offers;
   }

@@ -1,17 +1,17 @@
 import type { Millis } from "../../../base/time.js";
 import type { Demand } from "../../../index/asks/demand.js";
-import { totalOf } from "../../../index/asks/demand.js";
 import type { MemberEntry, NodeEntry, QuotaScope } from "../../../index/entries.js";
 import { freeOn } from "../../../index/nodes/capacity.js";
 import { slotsIn } from "../../../index/nodes/node-pool.js";
 import { headroomAt } from "../../../index/queues/headroom.js";
 import { isAwaited } from "../../../index/reservations/expected-ends.js";
-import { amountIn } from "../../../model/resources/amounts.js";
+import { type Amounts, addTo, amountIn } from "../../../model/resources/amounts.js";
 import type { Candidate } from "./victim-unit.js";
 
 /** The resource types that a demand lacks before any victim is chosen: by quota and by node. */
 export class Scarcity {
   private readonly byNode = new Map<NodeEntry, readonly number[]>();
+  private readonly byGang = new Map<readonly MemberEntry[], readonly number[]>();
   private readonly byScope: readonly (readonly [QuotaScope, number])[];
 
   constructor(
@@ -32,16 +32,28 @@ export class Scarcity {
    */
   typesIn({ app, members, size }: Pick<Candidate, "app" | "members" | "size">): readonly number[] {
     const { types } = this.demand.total;
-    for (const { node } of types.length > 1 ? members : []) if (node !== null) this.lackingOn(node);
+    const onNodes = types.length > 1 || size.types.length > 1 ? this.lackingUnder(members) : [];
     if (size.types.length === 1) return size.types;
-    const onNodes = members.flatMap(({ node }) => (node === null ? [] : this.lackingOn(node)));
-    const isLacking = (type: number): boolean =>
-      onNodes.includes(type) ||
-      this.byScope.some(([scope, short]) => short === type && app.scopes.includes(scope));
-    const scarce = size.types.filter(isLacking);
+    const scarce = size.types.filter(
+      (type) =>
+        onNodes.includes(type) ||
+        this.byScope.some(([scope, short]) => short === type && app.scopes.includes(scope)),
+    );
     if (scarce.length > 0) return scarce;
     const wanted = size.types.filter((type) => types.includes(type));
     return wanted.length > 0 ? wanted : size.types;
+  }
+
+  private lackingUnder(members: readonly MemberEntry[]): readonly number[] {
+    const only = members.length === 1 ? members[0]?.node : undefined;
+    if (only) return this.lackingOn(only);
+    const known = this.byGang.get(members);
+    if (known !== undefined) return known;
+    const lacking = new Set<number>();
+    for (const { node } of members)
+      if (node !== null) for (const type of this.lackingOn(node)) lacking.add(type);
+    this.byGang.set(members, [...lacking]);
+    return [...lacking];
   }
 
   /** Read on first use, which comes before any eviction from the node. */
@@ -52,14 +64,15 @@ export class Scarcity {
     const isFree = (member: MemberEntry): boolean =>
       isAwaited(member, this.now) ||
       (member.app === app && member.status === "pending" && this.demand.asks.includes(member));
-    const freed = totalOf([...node.members].filter(isFree));
+    const freed: Amounts = [];
+    for (const member of node.members) if (isFree(member)) addTo(freed, member.size);
     const lacking = total.types.filter((type) => {
       let usable = 0;
       for (const size of sizes)
         usable += amountIn(size, type) * slotsIn((each) => node.total[each] ?? 0, size);
       return (
         usable > 0 &&
-        Math.min(usable, amountIn(total, type)) > freeOn(node, type) + amountIn(freed, type)
+        Math.min(usable, amountIn(total, type)) > freeOn(node, type) + (freed[type] ?? 0)
       );
     });
     this.byNode.set(node, lacking);

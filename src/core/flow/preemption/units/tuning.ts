@@ -65,3 +65,15 @@ export const weightOfCombinedOffer = 1 / 4;
  * its creation.
  */
 export const longestTurnMs = 86_400_000;
+
+/** With more required domains than this, their victims are estimated before any are tried. */
+export const maxComparedDomains = 8;
+
+/** So many of the domains with the cheapest estimates are then compared. */
+export const comparedEstimates = 3;
+
+/** On a larger cluster, equal members get no second search that evicts in order of cost alone. */
+export const maxEvictAllAllocations = 512;
+
+/** After so many nodes that are too small even without their candidates, all are surveyed. */
+export const maxUselessNodes = 16;

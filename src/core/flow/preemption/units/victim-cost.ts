@@ -1,9 +1,10 @@
 import { ascending } from "../../../base/order.js";
 import type { Millis } from "../../../base/time.js";
+import { totalOf } from "../../../index/asks/demand.js";
 import { isLive } from "../../../index/asks/member-status.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
 import { mayBeReclaimed } from "../../../ledger/evictions.js";
-import { listOf } from "../../../model/resources/amounts.js";
+import { listOf, type Sum } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import {
   costOrderInLeaf,
@@ -52,24 +53,44 @@ export function surplusAround({ app: { gangState }, shape, status }: MemberEntry
 const maxEndedVictims = 32;
 
 /** The allocations of a leaf, roughly the cheapest first. Some may have ended since. */
-export function victimsIn(leaf: QueueEntry, now: Millis): readonly MemberEntry[] {
+export function victimsIn(leaf: QueueEntry, now: Millis): NonNullable<QueueEntry["victims"]> {
   if (leaf.victims?.at !== now) leaf.victims = null;
   // A change to a gang reorders its members, unless none of them is left to evict.
   for (const { members } of leaf.victims?.changedGangs ?? [])
     if ([...members.values()].some(mayBeReclaimed)) leaf.victims = null;
-  leaf.victims ??= { at: now, members: sortVictims(leaf, now), changedGangs: new Set() };
+  if (leaf.victims === null) {
+    const sorted = sortVictims(leaf, now);
+    leaf.victims = {
+      at: now,
+      members: sorted.map(({ member }) => member),
+      unitSizes: sorted.map(({ unitSize }) => unitSize),
+      changedGangs: new Set(),
+    };
+  }
   const { victims } = leaf;
   victims.changedGangs.clear();
   // Earlier victims gather at the front, where every search would pass them again.
   const first = victims.members.findIndex(mayBeReclaimed);
-  if (first > maxEndedVictims) victims.members = victims.members.slice(first);
-  return victims.members;
+  if (first > maxEndedVictims) {
+    victims.members = victims.members.slice(first);
+    victims.unitSizes = victims.unitSizes.slice(first);
+  }
+  return victims;
 }
 
-function sortVictims(leaf: QueueEntry, now: Millis): MemberEntry[] {
-  const priced: { member: MemberEntry; cost: VictimCost }[] = [];
-  for (const { members, gangState, held } of leaf.applications) {
+interface PricedMember {
+  readonly member: MemberEntry;
+  readonly cost: VictimCost;
+  readonly unitSize: Sum | null;
+}
+
+function sortVictims(leaf: QueueEntry, now: Millis): PricedMember[] {
+  const priced: PricedMember[] = [];
+  for (const { members, gangState, held, realCount, placeholderCount } of leaf.applications) {
+    if (realCount + placeholderCount === 0 && held === null) continue;
     const own = [...members.values(), ...(held?.keys() ?? [])].filter(mayBeReclaimed);
+    const whole =
+      gangState?.disruption === "gang" ? totalOf([...members.values()].filter(isLive)) : undefined;
     // Any member could go as surplus, but only as many as there are: the youngest are listed so.
     const surplus = gangState?.hasSurplus ? new Set(gangState.listSurplus().flat()) : undefined;
     for (const member of own) {
@@ -79,11 +100,16 @@ function sortVictims(leaf: QueueEntry, now: Millis): MemberEntry[] {
         surplus?.has(member) || !Number.isFinite(around) ? around : 0,
         now,
       );
-      // The list is kept while the tasks of an originator end.
-      priced.push({ member, cost: member.shape.originator ? { ...cost, lostWork: 0 } : cost });
+      const isWhole = whole !== undefined && around <= 0 && member.status !== "held";
+      priced.push({
+        member,
+        // The list is kept while the tasks of an originator end.
+        cost: member.shape.originator ? { ...cost, lostWork: 0 } : cost,
+        unitSize: surplus !== undefined ? null : isWhole ? whole : member.size,
+      });
     }
   }
-  return priced.sort((a, b) => costOrderInLeaf(a.cost, b.cost)).map(({ member }) => member);
+  return priced.sort((a, b) => costOrderInLeaf(a.cost, b.cost));
 }
 
 /** The run time that an eviction is taken to waste. */
@@ -95,15 +121,47 @@ function countedRunMs(placedAt: Millis, now: Millis): Millis {
  * A gang that is useless below its minimum does no work that an eviction could disrupt, unless its
  * replacement has a place.
  */
-export function isStalled({ gangState, held }: ApplicationEntry): boolean {
+function isStalled({ gangState, held }: ApplicationEntry): boolean {
   return gangState?.disruption === "gang" && gangState.isDegraded && held === null;
 }
 
 /** The work that evicting all members of an application would waste. */
-export function lostWorkOf({ members, partition }: ApplicationEntry, now: Millis): number {
-  const running = [...members.values()].filter(isLive).sort(ascending(({ order }) => order));
-  return running.reduce(
-    (sum, { size, placedAt }) => sum + shareOf(size, partition.total) * countedRunMs(placedAt, now),
+function lostWorkOf({ members }: ApplicationEntry, now: Millis): number {
+  return lostWorkIn(
+    [...members.values()].filter(isLive).sort(ascending(({ order }) => order)),
+    now,
+  );
+}
+
+function lostWorkIn(members: readonly MemberEntry[], now: Millis): number {
+  return members.reduce(
+    (sum, { app, size, placedAt }) =>
+      sum + shareOf(size, app.partition.total) * countedRunMs(placedAt, now),
     0,
   );
+}
+
+/**
+ * The cost of a whole gang. An originator has no penalty here: it stands for the loss of the whole
+ * application, which this already is.
+ *
+ * @param members  the live ones, in order of allocation
+ */
+export function wholeCostOf(
+  app: ApplicationEntry,
+  members: readonly MemberEntry[],
+  now: Millis,
+): VictimCost {
+  const isOptedOut = members.some(({ shape }) => !shape.preemptionPolicy.allowPreemptSelf);
+  return {
+    penalty: penalties.optedOut * Number(isOptedOut),
+    priority: members.reduce(
+      (most, { shape }) => Math.max(most, shape.priority),
+      -Number.MAX_SAFE_INTEGER,
+    ),
+    excess: 0,
+    isSurplus: false,
+    lostWork: isStalled(app) ? 0 : lostWorkIn(members, now),
+    order: members[0]?.order ?? Number.MAX_SAFE_INTEGER,
+  };
 }

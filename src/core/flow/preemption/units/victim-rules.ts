@@ -3,12 +3,11 @@ import type { Demand } from "../../../index/asks/demand.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
 import { reclaimsFairShare } from "../../../index/preemption/preemptor-rules.js";
 import { contains } from "../../../index/queues/find-up.js";
-import type { Loss } from "../../../ledger/entitlement/borrowing.js";
-import { Borrowing, noLoss } from "../../../ledger/entitlement/borrowing.js";
+import { Borrowing, type Loss, noLoss } from "../../../ledger/entitlement/borrowing.js";
 import { FairShares } from "../../../ledger/entitlement/fair-share.js";
-import { branchOf } from "../../../ledger/entitlement/guarantees.js";
+import { branchOf, topOfBranch } from "../../../ledger/entitlement/guarantees.js";
 import type { View } from "../../../ledger/view.js";
-import { isEmpty } from "../../../model/resources/amounts.js";
+import { isEmpty, type Sum } from "../../../model/resources/amounts.js";
 import { reachableLeaves } from "../victim-queues.js";
 import { Scarcity } from "./scarcity.js";
 import { longestTurnMs } from "./tuning.js";
@@ -26,6 +25,8 @@ export interface VictimRules {
   readonly minimizesCount?: boolean;
   /** The rule by which a unit may be evicted now; undefined: it may not. */
   readonly ruleFor: (unit: Candidate) => Preemption["rule"] | undefined;
+  /** True if `ruleFor` refuses every unit of this size in a leaf. It is much cheaper. */
+  readonly refusesSize?: ((leaf: QueueEntry, size: Sum) => boolean) | undefined;
   /** Whether a victim may serve only to bring the preemptor within its guarantee. */
   readonly evictsForGuarantee?: boolean;
   /** Whether some units, or all, may be evicted only if they get a new place. */
@@ -64,27 +65,31 @@ export function victimRulesFor(
   const ruleFor: VictimRules["ruleFor"] = (unit) => {
     const { queue: leaf } = unit.app;
     scarcity ??= new Scarcity(now, demand);
-    const scarce = scarcity.typesIn(unit);
-    if (leaf === ownLeaf)
+    if (leaf === ownLeaf) {
+      // What its nodes lack has to be read before they lose a victim.
+      scarcity.typesIn(unit);
       return preemptsWithinQueue && unit.cost.priority < priority ? "priority" : undefined;
-    const branch = branchOf(leaf, ownLeaf);
-    return branch.every((queue) => borrowing.mayLose(queue, unit, scarce))
-      ? claimOn(leaf, branch.at(-1) ?? leaf, unit, unit.members)
+    }
+    const rule = claimOn(leaf, topOfBranch(leaf, ownLeaf), unit, unit.members);
+    if (rule === undefined) return undefined;
+    const scarce = scarcity.typesIn(unit);
+    return branchOf(leaf, ownLeaf).every((queue) => borrowing.mayLose(queue, unit, scarce))
+      ? rule
       : undefined;
   };
   const leaves = new Map<QueueEntry, number>();
   for (const [leaf, highest] of reachableLeaves(ownLeaf, priority)) {
-    const branch = branchOf(leaf, ownLeaf);
-    if (
-      (isEmpty(leaf.allocated) && isEmpty(leaf.held)) ||
-      !branch.every((queue) => borrowing.mayLoseAny(queue))
-    )
-      continue;
-    if (claimOn(leaf, branch.at(-1) ?? leaf, noLoss) !== undefined) leaves.set(leaf, highest);
+    if (isEmpty(leaf.allocated) && isEmpty(leaf.held)) continue;
+    if (claimOn(leaf, topOfBranch(leaf, ownLeaf), noLoss) === undefined) continue;
+    if (branchOf(leaf, ownLeaf).every((queue) => borrowing.mayLoseAny(queue)))
+      leaves.set(leaf, highest);
   }
   if (preemptsWithinQueue && preemptionPolicy !== "disabled") leaves.set(ownLeaf, priority - 1);
   const types = borrowing.extended.length > 0 ? borrowing.extended : total.types;
-  return { leaves, preemptor: app, types, ruleFor, fairShares };
+  const refusesSize = (leaf: QueueEntry, size: Sum): boolean =>
+    leaf !== ownLeaf &&
+    claimOn(leaf, topOfBranch(leaf, ownLeaf), { ...noLoss, size }) === undefined;
+  return { leaves, preemptor: app, types, ruleFor, refusesSize, fairShares };
 }
 
 /** No victim outranks any member of its preemptor. */

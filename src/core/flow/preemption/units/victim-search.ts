@@ -12,20 +12,24 @@ import { findFull, type Shortage } from "../../../ledger/shortages.js";
 import type { Transaction } from "../../../ledger/transaction.js";
 import { costClassOrder, costOrder, totalCost } from "../../../policy/victim-order/unit-order.js";
 import { expectedAsk, withAssumedMembers } from "../../planner/assumed-members.js";
-import { cohortOf } from "../../planner/cohort.js";
+import { cohortOf, innermostCohort } from "../../planner/cohort.js";
 import { placeAsPlanned } from "../../planner/pack.js";
 import { Packing, type Placement } from "../../planner/packing.js";
-import { conditionsKeyOf, isPlan, planPlacement } from "../../planner/plan.js";
+import { conditionsKeyOf, isPlan, isUniform, planPlacement } from "../../planner/plan.js";
 import { spreadRemainder } from "../../planner/remainder.js";
 import type { NoEviction } from "../eviction.js";
 import { clearCohort, clearForMoved } from "./clear-cohort.js";
 import { ExhaustiveSearch, isHopeless } from "./exhaustive-search.js";
 import { hostApprovesAll } from "./host-approval.js";
 import { holdForMove, mayFitElsewhere, relocate } from "./relocation.js";
-import { maxExhaustiveCandidates, maxReplannedUnits, maxSingleGangs } from "./tuning.js";
+import {
+  maxEvictAllAllocations,
+  maxExhaustiveCandidates,
+  maxReplannedUnits,
+  maxSingleGangs,
+} from "./tuning.js";
 import type { VictimSet } from "./victim-set.js";
-import type { VictimUnit } from "./victim-unit.js";
-import { isMoved } from "./victim-unit.js";
+import { isMoved, type VictimUnit } from "./victim-unit.js";
 
 /** The victims of a demand, and the nodes that it gets once they have stopped. */
 export interface Nomination {
@@ -214,10 +218,16 @@ export class VictimSearch {
 
   /** For members that only fit in a certain combination, or not beside victims on other nodes. */
   private evictAll(): boolean {
+    const { view, rules } = this.victims;
+    const { allocationCount } = this.transaction.partition;
     // Moving everything would repack the whole cluster.
+    if (rules.moves && allocationCount > maxExhaustiveCandidates) return false;
     if (
-      this.victims.rules.moves &&
-      this.transaction.partition.allocationCount > maxExhaustiveCandidates
+      allocationCount > maxEvictAllAllocations &&
+      !rules.fairShares?.isNested &&
+      !this.demand.remainder &&
+      isUniform(view, this.demand) &&
+      innermostCohort(this.demand).parts.length === 0
     )
       return false;
     let nextTry = 1;

@@ -12,17 +12,11 @@ import type { Transaction } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
 import { amountIn, emptySum, type Sum } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
-import {
-  costOrder,
-  penalties,
-  totalCost,
-  type VictimCost,
-} from "../../../policy/victim-order/unit-order.js";
+import { costOrder, penalties, type VictimCost } from "../../../policy/victim-order/unit-order.js";
 import { budgetWindow } from "./tuning.js";
-import { baseCostOf, isStalled, lostWorkOf, surplusAround, victimsIn } from "./victim-cost.js";
+import { baseCostOf, surplusAround, victimsIn, wholeCostOf } from "./victim-cost.js";
 import type { VictimRules } from "./victim-rules.js";
-import type { VictimUnit } from "./victim-unit.js";
-import { isMoved } from "./victim-unit.js";
+import { isMoved, type VictimUnit } from "./victim-unit.js";
 
 /** The victims chosen so far. They are evicted in a transaction, and follow its rollbacks. */
 export class VictimSet {
@@ -37,6 +31,8 @@ export class VictimSet {
   /** A move is optional, so it never violates a disruption budget. */
   private allows: (unit: VictimUnit) => boolean = (unit) =>
     !isMoved(unit) || unit.cost.penalty < penalties.violatesBudget;
+  /** Counts evictions and their reversals, after which costs have to be read again. */
+  private changes = 0;
   private readonly byPriority = new Map<QueueEntry, readonly MemberEntry[]>();
   private readonly unitByMember = new Map<MemberEntry, VictimUnit>();
   private readonly evictedByGroup = new Map<string, number>();
@@ -46,7 +42,9 @@ export class VictimSet {
     readonly view: View,
     readonly transaction: Transaction,
     readonly rules: VictimRules,
-  ) {}
+  ) {
+    rules.fairShares?.forgetAnswers();
+  }
 
   /** The position from which `chosen` lists later choices. */
   get position(): number {
@@ -65,7 +63,7 @@ export class VictimSet {
     const { app, size } = member;
     const surplus =
       surplusAround(member) -
-      (app.gangState ? (this.evictedByGroup.get(groupKeyOf(member)) ?? 0) : 0);
+      (app.gangState?.hasSurplus ? (this.evictedByGroup.get(groupKeyOf(member)) ?? 0) : 0);
     const isWhole =
       member.status !== "held" && surplus <= 0 && app.gangState?.disruption === "gang";
     const base = isWhole
@@ -73,7 +71,7 @@ export class VictimSet {
       : { app, members: [member], size, cost: baseCostOf(member, surplus, this.view.now) };
     if (base === null) return undefined;
     const checkpoint = this.transaction.checkpoint();
-    if (isWhole) this.spareWithin(base.members);
+    if (isWhole && app.gangState?.hasSurplus) this.spareWithin(base.members);
     const { surplusIn } = surplus > 0 ? noLoss : this;
     const rule =
       this.shrinking.find((whole) => whole.app === app)?.rule ??
@@ -153,15 +151,24 @@ export class VictimSet {
 
   /** The matching members that may be evicted, the cheapest first at each moment. */
   *candidates(matches: (member: MemberEntry) => boolean = () => true): Generator<MemberEntry> {
-    let heads = [...this.rules.leaves.keys()].map(
-      (leaf) => new Cursor(victimsIn(leaf, this.view.now)),
-    );
+    let heads = [...this.rules.leaves.keys()]
+      .filter((leaf) => this.mayLoseAny(leaf))
+      .map((leaf) => new Cursor(victimsIn(leaf, this.view.now).members));
+    const priced = new Map<Cursor<MemberEntry>, VictimCost>();
+    let { changes } = this;
     for (;;) {
       let best: { head: Cursor<MemberEntry>; member: MemberEntry; cost: VictimCost } | undefined;
+      if (changes !== this.changes) priced.clear();
       for (const head of heads) {
         for (; head.item !== undefined; head.step()) {
-          const cost = matches(head.item) ? this.unitOf(head.item)?.cost : undefined;
-          if (cost === undefined) continue;
+          const cost = matches(head.item)
+            ? (priced.get(head) ?? this.unitOf(head.item)?.cost)
+            : undefined;
+          if (cost === undefined) {
+            priced.delete(head);
+            continue;
+          }
+          priced.set(head, cost);
           if (best === undefined || costOrder(cost, best.cost) < 0)
             best = { head, member: head.item, cost };
           break;
@@ -169,9 +176,40 @@ export class VictimSet {
       }
       if (best === undefined) return;
       best.head.step();
+      priced.delete(best.head);
+      ({ changes } = this);
       heads = heads.filter(({ item }) => item !== undefined);
       yield best.member;
     }
+  }
+
+  /** The allocations of a leaf, less those whose size alone shows that `unitOf` refuses them now. */
+  likelyIn(leaf: QueueEntry): MemberEntry[] {
+    const { members, unitSizes } = victimsIn(leaf, this.view.now);
+    const isLikely = this.likelihoodIn(leaf);
+    return members.filter((member, i) => isLikely(member, unitSizes[i] ?? null));
+  }
+
+  private mayLoseAny(leaf: QueueEntry): boolean {
+    const { members, unitSizes } = victimsIn(leaf, this.view.now);
+    const isLikely = this.likelihoodIn(leaf);
+    return members.some((member, i) => isLikely(member, unitSizes[i] ?? null));
+  }
+
+  private likelihoodIn(leaf: QueueEntry): (member: MemberEntry, unitSize: Sum | null) => boolean {
+    const { refusesSize, fairShares } = this.rules;
+    const verdicts = new Map<Sum, boolean>();
+    return (member, size) => {
+      const known = size === null ? false : verdicts.get(size);
+      // The list may still have members that have ended.
+      if (known === true || member.node === null || member.released !== null) return false;
+      // Under nested fair shares, a later victim may make a refused size legal.
+      if (size === null || known === false || fairShares?.isNested) return true;
+      const isRefused = refusesSize?.(leaf, size) === true;
+      verdicts.set(size, isRefused);
+      this.isAnyProtected ||= isRefused;
+      return !isRefused;
+    };
   }
 
   private spareWithin(members: readonly MemberEntry[]): void {
@@ -182,10 +220,12 @@ export class VictimSet {
   }
 
   private count(unit: VictimUnit, one: 1 | -1): void {
+    this.changes += 1;
+    this.rules.fairShares?.forgetAnswers();
     for (const member of unit.members) {
       if (one > 0) this.unitByMember.set(member, unit);
       else this.unitByMember.delete(member);
-      if (unit.app.gangState === null || member.status === "held") continue;
+      if (!unit.app.gangState?.hasSurplus || member.status === "held") continue;
       const key = groupKeyOf(member);
       this.evictedByGroup.set(key, (this.evictedByGroup.get(key) ?? 0) + one);
     }
@@ -211,17 +251,7 @@ export class VictimSet {
     if (known !== undefined) return known;
     const members = [...app.members.values()].filter(isLive).sort(ascending(({ order }) => order));
     const size = totalOf(members);
-    const cost = totalCost(
-      members.map((member) => ({
-        cost: baseCostOf(member, Number.POSITIVE_INFINITY, this.view.now),
-      })),
-    );
-    // An originator costs its whole application, which this unit already is.
-    const whole = {
-      ...cost,
-      penalty: cost.penalty & ~penalties.originator,
-      lostWork: isStalled(app) ? 0 : lostWorkOf(app, this.view.now),
-    };
+    const whole = wholeCostOf(app, members, this.view.now);
     const gang = members.every((member) => this.isCandidate(member))
       ? { app, members, size, cost: whole }
       : null;
@@ -261,7 +291,8 @@ export class VictimSet {
       { types, amounts: types.map((type) => excessOver(leaf, type)) },
       partition.total,
     );
-    return { ...cost, penalty, excess: excess / weightOf(leaf) };
+    const { priority, isSurplus, lostWork, order } = cost;
+    return { penalty, priority, excess: excess / weightOf(leaf), isSurplus, lostWork, order };
   }
 
   /** Such a victim would go on to evict a lower priority of its leaf, so it spares nothing. */
@@ -274,7 +305,7 @@ export class VictimSet {
     const sorted =
       this.byPriority.get(leaf) ??
       victimsIn(leaf, this.view.now)
-        .filter(mayBeReclaimed)
+        .members.filter(mayBeReclaimed)
         .sort(ascending(({ shape }) => shape.priority));
     this.byPriority.set(leaf, sorted);
     return (

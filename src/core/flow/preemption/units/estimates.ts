@@ -1,0 +1,209 @@
+import { type SlotBound, totalOf } from "../../../index/asks/demand.js";
+import type { Domain, MemberEntry, NodeEntry } from "../../../index/entries.js";
+import { freeOn } from "../../../index/nodes/capacity.js";
+import { byNodeID, isOpen } from "../../../index/nodes/node-index.js";
+import { slotsIn, slotsOn } from "../../../index/nodes/node-pool.js";
+import { isAwaited } from "../../../index/reservations/expected-ends.js";
+import {
+  type Amounts,
+  addTo,
+  amountIn,
+  type Sum,
+  shift,
+  takeFrom,
+} from "../../../model/resources/amounts.js";
+import { shareOf } from "../../../policy/node-order/packing.js";
+import { costOrder, totalCost, type VictimCost } from "../../../policy/victim-order/unit-order.js";
+import type { Offer } from "./node-offers.js";
+import { comparedNodes, maxUselessNodes } from "./tuning.js";
+import type { VictimSet } from "./victim-set.js";
+import type { VictimUnit } from "./victim-unit.js";
+
+// Trying victims in a transaction is exact, but too slow for every node of a large cluster. These
+// estimates only add up sizes and costs. They decide which nodes and domains are tried first, and
+// rule out those that would be too small even without all of their candidates.
+
+/** How many members of a size a node would hold if all of its candidates were evicted. */
+export function potentialOn(victims: VictimSet, node: NodeEntry, size: Sum): number {
+  if (!isOpen(node)) return 0;
+  let freed: Amounts | undefined;
+  for (const member of node.members) {
+    if (!victims.isCandidate(member) && !isDeferred(victims, member, node)) continue;
+    freed ??= [];
+    addTo(freed, member.size);
+  }
+  return slotsIn((type) => freeOn(node, type) + (freed?.[type] ?? 0), size);
+}
+
+/**
+ * `potentialOn` for all nodes that have candidates, by ordinal. It reads only the victim queues, and
+ * leaves out the sizes that the rules refuse.
+ */
+export function surveyPotential(victims: VictimSet, { types, amounts }: Sum): Survey {
+  const { nodes, deferred } = victims.transaction;
+  const { length } = nodes.everywhere.nodes;
+  const freed = new Float64Array(length * types.length);
+  const slots = new Float64Array(length);
+  const touched: NodeEntry[] = [];
+  for (const leaf of victims.rules.leaves.keys()) {
+    for (const { node, size } of victims.likelyIn(leaf)) {
+      if (node === null) continue;
+      const { ordinal } = node;
+      if (slots[ordinal] === 0) touched.push(node);
+      slots[ordinal] = 1;
+      for (let i = 0, at = ordinal * types.length; i < types.length; i++, at++)
+        freed[at] = (freed[at] ?? 0) + amountIn(size, types[i] ?? 0);
+    }
+  }
+  for (const node of touched) {
+    const start = node.ordinal * types.length;
+    const free = (type: number): number =>
+      freeOn(node, type) + (freed[start + types.indexOf(type)] ?? 0);
+    slots[node.ordinal] = deferred?.has(node)
+      ? potentialOn(victims, node, { types, amounts })
+      : slotsIn(free, { types, amounts });
+  }
+  return { slots, nodes: touched.filter(({ ordinal }) => slots[ordinal] !== 0) };
+}
+
+/** Upper bounds of the slots that evictions could give. */
+export interface Survey {
+  /** By ordinal; 0 for a node without candidates. */
+  readonly slots: Float64Array;
+  /** Those with any, in no particular order. */
+  readonly nodes: readonly NodeEntry[];
+}
+
+/** What `findOffer` finds if only capacity matters, and no victim changes the cost of another. */
+export function estimateOffer(victims: VictimSet, node: NodeEntry, size: Sum): Offer | undefined {
+  if (potentialOn(victims, node, size) === 0) return undefined;
+  const lacking: Amounts = [];
+  for (const type of size.types) shift(lacking, type, amountIn(size, type) - freeOn(node, type));
+  const local: LocalUnit[] = [];
+  for (const member of node.members) {
+    if (isDeferred(victims, member, node)) takeFrom(lacking, member.size);
+    const gang = local.find(({ unit }) => unit.members.length > 1 && unit.app === member.app);
+    const unit = gang === undefined ? victims.unitOf(member) : undefined;
+    if (unit === undefined) continue;
+    const here = unit.members.length > 1 ? unit.members.filter((each) => each.node === node) : null;
+    local.push({ unit, frees: here === null ? member.size : totalOf(here) });
+  }
+  local.sort((a, b) => costOrder(a.unit.cost, b.unit.cost));
+  const cheapestFirst = takeInOrder(node, local, lacking);
+  if (cheapestFirst === undefined) return undefined;
+  const { length } = cheapestFirst.units;
+  if (length < 2 || length === local.length) return cheapestFirst;
+  local.sort((a, b) => shareOf(b.frees, node.total) - shareOf(a.frees, node.total));
+  const largestFirst = takeInOrder(node, local, lacking) ?? cheapestFirst;
+  return costOrder(largestFirst.cost, cheapestFirst.cost) < 0 ? largestFirst : cheapestFirst;
+}
+
+/**
+ * The nodes on which evictions could make space for a size, by their cheapest candidate. Usually
+ * the first few will do. Where they do not, a survey saves visiting the others one by one.
+ */
+export function* promisingNodes(victims: VictimSet, size: Sum): Generator<NodeEntry> {
+  const seen = new Set<NodeEntry | null>([null]);
+  let misses = 0;
+  for (const { node } of victims.candidates((member) => !seen.has(member.node))) {
+    seen.add(node);
+    if (node !== null && potentialOn(victims, node, size) > 0) yield node;
+    else if (++misses === maxUselessNodes) break;
+  }
+  if (misses < maxUselessNodes) return;
+  const { slots, nodes } = surveyPotential(victims, size);
+  if (nodes.length <= comparedNodes)
+    return yield* nodes.filter((node) => !seen.has(node)).sort(byNodeID);
+  const isNew = ({ node }: MemberEntry): boolean =>
+    node !== null && slots[node.ordinal] !== 0 && !seen.has(node);
+  for (const { node } of victims.candidates(isNew)) {
+    seen.add(node);
+    if (node !== null) yield node;
+  }
+}
+
+/** The domains that could hold some members after evictions, the cheapest estimate first. */
+export function rankDomains(
+  victims: VictimSet,
+  domains: readonly Domain[],
+  bound: SlotBound,
+): Domain[] {
+  const survey = surveyPotential(victims, bound.size);
+  return domains
+    .flatMap((domain) => {
+      const cost = estimateDomain(victims, domain, bound, survey);
+      return cost === undefined ? [] : [{ domain, cost }];
+    })
+    .sort((a, b) => costOrder(a.cost, b.cost))
+    .map(({ domain }) => domain);
+}
+
+/** A victim unit, and what it holds on one node. */
+interface LocalUnit {
+  readonly unit: VictimUnit;
+  readonly frees: Sum;
+}
+
+function isDeferred(
+  { transaction, view }: VictimSet,
+  member: MemberEntry,
+  node: NodeEntry,
+): boolean {
+  return isAwaited(member, view.now) && transaction.deferred?.has(node) === true;
+}
+
+/** Takes units until nothing is lacking, then spares what it can, the most expensive first. */
+function takeInOrder(
+  node: NodeEntry,
+  local: readonly LocalUnit[],
+  lacking: Amounts,
+): Offer | undefined {
+  const left: Amounts = [...lacking];
+  const taken: LocalUnit[] = [];
+  for (const each of local) {
+    if (!each.frees.types.some((type) => (left[type] ?? 0) > 0)) continue;
+    takeFrom(left, each.frees);
+    taken.push(each);
+  }
+  if (left.some((amount) => amount > 0)) return undefined;
+  const units: VictimUnit[] = [];
+  for (const { unit, frees } of taken.sort((a, b) => costOrder(b.unit.cost, a.unit.cost))) {
+    const isNeeded = frees.types.some(
+      (type) => (lacking[type] ?? 0) > 0 && (left[type] ?? 0) + amountIn(frees, type) > 0,
+    );
+    if (isNeeded) units.unshift(unit);
+    else addTo(left, frees);
+  }
+  return { node, units, cost: totalCost(units) };
+}
+
+function estimateDomain(
+  victims: VictimSet,
+  domain: Domain,
+  { size, count }: SlotBound,
+  { slots }: Survey,
+): VictimCost | undefined {
+  const missing = count - victims.transaction.nodes.countSlots(size, domain);
+  let potential = 0;
+  for (const ordinal of domain.ordinals) potential += slots[ordinal] ?? 0;
+  if (potential < missing) return undefined;
+  const offers = (missing > 0 ? domain.nodes : []).flatMap((node, i) => {
+    const most = slots[domain.ordinals[i] ?? 0] ?? 0;
+    const gain = most > 0 ? most - slotsOn(node, size) : 0;
+    if (gain <= 0) return [];
+    const oneMore = slotsOn(node, size) + 1;
+    const wanted = { types: size.types, amounts: size.amounts.map((amount) => amount * oneMore) };
+    const offer = estimateOffer(victims, node, wanted);
+    return offer === undefined ? [] : [{ ...offer, gain }];
+  });
+  if (offers.reduce((sum, { gain }) => sum + gain, 0) < missing) return undefined;
+  const cheapest = offers.sort((a, b) => costOrder(a.cost, b.cost)).slice(0, Math.max(0, missing));
+  // A gang on several of the nodes is evicted once.
+  const units = new Map(
+    cheapest.flatMap(({ units }) => units.map((unit) => [unit.members[0], unit])),
+  );
+  const cost = totalCost([...units.values()]);
+  // Where nodes take several members, each is taken to cost as much as the first.
+  const scale = Math.max(1, missing / Math.max(1, cheapest.length));
+  return { ...cost, lostWork: cost.lostWork * scale };
+}
