@@ -1,3 +1,4 @@
+import { argumentError } from "../core/base/fail.js";
 import type { Store } from "../host/store.js";
 import { Warnings } from "../protocol/warnings.js";
 import { HostRun, type OpenHost } from "./check-host/host-run.js";
@@ -9,7 +10,7 @@ export interface HostCheck {
   readonly lives?: number;
   /** Opens the store after each restart. Default: one `MemoryStore` per run. */
   readonly openStore?: (life: number) => Store;
-  /** `basic` omits preemption, declared gangs and reused keys. Default `all`. */
+  /** `basic` omits preemption, declared gangs, reused keys and keyless releases. Default `all`. */
   readonly checks?: "all" | "basic";
 }
 
@@ -22,11 +23,16 @@ export interface HostCheck {
  */
 export async function checkHost(open: OpenHost, check: HostCheck = {}): Promise<readonly string[]> {
   const { lives = 10, openStore = memoryStores(), checks = "all" } = check;
-  new Warnings().checkOptions("checkHost", check, { lives: true, openStore: true, checks: true });
+  const warnings = new Warnings();
+  warnings.checkOptions("checkHost", check, { lives: true, openStore: true, checks: true });
+  if (!(lives >= 1)) warnings.report(`checkHost: with lives: ${lives}, nothing is checked`);
+  if (checks !== "all" && checks !== "basic") {
+    throw argumentError("checkHost", "checks", '"all" or "basic"', checks);
+  }
   for (let number = 1; number <= lives; number += 1) {
-    const life = new HostRun(open, () => openStore(number), number);
+    const life = new HostRun(open, () => openStore(number), number, checks);
     await life.run();
-    if (checks !== "basic") await life.runScripts();
+    if (checks === "all") await life.runScripts();
     if (life.findings.size > 0) return [...life.findings];
   }
   return [];

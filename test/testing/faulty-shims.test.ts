@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { createScheduler } from "../../src/host/index.js";
 import type { ProfileName, Release, Request } from "../../src/index.js";
 import { checkHost, FakeShim, type OpenHost, type Pods } from "../../src/testing/index.js";
@@ -11,6 +11,7 @@ interface Fault {
   readonly confirmsEarly?: (release: Release) => boolean;
   readonly confirmsAs?: Release["terminationType"];
   readonly knowsPodsByKey?: boolean;
+  readonly omitsKey?: boolean;
 }
 
 /** A correct shim, but for one fault. */
@@ -25,10 +26,12 @@ function shimWith(fault: Fault, profile: ProfileName = "batch"): OpenHost {
       }
     });
     const submit = scheduler.submit.bind(scheduler);
-    const alter = (request: Request): Request =>
-      request.kind === "releaseAllocation" && request.terminationType === preempted
-        ? { ...request, terminationType: fault.confirmsAs ?? preempted }
-        : request;
+    const alter = (request: Request): Request => {
+      if (request.kind !== "releaseAllocation") return request;
+      if (fault.omitsKey) return { ...request, allocationKey: "" };
+      if (request.terminationType !== preempted) return request;
+      return { ...request, terminationType: fault.confirmsAs ?? preempted };
+    };
     scheduler.submit = (requests) => submit(requests.map(alter));
     const start: Pods["start"] = (pod) => {
       const isKnown = [...pods.started.values()].some(
@@ -55,6 +58,7 @@ test.each<[string, Fault, RegExp, ProfileName?]>([
   ["keeps removed pods", { ignores: is("STOPPED_BY_RM") }, /running without an allocation/],
   ["confirms a preemption early", { confirmsEarly: is(preempted) }, /while it was still running/],
   ["confirms it as an exit", { confirmsAs: "STOPPED_BY_RM" }, /but requested as PREEMPTED/],
+  ["releases a whole job for one exit", { omitsKey: true }, /while it was still running/],
   ["takes a reused key for a duplicate", { knowsPodsByKey: true }, /never started/],
 ])("checkHost reports a shim that %s", async (...[, fault, finding, profile]) => {
   expect(await checkHost(shimWith(fault, profile))).toContainEqual(expect.stringMatching(finding));
@@ -64,4 +68,13 @@ test("the same shim passes without a fault, and the basic checks omit preemption
   expect(await checkHost(shimWith({}), { lives: 3 })).toEqual([]);
   const basic = { lives: 3, checks: "basic" } as const;
   expect(await checkHost(shimWith({ ignores: is(preempted) }), basic)).toEqual([]);
+});
+
+test("options that would check less than intended are named", async () => {
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
+  await checkHost(shimWith({}), { lives: Number.NaN });
+  const printed = warn.mock.calls.flat();
+  warn.mockRestore();
+  expect(printed).toEqual([expect.stringContaining("lives: NaN, nothing is checked")]);
+  await expect(checkHost(shimWith({}), { checks: "none" as never })).rejects.toThrow('"none"');
 });

@@ -37,6 +37,7 @@ export class HostRun {
     private readonly open: OpenHost,
     private readonly openStore: () => Store,
     seed: number,
+    private readonly checks: "all" | "basic",
   ) {
     const delay = { min: 1, max: 20 * second };
     this.random = new Random(seed);
@@ -146,7 +147,8 @@ export class HostRun {
     return new HostProcess({ clock, store, pods }, (call) => {
       const state = this.scheduler?.state;
       if (state === undefined) return;
-      for (const error of findInvalidReleases(call, state, pods)) this.findings.add(error);
+      for (const error of findInvalidReleases(call, state, pods, this.checks))
+        this.findings.add(error);
     });
   }
 

@@ -8,25 +8,31 @@ import type { Pods } from "../fake-pods.js";
  * Finds releases that misreport the state of a pod.
  *
  * @param before  the scheduler's state before the call
+ * @param checks  `basic` omits releases without a key, which stand for all of an application's pods
  */
 export function findInvalidReleases(
   { requests }: Call,
   before: SchedulerState,
   { started }: Pods,
+  checks: "all" | "basic",
 ): readonly string[] {
   const counted = [...countedPods(before).values()];
   return requests.filter(isRelease).flatMap((request) => {
     const { applicationID, allocationKey, terminationType: said } = request;
-    const meant = counted.find(
-      (pod) => pod.applicationID === applicationID && pod.allocationKey === allocationKey,
-    );
-    const pod = started.get(meant?.arrival ?? Number.NaN);
-    if (meant === undefined || pod === undefined) return [];
-    const name = nameOf(pod);
-    if (!pod.hasEnded) return [`${name} was released while it was still running`];
-    // A pod that exited before it was stopped may be reported as STOPPED_BY_RM.
-    if (meant.released === null || meant.released === said || !pod.wasStopped) return [];
-    return [`the release of ${name} was confirmed as ${said}, but requested as ${meant.released}`];
+    const isForAll = !allocationKey && checks === "all";
+    return counted.flatMap((meant) => {
+      const isNamed = isForAll || meant.allocationKey === allocationKey;
+      const pod = started.get(meant.arrival);
+      if (meant.applicationID !== applicationID || !isNamed || pod === undefined) return [];
+      const name = nameOf(pod);
+      if (!pod.hasEnded) return [`${name} was released while it was still running`];
+      // A pod that exited before it was stopped may be reported as STOPPED_BY_RM.
+      if (isForAll || meant.released === null || meant.released === said || !pod.wasStopped)
+        return [];
+      return [
+        `the release of ${name} was confirmed as ${said}, but requested as ${meant.released}`,
+      ];
+    });
   });
 }
 
