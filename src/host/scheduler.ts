@@ -1,6 +1,7 @@
 import mitt, { type Emitter } from "mitt";
 import { type Advance, advance } from "../core/advance.js";
-import { argumentError } from "../core/base/fail.js";
+import { argumentError, describe } from "../core/base/fail.js";
+import { renderSuggestion } from "../core/base/similar-name.js";
 import type { Millis } from "../core/base/time.js";
 import type { SchedulerEvent } from "../core/contract/event.js";
 import type { HostCallbacks } from "../core/contract/host.js";
@@ -15,8 +16,7 @@ import { type Clock, systemClock } from "./clock.js";
 import { Journal } from "./journal.js";
 import { LogicalTime } from "./logical-time.js";
 import { checkNotes, storableCall } from "./storable.js";
-import type { Notes, Store } from "./store.js";
-import { checkStore } from "./store.js";
+import { checkStore, type Notes, type Store } from "./store.js";
 
 /** The events of a scheduler: each effect under its kind, and four more. */
 export type SchedulerEvents = {
@@ -30,6 +30,24 @@ export type SchedulerEvents = {
   event: SchedulerEvent;
   /** The whole response of one call of `advance`, after its effects and events. */
   response: UpdateResponse;
+};
+
+const eventNames: OptionNames<SchedulerEvents> = {
+  newAllocation: true,
+  releasedAllocations: true,
+  releasedAllocationAsks: true,
+  rejectedAllocation: true,
+  acceptedApplication: true,
+  updatedApplication: true,
+  rejectedApplication: true,
+  acceptedNode: true,
+  rejectedNode: true,
+  acceptedConfig: true,
+  rejectedConfig: true,
+  effect: true,
+  ignored: true,
+  event: true,
+  response: true,
 };
 
 /** The environment of a scheduler. */
@@ -149,6 +167,10 @@ export class Scheduler {
     kind: Kind,
     listener: (event: SchedulerEvents[Kind]) => void,
   ): () => void {
+    if (!Object.hasOwn(eventNames, kind)) {
+      const advice = renderSuggestion(String(kind), Object.keys(eventNames));
+      this.warnings.report(`on: unknown event ${describe(kind)}; ${advice}`);
+    }
     const guarded = (event: SchedulerEvents[Kind]): void => {
       try {
         listener(event);

@@ -42,6 +42,10 @@ export class Warnings {
     known: OptionNames<Options>,
   ): void {
     if (options === undefined) return;
+    // The keys of a string or a list would give one warning for each position.
+    if (typeof options !== "object" || Array.isArray(options)) {
+      return this.report(`${subject}: expected an object, so ${describe(options)} is ignored`);
+    }
     for (const name of Object.keys(options)) {
       if (Object.hasOwn(known, name)) continue;
       const message = `${subject}: unknown option ${describe(name)} is ignored`;

@@ -4,6 +4,7 @@ import {
   createScheduler,
   jobRequests,
   machineRequest,
+  openPool,
   type QueuesFile,
 } from "../../src/host/index.js";
 import { advance } from "../../src/index.js";
@@ -111,6 +112,29 @@ test.each<[string, unknown]>([
 
 test("a path in place of a store is named", () => {
   expect(() => open({ store: "jobs.db" as never })).toThrow('sqliteStore(path), got "jobs.db"');
+});
+
+test("a path in place of a store is named before other mistakes", async () => {
+  const options = { store: "jobs.db" as never, queues: "partitions: 5" };
+  expect(() => open(options)).toThrow("createScheduler: `store`");
+  const pool = openPool({ ...options, machines: [], start: async () => undefined });
+  await expect(pool).rejects.toThrow("openPool: `store`");
+});
+
+test("a listener for an unknown event is reported", () => {
+  const { scheduler, warnings } = open({});
+  scheduler.on("releasedAllocation" as never, () => undefined);
+  expect(warnings).toEqual([
+    'on: unknown event "releasedAllocation"; did you mean releasedAllocations?',
+  ]);
+});
+
+test("text in place of the options gives one warning", () => {
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
+  createScheduler("partitions: []" as never);
+  const printed = warn.mock.calls.flat();
+  warn.mockRestore();
+  expect(printed).toEqual([expect.stringContaining('an object, so "partitions: []" is ignored')]);
 });
 
 test("a node request without effect is reported, unless it repeats what is known", () => {

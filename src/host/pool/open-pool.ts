@@ -3,7 +3,7 @@ import type { Millis } from "../../core/base/time.js";
 import type { QueuesFile } from "../../protocol/config/queues-file.js";
 import { type OptionNames, Warnings, warnOnConsole } from "../../protocol/warnings.js";
 import { type Clock, systemClock } from "../clock.js";
-import type { Store } from "../store.js";
+import { checkStore, type Store } from "../store.js";
 import { avoidFailedMachines } from "./avoid-machines.js";
 import type { Workplace } from "./executor.js";
 import { decodeMachines, type Machine } from "./machines.js";
@@ -88,6 +88,7 @@ const profiles = {
  * ```
  */
 export async function openPool<Data = unknown>(options: PoolOptions<Data>): Promise<Pool<Data>> {
+  checkStore("openPool", options.store);
   const settings = await decodePoolOptions(options).catch((error: unknown) => {
     options.store?.close();
     throw error;
