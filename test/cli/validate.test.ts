@@ -130,7 +130,7 @@ describe("a ConfigMap", () => {
     const path = file("map.yaml", manifest(header, text));
     const { code, stdout } = ganger("validate", path);
     expect(code).toBe(1);
-    expect(stdout).toContain(`${path}:${at} CFG_YAML unknown key "nmae"\n`);
+    expect(stdout).toContain(`${path}:${at} CFG_YAML unknown key "nmae"; did you mean name?\n`);
   });
 
   test("warnings are found in it, and JSON is a manifest too", () => {

@@ -58,6 +58,15 @@ test("invalid queues throw and close the store", () => {
   expect(close).toHaveBeenCalledOnce();
 });
 
+test.each<[string, unknown]>([
+  ["did you mean submitacl?", { partitions: [{ queues: [{ name: "a", submitAcl: "*" }] }] }],
+  ["did you mean resources?", "partitions: [{ queues: [{ name: a, resouces: {} }] }]"],
+  ["the `config` of createState", { partitions: [{ name: "default", root: { name: "root" } }] }],
+  ["not its path", "queues.yaml"],
+])("invalid queues give the advice %j", (advice, queues) => {
+  expect(() => open({ queues: queues as QueuesFile })).toThrow(advice);
+});
+
 test("a task group's topology leaves the other groups free", () => {
   const { scheduler, started, warnings } = open({});
   const gpus = ["a1", "b1", "b2"].map((name) =>

@@ -15,8 +15,7 @@ export const defaultQueues = {
 export function decodeQueues(source: string | object, warn?: (message: string) => void): NewConfig {
   const decoded = typeof source === "string" ? decodeConfigFile(source) : decodeConfig(source);
   if (!decoded.ok) {
-    const isFileName = typeof source === "string" && isPath(source);
-    const hint = isFileName ? "; pass the text of the file, not its path" : "";
+    const hint = renderHint(source, decoded.issues);
     throw new Error(`invalid queue configuration: ${decoded.issues.map(render).join("; ")}${hint}`);
   }
   // Applying a truncated file would remove every job from the store.
@@ -40,6 +39,14 @@ export function decodePoolQueues(
 /** Tells the name of a queue file from its text. */
 export function isPath(source: string): boolean {
   return !/\n|\bpartitions["']?\s*:/.test(source);
+}
+
+/** Advice for a source that is something other than a queue file. */
+function renderHint(source: string | object, issues: readonly ConfigIssue[]): string {
+  if (typeof source === "string" && isPath(source))
+    return "; pass the text of the file, not its path";
+  if (!issues.some(({ path }) => /^partitions\.\d+\.root$/.test(path))) return "";
+  return "; `root` belongs to the `config` of createState: write `queues`, as in queues.yaml";
 }
 
 function render({ code, path, message, line }: ConfigIssue | ConfigWarning): string {

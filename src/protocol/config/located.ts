@@ -1,3 +1,4 @@
+import { findSimilar } from "../../core/base/similar-name.js";
 import { atMost } from "../at-most.js";
 import { clip, joinPath } from "../issue.js";
 import type { Place, Report } from "./issue.js";
@@ -22,7 +23,10 @@ export function fieldsOf(
 ): ReadonlyMap<string, Located> {
   const fields = anyFieldsOf(located, report);
   for (const [key, field] of fields) {
-    if (!keys.includes(key)) report("CFG_YAML", field.place, `unknown key "${clip(key)}"`);
+    if (keys.includes(key)) continue;
+    const similar = findSimilar(key, keys);
+    const advice = similar === undefined ? "" : `; did you mean ${similar}?`;
+    report("CFG_YAML", field.place, `unknown key "${clip(key)}"${advice}`);
   }
   return fields;
 }

@@ -57,10 +57,20 @@ test("Q-32 the message names the key, and line and column lead there", () => {
   const twice = 'the key "nmae" is given twice';
   expect(issuesOf(text).slice(0, 2)).toEqual([
     { code: "CFG_YAML", path: nmae, line: 6, column: 9, message: twice },
-    { code: "CFG_YAML", path: nmae, line: 4, column: 9, message: 'unknown key "nmae"' },
+    {
+      code: "CFG_YAML",
+      path: nmae,
+      line: 4,
+      column: 9,
+      message: 'unknown key "nmae"; did you mean name?',
+    },
   ]);
   const unknown = issuesOf("partitions:\n  - queues:\n      - nmae: a\n");
-  expect(unknown[0]).toMatchObject({ line: 3, column: 9, message: 'unknown key "nmae"' });
+  expect(unknown[0]).toMatchObject({
+    line: 3,
+    column: 9,
+    message: 'unknown key "nmae"; did you mean name?',
+  });
 });
 
 test("Q-34 a boolean may be an old word, even quoted; null is absent", () => {
@@ -156,8 +166,10 @@ test("Q-36, Q-37, Q-39 every kind of mapping knows its keys and no others", () =
   for (const place of places) {
     for (const key of ["colour", "Name", "__proto__", "constructor"]) {
       const source = partitionWith(place.replace("KEY", key));
+      const hasName = /name: \w+, KEY/.test(place);
+      const advice = key === "Name" && hasName ? "; did you mean name?" : "";
       expect(issuesOf(source), source).toMatchObject([
-        { code: "CFG_YAML", message: `unknown key "${key}"` },
+        { code: "CFG_YAML", message: `unknown key "${key}"${advice}` },
       ]);
     }
   }
@@ -319,7 +331,11 @@ test("an object decodes like the equivalent text", () => {
   expect(decodeConfig(source)).toEqual({ ...rest, checksum: null });
   const bad = { partitions: [{ queues: [{ ...queue, parent: "true", nmae: 1 }] }] };
   expect(issuesOf(bad)).toEqual([
-    { code: "CFG_YAML", path: "partitions.0.queues.0.nmae", message: 'unknown key "nmae"' },
+    {
+      code: "CFG_YAML",
+      path: "partitions.0.queues.0.nmae",
+      message: 'unknown key "nmae"; did you mean name?',
+    },
     { code: "CFG_YAML", path: "partitions.0.queues.0.parent", message: "expected a boolean" },
   ]);
 });
