@@ -44,7 +44,11 @@ test.each<[RegExp, ...object[]]>([
   [/"labels".*attributes/, { ...node, labels: {} }],
   [/"nodeID"/, app, { ...ask, nodeID: "n" }],
   [/mean allowPreemptOther/, app, { ...ask, preemptionPolicy: { allowPreemptOthers: true } }],
-  [/"workers" is not declared.*mean worker/, app, { ...ask, taskGroupName: "workers" }],
+  [
+    /"workers" is not declared.*towards the gang.*mean worker/,
+    app,
+    { ...ask, taskGroupName: "workers" },
+  ],
   [/"worker" is not declared.*addApplication.gang/, anApplication("job"), ask],
   [/"worker" is not declared/, aGang("job", "gpu=1"), aPlaceholder("job", "p", "gpu=1", "x"), ask],
   [/without a taskGroupName/, app, aPlaceholder("job", "p", "gpu=1", "")],
@@ -175,4 +179,14 @@ test("restore accepts whatever createState accepts", () => {
       .toBe(hash(state));
   }
   expect(accepted).toBeGreaterThan(1000);
+});
+
+test("asks that all lack their gang's task group are reported, but a lone driver is not", () => {
+  const pair = { ...app, gang: { taskGroups: [{ name: "worker", minMember: 2 }] } };
+  const [first, second] = [anAsk("job", "0", "gpu=8"), anAsk("job", "1", "gpu=8")];
+  const { response } = call([node, pair, first, second]);
+  expect(response.newAllocations).toEqual([]);
+  expect(response.warnings).toMatchObject([{ message: expect.stringContaining("taskGroupName") }]);
+  expect(call([node, pair, first]).response.warnings).toBeUndefined();
+  expect(call([node, pair, first, second, ask]).response.warnings).toBeUndefined();
 });

@@ -49,7 +49,8 @@ class InputCheck {
       case "releaseAllocation":
         return this.oneOf("terminationType", request.terminationType, terminationTypes);
       case "addApplication":
-        return this.gang(request);
+        this.gang(request);
+        return this.ungroupedAsks(request);
       case "node":
         this.oneOf("action", request.action, nodeActions);
         return this.units(request);
@@ -89,6 +90,18 @@ class InputCheck {
     this.warn("GANG_OUTSIDE_BATCH", `${problem} and run below its minimum; use profile: "batch"`);
   }
 
+  /** A few asks outside the gang are normal, such as a driver that creates the members later. */
+  private ungroupedAsks({ gang, partitionName, applicationID }: AddApplication): void {
+    if (!gang) return;
+    const app = findPartition(this.view, partitionName)?.applications.get(applicationID);
+    const taskGroups = app?.submission.gang?.taskGroups ?? [];
+    const minimum = taskGroups.reduce((sum, { minMember }) => sum + minMember, 0);
+    if (app === undefined || minimum < 2 || app.members.size < minimum) return;
+    for (const { shape } of app.members.values()) if (shape.taskGroupName !== null) return;
+    const problem = "no ask has a taskGroupName, so none counts towards the declared gang";
+    this.warn("UNDECLARED_TASK_GROUP", problem);
+  }
+
   private taskGroup(member: Member): void {
     const { taskGroupName: name, placeholder } = member;
     if (!name) {
@@ -102,7 +115,8 @@ class InputCheck {
     const { gang, placeholderAsk } = app.submission;
     if (gang ? gang.taskGroups.some((group) => group.name === name) : app.groups.has(name)) return;
     const declared = gang?.taskGroups.map((group) => group.name) ?? [...app.groups.keys()].sort();
-    const problem = `task group ${describe(name)} is not declared, so its members start one by one`;
+    const result = gang ? "do not count towards the gang" : "start one by one";
+    const problem = `task group ${describe(name)} is not declared, so its members ${result}`;
     if (declared.length > 0) this.warn("UNDECLARED_TASK_GROUP", problem, name, declared);
     else if (!isPositive(placeholderAsk)) {
       this.warn("UNDECLARED_TASK_GROUP", `${problem}; list it in addApplication.gang`);
