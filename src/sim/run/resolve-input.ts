@@ -1,6 +1,24 @@
+import { type OptionNames, Warnings } from "../../protocol/warnings.js";
 import { defaultSettings, type SimulationSettings } from "../settings.js";
 import type { Workload } from "../workload.js";
 import type { WorkloadRead } from "../workload-read.js";
+
+const settingNames: OptionNames<SimulationSettings> = {
+  profile: true,
+  startGate: true,
+  seed: true,
+  confirmDelay: true,
+  createDelay: true,
+  backOff: true,
+  maxAttempts: true,
+  placeholderTimeoutMs: true,
+  memberFailures: true,
+  lostConfirmations: true,
+  checkpointIntervalMs: true,
+};
+
+/** Shared, so that a mistake in a loop over seeds is printed once. */
+const warnings = new Warnings();
 
 /**
  * The workload and the complete settings of a run. The caller's settings override those of a
@@ -10,6 +28,7 @@ export function resolveInput(
   input: Workload | WorkloadRead,
   overrides: Partial<SimulationSettings>,
 ): [Workload, SimulationSettings] {
+  warnings.checkOptions("simulation settings", overrides, settingNames);
   const given = Object.fromEntries(
     Object.entries(overrides).filter(([, value]) => value !== undefined),
   );

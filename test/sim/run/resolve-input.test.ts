@@ -1,4 +1,4 @@
-import { assert, expect, test } from "vitest";
+import { assert, expect, test, vi } from "vitest";
 import {
   defaultSettings,
   readScenario,
@@ -40,4 +40,15 @@ test("a scenario can be sent to a worker thread", () => {
 
 test("an invalid scenario throws its error", () => {
   expect(() => simulate(readScenario({ ...scenario, nods: [] }))).toThrow(/simulated: nods: /);
+});
+
+test("a misspelled setting is named once", () => {
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
+  for (const seed of [1, 2]) {
+    const settings = { ...defaultSettings, seed, startgate: "off" };
+    simulate(readScenario(scenario), settings);
+  }
+  const printed = warn.mock.calls.flat();
+  warn.mockRestore();
+  expect(printed).toEqual([expect.stringMatching(/"startgate".*mean startGate/)]);
 });
