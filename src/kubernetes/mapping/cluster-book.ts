@@ -73,6 +73,8 @@ export interface Application extends DeprecatedApplicationFields {
   moved?: Map<string, PodFacts> | undefined;
   /** Whether a member is bound. */
   hasStarted: boolean;
+  /** Its gang has timed out under the start gate `quota`, so its pods are scheduled one by one. */
+  hasTimedOut?: boolean;
   /** Whether a member declares a gang or names a PodGroup. */
   isGang: boolean;
   /** Set on the application that holds the former members of a gang: the gang's oldest pod. */

@@ -95,6 +95,7 @@ function withdraw(book: ClusterBook, app: Application): readonly Request[] {
 /** The entry stays until its placeholder pods are deleted. */
 function dissolve(book: ClusterBook, app: Application): readonly Request[] {
   app.hasStarted = false;
+  app.hasTimedOut = false;
   book.timers.deleteAll(app);
   for (const pod of app.placeholders.values()) book.dirty.pods.add(pod);
   if (app.placeholders.size === 0 && book.applications.get(app.id) === app)

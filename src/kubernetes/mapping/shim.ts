@@ -9,6 +9,7 @@ import type { Change } from "./apply-change.js";
 import { ClusterBook, type MappingSettings } from "./cluster-book.js";
 import { clusterHost } from "./cluster-host.js";
 import { maxTaskGroups } from "./gang.js";
+import { GateTimeouts } from "./gangs/gate-timeouts.js";
 import { toActions } from "./to-actions.js";
 import { nextReconcileAt, reconcileInSteps } from "./to-requests.js";
 
@@ -20,6 +21,7 @@ export class Shim {
   readonly book: ClusterBook;
   /** The callbacks that the core is run with; pass them to queries about `state`. */
   readonly host: ReturnType<typeof clusterHost>;
+  private readonly gateTimeouts: GateTimeouts;
   private current: SchedulerState;
   private coreWakeAt: Millis | null = null;
   private changes: Change[] = [];
@@ -30,6 +32,7 @@ export class Shim {
   constructor(settings: MappingSettings, config: SchedulerConfig) {
     this.book = new ClusterBook(settings);
     this.host = clusterHost(this.book);
+    this.gateTimeouts = new GateTimeouts(this.book, this.host);
     this.current = createState({
       config,
       profile: "batch",
@@ -52,7 +55,9 @@ export class Shim {
   /** When `react` must be called even if nothing changes; null: never. */
   get wakeAt(): Millis | null {
     if (this.isBusy || this.changes.length > 0) return this.now;
-    const times = [this.coreWakeAt, nextReconcileAt(this.book)].filter((at) => at !== null);
+    const times = [this.coreWakeAt, nextReconcileAt(this.book), this.gateTimeouts.wakeAt].filter(
+      (at) => at !== null,
+    );
     return times.length === 0 ? null : Math.min(...times);
   }
 
@@ -86,6 +91,9 @@ export class Shim {
     do {
       yield* this.send(requests);
       requests = yield* reconcileInSteps(book, [], this.now);
+      const isSettled = requests.length + book.actions.length === 0;
+      if (isSettled && this.gateTimeouts.check(this.current))
+        requests = yield* reconcileInSteps(book, [], this.now);
     } while (requests.length + book.actions.length > 0);
   }
 

@@ -128,7 +128,7 @@ function planStart(
   if (!app.hasStarted && ![...app.members].some((pod) => isSchedulable(book, pod))) {
     return { reason: "none of its pods can be scheduled yet", until: null };
   }
-  return gang && planGang(book, app, gang, warn);
+  return gang === null || app.hasTimedOut ? null : planGang(book, app, gang, warn);
 }
 
 /** The queue that a pod or its PodGroup names in the way of Volcano, KAI or Kueue. */
