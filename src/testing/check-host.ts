@@ -10,7 +10,10 @@ export interface HostCheck {
   readonly lives?: number;
   /** Opens the store after each restart. Default: one `MemoryStore` per run. */
   readonly openStore?: (life: number) => Store;
-  /** `basic` omits preemption, declared gangs, reused keys and keyless releases. Default `all`. */
+  /**
+   * `basic` omits preemption, declared gangs, reused keys, keyless releases and the shim's own
+   * removals of applications. Default `all`.
+   */
   readonly checks?: "all" | "basic";
 }
 

@@ -12,6 +12,8 @@ interface Fault {
   readonly confirmsAs?: Release["terminationType"];
   readonly knowsPodsByKey?: boolean;
   readonly omitsKey?: boolean;
+  /** Answers the end of a preempted pod, or of an application's last pod, with a removal. */
+  readonly removes?: "on preemption" | "when empty";
 }
 
 /** A correct shim, but for one fault. */
@@ -28,6 +30,14 @@ function shimWith(fault: Fault, profile: ProfileName = "batch"): OpenHost {
     const submit = scheduler.submit.bind(scheduler);
     const alter = (request: Request): Request => {
       if (request.kind !== "releaseAllocation") return request;
+      const { applicationID, terminationType } = request;
+      const app = scheduler.state.partitions[0]?.applications.get(applicationID);
+      const isLast =
+        app?.asks.size === 0 &&
+        app.allocations.size === 1 &&
+        app.allocations.has(request.allocationKey ?? "");
+      if (fault.removes === "when empty" ? isLast : fault.removes && terminationType === preempted)
+        return { kind: "removeApplication", applicationID };
       if (fault.omitsKey) return { ...request, allocationKey: "" };
       if (request.terminationType !== preempted) return request;
       return { ...request, terminationType: fault.confirmsAs ?? preempted };
@@ -59,6 +69,7 @@ test.each<[string, Fault, RegExp, ProfileName?]>([
   ["confirms a preemption early", { confirmsEarly: is(preempted) }, /while it was still running/],
   ["confirms it as an exit", { confirmsAs: "STOPPED_BY_RM" }, /but requested as PREEMPTED/],
   ["releases a whole job for one exit", { omitsKey: true }, /while it was still running/],
+  ["removes a job for one preempted pod", { removes: "on preemption" }, /the shim removed its/],
   ["takes a reused key for a duplicate", { knowsPodsByKey: true }, /never started/],
 ])("checkHost reports a shim that %s", async (...[, fault, finding, profile]) => {
   expect(await checkHost(shimWith(fault, profile))).toContainEqual(expect.stringMatching(finding));
@@ -68,6 +79,10 @@ test("the same shim passes without a fault, and the basic checks omit preemption
   expect(await checkHost(shimWith({}), { lives: 3 })).toEqual([]);
   const basic = { lives: 3, checks: "basic" } as const;
   expect(await checkHost(shimWith({ ignores: is(preempted) }), basic)).toEqual([]);
+});
+
+test("a shim may remove an application with its last pod", async () => {
+  expect(await checkHost(shimWith({ removes: "when empty" }))).toEqual([]);
 });
 
 test("options that would check less than intended are named", async () => {

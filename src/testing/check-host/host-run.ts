@@ -8,7 +8,7 @@ import { Random } from "../../sim/random.js";
 import { disagreements } from "../disagreements.js";
 import { FakePods } from "../fake-pods.js";
 import { ManualClock } from "../manual-clock.js";
-import { findInvalidReleases } from "./invalid-releases.js";
+import { findEarlyRemovals, findInvalidReleases } from "./invalid-releases.js";
 import { HostProcess, type HostWorld } from "./process.js";
 import { scriptedSteps } from "./scripts.js";
 import { Users } from "./users.js";
@@ -27,6 +27,8 @@ export class HostRun {
   private readonly random: Random;
   private readonly pods: FakePods;
   private readonly users: Users;
+  /** The applications that users have removed since the shim was last at rest. */
+  private readonly withdrawn = new Set<string>();
   private store: Store;
   private process: HostProcess;
   private scheduler: Scheduler | undefined;
@@ -107,6 +109,8 @@ export class HostRun {
 
   /** Submits requests, retrying if a crash lost the response. */
   private async submit(requests: readonly Request[]): Promise<void> {
+    for (const request of requests)
+      if (request.kind === "removeApplication") this.withdrawn.add(request.applicationID);
     this.attempt(() => this.scheduler?.submit(requests));
     await turn();
     if (this.process.isAlive) return;
@@ -129,6 +133,7 @@ export class HostRun {
   /** Delivers all outstanding notifications, then compares the scheduler with the pods. */
   private async quiesce(): Promise<void> {
     for (let i = 0; i < 20; i += 1) await this.pass(minute / 2);
+    this.withdrawn.clear();
     if (this.scheduler === undefined) return;
     for (const one of disagreements(this.scheduler.state, this.pods)) this.findings.add(one);
   }
@@ -148,6 +153,9 @@ export class HostRun {
       const state = this.scheduler?.state;
       if (state === undefined) return;
       for (const error of findInvalidReleases(call, state, pods, this.checks))
+        this.findings.add(error);
+      if (this.checks === "basic") return;
+      for (const error of findEarlyRemovals(call, state, pods, this.withdrawn))
         this.findings.add(error);
     });
   }

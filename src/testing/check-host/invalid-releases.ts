@@ -36,6 +36,26 @@ export function findInvalidReleases(
   });
 }
 
+/**
+ * Finds removals that the shim made on its own and that free the capacity of running pods.
+ *
+ * @param withdrawn  the applications that their users have removed
+ */
+export function findEarlyRemovals(
+  { requests }: Call,
+  before: SchedulerState,
+  { started }: Pods,
+  withdrawn: ReadonlySet<string>,
+): readonly string[] {
+  return requests.flatMap((request) => {
+    if (request.kind !== "removeApplication" || withdrawn.has(request.applicationID)) return [];
+    return [...countedPods(before).values()]
+      .filter(({ applicationID }) => applicationID === request.applicationID)
+      .filter(({ arrival }) => started.get(arrival)?.hasEnded === false)
+      .map((pod) => `${nameOf(pod)} was still running when the shim removed its application`);
+  });
+}
+
 function isRelease(request: Call["requests"][number]): request is ReleaseAllocation {
   return request.kind === "releaseAllocation";
 }
