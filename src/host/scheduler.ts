@@ -6,6 +6,7 @@ import type { Millis } from "../core/base/time.js";
 import type { SchedulerEvent } from "../core/contract/event.js";
 import type { HostCallbacks } from "../core/contract/host.js";
 import type { Request, SubmittedRequest } from "../core/contract/input.js";
+import { callbackNames } from "../core/contract/request-fields.js";
 import type { Effect, Ignored, UpdateResponse } from "../core/contract/response.js";
 import type { StartOptions } from "../core/create-state.js";
 import type { SchedulerState } from "../core/model/state.js";
@@ -79,13 +80,6 @@ const schedulerOptionNames: OptionNames<SchedulerOptions> = {
   reloadConfig: true,
   complain: true,
   warn: true,
-};
-
-const callbackNames: OptionNames<HostCallbacks> = {
-  predicate: true,
-  preemptionPredicate: true,
-  conditionsOf: true,
-  budgetViolations: true,
 };
 
 /**
@@ -294,7 +288,9 @@ export class Scheduler {
     for (let next = this.undelivered.shift(); next; next = this.undelivered.shift()) {
       const { response, events } = next;
       try {
-        for (const warning of response.warnings ?? []) this.warnings.reportRequest(warning);
+        // A warning without a request concerns the callbacks, which the constructor has checked.
+        for (const warning of response.warnings ?? [])
+          if (warning.request !== null) this.warnings.reportRequest(warning);
       } catch (error) {
         this.onListenerError(error);
       }

@@ -138,6 +138,32 @@ test("a listener for an unknown event is reported", () => {
   ]);
 });
 
+test("so is one on the scheduler of a pool", async () => {
+  const warn = vi.fn();
+  const pool = await openPool({ machines: [], start: async () => undefined, warn });
+  pool.scheduler.on("respones" as never, () => undefined);
+  await pool.close();
+  expect(warn.mock.calls).toEqual([['on: unknown event "respones"; did you mean response?']]);
+});
+
+test("advance names a misspelled callback, but no other key of the host", () => {
+  const { state } = open({}).scheduler;
+  const warningsFor = (host: object) => advance(state, {}, state.now, host).response.warnings;
+  const callback = () => null;
+  const message = 'host: unknown callback "conditionOf" is ignored; did you mean conditionsOf?';
+  expect(warningsFor({ conditionOf: callback })).toEqual([
+    { code: "UNKNOWN_FIELD", message, request: null },
+  ]);
+  expect(warningsFor({ close: callback, predicates: [] })).toBeUndefined();
+  expect(warningsFor({ conditionOf: callback, conditionsOf: callback })).toBeUndefined();
+});
+
+test("a scheduler reports a misspelled callback once", () => {
+  const { scheduler, warnings } = open({ callbacks: { conditionOf: () => null } as never });
+  scheduler.tick();
+  expect(warnings).toEqual([expect.stringContaining("did you mean conditionsOf?")]);
+});
+
 test("text in place of the options gives one warning", () => {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => undefined);
   createScheduler("partitions: []" as never);

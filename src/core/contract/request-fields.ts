@@ -1,6 +1,7 @@
 import type { TerminationType } from "../model/application/allocation.js";
 import type { PreemptionPolicy } from "../model/application/ask.js";
 import type { GangSpec, GangTaskGroup, TopologyRequest } from "../model/application/gang.js";
+import type { HostCallbacks } from "./host.js";
 import type {
   Input,
   Member,
@@ -150,3 +151,11 @@ export const terminationTypes: readonly TerminationType[] = [
   "TIMEOUT",
   "UNKNOWN_TERMINATION_TYPE",
 ];
+
+/** The callbacks that a host may pass to `advance`. */
+export const callbackNames: Readonly<Record<keyof HostCallbacks, true>> = {
+  predicate: true,
+  preemptionPredicate: true,
+  conditionsOf: true,
+  budgetViolations: true,
+};

@@ -91,10 +91,10 @@ export class Pool<Data = unknown> {
     this.timers = new Timers(clock, fail);
     this.scheduler = new Scheduler(
       { ...settings.profile, config, checksum },
-      // The pool validates its own input, and gangs under `modern` are an explicit choice.
       {
         ...persistence,
-        warn: () => undefined,
+        // Only listeners come from the caller unchecked. Gangs under `modern` are its choice.
+        warn: (message) => (message.startsWith("on: ") ? warn(message) : undefined),
         clock: this.timers,
         callbacks,
         complain: throwUncaught,

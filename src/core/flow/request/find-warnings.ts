@@ -1,7 +1,9 @@
 import { describe } from "../../base/fail.js";
-import { renderSuggestion } from "../../base/similar-name.js";
+import { findSimilar, renderSuggestion } from "../../base/similar-name.js";
+import type { HostCallbacks } from "../../contract/host.js";
 import type { AddApplication, Input, Member, NodeRequest, Request } from "../../contract/input.js";
 import {
+  callbackNames,
   inputFields,
   type KnownFields,
   nodeActions,
@@ -26,6 +28,7 @@ export function findWarnings(view: View, input: Input): readonly Warning[] | und
   const check = new InputCheck(view);
   // A recorded call or a line of a trace may serve as the input.
   if (!("at" in input)) check.fields(input, inputFields, "input");
+  check.callbacks(view.host);
   if (input.requests !== undefined) for (const request of input.requests) check.request(request);
   return check.found && Object.freeze([...check.found.values()]);
 }
@@ -72,6 +75,17 @@ class InputCheck {
         const problem = `${path}: unknown field ${describe(name)} is ignored`;
         this.warn("UNKNOWN_FIELD", problem, name, Object.keys(known));
       }
+    }
+  }
+
+  /** A host may have other keys, so only a function named almost like an absent callback counts. */
+  callbacks(host: HostCallbacks): void {
+    for (const name in host) {
+      if (name in callbackNames || typeof Reflect.get(host, name) !== "function") continue;
+      const meant = findSimilar(name, Object.keys(callbackNames));
+      if (meant === undefined || Reflect.get(host, meant) !== undefined) continue;
+      const problem = `host: unknown callback ${describe(name)} is ignored`;
+      this.warn("UNKNOWN_FIELD", problem, name, [meant]);
     }
   }
 
