@@ -1,12 +1,11 @@
 import { must } from "../core/base/fail.js";
 import { optional } from "../core/base/optional.js";
-import type { Millis } from "../core/base/time.js";
 import type { HostCallbacks } from "../core/contract/host.js";
 import { findVictims } from "../core/flow/cycle/try-preemption.js";
 import type { Demand } from "../core/index/asks/demand.js";
 import { mayPreemptOthers } from "../core/index/asks/demand.js";
 import type { ApplicationEntry, AskSet, MemberEntry } from "../core/index/entries.js";
-import { entitledAt, usesGangPreemption } from "../core/index/preemption/preemptor-rules.js";
+import { usesGangPreemption } from "../core/index/preemption/preemptor-rules.js";
 import { isGuaranteedAgainst } from "../core/ledger/entitlement/guarantees.js";
 import type { View } from "../core/ledger/view.js";
 import type { Obstacle } from "../core/model/obstacle.js";
@@ -17,6 +16,7 @@ import { findAsk } from "./explain/find-ask.js";
 import { findConsumers, levelOf, otherConsumers, queueHeadroom } from "./explain/find-consumers.js";
 import { findPosition } from "./explain/find-position.js";
 import { findRemedies } from "./explain/find-remedies.js";
+import { findPreemptionTime } from "./explain/preemption-time.js";
 import { findPropertyRemedies } from "./explain/property-remedies.js";
 import { tallyNodes } from "./explain/tally-nodes.js";
 import { lookInto } from "./look-into.js";
@@ -73,9 +73,9 @@ function explainAsk(view: View, ask: MemberEntry, askSet: AskSet): Explanation {
         : [...findRemedies(view, ask, obstacle), ...findPropertyRemedies(view, ask, others)],
     ),
     turn: findPosition(view, ask, obstacle === null),
-    ...optional("held", obstacle === null ? undefined : listHeld(ask)),
+    ...optional("held", obstacle === null ? undefined : listHeld(view, ask)),
     ...optional("longRunning", needsNodes ? findLongRunning(view, demandFor(ask)) : undefined),
-    ...optional("preemptsAt", obstacle === null ? undefined : findPreemptionTime(view, ask)),
+    ...(obstacle === null ? undefined : findPreemptionTime(view, ask, others)),
     ...optional(
       "noPreemption",
       needsNodes ? whyNoPreemption(view, demandFor(ask), others) : undefined,
@@ -83,8 +83,8 @@ function explainAsk(view: View, ask: MemberEntry, askSet: AskSet): Explanation {
   });
 }
 
-function listHeld(ask: MemberEntry): Explanation["held"] {
-  const held = heldAgainst(ask)
+function listHeld(view: View, ask: MemberEntry): Explanation["held"] {
+  const held = heldAgainst(view, demandFor(ask))
     .slice(0, 10)
     .map((place) => {
       const { app, node, size } = place;
@@ -103,14 +103,6 @@ function listHeld(ask: MemberEntry): Explanation["held"] {
 function lacksNodes(obstacle: Obstacle): boolean {
   if ("resource" in obstacle) return obstacle.at.kind === "queue" && obstacle.at.path === rootPath;
   return ["no-node", "no-domain", "gang-does-not-pack"].includes(obstacle.kind);
-}
-
-function findPreemptionTime(view: View, ask: MemberEntry): Millis | undefined {
-  if (ask.preemptorSet === null || !usesGangPreemption(ask.app)) return undefined;
-  const at = entitledAt(ask);
-  return at > view.now && typeof findVictims({ ...view, now: at }, ask) !== "string"
-    ? at
-    : undefined;
 }
 
 function whyNoPreemption(

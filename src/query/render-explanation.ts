@@ -79,9 +79,18 @@ function renderLongRunning({ longRunning }: Explanation): string {
   return `It has no reservation, because no end is expected for ${renderOwners(longRunning)}.`;
 }
 
-function renderNoPreemption({ noPreemption, preemptsAt, now }: Explanation): string {
+const preemptionStarts: Readonly<Record<NonNullable<Explanation["preemptsBy"]> | "delay", string>> =
+  {
+    delay: "its preemption delay ends",
+    "minimum-run": "the minimum run time of its victims ends",
+    consolidation: "it has waited long enough to move smaller jobs",
+    newer: "it has waited long enough to evict newer jobs",
+  };
+
+function renderNoPreemption(explanation: Explanation): string {
+  const { noPreemption, preemptsAt, preemptsBy = "delay", now } = explanation;
   if (preemptsAt !== undefined && now !== undefined)
-    return `It can preempt in ${renderDuration(preemptsAt - now)}, when its preemption delay ends.`;
+    return `It can preempt in ${renderDuration(preemptsAt - now)}, when ${preemptionStarts[preemptsBy]}.`;
   if (noPreemption === undefined) return "";
   const cause =
     noPreemption === "not-allowed"

@@ -97,6 +97,19 @@ describe.each([
     );
   });
 
+  test("is not named to a job that could not use its place", () => {
+    const cluster = new SharedCluster(nodesOf(2, 8), { a: {}, b: { max: { gpu: 4 } } });
+    cluster.gang("train", "a", [[2, 2]], { plain });
+    cluster.tasks("limited", "b", 2, 4);
+    cluster.tasks("huge", "a", 1, 64);
+    cluster.wait(hour);
+    cluster.fail("train");
+    expect(["limited", "huge"].map((id) => cluster.explain(id).held)).toEqual([
+      undefined,
+      undefined,
+    ]);
+  });
+
   test("counts once against its queue", () => {
     const cluster = new SharedCluster(nodesOf(5, 8), { a: { max: { gpu: 24 } } });
     cluster.gang("train", "a", [[2, 8]], { plain });
@@ -120,6 +133,18 @@ describe.each([
     expect([cluster.running("owner"), cluster.lost("train")]).toEqual([count, 0]);
     cluster.wait(5 * minute);
     expect(cluster.lost("train")).toBe(plain ? 0 : 1);
+  });
+});
+
+test.each([4, 8])("explain names the place that a replacement of %i GPUs cannot take", (gpu) => {
+  const cluster = new SharedCluster(nodesOf(1, 8));
+  cluster.tasks("train", "a", 1, 6);
+  cluster.wait(hour);
+  cluster.fail("train");
+  cluster.send([cluster.ask(cluster.jobs.get("train"), { size: { gpu } })]);
+  expect(cluster.explain("train")).toMatchObject({
+    obstacle: { kind: "kept-for-others", applicationID: "train" },
+    held: [{ applicationID: "train", resources: { gpu: 6 } }],
   });
 });
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { renderExplanation } from "../../src/index.js";
 import { hour, minute, nodesOf, owner } from "./cluster.js";
-import { configOf, SharedCluster, tenants } from "./shared-cluster.js";
+import { configOf, consolidation, newer, SharedCluster, tenants } from "./shared-cluster.js";
 
 const propertyChanges = (cluster) =>
   cluster
@@ -13,9 +13,9 @@ const halves = { a: 8, b: 8 };
 const onBothNodes = (size, options?) => (cluster) =>
   cluster.tasks("other", "b", 2, size, { on: [1, 2], ...options });
 
-function overtaken(cluster) {
+function overtaken(cluster, runs = hour) {
   onBothNodes(7)(cluster);
-  cluster.tasks("earlier", "a", 1, 1, { runs: hour });
+  cluster.tasks("earlier", "a", 1, 1, { runs });
   cluster.later(minute, () => cluster.tasks("later", "a", 1, 1));
 }
 
@@ -69,4 +69,29 @@ test.each([0, 1])("explain blames a gang whose member %i may not preempt", (rank
   cluster.wait(hour);
   expect(cluster.explain("large").noPreemption).toBe("not-allowed");
   expect(propertyChanges(cluster)).toEqual([]);
+});
+
+function startedInTurn(cluster) {
+  for (const id of ["first", "second", "third", "fourth"]) {
+    cluster.tasks(id, "b", 1, 4);
+    cluster.wait(minute);
+  }
+}
+
+test.each([
+  ["minimum-run", tenants(halves, { "preemption.minruntime": "2h" }), startedInTurn],
+  ["consolidation", tenants({ a: 0, b: 0 }, consolidation("always")), onBothNodes(1)],
+  ["newer", tenants(halves, newer), (cluster) => overtaken(cluster, 1.5 * minute)],
+])("explain says when a job will preempt by the rule %s", (rule, queues, fill) => {
+  const cluster = new SharedCluster(nodesOf(2, 8), queues);
+  fill(cluster);
+  cluster.tasks("large", "a", 1, 8);
+  cluster.wait(2 * minute);
+  const explanation = cluster.explain("large");
+  expect(explanation.preemptsBy).toBe(rule);
+  expect(renderExplanation(explanation)).toContain("It can preempt in");
+  cluster.wait(explanation.preemptsAt - cluster.now - 1);
+  expect(cluster.evicted).toEqual([]);
+  cluster.wait(minute);
+  expect(cluster.running("large")).toBe(1);
 });

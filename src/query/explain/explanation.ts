@@ -30,8 +30,10 @@ export interface Explanation {
   readonly longRunning?: readonly MemberName[];
   /** Why it does not preempt, although it is within the guarantee of its queue. */
   readonly noPreemption?: "not-allowed" | "no-victims";
-  /** When its preemption delay ends, if it would find victims now. */
+  /** When it will find victims, if nothing changes until then. */
   readonly preemptsAt?: Millis;
+  /** The rule that sets `preemptsAt`; absent: its preemption delay. */
+  readonly preemptsBy?: "minimum-run" | "consolidation" | "newer";
   /** Capacity that it could use, and that is held for expected members; ten places at most. */
   readonly held?: readonly (Pick<HeldPlace, "nodeID" | "resources" | "purpose" | "expiresAt"> & {
     readonly applicationID: string;

@@ -1,25 +1,36 @@
 import { ascending } from "../../core/base/order.js";
+import { isInfeasible } from "../../core/flow/planner/feasibility.js";
 import { isPlan, planPlacement } from "../../core/flow/planner/plan.js";
 import type { Demand } from "../../core/index/asks/demand.js";
 import type { MemberEntry } from "../../core/index/entries.js";
-import { heldPlacesOf } from "../../core/ledger/held-places.js";
+import { heldPlacesOf, placesFor } from "../../core/ledger/held-places.js";
 import { findDemandShortage } from "../../core/ledger/shortages.js";
 import { tentatively } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 
-/** The places of other applications that hold a resource which an ask wants, oldest first. */
-export function heldAgainst({ app, size }: MemberEntry): MemberEntry[] {
-  return [...app.partition.holding]
-    .filter((other) => other !== app)
-    .flatMap((other) => heldPlacesOf(other))
-    .filter((place) => place.size.types.some((type) => size.types.includes(type)))
+/**
+ * The places that hold a resource which a demand wants, oldest first. They include those of its own
+ * application that it cannot take. If it lacks quota, only places within that quota count.
+ */
+export function heldAgainst(view: View, demand: Demand): MemberEntry[] {
+  const { app, total } = demand;
+  const { holding, root } = app.partition;
+  if (holding.size === 0 || isInfeasible(view, demand)) return [];
+  const own = new Set(placesFor(demand));
+  const scope = findDemandShortage(demand)?.scope ?? root;
+  return [...holding]
+    .filter(({ scopes }) => scopes.includes(scope))
+    .flatMap((holder) => heldPlacesOf(holder))
+    .filter(
+      (place) => !own.has(place) && place.size.types.some((type) => total.types.includes(type)),
+    )
     .sort(ascending(({ order }) => order));
 }
 
 /** The pending reason of a demand that would fit if no capacity were held for expected members. */
 export function describeHeld(view: View, demand: Demand): Obstacle | undefined {
-  const places = heldAgainst(demand.first);
+  const places = heldAgainst(view, demand);
   const [first] = places;
   if (first === undefined) return undefined;
   const plan = tentatively(demand.app.partition, (transaction) => {

@@ -1,0 +1,63 @@
+import type { Millis } from "../../core/base/time.js";
+import { findVictims } from "../../core/flow/cycle/try-preemption.js";
+import type { ApplicationEntry, MemberEntry } from "../../core/index/entries.js";
+import {
+  entitledAt,
+  movesOthersAt,
+  preemptsNewerAt,
+  usesGangPreemption,
+} from "../../core/index/preemption/preemptor-rules.js";
+import type { View } from "../../core/ledger/view.js";
+import { demandFor } from "../obstacles/describe-failure.js";
+import type { Explanation } from "./explanation.js";
+
+type PreemptionTime = Required<Pick<Explanation, "preemptsAt">> & Pick<Explanation, "preemptsBy">;
+
+/**
+ * The first time at which an ask would find victims if nothing but the clock changed. Undefined if
+ * it finds some now, or never.
+ *
+ * @param others  the other applications with allocations
+ */
+export function findPreemptionTime(
+  view: View,
+  ask: MemberEntry,
+  others: readonly ApplicationEntry[],
+): PreemptionTime | undefined {
+  if (ask.preemptorSet === null || !usesGangPreemption(ask.app)) return undefined;
+  const findsVictims = (now: Millis): boolean =>
+    typeof findVictims({ ...view, now }, ask) !== "string";
+  const dueAt = Math.max(view.now, entitledAt(ask));
+  const later = listRuleTimes(view, ask, others).filter(({ preemptsAt }) => preemptsAt > dueAt);
+  if (dueAt === view.now && later.length === 0) return undefined;
+  if (findsVictims(dueAt)) return dueAt > view.now ? { preemptsAt: dueAt } : undefined;
+  // Victims only become legal as time passes, so the times can be bisected.
+  let [low, high] = [0, later.length];
+  while (low < high) {
+    const middle = high === later.length ? high - 1 : (low + high) >>> 1;
+    if (findsVictims(later[middle]?.preemptsAt ?? dueAt)) high = middle;
+    else low = middle + 1;
+  }
+  return later[low];
+}
+
+/** The times at which a queue property lets an ask preempt more, in order. */
+function listRuleTimes(
+  { profile }: View,
+  ask: MemberEntry,
+  others: readonly ApplicationEntry[],
+): PreemptionTime[] {
+  const times = new Map<Millis, NonNullable<Explanation["preemptsBy"]>>();
+  for (const { queue, members } of others) {
+    const minimumRunMs = queue.settings.minimumRunMs ?? profile.evictions.minimumRunMs;
+    for (const { status, placedAt } of minimumRunMs > 0 ? members.values() : [])
+      if (status === "allocated") times.set(placedAt + minimumRunMs, "minimum-run");
+  }
+  const demand = demandFor(ask);
+  if (ask.app.partition.consolidatesAlways) times.set(movesOthersAt(demand), "consolidation");
+  times.set(preemptsNewerAt(demand), "newer");
+  return [...times]
+    .filter(([at]) => Number.isSafeInteger(at))
+    .sort(([a], [b]) => a - b)
+    .map(([preemptsAt, preemptsBy]) => ({ preemptsAt, preemptsBy }));
+}
