@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { renderExplanation } from "../../src/index.js";
+import { outstanding, renderExplanation } from "../../src/index.js";
 import { hour, minute, nodesOf, owner, range, second } from "./cluster.js";
 import { SharedCluster, tenants } from "./shared-cluster.js";
 
@@ -177,6 +177,33 @@ describe("a leader with minResources", () => {
     expect(cluster.explain("rival").held[0]).toMatchObject({ purpose: "remainder" });
     addWorkers(cluster, count, fields);
     expect([cluster.running("leader"), cluster.running("rival")]).toEqual([1 + count, 8]);
+  });
+
+  test.each([
+    { nodes: 1, leader: { gpu: 8 }, gpu: 32, jobs: 1, added: 3 },
+    { nodes: 0, leader: { gpu: 8 }, gpu: 32, jobs: 1, added: 4 },
+    { nodes: 1, leader: { gpu: 5 }, gpu: 20, jobs: 1, added: 2 },
+    { nodes: 1, leader: { gpu: 3 }, gpu: 20, jobs: 1, added: 2 },
+    { nodes: 1, leader: { gpu: 1 }, gpu: 16, jobs: 2, added: 3 },
+  ])("asks an autoscaler for the nodes of its total: %j", ({ nodes, leader, gpu, jobs, added }) => {
+    const cluster = new SharedCluster(nodesOf(nodes, 8));
+    const ids = range(jobs).map((i) => `leader${i}`);
+    for (const id of ids) cluster.gang(id, "a", [[1, leader]], { spec: { minResources: { gpu } } });
+    const resources = { gpu: 8 };
+    expect(outstanding(cluster.state, [{ name: "gpu", resources }]).nodes).toEqual([
+      { partitionName: "default", shape: "gpu", count: added },
+    ]);
+    cluster.send(
+      range(added).map((i) => {
+        return {
+          kind: "node",
+          action: "CREATE",
+          nodeID: `new${i}`,
+          schedulableResource: resources,
+        };
+      }),
+    );
+    expect(ids.map((id) => cluster.running(id))).toEqual(ids.map(() => 1));
   });
 
   test("frees the rest if no worker comes", () => {

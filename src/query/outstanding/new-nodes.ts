@@ -2,8 +2,10 @@ import { groupBy } from "../../core/base/group-by.js";
 import { optional } from "../../core/base/optional.js";
 import { hasHostFilter, nodeFilterOf } from "../../core/flow/member/node-filter.js";
 import { pickNode } from "../../core/flow/member/pick-node.js";
+import { expectedAsk } from "../../core/flow/planner/assumed-members.js";
 import type { Placement, PlanOptions } from "../../core/flow/planner/packing.js";
 import { isPlan, planPlacement } from "../../core/flow/planner/plan.js";
+import { spreadRemainder } from "../../core/flow/planner/remainder.js";
 import type { Demand } from "../../core/index/asks/demand.js";
 import type {
   ApplicationEntry,
@@ -15,7 +17,7 @@ import { couldHold } from "../../core/index/nodes/capacity.js";
 import type { ReservationEntry } from "../../core/index/reservations/reservation-entry.js";
 import { Transaction } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
-import type { Amounts } from "../../core/model/resources/amounts.js";
+import { type Amounts, amountIn } from "../../core/model/resources/amounts.js";
 import { isSame, type Resources } from "../../core/model/resources/resources.js";
 import { addFewestNodes } from "../add-fewest-nodes.js";
 import { domainToGrow, isInDomain } from "../obstacles/topology.js";
@@ -76,17 +78,18 @@ export class NewNodes {
       );
       return isPlan(outcome) ? outcome : undefined;
     };
+    const growsWhole = domain !== undefined || demand.remainder !== undefined;
     let placements =
-      demand.bounds.length > 1 || (isGang && hasHostFilter(view)) || domain ? plan() : undefined;
-    if (placements === undefined && domain === undefined)
-      return this.placeOneByOne(demand, limitOn);
-    if (
-      placements === undefined &&
-      this.growDomain(demand, domain ?? {}, () => plan() !== undefined)
-    )
+      growsWhole || demand.bounds.length > 1 || (isGang && hasHostFilter(view))
+        ? plan()
+        : undefined;
+    if (placements === undefined && !growsWhole) return this.placeOneByOne(demand, limitOn);
+    if (placements === undefined && this.grow(demand, domain, () => plan() !== undefined))
       placements = plan();
     if (placements === undefined) return false;
     for (const { ask, node } of placements) transaction.allocate(ask, node);
+    for (const place of spreadRemainder(view, demand, placements))
+      transaction.allocate(expectedAsk(place), place.node);
     if (isGang && domain) minimums.set(app, placements);
     return true;
   }
@@ -108,22 +111,19 @@ export class NewNodes {
    * Adds nodes of the first shape that helps. Of shapes that differ only in their attributes, such
    * as one per rack, it takes the one that needs the fewest.
    */
-  private growDomain(
-    { asks }: Demand,
-    closest: Readonly<Record<string, string>>,
-    fits: () => boolean,
-  ): boolean {
+  private grow(demand: Demand, closest: AddedNode["domain"], fits: () => boolean): boolean {
     const checkpoint = this.transaction.checkpoint();
     let best: { shape: NodeShape; count: number; add: () => void } | undefined;
-    for (const { shape } of this.shapes) {
+    for (const { shape, total } of this.shapes) {
       if (best !== undefined && !isSame(shape.resources, best.shape.resources)) continue;
-      const labels = Object.entries(closest).map(
+      const labels = Object.entries(closest ?? {}).map(
         ([key, value]) => [key, shape.attributes?.[key] ?? value] as const,
       );
-      const add = (): NodeEntry => this.addNode(shape, Object.freeze(Object.fromEntries(labels)));
+      const add = (): NodeEntry =>
+        this.addNode(shape, closest && Object.freeze(Object.fromEntries(labels)));
       const count = addFewestNodes(
         this.transaction,
-        best ? best.count - 1 : asks.length,
+        best ? best.count - 1 : maxNodesFor(demand, total),
         add,
         fits,
       );
@@ -169,4 +169,16 @@ export class NewNodes {
     this.transaction.onRollback(() => this.added.pop());
     return this.transaction.addNode(this.view.names, resources, { ...attributes, ...domain });
   }
+}
+
+/** A remainder can be stated in one line, so the work that it causes needs a limit. */
+const maxRemainderNodes = 10_000;
+
+/** One node per ask. The members that a remainder stands for fill at least half of each node. */
+function maxNodesFor({ asks, remainder }: Demand, capacity: Amounts): number {
+  if (remainder === undefined) return asks.length;
+  const counts = remainder.types.map((type) =>
+    capacity[type] ? Math.ceil(amountIn(remainder, type) / capacity[type]) : 0,
+  );
+  return asks.length + Math.min(2 * Math.max(...counts), maxRemainderNodes);
 }
