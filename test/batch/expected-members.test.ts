@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { outstanding, renderExplanation } from "../../src/index.js";
+import { advance, outstanding, renderExplanation } from "../../src/index.js";
+import { anApplication } from "../../src/testing/index.js";
 import { hour, minute, nodesOf, owner, range, second } from "./cluster.js";
 import { SharedCluster, tenants } from "./shared-cluster.js";
 
@@ -204,6 +205,18 @@ describe("a leader with minResources", () => {
       }),
     );
     expect(ids.map((id) => cluster.running(id))).toEqual(ids.map(() => 1));
+  });
+
+  test.each([
+    [[4], "gang.minResources must map resources to amounts, got an array"],
+    [{ gpu: "4" }, 'gang.minResources.gpu must be an integer of at least 0, got "4"'],
+  ])("is rejected with %j", (minResources, reason) => {
+    const { state } = new SharedCluster(nodesOf(1, 8));
+    const gang = { taskGroups: [{ name: "driver", minMember: 1 }], minResources };
+    const requests = [anApplication("leader", { queueName: "root.a", gang })];
+    expect(advance(state, { requests }, state.now).response.effects).toMatchObject([
+      { code: "INVALID_GANG", reason: expect.stringContaining(reason) },
+    ]);
   });
 
   test("frees the rest if no worker comes", () => {

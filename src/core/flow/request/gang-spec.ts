@@ -1,3 +1,4 @@
+import { describe } from "../../base/fail.js";
 import { optional } from "../../base/optional.js";
 import type { AddApplication } from "../../contract/input.js";
 import type { RejectionCode } from "../../contract/reasons.js";
@@ -30,7 +31,7 @@ function isCount(value: number): boolean {
 }
 
 function notCount(code: RejectionCode, field: string, value: number): Refusal {
-  return refusal(code, `${field} must be an integer of at least 0, got ${value}`);
+  return refusal(code, `${field} must be an integer of at least 0, got ${describe(value)}`);
 }
 
 function isName(value: unknown): boolean {
@@ -54,10 +55,10 @@ function refuseGang({ profile }: PartitionEntry, gang: GangSpec): Refusal | unde
     );
   if (!isCount(gracePeriodMs)) return notCount("INVALID_GANG", "gang.gracePeriodMs", gracePeriodMs);
   const { minResources = noResources } = gang;
-  if (typeof minResources !== "object" || minResources === null)
+  if (typeof minResources !== "object" || minResources === null || Array.isArray(minResources))
     return refusal(
       "INVALID_GANG",
-      `gang.minResources must map resources to amounts, got ${minResources}`,
+      `gang.minResources must map resources to amounts, got ${describe(minResources)}`,
     );
   for (const [type, amount] of Object.entries(minResources))
     if (!isCount(amount)) return notCount("INVALID_GANG", `gang.minResources.${type}`, amount);
