@@ -1,8 +1,9 @@
 import { ascending } from "../../../base/order.js";
-import type { Demand } from "../../../index/asks/demand.js";
+import { type Demand, totalOf } from "../../../index/asks/demand.js";
 import { isLive } from "../../../index/asks/member-status.js";
 import type { MemberEntry } from "../../../index/entries.js";
 import { fitsOn } from "../../../index/nodes/capacity.js";
+import { headroomAt } from "../../../index/queues/headroom.js";
 import { findFull } from "../../../ledger/shortages.js";
 import { amountIn } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
@@ -10,21 +11,29 @@ import { allowedDomains, cohortOf } from "../../planner/cohort.js";
 import { eligibleNodes } from "../../planner/feasibility.js";
 import { mayHold } from "../../planner/place-cohort.js";
 import { dependsOnNeighbours, findShortBound } from "../../planner/plan.js";
-import { maxCountedCandidates, maxExhaustiveCandidates, maxExhaustiveSets } from "./tuning.js";
+import {
+  maxCountedCandidates,
+  maxExhaustiveCandidates,
+  maxExhaustiveSets,
+  maxSetsWithMoves,
+} from "./tuning.js";
 import type { VictimSet } from "./victim-set.js";
+import { isMoved } from "./victim-unit.js";
 
 /**
  * Tries every legal set of a few candidates. A queue that borrows 3 GPUs can lose a task of 2 and
  * then one of 4, but not the reverse, so a greedy search may miss the only set that works.
  */
 export class ExhaustiveSearch {
-  private setsLeft = maxExhaustiveSets;
+  private setsLeft: number;
 
   constructor(
     private readonly victims: VictimSet,
     private readonly demand: Demand,
     private readonly fits: () => boolean,
-  ) {}
+  ) {
+    this.setsLeft = victims.rules.moves ? maxSetsWithMoves : maxExhaustiveSets;
+  }
 
   /** Leaves the victims of the first set that fits evicted. */
   run(): boolean {
@@ -130,6 +139,7 @@ function findUseful(
       ? [member, ...[...member.app.members.values()].filter(isLive)]
       : [member];
   const evictable = members.filter((member) => victims.unitOf(member) !== undefined);
+  if (victims.rules.moves && isShortInSum(victims, demand, evictable)) return undefined;
   const checkpoint = transaction.checkpoint();
   for (const member of evictable.flatMap(withGang)) {
     transaction.deferred?.applyOn(member.node);
@@ -153,4 +163,22 @@ function findUseful(
       : evictable.filter((member) => withGang(member).some(isUsable));
   transaction.rollback(checkpoint);
   return domains.length > 0 ? useful : undefined;
+}
+
+/** Moves free nothing in sum, so only the victims that need no new place can make up a shortage. */
+function isShortInSum(
+  victims: VictimSet,
+  { app, total }: Demand,
+  members: readonly MemberEntry[],
+): boolean {
+  if (findFull(app.scopes, total) === undefined) return false;
+  const units = members.flatMap((member) => victims.unitOf(member) ?? []);
+  const apps = new Set(units.filter((unit) => !isMoved(unit)).map((unit) => unit.app));
+  const reclaimable = members.filter((member) => apps.has(member.app));
+  return app.scopes.some((scope) => {
+    const freed = totalOf(reclaimable.filter((member) => member.app.scopes.includes(scope)));
+    return total.types.some(
+      (type) => amountIn(total, type) > headroomAt(scope, type) + amountIn(freed, type),
+    );
+  });
 }

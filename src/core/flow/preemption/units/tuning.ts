@@ -9,6 +9,9 @@ export const maxExhaustiveCandidates = 24;
 /** After so many sets of victims, the exhaustive search gives up. */
 export const maxExhaustiveSets = 2000;
 
+/** Counting cannot rule out a set with moves, and no promise requires one, so fewer are tried. */
+export const maxSetsWithMoves = 32;
+
 /** So many gangs are tried in place of several smaller victims. */
 export const maxSingleGangs = 16;
 
