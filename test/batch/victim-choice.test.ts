@@ -129,6 +129,47 @@ describe("preemption.minruntime", () => {
     expect(cluster.running("owner")).toBe(2);
   });
 
+  /** An owner waits for a node of a borrowing gang that is protected for 30 minutes. */
+  function protectedGang() {
+    const cluster = new SharedCluster(nodesOf(2, 8), tenants({ a: 16, b: 0 }, { "preemption.minruntime": "30m" }));
+    cluster.gang("train", "b", [[2, 8]]);
+    cluster.tasks("owner", "a", 1, 8);
+    return cluster;
+  }
+
+  test("counts from the start of a gang, however often its members are replaced", () => {
+    const cluster = protectedGang();
+    for (let round = 0; round < 4; round++) {
+      cluster.wait(7 * minute);
+      cluster.fail("train")();
+      cluster.restart();
+    }
+    expect(cluster.evicted).toEqual([]);
+    cluster.wait(3 * minute);
+    expect(cluster.running("owner")).toBe(1);
+  });
+
+  test("protects the held place of a young gang", () => {
+    const cluster = protectedGang();
+    cluster.wait(minute);
+    const replace = cluster.fail("train");
+    cluster.wait(minute);
+    replace();
+    cluster.wait(20 * minute);
+    expect([cluster.running("train"), cluster.evicted]).toEqual([2, []]);
+  });
+
+  test("wakes the shim when it ends, instead of polling", () => {
+    const cluster = protectedGang();
+    cluster.wait(10 * minute);
+    let calls = 0;
+    cluster.observe = () => calls++;
+    cluster.wait(19 * minute);
+    expect(calls).toBeLessThan(5);
+    cluster.wait(2 * minute);
+    expect(cluster.running("owner")).toBe(1);
+  });
+
   test.each([
     ["0s", 0],
     ["2h", 120],

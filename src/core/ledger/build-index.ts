@@ -107,6 +107,7 @@ function buildGang(app: ApplicationEntry, gang: GangState, { gang: status }: App
     gang.clearMinimums();
     for (const { name, minMember } of status.minimums) gang.setMinimum(name, minMember);
     gang.lostTo = status.lostTo;
+    gang.startedAt = status.startedAt ?? null;
     gang.degradedSince = status.degradedSince;
     if (gang.degradedSince !== null) app.partition.gangs.degraded.add(app);
   } else if (app.submission.gang === undefined) {

@@ -1,6 +1,6 @@
 import { groupBy } from "../base/group-by.js";
 import type { Millis } from "../base/time.js";
-import type { MemberEntry, QueueEntry } from "../index/entries.js";
+import type { ApplicationEntry, MemberEntry, QueueEntry } from "../index/entries.js";
 import { markQueueDirty, type View } from "./view.js";
 
 /** The window of the per-queue eviction limit. */
@@ -62,14 +62,24 @@ export function mayBeEvicted({ status, released, shape }: MemberEntry): boolean 
 }
 
 /** Whether an allocation has run for `minimumRunMs`. */
-export function hasRunEnough(
-  { profile, now }: View,
-  { app, placedAt, status }: MemberEntry,
-): boolean {
-  return (
-    status === "held" ||
-    now - placedAt >= (app.queue.settings.minimumRunMs ?? profile.evictions.minimumRunMs)
-  );
+export function hasRunEnough(view: View, member: MemberEntry): boolean {
+  return protectedUntil(member) <= view.now;
+}
+
+/**
+ * When the minimum run time of a member ends. A gang that is evicted whole has one for all its
+ * members and held places, or each replacement would protect it anew.
+ */
+export function protectedUntil({ app, placedAt, status }: MemberEntry): Millis {
+  const runMs = minimumRunOf(app);
+  if (runMs === 0) return 0;
+  const startedAt = app.gangState?.startedAt ?? (status === "held" ? null : placedAt);
+  return startedAt === null ? 0 : startedAt + runMs;
+}
+
+/** How long the work of an application runs before it can be preempted. */
+export function minimumRunOf({ queue, partition }: ApplicationEntry): Millis {
+  return queue.settings.minimumRunMs ?? partition.profile.evictions.minimumRunMs;
 }
 
 /** Counts victims against the eviction limits. */

@@ -120,6 +120,7 @@ export const application = z.strictObject({
     minimums: z.array(frozen({ name: z.string(), minMember: count })).readonly(),
     lostTo: z.enum(["node", "failure", "preemption", "timeout", "grace-period"]).nullable(),
     degradedSince: whole.nullable(),
+    startedAt: whole.exactOptional(),
   } satisfies Fields<GangStatus>).exactOptional(),
   contention: frozen({ turns: count, at: whole }).exactOptional(),
   held: z.array(heldPlace).readonly().exactOptional(),

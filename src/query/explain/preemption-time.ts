@@ -7,6 +7,7 @@ import {
   preemptsNewerAt,
   usesGangPreemption,
 } from "../../core/index/preemption/preemptor-rules.js";
+import { minimumRunOf, protectedUntil } from "../../core/ledger/evictions.js";
 import type { View } from "../../core/ledger/view.js";
 import { demandFor } from "../obstacles/describe-failure.js";
 import type { Explanation } from "./explanation.js";
@@ -28,7 +29,7 @@ export function findPreemptionTime(
   const findsVictims = (now: Millis): boolean =>
     typeof findVictims({ ...view, now }, ask) !== "string";
   const dueAt = Math.max(view.now, entitledAt(ask));
-  const later = listRuleTimes(view, ask, others).filter(({ preemptsAt }) => preemptsAt > dueAt);
+  const later = listRuleTimes(ask, others).filter(({ preemptsAt }) => preemptsAt > dueAt);
   if (dueAt === view.now && later.length === 0) return undefined;
   if (findsVictims(dueAt)) return dueAt > view.now ? { preemptsAt: dueAt } : undefined;
   // Victims only become legal as time passes, so the times can be bisected.
@@ -42,16 +43,11 @@ export function findPreemptionTime(
 }
 
 /** The times at which a queue property lets an ask preempt more, in order. */
-function listRuleTimes(
-  { profile }: View,
-  ask: MemberEntry,
-  others: readonly ApplicationEntry[],
-): PreemptionTime[] {
+function listRuleTimes(ask: MemberEntry, others: readonly ApplicationEntry[]): PreemptionTime[] {
   const times = new Map<Millis, NonNullable<Explanation["preemptsBy"]>>();
-  for (const { queue, members } of others) {
-    const minimumRunMs = queue.settings.minimumRunMs ?? profile.evictions.minimumRunMs;
-    for (const { status, placedAt } of minimumRunMs > 0 ? members.values() : [])
-      if (status === "allocated") times.set(placedAt + minimumRunMs, "minimum-run");
+  for (const app of others) {
+    for (const member of minimumRunOf(app) > 0 ? app.members.values() : [])
+      if (member.status === "allocated") times.set(protectedUntil(member), "minimum-run");
   }
   const demand = demandFor(ask);
   if (ask.app.partition.consolidatesAlways) times.set(movesOthersAt(demand), "consolidation");

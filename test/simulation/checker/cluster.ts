@@ -26,6 +26,8 @@ export interface Job {
   minimum: Record<string, number>;
   /** It has `disruption: gang`. */
   isIndivisible: boolean;
+  /** Since when it has had running pods. */
+  runningSince?: number;
   gang?: { topology?: { required?: string; preferred?: string }; minResources?: Size };
   priority: number;
   policy: { allowPreemptOther: boolean; neverPreempt?: boolean; movable?: boolean };
@@ -149,6 +151,7 @@ export class Cluster {
   }
 
   start(pod: Pod): void {
+    if (!this.running.some(({ job }) => job === pod.job)) pod.job.runningSince = this.now;
     this.pending = without(this.pending, [pod]);
     this.placed = [...this.placed, pod];
     pod.startedAt = this.now;

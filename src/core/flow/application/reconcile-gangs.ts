@@ -6,6 +6,7 @@ import { isLive } from "../../index/asks/member-status.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { retryUnitSearches } from "../../index/preemption/preemptor-rules.js";
 import { endNominations } from "../../ledger/claims.js";
+import { minimumRunOf } from "../../ledger/evictions.js";
 import { dropHeldPlace, heldPlacesOf } from "../../ledger/held-places.js";
 import { endReservation } from "../../ledger/reservations.js";
 import { clearTimer, setTimer } from "../../ledger/timers.js";
@@ -21,6 +22,7 @@ export function reconcileGangs(view: View, { gangs: { changed } }: PartitionEntr
     if (!app.isRemoved) {
       reconcileWait(view, app, gang);
       reconcileDegradation(view, app, gang);
+      reconcileStart(app, gang);
       // Without a leader, no ask for the rest of the gang will come.
       if (gang.live + app.nominatedCount === 0 && heldPlacesOf(app, "replacement").length === 0)
         for (const place of heldPlacesOf(app, "remainder")) dropHeldPlace(place);
@@ -67,6 +69,15 @@ function reconcileDegradation(view: View, app: ApplicationEntry, gang: GangState
     dueAt: dueAt > view.now ? dueAt : dueAt + defaultGracePeriodMs,
     sequence: submission.sequence,
   });
+}
+
+function reconcileStart(app: ApplicationEntry, gang: GangState): void {
+  const isTimed = gang.keepsMinimum && gang.disruption === "gang" && minimumRunOf(app) > 0;
+  if (!isTimed || gang.live === 0) gang.startedAt = null;
+  else if (gang.startedAt === null) {
+    const starts = [...app.members.values()].filter(isLive).map(({ placedAt }) => placedAt);
+    gang.startedAt = starts.reduce((earliest, at) => Math.min(earliest, at));
+  }
 }
 
 /** A gang is whole again, or has no member left. */

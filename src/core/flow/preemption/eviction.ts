@@ -18,6 +18,8 @@ export type NoEviction = "guarantee" | "no-help" | "short" | "later";
 /** Why a search for victims failed, in the detail that explanations need. */
 export type NoVictims =
   | NoEviction
+  /** Victims have not had their minimum run time. A timer repeats the search when one has. */
+  | "too-young"
   /** A member lacks `allowPreemptOther`. */
   | "not-allowed"
   /** Its queue is stopped. */
@@ -33,6 +35,7 @@ export type NoVictims =
 
 /** The coarser cause that `obstacles` reports. */
 export function summarizeCause(cause: NoVictims): NoEviction {
+  if (cause === "too-young") return "later";
   return cause === "guarantee" || cause === "short" || cause === "later" ? cause : "no-help";
 }
 

@@ -1,4 +1,5 @@
 import { groupBy } from "../../base/group-by.js";
+import { optional } from "../../base/optional.js";
 import { ascending, inOrder, type Order } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import type {
@@ -8,8 +9,7 @@ import type {
   GangStatus,
 } from "../../model/application/gang.js";
 import { type TopologyScopes, topologyScopesOf } from "../../model/application/topology-scope.js";
-import type { Sum } from "../../model/resources/amounts.js";
-import { emptySum } from "../../model/resources/amounts.js";
+import { emptySum, type Sum } from "../../model/resources/amounts.js";
 import { askOrder } from "../../policy/ask-order.js";
 import type { ApplicationEntry, MemberEntry } from "../entries.js";
 import { queuesUp } from "../queues/find-up.js";
@@ -60,6 +60,8 @@ export class GangState {
   live = 0;
   lostTo: GangLoss | null = null;
   degradedSince: Millis | null = null;
+  /** As in `GangStatus`. */
+  startedAt: Millis | null = null;
   /** The key of the host's conditions, once the host has refused its demand. */
   conditions = "";
   /** Its members changed since it was last indexed, and since it was last reconciled. */
@@ -146,16 +148,21 @@ export class GangState {
 
   /** Its row; undefined while the submission says it all. */
   get status(): GangStatus | undefined {
-    const { lostTo, degradedSince, app } = this;
+    const { lostTo, degradedSince, startedAt, app } = this;
     if (!this.keepsMinimum) return undefined;
     const isAsDeclared = app.submission.gang?.taskGroups.every(
       ({ name, minMember }) => this.minimumOf(name) === minMember,
     );
-    if (isAsDeclared && lostTo === null && degradedSince === null) return undefined;
+    if (isAsDeclared && (lostTo ?? degradedSince ?? startedAt) === null) return undefined;
     const minimums = this.inOrder()
       .filter(({ minimum }) => minimum > 0)
       .map(({ name, minimum }) => Object.freeze({ name, minMember: minimum }));
-    return Object.freeze({ minimums: Object.freeze(minimums), lostTo, degradedSince });
+    return Object.freeze({
+      minimums: Object.freeze(minimums),
+      lostTo,
+      degradedSince,
+      ...optional("startedAt", startedAt ?? undefined),
+    });
   }
 
   get hasSurplus(): boolean {

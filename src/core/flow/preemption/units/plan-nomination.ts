@@ -53,11 +53,11 @@ export function planNomination(view: View, demand: Demand): Nomination | NoVicti
       demand,
       attempts.every(([{ moves }]) => moves === undefined),
     );
-    let outcome: NoEviction = "guarantee";
+    let outcome: NoVictims = "guarantee";
     for (const [each, exceeded] of attempts) {
       const found = planWithinLimits(view, transaction, demand, each, exceeded);
       if (typeof found !== "string") return found;
-      if (outcome !== "later") outcome = found;
+      if (outcome !== "later" && (outcome !== "too-young" || found === "later")) outcome = found;
     }
     return outcome;
   });
@@ -70,7 +70,7 @@ function planWithinLimits(
   demand: Demand,
   rules: VictimRules,
   exceededGuarantor: QueueEntry | null,
-): Nomination | NoEviction {
+): Nomination | NoVictims {
   // Without candidates, only releases in progress can help.
   if (
     rules.leaves.size + transaction.partition.ends.releasing.size === 0 &&

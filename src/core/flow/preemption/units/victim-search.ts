@@ -17,7 +17,7 @@ import { placeAsPlanned } from "../../planner/pack.js";
 import { Packing, type Placement } from "../../planner/packing.js";
 import { conditionsKeyOf, isPlan, isUniform, planPlacement } from "../../planner/plan.js";
 import { spreadRemainder } from "../../planner/remainder.js";
-import type { NoEviction } from "../eviction.js";
+import type { NoVictims } from "../eviction.js";
 import { clearCohort, clearForMoved } from "./clear-cohort.js";
 import { ExhaustiveSearch, isHopeless } from "./exhaustive-search.js";
 import { hostApprovesAll } from "./host-approval.js";
@@ -84,11 +84,11 @@ export class VictimSearch {
   }
 
   /** The first strategy finds cheap victims. The others find those that it misses. */
-  run(): Nomination | NoEviction {
+  run(): Nomination | NoVictims {
     const { victims, demand } = this;
-    if (!this.clearGuarantee()) return victims.isAnyTooYoung ? "later" : "short";
+    if (!this.clearGuarantee()) return victims.isAnyTooYoung ? "too-young" : "short";
     const isFound = this.complete();
-    if (!isFound && victims.isAnyTooYoung) return "later";
+    if (!isFound && victims.isAnyTooYoung) return "too-young";
     if (!isFound) return victims.candidates().next().done ? "no-help" : "short";
     this.spareUnneeded();
     this.transaction.attempt(() => this.swapForOneGang());

@@ -7,7 +7,7 @@ import { askedMember } from "../../../index/nodes/sites.js";
 import { weightOf } from "../../../index/queues/weighted-share.js";
 import { noLoss } from "../../../ledger/entitlement/borrowing.js";
 import { branchOf, excessOver } from "../../../ledger/entitlement/guarantees.js";
-import { allocationsIn, hasRunEnough, mayBeReclaimed } from "../../../ledger/evictions.js";
+import { allocationsIn, mayBeReclaimed, protectedUntil } from "../../../ledger/evictions.js";
 import type { Transaction } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
 import { amountIn, emptySum, type Sum } from "../../../model/resources/amounts.js";
@@ -240,9 +240,14 @@ export class VictimSet {
       member.app === this.rules.preemptor
     )
       return false;
-    const isReady = member.released !== "PLACEHOLDER_REPLACED" && hasRunEnough(this.view, member);
-    this.isAnyTooYoung ||= !isReady && isLive(member);
-    return isReady && mayBeReclaimed(member);
+    const { view } = this;
+    const readyAt = protectedUntil(member);
+    if (readyAt <= view.now && member.released !== "PLACEHOLDER_REPLACED")
+      return mayBeReclaimed(member);
+    if (!isLive(member) && member.status !== "held") return false;
+    this.isAnyTooYoung = true;
+    if (readyAt > view.now) view.searchAgainAt = Math.min(view.searchAgainAt ?? readyAt, readyAt);
+    return false;
   }
 
   /** Null if one of its members may not be evicted. */
