@@ -85,7 +85,8 @@ export function findPropertyRemedies(
     return [];
   const dueAt = Math.max(view.now, entitledAt(ask));
   const cause = findVictims({ ...view, now: dueAt }, ask);
-  if (typeof cause !== "string" || summarizeCause(cause) !== cause) return [];
+  if (typeof cause !== "string" || (cause !== "too-young" && summarizeCause(cause) !== cause))
+    return [];
   const leaves = [...new Set(others.map(({ queue }) => queue))];
   const remedies = new Map<string, Remedy>();
   for (const option of options) {
