@@ -89,8 +89,9 @@ const preemptionStarts: Readonly<Record<NonNullable<Explanation["preemptsBy"]> |
 
 function renderNoPreemption(explanation: Explanation): string {
   const { noPreemption, preemptsAt, preemptsBy = "delay", now } = explanation;
+  const when = preemptionStarts[preemptsBy];
   if (preemptsAt !== undefined && now !== undefined)
-    return `It can preempt in ${renderDuration(preemptsAt - now)}, when ${preemptionStarts[preemptsBy]}.`;
+    return `It can preempt in ${renderDuration(preemptsAt - now)}, when ${when}.`;
   if (noPreemption === undefined) return "";
   const cause =
     noPreemption === "not-allowed"

@@ -22,7 +22,6 @@ import type { MemberLifecycle, ReservationStatus } from "./asks/member-status.js
 import type { OrderedList } from "./collections/ordered.js";
 import type { PriorityCount } from "./collections/priority-count.js";
 import type { DomainOf } from "./nodes/domain.js";
-import type { NodeIndex } from "./nodes/node-index.js";
 import type { EmptyCluster, NodePool, PooledNode } from "./nodes/node-pool.js";
 import type { HostMember, NodeSite, PartitionSites } from "./nodes/sites.js";
 import type {
@@ -33,6 +32,7 @@ import type {
 } from "./partition-parts.js";
 import type { LeafVictims } from "./preemption/leaf-victims.js";
 import type { PreemptionQueue, Preemptor } from "./preemption/preemption-queue.js";
+import type { ReleaseForecast } from "./preemption/release-forecast.js";
 import type { QuotaUsage } from "./queues/headroom.js";
 import type { UsageHistory } from "./queues/usage-history.js";
 import type { WaitingQueues } from "./queues/waiting-queues.js";
@@ -382,20 +382,3 @@ export type HolderCandidates = OrderedList<HolderCandidate, Pick<HolderCandidate
 
 /** A topology domain of a partition. */
 export type Domain = DomainOf<NodeEntry>;
-
-/** What the releases that are awaited at a time will free. */
-export interface ReleaseForecast {
-  readonly at: Millis;
-  readonly nodes: NodeIndex<ForecastNode>;
-  readonly byNode: Map<NodeEntry, ForecastNode>;
-  /** By how much each total of a quota scope will fall. */
-  readonly freed: Map<Amounts, Amounts>;
-}
-
-/** A copy of a node whose `allocated` leaves out the awaited releases. */
-interface ForecastNode extends NodeEntry {
-  readonly original: NodeEntry;
-  readonly releasing: readonly MemberEntry[];
-  /** Its part of `freed`. */
-  readonly charges: readonly (readonly [Amounts, Size])[];
-}

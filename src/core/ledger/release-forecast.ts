@@ -1,5 +1,6 @@
 import type { Millis } from "../base/time.js";
-import type { NodeEntry, PartitionEntry, ReleaseForecast } from "../index/entries.js";
+import type { NodeEntry, PartitionEntry } from "../index/entries.js";
+import type { ReleaseForecast } from "../index/preemption/release-forecast.js";
 import { queuesUp } from "../index/queues/find-up.js";
 import { isAwaited } from "../index/reservations/expected-ends.js";
 import { type Amounts, addTo, isEmpty, takeFrom } from "../model/resources/amounts.js";

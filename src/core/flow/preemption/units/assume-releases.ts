@@ -1,5 +1,6 @@
 import type { Demand } from "../../../index/asks/demand.js";
-import type { NodeEntry, ReleaseForecast } from "../../../index/entries.js";
+import type { NodeEntry } from "../../../index/entries.js";
+import type { ReleaseForecast } from "../../../index/preemption/release-forecast.js";
 import { releaseForecastOf } from "../../../ledger/release-forecast.js";
 import type { DeferredReleases, Transaction } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
