@@ -137,15 +137,29 @@ describe.each([
   });
 });
 
-test.each([4, 8])("explain names the place that a replacement of %i GPUs cannot take", (gpu) => {
+test.each([
+  [true, 4],
+  [true, 8],
+  [false, 4],
+  [false, 8],
+])("a retry of another size uses its own place (single task: %s, %i GPUs)", (plain, gpu) => {
+  const cluster = new SharedCluster(nodesOf(plain ? 1 : 2, 8));
+  cluster.gang("train", "a", [[plain ? 1 : 2, 6]], { plain });
+  cluster.tasks("rival", "a", 1, 7, { priority: 5 });
+  cluster.wait(hour);
+  cluster.fail("train")({ resourceAsk: { gpu } });
+  expect([cluster.running("train"), cluster.running("rival")]).toEqual([plain ? 1 : 2, 0]);
+});
+
+test("explain names the place that another task of the application cannot take", () => {
   const cluster = new SharedCluster(nodesOf(1, 8));
-  cluster.tasks("train", "a", 1, 6);
+  cluster.tasks("train", "a", 2, 3);
   cluster.wait(hour);
   cluster.fail("train");
-  cluster.send([cluster.ask(cluster.jobs.get("train"), { size: { gpu } })]);
+  cluster.send([cluster.ask(cluster.jobs.get("train"), { size: { gpu: 4 } })]);
   expect(cluster.explain("train")).toMatchObject({
     obstacle: { kind: "kept-for-others", applicationID: "train" },
-    held: [{ applicationID: "train", resources: { gpu: 6 } }],
+    held: [{ applicationID: "train", resources: { gpu: 3 } }],
   });
 });
 

@@ -131,7 +131,10 @@ describe("preemption.minruntime", () => {
 
   /** An owner waits for a node of a borrowing gang that is protected for 30 minutes. */
   function protectedGang() {
-    const cluster = new SharedCluster(nodesOf(2, 8), tenants({ a: 16, b: 0 }, { "preemption.minruntime": "30m" }));
+    const cluster = new SharedCluster(
+      nodesOf(2, 8),
+      tenants({ a: 16, b: 0 }, { "preemption.minruntime": "30m" }),
+    );
     cluster.gang("train", "b", [[2, 8]]);
     cluster.tasks("owner", "a", 1, 8);
     return cluster;

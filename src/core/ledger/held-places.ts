@@ -10,7 +10,14 @@ import { refreshShare } from "../index/queues/fair-base.js";
 import { queuesUp } from "../index/queues/find-up.js";
 import { markScopesFreed, refreshFreedNode } from "../index/waiting/mark-freed.js";
 import type { Hold, HoldPurpose } from "../model/application/held-place.js";
-import { addTo, amountIn, isEmpty, type TypeNames, takeFrom } from "../model/resources/amounts.js";
+import {
+  addTo,
+  amountIn,
+  isEmpty,
+  type Sum,
+  type TypeNames,
+  takeFrom,
+} from "../model/resources/amounts.js";
 import { trackNominee } from "./count-state.js";
 import { clearTimer, setEarlierTimer } from "./timers.js";
 import { markApplicationDirty } from "./view.js";
@@ -85,17 +92,17 @@ export function chargeHeldPlace({ app, size, node }: MemberEntry, sign: number):
   }
 }
 
-/** The held place that each ask would take: one that is large enough and of its task group. */
+/** The held place that each ask would take: one of its size, or else of its task group. */
 export function matchHeldPlaces({
   app,
   asks,
 }: Pick<Demand, "app" | "asks">): Map<MemberEntry, MemberEntry> {
   const open = new Set([...heldPlacesOf(app, "replacement"), ...heldPlacesOf(app, "move")]);
   const matches = new Map<MemberEntry, MemberEntry>();
-  for (const isExact of [true, false]) {
+  for (const match of ["exact", "fits", "resized"] as const) {
     for (const ask of asks) {
       for (const place of matches.has(ask) ? [] : open) {
-        if (!suits(place, ask, isExact)) continue;
+        if (!suits(place, ask, match)) continue;
         matches.set(ask, place);
         open.delete(place);
         break;
@@ -121,7 +128,7 @@ export function takeHeldPlace(names: TypeNames, ask: MemberEntry, node: NodeEntr
   const match = matchHeldPlaces({ app, asks: [ask] }).get(ask);
   if (match === undefined) return shrinkRemainder(names, ask, node);
   const local = heldPlacesOf(app).find(
-    (each) => each.node === node && each.size.key === match.size.key && suits(each, ask, false),
+    (each) => each.node === node && each.size.key === match.size.key && suits(each, ask, "resized"),
   );
   ask.failures = app.held.get(local ?? match)?.failures ?? 0;
   dropHeldPlace(local ?? match);
@@ -153,19 +160,28 @@ function shrinkRemainder(names: TypeNames, { app, size }: MemberEntry, node: Nod
   }
 }
 
-/** Only a member of the same task group may be smaller than its place. */
-function suits(place: MemberEntry, { shape, size }: MemberEntry, isExact: boolean): boolean {
+/**
+ * A replacement may have another size, as a retry with more memory does. It is recognised by its
+ * task group or, without one, by being all that is left of its application.
+ */
+function suits(
+  place: MemberEntry,
+  { app, shape, size }: MemberEntry,
+  match: "exact" | "fits" | "resized",
+): boolean {
   const [group, other] = [shape.taskGroupName, place.shape.taskGroupName];
   if (size.key === place.size.key)
-    return isExact
+    return match === "exact"
       ? group === other && shape.rank === place.shape.rank
       : (group ?? other) === (other ?? group);
-  return (
-    !isExact &&
-    group !== null &&
-    group === other &&
-    size.types.every((type) => amountIn(size, type) <= amountIn(place.size, type))
-  );
+  if (match === "exact" || group !== other) return false;
+  if (group === null && app.realCount + app.placeholderCount > 0) return false;
+  return match === "resized" || fitsInPlace(size, place);
+}
+
+/** Whether a size needs no more than a held place has. */
+export function fitsInPlace(size: Sum, place: MemberEntry): boolean {
+  return size.types.every((type) => amountIn(size, type) <= amountIn(place.size, type));
 }
 
 function publish(app: ApplicationEntry, node: NodeEntry): void {

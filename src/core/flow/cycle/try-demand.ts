@@ -1,17 +1,15 @@
 import { must } from "../../base/fail.js";
 import { memberOrder } from "../../index/asks/ask-set.js";
-import type { Demand } from "../../index/asks/demand.js";
-import { totalOf } from "../../index/asks/demand.js";
+import { type Demand, totalOf } from "../../index/asks/demand.js";
 import type { MemberEntry } from "../../index/entries.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
-import { matchHeldPlaces } from "../../ledger/held-places.js";
+import { fitsInPlace, matchHeldPlaces } from "../../ledger/held-places.js";
 import { findDemandShortage } from "../../ledger/shortages.js";
 import { type Transaction, tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { amountIn } from "../../model/resources/amounts.js";
 import { placeAsPlanned } from "../planner/pack.js";
-import type { Placement } from "../planner/packing.js";
-import { Packing } from "../planner/packing.js";
+import { Packing, type Placement } from "../planner/packing.js";
 import { isPlan, planPlacement } from "../planner/plan.js";
 import { planNominated } from "../preemption/units/nominate.js";
 import { blockingReservations, planAround } from "../reservation/backfill.js";
@@ -64,8 +62,8 @@ function planOnHeld(
 ): readonly Placement[] | undefined {
   transaction.reopenClaimedNodes();
   const { total, asks, app, remainder } = demand;
-  const matched = [...matchHeldPlaces(demand)].flatMap(([ask, { node }]) =>
-    node === null ? [] : [{ ask, node }],
+  const matched = [...matchHeldPlaces(demand)].flatMap(([ask, place]) =>
+    place.node !== null && fitsInPlace(ask.size, place) ? [{ ask, node: place.node }] : [],
   );
   const isPlain =
     matched.length === asks.length && !app.gangState?.topologyKey && remainder === undefined;
