@@ -3,7 +3,7 @@ import { optional } from "../../base/optional.js";
 import { type Demand, totalOf } from "../../index/asks/demand.js";
 import { hasShortLimit } from "../../index/asks/eligibility.js";
 import type { NodeEntry, QuotaScope } from "../../index/entries.js";
-import { slotsIn } from "../../index/nodes/node-pool.js";
+import { slotsIn, slotsOn } from "../../index/nodes/node-pool.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import { neverRequeue, type RequeueHint } from "../../index/waiting/wait-list.js";
 import { takesLastSlot } from "../../ledger/shortages.js";
@@ -148,7 +148,8 @@ function planInSpareCapacity(
     met.add(holder);
     return holder === draining ? 0 : holder.spareSlotsOn(node, size);
   };
-  const plan = planPlacement(view, transaction, demand, { limitOn });
+  const plan =
+    findShortWithin(view, demand, limitOn) ?? planPlacement(view, transaction, demand, { limitOn });
   const [reservation] = met;
   if (isPlan(plan) || reservation === undefined) return plan;
   const blocked: Reserved = {
@@ -164,6 +165,25 @@ function planInSpareCapacity(
   if (!isPlan(free)) return free;
   if (blocking.every((entry) => isUndelayed(view, entry, free))) return free;
   return conditionsKeyOf(view, demand) === "" ? blocked : { requeueHint: neverRequeue, ...blocked };
+}
+
+/** Most attempts to backfill fail, and for a plain demand one pass over the free nodes shows it. */
+function findShortWithin(
+  view: View,
+  demand: Demand,
+  limitOn: (node: NodeEntry, size: Sum) => number,
+): PlanFailure | undefined {
+  const { app, asks, sizes, first } = demand;
+  if (sizes.length > 1 || app.gangState?.topologyKey || conditionsKeyOf(view, demand) !== "")
+    return undefined;
+  const { size } = first;
+  let missing = asks.length;
+  const last = app.partition.nodeIndex.firstFit(size, (node) => {
+    const limit = limitOn(node, size);
+    if (limit > 0) missing -= Math.min(limit, slotsOn(node, size));
+    return missing <= 0;
+  });
+  return last === undefined ? { at: "nodes", size } : undefined;
 }
 
 function isUndelayed(
