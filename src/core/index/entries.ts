@@ -256,6 +256,7 @@ export interface QueueEntry extends QuotaScope {
     members: readonly MemberEntry[];
     /** For each of them the size of its victim unit; null where that depends on earlier victims. */
     unitSizes: readonly (Sum | null)[];
+    readonly distinctSizes: readonly Sum[];
     readonly changedGangs: Set<ApplicationEntry>;
   } | null;
   candidates: HolderCandidates | null;

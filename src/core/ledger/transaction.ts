@@ -44,6 +44,8 @@ export interface DeferredReleases {
  */
 export class Transaction {
   deferred: DeferredReleases | null = null;
+  /** How often `allocate` has been called, less the calls that were rolled back. */
+  placedCount = 0;
   private readonly undo: (() => void)[] = [];
   private lastNodeNumber = 0;
 
@@ -78,7 +80,11 @@ export class Transaction {
   /** Puts a member on a node. Quotas are checked per job, so `charge` is separate. */
   allocate(member: MemberEntry, node: NodeEntry): void {
     this.move(member, node, 1);
-    this.undo.push(() => this.move(member, node, -1));
+    this.placedCount += 1;
+    this.undo.push(() => {
+      this.move(member, node, -1);
+      this.placedCount -= 1;
+    });
   }
 
   /** Takes a member off a node, and leaves its quotas charged. */

@@ -22,6 +22,7 @@ import type { BlockTracker } from "../index/waiting/block-tracker.js";
 import type { Profile, ProfileTable } from "../model/profile/profile.js";
 import type { TypeNames } from "../model/resources/amounts.js";
 import type { SchedulerState } from "../model/state.js";
+import type { Divisions } from "./entitlement/siblings.js";
 
 /**
  * The working context of one `advance`: the index and the outputs so far. Timers, requests and
@@ -44,6 +45,8 @@ export interface View {
   eligibleNodes?: Map<Demand | MemberEntry | string, ReadonlySet<NodeEntry>>;
   /** Of the partition that last looked for victims in this call. */
   duePreemptors?: DuePreemptors;
+  /** What the searches for victims share while they fail one after the other, and change nothing. */
+  shared?: SharedSearches | undefined;
   /** A node filter of this call had `assign`. */
   assignsDevices?: boolean;
   /** When a victim that the searches of this step passed over becomes legal. */
@@ -57,6 +60,21 @@ export interface View {
   tracker: BlockTracker | null;
   /** Set while a recorded call is applied: the node on which the record allocates an ask. */
   recordedNodeOf?: (ask: MemberEntry) => NodeEntry | undefined;
+}
+
+/** Results that hold for every preemptor for which no capacity is set aside. */
+export interface SharedSearches {
+  readonly divisions: Divisions;
+  /** By member size, then by the victims that the rules allow. */
+  readonly surveys: Map<string, Map<string, Survey>>;
+}
+
+/** Upper bounds of the slots that evictions could give. */
+export interface Survey {
+  /** By ordinal; 0 for a node without candidates. */
+  readonly slots: Float64Array;
+  /** Those with any, in no particular order. */
+  readonly nodes: readonly NodeEntry[];
 }
 
 /** The next number of the state's one sequence. */

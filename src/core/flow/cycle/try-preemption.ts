@@ -3,10 +3,11 @@ import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { DuePreemptors } from "../../index/preemption/due-preemptors.js";
 import { usesGangPreemption } from "../../index/preemption/preemptor-rules.js";
 import { findStopped } from "../../index/queues/find-up.js";
-import { FairShareFilter } from "../../ledger/entitlement/fair-share-filter.js";
+import { mayReclaimFairShare } from "../../ledger/entitlement/fair-share.js";
 import { findGuarantor } from "../../ledger/entitlement/guarantees.js";
 import { couldEvict } from "../../ledger/entitlement/priority.js";
-import type { View } from "../../ledger/view.js";
+import type { Divisions } from "../../ledger/entitlement/siblings.js";
+import type { SharedSearches, View } from "../../ledger/view.js";
 import type { Eviction, NoVictims } from "../preemption/eviction.js";
 import { findPreemptingDemand } from "../preemption/preempting-demand.js";
 import { planRequiredNodeEviction, strategyFor } from "../preemption/strategy.js";
@@ -34,10 +35,14 @@ export function tryPreemption(
     view.duePreemptors = new DuePreemptors(partition, view.now);
   const failed: MemberEntry[] = [];
   let retriesUnprompted = false;
-  const fairShares = new FairShareFilter();
+  const shared: SharedSearches = { divisions: new Map(), surveys: new Map() };
   const due = view.duePreemptors.inOrder();
   for (const ask of next === undefined ? due : threatsTo(next, due)) {
-    const eviction = mayHaveRule(ask, fairShares) ? findVictims(view, ask, "forSet") : "guarantee";
+    view.shared = hasCapacitySetAside(ask) ? undefined : shared;
+    const eviction = mayHaveRule(ask, shared.divisions)
+      ? findVictims(view, ask, "forSet")
+      : "guarantee";
+    view.shared = undefined;
     if (typeof eviction === "string") {
       failed.push(ask);
       retriesUnprompted ||= eviction === "later";
@@ -57,21 +62,25 @@ export function tryRound(view: View, partition: PartitionEntry): Decision | unde
   const { preemptionQueue } = partition;
   preemptionQueue.recordChange(view.now);
   if (preemptionQueue.roundAt > view.now) return undefined;
-  const fairShares = new FairShareFilter();
-  const asks = preemptionQueue.listRound(view.now, (ask) => mayHaveRule(ask, fairShares));
+  const divisions: Divisions = new Map();
+  const asks = preemptionQueue.listRound(view.now, (ask) => mayHaveRule(ask, divisions));
   return { kind: "retrySearches", partition, asks };
 }
 
 /** False if `listAttempts` would be empty, which is much cheaper to see for many asks at once. */
-function mayHaveRule(ask: MemberEntry, fairShares: FairShareFilter): boolean {
+function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
   const { app, shape } = ask;
   if (shape.requiredNode !== null || !usesGangPreemption(app)) return true;
   if (app.partition.consolidatesAlways || app.queue.settings.preemptsWithinQueue) return true;
-  // Capacity that is set aside for it counts as usage until the search lifts it.
-  if (app.nominatedCount > 0 || app.held !== null) return true;
+  if (hasCapacitySetAside(ask)) return true;
   const demand = findPreemptingDemand(ask);
   if (demand === undefined) return false;
-  return findGuarantor(demand) !== undefined || fairShares.mayReclaim(demand);
+  return findGuarantor(demand) !== undefined || mayReclaimFairShare(demand, divisions);
+}
+
+/** That counts as usage until the search lifts it. */
+function hasCapacitySetAside({ app }: MemberEntry): boolean {
+  return app.nominatedCount > 0 || app.held !== null;
 }
 
 function* threatsTo(next: Demand, due: Iterable<MemberEntry>): Generator<MemberEntry> {

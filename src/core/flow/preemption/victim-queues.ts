@@ -38,8 +38,14 @@ function victimQueuesFrom(
 /**
  * The same for a whole demand, up to a preemption fence. Priorities are compared where two leaves
  * branch, as in the queue order: the offset of a common ancestor applies to both sides.
+ *
+ * @param includes  whether to look below a sibling of the leaf or of one of its ancestors
  */
-export function reachableLeaves(leaf: QueueEntry, priority: number): VictimQueues {
+export function reachableLeaves(
+  leaf: QueueEntry,
+  priority: number,
+  includes?: (sibling: QueueEntry) => boolean,
+): VictimQueues {
   const priorities = new Map<QueueEntry, number>([[leaf, priority]]);
   let [top, inside] = [leaf, priority];
   for (; top.parent !== null && top.settings.preemptionPolicy !== "fence"; top = top.parent) {
@@ -47,7 +53,7 @@ export function reachableLeaves(leaf: QueueEntry, priority: number): VictimQueue
     priorities.set(top.parent, inside);
   }
   const leaves = new Map<QueueEntry, number>();
-  addLeaves(leaves, top, inside, priorities);
+  addLeaves(leaves, top, inside, priorities, includes);
   leaves.delete(leaf);
   return leaves;
 }
@@ -57,14 +63,19 @@ function addLeaves(
   queue: QueueEntry,
   highest: number,
   priorities: ReadonlyMap<QueueEntry, number>,
+  includes?: (sibling: QueueEntry) => boolean,
 ): void {
   if (queue.settings.kind === "leaf") {
     if (queue.settings.preemptionPolicy !== "disabled") victimQueues.set(queue, highest);
     return;
   }
   for (const child of queue.children) {
-    const below = priorities.get(child) ?? highestBelow(child, highest);
-    if (below !== undefined) addLeaves(victimQueues, child, below, priorities);
+    const own = priorities.get(child);
+    if (own !== undefined) addLeaves(victimQueues, child, own, priorities, includes);
+    else if (includes?.(child) !== false) {
+      const below = highestBelow(child, highest);
+      if (below !== undefined) addLeaves(victimQueues, child, below, priorities);
+    }
   }
 }
 

@@ -57,8 +57,10 @@ export function* leavesInOrder(queue: QueueEntry): Generator<QueueEntry> {
   if (queue.state === "Stopped") return;
   if (queue.settings.kind === "leaf") yield queue;
   else
-    for (const child of queue.children.length === 1 ? queue.children : queue.waiting)
-      yield* leavesInOrder(child);
+    for (const child of queue.children.length === 1 ? queue.children : queue.waiting) {
+      if (child.settings.kind !== "leaf") yield* leavesInOrder(child);
+      else if (child.state !== "Stopped") yield child;
+    }
 }
 
 function chooseRepair(

@@ -78,7 +78,9 @@ export class WaitingQueues<Q extends WaitingQueue> {
     for (const peers of this.indexed) {
       const [head] = tied;
       if (head !== undefined && this.firstKeys(head, peers) !== 0) {
-        yield* tiesInOrder(tied);
+        const only = tied.length === 1 && head.queues.size === 1 ? head.queues.first : undefined;
+        if (only === undefined) yield* tiesInOrder(tied);
+        else yield only;
         tied = [];
       }
       tied.push(peers);

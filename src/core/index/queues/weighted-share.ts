@@ -68,25 +68,23 @@ function historyCharge({ parent, path, pending, pendingJobs }: QueueEntry): numb
   return (charge * job) / (charge + job);
 }
 
-/**
- * What each child would borrow if all that is borrowed were divided by weight and demand.
- *
- * @param change  how much more will be borrowed than now
- */
-export function listFairParts(
-  { children }: QueueEntry,
-  shareOf = (child: QueueEntry): number => borrowedShare(child, child.allocated),
-  change = 0,
-): number[] {
-  let borrowed = change;
+/** What each child would borrow if all that is borrowed were divided by weight and demand. */
+export function listFairParts({ children }: QueueEntry): number[] {
+  let borrowed = 0;
   const demands = children.map((child) => {
-    const held = shareOf(child);
+    const held = borrowedShare(child, child.allocated);
     borrowed += held;
-    const wanted = child.pendingCount === 0 ? [] : cappedDemand(child);
-    return { weight: weightOf(child), demand: Math.max(held, borrowedShare(child, wanted)) };
+    return { weight: weightOf(child), demand: wantedShare(child, held) };
   });
   const level = fillLevel(borrowed, demands);
   return demands.map(({ weight, demand }) => Math.min(demand, weight * level));
+}
+
+/** The share that a queue would like to borrow, if it now borrows `held`. */
+export function wantedShare(queue: QueueEntry, held: number): number {
+  return queue.pendingCount === 0
+    ? held
+    : Math.max(held, borrowedShare(queue, cappedDemand(queue)));
 }
 
 /**

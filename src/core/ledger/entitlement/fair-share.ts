@@ -1,26 +1,14 @@
-import { must } from "../../base/fail.js";
 import type { Demand } from "../../index/asks/demand.js";
 import type { QueueEntry } from "../../index/entries.js";
 import { findUp, queuesUp } from "../../index/queues/find-up.js";
 import { maximumAt } from "../../index/queues/headroom.js";
-import {
-  borrowedShare,
-  listFairParts,
-  tolerance,
-  usagePerWeight,
-  weightOf,
-} from "../../index/queues/weighted-share.js";
-import {
-  type Amounts,
-  amountIn,
-  emptySum,
-  isEmpty,
-  type Sum,
-} from "../../model/resources/amounts.js";
+import { tolerance, usagePerWeight, weightOf } from "../../index/queues/weighted-share.js";
+import { amountIn, emptySum, type Sum } from "../../model/resources/amounts.js";
 import { shareOf } from "../../policy/node-order/packing.js";
 import type { Loss } from "./borrowing.js";
 import { mayContend } from "./contention.js";
 import { settledUsage, topOfBranch } from "./guarantees.js";
+import { type Divisions, presentShare, Siblings, settledShare, siblingsOf } from "./siblings.js";
 
 /** A queue on the preemptor's path that is below its fair share. */
 interface Claimant {
@@ -29,6 +17,12 @@ interface Claimant {
   readonly ownShare: number;
   /** Victims inside it may offset the demand, so `ownShare` is only a lower bound. */
   readonly hasInnerVictims: boolean;
+}
+
+interface Levels {
+  readonly siblings: Siblings;
+  readonly ofUsed: number;
+  readonly ofAll: number;
 }
 
 type Verdict = "yes" | "after-its-turn" | "no";
@@ -43,17 +37,17 @@ interface Answers {
 export class FairShares {
   /** By parent. */
   private readonly claimants = new Map<QueueEntry | null, Claimant>();
-  /** By queue: its part of what is borrowed, and the same if free capacity is counted too. */
-  private readonly parts = new Map<
-    QueueEntry,
-    { readonly ofUsed: number; readonly ofAll: number }
-  >();
+  /** By parent: the levels of what is borrowed, and the same if free capacity is counted too. */
+  private readonly levels = new Map<QueueEntry, Levels>();
   private readonly answers = new Map<QueueEntry, Map<Sum, Answers>>();
   /** The part of the demand that free capacity does not cover. */
   private readonly deficit: Sum;
   private readonly free: Sum;
 
-  constructor(private readonly demand: Demand) {
+  constructor(
+    private readonly demand: Demand,
+    divisions?: Divisions,
+  ) {
     const { app, total } = demand;
     const path = queuesUp(app.queue);
     const free = (type: number): number =>
@@ -75,7 +69,9 @@ export class FairShares {
         ownShare: settledShare(own, hasInnerVictims ? emptySum : total),
       };
       // None is ahead in a balanced cluster, which is much cheaper to see than the fair parts.
-      if (!own.parent.children.some((sibling) => isAhead(sibling, claimant))) continue;
+      const siblings = siblingsOf(own.parent, divisions);
+      if (!siblings.furthestAhead.some((sibling) => isAhead(sibling, claimant))) continue;
+      this.levels.set(own.parent, this.divide(own.parent, siblings));
       if (claimant.ownShare === 0 || settledShare(own) < this.partOf(own).ofUsed - tolerance)
         this.claimants.set(own.parent, claimant);
     }
@@ -105,6 +101,14 @@ export class FairShares {
     const answers: Answers = surplus === emptySum ? this.answersFor(sibling, size) : {};
     answers.verdict ??= this.judge(claimant, sibling, size, surplus);
     return answers.verdict === "yes" || (answers.verdict === "after-its-turn" && hadItsTurn());
+  }
+
+  /** False if `mayLose` is false for every loss of a sibling, before any victim is chosen. */
+  mayLoseAny(sibling: QueueEntry): boolean {
+    const claimant = this.claimants.get(sibling.parent);
+    if (claimant === undefined) return false;
+    const { siblings, ofUsed } = this.levelsAround(sibling);
+    return claimant.ownShare === 0 || siblings.exceeds(sibling, ofUsed);
   }
 
   /** Call this when the usage of a queue has changed. The fair parts stay as they are. */
@@ -157,34 +161,42 @@ export class FairShares {
     return answers.fallsBelow;
   }
 
-  /** Siblings are divided on first use, which comes before any of them loses a victim. */
   private partOf(queue: QueueEntry): { readonly ofUsed: number; readonly ofAll: number } {
+    const { siblings, ofUsed, ofAll } = this.levelsAround(queue);
+    return { ofUsed: siblings.partOf(queue, ofUsed), ofAll: siblings.partOf(queue, ofAll) };
+  }
+
+  /** Siblings are divided on first use, which comes before any of them loses a victim. */
+  private levelsAround(queue: QueueEntry): Levels {
     const parent = queue.parent ?? queue;
-    if (!this.parts.has(queue)) {
-      const { app, total } = this.demand;
-      const own = findUp(app.queue, (each) => each.parent === parent);
-      const gained = own === undefined ? 0 : settledShare(own, total) - settledShare(own);
-      const capacity = Array.from(parent.fairMax ?? [], (amount) => amount ?? 0);
-      // What the preemptor takes within its guarantee is no longer there to be borrowed.
-      const guaranteed =
-        own?.guaranteed === null ? 0 : Math.max(0, shareOf(total, capacity) - gained);
-      const free = shareOf(total, capacity) - shareOf(this.deficit, capacity);
-      const ofUsed = listFairParts(parent, settledShare, Math.min(0, free - guaranteed));
-      const idle = Math.max(
-        free,
-        Math.min(...total.types.map((type) => amountIn(this.free, type) / (capacity[type] || 1))),
-      );
-      const ofAll =
-        idle <= guaranteed ? ofUsed : listFairParts(parent, settledShare, idle - guaranteed);
-      for (const [i, child] of parent.children.entries())
-        this.parts.set(child, { ofUsed: ofUsed[i] ?? 0, ofAll: ofAll[i] ?? 0 });
-    }
-    return must(this.parts.get(queue), "a queue is a child of its parent");
+    const known = this.levels.get(parent);
+    if (known !== undefined) return known;
+    const levels = this.divide(parent, new Siblings(parent));
+    this.levels.set(parent, levels);
+    return levels;
+  }
+
+  private divide(parent: QueueEntry, siblings: Siblings): Levels {
+    const { app, total } = this.demand;
+    const own = findUp(app.queue, (each) => each.parent === parent);
+    const gained = own === undefined ? 0 : settledShare(own, total) - settledShare(own);
+    const capacity = Array.from(parent.fairMax ?? [], (amount) => amount ?? 0);
+    // What the preemptor takes within its guarantee is no longer there to be borrowed.
+    const guaranteed =
+      own?.guaranteed === null ? 0 : Math.max(0, shareOf(total, capacity) - gained);
+    const free = shareOf(total, capacity) - shareOf(this.deficit, capacity);
+    const ofUsed = siblings.levelAfter(Math.min(0, free - guaranteed));
+    const idle = Math.max(
+      free,
+      Math.min(...total.types.map((type) => amountIn(this.free, type) / (capacity[type] || 1))),
+    );
+    const ofAll = idle <= guaranteed ? ofUsed : siblings.levelAfter(idle - guaranteed);
+    return { siblings, ofUsed, ofAll };
   }
 }
 
 /** Whether a sibling borrows more for its weight than the preemptor's queue will. */
-export function isAhead(
+function isAhead(
   sibling: QueueEntry,
   { own, ownShare }: Pick<Claimant, "own" | "ownShare">,
 ): boolean {
@@ -192,9 +204,19 @@ export function isAhead(
   return sibling !== own && presentShare(sibling) > level * weightOf(sibling);
 }
 
-/** What a queue borrows now, including what it is releasing. */
-export function presentShare(queue: QueueEntry): number {
-  return isEmpty(queue.held) ? borrowedShare(queue, queue.allocated) : settledShare(queue);
+/** False if `FairShares.mayReclaim` would be. It costs much less for many demands at once. */
+export function mayReclaimFairShare({ app, total }: Demand, divisions: Divisions): boolean {
+  const mayClaim = (own: QueueEntry): boolean => {
+    if (!own.parent?.settings.reclaimsFairShare) return false;
+    const siblings = siblingsOf(own.parent, divisions);
+    const claimant = { own, ownShare: settledShare(own, total) };
+    if (!siblings.furthestAhead.some((sibling) => isAhead(sibling, claimant))) return false;
+    // A preemptor can only reduce what is borrowed, and with it every fair part.
+    return (
+      claimant.ownShare === 0 || settledShare(own) < siblings.partOf(own, siblings.levelAfter(0))
+    );
+  };
+  return mayContend(app) && findUp(app.queue, mayClaim) !== undefined;
 }
 
 /**
@@ -208,13 +230,4 @@ export function couldReclaimFrom(holder: Demand, { app, total }: Demand): boolea
   const held = settledShare(sibling) / weightOf(sibling);
   const isBehind = settledShare(own) / weightOf(own) < held;
   return isBehind && (settledShare(own, total) - tolerance) / weightOf(own) <= held;
-}
-
-/** The borrowed share after the preemptions in progress, with `change` added or taken away. */
-export function settledShare(queue: QueueEntry, change: Sum = emptySum, sign: 1 | -1 = 1): number {
-  const held: Amounts = [];
-  const types = queue.parent?.fairMax?.length ?? 0;
-  for (let type = 0; type < types; type++)
-    held.push(settledUsage(queue, type) + sign * amountIn(change, type));
-  return borrowedShare(queue, held);
 }

@@ -16,9 +16,10 @@ import {
   costsAtMost,
   findClearing,
 } from "./clearing.js";
-import { estimateOffer, potentialOn, promisingNodes, rankDomains } from "./estimates.js";
+import { estimateOffer, rankDomains } from "./estimates.js";
 import { hostApproves } from "./host-approval.js";
 import { findOffer, NodeOffers, type Offer } from "./node-offers.js";
+import { potentialOn, promisingNodes } from "./potential.js";
 import { relocate } from "./relocation.js";
 import {
   comparedEstimates,

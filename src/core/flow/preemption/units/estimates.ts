@@ -1,9 +1,8 @@
 import { type SlotBound, totalOf } from "../../../index/asks/demand.js";
-import type { Domain, MemberEntry, NodeEntry } from "../../../index/entries.js";
+import type { Domain, NodeEntry } from "../../../index/entries.js";
 import { freeOn } from "../../../index/nodes/capacity.js";
-import { byNodeID, isOpen } from "../../../index/nodes/node-index.js";
-import { slotsIn, slotsOn } from "../../../index/nodes/node-pool.js";
-import { isAwaited } from "../../../index/reservations/expected-ends.js";
+import { slotsOn } from "../../../index/nodes/node-pool.js";
+import type { Survey } from "../../../ledger/view.js";
 import {
   type Amounts,
   addTo,
@@ -15,64 +14,12 @@ import {
 import { shareOf } from "../../../policy/node-order/packing.js";
 import { costOrder, totalCost, type VictimCost } from "../../../policy/victim-order/unit-order.js";
 import type { Offer } from "./node-offers.js";
-import { comparedNodes, maxUselessNodes } from "./tuning.js";
+import { isDeferred, potentialOn, surveyPotential } from "./potential.js";
 import type { VictimSet } from "./victim-set.js";
 import type { VictimUnit } from "./victim-unit.js";
 
 // Trying victims in a transaction is exact, but too slow for every node of a large cluster. These
-// estimates only add up sizes and costs. They decide which nodes and domains are tried first, and
-// rule out those that would be too small even without all of their candidates.
-
-/** How many members of a size a node would hold if all of its candidates were evicted. */
-export function potentialOn(victims: VictimSet, node: NodeEntry, size: Sum): number {
-  if (!isOpen(node)) return 0;
-  let freed: Amounts | undefined;
-  for (const member of node.members) {
-    if (!victims.isCandidate(member) && !isDeferred(victims, member, node)) continue;
-    freed ??= [];
-    addTo(freed, member.size);
-  }
-  return slotsIn((type) => freeOn(node, type) + (freed?.[type] ?? 0), size);
-}
-
-/**
- * `potentialOn` for all nodes that have candidates, by ordinal. It reads only the victim queues, and
- * leaves out the sizes that the rules refuse.
- */
-export function surveyPotential(victims: VictimSet, { types, amounts }: Sum): Survey {
-  const { nodes, deferred } = victims.transaction;
-  const { length } = nodes.everywhere.nodes;
-  const freed = new Float64Array(length * types.length);
-  const slots = new Float64Array(length);
-  const touched: NodeEntry[] = [];
-  for (const leaf of victims.rules.leaves.keys()) {
-    for (const { node, size } of victims.likelyIn(leaf)) {
-      if (node === null) continue;
-      const { ordinal } = node;
-      if (slots[ordinal] === 0) touched.push(node);
-      slots[ordinal] = 1;
-      for (let i = 0, at = ordinal * types.length; i < types.length; i++, at++)
-        freed[at] = (freed[at] ?? 0) + amountIn(size, types[i] ?? 0);
-    }
-  }
-  for (const node of touched) {
-    const start = node.ordinal * types.length;
-    const free = (type: number): number =>
-      freeOn(node, type) + (freed[start + types.indexOf(type)] ?? 0);
-    slots[node.ordinal] = deferred?.has(node)
-      ? potentialOn(victims, node, { types, amounts })
-      : slotsIn(free, { types, amounts });
-  }
-  return { slots, nodes: touched.filter(({ ordinal }) => slots[ordinal] !== 0) };
-}
-
-/** Upper bounds of the slots that evictions could give. */
-export interface Survey {
-  /** By ordinal; 0 for a node without candidates. */
-  readonly slots: Float64Array;
-  /** Those with any, in no particular order. */
-  readonly nodes: readonly NodeEntry[];
-}
+// estimates only add up sizes and costs. They decide which nodes and domains are tried first.
 
 /** What `findOffer` finds if only capacity matters, and no victim changes the cost of another. */
 export function estimateOffer(victims: VictimSet, node: NodeEntry, size: Sum): Offer | undefined {
@@ -98,30 +45,6 @@ export function estimateOffer(victims: VictimSet, node: NodeEntry, size: Sum): O
   return costOrder(largestFirst.cost, cheapestFirst.cost) < 0 ? largestFirst : cheapestFirst;
 }
 
-/**
- * The nodes on which evictions could make space for a size, by their cheapest candidate. Usually
- * the first few will do. Where they do not, a survey saves visiting the others one by one.
- */
-export function* promisingNodes(victims: VictimSet, size: Sum): Generator<NodeEntry> {
-  const seen = new Set<NodeEntry | null>([null]);
-  let misses = 0;
-  for (const { node } of victims.candidates((member) => !seen.has(member.node))) {
-    seen.add(node);
-    if (node !== null && potentialOn(victims, node, size) > 0) yield node;
-    else if (++misses === maxUselessNodes) break;
-  }
-  if (misses < maxUselessNodes) return;
-  const { slots, nodes } = surveyPotential(victims, size);
-  if (nodes.length <= comparedNodes)
-    return yield* nodes.filter((node) => !seen.has(node)).sort(byNodeID);
-  const isNew = ({ node }: MemberEntry): boolean =>
-    node !== null && slots[node.ordinal] !== 0 && !seen.has(node);
-  for (const { node } of victims.candidates(isNew)) {
-    seen.add(node);
-    if (node !== null) yield node;
-  }
-}
-
 /** The domains that could hold some members after evictions, the cheapest estimate first. */
 export function rankDomains(
   victims: VictimSet,
@@ -142,14 +65,6 @@ export function rankDomains(
 interface LocalUnit {
   readonly unit: VictimUnit;
   readonly frees: Sum;
-}
-
-function isDeferred(
-  { transaction, view }: VictimSet,
-  member: MemberEntry,
-  node: NodeEntry,
-): boolean {
-  return isAwaited(member, view.now) && transaction.deferred?.has(node) === true;
 }
 
 /** Takes units until nothing is lacking, then spares what it can, the most expensive first. */

@@ -1,6 +1,6 @@
 import { ascending } from "../../../base/order.js";
 import type { Millis } from "../../../base/time.js";
-import { totalOf } from "../../../index/asks/demand.js";
+import { keyedSum, totalOf } from "../../../index/asks/demand.js";
 import { isLive } from "../../../index/asks/member-status.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
 import { mayBeReclaimed } from "../../../ledger/evictions.js";
@@ -64,6 +64,9 @@ export function victimsIn(leaf: QueueEntry, now: Millis): NonNullable<QueueEntry
       at: now,
       members: sorted.map(({ member }) => member),
       unitSizes: sorted.map(({ unitSize }) => unitSize),
+      distinctSizes: [...new Set(sorted.map(({ unitSize }) => unitSize))].filter(
+        (size) => size !== null,
+      ),
       changedGangs: new Set(),
     };
   }
@@ -86,11 +89,17 @@ interface PricedMember {
 
 function sortVictims(leaf: QueueEntry, now: Millis): PricedMember[] {
   const priced: PricedMember[] = [];
+  const gangSizes = new Map<string, Sum>();
+  const sizeOfGang = (members: Iterable<MemberEntry>): Sum => {
+    const { types, amounts } = totalOf([...members].filter(isLive));
+    const size = keyedSum(types, amounts);
+    if (!gangSizes.has(size.key)) gangSizes.set(size.key, size);
+    return gangSizes.get(size.key) ?? size;
+  };
   for (const { members, gangState, held, realCount, placeholderCount } of leaf.applications) {
     if (realCount + placeholderCount === 0 && held === null) continue;
     const own = [...members.values(), ...(held?.keys() ?? [])].filter(mayBeReclaimed);
-    const whole =
-      gangState?.disruption === "gang" ? totalOf([...members.values()].filter(isLive)) : undefined;
+    const whole = gangState?.disruption === "gang" ? sizeOfGang(members.values()) : undefined;
     // Any member could go as surplus, but only as many as there are: the youngest are listed so.
     const surplus = gangState?.hasSurplus ? new Set(gangState.listSurplus().flat()) : undefined;
     for (const member of own) {

@@ -46,7 +46,7 @@ export function victimRulesFor(
   const { preemptsWithinQueue, preemptionPolicy } = ownLeaf.settings;
   const hasOtherRule = guarantor !== undefined || preemptsWithinQueue;
   if (!hasOtherRule && !reclaimsFairShare(ownLeaf)) return undefined;
-  const fairShares = new FairShares(demand);
+  const fairShares = new FairShares(demand, view.shared?.divisions);
   if (!hasOtherRule && !fairShares.mayReclaim) return undefined;
   const priority = lowestPriorityOf(demand);
   const borrowing = new Borrowing(names, total, guarantor);
@@ -78,7 +78,9 @@ export function victimRulesFor(
       : undefined;
   };
   const leaves = new Map<QueueEntry, number>();
-  for (const [leaf, highest] of reachableLeaves(ownLeaf, priority)) {
+  const mayLoseAny = (sibling: QueueEntry): boolean =>
+    (guarantor !== undefined && !contains(guarantor, sibling)) || fairShares.mayLoseAny(sibling);
+  for (const [leaf, highest] of reachableLeaves(ownLeaf, priority, mayLoseAny)) {
     if (isEmpty(leaf.allocated) && isEmpty(leaf.held)) continue;
     if (claimOn(leaf, topOfBranch(leaf, ownLeaf), noLoss) === undefined) continue;
     if (branchOf(leaf, ownLeaf).every((queue) => borrowing.mayLoseAny(queue)))

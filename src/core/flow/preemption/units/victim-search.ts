@@ -21,6 +21,7 @@ import type { NoVictims } from "../eviction.js";
 import { clearCohort, clearForMoved } from "./clear-cohort.js";
 import { ExhaustiveSearch, isHopeless } from "./exhaustive-search.js";
 import { hostApprovesAll } from "./host-approval.js";
+import { isRuledOutBySurvey } from "./potential.js";
 import { holdForMove, mayFitElsewhere, relocate } from "./relocation.js";
 import {
   maxEvictAllAllocations,
@@ -106,7 +107,8 @@ export class VictimSearch {
   /** Adds victims until the demand fits. */
   private complete(): boolean {
     if (this.fits()) return true;
-    if (isHopeless(this.victims, this.demand)) return false;
+    if (isRuledOutBySurvey(this.victims, this.demand) || isHopeless(this.victims, this.demand))
+      return false;
     const { victims } = this;
     const clear = (): boolean => this.transaction.attempt(() => this.clearNodes());
     return (

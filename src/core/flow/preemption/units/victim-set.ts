@@ -33,6 +33,7 @@ export class VictimSet {
     !isMoved(unit) || unit.cost.penalty < penalties.violatesBudget;
   /** Counts evictions and their reversals, after which costs have to be read again. */
   private changes = 0;
+  private likelyKey: string | undefined;
   private readonly byPriority = new Map<QueueEntry, readonly MemberEntry[]>();
   private readonly unitByMember = new Map<MemberEntry, VictimUnit>();
   private readonly evictedByGroup = new Map<string, number>();
@@ -190,6 +191,30 @@ export class VictimSet {
     return members.filter((member, i) => isLikely(member, unitSizes[i] ?? null));
   }
 
+  /** Equal for sets with the same `likelyIn` for every leaf. */
+  describeLikely(): string {
+    if (this.likelyKey !== undefined) return this.likelyKey;
+    let key = "";
+    for (const leaf of this.rules.leaves.keys()) {
+      key += ` ${leaf.path} `;
+      for (const size of victimsIn(leaf, this.view.now).distinctSizes)
+        key += Number(this.refusesSize(leaf, size));
+    }
+    this.likelyKey = key;
+    return key;
+  }
+
+  /** Whether nothing has been evicted or placed for it, so that other preemptors see the same. */
+  get isUntouched(): boolean {
+    return this.log.length === 0 && this.transaction.placedCount === 0;
+  }
+
+  /** Under nested fair shares, a later victim may make a refused size legal. */
+  private refusesSize(leaf: QueueEntry, size: Sum): boolean {
+    const { refusesSize, fairShares } = this.rules;
+    return !fairShares?.isNested && refusesSize?.(leaf, size) === true;
+  }
+
   private mayLoseAny(leaf: QueueEntry): boolean {
     const { members, unitSizes } = victimsIn(leaf, this.view.now);
     const isLikely = this.likelihoodIn(leaf);
@@ -197,15 +222,13 @@ export class VictimSet {
   }
 
   private likelihoodIn(leaf: QueueEntry): (member: MemberEntry, unitSize: Sum | null) => boolean {
-    const { refusesSize, fairShares } = this.rules;
     const verdicts = new Map<Sum, boolean>();
     return (member, size) => {
       const known = size === null ? false : verdicts.get(size);
       // The list may still have members that have ended.
       if (known === true || member.node === null || member.released !== null) return false;
-      // Under nested fair shares, a later victim may make a refused size legal.
-      if (size === null || known === false || fairShares?.isNested) return true;
-      const isRefused = refusesSize?.(leaf, size) === true;
+      if (size === null || known === false) return true;
+      const isRefused = this.refusesSize(leaf, size);
       verdicts.set(size, isRefused);
       this.isAnyProtected ||= isRefused;
       return !isRefused;

@@ -1,0 +1,128 @@
+import { must } from "../../../base/fail.js";
+import type { Demand } from "../../../index/asks/demand.js";
+import type { Domain, MemberEntry, NodeEntry } from "../../../index/entries.js";
+import { freeOn } from "../../../index/nodes/capacity.js";
+import { byNodeID, isOpen } from "../../../index/nodes/node-index.js";
+import { type KeyedSum, slotsIn, slotsOn } from "../../../index/nodes/node-pool.js";
+import { isAwaited } from "../../../index/reservations/expected-ends.js";
+import type { Survey } from "../../../ledger/view.js";
+import { type Amounts, addTo, amountIn, type Sum } from "../../../model/resources/amounts.js";
+import { allowedDomains, cohortOf } from "../../planner/cohort.js";
+import { comparedNodes, maxUselessNodes } from "./tuning.js";
+import type { VictimSet } from "./victim-set.js";
+
+// Upper bounds by counting: a node or domain that would be too small even without all of its
+// candidates needs no search.
+
+/** How many members of a size a node would hold if all of its candidates were evicted. */
+export function potentialOn(victims: VictimSet, node: NodeEntry, size: Sum): number {
+  if (!isOpen(node)) return 0;
+  let freed: Amounts | undefined;
+  for (const member of node.members) {
+    if (!victims.isCandidate(member) && !isDeferred(victims, member, node)) continue;
+    freed ??= [];
+    addTo(freed, member.size);
+  }
+  return slotsIn((type) => freeOn(node, type) + (freed?.[type] ?? 0), size);
+}
+
+/** Whether a member is being released, which the transaction does not show on its node yet. */
+export function isDeferred(
+  { transaction, view }: VictimSet,
+  member: MemberEntry,
+  node: NodeEntry,
+): boolean {
+  return isAwaited(member, view.now) && transaction.deferred?.has(node) === true;
+}
+
+/**
+ * The nodes on which evictions could make space for a size, by their cheapest candidate. Usually
+ * the first few will do. Where they do not, a survey saves visiting the others one by one.
+ */
+export function* promisingNodes(victims: VictimSet, size: KeyedSum): Generator<NodeEntry> {
+  const seen = new Set<NodeEntry | null>([null]);
+  let misses = 0;
+  for (const { node } of victims.candidates((member) => !seen.has(member.node))) {
+    seen.add(node);
+    if (node !== null && potentialOn(victims, node, size) > 0) yield node;
+    else if (++misses === maxUselessNodes) break;
+  }
+  if (misses < maxUselessNodes) return;
+  const { slots, nodes } = surveyPotential(victims, size);
+  if (nodes.length <= comparedNodes)
+    return yield* nodes.filter((node) => !seen.has(node)).sort(byNodeID);
+  const isNew = ({ node }: MemberEntry): boolean =>
+    node !== null && slots[node.ordinal] !== 0 && !seen.has(node);
+  for (const { node } of victims.candidates(isNew)) {
+    seen.add(node);
+    if (node !== null) yield node;
+  }
+}
+
+/**
+ * `potentialOn` for all nodes that have candidates, by ordinal. It reads only the victim queues, and
+ * leaves out the sizes that the rules refuse.
+ */
+export function surveyPotential(victims: VictimSet, size: KeyedSum): Survey {
+  const known = findSurvey(victims, size);
+  if (known !== undefined) return known;
+  const survey = countPotential(victims, size);
+  const surveys = victims.isUntouched ? victims.view.shared?.surveys : undefined;
+  const byVictims = surveys?.get(size.key) ?? new Map<string, Survey>();
+  surveys?.set(size.key, byVictims.set(victims.describeLikely(), survey));
+  return survey;
+}
+
+/** Whether the survey of an earlier preemptor with the same victims shows that a demand cannot fit. */
+export function isRuledOutBySurvey(victims: VictimSet, demand: Demand): boolean {
+  const { size, count } = must(demand.bounds[0], "a demand has a bound");
+  const survey = findSurvey(victims, size);
+  if (survey === undefined) return false;
+  const { partition, nodes } = victims.transaction;
+  const domains = allowedDomains(partition, cohortOf(demand), nodes.everywhere);
+  const gains = new Map<Domain, number>();
+  for (const node of survey.nodes) {
+    const gain = (survey.slots[node.ordinal] ?? 0) - slotsOn(node, size);
+    nodes.everywhere.visitAround(node, (domain) =>
+      gains.set(domain, (gains.get(domain) ?? 0) + gain),
+    );
+  }
+  return domains.every(
+    (domain) => nodes.countSlots(size, domain) + (gains.get(domain) ?? 0) < count,
+  );
+}
+
+function findSurvey(victims: VictimSet, { key }: KeyedSum): Survey | undefined {
+  const byVictims = victims.isUntouched ? victims.view.shared?.surveys.get(key) : undefined;
+  return byVictims?.get(victims.describeLikely());
+}
+
+function countPotential(victims: VictimSet, { types, amounts }: Sum): Survey {
+  const { nodes, deferred } = victims.transaction;
+  const { length } = nodes.everywhere.nodes;
+  const freed = new Float64Array(length * types.length);
+  const slots = new Float64Array(length);
+  const touched: NodeEntry[] = [];
+  for (const leaf of victims.rules.leaves.keys()) {
+    for (const { node, size } of victims.likelyIn(leaf)) {
+      if (node === null) continue;
+      const { ordinal } = node;
+      if (slots[ordinal] === 0) touched.push(node);
+      slots[ordinal] = 1;
+      for (let i = 0, at = ordinal * types.length; i < types.length; i++, at++)
+        freed[at] = (freed[at] ?? 0) + amountIn(size, types[i] ?? 0);
+    }
+  }
+  for (const node of touched) {
+    const start = node.ordinal * types.length;
+    const free = (type: number): number =>
+      freeOn(node, type) + (freed[start + types.indexOf(type)] ?? 0);
+    for (const member of deferred?.has(node) ? node.members : []) {
+      if (!isDeferred(victims, member, node)) continue;
+      for (const [i, type] of types.entries())
+        freed[start + i] = (freed[start + i] ?? 0) + amountIn(member.size, type);
+    }
+    slots[node.ordinal] = slotsIn(free, { types, amounts });
+  }
+  return { slots, nodes: touched.filter(({ ordinal }) => slots[ordinal] !== 0) };
+}

@@ -1,0 +1,102 @@
+import { must } from "../../base/fail.js";
+import type { QueueEntry } from "../../index/entries.js";
+import { borrowedShare, wantedShare, weightOf } from "../../index/queues/weighted-share.js";
+import {
+  type Amounts,
+  amountIn,
+  emptySum,
+  isEmpty,
+  type Sum,
+} from "../../model/resources/amounts.js";
+import {
+  fillSorted,
+  smallestDemandFirst,
+  type WeightedDemand,
+} from "../../policy/queue-order/fill-level.js";
+import { settledUsage } from "./guarantees.js";
+
+/** The divisions that have been made, by parent. They hold while no usage changes. */
+export type Divisions = Map<QueueEntry, Siblings>;
+
+/** The children of a parent as they are now. One division serves many preemptors. */
+export function siblingsOf(parent: QueueEntry, divisions: Divisions | undefined): Siblings {
+  const siblings = divisions?.get(parent) ?? new Siblings(parent);
+  divisions?.set(parent, siblings);
+  return siblings;
+}
+
+/** What a child borrows once the preemptions in progress are complete, and what it would like to. */
+interface Borrower extends WeightedDemand {
+  readonly held: number;
+}
+
+/** What the children of a weighted queue borrow, and how that would be divided fairly. */
+export class Siblings {
+  /** The two that borrow most for their weight: one of them may be the preemptor's. */
+  readonly furthestAhead: readonly QueueEntry[];
+  private known: Map<QueueEntry, Borrower> | undefined;
+  private sorted: readonly Borrower[] = [];
+  private borrowed = 0;
+  private presentLevel: number | undefined;
+
+  constructor(private readonly parent: QueueEntry) {
+    let top: { readonly queue: QueueEntry; readonly level: number }[] = [];
+    for (const queue of parent.children) {
+      const level = presentShare(queue) / weightOf(queue);
+      if (level > (top[1]?.level ?? 0))
+        top = [...top, { queue, level }].sort((a, b) => b.level - a.level).slice(0, 2);
+    }
+    this.furthestAhead = top.map(({ queue }) => queue);
+  }
+
+  /** The fair part per unit of weight, if `change` more were borrowed than now. */
+  levelAfter(change: number): number {
+    this.divide();
+    if (change !== 0) return fillSorted(this.borrowed + change, this.sorted);
+    this.presentLevel ??= fillSorted(this.borrowed, this.sorted);
+    return this.presentLevel;
+  }
+
+  /** The fair part of a child at a level. */
+  partOf(child: QueueEntry, level: number): number {
+    const { demand, weight } = this.borrower(child);
+    return Math.min(demand, weight * level);
+  }
+
+  /** Whether a child borrowed more than its fair part at a level. */
+  exceeds(child: QueueEntry, level: number): boolean {
+    const { held, weight } = this.borrower(child);
+    return held > weight * level;
+  }
+
+  private borrower(child: QueueEntry): Borrower {
+    return must(this.divide().get(child), "a queue is a child of its parent");
+  }
+
+  /** On first use: in a balanced cluster `furthestAhead` says all. */
+  private divide(): ReadonlyMap<QueueEntry, Borrower> {
+    if (this.known !== undefined) return this.known;
+    this.known = new Map();
+    for (const child of this.parent.children) {
+      const held = settledShare(child);
+      this.borrowed += held;
+      this.known.set(child, { held, weight: weightOf(child), demand: wantedShare(child, held) });
+    }
+    this.sorted = [...this.known.values()].sort(smallestDemandFirst);
+    return this.known;
+  }
+}
+
+/** What a queue borrows now, including what it is releasing. */
+export function presentShare(queue: QueueEntry): number {
+  return isEmpty(queue.held) ? borrowedShare(queue, queue.allocated) : settledShare(queue);
+}
+
+/** The borrowed share after the preemptions in progress, with `change` added or taken away. */
+export function settledShare(queue: QueueEntry, change: Sum = emptySum, sign: 1 | -1 = 1): number {
+  const held: Amounts = [];
+  const types = queue.parent?.fairMax?.length ?? 0;
+  for (let type = 0; type < types; type++)
+    held.push(settledUsage(queue, type) + sign * amountIn(change, type));
+  return borrowedShare(queue, held);
+}
