@@ -96,6 +96,42 @@ test("jobs that are older than the log run from its start", () => {
   }
 });
 
+const [midnight, one] = ["2026-03-01T00:00:00", "2026-03-01T01:00:00"];
+
+test.each([
+  [
+    "sacct without Submit",
+    `JobID|Start|End|ReqTRES\n1|None|${one}|cpu=8\n2|${midnight}|${one}|cpu=2\n`,
+    [],
+  ],
+  [
+    "sacct with only Eligible",
+    `JobID|Eligible|Start|End|ReqTRES\n1|Unknown|None|${one}|cpu=8\n` +
+      `2|${midnight}|${midnight}|${one}|cpu=2\n`,
+    [],
+  ],
+  [
+    "a table whose jobs arrive at their start",
+    "s,e,c\n,3600,8\n0,3600,2\n",
+    ["--columns=submit=s,start=s,end=e,vcore=c"],
+  ],
+])("a cancelled job is not taken for an older one in %s", (_, text, columns) => {
+  const { stdout, stderr } = ganger("simulate", ...log(text, "1xvcore=8"), ...columns, "--json");
+  expect(stderr).toContain("1 of 2 rows skipped: never started");
+  expect(JSON.parse(stdout).total.hours).toBe(2);
+});
+
+test.each(["NA", "NaT", "NULL"])("an older job may have %s for its times", (none) => {
+  const table = log(`c,s,e,g\n${none},${none},18000,2\n0,0,3600,1\n`, "1xgpu=8");
+  const { stdout } = ganger(
+    "simulate",
+    ...table,
+    "--columns=submit=c,start=s,end=e,gpu=g",
+    "--json",
+  );
+  expect(JSON.parse(stdout).total.hours).toBe(11);
+});
+
 test("a log and its trace answer for a date as for an offset", () => {
   const args = log(
     aSacct([{ run: 7200 }, { submit: 5, run: 60, tres: "cpu=2,node=2" }]),

@@ -179,7 +179,8 @@ export class Cells {
 }
 
 /** The text of a number or date, with no-break spaces and full-width digits made plain. */
-function valueIn(row: Row, column: Column | undefined): string {
+/** The text of a cell that holds a number or a time; empty if the value is unknown. */
+export function valueIn(row: Row, column: Column | undefined): string {
   const text = textIn(row, column);
   return unknownNumber.test(text) ? "" : text.normalize("NFKC");
 }

@@ -5,7 +5,7 @@ import { type ResourceType, resourcesOf, typesOf } from "../../core/model/resour
 import { findSynonym, typesOn } from "../main-resource.js";
 import { RowTally, type SkipReason } from "../row-account.js";
 import type { NodePlan } from "../workload.js";
-import { Cells, cellError, textIn } from "./cells.js";
+import { Cells, cellError, textIn, valueIn } from "./cells.js";
 import { type Column, type Columns, getColumn, resourcesIn } from "./columns.js";
 import type { Row, Table } from "./csv.js";
 import { forEachDataRow } from "./data-rows.js";
@@ -113,8 +113,7 @@ export class TableJobs {
     const runsForMs = this.runTimeIn(row, startAt);
     const isUntimed = runsForMs === undefined && startAt === undefined;
     if (isUntimed && !fields.has("start")) return "no-run-time";
-    // A job that never started still has a submission time. One without it predates the log.
-    const isOlder = isUntimed && fields.has("end") && textIn(row, fields.get("submit")) === "";
+    const isOlder = isUntimed && this.predatesLog(row);
     if (isUntimed && !isOlder) return "never-started";
     const submitAt = isOlder ? 0 : this.submitIn(row, startAt);
     const endAt = isOlder ? this.eventIn(row, "end") : (startAt ?? submitAt) + (runsForMs ?? 0);
@@ -149,6 +148,17 @@ export class TableJobs {
       after: null,
     });
     return undefined;
+  }
+
+  /**
+   * Whether a job without a start time began before the log. One that never started still has a
+   * submission time, unless the start column stands in for that.
+   */
+  protected predatesLog(row: Row): boolean {
+    const { fields } = this;
+    const submit = fields.get("submit");
+    if (!fields.has("end") || submit?.index === fields.get("start")?.index) return false;
+    return valueIn(row, submit) === "";
   }
 
   /** Takes the run time of a job from another row of the same run, if that is longer. */

@@ -98,6 +98,11 @@ export class SacctJobs extends TableJobs {
     return undefined;
   }
 
+  /** sacct gives the real times of older jobs. A job without `Eligible` and `Start` never ran. */
+  protected override predatesLog(): boolean {
+    return false;
+  }
+
   /** A job that is held, or waits for a dependency or begin time, does not compete until then. */
   protected override submitIn(row: Row, startAt: Millis | undefined): Millis {
     const submitAt = super.submitIn(row, startAt);
