@@ -56,13 +56,18 @@ export class SwfJobs {
     }
     const user = read("user");
     const group = read("group");
+    const after = precedenceOf(read("precedingJob"), read("thinkTime"));
+    // With a think time, the end of the preceding job replaces the submission time.
+    const isOlder = read("submitted") < 0 && (after?.thinkMs ?? null) === null;
+    const waited = isOlder ? -1 : read("waited");
     this.list.push({
       line,
       id: read("job"),
       submitAt: Math.max(0, Math.round(read("submitted") * second)),
       runsForMs: Math.round(ran * second),
       runTimeLimitMs: read("limit") > 0 ? Math.ceil(read("limit") * second) : undefined,
-      recordedWaitMs: read("waited") >= 0 ? Math.round(read("waited") * second) : undefined,
+      recordedWaitMs: waited >= 0 ? Math.round(waited * second) : undefined,
+      isOlder,
       queue: this.queueOf(read("queue"), read("partition")),
       user: user < 0 ? unknownUser : once(this.users, user, () => nameOf("user", String(user))),
       userGroups:
@@ -70,7 +75,7 @@ export class SwfJobs {
       priority: 0,
       members: null,
       size: this.sizeOf(processors, read("requestedMemory")),
-      after: precedenceOf(read("precedingJob"), read("thinkTime")),
+      after,
     });
   }
 

@@ -23,6 +23,15 @@ function jobsOf(...lines: readonly string[]) {
   return workloadOf(readSwf(`${header}${lines.join("\n")}\n`)).jobs;
 }
 
+test("a job without a submission time runs from the start of the log, with a warning", () => {
+  const lines = [line(1, { 2: -1, 3: 600, 4: 7200, 8: 4 }), line(2, { 2: -1, 17: 1, 18: 5 })];
+  const read = readSwf(`${header}${lines.join("\n")}\n`);
+  expect(read.ok && read.warnings).toEqual([
+    expect.stringMatching(/^1 of 2 rows .* from the start of the log; this adds 8 core hours/),
+  ]);
+  expect(workloadOf(read).jobs[0]).not.toHaveProperty("recordedWaitMs");
+});
+
 describe("the header", () => {
   test("gives the installation, nodes and cores", () => {
     const { name, nodes } = workloadOf(readSwf(`${header}${line(1)}\n`));
