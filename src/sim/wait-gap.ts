@@ -9,6 +9,9 @@ import { capacityOf, type Job, runTimeOf, type Workload } from "./workload.js";
 
 const minute = 60_000;
 
+/** The users that tables, manifests and pod lists give to jobs without one. */
+const defaultUsers: ReadonlySet<string> = new Set([unknownUser, "nobody", "openb"]);
+
 /** A job as it ran on the real cluster. */
 interface RecordedRun {
   readonly job: Job;
@@ -55,9 +58,10 @@ export function findGapCause(
     return peak > 1.05 ? `missing nodes or oversubscription, since ${usage}` : undefined;
   const cause = findMissingLoad(workload, runs) ?? findUserLimit(workload, runs);
   if (peak > 0.8) return cause;
-  return cause === undefined
-    ? `nodes that were down or reserved, since ${usage}`
-    : `${cause}; ${usage}`;
+  if (cause !== undefined) return `${cause}; ${usage}`;
+  // Without users, the log cannot rule out their limits.
+  const limits = runs.every(({ job }) => defaultUsers.has(job.user)) ? "quotas, limits or " : "";
+  return `${limits}nodes that were down or reserved, since ${usage}`;
 }
 
 function findMissingLoad(workload: Workload, runs: readonly RecordedRun[]): string | undefined {
@@ -72,7 +76,7 @@ function findMissingLoad(workload: Workload, runs: readonly RecordedRun[]): stri
 function findUserLimit(workload: Workload, runs: readonly RecordedRun[]): string | undefined {
   const byUser = new Map<string, RecordedRun[]>();
   for (const run of runs) once(byUser, run.job.user, () => []).push(run);
-  byUser.delete(unknownUser);
+  for (const user of defaultUsers) byUser.delete(user);
   const total = excessOf(runs);
   const users = [...byUser]
     .map(([user, own]) => ({

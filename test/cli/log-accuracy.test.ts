@@ -219,7 +219,7 @@ test("a pod list is calibrated too", () => {
     "name,num_gpu,creation_time,scheduled_time,deletion_time,cpu_milli,memory_mib,gpu_milli";
   expect(
     ganger("simulate", ...log(`${header}\na,1,0,600,900,0,0,1000\n`, "1xgpu=8k")).stdout,
-  ).toContain("0 s simulated, 10 min recorded");
+  ).toMatch(/0 s simulated, 10 min recorded.*cause: quotas, limits or nodes/s);
 });
 
 test("the ignored settings of a replacement cluster are named", () => {

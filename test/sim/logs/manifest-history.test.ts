@@ -179,3 +179,12 @@ test("old system pods do not dilute the utilisation of GPUs", () => {
   const { utilisation } = replay([installer, pod("a", [8, 8, 9]), pod("b", [9, 9, 10])]);
   expect(utilisation.window?.busy).toBe(1);
 });
+
+test("a gap in the waits is not blamed on the default user", () => {
+  const items = [1, 2, 3].map((start) => pod(`p${start}`, [1, start, start + 1]));
+  const nodes = [{ id: "n", capacity: { "nvidia.com/gpu": 32 } }];
+  const read = readManifests(JSON.stringify({ kind: "List", items }), { nodes });
+  expect(summarize(simulate(read)).calibrationWarning).toContain(
+    "Likely cause: quotas, limits or nodes that were down or reserved, since",
+  );
+});
