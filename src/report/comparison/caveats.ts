@@ -1,5 +1,5 @@
 import { warnOfGap } from "../metrics/calibration.js";
-import { type Contender, meanOf } from "./contender.js";
+import { type Contender, isFromEarlierRelease, meanOf } from "./contender.js";
 
 /**
  * The runs that stand for the real cluster: those of `as-is`, or else of the first setting.
@@ -35,5 +35,5 @@ export function caveatsOf(contenders: readonly Contender[]): string[] {
 /** Whether work was lost, and results of an earlier release do not say whose. */
 export function hasUnknownDelays(contenders: readonly Contender[]): boolean {
   const runs = contenders.flatMap(({ runs }) => runs);
-  return runs.some(({ delay }) => delay === undefined) && runs.some(({ lost }) => lost > 0);
+  return runs.some(isFromEarlierRelease) && runs.some(({ lost }) => lost > 0);
 }

@@ -24,6 +24,11 @@ export function eligibleOf(contenders: readonly Contender[]): readonly Contender
   return contenders.filter((_, index) => done[index] === most);
 }
 
+/** Whether a run is from a release that measured neither delays nor a log's export window. */
+export function isFromEarlierRelease({ delay }: Metrics): boolean {
+  return delay === undefined;
+}
+
 /** The mean of a measure over the runs that have it; null if none does. */
 export function meanOf({ runs }: Contender, measure: Measure): number | null {
   const values = runs.flatMap((run) => measure(run) ?? []);

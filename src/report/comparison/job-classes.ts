@@ -1,4 +1,4 @@
-import type { Contender } from "./contender.js";
+import { type Contender, isFromEarlierRelease } from "./contender.js";
 import { type Criterion, type Measure, queueWaitOf, runMeasures, waitOf } from "./measures.js";
 
 /** Jobs that are compared together. */
@@ -15,7 +15,7 @@ export interface JobClass {
  */
 export function criterionOf(contenders: readonly Contender[]): Criterion {
   const runs = contenders.flatMap(({ runs }) => runs);
-  if (runs.some(({ delay }) => delay === undefined)) return "wait";
+  if (runs.some(isFromEarlierRelease)) return "wait";
   return runs.some(({ delay, wait }) => delay?.mean !== wait?.mean) ? "delay" : "wait";
 }
 
@@ -33,8 +33,8 @@ export function queueNameIn(contenders: readonly Contender[], path: string): str
 /** The size classes in which a job started, each with its index in `Metrics.sizes`. */
 export function sizesIn(contenders: readonly Contender[]): { name: string; index: number }[] {
   const runs = contenders.flatMap(({ runs }) => runs);
-  // Releases without delays had other bounds on mixed nodes, and no fourth class.
-  const compared = runs.some(({ delay }) => delay === undefined) ? 4 : 3;
+  // Earlier releases had other bounds on mixed nodes, and no fourth class.
+  const compared = runs.some(isFromEarlierRelease) ? 4 : 3;
   const bounds = runs.map(({ sizes }) => sizes.slice(0, compared).map(({ name }) => name));
   if (new Set(bounds.map(String)).size > 1) return [];
   return (runs[0]?.sizes ?? [])
