@@ -169,7 +169,45 @@ test("a result without delays is compared by waits, with a caveat if work was lo
   const text = verdictOf(
     compareRuns([{ ...old, metrics }, aResult("new", 1, { small: 5, large: 5 })]),
   );
-  expect(text).toMatch(/^Results of an earlier release .*\n.*the mean wait falls by 5 min/);
+  expect(text).toMatch(
+    /^Some results .*\nResults of an earlier release .*\n.*the mean wait falls by 5 min/,
+  );
+});
+
+/** A result as a release without delays wrote it. */
+function asEarlier({ metrics: { delay: _, ...metrics }, ...result }: RunResult): RunResult {
+  return { ...result, metrics };
+}
+
+test("results of different releases have a caveat even if no work was lost", () => {
+  const old = asEarlier(aResult("a", 1, { small: 10, large: 10 }));
+  const current = aResult("b", 1, { small: 5, large: 5 });
+  expect(verdictOf(compareRuns([old, current]))).toMatch(/^Some results are from an earlier/);
+  expect(verdictOf(compareRuns([old, asEarlier(current)]))).not.toContain("earlier release");
+});
+
+test("utilisation in an export window is not set against that of another period", () => {
+  const window = { from: 60 * minute, to: 120 * minute, busy: 1, partitions: [] };
+  const jobs = [aJob("a")];
+  const results = [
+    asEarlier(resultOf("old", aRun(jobs), [])),
+    resultOf("new", aRun(jobs, { window }), []),
+  ];
+  expect(renderComparison(compareRuns(results))).toMatch(
+    /\(utilisation from 1.0 h to 2.0 h\)\n.*\nold .* -\nnew .* 100.0 %\n/,
+  );
+});
+
+test("results with different size classes show the waits of all jobs", () => {
+  const old = asEarlier(aResult("old", 1, { small: 10, large: 20 }));
+  const sizes = old.metrics.sizes.map((size) => ({ ...size, name: "up to 1.333 gpu" }));
+  const results = [
+    { ...old, metrics: { ...old.metrics, sizes } },
+    aResult("new", 1, { small: 5, large: 5 }),
+  ];
+  expect(renderComparison(compareRuns(results))).toMatch(
+    /^wait +all jobs\nsettings +mean +median +p95\nold +15 min +10 min +20 min$/m,
+  );
 });
 
 test("a queue that finishes fewer jobs is worse off", () => {

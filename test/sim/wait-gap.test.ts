@@ -26,7 +26,7 @@ test.each([
     aSacct([{ submit: -9000, wait: 9000, run: 60 }, ...prompt]),
     "1xvcore=8",
   ],
-  ["The log shows no cause", aSacct([{ wait: 600, run: 60 }]), "1xvcore=8"],
+  ["No cause was found", aSacct([{ wait: 600, run: 60 }]), "1xvcore=8"],
 ])("a gap is explained: %s", (cause, log, nodes) => {
   expect(warningOf(log, nodes)).toContain(cause);
 });

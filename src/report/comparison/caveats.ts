@@ -23,6 +23,13 @@ export function findCalibrationWarning(contenders: readonly Contender[]): string
 /** The reasons to distrust a comparison, which come before its findings. */
 export function caveatsOf(contenders: readonly Contender[]): string[] {
   const caveats = [findCalibrationWarning(contenders) ?? []].flat();
+  const runs = contenders.flatMap((contender) => contender.runs);
+  if (runs.some(isFromEarlierRelease) && !runs.every(isFromEarlierRelease)) {
+    caveats.push(
+      "Some results are from an earlier release, which may have read or scheduled the workload " +
+        "differently. Repeat those runs before you attribute a change to a setting.",
+    );
+  }
   if (hasUnknownDelays(contenders)) {
     caveats.push(
       "Results of an earlier release have only waits, which leave out the time lost after " +

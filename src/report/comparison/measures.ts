@@ -1,5 +1,4 @@
 import type { Metrics, QueueMetrics } from "../metrics/metrics.js";
-import { headlineOf } from "../utilisation.js";
 import type { Waiting } from "../waiting.js";
 
 /** Reads one figure of a run; null if the run lacks it. */
@@ -24,9 +23,6 @@ export const runMeasures = {
   gangsBroken: (metrics) => metrics.gangsBroken,
   gangsTimedOut: (metrics) => metrics.gangsTimedOut,
 } as const satisfies Readonly<Record<string, Measure>>;
-
-/** Utilisation in a log's window, else during arrivals, else over the makespan. */
-export const headlineUtilisation: Measure = ({ utilisation }) => headlineOf(utilisation);
 
 /** The time by which settings are judged. */
 export type Criterion = "wait" | "delay";

@@ -8,7 +8,7 @@ import type { Comparison } from "./compare-runs.js";
 import { eligibleOf } from "./contender.js";
 import { criterionOf, sizesIn } from "./job-classes.js";
 import { labelsOf } from "./labels.js";
-import { waitOf } from "./measures.js";
+import { type Measure, waitOf } from "./measures.js";
 import { figureTables, right, span } from "./tables.js";
 import { verdictOf } from "./verdict.js";
 
@@ -52,17 +52,24 @@ function renderSeeds(seeds: readonly number[]): string {
 
 const figures = ["mean", "p50", "p95"] as const;
 
-/** Three columns per size class, under the class's name. */
+/** Three columns per size class, or for all jobs if the results have no classes in common. */
 function waitTable({ contenders }: Comparison): string[] {
   const labels = labelsOf(contenders.map(({ settings }) => settings));
   const criterion = criterionOf(contenders);
-  const sizes = sizesIn(contenders);
+  const classes = sizesIn(contenders).map(({ name, index }) => ({
+    name,
+    measures: figures.map((one) => waitOf(index, one, criterion)),
+  }));
+  const ofAll = figures.map(
+    (one): Measure =>
+      (run) =>
+        run[criterion]?.[one] ?? null,
+  );
+  const sizes = classes.length > 0 ? classes : [{ name: "all jobs", measures: ofAll }];
   const columns = sizes.flatMap(() => ["mean", "median", "p95"].map(right));
   const rows = contenders.map((contender, i) => [
     ...(labels.rows[i] ?? []),
-    ...sizes.flatMap(({ index }) =>
-      figures.map((one) => span(contender, waitOf(index, one, criterion))),
-    ),
+    ...sizes.flatMap(({ measures }) => measures.map((measure) => span(contender, measure))),
   ]);
   const table = renderTable([...labels.columns, ...columns], rows);
   const ends = [...(table[0] ?? "").matchAll(/p95/g)].map(({ index }) => index + 3);

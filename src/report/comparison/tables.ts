@@ -1,16 +1,15 @@
 import { hasCost } from "../metrics/preemption-cost.js";
 import { renderShortDuration } from "../short-duration.js";
 import type { Column } from "../table.js";
-import { renderPeriod } from "../utilisation.js";
+import { headlineOf, renderPeriod } from "../utilisation.js";
 import { calibratedOf } from "./caveats.js";
 import type { Comparison } from "./compare-runs.js";
-import { type Contender, meanOf } from "./contender.js";
+import { type Contender, isFromEarlierRelease, meanOf } from "./contender.js";
 import { queueNameIn, queuesIn } from "./job-classes.js";
 import { labelsOf } from "./labels.js";
 import {
   costMeasures,
   domainMeasures,
-  headlineUtilisation,
   type Measure,
   queueWaitOf,
   runMeasures,
@@ -38,11 +37,14 @@ export function figureTables({ contenders, resource }: Comparison): ComparisonTa
       render: (mean) => mean?.toFixed(2) ?? "-",
     }),
   );
-  const shown = runFigures.filter(
+  const window = contenders.flatMap(({ runs }) => runs[0]?.utilisation.window ?? [])[0];
+  // Earlier releases measured utilisation over another period than the window in the title.
+  const utilisation: Measure = (run) =>
+    window !== undefined && isFromEarlierRelease(run) ? null : headlineOf(run.utilisation);
+  const shown = runFigures(utilisation).filter(
     ({ measure, isAlwaysShown }) =>
       isAlwaysShown || contenders.some((each) => (meanOf(each, measure) ?? 0) > 0),
   );
-  const window = contenders[0]?.runs[0]?.utilisation.window;
   const period = window === undefined ? "" : ` (utilisation ${renderPeriod(window)})`;
   return [
     ...bySetting(`whole cluster${period}`, contenders, shown),
@@ -61,7 +63,7 @@ interface Figure {
   readonly isAlwaysShown?: true;
 }
 
-const runFigures: readonly Figure[] = [
+const runFigures = (utilisation: Measure): readonly Figure[] => [
   { title: "rejected", measure: runMeasures.rejected, render: number },
   { title: "unfinished", measure: runMeasures.unfinished, render: number },
   { title: "starved", measure: runMeasures.starved, render: number, isAlwaysShown: true },
@@ -69,7 +71,7 @@ const runFigures: readonly Figure[] = [
   { title: "timed out", measure: runMeasures.gangsTimedOut, render: number },
   { title: "disrupted", measure: runMeasures.gangsBroken, render: number },
   { title: "work lost", measure: runMeasures.lost, render: percent },
-  { title: "utilisation", measure: headlineUtilisation, render: percent, isAlwaysShown: true },
+  { title: "utilisation", measure: utilisation, render: percent, isAlwaysShown: true },
   { title: "stranded", measure: runMeasures.stranded, render: percent },
   { title: "fairness", measure: runMeasures.jain, render: percent },
 ];

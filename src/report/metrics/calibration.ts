@@ -28,7 +28,7 @@ export function warnOfGap(
   const [real, model] = [recorded, simulated].map(renderShortDuration);
   const why =
     cause === undefined
-      ? "The log shows no cause; check for limits, priorities, reservations and outages."
+      ? "No cause was found; check for limits, priorities, reservations and outages."
       : `Likely cause: ${cause}.`;
   return (
     `${subject} is far from the recorded waits (mean ${model} simulated, ${real} recorded), ` +
