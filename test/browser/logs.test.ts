@@ -68,6 +68,10 @@ test("a comparison shows its verdict, intervals and the change of each queue", a
   expect(await page.getByLabel("interruptions under shared").textContent()).toContain("evictions");
   await page.setViewportSize({ width: 375, height: 700 });
   expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(375);
+  for (const cell of await rows.nth(1).locator("td").all()) {
+    const box = await cell.boundingBox();
+    expect(Number(box?.x) + Number(box?.width)).toBeLessThan(375);
+  }
 });
 
 test("both pages start with a failed calibration", async () => {

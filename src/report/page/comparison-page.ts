@@ -18,7 +18,7 @@ export interface ComparisonPage {
   readonly tables: readonly ComparisonTable[];
 }
 
-/** The page has the same verdict and tables as the terminal. */
+/** The page has the terminal's verdict and tables, except the percentiles by size class. */
 export function comparisonPage(
   comparison: Comparison,
   warnings: readonly string[],
