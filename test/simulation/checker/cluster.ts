@@ -26,7 +26,7 @@ export interface Job {
   minimum: Record<string, number>;
   /** It has `disruption: gang`. */
   isIndivisible: boolean;
-  /** Since when it has had running pods. */
+  /** Since when it has had running pods other than placeholders. */
   runningSince?: number;
   gang?: { topology?: { required?: string; preferred?: string }; minResources?: Size };
   priority: number;
@@ -151,7 +151,8 @@ export class Cluster {
   }
 
   start(pod: Pod): void {
-    if (!this.running.some(({ job }) => job === pod.job)) pod.job.runningSince = this.now;
+    const isWorking = this.running.some((each) => each.job === pod.job && !each.placeholder);
+    if (!isWorking) pod.job.runningSince = pod.placeholder ? undefined : this.now;
     this.pending = without(this.pending, [pod]);
     this.placed = [...this.placed, pod];
     pod.startedAt = this.now;

@@ -36,7 +36,7 @@ export const outranks = (a: Job, b: Job) => priorityAgainst(a, b) > priorityAgai
 /** What protects a pod from a preemptor, whatever the guarantees are. */
 export function findProtection(cluster: Cluster, pod: Pod, preemptor: Job, at = cluster.now) {
   const { job } = pod;
-  const startedAt = job.isIndivisible ? job.runningSince : pod.startedAt;
+  const startedAt = (job.isIndivisible ? job.runningSince : undefined) ?? pod.startedAt;
   const policyOf = ({ properties }: Queue) => properties["preemption.policy"];
   if (job.policy.neverPreempt) return "neverPreempt";
   if (job.requiredNode) return "its required node";

@@ -71,13 +71,13 @@ function reconcileDegradation(view: View, app: ApplicationEntry, gang: GangState
   });
 }
 
+/** Placeholders do no work, so the minimum run time starts with the first real member. */
 function reconcileStart(app: ApplicationEntry, gang: GangState): void {
   const isTimed = gang.keepsMinimum && gang.disruption === "gang" && minimumRunOf(app) > 0;
-  if (!isTimed || gang.live === 0) gang.startedAt = null;
-  else if (gang.startedAt === null) {
-    const starts = [...app.members.values()].filter(isLive).map(({ placedAt }) => placedAt);
-    gang.startedAt = starts.reduce((earliest, at) => Math.min(earliest, at));
-  }
+  const running = isTimed ? [...app.members.values()].filter(isLive) : [];
+  const starts = running.flatMap(({ shape, placedAt }) => (shape.placeholder ? [] : placedAt));
+  if (starts.length === 0) gang.startedAt = null;
+  else gang.startedAt ??= starts.reduce((earliest, at) => Math.min(earliest, at));
 }
 
 /** A gang is whole again, or has no member left. */

@@ -58,7 +58,7 @@ export interface GangStatus {
   /** Why it is below its minimum; null: it is not, or the shim released the members. */
   readonly lostTo: GangLoss | null;
   readonly degradedSince: Millis | null;
-  /** Since when it has had running members. Absent: it has none, or no minimum run time. */
+  /** Since when real members have been running. Absent: it has none, or no minimum run time. */
   readonly startedAt?: Millis;
 }
 
