@@ -23,7 +23,7 @@ export const atOnce = Number.NEGATIVE_INFINITY;
 const never = Number.POSITIVE_INFINITY;
 
 /** So many forecasts are kept, the most recently used. No result depends on it. */
-const maxForecasts = 16;
+const maxForecasts = 32;
 
 /** The forecast of a partition for members of one size, brought up to date. */
 export function slotForecastOf(

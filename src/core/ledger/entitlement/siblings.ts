@@ -25,7 +25,7 @@ export function siblingsOf(parent: QueueEntry, divisions: Divisions | undefined)
   return siblings;
 }
 
-/** What a child borrows once the preemptions in progress are complete, and what it would like to. */
+/** What a child borrows after the preemptions in progress, and what it would like to. */
 interface Borrower extends WeightedDemand {
   readonly held: number;
 }

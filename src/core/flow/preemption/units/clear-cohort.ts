@@ -196,7 +196,7 @@ function clearShape(
     let node = findFree(ask);
     if (node === undefined) {
       offers ??= new NodeOffers(
-        only ?? promisingNodes(victims, first.size),
+        only?.map((node) => ({ node })) ?? promisingNodes(victims, first.size),
         only || victims.rules.minimizesCount
           ? Number.POSITIVE_INFINITY
           : comparedNodes + asks.length,

@@ -117,6 +117,13 @@ function clearInOrder(
 const offerOrder: Order<Offer> = (a, b) =>
   costOrderInLeaf(a.cost, b.cost) || byNodeID(a.node, b.node);
 
+/** A node to compare. */
+export interface Lead {
+  readonly node: NodeEntry;
+  /** No offer of this node or a later one is cheaper, penalties apart. */
+  readonly floor?: VictimCost | undefined;
+}
+
 /** An offer that is being compared. */
 interface ListedOffer extends Offer {
   /** How much of the window it takes. */
@@ -133,7 +140,7 @@ interface ListedOffer extends Offer {
 export class NodeOffers {
   private readonly byLeaf = new Map<QueueEntry | undefined, OrderedList<ListedOffer>>();
   private readonly listed = new Map<NodeEntry, ListedOffer>();
-  private readonly unseen: Cursor<NodeEntry>;
+  private readonly unseen: Cursor<Lead>;
   private weight = 0;
   private searches = 0;
 
@@ -142,7 +149,7 @@ export class NodeOffers {
    * @param window  how many offers are compared at a time
    */
   constructor(
-    nodes: Iterable<NodeEntry>,
+    nodes: Iterable<Lead>,
     private readonly window: number,
     private readonly estimate: (node: NodeEntry) => Offer | undefined,
   ) {
@@ -153,14 +160,26 @@ export class NodeOffers {
   findCheapest(evaluate: (node: NodeEntry) => Offer | undefined): Offer | undefined {
     this.searches += 1;
     for (;;) {
-      for (; this.weight < this.window && this.unseen.item !== undefined; this.unseen.step())
-        this.replace(this.unseen.item, this.estimate(this.unseen.item), 0);
-      let best: ListedOffer | undefined;
-      for (const { first } of this.byLeaf.values())
-        if (first && (best === undefined || costOrder(first.cost, best.cost) < 0)) best = first;
+      const best = this.fillWindow();
       if (best === undefined || best.search === this.searches) return best;
       this.replace(best.node, evaluate(best.node), this.searches);
     }
+  }
+
+  /** Lists more nodes while they might be cheaper, and returns the cheapest that is listed. */
+  private fillWindow(): ListedOffer | undefined {
+    let best: ListedOffer | undefined;
+    const consider = (offer: ListedOffer | undefined): void => {
+      if (offer && (best === undefined || costOrder(offer.cost, best.cost) < 0)) best = offer;
+    };
+    for (const { first } of this.byLeaf.values()) consider(first);
+    for (; this.weight < this.window && this.unseen.item !== undefined; this.unseen.step()) {
+      const { node, floor } = this.unseen.item;
+      if (floor?.penalty === 0 && best !== undefined && costOrder(best.cost, floor) <= 0) break;
+      this.replace(node, this.estimate(node), 0);
+      consider(this.listed.get(node));
+    }
+    return best;
   }
 
   private replace(node: NodeEntry, offer: Offer | undefined, search: number): void {

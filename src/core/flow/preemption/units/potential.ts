@@ -7,7 +7,9 @@ import { type KeyedSum, slotsIn, slotsOn } from "../../../index/nodes/node-pool.
 import { isAwaited } from "../../../index/reservations/expected-ends.js";
 import type { Survey } from "../../../ledger/view.js";
 import { type Amounts, addTo, amountIn, type Sum } from "../../../model/resources/amounts.js";
+import type { VictimCost } from "../../../policy/victim-order/unit-order.js";
 import { allowedDomains, cohortOf } from "../../planner/cohort.js";
+import type { Lead } from "./node-offers.js";
 import { comparedNodes, maxUselessNodes } from "./tuning.js";
 import type { VictimSet } from "./victim-set.js";
 
@@ -39,23 +41,32 @@ export function isDeferred(
  * The nodes on which evictions could make space for a size, by their cheapest candidate. Usually
  * the first few will do. Where they do not, a survey saves visiting the others one by one.
  */
-export function* promisingNodes(victims: VictimSet, size: KeyedSum): Generator<NodeEntry> {
+export function* promisingNodes(victims: VictimSet, size: KeyedSum): Generator<Lead> {
   const seen = new Set<NodeEntry | null>([null]);
+  // The order of candidates leaves out the number of victims.
+  const floorOf = (member: MemberEntry): VictimCost | undefined =>
+    victims.rules.minimizesCount ? undefined : victims.unitOf(member)?.cost;
   let misses = 0;
-  for (const { node } of victims.candidates((member) => !seen.has(member.node))) {
+  for (const member of victims.candidates(({ node }) => !seen.has(node))) {
+    const { node } = member;
     seen.add(node);
-    if (node !== null && potentialOn(victims, node, size) > 0) yield node;
+    if (node !== null && potentialOn(victims, node, size) > 0)
+      yield { node, floor: floorOf(member) };
     else if (++misses === maxUselessNodes) break;
   }
   if (misses < maxUselessNodes) return;
   const { slots, nodes } = surveyPotential(victims, size);
   if (nodes.length <= comparedNodes)
-    return yield* nodes.filter((node) => !seen.has(node)).sort(byNodeID);
+    return yield* nodes
+      .filter((node) => !seen.has(node))
+      .sort(byNodeID)
+      .map((node) => ({ node }));
   const isNew = ({ node }: MemberEntry): boolean =>
     node !== null && slots[node.ordinal] !== 0 && !seen.has(node);
-  for (const { node } of victims.candidates(isNew)) {
+  for (const member of victims.candidates(isNew)) {
+    const { node } = member;
     seen.add(node);
-    if (node !== null) yield node;
+    if (node !== null) yield { node, floor: floorOf(member) };
   }
 }
 
@@ -73,7 +84,7 @@ export function surveyPotential(victims: VictimSet, size: KeyedSum): Survey {
   return survey;
 }
 
-/** Whether the survey of an earlier preemptor with the same victims shows that a demand cannot fit. */
+/** Whether the survey for an earlier preemptor with the same victims rules a demand out. */
 export function isRuledOutBySurvey(victims: VictimSet, demand: Demand): boolean {
   const { size, count } = must(demand.bounds[0], "a demand has a bound");
   const survey = findSurvey(victims, size);
