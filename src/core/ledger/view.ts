@@ -45,7 +45,7 @@ export interface View {
   eligibleNodes?: Map<Demand | MemberEntry | string, ReadonlySet<NodeEntry>>;
   /** Of the partition that last looked for victims in this call. */
   duePreemptors?: DuePreemptors;
-  /** What the searches for victims share while they fail one after the other, and change nothing. */
+  /** What the searches for victims share while they fail one after the other. */
   shared?: SharedSearches | undefined;
   /** A node filter of this call had `assign`. */
   assignsDevices?: boolean;

@@ -151,8 +151,8 @@ export class Cluster {
   }
 
   start(pod: Pod): void {
-    const isWorking = this.running.some((each) => each.job === pod.job && !each.placeholder);
-    if (!isWorking) pod.job.runningSince = pod.placeholder ? undefined : this.now;
+    const isWorking = this.running.some((each) => each.job === pod.job && !each.isPlaceholder);
+    if (!isWorking) pod.job.runningSince = pod.isPlaceholder ? undefined : this.now;
     this.pending = without(this.pending, [pod]);
     this.placed = [...this.placed, pod];
     pod.startedAt = this.now;

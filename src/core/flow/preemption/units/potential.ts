@@ -71,8 +71,8 @@ export function* promisingNodes(victims: VictimSet, size: KeyedSum): Generator<L
 }
 
 /**
- * `potentialOn` for all nodes that have candidates, by ordinal. It reads only the victim queues, and
- * leaves out the sizes that the rules refuse.
+ * `potentialOn` for all nodes that have candidates, by ordinal. It reads only the victim queues,
+ * and leaves out the sizes that the rules refuse.
  */
 export function surveyPotential(victims: VictimSet, size: KeyedSum): Survey {
   const known = findSurvey(victims, size);

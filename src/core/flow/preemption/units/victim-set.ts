@@ -184,7 +184,7 @@ export class VictimSet {
     }
   }
 
-  /** The allocations of a leaf, less those whose size alone shows that `unitOf` refuses them now. */
+  /** The allocations of a leaf, less those that `unitOf` would now refuse for their size. */
   likelyIn(leaf: QueueEntry): MemberEntry[] {
     const { members, unitSizes } = victimsIn(leaf, this.view.now);
     const isLikely = this.likelihoodIn(leaf);
