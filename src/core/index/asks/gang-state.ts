@@ -252,7 +252,8 @@ export class GangState {
     if (!this.keepsMinimum) return;
     const { hasSurplus: before } = this;
     this.knownSurplus = null;
-    this.aboveMinimum[group.live > group.minimum ? "add" : "delete"](group);
+    if (group.live > group.minimum) this.aboveMinimum.add(group);
+    else if (before) this.aboveMinimum.delete(group);
     if (before === this.hasSurplus) return;
     for (const { surplusGangs } of queuesUp(this.app.queue))
       surplusGangs[before ? "delete" : "add"](this);

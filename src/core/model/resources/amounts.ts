@@ -39,10 +39,10 @@ export class TypeNames {
   /** By their keys. */
   private readonly sizes = new Map<string, Size>();
   /** Recently built records by a hash of their totals: many nodes and users hold the same. */
-  private readonly records = new Map<
-    number,
-    { readonly totals: readonly number[]; readonly record: Resources }
-  >();
+  private readonly records: (
+    | { readonly totals: Amounts; readonly record: Resources }
+    | undefined
+  )[] = [];
 
   /** How many types have been seen. */
   get count(): number {
@@ -102,20 +102,17 @@ export class TypeNames {
   /** Totals as a frozen record, types ascending, zero left out. */
   resourcesOf(totals: Amounts): Resources {
     if (isEmpty(totals)) return noResources;
-    let hash = 0;
-    for (const amount of totals) hash = (31 * hash + (amount % recordSlots)) % recordSlots;
-    const known = this.records.get(hash);
-    if (
-      known?.totals.length === totals.length &&
-      known.totals.every((amount, type) => amount === totals[type])
-    )
-      return known.record;
-    const record: Record<ResourceType, number> = Object.create(null);
+    const slot = slotOf(totals);
+    const known = this.records[slot];
+    if (known !== undefined && areEqual(known.totals, totals)) return known.record;
+    // Unlike `Object.create(null)`, this gives a compact object that is cheap to freeze.
+    const record: Record<ResourceType, number> = Object.setPrototypeOf({}, null);
     for (const type of this.sorted) {
       const amount = totals[type] ?? 0;
       if (amount !== 0) record[this.nameOf(type)] = amount;
     }
-    this.records.set(hash, { totals: [...totals], record });
+    while (this.records.length <= slot) this.records.push(undefined);
+    this.records[slot] = { totals: totals.slice(), record };
     return Object.freeze(record);
   }
 
@@ -195,7 +192,8 @@ export function listOf(totals: Amounts): Sum {
 
 /** True when nothing is left in any type. */
 export function isEmpty(totals: Amounts): boolean {
-  return totals.every((amount) => amount === 0);
+  for (let type = 0; type < totals.length; type++) if ((totals[type] ?? 0) !== 0) return false;
+  return true;
 }
 
 /** How much of a type a sum holds. */
@@ -204,8 +202,21 @@ export function amountIn({ types, amounts }: Sum, type: number): number {
   return at < 0 ? 0 : (amounts[at] ?? 0);
 }
 
-/** A prime, because amounts are often multiples of round numbers. */
-const recordSlots = 1021;
+/** One of 1,024 slots. Amounts are often large round numbers, so all their bits are mixed. */
+function slotOf(totals: Amounts): number {
+  let hash = 0;
+  for (let type = 0; type < totals.length; type++) {
+    const amount = totals[type] ?? 0;
+    hash = Math.imul(hash ^ (hash >>> 15) ^ amount ^ (amount / 4_294_967_296), 0x9e3779b1);
+  }
+  return hash >>> 22;
+}
+
+function areEqual(a: Amounts, b: Amounts): boolean {
+  if (a.length !== b.length) return false;
+  for (let type = 0; type < a.length; type++) if (a[type] !== b[type]) return false;
+  return true;
+}
 
 /** The sum of nothing. */
 export const emptySum: Sum = Object.freeze({ types: [], amounts: [] });
