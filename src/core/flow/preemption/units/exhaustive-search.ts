@@ -16,6 +16,7 @@ import {
   maxExhaustiveCandidates,
   maxExhaustiveSets,
   maxSetsWithMoves,
+  maxSmallCluster,
 } from "./tuning.js";
 import type { VictimSet } from "./victim-set.js";
 import { isMoved } from "./victim-unit.js";
@@ -83,7 +84,7 @@ export class ExhaustiveSearch {
 /** Whether counting shows that a demand would not fit even without all of a few candidates. */
 export function isHopeless(victims: VictimSet, demand: Demand): boolean {
   if (victims.rules.fairShares?.isNested) return false;
-  if (victims.transaction.partition.allocationCount > 4 * maxCountedCandidates) return false;
+  if (victims.transaction.partition.allocationCount > maxSmallCluster) return false;
   const members = listFew(victims, maxCountedCandidates);
   return members !== undefined && findUseful(victims, demand, members) === undefined;
 }

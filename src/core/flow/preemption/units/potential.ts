@@ -10,7 +10,7 @@ import { type Amounts, addTo, amountIn, type Sum } from "../../../model/resource
 import type { VictimCost } from "../../../policy/victim-order/unit-order.js";
 import { allowedDomains, cohortOf } from "../../planner/cohort.js";
 import type { Lead } from "./node-offers.js";
-import { comparedNodes, maxUselessNodes } from "./tuning.js";
+import { comparedNodes, maxSmallCluster, maxUselessNodes } from "./tuning.js";
 import type { VictimSet } from "./victim-set.js";
 
 // Upper bounds by counting: a node or domain that would be too small even without all of its
@@ -84,12 +84,16 @@ export function surveyPotential(victims: VictimSet, size: KeyedSum): Survey {
   return survey;
 }
 
-/** Whether the survey for an earlier preemptor with the same victims rules a demand out. */
+/**
+ * Whether a survey shows that a demand cannot fit. On a large cluster most searches are cheaper
+ * than a survey, so only that of an earlier preemptor with the same victims is used.
+ */
 export function isRuledOutBySurvey(victims: VictimSet, demand: Demand): boolean {
   const { size, count } = must(demand.bounds[0], "a demand has a bound");
-  const survey = findSurvey(victims, size);
-  if (survey === undefined) return false;
   const { partition, nodes } = victims.transaction;
+  const isSmall = partition.allocationCount <= maxSmallCluster;
+  const survey = isSmall ? surveyPotential(victims, size) : findSurvey(victims, size);
+  if (survey === undefined) return false;
   const domains = allowedDomains(partition, cohortOf(demand), nodes.everywhere);
   const gains = new Map<Domain, number>();
   for (const node of survey.nodes) {

@@ -75,8 +75,11 @@ export const maxComparedDomains = 8;
 /** So many of the domains with the cheapest estimates are then compared. */
 export const comparedEstimates = 3;
 
-/** On a larger cluster, equal members get no second search that evicts in order of cost alone. */
-export const maxEvictAllAllocations = 512;
+/**
+ * Up to this many allocations, every search counts all candidates first, and a greedy search that
+ * fails is followed by one that evicts in order of cost alone.
+ */
+export const maxSmallCluster = 512;
 
 /** After so many nodes that are too small even without their candidates, all are surveyed. */
 export const maxUselessNodes = 16;

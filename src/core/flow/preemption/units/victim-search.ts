@@ -24,10 +24,10 @@ import { hostApprovesAll } from "./host-approval.js";
 import { isRuledOutBySurvey } from "./potential.js";
 import { holdForMove, mayFitElsewhere, relocate } from "./relocation.js";
 import {
-  maxEvictAllAllocations,
   maxExhaustiveCandidates,
   maxReplannedUnits,
   maxSingleGangs,
+  maxSmallCluster,
 } from "./tuning.js";
 import type { VictimSet } from "./victim-set.js";
 import { isMoved, type VictimUnit } from "./victim-unit.js";
@@ -225,7 +225,7 @@ export class VictimSearch {
     // Moving everything would repack the whole cluster.
     if (rules.moves && allocationCount > maxExhaustiveCandidates) return false;
     if (
-      allocationCount > maxEvictAllAllocations &&
+      allocationCount > maxSmallCluster &&
       !rules.fairShares?.isNested &&
       !this.demand.remainder &&
       isUniform(view, this.demand) &&

@@ -184,7 +184,7 @@ export class VictimSet {
     }
   }
 
-  /** The allocations of a leaf, less those that `unitOf` would now refuse for their size. */
+  /** The allocations of a leaf, less those that `unitOf` refuses for size or priority. */
   likelyIn(leaf: QueueEntry): MemberEntry[] {
     const { members, unitSizes } = victimsIn(leaf, this.view.now);
     const isLikely = this.likelihoodIn(leaf);
@@ -195,8 +195,8 @@ export class VictimSet {
   describeLikely(): string {
     if (this.likelyKey !== undefined) return this.likelyKey;
     let key = "";
-    for (const leaf of this.rules.leaves.keys()) {
-      key += ` ${leaf.path} `;
+    for (const [leaf, highest] of this.rules.leaves) {
+      key += ` ${leaf.path} ${highest} `;
       for (const size of victimsIn(leaf, this.view.now).distinctSizes)
         key += Number(this.refusesSize(leaf, size));
     }
@@ -222,11 +222,13 @@ export class VictimSet {
   }
 
   private likelihoodIn(leaf: QueueEntry): (member: MemberEntry, unitSize: Sum | null) => boolean {
+    const highest = this.rules.leaves.get(leaf) ?? Number.NEGATIVE_INFINITY;
     const verdicts = new Map<Sum, boolean>();
     return (member, size) => {
       const known = size === null ? false : verdicts.get(size);
       // The list may still have members that have ended.
       if (known === true || member.node === null || member.released !== null) return false;
+      if (member.shape.priority > highest) return false;
       if (size === null || known === false) return true;
       const isRefused = this.refusesSize(leaf, size);
       verdicts.set(size, isRefused);
