@@ -1,147 +1,133 @@
-// Placements per second and the time of one call: `npm run bench -- [--dist DIR] [CASE ...]`.
-// DIR is another build to measure. `npm run bench -- --log FILE` simulates a real log instead.
+// `npm run bench`: measures one build, or two side by side. See `npm run bench -- --help`.
+import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
 import { cpus, totalmem } from "node:os";
-import { argv } from "node:process";
-import { advance, caseNames, createState } from "./built.mjs";
-import { decoding } from "./decoding.mjs";
-import { longLog, longLogOfCommand } from "./long-log.mjs";
-import { manyQueues } from "./many-queues.mjs";
-import {
-  application,
-  asks,
-  best,
-  configOf,
-  drain,
-  flat,
-  key,
-  nodes,
-  report,
-  two,
-} from "./measure.mjs";
-import { besideWaiting } from "./waiting.mjs";
+import { fileURLToPath } from "node:url";
+import { Argument, InvalidArgumentError, Option, program } from "commander";
+import { cases, defaultCases } from "./cases.mjs";
+import { distOf, ownDist } from "./dist-of.mjs";
+import { modes } from "./full-cluster/workload.mjs";
+import { positiveInteger } from "./positive-integer.mjs";
 
-/** 5,000 nodes under binpacking: nine in ten are full before the clock starts, or none. */
-function packed(fullNodes, maxSteps) {
-  return best(5, () => {
-    const config = configOf(...two);
-    const nodeSort = { policy: "binpacking", weights: { memory: 1, vcore: 1 } };
-    const start = createState({ config: { partitions: [{ ...config.partitions[0], nodeSort }] } });
-    const full = Array.from({ length: fullNodes }, (_, i) => ({
-      kind: "allocation",
-      applicationID: "old",
-      allocationKey: key("f", i),
-      nodeID: key("n", i),
-      resourcePerAlloc: { memory: 1000, vcore: 100 },
-    }));
-    const requests = [
-      ...nodes(5000, { memory: 1000, vcore: 100 }),
-      application("old", "root.a"),
-      ...full,
-      application("app-a", "root.a"),
-      application("app-b", "root.b"),
-      ...asks("app-a", 5000, { memory: 10, vcore: 1 }),
-      ...asks("app-b", 5000, { memory: 10, vcore: 1 }),
-    ];
-    return drain(advance(start, { requests, maxSteps: 0 }, 0).state, maxSteps);
+const child = fileURLToPath(new URL("run-case.mjs", import.meta.url));
+const listOf = (parse) => (text) => text.split(",").map(parse);
+
+const options = program
+  .name("npm run bench --")
+  .description(`Measures CPU time. Default cases: ${defaultCases.join(", ")}.`)
+  .addArgument(new Argument("[cases...]", "what to measure").choices(Object.keys(cases)))
+  .option("--dist <dir>", "the build to measure: a checkout or its dist (default: this one)", build)
+  .option("--against <dir>", "another build, measured in turn with the first", build)
+  .option("--cpu <seconds>", "stop each part of a case after this CPU time", positiveInteger, 12)
+  .option("--runs <count>", "repeat each part; the median counts", positiveInteger, 1)
+  .optionsGroup("The case full:")
+  .option("--modes <list>", "features, separated by commas", listOf(mode), Object.keys(modes))
+  .option(
+    "--nodes <list>",
+    "cluster sizes, also of placements",
+    listOf(positiveInteger),
+    [500, 5000],
+  )
+  .option("--jobs-per-node <count>", "run until so many have finished", positiveInteger, 2)
+  .option("--seed <number>", "varies the jobs", positiveInteger, 1)
+  .optionsGroup("The case log:")
+  .option("--log <file>", "an SWF log, gzipped or not; makes log the default case", existingFile)
+  .option("--jobs <count>", "replay only the first jobs", positiveInteger, 4000)
+  .addOption(
+    new Option("--gate <gate>", "the start gate (default: both)").choices(["fit", "quota"]),
+  )
+  .parse()
+  .opts();
+
+function build(folder) {
+  try {
+    return distOf(folder);
+  } catch (error) {
+    throw new InvalidArgumentError(`${error.message}.`);
+  }
+}
+
+function mode(name) {
+  if (Object.hasOwn(modes, name)) return name;
+  throw new InvalidArgumentError(`Allowed modes are ${Object.keys(modes).join(", ")}.`);
+}
+
+function existingFile(file) {
+  if (existsSync(file)) return file;
+  throw new InvalidArgumentError("There is no such file.");
+}
+
+/** The figures of one part in a fresh process. A failure gives none, and sets the exit code. */
+function measure(part, dist) {
+  const task = JSON.stringify({ ...part, cpuSeconds: options.cpu });
+  const { status, stdout } = spawnSync(process.execPath, [child, task, "--dist", dist], {
+    stdio: ["ignore", "pipe", "inherit"],
+    encoding: "utf8",
   });
+  if (status === 0) return JSON.parse(stdout);
+  console.log(`  failed on ${dist}`);
+  process.exitCode = 1;
+  return [];
 }
 
-/** 1,000 gangs of 100: placed, taken over, confirmed. */
-function gangs() {
-  const gang = { memory: 1000, vcore: 100 };
-  const member = { memory: 10, vcore: 1 };
-  const ids = Array.from({ length: 1000 }, (_, i) => key("app", i));
-  const start = createState({ config: configOf({ name: "a" }) });
-  const requests = [
-    ...nodes(1000, { memory: 1000, vcore: 100 }),
-    ...ids.map((id) => application(id, "root.a", { placeholderAsk: gang })),
-  ];
-  const placeholder = { taskGroupName: "tg", placeholder: true };
-  const begun = advance(start, { requests }, 0).state;
-  const wanted = ids.flatMap((id) => asks(id, 100, member, placeholder));
-  const placed = drain(begun, 100, wanted);
-  report("gangs: 100,000 placeholders placed", placed);
-  const real = ids.flatMap((id) =>
-    asks(id, 100, member, { taskGroupName: "tg" }).map((ask) => ({
-      ...ask,
-      allocationKey: `r${ask.allocationKey}`,
-    })),
+/** The builds take turns, so that a change in the machine's load affects both. */
+function compare(part, builds) {
+  const runs = Array.from({ length: options.runs }, () =>
+    builds.map((dist) => measure(part, dist)),
   );
-  const parked = takeOver(placed.state, real);
-  report("gangs: 100,000 takeovers started", parked);
-  report("gangs: 100,000 takeovers confirmed", confirm(parked.state, parked.released));
-}
-
-function takeOver(state, requests) {
-  const calls = [];
-  const released = [];
-  const begin = performance.now();
-  for (let more = true, left = requests; more; left = []) {
-    const at = performance.now();
-    const step = advance(state, { requests: left, maxSteps: 100 }, state.now);
-    calls.push(performance.now() - at);
-    state = step.state;
-    more = step.response.more;
-    for (const release of step.response.releasedAllocations) released.push(release);
+  const figuresOf = builds.map((_, i) => runs.flatMap((run) => run[i]));
+  const stops = builds.map(() => undefined);
+  for (const name of new Set(figuresOf.flat().map((figure) => figure.name))) {
+    const row = figuresOf.map((all) => median(all.filter((figure) => figure.name === name)));
+    for (const [i, figure] of row.entries()) stops[i] ??= figure?.stopped;
+    printRow(`  ${name}`, [
+      ...row.map(renderFigure),
+      ...(row.length > 1 ? [renderRatio(...row)] : []),
+    ]);
   }
-  return { state, placed: released.length, ms: performance.now() - begin, calls, released };
-}
-
-function confirm(state, released) {
-  const calls = [];
-  let placed = 0;
-  const begin = performance.now();
-  for (let from = 0; from < released.length; from += 100) {
-    const requests = released
-      .slice(from, from + 100)
-      .map((release) => ({ kind: "releaseAllocation", ...release }));
-    const at = performance.now();
-    const step = advance(state, { requests }, state.now);
-    calls.push(performance.now() - at);
-    state = step.state;
-    placed += step.response.newAllocations.length;
-  }
-  return { state, placed, ms: performance.now() - begin, calls };
-}
-
-function placements() {
-  flat(500, 100);
-  for (const maxSteps of [1, 100]) {
-    for (const count of [500, 1000, 2000, 5000]) {
-      const name = `${count.toLocaleString("en")} nodes x 10,000 asks, ${maxSteps} per call`;
-      report(name, flat(count, maxSteps));
-    }
+  for (const [i, stopped] of stops.entries()) {
+    if (stopped)
+      console.log(`  * ${columns[i]}: stopped at ${options.cpu} s of CPU, after ${stopped}`);
   }
 }
 
-function binpacking() {
-  for (const maxSteps of [1, 100]) {
-    report(`binpacking, 5,000 nodes empty, ${maxSteps} per call`, packed(0, maxSteps));
-    report(`binpacking, 5,000 nodes 90 % full, ${maxSteps} per call`, packed(4500, maxSteps));
+function median(figures) {
+  return figures.sort((a, b) => a.value - b.value)[figures.length >> 1];
+}
+
+function renderFigure(figure) {
+  // A run that stopped before its first job has no value.
+  if (typeof figure?.value !== "number") return "-";
+  const { value, unit, stopped } = figure;
+  const digits = value >= 100 ? { maximumFractionDigits: 0 } : { maximumSignificantDigits: 3 };
+  return `${stopped ? "*" : ""}${value.toLocaleString("en", digits)} ${unit.padEnd(3)}`;
+}
+
+/** Figures of a stopped run cover different work, so their ratio is marked too. */
+function renderRatio(figure, other) {
+  if (typeof figure?.value !== "number" || !other?.value) return "-";
+  const ratio = figure.value / other.value;
+  return `${figure.stopped || other.stopped ? "*" : ""}${ratio.toFixed(ratio < 0.1 ? 3 : 2)}`;
+}
+
+function printRow(title, cells) {
+  console.log([title.padEnd(44), ...cells.map((cell) => cell.padStart(14))].join("").trimEnd());
+}
+
+const builds = [options.dist ?? ownDist, ...(options.against ? [options.against] : [])];
+const columns = ["measured", "against"];
+const implied = options.log === undefined ? defaultCases : ["log"];
+console.log(
+  `${cpus()[0]?.model ?? "unknown processor"}, ${cpus().length} cores, ` +
+    `${Math.round(totalmem() / 2 ** 30)} GiB, Node ${process.version}`,
+);
+for (const [i, dist] of builds.entries()) console.log(`${columns[i]}: ${dist}`);
+for (const name of program.args.length > 0 ? program.args : implied) {
+  console.log();
+  printRow(name, options.against ? [...columns, "ratio"] : []);
+  for (const part of cases[name](options)) {
+    console.log(part.title);
+    compare(part, builds);
   }
 }
-
-const cases = {
-  placements,
-  binpacking,
-  gangs,
-  queues: manyQueues,
-  decoding,
-  waiting: besideWaiting,
-  log: () => longLog({ jobs: 4000 }),
-};
-
-function runCases() {
-  const all = Object.keys(cases);
-  const unknown = caseNames.find((name) => !all.includes(name));
-  if (unknown !== undefined) throw new Error(`unknown case ${unknown}; use ${all.join(", ")}`);
-  const [cpu] = cpus();
-  console.log(
-    `${cpu?.model ?? "unknown processor"}, ${cpus().length} cores, ` +
-      `${Math.round(totalmem() / 2 ** 30)} GiB, Node ${process.version}\n`,
-  );
-  for (const name of caseNames.length > 0 ? caseNames : all) cases[name]();
-}
-
-if (argv.includes("--log")) await longLogOfCommand();
-else runCases();
+console.log(`\n${Math.round(performance.now() / 1000)} s in all`);

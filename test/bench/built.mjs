@@ -1,15 +1,14 @@
 // The build that is measured: the one beside the tests, or that of `--dist DIR`. Another commit's
 // can so be measured by the same benchmark, in turn with this one.
-import { resolve, sep } from "node:path";
+import { sep } from "node:path";
 import { argv } from "node:process";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { pathToFileURL } from "node:url";
+import { distOf, ownDist } from "./dist-of.mjs";
 
-const own = fileURLToPath(new URL("../../dist", import.meta.url));
-
-/** Where a folder option of the command line leads; a folder of this repository without it. */
-export function folderOf(option, otherwise = own) {
+/** The build that an option of the command line names; that of this checkout without it. */
+export function folderOf(option) {
   const at = argv.indexOf(option);
-  return at === -1 ? otherwise : resolve(argv[at + 1] ?? "");
+  return at === -1 ? ownDist : distOf(argv[at + 1] ?? "");
 }
 
 /** A module of a build: `ofBuild(dist, "index.js")`. */

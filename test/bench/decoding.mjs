@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { argv, execPath } from "node:process";
 import { fileURLToPath } from "node:url";
 import { dist, ofBuild } from "./built.mjs";
+import { cpuMsSince } from "./measure.mjs";
 import { deep, wide } from "./trees.mjs";
 
 const self = fileURLToPath(import.meta.url);
@@ -68,9 +69,9 @@ function textOf(queues, write) {
 }
 
 function timeOf(text) {
-  const begin = performance.now();
+  const before = process.cpuUsage();
   const decoded = decodeConfigFile(text);
-  const ms = performance.now() - begin;
+  const ms = cpuMsSince(before);
   if (!decoded.ok) throw new Error(JSON.stringify(decoded.issues[0]));
   return ms;
 }
@@ -80,15 +81,16 @@ function timeOfFresh(name) {
 }
 
 export function decoding() {
-  console.log("\ndecoding a queues.yaml of 1,000 leaves");
-  for (const [name, write] of Object.entries(texts)) {
+  return Object.entries(texts).flatMap(([name, write]) => {
     const text = write();
-    const cold = Array.from({ length: 7 }, () => timeOfFresh(name));
+    const cold = Array.from({ length: 5 }, () => timeOfFresh(name));
     const warm = Array.from({ length: 15 }, () => timeOf(text));
     const title = `${name}, ${Math.round(text.length / 1000)} kB`;
-    const [first, again] = [cold, warm].map((times) => Math.min(...times).toFixed(0));
-    console.log(`${title.padEnd(52)} cold ${first.padStart(5)} ms   warm ${again.padStart(5)} ms`);
-  }
+    return [
+      { name: `${title}, cold`, value: Math.min(...cold), unit: "ms" },
+      { name: `${title}, warm`, value: Math.min(...warm), unit: "ms" },
+    ];
+  });
 }
 
 if (argv[1] === self) console.log(timeOf(texts[argv[2]]()));

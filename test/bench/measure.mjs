@@ -1,5 +1,5 @@
-// What the benchmarks share: requests in bulk, the clock, and a line of the report.
-import * as measured from "./built.mjs";
+// What the benchmarks share: requests in bulk, CPU time and its budget.
+import { advance } from "./built.mjs";
 
 export const key = (prefix, i) => `${prefix}${String(i).padStart(7, "0")}`;
 /** Two sibling queues with FAIR leaves. */
@@ -37,61 +37,59 @@ export function asks(applicationID, count, resourceAsk, more = {}) {
   }));
 }
 
-/** 10,000 asks of two applications in sibling queues: the first rows of the report. */
-export function flat(nodeCount, maxSteps, core = measured) {
-  return best(5, () => {
-    const requests = [
-      ...nodes(nodeCount, { memory: 1000, vcore: 100 }),
-      application("app-a", "root.a"),
-      application("app-b", "root.b"),
-      ...asks("app-a", 5000, { memory: 10, vcore: 1 }),
-      ...asks("app-b", 5000, { memory: 10, vcore: 1 }),
-    ];
-    const start = core.createState({ config: configOf(...two) });
-    const filled = core.advance(start, { requests, maxSteps: 0 }, 0).state;
-    return drain(filled, maxSteps, [], core);
-  });
-}
-
 /** The processor time that the process has used since `process.cpuUsage()` said `before`. */
 export function cpuMsSince(before) {
   const { user, system } = process.cpuUsage(before);
   return (user + system) / 1000;
 }
 
-/** Runs the cycle until nothing is left, timing each call. */
-export function drain(state, maxSteps, requests = [], { advance } = measured) {
-  const calls = [];
+const budget = { seconds: Number.POSITIVE_INFINITY, since: process.cpuUsage() };
+
+/** Starts the CPU budget of this process, or starts it again after preparations. */
+export function startBudget(seconds = budget.seconds) {
+  budget.seconds = seconds;
+  budget.since = process.cpuUsage();
+}
+
+export function isOverBudget() {
+  return cpuMsSince(budget.since) > budget.seconds * 1000;
+}
+
+/** How far a run got within its budget. */
+export function stoppedAfter(done, wanted, things) {
+  return `${done.toLocaleString("en")} of ${wanted.toLocaleString("en")} ${things}`;
+}
+
+/** Calls `advance` until nothing is left to do, or the budget is spent. */
+export function drain(state, maxSteps, requests = []) {
+  const released = [];
   let placed = 0;
-  const cpu = process.cpuUsage();
-  const begin = performance.now();
-  for (let more = true, left = requests; more; left = []) {
-    const at = performance.now();
+  let more = true;
+  const before = process.cpuUsage();
+  for (let calls = 1, left = requests; more; calls++, left = []) {
     const step = advance(state, { requests: left, maxSteps }, state.now);
-    calls.push(performance.now() - at);
     state = step.state;
     more = step.response.more;
     placed += step.response.newAllocations.length;
+    for (const release of step.response.releasedAllocations) released.push(release);
+    // Reading the CPU time after every call would show in the figures.
+    if (calls % 50 === 0 && isOverBudget()) break;
   }
-  return { state, placed, ms: performance.now() - begin, cpuMs: cpuMsSince(cpu), calls };
+  return { state, placed, released, cpuMs: cpuMsSince(before), isStopped: more };
 }
 
-export function report(name, { placed, ms, calls }) {
-  const sorted = [...calls].sort((a, b) => a - b);
-  const us = (share) => Math.round((sorted[Math.floor((sorted.length - 1) * share)] ?? 0) * 1000);
-  const rate = Math.round((placed / ms) * 1000).toLocaleString("en");
-  const perPlacement = ((ms * 1000) / placed).toFixed(1);
-  console.log(
-    `${name.padEnd(52)} ${rate.padStart(9)}/s ${perPlacement.padStart(7)} us each` +
-      `   call p50 ${String(us(0.5)).padStart(6)} us  p99 ${String(us(0.99)).padStart(6)} us`,
-  );
+/** The figure for a result of `drain`. */
+export function perPlacement(name, { placed, cpuMs, isStopped }) {
+  const stopped = isStopped ? `${placed.toLocaleString("en")} placements` : undefined;
+  return { name, value: (cpuMs * 1000) / placed, unit: "us", stopped };
 }
 
-/** The fastest of several runs: the machine is not ours alone. */
+/** The fastest of up to `runs` runs of `drain`. A stopped run counts only if it is the first. */
 export function best(runs, run) {
-  return fastest(Array.from({ length: runs }, run));
-}
-
-export function fastest(results) {
-  return results.reduce((a, b) => (b.ms < a.ms ? b : a));
+  let fastest;
+  for (let i = 0; i < runs && !(fastest && isOverBudget()); i++) {
+    const { placed, cpuMs, isStopped } = run();
+    if (!fastest || (!isStopped && cpuMs < fastest.cpuMs)) fastest = { placed, cpuMs, isStopped };
+  }
+  return fastest;
 }

@@ -1,10 +1,11 @@
 // Slowdown and waits of a job log under each policy: `npm run bench:quality -- --log FILE`.
-import { InvalidArgumentError, program } from "commander";
+import { program } from "commander";
 import { loadRun } from "../../dist/cli/load-run.js";
 import { readRunSettings } from "../../dist/cli/run-settings.js";
 import { capacityOf, jobSize, simulate } from "../../dist/sim/index.js";
 import { easyBackfilling } from "./easy.mjs";
 import { cpuMsSince } from "./measure.mjs";
+import { positiveInteger } from "./positive-integer.mjs";
 
 const options = program
   .name("npm run bench:quality --")
@@ -20,11 +21,6 @@ const options = program
   ])
   .parse()
   .opts();
-
-function positiveInteger(text) {
-  if (/^[1-9]\d*$/.test(text)) return Number(text);
-  throw new InvalidArgumentError("It must be a positive integer.");
-}
 
 function load(policy) {
   const settings = readRunSettings(policy === "easy" ? "as-is" : policy);

@@ -1,13 +1,9 @@
 // One small application that comes and goes beside 100,000 asks that can not run: what its events
-// cost, against what they cost alone. By itself: node test/bench/waiting.mjs [--dist DIR]
-import { argv } from "node:process";
-import { fileURLToPath } from "node:url";
+// cost, against what they cost alone.
 import { advance, createState } from "./built.mjs";
-import { application, configOf, key, nodes } from "./measure.mjs";
+import { application, configOf, cpuMsSince, isOverBudget, key, nodes } from "./measure.mjs";
 
 const waiting = 100_000;
-/** How many different sizes the asks that wait have. */
-const kinds = [1, 1000, waiting];
 
 /** Of `full` one application holds all but `free` for ever, and whoever waits wants more. */
 const full = 1_000_000;
@@ -25,18 +21,15 @@ const obstacles = {
   "the gate fit": { node: full, gang: true, choices: { startGate: "fit" } },
 };
 
-export function besideWaiting() {
-  console.log(
-    "\none small application that comes and goes beside 100,000 asks that wait: times the",
-  );
-  console.log("cost alone, where the asks have 1, 1,000 and 100,000 different sizes");
-  for (const [name, obstacle] of Object.entries(obstacles)) {
-    for (const apps of [1, waiting]) {
-      const ratios = kinds.map((count) => ratioOf(obstacle, apps, count).toFixed(2).padStart(9));
+/** @param sizes  how many different sizes the pending asks have */
+export function besideWaiting({ sizes }) {
+  return Object.entries(obstacles).flatMap(([name, obstacle]) =>
+    [1, waiting].map((apps) => {
       const title = `${name}, ${apps === 1 ? "one application" : "an application each"}`;
-      console.log(`${title.padEnd(52)} ${ratios.join(" ")}`);
-    }
-  }
+      if (isOverBudget()) return { name: title, value: null, unit: "", stopped: "the rows above" };
+      return { name: title, value: ratioOf(obstacle, apps, sizes), unit: "" };
+    }),
+  );
 }
 
 /** Both take turns, so that what else the machine does meets both alike. */
@@ -96,11 +89,11 @@ class Visits {
   visit() {
     const id = key("s", this.#times.length);
     const release = { kind: "releaseAllocation", applicationID: id, allocationKey: "k" };
-    const begin = performance.now();
+    const before = process.cpuUsage();
     const placed = this.#call([application(id, this.queue), ask(id, "k", 10)], 1000);
     this.#call([{ ...release, terminationType: "STOPPED_BY_RM" }], 1000);
     const ended = this.#call([], 30_000);
-    this.#times.push(performance.now() - begin);
+    this.#times.push(cpuMsSince(before));
     if (placed.newAllocations.length !== 1 || ended.updatedApplications.length === 0) {
       throw new Error(`${id} has not run and completed`);
     }
@@ -118,5 +111,3 @@ class Visits {
     return response;
   }
 }
-
-if (argv[1] === fileURLToPath(import.meta.url)) besideWaiting();

@@ -1,7 +1,7 @@
 // The side that owns the pods of a log's jobs: what it tells the scheduler, and what it makes of the
 // answers. It confirms at once and forgets a job when it ends.
+import { EventHeap } from "../event-heap.mjs";
 import { key } from "../measure.mjs";
-import { EventHeap } from "./event-heap.mjs";
 
 const core = 1000;
 const ugi = { user: "u" };

@@ -1,5 +1,5 @@
 // Plays a log in virtual time: the scheduler is called at each instant at which something happens.
-import { configOf, nodes } from "../measure.mjs";
+import { configOf, cpuMsSince, isOverBudget, nodes } from "../measure.mjs";
 import { coresPerNode, LogShim } from "./log-shim.mjs";
 
 const nodeCount = 1024;
@@ -8,10 +8,11 @@ const never = Number.POSITIVE_INFINITY;
 const dayMs = 86_400_000;
 
 /**
- * Plays jobs, in the order of their submission, until all have ended or nothing runs any more.
+ * Plays jobs, in the order of their submission, until all have ended, nothing runs any more, or
+ * the CPU budget is spent.
  *
  * @param core  `advance` and `createState` of the build that is played
- * @param onSlice  is told what each 50,000 jobs cost, and the rest
+ * @param onSlice  is told what each 50,000 jobs cost
  */
 export function playLog(core, jobs, startGate, onSlice) {
   const shim = new LogShim();
@@ -23,13 +24,12 @@ export function playLog(core, jobs, startGate, onSlice) {
   for (let job = jobs.next(); !job.done || shim.living > 0; ) {
     const now = Math.min(job.done ? never : job.value.at, shim.nextEnd, scheduler.wakeAt);
     if (!job.done || shim.nextEnd !== never) busyAt = now;
-    if (now === never || now > busyAt + dayMs) break;
+    if (now === never || now > busyAt + dayMs || isOverBudget()) break;
     shim.endJobs(now);
     for (; !job.done && job.value.at <= now; job = jobs.next()) shim.submit(job.value);
     settle(shim, scheduler, now);
     slices.note();
   }
-  slices.finish();
   return { shim, scheduler };
 }
 
@@ -49,7 +49,7 @@ function settle(shim, scheduler, now) {
 class TimedScheduler {
   wakeAt = never;
   calls = 0;
-  ms = 0;
+  cpuMs = 0;
   mostHeap = 0;
   #advance;
   #state;
@@ -60,13 +60,13 @@ class TimedScheduler {
   }
 
   advance(requests, now) {
-    const begin = performance.now();
+    const before = process.cpuUsage();
     const { state, response } = this.#advance(this.#state, { requests }, now);
-    this.ms += performance.now() - begin;
+    this.cpuMs += cpuMsSince(before);
     this.#state = state;
     this.wakeAt = response.wakeAt ?? never;
     this.calls += 1;
-    if (this.calls % 1000 === 0) {
+    if (this.calls % 1000 === 1) {
       this.mostHeap = Math.max(this.mostHeap, process.memoryUsage().heapUsed);
     }
     return response;
@@ -85,15 +85,11 @@ class Slices {
   }
 
   note() {
-    if (this.shim.done - this.#done >= sliceOfJobs) this.finish();
-  }
-
-  finish() {
-    const { done, waiting } = this.shim;
-    const { ms } = this.scheduler;
-    if (done === this.#done) return;
-    this.tell({ done, waiting, usPerJob: ((ms - this.#ms) * 1000) / (done - this.#done) });
+    const { done } = this.shim;
+    const { cpuMs } = this.scheduler;
+    if (done - this.#done < sliceOfJobs) return;
+    this.tell({ msPerJob: (cpuMs - this.#ms) / (done - this.#done) });
     this.#done = done;
-    this.#ms = ms;
+    this.#ms = cpuMs;
   }
 }

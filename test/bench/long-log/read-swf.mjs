@@ -15,7 +15,7 @@ export function* readSwf(file) {
     const line = text.toString("latin1", from, to).trim();
     if (line === "" || line.startsWith(";")) continue;
     const job = jobOf(line);
-    if (job.cores > 0) yield job;
+    if (job.cores > 0 && Number.isFinite(job.at + job.runMs)) yield job;
   }
 }
 

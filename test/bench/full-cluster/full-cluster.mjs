@@ -1,0 +1,180 @@
+// The cost of a job on a full cluster with a backlog, under the profile `batch`, in virtual time.
+import { advance, createState, dist, ofBuild } from "../built.mjs";
+import { EventHeap } from "../event-heap.mjs";
+import { cpuMsSince, isOverBudget, startBudget, stoppedAfter } from "../measure.mjs";
+import { domainsOf, gpusPerNode, jobsOf, load, modes, queueFileOf } from "./workload.mjs";
+
+const { decodeConfig } = await ofBuild(dist, "protocol/config/index.js");
+
+const terminationMs = 30_000;
+const preemptionPolicy = { allowPreemptSelf: true, allowPreemptOther: true };
+const names = { gpu: "gpu", block: "block", rack: "rack" };
+
+/** Fills the cluster, which is not timed, and runs until `jobsPerNode` jobs per node have ended. */
+export function fullCluster({ mode, nodes, jobsPerNode, seed }) {
+  // Warms up the compiler, which would otherwise weigh most on the small cluster.
+  new Cluster(200, modes[mode], seed).run(600);
+  const cluster = new Cluster(nodes, modes[mode], seed);
+  const wanted = jobsPerNode * nodes;
+  startBudget();
+  cluster.run(wanted);
+  const { finished, evicted, cpuMs, slowestMs, usedGpuMs, now } = cluster;
+  const figures = [
+    { name: "CPU per job", value: cpuMs / finished, unit: "ms" },
+    { name: "slowest call", value: slowestMs, unit: "ms" },
+    { name: "GPUs in use", value: (100 * usedGpuMs) / (now * nodes * gpusPerNode), unit: "%" },
+    { name: "evictions per 1,000 jobs", value: (1000 * evicted) / finished, unit: "" },
+    { name: "peak memory", value: process.resourceUsage().maxRSS / 1024, unit: "MiB" },
+  ];
+  const stopped = finished < wanted ? stoppedAfter(finished, wanted, "jobs") : undefined;
+  return figures.map((figure) => ({ ...figure, stopped }));
+}
+
+/** A core with a shim that submits a job whenever one ends, and resubmits evicted jobs. */
+class Cluster {
+  now = 0;
+  finished = 0;
+  evicted = 0;
+  cpuMs = 0;
+  slowestMs = 0;
+  usedGpuMs = 0;
+  #usedGpus = 0;
+  #demandedGpus = 0;
+  #wakeAt = Number.POSITIVE_INFINITY;
+  #jobs = new Map();
+  #events = new EventHeap();
+  #gpus;
+  #arrivals;
+  #state;
+
+  constructor(nodeCount, features, seed) {
+    const { config } = decodeConfig(queueFileOf(nodeCount, features, names));
+    this.#state = createState({ config, profile: "batch" });
+    this.#gpus = nodeCount * gpusPerNode;
+    this.#arrivals = jobsOf(nodeCount, features, seed);
+    this.#send(Array.from({ length: nodeCount }, (_, i) => nodeAt(i)));
+    this.#send(this.#submissions());
+    this.cpuMs = 0;
+    this.slowestMs = 0;
+  }
+
+  run(jobCount) {
+    while (this.finished < jobCount && !isOverBudget()) {
+      const isTimer = this.#wakeAt < this.#events.nextAt;
+      const next = Math.max(this.now, isTimer ? this.#wakeAt : this.#events.nextAt);
+      if (next === Number.POSITIVE_INFINITY) throw new Error("no job runs, and none will start");
+      this.usedGpuMs += this.#usedGpus * (next - this.now);
+      this.now = next;
+      if (isTimer) this.#send([]);
+      else this.#events.pop().act();
+    }
+  }
+
+  #send(first) {
+    for (let requests = first, more = true; more; requests = []) {
+      const before = process.cpuUsage();
+      const { state, response } = advance(this.#state, { requests }, this.now);
+      const ms = cpuMsSince(before);
+      this.cpuMs += ms;
+      this.slowestMs = Math.max(this.slowestMs, ms);
+      this.#state = state;
+      this.#wakeAt = response.wakeAt ?? Number.POSITIVE_INFINITY;
+      for (const effect of response.effects) this.#receive(effect);
+      // The initial fill always completes.
+      more = response.more && (this.now === 0 || !isOverBudget());
+    }
+  }
+
+  #receive(effect) {
+    if (effect.kind.startsWith("rejected")) throw new Error(JSON.stringify(effect));
+    if (effect.kind === "newAllocation") this.#start(this.#jobs.get(effect.applicationID));
+    for (const { applicationID, terminationType } of effect.releases ?? []) {
+      if (terminationType === "PREEMPTED_BY_SCHEDULER") this.#evict(this.#jobs.get(applicationID));
+    }
+  }
+
+  #submissions() {
+    const requests = [];
+    while (this.#demandedGpus < load * this.#gpus) {
+      const job = { ...this.#arrivals.next().value, attempt: 0, isRunning: false };
+      this.#jobs.set(job.id, job);
+      this.#demandedGpus += job.members * job.gpus;
+      requests.push(applicationOf(job), ...asksOf(job));
+    }
+    return requests;
+  }
+
+  #start(job) {
+    if (job.isRunning) return;
+    job.isRunning = true;
+    this.#usedGpus += job.members * job.gpus;
+    const { attempt } = job;
+    this.#events.push({ at: this.now + job.runMs, act: () => this.#finish(job, attempt) });
+  }
+
+  #finish(job, attempt) {
+    if (!job.isRunning || job.attempt !== attempt) return;
+    this.finished += 1;
+    this.#usedGpus -= job.members * job.gpus;
+    this.#demandedGpus -= job.members * job.gpus;
+    this.#jobs.delete(job.id);
+    const releases = releasesOf(job, { terminationType: "STOPPED_BY_RM", succeeded: true });
+    this.#send([...releases, ...this.#submissions()]);
+  }
+
+  #evict(job) {
+    if (!job.isRunning) return;
+    job.isRunning = false;
+    this.evicted += 1;
+    this.#usedGpus -= job.members * job.gpus;
+    const resubmit = () => {
+      const confirmations = releasesOf(job, { terminationType: "PREEMPTED_BY_SCHEDULER" });
+      job.attempt += 1;
+      this.#send([...confirmations, ...asksOf(job)]);
+    };
+    this.#events.push({ at: this.now + terminationMs, act: resubmit });
+  }
+}
+
+function nodeAt(i) {
+  return {
+    kind: "node",
+    action: "CREATE",
+    nodeID: `n${i}`,
+    schedulableResource: { gpu: gpusPerNode, vcore: 96_000, memory: 2 ** 40 },
+    attributes: domainsOf(i),
+  };
+}
+
+function applicationOf({ id, queue, user, members, topology, limitMs }) {
+  const taskGroups = [{ name: "workers", minMember: members }];
+  return {
+    kind: "addApplication",
+    applicationID: id,
+    queueName: queue,
+    ugi: { user },
+    ...(members > 1 && { gang: { taskGroups, ...(topology && { topology }) } }),
+    ...(limitMs && { runTimeLimitMs: limitMs }),
+  };
+}
+
+function membersOf({ id, members, attempt }) {
+  return Array.from({ length: members }, (_, i) => ({
+    applicationID: id,
+    allocationKey: `${id}-${attempt}-${i}`,
+  }));
+}
+
+function asksOf(job) {
+  return membersOf(job).map((member) => ({
+    kind: "ask",
+    ...member,
+    resourceAsk: { gpu: job.gpus, vcore: job.cores * 1000, memory: job.gpus * 2 ** 36 },
+    preemptionPolicy,
+    ...(job.members > 1 && { taskGroupName: "workers" }),
+  }));
+}
+
+function releasesOf(job, fields) {
+  return membersOf(job).map((member) => ({ kind: "releaseAllocation", ...member, ...fields }));
+}

@@ -1,0 +1,96 @@
+// A GPU cluster and its jobs, for the benchmarks of the core and of the Kubernetes scheduler.
+// Most jobs need one GPU, and a few gangs hold most of the cluster.
+
+export const gpusPerNode = 8;
+
+/** Running and pending jobs together ask for this multiple of the cluster. */
+export const load = 1.3;
+
+const hourMs = 3_600_000;
+const nodesPerQueue = 50;
+
+const shapes = [
+  { upTo: 0.55, members: 1, gpus: 1 },
+  { upTo: 0.67, members: 1, gpus: 2 },
+  { upTo: 0.77, members: 1, gpus: 4 },
+  { upTo: 0.88, members: 1, gpus: 8 },
+  { upTo: 0.94, members: 2, gpus: 8 },
+  { upTo: 0.98, members: 4, gpus: 8 },
+  { upTo: 0.995, members: 8, gpus: 8 },
+  { upTo: 1, members: 32, gpus: 8 },
+];
+
+/** The features that each mode turns on. `limitEvery`: every nth job has a run-time limit. */
+export const modes = {
+  plain: {},
+  limits: { limitEvery: 1 },
+  reclaim: { guarantees: true },
+  topology: { topology: true },
+  weights: { weights: true },
+  all: { limitEvery: 2, guarantees: true, topology: true, weights: true },
+};
+
+/** Racks have 16 nodes, and blocks 128. */
+export function domainsOf(nodeIndex) {
+  return { block: `b${nodeIndex >> 7}`, rack: `r${nodeIndex >> 4}` };
+}
+
+/**
+ * The text of a queues.yaml. The guarantees add up to 80 % of the cluster.
+ *
+ * @param names  of the GPU resource, and of the node attributes for blocks and racks
+ */
+export function queueFileOf(nodeCount, { guarantees, weights }, { gpu, block, rack }) {
+  const guaranteed = { [gpu]: 0.8 * nodesPerQueue * gpusPerNode };
+  const queues = Array.from({ length: Math.ceil(nodeCount / nodesPerQueue) }, (_, i) => ({
+    name: `q${i}`,
+    ...(guarantees && { resources: { guaranteed } }),
+    ...(weights && { properties: { "fairshare.weight": `${1 + (i % 3)}` } }),
+  }));
+  const properties = weights ? { "fairshare.reclaim": "enabled", "fairshare.halflife": "24h" } : {};
+  const root = { name: "root", submitacl: "*", properties, queues };
+  const partition = { name: "default", topologylevels: [block, rack], queues: [root] };
+  return JSON.stringify({ partitions: [partition] });
+}
+
+/**
+ * Endless jobs that run two hours on average. The first queues get far more than their share.
+ * `gpus` and `cores` are per member.
+ */
+export function* jobsOf(nodeCount, { limitEvery, topology }, seed) {
+  const random = randomOf(seed);
+  const queueCount = Math.ceil(nodeCount / nodesPerQueue);
+  for (let i = 0; ; i++) {
+    const draw = random();
+    const { members, gpus } = shapes.find(({ upTo }) => draw <= upTo);
+    const cores = gpus * 4 * (1 + Math.floor(random() * 3));
+    const runMs = Math.ceil(60_000 - 2 * hourMs * Math.log(random()));
+    const queue = Math.floor(random() ** 2 * queueCount);
+    const hasLimit = limitEvery !== undefined && i % limitEvery === 0;
+    yield {
+      id: `j${i}`,
+      queue: `root.q${queue}`,
+      user: `u${queue}-${(i + 1) % 5}`,
+      members,
+      gpus,
+      cores,
+      runMs,
+      ...(hasLimit && { limitMs: Math.ceil((1.5 * runMs) / hourMs) * hourMs }),
+      ...(topology && members > 1 && { topology: topologyOf(members) }),
+    };
+  }
+}
+
+function topologyOf(members) {
+  return members <= 4 ? { required: "rack" } : { required: "block", preferred: "rack" };
+}
+
+/** The Lehmer generator MINSTD: numbers between 0 and 1, both excluded. */
+function randomOf(seed) {
+  const modulus = 2 ** 31 - 1;
+  let word = (seed * 7919) % modulus;
+  return () => {
+    word = (word * 48_271) % modulus;
+    return word / modulus;
+  };
+}
