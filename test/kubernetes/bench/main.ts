@@ -1,36 +1,45 @@
 import type { ChildProcess } from "node:child_process";
 import { cpus } from "node:os";
-import { parseArgs } from "node:util";
+import { Command, InvalidArgumentError, Option } from "commander";
 import { end } from "../bed/ganger.js";
 import { type Bed, startBed } from "../bed/start-bed.js";
+import { type FullClusterOptions, measureFullCluster } from "./full-cluster.js";
 import { measureBindings, measureExisting, measurePods, removePods } from "./measure.js";
 import { type Side, sides } from "./sides.js";
 import { measureStartup } from "./startup.js";
 import { podsOf, type Workload, workloads } from "./workloads.js";
 
-const usage = `Measures how fast pods are bound: a real API server, 100 simulated nodes of 32 cores.
+const command = new Command("npm run bench:kubernetes --")
+  .description("Measures how fast pods are bound: a real API server, 100 nodes of 32 cores.")
+  .option("--runs <count>", "how often each is measured; the median counts", positiveInteger, 5)
+  .option("--only <text>", "only the schedulers whose name has this text", "")
+  .option("--case <text>", "only the cases whose name has this text", "")
+  .optionsGroup("Lease renewals and memory on a mock API server, instead:")
+  .option("--startup", "a start with 150,000 pods")
+  .addOption(new Option("--full", "a full cluster with all features on").conflicts("startup"))
+  .option("--nodes <count>", "the size of the full cluster", positiveInteger, 5000)
+  .option("--seconds <count>", "how long it runs", positiveInteger, 150)
+  .option("--speed <factor>", "divides its run times of two hours on average", positiveInteger, 10)
+  .option("--seed <number>", "varies its jobs", positiveInteger, 1);
 
-npm run bench:kubernetes -- [options]
-  --runs N      how often each is measured; the median counts (default 5)
-  --only TEXT   only the schedulers whose name has this text
-  --case TEXT   only the cases whose name has this text
-  --startup     instead: memory and lease renewals at a start with 150,000 pods, on a mock server
-`;
+interface Options extends FullClusterOptions {
+  readonly runs: number;
+  readonly only: string;
+  readonly case: string;
+  readonly startup?: true;
+  readonly full?: true;
+}
+
+function positiveInteger(text: string): number {
+  if (/^[1-9]\d*$/.test(text)) return Number(text);
+  throw new InvalidArgumentError("It must be a positive integer.");
+}
 
 /** Prints the pods bound per second in each case. */
 export async function main(args: string[]): Promise<void> {
-  const { values } = parseArgs({
-    args,
-    options: {
-      runs: { type: "string", default: "5" },
-      only: { type: "string", default: "" },
-      case: { type: "string", default: "" },
-      startup: { type: "boolean", default: false },
-      help: { type: "boolean", default: false },
-    },
-  });
-  if (values.help) return console.log(usage);
+  const values = command.parse(args, { from: "user" }).opts<Options>();
   if (values.startup) return measureStartup();
+  if (values.full) return measureFullCluster(values);
   const chosen = sides.filter(({ name }) => name.includes(values.only));
   const bed = await startBed();
   try {
@@ -38,7 +47,7 @@ export async function main(args: string[]): Promise<void> {
     console.log(`Pods bound per second, everything on ${cpus().length} cores:\n`);
     print("", [...chosen.map(({ name }) => name), "bindings alone"]);
     for (const workload of workloads.filter(({ name }) => name.includes(values.case))) {
-      const rates = await measureAll(bed, workload, chosen, Number(values.runs));
+      const rates = await measureAll(bed, workload, chosen, values.runs);
       print(
         workload.name,
         rates.map((all) => `${median(all)} (${all.join(" ")})`),

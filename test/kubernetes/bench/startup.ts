@@ -1,14 +1,6 @@
-import { once } from "node:events";
-import { readFile, writeFile } from "node:fs/promises";
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import { join } from "node:path";
-import { json } from "node:stream/consumers";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Json } from "../bed/api.js";
-import { startGanger } from "../bed/ganger.js";
-import { findPorts, openProcesses } from "../bed/processes.js";
-import { until } from "../bed/until.js";
 import { container, inTaskGroups, node, pod, runningOn } from "../support/objects.js";
+import { type MockCluster, renderRun, runOnMock } from "./mock-server.js";
 
 const [podCount, nodeCount] = [150_000, 5000];
 
@@ -49,91 +41,39 @@ function podAt(i: number, jobSize: number): Json {
   return pod(`pod-${i}`, container(0, { env }), { metadata }, gang, state);
 }
 
-/** Serves lists in pages, watches that stay silent, and the lease. */
-class MockServer {
-  readonly renewals: number[] = [];
-  boundAt: number | undefined;
-
-  constructor(private readonly jobSize: number) {}
-
-  async answer(request: IncomingMessage, response: ServerResponse): Promise<unknown> {
-    const { pathname: path, searchParams: query } = new URL(request.url ?? "", "http://127.0.0.1");
-    if (query.has("watch")) return response.flushHeaders();
-    if (request.method !== "GET") {
-      if (path.includes("/leases")) this.renewals.push(performance.now());
-      if (path.endsWith("/binding")) this.boundAt = performance.now();
-      return response.end(JSON.stringify(await json(request)));
-    }
-    const { jobSize } = this;
-    const list = {
-      "/api/v1/pods": { total: podCount, itemAt: (i: number) => podAt(i, jobSize) },
-      "/api/v1/nodes": { total: nodeCount, itemAt: (i: number) => node(`n${i}`) },
-      "/apis/batch/v1/jobs": {
-        total: podCount / jobSize,
-        itemAt: (i: number) => jobAt(i, jobSize),
-      },
-    }[path];
-    if (list === undefined && path.startsWith("/apis/")) return response.writeHead(404).end("{}");
-    const total = list?.total ?? 0;
-    const from = Number(query.get("continue"));
-    const to = Math.min(total, from + Number(query.get("limit") ?? total));
-    const items = Array.from({ length: to - from }, (_, i) => list?.itemAt(from + i));
-    return response.end(
-      JSON.stringify({
-        metadata: { resourceVersion: "1", continue: to < total ? `${to}` : "" },
-        items,
-      }),
-    );
-  }
+function clusterOf(jobSize: number, onBound: () => void): MockCluster {
+  const collections = new Map([
+    ["/api/v1/pods", { total: podCount, itemAt: (i: number) => podAt(i, jobSize) }],
+    ["/api/v1/nodes", { total: nodeCount, itemAt: (i: number) => node(`n${i}`) }],
+    [
+      "/apis/batch/v1/jobs",
+      { total: podCount / jobSize, itemAt: (i: number) => jobAt(i, jobSize) },
+    ],
+  ]);
+  return {
+    findCollection: (path) => collections.get(path),
+    write(_method, path) {
+      if (path.endsWith("/binding")) onBound();
+    },
+  };
 }
 
-/** Prints the peak memory (Linux only) and the longest gap between lease renewals. */
+/** Prints the peak memory and the longest gap between lease renewals. */
 export async function measureStartup(): Promise<void> {
   for (const jobSize of [10, 1]) {
-    const mock = new MockServer(jobSize);
-    const [port] = await findPorts(1);
-    const server = createServer((...exchange) => mock.answer(...exchange)).listen(
-      port,
-      "127.0.0.1",
+    let boundAt: number | undefined;
+    let endAt = performance.now() + 300_000;
+    const cluster = clusterOf(jobSize, () => {
+      boundAt ??= performance.now();
+      endAt = boundAt + 10_000;
+    });
+    const run = await runOnMock(cluster, () => performance.now() > endAt);
+    if (boundAt === undefined) throw new Error("no pod was bound");
+    console.log(
+      `${podCount} pods of ${JSON.stringify(podAt(0, jobSize)).length} bytes`,
+      `in jobs of ${jobSize}:`,
+      `first binding after ${((boundAt - run.startedAt) / 1000).toFixed(0)} s,`,
+      renderRun(run),
     );
-    await once(server, "listening");
-    const processes = await openProcesses();
-    try {
-      const kubeconfig = join(processes.folder, "kubeconfig");
-      const cluster = { server: `http://127.0.0.1:${port}`, "insecure-skip-tls-verify": true };
-      const contexts = [{ name: "mock", context: { cluster: "mock" } }];
-      await writeFile(
-        kubeconfig,
-        JSON.stringify({
-          clusters: [{ name: "mock", cluster }],
-          contexts,
-          "current-context": "mock",
-        }),
-      );
-      const startedAt = performance.now();
-      const { pid } = startGanger({ ...processes, kubeconfig });
-      const boundAt = await until(
-        async () => mock.boundAt ?? Promise.reject(new Error("no pod was bound")),
-        300_000,
-      );
-      await sleep(10_000);
-      const peakKiB = Number(
-        /VmHWM:\s*(\d+)/.exec(await readFile(`/proc/${pid}/status`, "utf8"))?.[1],
-      );
-      const gap = Math.max(
-        ...mock.renewals.map((at, i, all) => (all[i + 1] ?? performance.now()) - at),
-      );
-      console.log(
-        `${podCount} pods of ${JSON.stringify(podAt(0, jobSize)).length} bytes`,
-        `in jobs of ${jobSize}:`,
-        `first binding after ${((boundAt - startedAt) / 1000).toFixed(0)} s,`,
-        `peak ${Math.round(peakKiB / 1024)} MiB,`,
-        `longest gap between lease renewals ${(gap / 1000).toFixed(1)} s (limit 10 s)`,
-      );
-    } finally {
-      await processes.stop();
-      server.closeAllConnections();
-      server.close();
-    }
   }
 }

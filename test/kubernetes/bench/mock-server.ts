@@ -1,0 +1,112 @@
+import { once } from "node:events";
+import { readFile, writeFile } from "node:fs/promises";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import { join } from "node:path";
+import { json } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Json } from "../bed/api.js";
+import { startGanger } from "../bed/ganger.js";
+import { findPorts, openProcesses } from "../bed/processes.js";
+
+/** The objects of a list, made on demand. */
+export interface Collection {
+  readonly total: number;
+  readonly itemAt: (i: number) => Json;
+}
+
+/** The contents of a mock API server. */
+export interface MockCluster {
+  /** Undefined: the collection is empty, or its API group is not installed. */
+  findCollection(path: string, query: URLSearchParams): Collection | undefined;
+  /** Receives each write request, all of which succeed. */
+  write(method: string, path: string, body: Json): void;
+  /** Receives each watch; its events are lines written to `stream`. */
+  watch?(path: string, stream: ServerResponse): void;
+}
+
+/** What was observed of a scheduler on a mock server. */
+export interface MockRun {
+  readonly startedAt: number;
+  /** Linux only. */
+  readonly peakMiB: number;
+  readonly longestLeaseGapMs: number;
+}
+
+/** Runs `ganger kubernetes` on a loopback mock until `isOver`, which is polled. */
+export async function runOnMock(cluster: MockCluster, isOver: () => boolean): Promise<MockRun> {
+  const mock = new MockServer(cluster);
+  const [port] = await findPorts(1);
+  const server = createServer((request, response) =>
+    mock.answer(request, response).catch((error) => {
+      // The scheduler aborts requests when it loses its lease.
+      if (!request.readableAborted) throw error;
+    }),
+  );
+  // A busy scheduler would notice too late that an idle connection was closed.
+  server.keepAliveTimeout = 0;
+  await once(server.listen(port, "127.0.0.1"), "listening");
+  const processes = await openProcesses();
+  try {
+    const kubeconfig = join(processes.folder, "kubeconfig");
+    await writeFile(kubeconfig, kubeconfigOf(`http://127.0.0.1:${port}`));
+    const startedAt = performance.now();
+    const scheduler = startGanger({ ...processes, kubeconfig });
+    while (!isOver()) {
+      await sleep(200);
+      if (scheduler.exitCode === null && scheduler.signalCode === null) continue;
+      const log = await readFile(join(processes.folder, "ganger.log"), "utf8");
+      throw new Error(`the scheduler has exited:\n${log.slice(-2000)}`);
+    }
+    const status = await readFile(`/proc/${scheduler.pid}/status`, "utf8");
+    const peakMiB = Math.round(Number(/VmHWM:\s*(\d+)/.exec(status)?.[1]) / 1024);
+    const gaps = mock.renewals.map((at, i, all) => (all[i + 1] ?? performance.now()) - at);
+    return { startedAt, peakMiB, longestLeaseGapMs: Math.max(...gaps) };
+  } finally {
+    await processes.stop();
+    server.closeAllConnections();
+    server.close();
+  }
+}
+
+/** The peak memory and the longest gap between lease renewals, as text. */
+export function renderRun({ peakMiB, longestLeaseGapMs }: MockRun): string {
+  const gap = (longestLeaseGapMs / 1000).toFixed(1);
+  return `peak ${peakMiB} MiB, longest gap between lease renewals ${gap} s (limit 10 s)`;
+}
+
+function kubeconfigOf(server: string): string {
+  return JSON.stringify({
+    clusters: [{ name: "mock", cluster: { server, "insecure-skip-tls-verify": true } }],
+    contexts: [{ name: "mock", context: { cluster: "mock" } }],
+    "current-context": "mock",
+  });
+}
+
+/** Serves lists in pages, watches and the lease. */
+class MockServer {
+  readonly renewals: number[] = [];
+
+  constructor(private readonly cluster: MockCluster) {}
+
+  async answer(request: IncomingMessage, response: ServerResponse): Promise<unknown> {
+    const { pathname: path, searchParams: query } = new URL(request.url ?? "", "http://127.0.0.1");
+    if (query.has("watch")) {
+      response.flushHeaders();
+      return this.cluster.watch?.(path, response);
+    }
+    if (request.method !== "GET") {
+      if (path.includes("/leases")) this.renewals.push(performance.now());
+      const body = await json(request);
+      if (!query.has("dryRun")) this.cluster.write(request.method ?? "", path, body);
+      return response.end(JSON.stringify(body));
+    }
+    const list = this.cluster.findCollection(path, query);
+    if (list === undefined && path.startsWith("/apis/")) return response.writeHead(404).end("{}");
+    const total = list?.total ?? 0;
+    const from = Number(query.get("continue"));
+    const to = Math.min(total, from + Number(query.get("limit") ?? total));
+    const items = Array.from({ length: to - from }, (_, i) => list?.itemAt(from + i));
+    const metadata = { resourceVersion: "1", continue: to < total ? `${to}` : "" };
+    return response.end(JSON.stringify({ metadata, items }));
+  }
+}
