@@ -13,8 +13,11 @@ import { GateTimeouts } from "./gangs/gate-timeouts.js";
 import { toActions } from "./to-actions.js";
 import { nextReconcileAt, reconcileInSteps } from "./to-requests.js";
 
-/** Bounds on one call of the core, so that the caller can renew its lease in between. */
-const [requestsPerCall, stepsPerCall] = [2000, 200];
+/**
+ * Bounds on one call of the core, so that the caller can renew its lease in between. Steps are few
+ * because each can be a victim search over the whole cluster.
+ */
+const [requestsPerCall, stepsPerCall] = [2000, 20];
 
 /** Connects a cluster to the core, without any I/O: changes go in, actions come out. */
 export class Shim {
