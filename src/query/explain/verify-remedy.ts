@@ -81,13 +81,17 @@ export function remedyOf(changes: readonly Change[], isEnough: boolean): Remedy 
 export function isUncontended(ask: MemberEntry): boolean {
   const demand = demandFor(ask);
   const { app } = demand;
-  const { root, reservations, nodeIndex } = app.partition;
+  const { root, reservations, nodeIndex, waiting } = app.partition;
   return (
     needsNodesAtOnce(demand) &&
     app.pendingCount === demand.asks.length &&
     app.queue.pendingCount === root.pendingCount &&
     app.queue.settings.backoff === 0 &&
     nodeIndex.claimed.size === 0 &&
+    // An ask with a required node goes first there, whatever its place in the order.
+    [...waiting.byRequiredNode.values()].every((asks) =>
+      [...asks].every((each) => each.app === app),
+    ) &&
     isEmpty(root.reclaiming) &&
     reservations.all.every((entry) => entry.app === app) &&
     !hasMoreAhead(app, 0)
