@@ -34,9 +34,12 @@ export function consolidationRules(
     settings.preemptionPolicy !== "disabled" &&
     (settings.consolidation === "always" || (settings.consolidation !== undefined && isGuaranteed));
   const priority = lowestPriorityOf(demand);
-  const movable = [...reachableLeaves(app.queue, priority), [app.queue, priority] as const].filter(
-    ([leaf]) => allows(leaf),
+  const others = reachableLeaves(
+    app.queue,
+    priority,
+    (queue) => queue.children.length > 0 || allows(queue),
   );
+  const movable = [...others, [app.queue, priority] as const].filter(([leaf]) => allows(leaf));
   if (movable.length === 0) return undefined;
   // Moves free nothing in sum, so a borrower must not need what is being collected for a holder.
   if (!isGuaranteed && findReservedHeadroom(demand, blockingReservations(view, demand)))
