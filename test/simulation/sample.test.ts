@@ -6,7 +6,7 @@ import { simulate } from "./simulate.js";
 /** Each reaches a rare combination of features that a small sample misses. */
 const rare = [
   235, 256, 336, 396, 403, 432, 1150, 1229, 1504, 1637, 1663, 1684, 1987, 2094, 2530, 2572, 2650,
-  3414, 4173, 5307, 6367, 7558, 7813, 14850, 15464, 16476, 18903,
+  3414, 4173, 5307, 6367, 7538, 7558, 7813, 14850, 15464, 16476, 18903,
 ];
 
 test.each([...seeds(60), ...rare])(

@@ -88,10 +88,8 @@ export function isUncontended(ask: MemberEntry): boolean {
     app.queue.pendingCount === root.pendingCount &&
     app.queue.settings.backoff === 0 &&
     nodeIndex.claimed.size === 0 &&
-    // An ask with a required node goes first there, whatever its place in the order.
-    [...waiting.byRequiredNode.values()].every((asks) =>
-      [...asks].every((each) => each.app === app),
-    ) &&
+    // An ask with a required node goes first there whatever its turn, and fits nowhere else.
+    waiting.byRequiredNode.size === 0 &&
     isEmpty(root.reclaiming) &&
     reservations.all.every((entry) => entry.app === app) &&
     !hasMoreAhead(app, 0)
