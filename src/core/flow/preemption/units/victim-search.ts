@@ -90,7 +90,7 @@ export class VictimSearch {
     if (!this.clearGuarantee()) return victims.isAnyTooYoung ? "too-young" : "short";
     const isFound = this.complete();
     if (!isFound && victims.isAnyTooYoung) return "too-young";
-    if (!isFound) return victims.candidates().next().done ? "no-help" : "short";
+    if (!isFound) return victims.hasCandidate ? "short" : "no-help";
     this.spareUnneeded();
     this.transaction.attempt(() => this.swapForOneGang());
     this.swapForSurplus();
@@ -150,7 +150,7 @@ export class VictimSearch {
 
   private clearGuarantee(): boolean {
     if (this.isWithinGuarantee()) return true;
-    for (const member of this.victims.candidates(({ app }) => app.queue === this.demand.app.queue))
+    for (const member of this.victims.candidates(undefined, [this.demand.app.queue]))
       if (this.freeQuota(member) && this.isWithinGuarantee()) return true;
     return false;
   }

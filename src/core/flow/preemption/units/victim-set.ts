@@ -151,8 +151,11 @@ export class VictimSet {
   }
 
   /** The matching members that may be evicted, the cheapest first at each moment. */
-  *candidates(matches: (member: MemberEntry) => boolean = () => true): Generator<MemberEntry> {
-    let heads = [...this.rules.leaves.keys()]
+  *candidates(
+    matches: (member: MemberEntry) => boolean = () => true,
+    leaves: Iterable<QueueEntry> = this.rules.leaves.keys(),
+  ): Generator<MemberEntry> {
+    let heads = [...leaves]
       .filter((leaf) => this.mayLoseAny(leaf))
       .map((leaf) => new Cursor(victimsIn(leaf, this.view.now).members));
     const priced = new Map<Cursor<MemberEntry>, VictimCost>();
@@ -182,6 +185,13 @@ export class VictimSet {
       heads = heads.filter(({ item }) => item !== undefined);
       yield best.member;
     }
+  }
+
+  /** Whether any member may be evicted now. */
+  get hasCandidate(): boolean {
+    return [...this.rules.leaves.keys()].some(
+      (leaf) => !this.candidates(undefined, [leaf]).next().done,
+    );
   }
 
   /** The allocations of a leaf, less those that `unitOf` refuses for size or priority. */
