@@ -80,7 +80,7 @@ export function surveyPotential(victims: VictimSet, size: KeyedSum): Survey {
   const survey = countPotential(victims, size);
   const surveys = victims.isUntouched ? victims.view.shared?.surveys : undefined;
   const byVictims = surveys?.get(size.key) ?? new Map<string, Survey>();
-  surveys?.set(size.key, byVictims.set(victims.describeLikely(), survey));
+  surveys?.set(size.key, byVictims.set(victims.likely.key, survey));
   return survey;
 }
 
@@ -109,7 +109,7 @@ export function isRuledOutBySurvey(victims: VictimSet, demand: Demand): boolean 
 
 function findSurvey(victims: VictimSet, { key }: KeyedSum): Survey | undefined {
   const byVictims = victims.isUntouched ? victims.view.shared?.surveys.get(key) : undefined;
-  return byVictims?.get(victims.describeLikely());
+  return byVictims?.get(victims.likely.key);
 }
 
 function countPotential(victims: VictimSet, { types, amounts }: Sum): Survey {
@@ -119,7 +119,7 @@ function countPotential(victims: VictimSet, { types, amounts }: Sum): Survey {
   const slots = new Float64Array(length);
   const touched: NodeEntry[] = [];
   for (const leaf of victims.rules.leaves.keys()) {
-    for (const { node, size } of victims.likelyIn(leaf)) {
+    for (const { node, size } of victims.likely.listIn(leaf)) {
       if (node === null) continue;
       const { ordinal } = node;
       if (slots[ordinal] === 0) touched.push(node);

@@ -13,6 +13,7 @@ import type { View } from "../../../ledger/view.js";
 import { amountIn, emptySum, type Sum } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import { costOrder, penalties, type VictimCost } from "../../../policy/victim-order/unit-order.js";
+import { LikelyVictims } from "./likely-victims.js";
 import { budgetWindow } from "./tuning.js";
 import { baseCostOf, surplusAround, victimsIn, wholeCostOf } from "./victim-cost.js";
 import type { VictimRules } from "./victim-rules.js";
@@ -26,6 +27,7 @@ export class VictimSet {
   isAnyProtected = false;
   /** Whole gangs that were legal victims, so that their surplus members alone are too. */
   shrinking: readonly VictimUnit[] = [];
+  readonly likely: LikelyVictims;
   /** In the order of their eviction, including those that were spared again. */
   private readonly log: VictimUnit[] = [];
   /** A move is optional, so it never violates a disruption budget. */
@@ -33,7 +35,6 @@ export class VictimSet {
     !isMoved(unit) || unit.cost.penalty < penalties.violatesBudget;
   /** Counts evictions and their reversals, after which costs have to be read again. */
   private changes = 0;
-  private likelyKey: string | undefined;
   private readonly byPriority = new Map<QueueEntry, readonly MemberEntry[]>();
   private readonly unitByMember = new Map<MemberEntry, VictimUnit>();
   private readonly evictedByGroup = new Map<string, number>();
@@ -45,6 +46,9 @@ export class VictimSet {
     readonly rules: VictimRules,
   ) {
     rules.fairShares?.forgetAnswers();
+    this.likely = new LikelyVictims(rules, view.now, () => {
+      this.isAnyProtected = true;
+    });
   }
 
   /** The position from which `chosen` lists later choices. */
@@ -156,7 +160,7 @@ export class VictimSet {
     leaves: Iterable<QueueEntry> = this.rules.leaves.keys(),
   ): Generator<MemberEntry> {
     let heads = [...leaves]
-      .filter((leaf) => this.mayLoseAny(leaf))
+      .filter((leaf) => this.likely.hasAnyIn(leaf))
       .map((leaf) => new Cursor(victimsIn(leaf, this.view.now).members));
     const priced = new Map<Cursor<MemberEntry>, VictimCost>();
     let { changes } = this;
@@ -194,57 +198,9 @@ export class VictimSet {
     );
   }
 
-  /** The allocations of a leaf, less those that `unitOf` refuses for size or priority. */
-  likelyIn(leaf: QueueEntry): MemberEntry[] {
-    const { members, unitSizes } = victimsIn(leaf, this.view.now);
-    const isLikely = this.likelihoodIn(leaf);
-    return members.filter((member, i) => isLikely(member, unitSizes[i] ?? null));
-  }
-
-  /** Equal for sets with the same `likelyIn` for every leaf. */
-  describeLikely(): string {
-    if (this.likelyKey !== undefined) return this.likelyKey;
-    let key = "";
-    for (const [leaf, highest] of this.rules.leaves) {
-      key += ` ${leaf.path} ${highest} `;
-      for (const size of victimsIn(leaf, this.view.now).distinctSizes)
-        key += Number(this.refusesSize(leaf, size));
-    }
-    this.likelyKey = key;
-    return key;
-  }
-
   /** Whether nothing has been evicted or placed for it, so that other preemptors see the same. */
   get isUntouched(): boolean {
     return this.log.length === 0 && this.transaction.placedCount === 0;
-  }
-
-  /** Under nested fair shares, a later victim may make a refused size legal. */
-  private refusesSize(leaf: QueueEntry, size: Sum): boolean {
-    const { refusesSize, fairShares } = this.rules;
-    return !fairShares?.isNested && refusesSize?.(leaf, size) === true;
-  }
-
-  private mayLoseAny(leaf: QueueEntry): boolean {
-    const { members, unitSizes } = victimsIn(leaf, this.view.now);
-    const isLikely = this.likelihoodIn(leaf);
-    return members.some((member, i) => isLikely(member, unitSizes[i] ?? null));
-  }
-
-  private likelihoodIn(leaf: QueueEntry): (member: MemberEntry, unitSize: Sum | null) => boolean {
-    const highest = this.rules.leaves.get(leaf) ?? Number.NEGATIVE_INFINITY;
-    const verdicts = new Map<Sum, boolean>();
-    return (member, size) => {
-      const known = size === null ? false : verdicts.get(size);
-      // The list may still have members that have ended.
-      if (known === true || member.node === null || member.released !== null) return false;
-      if (member.shape.priority > highest) return false;
-      if (size === null || known === false) return true;
-      const isRefused = this.refusesSize(leaf, size);
-      verdicts.set(size, isRefused);
-      this.isAnyProtected ||= isRefused;
-      return !isRefused;
-    };
   }
 
   private spareWithin(members: readonly MemberEntry[]): void {

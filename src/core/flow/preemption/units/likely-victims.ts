@@ -1,0 +1,65 @@
+import type { Millis } from "../../../base/time.js";
+import type { MemberEntry, QueueEntry } from "../../../index/entries.js";
+import type { Sum } from "../../../model/resources/amounts.js";
+import { victimsIn } from "./victim-cost.js";
+import type { VictimRules } from "./victim-rules.js";
+
+/**
+ * The allocations that remain once the rules have refused whole sizes and priorities. A queue that
+ * is 2 GPUs above its fair share may refuse all its jobs of 8, and one question shows that.
+ */
+export class LikelyVictims {
+  private knownKey: string | undefined;
+
+  /** @param onRefusal  called when a size is refused */
+  constructor(
+    private readonly rules: VictimRules,
+    private readonly now: Millis,
+    private readonly onRefusal: () => void,
+  ) {}
+
+  listIn(leaf: QueueEntry): MemberEntry[] {
+    return victimsIn(leaf, this.now).members.filter(this.testFor(leaf));
+  }
+
+  hasAnyIn(leaf: QueueEntry): boolean {
+    return victimsIn(leaf, this.now).members.some(this.testFor(leaf));
+  }
+
+  /** Equal for preemptors with the same list in every leaf. Read it before any eviction. */
+  get key(): string {
+    if (this.knownKey !== undefined) return this.knownKey;
+    let key = "";
+    for (const [leaf, highest] of this.rules.leaves) {
+      key += ` ${leaf.path} ${highest} `;
+      for (const size of victimsIn(leaf, this.now).distinctSizes)
+        key += Number(this.refuses(leaf, size));
+    }
+    this.knownKey = key;
+    return key;
+  }
+
+  private testFor(leaf: QueueEntry): (member: MemberEntry, position: number) => boolean {
+    const { unitSizes } = victimsIn(leaf, this.now);
+    const highest = this.rules.leaves.get(leaf) ?? Number.NEGATIVE_INFINITY;
+    const verdicts = new Map<Sum, boolean>();
+    return (member, position) => {
+      const size = unitSizes[position] ?? null;
+      const known = size === null ? false : verdicts.get(size);
+      // The list may still have members that have ended.
+      if (known === true || member.node === null || member.released !== null) return false;
+      if (member.shape.priority > highest) return false;
+      if (size === null || known === false) return true;
+      const isRefused = this.refuses(leaf, size);
+      verdicts.set(size, isRefused);
+      if (isRefused) this.onRefusal();
+      return !isRefused;
+    };
+  }
+
+  /** Under nested fair shares, a later victim may make a refused size legal. */
+  private refuses(leaf: QueueEntry, size: Sum): boolean {
+    const { refusesSize, fairShares } = this.rules;
+    return !fairShares?.isNested && refusesSize?.(leaf, size) === true;
+  }
+}
