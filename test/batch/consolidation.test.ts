@@ -163,3 +163,14 @@ test("two tenants get their nodes from a third that is spread over the cluster",
   cluster.wait(minute);
   expect(["small", "gang", "large"].map((id) => cluster.running(id))).toEqual([3, 2, 1]);
 });
+
+test("a borrower does not move work to take what is being collected for a reservation", () => {
+  const cluster = new SharedCluster(nodesOf(4, 8), { a: {} }, { root: consolidation("always") });
+  for (const [i, size] of [4, 4, 8, 8].entries())
+    cluster.tasks(`t${i}`, "a", 1, size, { on: [i + 1], limit: 3 * hour, runs: 3 * hour });
+  cluster.gang("wide", "a", [[4, 8]], { limit: hour, runs: hour });
+  cluster.wait(minute);
+  cluster.tasks("late", "a", 1, 8, { limit: 20 * hour, runs: 20 * hour });
+  cluster.wait(5 * hour);
+  expect([cluster.waitOf("wide"), cluster.evicted]).toEqual([3 * hour, []]);
+});

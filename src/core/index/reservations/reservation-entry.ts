@@ -64,7 +64,7 @@ export class ReservationEntry {
     const { total } = this.demand;
     return size.types.every((type, i) => {
       const needed = amountIn(total, type);
-      const gangReserved = scope.gangReserved[type] ?? 0;
+      const gangReserved = scope.isCluster ? 0 : (scope.gangReserved[type] ?? 0);
       return (
         needed === 0 ||
         (size.amounts[i] ?? 0) <=

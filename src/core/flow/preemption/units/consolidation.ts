@@ -42,8 +42,12 @@ export function consolidationRules(
   const movable = [...others, [app.queue, priority] as const].filter(([leaf]) => allows(leaf));
   if (movable.length === 0) return undefined;
   // Moves free nothing in sum, so a borrower must not need what is being collected for a holder.
-  if (!isGuaranteed && findReservedHeadroom(demand, blockingReservations(view, demand)))
-    return undefined;
+  const blocking = isGuaranteed ? [] : blockingReservations(view, demand);
+  const { root } = app.partition;
+  const lacksSpare = blocking.some(
+    (entry) => entry.scopes.includes(root) && !entry.hasHeadroomFor(root, total),
+  );
+  if (lacksSpare || findReservedHeadroom(demand, blocking)) return undefined;
   const share = shareOf(total, app.partition.total);
   return {
     types: total.types,
