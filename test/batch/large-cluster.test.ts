@@ -77,6 +77,21 @@ describe("among 640 victims", () => {
   });
 });
 
+test("an owner finds the only legal order of victims", () => {
+  // Queue b borrows 3 GPUs. It can lose two tasks and then a gang, but nothing after the gang.
+  const cluster = new SharedCluster(nodesOf(132, 5), tenants({ a: 10, b: 137, c: 520 }));
+  const from = (first, count) => ({ on: range(count).map((i) => first + Math.floor(i / 5)) });
+  cluster.tasks("old", "b", 130, 1, from(3, 130));
+  cluster.tasks("other", "c", 520, 1, from(29, 520));
+  cluster.wait(20 * hour);
+  cluster.gang("pair", "b", [[2, 4]], { on: [1, 2] });
+  cluster.tasks("small", "b", 2, 1, { on: [1, 2] });
+  cluster.wait(20 * minute);
+  cluster.gang("owner", "a", [[2, 5]]);
+  cluster.wait(minute);
+  expect(cluster.nodesOf("owner")).toEqual(["n1", "n2"]);
+});
+
 test("a backlog that may preempt nothing is not rewritten, and preempts once it may", () => {
   const cluster = new SharedCluster(nodesOf(3, 8), tenants({ a: 8, b: 8, c: 8 }));
   cluster.tasks("first", "a", 1, 8, { policy: { neverPreempt: true } });

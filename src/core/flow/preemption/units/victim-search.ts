@@ -6,7 +6,7 @@ import type {
   NodeEntry,
   QueueEntry,
 } from "../../../index/entries.js";
-import { branchOf, covers } from "../../../ledger/entitlement/guarantees.js";
+import { branchOf, covers, findGuarantor } from "../../../ledger/entitlement/guarantees.js";
 import type { PlannedHold } from "../../../ledger/held-places.js";
 import { findFull, type Shortage } from "../../../ledger/shortages.js";
 import type { Transaction } from "../../../ledger/transaction.js";
@@ -220,18 +220,10 @@ export class VictimSearch {
 
   /** For members that only fit in a certain combination, or not beside victims on other nodes. */
   private evictAll(): boolean {
-    const { view, rules } = this.victims;
     const { allocationCount } = this.transaction.partition;
     // Moving everything would repack the whole cluster.
-    if (rules.moves && allocationCount > maxExhaustiveCandidates) return false;
-    if (
-      allocationCount > maxSmallCluster &&
-      !rules.fairShares?.isNested &&
-      !this.demand.remainder &&
-      isUniform(view, this.demand) &&
-      innermostCohort(this.demand).parts.length === 0
-    )
-      return false;
+    if (this.victims.rules.moves && allocationCount > maxExhaustiveCandidates) return false;
+    if (allocationCount > maxSmallCluster && this.isGreedySearchEnough()) return false;
     let nextTry = 1;
     for (const member of this.victims.candidates()) {
       this.evict(member);
@@ -240,6 +232,17 @@ export class VictimSearch {
       nextTry *= 2;
     }
     return this.fits();
+  }
+
+  /**
+   * Equal members fit node by node or not at all, unless a queue has so little to give that the
+   * order of its victims decides. That is rare, and only a guarantee is worth a search for it.
+   */
+  private isGreedySearchEnough(): boolean {
+    const { victims, demand } = this;
+    if (victims.rules.fairShares?.isNested || demand.remainder !== undefined) return false;
+    if (victims.isAnyProtected && findGuarantor(demand) !== undefined) return false;
+    return isUniform(victims.view, demand) && innermostCohort(demand).parts.length === 0;
   }
 
   /** A move would keep its quota. */
