@@ -2,7 +2,18 @@
 import { describe, expect, test } from "vitest";
 import { advance } from "../../src/index.js";
 import { restore, snapshot } from "../../src/protocol/index.js";
-import { dice, hour, minute, nodesOf, owner, racks, range, second, seeds } from "./cluster.js";
+import {
+  dice,
+  hour,
+  minute,
+  nodesOf,
+  owner,
+  racks,
+  range,
+  second,
+  seeds,
+  selecting,
+} from "./cluster.js";
 import { fairShare, SharedCluster, tenants } from "./shared-cluster.js";
 
 const inRack = { spec: { topology: { required: "rack" } } };
@@ -74,6 +85,40 @@ describe("among 640 victims", () => {
     cluster.gang("owner", "a", [[2, 8]], options);
     cluster.wait(minute);
     expect([cluster.nodesOf("owner"), cluster.evictions.length]).toEqual([["n1", "n2"], 16]);
+  });
+});
+
+describe("B-13 among ten racks", () => {
+  const nodes = range(20).map((i) => ({
+    size: 8,
+    attributes: { rack: `r${i >> 1}`, kind: i % 2 ? "y" : "x" },
+  }));
+
+  test("members that share a node take the one of low priority", () => {
+    const cluster = new SharedCluster(nodes, owner(8));
+    const fill = (node, priority) =>
+      cluster.tasks(`on${node}`, "b", 2, 4, { on: [node, node], priority });
+    fill(19, 0);
+    cluster.wait(20 * hour);
+    for (const i of range(18)) fill(i + 1, 0);
+    cluster.wait(5 * hour);
+    fill(20, -1);
+    cluster.gang("owner", "a", [[2, 4]], inRack);
+    cluster.wait(minute);
+    expect(cluster.evicted).toEqual(["on20", "on20"]);
+  });
+
+  test("cheap victims on nodes that a selector refuses do not count", () => {
+    const cluster = new SharedCluster(nodes, owner(8), { constraints: true });
+    const fill = (node) => cluster.tasks(`on${node}`, "b", 1, 8, { on: [node] });
+    for (const node of [...range(9).map((i) => 2 * i + 2), 19]) fill(node);
+    cluster.wait(10 * hour);
+    fill(20);
+    cluster.wait(15 * minute);
+    for (const i of range(9)) fill(2 * i + 1);
+    cluster.gang("owner", "a", [[1, 8, selecting({ kind: "y" })]], inRack);
+    cluster.wait(minute);
+    expect(cluster.evicted).toEqual(["on20"]);
   });
 });
 

@@ -6,6 +6,7 @@ import { DomainOf, keysDownTo } from "../../../index/nodes/domain.js";
 import { isOpen } from "../../../index/nodes/node-index.js";
 import { holdsWhenEmpty, slotsOn } from "../../../index/nodes/node-pool.js";
 import type { Sum } from "../../../model/resources/amounts.js";
+import { nodeFilterOf } from "../../member/node-filter.js";
 import { affinityDomains } from "../../planner/affinity-domains.js";
 import { allowedDomains, type Cohort, cohortOf } from "../../planner/cohort.js";
 import { Packing, type Placement, type Shape } from "../../planner/packing.js";
@@ -22,13 +23,13 @@ import { findOffer, NodeOffers, type Offer } from "./node-offers.js";
 import { potentialOn, promisingNodes } from "./potential.js";
 import { relocate } from "./relocation.js";
 import {
-  comparedEstimates,
   comparedNodes,
   comparedPartDomains,
   comparedPreferredDomains,
   manyGroups,
   maxComparedDomains,
   maxRejectedMoves,
+  maxTriedEstimates,
 } from "./tuning.js";
 import type { VictimSet } from "./victim-set.js";
 import { isMoved, type VictimUnit } from "./victim-unit.js";
@@ -52,7 +53,10 @@ export function clearCohort(
     (a, b) => nodes.countSlots(size, b) - nodes.countSlots(size, a),
   );
   const areMany = Math.min(emptiest.length, compared) > maxComparedDomains;
-  const domains = areMany ? rankDomains(victims, emptiest, bound) : emptiest;
+  const estimates = areMany
+    ? rankDomains(victims, emptiest, bound, usableBy(victims, cohort))
+    : undefined;
+  const domains = estimates === undefined ? emptiest : [...estimates.keys()];
   const areFew = cohort.segment === undefined && cohort.parts.length < manyGroups;
   const perPart = areFew ? Number.POSITIVE_INFINITY : comparedPartDomains;
   const clear = (domain: Domain): boolean =>
@@ -62,7 +66,15 @@ export function clearCohort(
   const [only, other] = domains;
   if (only !== undefined && other === undefined && cohort.preferred === undefined)
     return packing.transaction.attempt(() => clear(only));
-  let best = findClearing(victims, packing, domains, areMany ? comparedEstimates : compared, clear);
+  let best = findClearing(
+    victims,
+    packing,
+    domains,
+    areMany ? maxTriedEstimates : compared,
+    clear,
+    undefined,
+    estimates,
+  );
   if (best === undefined || cohort.preferred === undefined || cohort.asks.length === 1)
     return applyClearing(victims, packing, best);
   const isAffordable = costsAtMost(best, partition.total);
@@ -117,6 +129,14 @@ function findInFewest(
     if (found !== undefined) return found;
   }
   return undefined;
+}
+
+/** False for a node that every ask refuses, whatever runs on it. */
+function usableBy({ view }: VictimSet, { asks }: Cohort): (node: NodeEntry) => boolean {
+  const all = asks.map((ask) => nodeFilterOf(view, ask));
+  const filters = [...new Map(all.map((filter) => [filter.key ?? filter, filter])).values()];
+  return (node) =>
+    filters.some((filter) => !filter.ignoresMembers || filter.refuse(node) === undefined);
 }
 
 /** Domains by how many members would fit without their candidates, then by how many fit now. */

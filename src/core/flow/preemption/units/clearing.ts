@@ -18,7 +18,11 @@ export interface Clearing<Option> {
 /** Whether some victims may be considered. */
 export type Affordable = (units: readonly VictimUnit[]) => boolean;
 
-/** The option with the cheapest victims among the first `compared` that work. Changes nothing. */
+/**
+ * The option with the cheapest victims among the first `compared` that work. Changes nothing.
+ *
+ * @param estimates  if the options are sorted by these, it stops at one that promises no gain
+ */
 export function findClearing<Option>(
   victims: VictimSet,
   packing: Packing,
@@ -26,12 +30,15 @@ export function findClearing<Option>(
   compared: number,
   clear: (option: Option) => boolean,
   isAffordable: Affordable = () => true,
+  estimates?: ReadonlyMap<Option, VictimCost>,
 ): Clearing<Option> | undefined {
   const [checkpoint, { position }] = [packing.transaction.checkpoint(), victims];
   const placed = packing.placements.length;
   let best: Clearing<Option> | undefined;
   let left = compared;
   for (const option of options) {
+    const estimate = estimates?.get(option);
+    if (best !== undefined && estimate !== undefined && !isCheaper(estimate, best.cost)) break;
     const units = clear(option) ? victims.chosen(position) : undefined;
     if (units !== undefined && isAffordable(units)) {
       const cost = totalCost(units);
@@ -43,6 +50,11 @@ export function findClearing<Option>(
     if (left === 0) break;
   }
   return best;
+}
+
+/** Sums in another order differ by rounding. */
+function isCheaper(a: VictimCost, b: VictimCost): boolean {
+  return (costClassOrder(a, b) || a.lostWork - b.lostWork * (1 - 1e-9)) < 0;
 }
 
 /** Evicts and places as found; false if nothing was. */

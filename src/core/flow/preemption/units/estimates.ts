@@ -45,20 +45,21 @@ export function estimateOffer(victims: VictimSet, node: NodeEntry, size: Sum): O
   return costOrder(largestFirst.cost, cheapestFirst.cost) < 0 ? largestFirst : cheapestFirst;
 }
 
-/** The domains that could hold some members after evictions, the cheapest estimate first. */
+/** The domains that could hold some members after evictions, with estimates, cheapest first. */
 export function rankDomains(
   victims: VictimSet,
   domains: readonly Domain[],
   bound: SlotBound,
-): Domain[] {
+  allows: (node: NodeEntry) => boolean,
+): Map<Domain, VictimCost> {
   const survey = surveyPotential(victims, bound.size);
-  return domains
+  const ranked = domains
     .flatMap((domain) => {
-      const cost = estimateDomain(victims, domain, bound, survey);
+      const cost = estimateDomain(victims, domain, bound, survey, allows);
       return cost === undefined ? [] : [{ domain, cost }];
     })
-    .sort((a, b) => costOrder(a.cost, b.cost))
-    .map(({ domain }) => domain);
+    .sort((a, b) => costOrder(a.cost, b.cost));
+  return new Map(ranked.map(({ domain, cost }) => [domain, cost]));
 }
 
 /** A victim unit, and what it holds on one node. */
@@ -97,28 +98,50 @@ function estimateDomain(
   domain: Domain,
   { size, count }: SlotBound,
   { slots }: Survey,
+  allows: (node: NodeEntry) => boolean,
 ): VictimCost | undefined {
   const missing = count - victims.transaction.nodes.countSlots(size, domain);
   let potential = 0;
   for (const ordinal of domain.ordinals) potential += slots[ordinal] ?? 0;
   if (potential < missing) return undefined;
-  const offers = (missing > 0 ? domain.nodes : []).flatMap((node, i) => {
+  const open = (missing > 0 ? domain.nodes : []).flatMap((node, i) => {
     const most = slots[domain.ordinals[i] ?? 0] ?? 0;
-    const gain = most > 0 ? most - slotsOn(node, size) : 0;
-    if (gain <= 0) return [];
-    const oneMore = slotsOn(node, size) + 1;
-    const wanted = { types: size.types, amounts: size.amounts.map((amount) => amount * oneMore) };
-    const offer = estimateOffer(victims, node, wanted);
-    return offer === undefined ? [] : [{ ...offer, gain }];
+    const gain = most > 0 && allows(node) ? most - slotsOn(node, size) : 0;
+    return gain > 0 ? [{ node, gain: Math.min(gain, missing) }] : [];
   });
-  if (offers.reduce((sum, { gain }) => sum + gain, 0) < missing) return undefined;
-  const cheapest = offers.sort((a, b) => costOrder(a.cost, b.cost)).slice(0, Math.max(0, missing));
+  const offersFor = (most: number): Gain[] =>
+    open.flatMap(({ node, gain }) => {
+      const taken = Math.min(gain, most);
+      const count = slotsOn(node, size) + taken;
+      const wanted = { types: size.types, amounts: size.amounts.map((amount) => amount * count) };
+      const offer = estimateOffer(victims, node, wanted);
+      return offer === undefined ? [] : [{ ...offer, gain: taken }];
+    });
+  // Members are either spread, one more to a node, or they fill the nodes that they take.
+  const spread = offersFor(1);
+  const usable = new Set(spread.map(({ node }) => node));
+  if (open.reduce((sum, { node, gain }) => sum + (usable.has(node) ? gain : 0), 0) < missing)
+    return undefined;
+  const filled = open.some(({ gain }) => gain > 1) ? offersFor(missing) : [];
+  const costs = [spread, filled].flatMap((offers) => costOfCheapest(offers, missing) ?? []);
+  return costs.sort(costOrder)[0] ?? totalCost(spread);
+}
+
+/** An offer that makes space for so many members. */
+type Gain = Offer & { readonly gain: number };
+
+function costOfCheapest(offers: Gain[], count: number): VictimCost | undefined {
+  const perMember = ({ cost, gain }: Gain): VictimCost => ({
+    ...cost,
+    lostWork: cost.lostWork / gain,
+  });
   // A gang on several of the nodes is evicted once.
-  const units = new Map(
-    cheapest.flatMap(({ units }) => units.map((unit) => [unit.members[0], unit])),
-  );
-  const cost = totalCost([...units.values()]);
-  // Where nodes take several members, each is taken to cost as much as the first.
-  const scale = Math.max(1, missing / Math.max(1, cheapest.length));
-  return { ...cost, lostWork: cost.lostWork * scale };
+  const chosen = new Map<unknown, VictimUnit>();
+  let missing = count;
+  for (const { units, gain } of offers.sort((a, b) => costOrder(perMember(a), perMember(b)))) {
+    if (missing <= 0) break;
+    for (const unit of units) chosen.set(unit.members[0], unit);
+    missing -= gain;
+  }
+  return missing > 0 ? undefined : totalCost([...chosen.values()]);
 }

@@ -72,8 +72,8 @@ export const longestTurnMs = 86_400_000;
 /** With more required domains than this, their victims are estimated before any are tried. */
 export const maxComparedDomains = 8;
 
-/** So many of the domains with the cheapest estimates are then compared. */
-export const comparedEstimates = 3;
+/** They are tried until no estimate beats the best victims so far, or so many have worked. */
+export const maxTriedEstimates = 32;
 
 /**
  * Up to this many allocations, every search counts all candidates first, and a greedy search that
