@@ -88,8 +88,10 @@ function applicationLine(app: Application): string {
   return encode("application", { ...row, taskGroups: [...taskGroups.rows()] });
 }
 
-function askLine({ shape, resources, claim, gaveUpAt, preemptedAt, soughtAt }: Ask): string {
-  return encode("ask", { shape, resources, claim, gaveUpAt, preemptedAt, soughtAt });
+function askLine(ask: Ask): string {
+  const { shape, resources, claim, gaveUpAt, preemptedAt, soughtAt } = ask;
+  const failures = optional("failures", ask.failures);
+  return encode("ask", { shape, resources, claim, gaveUpAt, preemptedAt, soughtAt, ...failures });
 }
 
 function allocationLine({ key, ...row }: Allocation): string {

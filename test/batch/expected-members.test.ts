@@ -151,6 +151,42 @@ test.each([
   expect([cluster.running("train"), cluster.running("rival")]).toEqual([plain ? 1 : 2, 0]);
 });
 
+test("a task that was waiting before a failure does not take the place", () => {
+  const cluster = new SharedCluster(nodesOf(1, 8), { a: {}, b: {} });
+  cluster.gang(
+    "job",
+    "a",
+    [
+      [1, 8],
+      [1, 2],
+    ],
+    { plain: true, on: [1] },
+  );
+  cluster.tasks("rival", "b", 1, 6);
+  const replace = cluster.fail("job");
+  cluster.restart();
+  cluster.wait(10 * second);
+  replace();
+  expect([[...cluster.jobs.get("job").live.keys()], cluster.running("rival")]).toEqual([
+    ["job-2"],
+    0,
+  ]);
+});
+
+test("a retry that preempts keeps its count of failures over a restart", () => {
+  const cluster = new SharedCluster(nodesOf(1, 8), owner(8));
+  cluster.gang("job", "a", [[1, 4]]);
+  cluster.tasks("borrower", "b", 1, 4);
+  const replace = cluster.fail("job");
+  cluster.restart();
+  replace({ resourceAsk: { gpu: 8 } });
+  while (cluster.evictions.length === 0 && cluster.now < minute) cluster.wait(second);
+  cluster.restart();
+  cluster.wait(minute);
+  const { allocations } = cluster.partition.applications.get("job");
+  expect([...allocations.rows()]).toMatchObject([{ failures: 1 }]);
+});
+
 test("explain names the place that another task of the application cannot take", () => {
   const cluster = new SharedCluster(nodesOf(1, 8));
   cluster.tasks("train", "a", 2, 3);

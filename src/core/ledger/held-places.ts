@@ -99,7 +99,7 @@ export function matchHeldPlaces({
 }: Pick<Demand, "app" | "asks">): Map<MemberEntry, MemberEntry> {
   const open = new Set([...heldPlacesOf(app, "replacement"), ...heldPlacesOf(app, "move")]);
   const matches = new Map<MemberEntry, MemberEntry>();
-  for (const match of ["exact", "fits", "resized"] as const) {
+  for (const match of ["exact", "fits", "retry"] as const) {
     for (const ask of asks) {
       for (const place of matches.has(ask) ? [] : open) {
         if (!suits(place, ask, match)) continue;
@@ -128,7 +128,7 @@ export function takeHeldPlace(names: TypeNames, ask: MemberEntry, node: NodeEntr
   const match = matchHeldPlaces({ app, asks: [ask] }).get(ask);
   if (match === undefined) return shrinkRemainder(names, ask, node);
   const local = heldPlacesOf(app).find(
-    (each) => each.node === node && each.size.key === match.size.key && suits(each, ask, "resized"),
+    (each) => each.node === node && each.size.key === match.size.key && suits(each, ask, "retry"),
   );
   ask.failures = app.held.get(local ?? match)?.failures ?? 0;
   dropHeldPlace(local ?? match);
@@ -161,13 +161,14 @@ function shrinkRemainder(names: TypeNames, { app, size }: MemberEntry, node: Nod
 }
 
 /**
- * A replacement may have another size, as a retry with more memory does. It is recognised by its
- * task group or, without one, by being all that is left of its application.
+ * A member of the same task group may be smaller than its place. A retry may have any size, such as
+ * more memory. It is an ask that came after the failure, in the same task group or, without one, in
+ * an application of which nothing else runs.
  */
 function suits(
   place: MemberEntry,
   { app, shape, size }: MemberEntry,
-  match: "exact" | "fits" | "resized",
+  match: "exact" | "fits" | "retry",
 ): boolean {
   const [group, other] = [shape.taskGroupName, place.shape.taskGroupName];
   if (size.key === place.size.key)
@@ -175,8 +176,11 @@ function suits(
       ? group === other && shape.rank === place.shape.rank
       : (group ?? other) === (other ?? group);
   if (match === "exact" || group !== other) return false;
-  if (group === null && app.realCount + app.placeholderCount > 0) return false;
-  return match === "resized" || fitsInPlace(size, place);
+  if (group !== null && fitsInPlace(size, place)) return true;
+  const isLater = shape.arrival > (app.held?.get(place)?.sequence ?? Number.POSITIVE_INFINITY);
+  return (
+    match === "retry" && isLater && (group !== null || app.realCount + app.placeholderCount === 0)
+  );
 }
 
 /** Whether a size needs no more than a held place has. */

@@ -33,6 +33,7 @@ export function askRow(member: MemberEntry): Ask {
     gaveUpAt: member.gaveUpAt,
     preemptedAt: member.preemptedAt,
     soughtAt: member.soughtAt,
+    ...optional("failures", member.failures || undefined),
   });
 }
 
@@ -114,12 +115,20 @@ export function applicationRow(names: TypeNames, app: ApplicationEntry): Applica
   });
 }
 
-function heldRow([{ shape, size, node }, { purpose, expiresAt, failures }]: [
+function heldRow([{ shape, size, node }, { purpose, expiresAt, failures, sequence }]: [
   MemberEntry,
   Hold,
 ]): HeldPlace {
   const { id: nodeID } = must(node ?? undefined, "a held place has a node");
-  return Object.freeze({ shape, resources: size.resources, nodeID, purpose, expiresAt, failures });
+  return Object.freeze({
+    shape,
+    resources: size.resources,
+    nodeID,
+    purpose,
+    expiresAt,
+    failures,
+    ...optional("sequence", sequence),
+  });
 }
 
 /** The row of a queue. */

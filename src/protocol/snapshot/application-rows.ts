@@ -96,6 +96,7 @@ const heldPlace = frozen({
   purpose: z.enum(["replacement", "move", "remainder"]),
   expiresAt: whole,
   failures: count,
+  sequence: count.exactOptional(),
 } satisfies Fields<HeldPlace>);
 
 /** Decodes an application without its members. */
@@ -149,6 +150,7 @@ export const ask = z.strictObject({
   gaveUpAt: whole.nullable(),
   preemptedAt: whole.nullable(),
   soughtAt: whole.nullable(),
+  failures: count.exactOptional(),
 } satisfies Fields<SnapshotRows["ask"]>);
 
 /** Decodes an allocation. */

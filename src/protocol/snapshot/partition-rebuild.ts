@@ -86,6 +86,7 @@ export class PartitionRebuild {
       gaveUpAt: row.gaveUpAt,
       preemptedAt: row.preemptedAt,
       soughtAt: row.soughtAt,
+      ...optional("failures", row.failures),
     };
     return put(app.asks, ask.key, ask, "shape.key");
   }

@@ -18,7 +18,8 @@ const healthyRunMs = 600_000;
 const crashLoopMs = 3_600_000;
 
 /** Holds the capacity of an allocation that is about to be released, for its replacement. */
-export function expectReplacement({ now }: View, member: MemberEntry): void {
+export function expectReplacement(view: View, member: MemberEntry): void {
+  const { now } = view;
   const { app, shape, size, node, released, placedAt } = member;
   if (node === null || released !== null || shape.placeholder || app.life.doomed) return;
   noteLoss(member, "failure");
@@ -36,7 +37,8 @@ export function expectReplacement({ now }: View, member: MemberEntry): void {
   // Its own asks that have reserved the node would otherwise wait for this place to expire.
   for (const { claim } of [...node.claims])
     if (claim?.kind === "reservation" && claim.ask.app === app) endClaim(claim);
-  holdPlace({ app, shape, size, node, hold: holdUntil("replacement", now + graceMs, failures) });
+  const hold = { ...holdUntil("replacement", now + graceMs, failures), sequence: view.sequence };
+  holdPlace({ app, shape, size, node, hold });
 }
 
 /** The terms of a new held place. */

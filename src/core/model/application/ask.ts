@@ -54,6 +54,8 @@ export interface Ask {
   readonly preemptedAt: Millis | null;
   /** When its last search for victims failed; null: never. Source: C-154. */
   readonly soughtAt: Millis | null;
+  /** As in `Hold`, for a preemptor that has taken its held place. Absent: 0. */
+  readonly failures?: number;
 }
 
 /** True while the ask waits for the release of a placeholder: it is not pending then. */

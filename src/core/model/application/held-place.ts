@@ -15,6 +15,8 @@ export interface Hold {
   readonly expiresAt: Millis;
   /** How many members in a row have ended in this place soon after their start. */
   readonly failures: number;
+  /** For a replacement, the sequence number at the failure. An earlier ask is no retry. */
+  readonly sequence?: number;
 }
 
 /**
