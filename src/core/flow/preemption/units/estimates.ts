@@ -124,7 +124,9 @@ function estimateDomain(
     return undefined;
   const filled = open.some(({ gain }) => gain > 1) ? offersFor(missing) : [];
   const costs = [spread, filled].flatMap((offers) => costOfCheapest(offers, missing) ?? []);
-  return costs.sort(costOrder)[0] ?? totalCost(spread);
+  const cost = costs.sort(costOrder)[0] ?? totalCost(spread);
+  // A mixture of the two may be cheaper than either, so the estimate errs far on the low side.
+  return filled.length === 0 ? cost : { ...cost, lostWork: cost.lostWork / 8 };
 }
 
 /** An offer that makes space for so many members. */
