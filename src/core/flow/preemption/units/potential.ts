@@ -94,6 +94,8 @@ export function isRuledOutBySurvey(victims: VictimSet, demand: Demand): boolean 
   const isSmall = partition.allocationCount <= maxSmallCluster;
   const survey = isSmall ? surveyPotential(victims, size) : findSurvey(victims, size);
   if (survey === undefined) return false;
+  // Nodes without candidates are not surveyed, but their releases count.
+  victims.transaction.deferred?.applyOnBestNodes();
   const domains = allowedDomains(partition, cohortOf(demand), nodes.everywhere);
   const gains = new Map<Domain, number>();
   for (const node of survey.nodes) {
