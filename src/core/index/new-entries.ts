@@ -228,11 +228,11 @@ export function newMember(app: ApplicationEntry, shape: MemberShape, size: Size)
 /** A task group with its counters, but no linked placeholders. */
 export function newGroup(group: TaskGroup): GroupEntry {
   return {
-    ...group,
     free: new OrderedList(placeholderOrder),
     hold: null,
     askSets: new Set(),
     isDirty: false,
+    ...group,
   };
 }
 

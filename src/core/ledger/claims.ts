@@ -11,9 +11,10 @@ export function makeClaim(
   target: ClaimTarget<NodeEntry> & { readonly ask: MemberEntry },
   releases: readonly MemberEntry[] = [],
 ): void {
+  // A spread that adds fields gives each object its own hidden class in V8, which is far slower.
   moveMember(
     target.ask,
-    claiming({ ...target, releases: allocationsIn(releases), madeAt: view.now }),
+    claiming(Object.assign({}, target, { releases: allocationsIn(releases), madeAt: view.now })),
   );
 }
 

@@ -60,7 +60,7 @@ function addNode({ at, nodes, byNode, freed }: ReleaseForecast, node: NodeEntry)
     addTo(amounts, size);
     freed.set(totals, amounts);
   }
-  const copy = { ...node, allocated, original: node, releasing, charges };
+  const copy = Object.assign({}, node, { allocated, original: node, releasing, charges });
   nodes.insert(copy);
   byNode.set(node, copy);
 }

@@ -70,10 +70,12 @@ function gangFields(job: Job, settings: SimulationSettings): Partial<AddApplicat
     minMember: group.members,
     ...optional("topology", group.topology),
   }));
-  return {
-    ...fields,
-    gang: { taskGroups, ...optional("topology", topology), ...optional("disruption", disruption) },
+  const gang = {
+    taskGroups,
+    ...optional("topology", topology),
+    ...optional("disruption", disruption),
   };
+  return Object.assign({}, fields, { gang });
 }
 
 /** Removes a job's application with all its asks and allocations. */

@@ -46,7 +46,8 @@ export class BackfillChoice {
       const found = tryAskClass(this.view, askClass, askSet);
       if (found === undefined) return;
       const area = areaOf(found.askSet);
-      if (this.isBetter(found.askSet, area)) this.best = { ...found, area };
+      if (this.isBetter(found.askSet, area))
+        this.best = { askSet: found.askSet, decision: found.decision, area };
     }
     if (this.isSettledBefore(first)) return;
     askClass.leave();

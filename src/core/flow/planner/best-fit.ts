@@ -120,7 +120,7 @@ export class BestFit {
   private sortByScore(bins: readonly Bin<NodeEntry>[]): (Bin<NodeEntry> & { score: number })[] {
     const { score } = this.packing.filterFor(this.sample);
     return bins
-      .map((bin) => ({ ...bin, score: score?.(bin.item) ?? 0 }))
+      .map(({ item, capacity }) => ({ item, capacity, score: score?.(item) ?? 0 }))
       .sort((a, b) => b.score - a.score);
   }
 

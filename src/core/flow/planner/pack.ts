@@ -26,7 +26,7 @@ export function pack(
   const all = nodes ?? packing.transaction.nodes.everywhere.nodes;
   return searchPlacement(
     packing,
-    packing.shapesOf(asks).map((shape) => ({ ...shape, nodes: all })),
+    packing.shapesOf(asks).map((shape) => ({ nodes: all, ...shape })),
   );
 }
 
@@ -51,7 +51,7 @@ export function packMixed(packing: Packing, { asks, sizes, total, key }: Demand)
   if (
     !searchPlacement(
       packing,
-      shapes.map((shape) => ({ ...shape, nodes: nodes.everywhere.nodes })),
+      shapes.map((shape) => ({ nodes: nodes.everywhere.nodes, ...shape })),
     )
   ) {
     nodes.noteFailure(key, describe, packing.isExhausted);

@@ -81,11 +81,9 @@ export class PartitionSites implements Sites {
 export function askedMember(member: HostMember): AskedMember {
   const { resources } = member.size;
   if (member.asked?.resources !== resources || member.asked.devices !== member.devices) {
-    member.asked = Object.freeze({
-      ...member.shape,
-      resources,
-      ...optional("devices", member.devices),
-    });
+    member.asked = Object.freeze(
+      Object.assign({}, member.shape, { resources }, optional("devices", member.devices)),
+    );
   }
   return member.asked;
 }

@@ -115,7 +115,9 @@ function estimateDomain(
       const count = slotsOn(node, size) + taken;
       const wanted = { types: size.types, amounts: size.amounts.map((amount) => amount * count) };
       const offer = estimateOffer(victims, node, wanted);
-      return offer === undefined ? [] : [{ ...offer, gain: taken }];
+      return offer === undefined
+        ? []
+        : [{ node, units: offer.units, cost: offer.cost, gain: taken }];
     });
   // Members are either spread, one more to a node, or they fill the nodes that they take.
   const spread = offersFor(1);

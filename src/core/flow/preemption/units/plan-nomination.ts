@@ -79,7 +79,11 @@ function planWithinLimits(
     return "no-help";
   for (const minimizesCount of [false, true]) {
     const checkpoint = transaction.checkpoint();
-    const victims = new VictimSet(view, transaction, { ...rules, minimizesCount });
+    const victims = new VictimSet(
+      view,
+      transaction,
+      minimizesCount ? { ...rules, minimizesCount } : rules,
+    );
     const found = new VictimSearch(victims, demand, exceededGuarantor).run();
     transaction.rollback(checkpoint);
     if (typeof found === "string") return found;
