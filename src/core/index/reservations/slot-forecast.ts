@@ -36,10 +36,8 @@ export function slotForecastOf(
   const { everywhere } = nodeIndex;
   const forecast = known?.everywhere === everywhere ? known : new SlotForecast(everywhere, size);
   slotForecasts.delete(key);
-  for (const oldest of slotForecasts.size < maxForecasts ? [] : slotForecasts.keys()) {
-    slotForecasts.delete(oldest);
-    break;
-  }
+  const [oldest] = slotForecasts.keys();
+  if (oldest !== undefined && slotForecasts.size >= maxForecasts) slotForecasts.delete(oldest);
   slotForecasts.set(key, forecast);
   forecast.update(nodeIndex, horizon);
   return forecast;
