@@ -1,4 +1,5 @@
 import type { Partition } from "../../core/model/partition/partition.js";
+import type { AvoidingGangs } from "./avoiding-gangs.js";
 import type { CrashGuard } from "./crash-guard.js";
 import type { Launcher } from "./launcher.js";
 import type { Outbox } from "./outbox.js";
@@ -10,6 +11,7 @@ export interface JobContext {
   readonly outbox: Outbox;
   readonly launcher: Pick<Launcher<unknown>, "launch" | "abort" | "gracePeriodMs">;
   readonly crashGuard: CrashGuard;
+  readonly avoidingGangs: AvoidingGangs;
   readonly warn: (message: string) => void;
   readonly partition: () => Partition | undefined;
   readonly pendingReason: (id: string) => string | undefined;

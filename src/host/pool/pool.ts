@@ -16,6 +16,7 @@ import { renderExplanation } from "../../query/render-explanation.js";
 import { renderObstacle } from "../../query/render-obstacle.js";
 import type { Clock } from "../clock.js";
 import { Scheduler, type SchedulerOptions } from "../scheduler.js";
+import { AvoidingGangs } from "./avoiding-gangs.js";
 import { CrashGuard } from "./crash-guard.js";
 import type { Workplace } from "./executor.js";
 import type { Job } from "./job.js";
@@ -75,6 +76,7 @@ export class Pool<Data = unknown> {
   private readonly outbox: Outbox;
   private readonly crashGuard: CrashGuard;
   private readonly launcher: Launcher<Data>;
+  private readonly avoidingGangs = new AvoidingGangs();
   private readonly registry: JobRegistry;
   /** Serializes changes of machines and queues. */
   private lastChange: Promise<void> = Promise.resolve();
@@ -110,6 +112,7 @@ export class Pool<Data = unknown> {
         outbox,
         launcher,
         crashGuard,
+        avoidingGangs: this.avoidingGangs,
         warn,
         partition: () => this.partition,
         pendingReason: (id) => this.pendingReason(id),
@@ -223,7 +226,7 @@ export class Pool<Data = unknown> {
 
   private listen(): void {
     this.recovered = this.scheduler.state;
-    this.scheduler.on("response", ({ effects }) => {
+    this.scheduler.on("response", ({ effects, more }) => {
       const isRedelivery = this.scheduler.state === this.recovered;
       if (!isRedelivery) this.recovered = undefined;
       this.launcher.countCall();
@@ -232,6 +235,7 @@ export class Pool<Data = unknown> {
           if (!isRedelivery) this.outbox.confirm();
           for (const effect of effects) this.registry.handle(effect, isRedelivery);
         });
+        if (!more) this.avoidingGangs.breakDeadlock(this.partition);
       } catch (error) {
         this.fail(error);
       }

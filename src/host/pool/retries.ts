@@ -1,10 +1,9 @@
 import type { Millis } from "../../core/base/time.js";
 import { defaultGracePeriodMs } from "../../core/model/application/gang.js";
+import type { JobContext } from "./job-context.js";
 import { jobNote, type StoredJob } from "./job-notes.js";
 import { indexOf, nextKey } from "./job-requests.js";
 import type { JobSpec } from "./job-spec.js";
-import type { Outbox } from "./outbox.js";
-import type { Timers } from "./timers.js";
 
 /** The failures of an independent member, or of a job whose members depend on each other. */
 export interface FailureHistory {
@@ -60,7 +59,7 @@ export class Retries {
 
   constructor(
     private readonly spec: JobSpec,
-    private readonly context: { readonly outbox: Outbox; readonly timers: Timers },
+    private readonly context: Pick<JobContext, "outbox" | "timers" | "avoidingGangs">,
     private readonly listener: RetryListener,
   ) {}
 
@@ -143,13 +142,17 @@ export class Retries {
     this.failures.clear();
     for (const cancel of this.avoidances.values()) cancel();
     this.avoidances.clear();
+    this.context.avoidingGangs.delete(this.spec.id);
   }
 
   private avoidFor(scope: string, ms: Millis, key?: string): void {
-    const { outbox, timers } = this.context;
+    const { outbox, timers, avoidingGangs } = this.context;
+    const { id, gang } = this.spec;
     this.avoidances.get(scope)?.();
+    if (gang && ms > 0) avoidingGangs.add(id, () => this.avoidFor(scope, 0));
     const cancel = timers.after(ms, () => {
       this.avoidances.delete(scope);
+      avoidingGangs.delete(id);
       // The listener reads pending asks, which must not be placed between that and its requests.
       outbox.flush();
       outbox.batch(() => this.listener.onAvoidanceEnded(key));

@@ -46,6 +46,15 @@ describe.each(["all", "member"] as const)("a failed gang with restart: %s", (res
     expect(jobsOn(machines)).toEqual(["a", "a", "rival"]);
   });
 
+  test("does not wait for a machine that another failed gang holds", async () => {
+    const { pool, machines, clock } = await open({ machines: machinesOf(4) });
+    for (const id of ["a", "b"]) await pool.submit({ id, members: 2, each, retries: 9, restart });
+    await quiet();
+    for (const member of ["a.0", "b.0"]) await machines.end(member, "exit 1");
+    await pass(clock, 1000, 2);
+    expect(jobsOn(machines)).toEqual(["a", "a", "b", "b"]);
+  });
+
   test.each([0, 60])(
     "finishes after the host was down for %i minutes of a backoff",
     async (down) => {
