@@ -10,7 +10,6 @@ import {
   type SlotForecast,
   slotForecastOf,
 } from "../../index/reservations/slot-forecast.js";
-import { heldPlacesOf } from "../../ledger/held-places.js";
 import { findFull } from "../../ledger/shortages.js";
 import type { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
@@ -21,7 +20,7 @@ import { allowedDomains, innermostCohort } from "../planner/cohort.js";
 import type { Placement, PlanOptions } from "../planner/packing.js";
 import { isPlan, isUniform, planPlacement } from "../planner/plan.js";
 import type { Forecast } from "./forecast.js";
-import { hasFirmEnd } from "./timeline.js";
+import { endsOfHeld, hasFirmEnd } from "./timeline.js";
 
 /** The forecast of a demand whose members are interchangeable, so that counting slots is exact. */
 export class CountForecast {
@@ -79,13 +78,8 @@ export class CountForecast {
     const placements = this.place(transaction, slots.openAt(at, domain, allows), at);
     if (placements === undefined) return undefined;
     const { ends, holding } = demand.app.partition;
-    const waitsForHeld = [...holding].some((app) =>
-      heldPlacesOf(app).some(
-        (place) =>
-          place.node?.members.has(place) &&
-          !hasFirmEnd(place) &&
-          plannedEndOf(place, horizon) <= at,
-      ),
+    const waitsForHeld = endsOfHeld(holding, horizon).some(
+      (end) => end.at <= at && !hasFirmEnd(end.member),
     );
     return {
       startAt: Math.max(at, horizon.plannedAt),

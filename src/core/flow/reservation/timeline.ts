@@ -81,7 +81,8 @@ export class Timeline {
   }
 }
 
-function endsOfHeld(
+/** The expected ends of the held places that are on their nodes, the earliest first. */
+export function endsOfHeld(
   holding: ReadonlySet<ApplicationEntry>,
   horizon: Horizon,
 ): ExpectedEnd<MemberEntry>[] {

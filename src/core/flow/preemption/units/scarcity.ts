@@ -52,8 +52,9 @@ export class Scarcity {
     const lacking = new Set<number>();
     for (const { node } of members)
       if (node !== null) for (const type of this.lackingOn(node)) lacking.add(type);
-    this.byGang.set(members, [...lacking]);
-    return [...lacking];
+    const types = [...lacking];
+    this.byGang.set(members, types);
+    return types;
   }
 
   /** Read on first use, which comes before any eviction from the node. */
