@@ -13,6 +13,9 @@
  * @module ganger/kubernetes
  */
 
+export type { Action } from "./cache/action.js";
+export type { Change } from "./cache/change.js";
+export { ClusterBook, type MappingSettings } from "./cache/cluster-book.js";
 export type { ClusterConfig } from "./control/access.js";
 export { type Api, ApiError, connect } from "./control/api.js";
 export { type FetchedCluster, fetchCluster } from "./control/fetch-cluster.js";
@@ -24,21 +27,18 @@ export {
   scheduleCluster,
 } from "./control/schedule-cluster.js";
 export type { QueueMaps } from "./control/watch-cluster.js";
-export type { Action } from "./mapping/action.js";
-export type { Change } from "./mapping/apply-change.js";
-export { ClusterBook, type MappingSettings } from "./mapping/cluster-book.js";
-export { type NamespaceFacts, readNamespace } from "./mapping/read-namespace.js";
-export { type NodeFacts, readNode } from "./mapping/read-node.js";
-export { type PodFacts, readPod } from "./mapping/read-pod.js";
-export { type PodGroupFacts, readPodGroup } from "./mapping/read-pod-group.js";
-export { type PriorityClassFacts, readPriorityClass } from "./mapping/read-priority-class.js";
-export { Shim } from "./mapping/shim.js";
+export { type PodGroupFacts, readPodGroup } from "./objects/declarations/read-pod-group.js";
+export { type PodFacts, readPod } from "./objects/pods/read-pod.js";
+export { type NamespaceFacts, readNamespace } from "./objects/read-namespace.js";
+export { type NodeFacts, readNode } from "./objects/read-node.js";
+export { type PriorityClassFacts, readPriorityClass } from "./objects/read-priority-class.js";
+export { Shim } from "./reconcile/shim.js";
 export {
   /** @deprecated An internal helper, exported only for compatibility. */
   toActions,
-} from "./mapping/to-actions.js";
+} from "./reconcile/to-actions.js";
 export {
   /** @deprecated An internal helper, exported only for compatibility. */
   toRequests,
-} from "./mapping/to-requests.js";
-export { type WaitingPod, waitingPods } from "./mapping/waiting-pods.js";
+} from "./reconcile/to-requests.js";
+export { type WaitingPod, waitingPods } from "./reconcile/waiting-pods.js";

@@ -1,8 +1,9 @@
-import type { Action } from "../mapping/action.js";
-import type { ClusterBook, Pod } from "../mapping/cluster-book.js";
-import { isWanted } from "../mapping/is-wanted.js";
-import type { Shim } from "../mapping/shim.js";
-import { findQueue, type WaitingPod } from "../mapping/waiting-pods.js";
+import type { Action } from "../cache/action.js";
+import type { ClusterBook } from "../cache/cluster-book.js";
+import type { Pod } from "../cache/entries.js";
+import { isWanted } from "../cache/is-wanted.js";
+import type { Shim } from "../reconcile/shim.js";
+import { findQueue, type WaitingPod } from "../reconcile/waiting-pods.js";
 import type { ApiError } from "./api.js";
 
 /**

@@ -1,8 +1,9 @@
-import type { Action } from "../mapping/action.js";
-import type { ClusterBook } from "../mapping/cluster-book.js";
-import { type Denial, findDeniedNodes } from "../mapping/denials.js";
-import { isWanted } from "../mapping/is-wanted.js";
-import { MultiMap } from "../mapping/multi-map.js";
+import type { Action } from "../cache/action.js";
+import type { Denial } from "../cache/change.js";
+import type { ClusterBook } from "../cache/cluster-book.js";
+import { isWanted } from "../cache/is-wanted.js";
+import { MultiMap } from "../cache/multi-map.js";
+import { findDeniedNodes } from "../filters/denied-nodes.js";
 import { type Api, ApiError, defaultConnections } from "./api.js";
 import { BackOff } from "./back-off.js";
 import { execute } from "./execute.js";

@@ -1,5 +1,5 @@
 import type { Millis } from "../../core/base/time.js";
-import type { Subject } from "../mapping/action.js";
+import type { Subject } from "../cache/action.js";
 
 /** The body of a warning event. */
 export function warningAbout(subject: Subject, reason: string, message: string, now: Millis) {

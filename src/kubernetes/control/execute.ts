@@ -1,8 +1,8 @@
 import { hashOf } from "../../core/base/hash.js";
-import type { Action, Subject } from "../mapping/action.js";
-import { placeholderPod } from "../mapping/placeholder-pod.js";
-import type { PodFacts } from "../mapping/read-pod.js";
-import { selectedNodeKey } from "../mapping/volumes/read-storage.js";
+import type { Action, Subject } from "../cache/action.js";
+import { placeholderPod } from "../objects/pods/placeholder-pod.js";
+import type { PodFacts } from "../objects/pods/read-pod.js";
+import { selectedNodeKey } from "../objects/read-storage.js";
 import { type Api, ApiError } from "./api.js";
 import { timeOf, warningAbout } from "./event.js";
 

@@ -1,4 +1,4 @@
-import { type ApiObject, type Resource, resources } from "../mapping/resources.js";
+import { type ApiObject, type Resource, resources } from "../cache/resources.js";
 import { type Api, ApiError } from "./api.js";
 import { endpointsOf, isUnavailable, listPages } from "./list.js";
 import { type ConfigMapObject, findQueueFile } from "./queue-file.js";

@@ -1,4 +1,4 @@
-import type { Resource } from "../mapping/resources.js";
+import type { Resource } from "../cache/resources.js";
 import { type Api, ApiError, type RequestOptions } from "./api.js";
 
 /** One page of a list. */

@@ -1,8 +1,8 @@
 import type { Millis } from "../../core/base/time.js";
 import { systemClock } from "../../host/clock.js";
-import type { Action } from "../mapping/action.js";
-import type { Change } from "../mapping/apply-change.js";
-import type { Shim } from "../mapping/shim.js";
+import type { Action } from "../cache/action.js";
+import type { Change } from "../cache/change.js";
+import type { Shim } from "../reconcile/shim.js";
 
 /** The callbacks of the loop. */
 export interface LoopOptions {

@@ -1,9 +1,13 @@
 import type { Millis } from "../../core/base/time.js";
-import type { ClusterBook, Pod } from "../mapping/cluster-book.js";
-import { groupKey } from "../mapping/declarations/pod-group-spec.js";
-import { maxGroupDepth } from "../mapping/gang.js";
-import { type PodGroupFacts, scheduledConditionOf } from "../mapping/read-pod-group.js";
-import type { WaitingPod } from "../mapping/waiting-pods.js";
+import type { ClusterBook } from "../cache/cluster-book.js";
+import type { Pod } from "../cache/entries.js";
+import { maxGroupDepth } from "../objects/declarations/gang.js";
+import { groupKey } from "../objects/declarations/pod-group-spec.js";
+import {
+  type PodGroupFacts,
+  scheduledConditionOf,
+} from "../objects/declarations/read-pod-group.js";
+import type { WaitingPod } from "../reconcile/waiting-pods.js";
 import { type Api, ApiError } from "./api.js";
 import { timeOf } from "./event.js";
 

@@ -1,5 +1,5 @@
 import { gunzipSync } from "node:zlib";
-import type { ObjectMeta, Texts } from "../mapping/object-meta.js";
+import type { ObjectMeta, Texts } from "../objects/parsing/object-meta.js";
 
 /** A ConfigMap as raw JSON. */
 export interface ConfigMapObject {

@@ -1,9 +1,9 @@
 import type { Millis } from "../../core/base/time.js";
 import { defaultConfig } from "../../protocol/config/index.js";
-import type { Action } from "../mapping/action.js";
-import type { MappingSettings } from "../mapping/cluster-book.js";
-import { Shim } from "../mapping/shim.js";
-import { type WaitingPod, waitingPods } from "../mapping/waiting-pods.js";
+import type { Action } from "../cache/action.js";
+import type { MappingSettings } from "../cache/cluster-book.js";
+import { Shim } from "../reconcile/shim.js";
+import { type WaitingPod, waitingPods } from "../reconcile/waiting-pods.js";
 import type { Api, ApiError } from "./api.js";
 import { ApiFailures } from "./api-failures.js";
 import type { GaugeSource } from "./gauges.js";

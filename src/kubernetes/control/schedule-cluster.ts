@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
-import type { Action, ReportSubject } from "../mapping/action.js";
-import type { Shim } from "../mapping/shim.js";
+import type { Action, ReportSubject } from "../cache/action.js";
+import type { Shim } from "../reconcile/shim.js";
 import type { Api, ApiError } from "./api.js";
 import { Dispatcher } from "./dispatcher.js";
 import { Loop } from "./loop.js";

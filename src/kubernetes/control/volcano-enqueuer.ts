@@ -1,7 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
-import type { ClusterBook } from "../mapping/cluster-book.js";
-import type { OwnerReference } from "../mapping/object-meta.js";
-import type { PodGroupFacts } from "../mapping/read-pod-group.js";
+import type { ClusterBook } from "../cache/cluster-book.js";
+import type { PodGroupFacts } from "../objects/declarations/read-pod-group.js";
+import type { OwnerReference } from "../objects/parsing/object-meta.js";
 import { type Api, ApiError, orElse } from "./api.js";
 
 /** Volcano's and Kubeflow's jobs get no pods while their PodGroup is Pending. */

@@ -1,9 +1,9 @@
 import { setMaxListeners } from "node:events";
 import type { Configure } from "../../core/contract/input.js";
 import { configureRequest } from "../../protocol/config/index.js";
-import type { Change } from "../mapping/apply-change.js";
-import { InvalidObject } from "../mapping/parse-object.js";
-import { type ApiObject, type Resource, resources } from "../mapping/resources.js";
+import type { Change } from "../cache/change.js";
+import { type ApiObject, type Resource, resources } from "../cache/resources.js";
+import { InvalidObject } from "../objects/parsing/parse-object.js";
 import type { Api, ApiError } from "./api.js";
 import { endpointsOf, isUnavailable } from "./list.js";
 import { pauseFor } from "./pause.js";

@@ -1,7 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
-import type { Application, Pod } from "../mapping/cluster-book.js";
-import type { Shim } from "../mapping/shim.js";
-import { findQueue, type WaitingPod, waitingPods } from "../mapping/waiting-pods.js";
+import type { Application, Pod } from "../cache/entries.js";
+import type { Shim } from "../reconcile/shim.js";
+import { findQueue, type WaitingPod, waitingPods } from "../reconcile/waiting-pods.js";
 
 /** The status of an application. */
 export interface ApplicationStatus {

@@ -1,8 +1,8 @@
 import { isZero } from "../../core/model/resources/resources.js";
-import { groupKeyOf } from "../mapping/cluster-book.js";
-import { groupKey } from "../mapping/declarations/pod-group-spec.js";
-import { readPod } from "../mapping/read-pod.js";
-import { type PodGroupFacts, readPodGroup } from "../mapping/read-pod-group.js";
+import { groupKeyOf } from "../cache/cluster-book.js";
+import { groupKey } from "../objects/declarations/pod-group-spec.js";
+import { type PodGroupFacts, readPodGroup } from "../objects/declarations/read-pod-group.js";
+import { readPod } from "../objects/pods/read-pod.js";
 import {
   type Expansion,
   expandWorkload,

@@ -1,5 +1,5 @@
 import { findPodFault } from "../../constraints/index.js";
-import { InvalidObject } from "../mapping/parse-object.js";
+import { InvalidObject } from "../objects/parsing/parse-object.js";
 import { type KubernetesObject, readItems } from "./read-objects.js";
 import { type AdmissionSettings, admissionFor } from "./workloads/admission.js";
 import { findController } from "./workloads/controllers.js";

@@ -1,4 +1,4 @@
-import { findText } from "../mapping/object-meta.js";
+import { findText } from "../objects/parsing/object-meta.js";
 import type { KubernetesObject } from "./read-objects.js";
 
 /**

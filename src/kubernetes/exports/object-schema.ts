@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { isPlainObject } from "../../protocol/plain-object.js";
-import { InvalidObject } from "../mapping/parse-object.js";
-import { findResource, resources as knownKinds } from "../mapping/resources.js";
+import { findResource, resources as knownKinds } from "../cache/resources.js";
+import { InvalidObject } from "../objects/parsing/parse-object.js";
 
 // No API server has validated a file, so the types of the fields that are read are checked here.
 // Every field is optional, and unknown fields are allowed.

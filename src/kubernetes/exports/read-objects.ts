@@ -1,7 +1,7 @@
 import { readDocuments } from "../../protocol/documents.js";
 import { isPlainObject } from "../../protocol/plain-object.js";
-import type { ObjectMeta } from "../mapping/object-meta.js";
-import type { ApiObject } from "../mapping/resources.js";
+import type { ApiObject } from "../cache/resources.js";
+import type { ObjectMeta } from "../objects/parsing/object-meta.js";
 import { findObjectError } from "./object-schema.js";
 
 /** An object from a manifest or an export. */

@@ -1,7 +1,7 @@
-import type { Change } from "../mapping/apply-change.js";
-import { findController, findText } from "../mapping/object-meta.js";
-import { type PodFacts, readPod } from "../mapping/read-pod.js";
-import { findResource } from "../mapping/resources.js";
+import type { Change } from "../cache/change.js";
+import { findResource } from "../cache/resources.js";
+import { findController, findText } from "../objects/parsing/object-meta.js";
+import { type PodFacts, readPod } from "../objects/pods/read-pod.js";
 import type { KubernetesObject } from "./read-objects.js";
 import { withDefaultRequests } from "./workloads/admission.js";
 

@@ -1,5 +1,5 @@
 import type { Millis } from "../../core/base/time.js";
-import { readQuantity } from "../../kubernetes/mapping/read-quantity.js";
+import { readQuantity } from "../../kubernetes/objects/parsing/read-quantity.js";
 import { show } from "../scenario/messages.js";
 import type { Column } from "./columns.js";
 import type { Row, Table } from "./csv.js";

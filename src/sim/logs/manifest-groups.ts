@@ -1,8 +1,8 @@
 import { podTags } from "../../constraints/index.js";
 import type { Millis } from "../../core/base/time.js";
 import type { Resources } from "../../core/model/resources/resources.js";
-import type { Application } from "../../kubernetes/mapping/cluster-book.js";
-import { coreGroupOf } from "../../kubernetes/mapping/gangs/core-group.js";
+import type { Application } from "../../kubernetes/cache/entries.js";
+import { coreGroupOf } from "../../kubernetes/reconcile/gangs/core-group.js";
 import type { MemberPlan } from "../workload.js";
 
 /** The labels with which controllers tell apart the pods of one template. */

@@ -1,6 +1,6 @@
 import { plus, resourcesOf } from "../../core/model/resources/resources.js";
 import { type KubernetesObject, readObjects } from "../../kubernetes/exports/read-objects.js";
-import { readNode } from "../../kubernetes/mapping/read-node.js";
+import { readNode } from "../../kubernetes/objects/read-node.js";
 import type { NodePlan } from "../workload.js";
 import type { LogFault } from "./input-error.js";
 

@@ -1,4 +1,4 @@
-import type { Application } from "../../kubernetes/mapping/cluster-book.js";
+import type { Application } from "../../kubernetes/cache/entries.js";
 import type { MemberPlan } from "../workload.js";
 import { once } from "./job-log.js";
 import { groupsOf, type Members } from "./manifest-groups.js";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import type { Action } from "../../../src/kubernetes/cache/action.js";
 import { execute } from "../../../src/kubernetes/control/execute.js";
-import type { Action } from "../../../src/kubernetes/mapping/action.js";
 import { aPod } from "../support/fake-kubernetes.js";
 import { fakeApi } from "./fake-api.js";
 

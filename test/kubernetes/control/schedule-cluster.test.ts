@@ -1,9 +1,9 @@
 import { Readable } from "node:stream";
 import { expect, test } from "vitest";
+import type { Action } from "../../../src/kubernetes/cache/action.js";
 import { ApiError } from "../../../src/kubernetes/control/api.js";
 import { scheduleCluster } from "../../../src/kubernetes/control/schedule-cluster.js";
-import type { Action } from "../../../src/kubernetes/mapping/action.js";
-import { Shim } from "../../../src/kubernetes/mapping/shim.js";
+import { Shim } from "../../../src/kubernetes/reconcile/shim.js";
 import { defaultConfig } from "../../../src/protocol/config/index.js";
 import { type Asked, fakeApi } from "./fake-api.js";
 

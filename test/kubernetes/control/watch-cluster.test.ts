@@ -1,9 +1,9 @@
 import { Readable } from "node:stream";
 import { expect, test } from "vitest";
+import type { Change } from "../../../src/kubernetes/cache/change.js";
 import { ApiError } from "../../../src/kubernetes/control/api.js";
 import { fetchCluster } from "../../../src/kubernetes/control/fetch-cluster.js";
 import { watchCluster } from "../../../src/kubernetes/control/watch-cluster.js";
-import type { Change } from "../../../src/kubernetes/mapping/apply-change.js";
 import { node, podGroup } from "../support/objects.js";
 import { fakeApi } from "./fake-api.js";
 

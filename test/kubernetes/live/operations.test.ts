@@ -1,6 +1,6 @@
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { selectedNodeKey } from "../../../src/kubernetes/mapping/volumes/read-storage.js";
+import { selectedNodeKey } from "../../../src/kubernetes/objects/read-storage.js";
 import type { Json } from "../bed/api.js";
 import { admissionPolicy, pathOf } from "../bed/apply.js";
 import { until } from "../bed/until.js";

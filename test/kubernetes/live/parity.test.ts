@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { selectedNodeKey } from "../../../src/kubernetes/mapping/volumes/read-storage.js";
+import { selectedNodeKey } from "../../../src/kubernetes/objects/read-storage.js";
 import type { Json } from "../bed/api.js";
 import { collectionOf, create, pathOf } from "../bed/apply.js";
 import { startGanger } from "../bed/ganger.js";

@@ -1,14 +1,14 @@
 import type { Configure } from "../../../src/core/contract/input.js";
 import type { SchedulerConfig } from "../../../src/core/model/config.js";
 import type { Resources } from "../../../src/core/model/resources/resources.js";
-import type { Action } from "../../../src/kubernetes/mapping/action.js";
-import type { Change } from "../../../src/kubernetes/mapping/apply-change.js";
-import type { ClusterBook } from "../../../src/kubernetes/mapping/cluster-book.js";
-import type { Gang } from "../../../src/kubernetes/mapping/gang.js";
-import { placeholderPod } from "../../../src/kubernetes/mapping/placeholder-pod.js";
-import { cordoned, type NodeFacts } from "../../../src/kubernetes/mapping/read-node.js";
-import { type PodFacts, readPod } from "../../../src/kubernetes/mapping/read-pod.js";
-import { Shim } from "../../../src/kubernetes/mapping/shim.js";
+import type { Action } from "../../../src/kubernetes/cache/action.js";
+import type { Change } from "../../../src/kubernetes/cache/change.js";
+import type { ClusterBook } from "../../../src/kubernetes/cache/cluster-book.js";
+import type { Gang } from "../../../src/kubernetes/objects/declarations/gang.js";
+import { placeholderPod } from "../../../src/kubernetes/objects/pods/placeholder-pod.js";
+import { type PodFacts, readPod } from "../../../src/kubernetes/objects/pods/read-pod.js";
+import { cordoned, type NodeFacts } from "../../../src/kubernetes/objects/read-node.js";
+import { Shim } from "../../../src/kubernetes/reconcile/shim.js";
 import { resources } from "../../../src/testing/builders.js";
 
 /** A pod as it is made: its name, what it needs, and what else matters. */

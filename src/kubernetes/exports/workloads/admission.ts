@@ -1,5 +1,5 @@
 import * as z from "zod";
-import type { ContainerObject, Quantities } from "../../mapping/pod-object.js";
+import type { ContainerObject, Quantities } from "../../objects/parsing/pod-object.js";
 import { amounts, flag, labels, text } from "../object-schema.js";
 import type { KubernetesObject } from "../read-objects.js";
 import { patch } from "./patch.js";

@@ -1,7 +1,7 @@
 import * as z from "zod";
-import { applicationIDOf } from "../../mapping/application-id.js";
-import { jobIndexKey } from "../../mapping/declarations/kueue.js";
-import { fieldKeys } from "../../mapping/field-keys.js";
+import { applicationIDOf } from "../../objects/declarations/application-id.js";
+import { jobIndexKey } from "../../objects/declarations/kueue.js";
+import { fieldKeys } from "../../objects/parsing/field-keys.js";
 import { text } from "../object-schema.js";
 import { claimTemplates, isMounted, mountingClaims } from "./claims.js";
 import { withExclusiveTopology } from "./exclusive-topology.js";

@@ -1,6 +1,6 @@
 import * as z from "zod";
-import { fieldKeys } from "../../mapping/field-keys.js";
-import { readPod } from "../../mapping/read-pod.js";
+import { fieldKeys } from "../../objects/parsing/field-keys.js";
+import { readPod } from "../../objects/pods/read-pod.js";
 import { patch } from "./patch.js";
 import { mapping, size } from "./spec-schema.js";
 import { annotated, labelled, type NewPod, type Workload } from "./workload.js";

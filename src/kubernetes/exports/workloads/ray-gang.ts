@@ -1,6 +1,6 @@
-import { fieldKeys } from "../../mapping/field-keys.js";
-import { podResourcesOf } from "../../mapping/pod-resources.js";
-import { writeAmounts } from "../../mapping/write-gang.js";
+import { writeAmounts } from "../../objects/declarations/write-gang.js";
+import { fieldKeys } from "../../objects/parsing/field-keys.js";
+import { podResourcesOf } from "../../objects/pods/pod-resources.js";
 import { withDefaultRequests } from "./admission.js";
 import { patch } from "./patch.js";
 import { declaringTaskGroups, findIntendedFormat, inPodGroup } from "./pod-groups.js";

@@ -1,5 +1,5 @@
-import { fieldKeys } from "../../mapping/field-keys.js";
-import type { Quantities, VolumeObject } from "../../mapping/pod-object.js";
+import { fieldKeys } from "../../objects/parsing/field-keys.js";
+import type { Quantities, VolumeObject } from "../../objects/parsing/pod-object.js";
 import { isMounted } from "./claims.js";
 import { patch } from "./patch.js";
 import { propertiesUnder, requestsOf, type SparkRole, type SparkSpec } from "./spark-spec.js";

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { readQuantity } from "../../mapping/read-quantity.js";
+import { readQuantity } from "../../objects/parsing/read-quantity.js";
 import { amounts, flag, labels, text } from "../object-schema.js";
 import { count, countText, mapping, parseField, partialPod, size } from "./spec-schema.js";
 

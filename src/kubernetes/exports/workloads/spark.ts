@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { fieldKeys } from "../../mapping/field-keys.js";
+import { fieldKeys } from "../../objects/parsing/field-keys.js";
 import { patch } from "./patch.js";
 import { declaringTaskGroups, inPodGroup } from "./pod-groups.js";
 import { devicesOf, sparkPodOf, totalRequests } from "./spark-pod.js";

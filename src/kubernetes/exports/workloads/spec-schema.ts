@@ -1,7 +1,7 @@
 import * as z from "zod";
-import { InvalidObject } from "../../mapping/parse-object.js";
-import type { PodObject } from "../../mapping/pod-object.js";
-import { quote } from "../../mapping/quote.js";
+import { InvalidObject } from "../../objects/parsing/parse-object.js";
+import type { PodObject } from "../../objects/parsing/pod-object.js";
+import { quote } from "../../objects/parsing/quote.js";
 import { labels, podSchema, text } from "../object-schema.js";
 
 /** A number of replicas. */

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { InvalidObject } from "../../mapping/parse-object.js";
+import { InvalidObject } from "../../objects/parsing/parse-object.js";
 import { amounts, flag, labels, text } from "../object-schema.js";
 import { expandJobSet, jobSetSpec } from "./job-set.js";
 import { patch } from "./patch.js";

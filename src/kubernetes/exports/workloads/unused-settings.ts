@@ -1,6 +1,6 @@
 import { isPlainObject } from "../../../protocol/plain-object.js";
-import { fieldKeys } from "../../mapping/field-keys.js";
-import { readPod } from "../../mapping/read-pod.js";
+import { fieldKeys } from "../../objects/parsing/field-keys.js";
+import { readPod } from "../../objects/pods/read-pod.js";
 import { kaiQueueKey, kueueQueueKey, volcanoQueueKey } from "./pod-groups.js";
 import type { NewPod, Workload } from "./workload.js";
 

@@ -1,7 +1,7 @@
-import type { Texts } from "../../mapping/object-meta.js";
-import { InvalidObject } from "../../mapping/parse-object.js";
-import type { PodObject } from "../../mapping/pod-object.js";
-import type { Report } from "../../mapping/read-amounts.js";
+import type { Texts } from "../../objects/parsing/object-meta.js";
+import { InvalidObject } from "../../objects/parsing/parse-object.js";
+import type { PodObject } from "../../objects/parsing/pod-object.js";
+import type { Report } from "../../objects/parsing/read-amounts.js";
 import type { KubernetesObject } from "../read-objects.js";
 import { patch } from "./patch.js";
 

@@ -1,0 +1,52 @@
+import type { Gang } from "../objects/declarations/gang.js";
+import type { PodFacts } from "../objects/pods/read-pod.js";
+import type { Seat } from "./deprecated-fields.js";
+import type { VolumeChoice } from "./storage.js";
+
+/** The object that an event is about. */
+export interface Subject {
+  readonly kind: "Pod" | "ConfigMap" | "Namespace";
+  readonly namespace: string;
+  readonly name: string;
+  readonly uid?: string;
+}
+
+/** A write to the cluster, or a message for its administrator. */
+export type Action =
+  | { readonly kind: "bind"; readonly pod: PodFacts; readonly nodeName: string }
+  /** Reserves a volume for a claim of the pod, or asks the provisioner for one on its node. */
+  | ({
+      readonly kind: "bindClaim";
+      readonly pod: PodFacts;
+      readonly nodeName: string;
+    } & VolumeChoice)
+  /** Creates a pod that reserves resources for a member that does not exist yet. */
+  | {
+      readonly kind: "createPlaceholder";
+      /** The oldest pod of the application. The placeholder is garbage-collected with it. */
+      readonly owner: PodFacts;
+      readonly gang: Gang;
+      readonly seat: Seat;
+      /** Null: it is created pending, for an autoscaler to see. */
+      readonly nodeName: string | null;
+      /** Default: the pause image. */
+      readonly image?: string | undefined;
+    }
+  /** Deletes a placeholder pod. */
+  | { readonly kind: "delete"; readonly pod: PodFacts }
+  /** Records the reason on a pod, then deletes it. */
+  | {
+      readonly kind: "evict";
+      readonly pod: PodFacts;
+      readonly cause: "Preempted" | "GangFailed";
+      readonly reason: string;
+    }
+  /** Marks an unbound pod as Failed because its gang has failed. */
+  | { readonly kind: "fail"; readonly pod: PodFacts; readonly reason: string }
+  /** Records a warning event about a setting that is ignored. */
+  | { readonly kind: "warn"; readonly about: Subject; readonly message: string }
+  /** Logs a problem that the administrator must fix. */
+  | { readonly kind: "report"; readonly about: ReportSubject; readonly reason: string };
+
+/** What a report is about. */
+export type ReportSubject = "queues" | "node";

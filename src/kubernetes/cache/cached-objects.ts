@@ -1,0 +1,25 @@
+import type { PodGroupFacts } from "../objects/declarations/read-pod-group.js";
+import type { JobFacts } from "../objects/read-job.js";
+import type { NamespaceFacts } from "../objects/read-namespace.js";
+import { DisruptionBudgets } from "./disruption-budgets.js";
+import { MultiMap } from "./multi-map.js";
+import { Storage } from "./storage.js";
+
+/** The observed objects that have no counterpart in the core, and are only looked up. */
+export class CachedObjects {
+  readonly namespaces = new Map<string, NamespaceFacts>();
+  /** By `groupKey`. */
+  readonly podGroups = new Map<string, PodGroupFacts>();
+  /** The keys of the groups that name a CompositePodGroup, by its `groupKey`. */
+  readonly childGroups = new MultiMap<string, string>();
+  /** By `namespace/name`. */
+  readonly jobs = new Map<string, JobFacts>();
+  /** The levels of each KAI Topology. */
+  readonly hierarchies = new Map<string, readonly string[]>();
+  /** The values of the priority classes. */
+  readonly priorities = new Map<string, number>();
+  /** Priority classes whose pods are preempted last. */
+  readonly sparedClasses = new Set<string>();
+  readonly storage = new Storage();
+  readonly budgets = new DisruptionBudgets();
+}

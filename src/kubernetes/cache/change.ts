@@ -1,0 +1,38 @@
+import type { Configure } from "../../core/contract/input.js";
+import type { PodGroupFacts } from "../objects/declarations/read-pod-group.js";
+import type { PodFacts } from "../objects/pods/read-pod.js";
+import type { Budget } from "../objects/read-budget.js";
+import type { JobFacts } from "../objects/read-job.js";
+import type { NamespaceFacts } from "../objects/read-namespace.js";
+import type { NodeFacts } from "../objects/read-node.js";
+import type { PriorityClassFacts } from "../objects/read-priority-class.js";
+import type { Action } from "./action.js";
+import type { Keyed, StorageChange } from "./storage.js";
+
+/** A change in the cluster. */
+export type Change =
+  | { readonly kind: "pod"; readonly pod: PodFacts }
+  | { readonly kind: "podGone"; readonly uid: string }
+  | { readonly kind: "node"; readonly node: NodeFacts }
+  | { readonly kind: "nodeGone"; readonly name: string }
+  | { readonly kind: "namespace"; readonly namespace: NamespaceFacts }
+  | { readonly kind: "podGroup"; readonly podGroup: PodGroupFacts }
+  /** `namespace/name`, followed by `/format` unless the group is native. */
+  | { readonly kind: "podGroupGone"; readonly key: string }
+  | { readonly kind: "priorityClass"; readonly priorityClass: PriorityClassFacts }
+  /** A new queue configuration, valid or not; null: there is none any more. */
+  | { readonly kind: "queues"; readonly request: Configure | null }
+  | Keyed<"job", JobFacts>
+  | Keyed<"hierarchy", readonly string[]>
+  | Keyed<"budget", Budget>
+  | StorageChange
+  | Denial;
+
+/** The API server has refused an action, for example by an admission policy. */
+export interface Denial {
+  readonly kind: "denied";
+  readonly action: Action;
+  readonly reason: string;
+  /** Bindings of the same gang that were not sent because of it. */
+  readonly unsent: readonly Action[];
+}

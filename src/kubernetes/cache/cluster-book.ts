@@ -1,0 +1,194 @@
+import type { Millis } from "../../core/base/time.js";
+import type { AskedMember } from "../../core/contract/host.js";
+import type { Request } from "../../core/contract/input.js";
+import type { Partition } from "../../core/model/partition/partition.js";
+import { groupKey } from "../objects/declarations/pod-group-spec.js";
+import type { PodFacts } from "../objects/pods/read-pod.js";
+import type { Units } from "../reconcile/subgroups/units.js";
+import type { Action } from "./action.js";
+import { CachedObjects } from "./cached-objects.js";
+import { DeprecatedApplicationFields, DeprecatedNodeFields } from "./deprecated-fields.js";
+import type { Application, DeniedNodes, Node, PendingBinding, Pod } from "./entries.js";
+import { MultiMap } from "./multi-map.js";
+import type { GangStart } from "./submission.js";
+
+/** How pods become applications. */
+export interface MappingSettings {
+  /** The `spec.schedulerName` of the pods to schedule. */
+  readonly schedulerName: string;
+  /** How long a gang waits for its next member before placeholder pods are used. */
+  readonly gatherMs: Millis;
+  /** `quota` creates placeholder pods before the gang fits, so that an autoscaler sees them. */
+  readonly startGate: "fit" | "quota";
+  /** Default: the pause image of registry.k8s.io. */
+  readonly placeholderImage?: string | undefined;
+  /** Whether equal application IDs in different namespaces are one application. Default: false. */
+  readonly sharedApplicationIDs?: boolean | undefined;
+}
+
+/**
+ * A cache of the cluster, with the state that each object has in the core. `toRequests` applies
+ * changes and returns the difference for the core; `toActions` applies the core's effects.
+ */
+export class ClusterBook extends CachedObjects {
+  /** By UID. Finished pods are dropped, except gang members that succeeded. */
+  readonly pods = new Map<string, Pod>();
+  readonly nodes = new Map<string, Node>();
+  readonly applications = new Map<string, Application>();
+  /** Of groups with a parent or with subgroups, by `treeKeyOf`. */
+  readonly units = new Map<string, Units>();
+  /** By `treeKeyOf`: the IDs of pending applications that could start with other children. */
+  readonly openChoices = new MultiMap<string, string>();
+  readonly podsByClaim = new MultiMap<string, Pod>();
+  readonly podsByGroup = new MultiMap<string, Pod>();
+  /** Unbound pods only. */
+  readonly podsByJob = new MultiMap<string, Pod>();
+  /** By node: pods nominated by another scheduler, or by the previous leader. */
+  readonly nominated = new MultiMap<string, Pod>();
+  /** Gang members that succeeded, by application ID. */
+  readonly succeeded = new MultiMap<string, Pod>();
+
+  /** Pods that the core has placed and whose binding waits for volumes. */
+  readonly bindings = new Map<Pod, PendingBinding>();
+  /** Hard gangs that the core has placed and that are not completely bound yet. */
+  readonly starts = new Map<Application, GangStart>();
+  readonly deniedNodes = new WeakMap<Application | Pod, DeniedNodes>();
+  /** Applications that are not submitted for a while because a placeholder pod was denied. */
+  readonly backoffs = new WeakMap<
+    Application,
+    { readonly reason: string; readonly until: Millis }
+  >();
+  /** Declarations of started gangs that the core has rejected, as JSON. */
+  readonly rejectedGangs = new WeakMap<
+    Application,
+    { readonly declaration: string; readonly reason: string }
+  >();
+  /** When applications must be reconciled even if nothing changes. */
+  readonly timers = new MultiMap<Application, Millis>();
+
+  /** Objects to reconcile. */
+  readonly dirty = {
+    pods: new Set<Pod>(),
+    nodes: new Set<Node>(),
+    applications: new Set<Application>(),
+    /** By `treeKeyOf`. */
+    trees: new Set<string>(),
+  };
+  /** @deprecated Use `dirty`. */
+  readonly restless = this.dirty;
+  /** The time of the latest `toRequests`. */
+  now: Millis = 0;
+  /** The core's partition after its latest response, for queue names and topology levels. */
+  partition: Partition | undefined;
+  /** Whether the core has the right queues. False from the start while their file is invalid. */
+  hasQueues = false;
+  /** Whether placed pods count as bound, because no API server will confirm them. */
+  isOffline = false;
+  /** Why the queue file was rejected, if no valid one has been seen. */
+  queuesFault: string | null = null;
+  /** Requests to send before any others. */
+  readonly answers: Request[] = [];
+  /** Actions that `toActions` has yet to return. */
+  readonly actions: Action[] = [];
+
+  constructor(readonly settings: MappingSettings) {
+    super();
+  }
+}
+
+/** The pod behind an allocation key; undefined if it is gone or has not been created yet. */
+export function findPod(
+  { pods, applications }: ClusterBook,
+  { applicationID, allocationKey }: { applicationID: string; allocationKey: string },
+): Pod | undefined {
+  const pod = pods.get(allocationKey);
+  if (pod?.application?.id === applicationID) return pod;
+  return applications.get(applicationID)?.placeholders.get(allocationKey);
+}
+
+/** The pod that a host callback is asked about. */
+export function findMember(
+  book: ClusterBook,
+  { applicationID, key }: AskedMember,
+): Pod | undefined {
+  return findPod(book, { applicationID, allocationKey: key });
+}
+
+/** The key of the PodGroup that a pod names; empty if it names none. */
+export function groupKeyOf({ namespace, podGroup, podGroupFormat }: PodFacts): string {
+  return podGroup === null ? "" : groupKey(namespace, podGroup, podGroupFormat);
+}
+
+/** The key of the Job that controls a pod; empty if none does. */
+export function jobKeyOf({ namespace, controller }: PodFacts): string {
+  return controller?.startsWith("Job/") ? `${namespace}/${controller.split("/")[1]}` : "";
+}
+
+/** The entry of a node, created on first use. */
+export function nodeOf({ nodes }: ClusterBook, name: string): Node {
+  const known = nodes.get(name);
+  if (known !== undefined) return known;
+  const [pods, awaited] = [new Set<Pod>(), new Set<Pod>()];
+  const node: Node = Object.assign(new DeprecatedNodeFields(), {
+    name,
+    facts: null,
+    pods,
+    awaited,
+    foreignPods: [],
+    sent: null,
+  });
+  nodes.set(name, node);
+  return node;
+}
+
+/** The entry of an application, created on first use. */
+export function applicationOf({ applications, succeeded }: ClusterBook, id: string): Application {
+  const known = applications.get(id);
+  if (known !== undefined) return known;
+  const app: Application = Object.assign(new DeprecatedApplicationFields(succeeded), {
+    id,
+    members: new Set<Pod>(),
+    placeholders: new Map(),
+    state: "new" as const,
+    refusal: "",
+    submission: null,
+    isResubmitted: false,
+    isStale: false,
+    joinedAt: 0,
+    evictedAt: 0,
+    hasStarted: false,
+    isGang: false,
+    detachedFrom: null,
+  });
+  applications.set(id, app);
+  return app;
+}
+
+/** Marks a pod and its application for reconciliation. */
+export function markDirty({ dirty }: ClusterBook, pod: Pod): void {
+  dirty.pods.add(pod);
+  if (pod.application !== null) dirty.applications.add(pod.application);
+}
+
+/** Has the asks of the unbound ones among these pods evaluated again. */
+export function markStale(book: ClusterBook, pods: Iterable<Pod>): void {
+  for (const pod of pods) {
+    if (pod.facts.nodeName !== null) continue;
+    pod.isStale = true;
+    markDirty(book, pod);
+  }
+}
+
+/** Queues a warning event on a pod, if there are warnings. */
+export function warnPod(
+  book: ClusterBook,
+  { uid, namespace, name }: PodFacts,
+  warnings: readonly string[],
+): void {
+  if (warnings.length === 0) return;
+  book.actions.push({
+    kind: "warn",
+    about: { kind: "Pod", namespace, name, uid },
+    message: warnings.join(" "),
+  });
+}

@@ -1,0 +1,128 @@
+import { must } from "../../core/base/fail.js";
+import type { Millis } from "../../core/base/time.js";
+import type { ReleaseAllocation } from "../../core/contract/input.js";
+import type { PodFacts } from "../objects/pods/read-pod.js";
+import type { NodeFacts } from "../objects/read-node.js";
+import type {
+  DeprecatedApplicationFields,
+  DeprecatedNodeFields,
+  DeprecatedPodFields,
+} from "./deprecated-fields.js";
+import type { VolumeChoice } from "./storage.js";
+import type { Submission } from "./submission.js";
+
+/** How the core knows a pod: not at all, as an ask, as an allocation or as a foreign allocation. */
+export type Held =
+  | { readonly as: "nothing" }
+  | { readonly as: "ask" }
+  | { readonly as: "allocation" | "foreign"; readonly nodeName: string };
+
+/** The core does not know the pod. */
+export const nothing: Held = Object.freeze({ as: "nothing" });
+
+/** A pod and its state in the core. */
+export interface Pod extends DeprecatedPodFields {
+  facts: PodFacts;
+  /** Null: it belongs to another scheduler. */
+  readonly application: Application | null;
+  held: Held;
+  /** The version that was last sent to the core. */
+  sent: PodFacts;
+  /** Its ask must be sent again, because its feasible nodes changed for an outside reason. */
+  isStale: boolean;
+  /** Set while ganger deletes it. The release is confirmed when the pod is gone. */
+  releaseType: ReleaseAllocation["terminationType"] | null;
+  /** Why the core rejected it. */
+  refusal: string | null;
+}
+
+/** Pods that are scheduled and charged together. */
+export interface Application extends DeprecatedApplicationFields<Pod> {
+  readonly id: string;
+  /** Pods that have not finished, other than placeholder pods. */
+  readonly members: Set<Pod>;
+  /** Placeholder pods by name. */
+  readonly placeholders: Map<string, Pod>;
+  /** `new`: not in the core. `open`: submitted. `refused`: rejected by the core. */
+  state: "new" | "open" | "refused";
+  refusal: string;
+  /** What the core was sent; null unless the application is open. */
+  submission: Submission | null;
+  /** Until the core answers a resubmission, its effects concern the previous submission. */
+  isResubmitted: boolean;
+  /** An object on which the submission depends has changed. */
+  isStale: boolean;
+  /** When the latest pod joined. */
+  joinedAt: Millis;
+  /** When ganger last evicted a member. */
+  evictedAt: Millis;
+  /** By UID, the pods whose replacements have a place held by consolidation. */
+  moved?: Map<string, PodFacts> | undefined;
+  /** Whether a member is bound. */
+  hasStarted: boolean;
+  /** Its gang has timed out under the start gate `quota`, so its pods are scheduled one by one. */
+  hasTimedOut?: boolean;
+  /** Whether a member declares a gang or names a PodGroup. */
+  isGang: boolean;
+  /** Set on the application that holds the former members of a gang: the gang's oldest pod. */
+  detachedFrom: PodFacts | null;
+}
+
+/** A node and its pods. */
+export interface Node extends DeprecatedNodeFields {
+  readonly name: string;
+  /** Null: a pod names the node, but it does not exist. */
+  facts: NodeFacts | null;
+  readonly pods: Set<Pod>;
+  /** Unbound DaemonSet pods for this node. */
+  readonly awaited: Set<Pod>;
+  /** Its pods that are not allocations of an application in the core. */
+  foreignPods: readonly PodFacts[];
+  /** What was last sent to the core, with the attributes as `labels`; null: not registered. */
+  sent: NodeFacts | null;
+}
+
+/** The allocation key of a pod. A placeholder is allocated before its pod has a UID. */
+export function keyOf({ facts: { isPlaceholder, name, uid } }: Pod): string {
+  return isPlaceholder ? name : uid;
+}
+
+/** The oldest member, which decides the queue and the user of its application. */
+export function firstOf(app: Application): PodFacts {
+  return must(
+    findFirst(app, ({ isLeaving }) => !isLeaving) ?? findFirst(app, () => true),
+    "the application has a member",
+  );
+}
+
+/** The oldest member that matches. */
+export function findFirst(
+  { members }: { readonly members: Iterable<Pod> },
+  matches: (facts: PodFacts) => boolean,
+): PodFacts | undefined {
+  let first: PodFacts | undefined;
+  for (const { facts } of members) {
+    if (matches(facts) && (first === undefined || isOlder(facts, first))) first = facts;
+  }
+  return first;
+}
+
+function isOlder(a: PodFacts, b: PodFacts): boolean {
+  return a.createdAt < b.createdAt || (a.createdAt === b.createdAt && a.name < b.name);
+}
+
+/** A placement of the core that has not been sent to the API server yet. */
+export interface PendingBinding {
+  readonly nodeName: string;
+  readonly placedAt: Millis;
+  /** The volumes that were requested for its unbound claims. */
+  choices?: readonly VolumeChoice[];
+  /** The key of a claim whose provisioner has rejected the node. */
+  rejected?: string;
+}
+
+/** The nodes that a gang or a single pod avoids, each with the reason. */
+export interface DeniedNodes {
+  readonly reasons: Map<string, string>;
+  readonly until: Millis;
+}

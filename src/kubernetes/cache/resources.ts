@@ -1,0 +1,142 @@
+import { readHierarchy } from "../objects/declarations/kai.js";
+import { type GroupFormat, groupKey } from "../objects/declarations/pod-group-spec.js";
+import { type PodGroupObject, readPodGroup } from "../objects/declarations/read-pod-group.js";
+import type { PodObject } from "../objects/parsing/pod-object.js";
+import { readPod } from "../objects/pods/read-pod.js";
+import { readBudget } from "../objects/read-budget.js";
+import { readJob } from "../objects/read-job.js";
+import { readNamespace } from "../objects/read-namespace.js";
+import { type NodeObject, readNode } from "../objects/read-node.js";
+import { type PriorityClassObject, readPriorityClass } from "../objects/read-priority-class.js";
+import {
+  readCapacity,
+  readClaim,
+  readStorageClass,
+  readTracksCapacity,
+  readVolume,
+} from "../objects/read-storage.js";
+import type { Change } from "./change.js";
+
+/** An object of any kind as raw JSON. Its kind decides which fields have a meaning. */
+export type ApiObject = PodObject & NodeObject & PodGroupObject & PriorityClassObject;
+
+/** A kind of object that ganger reads, from the API server and from exports alike. */
+export interface Resource {
+  readonly kind: string;
+  /** Empty: the core group. */
+  readonly group: string;
+  readonly plural: string;
+  /** Versions known to be readable, the preferred one first. */
+  readonly versions: readonly string[];
+  /** Whether scheduling must wait until it can be listed. */
+  readonly isRequired?: boolean;
+  readonly keyOf: (object: ApiObject) => string;
+  /** May throw `InvalidObject`. */
+  readonly changed: (object: ApiObject, key: string) => Change;
+  readonly deleted: (key: string) => Change | undefined;
+}
+
+const byName = ({ metadata }: ApiObject) => metadata?.name ?? "";
+const byNamespace = ({ metadata }: ApiObject) => `${metadata?.namespace}/${metadata?.name}`;
+
+function api(kind: string, group: string, plural: string, versions: readonly string[] = ["v1"]) {
+  return { kind, group, plural, versions };
+}
+
+function keyed<Kind extends string, Value>(
+  kind: Kind,
+  keyOf: Resource["keyOf"],
+  read: (object: ApiObject) => Value,
+) {
+  return {
+    keyOf,
+    changed: (object: ApiObject, key: string) => ({ kind, key, value: read(object) }),
+    deleted: (key: string) => ({ kind, key, value: null }),
+  };
+}
+
+function podGroups(format: GroupFormat, group: string, versions: readonly string[]): Resource {
+  const kind = format === "composite" ? "CompositePodGroup" : "PodGroup";
+  return {
+    ...api(kind, group, `${kind.toLowerCase()}s`, versions),
+    keyOf: ({ metadata }) => groupKey(metadata?.namespace ?? "", metadata?.name ?? "", format),
+    changed: (object) => ({ kind: "podGroup", podGroup: readPodGroup(object) }),
+    deleted: (key) => ({ kind: "podGroupGone", key }),
+  };
+}
+
+/** Everything that ganger reads, except the ConfigMaps with the queues. */
+export const resources: readonly Resource[] = [
+  {
+    ...api("Node", "", "nodes"),
+    isRequired: true,
+    keyOf: byName,
+    changed: (node) => ({ kind: "node", node: readNode(node) }),
+    deleted: (name) => ({ kind: "nodeGone", name }),
+  },
+  {
+    ...api("Pod", "", "pods"),
+    isRequired: true,
+    keyOf: ({ metadata }) => metadata?.uid ?? "",
+    changed: (object, uid) => {
+      const pod = readPod(object);
+      // Finished pods matter only to gangs, and a cluster can have very many.
+      return pod.hasEnded && pod.taskGroupName === null
+        ? { kind: "podGone", uid }
+        : { kind: "pod", pod };
+    },
+    deleted: (uid) => ({ kind: "podGone", uid }),
+  },
+  {
+    ...api("Namespace", "", "namespaces"),
+    isRequired: true,
+    keyOf: byName,
+    changed: (namespace) => ({ kind: "namespace", namespace: readNamespace(namespace) }),
+    deleted: () => undefined,
+  },
+  {
+    ...api("PriorityClass", "scheduling.k8s.io", "priorityclasses"),
+    keyOf: byName,
+    changed: (object) => ({ kind: "priorityClass", priorityClass: readPriorityClass(object) }),
+    deleted: (name) => ({ kind: "priorityClass", priorityClass: { name, isSpared: false } }),
+  },
+  podGroups("native", "scheduling.k8s.io", ["v1beta1", "v1alpha3", "v1alpha2"]),
+  podGroups("composite", "scheduling.k8s.io", ["v1beta1", "v1alpha3"]),
+  podGroups("volcano", "scheduling.volcano.sh", ["v1beta1"]),
+  podGroups("scheduler-plugins", "scheduling.x-k8s.io", ["v1alpha1"]),
+  podGroups("kai", "scheduling.run.ai", ["v2alpha2"]),
+  {
+    ...api("Topology", "kai.scheduler", "topologies", ["v1alpha1"]),
+    ...keyed("hierarchy", byName, readHierarchy),
+  },
+  { ...api("Job", "batch", "jobs"), ...keyed("job", byNamespace, readJob) },
+  {
+    ...api("PodDisruptionBudget", "policy", "poddisruptionbudgets"),
+    ...keyed("budget", byNamespace, readBudget),
+  },
+  { ...api("PersistentVolume", "", "persistentvolumes"), ...keyed("volume", byName, readVolume) },
+  {
+    ...api("PersistentVolumeClaim", "", "persistentvolumeclaims"),
+    ...keyed("claim", byNamespace, readClaim),
+  },
+  {
+    ...api("StorageClass", "storage.k8s.io", "storageclasses"),
+    ...keyed("storageClass", byName, readStorageClass),
+  },
+  {
+    ...api("CSIDriver", "storage.k8s.io", "csidrivers"),
+    ...keyed("storageDriver", byName, readTracksCapacity),
+  },
+  {
+    ...api("CSIStorageCapacity", "storage.k8s.io", "csistoragecapacities"),
+    ...keyed("storageCapacity", byNamespace, readCapacity),
+  },
+];
+
+/** The resource of an exported object. Without an API group, the kind alone decides. */
+export function findResource({ kind, apiVersion }: ApiObject): Resource | undefined {
+  const [group, version] = String(apiVersion).split("/");
+  return resources.find(
+    (each) => each.kind === kind && (version === undefined || each.group === group),
+  );
+}

@@ -1,0 +1,126 @@
+import { quote } from "../objects/parsing/quote.js";
+import type { PodClaim, PodFacts } from "../objects/pods/read-pod.js";
+import type { Capacity, Claim, StorageClass, Volume } from "../objects/read-storage.js";
+import { MultiMap } from "./multi-map.js";
+
+/** A new or changed object, or with a null value a deleted one. */
+export interface Keyed<Kind, Value> {
+  readonly kind: Kind;
+  /** `namespace/name`, or the name of a cluster-scoped object. */
+  readonly key: string;
+  readonly value: Value | null;
+}
+
+/** A change to one of the objects that decide where volumes can be mounted. */
+export type StorageChange =
+  | Keyed<"claim", Claim>
+  | Keyed<"volume", Volume>
+  | Keyed<"storageClass", StorageClass>
+  | Keyed<"storageDriver", boolean>
+  | Keyed<"storageCapacity", Capacity>;
+
+/** The claims of a pod, resolved. */
+export interface PodVolumes {
+  readonly bound: readonly Volume[];
+  /** Claims that wait for their first consumer, smallest first. */
+  readonly unbound: readonly Claim[];
+  /** Keys of the claims that only one pod may use. */
+  readonly exclusive: readonly string[];
+}
+
+/** The storage objects of a cluster. */
+export class Storage {
+  readonly claims = new Map<string, Claim>();
+  readonly volumes = new Map<string, Volume>();
+  readonly classes = new Map<string, StorageClass>();
+  /** By driver name. */
+  readonly tracksCapacity = new Map<string, boolean>();
+  readonly capacities = new Map<string, Capacity>();
+  readonly volumesByClaim = new MultiMap<string, Volume>();
+  readonly unclaimedByClass = new MultiMap<string, Volume>();
+
+  /** Returns the keys of the claims whose resolution may have changed. */
+  apply(change: StorageChange): readonly string[] {
+    const { kind, key, value } = change;
+    switch (kind) {
+      case "claim":
+        setOrDelete(this.claims, key, value);
+        return [key];
+      case "volume": {
+        const old = this.volumes.get(key);
+        if (old !== undefined) this.index(old, "delete");
+        if (value !== null) this.index(value, "add");
+        setOrDelete(this.volumes, key, value);
+        return [old, value].flatMap((volume) => volume?.claimKey ?? []);
+      }
+      case "storageClass":
+        setOrDelete(this.classes, key, value);
+        return [...this.claims.values()]
+          .filter((claim) => claim.storageClassName === key)
+          .map((claim) => claim.key);
+      case "storageDriver":
+        setOrDelete(this.tracksCapacity, key, value);
+        return [];
+      case "storageCapacity":
+        setOrDelete(this.capacities, key, value);
+        return [];
+    }
+  }
+
+  /** The volumes and unbound claims of a pod, or why it cannot be scheduled on any node yet. */
+  resolve({ namespace, claims = [] }: PodFacts): PodVolumes | string {
+    const bound: Volume[] = [];
+    const unbound = new Set<Claim>();
+    const exclusive: string[] = [];
+    for (const claim of claims) {
+      const key = `${namespace}/${claim.name}`;
+      const found = this.resolveClaim(key, claim);
+      if (typeof found === "string") return `PersistentVolumeClaim ${quote(claim.name)} ${found}`;
+      if ("isBound" in found) unbound.add(found);
+      else bound.push(found);
+      if (found.accessModes.includes("ReadWriteOncePod")) exclusive.push(key);
+    }
+    return { bound, unbound: [...unbound].sort((a, b) => a.bytes - b.bytes), exclusive };
+  }
+
+  private resolveClaim(key: string, { ownerUID }: PodClaim): Volume | Claim | string {
+    const claim = this.claims.get(key);
+    if (claim === undefined) {
+      // An export, or the scheduler's role, may cover volumes but not claims.
+      const volumes = this.claims.size === 0 ? [...this.volumesByClaim.get(key)] : [];
+      return volumes.find(({ phase }) => phase === "Bound") ?? "was not found";
+    }
+    if (claim.isTerminating) return "is being deleted";
+    if (claim.isLost) return "has lost its volume";
+    if (ownerUID && claim.ownerUID !== ownerUID) return "was not created for this pod";
+    const { isBound, volumeName, storageClassName } = claim;
+    if (isBound)
+      return this.volumes.get(volumeName) ?? `is bound to the missing volume ${quote(volumeName)}`;
+    return volumeName === "" && this.classes.get(storageClassName)?.waitsForConsumer
+      ? claim
+      : "is not bound yet";
+  }
+
+  private index(volume: Volume, operation: "add" | "delete"): void {
+    if (volume.claimKey === undefined)
+      this.unclaimedByClass[operation](volume.storageClassName, volume);
+    else this.volumesByClaim[operation](volume.claimKey, volume);
+  }
+}
+
+/** Applies the value of a `Keyed` change to a map. */
+export function setOrDelete<Value>(
+  map: Map<string, Value>,
+  key: string,
+  value: Value | null,
+): void {
+  if (value === null) map.delete(key);
+  else map.set(key, value);
+}
+
+/** How an unbound claim gets its volume. */
+export interface VolumeChoice {
+  readonly claim: Claim;
+  /** Null: a provisioner creates one. */
+  readonly volume: Volume | null;
+}

@@ -1,0 +1,36 @@
+import { fieldKeys } from "../parsing/field-keys.js";
+import { findText, type ObjectMeta } from "../parsing/object-meta.js";
+
+/** An ID with this suffix gets the pod's UID in its place. */
+const uniqueSuffix = "-uniqueautogen";
+
+/** Prefixes an ID with its namespace, except that a plain ID in `default` stays as it is. */
+export function scopeToNamespace(id: string, namespace: string): string {
+  const isScoped = id.startsWith(`${namespace}/`) || (namespace === "default" && !id.includes("/"));
+  return isScoped ? id : `${namespace}/${id}`;
+}
+
+/** The application of a pod outside any PodGroup: as labelled, else its controller, else itself. */
+export function applicationIDOf(pod: ObjectMeta): string {
+  const given = givenID(pod);
+  if (given === null) return ownID(pod);
+  return given.endsWith(uniqueSuffix)
+    ? `${given.slice(0, -uniqueSuffix.length)}-${pod.uid}`
+    : given;
+}
+
+function givenID({ labels, annotations }: ObjectMeta): string | null {
+  return (
+    findText(labels, fieldKeys.application) ??
+    findText(annotations, fieldKeys.application) ??
+    findText(labels, fieldKeys.olderApplication) ??
+    findText(labels, fieldKeys.sparkApplication)
+  );
+}
+
+/** The UID distinguishes a recreated Job from its predecessor. */
+function ownID({ namespace, name, uid, ownerReferences = [] }: ObjectMeta): string {
+  const self = { kind: "Pod", name, uid };
+  const owner = ownerReferences.find(({ controller }) => controller === true) ?? self;
+  return [namespace, owner.kind, owner.name, owner.uid].join("/");
+}

@@ -1,0 +1,142 @@
+import { firstAnswer } from "../../../constraints/first-answer.js";
+import type { Millis } from "../../../core/base/time.js";
+import { fieldKeys } from "../parsing/field-keys.js";
+import { findText, type ObjectMeta } from "../parsing/object-meta.js";
+import type { PodObject } from "../parsing/pod-object.js";
+import { quote } from "../parsing/quote.js";
+import type { Report } from "../parsing/read-amounts.js";
+import { applicationIDOf } from "./application-id.js";
+import type { DisruptionPolicy, Gang, TopologyRequest } from "./gang.js";
+import { warnOfIgnoredKeys } from "./ignored-keys.js";
+import { readKaiTopology } from "./kai.js";
+import { findKueueGroup, jobIndexKey, type PodSet, readKueueGang, readPodSet } from "./kueue.js";
+import { type GroupFormat, groupApplicationID } from "./pod-group-spec.js";
+import { readGang } from "./read-gang.js";
+import { readDisruption } from "./read-policy.js";
+
+/** The application and the gang that a pod belongs to. */
+export interface Membership {
+  readonly applicationID: string;
+  readonly taskGroupName: string | null;
+  /** The gang that the pod itself declares. */
+  readonly gang: Gang | null;
+  /** The PodGroup in its namespace that declares its gang (see `readPodGroup`). */
+  readonly podGroup: string | null;
+  /** Default: native. */
+  readonly podGroupFormat?: GroupFormat;
+  /** A queue named in the way of Volcano, KAI or Kueue: by its own name, without a path. */
+  readonly flatQueueName?: string;
+  readonly role?: string;
+  /** Filled in from its PodGroup (see `findSubgroup`). */
+  readonly subgroup?: string | undefined;
+  readonly rank?: number;
+  /** When a gang member was bound. */
+  readonly boundAt?: Millis;
+  readonly podSet?: PodSet;
+  /** Settings for the whole gang, which apply where its declaration has none. */
+  readonly gangDefaults?: DisruptionPolicy & { readonly topology?: TopologyRequest };
+}
+
+/** Reads the gang declarations of a pod. Of several, the first in the documented order applies. */
+export function readMembership(pod: PodObject, refuse: Report, warn: Report): Membership {
+  const { metadata = {} } = pod;
+  const { labels, annotations } = metadata;
+  const flatQueueName =
+    findText(annotations, "scheduling.volcano.sh/queue-name") ??
+    findText(labels, "kai.scheduler/queue") ??
+    findText(labels, "kueue.x-k8s.io/queue-name");
+  const group = { ...readGroup(pod, refuse, warn), ...(flatQueueName && { flatQueueName }) };
+  const isMember = group.gang !== null || group.taskGroupName !== null;
+  const podSet = readPodSet(metadata, isMember ? refuse : warn);
+  const topology = readKaiTopology(annotations);
+  const gangDefaults = { ...readDisruption(annotations, warn), ...(topology && { topology }) };
+  const kaiSubgroup = findText(labels, "kai.scheduler/subgroup-name");
+  warnOfIgnoredKeys(metadata, warn, kaiSubgroup !== null);
+  if (!isMember) {
+    if (podSet || topology) warn("The topology request is ignored: the pod is not in a gang.");
+    return group;
+  }
+  const role =
+    findText(annotations, "volcano.sh/task-spec") ??
+    findText(labels, "volcano.sh/task-spec") ??
+    kaiSubgroup;
+  const rank = rankOf(metadata);
+  const scheduled = pod.spec?.nodeName
+    ? pod.status?.conditions?.find(({ type }) => type === "PodScheduled")
+    : undefined;
+  const boundAt = Date.parse(scheduled?.lastTransitionTime ?? "");
+  return {
+    ...group,
+    ...(role && { role }),
+    ...(rank !== undefined && { rank }),
+    ...(boundAt >= 0 && { boundAt }),
+    ...(podSet && { podSet }),
+    ...(Object.keys(gangDefaults).length > 0 && { gangDefaults }),
+  };
+}
+
+function readGroup(pod: PodObject, refuse: Report, warn: Report): Membership {
+  const { metadata = {} } = pod;
+  const { namespace = "", annotations } = metadata;
+  const gang = readGang(annotations, refuse, warn);
+  const taskGroupName = findText(annotations, fieldKeys.taskGroup);
+  const references = referencesOf(pod, warn);
+  const chosen = gang === null && taskGroupName === null ? references.shift() : undefined;
+  for (const [format, name] of references) {
+    // The Job controller adds native groups without being asked.
+    if (format !== "native")
+      warn(`The ${format} group ${quote(name)} is ignored: the pod is in another gang.`);
+  }
+  if (chosen === undefined) {
+    return { applicationID: applicationIDOf(metadata), taskGroupName, gang, podGroup: null };
+  }
+  const [format, name] = chosen;
+  const member = {
+    applicationID: groupApplicationID(namespace, name, format),
+    taskGroupName: name,
+  };
+  if (format === "kueue") {
+    return { ...member, gang: readKueueGang(name, annotations, refuse), podGroup: null };
+  }
+  return {
+    ...member,
+    gang: null,
+    podGroup: name,
+    ...(format !== "native" && { podGroupFormat: format }),
+  };
+}
+
+function referencesOf({ metadata = {}, spec }: PodObject, warn: Report): [GroupFormat, string][] {
+  const { labels, annotations } = metadata;
+  const names: readonly (readonly [GroupFormat, string | null | undefined])[] = [
+    ["native", spec?.schedulingGroup?.podGroupName],
+    [
+      "volcano",
+      findText(annotations, "scheduling.k8s.io/group-name") ??
+        findText(annotations, "scheduling.volcano.sh/group-name"),
+    ],
+    ["scheduler-plugins", findText(labels, "scheduling.x-k8s.io/pod-group")],
+    ["kai", findText(annotations, "pod-group-name")],
+    ["kueue", findKueueGroup(metadata, warn)],
+  ];
+  return names.flatMap(([format, name]) => (name ? [[format, name]] : []));
+}
+
+const indexKeys = [
+  "kueue.x-k8s.io/pod-group-pod-index",
+  "batch.kubernetes.io/job-completion-index",
+  "training.kubeflow.org/replica-index",
+  "leaderworkerset.sigs.k8s.io/worker-index",
+  "volcano.sh/task-index",
+  "apps.kubernetes.io/pod-index",
+];
+
+/** The Jobs of a JobSet each count their pods from 0, so the Job's index is more significant. */
+function rankOf({ labels, annotations }: ObjectMeta): number | undefined {
+  const indexAt = (key: string): number | undefined => {
+    const text = findText(labels, key) ?? findText(annotations, key);
+    return text !== null && /^[0-9]{1,5}$/.test(text) ? Number(text) : undefined;
+  };
+  const index = firstAnswer(indexKeys, indexAt);
+  return index === undefined ? undefined : (indexAt(jobIndexKey) ?? 0) * 100_000 + index;
+}

@@ -1,0 +1,66 @@
+import type { Millis } from "../../../core/base/time.js";
+import { fieldKeys } from "../parsing/field-keys.js";
+import { findText, type Texts } from "../parsing/object-meta.js";
+import { quote } from "../parsing/quote.js";
+import type { Report } from "../parsing/read-amounts.js";
+import type { DisruptionPolicy, Gang } from "./gang.js";
+
+const styleKey = "gangSchedulingStyle";
+const timeoutKey = "placeholderTimeoutInSeconds";
+
+/** Reads YuniKorn's `schedulingPolicyParameters`. Missing or invalid values get their defaults. */
+export function readPolicy(
+  annotations: Texts | undefined,
+  defaultStyle: Gang["style"],
+  warn: Report,
+): Pick<Gang, "style" | "timeoutMs"> {
+  const words = (findText(annotations, fieldKeys.policy) ?? "").split(/\s+/);
+  const wordOf = (key: string) =>
+    words.find((word) => word.startsWith(`${key}=`))?.slice(key.length + 1);
+  const style = wordOf(styleKey) ?? defaultStyle;
+  const seconds = wordOf(timeoutKey) ?? "0";
+
+  const isStyle = style === "Hard" || style === "Soft";
+  const isTime = /^[0-9]{1,9}$/.test(seconds);
+  if (!isStyle) warn(`${styleKey} ${quote(style)} is unknown; using ${defaultStyle}.`);
+  if (!isTime)
+    warn(`${timeoutKey} ${quote(seconds)} is not a number of seconds; using the default.`);
+  return { style: isStyle ? style : defaultStyle, timeoutMs: isTime ? Number(seconds) * 1000 : 0 };
+}
+
+/** Reads the annotations with which a pod or a PodGroup opts in to disruption as a unit. */
+export function readDisruption(annotations: Texts | undefined, warn: Report): DisruptionPolicy {
+  const disruption = findText(annotations, fieldKeys.disruption);
+  const isValid = disruption === "gang" || disruption === "member";
+  if (disruption !== null && !isValid) {
+    warn(
+      `${fieldKeys.disruption} is ignored: expected "gang" or "member", got ${quote(disruption)}.`,
+    );
+  }
+  const gracePeriodMs = readSeconds(annotations, fieldKeys.gracePeriod, warn);
+  return { ...(isValid && { disruption }), ...(gracePeriodMs && { gracePeriodMs }) };
+}
+
+/** The shorter of an object's `activeDeadlineSeconds` and its run-time limit annotation. */
+export function readRunTimeLimit(
+  annotations: Texts | undefined,
+  deadlineSeconds: number | undefined,
+  warn: Report,
+): Millis | undefined {
+  const annotated = readSeconds(annotations, fieldKeys.runTimeLimit, warn);
+  const deadline = (deadlineSeconds ?? 0) * 1000;
+  if (!Number.isSafeInteger(deadline) || deadline <= 0) return annotated;
+  return Math.min(deadline, annotated ?? deadline);
+}
+
+function readSeconds(
+  annotations: Texts | undefined,
+  key: string,
+  warn: Report,
+): Millis | undefined {
+  const text = findText(annotations, key);
+  if (text === null) return undefined;
+  if (/^[1-9][0-9]{0,8}$/.test(text)) return Number(text) * 1000;
+  warn(`${key} is ignored: expected a positive integer, got ${quote(text)}.`);
+  return undefined;
+}

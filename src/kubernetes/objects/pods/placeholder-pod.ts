@@ -1,0 +1,96 @@
+import { hashOf } from "../../../core/base/hash.js";
+import type { Gang, TaskGroup } from "../declarations/gang.js";
+import { writeAmounts, writeGang } from "../declarations/write-gang.js";
+import { fieldKeys } from "../parsing/field-keys.js";
+import type { Texts } from "../parsing/object-meta.js";
+import type { PodFacts } from "./read-pod.js";
+
+/** Does nothing but sleep. */
+const defaultImage = "registry.k8s.io/pause:3.10";
+
+/**
+ * The manifest of a placeholder pod. It repeats the gang declaration for recovery.
+ *
+ * @param first  the oldest pod of the application, which becomes its owner
+ * @param name  from `placeholderName`
+ * @param nodeName  null: the pod is created pending
+ */
+export function placeholderPod(
+  first: PodFacts,
+  gang: Gang,
+  group: TaskGroup,
+  name: string,
+  nodeName: string | null,
+  image = defaultImage,
+) {
+  const amounts = writeAmounts(group.minResource);
+  return {
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: {
+      namespace: first.namespace,
+      name,
+      labels: withoutNames(group.labels),
+      annotations: { ...group.annotations, ...writeGang(gang), ...writeMember(first, group) },
+      ownerReferences: [
+        { apiVersion: "v1", kind: "Pod", name: first.name, uid: first.uid, controller: false },
+      ],
+    },
+    spec: {
+      ...(nodeName !== null && { nodeName }),
+      ...group.constraints,
+      schedulerName: first.schedulerName,
+      ...(first.priorityClassName !== null && { priorityClassName: first.priorityClassName }),
+      ...(first.imagePullSecrets && { imagePullSecrets: first.imagePullSecrets }),
+      restartPolicy: "Never",
+      terminationGracePeriodSeconds: 0,
+      automountServiceAccountToken: false,
+      securityContext: { runAsNonRoot: true, runAsUser: 65535, seccompProfile },
+      containers: [
+        {
+          name: "pause",
+          image,
+          // Extended resources need a limit equal to the request.
+          resources: { requests: amounts, limits: amounts },
+          securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ["ALL"] } },
+        },
+      ],
+    },
+  };
+}
+
+// Required by the restricted Pod Security Standard.
+const seccompProfile = { type: "RuntimeDefault" };
+
+/**
+ * The name of a placeholder: unique in its namespace, valid there, and the same after a restart.
+ *
+ * @param number  from 0 on
+ */
+export function placeholderName(first: PodFacts, group: TaskGroup, number: number): string {
+  const hash = hashOf(JSON.stringify([first.uid, first.applicationID, group.name])) >>> 0;
+  const parts = [slugOf(first.name), slugOf(group.name), hash.toString(36), `${number}`];
+  return parts.filter((part) => part !== "").join("-");
+}
+
+function slugOf(name: string): string {
+  const words = name.toLowerCase().split(/[^a-z0-9]+/);
+  return words.join("-").slice(0, 20).replace(/^-|-$/g, "");
+}
+
+/** Uses annotations, because an application ID need not be a valid label value. */
+function writeMember(first: PodFacts, group: TaskGroup): Texts {
+  return {
+    [fieldKeys.application]: first.applicationID,
+    ...(first.queueName !== null && { [fieldKeys.queue]: first.queueName }),
+    [fieldKeys.user]: JSON.stringify(first.ugi),
+    [fieldKeys.taskGroup]: group.name,
+    [fieldKeys.placeholder]: "true",
+  };
+}
+
+/** Drops the labels that would override those annotations. */
+function withoutNames(labels: Texts): Texts {
+  const names: readonly string[] = [fieldKeys.application, fieldKeys.queue, fieldKeys.olderQueue];
+  return Object.fromEntries(Object.entries(labels).filter(([label]) => !names.includes(label)));
+}

@@ -1,0 +1,121 @@
+import {
+  amountOf,
+  areExact,
+  noResources,
+  plus,
+  type Resources,
+  resourcesOf,
+  typesOf,
+} from "../../../core/model/resources/resources.js";
+import { interner, memoize } from "../parsing/intern.js";
+import type {
+  ContainerObject,
+  ContainerStatus,
+  PodObject,
+  PodStatus,
+  Quantities,
+} from "../parsing/pod-object.js";
+import { type Report, readAmounts } from "../parsing/read-amounts.js";
+
+/** Each pod uses one of its node's pod slots. */
+const onePod = resourcesOf([["pods", 1]]);
+
+/** The requests of a container or a pod. During a resize there are several; the largest counts. */
+type Requests = readonly (Quantities | undefined)[];
+
+/** Everything that the effective requests of a pod depend on. */
+interface PodRequests {
+  readonly overhead: Quantities | undefined;
+  /** The resources that are requested at pod level, overriding those of the containers. */
+  readonly declared: Quantities | undefined;
+  readonly podLevel: Requests;
+  /** In the order in which they start. */
+  readonly containers: readonly {
+    readonly name: string | undefined;
+    readonly keepsRunning: boolean;
+    readonly requests: Requests;
+  }[];
+}
+
+/** The effective requests of a pod, computed as in Kubernetes. Equal pods share one object. */
+export function podResourcesOf({ spec = {}, status = {} }: PodObject, report: Report): Resources {
+  const { initContainers = [], containers = [], overhead } = spec;
+  const describe = (
+    { name, resources }: ContainerObject,
+    keepsRunning: boolean,
+    statuses?: readonly ContainerStatus[],
+  ) => {
+    const actual = keepsRunning ? statuses?.find((each) => each.name === name) : undefined;
+    return { name, keepsRunning, requests: requestsOf(resources?.requests, actual, status) };
+  };
+  const declared = spec.resources?.requests;
+  const { resources, faults } = cachedTotalOf({
+    overhead,
+    declared,
+    podLevel: requestsOf(declared, status, status),
+    containers: [
+      ...initContainers.map((each) =>
+        describe(each, isSidecar(each), status.initContainerStatuses),
+      ),
+      ...containers.map((each) => describe(each, true, status.containerStatuses)),
+    ],
+  });
+  for (const fault of faults) report(fault);
+  return resources;
+}
+
+/** Whether an init container goes on running beside the others. */
+export function isSidecar(container: ContainerObject): boolean {
+  return container.restartPolicy === "Always";
+}
+
+function requestsOf(
+  desired: Quantities | undefined,
+  actual: Omit<ContainerStatus, "name"> | undefined,
+  { conditions }: PodStatus,
+): Requests {
+  if (actual?.resources === undefined) return [desired];
+  const granted = [actual.resources.requests, actual.allocatedResources];
+  const resize = conditions?.find(({ type }) => type === "PodResizePending");
+  return resize?.reason === "Infeasible" ? granted : [desired, ...granted];
+}
+
+const shared = interner<Resources>();
+
+/** Every update of every pod of a workload repeats the same requests. */
+const cachedTotalOf = memoize((pod: PodRequests) => {
+  const faults = new Set<string>();
+  return { resources: shared(totalOf(pod, (fault) => faults.add(fault))), faults };
+});
+
+function totalOf(pod: PodRequests, report: Report): Resources {
+  const read = (requests: Requests, subject: string): Resources =>
+    requests.map((each) => readAmounts(each, subject, report)).reduce(largerOf);
+  const overhead = read([pod.overhead], "The overhead");
+  const podLevel = read(pod.podLevel, "The pod");
+  const overrides = typesOf(read([pod.declared], "The pod")).map(
+    (type) => [type, amountOf(podLevel, type)] as const,
+  );
+  let running = noResources;
+  let peak = noResources;
+  for (const { name, keepsRunning, requests } of pod.containers) {
+    const present = plus(running, read(requests, `Container "${name}"`));
+    peak = largerOf(peak, present);
+    if (keepsRunning) running = present;
+  }
+  const resources = [overhead, onePod].reduce(
+    plus,
+    resourcesOf([...Object.entries(peak), ...overrides]),
+  );
+  if (areExact(resources)) return resources;
+  report("The total requests of the pod are too large.");
+  return onePod;
+}
+
+function largerOf(a: Resources, b: Resources): Resources {
+  const larger = new Map(Object.entries(a));
+  for (const [type, amount] of Object.entries(b)) {
+    larger.set(type, Math.max(amount, larger.get(type) ?? 0));
+  }
+  return resourcesOf(larger);
+}

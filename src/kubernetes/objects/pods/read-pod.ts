@@ -1,0 +1,174 @@
+import type { HostPort } from "../../../constraints/host-ports.js";
+import type { Constraints } from "../../../constraints/index.js";
+import type { Millis } from "../../../core/base/time.js";
+import type { UserGroupInformation } from "../../../core/contract/input.js";
+import type { Resources } from "../../../core/model/resources/resources.js";
+import { type Membership, readMembership } from "../declarations/membership.js";
+import { readRunTimeLimit } from "../declarations/read-policy.js";
+import { constraintsOf } from "../parsing/constraints-of.js";
+import { fieldKeys } from "../parsing/field-keys.js";
+import { interner } from "../parsing/intern.js";
+import { findController, findText, type ObjectMeta, type Texts } from "../parsing/object-meta.js";
+import type { PodObject, PodSpec } from "../parsing/pod-object.js";
+import { isSidecar, podResourcesOf } from "./pod-resources.js";
+import { readUser } from "./read-user.js";
+import { reportUnsupported } from "./report-unsupported.js";
+import { requiredNodeOf } from "./required-node.js";
+
+/** The fields of a pod that matter for scheduling, in the units of the core. */
+export interface PodFacts extends Membership {
+  readonly uid: string;
+  readonly namespace: string;
+  readonly name: string;
+  /** Null: not bound yet. */
+  readonly nodeName: string | null;
+  /** Succeeded or Failed: it holds no resources. */
+  readonly hasEnded: boolean;
+  readonly hasFailed?: boolean | undefined;
+  /** Terminating: it has a deletion timestamp. */
+  readonly isLeaving: boolean;
+  /** The deletion timestamp: when the grace period of a terminating pod ends. */
+  readonly deletionAt?: Millis | undefined;
+  readonly terminationGracePeriodSeconds?: number | undefined;
+  /** It has scheduling gates. */
+  readonly isGated: boolean;
+  readonly schedulerName: string;
+  /** vcore in thousandths, memory in bytes, `pods: 1`, other types in whole units. */
+  readonly resources: Resources;
+  readonly priority: number;
+  readonly priorityClassName: string | null;
+  readonly mayPreempt: boolean;
+  /** A driver: it creates the other pods of its application, which cannot run without it. */
+  readonly isOriginator: boolean;
+  /** The node of a DaemonSet pod. */
+  readonly requiredNode: string | null;
+  readonly nominatedNodeName?: string | undefined;
+  readonly createdAt: Millis;
+  /** The controlling owner, as `kind/name/uid`. */
+  readonly controller?: string | undefined;
+  /** Null: its PodGroup or the placement rules decide. */
+  readonly queueName: string | null;
+  readonly ugi: UserGroupInformation;
+  readonly isPlaceholder: boolean;
+  readonly labels: Texts;
+  /** Null: any node will do. */
+  readonly constraints: Constraints | null;
+  readonly hostPorts?: readonly HostPort[] | undefined;
+  readonly claims?: readonly PodClaim[] | undefined;
+  readonly runTimeLimitMs?: Millis | undefined;
+  /** Kept only for task group members, whose placeholder pods inherit them. */
+  readonly imagePullSecrets?: PodSpec["imagePullSecrets"];
+  /** Requirements that ganger cannot meet, in sentences. Such a pod is never bound. */
+  readonly unsupported: string | null;
+  /** Settings that are ignored, in sentences. */
+  readonly warnings: readonly string[];
+}
+
+/** A PersistentVolumeClaim that a pod mounts. */
+export interface PodClaim {
+  readonly name: string;
+  /** For an ephemeral volume: the UID of the pod that must own the claim. */
+  readonly ownerUID?: string;
+}
+
+/** Whether a claim in the pod's namespace is known to be usable from every node. */
+export type FindFreeClaim = (claimName: string) => boolean;
+
+const sharedConstraints = interner<Constraints | null>();
+const sharedLabels = interner<Texts>();
+
+/**
+ * Reads a pod. Problems are returned in `unsupported` and `warnings`, never thrown.
+ *
+ * @param isFree  claims that it accepts are not checked against the cluster's volumes
+ */
+export function readPod(pod: PodObject, isFree: FindFreeClaim = () => false): PodFacts {
+  const { metadata = {}, spec = {}, status = {} } = pod;
+  const { labels = {}, annotations = {} } = metadata;
+  const faults: string[] = [];
+  const warnings: string[] = [];
+  const refuse = (fault: string) => faults.push(fault);
+  const warn = (fault: string) => warnings.push(fault);
+
+  const membership = readMembership(pod, refuse, warn);
+  const { gang, taskGroupName } = membership;
+  const resources = podResourcesOf(pod, refuse);
+  const isDriver = findText(labels, fieldKeys.sparkRole) === "driver";
+  const owner = findController(metadata);
+  reportUnsupported(pod, refuse);
+
+  return {
+    uid: metadata.uid ?? "",
+    namespace: metadata.namespace ?? "",
+    name: metadata.name ?? "",
+    nodeName: spec.nodeName || null,
+    hasEnded: status.phase === "Succeeded" || status.phase === "Failed",
+    hasFailed: status.phase === "Failed" || undefined,
+    isLeaving: Boolean(metadata.deletionTimestamp),
+    deletionAt: Date.parse(metadata.deletionTimestamp ?? "") || undefined,
+    terminationGracePeriodSeconds: spec.terminationGracePeriodSeconds,
+    isGated: (spec.schedulingGates ?? []).length > 0,
+    schedulerName: spec.schedulerName ?? "",
+    resources,
+    priority: spec.priority ?? 0,
+    priorityClassName: spec.priorityClassName || null,
+    mayPreempt: spec.preemptionPolicy !== "Never",
+    isOriginator: isDriver || (gang !== null && taskGroupName === null),
+    requiredNode: requiredNodeOf(metadata, spec),
+    nominatedNodeName: status.nominatedNodeName || undefined,
+    createdAt: Date.parse(metadata.creationTimestamp ?? "") || 0,
+    controller: owner && [owner.kind, owner.name, owner.uid].join("/"),
+    queueName: queueOf(metadata),
+    ugi: readUser(annotations, warn),
+    isPlaceholder: taskGroupName !== null && isPlaceholder(metadata),
+    labels: sharedLabels(labels),
+    constraints: sharedConstraints(constraintsOf(spec)),
+    hostPorts: unlessEmpty(hostPortsOf(spec)),
+    claims: unlessEmpty(claimsOf(pod).filter(({ name }) => !isFree(name))),
+    runTimeLimitMs: readRunTimeLimit(annotations, spec.activeDeadlineSeconds, warn),
+    imagePullSecrets: gang === null && taskGroupName === null ? undefined : spec.imagePullSecrets,
+    unsupported: faults.length === 0 ? null : faults.join(" "),
+    warnings,
+    ...membership,
+  };
+}
+
+/** A pod that exits cleanly because it is being deleted has not completed its work. */
+export function hasSucceeded({ hasEnded, hasFailed, isLeaving }: PodFacts): boolean {
+  return hasEnded && !hasFailed && !isLeaving;
+}
+
+/** Init containers other than sidecars do not count, as in kube-scheduler. */
+function hostPortsOf({ containers = [], initContainers = [], hostNetwork }: PodSpec): HostPort[] {
+  return [...containers, ...initContainers.filter(isSidecar)]
+    .flatMap(({ ports }) => ports ?? [])
+    .flatMap(({ hostPort: declared, containerPort, protocol, hostIP }) => {
+      const hostPort = declared || (hostNetwork ? containerPort : undefined);
+      return hostPort ? [{ hostPort, protocol, hostIP }] : [];
+    });
+}
+
+function claimsOf({ metadata = {}, spec = {} }: PodObject): readonly PodClaim[] {
+  return (spec.volumes ?? []).flatMap(({ name, ephemeral, persistentVolumeClaim }): PodClaim[] => {
+    if (ephemeral) return [{ name: `${metadata.name}-${name}`, ownerUID: metadata.uid ?? "" }];
+    return persistentVolumeClaim ? [{ name: persistentVolumeClaim.claimName ?? "" }] : [];
+  });
+}
+
+function unlessEmpty<Item>(items: readonly Item[]): readonly Item[] | undefined {
+  return items.length === 0 ? undefined : items;
+}
+
+/** A placeholder is owned by another pod; a copied annotation alone does not make one. */
+function isPlaceholder({ annotations, ownerReferences = [] }: ObjectMeta): boolean {
+  const isOwned = ownerReferences.some(({ kind, controller }) => kind === "Pod" && !controller);
+  return isOwned && findText(annotations, fieldKeys.placeholder) === "true";
+}
+
+function queueOf({ labels, annotations }: ObjectMeta): string | null {
+  return (
+    findText(labels, fieldKeys.queue) ??
+    findText(annotations, fieldKeys.queue) ??
+    findText(labels, fieldKeys.olderQueue)
+  );
+}

@@ -1,0 +1,41 @@
+import { findText } from "../parsing/object-meta.js";
+import type { PodObject, VolumeObject } from "../parsing/pod-object.js";
+import { quote } from "../parsing/quote.js";
+import type { Report } from "../parsing/read-amounts.js";
+
+/** Reports requirements that ganger cannot check: the pod might be bound where it cannot run. */
+export function reportUnsupported({ metadata, spec = {} }: PodObject, refuse: Report): void {
+  for (const volume of spec.volumes ?? []) {
+    if (!isSupported(volume))
+      refuse(`Volume ${quote(volume.name)} is of a kind that is not supported.`);
+  }
+  const fraction = gpuFractionKeys.find((key) => findText(metadata?.annotations, key) !== null);
+  if (fraction) refuse(`GPU fractions are not supported (annotation ${fraction}).`);
+  if ((spec.resourceClaims ?? []).length > 0) refuse("Resource claims are not supported.");
+  if (spec.workloadRef) refuse("Workloads are supported from Kubernetes 1.36 on.");
+}
+
+const gpuFractionKeys = ["gpu-fraction", "gpu-memory", "gpu-fraction-num-devices"];
+
+/** Claims, and volumes that any node can mount. Inline disks attach to one node at a time. */
+const supportedKinds: ReadonlySet<string> = new Set([
+  "persistentVolumeClaim",
+  "ephemeral",
+  "azureFile",
+  "cephfs",
+  "configMap",
+  "csi",
+  "downwardAPI",
+  "emptyDir",
+  "gitRepo",
+  "glusterfs",
+  "hostPath",
+  "image",
+  "nfs",
+  "projected",
+  "secret",
+]);
+
+function isSupported(volume: VolumeObject): boolean {
+  return Object.keys(volume).every((field) => field === "name" || supportedKinds.has(field));
+}

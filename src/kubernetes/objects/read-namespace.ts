@@ -1,0 +1,66 @@
+import { fieldKeys } from "./parsing/field-keys.js";
+import { findText, type ObjectMeta, type Texts } from "./parsing/object-meta.js";
+import { parseJson } from "./parsing/parse-json.js";
+import { type Report, readEach } from "./parsing/read-amounts.js";
+import { either, number, recordOf, text } from "./parsing/shape.js";
+
+/** A namespace as raw JSON of the API server: the fields that are read. */
+export interface NamespaceObject {
+  readonly metadata?: ObjectMeta;
+}
+
+/** The settings of a namespace for its applications. */
+export interface NamespaceFacts {
+  readonly name: string;
+  /** For terms that select namespaces. */
+  readonly labels: Texts;
+  /**
+   * Application tags: `namespace` and `namespace.parentqueue` for the placement rules, and the
+   * quotas of the dynamic queue.
+   */
+  readonly tags: Texts;
+  /** Invalid annotations that are ignored, in sentences. */
+  readonly warnings: readonly string[];
+}
+
+const isAmounts = recordOf(either(text, number));
+
+/** Reads a namespace. */
+export function readNamespace({ metadata = {} }: NamespaceObject): NamespaceFacts {
+  const { name = "", labels = {}, annotations } = metadata;
+  const warnings: string[] = [];
+  const warn = (warning: string) => warnings.push(warning);
+  const tags: readonly (readonly [string, string | null])[] = [
+    ["namespace", name],
+    ["namespace.parentqueue", findText(annotations, fieldKeys.parentQueue)],
+    ["namespace.resourcequota", readBound(annotations, fieldKeys.quota, warn)],
+    ["namespace.resourceguaranteed", readBound(annotations, fieldKeys.guaranteed, warn)],
+    ["namespace.resourcemaxapps", readCount(annotations, fieldKeys.maxApplications, warn)],
+  ];
+  const given = tags.flatMap(([tag, value]) => (value === null ? [] : [[tag, value] as const]));
+  return { name, labels, tags: Object.fromEntries(given), warnings };
+}
+
+/** Amounts in the form that the core reads in a tag. */
+function readBound(annotations: Texts | undefined, key: string, warn: Report): string | null {
+  const given = findText(annotations, key);
+  if (given === null) return null;
+  const amounts = parseJson(given);
+  if (!isAmounts(amounts)) {
+    warn(`${key}: expected a map of quantities in JSON, such as {"cpu": "10"}.`);
+    return null;
+  }
+  const faults: string[] = [];
+  const bounds = readEach(amounts, key, (fault) => faults.push(fault));
+  faults.forEach(warn);
+  if (faults.length > 0) return null;
+  const resources = bounds.map(([type, value]) => [type, { value }]);
+  return JSON.stringify({ resources: Object.fromEntries(resources) });
+}
+
+function readCount(annotations: Texts | undefined, key: string, warn: Report): string | null {
+  const given = findText(annotations, key);
+  if (given === null || /^[0-9]{1,15}$/.test(given)) return given;
+  warn(`${key}: expected a whole number.`);
+  return null;
+}

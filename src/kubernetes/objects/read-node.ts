@@ -1,0 +1,46 @@
+import type { Taint } from "../../constraints/index.js";
+import type { Resources } from "../../core/model/resources/resources.js";
+import type { ObjectMeta, Texts } from "./parsing/object-meta.js";
+import type { Quantities } from "./parsing/pod-object.js";
+import { readAmounts } from "./parsing/read-amounts.js";
+
+/** A node as raw JSON of the API server: the fields that are read, and no others. */
+export interface NodeObject {
+  readonly metadata?: ObjectMeta;
+  readonly spec?: { readonly unschedulable?: boolean; readonly taints?: readonly Taint[] };
+  readonly status?: { readonly allocatable?: Quantities };
+}
+
+/** The fields of a node that matter for scheduling, in the units of the core. */
+export interface NodeFacts {
+  readonly name: string;
+  /** For all pods together, those of other schedulers included. */
+  readonly allocatable: Resources;
+  /** False if it is cordoned. A node that is not ready shows that only by its taints. */
+  readonly isSchedulable: boolean;
+  readonly labels: Texts;
+  readonly taints: readonly Taint[];
+}
+
+/** Reads a node. Invalid quantities count as 0. */
+export function readNode({ metadata = {}, spec = {}, status = {} }: NodeObject): NodeFacts {
+  return {
+    name: metadata.name ?? "",
+    allocatable: readAmounts(status.allocatable, "The node", () => {}),
+    isSchedulable: spec.unschedulable !== true,
+    labels: metadata.labels ?? {},
+    taints: taintsOf(spec),
+  };
+}
+
+/** A controller writes this taint too, a little later. */
+function taintsOf({ unschedulable, taints = [] }: NonNullable<NodeObject["spec"]>) {
+  const isTold = taints.some(({ key }) => key === cordoned.key);
+  return unschedulable === true && !isTold ? [...taints, cordoned] : taints;
+}
+
+/** The taint of a cordoned node. */
+export const cordoned: Taint = Object.freeze({
+  key: "node.kubernetes.io/unschedulable",
+  effect: "NoSchedule",
+});

@@ -1,0 +1,190 @@
+import * as z from "zod";
+import type { Expression, NodeSelectorTerm } from "../../constraints/index.js";
+import { findController, findText, type ObjectMeta, type Texts } from "./parsing/object-meta.js";
+import { parseObject } from "./parsing/parse-object.js";
+import { readQuantity } from "./parsing/read-quantity.js";
+import { labelSelector, nodeSelector } from "./parsing/selector-schemas.js";
+
+/** On a claim: tells the provisioner which node the volume is for. */
+export const selectedNodeKey = "volume.kubernetes.io/selected-node";
+
+const legacyClassKey = "volume.beta.kubernetes.io/storage-class";
+
+interface StorageObject {
+  readonly metadata?: ObjectMeta;
+}
+
+/** Elastic file systems report more bytes than a double counts exactly. */
+const bytes = z
+  .union([z.string(), z.number()])
+  .transform((amount) => readQuantity(amount, 0) ?? Number.MAX_SAFE_INTEGER);
+const storage = z.object({ storage: bytes.optional() }).optional();
+const status = z.object({ phase: z.string().optional() }).optional();
+const commonSpec = {
+  storageClassName: z.string().default(""),
+  volumeAttributesClassName: z.string().default(""),
+  accessModes: z.array(z.string()).default([]),
+  volumeMode: z.string().default("Filesystem"),
+};
+
+const claimSchema = z.object({
+  spec: z
+    .object({
+      ...commonSpec,
+      volumeName: z.string().default(""),
+      selector: labelSelector.optional(),
+      resources: z.object({ requests: storage }).optional(),
+    })
+    .prefault({}),
+  status,
+});
+
+/** A PersistentVolumeClaim. */
+export type Claim = Readonly<ReturnType<typeof readClaim>>;
+
+/** Reads a PersistentVolumeClaim. Like the other readers here, it may throw `InvalidObject`. */
+export function readClaim(object: StorageObject) {
+  const { metadata = {} } = object;
+  const { namespace = "", name = "", uid, resourceVersion, annotations } = metadata;
+  const {
+    spec: { resources, ...spec },
+    status,
+  } = parseObject(claimSchema, object);
+  const isCompleted = findText(annotations, "pv.kubernetes.io/bind-completed") !== null;
+  return {
+    ...spec,
+    key: `${namespace}/${name}`,
+    namespace,
+    name,
+    uid,
+    resourceVersion,
+    storageClassName: findText(annotations, legacyClassKey) ?? spec.storageClassName,
+    bytes: resources?.requests?.storage ?? 0,
+    isBound: spec.volumeName !== "" && isCompleted,
+    isLost: status?.phase === "Lost",
+    isTerminating: Boolean(metadata.deletionTimestamp),
+    ownerUID: findController(metadata)?.uid,
+    selectedNode: findText(annotations, selectedNodeKey),
+  };
+}
+
+const volumeSchema = z.object({
+  spec: z
+    .object({
+      ...commonSpec,
+      capacity: storage,
+      claimRef: z
+        .object({ namespace: z.string(), name: z.string(), uid: z.string() })
+        .partial()
+        .optional(),
+      nodeAffinity: z.object({ required: nodeSelector.optional() }).optional(),
+    })
+    .prefault({}),
+  status,
+});
+
+/** A PersistentVolume. */
+export type Volume = Readonly<ReturnType<typeof readVolume>>;
+
+/** Reads a PersistentVolume. */
+export function readVolume(object: StorageObject) {
+  const {
+    name = "",
+    resourceVersion,
+    labels = {},
+    annotations,
+    deletionTimestamp,
+  } = object.metadata ?? {};
+  const {
+    spec: { capacity, claimRef, nodeAffinity, ...spec },
+    status,
+  } = parseObject(volumeSchema, object);
+  return {
+    ...spec,
+    name,
+    resourceVersion,
+    labels,
+    storageClassName: findText(annotations, legacyClassKey) ?? spec.storageClassName,
+    bytes: capacity?.storage ?? 0,
+    claimKey: claimRef && `${claimRef.namespace}/${claimRef.name}`,
+    claimUID: claimRef?.uid,
+    nodeTerms: nodeAffinity?.required?.nodeSelectorTerms,
+    zones: zonesOf(labels),
+    phase: status?.phase ?? "Available",
+    isTerminating: Boolean(deletionTimestamp),
+  };
+}
+
+/** Labels that tie a volume to zones or regions without a node affinity. */
+export const zoneKeys = [
+  "topology.kubernetes.io/zone",
+  "topology.kubernetes.io/region",
+  "failure-domain.beta.kubernetes.io/zone",
+  "failure-domain.beta.kubernetes.io/region",
+];
+
+function zonesOf(labels: Texts): readonly Expression[] {
+  return zoneKeys.flatMap((key) => {
+    const values = findText(labels, key)?.split("__");
+    return values === undefined ? [] : [{ key, operator: "In", values }];
+  });
+}
+
+const classSchema = z.object({
+  provisioner: z.string().default(""),
+  volumeBindingMode: z.enum(["Immediate", "WaitForFirstConsumer"]).default("Immediate"),
+  allowedTopologies: z
+    .array(
+      z.object({
+        matchLabelExpressions: z
+          .array(z.object({ key: z.string(), values: z.array(z.string()) }))
+          .default([]),
+      }),
+    )
+    .default([]),
+});
+
+/** A StorageClass. */
+export interface StorageClass {
+  /** Null: its volumes are created by an administrator. */
+  readonly provisioner: string | null;
+  readonly waitsForConsumer: boolean;
+  /** Empty: all nodes. */
+  readonly nodeTerms: readonly NodeSelectorTerm[];
+}
+
+/** Reads a StorageClass. */
+export function readStorageClass(object: StorageObject): StorageClass {
+  const { provisioner, volumeBindingMode, allowedTopologies } = parseObject(classSchema, object);
+  return {
+    provisioner: provisioner === "kubernetes.io/no-provisioner" ? null : provisioner || null,
+    waitsForConsumer: volumeBindingMode === "WaitForFirstConsumer",
+    nodeTerms: allowedTopologies.map(({ matchLabelExpressions }) => ({
+      matchExpressions: matchLabelExpressions.map((each) => ({ ...each, operator: "In" })),
+    })),
+  };
+}
+
+const driverSchema = z.object({
+  spec: z.object({ storageCapacity: z.boolean() }).partial().optional(),
+});
+
+/** Whether a CSIDriver publishes CSIStorageCapacity objects. */
+export function readTracksCapacity(object: StorageObject): boolean {
+  return parseObject(driverSchema, object).spec?.storageCapacity === true;
+}
+
+const capacitySchema = z.object({
+  storageClassName: z.string(),
+  nodeTopology: labelSelector.optional(),
+  capacity: bytes.default(0),
+  maximumVolumeSize: bytes.optional(),
+});
+
+/** A CSIStorageCapacity. */
+export type Capacity = Readonly<z.infer<typeof capacitySchema>>;
+
+/** Reads a CSIStorageCapacity. */
+export function readCapacity(object: StorageObject): Capacity {
+  return parseObject(capacitySchema, object);
+}

@@ -1,0 +1,132 @@
+import type { Millis } from "../../core/base/time.js";
+import type { Configure } from "../../core/contract/input.js";
+import type { Change } from "../cache/change.js";
+import { type ClusterBook, markDirty, markStale, nodeOf } from "../cache/cluster-book.js";
+import type { Node, Pod } from "../cache/entries.js";
+import { setOrDelete } from "../cache/storage.js";
+import { groupKey } from "../objects/declarations/pod-group-spec.js";
+import type { PodGroupFacts } from "../objects/declarations/read-pod-group.js";
+import type { NamespaceFacts } from "../objects/read-namespace.js";
+import type { NodeFacts } from "../objects/read-node.js";
+import { noteClaimChange } from "./bindings.js";
+import { applyDenial } from "./denials.js";
+import { markTreeDirty, parentKeyOf } from "./subgroups/find-unit.js";
+import { removePod, updatePod } from "./update-pod.js";
+
+/** Updates the book, and marks the objects that must be reconciled as a result. */
+export function applyChange(book: ClusterBook, change: Change, now: Millis): void {
+  book.now = now;
+  switch (change.kind) {
+    case "pod":
+      return updatePod(book, change.pod);
+    case "podGone":
+      return removePod(book, change.uid);
+    case "node":
+      return updateNode(book, nodeOf(book, change.node.name), change.node);
+    case "nodeGone":
+      return updateNode(book, nodeOf(book, change.name), null);
+    case "namespace":
+      return updateNamespace(book, change.namespace);
+    case "podGroup": {
+      const { namespace, name, format } = change.podGroup;
+      return updatePodGroup(book, groupKey(namespace, name, format), change.podGroup);
+    }
+    case "podGroupGone":
+      return updatePodGroup(book, change.key, null);
+    case "priorityClass": {
+      const { name, isSpared, value = null } = change.priorityClass;
+      book.sparedClasses[isSpared ? "add" : "delete"](name);
+      return setOrDelete(book.priorities, name, value);
+    }
+    case "queues":
+      return updateQueues(book, change.request);
+    case "job":
+      if (isSameJson(book.jobs.get(change.key) ?? null, change.value)) return;
+      setOrDelete(book.jobs, change.key, change.value);
+      return reviewApplications(book, book.podsByJob.get(change.key));
+    case "hierarchy":
+      setOrDelete(book.hierarchies, change.key, change.value);
+      for (const node of book.nodes.values()) book.dirty.nodes.add(node);
+      return retryRefused(book);
+    case "budget":
+      return book.budgets.set(change.key, change.value);
+    case "denied":
+      return applyDenial(book, change);
+    default:
+      if (change.kind === "claim") noteClaimChange(book, change.key, change.value);
+      for (const claim of book.storage.apply(change)) markStale(book, book.podsByClaim.get(claim));
+  }
+}
+
+/** Of several queue files in one batch, only the last is sent. */
+function updateQueues(book: ClusterBook, request: Configure | null): void {
+  const before = book.answers.findIndex(({ kind }) => kind === "configure");
+  if (before >= 0) book.answers.splice(before, 1);
+  if (request === null) book.queuesFault = null;
+  else book.answers.push(request);
+}
+
+/** Reconsiders rejected work and waiting gangs after a change of the settings they depend on. */
+export function retryRefused(book: ClusterBook): void {
+  // Nothing has been submitted yet.
+  if (!book.hasQueues) return;
+  for (const key of book.units.keys()) book.dirty.trees.add(key);
+  for (const app of book.applications.values()) {
+    if (app.state !== "open" || (app.isGang && !app.hasStarted)) book.dirty.applications.add(app);
+  }
+  for (const pod of book.pods.values()) {
+    if (pod.refusal === null || pod.releaseType !== null) continue;
+    pod.refusal = null;
+    markDirty(book, pod);
+  }
+}
+
+function updateNamespace(book: ClusterBook, facts: NamespaceFacts): void {
+  const { name, warnings } = facts;
+  const before = book.namespaces.get(name)?.warnings ?? [];
+  const message = warnings.filter((warning) => !before.includes(warning)).join(" ");
+  if (message !== "")
+    book.actions.push({
+      kind: "warn",
+      about: { kind: "Namespace", namespace: name, name },
+      message,
+    });
+  book.namespaces.set(name, facts);
+  retryRefused(book);
+}
+
+function updateNode(book: ClusterBook, node: Node, facts: NodeFacts | null): void {
+  const isAddedOrRemoved = (node.facts === null) !== (facts === null);
+  node.facts = facts;
+  book.dirty.nodes.add(node);
+  if (isAddedOrRemoved) for (const pod of node.pods) markDirty(book, pod);
+  // Its labels and taints decide whether it accepts its DaemonSet pods.
+  for (const pod of node.awaited) book.dirty.pods.add(pod);
+}
+
+function updatePodGroup(book: ClusterBook, key: string, facts: PodGroupFacts | null): void {
+  const old = book.podGroups.get(key);
+  setOrDelete(book.podGroups, key, facts);
+  const noStatus = { isScheduled: undefined, pendingOwner: undefined };
+  if (isSameJson({ ...old, ...noStatus }, { ...facts, ...noStatus })) return;
+  const [oldParent, parent] = [parentKeyOf(old), parentKeyOf(facts)];
+  if (oldParent) book.childGroups.delete(oldParent, key);
+  if (parent) book.childGroups.add(parent, key);
+  markTreeDirty(book, key);
+  if (oldParent) markTreeDirty(book, oldParent);
+  // The pods below it may have left their tree.
+  if (oldParent || book.units.has(key)) book.dirty.trees.add(key);
+  reviewApplications(book, book.podsByGroup.get(key));
+}
+
+function reviewApplications(book: ClusterBook, pods: Iterable<Pod>): void {
+  for (const { application } of pods) {
+    if (application === null) continue;
+    application.isStale = true;
+    book.dirty.applications.add(application);
+  }
+}
+
+function isSameJson(a: unknown, b: unknown): boolean {
+  return JSON.stringify(a) === JSON.stringify(b);
+}

@@ -1,0 +1,99 @@
+import type { ClusterBook } from "../cache/cluster-book.js";
+import type { Application, PendingBinding, Pod } from "../cache/entries.js";
+import { MultiMap } from "../cache/multi-map.js";
+import { isBinding } from "../cache/pod-state.js";
+import { VolumePlan } from "../filters/volume-plan.js";
+import { quote } from "../objects/parsing/quote.js";
+import type { Claim } from "../objects/read-storage.js";
+import { avoidNode, unplace } from "./denials.js";
+
+/** As long as kube-scheduler waits for a claim to be bound. */
+const volumeTimeoutMs = 600_000;
+
+/**
+ * Binds the placed pods whose claims are bound, and requests volumes for the others. The members of
+ * a gang wait for each other, and all give up their nodes if one of them has to.
+ */
+export function flushBindings(book: ClusterBook): void {
+  const plan = new VolumePlan(book);
+  const batches = new MultiMap<Application | Pod, readonly [Pod, PendingBinding]>();
+  for (const [pod, binding] of book.bindings) {
+    plan.assume(binding.choices ?? []);
+    batches.add(pod.application?.submission?.plan ? pod.application : pod, [pod, binding]);
+  }
+  for (const [, batch] of batches.entries()) {
+    const states = [...batch].map(([pod, binding]) => advanceBinding(book, plan, pod, binding));
+    const hasFailed = states.includes("failed");
+    if (!hasFailed && states.includes("waiting")) continue;
+    for (const [pod, { nodeName }] of batch) {
+      book.bindings.delete(pod);
+      if (hasFailed) unplace(book, pod);
+      else book.actions.push({ kind: "bind", pod: pod.facts, nodeName });
+    }
+  }
+}
+
+function advanceBinding(
+  book: ClusterBook,
+  plan: VolumePlan,
+  pod: Pod,
+  binding: PendingBinding,
+): "ready" | "waiting" | "failed" {
+  const { nodeName, placedAt } = binding;
+  const node = book.nodes.get(nodeName)?.facts;
+  if (!node || !isBinding(pod)) return "failed";
+  if (pod.facts.claims === undefined) return "ready";
+  const volumes = book.storage.resolve(pod.facts);
+  // A claim can be seen as bound before its new volume is seen.
+  if (typeof volumes === "string")
+    return binding.choices && book.now < placedAt + volumeTimeoutMs && !hasLostClaim(book, binding)
+      ? "waiting"
+      : "failed";
+  const choices = plan.tryNode(binding.choices ? { ...volumes, unbound: [] } : volumes, node);
+  const problem = typeof choices === "string" ? choices : findProblem(book, binding);
+  if (typeof choices === "string" || problem !== undefined) {
+    avoidNode(book, pod, nodeName, problem ?? "");
+    return "failed";
+  }
+  if (volumes.unbound.length === 0) return "ready";
+  if (binding.choices !== undefined) return "waiting";
+  for (const choice of choices) {
+    if (!plan.has(choice.claim))
+      book.actions.push({ kind: "bindClaim", pod: pod.facts, nodeName, ...choice });
+  }
+  binding.choices = choices;
+  plan.assume(choices);
+  if (pod.application !== null) book.timers.add(pod.application, placedAt + volumeTimeoutMs);
+  return "waiting";
+}
+
+function hasLostClaim({ storage }: ClusterBook, { choices = [] }: PendingBinding): boolean {
+  return choices.some(({ claim }) => storage.claims.get(claim.key)?.isTerminating !== false);
+}
+
+/** Why a requested volume will not come. */
+function findProblem({ storage, now }: ClusterBook, binding: PendingBinding): string | undefined {
+  for (const {
+    claim: { key, name },
+    volume,
+  } of binding.choices ?? []) {
+    if (storage.claims.get(key)?.isBound) continue;
+    if (now >= binding.placedAt + volumeTimeoutMs)
+      return `claim ${quote(name)} was not bound in time`;
+    if (binding.rejected === key) return `the provisioner rejected claim ${quote(name)}`;
+    if (volume === null) continue;
+    const current = storage.volumes.get(volume.name);
+    if (!current || (current.claimKey ?? key) !== key)
+      return `volume ${quote(volume.name)} is no longer available`;
+  }
+  return undefined;
+}
+
+/** A provisioner asks for another node by removing the selected node from the claim. */
+export function noteClaimChange(book: ClusterBook, key: string, claim: Claim | null): void {
+  if (!book.storage.claims.get(key)?.selectedNode || claim?.selectedNode) return;
+  for (const pod of book.podsByClaim.get(key)) {
+    const binding = book.bindings.get(pod);
+    if (binding !== undefined) binding.rejected = key;
+  }
+}

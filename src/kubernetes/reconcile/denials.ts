@@ -1,0 +1,54 @@
+import type { Denial } from "../cache/change.js";
+import { type ClusterBook, markDirty, markStale } from "../cache/cluster-book.js";
+import { nothing, type Pod } from "../cache/entries.js";
+import { isWanted } from "../cache/is-wanted.js";
+import { isBinding } from "../cache/pod-state.js";
+import { findDeniedNodes, scopeOf } from "../filters/denied-nodes.js";
+import { release } from "./pod-requests.js";
+
+/** What was denied is tried again this long after the latest denial. */
+const retryMs = 30_000;
+
+/** Gives back what the core allocated for a denied action, so that it can plan again. */
+export function applyDenial(book: ClusterBook, { action, reason, unsent }: Denial): void {
+  if (isWanted(book, action)) {
+    if (action.kind === "createPlaceholder") backOff(book, action.owner.applicationID, reason);
+    if (action.kind === "bind" || action.kind === "bindClaim") {
+      const pod = book.pods.get(action.pod.uid);
+      const what = action.kind === "bind" ? "it" : "its claim";
+      if (pod !== undefined)
+        avoidNode(book, pod, action.nodeName, `the API server refuses to bind ${what}: ${reason}`);
+    }
+  }
+  for (const each of [action, ...unsent]) {
+    const pod = "pod" in each && isWanted(book, each) && book.pods.get(each.pod.uid);
+    if (pod) unplace(book, pod);
+  }
+}
+
+/** Releases the allocation of a pod that will not be bound. The pod then asks again. */
+export function unplace(book: ClusterBook, pod: Pod): void {
+  if (!isBinding(pod)) return;
+  book.answers.push(release(pod));
+  pod.held = nothing;
+  markDirty(book, pod);
+}
+
+function backOff(book: ClusterBook, applicationID: string, message: string): void {
+  const app = book.applications.get(applicationID);
+  if (app === undefined) return;
+  const reason = `the API server refuses a placeholder pod of its gang: ${message}`;
+  book.backoffs.set(app, { reason, until: book.now + retryMs });
+  book.dirty.applications.add(app);
+}
+
+/** Keeps a pod, and the other members of its gang, off a node for a while. */
+export function avoidNode(book: ClusterBook, pod: Pod, nodeName: string, reason: string): void {
+  const { application: app } = pod;
+  if (app === null) return;
+  const reasons = findDeniedNodes(book, pod) ?? new Map<string, string>();
+  const until = book.now + retryMs;
+  book.deniedNodes.set(scopeOf(pod), { reasons: reasons.set(nodeName, reason), until });
+  book.timers.add(app, until);
+  if (app.isGang) markStale(book, app.members);
+}

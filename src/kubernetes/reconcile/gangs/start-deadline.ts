@@ -1,0 +1,71 @@
+import { type ClusterBook, groupKeyOf } from "../../cache/cluster-book.js";
+import type { Application, Pod } from "../../cache/entries.js";
+import { isPlaced } from "../../cache/pod-state.js";
+import type { Minimum } from "./minimum.js";
+
+const defaultTimeoutMs = 5 * 60_000;
+
+/**
+ * A start that a crash interrupted looks like a gang that has lost a member and kept a surplus one.
+ * A new leader assumes the former only up to this age.
+ */
+export const maxStartAgeMs = 60 * 60_000;
+
+/**
+ * Recognizes a start that the previous leader left unfinished: the pods are exactly the minimum,
+ * and all of them existed at the first binding, so none is a replacement.
+ */
+export function countNeverBound(
+  book: ClusterBook,
+  { members, submission }: Application,
+  { pods, shortfalls }: Minimum,
+): number {
+  if (submission !== null || shortfalls.length > 0 || members.size > pods.length) return 0;
+  if (pods.some((pod) => pod.isOriginator)) return 0;
+  if (pods.every((pod) => book.podGroups.get(groupKeyOf(pod))?.isScheduled)) return 0;
+  const bound = pods.filter(({ nodeName }) => nodeName !== null);
+  const since = pods.reduce(
+    (latest, { createdAt }) => Math.max(latest, createdAt),
+    book.now - maxStartAgeMs,
+  );
+  return bound.every(({ boundAt = -1 }) => boundAt >= since) ? pods.length - bound.length : 0;
+}
+
+/** Once a member of a Hard gang is bound, sets the deadline for the others. */
+export function beginStart(book: ClusterBook, app: Application): void {
+  const { submission } = app;
+  if (submission === null || submission.hasBound) return;
+  submission.hasBound = true;
+  const { gang, startSize = 0 } = submission.plan ?? {};
+  if (gang?.style !== "Hard" || startSize === 0) return;
+  const { timeoutMs, gracePeriodMs = defaultTimeoutMs } = gang;
+  const deadline = book.now + Math.min(timeoutMs || gracePeriodMs, gracePeriodMs);
+  book.starts.set(app, { remaining: startSize, deadline });
+  book.timers.add(app, deadline);
+}
+
+/** Counts an observed binding towards the start of the pod's gang. */
+export function noteBound(book: ClusterBook, { application: app, facts }: Pod): void {
+  if (app === null || facts.isPlaceholder) return;
+  beginStart(book, app);
+  const start = book.starts.get(app);
+  if (start === undefined) return;
+  start.remaining -= 1;
+  if (start.remaining > 0) return;
+  book.starts.delete(app);
+  book.timers.delete(app, start.deadline);
+}
+
+/** Evicts a gang that was never completely bound, whatever its disruption mode. */
+export function enforceStartDeadline(book: ClusterBook, app: Application): void {
+  const start = book.starts.get(app);
+  if (start === undefined || start.deadline > book.now) return;
+  book.starts.delete(app);
+  app.evictedAt = book.now;
+  const reason = `${start.remaining} of its gang's members could not be bound in time`;
+  for (const pod of app.members) {
+    if (!isPlaced(book, pod)) continue;
+    pod.releaseType = "PREEMPTED_BY_SCHEDULER";
+    book.actions.push({ kind: "evict", pod: pod.facts, cause: "GangFailed", reason });
+  }
+}

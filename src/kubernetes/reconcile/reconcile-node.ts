@@ -1,0 +1,42 @@
+import { hasAll } from "../../constraints/selectors.js";
+import type { NodeRequest } from "../../core/contract/input.js";
+import { isSame } from "../../core/model/resources/resources.js";
+import type { ClusterBook } from "../cache/cluster-book.js";
+import type { Node } from "../cache/entries.js";
+import { attributesOf } from "./gangs/topology.js";
+
+/** The requests that bring the core's view of a node up to date. Its pods are sent separately. */
+export function reconcileNode(book: ClusterBook, node: Node): readonly NodeRequest[] {
+  const { name: nodeID, facts, sent } = node;
+  refreshForeignPods(node);
+  node.sent = facts && { ...facts, labels: attributesOf(book, facts.labels) };
+  if (node.sent === null)
+    return sent === null ? [] : [{ kind: "node", nodeID, action: "DECOMISSION" }];
+  const { isSchedulable, allocatable: schedulableResource, labels: attributes } = node.sent;
+  if (sent === null) {
+    const action = isSchedulable ? "CREATE" : "CREATE_DRAIN";
+    return [{ kind: "node", nodeID, action, schedulableResource, attributes }];
+  }
+  const requests: NodeRequest[] = [];
+  const hasSameLabels =
+    attributes === sent.labels ||
+    (hasAll(attributes, sent.labels) && hasAll(sent.labels, attributes));
+  if (!hasSameLabels || !isSame(sent.allocatable, schedulableResource)) {
+    requests.push({ kind: "node", nodeID, action: "UPDATE", schedulableResource, attributes });
+  }
+  if (sent.isSchedulable !== isSchedulable) {
+    const action = isSchedulable ? "DRAIN_TO_SCHEDULABLE" : "DRAIN_NODE";
+    requests.push({ kind: "node", nodeID, action });
+  }
+  return requests;
+}
+
+/** An unchanged list keeps its identity, by which the constraints skip the node. */
+function refreshForeignPods(node: Node): void {
+  const pods = [...node.pods]
+    .filter(({ held }) => held.as !== "allocation" || held.nodeName !== node.name)
+    .map(({ facts }) => facts);
+  const isSameList =
+    pods.length === node.foreignPods.length && pods.every((pod, i) => pod === node.foreignPods[i]);
+  if (!isSameList) node.foreignPods = pods;
+}

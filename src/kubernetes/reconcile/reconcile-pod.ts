@@ -1,0 +1,104 @@
+import type { Request } from "../../core/contract/input.js";
+import { isSame } from "../../core/model/resources/resources.js";
+import { type ClusterBook, groupKeyOf, nodeOf } from "../cache/cluster-book.js";
+import { type Held, nothing, type Pod } from "../cache/entries.js";
+import { isSchedulable } from "../cache/pod-state.js";
+import { findNodeRefusal } from "../filters/node-refusal.js";
+import type { PodFacts } from "../objects/pods/read-pod.js";
+import { allocation, ask, foreign, release, releaseForeign } from "./pod-requests.js";
+import { markTreeDirty } from "./subgroups/find-unit.js";
+
+/** The requests that bring the core's view of a pod up to date. */
+export function reconcilePod(book: ClusterBook, pod: Pod): readonly Request[] {
+  const { facts } = pod;
+  if (facts.nodeName !== null) book.dirty.nodes.add(nodeOf(book, facts.nodeName));
+  if (facts.isPlaceholder && !facts.hasEnded) adoptOrDelete(book, pod);
+  const due = desiredState(book, pod);
+  const requests = differenceTo(book, pod, due);
+  pod.isStale = false;
+  pod.sent = facts;
+  // A foreign allocation is released only once the core has accepted the pod as a member.
+  if (requests.length > 0 && !(pod.held.as === "foreign" && due.as === "allocation"))
+    pod.held = due;
+  return requests;
+}
+
+/** Connects a placeholder pod with its allocation, or deletes it if its gang has no use for it. */
+function adoptOrDelete(book: ClusterBook, pod: Pod): void {
+  const { application: app, facts } = pod;
+  if (app === null || pod.releaseType !== null) return;
+  const slot = app.submission?.placeholders?.get(facts.name);
+  if (slot?.nodeName !== undefined) {
+    notePlacement(book, pod, slot.nodeName);
+    delete slot.nodeName;
+  } else if (slot === undefined && !book.dirty.applications.has(app)) {
+    pod.releaseType = "STOPPED_BY_RM";
+    book.actions.push({ kind: "delete", pod: facts });
+  }
+}
+
+/** Records that the core has placed a pod, or has accepted a bound one. */
+export function notePlacement(book: ClusterBook, pod: Pod, nodeName: string): void {
+  if (pod.held.as === "foreign") {
+    book.answers.push(releaseForeign(pod));
+    book.dirty.nodes.add(nodeOf(book, nodeName));
+  }
+  pod.held = { as: "allocation", nodeName };
+  if (pod.facts.nodeName !== null) return;
+  book.bindings.set(pod, { nodeName, placedAt: book.now });
+  // Optional groups may start now.
+  markTreeDirty(book, groupKeyOf(pod.facts));
+}
+
+function desiredState(book: ClusterBook, pod: Pod): Held {
+  const { facts, application, refusal, releaseType } = pod;
+  const { nodeName, hasEnded } = facts;
+  if (hasEnded) return nothing;
+  const isMember =
+    application?.state === "open" && refusal === null && releaseType !== "STOPPED_BY_RM";
+  if (nodeName !== null) {
+    if (nodeOf(book, nodeName).facts === null) return nothing;
+    return { as: isMember ? "allocation" : "foreign", nodeName };
+  }
+  if (!isMember) return nothing;
+  // The binding may already be on its way.
+  if (pod.held.as === "allocation") return facts.isLeaving ? nothing : { as: "ask" };
+  const { isDraining, blocker } = application.submission ?? {};
+  if (isDraining || blocker || findNodeRefusal(book, facts) !== undefined) return nothing;
+  return isSchedulable(book, pod) ? { as: "ask" } : nothing;
+}
+
+function differenceTo(book: ClusterBook, pod: Pod, due: Held): readonly Request[] {
+  const { held, sent, facts } = pod;
+  const isSameSize = isSame(sent.resources, facts.resources);
+  switch (due.as) {
+    case "nothing":
+      if (held.as === "foreign") return [releaseForeign(pod)];
+      return held.as === "nothing" ? [] : [release(pod)];
+    case "foreign": {
+      const report = foreign(pod, due.nodeName);
+      if (held.as !== "foreign") return held.as === "nothing" ? [report] : [release(pod), report];
+      return held.nodeName === due.nodeName && isSameSize ? [] : [report];
+    }
+    case "ask":
+      // With a node in the core, the binding is under way.
+      if ("nodeName" in held) return [];
+      if (held.as === "nothing") return [ask(book, pod)];
+      // The core does not update the preemption policy of an ask (see `isAwaitingVictims`).
+      if (pod.isStale && book.nominated.get(facts.nominatedNodeName ?? "").has(pod))
+        return [release(pod), ask(book, pod)];
+      return !pod.isStale && isSameSize && isAlike(sent, facts) ? [] : [ask(book, pod)];
+    case "allocation": {
+      const isElsewhere = held.as === "allocation" && held.nodeName !== due.nodeName;
+      if (held.as === "allocation" && !isElsewhere && isSameSize) return [];
+      const report = allocation(book, pod, due.nodeName);
+      return isElsewhere ? [release(pod), report] : [report];
+    }
+  }
+}
+
+/** Whether two versions of a pod have the same feasible nodes. */
+function isAlike(a: PodFacts, b: PodFacts): boolean {
+  if (a === b || (a.labels === b.labels && a.constraints === b.constraints)) return true;
+  return JSON.stringify([a.labels, a.constraints]) === JSON.stringify([b.labels, b.constraints]);
+}

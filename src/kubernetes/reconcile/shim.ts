@@ -1,0 +1,121 @@
+import { advance } from "../../core/advance.js";
+import type { Millis } from "../../core/base/time.js";
+import type { Request } from "../../core/contract/input.js";
+import { createState } from "../../core/create-state.js";
+import type { SchedulerConfig } from "../../core/model/config.js";
+import type { SchedulerState } from "../../core/model/state.js";
+import type { Action } from "../cache/action.js";
+import type { Change } from "../cache/change.js";
+import { ClusterBook, type MappingSettings } from "../cache/cluster-book.js";
+import { clusterHost } from "../filters/cluster-host.js";
+import { maxTaskGroups } from "../objects/declarations/gang.js";
+import { GateTimeouts } from "./gangs/gate-timeouts.js";
+import { toActions } from "./to-actions.js";
+import { nextReconcileAt, reconcileInSteps } from "./to-requests.js";
+
+/**
+ * Bounds on one call of the core, so that the caller can renew its lease in between. Steps are few
+ * because each can be a victim search over the whole cluster.
+ */
+const [requestsPerCall, stepsPerCall] = [2000, 20];
+
+/** Connects a cluster to the core, without any I/O: changes go in, actions come out. */
+export class Shim {
+  readonly book: ClusterBook;
+  /** The callbacks that the core is run with; pass them to queries about `state`. */
+  readonly host: ReturnType<typeof clusterHost>;
+  private readonly gateTimeouts: GateTimeouts;
+  private current: SchedulerState;
+  private coreWakeAt: Millis | null = null;
+  private changes: Change[] = [];
+  /** The rest of a reaction that was interrupted. */
+  private reaction: Generator<readonly Action[] | undefined, void> | undefined;
+  private now: Millis = 0;
+
+  constructor(settings: MappingSettings, config: SchedulerConfig) {
+    this.book = new ClusterBook(settings);
+    this.host = clusterHost(this.book);
+    this.gateTimeouts = new GateTimeouts(this.book, this.host);
+    this.current = createState({
+      config,
+      profile: "batch",
+      caps: { taskGroups: maxTaskGroups },
+      choices: { startGate: settings.startGate },
+    });
+    [this.book.partition] = this.current.partitions;
+  }
+
+  /** The current state of the core. */
+  get state(): SchedulerState {
+    return this.current;
+  }
+
+  /** Whether `react` was interrupted, so that the core lags behind the book. */
+  get isBusy(): boolean {
+    return this.reaction !== undefined;
+  }
+
+  /** When `react` must be called even if nothing changes; null: never. */
+  get wakeAt(): Millis | null {
+    if (this.isBusy || this.changes.length > 0) return this.now;
+    const times = [this.coreWakeAt, nextReconcileAt(this.book), this.gateTimeouts.wakeAt].filter(
+      (at) => at !== null,
+    );
+    return times.length === 0 ? null : Math.min(...times);
+  }
+
+  /**
+   * Applies changes, lets time pass, and returns what must be done in the cluster.
+   *
+   * @param shouldYield  polled between steps; if true, the rest is due at `wakeAt`
+   */
+  react(
+    changes: readonly Change[],
+    now: Millis,
+    shouldYield = (): boolean => false,
+  ): readonly Action[] {
+    // The system clock may be set back, but the core's may not.
+    this.now = Math.max(now, this.now);
+    this.changes = this.changes.concat(changes);
+    const actions: (readonly Action[])[] = [];
+    this.reaction ??= this.run();
+    do {
+      const { done, value } = this.reaction.next();
+      if (done) this.reaction = undefined;
+      else actions.push(value ?? []);
+    } while (this.reaction !== undefined && !shouldYield());
+    return actions.flat();
+  }
+
+  /** Changes that arrive during an interruption wait for the next reaction. */
+  private *run(): Generator<readonly Action[] | undefined, void> {
+    const { book } = this;
+    let requests = yield* reconcileInSteps(book, this.changes.splice(0), this.now);
+    do {
+      yield* this.send(requests);
+      requests = yield* reconcileInSteps(book, [], this.now);
+      const isSettled = requests.length + book.actions.length === 0;
+      if (isSettled && this.gateTimeouts.check(this.current))
+        requests = yield* reconcileInSteps(book, [], this.now);
+    } while (requests.length + book.actions.length > 0);
+  }
+
+  /** The core schedules nothing until it has received all requests. */
+  private *send(backlog: Request[]): Generator<readonly Action[], void> {
+    for (let more = true; more; ) {
+      const requests = backlog.splice(0, requestsPerCall);
+      const maxSteps = backlog.length > 0 ? 0 : stepsPerCall;
+      const { state, response } = advance(
+        this.current,
+        { requests, maxSteps },
+        this.now,
+        this.host,
+      );
+      this.current = state;
+      this.coreWakeAt = response.wakeAt;
+      [this.book.partition] = state.partitions;
+      more = backlog.length > 0 || response.more;
+      yield toActions(this.book, response.effects);
+    }
+  }
+}

@@ -1,0 +1,172 @@
+import type { Effect, NewAllocation, Release } from "../../core/contract/response.js";
+import { isTerminal } from "../../core/model/profile/life-cycle.js";
+import type { Action } from "../cache/action.js";
+import { type ClusterBook, findPod, markDirty, warnPod } from "../cache/cluster-book.js";
+import { seatOf } from "../cache/deprecated-fields.js";
+import { type Application, firstOf, nothing, type Pod } from "../cache/entries.js";
+import type { PlaceholderSlot } from "../cache/submission.js";
+import { quote } from "../objects/parsing/quote.js";
+import { retryRefused } from "./apply-change.js";
+import { flushBindings } from "./bindings.js";
+import { noteMove } from "./moves.js";
+import { forgetSubmission } from "./reconcile-application.js";
+import { notePlacement } from "./reconcile-pod.js";
+import { flatQueueOf } from "./submission.js";
+import { whyEvicted } from "./why-evicted.js";
+
+/** Applies the core's effects in order, and returns what must be done in the cluster. */
+export function toActions(book: ClusterBook, effects: readonly Effect[]): readonly Action[] {
+  for (const effect of effects) applyEffect(book, effect);
+  flushBindings(book);
+  return book.actions.splice(0);
+}
+
+function applyEffect(book: ClusterBook, effect: Effect): void {
+  const app = "applicationID" in effect ? book.applications.get(effect.applicationID) : undefined;
+  switch (effect.kind) {
+    case "acceptedApplication":
+      return app && onAccepted(book, app);
+    case "rejectedApplication":
+      return app && onRejected(book, app, effect.reason);
+    case "updatedApplication":
+      if (!isCurrent(app) || !isTerminal(effect.state)) return;
+      book.dirty.applications.add(app);
+      return forgetSubmission(book, app);
+    case "newAllocation":
+      return isCurrent(app) ? onAllocated(book, app, effect) : undefined;
+    case "rejectedAllocation": {
+      const pod = findPod(book, effect);
+      if (pod === undefined || !isCurrent(app)) return;
+      pod.refusal = effect.reason;
+      return forgetAllocation(book, pod);
+    }
+    case "releasedAllocations":
+    case "releasedAllocationAsks":
+      for (const release of effect.releases) onReleased(book, release);
+      return;
+    case "acceptedConfig":
+      book.hasQueues = true;
+      book.queuesFault = null;
+      return retryRefused(book);
+    case "rejectedConfig":
+      if (!book.hasQueues) book.queuesFault = effect.reason;
+      book.actions.push({ kind: "report", about: "queues", reason: effect.reason });
+      return;
+    case "rejectedNode":
+      book.actions.push({ kind: "report", about: "node", reason: effect.reason });
+      return;
+    case "acceptedNode":
+      return;
+  }
+}
+
+/** Whether the core's effects concern the application's present submission. */
+function isCurrent(app: Application | undefined): app is Application {
+  return app?.state === "open" && !app.isResubmitted;
+}
+
+function onAccepted(book: ClusterBook, app: Application): void {
+  app.isResubmitted = false;
+  if (app.hasStarted) return;
+  const first = firstOf(app);
+  const named = flatQueueOf(book, first);
+  const actual = book.partition?.applications.get(app.id)?.submission.queue;
+  if (named && actual && !`.${actual}`.endsWith(`.${named.toLowerCase()}`)) {
+    warnPod(book, first, [
+      `Queue ${quote(named)} is ignored: the placement rules chose ${actual}.`,
+    ]);
+  }
+  if (book.settings.startGate !== "quota") return;
+  // An autoscaler must see a pod for each member.
+  for (const slot of app.submission?.placeholders?.values() ?? []) {
+    if (!app.placeholders.has(slot.name)) createPlaceholder(book, app, slot, null);
+  }
+}
+
+function onRejected(book: ClusterBook, app: Application, reason: string): void {
+  const plan = app.submission?.plan;
+  if (plan && app.hasStarted) {
+    // Without the declaration, its bound pods can still be charged to their queue.
+    book.rejectedGangs.set(app, { declaration: JSON.stringify(plan.declaration), reason });
+    book.dirty.applications.add(app);
+  }
+  forgetSubmission(book, app);
+  app.isResubmitted = false;
+  app.state = "refused";
+  app.refusal = reason;
+}
+
+function onAllocated(book: ClusterBook, app: Application, allocation: NewAllocation): void {
+  const { allocationKey, nodeID } = allocation;
+  const pod = findPod(book, allocation);
+  if (app.submission !== null && pod?.facts.isPlaceholder === false) app.submission.request = null;
+
+  if (pod !== undefined) return notePlacement(book, pod, nodeID);
+  const slot = app.submission?.placeholders?.get(allocationKey);
+  if (slot === undefined) return;
+  slot.nodeName = nodeID;
+  if (book.settings.startGate === "fit") createPlaceholder(book, app, slot, nodeID);
+}
+
+function createPlaceholder(
+  book: ClusterBook,
+  app: Application,
+  seat: PlaceholderSlot,
+  nodeName: string | null,
+): void {
+  const gang = app.submission?.plan?.gang;
+  if (gang === undefined) return;
+  const image = book.settings.placeholderImage;
+  book.actions.push({
+    kind: "createPlaceholder",
+    owner: firstOf(app),
+    gang,
+    seat: seatOf(seat),
+    nodeName,
+    image,
+  });
+}
+
+/** The core asks for a release, or confirms one. */
+function onReleased(book: ClusterBook, release: Release): void {
+  const { applicationID, allocationKey, terminationType } = release;
+  const app = book.applications.get(applicationID);
+  if (!isCurrent(app)) return;
+  const pod = findPod(book, release);
+  if (pod === undefined) app.submission?.placeholders?.delete(allocationKey);
+  if (terminationType === "STOPPED_BY_RM") return pod && forgetAllocation(book, pod);
+  if (pod === undefined) {
+    book.answers.push({ kind: "releaseAllocation", applicationID, allocationKey, terminationType });
+    return;
+  }
+  pod.releaseType = terminationType;
+  if (release.preemption?.rule === "consolidation") noteMove(app, pod.facts);
+  if (pod.held.as === "ask") pod.held = nothing;
+  if (!pod.facts.isPlaceholder) app.evictedAt = book.now;
+  book.dirty.applications.add(app);
+  book.actions.push(removalOf(pod, release, whyEvicted(book, release)));
+}
+
+function forgetAllocation(book: ClusterBook, pod: Pod): void {
+  if (pod.held.as !== "foreign") pod.held = nothing;
+  markDirty(book, pod);
+}
+
+function removalOf(
+  { facts: pod }: Pod,
+  { terminationType, preemption }: Release,
+  reason: string,
+): Action {
+  // Also for a pod that is not bound yet, as its binding may be on its way.
+  if (terminationType === "PREEMPTED_BY_SCHEDULER") {
+    return {
+      kind: "evict",
+      pod,
+      cause: preemption?.rule === "degraded-gang" ? "GangFailed" : "Preempted",
+      reason,
+    };
+  }
+  if (pod.isPlaceholder) return { kind: "delete", pod };
+  if (pod.nodeName === null) return { kind: "fail", pod, reason };
+  return { kind: "evict", pod, cause: "GangFailed", reason };
+}

@@ -1,0 +1,139 @@
+import type { Millis } from "../../core/base/time.js";
+import type { Request } from "../../core/contract/input.js";
+import type { Change } from "../cache/change.js";
+import { type ClusterBook, markStale } from "../cache/cluster-book.js";
+import type { Application, Pod } from "../cache/entries.js";
+import { isSchedulable } from "../cache/pod-state.js";
+import { applyChange } from "./apply-change.js";
+import { detachFormerMembers } from "./gangs/detach.js";
+import { reconcileApplication } from "./reconcile-application.js";
+import { reconcileNode } from "./reconcile-node.js";
+import { reconcilePod } from "./reconcile-pod.js";
+import { regroup } from "./subgroups/regroup.js";
+
+/**
+ * Applies cluster changes, and returns the requests that bring the core up to date. Alternate
+ * with `toActions` on the core's effects until it returns none.
+ */
+export function toRequests(
+  book: ClusterBook,
+  changes: readonly Change[],
+  now: Millis,
+): readonly Request[] {
+  const steps = reconcileInSteps(book, changes, now);
+  for (;;) {
+    const { done, value } = steps.next();
+    if (done) return value;
+  }
+}
+
+/** A computation of requests that pauses now and then, so that its caller can do other work. */
+export type Steps = Generator<undefined, Request[]>;
+
+const objectsPerStep = 2000;
+
+function* collect<Item>(
+  items: Iterable<Item>,
+  requestsOf: (item: Item) => readonly Request[],
+): Steps {
+  const requests: Request[] = [];
+  let count = 0;
+  for (const item of items) {
+    for (const request of requestsOf(item)) requests.push(request);
+    if (++count % objectsPerStep === 0) yield;
+  }
+  return requests;
+}
+
+/** `toRequests` in steps. Nothing else may change the book until it is done. */
+export function* reconcileInSteps(
+  book: ClusterBook,
+  changes: readonly Change[],
+  now: Millis,
+): Steps {
+  const { dirty } = book;
+  book.now = now;
+  for (const [i, change] of changes.entries()) {
+    applyChange(book, change, now);
+    if ((i + 1) % objectsPerStep === 0) yield;
+  }
+  if (!knowsQueues(book)) return book.answers.splice(0);
+  fireTimers(book);
+  regroup(book);
+  for (const app of dirty.applications) if (app.isGang) detachFormerMembers(book, app);
+  const answers = book.answers.splice(0);
+  // Unbound members of started gangs get a round of their own. After a restart in the middle of
+  // binding, not even a pod of higher priority may take the capacity that was meant for them.
+  const started = yield* reconcileApplications(
+    book,
+    ({ hasStarted, state }) => hasStarted || state === "open",
+  );
+  const isLate = (pod: Pod) => isLateMember(book, pod);
+  const hasLateMembers = [...dirty.pods].some(isLate);
+  const others = hasLateMembers ? [] : yield* reconcileApplications(book, () => true);
+  const pods = yield* reconcilePods(book, hasLateMembers ? isLate : () => true);
+  return [...answers, ...reconcileNodes(book), ...started, ...others, ...pods];
+}
+
+function fireTimers(book: ClusterBook): void {
+  for (const [app, times] of book.timers.entries()) {
+    const due = [...times].filter((at) => at <= book.now);
+    if (due.length === 0) continue;
+    for (const at of due) book.timers.delete(app, at);
+    book.dirty.applications.add(app);
+    markStale(book, app.members);
+  }
+}
+
+/** A deleted node is dropped once no pod refers to it. */
+function reconcileNodes(book: ClusterBook): readonly Request[] {
+  const { nodes, dirty } = book;
+  const requests = [...dirty.nodes].flatMap((node) => reconcileNode(book, node));
+  for (const { name, facts, pods, awaited } of dirty.nodes) {
+    if (facts === null && pods.size + awaited.size === 0) nodes.delete(name);
+  }
+  dirty.nodes.clear();
+  return requests;
+}
+
+/**
+ * The first queue file is sent before anything else. A scheduler that starts with an invalid file
+ * does not know the previous valid one, and would exceed every quota.
+ */
+function knowsQueues(book: ClusterBook): boolean {
+  const isFirst = !book.hasQueues && book.answers.some(({ kind }) => kind === "configure");
+  if (isFirst || book.queuesFault !== null) return false;
+  book.hasQueues = true;
+  return true;
+}
+
+function reconcileApplications(book: ClusterBook, isDue: (app: Application) => boolean): Steps {
+  return collect([...book.dirty.applications].filter(isDue), (app) =>
+    reconcileApplication(book, app),
+  );
+}
+
+/** @param mayAsk  which pods may send their first ask now; the others stay dirty */
+function reconcilePods(book: ClusterBook, mayAsk: (pod: Pod) => boolean): Steps {
+  const { pods } = book.dirty;
+  const due = [...pods].filter((pod) => mayAsk(pod) || !needsAsk(book, pod));
+  for (const pod of due) pods.delete(pod);
+  return collect(due, (pod) => reconcilePod(book, pod));
+}
+
+function isLateMember(book: ClusterBook, pod: Pod): boolean {
+  const { application: app, facts } = pod;
+  if (!app?.isGang || !app.hasStarted || app.submission?.isDraining !== false) return false;
+  return !facts.isPlaceholder && facts.requiredNode === null && needsAsk(book, pod);
+}
+
+function needsAsk(book: ClusterBook, pod: Pod): boolean {
+  return pod.held.as === "nothing" && isSchedulable(book, pod);
+}
+
+/** When `toRequests` must be called even if nothing changes; null: never. */
+export function nextReconcileAt({ timers }: ClusterBook): Millis | null {
+  let next: Millis | null = null;
+  for (const [, times] of timers.entries()) for (const at of times) next = Math.min(next ?? at, at);
+  return next;
+}

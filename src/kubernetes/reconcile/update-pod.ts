@@ -1,0 +1,150 @@
+import {
+  applicationOf,
+  type ClusterBook,
+  groupKeyOf,
+  jobKeyOf,
+  markDirty,
+  markStale,
+  nodeOf,
+  warnPod,
+} from "../cache/cluster-book.js";
+import { DeprecatedPodFields } from "../cache/deprecated-fields.js";
+import { type Application, nothing, type Pod } from "../cache/entries.js";
+import { scopeToNamespace } from "../objects/declarations/application-id.js";
+import { findSubgroup } from "../objects/declarations/subgroups.js";
+import { hasSucceeded, type PodFacts } from "../objects/pods/read-pod.js";
+import { noteBound } from "./gangs/start-deadline.js";
+import { release } from "./pod-requests.js";
+import { findUnit, groupIDOf } from "./subgroups/find-unit.js";
+
+/** Stores a new or changed pod in the book and its indexes. */
+export function updatePod(book: ClusterBook, given: PodFacts): void {
+  const isOurs = given.schedulerName === book.settings.schedulerName;
+  const facts = isOurs ? withGroupOf(book, given) : given;
+  const { applicationID } = facts;
+  const former = book.pods.get(facts.uid)?.facts;
+  // A relabelled pod leaves one application and joins another.
+  if (former?.applicationID !== applicationID || former.isPlaceholder !== facts.isPlaceholder) {
+    removePod(book, facts.uid);
+  }
+  const known = book.pods.get(facts.uid);
+  const countsAsSuccess =
+    isOurs && hasSucceeded(facts) && facts.taskGroupName !== null && !facts.isPlaceholder;
+  if (facts.hasEnded && !countsAsSuccess) return removePod(book, facts.uid);
+  if (known === undefined) {
+    if (isOurs && facts.nodeName === null) warnPod(book, facts, facts.warnings);
+    return addPod(book, facts, isOurs ? applicationOf(book, applicationID) : null);
+  }
+  if (known.facts.nodeName === null && facts.nodeName !== null) noteBound(book, known);
+  const wasNominated = book.nominated.get(facts.nominatedNodeName ?? "").has(known);
+  index(book, known, "delete");
+  known.facts = facts;
+  if (known.releaseType === null) known.refusal = null;
+  index(book, known, "add");
+  // The core tracks the nominations that it makes itself.
+  if (!isOurs || wasNominated) indexNomination(book, known);
+  updateMembership(book, known);
+}
+
+/** Adds a pod that the core does not know yet. */
+export function addPod(book: ClusterBook, facts: PodFacts, application: Application | null): void {
+  const pod: Pod = Object.assign(new DeprecatedPodFields(), {
+    facts,
+    application,
+    held: nothing,
+    sent: facts,
+    isStale: false,
+    releaseType: null,
+    refusal: null,
+  });
+  if (application !== null && !facts.isPlaceholder) application.joinedAt = book.now;
+  book.pods.set(facts.uid, pod);
+  index(book, pod, "add");
+  indexNomination(book, pod);
+  updateMembership(book, pod);
+}
+
+/** Drops a pod. Its resources are released at the next reconciliation. */
+export function removePod(book: ClusterBook, uid: string): void {
+  const pod = book.pods.get(uid);
+  if (pod === undefined) return;
+  index(book, pod, "delete");
+  if (!pod.facts.hasEnded) pod.facts = { ...pod.facts, hasEnded: true, hasFailed: true };
+  book.pods.delete(uid);
+  updateMembership(book, pod);
+}
+
+/** The application of a pod, after namespace scoping, composite groups and subgroups. */
+export function applicationIDIn(book: ClusterBook, facts: PodFacts): string {
+  return withGroupOf(book, facts).applicationID;
+}
+
+/** A pod with its subgroup and that application filled in; the same object if it has both. */
+export function withGroupOf(book: ClusterBook, given: PodFacts): PodFacts {
+  const subgroups = book.podGroups.get(groupKeyOf(given))?.subgroups;
+  const subgroup = subgroups && findSubgroup(subgroups, given);
+  const facts = subgroup === given.subgroup ? given : { ...given, subgroup };
+  let { applicationID } = facts;
+  if (facts.podGroup !== null)
+    applicationID =
+      findEvictingApplication(book, facts) ??
+      findUnit(book, facts)?.applicationID ??
+      groupIDOf(facts);
+  else if (!book.settings.sharedApplicationIDs)
+    applicationID = scopeToNamespace(applicationID, facts.namespace);
+  return applicationID === facts.applicationID ? facts : { ...facts, applicationID };
+}
+
+/** Moving a victim would confirm its release, and the preemptor would look for further victims. */
+function findEvictingApplication({ pods }: ClusterBook, { uid }: PodFacts): string | undefined {
+  const known = pods.get(uid);
+  return known?.releaseType ? known.facts.applicationID : undefined;
+}
+
+function updateMembership(book: ClusterBook, pod: Pod): void {
+  const { application: app, facts } = pod;
+  markDirty(book, pod);
+  if (app === null) return;
+  if (facts.isPlaceholder) {
+    if (!facts.hasEnded) app.placeholders.set(facts.name, pod);
+    else if (app.placeholders.get(facts.name) === pod) removePlaceholder(book, app, pod);
+  } else if (facts.hasEnded) app.members.delete(pod);
+  else {
+    app.members.add(pod);
+    app.hasStarted ||= facts.nodeName !== null;
+    app.isGang ||= app.detachedFrom === null && (facts.gang !== null || facts.podGroup !== null);
+  }
+}
+
+/** The release goes first, because a resubmission may use the same key again. */
+function removePlaceholder(book: ClusterBook, app: Application, pod: Pod): void {
+  app.placeholders.delete(pod.facts.name);
+  if (!app.submission?.placeholders?.delete(pod.facts.name)) return;
+  if (pod.releaseType === null) app.submission.request = null;
+  book.answers.push(release(pod));
+  if (pod.held.as !== "foreign") pod.held = nothing;
+}
+
+function index(book: ClusterBook, pod: Pod, operation: "add" | "delete"): void {
+  const { facts, application } = pod;
+  const { namespace, nodeName, requiredNode, claims = [] } = facts;
+  if (application !== null && facts.podGroup !== null) {
+    book.podsByGroup[operation](groupKeyOf(facts), pod);
+  }
+  if (facts.hasEnded) return book.succeeded[operation](facts.applicationID, pod);
+  for (const { name } of claims) book.podsByClaim[operation](`${namespace}/${name}`, pod);
+  if (application !== null && nodeName === null) book.podsByJob[operation](jobKeyOf(facts), pod);
+  if (operation === "delete") book.nominated.delete(facts.nominatedNodeName ?? "", pod);
+  const name = nodeName ?? requiredNode;
+  if (name === null) return;
+  const node = nodeOf(book, name);
+  (nodeName === null ? node.awaited : node.pods)[operation](pod);
+  book.dirty.nodes.add(node);
+  if (facts.isLeaving) markStale(book, book.nominated.get(name));
+}
+
+function indexNomination(book: ClusterBook, pod: Pod): void {
+  const { nominatedNodeName, nodeName, hasEnded, isLeaving } = pod.facts;
+  if (nominatedNodeName && nodeName === null && !hasEnded && !isLeaving)
+    book.nominated.add(nominatedNodeName, pod);
+}

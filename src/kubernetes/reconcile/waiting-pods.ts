@@ -1,0 +1,202 @@
+import { firstAnswer } from "../../constraints/first-answer.js";
+import type { Millis } from "../../core/base/time.js";
+import type { Obstacle } from "../../core/model/obstacle.js";
+import type { SchedulerState } from "../../core/model/state.js";
+import { obstacles } from "../../query/obstacles.js";
+import { outstanding } from "../../query/outstanding.js";
+import { renderObstacle } from "../../query/render-obstacle.js";
+import type { ClusterBook } from "../cache/cluster-book.js";
+import { type Application, keyOf, type Pod } from "../cache/entries.js";
+import { findDeniedNodes } from "../filters/denied-nodes.js";
+import { findNodeRefusal } from "../filters/node-refusal.js";
+import { isAwaitingVictims } from "../filters/nominations.js";
+import { quote } from "../objects/parsing/quote.js";
+import type { PodFacts } from "../objects/pods/read-pod.js";
+import type { Shim } from "./shim.js";
+import { planSubmission } from "./submission.js";
+
+/** An unbound pod and the reason why it is pending. */
+export interface WaitingPod {
+  readonly uid: string;
+  readonly namespace: string;
+  readonly name: string;
+  /** From `findQueue`. */
+  readonly queue: string;
+  /** While this stays the same, only details of the sentence change. */
+  readonly kind:
+    | Obstacle["kind"]
+    | "unsupported"
+    | "rejected"
+    | "gathering"
+    | "api-refusal"
+    | "volume";
+  /** Begins in lower case and has no full stop. */
+  readonly sentence: string;
+  /** Whether another node would let it run, so that an autoscaler should act. */
+  readonly wantsNode: boolean;
+  /** The node on which victims are being preempted for it. */
+  readonly nominatedNodeName?: string;
+}
+
+type Cause = Pick<WaitingPod, "kind" | "sentence" | "wantsNode">;
+
+/** The pending pods of this scheduler, except gated and terminating ones. */
+export function waitingPods(shim: Shim, _now: Millis): readonly WaitingPod[] {
+  const { book, state } = shim;
+  let causes: ReadonlyMap<string, Cause> | undefined;
+  // Often no ask is pending, and the core need not be queried.
+  const inCore = (app: Application, key: string): Cause | undefined => {
+    causes ??= readCauses(shim);
+    return causes.get(nameOf(app.id, key));
+  };
+  return [...book.applications.values()].flatMap((app) => {
+    const waiting = [...app.members, ...app.placeholders.values()].filter((pod) =>
+      isWaiting(book, pod),
+    );
+    if (waiting.length === 0 || app.members.size === 0) return [];
+    const slots = app.submission?.placeholders?.keys() ?? [];
+    // Members wait for the placeholders of their gang.
+    const common = findCommon(book, app) ?? firstAnswer(slots, (name) => inCore(app, name));
+    return waiting.flatMap((pod) => {
+      const cause = findOwn(book, pod) ?? common ?? inCore(app, keyOf(pod));
+      if (cause === undefined) return [];
+      const { uid, namespace, name } = pod.facts;
+      const queue = findQueue(state, pod.facts);
+      const nominatedNodeName = findNominatedNode(book, app, pod);
+      return [
+        {
+          uid,
+          namespace,
+          name,
+          queue,
+          ...withDenial(book, pod, cause),
+          ...(nominatedNodeName && { nominatedNodeName }),
+        },
+      ];
+    });
+  });
+}
+
+/**
+ * The queue of a pod's application or, before its submission, the requested queue if it exists.
+ * Arbitrary text from a pod must not become a metric label.
+ */
+export function findQueue(
+  { partitions: [partition] }: SchedulerState,
+  { applicationID, queueName }: PodFacts,
+): string {
+  const leaf = partition?.applications.get(applicationID)?.submission.queue;
+  return leaf ?? partition?.queues.get(queueName ?? "")?.path ?? "";
+}
+
+/** The pending reason of each ask. Only asks that fit their quotas together ask for nodes. */
+function readCauses({ state, host }: Shim): ReadonlyMap<string, Cause> {
+  const overQuota = new Set(
+    outstanding(state, undefined, host)
+      .leftOut.filter(({ because }) => because.kind === "held")
+      .map(({ applicationID, allocationKey }) => nameOf(applicationID, allocationKey)),
+  );
+  return new Map(
+    obstacles(state, host).map(({ applicationID, allocationKey, obstacle }) => {
+      const name = nameOf(applicationID, allocationKey);
+      const wantsNode = isAboutNodes(obstacle) && !overQuota.has(name);
+      return [name, { kind: obstacle.kind, sentence: renderObstacle(obstacle), wantsNode }];
+    }),
+  );
+}
+
+function isWaiting(book: ClusterBook, pod: Pod): boolean {
+  const { nodeName, isGated, isLeaving } = pod.facts;
+  return (
+    nodeName === null &&
+    !isGated &&
+    !isLeaving &&
+    (pod.held.as !== "allocation" || book.bindings.has(pod))
+  );
+}
+
+/** A reason that concerns the pod alone. */
+function findOwn(book: ClusterBook, pod: Pod): Cause | undefined {
+  const { facts, refusal } = pod;
+  if (facts.unsupported !== null) return skipped("unsupported", facts.unsupported);
+  if (refusal !== null) return skipped("rejected", refusal);
+  const volumes = book.storage.resolve(facts);
+  if (typeof volumes === "string") return skipped("volume", volumes);
+  if (book.bindings.has(pod)) {
+    const [claim] = volumes.unbound;
+    return skipped(
+      "volume",
+      `waiting for ${claim ? `claim ${quote(claim.name)}` : "the claims of its gang"} to be bound`,
+    );
+  }
+  const ofNode = findNodeRefusal(book, facts);
+  return ofNode === undefined ? undefined : skipped("refused", ofNode);
+}
+
+/** A reason that keeps the whole application out of the core. */
+function findCommon(book: ClusterBook, app: Application): Cause | undefined {
+  if (book.queuesFault !== null)
+    return skipped("rejected", `the queue configuration is invalid: ${book.queuesFault}`);
+  if (app.submission?.isDraining)
+    return skipped("gathering", "evicted members of its gang are still terminating");
+  if (app.submission?.blocker) return skipped("gathering", app.submission.blocker);
+  if (app.state === "open") return undefined;
+  if (app.state === "refused") return skipped("rejected", app.refusal);
+  const wait = planSubmission(book, app);
+  if (!("until" in wait)) return undefined;
+  return skipped(wait === book.backoffs.get(app) ? "api-refusal" : "gathering", wait.reason);
+}
+
+/** The core's reason for a gang need not name the nodes that were ruled out. */
+function withDenial(book: ClusterBook, pod: Pod, cause: Cause): Cause {
+  const [denied] = findDeniedNodes(book, pod) ?? [];
+  if (denied === undefined || cause.kind === "volume") return cause;
+  return skipped(
+    "api-refusal",
+    `${denied[1]} (node ${quote(denied[0])}), and no other node is available`,
+  );
+}
+
+function findNominatedNode(
+  book: ClusterBook,
+  app: Application,
+  pod: Pod,
+): string | null | undefined {
+  const claim = book.partition?.applications.get(app.id)?.asks.get(keyOf(pod))?.claim;
+  if (claim?.kind === "preemption") return claim.nodeID;
+  return isAwaitingVictims(book, pod) ? pod.facts.nominatedNodeName : undefined;
+}
+
+function skipped(kind: WaitingPod["kind"], sentence: string): Cause {
+  return { kind, sentence, wantsNode: false };
+}
+
+function isAboutNodes(obstacle: Obstacle): boolean {
+  switch (obstacle.kind) {
+    case "no-capacity":
+    case "no-node":
+    case "gang-does-not-pack":
+    case "search-exhausted":
+    case "no-domain":
+    case "unknown-level":
+    case "refused":
+    case "kept-for-others":
+      return true;
+    case "room-kept":
+      // Not if victims are already being preempted for it.
+      return obstacle.releases === 0;
+    case "account-full":
+    case "kept-for-gang":
+    case "start-gate":
+      // The maximum of the root queue is the cluster's capacity.
+      return obstacle.at.kind === "queue" && obstacle.at.path === "root";
+    case "never":
+      return isAboutNodes(obstacle.because);
+    default:
+      return false;
+  }
+}
+
+function nameOf(applicationID: string, allocationKey: string): string {
+  return `${applicationID} ${allocationKey}`;
+}
