@@ -2,7 +2,7 @@ import type { Json } from "./api.js";
 import type { Bed } from "./start-bed.js";
 
 const namespaced =
-  /^(Pod|\w*Job|ConfigMap|PersistentVolumeClaim|CompositePodGroup|CSIStorageCapacity)/;
+  /^(Pod|\w*Job|Ray|LeaderWorkerSet|ConfigMap|ResourceQuota|PersistentVolumeClaim|CompositePodGroup|CSIStorageCapacity)/;
 
 /** The collection of an object. Namespaced kinds default to the namespace `default`. */
 export function collectionOf({ apiVersion, kind, metadata }: Json): string {
@@ -53,4 +53,20 @@ export function admissionPolicy(name: string, resource: string, expression: stri
       spec: { policyName: name, validationActions: ["Deny"] },
     },
   ];
+}
+
+/** The definition of a namespaced custom resource that accepts any fields. */
+export function crd(apiVersion: string, kind: string, subresources = {}): Json {
+  const [group, name] = apiVersion.split("/");
+  const plural = `${kind.toLowerCase()}s`;
+  const schema = {
+    openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true },
+  };
+  const versions = [{ name, served: true, storage: true, schema, subresources }];
+  return {
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name: `${plural}.${group}` },
+    spec: { group, scope: "Namespaced", names: { kind, plural }, versions },
+  };
 }

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { copyFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
+import { installOperators, startKubeRay } from "./operators.js";
 import { getProgram } from "./programs.js";
 import { startBed } from "./start-bed.js";
 
@@ -11,6 +12,7 @@ npm run bed:kubernetes -- [options]
   --cpu N             cores of a node (default 32)
   --memory SIZE       memory of a node (default 128Gi)
   --scheduler         with the default scheduler of Kubernetes too
+  --operators MODE    with JobSet, LeaderWorkerSet, and KubeRay with --batch-scheduler=MODE
   --kubeconfig FILE   write the file for clients there
   --check             only find out whether it starts, and say in one line why not
 `;
@@ -24,6 +26,7 @@ export async function main(args: string[]): Promise<void> {
       cpu: { type: "string", default: "32" },
       memory: { type: "string", default: "128Gi" },
       scheduler: { type: "boolean", default: false },
+      operators: { type: "string" },
       kubeconfig: { type: "string" },
       check: { type: "boolean", default: false },
       help: { type: "boolean", default: false },
@@ -34,6 +37,10 @@ export async function main(args: string[]): Promise<void> {
   const bed = await startBed({ hasScheduler: values.scheduler, hasControllers: true });
   try {
     await bed.addNodes(Number(values.nodes), { cpu: values.cpu, memory: values.memory });
+    if (values.operators !== undefined) {
+      await installOperators(bed);
+      await startKubeRay(bed, values.operators);
+    }
     if (values.kubeconfig !== undefined) await copyFile(bed.kubeconfig, values.kubeconfig);
     console.log(`Kubernetes with ${values.nodes} simulated nodes runs until Ctrl-C. To use it:
 

@@ -53,7 +53,7 @@ export async function openProcesses(): Promise<Processes> {
  * process where that has ended, or after three minutes.
  */
 export async function waitFor(
-  { folder }: Processes,
+  { folder }: Pick<Processes, "folder">,
   name: string,
   child: ChildProcess,
   isReady: () => Promise<boolean>,

@@ -16,6 +16,9 @@ const programs = {
   "kube-scheduler": ofKubernetes("kube-scheduler"),
   "kube-controller-manager": ofKubernetes("kube-controller-manager"),
   kubectl: ofKubernetes("kubectl"),
+  kuberay: { module: "operators", source: "github.com/ray-project/kuberay/ray-operator" },
+  jobset: { module: "operators", source: "sigs.k8s.io/jobset" },
+  lws: { module: "operators", source: "sigs.k8s.io/lws/cmd" },
 };
 
 /** A program that the bed can build and run. */
@@ -66,11 +69,7 @@ async function readVersion(): Promise<string | undefined> {
 export async function getStages(): Promise<string> {
   const file = join(await cacheOf("kwok"), "stages.yaml");
   if (existsSync(file)) return file;
-  const pinned = { cwd: pinsOf("kwok") };
-  // A new machine has no sources yet, and `list` alone does not fetch them.
-  await run("go", ["mod", "download", "sigs.k8s.io/kwok"], pinned);
-  const list = ["list", "-m", "-f", "{{.Dir}}", "sigs.k8s.io/kwok"];
-  const { stdout } = await run("go", list, pinned);
+  const sources = await getSources("kwok", "sigs.k8s.io/kwok");
   const stages = await Promise.all(
     [
       "node/fast/node-initialize.yaml",
@@ -78,10 +77,17 @@ export async function getStages(): Promise<string> {
       "pod/fast/pod-ready.yaml",
       "pod/fast/pod-delete.yaml",
       "pod/general/pod-complete.yaml",
-    ].map((stage) => readFile(join(stdout.trim(), "kustomize", "stage", stage), "utf8")),
+    ].map((stage) => readFile(join(sources, "kustomize", "stage", stage), "utf8")),
   );
   await writeFile(file, stages.join("\n---\n"));
   return file;
+}
+
+/** The folder of a Go module's sources, at the version that a folder in `programs/` pins. */
+export async function getSources(pins: string, goModule: string): Promise<string> {
+  const download = ["mod", "download", "-json", goModule];
+  const { stdout } = await run("go", download, { cwd: pinsOf(pins) });
+  return JSON.parse(stdout).Dir;
 }
 
 /** Outside the repository, and another one for other versions. */

@@ -78,6 +78,8 @@ const controllers = [
   "replicaset",
   "deployment",
   "daemonset",
+  "statefulset",
+  "resourcequota",
   "namespace",
   "garbage-collector",
   "podgroup-protection",

@@ -1,6 +1,6 @@
 import { beforeAll, expect, test } from "vitest";
 import type { Json } from "../bed/api.js";
-import { pathOf, remove } from "../bed/apply.js";
+import { crd, pathOf, remove } from "../bed/apply.js";
 import { until } from "../bed/until.js";
 import { InstalledCluster } from "../support/installed-cluster.js";
 import {
@@ -76,18 +76,6 @@ test("disruptionMode makes a gang be preempted as a unit", async () => {
   await cluster.untilBound("urgent", 1);
   await cluster.untilBound("unit", 0);
 });
-
-function crd(apiVersion: string, kind: string, subresources = {}): Json {
-  const [group, name] = apiVersion.split("/");
-  const plural = `${kind.toLowerCase()}s`;
-  const schema = {
-    openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true },
-  };
-  const versions = [{ name, served: true, storage: true, schema, subresources }];
-  return object("apiextensions.k8s.io/v1", "CustomResourceDefinition", `${plural}.${group}`, {
-    spec: { group, scope: "Namespaced", names: { kind, plural }, versions },
-  });
-}
 
 test("a CRD that is installed later is discovered", async () => {
   await cluster.add(...nodes("a1 b1 b2"), ...pods("train", 4, inVolcano));
