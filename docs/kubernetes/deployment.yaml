@@ -25,7 +25,7 @@ spec:
       containers:
         - name: ganger
           image: ganger:0.1.0 # built from the Dockerfile beside this file
-          args: [kubernetes, --listen, "0.0.0.0:9180"]
+          args: [kubernetes, --scheduler-name=ganger, --listen, "0.0.0.0:9180"]
           env:
             - name: POD_NAME
               valueFrom:

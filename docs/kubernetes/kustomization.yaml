@@ -10,3 +10,25 @@ resources:
 images:
   - name: ganger
     newName: ganger # the repository that you pushed the image to
+configMapGenerator:
+  - name: settings
+    options:
+      annotations: { config.kubernetes.io/local-config: "true" } # not sent to the cluster
+    literals:
+      # The values of schedulerName that ganger serves, such as ganger,yunikorn,volcano. The first
+      # names the Lease. Never list the name of another scheduler that runs in the cluster.
+      - schedulerNames=ganger
+replacements:
+  - source: { kind: ConfigMap, name: settings, fieldPath: data.schedulerNames }
+    targets:
+      - select: { kind: Deployment, name: ganger }
+        fieldPaths: ["spec.template.spec.containers.[name=ganger].args.1"]
+        options: { delimiter: "=", index: 1 }
+      - select: { kind: ValidatingAdmissionPolicy, name: ganger-queue }
+        fieldPaths: ["spec.matchConditions.[name=bound-by-ganger].expression"]
+        options: { delimiter: "'", index: 1 }
+  - source:
+      { kind: ConfigMap, name: settings, fieldPath: data.schedulerNames, options: { delimiter: "," } }
+    targets:
+      - select: { kind: Role, name: ganger }
+        fieldPaths: [rules.2.resourceNames.0]

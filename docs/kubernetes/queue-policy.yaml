@@ -14,7 +14,7 @@ spec:
         resources: [pods, pods/status]
   matchConditions:
     - name: bound-by-ganger
-      expression: oldObject.spec.schedulerName == 'ganger' && has(oldObject.spec.nodeName)
+      expression: oldObject.spec.schedulerName in 'ganger'.split(',') && has(oldObject.spec.nodeName)
   validations:
     - expression: >-
         ['yunikorn.apache.org/app-id', 'applicationId', 'spark-app-selector',

@@ -23,6 +23,7 @@ import {
 import type { ReplayArguments } from "./replay.js";
 import type { ReportArguments } from "./report.js";
 import { settingsFrom } from "./run-settings.js";
+import { schedulerNamesOption } from "./scheduler-names.js";
 import { workloadArguments } from "./workload-arguments.js";
 
 /** A parsed command line. */
@@ -66,7 +67,9 @@ export interface ValidateArguments {
 export interface KubernetesArguments {
   /** Default: as for `kubectl`, or the pod's service account. */
   readonly kubeconfig: string | undefined;
+  /** Also the name of the Lease. */
   readonly schedulerName: string;
+  readonly additionalSchedulerNames?: readonly string[];
   /** The namespace of the queue ConfigMap and the Lease. Default: from the kubeconfig. */
   readonly namespace: string | undefined;
   readonly startGate: "quota" | "fit";
@@ -127,10 +130,12 @@ function commandOf(name: string, { flags, texts, positionals: rest }: Options): 
 }
 
 function kubernetesCommand(texts: OptionValues, flags: ReadonlySet<string>): Command {
+  const names = schedulerNamesOption(texts.get("scheduler-name"));
   return {
     kind: "kubernetes",
     kubeconfig: texts.get("kubeconfig"),
-    schedulerName: texts.get("scheduler-name") ?? "ganger",
+    ...names,
+    schedulerName: names.schedulerName ?? "ganger",
     namespace: texts.get("namespace"),
     startGate: choiceOf("--start-gate", ["quota", "fit"], texts.get("start-gate") ?? "fit"),
     placeholderImage: texts.get("placeholder-image"),

@@ -25,20 +25,21 @@ export async function runKubernetes(settings: KubernetesArguments, io: Io): Prom
     const { config, namespace: home } = await openConfig(settings.kubeconfig);
     const {
       schedulerName,
+      additionalSchedulerNames = [],
       startGate,
       listen,
       placeholderImage,
       sharedApplicationIDs,
       namespace = home,
     } = settings;
+    const names = [schedulerName, ...additionalSchedulerNames].join(", ");
     // Another replica may hold the lease.
-    log(
-      `waiting for the leader lease at ${config.getCurrentCluster()?.server} as ${schedulerName}`,
-    );
+    log(`waiting for the leader lease at ${config.getCurrentCluster()?.server} as ${names}`);
     await runScheduler(
       config,
       {
         ...{ schedulerName, startGate, gatherMs, listen, placeholderImage, sharedApplicationIDs },
+        additionalSchedulerNames,
         queues: { namespace, names: ["yunikorn-defaults", "yunikorn-configs"] },
         lease: { namespace, name: schedulerName },
         // With a stable identity, a restarted pod need not wait for its own lease to expire.

@@ -36,6 +36,9 @@ export function findCommand(args: readonly string[]): CommandLine {
   return { name, command, rest: args.filter((_, at) => at !== index) };
 }
 
+/** These may be repeated. Their values are joined with commas. */
+const listOptions: ReadonlySet<string> = new Set(["scheduler-name"]);
+
 /** Parses a command's arguments. Throws if any is unknown, repeated, missing or empty. */
 export function parseOptions(command: Command, args: readonly string[]): Options {
   const flags = new Set<string>();
@@ -43,9 +46,12 @@ export function parseOptions(command: Command, args: readonly string[]): Options
   for (const option of command.options) {
     const name = option.name();
     command.on(`option:${name}`, (value?: string) => {
-      if (flags.has(name) || texts.has(name)) throw new UsageError(`--${name} is given twice`);
+      if ((flags.has(name) || texts.has(name)) && !listOptions.has(name)) {
+        throw new UsageError(`--${name} is given twice`);
+      }
+      const before = texts.has(name) ? `${texts.get(name)},` : "";
       if (value === undefined) flags.add(name);
-      else texts.set(name, checkValue(option, value, args));
+      else texts.set(name, before + checkValue(option, value, args));
     });
   }
   try {

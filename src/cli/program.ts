@@ -128,7 +128,7 @@ function addSourceOptions(command: Command): void {
     .option("--nodes <file>", "output of kubectl get nodes -o yaml (default: nodes.yaml)")
     .option("--pods <file>", "output of kubectl get pods -A -o yaml (default: pods.yaml)")
     .option("--queues <file>", "a queues.yaml or its ConfigMap (default: queues.yaml)")
-    .option("--scheduler-name <name>", "the pods' schedulerName (default: detected from the pods)")
+    .option("--scheduler-name <name>", "the pods' schedulerName; repeatable (default: detected)")
     .option("--shared-application-ids", "as for ganger kubernetes")
     .option("--kubeconfig <file>", "read a live cluster, without changing it")
     .option("--namespace <name>", "namespace of the queue ConfigMap (default: from the kubeconfig)")
@@ -240,7 +240,11 @@ function addKubernetesCommand(program: Command): void {
     .command("kubernetes")
     .description("run as a Kubernetes scheduler until stopped")
     .option("--kubeconfig <file>", "default: as for kubectl, or the pod's service account")
-    .option("--scheduler-name <name>", "schedule pods with this schedulerName (default: ganger)")
+    .option(
+      "--scheduler-name <name>",
+      "schedule pods with this schedulerName (default: ganger); repeat it or use commas for " +
+        "several names, of which the first names the Lease",
+    )
     .option(
       "--start-gate <gate>",
       "when a gang may start: fit (all members fit on nodes; default) or quota (it fits its " +

@@ -30,6 +30,11 @@ describe("arguments", () => {
         seed: 5,
       },
     },
+    { args: ["kubernetes"], command: { schedulerName: "ganger" } },
+    {
+      args: ["kubernetes", "--scheduler-name=b,a", "--scheduler-name", "c", "--scheduler-name=b"],
+      command: { schedulerName: "b", additionalSchedulerNames: ["a", "c"] },
+    },
     { args: [], command: { kind: "help", about: undefined } },
     {
       args: ["--start-gate", "fit", "simulate", "--seed", "4294967295"],
@@ -51,6 +56,7 @@ describe("arguments", () => {
     [["simulate", "--seed", "--json"], "option '--seed <n>' argument missing"],
     [["simulate", "--trace", "--json"], "option '--trace <file>' argument missing"],
     [["simulate", "--seed", "1", "--seed=2"], "--seed is given twice"],
+    [["kubernetes", "--scheduler-name", "a,"], "--scheduler-name must be names such as"],
     [["simulate", "--json", "--json"], "--json is given twice"],
     [["simulate", "-x"], "unknown option '-x'"],
     [["simulate", "--profile"], "option '--profile <profile>' argument missing"],

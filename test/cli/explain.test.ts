@@ -114,6 +114,10 @@ items:
     const name = "--scheduler-name=default-scheduler";
     const { stdout } = ganger("explain", "idle", name, ...others);
     expect(stdout).toBe('"n/Pod/idle" starts at once in queue root.web: idle on gpu-1.\n');
+    for (const names of [[name, "--scheduler-name=ganger"], [`${name},ganger`]]) {
+      expect(ganger("explain", "idle", ...names, ...others).stdout).toContain("starts at once");
+      expect(ganger("explain", "mine", ...names, ...others).stdout).toContain("mine on gpu-1");
+    }
   });
 });
 

@@ -2,24 +2,22 @@ import type { Millis } from "../../core/base/time.js";
 import { parseDuration } from "../../protocol/duration.js";
 import { type Moment, parseMoment } from "../moment.js";
 import { type OptionValues, UsageError } from "../options.js";
+import { type SchedulerNames, schedulerNamesOption } from "../scheduler-names.js";
 
-/** The exported files of a cluster. */
-export interface ClusterFiles {
+/** The exported files of a cluster. Without a scheduler name, it is detected from the pods. */
+export interface ClusterFiles extends SchedulerNames {
   readonly nodes: string;
   /** Null for a cluster without pods. */
   readonly pods: string | null;
   readonly queues: string;
-  /** Default: detected from the pods. */
-  readonly schedulerName: string | undefined;
   readonly sharedApplicationIDs?: boolean;
 }
 
 /** How to read a live cluster. */
-export interface ClusterAccess {
+export interface ClusterAccess extends SchedulerNames {
   readonly kubeconfig: string;
   /** The namespace of the queue ConfigMap. Default: from the kubeconfig. */
   readonly namespace: string | undefined;
-  readonly schedulerName: string | undefined;
   readonly sharedApplicationIDs?: boolean;
 }
 
@@ -154,7 +152,7 @@ const sourceOptions = [
 
 function sourceOf(texts: OptionValues, flags: ReadonlySet<string>): Source {
   const sharing = flags.has("shared-application-ids") && { sharedApplicationIDs: true };
-  const schedulerName = texts.get("scheduler-name");
+  const names = schedulerNamesOption(texts.get("scheduler-name"));
   const [file, kubeconfig] = [texts.get("state"), texts.get("kubeconfig")];
   if (file !== undefined) {
     rejectOtherOptions(texts, "--state", ["at", "nodes"]);
@@ -168,14 +166,14 @@ function sourceOf(texts: OptionValues, flags: ReadonlySet<string>): Source {
   if (kubeconfig !== undefined) {
     rejectOtherOptions(texts, "--kubeconfig", ["kubeconfig", "namespace", "scheduler-name"]);
     const namespace = texts.get("namespace");
-    return { kind: "cluster", access: { kubeconfig, namespace, schedulerName, ...sharing } };
+    return { kind: "cluster", access: { kubeconfig, namespace, ...names, ...sharing } };
   }
   rejectOtherOptions(texts, "exported files", ["nodes", "pods", "queues", "scheduler-name"]);
   const files = {
     nodes: texts.get("nodes") ?? "nodes.yaml",
     pods: texts.get("pods") ?? "pods.yaml",
     queues: texts.get("queues") ?? "queues.yaml",
-    schedulerName,
+    ...names,
     ...sharing,
   };
   return { kind: "files", files };

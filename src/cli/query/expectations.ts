@@ -2,6 +2,7 @@ import { dirname, isAbsolute, join } from "node:path";
 import * as z from "zod";
 import { decodeYaml } from "../../sim/scenario/decode-yaml.js";
 import { readText } from "../files.js";
+import { parseSchedulerNames } from "../scheduler-names.js";
 import type { ClusterFiles } from "./arguments.js";
 
 const file = z.string().min(1);
@@ -10,7 +11,9 @@ const cluster = {
   queues: file.optional(),
   nodes: file.optional(),
   pods: file.optional(),
-  schedulerName: file.optional(),
+  schedulerName: file
+    .refine((text) => parseSchedulerNames(text) !== undefined, "has an empty name")
+    .optional(),
 };
 
 const expectation = z.strictObject({
@@ -67,6 +70,7 @@ export function loadExpectations(path: string): ExpectationsRead {
         nodes: beside(nodes),
         pods: pods === undefined ? null : beside(pods),
         schedulerName,
+        ...parseSchedulerNames(schedulerName),
       },
       after: (test.after ?? []).map(beside),
       submit: beside(test.submit),

@@ -1,4 +1,5 @@
 import type { Millis } from "../../core/base/time.js";
+import { schedulerNamesOf } from "../../kubernetes/cache/scheduler-names.js";
 import type { ApplicationStatus } from "../../kubernetes/exports/application-status.js";
 import { explain } from "../../query/explain.js";
 import { count, quote } from "../../query/render-amount.js";
@@ -99,7 +100,8 @@ function overview(
     return ["There are no pods. Export them with: kubectl get pods --all-namespaces -o yaml"];
   }
   if (cluster !== null && statuses.length === 0) {
-    return [`No pod names ${cluster.schedulerName} as its scheduler. Try --scheduler-name.`];
+    const names = schedulerNamesOf(cluster.shim.book.settings).join(" or ");
+    return [`No pod names ${names} as its scheduler. Try --scheduler-name.`];
   }
   return [
     ...others.map((one) => renderWithStart(one, runTime)),

@@ -30,6 +30,7 @@ export async function readLiveCluster(
     const tree = decoded?.config ?? defaultConfig();
     const cluster = new OfflineCluster(tree, read.objects, access.schedulerName, {
       isComplete: true,
+      additionalSchedulerNames: access.additionalSchedulerNames,
       sharedApplicationIDs: access.sharedApplicationIDs,
     });
     if (queues === undefined) {

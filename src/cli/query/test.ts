@@ -65,7 +65,7 @@ function runTest(
   const read = clusters.get(key) ?? readCluster(files);
   clusters.set(key, read);
   if (!read.ok) return read;
-  const cluster = new OfflineCluster(read.config, read.objects, files.schedulerName);
+  const cluster = new OfflineCluster(read.config, read.objects, files.schedulerName, files);
   for (const warning of [...read.warnings, ...cluster.warnings]) warnings.add(warning);
   let workloads: readonly (readonly string[])[] = [];
   for (const manifest of [...after, submit]) {

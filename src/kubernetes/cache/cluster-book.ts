@@ -16,6 +16,11 @@ import type { GangStart } from "./submission.js";
 export interface MappingSettings {
   /** The `spec.schedulerName` of the pods to schedule. */
   readonly schedulerName: string;
+  /**
+   * Further values of `spec.schedulerName` to schedule, for operators that set their own, such as
+   * `volcano`. No other scheduler may serve them. Default: none.
+   */
+  readonly additionalSchedulerNames?: readonly string[] | undefined;
   /** How long a gang waits for its next member before placeholder pods are used. */
   readonly gatherMs: Millis;
   /** `quota` creates placeholder pods before the gang fits, so that an autoscaler sees them. */

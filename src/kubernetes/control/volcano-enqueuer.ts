@@ -1,5 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
+import { schedulerNamesOf } from "../cache/scheduler-names.js";
 import type { PodGroupFacts } from "../objects/declarations/read-pod-group.js";
 import type { OwnerReference } from "../objects/parsing/object-meta.js";
 import { type Api, ApiError, orElse } from "./api.js";
@@ -39,7 +40,7 @@ export class VolcanoEnqueuer {
       due.map(async ({ group, owner }) => {
         this.dueAt.set(group.uid, now + retryMs);
         try {
-          if (await this.namesScheduler(group, owner, settings.schedulerName))
+          if (await this.namesScheduler(group, owner, schedulerNamesOf(settings)))
             await this.enqueue(group);
           else this.dueAt.set(group.uid, Number.POSITIVE_INFINITY);
         } catch (fault) {
@@ -54,14 +55,15 @@ export class VolcanoEnqueuer {
   private async namesScheduler(
     { namespace }: PodGroupFacts,
     { apiVersion, kind, name }: OwnerReference,
-    schedulerName: string,
+    schedulerNames: readonly string[],
   ): Promise<boolean> {
     const collection = `/apis/${apiVersion}/namespaces/${namespace}/${kind.toLowerCase()}s`;
     const { spec = {} } = await this.api.request<{ readonly spec?: object }>(
       "GET",
       `${collection}/${encodeURIComponent(name)}`,
     );
-    return JSON.stringify(spec).includes(`"schedulerName":${JSON.stringify(schedulerName)}`);
+    const text = JSON.stringify(spec);
+    return schedulerNames.some((each) => text.includes(`"schedulerName":${JSON.stringify(each)}`));
   }
 
   private async enqueue({ apiVersion, namespace, name, uid }: PodGroupFacts): Promise<void> {

@@ -5,6 +5,7 @@ import type { SchedulerConfig } from "../../core/model/config.js";
 import type { Action } from "../cache/action.js";
 import type { Change } from "../cache/change.js";
 import { groupKeyOf } from "../cache/cluster-book.js";
+import { servesName } from "../cache/scheduler-names.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import { Shim } from "../reconcile/shim.js";
 import { toRequests } from "../reconcile/to-requests.js";
@@ -51,6 +52,7 @@ export interface OfflineOptions {
   /** They come from a live cluster, so a missing claim or volume really does not exist. */
   readonly isComplete?: boolean;
   readonly sharedApplicationIDs?: boolean | undefined;
+  readonly additionalSchedulerNames?: readonly string[] | undefined;
 }
 
 /** A cluster built from exported objects, scheduled by the same shim as a live one. */
@@ -58,7 +60,7 @@ export class OfflineCluster {
   readonly shim: Shim;
   /** The creation time of the newest pod. */
   readonly now: Millis;
-  /** Pods with this `schedulerName` are scheduled. */
+  /** The first scheduler name, which the pods of a submitted manifest get. */
   readonly schedulerName: string;
   private readonly priorities: ReadonlyMap<string, number>;
   /** The controller of each exported or planned pod, by UID. */
@@ -91,10 +93,8 @@ export class OfflineCluster {
       ),
     );
     const settings = { schedulerName: this.schedulerName, gatherMs: 0, startGate: "fit" } as const;
-    this.shim = new Shim(
-      { ...settings, sharedApplicationIDs: options.sharedApplicationIDs },
-      config,
-    );
+    const { sharedApplicationIDs, additionalSchedulerNames } = options;
+    this.shim = new Shim({ ...settings, sharedApplicationIDs, additionalSchedulerNames }, config);
     this.shim.book.isOffline = true;
     this.pods = pods;
     this.controllers = new Map(pods.map(({ uid, controller }) => [uid, controller]));
@@ -159,9 +159,8 @@ export class OfflineCluster {
   private warnOfMissingGroups(pods: readonly PodFacts[]): readonly string[] {
     if (this.options.isComplete) return [];
     const formats = pods
-      .filter(
-        (pod) => pod.podGroup !== null && !pod.hasEnded && pod.schedulerName === this.schedulerName,
-      )
+      .filter((pod) => pod.podGroup !== null && !pod.hasEnded)
+      .filter((pod) => servesName(this.shim.book.settings, pod.schedulerName))
       .filter((pod) => !this.shim.book.podGroups.has(groupKeyOf(pod)))
       .map(({ podGroupFormat = "native" }) => podGroupFormat);
     if (formats.length === 0) return [];

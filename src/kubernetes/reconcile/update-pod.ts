@@ -10,6 +10,7 @@ import {
 } from "../cache/cluster-book.js";
 import { DeprecatedPodFields } from "../cache/deprecated-fields.js";
 import { type Application, nothing, type Pod } from "../cache/entries.js";
+import { servesName } from "../cache/scheduler-names.js";
 import { scopeToNamespace } from "../objects/declarations/application-id.js";
 import { findSubgroup } from "../objects/declarations/subgroups.js";
 import { hasSucceeded, type PodFacts } from "../objects/pods/read-pod.js";
@@ -19,7 +20,7 @@ import { findUnit, groupIDOf } from "./subgroups/find-unit.js";
 
 /** Stores a new or changed pod in the book and its indexes. */
 export function updatePod(book: ClusterBook, given: PodFacts): void {
-  const isOurs = given.schedulerName === book.settings.schedulerName;
+  const isOurs = servesName(book.settings, given.schedulerName);
   const facts = isOurs ? withGroupOf(book, given) : given;
   const { applicationID } = facts;
   const former = book.pods.get(facts.uid)?.facts;

@@ -1,13 +1,17 @@
 import type { Json } from "./api.js";
 import type { Bed } from "./start-bed.js";
 
-const namespaced =
-  /^(Pod|\w*Job|Ray|LeaderWorkerSet|ConfigMap|ResourceQuota|PersistentVolumeClaim|CompositePodGroup|CSIStorageCapacity)/;
+const namespaced = [
+  /^(Pod|ConfigMap|ResourceQuota|PersistentVolumeClaim|CompositePodGroup|CSIStorageCapacity)/,
+  /^(\w*Job|Ray|LeaderWorkerSet)/,
+];
 
 /** The collection of an object. Namespaced kinds default to the namespace `default`. */
 export function collectionOf({ apiVersion, kind, metadata }: Json): string {
   const plural = `${kind.toLowerCase().replace(/y$/, "ie").replace(/ss$/, "sse")}s`;
-  const scope = namespaced.test(kind) ? `/namespaces/${metadata.namespace ?? "default"}` : "";
+  const scope = namespaced.some((kinds) => kinds.test(kind))
+    ? `/namespaces/${metadata.namespace ?? "default"}`
+    : "";
   return `${apiVersion === "v1" ? "/api" : "/apis"}/${apiVersion}${scope}/${plural}`;
 }
 

@@ -42,6 +42,8 @@ export interface BedOptions {
   readonly hasScheduler?: boolean;
   /** Those that make the pods of Jobs and Deployments, and delete what lost its owner. */
   readonly hasControllers?: boolean;
+  /** Whether each indexed Job gets a native PodGroup, an alpha feature. Default: true. */
+  readonly hasJobPodGroups?: boolean;
 }
 
 /** Starts a cluster on loopback in a fresh folder. Builds its programs first if they never were. */
@@ -57,7 +59,10 @@ export async function startBed(options: BedOptions = {}): Promise<Bed> {
       `--config=${await getStages()}`,
     ]);
     if (options.hasScheduler) await bed.startProgram("kube-scheduler", schedulerArgs);
-    if (options.hasControllers) await bed.startProgram("kube-controller-manager", controllerArgs);
+    if (options.hasControllers) {
+      const gates = `${podGroups},WorkloadWithJob=${options.hasJobPodGroups ?? true}`;
+      await bed.startProgram("kube-controller-manager", [...controllerArgs, gates]);
+    }
     return bed;
   } catch (error) {
     await processes.stop();
@@ -89,8 +94,6 @@ const controllers = [
 const controllerArgs = [
   ...schedulerArgs,
   `--controllers=${controllers.map((name) => `${name}-controller`).join(",")}`,
-  // The pods of an indexed Job get a pod group by themselves.
-  `${podGroups},WorkloadWithJob=true`,
 ];
 
 function makeBed(processes: Processes, access: Access, kubeconfig: string): Bed {

@@ -93,7 +93,7 @@ test.each([
   ["batch.volcano.sh/v1alpha1", "Job", {}],
   ["kubeflow.org/v1", "PyTorchJob", { status: {} }],
 ])(
-  "the PodGroup of a %s %s is enqueued only if it names ganger",
+  "the PodGroup of a %s %s is enqueued only if ganger serves its scheduler name",
   async (apiVersion, kind, subresources) => {
     await until(() => cluster.add(crd("scheduling.volcano.sh/v1beta1", "PodGroup", subresources)));
     await cluster.add(crd(apiVersion, kind));
@@ -109,5 +109,7 @@ test.each([
     const phaseOf = async (group: Json) => (await cluster.bed.api.get(pathOf(group))).status?.phase;
     await until(async () => expect(await phaseOf(groups[1])).toBe("Inqueue"));
     expect(await phaseOf(groups[0])).toBeUndefined();
+    await cluster.start("--scheduler-name=ganger,volcano");
+    await until(async () => expect(await phaseOf(groups[0])).toBe("Inqueue"));
   },
 );
