@@ -12,6 +12,8 @@ export const atMost = Object.freeze({
   types: 64,
   /** Tags or attributes of one object. */
   tags: 1024,
+  /** Task groups of one gang. */
+  taskGroups: 10_000,
   /** Groups of one user. */
   groups: 1024,
   /** Allocations that come with one node. */

@@ -41,7 +41,11 @@ export function encodeRequests(requests: readonly Request[], rmID: string): Enco
   const issues: Issue[] = [];
   const groups: Group[] = [];
   for (const [i, request] of requests.entries()) {
-    if (request.kind === "configure" || request.kind === "releaseAsk") {
+    if (
+      request.kind === "configure" ||
+      request.kind === "releaseAsk" ||
+      request.kind === "updateGang"
+    ) {
       issues.push(unsupported(`${i}.kind`, `no message for ${request.kind}`));
       continue;
     }

@@ -21,11 +21,12 @@ export interface AddApplicationRequest {
   readonly executionTimeoutMilliSeconds?: Int64;
   readonly placeholderAsk?: Resource;
   readonly gangSchedulingStyle?: string;
-  /** This field and the next three are extensions that YuniKorn does not have. */
+  /** This field and the next four are extensions that YuniKorn does not have. */
   readonly startDeadlineMilliSeconds?: Int64;
   readonly gang?: GangSpec;
   readonly runTimeLimitMs?: number;
   readonly sortKey?: number;
+  readonly sharesApplicationSlot?: boolean;
 }
 
 /** Removes an application. */
@@ -43,8 +44,10 @@ export interface Allocation {
   readonly resourcePerAlloc: Resource;
   readonly priority?: number;
   readonly taskGroupName?: string;
-  /** An extension that YuniKorn does not have. */
+  /** This field and the next two are extensions that YuniKorn does not have. */
   readonly rank?: number;
+  readonly terminationGracePeriodMs?: number;
+  readonly stopsAt?: number;
   readonly placeholder?: boolean;
   readonly originator?: boolean;
   readonly preemptionPolicy?: PreemptionPolicy;

@@ -18,6 +18,7 @@ export interface Input {
 export type Request =
   | AddApplication
   | RemoveApplication
+  | UpdateGang
   | AllocationAsk
   | PlacedAllocation
   | ReleaseAsk
@@ -69,7 +70,7 @@ export interface AddApplication {
    * Names are case-insensitive. The core reads those named by `tag` rules,
    * `application.create.force`, `namespace.resourcequota`, `namespace.resourceguaranteed`,
    * `namespace.resourcemaxapps`, and `yunikorn.apache.org/creationTime` (epoch seconds).
-   * `ganger/sharedApplicationSlot: "true"`, in this spelling, exempts it from `maxapplications`.
+   * `ganger/sharedApplicationSlot: "true"`, in this spelling, means `sharesApplicationSlot`.
    */
   readonly tags?: Readonly<Record<string, string>>;
   /** Placeholder timeout in ms; 0, negative or too large: `timing.placeholderTimeout`. */
@@ -95,6 +96,27 @@ export interface AddApplication {
   readonly runTimeLimitMs?: number;
   /** Replaces the submission time in the order of the leaf queue; lowest first. Source: B-33. */
   readonly sortKey?: number;
+  /** It is part of a job that another application stands for, so `maxapplications` ignores it. */
+  readonly sharesApplicationSlot?: boolean;
+}
+
+/**
+ * Replaces the gang of a pending or running application, which keeps its position, allocations and
+ * held places. It has no answer. An invalid one changes nothing and is listed in `ignored`, with
+ * the code `INVALID_UPDATE` and a reason. Source: B-55.
+ */
+export interface UpdateGang {
+  readonly kind: "updateGang";
+  readonly applicationID: string;
+  readonly partitionName?: string;
+  /** Its minimums apply as stated, whatever has succeeded before. Null: it declares no gang. */
+  readonly gang: GangSpec | null;
+  /** Moves asks and allocations to other task groups; empty: to none. Unknown keys are skipped. */
+  readonly members?: readonly { readonly allocationKey: string; readonly taskGroupName: string }[];
+  /** Absent: unchanged. 0: no limit. */
+  readonly runTimeLimitMs?: number;
+  /** Read only with a gang. Absent: unchanged, but Hard if it was no gang before. */
+  readonly gangSchedulingStyle?: string;
 }
 
 /** Removes an application with all its asks and allocations. Source: G-70. */
@@ -120,6 +142,8 @@ export interface Member {
   readonly originator?: boolean;
   /** Default: it does not preempt, and is preempted after those with `allowPreemptSelf`. */
   readonly preemptionPolicy?: PreemptionPolicy;
+  /** How long it may take to stop, after which its release is overdue. Default: 10 minutes. */
+  readonly terminationGracePeriodMs?: number;
 }
 
 /** Requests one allocation, or resizes an existing ask or allocation. Source: A-08. */
@@ -144,6 +168,12 @@ export interface ExistingAllocation extends Member {
    * the node, key and resources are used.
    */
   readonly allocationTags?: Readonly<Record<string, string>>;
+  /**
+   * The member is already stopping, and its grace period ends at this time. It keeps its resources
+   * until it is released, but no longer counts for its gang. Report a known allocation again with
+   * this field when it begins to stop. Source: B-56.
+   */
+  readonly stopsAt?: number;
 }
 
 /** Reports one member that is already placed. Quotas are not enforced. */

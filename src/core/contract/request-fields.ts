@@ -33,6 +33,9 @@ const taskGroup: FieldsOf<GangTaskGroup> = {
   minMember: true,
   topology,
   parent: true,
+  minGroups: true,
+  minTotalMembers: true,
+  disruption: true,
 };
 
 const gang: FieldsOf<GangSpec> = {
@@ -42,6 +45,8 @@ const gang: FieldsOf<GangSpec> = {
   gracePeriodMs: true,
   allowPartialSegments: true,
   minResources: true,
+  minGroups: true,
+  minTotalMembers: true,
 };
 
 const policy: FieldsOf<PreemptionPolicy> = {
@@ -66,6 +71,7 @@ const member: FieldsOf<Member & RemoveApplication> = {
   placeholder: true,
   originator: true,
   preemptionPolicy: policy,
+  terminationGracePeriodMs: true,
 };
 
 const allocation: FieldsOf<PlacedAllocation> = {
@@ -73,6 +79,7 @@ const allocation: FieldsOf<PlacedAllocation> = {
   nodeID: true,
   resourcePerAlloc: true,
   allocationTags: true,
+  stopsAt: true,
 };
 
 const release: FieldsOf<ReleaseAsk> = {
@@ -105,6 +112,14 @@ export const requestFields: {
     gang,
     runTimeLimitMs: true,
     sortKey: true,
+    sharesApplicationSlot: true,
+  },
+  updateGang: {
+    ...application,
+    gang,
+    members: { allocationKey: true, taskGroupName: true },
+    runTimeLimitMs: true,
+    gangSchedulingStyle: true,
   },
   removeApplication: application,
   ask: {

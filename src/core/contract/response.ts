@@ -180,6 +180,8 @@ export interface Ignored {
   /** The caller's own object, as it was given. */
   readonly request: Request;
   readonly code: IgnoredCode;
+  /** For `INVALID_UPDATE`: what is wrong. It starts with a rejection code. */
+  readonly reason?: string;
 }
 
 /** A probable mistake in the input that did not cause a rejection. The shim should log it. */

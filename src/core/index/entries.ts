@@ -138,7 +138,7 @@ export interface QuotaScope extends Entry, QuotaUsage {
 
 /** An application with its asks and allocations. */
 export interface ApplicationEntry extends Entry {
-  readonly submission: Submission;
+  submission: Submission;
   readonly life: Mutable<ApplicationLife>;
   readonly partition: PartitionEntry;
   readonly queue: QueueEntry;
@@ -149,7 +149,7 @@ export interface ApplicationEntry extends Entry {
   /** The limit key. Applications with equal keys are subject to the same user and group limits. */
   limitKey: string;
   /** The announced size of its gang. */
-  readonly gang: Size;
+  gang: Size;
   /** The announced size, less withdrawn and timed-out asks. */
   wholeGang: Size;
   /** It neither needs nor occupies an application slot. */

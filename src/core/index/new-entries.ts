@@ -188,9 +188,15 @@ export function newApplication(
     allocations: emptyTable(),
     taskGroups: emptyTable(),
   };
-  if (submission.gang !== undefined || gang.types.length > 0)
-    app.gangState = new GangState(app, names.sizeOf(submission.gang?.minResources ?? noResources));
+  app.gangState = newGangState(names, app);
   return app;
+}
+
+/** The gang of an application, without members; null if it is none. */
+export function newGangState(names: TypeNames, app: ApplicationEntry): GangState | null {
+  const { gang } = app.submission;
+  if (gang === undefined && app.gang.types.length === 0) return null;
+  return new GangState(app, names.sizeOf(gang?.minResources ?? noResources));
 }
 
 /** A member that counts in no total yet. */

@@ -10,17 +10,19 @@ import { awaitsVictims, holdsAmount } from "../index/asks/claim-target.js";
 import type { MemberStatus } from "../index/asks/member-status.js";
 import { requeueFiltered } from "../index/asks/reindex.js";
 import type {
+  ApplicationEntry,
   ClaimEntry,
   MemberEntry,
   NodeEntry,
   PartitionEntry,
   QueueEntry,
 } from "../index/entries.js";
-import { enterNode, leaveNode } from "../index/nodes/sites.js";
+import { enterNode, leaveNode, noteSite } from "../index/nodes/sites.js";
 import { usesGangPreemption } from "../index/preemption/preemptor-rules.js";
 import { refreshShare } from "../index/queues/fair-base.js";
 import { markScopesFreed, refreshFreedNode } from "../index/waiting/mark-freed.js";
 import type { TerminationType } from "../model/application/allocation.js";
+import type { MemberShape } from "../model/application/ask.js";
 import { type Amounts, addTo, type Size, takeFrom } from "../model/resources/amounts.js";
 import { refreshCounted, trackNominee } from "./count-state.js";
 import { countNeverPreempt } from "./never-preempt.js";
@@ -63,6 +65,7 @@ export function claiming(claim: ClaimEntry): MemberPosition {
 export function moveMember(member: MemberEntry, to: MemberPosition): void {
   const { app, status: before, claim: ended } = member;
   const left = siteOf(member);
+  endOwnReservation(member);
   unindexMember(member);
   count(member, takeFrom, -1);
   if (member.claim !== null) setClaim(member, null);
@@ -92,6 +95,7 @@ export function moveMember(member: MemberEntry, to: MemberPosition): void {
 export function resizeMember(member: MemberEntry, size: Size): void {
   const { app } = member;
   const node = siteOf(member);
+  endOwnReservation(member);
   unindexMember(member);
   count(member, takeFrom, -1);
   member.size = size;
@@ -114,6 +118,41 @@ export function markReleased(member: MemberEntry, type: TerminationType, now: Mi
   if (type !== "PLACEHOLDER_REPLACED") partition.reservations.invalidateAll();
   markMemberDirty(member);
   if (isPreempted(member)) countPreempting(member, addTo);
+}
+
+/** Notes that the shim is stopping an allocation. A release that was requested keeps its type. */
+export function markStopping(member: MemberEntry, stopsAt: Millis, now: Millis): void {
+  track(member, -1);
+  setShape(member, { ...member.shape, stopsAt });
+  track(member, 1);
+  if (member.released === null) markReleased(member, "STOPPED_BY_RM", now);
+  member.app.queue.victims = null;
+  member.app.partition.reservations.invalidateAll();
+  member.app.partition.preemptionQueue.hasChanged = true;
+}
+
+/** Runs a change to the declaration of an application, on which its members' indexes depend. */
+export function redeclare(app: ApplicationEntry, change: () => void): void {
+  for (const member of app.members.values()) {
+    unindexMember(member);
+    count(member, takeFrom, -1);
+    member.demand = null;
+    // Its expected end may change.
+    if (member.node !== null) app.partition.nodeIndex.touch(member.node);
+  }
+  change();
+  for (const member of app.members.values()) {
+    count(member, addTo, 1);
+    indexMember(member);
+  }
+}
+
+/** Replaces the shape of a member that is in no index that depends on the difference. */
+export function setShape(member: MemberEntry, shape: MemberShape): void {
+  member.shape = Object.freeze(shape);
+  member.asked = null;
+  if (member.node !== null) noteSite(member.app.partition, member.node);
+  markMemberDirty(member);
 }
 
 /** Whether an allocation is a terminating victim. */
@@ -180,10 +219,13 @@ export function indexMember(member: MemberEntry): void {
   if (node !== null) enterNode(member, node);
 }
 
+function endOwnReservation({ app, status, shape }: MemberEntry): void {
+  if (status === "pending" && app.reservation?.row.allocationKey === shape.key) endReservation(app);
+}
+
 function unindexMember(member: MemberEntry): void {
   track(member, -1);
   if (member.status === "pending") {
-    if (member.app.reservation?.row.allocationKey === member.shape.key) endReservation(member.app);
     removeFromAskSet(member);
     member.app.partition.waiting.trackRequiredNode(member, "delete");
     member.app.partition.waiting.deadlines.clear(member);

@@ -1,5 +1,6 @@
 import type { ApplicationEntry } from "../index/entries.js";
 import { type Amounts, type Size, type Sum, shift } from "../model/resources/amounts.js";
+import { noResources } from "../model/resources/resources.js";
 import { refreshGangReserved } from "./shortages.js";
 import { markApplicationDirty, type View } from "./view.js";
 
@@ -23,6 +24,15 @@ export function countOut(view: View, app: ApplicationEntry, { types, amounts }: 
 /** Stops waiting for missing asks: the gang is complete as it is. Source: L-13. */
 export function countOutMissing(view: View, app: ApplicationEntry): void {
   shrinkGang(view, app, { types: [], amounts: [] });
+}
+
+/** Forgets the `placeholderAsk` of an application, which has declared its gang instead. */
+export function dropAnnouncedSize({ names }: View, app: ApplicationEntry): void {
+  app.wholeGang = names.sizeOf(noResources);
+  app.placeholdersPlaced.fill(0);
+  refreshGangReserved(app);
+  app.partition.requestedTypes.count(app.gang.types, -1);
+  app.gang = app.wholeGang;
 }
 
 /** Lowers a gang's complete size, but not below what was already requested. */

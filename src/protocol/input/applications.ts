@@ -2,9 +2,14 @@ import * as z from "zod";
 import type {
   AddApplication,
   RemoveApplication,
+  UpdateGang,
   UserGroupInformation,
 } from "../../core/contract/input.js";
-import type { GangSpec, TopologyRequest } from "../../core/model/application/gang.js";
+import type {
+  GangSpec,
+  GangTaskGroup,
+  TopologyRequest,
+} from "../../core/model/application/gang.js";
 import { atMost } from "../at-most.js";
 import { resources } from "./quantities.js";
 import { type Fields, list, strict, texts } from "./records.js";
@@ -27,14 +32,24 @@ const topology = strict({
 /** Only the shape is checked here: the core rejects bad values with a code. */
 export const gang = strict({
   taskGroups: list(
-    strict({ name: anyID, minMember: z.number(), topology, parent: anyID.optional() }),
-    atMost.tags,
+    strict({
+      name: anyID,
+      minMember: z.number(),
+      topology,
+      parent: anyID.optional(),
+      minGroups: z.number().optional(),
+      minTotalMembers: z.number().optional(),
+      disruption: z.literal("gang").optional(),
+    } satisfies Fields<GangTaskGroup>),
+    atMost.taskGroups,
   ),
   topology,
   disruption: z.enum(["gang", "member"]).optional(),
   gracePeriodMs: z.number().optional(),
   allowPartialSegments: z.boolean().optional(),
   minResources: resources.optional(),
+  minGroups: z.number().optional(),
+  minTotalMembers: z.number().optional(),
 } satisfies Fields<GangSpec>);
 
 /** Decodes a submission. Source: A-07. */
@@ -52,6 +67,7 @@ export const addApplication = strict({
   gang: gang.optional(),
   runTimeLimitMs: z.number().optional(),
   sortKey: z.number().optional(),
+  sharesApplicationSlot: z.boolean().optional(),
 } satisfies Fields<AddApplication>) satisfies z.ZodType<AddApplication, unknown>;
 
 /** Decodes a removal. Source: G-70. */
@@ -60,3 +76,14 @@ export const removeApplication = strict({
   applicationID: anyID,
   partitionName: anyID.optional(),
 } satisfies Fields<RemoveApplication>) satisfies z.ZodType<RemoveApplication, unknown>;
+
+/** Decodes an edited gang. Source: B-55. */
+export const updateGang = strict({
+  kind: z.literal("updateGang"),
+  applicationID: anyID,
+  partitionName: anyID.optional(),
+  gang: gang.nullable(),
+  members: list(strict({ allocationKey: anyID, taskGroupName: anyID }), atMost.requests).optional(),
+  runTimeLimitMs: z.number().optional(),
+  gangSchedulingStyle: anyID.optional(),
+} satisfies Fields<UpdateGang>) satisfies z.ZodType<UpdateGang, unknown>;

@@ -28,6 +28,7 @@ const member = {
   placeholder: z.boolean().optional(),
   originator: z.boolean().optional(),
   preemptionPolicy: preemptionPolicy.optional(),
+  terminationGracePeriodMs: int53.optional(),
 } satisfies Fields<Member>;
 
 const placed = {
@@ -35,6 +36,7 @@ const placed = {
   nodeID: anyID,
   resourcePerAlloc: resources,
   allocationTags: tags.optional(),
+  stopsAt: int53.optional(),
 } satisfies Fields<ExistingAllocation>;
 
 /** Decodes an ask. Source: A-08. */

@@ -3,7 +3,7 @@ import type { Request } from "../../core/contract/input.js";
 import { atMost } from "../at-most.js";
 import { type Issue, issuesOf, unreadable } from "../issue.js";
 import { isPlainObject } from "../plain-object.js";
-import { addApplication, removeApplication } from "./applications.js";
+import { addApplication, removeApplication, updateGang } from "./applications.js";
 import { configure } from "./configure.js";
 import { allocation, ask } from "./members.js";
 import { node } from "./nodes.js";
@@ -14,6 +14,7 @@ type Kind = Request["kind"];
 const schemas = {
   addApplication,
   removeApplication,
+  updateGang,
   ask,
   allocation,
   releaseAsk,

@@ -29,7 +29,15 @@ const topology = frozen({
 const gangSpec = frozen({
   taskGroups: z
     .array(
-      frozen({ name: z.string(), minMember: count, topology, parent: z.string().exactOptional() }),
+      frozen({
+        name: z.string(),
+        minMember: count,
+        topology,
+        parent: z.string().exactOptional(),
+        minGroups: count.exactOptional(),
+        minTotalMembers: count.exactOptional(),
+        disruption: z.literal("gang").exactOptional(),
+      }),
     )
     .readonly(),
   topology,
@@ -37,6 +45,8 @@ const gangSpec = frozen({
   gracePeriodMs: count.exactOptional(),
   allowPartialSegments: z.boolean().exactOptional(),
   minResources: amounts.exactOptional(),
+  minGroups: count.exactOptional(),
+  minTotalMembers: count.exactOptional(),
 } satisfies Fields<GangSpec>);
 
 /** Decodes the immutable part of an application. */
@@ -55,6 +65,7 @@ export const submission = frozen({
   runTimeLimitMs: count.exactOptional(),
   sortKey: z.number().exactOptional(),
   predictedRunTimeMs: count.exactOptional(),
+  sharesApplicationSlot: z.literal(true).exactOptional(),
 } satisfies Fields<Submission>);
 
 const taskGroup = frozen({
@@ -87,6 +98,8 @@ export const shape = z.strictObject({
   tags: readTags,
   executionTimeoutMs: whole,
   rank: count.exactOptional(),
+  terminationGracePeriodMs: count.exactOptional(),
+  stopsAt: count.exactOptional(),
 } satisfies Fields<MemberShape>);
 
 const heldPlace = frozen({

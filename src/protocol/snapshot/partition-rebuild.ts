@@ -194,6 +194,8 @@ function keepShape({ row }: ApplicationRebuild, shape: MemberShape): MemberShape
     tags: Object.keys(shape.tags).length === 0 ? noTags : frozenCopy(shape.tags),
     executionTimeoutMs: shape.executionTimeoutMs,
     ...optional("rank", shape.rank),
+    ...optional("terminationGracePeriodMs", shape.terminationGracePeriodMs),
+    ...optional("stopsAt", shape.stopsAt),
   });
 }
 

@@ -41,6 +41,8 @@ function* releasesAreSent(step: Step): Iterable<string> {
       const name = `${app.id} ${allocation.key}`;
       const earlier = earlierOf(step, app, allocation);
       if (allocation.released === null || (earlier?.released ?? null) !== null) continue;
+      // The shim has reported it as stopping.
+      if (allocation.released === "STOPPED_BY_RM") continue;
       const types = (reported.get(memberOf(app.id, allocation.key)) ?? []).map(
         (release) => release.terminationType,
       );

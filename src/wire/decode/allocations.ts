@@ -10,7 +10,7 @@ import { atMost } from "../../protocol/at-most.js";
 import { tags } from "../../protocol/input/applications.js";
 import { anyID, text } from "../../protocol/input/scalars.js";
 import { terminationTypes } from "../enums.js";
-import { allOf, listOf, message, oneOf, resource, wireInt32 } from "../message.js";
+import { allOf, listOf, message, oneOf, resource, wireInt32, wireInt64 } from "../message.js";
 
 const preemptionPolicy = message({
   allowPreemptSelf: z.boolean().default(false),
@@ -29,6 +29,7 @@ const member = {
   placeholder: z.boolean().optional(),
   originator: z.boolean().optional(),
   preemptionPolicy: preemptionPolicy.optional(),
+  terminationGracePeriodMs: wireInt64.optional(),
 };
 
 /** Reads an Allocation. An empty `nodeID` marks an ask. */
@@ -37,6 +38,7 @@ export const allocation = message({
   nodeID: anyID.default(""),
   resourcePerAlloc: resource.default(noResources),
   allocationTags: tags.optional(),
+  stopsAt: wireInt64.optional(),
 });
 
 /** Reads an AllocationRelease. */
@@ -70,7 +72,7 @@ export const allocationRequest = message({
 /** Without a node it is an ask, with one it is placed. */
 function askOrPlaced(given: ExistingAllocation): AllocationAsk | PlacedAllocation {
   if (given.nodeID !== "") return Object.freeze({ kind: "allocation", ...given });
-  const { nodeID: _, resourcePerAlloc: resourceAsk, allocationTags, ...rest } = given;
+  const { nodeID: _, stopsAt, resourcePerAlloc: resourceAsk, allocationTags, ...rest } = given;
   const asked = { kind: "ask", ...rest, resourceAsk } as const;
   return Object.freeze(allocationTags === undefined ? asked : { ...asked, tags: allocationTags });
 }

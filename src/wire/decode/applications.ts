@@ -24,6 +24,7 @@ const addApplication = message({
   gang: gang.optional(),
   runTimeLimitMs: wireInt64.optional(),
   sortKey: z.number().optional(),
+  sharesApplicationSlot: z.boolean().optional(),
 });
 
 const removeApplication = message({

@@ -41,7 +41,7 @@ export function encodeMember(request: AllocationAsk | PlacedAllocation): Allocat
   }
   const { resourceAsk, tags } = request;
   const { allocationKey, applicationID, partitionName, priority, taskGroupName } = request;
-  const { rank, placeholder, originator, preemptionPolicy } = request;
+  const { rank, placeholder, originator, preemptionPolicy, terminationGracePeriodMs } = request;
   return settle({
     allocationKey,
     applicationID,
@@ -53,6 +53,7 @@ export function encodeMember(request: AllocationAsk | PlacedAllocation): Allocat
     placeholder,
     originator,
     preemptionPolicy,
+    terminationGracePeriodMs,
     allocationTags: tags,
   });
 }

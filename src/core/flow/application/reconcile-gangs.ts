@@ -1,4 +1,3 @@
-import { must } from "../../base/fail.js";
 import type { Millis } from "../../base/time.js";
 import { findGangDemand, isBeforeGate } from "../../index/asks/eligibility.js";
 import type { GangState } from "../../index/asks/gang-state.js";
@@ -18,7 +17,9 @@ import { awaitStarvation, endStarvation } from "./await-start.js";
 export function reconcileGangs(view: View, { gangs: { changed } }: PartitionEntry): void {
   if (changed.length === 0) return;
   for (const app of changed) {
-    const gang = must(app.gangState ?? undefined, "only gangs are reconciled");
+    const { gangState: gang } = app;
+    // Its declaration may have been removed since.
+    if (gang === null) continue;
     if (!app.isRemoved) {
       reconcileWait(view, app, gang);
       reconcileDegradation(view, app, gang);
@@ -55,20 +56,24 @@ function reconcileWait(view: View, app: ApplicationEntry, gang: GangState): void
 }
 
 function reconcileDegradation(view: View, app: ApplicationEntry, gang: GangState): void {
-  const { partition, submission } = app;
   if (!gang.isBelowMinimum) gang.lostTo = null;
   if (gang.isDegraded === (gang.degradedSince !== null)) return;
   if (gang.degradedSince !== null) return endDegradation(app);
   gang.degradedSince = view.now;
-  partition.gangs.degraded.add(app);
-  if (gang.disruption === "member") return;
-  const dueAt = graceDeadlineOf(app);
-  setTimer(partition, {
-    kind: "grace",
-    subject: submission.id,
-    dueAt: dueAt > view.now ? dueAt : dueAt + defaultGracePeriodMs,
-    sequence: submission.sequence,
-  });
+  app.partition.gangs.degraded.add(app);
+  armGraceTimer(view, app);
+}
+
+/**
+ * The grace timer only wakes the cycle: at the deadline, and when the wait for another gang ends.
+ */
+export function armGraceTimer({ now }: View, app: ApplicationEntry): void {
+  const { id: subject, sequence } = app.submission;
+  const deadline = graceDeadlineOf(app);
+  const dueAt = deadline > now ? deadline : deadline + defaultGracePeriodMs;
+  if (dueAt > now && Number.isSafeInteger(dueAt))
+    setTimer(app.partition, { kind: "grace", subject, dueAt, sequence });
+  else clearTimer(app.partition, "grace", subject);
 }
 
 /** Placeholders do no work, so the minimum run time starts with the first real member. */
@@ -94,11 +99,12 @@ export function graceDeadlineOf({ gangState, submission }: ApplicationEntry): Mi
   return gangState.degradedSince + (submission.gang?.gracePeriodMs ?? defaultGracePeriodMs);
 }
 
-/** Notes why a gang loses a live member. */
+/** Notes why a gang loses a member that is live, or that its shim is stopping. */
 export function noteLoss(member: MemberEntry, loss: GangLoss): void {
   const { gangState } = member.app;
-  if (!gangState?.keepsMinimum || !isLive(member)) return;
-  if (gangState.surplusOf(member.shape.taskGroupName) <= 0) gangState.lostTo = loss;
+  if (!gangState?.keepsMinimum || !(isLive(member) || member.released === "STOPPED_BY_RM")) return;
+  const surplus = gangState.surplusOf(member.shape.taskGroupName);
+  if (surplus < Number(isLive(member))) gangState.lostTo = loss;
 }
 
 /** Lowers the minimum of a member's task group by one. Source: B-05. */

@@ -34,7 +34,10 @@ export function recordRun(
 ): void {
   const { partition, submission } = app;
   if (!partition.choices.backfill || app.realCount === 0 || ending.length < app.realCount) return;
-  const finished = ending.filter(({ shape, released }) => !shape.placeholder && released === null);
+  const finished = ending.filter(
+    ({ shape, released }) =>
+      !shape.placeholder && (released === null || released === "STOPPED_BY_RM"),
+  );
   if (finished.length < app.realCount) return;
   const runMs = now - finished.reduce((first, { placedAt }) => Math.min(first, placedAt), now);
   partition.runTimes = withRun(

@@ -21,7 +21,8 @@ const crashLoopMs = 3_600_000;
 export function expectReplacement(view: View, member: MemberEntry): void {
   const { now } = view;
   const { app, shape, size, node, released, placedAt } = member;
-  if (node === null || released !== null || shape.placeholder || app.life.doomed) return;
+  const isRequested = released !== null && released !== "STOPPED_BY_RM";
+  if (node === null || isRequested || shape.placeholder || app.life.doomed) return;
   noteLoss(member, "failure");
   const failures = now - placedAt < healthyRunMs ? member.failures + 1 : 0;
   const graceMs = app.submission.gang?.gracePeriodMs ?? defaultGracePeriodMs;

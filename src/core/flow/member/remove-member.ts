@@ -53,7 +53,7 @@ function endTimeout(app: ApplicationEntry): void {
 }
 
 /** Counts a placeholder as replaced or timed out. Source: G-90. */
-function countEnd(placeholder: MemberEntry, end: "replaced" | "timedOut"): void {
+export function countEnd(placeholder: MemberEntry, end: "replaced" | "timedOut"): void {
   const group = groupOf(placeholder);
   group[end] += 1;
   markGroupDirty(placeholder.app, group);

@@ -37,12 +37,13 @@ export function refuseNodeTypes(
 /** Rejects a new task group beyond the cap. */
 export function refuseTaskGroup(
   view: View,
-  { members, groups, askSets }: ApplicationEntry,
+  { members, groups, askSets, submission, gangState }: ApplicationEntry,
   { allocationKey, taskGroupName = "" }: AllocationAsk,
 ): Refusal | undefined {
   if (taskGroupName === "" || groups.has(taskGroupName) || members.has(allocationKey)) {
     return undefined;
   }
+  if (submission.gang !== undefined && gangState?.hasGroup(taskGroupName)) return undefined;
   const most = view.profile.caps.taskGroups;
   if (groups.size + askSets.size < most) return undefined;
   const known = new Set(groups.keys());

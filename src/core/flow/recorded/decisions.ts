@@ -102,7 +102,7 @@ function allocate(view: View, allocation: NewAllocation, updated: ReadonlySet<st
 function release(view: View, recorded: Release): void {
   const { terminationType: type, message, preemption } = recorded;
   const member = findNamedMember(view, recorded);
-  if (member === undefined || member.released === type) return;
+  if (member === undefined || (member.released === type && type !== "STOPPED_BY_RM")) return;
   if (member.status !== "allocated") {
     removeAsk(view, member, type);
     emitDroppedAsks(view, [member], type, message);

@@ -95,6 +95,7 @@ function shapeOf(
     tags: keepTags(details.tags),
     executionTimeoutMs: details.executionTimeoutMs,
     ...optional("rank", request.rank ?? app.gangState?.defaultRank(taskGroupName, placeholder)),
+    ...optional("terminationGracePeriodMs", request.terminationGracePeriodMs),
   });
 }
 
@@ -138,7 +139,7 @@ function createdAt(view: View, tags: Tags | undefined): Millis {
 }
 
 /** The first placeholder of a task group makes its record. Source: G-90. */
-function countPlaceholder(app: ApplicationEntry, placeholder: MemberEntry): void {
+export function countPlaceholder(app: ApplicationEntry, placeholder: MemberEntry): void {
   const name = placeholder.shape.taskGroupName ?? "";
   const known = app.groups.get(name);
   const minResource = placeholder.size.resources;

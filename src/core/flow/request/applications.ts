@@ -125,6 +125,7 @@ function submissionOf(
     ...optional("runTimeLimitMs", limitMs),
     ...optional("sortKey", sortKey),
     ...optional("predictedRunTimeMs", predictRunTime(partition, leaf, user, limitMs)),
+    ...optional("sharesApplicationSlot", request.sharesApplicationSlot === true || undefined),
   });
 }
 
@@ -138,7 +139,8 @@ function timeoutOf(view: View, request: AddApplication): Millis {
   return Math.max(1, created + timeout - view.now);
 }
 
-function isDuration(ms: Millis): boolean {
+/** Whether a value is a usable timeout or limit. Any other means none. */
+export function isDuration(ms: Millis): boolean {
   return ms > 0 && ms <= longestTimeout;
 }
 

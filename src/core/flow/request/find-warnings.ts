@@ -1,7 +1,14 @@
 import { describe } from "../../base/fail.js";
 import { findSimilar, renderSuggestion } from "../../base/similar-name.js";
 import type { HostCallbacks } from "../../contract/host.js";
-import type { AddApplication, Input, Member, NodeRequest, Request } from "../../contract/input.js";
+import type {
+  AddApplication,
+  Input,
+  Member,
+  NodeRequest,
+  Request,
+  UpdateGang,
+} from "../../contract/input.js";
 import {
   callbackNames,
   inputFields,
@@ -54,6 +61,8 @@ class InputCheck {
       case "addApplication":
         this.gang(request);
         return this.ungroupedAsks(request);
+      case "updateGang":
+        return this.gang(request);
       case "node":
         this.oneOf("action", request.action, nodeActions);
         return this.units(request);
@@ -69,7 +78,8 @@ class InputCheck {
       const field: unknown = Reflect.get(value, name);
       if (typeof inner === "object") {
         for (const item of Array.isArray(field) ? field : [field]) {
-          if (typeof item === "object") this.fields(item, inner, `${path}.${name}`);
+          if (typeof item === "object" && item !== null)
+            this.fields(item, inner, `${path}.${name}`);
         }
       } else if (field !== undefined) {
         const problem = `${path}: unknown field ${describe(name)} is ignored`;
@@ -95,7 +105,7 @@ class InputCheck {
     this.warn("INVALID_VALUE", problem, value, known);
   }
 
-  private gang({ gang, gangSchedulingStyle: style }: AddApplication): void {
+  private gang({ gang, gangSchedulingStyle: style }: AddApplication | UpdateGang): void {
     if (style) this.oneOf("gangSchedulingStyle", style, ["Hard", "Soft"]);
     const { name, choices } = this.view.profile;
     if (!gang || gang.disruption === "member") return;
@@ -127,7 +137,7 @@ class InputCheck {
     );
     if (app === undefined) return;
     const { gang, placeholderAsk } = app.submission;
-    if (gang ? gang.taskGroups.some((group) => group.name === name) : app.groups.has(name)) return;
+    if (gang ? app.gangState?.hasGroup(name) : app.groups.has(name)) return;
     const declared = gang?.taskGroups.map((group) => group.name) ?? [...app.groups.keys()].sort();
     const result = gang ? "do not count towards the gang" : "start one by one";
     const problem = `task group ${describe(name)} is not declared, so its members ${result}`;

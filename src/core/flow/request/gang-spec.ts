@@ -3,7 +3,7 @@ import { optional } from "../../base/optional.js";
 import type { AddApplication } from "../../contract/input.js";
 import type { RejectionCode } from "../../contract/reasons.js";
 import type { PartitionEntry } from "../../index/entries.js";
-import type { GangSpec, TopologyRequest } from "../../model/application/gang.js";
+import type { GangSpec, GangTaskGroup, TopologyRequest } from "../../model/application/gang.js";
 import { type TopologyScope, topologyScopesOf } from "../../model/application/topology-scope.js";
 import { copyOf, noResources } from "../../model/resources/resources.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
@@ -15,7 +15,11 @@ const maxDepth = 16;
  */
 export function refuseBatchFields(
   partition: PartitionEntry,
-  { gang, runTimeLimitMs = 0, sortKey = 0 }: AddApplication,
+  {
+    gang,
+    runTimeLimitMs = 0,
+    sortKey = 0,
+  }: Pick<AddApplication, "gang" | "runTimeLimitMs" | "sortKey">,
 ): Refusal | undefined {
   if (!isCount(runTimeLimitMs))
     return notCount("INVALID_RUN_TIME_LIMIT", "runTimeLimitMs", runTimeLimitMs);
@@ -62,12 +66,32 @@ function refuseGang({ profile }: PartitionEntry, gang: GangSpec): Refusal | unde
     );
   for (const [type, amount] of Object.entries(minResources))
     if (!isCount(amount)) return notCount("INVALID_GANG", `gang.minResources.${type}`, amount);
+  return refuseTreeMinimums("gang", gang) ?? refuseTaskGroups(taskGroups);
+}
+
+/** They may exceed what is declared so far: the gang then waits for an `updateGang`. */
+function refuseTreeMinimums(
+  field: string,
+  { minGroups = 0, minTotalMembers = 0 }: GangSpec | GangTaskGroup,
+): Refusal | undefined {
+  if (!isCount(minGroups)) return notCount("INVALID_GANG", `${field}.minGroups`, minGroups);
+  return isCount(minTotalMembers)
+    ? undefined
+    : notCount("INVALID_GANG", `${field}.minTotalMembers`, minTotalMembers);
+}
+
+function refuseTaskGroups(taskGroups: readonly GangTaskGroup[]): Refusal | undefined {
   const depths = new Map<string, number>();
-  for (const [i, { name, minMember, parent }] of taskGroups.entries()) {
+  for (const [i, group] of taskGroups.entries()) {
+    const { name, minMember, parent, disruption = "gang" } = group;
     const field = `gang.taskGroups[${i}]`;
     if (!isName(name) || depths.has(name))
       return refusal("INVALID_GANG", `${field}.name must be unique and not empty, got "${name}"`);
     if (!isCount(minMember)) return notCount("INVALID_GANG", `${field}.minMember`, minMember);
+    if (disruption !== "gang")
+      return refusal("INVALID_GANG", `${field}.disruption must be "gang", got "${disruption}"`);
+    const refused = refuseTreeMinimums(field, group);
+    if (refused !== undefined) return refused;
     const depth = parent === undefined ? 0 : depths.get(parent);
     if (depth === undefined)
       return refusal(
@@ -142,13 +166,18 @@ export function keepGangSpec({
   gracePeriodMs,
   allowPartialSegments,
   minResources,
+  minGroups,
+  minTotalMembers,
 }: GangSpec): GangSpec {
-  const groups = taskGroups.map(({ name, minMember, topology, parent }) =>
+  const groups = taskGroups.map((group) =>
     Object.freeze({
-      name,
-      minMember,
-      ...optional("topology", keepTopology(topology)),
-      ...optional("parent", parent),
+      name: group.name,
+      minMember: group.minMember,
+      ...optional("topology", keepTopology(group.topology)),
+      ...optional("parent", group.parent),
+      ...optional("minGroups", group.minGroups),
+      ...optional("minTotalMembers", group.minTotalMembers),
+      ...optional("disruption", group.disruption),
     }),
   );
   return Object.freeze({
@@ -158,6 +187,8 @@ export function keepGangSpec({
     ...optional("gracePeriodMs", gracePeriodMs),
     ...(allowPartialSegments && { allowPartialSegments: true }),
     ...optional("minResources", minResources && copyOf(minResources)),
+    ...optional("minGroups", minGroups),
+    ...optional("minTotalMembers", minTotalMembers),
   });
 }
 

@@ -3,7 +3,7 @@ import { regroupByFilter } from "../../index/asks/ask-set.js";
 import { markForReindex } from "../../index/asks/reindex.js";
 import type { ApplicationEntry, MemberEntry, NodeEntry } from "../../index/entries.js";
 import { retryUnitSearches } from "../../index/preemption/preemptor-rules.js";
-import { pending } from "../../ledger/bookkeeping.js";
+import { markStopping, pending } from "../../ledger/bookkeeping.js";
 import { ignore, type View } from "../../ledger/view.js";
 import { typesIn } from "../../model/resources/resources.js";
 import { recoverMember } from "../member/place-member.js";
@@ -73,14 +73,37 @@ export function refuseExisting(
   request: ExistingMember,
 ): Refusal | undefined {
   const known = app.members.get(request.allocationKey);
-  return refuseMember(request) ?? refuseNew(app, known) ?? refuseSize(request.resourcePerAlloc);
+  return (
+    refuseMember(request) ??
+    refuseTime("stopsAt", request.stopsAt) ??
+    refuseNew(app, known) ??
+    refuseSize(request.resourcePerAlloc)
+  );
 }
 
 /** A reported allocation, sent alone or with its node. */
 export type ExistingMember = Omit<PlacedAllocation, "kind">;
 
-/** Applies a validated allocation: adds it, places a pending ask, or resizes an existing one. */
+/**
+ * Applies a validated allocation: adds it, places a pending ask, or resizes an existing one. Any of
+ * these may be stopping.
+ */
 export function registerExisting(
+  view: View,
+  app: ApplicationEntry,
+  request: ExistingMember,
+  node: NodeEntry,
+): "same" | "changed" {
+  const outcome = placeOrResize(view, app, request, node);
+  const { allocationKey, stopsAt } = request;
+  const member = stopsAt === undefined ? undefined : app.members.get(allocationKey);
+  if (stopsAt === undefined || member?.status !== "allocated" || member.shape.stopsAt === stopsAt)
+    return outcome;
+  markStopping(member, stopsAt, view.now);
+  return "changed";
+}
+
+function placeOrResize(
   view: View,
   app: ApplicationEntry,
   request: ExistingMember,
@@ -119,12 +142,19 @@ function refuseAsk(request: AllocationAsk): Refusal | undefined {
 }
 
 /** Every member needs a key, because a release without one means all members. */
-function refuseMember({ allocationKey, priority = 0, rank = 0 }: Member): Refusal | undefined {
+function refuseMember(member: Member): Refusal | undefined {
+  const { allocationKey, priority = 0, rank = 0, terminationGracePeriodMs } = member;
   if ((rank | 0) !== rank || rank < 0)
     return refusal("INVALID_ASK", `rank must be a 32-bit integer of at least 0, got ${rank}`);
   if (allocationKey === "") return refusal("INVALID_ASK", "an ask needs a key");
-  if ((priority | 0) === priority) return undefined;
+  if ((priority | 0) === priority)
+    return refuseTime("terminationGracePeriodMs", terminationGracePeriodMs);
   return refusal("INVALID_ASK", `priority ${priority} is not a 32-bit integer`);
+}
+
+function refuseTime(field: string, ms = 0): Refusal | undefined {
+  if (Number.isSafeInteger(ms) && ms >= 0) return undefined;
+  return refusal("INVALID_ASK", `${field} must be an integer of at least 0, got ${ms}`);
 }
 
 /** A failing or completed application accepts no new members. Source: G-53, A-05. */

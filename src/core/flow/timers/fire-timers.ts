@@ -9,10 +9,9 @@ import type { View } from "../../ledger/view.js";
 import type { FinishedApplication } from "../../model/application/application.js";
 import { firingOrder, type Timer } from "../../model/timer/timer.js";
 import { awaitStart, markStarving } from "../application/await-start.js";
-import { reconcileGangs } from "../application/reconcile-gangs.js";
+import { armGraceTimer, reconcileGangs } from "../application/reconcile-gangs.js";
 import { expireHeldPlaces } from "../member/expected-members.js";
 import { enforceQuota } from "../preemption/enforce-quota.js";
-import { extendGraceTimer } from "../preemption/units/degraded-gangs.js";
 import { cleanQueues } from "../queue/clean-queues.js";
 import { expireReservation } from "../reservation/renew.js";
 import { endPlaceholders } from "./end-placeholders.js";
@@ -91,7 +90,7 @@ function fire(view: View, partition: PartitionEntry, timer: Timer): void {
       expireReservation(view, applicationOf(partition, timer));
       return;
     case "grace":
-      extendGraceTimer(view, applicationOf(partition, timer), timer);
+      armGraceTimer(view, applicationOf(partition, timer));
       return;
     case "hold":
       return expireHeldPlaces(view, applicationOf(partition, timer));

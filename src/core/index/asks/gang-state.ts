@@ -146,14 +146,19 @@ export class GangState {
       .filter(({ minMember }) => minMember > 0);
   }
 
+  /** Whether it is declared, and no minimum has been lowered since. */
+  get isAsDeclared(): boolean {
+    const { gang } = this.app.submission;
+    return (
+      gang?.taskGroups.every(({ name, minMember }) => this.minimumOf(name) === minMember) ?? false
+    );
+  }
+
   /** Its row; undefined while the submission says it all. */
   get status(): GangStatus | undefined {
-    const { lostTo, degradedSince, startedAt, app } = this;
+    const { lostTo, degradedSince, startedAt } = this;
     if (!this.keepsMinimum) return undefined;
-    const isAsDeclared = app.submission.gang?.taskGroups.every(
-      ({ name, minMember }) => this.minimumOf(name) === minMember,
-    );
-    if (isAsDeclared && (lostTo ?? degradedSince ?? startedAt) === null) return undefined;
+    if (this.isAsDeclared && (lostTo ?? degradedSince ?? startedAt) === null) return undefined;
     const minimums = this.inOrder()
       .filter(({ minimum }) => minimum > 0)
       .map(({ name, minimum }) => Object.freeze({ name, minMember: minimum }));
@@ -178,6 +183,10 @@ export class GangState {
       ({ name, minimum }) => byGroup.get(name)?.slice(minimum) ?? [],
     );
     return this.knownSurplus;
+  }
+
+  hasGroup(name: string): boolean {
+    return this.groups.has(name);
   }
 
   minimumOf(name: string | null): number {

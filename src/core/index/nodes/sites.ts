@@ -9,7 +9,7 @@ import type { Resources } from "../../model/resources/resources.js";
 
 /** The fields of a member that host callbacks see. */
 export interface HostMember {
-  readonly shape: MemberShape;
+  shape: MemberShape;
   size: Size;
   devices: DeviceAssignment | undefined;
   /** Its cached form for host callbacks. */

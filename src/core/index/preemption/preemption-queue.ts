@@ -8,7 +8,7 @@ import { OrderedList } from "../collections/ordered.js";
 /** The fields of an ask that the preemption queue reads and owns. */
 export interface Preemptor<M extends Preemptor<M>> {
   readonly app: object;
-  readonly shape: MemberShape;
+  shape: MemberShape;
   status: MemberStatus;
   readonly claim: { readonly madeAt: Millis } | null;
   /** When its last search for victims failed; null: never. */

@@ -3,8 +3,8 @@ import type { Millis } from "../../base/time.js";
 import type { Submission } from "../../model/application/application.js";
 import type { MemberShape } from "../../model/application/ask.js";
 import {
-  deletionTimeTag,
   findDeletion,
+  hasStopTime,
   releaseDeadlineOf,
 } from "../../model/application/termination-grace.js";
 import type { Horizon } from "../../model/partition/reservation.js";
@@ -99,7 +99,7 @@ export class ExpectedEnds<M extends TimedMember> {
 
   /** Counts an allocation in or out. */
   count(member: M, one: 1 | -1): void {
-    if (deletionTimeTag in member.shape.tags) this.stopping[one > 0 ? "add" : "delete"](member);
+    if (hasStopTime(member.shape)) this.stopping[one > 0 ? "add" : "delete"](member);
     if (!isLive(member)) {
       if (one > 0) this.releasing.add(member);
       else this.releasing.delete(member);

@@ -21,7 +21,10 @@ export interface Allocation {
   readonly placedAt: Millis;
   /** The order in which allocations were made; unique. */
   readonly order: number;
-  /** The type of a requested release that is not confirmed yet. Source: I-12. */
+  /**
+   * The type of a requested release that is not confirmed yet, or STOPPED_BY_RM if the shim has
+   * reported it as stopping. Source: I-12.
+   */
   readonly released: TerminationType | null;
   /** The ask that preempts or replaces it. */
   readonly makesRoomFor: MemberName | null;

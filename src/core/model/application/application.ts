@@ -12,7 +12,7 @@ import type { TaskGroup } from "./task-group.js";
 /** The name of an application; unique among the active ones of its partition. */
 export type ApplicationID = string;
 
-/** The immutable fields of an application. */
+/** The declaration of an application. Only `updateGang` changes it. */
 export interface Submission {
   readonly id: ApplicationID;
   /** A unique number that orders timers with equal due times. */
@@ -33,6 +33,7 @@ export interface Submission {
   readonly sortKey?: number;
   /** Predicted at submission from the user's recent run times. Source: B-31, B-32. */
   readonly predictedRunTimeMs?: Millis;
+  readonly sharesApplicationSlot?: true;
 }
 
 /** The lifecycle fields of an application. */

@@ -16,7 +16,7 @@ export interface PreemptionPolicy {
   readonly movable?: boolean;
 }
 
-/** The immutable fields of a member. */
+/** The fields of a member that its shim declares. */
 export interface MemberShape {
   readonly applicationID: string;
   readonly key: AllocationKey;
@@ -39,6 +39,10 @@ export interface MemberShape {
   readonly executionTimeoutMs: Millis;
   /** Its position in its task group; absent: the order of arrival decides. */
   readonly rank?: number;
+  /** How long it may take to stop. */
+  readonly terminationGracePeriodMs?: Millis;
+  /** The end of its grace period, once the shim has reported it as stopping. */
+  readonly stopsAt?: Millis;
 }
 
 /** A requested member: pending, or awaiting the release of the placeholder that it replaces. */

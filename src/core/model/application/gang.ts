@@ -20,8 +20,17 @@ export interface GangMinimum {
 /** One task group of a declared gang. */
 export interface GangTaskGroup extends GangMinimum {
   readonly topology?: TopologyRequest;
-  /** An earlier task group whose topology request also covers the members of this one. */
+  /** An earlier task group that contains this one. Its topology request covers both. */
   readonly parent?: string;
+  /** How many of its direct children must be satisfied. Default: all. Source: B-50. */
+  readonly minGroups?: number;
+  /** How many members it and its descendants must have together. Default: 0. */
+  readonly minTotalMembers?: number;
+  /**
+   * In a gang whose disruption is `member`: this group and its descendants are preempted, repaired
+   * and released as one unit.
+   */
+  readonly disruption?: "gang";
 }
 
 /**
@@ -46,6 +55,10 @@ export interface GangSpec {
    * placeholder timeout.
    */
   readonly minResources?: Resources;
+  /** How many of the task groups without a parent must be satisfied. Default: all. Source: B-50. */
+  readonly minGroups?: number;
+  /** How many members all task groups must have together. Default: 0. */
+  readonly minTotalMembers?: number;
 }
 
 /** Why a gang lost members against its will. */

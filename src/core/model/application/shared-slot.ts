@@ -1,11 +1,11 @@
 import type { Application, Submission } from "./application.js";
 
-/** With the value "true", marks a part of a job whose application slot another part occupies. */
+/** With the value "true", the older form of `sharesApplicationSlot`. */
 export const sharedSlotTag = "ganger/sharedApplicationSlot";
 
 /** Whether an application is exempt from every `maxapplications`. */
-export function sharesSlot({ tags }: Submission): boolean {
-  return tags[sharedSlotTag] === "true";
+export function sharesSlot({ sharesApplicationSlot, tags }: Submission): boolean {
+  return sharesApplicationSlot === true || tags[sharedSlotTag] === "true";
 }
 
 /** Whether an application occupies a slot of its user and of its group. Source: Q-189. */

@@ -1,35 +1,46 @@
 import type { Millis } from "../../base/time.js";
 import type { MemberShape } from "./ask.js";
 
-/** The tag that says how many seconds a member may take to stop. */
+/** The older form of `terminationGracePeriodMs`, in seconds. */
 export const terminationGraceTag = "ganger/terminationGracePeriodSeconds";
 
-/** The tag of a member that is already stopping: the end of its grace period, in epoch seconds. */
+/** The older form of `stopsAt`, in epoch seconds. Such a member still counts for its gang. */
 export const deletionTimeTag = "ganger/deletionTime";
 
-/** The termination grace period of a member without a valid tag. */
+/** The termination grace period of a member that states none. */
 export const defaultTerminationGraceMs: Millis = 600_000;
 
 /** The time allowed beyond the grace period to signal, kill and clean up a member. */
 export const terminationMarginMs: Millis = 120_000;
 
 /** When a release that was requested at a time becomes overdue. Source: B-13. */
-export function releaseDeadlineOf({ tags }: MemberShape, releasedAt: Millis): Millis {
-  const stopsAt = parseSeconds(tags[deletionTimeTag]) ?? releasedAt + graceOf(tags);
+export function releaseDeadlineOf(shape: MemberShape, releasedAt: Millis): Millis {
+  const stopsAt = findStopTime(shape) ?? releasedAt + graceOf(shape);
   return Math.max(releasedAt, stopsAt) + terminationMarginMs;
 }
 
 /** When a member that was reported as stopping was asked to stop, and when it is overdue. */
-export function findDeletion({
-  tags,
-}: MemberShape): { readonly requestedAt: Millis; readonly overdueAt: Millis } | undefined {
-  const stopsAt = parseSeconds(tags[deletionTimeTag]);
+export function findDeletion(
+  shape: MemberShape,
+): { readonly requestedAt: Millis; readonly overdueAt: Millis } | undefined {
+  const stopsAt = findStopTime(shape);
   if (stopsAt === undefined) return undefined;
-  return { requestedAt: stopsAt - graceOf(tags), overdueAt: stopsAt + terminationMarginMs };
+  return { requestedAt: stopsAt - graceOf(shape), overdueAt: stopsAt + terminationMarginMs };
 }
 
-function graceOf(tags: MemberShape["tags"]): Millis {
-  return parseSeconds(tags[terminationGraceTag]) ?? defaultTerminationGraceMs;
+/** Whether the shim has said when a member stops. */
+export function hasStopTime({ stopsAt, tags }: MemberShape): boolean {
+  return stopsAt !== undefined || deletionTimeTag in tags;
+}
+
+function findStopTime({ stopsAt, tags }: MemberShape): Millis | undefined {
+  return stopsAt ?? parseSeconds(tags[deletionTimeTag]);
+}
+
+function graceOf({ terminationGracePeriodMs, tags }: MemberShape): Millis {
+  return (
+    terminationGracePeriodMs ?? parseSeconds(tags[terminationGraceTag]) ?? defaultTerminationGraceMs
+  );
 }
 
 function parseSeconds(text = ""): Millis | undefined {

@@ -144,7 +144,8 @@ function isBoundRightly(app: Application, { nodeID, counted, releases }: Claim):
 
 /** The termination type must match the reason for the release. */
 function flawOfRelease({ released, makesRoomFor, shape }: Allocation): string | undefined {
-  if (released === "STOPPED_BY_RM" || released === "UNKNOWN_TERMINATION_TYPE") {
+  const isStopping = shape.stopsAt !== undefined;
+  if ((released === "STOPPED_BY_RM" && !isStopping) || released === "UNKNOWN_TERMINATION_TYPE") {
     return `waits for a confirmation of ${released}`;
   }
   const isAsked = released === "PLACEHOLDER_REPLACED" || released === "PREEMPTED_BY_SCHEDULER";

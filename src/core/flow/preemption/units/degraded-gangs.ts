@@ -1,10 +1,8 @@
 import { ascending, descending, inOrder } from "../../../base/order.js";
 import { findGangDemand } from "../../../index/asks/eligibility.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../../index/entries.js";
-import { setTimer } from "../../../ledger/timers.js";
 import type { View } from "../../../ledger/view.js";
 import { defaultGracePeriodMs } from "../../../model/application/gang.js";
-import type { Timer } from "../../../model/timer/timer.js";
 import { graceDeadlineOf } from "../../application/reconcile-gangs.js";
 import { preempt } from "../../member/request-release.js";
 
@@ -57,12 +55,4 @@ export function releaseGang(view: View, app: ApplicationEntry): void {
     cause,
     "releasing a gang that stayed below its minimum for its grace period",
   );
-}
-
-/**
- * The grace timer only wakes the cycle: at the deadline, and when the wait for another gang ends.
- */
-export function extendGraceTimer({ now }: View, app: ApplicationEntry, timer: Timer): void {
-  const dueAt = graceDeadlineOf(app) + defaultGracePeriodMs;
-  if (dueAt > now && Number.isSafeInteger(dueAt)) setTimer(app.partition, { ...timer, dueAt });
 }

@@ -1,0 +1,108 @@
+import { groupBy } from "../../base/group-by.js";
+import { closesNode } from "../../index/asks/claim-target.js";
+import { demandOfAsk } from "../../index/asks/demand.js";
+import { findGangDemand } from "../../index/asks/eligibility.js";
+import type { GangState } from "../../index/asks/gang-state.js";
+import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
+import { newGangState } from "../../index/new-entries.js";
+import { retryUnitSearches } from "../../index/preemption/preemptor-rules.js";
+import { redeclare, setShape } from "../../ledger/bookkeeping.js";
+import { endClaim, endNominations } from "../../ledger/claims.js";
+import { dropAnnouncedSize } from "../../ledger/gang.js";
+import { heldPlacesOf } from "../../ledger/held-places.js";
+import { clearTimer } from "../../ledger/timers.js";
+import { markApplicationDirty, type View } from "../../ledger/view.js";
+import type { Submission } from "../../model/application/application.js";
+import { endWait } from "../application/await-start.js";
+import { armGraceTimer, endDegradation } from "../application/reconcile-gangs.js";
+import { releaseHeldPlaces } from "../member/expected-members.js";
+import { countEnd } from "../member/remove-member.js";
+import { countPlaceholder } from "./add-member.js";
+
+/** The members that change their task group, each with its new one. */
+export type Moves = ReadonlyMap<MemberEntry, string | null>;
+
+/** Gives an application a valid new declaration. The cost is linear in its members. */
+export function replaceGang(
+  view: View,
+  app: ApplicationEntry,
+  submission: Submission,
+  moves: Moves,
+): void {
+  const { gangState: old, partition } = app;
+  // A gang of placeholders that gets no declaration stays what it is.
+  const staysUndeclared = (app.submission.gang ?? submission.gang) === undefined;
+  endSplitReplacements(moves);
+  if (submission.gang === undefined && !staysUndeclared) {
+    endWait(app);
+    endDegradation(app);
+  }
+  redeclare(app, () => {
+    app.submission = submission;
+    for (const [member, name] of moves) moveToGroup(member, name);
+    if (staysUndeclared) return;
+    dropAnnouncedSize(view, app);
+    clearTimer(partition, "asks", submission.id);
+    app.gangState = newGangState(view.names, app);
+  });
+  if (old !== null && !staysUndeclared) carryOver(view, app, old);
+  endInvalidClaims(app, moves.size > 0 || old?.topologyKey !== app.gangState?.topologyKey);
+  const { reservation } = app;
+  if (reservation?.demand.isGang === false)
+    reservation.demand = demandOfAsk(reservation.demand.first);
+  partition.reservations.invalidateAll();
+  app.gangState?.noteChange();
+  // The new declaration may turn its members into victims.
+  retryUnitSearches(partition);
+  retryUnitSearches(app);
+  app.queue.victims = null;
+  markApplicationDirty(app);
+}
+
+/** An ask can only replace a placeholder of its own task group. */
+function endSplitReplacements(moves: Moves): void {
+  const groupOf = (member: MemberEntry): string | null | undefined =>
+    moves.has(member) ? moves.get(member) : member.shape.taskGroupName;
+  for (const member of moves.keys()) {
+    const claim = member.claim ?? member.releasedFor;
+    if (claim?.kind !== "replacement") continue;
+    if (claim.releases.some((each) => groupOf(each) !== groupOf(claim.ask))) endClaim(claim);
+  }
+}
+
+function moveToGroup(member: MemberEntry, taskGroupName: string | null): void {
+  const { app, shape } = member;
+  if (shape.placeholder) countEnd(member, "timedOut");
+  setShape(member, { ...shape, taskGroupName });
+  member.conditions = "";
+  if (shape.placeholder) countPlaceholder(app, member);
+}
+
+/** Keeps what the old gang has lost, and frees the places that a lower minimum no longer needs. */
+function carryOver(view: View, app: ApplicationEntry, old: GangState): void {
+  const { gangState: gang } = app;
+  if (gang === null) return;
+  gang.lostTo = old.lostTo;
+  gang.degradedSince = old.degradedSince;
+  gang.startedAt = old.startedAt;
+  armGraceTimer(view, app);
+  const held = groupBy(heldPlacesOf(app, "replacement"), ({ shape }) => shape.taskGroupName);
+  for (const [name, places] of held) {
+    if (gang.minimumOf(name) < old.minimumOf(name))
+      releaseHeldPlaces(view, places.slice(Math.max(0, -gang.surplusOf(name))));
+  }
+}
+
+/** A gang cannot use a node that one ask has reserved, nor nodes planned for other domains. */
+function endInvalidClaims(app: ApplicationEntry, isRegrouped: boolean): void {
+  const { gangState: gang, members } = app;
+  if (gang === null) return;
+  for (const { claim, shape } of gang.needsAllOrNothing || gang.scopes ? members.values() : [])
+    if (claim !== null && closesNode(claim) && shape.requiredNode === null) endClaim(claim);
+  if (app.nominatedCount === 0) return;
+  if (isRegrouped && gang.scopes !== undefined) return endNominations(members.values());
+  const demand = findGangDemand(app);
+  if (demand === undefined) return;
+  const needed = new Set(demand.asks);
+  endNominations([...members.values()].filter((member) => !needed.has(member)));
+}

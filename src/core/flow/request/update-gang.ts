@@ -1,0 +1,116 @@
+import { describe } from "../../base/fail.js";
+import { optional } from "../../base/optional.js";
+import type { UpdateGang } from "../../contract/input.js";
+import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
+import { ignore, type View } from "../../ledger/view.js";
+import type { Submission } from "../../model/application/application.js";
+import type { GangStyle } from "../../model/profile/profile.js";
+import { noResources } from "../../model/resources/resources.js";
+import { predictRunTime } from "../application/run-history.js";
+import { type Refusal, reasonFor, refusal } from "../messages/refusal.js";
+import { isDuration } from "./applications.js";
+import { checkGang } from "./check-gang.js";
+import { findApplication } from "./find-application.js";
+import { keepGangSpec, refuseBatchFields } from "./gang-spec.js";
+import { type Moves, replaceGang } from "./replace-gang.js";
+
+/** Replaces the gang of an application, or lists the request as ignored. Source: B-55. */
+export function updateGang(view: View, request: UpdateGang): void {
+  const app = findApplication(view, request);
+  if (app === undefined) return;
+  const refused = refuseUpdate(app, request) ?? refuseMoves(view, app, request);
+  if (refused !== undefined) {
+    const reason = reasonFor(`update of ${request.applicationID}`, refused);
+    view.ignored.push(Object.freeze({ request, code: "INVALID_UPDATE", reason }));
+    return;
+  }
+  const [submission, moves] = [editSubmission(view, app, request), movesOf(app, request)];
+  if (moves.size === 0 && isInForce(app, submission)) ignore(view, request, "NO_CHANGE");
+  else replaceGang(view, app, submission, moves);
+}
+
+function refuseUpdate(
+  { life, partition, queue }: ApplicationEntry,
+  { gang, runTimeLimitMs = 0 }: UpdateGang,
+): Refusal | undefined {
+  if (life.doomed) return refusal("APP_FAILING", "the application is failing");
+  if (life.announced !== null)
+    return refusal("APP_COMPLETED", "the completion of the application was announced");
+  if (gang === undefined) return refusal("INVALID_GANG", "gang must be a declaration or null");
+  return (
+    refuseBatchFields(partition, { ...optional("gang", gang ?? undefined), runTimeLimitMs }) ??
+    checkGang(queue, noResources, gang !== null)
+  );
+}
+
+function refuseMoves(
+  { profile: { caps } }: View,
+  app: ApplicationEntry,
+  { members = [] }: UpdateGang,
+): Refusal | undefined {
+  if (!Array.isArray(members))
+    return refusal("INVALID_GANG", `members must be a list, got ${describe(members)}`);
+  for (const [i, move] of members.entries()) {
+    const name: unknown = move?.taskGroupName;
+    if (typeof name !== "string")
+      return refusal("INVALID_GANG", `members[${i}].taskGroupName must be a string`);
+    if (name === "" && app.members.get(move.allocationKey)?.shape.placeholder)
+      return refusal("INVALID_GANG", `members[${i}] is a placeholder, and needs a task group`);
+  }
+  const { size } = new Set(members.map(({ taskGroupName }) => taskGroupName).filter(Boolean));
+  if (size <= caps.taskGroups) return undefined;
+  const detail = `members name ${size} task groups; the limit is ${caps.taskGroups}`;
+  return refusal("TOO_MANY_TASK_GROUPS", detail);
+}
+
+function movesOf(app: ApplicationEntry, { members = [] }: UpdateGang): Moves {
+  const moves = new Map<MemberEntry, string | null>();
+  for (const { allocationKey, taskGroupName } of members) {
+    const member = app.members.get(allocationKey);
+    if (member === undefined) continue;
+    if ((member.shape.taskGroupName ?? "") === taskGroupName) moves.delete(member);
+    else moves.set(member, taskGroupName || null);
+  }
+  return moves;
+}
+
+function editSubmission(view: View, app: ApplicationEntry, request: UpdateGang): Submission {
+  const { gang: _, runTimeLimitMs, predictedRunTimeMs, ...kept } = app.submission;
+  const { sortKey, sharesApplicationSlot, ...common } = kept;
+  const { gang, runTimeLimitMs: wanted = runTimeLimitMs ?? 0 } = request;
+  const limitMs = isDuration(wanted) ? wanted : undefined;
+  const predictedMs =
+    limitMs === runTimeLimitMs
+      ? predictedRunTimeMs
+      : predictRunTime(app.partition, app.queue, kept.user, limitMs);
+  return Object.freeze({
+    ...common,
+    placeholderAsk: gang === null ? kept.placeholderAsk : noResources,
+    style: styleAfter(view, app, request),
+    ...optional("gang", gang === null ? undefined : keepGangSpec(gang)),
+    ...optional("runTimeLimitMs", limitMs),
+    ...optional("sortKey", sortKey),
+    ...optional("predictedRunTimeMs", predictedMs),
+    ...optional("sharesApplicationSlot", sharesApplicationSlot),
+  });
+}
+
+function styleAfter(
+  { profile }: View,
+  { submission, gangState }: ApplicationEntry,
+  { gang, gangSchedulingStyle: style }: UpdateGang,
+): GangStyle {
+  if (!profile.choices.heedsStyle || gang === null) return submission.style;
+  if (style === "Hard" || style === "Soft") return style;
+  return gangState === null ? "Hard" : submission.style;
+}
+
+/** False also where members have succeeded, because the update restores the stated minimums. */
+function isInForce({ submission, gangState }: ApplicationEntry, next: Submission): boolean {
+  const textOf = ({ gang, style, runTimeLimitMs }: Submission): string =>
+    JSON.stringify([gang, style, runTimeLimitMs]);
+  return (
+    textOf(submission) === textOf(next) &&
+    (next.gang === undefined || gangState?.isAsDeclared === true)
+  );
+}
