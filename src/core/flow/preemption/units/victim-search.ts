@@ -15,7 +15,13 @@ import { expectedAsk, withAssumedMembers } from "../../planner/assumed-members.j
 import { cohortOf, innermostCohort } from "../../planner/cohort.js";
 import { placeAsPlanned } from "../../planner/pack.js";
 import { Packing, type Placement } from "../../planner/packing.js";
-import { conditionsKeyOf, isPlan, isUniform, planPlacement } from "../../planner/plan.js";
+import {
+  conditionsKeyOf,
+  dependsOnNeighbours,
+  isPlan,
+  isUniform,
+  planPlacement,
+} from "../../planner/plan.js";
 import { spreadRemainder } from "../../planner/remainder.js";
 import type { NoVictims } from "../eviction.js";
 import { clearCohort, clearForMoved } from "./clear-cohort.js";
@@ -261,14 +267,30 @@ export class VictimSearch {
 
   private spareUnneeded(): void {
     const { victims, demand } = this;
-    if (victims.chosen().length > maxReplannedUnits)
-      this.transaction.attempt(() => this.spareAroundPlacements());
+    if (
+      victims.chosen().length > maxReplannedUnits &&
+      !this.transaction.attempt(() => this.spareAroundPlacements()) &&
+      dependsOnNeighbours(victims.view, demand)
+    )
+      this.spareByHalves(victims.chosen().sort((a, b) => costOrder(b.cost, a.cost)));
     const isCountable =
       demand.bounds.length === 1 &&
       !demand.app.gangState?.topologyKey &&
       conditionsKeyOf(victims.view, demand) === "";
     if (isCountable || victims.chosen().length <= maxReplannedUnits)
       victims.spareUnneeded(() => this.fits());
+  }
+
+  /** Finds the few victims that block the plan from other nodes, as in a zone's anti-affinity. */
+  private spareByHalves(units: readonly VictimUnit[]): void {
+    const areSpared = this.transaction.attempt(() => {
+      for (const unit of units) this.victims.spare(unit);
+      return this.fits();
+    });
+    if (areSpared || units.length < 2) return;
+    const half = Math.floor(units.length / 2);
+    this.spareByHalves(units.slice(0, half));
+    this.spareByHalves(units.slice(half));
   }
 
   /** Spares what is not in the way of the present plan. */
