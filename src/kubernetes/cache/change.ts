@@ -35,4 +35,6 @@ export interface Denial {
   readonly reason: string;
   /** Bindings of the same gang that were not sent because of it. */
   readonly unsent: readonly Action[];
+  /** The binding was not refused, but is out of date: the pod no longer fits its node. */
+  readonly isOutdated?: boolean | undefined;
 }

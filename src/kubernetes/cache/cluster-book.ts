@@ -7,9 +7,11 @@ import type { PodFacts } from "../objects/pods/read-pod.js";
 import type { Units } from "../reconcile/subgroups/units.js";
 import type { Action } from "./action.js";
 import { CachedObjects } from "./cached-objects.js";
+import { Cordons } from "./cordons.js";
 import { DeprecatedApplicationFields, DeprecatedNodeFields } from "./deprecated-fields.js";
 import type { Application, DeniedNodes, Node, PendingBinding, Pod } from "./entries.js";
 import { MultiMap } from "./multi-map.js";
+import { OvercommittedNodes } from "./overcommitted-nodes.js";
 import type { GangStart } from "./submission.js";
 
 /** How pods become applications. */
@@ -55,6 +57,10 @@ export class ClusterBook extends CachedObjects {
 
   /** Pods that the core has placed and whose binding waits for volumes. */
   readonly bindings = new Map<Pod, PendingBinding>();
+  /** By node: pods that the core has placed and that were unbound when the node last changed. */
+  readonly placed = new MultiMap<string, Pod>();
+  readonly cordons = new Cordons();
+  readonly overcommitted = new OvercommittedNodes();
   /** Hard gangs that the core has placed and that are not completely bound yet. */
   readonly starts = new Map<Application, GangStart>();
   readonly deniedNodes = new WeakMap<Application | Pod, DeniedNodes>();

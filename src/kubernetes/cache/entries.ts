@@ -119,6 +119,10 @@ export interface PendingBinding {
   choices?: readonly VolumeChoice[];
   /** The key of a claim whose provisioner has rejected the node. */
   rejected?: string;
+  /** It has had to wait, so its node is checked again before it is sent. */
+  isDelayed?: boolean;
+  /** It waits for the volumes of victims to be detached from its node. */
+  awaitsDetachment?: boolean;
 }
 
 /** The nodes that a gang or a single pod avoids, each with the reason. */

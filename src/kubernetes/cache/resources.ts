@@ -3,6 +3,7 @@ import { type GroupFormat, groupKey } from "../objects/declarations/pod-group-sp
 import { type PodGroupObject, readPodGroup } from "../objects/declarations/read-pod-group.js";
 import type { PodObject } from "../objects/parsing/pod-object.js";
 import { readPod } from "../objects/pods/read-pod.js";
+import { readAttachLimits, readAttachment } from "../objects/read-attachments.js";
 import { readBudget } from "../objects/read-budget.js";
 import { readJob } from "../objects/read-job.js";
 import { readNamespace } from "../objects/read-namespace.js";
@@ -130,6 +131,14 @@ export const resources: readonly Resource[] = [
   {
     ...api("CSIStorageCapacity", "storage.k8s.io", "csistoragecapacities"),
     ...keyed("storageCapacity", byNamespace, readCapacity),
+  },
+  {
+    ...api("CSINode", "storage.k8s.io", "csinodes"),
+    ...keyed("attachLimits", byName, readAttachLimits),
+  },
+  {
+    ...api("VolumeAttachment", "storage.k8s.io", "volumeattachments"),
+    ...keyed("attachment", byName, readAttachment),
   },
 ];
 

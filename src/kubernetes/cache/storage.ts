@@ -1,6 +1,13 @@
 import { quote } from "../objects/parsing/quote.js";
 import type { PodClaim, PodFacts } from "../objects/pods/read-pod.js";
+import {
+  type AttachLimits,
+  type Attachment,
+  type Disk,
+  driverOf,
+} from "../objects/read-attachments.js";
 import type { Capacity, Claim, StorageClass, Volume } from "../objects/read-storage.js";
+import { Attachments } from "./attachments.js";
 import { MultiMap } from "./multi-map.js";
 
 /** A new or changed object, or with a null value a deleted one. */
@@ -17,7 +24,9 @@ export type StorageChange =
   | Keyed<"volume", Volume>
   | Keyed<"storageClass", StorageClass>
   | Keyed<"storageDriver", boolean>
-  | Keyed<"storageCapacity", Capacity>;
+  | Keyed<"storageCapacity", Capacity>
+  | Keyed<"attachLimits", AttachLimits>
+  | Keyed<"attachment", Attachment>;
 
 /** The claims of a pod, resolved. */
 export interface PodVolumes {
@@ -38,6 +47,7 @@ export class Storage {
   readonly capacities = new Map<string, Capacity>();
   readonly volumesByClaim = new MultiMap<string, Volume>();
   readonly unclaimedByClass = new MultiMap<string, Volume>();
+  readonly attachments = new Attachments();
 
   /** Returns the keys of the claims whose resolution may have changed. */
   apply(change: StorageChange): readonly string[] {
@@ -64,6 +74,12 @@ export class Storage {
       case "storageCapacity":
         setOrDelete(this.capacities, key, value);
         return [];
+      case "attachLimits":
+        setOrDelete(this.attachments.limits, key, value?.size ? value : null);
+        return [];
+      case "attachment":
+        this.attachments.set(key, value);
+        return [];
     }
   }
 
@@ -83,13 +99,30 @@ export class Storage {
     return { bound, unbound: [...unbound].sort((a, b) => a.bytes - b.bytes), exclusive };
   }
 
+  /** The disks that a pod has attached or will attach. */
+  disksOf({ namespace, claims = [] }: PodFacts): readonly Disk[] {
+    return claims.flatMap(({ name }) => this.findDisk(`${namespace}/${name}`) ?? []);
+  }
+
+  /** A claim without a volume stands for the disk that its provisioner will create. */
+  private findDisk(key: string): Disk | undefined {
+    const claim = this.claims.get(key);
+    if (claim === undefined) return this.findVolumeWithoutClaim(key)?.disk;
+    const volume = this.volumes.get(claim.volumeName);
+    if (volume !== undefined) return volume.disk;
+    const provisioner = this.classes.get(claim.storageClassName)?.provisioner;
+    return provisioner ? { driver: driverOf(provisioner), handle: `claim ${key}` } : undefined;
+  }
+
+  /** An export, or the scheduler's role, may cover volumes but not claims. */
+  private findVolumeWithoutClaim(key: string): Volume | undefined {
+    if (this.claims.size > 0) return undefined;
+    return [...this.volumesByClaim.get(key)].find(({ phase }) => phase === "Bound");
+  }
+
   private resolveClaim(key: string, { ownerUID }: PodClaim): Volume | Claim | string {
     const claim = this.claims.get(key);
-    if (claim === undefined) {
-      // An export, or the scheduler's role, may cover volumes but not claims.
-      const volumes = this.claims.size === 0 ? [...this.volumesByClaim.get(key)] : [];
-      return volumes.find(({ phase }) => phase === "Bound") ?? "was not found";
-    }
+    if (claim === undefined) return this.findVolumeWithoutClaim(key) ?? "was not found";
     if (claim.isTerminating) return "is being deleted";
     if (claim.isLost) return "has lost its volume";
     if (ownerUID && claim.ownerUID !== ownerUID) return "was not created for this pod";

@@ -4,6 +4,7 @@ import type { ClusterBook } from "../cache/cluster-book.js";
 import { isWanted } from "../cache/is-wanted.js";
 import { MultiMap } from "../cache/multi-map.js";
 import { findDeniedNodes } from "../filters/denied-nodes.js";
+import { stillFits } from "../filters/recheck-node.js";
 import { type Api, ApiError, defaultConnections } from "./api.js";
 import { BackOff } from "./back-off.js";
 import { execute } from "./execute.js";
@@ -21,12 +22,14 @@ export interface DispatchOptions {
   readonly signal: AbortSignal;
 }
 
-type Refusal = Pick<Denial, "action" | "reason">;
+type Refusal = Pick<Denial, "action" | "reason" | "isOutdated">;
 
 /** For this long after a denied binding, the bindings of each gang are dry-run first. */
 const dryRunPeriodMs = 60 * 60_000;
 /** A failing admission webhook shows as status 500, which counts as a denial if it persists. */
 const maxInternalErrors = 5;
+/** The node of a binding that has waited this long is checked again. Each retry waits longer. */
+const recheckAfterMs = 100;
 
 /** Executes actions concurrently, and retries each until it is done, denied or no longer wanted. */
 export class Dispatcher {
@@ -39,6 +42,11 @@ export class Dispatcher {
     private readonly book: ClusterBook,
     private readonly options: DispatchOptions,
   ) {}
+
+  /** Whether no request is under way or waits for a connection. */
+  get isIdle(): boolean {
+    return this.semaphore.isIdle;
+  }
 
   /** Resolves when none of the actions is in progress any more. */
   async dispatch(actions: readonly Action[]): Promise<void> {
@@ -56,17 +64,18 @@ export class Dispatcher {
 
   /** A binding cannot be undone, so everything else that could fail for a gang comes first. */
   private async runBatch(batch: readonly Action[]): Promise<void> {
+    const plannedAt = performance.now();
     const bindings = batch.filter(({ kind }) => kind === "bind");
     const checked = batch.length > 1 && performance.now() < this.dryRunUntil ? bindings : [];
     const outcomes = await Promise.all([
-      ...batch.filter(({ kind }) => kind !== "bind").map((action) => this.run(action)),
-      ...checked.map((action) => this.run(action, true)),
+      ...batch.filter(({ kind }) => kind !== "bind").map((action) => this.run(action, plannedAt)),
+      ...checked.map((action) => this.run(action, plannedAt, true)),
     ]);
     const refusals = outcomes.flatMap((refusal) => refusal ?? []);
     if (refusals.length > 0) return this.deny(refusals, bindings);
     await Promise.all(
       bindings.map(async (action) => {
-        const refusal = await this.run(action);
+        const refusal = await this.run(action, plannedAt);
         if (refusal !== undefined) this.deny([refusal], []);
       }),
     );
@@ -82,12 +91,19 @@ export class Dispatcher {
     }
   }
 
-  private async run(action: Action, isDryRun = false): Promise<Refusal | undefined> {
+  private async run(
+    action: Action,
+    plannedAt: number,
+    isDryRun = false,
+  ): Promise<Refusal | undefined> {
     const { signal, onFault } = this.options;
     const backOff = new BackOff();
     for (let attempt = 1; !signal.aborted; attempt++) {
       try {
-        if (await this.semaphore.take(() => this.attempt(action, isDryRun))) break;
+        const outcome = await this.semaphore.take(() => this.attempt(action, plannedAt, isDryRun));
+        if (outcome === "done") break;
+        if (outcome === "outdated")
+          return { action, reason: "the pod no longer fits its node", isOutdated: true };
         await pauseFor(backOff.fail(), signal);
       } catch (fault) {
         if (!(fault instanceof ApiError)) throw fault;
@@ -101,14 +117,26 @@ export class Dispatcher {
     return undefined;
   }
 
-  /** False: the lease has lapsed for now. The action is kept in case it is renewed. */
-  private async attempt(action: Action, isDryRun: boolean): Promise<boolean> {
+  /** `postponed`: the lease has lapsed for now. The action is kept in case it is renewed. */
+  private async attempt(
+    action: Action,
+    plannedAt: number,
+    isDryRun: boolean,
+  ): Promise<"done" | "postponed" | "outdated"> {
     const { signal, mayAct, onDone } = this.options;
-    if (signal.aborted || !isWanted(this.book, action)) return true;
-    if (!mayAct()) return false;
+    if (signal.aborted || !isWanted(this.book, action)) return "done";
+    if (!mayAct()) return "postponed";
+    if (performance.now() - plannedAt > recheckAfterMs && this.isOutdated(action))
+      return "outdated";
     await execute(this.api, this.withLatestVersions(action), isDryRun);
     if (!isDryRun) onDone(action);
-    return true;
+    return "done";
+  }
+
+  private isOutdated(action: Action): boolean {
+    if (action.kind !== "bind") return false;
+    const pod = this.book.pods.get(action.pod.uid);
+    return pod !== undefined && !stillFits(this.book, pod, action.nodeName);
   }
 
   private withLatestVersions(action: Action): Action {

@@ -1,8 +1,16 @@
 /** Limits concurrency. Waiters are served in order of arrival. */
 export class Semaphore {
   private readonly waiting: (() => void)[] = [];
+  private free: number;
 
-  constructor(private free: number) {}
+  constructor(private readonly permits: number) {
+    this.free = permits;
+  }
+
+  /** Whether no permit is taken. */
+  get isIdle(): boolean {
+    return this.free === this.permits;
+  }
 
   /** Runs `work` once a permit is free. */
   async take<Result>(work: () => Promise<Result>): Promise<Result> {

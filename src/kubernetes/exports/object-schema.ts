@@ -52,7 +52,13 @@ const nodeAffinity = fields({
 });
 const taints = listOf({ key: text, operator: text, value: text, effect: text });
 const ports = listOf({ hostPort: integer, containerPort: integer, hostIP: text, protocol: text });
-const containers = listOf({ name: text, resources, allocatedResources: amounts, ports });
+const containers = listOf({
+  name: text,
+  resources,
+  allocatedResources: amounts,
+  ports,
+  restartPolicyRules: listOf({ action: text }),
+});
 
 const common = {
   apiVersion: text,
@@ -76,6 +82,7 @@ export const podSchema = fields({
     schedulerName: text,
     nodeName: text,
     hostNetwork: flag,
+    hostUsers: flag,
     priority: z.int32("a 32-bit integer"),
     priorityClassName: text,
     activeDeadlineSeconds: integer,
@@ -108,7 +115,7 @@ export const podSchema = fields({
 const node = fields({
   ...common,
   spec: fields({ unschedulable: flag, taints }),
-  status: fields({ allocatable: amounts }),
+  status: fields({ allocatable: amounts, declaredFeatures: texts }),
 });
 
 const schemas: ReadonlyMap<string, z.ZodType> = new Map([

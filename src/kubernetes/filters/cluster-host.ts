@@ -10,6 +10,9 @@ import { type ClusterBook, findMember } from "../cache/cluster-book.js";
 import { firstOf } from "../cache/entries.js";
 import type { TaskGroup } from "../objects/declarations/gang.js";
 import { sharedDomainHost } from "../reconcile/subgroups/shared-domain.js";
+import { attachLimitHost } from "./attach-limits.js";
+import { cordonHost } from "./cordoned-nodes.js";
+import { featureHost } from "./declared-features.js";
 import { denialHost } from "./denied-nodes.js";
 import { nominationHost } from "./nominations.js";
 import { volumeHost } from "./volume-host.js";
@@ -19,7 +22,10 @@ export function clusterHost(book: ClusterBook): ConditionsHost & HostCallbacks {
   return {
     ...joinHosts(
       constraintsHost(listerOf(book)),
+      featureHost(book),
+      cordonHost(book),
       volumeHost(book),
+      attachLimitHost(book),
       nominationHost(book),
       denialHost(book),
       sharedDomainHost(book),

@@ -4,6 +4,7 @@ import { type ClusterBook, findMember } from "../cache/cluster-book.js";
 import type { Pod } from "../cache/entries.js";
 import type { PodVolumes } from "../cache/storage.js";
 import { quote } from "../objects/parsing/quote.js";
+import { presenceCheck } from "./presence.js";
 import { VolumePlan } from "./volume-plan.js";
 
 /** A pod with claims that the core has placed, perhaps tentatively, and that is not bound yet. */
@@ -26,6 +27,7 @@ export function volumeHost(book: ClusterBook): ConditionsHost {
       cache.set(members, consumers);
       return consumers;
     });
+  const isPresent = presenceCheck();
   return {
     conditionsOf: (ask, sites) => {
       const pod = findMember(book, ask);
@@ -33,11 +35,13 @@ export function volumeHost(book: ClusterBook): ConditionsHost {
       const key = JSON.stringify([pod.facts.namespace, pod.facts.claims]);
       const volumes = book.storage.resolve(pod.facts);
       if (typeof volumes === "string") return { key, refuse: () => volumes };
+      const used = volumes.exclusive.find((claim) =>
+        [...book.podsByClaim.get(claim)].some((user) => user !== pod && isPresent(user, sites)),
+      );
+      if (used) return { key, refuse: () => `ReadWriteOncePod claim ${quote(used)} is in use` };
       const others = isContended(book, volumes)
         ? consumersIn(sites).filter((each) => each.pod !== pod)
         : [];
-      const used = volumes.exclusive.find((claim) => isInUse(book, claim, others));
-      if (used) return { key, refuse: () => `ReadWriteOncePod claim ${quote(used)} is in use` };
       const plan = planFor(book, others);
       return {
         key,
@@ -52,19 +56,8 @@ export function volumeHost(book: ClusterBook): ConditionsHost {
 }
 
 /** Whether the placement of other pods can take away what this one needs. */
-function isContended({ storage }: ClusterBook, { exclusive, unbound }: PodVolumes): boolean {
-  return (
-    exclusive.length > 0 ||
-    unbound.some((claim) => storage.unclaimedByClass.get(claim.storageClassName).size > 0)
-  );
-}
-
-function isInUse(book: ClusterBook, claim: string, others: readonly Consumer[]): boolean {
-  const users = book.podsByClaim.get(claim);
-  return (
-    [...users].some(({ facts }) => facts.nodeName !== null) ||
-    others.some(({ pod }) => users.has(pod))
-  );
+function isContended({ storage }: ClusterBook, { unbound }: PodVolumes): boolean {
+  return unbound.some((claim) => storage.unclaimedByClass.get(claim.storageClassName).size > 0);
 }
 
 function planFor(book: ClusterBook, consumers: readonly Consumer[]): VolumePlan {

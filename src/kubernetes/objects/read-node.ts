@@ -8,7 +8,10 @@ import { readAmounts } from "./parsing/read-amounts.js";
 export interface NodeObject {
   readonly metadata?: ObjectMeta;
   readonly spec?: { readonly unschedulable?: boolean; readonly taints?: readonly Taint[] };
-  readonly status?: { readonly allocatable?: Quantities };
+  readonly status?: {
+    readonly allocatable?: Quantities;
+    readonly declaredFeatures?: readonly string[];
+  };
 }
 
 /** The fields of a node that matter for scheduling, in the units of the core. */
@@ -20,6 +23,8 @@ export interface NodeFacts {
   readonly isSchedulable: boolean;
   readonly labels: Texts;
   readonly taints: readonly Taint[];
+  /** The optional features that its kubelet supports. */
+  readonly declaredFeatures?: readonly string[] | undefined;
 }
 
 /** Reads a node. Invalid quantities count as 0. */
@@ -30,13 +35,18 @@ export function readNode({ metadata = {}, spec = {}, status = {} }: NodeObject):
     isSchedulable: spec.unschedulable !== true,
     labels: metadata.labels ?? {},
     taints: taintsOf(spec),
+    declaredFeatures: status.declaredFeatures,
   };
 }
 
 /** A controller writes this taint too, a little later. */
 function taintsOf({ unschedulable, taints = [] }: NonNullable<NodeObject["spec"]>) {
-  const isTold = taints.some(({ key }) => key === cordoned.key);
-  return unschedulable === true && !isTold ? [...taints, cordoned] : taints;
+  return unschedulable === true && !taints.some(isCordonTaint) ? [...taints, cordoned] : taints;
+}
+
+/** Whether a taint is that of a cordoned node. */
+export function isCordonTaint({ key, effect }: Taint): boolean {
+  return key === cordoned.key && effect === cordoned.effect;
 }
 
 /** The taint of a cordoned node. */

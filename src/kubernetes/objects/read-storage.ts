@@ -4,6 +4,7 @@ import { findController, findText, type ObjectMeta, type Texts } from "./parsing
 import { parseObject } from "./parsing/parse-object.js";
 import { readQuantity } from "./parsing/read-quantity.js";
 import { labelSelector, nodeSelector } from "./parsing/selector-schemas.js";
+import { diskSources, findDisk } from "./read-attachments.js";
 
 /** On a claim: tells the provisioner which node the volume is for. */
 export const selectedNodeKey = "volume.kubernetes.io/selected-node";
@@ -72,6 +73,7 @@ const volumeSchema = z.object({
   spec: z
     .object({
       ...commonSpec,
+      ...diskSources,
       capacity: storage,
       claimRef: z
         .object({ namespace: z.string(), name: z.string(), uid: z.string() })
@@ -95,12 +97,13 @@ export function readVolume(object: StorageObject) {
     annotations,
     deletionTimestamp,
   } = object.metadata ?? {};
-  const {
-    spec: { capacity, claimRef, nodeAffinity, ...spec },
-    status,
-  } = parseObject(volumeSchema, object);
+  const { spec, status } = parseObject(volumeSchema, object);
+  const { capacity, claimRef, nodeAffinity, accessModes, volumeMode } = spec;
+  const disk = findDisk(spec);
   return {
-    ...spec,
+    accessModes,
+    volumeMode,
+    volumeAttributesClassName: spec.volumeAttributesClassName,
     name,
     resourceVersion,
     labels,
@@ -112,6 +115,7 @@ export function readVolume(object: StorageObject) {
     zones: zonesOf(labels),
     phase: status?.phase ?? "Available",
     isTerminating: Boolean(deletionTimestamp),
+    ...(disk && { disk }),
   };
 }
 

@@ -2,10 +2,15 @@ import type { ClusterBook } from "../cache/cluster-book.js";
 import type { Application, PendingBinding, Pod } from "../cache/entries.js";
 import { MultiMap } from "../cache/multi-map.js";
 import { isBinding } from "../cache/pod-state.js";
+import type { PodVolumes } from "../cache/storage.js";
+import { stopExpectingDetachments } from "../filters/attach-limits.js";
+import { awaitsDetachment, stillFits } from "../filters/recheck-node.js";
 import { VolumePlan } from "../filters/volume-plan.js";
 import { quote } from "../objects/parsing/quote.js";
 import type { Claim } from "../objects/read-storage.js";
 import { avoidNode, unplace } from "./denials.js";
+
+type Progress = "ready" | "waiting" | "failed";
 
 /** As long as kube-scheduler waits for a claim to be bound. */
 const volumeTimeoutMs = 600_000;
@@ -23,8 +28,15 @@ export function flushBindings(book: ClusterBook): void {
   }
   for (const [, batch] of batches.entries()) {
     const states = [...batch].map(([pod, binding]) => advanceBinding(book, plan, pod, binding));
-    const hasFailed = states.includes("failed");
-    if (!hasFailed && states.includes("waiting")) continue;
+    if (!states.includes("failed") && states.includes("waiting")) {
+      for (const [, binding] of batch) binding.isDelayed = true;
+      continue;
+    }
+    const hasFailed =
+      states.includes("failed") ||
+      [...batch].some(
+        ([pod, { nodeName, isDelayed }]) => isDelayed && !stillFits(book, pod, nodeName),
+      );
     for (const [pod, { nodeName }] of batch) {
       book.bindings.delete(pod);
       if (hasFailed) unplace(book, pod);
@@ -38,7 +50,7 @@ function advanceBinding(
   plan: VolumePlan,
   pod: Pod,
   binding: PendingBinding,
-): "ready" | "waiting" | "failed" {
+): Progress {
   const { nodeName, placedAt } = binding;
   const node = book.nodes.get(nodeName)?.facts;
   if (!node || !isBinding(pod)) return "failed";
@@ -55,7 +67,7 @@ function advanceBinding(
     avoidNode(book, pod, nodeName, problem ?? "");
     return "failed";
   }
-  if (volumes.unbound.length === 0) return "ready";
+  if (volumes.unbound.length === 0) return awaitDetachment(book, pod, binding);
   if (binding.choices !== undefined) return "waiting";
   for (const choice of choices) {
     if (!plan.has(choice.claim))
@@ -65,6 +77,32 @@ function advanceBinding(
   plan.assume(choices);
   if (pod.application !== null) book.timers.add(pod.application, placedAt + volumeTimeoutMs);
   return "waiting";
+}
+
+function awaitDetachment(book: ClusterBook, pod: Pod, binding: PendingBinding): Progress {
+  const deadline = binding.placedAt + volumeTimeoutMs;
+  binding.awaitsDetachment = awaitsDetachment(book, pod, binding.nodeName);
+  if (!binding.awaitsDetachment) return "ready";
+  if (book.now >= deadline) {
+    stopExpectingDetachments(book, binding.nodeName);
+    return "failed";
+  }
+  if (pod.application !== null) book.timers.add(pod.application, deadline);
+  return "waiting";
+}
+
+/** What the binding of a placed pod waits for; undefined if the pod has no pending binding. */
+export function findBindingDelay(
+  { bindings }: ClusterBook,
+  pod: Pod,
+  { unbound: [claim] }: PodVolumes,
+): string | undefined {
+  const binding = bindings.get(pod);
+  if (binding === undefined) return undefined;
+  if (binding.awaitsDetachment)
+    return `waiting for the volumes of preempted pods to be detached from ${binding.nodeName}`;
+  const awaited = claim ? `claim ${quote(claim.name)}` : "the claims of its gang";
+  return `waiting for ${awaited} to be bound`;
 }
 
 function hasLostClaim({ storage }: ClusterBook, { choices = [] }: PendingBinding): boolean {

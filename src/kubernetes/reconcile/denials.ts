@@ -10,8 +10,9 @@ import { release } from "./pod-requests.js";
 const retryMs = 30_000;
 
 /** Gives back what the core allocated for a denied action, so that it can plan again. */
-export function applyDenial(book: ClusterBook, { action, reason, unsent }: Denial): void {
-  if (isWanted(book, action)) {
+export function applyDenial(book: ClusterBook, denial: Denial): void {
+  const { action, reason, unsent, isOutdated } = denial;
+  if (!isOutdated && isWanted(book, action)) {
     if (action.kind === "createPlaceholder") backOff(book, action.owner.applicationID, reason);
     if (action.kind === "bind" || action.kind === "bindClaim") {
       const pod = book.pods.get(action.pod.uid);

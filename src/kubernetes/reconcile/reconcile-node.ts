@@ -3,13 +3,21 @@ import type { NodeRequest } from "../../core/contract/input.js";
 import { isSame } from "../../core/model/resources/resources.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
 import type { Node } from "../cache/entries.js";
+import { prunePlaced } from "../filters/recheck-node.js";
 import { attributesOf } from "./gangs/topology.js";
 
 /** The requests that bring the core's view of a node up to date. Its pods are sent separately. */
 export function reconcileNode(book: ClusterBook, node: Node): readonly NodeRequest[] {
   const { name: nodeID, facts, sent } = node;
   refreshForeignPods(node);
-  node.sent = facts && { ...facts, labels: attributesOf(book, facts.labels) };
+  prunePlaced(book, nodeID);
+  book.overcommitted.update(node);
+  book.cordons.nodes[facts?.isSchedulable === false ? "add" : "delete"](node);
+  node.sent = facts && {
+    ...facts,
+    labels: attributesOf(book, facts.labels),
+    isSchedulable: facts.isSchedulable || book.cordons.mayUse(facts),
+  };
   if (node.sent === null)
     return sent === null ? [] : [{ kind: "node", nodeID, action: "DECOMISSION" }];
   const { isSchedulable, allocatable: schedulableResource, labels: attributes } = node.sent;

@@ -14,6 +14,8 @@ export function reconcilePod(book: ClusterBook, pod: Pod): readonly Request[] {
   if (facts.nodeName !== null) book.dirty.nodes.add(nodeOf(book, facts.nodeName));
   if (facts.isPlaceholder && !facts.hasEnded) adoptOrDelete(book, pod);
   const due = desiredState(book, pod);
+  if (book.cordons.track(pod, due.as === "ask"))
+    for (const node of book.cordons.nodes) book.dirty.nodes.add(node);
   const requests = differenceTo(book, pod, due);
   pod.isStale = false;
   pod.sent = facts;
@@ -46,6 +48,7 @@ export function notePlacement(book: ClusterBook, pod: Pod, nodeName: string): vo
   pod.held = { as: "allocation", nodeName };
   if (pod.facts.nodeName !== null) return;
   book.bindings.set(pod, { nodeName, placedAt: book.now });
+  book.placed.add(nodeName, pod);
   // Optional groups may start now.
   markTreeDirty(book, groupKeyOf(pod.facts));
 }

@@ -5,6 +5,7 @@ import { type ClusterBook, findPod, markDirty, warnPod } from "../cache/cluster-
 import { seatOf } from "../cache/deprecated-fields.js";
 import { type Application, firstOf, nothing, type Pod } from "../cache/entries.js";
 import type { PlaceholderSlot } from "../cache/submission.js";
+import { expectDetachments } from "../filters/attach-limits.js";
 import { quote } from "../objects/parsing/quote.js";
 import { retryRefused } from "./apply-change.js";
 import { flushBindings } from "./bindings.js";
@@ -12,6 +13,7 @@ import { noteMove } from "./moves.js";
 import { forgetSubmission } from "./reconcile-application.js";
 import { notePlacement } from "./reconcile-pod.js";
 import { flatQueueOf } from "./submission.js";
+import { requeueUnboundVictim } from "./unbound-victims.js";
 import { whyEvicted } from "./why-evicted.js";
 
 /** Applies the core's effects in order, and returns what must be done in the cluster. */
@@ -139,8 +141,10 @@ function onReleased(book: ClusterBook, release: Release): void {
     book.answers.push({ kind: "releaseAllocation", applicationID, allocationKey, terminationType });
     return;
   }
-  pod.releaseType = terminationType;
   if (release.preemption?.rule === "consolidation") noteMove(app, pod.facts);
+  if (requeueUnboundVictim(book, pod, release)) return;
+  expectDetachments(book, pod.facts);
+  pod.releaseType = terminationType;
   if (pod.held.as === "ask") pod.held = nothing;
   if (!pod.facts.isPlaceholder) app.evictedAt = book.now;
   book.dirty.applications.add(app);

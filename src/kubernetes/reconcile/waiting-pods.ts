@@ -7,11 +7,13 @@ import { outstanding } from "../../query/outstanding.js";
 import { renderObstacle } from "../../query/render-obstacle.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
 import { type Application, keyOf, type Pod } from "../cache/entries.js";
+import { findSelectedCordonedNode } from "../filters/cordoned-nodes.js";
 import { findDeniedNodes } from "../filters/denied-nodes.js";
 import { findNodeRefusal } from "../filters/node-refusal.js";
 import { isAwaitingVictims } from "../filters/nominations.js";
 import { quote } from "../objects/parsing/quote.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
+import { findBindingDelay } from "./bindings.js";
 import type { Shim } from "./shim.js";
 import { planSubmission } from "./submission.js";
 
@@ -34,7 +36,7 @@ export interface WaitingPod {
   readonly sentence: string;
   /** Whether another node would let it run, so that an autoscaler should act. */
   readonly wantsNode: boolean;
-  /** The node on which victims are being preempted for it. */
+  /** The node on which victims are being preempted for it, or on which it waits for volumes. */
   readonly nominatedNodeName?: string;
 }
 
@@ -69,7 +71,7 @@ export function waitingPods(shim: Shim, _now: Millis): readonly WaitingPod[] {
           namespace,
           name,
           queue,
-          ...withDenial(book, pod, cause),
+          ...withDenial(book, pod, withCordon(book, pod, cause)),
           ...(nominatedNodeName && { nominatedNodeName }),
         },
       ];
@@ -122,13 +124,8 @@ function findOwn(book: ClusterBook, pod: Pod): Cause | undefined {
   if (refusal !== null) return skipped("rejected", refusal);
   const volumes = book.storage.resolve(facts);
   if (typeof volumes === "string") return skipped("volume", volumes);
-  if (book.bindings.has(pod)) {
-    const [claim] = volumes.unbound;
-    return skipped(
-      "volume",
-      `waiting for ${claim ? `claim ${quote(claim.name)}` : "the claims of its gang"} to be bound`,
-    );
-  }
+  const delay = findBindingDelay(book, pod, volumes);
+  if (delay !== undefined) return skipped("volume", delay);
   const ofNode = findNodeRefusal(book, facts);
   return ofNode === undefined ? undefined : skipped("refused", ofNode);
 }
@@ -147,6 +144,13 @@ function findCommon(book: ClusterBook, app: Application): Cause | undefined {
   return skipped(wait === book.backoffs.get(app) ? "api-refusal" : "gathering", wait.reason);
 }
 
+/** The core knows nothing of why a pod cannot use a drained node that it selects. */
+function withCordon(book: ClusterBook, { facts }: Pod, cause: Cause): Cause {
+  const name = cause.wantsNode ? findSelectedCordonedNode(book, facts) : undefined;
+  if (name === undefined) return cause;
+  return { ...cause, sentence: `${cause.sentence}; node ${quote(name)} matches, but is cordoned` };
+}
+
 /** The core's reason for a gang need not name the nodes that were ruled out. */
 function withDenial(book: ClusterBook, pod: Pod, cause: Cause): Cause {
   const [denied] = findDeniedNodes(book, pod) ?? [];
@@ -162,6 +166,8 @@ function findNominatedNode(
   app: Application,
   pod: Pod,
 ): string | null | undefined {
+  const binding = book.bindings.get(pod);
+  if (binding !== undefined) return binding.nodeName;
   const claim = book.partition?.applications.get(app.id)?.asks.get(keyOf(pod))?.claim;
   if (claim?.kind === "preemption") return claim.nodeID;
   return isAwaitingVictims(book, pod) ? pod.facts.nominatedNodeName : undefined;

@@ -191,6 +191,31 @@ export function storageClass(name: string, ...more: Json[]): Json {
   return object("storage.k8s.io/v1", "StorageClass", name, fields, ...more);
 }
 
+/** The CSINode of a node that can attach so many volumes. */
+export function attachLimit(nodeName: string, count: number, name = "disk.example.com"): Json {
+  const drivers = [{ name, nodeID: nodeName, allocatable: { count } }];
+  return object("storage.k8s.io/v1", "CSINode", nodeName, { spec: { drivers } });
+}
+
+export function attachment(volumeName: string, nodeName: string): Json {
+  const source = { persistentVolumeName: volumeName };
+  return object("storage.k8s.io/v1", "VolumeAttachment", volumeName, {
+    spec: { attacher: "disk.example.com", nodeName, source },
+  });
+}
+
+/** A claim and its volume of the same name, which every node can mount. */
+export function boundClaim(name: string, ...more: Json[]): Json[] {
+  return [
+    volume(name, "", "", { spec: { nodeAffinity: undefined } }, ...more),
+    claim(name, "", boundTo(name), ...more),
+  ];
+}
+
+export const selecting = (nodeName: string): Json => ({
+  spec: { nodeSelector: { "kubernetes.io/hostname": nodeName } },
+});
+
 export const localClass: Json = storageClass("local", {
   provisioner: "kubernetes.io/no-provisioner",
 });

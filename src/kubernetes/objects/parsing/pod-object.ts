@@ -14,6 +14,8 @@ export interface PodSpec extends Constraints {
   readonly schedulerName?: string;
   readonly nodeName?: string;
   readonly hostNetwork?: boolean;
+  /** False: it runs in a user namespace of its own. */
+  readonly hostUsers?: boolean;
   readonly terminationGracePeriodSeconds?: number;
   readonly activeDeadlineSeconds?: number;
   readonly imagePullSecrets?: readonly { readonly name?: string }[];
@@ -51,6 +53,7 @@ export interface ContainerObject {
   readonly resources?: ResourceRequirements;
   /** `Always` makes an init container a sidecar, which goes on running. */
   readonly restartPolicy?: string;
+  readonly restartPolicyRules?: readonly { readonly action?: string }[];
   readonly ports?: readonly (Partial<HostPort> & { readonly containerPort?: number })[];
 }
 

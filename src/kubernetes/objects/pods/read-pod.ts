@@ -13,6 +13,7 @@ import type { PodObject, PodSpec } from "../parsing/pod-object.js";
 import { isSidecar, podResourcesOf } from "./pod-resources.js";
 import { readUser } from "./read-user.js";
 import { reportUnsupported } from "./report-unsupported.js";
+import { requiredFeaturesOf } from "./required-features.js";
 import { requiredNodeOf } from "./required-node.js";
 
 /** The fields of a pod that matter for scheduling, in the units of the core. */
@@ -55,6 +56,8 @@ export interface PodFacts extends Membership {
   readonly constraints: Constraints | null;
   readonly hostPorts?: readonly HostPort[] | undefined;
   readonly claims?: readonly PodClaim[] | undefined;
+  /** What its node must list in `status.declaredFeatures`. */
+  readonly requiredFeatures?: readonly string[] | undefined;
   readonly runTimeLimitMs?: Millis | undefined;
   /** Kept only for task group members, whose placeholder pods inherit them. */
   readonly imagePullSecrets?: PodSpec["imagePullSecrets"];
@@ -125,6 +128,7 @@ export function readPod(pod: PodObject, isFree: FindFreeClaim = () => false): Po
     constraints: sharedConstraints(constraintsOf(spec)),
     hostPorts: unlessEmpty(hostPortsOf(spec)),
     claims: unlessEmpty(claimsOf(pod).filter(({ name }) => !isFree(name))),
+    requiredFeatures: unlessEmpty(requiredFeaturesOf(spec)),
     runTimeLimitMs: readRunTimeLimit(annotations, spec.activeDeadlineSeconds, warn),
     imagePullSecrets: gang === null && taskGroupName === null ? undefined : spec.imagePullSecrets,
     unsupported: faults.length === 0 ? null : faults.join(" "),

@@ -1,0 +1,124 @@
+// A volume counts once on its node, whether pods use it there or only a VolumeAttachment is left.
+//
+// A victim's volumes stay attached for a while after the pod is gone. If the node filter counted
+// them, its preemptor would look for further victims. So the filter leaves them out, and the
+// preemptor's binding waits for them instead.
+
+import type { ConditionsHost } from "../../constraints/index.js";
+import type { AskedMember, Site } from "../../core/contract/host.js";
+import { type ClusterBook, findMember } from "../cache/cluster-book.js";
+import { MultiMap } from "../cache/multi-map.js";
+import { quote } from "../objects/parsing/quote.js";
+import type { PodFacts } from "../objects/pods/read-pod.js";
+import type { Attachment, Disk } from "../objects/read-attachments.js";
+
+/** Keeps a pod off the nodes that cannot attach its volumes in addition to those they have. */
+export function attachLimitHost(book: ClusterBook): ConditionsHost {
+  const cache = new WeakMap<readonly AskedMember[], readonly PodFacts[]>();
+  const findFacts = (member: AskedMember): PodFacts | undefined =>
+    findMember(book, member)?.facts ??
+    book.applications.get(member.applicationID)?.moved?.get(member.key);
+  const podsOn = ({ id, members }: Site): readonly PodFacts[] => {
+    const own =
+      cache.get(members) ??
+      members.flatMap((member) => findFacts(member) ?? []).filter(({ claims }) => claims);
+    cache.set(members, own);
+    return [...own, ...(book.nodes.get(id)?.foreignPods ?? [])];
+  };
+  return {
+    conditionsOf: (ask) => {
+      const { limits } = book.storage.attachments;
+      const pod = limits.size === 0 ? undefined : findFacts(ask);
+      const disks = pod?.claims && book.storage.disksOf(pod);
+      if (!pod || !disks?.length) return null;
+      return {
+        key: JSON.stringify(disks),
+        refuse: (site) => {
+          if (!disks.some(({ driver }) => limits.get(site.id)?.has(driver))) return undefined;
+          const others = podsOn(site).filter(({ uid }) => uid !== pod.uid);
+          return refuseAttachments(book, pod, site.id, others, "without victims");
+        },
+      };
+    },
+  };
+}
+
+/**
+ * Why a node cannot attach the volumes of a pod.
+ *
+ * @param neighbours  the other pods that count as being on the node
+ */
+export function refuseAttachments(
+  book: ClusterBook,
+  pod: PodFacts,
+  nodeName: string,
+  neighbours: readonly PodFacts[],
+  counted: "all" | "without victims",
+): string | undefined {
+  const { storage } = book;
+  const limits = storage.attachments.limits.get(nodeName);
+  if (limits === undefined || pod.claims === undefined) return undefined;
+  const used = disksIn(book, neighbours);
+  const needed = storage.disksOf(pod).filter((disk) => !has(used, disk));
+  let ofBoundPods: DiskSet | undefined;
+  for (const attachment of storage.attachments.byNode.get(nodeName)) {
+    const disk = findAttachedDisk(book, attachment);
+    if (disk === undefined || has(used, disk)) continue;
+    if (counted === "without victims") {
+      if (storage.attachments.ofVictims.has(attachment.name)) continue;
+      // A bound pod that is no neighbour is being tried as a victim.
+      ofBoundPods ??= disksIn(book, boundPodsOn(book, nodeName));
+      if (has(ofBoundPods, disk)) continue;
+    }
+    used.add(disk.driver, disk.handle);
+  }
+  for (const { driver, handle } of needed) used.add(driver, handle);
+  const full = needed.find(
+    ({ driver }) => used.get(driver).size > (limits.get(driver) ?? Number.POSITIVE_INFINITY),
+  );
+  return full && `the node cannot attach more volumes of driver ${quote(full.driver)}`;
+}
+
+/** Notes that the volumes of a preempted pod will be detached from its node. */
+export function expectDetachments(book: ClusterBook, victim: PodFacts): void {
+  if (victim.nodeName === null || victim.claims === undefined) return;
+  const { byNode, ofVictims } = book.storage.attachments;
+  const disks = disksIn(book, [victim]);
+  for (const attachment of byNode.get(victim.nodeName)) {
+    const disk = findAttachedDisk(book, attachment);
+    if (disk !== undefined && has(disks, disk)) ofVictims.add(attachment.name);
+  }
+}
+
+/** Counts all attachments of a node again, because they were not removed in time. */
+export function stopExpectingDetachments({ storage }: ClusterBook, nodeName: string): void {
+  const { byNode, ofVictims } = storage.attachments;
+  for (const { name } of byNode.get(nodeName)) ofVictims.delete(name);
+}
+
+/** Handles by driver. */
+type DiskSet = MultiMap<string, string>;
+
+function has(disks: DiskSet, { driver, handle }: Disk): boolean {
+  return disks.get(driver).has(handle);
+}
+
+function disksIn({ storage }: ClusterBook, pods: readonly PodFacts[]): DiskSet {
+  const disks: DiskSet = new MultiMap();
+  for (const pod of pods) {
+    if (pod.claims === undefined) continue;
+    for (const { driver, handle } of storage.disksOf(pod)) disks.add(driver, handle);
+  }
+  return disks;
+}
+
+function boundPodsOn({ nodes }: ClusterBook, nodeName: string): readonly PodFacts[] {
+  return [...(nodes.get(nodeName)?.pods ?? [])].map(({ facts }) => facts);
+}
+
+function findAttachedDisk(
+  { storage }: ClusterBook,
+  { name, driver, volumeName }: Attachment,
+): Disk | undefined {
+  return volumeName === null ? { driver, handle: name } : storage.volumes.get(volumeName)?.disk;
+}
