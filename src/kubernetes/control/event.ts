@@ -1,8 +1,19 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Subject } from "../cache/action.js";
 
+interface NodeSubject {
+  readonly kind: "Node";
+  readonly name: string;
+  readonly uid: string;
+}
+
 /** The body of a warning event. */
-export function warningAbout(subject: Subject, reason: string, message: string, now: Millis) {
+export function warningAbout(
+  subject: Subject | NodeSubject,
+  reason: string,
+  message: string,
+  now: Millis,
+) {
   return {
     apiVersion: "v1",
     kind: "Event",

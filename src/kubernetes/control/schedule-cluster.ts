@@ -3,6 +3,7 @@ import type { Action, ReportSubject } from "../cache/action.js";
 import type { Shim } from "../reconcile/shim.js";
 import type { Api, ApiError } from "./api.js";
 import { Dispatcher } from "./dispatcher.js";
+import { EventQueue, renderOvercommitment } from "./event-queue.js";
 import { Loop } from "./loop.js";
 import { type QueueMaps, watchCluster } from "./watch-cluster.js";
 
@@ -40,22 +41,18 @@ export async function scheduleCluster(
   shim: Shim,
   options: ScheduleOptions,
 ): Promise<void> {
-  const {
-    queues,
-    mayAct,
-    onReaction,
-    onDone = ignore,
-    onFault = ignore,
-    onNotice = ignore,
-  } = options;
+  const { queues, mayAct, onReaction, onFault = ignore, onNotice = ignore } = options;
   const broken = new AbortController();
   const signal = AbortSignal.any([options.signal, broken.signal]);
   const fail = (fault: unknown): void => broken.abort(fault);
   const inFlight = new Set<Promise<void>>();
+  const events = new EventQueue(api, { mayWrite: () => dispatcher.isIdle && mayAct(), signal });
+  const onDone = (action: Action): void => {
+    if (action.kind === "bind") events.addScheduled(action.pod, action.nodeName);
+    options.onDone?.(action);
+  };
   const act = (actions: readonly Action[]): void => {
-    for (const action of actions) {
-      if (action.kind === "report") options.onReport?.(action.reason, action.about);
-    }
+    report(shim, actions, events, options);
     const all = dispatcher
       .dispatch(actions)
       .catch(fail)
@@ -64,7 +61,7 @@ export async function scheduleCluster(
   };
   const loop = new Loop(shim, { act, fail, onReaction });
   const onChange = loop.push.bind(loop);
-  const dispatcher = new Dispatcher(api, shim.book, {
+  const dispatcher: Dispatcher = new Dispatcher(api, shim.book, {
     mayAct,
     onDone,
     onFault,
@@ -76,6 +73,7 @@ export async function scheduleCluster(
     options.onReady?.();
   };
   const onNoQueues = (message: string) => options.onReport?.(message, "queues");
+  inFlight.add(events.run().catch(fail));
   await watchCluster(api, {
     queues,
     onChange,
@@ -89,6 +87,22 @@ export async function scheduleCluster(
   // The next leader must not race with requests of this one.
   await Promise.all(inFlight);
   if (broken.signal.aborted) throw broken.signal.reason;
+}
+
+function report(
+  { book }: Shim,
+  actions: readonly Action[],
+  events: EventQueue,
+  listener: ScheduleListener,
+): void {
+  for (const action of actions) {
+    if (action.kind === "report") listener.onReport?.(action.reason, action.about);
+  }
+  for (const found of book.overcommitted.takeNew()) {
+    const message = renderOvercommitment(found);
+    listener.onReport?.(message, "node");
+    events.addOvercommitted(found.nodeName, message);
+  }
 }
 
 function ignore(): void {}
