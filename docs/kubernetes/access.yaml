@@ -1,4 +1,4 @@
-# The namespace, service account and RBAC rules of ganger.
+# The namespace, service account, RBAC rules and flow control of ganger.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -55,6 +55,10 @@ rules:
     verbs: [list, watch, patch]
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses, csidrivers, csistoragecapacities]
+    verbs: [list, watch]
+  # Volume attachment limits.
+  - apiGroups: [storage.k8s.io]
+    resources: [csinodes, volumeattachments]
     verbs: [list, watch]
   # Pod binding.
   - apiGroups: [""]
@@ -122,3 +126,26 @@ subjects:
   - kind: ServiceAccount
     name: ganger
     namespace: ganger
+---
+# Lease renewals must not queue behind bindings and lists, or a busy leader loses its Lease.
+apiVersion: flowcontrol.apiserver.k8s.io/v1
+kind: FlowSchema
+metadata:
+  name: ganger-leader-election
+spec:
+  priorityLevelConfiguration:
+    name: leader-election
+  matchingPrecedence: 200
+  distinguisherMethod:
+    type: ByUser
+  rules:
+    - subjects:
+        - kind: ServiceAccount
+          serviceAccount:
+            name: ganger
+            namespace: ganger
+      resourceRules:
+        - apiGroups: [coordination.k8s.io]
+          resources: [leases]
+          namespaces: [ganger]
+          verbs: [get, create, update]

@@ -1,6 +1,6 @@
 import { type ApiObject, type Resource, resources } from "../cache/resources.js";
-import { type Api, ApiError } from "./api.js";
-import { endpointsOf, isUnavailable, listPages } from "./list.js";
+import type { Api } from "./api.js";
+import { endpointsOf, isExpired, isUnavailable, type Page, Pager } from "./list.js";
 import { type ConfigMapObject, findQueueFile } from "./queue-file.js";
 import type { QueueMaps } from "./watch-cluster.js";
 
@@ -30,18 +30,7 @@ async function listAll(api: Api, resource: Resource): Promise<readonly object[]>
   const { kind } = resource;
   for await (const { apiVersion, path } of endpointsOf(api, resource)) {
     try {
-      const objects: object[] = [];
-      for await (const { items } of listPages<ApiObject>(api, path)) {
-        for (const item of items ?? []) {
-          objects.push({
-            ...item,
-            apiVersion,
-            kind,
-            metadata: { ...item.metadata, managedFields: undefined },
-          });
-        }
-      }
-      return objects;
+      return await listObjects(new Pager(api, path), { apiVersion, kind });
     } catch (error) {
       if (kind === "Node" || kind === "Pod" || !isUnavailable(error)) throw error;
     }
@@ -49,11 +38,35 @@ async function listAll(api: Api, resource: Resource): Promise<readonly object[]>
   return [];
 }
 
-async function getConfigMap(api: Api, namespace: string, name: string): Promise<ConfigMapObject> {
-  try {
-    return await api.request("GET", `/api/v1/namespaces/${namespace}/configmaps/${name}`);
-  } catch (error) {
-    if (error instanceof ApiError && error.status === 404) return {};
-    throw error;
+async function listObjects(pager: Pager, type: object): Promise<readonly object[]> {
+  for (;;) {
+    const isLastAttempt = pager.isUnpaged;
+    try {
+      const objects: object[] = [];
+      for await (const { items } of pager.pages<ApiObject>()) {
+        for (const item of items ?? [])
+          objects.push({
+            ...item,
+            ...type,
+            metadata: { ...item.metadata, managedFields: undefined },
+          });
+      }
+      return objects;
+    } catch (error) {
+      if (isLastAttempt || !isExpired(error)) throw error;
+    }
   }
+}
+
+/** A user may be allowed to get a ConfigMap or, like the scheduler itself, only to list it. */
+async function getConfigMap(api: Api, namespace: string, name: string): Promise<ConfigMapObject> {
+  const path = `/api/v1/namespaces/${namespace}/configmaps`;
+  try {
+    return await api.request("GET", `${path}/${name}`);
+  } catch (error) {
+    if (!isUnavailable(error)) throw error;
+    if (error.status === 404) return {};
+  }
+  const selected = `${path}?fieldSelector=metadata.name=${name}`;
+  return (await api.request<Page<ConfigMapObject>>("GET", selected)).items?.[0] ?? {};
 }

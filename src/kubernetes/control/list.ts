@@ -7,29 +7,57 @@ export interface Page<Item> {
   readonly items?: readonly Item[] | null;
 }
 
-const pageSize = 500;
+/** Small pages keep the memory and the pauses of the event loop small. */
+const pageSizes = [500, 4000, 32_000];
 
 /** Adds query parameters to a path that may already have some. */
 export function withQuery(path: string, query: string): string {
   return `${path}${path.includes("?") ? "&" : "?"}${query}`;
 }
 
-/** Lists a collection page by page. Throws status 410 if the list expires before its last page. */
-export async function* listPages<Item>(
-  api: Api,
-  path: string,
-  options: RequestOptions = {},
-): AsyncGenerator<Page<Item>> {
-  let token = "";
-  do {
-    const query = `limit=${pageSize}${token && `&continue=${encodeURIComponent(token)}`}`;
-    const page = await api.request<Page<Item>>("GET", withQuery(path, query), undefined, {
-      timeoutMs: 120_000,
-      ...options,
-    });
-    token = page.metadata?.continue ?? "";
-    yield page;
-  } while (token !== "");
+/** Lists one collection page by page, with larger pages if a list expires before its last one. */
+export class Pager {
+  /** The index into `pageSizes`. */
+  private level = 0;
+
+  constructor(
+    private readonly api: Api,
+    private readonly path: string,
+    private readonly options: RequestOptions = {},
+  ) {}
+
+  /** Whether the next list asks for everything at once, so that it cannot expire. */
+  get isUnpaged(): boolean {
+    return this.level >= pageSizes.length;
+  }
+
+  /** Throws status 410 if the list expires. The caller then starts again. */
+  async *pages<Item>(): AsyncGenerator<Page<Item>> {
+    const options = { timeoutMs: 120_000, ...this.options };
+    // For the API server, 0 means no limit.
+    const limit = pageSizes[this.level] ?? 0;
+    let token = "";
+    try {
+      do {
+        const query = `limit=${limit}${token && `&continue=${encodeURIComponent(token)}`}`;
+        const path = withQuery(this.path, query);
+        const page = await this.api.request<Page<Item>>("GET", path, undefined, options);
+        token = page.metadata?.continue ?? "";
+        yield page;
+      } while (token !== "");
+      this.level = Math.max(0, this.level - 1);
+    } catch (fault) {
+      // The whole collection may also be too large for one response.
+      if (this.isUnpaged) this.level -= 1;
+      else if (isExpired(fault)) this.level += 1;
+      throw fault;
+    }
+  }
+}
+
+/** Whether an error says that the server no longer has a resource version or continue token. */
+export function isExpired(error: unknown): boolean {
+  return error instanceof ApiError && error.status === 410;
 }
 
 /** Where a resource may be served. */

@@ -1,7 +1,7 @@
 import { type Api, ApiError } from "./api.js";
 import { BackOff } from "./back-off.js";
 import { linesOf } from "./lines.js";
-import { listPages, withQuery } from "./list.js";
+import { isExpired, Pager, withQuery } from "./list.js";
 import { pauseFor } from "./pause.js";
 
 /** A page of a list or a change to one object, as raw JSON. */
@@ -31,13 +31,22 @@ interface Versioned {
   readonly metadata?: { readonly resourceVersion?: string };
 }
 
+/** The object of an error event. */
+interface Status {
+  readonly code?: number;
+  readonly message?: string;
+  readonly details?: { readonly retryAfterSeconds?: number };
+}
+
 interface Line<Item> {
   readonly type: string;
-  readonly object: Item & Versioned;
+  readonly object: Item & Versioned & Status;
 }
 
 /** The server ends each watch after about this time, so a dead connection is found out too. */
 const watchSeconds = 180;
+/** After more server errors in a row, the resource version itself is taken to be the cause. */
+const maxServerErrors = 3;
 
 /**
  * Lists a collection, then watches it until the signal fires. It resumes after a lost connection,
@@ -70,13 +79,18 @@ export async function watchResource<Item extends object>(
 class ListWatcher<Item extends object> {
   /** The resource version to resume from; undefined: a list is needed. */
   private version: string | undefined;
+  /** The server errors that have ended a watch since its last event. */
+  private serverErrors = 0;
+  private readonly pager: Pager;
 
   constructor(
     private readonly api: Api,
     private readonly path: string,
     private readonly options: WatchOptions<Item>,
     private readonly backOff: BackOff,
-  ) {}
+  ) {
+    this.pager = new Pager(api, path, { signal: options.signal });
+  }
 
   /** Reports until the connection ends. */
   async follow(): Promise<void> {
@@ -87,15 +101,16 @@ class ListWatcher<Item extends object> {
         this.backOff.succeed();
       }
     } catch (fault) {
-      if (fault instanceof ApiError && fault.status === 410) this.version = undefined;
+      if (isExpired(fault) || isAheadOfServer(fault)) this.version = undefined;
       throw fault;
     }
   }
 
   private async list(): Promise<string> {
-    const { report, signal } = this.options;
+    const { report } = this.options;
+    this.serverErrors = 0;
     let version: string | undefined;
-    for await (const { items, metadata } of listPages<Item>(this.api, this.path, { signal })) {
+    for await (const { items, metadata } of this.pager.pages<Item>()) {
       report({
         type: "list",
         items: items ?? [],
@@ -123,9 +138,19 @@ class ListWatcher<Item extends object> {
 
   private read(line: string): void {
     const { type, object } = parse<Item>(line);
+    if (type === "ERROR") throw this.errorOf(object, line);
+    this.serverErrors = 0;
     const kind = eventTypes.get(type);
     if (kind !== undefined) this.options.report({ type: kind, item: object });
     this.version = object.metadata?.resourceVersion ?? this.version;
+  }
+
+  /** An overloaded server must not be asked for a whole list, so the watch resumes if it can. */
+  private errorOf({ code = 0, message, details }: Status, line: string): ApiError {
+    const resumes = code === 429 || (code >= 500 && ++this.serverErrors <= maxServerErrors);
+    if (!resumes) return brokenWatch(line);
+    const retryAfterMs = Math.max(0, Number(details?.retryAfterSeconds) || 0) * 1000;
+    return new ApiError(code, `the watch failed: ${message ?? code}`, retryAfterMs);
   }
 }
 
@@ -136,11 +161,20 @@ const eventTypes = new Map<string, "added" | "modified" | "deleted">([
   ["DELETED", "deleted"],
 ]);
 
-/** An error event or invalid JSON throws status 410, which forces a new list. */
 function parse<Item>(line: string): Line<Item> {
   try {
     const event: Line<Item> = JSON.parse(line);
-    if (event.type !== "ERROR") return event;
+    if (event.object) return event;
   } catch {}
-  throw new ApiError(410, `the watch failed: ${line.slice(0, 500)}`);
+  throw brokenWatch(line);
+}
+
+/** Status 410 forces a new list. */
+function brokenWatch(line: string): ApiError {
+  return new ApiError(410, `the watch failed: ${line.slice(0, 500)}`);
+}
+
+/** After a restore of etcd, the server may never reach the version that the watch resumes from. */
+function isAheadOfServer(fault: unknown): boolean {
+  return fault instanceof ApiError && /too large resource version/i.test(fault.message);
 }

@@ -80,12 +80,56 @@ test("a list that expires between pages starts again, and drops what is gone", a
   expect(queries).toEqual([
     "limit=500",
     "limit=500&continue=a%2Bb",
-    "limit=500",
-    "limit=500&continue=c",
+    "limit=4000",
+    "limit=4000&continue=c",
   ]);
   expect(ofKind("node")).toMatchObject([
     ...["old", "n1", "n2"].map((name) => ({ node: { name } })),
     { kind: "nodeGone", name: "old" },
+  ]);
+});
+
+test("if every continue token expires, the pages grow until one holds the list", async () => {
+  const limits: string[] = [];
+  const answer = (path: string) => {
+    if (!path.includes("/nodes")) return undefined;
+    if (path.includes("continue=")) return new ApiError(410, "expired");
+    limits.push(path.replace(/.*limit=/, ""));
+    return path.endsWith("limit=0")
+      ? { items: [node("n1"), node("n2")] }
+      : { items: [node("n1")], metadata: { continue: "c" } };
+  };
+  const { ofKind } = await initialSync(answer);
+  expect(limits.splice(0)).toEqual(["500", "4000", "32000", "0"]);
+  expect(ofKind("node").at(-1)).toMatchObject({ node: { name: "n2" } });
+  expect((await fetchCluster(server(answer), queues)).items).toHaveLength(2);
+  expect(limits).toEqual(["500", "4000", "32000", "0"]);
+});
+
+test("a snapshot fails if even an unpaged list expires", async () => {
+  const api = server((path) => (path.includes("/nodes") ? new ApiError(410, "gone") : undefined));
+  await expect(fetchCluster(api, queues)).rejects.toThrow("gone");
+});
+
+test.each([
+  ["get", "/configmaps/queues"],
+  ["list", "/configmaps?fieldSelector=metadata.name=queues"],
+])("a snapshot needs only the right to %s the ConfigMaps", async (verb, allowed) => {
+  const map = { data: { "queues.yaml": "partitions: []" } };
+  const api = server((path) => {
+    if (path.endsWith(allowed)) return verb === "get" ? map : { items: [map] };
+    return path.includes("/configmaps") ? new ApiError(403, "forbidden") : undefined;
+  });
+  expect((await fetchCluster(api, queues)).queues).toBe("partitions: []");
+});
+
+test("a role without attachment limits does not delay the start", async () => {
+  const { notices } = await initialSync((path) =>
+    /csinodes|volumeattachments/.test(path) ? new ApiError(403, "forbidden") : undefined,
+  );
+  expect(notices.sort()).toEqual([
+    "continuing without csinodes: forbidden",
+    "continuing without volumeattachments: forbidden",
   ]);
 });
 

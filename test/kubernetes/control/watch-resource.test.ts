@@ -42,9 +42,10 @@ async function play(sessions: readonly Session[], path = "/things") {
   });
   const report = (event: WatchEvent<Thing>) => events.push(render(event));
   const onFault = ({ status }: ApiError) => faults.push(status);
-  const pause = () => Promise.resolve();
+  const pauses: number[] = [];
+  const pause = async (ms: number) => void pauses.push(ms);
   await watchResource<Thing>(api, path, { report, onFault, pause, signal: stop.signal });
-  return { events, faults, opened, asked: api.asked.map((each) => each.path) };
+  return { events, faults, opened, pauses, asked: api.asked.map((each) => each.path) };
 }
 
 async function* chunksOf(session: readonly (Chunk | Error)[]) {
@@ -62,6 +63,9 @@ function render(event: WatchEvent<Thing>): string {
 const a = line("ADDED", thing("ä", 11));
 const b = line("MODIFIED", thing("b", 12));
 const gone = line("ERROR", { kind: "Status", code: 410, message: "too old resource version" });
+const busy = line("ERROR", { kind: "Status", code: 429, details: { retryAfterSeconds: 5 } });
+const broken = line("ERROR", { kind: "Status", code: 500, message: "etcd has no leader" });
+const ahead = line("ERROR", { code: 504, message: "Timeout: Too large resource version: 11" });
 
 describe("a watch", () => {
   test.each<[string, Session[], string[], string[]]>([
@@ -103,6 +107,24 @@ describe("a watch", () => {
       ["10", "20", "20"],
     ],
     [
+      "resumes, however often the server is overloaded",
+      [[a, busy], [busy], [busy], [busy], [busy], [b]],
+      ["list all@10", "added ä", "modified b"],
+      ["10", "11", "11", "11", "11", "11", "12"],
+    ],
+    [
+      "resumes after a server error, and lists again if that persists",
+      [[a, broken], [broken], [broken], [broken]],
+      ["list all@10", "added ä", "list all@20"],
+      ["10", "11", "11", "11", "20"],
+    ],
+    [
+      "lists again if the server is behind it",
+      [[a, ahead]],
+      ["list all@10", "added ä", "list all@20"],
+      ["10", "20"],
+    ],
+    [
       "tries again where it is refused",
       [new ApiError(429, "later", 1000), new ApiError(null, "reset"), [a]],
       ["list all@10", "added ä"],
@@ -117,6 +139,12 @@ describe("a watch", () => {
   test("reports errors", async () => {
     const { faults } = await play([[gone], new ApiError(503, "down"), [new Error("reset")]]);
     expect(faults).toEqual([410, 503, null]);
+  });
+
+  test("waits as long as an error event asks", async () => {
+    const { faults, pauses } = await play([[busy]]);
+    expect(faults).toEqual([429]);
+    expect(pauses[0]).toBeGreaterThan(5000);
   });
 
   test("keeps the selector of its path", async () => {

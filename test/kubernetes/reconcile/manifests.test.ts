@@ -19,7 +19,7 @@ function read(name: string): string {
 
 describe("the manifests", () => {
   test.each([
-    ["access.yaml", 6],
+    ["access.yaml", 7],
     ["queues.yaml", 1],
     ["user-info-policy.yaml", 2],
     ["queue-policy.yaml", 2],
