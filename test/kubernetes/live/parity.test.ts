@@ -8,6 +8,9 @@ import { until } from "../bed/until.js";
 import { forEach } from "../bench/measure.js";
 import { scheduledCondition } from "../support/installed-cluster.js";
 import {
+  attachLimit,
+  attachment,
+  boundClaim,
   boundTo,
   claim,
   container,
@@ -28,6 +31,7 @@ import { picker } from "../support/random.js";
 
 const seed = process.env["SEED"] ?? "1";
 const required = "requiredDuringSchedulingIgnoredDuringExecution";
+const restartAll = "RestartAllContainersOnContainerExits";
 type Picker = ReturnType<typeof picker>;
 
 /** Two nodes with a running pod each, storage, and a pending pod confined to them. */
@@ -138,6 +142,53 @@ function generateStorage(id: string, names: readonly string[], pick: Picker): Js
   );
 }
 
+/** One node that may be cordoned, lack a feature or be at its attachment limit, and a pod for it. */
+function generateLimits(id: string, schedulerName: string, pick: Picker): Json[] {
+  const [old, own, left, next] = [`old-${id}`, `own-${id}`, `left-${id}`, `next-${id}`];
+  const declaredFeatures = pick([], [restartAll], [restartAll]);
+  const key = "node.kubernetes.io/unschedulable";
+  const tolerations = pick<Json>(
+    [],
+    [{ operator: "Exists" }],
+    [{ key, operator: "Exists", effect: pick("NoSchedule", "NoExecute") }],
+  );
+  const rule = {
+    action: pick("Restart", "RestartAllContainers"),
+    exitCodes: { operator: "In", values: [42] },
+  };
+  const restarts = {
+    name: "other",
+    image: "any",
+    restartPolicy: "Never",
+    restartPolicyRules: [rule],
+  };
+  const inTree = { spec: { csi: undefined, awsElasticBlockStore: { volumeID: "vol-1" } } };
+  const isInTree = pick(false, false, false, true);
+  return [
+    node(id, labelled({ case: id }), {
+      spec: { unschedulable: pick(false, false, true) },
+      status: { declaredFeatures },
+    }),
+    attachLimit(id, pick(0, 1, 1, 2, 3), isInTree ? "ebs.csi.aws.com" : undefined),
+    ...boundClaim(old),
+    ...boundClaim(left),
+    volume(own, "", id[0] ?? "", isInTree ? inTree : {}),
+    claim(own, "", boundTo(own)),
+    storageClass(id, isInTree ? { provisioner: "kubernetes.io/aws-ebs" } : {}),
+    claim(id, id),
+    ...boundClaim(next),
+    pod(`on-${id}`, runningOn(id), foreign, container(0), mounting(old)),
+    ...pick([], [old], [left], [old, left]).map((name) => attachment(name, id)),
+    pod(
+      id,
+      pick(container(1), container(1), container(1, restarts)),
+      mounting(...pick([], [old], [own], [id], [old, own], [own, next])),
+      { spec: { schedulerName, nodeSelector: { case: id }, tolerations } },
+      { spec: { initContainers: pick([], [], [], [{ ...restarts, name: "init" }]) } },
+    ),
+  ];
+}
+
 /** By pod name. A pod is schedulable if it is bound, or if the binding of its claim has begun. */
 async function verdicts({ api }: Bed): Promise<ReadonlyMap<string, boolean>> {
   const list = async (example: Json): Promise<Json[]> =>
@@ -157,36 +208,45 @@ async function verdicts({ api }: Bed): Promise<ReadonlyMap<string, boolean>> {
   return found;
 }
 
-test("ganger and kube-scheduler agree on 200 generated pods", async ({ onTestFinished }) => {
-  const bed = await startBed();
-  onTestFinished(bed.stop);
-  const cases = Array.from({ length: 200 }, (_, i) => i);
-  const schedulers = ["ganger", "default-scheduler"];
-  await forEach(cases, async (i) => {
-    const objects = schedulers.flatMap((name) =>
-      generate(`${name}-${i}`, name, picker(`${seed} ${i}`)),
+test.for([
+  { subject: "constraints and volumes", generate },
+  { subject: "cordons, features and attachments", generate: generateLimits },
+])(
+  "ganger and kube-scheduler agree on 200 pods with $subject",
+  { timeout: 900_000 },
+  async ({ generate }, { onTestFinished }) => {
+    const bed = await startBed();
+    onTestFinished(bed.stop);
+    const cases = Array.from({ length: 200 }, (_, i) => i);
+    const schedulers = ["ganger", "default-scheduler"];
+    await forEach(cases, async (i) => {
+      const objects = schedulers.flatMap((name) =>
+        generate(`${name}-${i}`, name, picker(`${seed} ${i}`)),
+      );
+      await create(bed, ...objects);
+      for (const each of objects.filter(({ kind }) => kind === "PersistentVolume")) {
+        await bed.api.patch(`${pathOf(each)}/status`, { status: { phase: "Available" } });
+      }
+    });
+    startGanger(bed);
+    await bed.startProgram("kube-scheduler", schedulerArgs);
+    const schedulable = await until(
+      async () => {
+        const found = await verdicts(bed);
+        const rows = cases.map((i) => ({
+          i,
+          ours: found.get(`ganger-${i}`),
+          theirs: found.get(`default-scheduler-${i}`),
+        }));
+        expect(rows.filter(({ ours, theirs }) => ours === undefined || ours !== theirs)).toEqual(
+          [],
+        );
+        return rows.filter(({ ours }) => ours).length;
+      },
+      180_000,
+      2000,
     );
-    await create(bed, ...objects);
-    for (const each of objects.filter(({ kind }) => kind === "PersistentVolume")) {
-      await bed.api.patch(`${pathOf(each)}/status`, { status: { phase: "Available" } });
-    }
-  });
-  startGanger(bed);
-  await bed.startProgram("kube-scheduler", schedulerArgs);
-  const schedulable = await until(
-    async () => {
-      const found = await verdicts(bed);
-      const rows = cases.map((i) => ({
-        i,
-        ours: found.get(`ganger-${i}`),
-        theirs: found.get(`default-scheduler-${i}`),
-      }));
-      expect(rows.filter(({ ours, theirs }) => ours === undefined || ours !== theirs)).toEqual([]);
-      return rows.filter(({ ours }) => ours).length;
-    },
-    180_000,
-    2000,
-  );
-  // Both outcomes must be well represented.
-  expect(Math.min(schedulable, 200 - schedulable)).toBeGreaterThan(50);
-}, 900_000);
+    // Both outcomes must be well represented.
+    expect(Math.min(schedulable, 200 - schedulable)).toBeGreaterThan(50);
+  },
+);

@@ -1,0 +1,78 @@
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { expect, test } from "vitest";
+import type { Json } from "../bed/api.js";
+import { pathOf } from "../bed/apply.js";
+import { until } from "../bed/until.js";
+import { InstalledCluster, podsPath } from "../support/installed-cluster.js";
+import {
+  attachLimit,
+  boundClaim,
+  boundTo,
+  claim,
+  container,
+  foreign,
+  inQueue,
+  mounting,
+  node,
+  nodes,
+  pod,
+  pods,
+  runningOn,
+  storageClass,
+  volume,
+} from "../support/objects.js";
+
+const cluster = new InstalledCluster();
+const program = join(import.meta.dirname, "../../../dist/cli/main.js");
+
+test("ganger explain reads the queues and attachment limits with the scheduler's rights", async () => {
+  await cluster.add(...nodes("a1 b1"), ...pods("x", 2, inQueue("small")));
+  await cluster.add(attachLimit("a1", 0), attachLimit("b1", 0), ...boundClaim("data"));
+  await cluster.add(pod("disk", container(0), mounting("data")));
+  const kubeconfig = await cluster.bed.kubeconfigOf("ganger", "ganger");
+  const args = [program, "explain", "--kubeconfig", kubeconfig, "--namespace", "ganger"];
+  const { stdout } = await promisify(execFile)(process.execPath, args);
+  expect(stdout).toContain('x-1" waits in queue root.small');
+  expect(stdout).toContain("cannot attach more volumes");
+});
+
+test("the Lease is renewed in the priority level leader-election", async () => {
+  await cluster.start();
+  const dispatched = /^apiserver_flowcontrol_dispatched_requests_total.*ganger-leader.*/gm;
+  await until(async () => {
+    expect((await cluster.bed.api.get("/metrics")).match(dispatched)).toEqual([
+      expect.stringMatching(/priority_level="leader-election"} [1-9]/),
+    ]);
+  });
+});
+
+test("kubectl shows that a pod was scheduled, and that its node is overcommitted", async () => {
+  await cluster.add(node("a1"), pod("p"));
+  await cluster.start();
+  const describe = (kind: string, name: string) => cluster.bed.kubectl("describe", kind, name);
+  await until(async () =>
+    expect(await describe("pod", "p")).toMatch(/Normal +Scheduled .* Assigned default\/p to a1/),
+  );
+  await cluster.add(pod("intruder", foreign, runningOn("a1")));
+  await until(async () =>
+    expect(await describe("node", "a1")).toMatch(/Warning +Overcommitted .* 16 of 8 nvidia/),
+  );
+  expect(cluster.log()).toContain('node "a1" is overcommitted');
+});
+
+test("a pod is nominated while it waits for its volume, and not bound to a full node", async () => {
+  const data = claim("slow", "disk");
+  await cluster.add(node("a1"), storageClass("disk"), data, pod("p", mounting("slow")));
+  await cluster.start();
+  const read = (): Promise<Json> => cluster.bed.api.get(`${podsPath}/p`);
+  await until(async () => expect((await read()).status.nominatedNodeName).toBe("a1"));
+  await cluster.add(pod("intruder", foreign, runningOn("a1")));
+  await until(async () => expect((await cluster.pods("intruder"))[0].status.phase).toBe("Running"));
+  await cluster.add(volume("slow", "disk", "a"));
+  await cluster.bed.api.patch(pathOf(data), boundTo("slow"));
+  await cluster.untilPending("p", /^Unschedulable/);
+  const { spec, status } = await read();
+  expect([spec.nodeName, status.nominatedNodeName]).toEqual([undefined, undefined]);
+});
