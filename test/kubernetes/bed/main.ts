@@ -14,7 +14,7 @@ npm run bed:kubernetes -- [options]
   --scheduler         with the default scheduler of Kubernetes too
   --operators MODE    with JobSet, LeaderWorkerSet, and KubeRay with --batch-scheduler=MODE
   --kubeconfig FILE   write the file for clients there
-  --check             only find out whether it starts, and say in one line why not
+  --check             build all programs, check that it starts, and say in one line why not
 `;
 
 /** Runs `npm run bed:kubernetes`. */
@@ -34,7 +34,11 @@ export async function main(args: string[]): Promise<void> {
   });
   if (values.help) return console.log(usage);
   if (values.check) return check();
-  const bed = await startBed({ hasScheduler: values.scheduler, hasControllers: true });
+  const bed = await startBed({
+    hasScheduler: values.scheduler,
+    hasControllers: true,
+    hasJobPodGroups: values.operators === undefined,
+  });
   try {
     await bed.addNodes(Number(values.nodes), { cpu: values.cpu, memory: values.memory });
     if (values.operators !== undefined) {
@@ -58,6 +62,7 @@ async function check(): Promise<void> {
   try {
     const bed = await startBed({ hasControllers: true, hasScheduler: true });
     await bed.kubectl("version").finally(bed.stop);
+    for (const operator of ["lws", "jobset", "kuberay"] as const) await getProgram(operator);
   } catch (error) {
     console.log(String(error).trim().split("\n").at(-1));
     process.exitCode = 1;

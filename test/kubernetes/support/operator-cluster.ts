@@ -1,0 +1,157 @@
+import type { ChildProcess } from "node:child_process";
+import { afterEach, beforeAll, beforeEach, expect } from "vitest";
+import type { Json } from "../bed/api.js";
+import { create, remove } from "../bed/apply.js";
+import { end } from "../bed/ganger.js";
+import { installOperators, startKubeRay } from "../bed/operators.js";
+import { until } from "../bed/until.js";
+import { InstalledCluster, podsPath, scheduledCondition } from "./installed-cluster.js";
+import { container, inQueue, merge, node, pod } from "./objects.js";
+
+/** Every name that KubeRay writes. */
+const allNames = "ganger,yunikorn,volcano,scheduler-plugins-scheduler,kai-scheduler";
+
+/** The content of a ConfigMap. The recipes run in `root.lab`, and `root.high` may preempt them. */
+export function operatorQueues(maxCores = 16): Json {
+  const file = `
+partitions:
+  - name: default
+    placementrules: [{ name: provided }, { name: tag, value: namespace, create: true }]
+    queues:
+      - name: root
+        submitacl: "*"
+        queues:
+          - { name: lab, resources: { max: { vcore: ${maxCores} } } }
+          - { name: other, resources: { max: { vcore: ${maxCores} } } }
+          - name: high
+            resources: { guaranteed: { vcore: 8 } }
+            properties: { preemption.delay: 1s }
+`;
+  return { data: { "queues.yaml": file } };
+}
+
+/** Nodes of one core each. The first letter of a name is its rack. */
+export function smallNodes(names: string): Json[] {
+  const status = { allocatable: { cpu: "1" }, capacity: { cpu: "1" } };
+  return names.split(" ").map((name) => node(name, { status }));
+}
+
+/** A pod of one core. */
+export const smallPod = (name: string, ...more: Json[]): Json => pod(name, container(0), ...more);
+
+/** Whether a pod has a node and has neither ended nor been deleted. */
+export const isRunning = ({ metadata, spec, status }: Json): boolean =>
+  spec.nodeName !== undefined &&
+  metadata.deletionTimestamp === undefined &&
+  !["Failed", "Succeeded"].includes(status.phase);
+
+/** Whether ganger created a pod to keep the place of a missing member. */
+export const isPlaceholder = ({ metadata }: Json): boolean =>
+  metadata.annotations?.["internal.yunikorn.apache.org/placeholder"] === "true";
+
+function describePod(pod: Json): string {
+  const place = pod.spec.nodeName ?? scheduledCondition(pod)?.message;
+  return `${pod.metadata.name} ${pod.status.phase}: ${place}`;
+}
+
+/** What controllers create for a workload, and the garbage collector deletes after it. */
+const dependents = [
+  "/apis/ray.io/v1/namespaces/default/rayclusters",
+  "/apis/apps/v1/namespaces/default/statefulsets",
+  "/apis/batch/v1/namespaces/default/jobs",
+  "/apis/scheduling.volcano.sh/v1beta1/namespaces/default/podgroups",
+  "/apis/scheduling.x-k8s.io/v1alpha1/namespaces/default/podgroups",
+  "/api/v1/namespaces/default/services",
+  podsPath,
+];
+
+/** An installed cluster with JobSet and LeaderWorkerSet, and with KubeRay on request. */
+export class OperatorCluster extends InstalledCluster {
+  private kubeRay: { readonly mode: string; readonly process: ChildProcess } | undefined;
+  private probes = 0;
+
+  constructor() {
+    super({ hasControllers: true, hasJobPodGroups: false });
+    beforeAll(() => installOperators(this.bed));
+    afterEach(async ({ task }) => {
+      if (task.result?.state !== "fail") return;
+      const pods = await this.pods();
+      console.error(pods.map(describePod).join("\n"));
+    });
+    beforeEach(async () => {
+      await until(() => this.deleteDependents());
+      await this.bed.api.delete("/api/v1/namespaces/default/events");
+      await this.setQueues(operatorQueues());
+    });
+  }
+
+  /** Starts or restarts ganger, by default with all scheduler names. */
+  override start(...args: string[]): Promise<void> {
+    return super.start(...(args.length > 0 ? args : [`--scheduler-name=${allNames}`]));
+  }
+
+  /** Runs KubeRay with this `--batch-scheduler`. */
+  async useKubeRay(mode: string): Promise<void> {
+    if (this.kubeRay?.mode === mode) return;
+    if (this.kubeRay) await end(this.kubeRay.process, "SIGKILL");
+    this.kubeRay = { mode, process: await startKubeRay(this.bed, mode) };
+  }
+
+  /** The sorted names of the running pods that start with a prefix, without placeholders. */
+  async running(prefix = ""): Promise<string[]> {
+    const pods = (await this.pods(prefix)).filter(
+      (each) => isRunning(each) && !isPlaceholder(each),
+    );
+    return pods.map(({ metadata }) => metadata.name).sort();
+  }
+
+  untilRunning(prefix: string, count: number): Promise<string[]> {
+    return until(async () => {
+      const names = await this.running(prefix);
+      expect(names).toHaveLength(count);
+      return names;
+    }, 90_000);
+  }
+
+  /** Waits until so many pods with a prefix exist, apart from placeholders. Returns the names. */
+  untilCreated(prefix: string, count: number): Promise<string[]> {
+    return until(async () => {
+      const pods = (await this.pods(prefix)).filter((each) => !isPlaceholder(each));
+      expect(pods).toHaveLength(count);
+      return pods.map(({ metadata }) => metadata.name).sort();
+    });
+  }
+
+  async fail(name: string | undefined): Promise<void> {
+    await this.bed.api.patch(`${podsPath}/${name}/status`, { status: { phase: "Failed" } });
+  }
+
+  /**
+   * Returns once ganger has acted on every earlier change to pods: it has then bound a later pod,
+   * which requests nothing. A test can then assert that something did not happen.
+   */
+  async untilSettled(): Promise<void> {
+    const spec = { containers: [{ name: "main", image: "any" }] };
+    const probe = merge(pod(`probe-${this.probes++}`, inQueue("high")), { spec });
+    await create(this.bed, probe);
+    await this.untilBound(probe.metadata.name, 1);
+    await remove(this.bed, probe);
+  }
+
+  /** Waits for a warning event whose `reason: message` matches. */
+  async untilWarned(pattern: RegExp): Promise<void> {
+    await until(async () => {
+      const { items } = await this.bed.api.get("/api/v1/events?fieldSelector=type=Warning");
+      const lines = items.map(({ reason, message }: Json) => `${reason}: ${message}`);
+      expect(lines).toContainEqual(expect.stringMatching(pattern));
+    });
+  }
+
+  /** The garbage collector takes up to 30 seconds to discover a new CRD, so do not wait for it. */
+  private async deleteDependents(): Promise<void> {
+    for (const path of dependents) {
+      const query = "gracePeriodSeconds=0&propagationPolicy=Background";
+      expect((await this.bed.api.delete(`${path}?${query}`)).items).toEqual([]);
+    }
+  }
+}
