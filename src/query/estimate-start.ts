@@ -44,11 +44,22 @@ export function estimateStart(
     ? undefined
     : lookInto(state, host, (view) => {
         const entry = findPartition(view, partitionName)?.applications.get(applicationID);
-        return entry && findGangDemand(entry)?.asks.map(({ shape }) => shape.key);
+        const demand = entry && findGangDemand(entry);
+        if (demand === undefined) return undefined;
+        const asks = demand.subgang?.listPending() ?? demand.asks;
+        return {
+          keys: asks.map(({ shape }) => shape.key).sort(),
+          needsAny: Boolean(demand.subgang),
+        };
       });
-  const keys = minimum ?? (app === undefined ? [] : keysOf(app, allocationKey));
+  const keys = minimum?.keys ?? (app === undefined ? [] : keysOf(app, allocationKey));
   if (partition === undefined || keys.length === 0) return undefined;
-  const target = { partitionName: partition.name, applicationID, allocationKeys: keys };
+  const target = {
+    partitionName: partition.name,
+    applicationID,
+    allocationKeys: keys,
+    needsAny: minimum?.needsAny === true,
+  };
   const startIn = (which: Case) => {
     const run = new FastForward(state, runtimes, which, target, host);
     return { at: run.findStart(), run };

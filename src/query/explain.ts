@@ -74,17 +74,20 @@ function explainAsk(view: View, ask: MemberEntry, askSet: AskSet): Explanation {
     ),
     turn: findPosition(view, ask, obstacle === null),
     ...optional("held", obstacle === null ? undefined : listHeld(view, ask)),
-    ...optional("longRunning", needsNodes ? findLongRunning(view, demandFor(ask)) : undefined),
+    ...optional(
+      "longRunning",
+      needsNodes ? findLongRunning(view, demandFor(view, ask)) : undefined,
+    ),
     ...(obstacle === null ? undefined : findPreemptionTime(view, ask, others)),
     ...optional(
       "noPreemption",
-      needsNodes ? whyNoPreemption(view, demandFor(ask), others) : undefined,
+      needsNodes ? whyNoPreemption(view, demandFor(view, ask), others) : undefined,
     ),
   });
 }
 
 function listHeld(view: View, ask: MemberEntry): Explanation["held"] {
-  const held = heldAgainst(view, demandFor(ask))
+  const held = heldAgainst(view, demandFor(view, ask))
     .slice(0, 10)
     .map((place) => {
       const { app, node, size } = place;

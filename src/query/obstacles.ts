@@ -4,6 +4,8 @@ import { GateIterator } from "../core/flow/cycle/gate/gate-iterator.js";
 import { findVictims } from "../core/flow/cycle/try-preemption.js";
 import type { NoEviction } from "../core/flow/preemption/eviction.js";
 import { summarizeCause } from "../core/flow/preemption/eviction.js";
+import { findGangDemandFor } from "../core/index/asks/eligibility.js";
+import type { GroupNode } from "../core/index/asks/tree/group-node.js";
 import type { MemberEntry, PartitionEntry, QueueEntry } from "../core/index/entries.js";
 import type { PreemptorSet } from "../core/index/preemption/preemption-queue.js";
 import type { View } from "../core/ledger/view.js";
@@ -52,7 +54,7 @@ function obstaclesIn(view: View, partition: PartitionEntry, leaf: QueueEntry): W
       ? new GateIterator(view, leaf).findFailures(askSets.filter(isGated))
       : new Map();
   const finder = new ObstacleFinder(view);
-  const known = new Map<PreemptorSet<MemberEntry>, NoEviction | undefined>();
+  const known = new Map<Searcher, NoEviction | undefined>();
   return askSets.flatMap((askSet) =>
     [...askSet.asks].flatMap((ask) => {
       const obstacle = common ?? finder.find(askSet, ask, held.get(askSet.app));
@@ -61,18 +63,22 @@ function obstaclesIn(view: View, partition: PartitionEntry, leaf: QueueEntry): W
   );
 }
 
+/** Asks that find the same victims. */
+type Searcher = PreemptorSet<MemberEntry> | GroupNode;
+
 /** Repeats the failed victim search, once per set of equivalent preemptors. Source: C-94. */
 function whyNoVictims(
   view: View,
   { preemptorSet }: MemberEntry,
-  known: Map<PreemptorSet<MemberEntry>, NoEviction | undefined>,
+  known: Map<Searcher, NoEviction | undefined>,
 ): NoEviction | undefined {
   const first = preemptorSet?.asks.first;
   if (!preemptorSet || !first || preemptorSet.soughtAt === null) return undefined;
-  if (known.has(preemptorSet)) return known.get(preemptorSet);
+  const searcher = (first.app.gangState?.tree && findGangDemandFor(first)?.subgang) ?? preemptorSet;
+  if (known.has(searcher)) return known.get(searcher);
   const answer = findVictims(view, first);
   const why = typeof answer === "string" ? summarizeCause(answer) : undefined;
-  known.set(preemptorSet, why);
+  known.set(searcher, why);
   return why;
 }
 

@@ -1,18 +1,23 @@
 import { ascending } from "../core/base/order.js";
 import type { HostCallbacks } from "../core/contract/host.js";
+import { searchChoices } from "../core/flow/planner/choose-groups.js";
+import { maxCostlyTrials } from "../core/flow/planner/tuning.js";
 import { blockingReservations, findReservedHeadroom } from "../core/flow/reservation/backfill.js";
 import { findOwnReservation } from "../core/flow/reservation/precedence.js";
-import { demandOfAsk } from "../core/index/asks/demand.js";
+import { type Demand, demandOfAsk } from "../core/index/asks/demand.js";
+import { hasAlternatives } from "../core/index/asks/tree/subgang-demand.js";
 import type { MemberEntry, PartitionEntry, QueueEntry } from "../core/index/entries.js";
 import { findStopped } from "../core/index/queues/find-up.js";
 import { accountName } from "../core/index/queues/usage.js";
 import type { ReservationEntry } from "../core/index/reservations/reservation-entry.js";
+import { findDemandShortage } from "../core/ledger/shortages.js";
 import type { View } from "../core/ledger/view.js";
 import type { Resources } from "../core/model/resources/resources.js";
 import type { SchedulerState } from "../core/model/state.js";
 import { cached } from "./cached.js";
 import { lookInto } from "./look-into.js";
 import { demandFor } from "./obstacles/describe-failure.js";
+import { likeliestChoice } from "./obstacles/likeliest-choice.js";
 import { NewNodes, type NodeShape } from "./outstanding/new-nodes.js";
 import { PlannedUsage } from "./outstanding/planned-usage.js";
 import { type LeftOutReason, type Unit, unitsOf } from "./outstanding/units.js";
@@ -98,8 +103,8 @@ class Pass {
     const units = leaves.sort(byPath).flatMap((leaf) => {
       const because = whyStopped(this.partition, leaf);
       return because === undefined
-        ? unitsOf(leaf)
-        : unitsOf(leaf).map(({ asks }): Unit => ({ asks, because }));
+        ? unitsOf(leaf, this.choose)
+        : unitsOf(leaf, this.choose).map(({ asks }): Unit => ({ asks, because }));
     });
     // Holders take quota first, and the minimum of a gang takes it before the surplus of another.
     const ofHolders = units.filter(({ asks }) => asks[0]?.app.reservation);
@@ -117,6 +122,23 @@ class Pass {
     this.newNodes?.rollback();
     return { asks: this.asks, nodes, leftOut: this.leftOut };
   }
+
+  /** The smallest choice that quotas allow and that new nodes can hold, taken alone. */
+  private readonly choose = (first: Demand): Demand => {
+    const { view, newNodes } = this;
+    const isNominated = first.asks.some(({ claim }) => claim?.kind === "nomination");
+    if (isNominated || !hasAlternatives(first)) return first;
+    const succeeds = (demand: Demand): boolean => {
+      if (findDemandShortage(demand)?.scope.isCluster === false) return false;
+      const isPlaced = newNodes?.place(demand, []) ?? true;
+      newNodes?.rollback();
+      return isPlaced;
+    };
+    const likeliest = likeliestChoice(view, first).demand;
+    if (succeeds(likeliest)) return likeliest;
+    const found = searchChoices(view, first, { budget: maxCostlyTrials, succeeds });
+    return typeof found === "string" ? likeliest : found;
+  };
 
   private list(asks: readonly MemberEntry[], because: LeftOutReason | undefined): void {
     for (const ask of asks) {
@@ -138,9 +160,10 @@ class Pass {
   }
 
   /** Takes quota and nodes for a unit after those before it, or returns what it lacks. */
-  private tryUnit({ asks: [first], minimum }: Unit): LeftOutReason | undefined {
+  private tryUnit({ asks: [first], minimum, demand: chosen }: Unit): LeftOutReason | undefined {
     if (first === undefined) return undefined;
-    const demand = minimum === undefined ? demandFor(first) : demandOfAsk(first);
+    const demand =
+      chosen ?? (minimum === undefined ? demandFor(this.view, first) : demandOfAsk(first));
     const blocking = blockingReservations(this.view, demand).filter(
       (entry) => !this.served.has(entry),
     );

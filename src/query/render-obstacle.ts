@@ -77,12 +77,15 @@ export function renderOwners(allocations: readonly MemberName[]): string {
 export function renderMissing({
   missing,
   members = [],
-}: Pick<OfKind<"gang-incomplete">, "missing" | "members">): string {
-  if (members.length === 0) return renderResources(missing);
+  groups = [],
+}: Pick<OfKind<"gang-incomplete">, "missing" | "members" | "groups">): string {
+  if (members.length + groups.length === 0) return renderResources(missing);
+  const of = (name: string): string => (name === "" ? "" : ` of task group ${quote(name)}`);
   return renderSome(
-    members.map(
-      ({ name, minMember }) => `${count(minMember, "member")} of task group ${quote(name)}`,
-    ),
+    [
+      ...members.map(({ name, minMember }) => count(minMember, "member") + of(name)),
+      ...groups.map(({ name, minGroups }) => count(minGroups, "subgroup") + of(name)),
+    ],
     3,
   );
 }

@@ -102,7 +102,7 @@ export interface AskSet {
   readonly reservationStatus: ReservationStatus;
   /** The only node that they can run on; null: any. */
   readonly requiredNode: NodeID | null;
-  /** The task group of real members; null: none. */
+  /** The task group of real members, and in a tree also of placeholders; null: none. */
   readonly group: string | null;
   /** The key of their node filter. */
   readonly conditions: string;

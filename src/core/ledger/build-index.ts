@@ -4,7 +4,7 @@ import { emptyTable, type Table } from "../base/table.js";
 import { refreshHold } from "../index/asks/ask-set.js";
 import { closesNode, decodeClaim } from "../index/asks/claim-target.js";
 import { demandOfAsk } from "../index/asks/demand.js";
-import { findGangDemand } from "../index/asks/eligibility.js";
+import { findReservingGang } from "../index/asks/eligibility.js";
 import type { GangState } from "../index/asks/gang-state.js";
 import { markForReindex } from "../index/asks/reindex.js";
 import { DueTimers } from "../index/due-timers.js";
@@ -95,7 +95,7 @@ function buildPartition(names: TypeNames, profile: Profile, row: Partition): Par
 function buildReservation(names: TypeNames, partition: PartitionEntry, row: Reservation): void {
   const app = must(partition.applications.get(row.applicationID), "a reservation has its holder");
   const ask = row.allocationKey === null ? undefined : app.members.get(row.allocationKey);
-  const demand = ask === undefined ? findGangDemand(app) : demandOfAsk(ask);
+  const demand = ask === undefined ? findReservingGang(app, row) : demandOfAsk(ask);
   // After a change of profile the gang may wait no more.
   if (demand === undefined) clearTimer(partition, "claim", row.applicationID);
   else partition.reservations.put(new ReservationEntry(names, demand, row));
@@ -104,18 +104,22 @@ function buildReservation(names: TypeNames, partition: PartitionEntry, row: Rese
 /** A gang that started in a profile without minimums takes them from its placeholders. */
 function buildGang(app: ApplicationEntry, gang: GangState, { gang: status }: Application): void {
   if (status !== undefined && gang.keepsMinimum) {
+    if (status.isAbandoned) gang.abandon();
+    gang.tree?.restore(status);
     gang.clearMinimums();
     for (const { name, minMember } of status.minimums) gang.setMinimum(name, minMember);
     gang.lostTo = status.lostTo;
     gang.startedAt = status.startedAt ?? null;
     gang.degradedSince = status.degradedSince;
-    if (gang.degradedSince !== null) app.partition.gangs.degraded.add(app);
+    if (gang.degradedSince !== null || gang.tree?.degraded.size)
+      app.partition.gangs.degraded.add(app);
   } else if (app.submission.gang === undefined) {
     for (const { name, count } of app.groups.values())
       if (Number.isFinite(gang.surplusOf(name)))
         gang.setMinimum(name, Math.min(count, gang.surplusOf(name)));
   }
   gang.isUnreconciled = false;
+  gang.tree?.unreconciled.clear();
 }
 
 /** The rows already contain these totals. */

@@ -134,6 +134,7 @@ export class Transaction {
     for (const ask of asks) {
       const { claim, app, size } = ask;
       if (claim?.kind !== "nomination" || !claim.node?.nominated) continue;
+      if (!claim.node.members.has(ask)) continue;
       this.deallocate(ask, claim.node);
       this.charge(claim.node.nominated, size, -1);
       for (const scope of app.scopes) if (!scope.isCluster) this.charge(scope.nominated, size, -1);

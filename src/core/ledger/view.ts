@@ -8,6 +8,7 @@ import type { Effect, Ignored } from "../contract/response.js";
 import { refreshHold } from "../index/asks/ask-set.js";
 import type { Demand } from "../index/asks/demand.js";
 import { markForReindex } from "../index/asks/reindex.js";
+import type { GroupNode } from "../index/asks/tree/group-node.js";
 import type {
   ApplicationEntry,
   GroupEntry,
@@ -67,6 +68,8 @@ export interface SharedSearches {
   readonly divisions: Divisions;
   /** By member size, then by the victims that the rules allow. */
   readonly surveys: Map<string, Map<string, Survey>>;
+  /** The subgangs that have found no victims, and whether waiting may help. */
+  readonly subgangs: Map<GroupNode, "later" | "no-help">;
 }
 
 /** Upper bounds of the slots that evictions could give. */

@@ -64,8 +64,13 @@ type Reason =
   | {
       readonly kind: "gang-incomplete";
       readonly missing: Resources;
-      /** For a gang with minimums: how many members of each task group have yet to be asked for. */
+      /**
+       * For a gang with minimums: how many members of each task group have yet to be asked for. In
+       * a tree these are the groups that lack least, and the empty name stands for any group.
+       */
       readonly members?: readonly GangMinimum[];
+      /** In a tree: how many children have yet to be declared, by parent; empty for the gang. */
+      readonly groups?: readonly { readonly name: string; readonly minGroups: number }[];
     }
   /**
    * The whole gang exceeds the headroom left after the quota reserved (`owed`) for other gangs.

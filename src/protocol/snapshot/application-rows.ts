@@ -135,6 +135,15 @@ export const application = z.strictObject({
     lostTo: z.enum(["node", "failure", "preemption", "timeout", "grace-period"]).nullable(),
     degradedSince: whole.nullable(),
     startedAt: whole.exactOptional(),
+    succeeded: z
+      .array(frozen({ name: z.string(), count }))
+      .readonly()
+      .exactOptional(),
+    degradedGroups: z
+      .array(frozen({ name: z.string(), since: whole }))
+      .readonly()
+      .exactOptional(),
+    isAbandoned: z.literal(true).exactOptional(),
   } satisfies Fields<GangStatus>).exactOptional(),
   contention: frozen({ turns: count, at: whole }).exactOptional(),
   held: z.array(heldPlace).readonly().exactOptional(),

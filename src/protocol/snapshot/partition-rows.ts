@@ -72,6 +72,10 @@ const reservation = frozen({
   spare: count,
   refused: count,
   isStale: z.boolean(),
+  choice: frozen({
+    group: z.string(),
+    members: z.array(frozen({ name: z.string(), minMember: count })).readonly(),
+  }).exactOptional(),
 } satisfies Fields<Reservation>);
 
 /** Decodes a partition row. Placement rules nest, so the depth is checked first. */

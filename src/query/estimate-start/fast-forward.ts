@@ -17,6 +17,8 @@ interface Target {
   readonly partitionName: string;
   readonly applicationID: string;
   readonly allocationKeys: readonly string[];
+  /** They belong to a subgang, which has started once any of them is placed. */
+  readonly needsAny: boolean;
 }
 
 interface End {
@@ -120,7 +122,8 @@ export class FastForward {
       if (!placed.placeholder) this.planEnd(placed, state.now);
       const app = findApplication(state, partitionName, applicationID);
       if (placed.placeholder && app !== undefined) gangs.add(app);
-      if (this.isOfTarget(placed)) this.missing.delete(allocationKey);
+      if (this.isOfTarget(placed) && this.missing.delete(allocationKey) && this.target.needsAny)
+        this.missing.clear();
     }
     return state.partitions.flatMap(({ name, applications }) =>
       [...gangs].flatMap((app) =>

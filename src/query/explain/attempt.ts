@@ -3,6 +3,7 @@ import { GangAdmission } from "../../core/flow/cycle/gate/gang-admission.js";
 import { tryAsk } from "../../core/flow/cycle/try-ask.js";
 import { tryDemand } from "../../core/flow/cycle/try-demand.js";
 import {
+  demandOf,
   eligibilityOf,
   needsNodesAtOnce,
   usesStartGate,
@@ -12,13 +13,16 @@ import { neverRequeue } from "../../core/index/waiting/wait-list.js";
 import type { View } from "../../core/ledger/view.js";
 import { demandFor } from "../obstacles/describe-failure.js";
 import { firstOfGang, ObstacleFinder } from "../obstacles/find-obstacle.js";
+import { findSubgangFailure } from "../obstacles/likeliest-choice.js";
 
 /** What blocks an ask or its gang if it is tried first; undefined: nothing. */
 export function attempt(view: View, ask: MemberEntry): Failure | undefined {
   if (ask.askSet !== null && eligibilityOf(ask.askSet) === "replacement") {
     return new ObstacleFinder(view).mayReplace(ask.askSet) ? undefined : refused;
   }
-  const demand = demandFor(ask);
+  const demand = demandFor(view, ask);
+  if (demand.subgang !== undefined && ask.askSet !== null)
+    return findSubgangFailure(view, demandOf(ask.askSet));
   const atGate =
     demand.isGang && usesStartGate(ask.app)
       ? new GangAdmission(view).admit(firstOfGang(ask.app))

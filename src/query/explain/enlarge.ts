@@ -62,8 +62,8 @@ function raise(
 function growCluster(view: View, ask: MemberEntry, transaction: Transaction): Change | undefined {
   const { requiredNode } = ask.shape;
   if (requiredNode !== null) return undefined;
-  const shape = shapeFor(ask);
-  const demand = demandFor(ask);
+  const shape = shapeFor(view, ask);
+  const demand = demandFor(view, ask);
   const attributes = domainToGrow(view, demand);
   const count = addFewestNodes(
     transaction,
@@ -80,9 +80,9 @@ function growCluster(view: View, ask: MemberEntry, transaction: Transaction): Ch
 const maxNodesPerMember = 16;
 
 /** The smallest node that holds any one member of the gang, or the single ask. */
-function shapeFor(ask: MemberEntry): Resources {
+function shapeFor(view: View, ask: MemberEntry): Resources {
   if (!isWithGang(ask)) return ask.size.resources;
-  const sizes = [...new Set(demandFor(ask).asks.map(({ size }) => size.resources))];
+  const sizes = [...new Set(demandFor(view, ask).asks.map(({ size }) => size.resources))];
   const types = new Set(sizes.flatMap(typesOf));
   return resourcesOf(
     [...types].map((type) => [type, Math.max(...sizes.map((size) => amountOf(size, type)))]),

@@ -128,6 +128,8 @@ export type Change =
       readonly kind: "submit-asks";
       readonly missing: Resources;
       readonly members?: readonly GangMinimum[];
+      /** As in the pending reason `gang-incomplete`. */
+      readonly groups?: readonly { readonly name: string; readonly minGroups: number }[];
     }
   /** Withdraw or unblock these asks of its application. */
   | { readonly kind: "withdraw-asks"; readonly allocationKeys: readonly string[] }

@@ -20,7 +20,10 @@ function firstAsk(app: ApplicationEntry | undefined): MemberEntry | undefined {
   if (app === undefined) return undefined;
   const askSets = [...app.askSets.values()].filter(({ asks }) => asks.size > 0);
   askSets.sort(app.queue.order);
-  return (askSets.find((askSet) => isRootCause(eligibilityOf(askSet))) ?? askSets[0])?.asks.first;
+  // A tree does not wait for a group that it can do without.
+  const complete = app.gangState?.tree && askSets.find((each) => eligibilityOf(each) === "gang");
+  return (complete ?? askSets.find((askSet) => isRootCause(eligibilityOf(askSet))) ?? askSets[0])
+    ?.asks.first;
 }
 
 /** An eligibility that has a pending reason of the same name. */

@@ -75,7 +75,12 @@ function candidatesToStop(
     return [
       ...new Set([
         ...firstOf(holders, smallest, maxTries),
-        ...firstOf(holders, smallest, maxTries, runsInDomain(domainToGrow(view, demandFor(ask)))),
+        ...firstOf(
+          holders,
+          smallest,
+          maxTries,
+          runsInDomain(domainToGrow(view, demandFor(view, ask))),
+        ),
         ...largest,
       ]),
     ];

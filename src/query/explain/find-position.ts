@@ -3,7 +3,7 @@ import { findNext } from "../../core/flow/cycle/decide.js";
 import { membersOf } from "../../core/flow/cycle/decision.js";
 import { isRepair, reservationsAhead } from "../../core/flow/reservation/precedence.js";
 import type { Demand } from "../../core/index/asks/demand.js";
-import { findGangDemand } from "../../core/index/asks/eligibility.js";
+import { findGangDemand, listSubgangDemands } from "../../core/index/asks/eligibility.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../core/index/entries.js";
 import { gangsUnderRepair } from "../../core/index/reservations/holder-candidates.js";
 import { comparePriority } from "../../core/ledger/entitlement/priority.js";
@@ -24,7 +24,7 @@ export function findPosition(view: View, ask: MemberEntry, isFree: boolean): Tur
   const { app } = ask;
   const next = isFree ? findNext(view, app.partition) : undefined;
   const isPlaced = next !== undefined && next.kind !== "reserve" && next.kind !== "cancel";
-  const privileged = findPrivileged(demandFor(ask));
+  const privileged = findPrivileged(demandFor(view, ask));
   const order = (a: ApplicationEntry, b: ApplicationEntry): number =>
     a.rank && b.rank ? app.queue.rankOrder(a.rank, b.rank) : 0;
   const inLeaf: ApplicationEntry[] = [];
@@ -48,7 +48,9 @@ export function findPosition(view: View, ask: MemberEntry, isFree: boolean): Tur
 function findPrivileged(demand: Demand): ReadonlyMap<ApplicationEntry, TurnKey> {
   const found = new Map<ApplicationEntry, TurnKey>();
   for (const app of isRepair(demand) ? [] : gangsUnderRepair(demand.app.partition)) {
-    const repair = findGangDemand(app);
+    const repair = app.gangState?.tree
+      ? [...listSubgangDemands(app)].find(isRepair)
+      : findGangDemand(app);
     if (repair !== undefined && comparePriority(repair, demand) >= 0) found.set(app, "repair");
   }
   for (const { app } of [...reservationsAhead(demand)].reverse())

@@ -33,6 +33,7 @@ export function findRemedies(view: View, ask: MemberEntry, obstacle: Obstacle): 
           kind: "submit-asks",
           missing: obstacle.missing,
           ...optional("members", obstacle.members),
+          ...optional("groups", obstacle.groups),
         }),
       ];
     case "placeholders-first":
@@ -46,7 +47,7 @@ export function findRemedies(view: View, ask: MemberEntry, obstacle: Obstacle): 
       return allOf(confirmed(leaving), withdrawn(members));
     }
     case "room-kept": {
-      const releases = demandFor(ask).asks.flatMap(({ claim }) => claim?.releases ?? []);
+      const releases = demandFor(view, ask).asks.flatMap(({ claim }) => claim?.releases ?? []);
       return [...allOf(confirmed(releases)), ...checked(view, ask, enlarge)];
     }
     case "unknown-node": {
@@ -79,7 +80,9 @@ function partial(...changes: readonly Change[]): Remedy {
 function checked(view: View, ask: MemberEntry, propose: Propose): Remedy[] {
   const changes = propose(view, ask);
   if (changes === undefined || changes.length === 0) return [];
-  return isUncontended(ask) ? [remedyOf(changes, true)] : verifyRemedy(view, ask, changes, propose);
+  return isUncontended(view, ask)
+    ? [remedyOf(changes, true)]
+    : verifyRemedy(view, ask, changes, propose);
 }
 
 /** Backoff began because no node had capacity, so time alone may not help. Source: C-38. */

@@ -29,7 +29,7 @@ export function findPreemptionTime(
   const findsVictims = (now: Millis): boolean =>
     typeof findVictims({ ...view, now }, ask) !== "string";
   const dueAt = Math.max(view.now, entitledAt(ask));
-  const later = listRuleTimes(ask, others).filter(({ preemptsAt }) => preemptsAt > dueAt);
+  const later = listRuleTimes(view, ask, others).filter(({ preemptsAt }) => preemptsAt > dueAt);
   if (dueAt === view.now && later.length === 0) return undefined;
   if (findsVictims(dueAt)) return dueAt > view.now ? { preemptsAt: dueAt } : undefined;
   // Victims only become legal as time passes, so the times can be bisected.
@@ -43,13 +43,17 @@ export function findPreemptionTime(
 }
 
 /** The times at which a queue property lets an ask preempt more, in order. */
-function listRuleTimes(ask: MemberEntry, others: readonly ApplicationEntry[]): PreemptionTime[] {
+function listRuleTimes(
+  view: View,
+  ask: MemberEntry,
+  others: readonly ApplicationEntry[],
+): PreemptionTime[] {
   const times = new Map<Millis, NonNullable<Explanation["preemptsBy"]>>();
   for (const app of others) {
     for (const member of minimumRunOf(app) > 0 ? app.members.values() : [])
       if (member.status === "allocated") times.set(protectedUntil(member), "minimum-run");
   }
-  const demand = demandFor(ask);
+  const demand = demandFor(view, ask);
   if (ask.app.partition.consolidatesAlways) times.set(movesOthersAt(demand), "consolidation");
   times.set(preemptsNewerAt(demand), "newer");
   return [...times]

@@ -94,7 +94,7 @@ export function findPropertyRemedies(
     const queuesOf = (victims: readonly QueueEntry[]): QueueEntry[] => [
       ...new Set(victims.flatMap((leaf) => queuesFor(own, leaf))),
     ];
-    const later = { ...view, now: Math.max(dueAt, option.appliesAt?.(demandFor(ask)) ?? 0) };
+    const later = { ...view, now: Math.max(dueAt, option.appliesAt?.(demandFor(view, ask)) ?? 0) };
     const victims = remedies.has(name)
       ? []
       : victimLeavesWith(later, ask, option, queuesOf(leaves));

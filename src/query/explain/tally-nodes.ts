@@ -12,7 +12,7 @@ import type { NodeTally } from "./explanation.js";
 
 /** Counts how the nodes suit an ask. Source: L-01. */
 export function tallyNodes(view: View, ask: MemberEntry): NodeTally {
-  const blocking = ask.claim === null ? blockingReservations(view, demandFor(ask)) : [];
+  const blocking = ask.claim === null ? blockingReservations(view, demandFor(view, ask)) : [];
   const { refuse } = nodeFilterOf(view, ask);
   const { nodes } = ask.app.partition;
   const tally = { draining: 0, tooSmall: 0, full: 0, kept: 0, suitable: 0 };

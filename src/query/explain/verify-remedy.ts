@@ -55,11 +55,13 @@ function findStillPending(
   ask: MemberEntry,
   changes: readonly Change[],
 ): { state: SchedulerState; pending: MemberEntry } | undefined {
-  const { app, asks } = demandFor(ask);
+  const { app, asks, subgang } = demandFor(view, ask);
   const { name } = app.partition;
   for (const prefix of changes.some(({ kind }) => kind === "add-nodes") ? ["~", "!"] : [""]) {
     const state = applyChanges(view, name, changes, prefix);
     const after = findPartition(state, name)?.applications.get(app.submission.id);
+    // A subgang may have started with other groups.
+    if (subgang?.listPending().some(({ shape }) => after?.allocations.has(shape.key))) continue;
     const pending = asks.find(
       ({ shape: { key } }) =>
         !after?.allocations.has(key) && after?.asks.get(key)?.claim?.kind !== "takeover",
@@ -78,8 +80,8 @@ export function remedyOf(changes: readonly Change[], isEnough: boolean): Remedy 
 }
 
 /** Whether no other work can take new capacity before an ask, so that no simulation is needed. */
-export function isUncontended(ask: MemberEntry): boolean {
-  const demand = demandFor(ask);
+export function isUncontended(view: View, ask: MemberEntry): boolean {
+  const demand = demandFor(view, ask);
   const { app } = demand;
   const { root, reservations, nodeIndex, waiting } = app.partition;
   return (

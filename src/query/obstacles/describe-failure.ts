@@ -27,15 +27,18 @@ import {
 } from "../../core/model/resources/amounts.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import { describeHeld } from "./held-places.js";
+import { likeliestChoice } from "./likeliest-choice.js";
 import { describeReserved } from "./reservations.js";
 import { describeDomains, findUnknownLevel } from "./topology.js";
 
 /** Turns a failed scheduling attempt into a pending reason. Source: L-01, L-16. */
 export function describeFailure(view: View, ask: MemberEntry, failure: Failure): Obstacle {
-  const demand = demandFor(ask);
+  const demand = demandFor(view, ask);
   const cause =
     failure.at === "reserved" ? (findUnreservedFailure(view, demand) ?? failure) : failure;
   const permanent = findUnknownLevel(demand) ?? findNever(view, ask, cause);
+  if (permanent && demand.subgang && likeliestChoice(view, demand).isExhausted)
+    return { kind: "search-exhausted", members: demand.asks.length };
   if (permanent !== undefined) return permanent;
   const lacksNodes = cause.at === "nodes" || cause.at === "order";
   const reserved = lacksNodes
@@ -70,9 +73,9 @@ function describe(view: View, ask: MemberEntry, failure: Failure): Obstacle {
     case "nodes":
       return describeNodes(view, ask, failure.size);
     case "reserved":
-      return describeReserved(view, demandFor(ask), failure);
+      return describeReserved(view, demandFor(view, ask), failure);
     case "victims": {
-      const members = demandFor(ask).asks;
+      const members = demandFor(view, ask).asks;
       const releases = members.reduce((sum, { claim }) => sum + (claim?.releases.length ?? 0), 0);
       const node = (ask.claim ?? members.find(({ claim }) => claim !== null)?.claim)?.node;
       return { kind: "room-kept", nodeID: node?.id ?? "", releases };
@@ -84,8 +87,8 @@ function describe(view: View, ask: MemberEntry, failure: Failure): Obstacle {
     case "order":
     case "host":
       if (failure.isExhausted)
-        return { kind: "search-exhausted", members: demandFor(ask).asks.length };
-      return failure.at === "order" ? describeOrder(ask) : describeRefusals(view, ask);
+        return { kind: "search-exhausted", members: demandFor(view, ask).asks.length };
+      return failure.at === "order" ? describeOrder(view, ask) : describeRefusals(view, ask);
     default:
       return unreachable(failure);
   }
@@ -95,13 +98,13 @@ function describe(view: View, ask: MemberEntry, failure: Failure): Obstacle {
 function findNever(view: View, ask: MemberEntry, failure: Failure): Obstacle | undefined {
   if (failure.at === "host" || failure.at === "unknown-node") return undefined;
   if (failure.at === "quota" && typeof failure.resource !== "number") return undefined;
-  const because = demandFor(ask).isGang
+  const because = demandFor(view, ask).isGang
     ? describeInfeasibleGang(view, ask)
     : isTooLarge(ask, failure)
       ? describe(view, ask, isOverMaximum(failure) ? failure : { at: "nodes", size: ask.size })
       : undefined;
   if (because === undefined) return undefined;
-  const isDueToForeign = !("at" in because) && fitsWithoutForeign(view, demandFor(ask));
+  const isDueToForeign = !("at" in because) && fitsWithoutForeign(view, demandFor(view, ask));
   return {
     kind: "never",
     because: Object.freeze(because),
@@ -123,7 +126,7 @@ function fitsWithoutForeign(view: View, demand: Demand): boolean {
 }
 
 function describeInfeasibleGang(view: View, ask: MemberEntry): Obstacle | undefined {
-  const demand = demandFor(ask);
+  const demand = demandFor(view, ask);
   const shortage = findInfeasibleQuota(demand);
   if (shortage !== undefined) return describeShortage(view, ask, shortage);
   if (!isInfeasible(view, demand)) return undefined;
@@ -131,7 +134,7 @@ function describeInfeasibleGang(view: View, ask: MemberEntry): Obstacle | undefi
     (each) => !holdsWhenEmpty(ask.app.partition.nodes.values(), each),
   );
   if (bound !== undefined) return describeNodes(view, ask, bound.size);
-  return describeDomains(view, demand, true) ?? describeOrder(ask);
+  return describeDomains(view, demand, true) ?? describeOrder(view, ask);
 }
 
 function isTooLarge({ app, size }: MemberEntry, failure: Failure): boolean {
@@ -147,14 +150,16 @@ function isOverMaximum(failure: Failure): boolean {
   );
 }
 
-function describeOrder(ask: MemberEntry): Obstacle {
-  return { kind: "gang-does-not-pack", members: demandFor(ask).asks.length };
+function describeOrder(view: View, ask: MemberEntry): Obstacle {
+  return { kind: "gang-does-not-pack", members: demandFor(view, ask).asks.length };
 }
 
 /** Without a refusal for the ask alone, the members of its gang conflict with each other. */
 function describeRefusals(view: View, ask: MemberEntry): Obstacle {
+  const { asks, subgang, first } = demandFor(view, ask);
+  if (subgang !== undefined && !asks.includes(ask)) return describeRefusals(view, first);
   const reasons = tallyRefusals(view, ask);
-  if (reasons.length === 0) return describeOrder(ask);
+  if (reasons.length === 0) return describeOrder(view, ask);
   const besidePeers = tallyBesidePeers(view, ask);
   return { kind: "refused", reasons: besidePeers.length > reasons.length ? besidePeers : reasons };
 }
@@ -164,7 +169,7 @@ const maxPeers = 64;
 
 /** The refusals once the other members of its gang are placed, as they may take its host port. */
 function tallyBesidePeers(view: View, ask: MemberEntry): readonly HostRefusal[] {
-  const { asks, isGang } = demandFor(ask);
+  const { asks, isGang } = demandFor(view, ask);
   if (!isGang || asks.length > maxPeers || nodeFilterOf(view, ask).ignoresMembers) return [];
   const { partition } = ask.app;
   return tentatively(partition, (transaction) => {
@@ -226,17 +231,17 @@ function describeClaimedNodes(view: View, ask: MemberEntry): Obstacle | undefine
     .sort();
   if (applicationID === undefined || ask.shape.requiredNode !== null) return undefined;
   const wouldFit =
-    !demandFor(ask).isGang ||
+    !demandFor(view, ask).isGang ||
     tentatively(partition, (transaction) => {
       transaction.reopenClaimedNodes();
-      return findUnreservedFailure(view, demandFor(ask)) === undefined;
+      return findUnreservedFailure(view, demandFor(view, ask)) === undefined;
     });
   return wouldFit ? { kind: "kept-for-others", nodes: reserved.length, applicationID } : undefined;
 }
 
 /** @param size  of which too few fit; in a mixed gang it need not be the size of the ask */
 function describeNodes(view: View, ask: MemberEntry, size: Sum): Obstacle {
-  const { app, bounds, asks } = demandFor(ask);
+  const { app, bounds, asks } = demandFor(view, ask);
   const isSize = (bound: SlotBound): boolean =>
     [...bound.size.types, ...size.types].every(
       (type) => amountIn(bound.size, type) === amountIn(size, type),
@@ -276,8 +281,8 @@ function mostFree(
 }
 
 /** What is placed in one step when an ask has its turn: the minimum of its gang, or the ask. */
-export function demandFor(ask: MemberEntry): Demand {
+export function demandFor(view: View, ask: MemberEntry): Demand {
   return ask.askSet !== null && eligibilityOf(ask.askSet) === "gang"
-    ? demandOf(ask.askSet)
+    ? likeliestChoice(view, demandOf(ask.askSet)).demand
     : demandOfAsk(ask);
 }

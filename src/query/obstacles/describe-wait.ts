@@ -6,6 +6,7 @@ import type { ApplicationEntry, AskSet, MemberEntry } from "../../core/index/ent
 import type { View } from "../../core/ledger/view.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import { type Amounts, shift } from "../../core/model/resources/amounts.js";
+import { describeIncomplete } from "./incomplete-tree.js";
 
 /** The pending reason of an ask that waits for its own application. */
 export function describeWait(
@@ -18,6 +19,8 @@ export function describeWait(
     case "ending":
       return { kind: "application-ending", state: app.life.announced ?? app.life.state };
     case "incomplete-gang":
+      if (app.gangState?.tree !== undefined)
+        return describeIncomplete(view, app.gangState.tree, group);
       return {
         kind: "gang-incomplete",
         missing: view.names.resourcesOf(missingOf(app)),

@@ -1,6 +1,6 @@
 import { must } from "../../core/base/fail.js";
 import { optional } from "../../core/base/optional.js";
-import { graceDeadlineOf } from "../../core/flow/application/reconcile-gangs.js";
+import { graceDeadlineFor } from "../../core/flow/application/reconcile-gangs.js";
 import { type Failure, isFailure } from "../../core/flow/cycle/failure.js";
 import { GateIterator } from "../../core/flow/cycle/gate/gate-iterator.js";
 import { tryAsk } from "../../core/flow/cycle/try-ask.js";
@@ -19,6 +19,7 @@ import {
   isConfined,
   usesStartGate,
 } from "../../core/index/asks/eligibility.js";
+import type { GroupNode } from "../../core/index/asks/tree/group-node.js";
 import type {
   ApplicationEntry,
   AskSet,
@@ -34,6 +35,7 @@ import type { Obstacle } from "../../core/model/obstacle.js";
 import { cached } from "../cached.js";
 import { demandFor, describeFailure } from "./describe-failure.js";
 import { describeWait } from "./describe-wait.js";
+import { findSubgangFailure } from "./likeliest-choice.js";
 import { describeReservation, reservationsKey } from "./reservations.js";
 
 /** The pending reason of one ask; undefined: it, or a gang ahead of it, is schedulable. */
@@ -81,7 +83,7 @@ export function isGated(askSet: AskSet): boolean {
 /** Finds the pending reasons within one leaf. Equivalent asks and gangs are evaluated once. */
 export class ObstacleFinder {
   private readonly failuresByClass = new Map<string, Failure | undefined>();
-  private readonly failuresByGang = new Map<Demand, Failure | undefined>();
+  private readonly failuresByGang = new Map<Demand | GroupNode, Failure | undefined>();
   private readonly reasons = new Map<Failure, Map<string, Obstacle>>();
   private readonly reservations = new Map<ReservationEntry, Obstacle["reservation"]>();
   private readonly replacements = new Map<AskClass, boolean>();
@@ -96,8 +98,9 @@ export class ObstacleFinder {
    */
   find(askSet: AskSet, ask: MemberEntry, atGate?: Failure): Obstacle | undefined {
     const reason = this.findReason(askSet, ask, atGate);
-    const own = ask.app.reservation === null ? undefined : findOwnReservation(demandFor(ask));
-    const releaseAt = graceDeadlineOf(ask.app);
+    const own =
+      ask.app.reservation === null ? undefined : findOwnReservation(demandFor(this.view, ask));
+    const releaseAt = graceDeadlineFor(ask);
     if (reason === undefined || (own === undefined && !Number.isFinite(releaseAt))) return reason;
     return {
       ...reason,
@@ -137,7 +140,10 @@ export class ObstacleFinder {
       failure.at === "host" || failure.at === "reserved" ? nodeFilterOf(view, ask).key : "";
     const reasons = cached(this.reasons, failure, () => new Map<string, Obstacle>());
     // A gang with a topology request may have hundreds of task groups, which share their reason.
-    const isShared = eligibility === "gang" && ask.app.gangState?.scopes && ask.claim === null;
+    const isShared =
+      eligibility === "gang" &&
+      (ask.app.gangState?.scopes ?? ask.app.gangState?.tree) &&
+      ask.claim === null;
     const subject = isShared ? `${ask.size.key} ${ask.shape.requiredNode}` : askSet.key;
     return cached(reasons, `${subject}  ${conditions ?? ask.shape.arrival}`, () =>
       describeFailure(view, ask, failure),
@@ -150,6 +156,9 @@ export class ObstacleFinder {
   }
 
   private tryGang(demand: Demand): Failure | undefined {
+    const { subgang } = demand;
+    if (subgang !== undefined)
+      return cached(this.failuresByGang, subgang, () => findSubgangFailure(this.view, demand));
     return cached(this.failuresByGang, demand, () => {
       const { gangState, nominatedCount, eligibilityFlags, limitKey } = demand.app;
       const conditions =

@@ -14,6 +14,7 @@ import type {
   PartitionEntry,
 } from "../../core/index/entries.js";
 import { couldHold } from "../../core/index/nodes/capacity.js";
+import { keysDownTo } from "../../core/index/nodes/domain.js";
 import type { ReservationEntry } from "../../core/index/reservations/reservation-entry.js";
 import { Transaction } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
@@ -60,13 +61,13 @@ export class NewNodes {
   /** Places a whole demand or nothing of it, without delaying the holders of `inWay`. */
   place(demand: Demand, blocking: readonly ReservationEntry[]): boolean {
     const { view, transaction, minimums } = this;
-    const { app, first, isGang } = demand;
-    const near = minimums
-      .get(app)
-      ?.find(({ ask }) => ask.shape.taskGroupName === first.shape.taskGroupName)?.node;
-    const domain = domainToGrow(view, demand, near);
+    const { app, isGang } = demand;
+    const { near, fixed } = findSharedDomain(demand, minimums.get(app) ?? []);
+    const wanted = domainToGrow(view, demand, near);
+    const domain = wanted && { ...wanted, ...fixed };
+    const confined = fixed ?? (near && domain);
     const limitOn: NodeLimit = (node, size) =>
-      near && domain && !isInDomain(node, domain)
+      confined && !isInDomain(node, confined)
         ? 0
         : Math.min(...blocking.map((entry) => entry.spareSlotsOn(node, size)));
     const plan = (): readonly Placement[] | undefined => {
@@ -74,7 +75,7 @@ export class NewNodes {
         view,
         transaction,
         demand,
-        near || blocking.length > 0 ? { limitOn } : {},
+        confined || blocking.length > 0 ? { limitOn } : {},
       );
       return isPlan(outcome) ? outcome : undefined;
     };
@@ -90,7 +91,7 @@ export class NewNodes {
     for (const { ask, node } of placements) transaction.allocate(ask, node);
     for (const place of spreadRemainder(view, demand, placements))
       transaction.allocate(expectedAsk(place), place.node);
-    if (isGang && domain) minimums.set(app, placements);
+    if (isGang && domain) minimums.set(app, [...(minimums.get(app) ?? []), ...placements]);
     return true;
   }
 
@@ -105,6 +106,7 @@ export class NewNodes {
   /** Restores the index. */
   rollback(): void {
     this.transaction.rollback();
+    this.minimums.clear();
   }
 
   /**
@@ -169,6 +171,32 @@ export class NewNodes {
     this.transaction.onRollback(() => this.added.pop());
     return this.transaction.addNode(this.view.names, resources, { ...attributes, ...domain });
   }
+}
+
+/**
+ * What earlier plans for a gang mean for more of its asks: a node of the same task group or, for a
+ * further group of a tree, the required domains that its ancestors have got.
+ */
+function findSharedDomain(
+  { app, first, subgang }: Demand,
+  planned: readonly Placement[],
+): { readonly near?: NodeEntry | undefined; readonly fixed?: AddedNode["domain"] } {
+  if (subgang?.parent === undefined) {
+    const { taskGroupName } = first.shape;
+    return { near: planned.find(({ ask }) => ask.shape.taskGroupName === taskGroupName)?.node };
+  }
+  const { tree } = app.gangState ?? {};
+  const labels = subgang.parent.listPath().flatMap((group) => {
+    const level = (group.parent ? group.declared : app.submission.gang)?.topology?.required;
+    if (level === undefined) return [];
+    const { attributes = {} } =
+      planned.find(({ ask }) => tree?.find(ask.shape.taskGroupName)?.listPath().includes(group))
+        ?.node ?? {};
+    return Object.entries(attributes).filter(([key]) =>
+      keysDownTo(app.partition.topologyLevels, level).includes(key),
+    );
+  });
+  return labels.length === 0 ? {} : { fixed: Object.fromEntries(labels) };
 }
 
 /** A remainder can be stated in one line, so the work that it causes needs a limit. */

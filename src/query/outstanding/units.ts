@@ -1,10 +1,15 @@
+import { optional } from "../../core/base/optional.js";
 import { memberOrder } from "../../core/index/asks/ask-set.js";
+import type { Demand } from "../../core/index/asks/demand.js";
 import {
   demandOf,
   eligibilityOf,
   findGangDemand,
   isBeforeGate,
+  listSubgangDemands,
 } from "../../core/index/asks/eligibility.js";
+import type { GroupNode } from "../../core/index/asks/tree/group-node.js";
+import { choiceOf, demandOfSubgang, treeOf } from "../../core/index/asks/tree/subgang-demand.js";
 import type { AskSet, MemberEntry, QueueEntry } from "../../core/index/entries.js";
 import { accountName } from "../../core/index/queues/usage.js";
 import { findDemandShortage } from "../../core/ledger/shortages.js";
@@ -32,20 +37,75 @@ export interface Unit {
   readonly asks: readonly MemberEntry[];
   /** For a surplus member of a gang that has not started: the unit that has to start first. */
   readonly minimum?: Unit;
+  /** For a part of a group tree: the choice of groups that these asks are. */
+  readonly demand?: Demand;
   /** Undefined: taken alone, it lacks only nodes. */
   readonly because: LeftOutReason | undefined;
 }
 
 /** What is pending in a leaf, in the order in which it is tried. */
-export function unitsOf({ applications, order }: QueueEntry): Unit[] {
+export function unitsOf({ applications, order }: QueueEntry, choose: Choose): Unit[] {
   const wanting: AskSet[][] = [];
   for (const { askSets } of applications) {
     if (askSets.size > 0) wanting.push([...askSets.values()].sort(order));
   }
   wanting.sort(([a], [b]) => (a === undefined || b === undefined ? 0 : order(a, b)));
   const units: Unit[] = [];
-  for (const askSets of wanting) listUnits(askSets, units);
+  for (const askSets of wanting) {
+    if (askSets[0]?.app.gangState?.tree) listTreeUnits(askSets, units, choose);
+    else listUnits(askSets, units);
+  }
   return units;
+}
+
+/** Picks the groups with which a subgang would start. */
+export type Choose = (first: Demand) => Demand;
+
+/** The same for a tree: each subgang, and then the groups and members that it leaves pending. */
+function listTreeUnits(askSets: readonly AskSet[], units: Unit[], choose: Choose): void {
+  const own: Unit[] = [];
+  const listed = new Set<MemberEntry>();
+  const add = (unit: Unit): Unit => {
+    own.push(unit);
+    for (const ask of unit.asks) listed.add(ask);
+    return unit;
+  };
+  const addSubgang = (first: Demand, minimum?: Unit): void => {
+    const demand = choose(first);
+    const unit = add({
+      asks: [...demand.asks].sort(memberOrder),
+      demand,
+      because: findDemandReason(demand),
+      ...optional("minimum", minimum),
+    });
+    const { app, subgang } = demand;
+    const { present, possible } = treeOf(app);
+    const started = new Set([...choiceOf(demand).keys()].flatMap((group) => group.listPath()));
+    const addRest = (group: GroupNode): void => {
+      if (!started.has(group) && !present.isSatisfied(group)) {
+        if (possible.isSatisfied(group)) addSubgang(demandOfSubgang(app, group), unit);
+        return;
+      }
+      for (const ask of group.asks)
+        if (!listed.has(ask)) add({ asks: [ask], because: undefined, minimum: unit });
+      for (const child of group.children) addRest(child);
+    };
+    if (subgang !== undefined) addRest(subgang);
+  };
+  for (const first of askSets[0] ? listSubgangDemands(askSets[0].app) : []) addSubgang(first);
+  for (const askSet of askSets) {
+    const because = eligibilityOf(askSet) === "gang" ? ownApplication : findReason(askSet);
+    for (const ask of askSet.asks) if (!listed.has(ask)) own.push({ asks: [ask], because });
+  }
+  for (const unit of own.sort(byFirst)) units.push(unit);
+}
+
+const ownApplication: LeftOutReason = { kind: "own-application" };
+
+function findDemandReason(demand: Demand): LeftOutReason | undefined {
+  if (demand.asks.every(({ claim }) => claim?.kind === "nomination")) return { kind: "nominated" };
+  const { requiredNode: nodeID } = demand.first.shape;
+  return nodeID === null ? findHeld(demand) : { kind: "required-node", nodeID };
 }
 
 /** Appends the units of one application to `units`. */
@@ -89,7 +149,11 @@ function findReason(askSet: AskSet): LeftOutReason | undefined {
       : askSet.reservationStatus === "nominated";
   if (isNominated) return { kind: "nominated" };
   if (nodeID !== null) return { kind: "required-node", nodeID };
-  const shortage = findDemandShortage(demandOf(askSet));
+  return findHeld(demandOf(askSet));
+}
+
+function findHeld(demand: Demand): LeftOutReason | undefined {
+  const shortage = findDemandShortage(demand);
   if (shortage === undefined || shortage.scope.isCluster) return undefined;
   return { kind: "held", at: accountName(shortage.scope) };
 }

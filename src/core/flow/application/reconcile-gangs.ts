@@ -2,6 +2,7 @@ import type { Millis } from "../../base/time.js";
 import { findGangDemand, isBeforeGate } from "../../index/asks/eligibility.js";
 import type { GangState } from "../../index/asks/gang-state.js";
 import { isLive } from "../../index/asks/member-status.js";
+import type { GroupNode } from "../../index/asks/tree/group-node.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { retryUnitSearches } from "../../index/preemption/preemptor-rules.js";
 import { endNominations } from "../../ledger/claims.js";
@@ -12,6 +13,7 @@ import { clearTimer, setTimer } from "../../ledger/timers.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
 import { defaultGracePeriodMs, type GangLoss } from "../../model/application/gang.js";
 import { awaitStarvation, endStarvation } from "./await-start.js";
+import { noteGroupLoss, reconcileGroups, reconcileSubgangs } from "./reconcile-trees.js";
 
 /** Brings timers, reservations and nominations in line with the members of each changed gang. */
 export function reconcileGangs(view: View, { gangs: { changed } }: PartitionEntry): void {
@@ -21,7 +23,8 @@ export function reconcileGangs(view: View, { gangs: { changed } }: PartitionEntr
     // Its declaration may have been removed since.
     if (gang === null) continue;
     if (!app.isRemoved) {
-      reconcileWait(view, app, gang);
+      if (gang.tree === undefined) reconcileWait(view, app, gang);
+      else reconcileSubgangs(view, app, gang.tree);
       reconcileDegradation(view, app, gang);
       reconcileStart(app, gang);
       // Without a leader, no ask for the rest of the gang will come.
@@ -57,10 +60,17 @@ function reconcileWait(view: View, app: ApplicationEntry, gang: GangState): void
 
 function reconcileDegradation(view: View, app: ApplicationEntry, gang: GangState): void {
   if (!gang.isBelowMinimum) gang.lostTo = null;
-  if (gang.isDegraded === (gang.degradedSince !== null)) return;
-  if (gang.degradedSince !== null) return endDegradation(app);
-  gang.degradedSince = view.now;
-  app.partition.gangs.degraded.add(app);
+  const isChanged = gang.isDegraded !== (gang.degradedSince !== null);
+  if (isChanged) gang.degradedSince = gang.degradedSince === null ? view.now : null;
+  const hasChangedGroups = gang.tree !== undefined && reconcileGroups(view, gang.tree);
+  if (isChanged || hasChangedGroups) trackDegradation(view, app);
+}
+
+/** Lists a gang while it or one of its groups is degraded, and arms its timer. */
+export function trackDegradation(view: View, app: ApplicationEntry): void {
+  const { degradedSince = null, tree } = app.gangState ?? {};
+  const isListed = degradedSince !== null || Boolean(tree?.degraded.size);
+  app.partition.gangs.degraded[isListed ? "add" : "delete"](app);
   armGraceTimer(view, app);
 }
 
@@ -69,9 +79,11 @@ function reconcileDegradation(view: View, app: ApplicationEntry, gang: GangState
  */
 export function armGraceTimer({ now }: View, app: ApplicationEntry): void {
   const { id: subject, sequence } = app.submission;
-  const deadline = graceDeadlineOf(app);
-  const dueAt = deadline > now ? deadline : deadline + defaultGracePeriodMs;
-  if (dueAt > now && Number.isSafeInteger(dueAt))
+  const groups = [...(app.gangState?.tree?.degraded ?? [])];
+  const dueAt = [graceDeadlineOf(app), ...groups.map((group) => groupDeadlineOf(app, group))]
+    .map((deadline) => (deadline > now ? deadline : deadline + defaultGracePeriodMs))
+    .reduce((first, at) => (at > now ? Math.min(first, at) : first), Number.POSITIVE_INFINITY);
+  if (Number.isSafeInteger(dueAt))
     setTimer(app.partition, { kind: "grace", subject, dueAt, sequence });
   else clearTimer(app.partition, "grace", subject);
 }
@@ -99,15 +111,32 @@ export function graceDeadlineOf({ gangState, submission }: ApplicationEntry): Mi
   return gangState.degradedSince + (submission.gang?.gracePeriodMs ?? defaultGracePeriodMs);
 }
 
+/** When a degraded group of a tree is released; infinite: never. Source: B-53. */
+export function groupDeadlineOf({ submission }: ApplicationEntry, group: GroupNode): Millis {
+  const since = group.degradedSince ?? Number.POSITIVE_INFINITY;
+  return since + (submission.gang?.gracePeriodMs ?? defaultGracePeriodMs);
+}
+
+/** When the gang of a member, or a group around it, is released; infinite: never. */
+export function graceDeadlineFor({ app, shape }: MemberEntry): Millis {
+  const path = app.gangState?.tree?.find(shape.taskGroupName)?.listPath() ?? [];
+  return Math.min(graceDeadlineOf(app), ...path.map((group) => groupDeadlineOf(app, group)));
+}
+
 /** Notes why a gang loses a member that is live, or that its shim is stopping. */
 export function noteLoss(member: MemberEntry, loss: GangLoss): void {
   const { gangState } = member.app;
   if (!gangState?.keepsMinimum || !(isLive(member) || member.released === "STOPPED_BY_RM")) return;
+  if (gangState.tree !== undefined) {
+    if (noteGroupLoss(gangState.tree, member)) gangState.lostTo = loss;
+    return;
+  }
   const surplus = gangState.surplusOf(member.shape.taskGroupName);
   if (surplus < Number(isLive(member))) gangState.lostTo = loss;
 }
 
 /** Lowers the minimum of a member's task group by one. Source: B-05. */
 export function lowerMinimum({ app: { gangState }, shape: { taskGroupName } }: MemberEntry): void {
+  gangState?.tree?.addSuccesses(taskGroupName, 1);
   gangState?.setMinimum(taskGroupName, gangState.minimumOf(taskGroupName) - 1);
 }

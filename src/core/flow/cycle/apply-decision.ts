@@ -1,5 +1,5 @@
 import { unreachable } from "../../base/fail.js";
-import type { Demand } from "../../index/asks/demand.js";
+import { type Demand, nomineesOf } from "../../index/asks/demand.js";
 import type { MemberEntry } from "../../index/entries.js";
 import { endClaim, endNominations, makeClaim } from "../../ledger/claims.js";
 import { dropHeldPlace, heldPlacesOf, holdPlace } from "../../ledger/held-places.js";
@@ -17,6 +17,7 @@ import { spreadRemainder } from "../planner/remainder.js";
 import { postponeSearch, retrySearches, startPreemption } from "../preemption/start-preemption.js";
 import { releaseGang } from "../preemption/units/degraded-gangs.js";
 import { nominate } from "../preemption/units/nominate.js";
+import { findOwnReservation } from "../reservation/precedence.js";
 import { applyReservation } from "../reservation/renew.js";
 import { type Decision, membersOf } from "./decision.js";
 import { noteUnblocked } from "./waiting-notes.js";
@@ -53,7 +54,7 @@ export function applyDecision(view: View, decision: Decision): void {
       for (const { claim } of decision.asks) if (claim) makeClaim(view, claim, claim.releases);
       return;
     case "releaseGang":
-      return releaseGang(view, decision.app);
+      return releaseGang(view, decision.expired);
     case "preempt":
       startPreemption(view, decision.eviction);
       return;
@@ -78,11 +79,13 @@ export function applyDecision(view: View, decision: Decision): void {
 }
 
 function startGang(view: View, demand: Demand, placements: readonly Placement[]): void {
-  const { app, asks, remainder } = demand;
-  endReservation(app);
+  const { app, asks, remainder, subgang } = demand;
+  if (subgang === undefined || findOwnReservation(demand) !== undefined) endReservation(app);
   if (remainder !== undefined) for (const place of heldPlacesOf(app)) dropHeldPlace(place);
   for (const { ask } of placements) noteUnblocked(view, ask);
   for (const { ask, node } of placements) placeMember(view, ask, node);
+  // It may have preempted for another choice of groups.
+  if (subgang !== undefined) endNominations(nomineesOf(demand));
   if (view.assignsDevices) assignDevices(view, asks);
   for (const planned of spreadRemainder(view, demand, placements)) holdPlace(planned);
 }
@@ -108,6 +111,6 @@ function clearNode({ ask, node }: Placement): void {
 }
 
 /** A pending surplus member also searches for its gang's minimum. */
-function searchingFor({ app, asks, isGang }: Demand): readonly MemberEntry[] {
-  return isGang ? membersIn(app.members.values(), "pending") : asks;
+function searchingFor({ app, asks, isGang, subgang }: Demand): readonly MemberEntry[] {
+  return isGang ? membersIn(subgang?.listPending() ?? app.members.values(), "pending") : asks;
 }

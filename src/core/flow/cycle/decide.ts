@@ -38,8 +38,8 @@ export function decide(view: View, partition: PartitionEntry): Decision | undefi
     const decision = stage(view, partition);
     if (decision !== undefined) return decision;
   }
-  const app = findExpiredGang(view, partition);
-  return app && { kind: "releaseGang", app };
+  const expired = findExpiredGang(view, partition);
+  return expired && { kind: "releaseGang", expired };
 }
 
 /** False if the partition is stopped, or has no pending asks or no capacity. Source: C-07. */

@@ -4,6 +4,7 @@ import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/
 import type { Replacement } from "../member/replacement.js";
 import type { Placement } from "../planner/packing.js";
 import type { Eviction } from "../preemption/eviction.js";
+import type { Expired } from "../preemption/units/degraded-gangs.js";
 import type { Nomination } from "../preemption/units/victim-search.js";
 import type { ReservationPlan } from "../reservation/plan-reservation.js";
 
@@ -25,8 +26,8 @@ export type Decision =
   | { readonly kind: "endNomination"; readonly demand: Demand; readonly givesUp?: boolean }
   /** Preemptors that do not depend on an overdue release. */
   | { readonly kind: "renewClaims"; readonly asks: readonly MemberEntry[] }
-  /** A gang has stayed degraded for its grace period. */
-  | { readonly kind: "releaseGang"; readonly app: ApplicationEntry }
+  /** A gang or group has stayed degraded for its grace period. */
+  | { readonly kind: "releaseGang"; readonly expired: Expired }
   /** Preempts victims for an ask. */
   | { readonly kind: "preempt"; readonly eviction: Eviction }
   /** Asks whose search for victims failed, and whether waiting alone may help. */

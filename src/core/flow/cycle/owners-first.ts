@@ -72,7 +72,7 @@ function tryOwners(view: View, leaf: QueueEntry, borrower: Demand): Decision | u
       if (found === undefined && isUniform) continue;
       if (
         found !== undefined &&
-        isOwner(found.askSet) &&
+        outranksByGuarantee(placedBy(found.decision) ?? demandOf(found.askSet), borrower) &&
         (best === undefined || leaf.order(found.askSet, best.askSet) < 0)
       )
         best = found;

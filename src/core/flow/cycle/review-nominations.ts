@@ -1,11 +1,11 @@
 import { type Demand, demandOfAsk } from "../../index/asks/demand.js";
-import { findGangDemand, needsNodesAtOnce } from "../../index/asks/eligibility.js";
+import { findGangDemandFor, needsNodesAtOnce } from "../../index/asks/eligibility.js";
 import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { findStopped } from "../../index/queues/find-up.js";
 import { findFull } from "../../ledger/shortages.js";
 import { type Transaction, tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
-import { graceDeadlineOf } from "../application/reconcile-gangs.js";
+import { graceDeadlineFor } from "../application/reconcile-gangs.js";
 import { placeAsPlanned } from "../planner/pack.js";
 import { Packing } from "../planner/packing.js";
 import { planRequiredNodeEviction } from "../preemption/strategy.js";
@@ -40,7 +40,7 @@ export function reviewNominations(view: View, partition: PartitionEntry): Decisi
 }
 
 function nominatedDemand(ask: MemberEntry): Demand {
-  const gang = findGangDemand(ask.app);
+  const gang = findGangDemandFor(ask);
   return gang?.asks.includes(ask) && needsNodesAtOnce(gang) ? gang : demandOfAsk(ask);
 }
 
@@ -66,7 +66,7 @@ function replan(view: View, ask: MemberEntry): Decision {
   }
   const demand = nominatedDemand(ask);
   const mayPreempt =
-    app.partition.preemption.enabled && !isStopped && view.now <= graceDeadlineOf(app);
+    app.partition.preemption.enabled && !isStopped && view.now <= graceDeadlineFor(ask);
   const nomination = mayPreempt ? planNomination(view, demand) : "no-help";
   if (typeof nomination !== "string") return { kind: "nominate", nomination };
   return mayPreempt && outwaitsVictims(demand)

@@ -17,6 +17,7 @@ import { findNodeToReserve } from "./find-node-to-reserve.js";
 import { shareFailure } from "./share-failure.js";
 import { tryAsk } from "./try-ask.js";
 import { tryDemand } from "./try-demand.js";
+import { blockSubgang, tryAnyChoice } from "./try-subgang.js";
 
 /** An ask set that can be placed now. */
 export interface Placeable {
@@ -31,6 +32,12 @@ export interface Placeable {
  */
 export function tryAskClass(view: View, askClass: AskClass, first: AskSet): Placeable | undefined {
   const { partition } = first.app;
+  if (first.app.gangState?.tree !== undefined && eligibilityOf(first) === "gang") {
+    const start = tryAnyChoice(view, demandOf(first));
+    if ("kind" in start) return { askSet: first, decision: start };
+    blockSubgang(partition, askClass, start);
+    return undefined;
+  }
   let askSet = first;
   let outcome = tryAskSet(view, askSet);
   const isReserved = outcome !== undefined && isFailure(outcome) && outcome.at === "reserved";

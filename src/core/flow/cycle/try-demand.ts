@@ -27,7 +27,16 @@ export function tryDemand(
     : isNominee(demand.first);
   const plan = isNominated ? planNominated(view, demand) : planFresh(view, demand, blocking);
   if (plan === "void") return { kind: "endNomination", demand };
-  if (!isPlan(plan)) return plan;
+  return isPlan(plan) ? decisionFor(demand, plan) : plan;
+}
+
+/** The same as if no ask of the demand had preempted. The caller lifts their nominations. */
+export function tryUnnominated(view: View, demand: Demand): Decision | Failure {
+  const plan = planFresh(view, demand, undefined);
+  return isPlan(plan) ? decisionFor(demand, plan) : plan;
+}
+
+function decisionFor(demand: Demand, plan: readonly Placement[]): Decision {
   if (!demand.isGang) return { kind: "place", placement: must(plan[0], "a plan places its ask") };
   return {
     kind: "startGang",

@@ -1,20 +1,19 @@
 import { must } from "../../base/fail.js";
 import type { Demand } from "../../index/asks/demand.js";
 import { demandOf, eligibilityOf } from "../../index/asks/eligibility.js";
-import type { PartitionEntry, QueueEntry } from "../../index/entries.js";
+import type { MemberEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
 import { gangsUnderRepair } from "../../index/reservations/holder-candidates.js";
 import { comparePriority } from "../../ledger/entitlement/priority.js";
 import type { View } from "../../ledger/view.js";
 import { isRepair } from "../reservation/precedence.js";
 import { BackfillChoice } from "./backfill-choice.js";
 import { type Decision, placedBy } from "./decision.js";
-import { isFailure } from "./failure.js";
 import { GateWalk } from "./gate/gate-walk.js";
 import { ownersFirst } from "./owners-first.js";
 import { reviewSharedFailures } from "./share-failure.js";
 import { tryApplication } from "./try-application.js";
 import { tryAskClass } from "./try-ask-class.js";
-import { tryDemand } from "./try-demand.js";
+import { tryAnyChoice } from "./try-subgang.js";
 import { walkQueues } from "./walk-queues.js";
 
 /**
@@ -36,6 +35,7 @@ export function tryPlacement(view: View, partition: PartitionEntry): Decision | 
 function tryRepairs(view: View, partition: PartitionEntry, next: Demand): Decision | undefined {
   for (const app of gangsUnderRepair(partition)) {
     if (app === next.app && isRepair(next)) break;
+    const tried = new Set<MemberEntry>();
     for (const askSet of [...app.askSets.values()].sort(app.queue.order)) {
       const eligibility = eligibilityOf(askSet);
       if (
@@ -45,8 +45,10 @@ function tryRepairs(view: View, partition: PartitionEntry, next: Demand): Decisi
         continue;
       const demand = demandOf(askSet);
       if (!isRepair(demand) || comparePriority(demand, next) < 0) continue;
-      const outcome = tryDemand(view, demand);
-      if (!isFailure(outcome)) return outcome;
+      if (tried.has(demand.first)) continue;
+      tried.add(demand.first);
+      const outcome = tryAnyChoice(view, demand);
+      if ("kind" in outcome) return outcome;
     }
   }
   return undefined;

@@ -1,4 +1,5 @@
 import type { Demand } from "../../index/asks/demand.js";
+import { hasAlternatives } from "../../index/asks/tree/subgang-demand.js";
 import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { DuePreemptors } from "../../index/preemption/due-preemptors.js";
 import { usesGangPreemption } from "../../index/preemption/preemptor-rules.js";
@@ -35,7 +36,7 @@ export function tryPreemption(
     view.duePreemptors = new DuePreemptors(partition, view.now);
   const failed: MemberEntry[] = [];
   let retriesUnprompted = false;
-  const shared: SharedSearches = { divisions: new Map(), surveys: new Map() };
+  const shared: SharedSearches = { divisions: new Map(), surveys: new Map(), subgangs: new Map() };
   const due = view.duePreemptors.inOrder();
   for (const ask of next === undefined ? due : threatsTo(next, due)) {
     view.shared = hasCapacitySetAside(ask) ? undefined : shared;
@@ -75,7 +76,11 @@ function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
   if (hasCapacitySetAside(ask)) return true;
   const demand = findPreemptingDemand(ask);
   if (demand === undefined) return false;
-  return findGuarantor(demand) !== undefined || mayReclaimFairShare(demand, divisions);
+  return (
+    hasAlternatives(demand) ||
+    findGuarantor(demand) !== undefined ||
+    mayReclaimFairShare(demand, divisions)
+  );
 }
 
 /** That counts as usage until the search lifts it. */

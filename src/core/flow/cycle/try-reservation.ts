@@ -28,6 +28,7 @@ export function tryRenewal(view: View, { reservations }: PartitionEntry): Decisi
 
 /** Such a holder starts as soon as it fits, which saves planning its reservation once more. */
 function isFirstInOrder({ app, demand }: ReservationEntry): boolean {
+  if (demand.subgang !== undefined) return false;
   const { choices, gangs, root, reservations, state } = app.partition;
   if (!choices.backfill || !demand.isGang || state === "Stopped") return false;
   if (gangs.degraded.size + root.claim.below.size > 0 || reservations.all.length > 1) return false;

@@ -1,6 +1,6 @@
 import { ascending } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
-import { eligibilityOf, usesStartGate } from "../../index/asks/eligibility.js";
+import { eligibilityOf, gangDemandOf, usesStartGate } from "../../index/asks/eligibility.js";
 import { reindexMarked, requeueFiltered } from "../../index/asks/reindex.js";
 import type { AskSet, MemberEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
 import { BlockTracker, period } from "../../index/waiting/block-tracker.js";
@@ -106,7 +106,7 @@ function firstIn(leaf: QueueEntry): ReadonlyMap<string, MemberEntry> {
     const { app, size, requiredNode } = askSet;
     const need =
       eligibilityOf(askSet) === "gang"
-        ? `gang ${app.gangState?.demand.key}`
+        ? `gang ${gangDemandOf(askSet).key}`
         : `${size.key} on ${requiredNode}`;
     const kind = `${need} ${app.eligibilityFlags} ${app.limitKey}`;
     const known = byKind.get(kind);

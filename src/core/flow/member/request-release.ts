@@ -1,5 +1,6 @@
 import type { Preemption } from "../../contract/response.js";
-import type { MemberEntry } from "../../index/entries.js";
+import type { GroupNode } from "../../index/asks/tree/group-node.js";
+import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import { markReleased } from "../../ledger/bookkeeping.js";
 import { countTurn } from "../../ledger/entitlement/contention.js";
 import { allocationsIn, countEvictions } from "../../ledger/evictions.js";
@@ -48,9 +49,23 @@ export function preempt(
     if (view.events !== null) noteRequest(victim, `Preempted by ${preemptorOf(victim, why)}`);
   }
   for (const app of new Set(victims.map((victim) => victim.app)))
-    if (app.gangState?.live === 0 && app.gangState.disruption === "gang")
-      releaseHeldPlaces(view, heldPlacesOf(app, "replacement"));
+    releaseHeldPlaces(view, heldPlacesOf(app, "replacement").filter(isOfEndedUnit(app, victims)));
   emitReleased(view, victims, "PREEMPTED_BY_SCHEDULER", message, why);
+}
+
+/** Whether a place was held in a gang or group of which the victims leave nothing. */
+function isOfEndedUnit(
+  { gangState: gang }: ApplicationEntry,
+  victims: readonly MemberEntry[],
+): (place: MemberEntry) => boolean {
+  if (gang?.live === 0 && gang.disruption === "gang") return () => true;
+  const pathOf = ({ app, shape }: MemberEntry): GroupNode[] =>
+    (app.gangState === gang && gang?.tree?.find(shape.taskGroupName)?.listPath()) || [];
+  const ended = new Set(
+    gang?.tree &&
+      victims.flatMap(pathOf).filter((group) => group.isWhole && group.liveWithin === 0),
+  );
+  return (place) => pathOf(place).some((group) => ended.has(group));
 }
 
 /** Source: C-184, C-196, C-214. */

@@ -1,8 +1,8 @@
 import { groupBy } from "../../base/group-by.js";
 import { optional } from "../../base/optional.js";
 import { boundsOf, type Demand, type SlotBound } from "../../index/asks/demand.js";
-import { rankOrder } from "../../index/asks/gang-state.js";
 import { isLive } from "../../index/asks/member-status.js";
+import { rankOrder } from "../../index/asks/rank-order.js";
 import type { Domain, MemberEntry, NodeEntry, PartitionEntry } from "../../index/entries.js";
 import { keysDownTo } from "../../index/nodes/domain.js";
 import type { GangTaskGroup, TopologyRequest } from "../../model/application/gang.js";
@@ -43,8 +43,12 @@ export function cohortOf({ app, asks, leaving }: Demand, withRunning = true): Co
     const members = groups.flatMap(membersOf);
     if (!members.some(isPending)) return [];
     const cohort = cohortWith(members, request, parts ?? segmentsOf(groups, membersOf, request));
-    const surplus = groups.reduce((sum, { name }) => sum + gangState.pendingSurplusOf(name), 0);
-    return [{ ...cohort, surplus: withRunning ? surplus : 0 }];
+    const { tree } = gangState;
+    const surplus = groups.reduce(
+      (sum, { name }) => sum + (tree?.find(name)?.available ?? gangState.pendingSurplusOf(name)),
+      tree === undefined ? 0 : -cohort.asks.length,
+    );
+    return [{ ...cohort, surplus: withRunning ? Math.max(0, surplus) : 0 }];
   };
   const ofScope = (scope: TopologyScope): Cohort[] => {
     const { groups, children, request } = scope;
@@ -82,6 +86,23 @@ export function allowedDomains(
   if (anchor === undefined) return scope.domainsAt(keys);
   const domain = scope.findPart(keys, anchor);
   return domain === undefined ? [] : [domain];
+}
+
+/** Whether some nodes for the asks of a cohort agree with all the domains that it requires. */
+export function keepsDomains(
+  partition: PartitionEntry,
+  cohort: Cohort,
+  nodeOf: ReadonlyMap<MemberEntry, NodeEntry>,
+): boolean {
+  const { required, anchors, asks, parts } = cohort;
+  const keys = required === undefined ? [] : keysDownTo(partition.topologyLevels, required);
+  const anchor = anchors.find(({ attributes }) => attributes[required ?? ""] !== undefined);
+  const nodes = asks.flatMap((ask) => nodeOf.get(ask) ?? []);
+  const model = (anchor ?? nodes[0])?.attributes;
+  return (
+    nodes.every(({ attributes }) => keys.every((key) => attributes[key] === model?.[key])) &&
+    parts.every((part) => keepsDomains(partition, part, nodeOf))
+  );
 }
 
 function isPending({ status }: MemberEntry): boolean {

@@ -1,6 +1,10 @@
 import type { Demand } from "../../index/asks/demand.js";
 import { demandOfAsk } from "../../index/asks/demand.js";
-import { eligibilityOf, findGangDemand, needsNodesAtOnce } from "../../index/asks/eligibility.js";
+import {
+  eligibilityOf,
+  findGangDemandFor,
+  needsNodesAtOnce,
+} from "../../index/asks/eligibility.js";
 import type { MemberEntry } from "../../index/entries.js";
 import { findGangShortage } from "../../ledger/shortages.js";
 
@@ -18,7 +22,7 @@ export function waitsOnlyForResources({ app, shape }: MemberEntry): boolean {
 
 /** The whole minimum of an ask's gang, or the ask alone. Source: B-12. */
 export function findPreemptingDemand(ask: MemberEntry): Demand | undefined {
-  const gang = findGangDemand(ask.app);
+  const gang = findGangDemandFor(ask);
   if (gang === undefined || !needsNodesAtOnce(gang))
     return waitsOnlyForResources(ask) ? demandOfAsk(ask) : undefined;
   return gang.asks.some(({ claim }) => claim === null) ? gang : undefined;

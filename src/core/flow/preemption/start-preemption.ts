@@ -1,5 +1,5 @@
 import { demandOfAsk } from "../../index/asks/demand.js";
-import { findGangDemand } from "../../index/asks/eligibility.js";
+import { findGangDemandFor } from "../../index/asks/eligibility.js";
 import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { movesOthersAt, preemptsNewerAt } from "../../index/preemption/preemptor-rules.js";
 import { endClaim, endNominations, makeClaim } from "../../ledger/claims.js";
@@ -42,7 +42,7 @@ export function postponeSearch(
     if (view.events !== null) noteNoVictims(view, ask);
     reopenRefusedNode(view, ask);
     // A gang that lost a nominated node and finds no other gives up the rest.
-    const gang = ask.app.nominatedCount > 0 ? findGangDemand(ask.app) : undefined;
+    const gang = ask.app.nominatedCount > 0 ? findGangDemandFor(ask) : undefined;
     if (gang?.asks.includes(ask)) endNominations(gang.asks);
     const { preemptionQueue } = ask.app.partition;
     preemptionQueue.reindex(ask, () => {
@@ -82,7 +82,7 @@ function noteNoVictims(view: View, ask: MemberEntry): void {
 function armSearchTimer({ now, searchAgainAt = 0 }: View, ask: MemberEntry): void {
   const { partition, queue } = ask.app;
   if (!partition.consolidatesAlways && !queue.settings.preemptsNewer && searchAgainAt === 0) return;
-  const demand = findGangDemand(ask.app) ?? demandOfAsk(ask);
+  const demand = findGangDemandFor(ask) ?? demandOfAsk(ask);
   for (const dueAt of [preemptsNewerAt(demand), movesOthersAt(demand), searchAgainAt])
     if (dueAt > now && Number.isFinite(dueAt))
       setEarlierTimer(partition, { kind: "search", subject: "", dueAt, sequence: 0 });

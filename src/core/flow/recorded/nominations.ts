@@ -1,7 +1,7 @@
 import { groupBy } from "../../base/group-by.js";
 import type { Release } from "../../contract/response.js";
-import { demandOfAsk } from "../../index/asks/demand.js";
-import { findGangDemand, needsNodesAtOnce } from "../../index/asks/eligibility.js";
+import { demandOfAsk, nomineesOf } from "../../index/asks/demand.js";
+import { findGangDemandFor, needsNodesAtOnce } from "../../index/asks/eligibility.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
 import { freeOn } from "../../index/nodes/capacity.js";
 import { usesGangPreemption } from "../../index/preemption/preemptor-rules.js";
@@ -9,7 +9,10 @@ import { endClaim, makeClaim } from "../../ledger/claims.js";
 import { tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
+import { searchChoices } from "../planner/choose-groups.js";
+import type { Placement } from "../planner/packing.js";
 import { isPlan, planPlacement } from "../planner/plan.js";
+import { maxCostlyTrials } from "../planner/tuning.js";
 import { holdNominatedNodes } from "../preemption/units/nominate.js";
 import { findNamedMember } from "./outcomes.js";
 
@@ -37,18 +40,26 @@ function findPreemptor(view: View, recorded: Release): MemberEntry | undefined {
 function planNodes(view: View, ask: MemberEntry, victims: readonly MemberEntry[]): void {
   const { partition } = ask.app;
   reconcileGangs(view, partition);
-  const demand = findGangDemand(ask.app) ?? demandOfAsk(ask);
-  const plan = tentatively(partition, (transaction) => {
-    transaction.liftNominations(demand.asks);
+  const first = findGangDemandFor(ask) ?? demandOfAsk(ask);
+  let placements: readonly Placement[] = [];
+  const demand = tentatively(partition, (transaction) => {
+    transaction.liftNominations(nomineesOf(first));
     for (const member of partition.ends.awaitedAt(view.now)) transaction.evict(member);
-    return planPlacement(view, transaction, demand);
+    return searchChoices(view, first, {
+      budget: maxCostlyTrials,
+      succeeds(each) {
+        const plan = planPlacement(view, transaction, each);
+        if (isPlan(plan)) placements = plan;
+        return isPlan(plan);
+      },
+    });
   });
-  if (isPlan(plan)) holdNominatedNodes(view, demand, plan, victims);
+  if (typeof demand !== "string") holdNominatedNodes(view, demand, placements, victims);
 }
 
 function reserveNode(view: View, ask: MemberEntry, victims: readonly MemberEntry[]): void {
   // A member of a gang that starts all at once must not be placed alone.
-  const gang = findGangDemand(ask.app);
+  const gang = findGangDemandFor(ask);
   if (gang !== undefined && needsNodesAtOnce(gang)) return;
   for (const [node, local] of groupBy(victims, (victim) => victim.node)) {
     if (node === null || !fitsWithout(node, local, ask)) continue;

@@ -13,8 +13,9 @@ import { heldPlacesOf } from "../../ledger/held-places.js";
 import { clearTimer } from "../../ledger/timers.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
 import type { Submission } from "../../model/application/application.js";
+import { topologyTextOf } from "../../model/application/topology-scope.js";
 import { endWait } from "../application/await-start.js";
-import { armGraceTimer, endDegradation } from "../application/reconcile-gangs.js";
+import { endDegradation, trackDegradation } from "../application/reconcile-gangs.js";
 import { releaseHeldPlaces } from "../member/expected-members.js";
 import { countEnd } from "../member/remove-member.js";
 import { countPlaceholder } from "./add-member.js";
@@ -32,6 +33,8 @@ export function replaceGang(
   const { gangState: old, partition } = app;
   // A gang of placeholders that gets no declaration stays what it is.
   const staysUndeclared = (app.submission.gang ?? submission.gang) === undefined;
+  const isRegrouped =
+    moves.size > 0 || topologyTextOf(app.submission.gang) !== topologyTextOf(submission.gang);
   endSplitReplacements(moves);
   if (submission.gang === undefined && !staysUndeclared) {
     endWait(app);
@@ -46,10 +49,12 @@ export function replaceGang(
     app.gangState = newGangState(view.names, app);
   });
   if (old !== null && !staysUndeclared) carryOver(view, app, old);
-  endInvalidClaims(app, moves.size > 0 || old?.topologyKey !== app.gangState?.topologyKey);
+  endInvalidClaims(app, isRegrouped);
   const { reservation } = app;
   if (reservation?.demand.isGang === false)
     reservation.demand = demandOfAsk(reservation.demand.first);
+  // What is known about the demands of a tree is filed under its application.
+  if (app.gangState?.tree !== undefined) partition.emptyCluster = null;
   partition.reservations.invalidateAll();
   app.gangState?.noteChange();
   // The new declaration may turn its members into victims.
@@ -85,7 +90,8 @@ function carryOver(view: View, app: ApplicationEntry, old: GangState): void {
   gang.lostTo = old.lostTo;
   gang.degradedSince = old.degradedSince;
   gang.startedAt = old.startedAt;
-  armGraceTimer(view, app);
+  gang.tree?.restore({ degradedGroups: old.tree?.status.degradedGroups ?? [] });
+  trackDegradation(view, app);
   const held = groupBy(heldPlacesOf(app, "replacement"), ({ shape }) => shape.taskGroupName);
   for (const [name, places] of held) {
     if (gang.minimumOf(name) < old.minimumOf(name))
@@ -97,11 +103,14 @@ function carryOver(view: View, app: ApplicationEntry, old: GangState): void {
 function endInvalidClaims(app: ApplicationEntry, isRegrouped: boolean): void {
   const { gangState: gang, members } = app;
   if (gang === null) return;
-  for (const { claim, shape } of gang.needsAllOrNothing || gang.scopes ? members.values() : [])
+  for (const { claim, shape } of gang.needsAllOrNothing || gang.scopes || gang.tree
+    ? members.values()
+    : [])
     if (claim !== null && closesNode(claim) && shape.requiredNode === null) endClaim(claim);
   if (app.nominatedCount === 0) return;
   if (isRegrouped && gang.scopes !== undefined) return endNominations(members.values());
-  const demand = findGangDemand(app);
+  // Those of a tree are checked after every change.
+  const demand = gang.tree === undefined ? findGangDemand(app) : undefined;
   if (demand === undefined) return;
   const needed = new Set(demand.asks);
   endNominations([...members.values()].filter((member) => !needed.has(member)));

@@ -1,7 +1,8 @@
 import { groupBy } from "../../base/group-by.js";
 import { memberOrder } from "../../index/asks/ask-set.js";
 import { type Demand, demandOfAsk } from "../../index/asks/demand.js";
-import { eligibilityOf, findGangDemand } from "../../index/asks/eligibility.js";
+import { eligibilityOf, findGangDemand, listSubgangDemands } from "../../index/asks/eligibility.js";
+import { hasAlternatives } from "../../index/asks/tree/subgang-demand.js";
 import type { ApplicationEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
 import { findUp } from "../../index/queues/find-up.js";
 import { candidatesOf, gangsUnderRepair } from "../../index/reservations/holder-candidates.js";
@@ -11,10 +12,12 @@ import { hasUnusedGuarantee } from "../../ledger/entitlement/guarantees.js";
 import { comparePriority } from "../../ledger/entitlement/priority.js";
 import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
 import type { View } from "../../ledger/view.js";
+import { searchChoices } from "../planner/choose-groups.js";
 import { eligibleNodes, isInfeasible } from "../planner/feasibility.js";
 import { conditionsKeyOf } from "../planner/plan.js";
+import { maxCostlyTrials } from "../planner/tuning.js";
 import { planReservation, type ReservationPlan } from "./plan-reservation.js";
-import { findOwnReservation, isRepair, yieldsTo } from "./precedence.js";
+import { findOwnReservation, isRepair, replacesSibling, yieldsTo } from "./precedence.js";
 import { isStarving } from "./run-time.js";
 import { denialCosts, leafBudget, maxLeaves } from "./tuning.js";
 
@@ -70,11 +73,15 @@ function chooseRepair(
 ): ReservationPlan | undefined {
   for (const app of gangsUnderRepair(partition)) {
     if (app === next?.app) break;
-    const demand = findGangDemand(app);
-    if (demand === undefined || app.nominatedCount > 0 || isInfeasible(view, demand)) continue;
-    if (next !== undefined && comparePriority(demand, next) < 0) continue;
-    const plan = consider(view, demand, scanOf(app.queue, partition));
-    if (typeof plan !== "number") return plan;
+    let budget = leafBudget;
+    for (const demand of gangDemandsOf(app)) {
+      if (demand.subgang === undefined ? isInfeasible(view, demand) : !isRepair(demand)) continue;
+      if (next !== undefined && comparePriority(demand, next) < 0) continue;
+      const plan = considerChoices(view, demand, scanOf(app.queue, partition));
+      if (typeof plan !== "number") return plan;
+      budget -= plan;
+      if (budget <= 0) break;
+    }
   }
   return undefined;
 }
@@ -99,10 +106,11 @@ function scanLeaf(
     : candidates.from({ rank: scan.from })) {
     if (next?.app.rank && leaf.rankOrder(rank, next.app.rank) > 0) return undefined;
     scan.from = rank;
-    if (app === next?.app && (next.isGang || app.askSets.size === 1)) return undefined;
+    if (app === next?.app && (next.isGang || app.askSets.size === 1 || app.gangState?.tree))
+      return undefined;
     for (const demand of demandsOf(app)) {
       if (app === next?.app && memberOrder(demand.first, next.first) >= 0) return undefined;
-      const outcome = consider(view, demand, scan);
+      const outcome = considerChoices(view, demand, scan);
       if (typeof outcome !== "number") return outcome;
       scan.budget -= outcome;
       if (scan.budget <= 0) return undefined;
@@ -112,10 +120,29 @@ function scanLeaf(
   return undefined;
 }
 
-/** The gang of an application, or else its first ask of each size. */
-function demandsOf(app: ApplicationEntry): Demand[] {
-  const gang = findGangDemand(app);
-  if (gang !== undefined) return app.nominatedCount > 0 ? [] : [gang];
+/** The gang of an application, or else its first ask of each size. A tree can have both. */
+function demandsOf(app: ApplicationEntry): Iterable<Demand> {
+  if (app.gangState?.tree !== undefined) return demandsOfTree(app);
+  return findGangDemand(app) === undefined ? singleDemandsOf(app) : gangDemandsOf(app);
+}
+
+function* demandsOfTree(app: ApplicationEntry): Generator<Demand> {
+  yield* gangDemandsOf(app);
+  yield* singleDemandsOf(app);
+}
+
+/** Its waiting gang or subgangs, unless they have preempted. */
+function* gangDemandsOf(app: ApplicationEntry): Generator<Demand> {
+  if (app.gangState?.tree === undefined) {
+    const gang = findGangDemand(app);
+    if (gang !== undefined && app.nominatedCount === 0) yield gang;
+    return;
+  }
+  for (const demand of listSubgangDemands(app))
+    if (demand.asks.every(({ claim }) => claim?.kind !== "nomination")) yield demand;
+}
+
+function singleDemandsOf(app: ApplicationEntry): Demand[] {
   const askSets = [...app.askSets.values()].filter(
     (askSet) =>
       (askSet.requiredNode === null || app.partition.choices.backfill) &&
@@ -133,6 +160,29 @@ function demandsOf(app: ApplicationEntry): Demand[] {
   );
 }
 
+/** Like `consider`, for the first choice of a subgang that can get a reservation. Source: B-52. */
+function considerChoices(view: View, first: Demand, scan: LeafScan): ReservationPlan | number {
+  const own = first.subgang && findOwnReservation(first);
+  const hasChoice = hasAlternatives(first) && mayReserveYet(view, first);
+  if (own !== undefined || !hasChoice) return consider(view, own?.demand ?? first, scan);
+  let outcome: ReservationPlan | number = 0;
+  searchChoices(view, first, {
+    budget: maxCostlyTrials,
+    succeeds(demand, isWhole) {
+      const result = consider(view, demand, scan);
+      if (typeof result === "number") outcome = Math.max(result, Number(outcome));
+      else if (isWhole) outcome = result;
+      // A denial that ends the scan of the leaf holds for every choice.
+      return typeof result !== "number" || (demand === first && result === leafBudget);
+    },
+  });
+  return outcome;
+}
+
+function mayReserveYet(view: View, demand: Demand): boolean {
+  return demand.app.partition.ends.limitedCount > 0 || isStarving(view, demand);
+}
+
 /** A reservation for a demand, or what its denial costs of the budget of the leaf. */
 function consider(view: View, demand: Demand, scan: LeafScan): ReservationPlan | number {
   const { app } = demand;
@@ -144,10 +194,10 @@ function consider(view: View, demand: Demand, scan: LeafScan): ReservationPlan |
   const starving = isStarving(view, demand);
   if (isInfeasible(view, demand) || findGuaranteeShortage(app, demand.asks))
     return denialCosts.unreservable;
-  if (!starving && app.partition.ends.limitedCount === 0) return denialCosts["quota-taken"];
+  if (!mayReserveYet(view, demand)) return denialCosts["quota-taken"];
   if (isBehind) return denialCosts["nodes-taken"];
   const sibling = own === undefined ? app.reservation : null;
-  if (sibling !== null && !yieldsTo(sibling, demand)) return denialCosts["nodes-taken"];
+  if (sibling !== null && !replacesSibling(sibling, demand)) return denialCosts["nodes-taken"];
   const conditions =
     own !== undefined || app.gangState?.live ? undefined : conditionsKeyOf(view, demand);
   const kind = `${demand.key} ${starving} ${app.limitKey} ${conditions ?? app.submission.id}`;

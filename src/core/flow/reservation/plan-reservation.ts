@@ -1,7 +1,9 @@
 import { groupBy } from "../../base/group-by.js";
+import { optional } from "../../base/optional.js";
 import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/asks/demand.js";
 import { needsNodesAtOnce } from "../../index/asks/eligibility.js";
+import { encodeChoice } from "../../index/asks/tree/subgang-demand.js";
 import type { NodeEntry, QuotaScope } from "../../index/entries.js";
 import { accountName } from "../../index/queues/usage.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
@@ -268,6 +270,7 @@ class ReservationPlanner {
       spare: forecast?.spare ?? 0,
       refused: countRefused(view, demand, byNode),
       isStale: false,
+      ...optional("choice", encodeChoice(demand)),
     });
     // A younger holder that it does not outrank keeps its nodes, and respects this headroom.
     const displaced = byNode.size > 0 ? rivals : rivals.filter((rival) => passesTo(rival, demand));

@@ -9,8 +9,12 @@ import { hasBetterGuarantee } from "../../ledger/entitlement/guarantees.js";
 import { comparePriority } from "../../ledger/entitlement/priority.js";
 
 /** Whether a demand replaces lost members, and so comes before new work. Source: B-05. */
-export function isRepair({ app: { gangState }, first }: Demand): boolean {
-  return gangState?.isUnderRepair === true && gangState.surplusOf(first.shape.taskGroupName) < 0;
+export function isRepair({ app: { gangState }, first, subgang }: Demand): boolean {
+  if (gangState?.isUnderRepair !== true) return false;
+  const { tree } = gangState;
+  if (tree === undefined) return gangState.surplusOf(first.shape.taskGroupName) < 0;
+  const group = subgang ?? tree.find(first.shape.taskGroupName);
+  return group !== undefined && tree.present.needs(group, subgang !== undefined);
 }
 
 /** Whether a reservation yields to a demand. Shares count only under reclaim. Source: B-23. */
@@ -24,12 +28,21 @@ export function yieldsTo({ demand: holder }: ReservationEntry, demand: Demand): 
   );
 }
 
+/** Whether a demand may take over the one reservation of its application from another. */
+export function replacesSibling(sibling: ReservationEntry, demand: Demand): boolean {
+  if (demand.app.gangState?.tree === undefined) return yieldsTo(sibling, demand);
+  return isRepair(demand) && !isRepair(sibling.demand);
+}
+
 /** Whether a reservation passes to a demand. Against priority, a guarantee wins. */
 export function passesTo(reservation: ReservationEntry, demand: Demand): boolean {
   return yieldsTo(reservation, demand) && !hasBetterGuarantee(reservation.demand, demand);
 }
 
-function isEarlierInLeaf({ app, first, isGang }: Demand, holder: Demand): boolean {
+function isEarlierInLeaf(demand: Demand, holder: Demand): boolean {
+  const { app, first, isGang } = demand;
+  // One part of a tree holds back no other, unless only it repairs the gang.
+  if (app === holder.app && app.gangState?.tree) return isRepair(demand) || !isRepair(holder);
   if (app === holder.app)
     return isGang || (!holder.isGang && memberOrder(first, holder.first) <= 0);
   return (
@@ -44,9 +57,11 @@ export function findOwnReservation({
   app: { reservation },
   isGang,
   first,
+  subgang,
 }: Demand): ReservationEntry | undefined {
   const isOwn =
-    reservation?.demand.isGang === isGang && (isGang || reservation.demand.first === first);
+    reservation?.demand.isGang === isGang &&
+    (isGang ? reservation.demand.subgang === subgang : reservation.demand.first === first);
   return isOwn ? reservation : undefined;
 }
 

@@ -20,7 +20,7 @@ export function endStart(view: View, app: ApplicationEntry): void {
   const isSoft = app.submission.style === "Soft" && app.gangState !== null;
   if (!isSoft) return failApplication(view, app, timeout);
   app.life.timedOut = true;
-  app.gangState?.clearMinimums();
+  app.gangState?.abandon();
   endWait(app);
   refreshGangReserved(app);
   markApplicationDirty(app);

@@ -3,6 +3,7 @@ import type { View } from "../../ledger/view.js";
 import { nextState } from "../../model/profile/life-cycle.js";
 import { changeState } from "../application/change-state.js";
 import { checkIdle, endFailing } from "../application/check-idle.js";
+import { trackDegradation } from "../application/reconcile-gangs.js";
 import { membersIn } from "../member/members-in.js";
 import { removeAsk } from "../member/remove-member.js";
 import { requestRelease } from "../member/request-release.js";
@@ -22,7 +23,8 @@ export interface Timeout {
  * application continues at once. Source: G-52.
  */
 export function giveUpGang(view: View, app: ApplicationEntry, why: Timeout): void {
-  app.gangState?.clearMinimums();
+  app.gangState?.abandon();
+  trackDegradation(view, app);
   changeState(view, app, "resume", why.cause);
   emitTimeoutReleases(view, freePlaceholders(app), dropAsks(view, app, "placeholders"), why);
   if (app.placeholderCount === 0) checkIdle(view, app, "placeholder");

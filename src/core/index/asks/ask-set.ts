@@ -125,8 +125,13 @@ const applicationClassKey = (applicationID: string) => `placement ${applicationI
 function askSetFor(ask: MemberEntry): AskSet {
   const { app, shape, size, conditions } = ask;
   const { placeholder, requiredNode } = shape;
-  const group = placeholder ? null : shape.taskGroupName;
-  const kind = placeholder ? "placeholder" : group === null ? "plain" : `member ${group}`;
+  const group = placeholder && !app.gangState?.isDeclaredTree ? null : shape.taskGroupName;
+  const kind =
+    group === null
+      ? placeholder
+        ? "placeholder"
+        : "plain"
+      : `${placeholder ? "placeholder" : "member"} ${group}`;
   const reservationStatus = reservationStatusOf(ask);
   // Reservations are per ask, so a reserved ask has its own set.
   const suffix =
@@ -208,6 +213,8 @@ function classKey(askSet: AskSet, eligibility: Stage | "gang"): string {
       ? `alone ${app.submission.id} ${app.eligibilityFlags} ${askSet.key}`
       : confinedKey(askSet.asks.first) + keyFor(askSet, askSet.conditions);
   }
+  const subgang = app.gangState?.tree?.findSubgang(askSet.group);
+  if (subgang !== undefined) return `subgang ${app.submission.sequence} ${subgang.name}`;
   if (app.queue.settings.confinesNeverPreempt && app.gangState?.demand.asks.some(isConfined)) {
     return `confined ${app.submission.id}`;
   }

@@ -10,6 +10,7 @@ import {
 } from "../../model/resources/amounts.js";
 import type { ApplicationEntry, MemberEntry } from "../entries.js";
 import type { KeyedSum } from "../nodes/node-pool.js";
+import type { GroupNode } from "./tree/group-node.js";
 
 /** A necessary condition for a placement: `count` members of `size` have to fit. */
 export interface SlotBound {
@@ -25,6 +26,8 @@ export interface Demand {
   readonly first: MemberEntry;
   /** False for an ask that is scheduled on its own. */
   readonly isGang: boolean;
+  /** In a group tree: the group, or the root, that these asks satisfy. Others may as well. */
+  readonly subgang?: GroupNode;
   readonly total: Sum;
   /** The part of `total` that has no asks yet, and is held from the start on. */
   readonly remainder?: Sum;
@@ -170,4 +173,13 @@ function keyOf({ gangState }: ApplicationEntry, asks: readonly MemberEntry[]): s
 /** A gang preempts only if every member of its minimum may. */
 export function mayPreemptOthers({ asks }: Pick<Demand, "asks">): boolean {
   return asks.every(({ shape }) => shape.preemptionPolicy.allowPreemptOther);
+}
+
+/** The asks whose nominations a demand may use: its own, or all within its subgang. */
+export function nomineesOf({ app, asks, subgang }: Demand): readonly MemberEntry[] {
+  if (subgang === undefined || app.nominatedCount === 0) return asks;
+  return subgang
+    .listPending()
+    .filter(({ claim }) => claim?.kind === "nomination")
+    .sort((a, b) => a.shape.arrival - b.shape.arrival);
 }

@@ -1,7 +1,10 @@
 import { must } from "../../base/fail.js";
+import type { Reservation } from "../../model/partition/reservation.js";
 import { shortLimitMs } from "../../model/profile/reservation-times.js";
 import type { ApplicationEntry, AskSet, GroupEntry, MemberEntry } from "../entries.js";
 import { type Demand, demandOfAsk } from "./demand.js";
+import type { GroupTree } from "./tree/group-tree.js";
+import { decodeChoice, demandOfSubgang } from "./tree/subgang-demand.js";
 
 /**
  * A pending ask's eligibility: the stage that may schedule it, or what it waits for in its own
@@ -27,7 +30,11 @@ export function eligibilityOf({
 }: Pick<AskSet, "app" | "placeholder" | "group" | "reservationStatus">): Eligibility {
   if (app.life.doomed || app.life.announced !== null) return "ending";
   const { gangState: gang } = app;
-  if (gang?.needsAllOrNothing && !isBeforeGate(app)) {
+  if (gang?.tree !== undefined) {
+    const replaces = !placeholder && app.groups.get(group ?? "")?.hold === "replacement";
+    const inTree = replaces ? undefined : eligibilityInTree(gang.tree, group);
+    if (inTree !== undefined) return inTree;
+  } else if (gang?.needsAllOrNothing && !isBeforeGate(app)) {
     // Surplus members are of no use before the repair, so they wait with it.
     const surplus = gang.surplusOf(group);
     const isMissing =
@@ -41,6 +48,12 @@ export function eligibilityOf({
   if (placeholder) return byDefault === "gang" && !isStartable(app) ? "incomplete-gang" : byDefault;
   if (waitsForPlaceholders(app)) return "placeholders-first";
   return app.groups.get(group ?? "")?.hold ?? byDefault;
+}
+
+/** Undefined: the asks of the task group start one by one. Source: B-51. */
+function eligibilityInTree(tree: GroupTree, group: string | null): Eligibility | undefined {
+  const subgang = tree.findSubgang(group);
+  return subgang && (tree.findIncomplete(subgang, group) ? "incomplete-gang" : "gang");
 }
 
 function isInBackoff({ life }: ApplicationEntry): boolean {
@@ -142,18 +155,54 @@ export function needsNodesAtOnce({ app, isGang }: Demand): boolean {
   return !(isGang && app.partition.choices.startGate === "quota" && isBeforeGate(app));
 }
 
-/** The demand of a gang that is complete and waits for its start or its repair. */
+/**
+ * The demand of a gang that is complete and waits for its start or its repair. Of a tree, that of
+ * its first such subgang.
+ */
 export function findGangDemand(app: ApplicationEntry): Demand | undefined {
   const { gangState: gang, life } = app;
   if (gang === null || life.doomed || life.announced !== null) return undefined;
+  if (gang.tree !== undefined) return listSubgangDemands(app).next().value;
   const isWaiting = isBeforeGate(app) ? isWhole(app) : gang.needsAllOrNothing && gang.isComplete;
   return isWaiting ? gang.demand : undefined;
 }
 
+/** The first demand of each subgang of a tree that is complete, in the declared order. */
+export function* listSubgangDemands(app: ApplicationEntry): Generator<Demand, undefined> {
+  if (app.life.doomed || app.life.announced !== null) return;
+  for (const subgang of app.gangState?.tree?.listSubgangs() ?? [])
+    yield demandOfSubgang(app, subgang);
+}
+
+/** Like `findGangDemand`, but in a tree it is the demand of the ask's own subgang. */
+export function findGangDemandFor({ app, shape }: MemberEntry): Demand | undefined {
+  if (app.gangState?.tree === undefined) return findGangDemand(app);
+  const { placeholder, taskGroupName: group } = shape;
+  const eligibility = eligibilityOf({ app, placeholder, group, reservationStatus: "fresh" });
+  return eligibility === "gang" ? gangDemandOf({ app, group }) : undefined;
+}
+
+/** The demand of asks whose eligibility is `gang`. */
+export function gangDemandOf({ app, group }: Pick<AskSet, "app" | "group">): Demand {
+  const gang = must(app.gangState ?? undefined, "an ask that starts with a gang has one");
+  const subgang = gang.tree?.findSubgang(group);
+  return subgang === undefined ? gang.demand : demandOfSubgang(app, subgang);
+}
+
+/** The demand that holds the reservation of a gang; undefined if it does not wait any more. */
+export function findReservingGang(
+  app: ApplicationEntry,
+  { choice }: Reservation,
+): Demand | undefined {
+  if (app.gangState?.tree === undefined) return findGangDemand(app);
+  if (app.life.doomed || app.life.announced !== null) return undefined;
+  return decodeChoice(app, choice ?? { group: "", members: [] });
+}
+
 /** What is placed when an ask set has its turn: its gang, or its first ask. */
 export function demandOf(askSet: AskSet): Demand {
-  const { gangState } = askSet.app;
-  if (gangState !== null && eligibilityOf(askSet) === "gang") return gangState.demand;
+  if (askSet.app.gangState !== null && eligibilityOf(askSet) === "gang")
+    return gangDemandOf(askSet);
   return demandOfAsk(must(askSet.asks.first, "an ask set has an ask"));
 }
 
@@ -172,7 +221,7 @@ export function confinedKey(ask: Pick<MemberEntry, "app" | "shape"> | undefined)
 /** The gang that a pending ask starts with, unless a start gate admits that gang. */
 export function findUngatedGang({ app, askSet }: MemberEntry): Demand | undefined {
   const isWaiting = askSet !== null && eligibilityOf(askSet) === "gang" && !usesStartGate(app);
-  return isWaiting ? app.gangState?.demand : undefined;
+  return isWaiting ? gangDemandOf(askSet) : undefined;
 }
 
 /** Whether an application may still be backfilled while nodes drain for a wide gang. */

@@ -1,22 +1,28 @@
 import { groupBy } from "../../base/group-by.js";
 import { optional } from "../../base/optional.js";
-import { ascending, inOrder, type Order } from "../../base/order.js";
+import { ascending } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
-import type {
-  Disruption,
-  GangLoss,
-  GangMinimum,
-  GangStatus,
+import {
+  type Disruption,
+  type GangLoss,
+  type GangMinimum,
+  type GangStatus,
+  isGroupTree,
 } from "../../model/application/gang.js";
-import { type TopologyScopes, topologyScopesOf } from "../../model/application/topology-scope.js";
-import { emptySum, type Sum } from "../../model/resources/amounts.js";
-import { askOrder } from "../../policy/ask-order.js";
+import {
+  type TopologyScopes,
+  topologyScopesOf,
+  topologyTextOf,
+} from "../../model/application/topology-scope.js";
+import type { Sum } from "../../model/resources/amounts.js";
 import type { ApplicationEntry, MemberEntry } from "../entries.js";
 import { queuesUp } from "../queues/find-up.js";
 import { type Demand, demandOfGang, withRemainder } from "./demand.js";
 import { isBeforeGate } from "./eligibility.js";
 import { FreeRanks } from "./free-ranks.js";
 import { isLive } from "./member-status.js";
+import { rankOrder, selectionOrder } from "./rank-order.js";
+import { GroupTree } from "./tree/group-tree.js";
 
 /** The members of one task group against its minimum. */
 class GroupCount {
@@ -42,20 +48,19 @@ class GroupCount {
   }
 }
 
-/** The order of the members of a task group. */
-export const rankOrder: Order<MemberEntry> = (a, b) =>
-  (a.shape.rank ?? Number.MAX_VALUE) - (b.shape.rank ?? Number.MAX_VALUE) ||
-  askOrder(a.shape, b.shape);
-
 /** Counts the members of a gang against its minimums. Source: B-02 to B-06. */
 export class GangState {
   /** False for a gang of placeholders in a profile where it is a unit only at its start. */
   readonly keepsMinimum: boolean;
   readonly disruption: Disruption;
-  /** Its topology requests as text; empty: it has none. */
+  /** Equal for gangs with equal topology requests; empty: it has none. */
   readonly topologyKey: string;
   /** Undefined: it has no topology request. */
   readonly scopes: TopologyScopes | undefined;
+  /** Undefined: it simply needs the minimum of every task group. */
+  tree: GroupTree | undefined;
+  /** Unlike `tree`, this stays when a Soft gang times out. */
+  readonly isDeclaredTree: boolean;
   /** Allocations in its task groups that were not asked to stop. */
   live = 0;
   lostTo: GangLoss | null = null;
@@ -70,24 +75,31 @@ export class GangState {
   private readonly groups = new Map<string, GroupCount>();
   private knownDemand: Demand | null = null;
   private knownSurplus: MemberEntry[][] | null = null;
+  private isListedWithSurplus = false;
   private readonly aboveMinimum = new Set<GroupCount>();
 
   constructor(
     private readonly app: ApplicationEntry,
     readonly minResources: Sum,
   ) {
-    const { gang, style } = app.submission;
+    const { gang, style, sequence } = app.submission;
     const { gangDisruption = false } = app.partition.choices;
     this.keepsMinimum = gang !== undefined || gangDisruption;
     this.disruption = gang?.disruption ?? (gangDisruption && style === "Hard" ? "gang" : "member");
     const hasTopology = gang?.topology ?? gang?.taskGroups.find(({ topology }) => topology);
-    this.topologyKey = hasTopology ? JSON.stringify([gang?.topology, gang?.taskGroups]) : "";
+    this.isDeclaredTree = gang !== undefined && isGroupTree(gang);
+    this.tree =
+      gang && this.isDeclaredTree ? new GroupTree(gang, this.disruption === "gang") : undefined;
+    // The key is part of each demand's, and a tree may have thousands of groups and of demands.
+    const text = hasTopology && (this.tree ? `tree ${sequence} ` : topologyTextOf(gang));
+    this.topologyKey = text ?? "";
     this.scopes = gang && hasTopology && topologyScopesOf(gang);
     for (const { name, minMember } of gang?.taskGroups ?? [])
       this.groups.set(name, new GroupCount(name, minMember));
   }
 
   get isBelowMinimum(): boolean {
+    if (this.tree !== undefined) return !this.tree.present.isSatisfied(this.tree.root);
     for (const { missing } of this.groups.values()) if (missing > 0) return true;
     return false;
   }
@@ -106,6 +118,8 @@ export class GangState {
   /** Started, and below its minimum after a loss or with a replacement pending. Source: B-05. */
   get isDegraded(): boolean {
     if (this.live === 0) return false;
+    if (this.tree !== undefined)
+      return this.isBelowMinimum && (this.lostTo !== null || this.tree.awaitsAsk(this.tree.root));
     for (const group of this.groups.values()) {
       if (group.missing > (this.lostTo === null ? this.countUnasked(group) : 0)) return true;
     }
@@ -130,12 +144,9 @@ export class GangState {
     );
   }
 
-  /** The asks that start together. It must be waiting for its start or its repair. */
+  /** The asks that start together. It must be no tree, and wait for its start or its repair. */
   get demand(): Demand {
-    this.knownDemand ??= withRemainder(
-      demandOfGang(this.app, this.selectAsks()),
-      this.startsAnew ? this.minResources : emptySum,
-    );
+    this.knownDemand ??= this.withRemainder(demandOfGang(this.app, this.selectAsks()));
     return this.knownDemand;
   }
 
@@ -149,6 +160,7 @@ export class GangState {
   /** Whether it is declared, and no minimum has been lowered since. */
   get isAsDeclared(): boolean {
     const { gang } = this.app.submission;
+    if (this.isDeclaredTree) return this.tree?.hasSuccesses === false;
     return (
       gang?.taskGroups.every(({ name, minMember }) => this.minimumOf(name) === minMember) ?? false
     );
@@ -156,9 +168,15 @@ export class GangState {
 
   /** Its row; undefined while the submission says it all. */
   get status(): GangStatus | undefined {
-    const { lostTo, degradedSince, startedAt } = this;
+    const { lostTo, degradedSince, startedAt, tree } = this;
     if (!this.keepsMinimum) return undefined;
-    if (this.isAsDeclared && (lostTo ?? degradedSince ?? startedAt) === null) return undefined;
+    const isAbandoned = tree === undefined && this.isDeclaredTree;
+    if (
+      this.isAsDeclared &&
+      !tree?.degraded.size &&
+      (lostTo ?? degradedSince ?? startedAt) === null
+    )
+      return undefined;
     const minimums = this.inOrder()
       .filter(({ minimum }) => minimum > 0)
       .map(({ name, minimum }) => Object.freeze({ name, minMember: minimum }));
@@ -167,11 +185,14 @@ export class GangState {
       lostTo,
       degradedSince,
       ...optional("startedAt", startedAt ?? undefined),
+      ...tree?.status,
+      ...(isAbandoned && { isAbandoned }),
     });
   }
 
+  /** For a tree, whether it may have any. */
   get hasSurplus(): boolean {
-    return this.aboveMinimum.size > 0;
+    return this.tree === undefined ? this.aboveMinimum.size > 0 : this.tree.root.liveWithin > 0;
   }
 
   /** For each task group above its minimum, as many of its youngest members as it could lose. */
@@ -183,6 +204,11 @@ export class GangState {
       ({ name, minimum }) => byGroup.get(name)?.slice(minimum) ?? [],
     );
     return this.knownSurplus;
+  }
+
+  /** Adds the rest of `minResources` to the demand with which it starts anew. */
+  withRemainder(demand: Demand): Demand {
+    return this.startsAnew ? withRemainder(demand, this.minResources) : demand;
   }
 
   hasGroup(name: string): boolean {
@@ -222,10 +248,17 @@ export class GangState {
     for (const name of this.groups.keys()) this.setMinimum(name, 0);
   }
 
+  /** Its members start and end one by one from now on. */
+  abandon(): void {
+    this.tree = undefined;
+    this.clearMinimums();
+  }
+
   /** Counts a member in or out, according to its present place. */
   count(member: MemberEntry, one: 1 | -1): void {
     const group = this.findGroup(member.shape.taskGroupName);
     if (group === undefined) return;
+    this.tree?.count(member, one);
     const { rank, placeholder } = member.shape;
     if (
       this.topologyKey !== "" &&
@@ -259,11 +292,12 @@ export class GangState {
 
   private trackSurplus(group: GroupCount): void {
     if (!this.keepsMinimum) return;
-    const { hasSurplus: before } = this;
+    const { isListedWithSurplus: before } = this;
     this.knownSurplus = null;
     if (group.live > group.minimum) this.aboveMinimum.add(group);
-    else if (before) this.aboveMinimum.delete(group);
-    if (before === this.hasSurplus) return;
+    else if (this.aboveMinimum.size > 0) this.aboveMinimum.delete(group);
+    this.isListedWithSurplus = this.hasSurplus;
+    if (before === this.isListedWithSurplus) return;
     for (const { surplusGangs } of queuesUp(this.app.queue))
       surplusGangs[before ? "delete" : "add"](this);
   }
@@ -299,12 +333,6 @@ export class GangState {
     return selected;
   }
 }
-
-const selectionOrder = inOrder<MemberEntry>(
-  ascending(({ shape }) => Number(!shape.placeholder)),
-  ascending(({ claim }) => Number(claim === null)),
-  rankOrder,
-);
 
 /** Bounds what the victim list of a leaf retains while no preemptor reads it. */
 const maxChangedGangs = 64;

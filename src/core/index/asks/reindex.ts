@@ -5,6 +5,7 @@ import type { ApplicationEntry, MemberEntry, PartitionEntry, QueueEntry } from "
 import { listCandidate } from "../reservations/holder-candidates.js";
 import { addToAskSet, indexAskSets, requeueApplication, unindex } from "./ask-set.js";
 import { eligibilityFlagsOf, isBeforeGate } from "./eligibility.js";
+import type { GroupTree } from "./tree/group-tree.js";
 
 /** Marks an application for reindexing. */
 export function markForReindex(app: ApplicationEntry): void {
@@ -46,9 +47,11 @@ function reindexApplication(app: ApplicationEntry): void {
   const rank = rankOf(app);
   const eligibilityFlags = eligibilityFlagsOf(app);
   const { gangState: gang } = app;
-  const isGangChanged = isBeforeGate(app)
-    ? app.nominatedCount === 0 || gang?.needsReindex
-    : gang?.needsReindex && gang.isBelowMinimum;
+  const isGangChanged = gang?.tree
+    ? unindexOutdated(gang.tree)
+    : isBeforeGate(app)
+      ? app.nominatedCount === 0 || gang?.needsReindex
+      : gang?.needsReindex && (gang.isBelowMinimum || gang.isDeclaredTree);
   if (gang !== null) gang.needsReindex = false;
   if (rank !== old || eligibilityFlags !== app.eligibilityFlags || isGangChanged) {
     for (const askSet of app.askSets.values()) unindex(askSet);
@@ -63,6 +66,15 @@ function reindexApplication(app: ApplicationEntry): void {
   if (old !== null) queue.priorities.remove(old.priority);
   if (rank !== null) queue.priorities.add(rank.priority);
   propagatePriority(queue);
+}
+
+/** Unindexes the asks of the subgangs that have changed. True if that is the whole tree. */
+function unindexOutdated(tree: GroupTree): boolean {
+  const outdated = tree.takeOutdated();
+  if (outdated.has(tree.root)) return true;
+  for (const { pending } of [...outdated].flatMap((node) => node.listSubtree()))
+    for (const { askSet } of pending) if (askSet !== null) unindex(askSet);
+  return false;
 }
 
 function rankOf(app: ApplicationEntry): ApplicationRank | null {

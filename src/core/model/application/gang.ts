@@ -73,6 +73,23 @@ export interface GangStatus {
   readonly degradedSince: Millis | null;
   /** Since when real members have been running. Absent: it has none, or no minimum run time. */
   readonly startedAt?: Millis;
+  /** Of a tree: how many members of each task group have succeeded. */
+  readonly succeeded?: readonly { readonly name: string; readonly count: number }[];
+  /** Of a tree: the groups that are released on their own if they stay below their minimum. */
+  readonly degradedGroups?: readonly { readonly name: string; readonly since: Millis }[];
+  /** A Soft tree has timed out, so its members start one by one. */
+  readonly isAbandoned?: true;
+}
+
+/** Whether a gang can do without some of its groups, or treats one as a unit. Source: B-50. */
+export function isGroupTree(gang: GangSpec): boolean {
+  return (
+    (gang.minGroups ?? gang.minTotalMembers) !== undefined ||
+    gang.taskGroups.some(
+      ({ minGroups, minTotalMembers, disruption }) =>
+        (minGroups ?? minTotalMembers ?? disruption) !== undefined,
+    )
+  );
 }
 
 /** The grace period of a gang that sets none. Source: B-06. */

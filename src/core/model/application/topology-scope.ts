@@ -42,6 +42,11 @@ export function topologyScopesOf({ taskGroups, topology }: GangSpec): TopologySc
   return { root, byGroup };
 }
 
+/** Equal for declarations that constrain their members alike. */
+export function topologyTextOf(gang: GangSpec | undefined): string {
+  return JSON.stringify([gang?.topology, gang?.taskGroups]);
+}
+
 /** What the parts of a scope inherit. Its required level confines them as a whole. */
 export function inheritedFrom({ request }: TopologyScope): TopologyRequest {
   const { required: _, ...inherited } = request;

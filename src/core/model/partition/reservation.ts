@@ -1,4 +1,5 @@
 import type { Millis } from "../../base/time.js";
+import type { GangMinimum } from "../application/gang.js";
 import { reservationLapseMs } from "../profile/reservation-times.js";
 import type { Timing } from "../profile/timing.js";
 import type { Resources } from "../resources/resources.js";
@@ -33,6 +34,15 @@ export interface Reservation extends GangClaim, Horizon {
   readonly refused: number;
   /** It is planned again before the next placement. */
   readonly isStale: boolean;
+  /** For a group tree: the part that holds it. Source: B-52. */
+  readonly choice?: GroupChoice;
+}
+
+/** The members with which one part of a group tree is to start. */
+export interface GroupChoice {
+  /** The task group at the top of that part; empty: the whole gang. */
+  readonly group: string;
+  readonly members: readonly GangMinimum[];
 }
 
 /** The reservations of a partition, oldest first. Older snapshots have only `gangClaim`. */

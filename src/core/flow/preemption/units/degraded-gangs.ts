@@ -1,58 +1,92 @@
 import { ascending, descending, inOrder } from "../../../base/order.js";
+import type { Millis } from "../../../base/time.js";
 import { findGangDemand } from "../../../index/asks/eligibility.js";
+import type { GroupNode } from "../../../index/asks/tree/group-node.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../../index/entries.js";
 import type { View } from "../../../ledger/view.js";
 import { defaultGracePeriodMs } from "../../../model/application/gang.js";
-import { graceDeadlineOf } from "../../application/reconcile-gangs.js";
+import { graceDeadlineOf, groupDeadlineOf } from "../../application/reconcile-gangs.js";
 import { preempt } from "../../member/request-release.js";
 
+/** A gang, or one group of a tree, whose grace period is over. */
+export interface Expired {
+  readonly app: ApplicationEntry;
+  /** Undefined: the whole gang. */
+  readonly group: GroupNode | undefined;
+  readonly deadline: Millis;
+}
+
 /**
- * The next gang to release because it stayed degraded for its grace period. The capacity of one may
- * repair another, so the next waits for the confirmations, five minutes at most. Source: B-06.
+ * The next gang or group to release because it stayed degraded for its grace period. The capacity
+ * of one may repair another, so the next waits for the confirmations, five minutes at most. Source:
+ * B-06, B-53.
  */
 export function findExpiredGang(
   { now }: View,
   { gangs, ends }: PartitionEntry,
-): ApplicationEntry | undefined {
+): Expired | undefined {
   if (gangs.degraded.size === 0) return undefined;
-  const expired = [...gangs.degraded].filter(
-    (app) =>
-      graceDeadlineOf(app) <= now &&
-      app.nominatedCount + app.replacingCount === 0 &&
-      liveMembersOf(app).length > 0,
-  );
+  const expired = [...gangs.degraded]
+    .flatMap((app) => listExpired(app, now))
+    .filter((each) => !isRepairUnderWay(each) && liveMembersOf(each).length > 0);
   if (expired.length === 0) return undefined;
   const isReleasing = [...ends.releasing].some(
     ({ app }) => app.gangState?.lostTo === "grace-period",
   );
-  const mayWait = (app: ApplicationEntry): boolean =>
-    isReleasing && isRepairable(app) && now < graceDeadlineOf(app) + defaultGracePeriodMs;
-  return expired.filter((app) => !mayWait(app)).sort(releaseOrder)[0];
+  const mayWait = (each: Expired): boolean =>
+    isReleasing && isRepairable(each) && now < each.deadline + defaultGracePeriodMs;
+  return expired.filter((each) => !mayWait(each)).sort(releaseOrder)[0];
 }
 
-function isRepairable(app: ApplicationEntry): boolean {
-  return findGangDemand(app) !== undefined;
+/** Leaves out the groups within one that has expired too. */
+function listExpired(app: ApplicationEntry, now: Millis): Expired[] {
+  const deadline = graceDeadlineOf(app);
+  if (deadline <= now) return [{ app, group: undefined, deadline }];
+  const isExpired = (group: GroupNode): boolean => groupDeadlineOf(app, group) <= now;
+  return [...(app.gangState?.tree?.degraded ?? [])]
+    .filter((group) => isExpired(group) && !group.parent?.listPath().some(isExpired))
+    .map((group) => ({ app, group, deadline: groupDeadlineOf(app, group) }));
 }
 
-const releaseOrder = inOrder<ApplicationEntry>(
-  ascending((app) => Number(isRepairable(app))),
-  ascending(({ priorities }) => priorities.highest),
-  descending(({ submission }) => submission.sequence),
+function isRepairUnderWay({ app, group }: Expired): boolean {
+  if (app.nominatedCount + app.replacingCount === 0) return false;
+  return (
+    group
+      ?.listSubtree()
+      .some(
+        ({ pending, running }) =>
+          [...pending].some(({ claim }) => claim?.kind === "nomination") ||
+          [...running].some(({ releasedFor }) => releasedFor !== null),
+      ) ?? true
+  );
+}
+
+function isRepairable({ app, group }: Expired): boolean {
+  if (group === undefined) return findGangDemand(app) !== undefined;
+  return app.gangState?.tree?.possible.isSatisfied(group) === true;
+}
+
+const releaseOrder = inOrder<Expired>(
+  ascending((each) => Number(isRepairable(each))),
+  ascending(({ app }) => app.priorities.highest),
+  descending(({ app }) => app.submission.sequence),
+  descending(({ group }) => group?.name ?? ""),
 );
 
-function liveMembersOf({ members }: ApplicationEntry): MemberEntry[] {
-  return [...members.values()]
+function liveMembersOf({ app, group }: Expired): MemberEntry[] {
+  return (group?.listLive() ?? [...app.members.values()])
     .filter(({ status, released }) => status === "allocated" && released === null)
     .sort(ascending(({ order }) => order));
 }
 
-/** Asks the shim to stop all members of a gang. Its application survives. */
-export function releaseGang(view: View, app: ApplicationEntry): void {
-  const cause = { rule: "degraded-gang", queue: app.queue.path, ask: null } as const;
+/** Asks the shim to stop all members of a gang or group. Its application survives. */
+export function releaseGang(view: View, expired: Expired): void {
+  const cause = { rule: "degraded-gang", queue: expired.app.queue.path, ask: null } as const;
+  const subject = expired.group === undefined ? "a gang" : "a task group";
   preempt(
     view,
-    liveMembersOf(app),
+    liveMembersOf(expired),
     cause,
-    "releasing a gang that stayed below its minimum for its grace period",
+    `releasing ${subject} that stayed below its minimum for its grace period`,
   );
 }

@@ -29,7 +29,12 @@ export function estimateOffer(victims: VictimSet, node: NodeEntry, size: Sum): O
   const local: LocalUnit[] = [];
   for (const member of node.members) {
     if (isDeferred(victims, member, node)) takeFrom(lacking, member.size);
-    const gang = local.find(({ unit }) => unit.members.length > 1 && unit.app === member.app);
+    const gang = local.find(
+      ({ unit }) =>
+        unit.members.length > 1 &&
+        unit.app === member.app &&
+        (!member.app.gangState?.tree || unit.members.includes(member)),
+    );
     const unit = gang === undefined ? victims.unitOf(member) : undefined;
     if (unit === undefined) continue;
     const here = unit.members.length > 1 ? unit.members.filter((each) => each.node === node) : null;

@@ -66,7 +66,12 @@ export class ExhaustiveSearch {
     for (const [i, member] of members.entries()) {
       const unit = victims.unitOf(member);
       const kind =
-        unit && (unit.members.length > 1 ? unit.app : areAlike ? kindOf(member) : member);
+        unit &&
+        (unit.members.length > 1
+          ? `${unit.cost.order} +${unit.members.length}`
+          : areAlike
+            ? kindOf(member)
+            : member);
       if (unit === undefined || tried.has(kind)) continue;
       tried.add(kind);
       if (this.setsLeft-- <= 0) return false;
@@ -136,7 +141,7 @@ function findUseful(
   const eligible = isByCapacity(victims, demand) ? eligibleNodes(view, demand) : undefined;
   const lacksQuota = findFull(demand.app.scopes, demand.total)?.scope.isCluster === false;
   const withGang = (member: MemberEntry): MemberEntry[] =>
-    member.app.gangState?.disruption === "gang"
+    member.app.gangState?.disruption === "gang" || member.app.gangState?.tree?.hasUnits
       ? [member, ...[...member.app.members.values()].filter(isLive)]
       : [member];
   const evictable = members.filter((member) => victims.unitOf(member) !== undefined);

@@ -1,5 +1,5 @@
 import { groupBy } from "../../../base/group-by.js";
-import type { Demand } from "../../../index/asks/demand.js";
+import { type Demand, nomineesOf } from "../../../index/asks/demand.js";
 import type { MemberEntry, NodeEntry } from "../../../index/entries.js";
 import { isAwaited } from "../../../index/reservations/expected-ends.js";
 import { endNominations, makeClaim } from "../../../ledger/claims.js";
@@ -16,9 +16,11 @@ import { tentatively } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
 import type { Sum } from "../../../model/resources/amounts.js";
 import { preempt } from "../../member/request-release.js";
+import { cohortOf, keepsDomains } from "../../planner/cohort.js";
 import { placeAsPlanned } from "../../planner/pack.js";
 import { Packing, type Placement } from "../../planner/packing.js";
 import { dependsOnNeighbours, findShortBound, isPlan, planPlacement } from "../../planner/plan.js";
+import { findOwnReservation } from "../../reservation/precedence.js";
 import { lowestPriorityOf } from "./victim-rules.js";
 import type { Nomination } from "./victim-search.js";
 
@@ -55,12 +57,13 @@ export function nominate(view: View, { demand, placements, units, holds }: Nomin
 /** Replaces the reservation and earlier nominations of a preemptor with its planned nodes. */
 export function holdNominatedNodes(
   view: View,
-  { app, first, asks, isGang }: Demand,
+  demand: Demand,
   placements: readonly Placement[],
   victims: readonly MemberEntry[],
 ): void {
-  endNominations(asks);
-  if (isGang) endReservation(app);
+  const { app, first, isGang, subgang } = demand;
+  endNominations(nomineesOf(demand));
+  if (subgang === undefined ? isGang : findOwnReservation(demand)) endReservation(app);
   const askOn = new Map<NodeEntry | null, MemberEntry>(
     placements.map(({ ask, node }) => [node, ask]),
   );
@@ -111,6 +114,7 @@ export function planNominated(
     const fits =
       !isPartial &&
       !demand.remainder &&
+      isInDomains(demand, planned) &&
       transaction.attempt(() => placeAsPlanned(packing, planned));
     const plan = fits ? planned : planPlacement(view, transaction, demand);
     const shortage = findShortage(app, total);
@@ -137,6 +141,14 @@ export function planNominated(
       isPartial && asks.some(({ preemptorSet }) => preemptorSet?.soughtAt === null);
     return awaits || isReplanned || outwaitsVictims(demand) ? { at: "victims", on } : "void";
   });
+}
+
+/** Another subgang of a tree may have fixed a required domain since the nomination. */
+function isInDomains(demand: Demand, planned: readonly Placement[]): boolean {
+  const { gangState, partition } = demand.app;
+  if (gangState?.tree === undefined || gangState.scopes === undefined) return true;
+  const nodeOf = new Map(planned.map(({ ask, node }) => [ask, node]));
+  return keepsDomains(partition, cohortOf(demand), nodeOf);
 }
 
 /** The asks of a demand that have a nominated node. */

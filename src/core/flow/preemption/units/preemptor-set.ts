@@ -1,8 +1,12 @@
-import { findGangDemand } from "../../../index/asks/eligibility.js";
+import { type Demand, nomineesOf } from "../../../index/asks/demand.js";
+import { findGangDemandFor } from "../../../index/asks/eligibility.js";
 import type { MemberEntry } from "../../../index/entries.js";
 import { entitledAt } from "../../../index/preemption/preemptor-rules.js";
+import { tentatively } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
 import { hasHostFilter, nodeFilterOf } from "../../member/node-filter.js";
+import { searchChoices } from "../../planner/choose-groups.js";
+import { maxCostlyTrials } from "../../planner/tuning.js";
 import type { NoVictims } from "../eviction.js";
 import { findPreemptingDemand } from "../preempting-demand.js";
 import { planNomination } from "./plan-nomination.js";
@@ -12,15 +16,41 @@ import type { Nomination } from "./victim-search.js";
 /** The victim units for an ask, or for the whole minimum of its gang. */
 export function unitsForAsk(view: View, ask: MemberEntry): Nomination | NoVictims {
   const demand = findPreemptingDemand(ask);
-  return demand === undefined ? "not-ready" : planNomination(view, demand);
+  if (demand === undefined) return "not-ready";
+  if (demand.subgang === undefined) return planNomination(view, demand);
+  // Each task group of a subgang has preemptor sets of its own.
+  const outcome = view.shared?.subgangs.get(demand.subgang) ?? unitsForSubgang(view, demand);
+  if (typeof outcome === "string")
+    view.shared?.subgangs.set(demand.subgang, outcome === "later" ? outcome : "no-help");
+  return outcome;
+}
+
+/** The victims for the first choice of groups that has any. Source: B-52. */
+function unitsForSubgang(view: View, first: Demand): Nomination | NoVictims {
+  let best: Nomination | NoVictims | undefined;
+  let isLater = false;
+  tentatively(first.app.partition, (transaction) => {
+    transaction.liftNominations(nomineesOf(first));
+    searchChoices(view, first, {
+      budget: maxCostlyTrials,
+      succeeds(demand, isWhole) {
+        const outcome = planNomination(view, demand);
+        const isFound = typeof outcome !== "string" || outcome === "fits";
+        isLater ||= outcome === "later";
+        if (isWhole && (isFound || best === undefined || best === "infeasible")) best = outcome;
+        return isFound;
+      },
+    });
+  });
+  return typeof best === "object" || !isLater ? (best ?? "no-help") : "later";
 }
 
 /** The asks of a preemptor set are equal, but the host may allow them different nodes. */
 export function unitsForSet(view: View, first: MemberEntry): Nomination | NoVictims {
   const outcome = unitsForAsk(view, first);
-  const { app, preemptorSet } = first;
+  const { preemptorSet } = first;
   if (typeof outcome !== "string" || outcome === "later" || outcome === "guarantee") return outcome;
-  if (!hasHostFilter(view) || findGangDemand(app) !== undefined) return outcome;
+  if (!hasHostFilter(view) || findGangDemandFor(first) !== undefined) return outcome;
   const tried = new Set<string | MemberEntry>();
   let compared = 0;
   for (const ask of preemptorSet?.asks ?? []) {

@@ -2,6 +2,9 @@ import { ascending } from "../../../base/order.js";
 import type { Millis } from "../../../base/time.js";
 import { keyedSum, totalOf } from "../../../index/asks/demand.js";
 import { isLive } from "../../../index/asks/member-status.js";
+import type { GroupNode } from "../../../index/asks/tree/group-node.js";
+import type { GroupTree } from "../../../index/asks/tree/group-tree.js";
+import { TreeLosses } from "../../../index/asks/tree/tree-losses.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
 import { mayBeReclaimed } from "../../../ledger/evictions.js";
 import { listOf, type Sum } from "../../../model/resources/amounts.js";
@@ -43,11 +46,24 @@ export function baseCostOf(
   };
 }
 
-/** How many members a member's task group has above its minimum; infinite without one. */
-export function surplusAround({ app: { gangState }, shape, status }: MemberEntry): number {
+/**
+ * How many members a member's task group has above its minimum; infinite without one. In a tree it
+ * is 1 or 0, and holds only while no other member is evicted.
+ */
+export function surplusAround(member: MemberEntry): number {
+  const { app, shape, status } = member;
+  const { gangState } = app;
+  const tree = gangState?.tree;
+  const group = tree?.find(shape.taskGroupName);
+  if (tree !== undefined && group !== undefined)
+    return Number(status === "held" ? !tree.present.needs(group) : surplusOfTree(tree).has(member));
   return gangState?.keepsMinimum
     ? gangState.surplusOf(shape.taskGroupName) + Number(status === "held")
     : Number.POSITIVE_INFINITY;
+}
+
+function surplusOfTree(tree: GroupTree): ReadonlySet<MemberEntry> {
+  return tree.knownSurplus ?? new TreeLosses(tree).surplus;
 }
 
 const maxEndedVictims = 32;
@@ -101,7 +117,11 @@ function sortVictims(leaf: QueueEntry, now: Millis): PricedMember[] {
     const own = [...members.values(), ...(held?.keys() ?? [])].filter(mayBeReclaimed);
     const whole = gangState?.disruption === "gang" ? sizeOfGang(members.values()) : undefined;
     // Any member could go as surplus, but only as many as there are: the youngest are listed so.
-    const surplus = gangState?.hasSurplus ? new Set(gangState.listSurplus().flat()) : undefined;
+    const surplus = !gangState?.hasSurplus
+      ? undefined
+      : gangState.tree
+        ? surplusOfTree(gangState.tree)
+        : new Set(gangState.listSurplus().flat());
     for (const member of own) {
       const around = surplusAround(member);
       const cost = baseCostOf(
@@ -172,5 +192,21 @@ export function wholeCostOf(
     isSurplus: false,
     lostWork: isStalled(app) ? 0 : lostWorkIn(members, now),
     order: members[0]?.order ?? Number.MAX_SAFE_INTEGER,
+  };
+}
+
+/** The same for one group of a tree, with its descendants. */
+export function groupCostOf(
+  app: ApplicationEntry,
+  group: GroupNode,
+  members: readonly MemberEntry[],
+  now: Millis,
+): VictimCost {
+  const cost = wholeCostOf(app, members, now);
+  const endsAll = members.length < app.realCount && members.some(({ shape }) => shape.originator);
+  return {
+    ...cost,
+    penalty: cost.penalty + penalties.originator * Number(endsAll),
+    lostWork: group.degradedSince !== null && app.held === null ? 0 : cost.lostWork,
   };
 }

@@ -14,6 +14,7 @@ import { amountIn, emptySum, type Sum } from "../../../model/resources/amounts.j
 import { shareOf } from "../../../policy/node-order/packing.js";
 import { costOrder, penalties, type VictimCost } from "../../../policy/victim-order/unit-order.js";
 import { LikelyVictims } from "./likely-victims.js";
+import { TreeVictims } from "./tree-victims.js";
 import { budgetWindow } from "./tuning.js";
 import { baseCostOf, surplusAround, victimsIn, wholeCostOf } from "./victim-cost.js";
 import type { VictimRules } from "./victim-rules.js";
@@ -38,6 +39,7 @@ export class VictimSet {
   private readonly byPriority = new Map<QueueEntry, readonly MemberEntry[]>();
   private readonly unitByMember = new Map<MemberEntry, VictimUnit>();
   private readonly evictedByGroup = new Map<string, number>();
+  private readonly trees: TreeVictims;
   private readonly gangs = new Map<ApplicationEntry, Omit<VictimUnit, "rule"> | null>();
 
   constructor(
@@ -46,6 +48,7 @@ export class VictimSet {
     readonly rules: VictimRules,
   ) {
     rules.fairShares?.forgetAnswers();
+    this.trees = new TreeVictims(view.now, (member) => this.isCandidate(member));
     this.likely = new LikelyVictims(rules, view.now, () => {
       this.isAnyProtected = true;
     });
@@ -66,13 +69,18 @@ export class VictimSet {
   unitOf(member: MemberEntry): VictimUnit | undefined {
     if (this.unitByMember.has(member) || !this.isCandidate(member)) return undefined;
     const { app, size } = member;
-    const surplus =
-      surplusAround(member) -
-      (app.gangState?.hasSurplus ? (this.evictedByGroup.get(groupKeyOf(member)) ?? 0) : 0);
-    const isWhole =
-      member.status !== "held" && surplus <= 0 && app.gangState?.disruption === "gang";
+    const loss = this.trees.findLoss(member);
+    const surplus = loss
+      ? Number(loss.isSurplus)
+      : surplusAround(member) -
+        (app.gangState?.hasSurplus ? (this.evictedByGroup.get(groupKeyOf(member)) ?? 0) : 0);
+    const isWhole = loss
+      ? loss.unit !== undefined
+      : member.status !== "held" && surplus <= 0 && app.gangState?.disruption === "gang";
     const base = isWhole
-      ? this.wholeGang(member)
+      ? loss?.unit?.parent
+        ? this.trees.unitOf(app, loss.unit, loss.isSurplus)
+        : this.wholeGang(member)
       : { app, members: [member], size, cost: baseCostOf(member, surplus, this.view.now) };
     if (base === null) return undefined;
     const checkpoint = this.transaction.checkpoint();
@@ -112,10 +120,11 @@ export class VictimSet {
   /** The surplus members of a queue that are not among the victims. */
   readonly surplusIn = ({ surplusGangs }: QueueEntry): Sum => {
     if (surplusGangs.size === 0) return emptySum;
-    const groups = [...surplusGangs].flatMap((gang) => gang.listSurplus());
+    const spared = (members: readonly MemberEntry[]): MemberEntry[] =>
+      members.slice(members[0] && this.evictedByGroup.get(groupKeyOf(members[0])));
     return totalOf(
-      groups.flatMap((members) =>
-        members.slice(members[0] && this.evictedByGroup.get(groupKeyOf(members[0]))),
+      [...surplusGangs].flatMap((gang) =>
+        gang.tree ? this.trees.listSurplus(gang.tree) : gang.listSurplus().flatMap(spared),
       ),
     );
   };
@@ -217,6 +226,8 @@ export class VictimSet {
       if (one > 0) this.unitByMember.set(member, unit);
       else this.unitByMember.delete(member);
       if (!unit.app.gangState?.hasSurplus || member.status === "held") continue;
+      this.trees.count(member, one);
+      if (unit.app.gangState.tree !== undefined) continue;
       const key = groupKeyOf(member);
       this.evictedByGroup.set(key, (this.evictedByGroup.get(key) ?? 0) + one);
     }

@@ -1,0 +1,15 @@
+import { ascending, inOrder, type Order } from "../../base/order.js";
+import { askOrder } from "../../policy/ask-order.js";
+import type { MemberEntry } from "../entries.js";
+
+/** The order of the members of a task group. */
+export const rankOrder: Order<MemberEntry> = (a, b) =>
+  (a.shape.rank ?? Number.MAX_VALUE) - (b.shape.rank ?? Number.MAX_VALUE) ||
+  askOrder(a.shape, b.shape);
+
+/** Which asks of a task group make up its minimum, if it has more than it needs. */
+export const selectionOrder: Order<MemberEntry> = inOrder(
+  ascending(({ shape }) => Number(!shape.placeholder)),
+  ascending(({ claim }) => Number(claim === null)),
+  rankOrder,
+);

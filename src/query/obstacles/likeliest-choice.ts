@@ -1,0 +1,80 @@
+import { groupBy } from "../../core/base/group-by.js";
+import { type Failure, isFailure } from "../../core/flow/cycle/failure.js";
+import { tryDemand } from "../../core/flow/cycle/try-demand.js";
+import { tryAnyChoice } from "../../core/flow/cycle/try-subgang.js";
+import { hasHostFilter } from "../../core/flow/member/node-filter.js";
+import { searchChoices } from "../../core/flow/planner/choose-groups.js";
+import { eligibleNodes, isInfeasible } from "../../core/flow/planner/feasibility.js";
+import { maxStartTrials } from "../../core/flow/planner/tuning.js";
+import { findOwnReservation } from "../../core/flow/reservation/precedence.js";
+import { type Demand, demandOfGang } from "../../core/index/asks/demand.js";
+import type { GroupNode } from "../../core/index/asks/tree/group-node.js";
+import { hasAlternatives } from "../../core/index/asks/tree/subgang-demand.js";
+import { holdsWhenEmpty } from "../../core/index/nodes/node-pool.js";
+import type { View } from "../../core/ledger/view.js";
+import { cached } from "../cached.js";
+
+/** The one choice of groups by which queries describe a subgang. */
+export interface LikeliestChoice {
+  readonly demand: Demand;
+  /** It is only the smallest, and another may be feasible. */
+  readonly isExhausted: boolean;
+}
+
+const known = new WeakMap<View, Map<GroupNode, LikeliestChoice>>();
+
+/**
+ * The choice that has preempted or reserved, or else the smallest that only waits for capacity. So
+ * a group that can never be placed does not hide what the others wait for. Any other demand stands
+ * for itself.
+ */
+export function likeliestChoice(view: View, first: Demand): LikeliestChoice {
+  const { subgang } = first;
+  if (subgang === undefined || !hasAlternatives(first))
+    return { demand: first, isExhausted: false };
+  const choices = known.get(view) ?? new Map<GroupNode, LikeliestChoice>();
+  known.set(view, choices);
+  return cached(choices, subgang, () => choose(view, first));
+}
+
+function choose(view: View, first: Demand): LikeliestChoice {
+  const isNominated = first.asks.some(({ claim }) => claim?.kind === "nomination");
+  const settled = isNominated ? first : findOwnReservation(first)?.demand;
+  if (settled !== undefined) return { demand: settled, isExhausted: false };
+  const isFeasible = (demand: Demand): boolean => !isInfeasible(view, demand);
+  const hasNodes = (demand: Demand): boolean =>
+    isFeasible(demand) && hasEligibleNodes(view, demand);
+  const isAccepted = (demand: Demand): boolean => {
+    const outcome = tryDemand(view, demand);
+    return !isFailure(outcome) || outcome.at !== "host";
+  };
+  let isExhausted = false;
+  for (const succeeds of [
+    (demand: Demand) => hasNodes(demand) && isAccepted(demand),
+    hasNodes,
+    isFeasible,
+  ]) {
+    const demand = searchChoices(view, first, { budget: maxStartTrials, succeeds });
+    if (typeof demand !== "string") return { demand, isExhausted: false };
+    isExhausted = demand === "exhausted";
+  }
+  return { demand: first, isExhausted };
+}
+
+/** Whether the host allows enough nodes for a demand, and for each of its task groups. */
+function hasEligibleNodes(view: View, demand: Demand): boolean {
+  if (!hasHostFilter(view)) return true;
+  const groups = [...groupBy(demand.asks, ({ shape }) => shape.taskGroupName).values()];
+  return [demand, ...groups.map((asks) => demandOfGang(demand.app, asks))].every((each) =>
+    each.bounds.every((bound) => holdsWhenEmpty(eligibleNodes(view, each), bound)),
+  );
+}
+
+/** What blocks the likeliest choice of a subgang; undefined: some choice can start now. */
+export function findSubgangFailure(view: View, first: Demand): Failure | undefined {
+  const start = tryAnyChoice(view, first);
+  if ("kind" in start) return undefined;
+  const { demand } = likeliestChoice(view, first);
+  const outcome = demand === first ? start.failures[0] : tryDemand(view, demand);
+  return isFailure(outcome) ? outcome : { at: "order", isExhausted: true };
+}
