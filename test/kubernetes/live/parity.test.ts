@@ -142,7 +142,7 @@ function generateStorage(id: string, names: readonly string[], pick: Picker): Js
   );
 }
 
-/** One node that may be cordoned, lack a feature or be at its attachment limit, and a pod for it. */
+/** A pod for one node that may be cordoned, lack a feature or be at its attachment limit. */
 function generateLimits(id: string, schedulerName: string, pick: Picker): Json[] {
   const [old, own, left, next] = [`old-${id}`, `own-${id}`, `left-${id}`, `next-${id}`];
   const declaredFeatures = pick([], [restartAll], [restartAll]);

@@ -27,7 +27,7 @@ import {
 const cluster = new InstalledCluster();
 const program = join(import.meta.dirname, "../../../dist/cli/main.js");
 
-test("ganger explain reads the queues and attachment limits with the scheduler's rights", async () => {
+test("ganger explain works with the scheduler's rights", async () => {
   await cluster.add(...nodes("a1 b1"), ...pods("x", 2, inQueue("small")));
   await cluster.add(attachLimit("a1", 0), attachLimit("b1", 0), ...boundClaim("data"));
   await cluster.add(pod("disk", container(0), mounting("data")));
