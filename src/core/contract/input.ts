@@ -117,6 +117,11 @@ export interface UpdateGang {
   readonly runTimeLimitMs?: number;
   /** Read only with a gang. Absent: unchanged, but Hard if it was no gang before. */
   readonly gangSchedulingStyle?: string;
+  /**
+   * Holds capacity for later members of a running application, as far as it is free and within the
+   * quotas. A shim that has lost its state uses this to restore the places that were held.
+   */
+  readonly hold?: { readonly resources: Resources; readonly durationMs: number };
 }
 
 /** Removes an application with all its asks and allocations. Source: G-70. */
@@ -206,7 +211,8 @@ export interface ReleaseAllocation {
   readonly succeeded?: boolean;
   /**
    * The shim will ask for a replacement. The capacity is held for it during the gang's grace period
-   * (five minutes by default), unless the scheduler had asked for the release.
+   * (five minutes by default), unless the scheduler had asked for the release. Repeat the release
+   * with `false` to give the place up earlier.
    */
   readonly replacementExpected?: boolean;
 }

@@ -120,6 +120,7 @@ export const requestFields: {
     members: { allocationKey: true, taskGroupName: true },
     runTimeLimitMs: true,
     gangSchedulingStyle: true,
+    hold: { resources: true, durationMs: true },
   },
   removeApplication: application,
   ask: {

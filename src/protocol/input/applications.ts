@@ -86,4 +86,5 @@ export const updateGang = strict({
   members: list(strict({ allocationKey: anyID, taskGroupName: anyID }), atMost.requests).optional(),
   runTimeLimitMs: z.number().optional(),
   gangSchedulingStyle: anyID.optional(),
+  hold: strict({ resources: resources, durationMs: z.number() }).optional(),
 } satisfies Fields<UpdateGang>) satisfies z.ZodType<UpdateGang, unknown>;

@@ -1,14 +1,16 @@
 import { frozenCopy } from "../../base/frozen-copy.js";
 import type { Demand } from "../../index/asks/demand.js";
 import { demandOfGang } from "../../index/asks/demand.js";
-import type { MemberEntry } from "../../index/entries.js";
+import type { MemberEntry, NodeEntry } from "../../index/entries.js";
 import { newMember } from "../../index/new-entries.js";
 import { freeOn } from "../../index/nodes/capacity.js";
 import { isOpen } from "../../index/nodes/node-index.js";
 import { holdsWhenEmpty, slotsIn } from "../../index/nodes/node-pool.js";
 import type { Transaction } from "../../ledger/transaction.js";
+import type { View } from "../../ledger/view.js";
 import type { MemberShape } from "../../model/application/ask.js";
-import { amountIn } from "../../model/resources/amounts.js";
+import { amountIn, type Sum } from "../../model/resources/amounts.js";
+import { hasHostFilter, nodeFilterOf } from "../member/node-filter.js";
 import { maxAssumedMembers } from "./tuning.js";
 
 /**
@@ -67,13 +69,39 @@ export function expectedAsk({
 }
 
 /**
+ * The nodes on which a remainder of unknown shape may be held: those that the host accepts for it,
+ * or all if these could never hold it.
+ */
+export function remainderFilterOf(view: View, demand: Demand): (node: NodeEntry) => boolean {
+  const { app, first, remainder } = demand;
+  if (remainder === undefined || !hasHostFilter(view)) return () => true;
+  const shape = remainderShapeOf(first, false);
+  const { refuse } = nodeFilterOf(view, expectedAsk({ app, shape, size: first.size }));
+  const accepted = new Set([...app.partition.nodes.values()].filter((node) => !refuse(node)));
+  return holdsInSum(accepted, remainder, capacityOf) ? (node) => accepted.has(node) : () => true;
+}
+
+/**
  * Whether the nodes have, in sum, enough free for the remainder of a demand whose asks are placed.
  */
-export function remainderFits({ nodes }: Transaction, { remainder }: Demand): boolean {
-  return (remainder?.types ?? []).every((type, i) => {
-    let free = 0;
-    for (const node of nodes.everywhere.nodes)
-      if (isOpen(node)) free += Math.max(0, freeOn(node, type));
-    return free >= (remainder?.amounts[i] ?? 0);
+export function remainderFits(view: View, { nodes }: Transaction, demand: Demand): boolean {
+  if (demand.remainder === undefined) return true;
+  const usable = [...nodes.everywhere.nodes].filter(isOpen).filter(remainderFilterOf(view, demand));
+  return holdsInSum(usable, demand.remainder, freeOn);
+}
+
+function capacityOf({ total }: NodeEntry, type: number): number {
+  return total[type] ?? 0;
+}
+
+function holdsInSum(
+  nodes: Iterable<NodeEntry>,
+  { types, amounts }: Sum,
+  amountOn: (node: NodeEntry, type: number) => number,
+): boolean {
+  return types.every((type, i) => {
+    let sum = 0;
+    for (const node of nodes) sum += Math.max(0, amountOn(node, type));
+    return sum >= (amounts[i] ?? 0);
   });
 }

@@ -1,16 +1,20 @@
 import { ascending, descending, inOrder } from "../../base/order.js";
+import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/asks/demand.js";
 import { demandOfGang } from "../../index/asks/demand.js";
+import { isLive } from "../../index/asks/member-status.js";
 import type { ApplicationEntry, NodeEntry } from "../../index/entries.js";
 import { freeOn } from "../../index/nodes/capacity.js";
 import { isOpen } from "../../index/nodes/node-index.js";
-import type { PlannedHold } from "../../ledger/held-places.js";
+import { holdPlace, type PlannedHold } from "../../ledger/held-places.js";
+import { findFull } from "../../ledger/shortages.js";
 import { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import type { Amounts, Sum } from "../../model/resources/amounts.js";
 import { amountIn, shift } from "../../model/resources/amounts.js";
+import type { Resources } from "../../model/resources/resources.js";
 import { holdUntil } from "../member/expected-members.js";
-import { remainderShapeOf, withAssumedMembers } from "./assumed-members.js";
+import { remainderFilterOf, remainderShapeOf, withAssumedMembers } from "./assumed-members.js";
 import type { Placement } from "./packing.js";
 import { isPlan, planPlacement } from "./plan.js";
 
@@ -21,10 +25,11 @@ export function spreadRemainder(
   view: View,
   demand: Demand,
   placements: readonly Placement[],
+  durationMs: Millis = demand.app.submission.placeholderTimeoutMs,
 ): PlannedHold[] {
   const { app, asks, remainder, first } = demand;
   if (remainder === undefined) return [];
-  const hold = holdUntil("remainder", view.now + app.submission.placeholderTimeoutMs);
+  const hold = holdUntil("remainder", view.now + durationMs);
   const preferred = largestFirst(app, remainder, placements);
   for (const keepsTags of [true, false]) {
     const assumed = withAssumedMembers(demand, keepsTags)?.asks.slice(asks.length);
@@ -37,13 +42,15 @@ export function spreadRemainder(
       return plan.map(({ ask: { shape, size }, node }) => ({ app, shape, size, node, hold }));
   }
   const shape = remainderShapeOf(first, false);
-  return [...splitRemainder(remainder, preferred)].map(([node, piece]) => ({
-    app,
-    shape,
-    size: view.names.sizeOf(view.names.resourcesOf(piece)),
-    node,
-    hold,
-  }));
+  return [...splitRemainder(remainder, preferred.filter(remainderFilterOf(view, demand)))].map(
+    ([node, piece]) => ({
+      app,
+      shape,
+      size: view.names.sizeOf(view.names.resourcesOf(piece)),
+      node,
+      hold,
+    }),
+  );
 }
 
 /**
@@ -113,4 +120,22 @@ export function holdRemainder(
   const holds = spreadRemainder(view, demand, placements);
   transaction.rollback(checkpoint);
   return holds;
+}
+
+/**
+ * Holds a remainder for an application that already runs, unless a quota has no headroom for it.
+ */
+export function restoreRemainder(
+  view: View,
+  app: ApplicationEntry,
+  resources: Resources,
+  durationMs: Millis,
+): void {
+  const live = [...app.members.values()].filter(isLive).sort(ascending(({ order }) => order));
+  const remainder = view.names.sizeOf(resources);
+  const quotas = app.scopes.filter(({ isCluster }) => !isCluster);
+  if (live.length === 0 || findFull(quotas, remainder) !== undefined) return;
+  const placements = live.flatMap((ask) => (ask.node === null ? [] : { ask, node: ask.node }));
+  const demand = { ...demandOfGang(app, live), remainder };
+  for (const place of spreadRemainder(view, demand, placements, durationMs)) holdPlace(place);
 }

@@ -9,7 +9,7 @@ import { isIdleState } from "../../model/profile/life-cycle.js";
 import { checkIdle } from "../application/check-idle.js";
 import { lowerMinimum } from "../application/reconcile-gangs.js";
 import { recordRun } from "../application/run-history.js";
-import { expectReplacement } from "../member/expected-members.js";
+import { expectReplacement, releaseHeldPlaces } from "../member/expected-members.js";
 import { membersIn } from "../member/members-in.js";
 import { removeAllocation, removeAsk, removeMember } from "../member/remove-member.js";
 import { confirmReplacement } from "../member/replacement.js";
@@ -25,7 +25,7 @@ export function releaseAllocation(view: View, request: ReleaseAllocation): void 
   const { allocationKey = "", terminationType: type } = request;
   if (allocationKey === "") return releaseEverything(view, app, request);
   const member = app.members.get(allocationKey);
-  if (member === undefined) return ignore(view, request, "UNKNOWN_KEY");
+  if (member === undefined) return releaseHeldPlace(view, app, request);
   if (member.status !== "allocated") return releasePendingAsk(view, member, request);
   noteOutcome(view, member, request);
   switch (type) {
@@ -44,6 +44,14 @@ export function releaseAllocation(view: View, request: ReleaseAllocation): void 
     default:
       return unreachable(type);
   }
+}
+
+/** A release of a member that has already ended can withdraw the expectation of a replacement. */
+function releaseHeldPlace(view: View, app: ApplicationEntry, request: ReleaseAllocation): void {
+  const places = request.replacementExpected === false ? heldPlacesOf(app, "replacement") : [];
+  const place = places.find(({ shape }) => shape.key === request.allocationKey);
+  if (place === undefined) ignore(view, request, "UNKNOWN_KEY");
+  else releaseHeldPlaces(view, [place]);
 }
 
 /** A member that succeeded needs no successor, even if it was being moved. Source: B-05. */

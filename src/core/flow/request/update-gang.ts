@@ -8,6 +8,7 @@ import type { GangStyle } from "../../model/profile/profile.js";
 import { noResources } from "../../model/resources/resources.js";
 import { predictRunTime } from "../application/run-history.js";
 import { type Refusal, reasonFor, refusal } from "../messages/refusal.js";
+import { restoreRemainder } from "../planner/remainder.js";
 import { isDuration } from "./applications.js";
 import { checkGang } from "./check-gang.js";
 import { findApplication } from "./find-application.js";
@@ -18,15 +19,32 @@ import { type Moves, replaceGang } from "./replace-gang.js";
 export function updateGang(view: View, request: UpdateGang): void {
   const app = findApplication(view, request);
   if (app === undefined) return;
-  const refused = refuseUpdate(app, request) ?? refuseMoves(view, app, request);
+  const refused =
+    refuseUpdate(app, request) ?? refuseMoves(view, app, request) ?? refuseHold(view, request);
   if (refused !== undefined) {
     const reason = reasonFor(`update of ${request.applicationID}`, refused);
     view.ignored.push(Object.freeze({ request, code: "INVALID_UPDATE", reason }));
     return;
   }
   const [submission, moves] = [editSubmission(view, app, request), movesOf(app, request)];
-  if (moves.size === 0 && isInForce(app, submission)) ignore(view, request, "NO_CHANGE");
-  else replaceGang(view, app, submission, moves);
+  const { hold } = request;
+  if (moves.size > 0 || !isInForce(app, submission)) replaceGang(view, app, submission, moves);
+  else if (hold === undefined) ignore(view, request, "NO_CHANGE");
+  if (hold !== undefined) restoreRemainder(view, app, hold.resources, hold.durationMs);
+}
+
+function refuseHold({ profile }: View, { hold }: UpdateGang): Refusal | undefined {
+  if (hold === undefined) return undefined;
+  const { resources, durationMs } = hold ?? {};
+  const isValid =
+    isDuration(durationMs) &&
+    typeof resources === "object" &&
+    resources !== null &&
+    Object.keys(resources).length <= profile.caps.resourceTypes &&
+    Object.values(resources).every((amount) => Number.isSafeInteger(amount) && amount >= 0);
+  const detail =
+    "hold needs resources with integer amounts of at least 0, and a positive durationMs";
+  return isValid ? undefined : refusal("INVALID_GANG", detail);
 }
 
 function refuseUpdate(
