@@ -41,7 +41,11 @@ rules:
   - apiGroups: [scheduling.volcano.sh]
     resources: [podgroups, podgroups/status]
     verbs: [patch]
-  # Run-time limits for backfill.
+  # Placeholder pods would count against these.
+  - apiGroups: [""]
+    resources: [resourcequotas]
+    verbs: [list, watch]
+  # Run-time limits for backfill, and whether a lost pod will be replaced.
   - apiGroups: [batch]
     resources: [jobs]
     verbs: [list, watch]

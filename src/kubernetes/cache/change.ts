@@ -25,6 +25,8 @@ export type Change =
   | Keyed<"job", JobFacts>
   | Keyed<"hierarchy", readonly string[]>
   | Keyed<"budget", Budget>
+  /** Whether a ResourceQuota limits pods or their resources. */
+  | Keyed<"resourceQuota", boolean>
   | StorageChange
   | Denial;
 

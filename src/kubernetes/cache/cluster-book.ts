@@ -4,7 +4,6 @@ import type { Request } from "../../core/contract/input.js";
 import type { Partition } from "../../core/model/partition/partition.js";
 import { groupKey } from "../objects/declarations/pod-group-spec.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
-import type { Units } from "../reconcile/subgroups/units.js";
 import type { Action } from "./action.js";
 import { CachedObjects } from "./cached-objects.js";
 import { Cordons } from "./cordons.js";
@@ -42,10 +41,6 @@ export class ClusterBook extends CachedObjects {
   readonly pods = new Map<string, Pod>();
   readonly nodes = new Map<string, Node>();
   readonly applications = new Map<string, Application>();
-  /** Of groups with a parent or with subgroups, by `treeKeyOf`. */
-  readonly units = new Map<string, Units>();
-  /** By `treeKeyOf`: the IDs of pending applications that could start with other children. */
-  readonly openChoices = new MultiMap<string, string>();
   readonly podsByClaim = new MultiMap<string, Pod>();
   readonly podsByGroup = new MultiMap<string, Pod>();
   /** Unbound pods only. */
@@ -69,11 +64,20 @@ export class ClusterBook extends CachedObjects {
     Application,
     { readonly reason: string; readonly until: Millis }
   >();
-  /** Declarations of started gangs that the core has rejected, as JSON. */
+  /** Declarations that the core has rejected and that the application runs without, as JSON. */
   readonly rejectedGangs = new WeakMap<
     Application,
     { readonly declaration: string; readonly reason: string }
   >();
+  /** The applications that have `expected` pods. */
+  readonly holding = new Set<Application>();
+  /** Workloads whose pods declare no gang although they usually do, by their description. */
+  readonly workloads = {
+    pods: new MultiMap<string, Pod>(),
+    keys: new WeakMap<Pod, string>(),
+    changed: new Set<string>(),
+    warned: new Set<string>(),
+  };
   /** When applications must be reconciled even if nothing changes. */
   readonly timers = new MultiMap<Application, Millis>();
 
@@ -82,11 +86,15 @@ export class ClusterBook extends CachedObjects {
     pods: new Set<Pod>(),
     nodes: new Set<Node>(),
     applications: new Set<Application>(),
-    /** By `treeKeyOf`. */
+    /** The keys of changed groups that have or had a parent or children. */
     trees: new Set<string>(),
   };
   /** @deprecated Use `dirty`. */
   readonly restless = this.dirty;
+  /** @deprecated Always empty: a tree of groups is one application. */
+  readonly units: ReadonlyMap<string, never> = new Map<string, never>();
+  /** @deprecated Always empty: the core chooses among optional groups. */
+  readonly openChoices = new MultiMap<string, string>();
   /** The time of the latest `toRequests`. */
   now: Millis = 0;
   /** The core's partition after its latest response, for queue names and topology levels. */
@@ -99,6 +107,8 @@ export class ClusterBook extends CachedObjects {
   queuesFault: string | null = null;
   /** Requests to send before any others. */
   readonly answers: Request[] = [];
+  /** Requests to send once the core knows all bound pods. */
+  readonly lastRequests: Request[] = [];
   /** Actions that `toActions` has yet to return. */
   readonly actions: Action[] = [];
 
@@ -169,7 +179,6 @@ export function applicationOf({ applications, succeeded }: ClusterBook, id: stri
     evictedAt: 0,
     hasStarted: false,
     isGang: false,
-    detachedFrom: null,
   });
   applications.set(id, app);
   return app;

@@ -83,6 +83,11 @@ export class DeprecatedApplicationFields<Pod> {
     return nodes;
   }
 
+  /** @deprecated Always null: terminating pods stay in their application. */
+  get detachedFrom(): PodFacts | null {
+    return null;
+  }
+
   /** @deprecated Always empty: members that differ no longer get task groups of their own. */
   get kinds(): ReadonlyMap<string, string> {
     return new Map();

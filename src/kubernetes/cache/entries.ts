@@ -56,16 +56,25 @@ export interface Application extends DeprecatedApplicationFields<Pod> {
   joinedAt: Millis;
   /** When ganger last evicted a member. */
   evictedAt: Millis;
-  /** By UID, the pods whose replacements have a place held by consolidation. */
-  moved?: Map<string, PodFacts> | undefined;
+  /** By UID, the former members for whose replacements the core holds a place. */
+  expected?: Map<string, ExpectedPod> | undefined;
   /** Whether a member is bound. */
   hasStarted: boolean;
   /** Its gang has timed out under the start gate `quota`, so its pods are scheduled one by one. */
   hasTimedOut?: boolean;
   /** Whether a member declares a gang or names a PodGroup. */
   isGang: boolean;
-  /** Set on the application that holds the former members of a gang: the gang's oldest pod. */
-  detachedFrom: PodFacts | null;
+}
+
+/** A pod that was lost or moved, and that its controller is expected to replace. */
+export interface ExpectedPod {
+  readonly facts: PodFacts;
+  /** Absent: consolidation has moved it. */
+  readonly lostAt?: Millis;
+  /** Whether its Job was in the cache at that time. */
+  readonly hadJob?: boolean;
+  /** Whether the core has seen its release, so that its state shows the place. */
+  isConfirmed?: boolean;
 }
 
 /** A node and its pods. */

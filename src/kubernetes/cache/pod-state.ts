@@ -1,5 +1,5 @@
 import type { ClusterBook } from "./cluster-book.js";
-import type { Pod } from "./entries.js";
+import type { Application, Pod } from "./entries.js";
 
 /** Whether a pod is unbound and nothing about the pod itself keeps it from being scheduled. */
 export function isSchedulable(book: ClusterBook, { facts, releaseType, refusal }: Pod): boolean {
@@ -28,4 +28,15 @@ export function isBinding({ facts, held, releaseType }: Pod): boolean {
 /** Whether a pod runs or is being bound. */
 export function isPlaced(book: ClusterBook, pod: Pod): boolean {
   return isRunning(book, pod) || isBinding(pod);
+}
+
+/** Whether a pod declares a gang or belongs to a task group. */
+export function isInGang({ facts }: Pod): boolean {
+  return facts.taskGroupName !== null || facts.gang !== null;
+}
+
+/** Whether a pod of an application runs; of a gang, one of its members. */
+export function hasRunningMember(book: ClusterBook, { members, isGang }: Application): boolean {
+  for (const pod of members) if (isRunning(book, pod) && (!isGang || isInGang(pod))) return true;
+  return false;
 }

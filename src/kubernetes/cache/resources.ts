@@ -9,6 +9,7 @@ import { readJob } from "../objects/read-job.js";
 import { readNamespace } from "../objects/read-namespace.js";
 import { type NodeObject, readNode } from "../objects/read-node.js";
 import { type PriorityClassObject, readPriorityClass } from "../objects/read-priority-class.js";
+import { readLimitsPods } from "../objects/read-resource-quota.js";
 import {
   readCapacity,
   readClaim,
@@ -114,6 +115,10 @@ export const resources: readonly Resource[] = [
   {
     ...api("PodDisruptionBudget", "policy", "poddisruptionbudgets"),
     ...keyed("budget", byNamespace, readBudget),
+  },
+  {
+    ...api("ResourceQuota", "", "resourcequotas"),
+    ...keyed("resourceQuota", byNamespace, readLimitsPods),
   },
   { ...api("PersistentVolume", "", "persistentvolumes"), ...keyed("volume", byName, readVolume) },
   {

@@ -1,30 +1,47 @@
+import type { Pod } from "../../constraints/index.js";
 import type { Millis } from "../../core/base/time.js";
-import type { AddApplication } from "../../core/contract/input.js";
+import type { AddApplication, UpdateGang } from "../../core/contract/input.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { Gang } from "../objects/declarations/gang.js";
+import type { PodFacts } from "../objects/pods/read-pod.js";
 
 /** One submission of an application to the core. */
 export interface Submission {
-  /** Null once it has placed a member or lost a placeholder: a new attempt must resubmit. */
+  /** Null once it has placed a member or lost a placeholder: a new attempt is submitted anew. */
   request: AddApplication | null;
   /** Null: its pods are scheduled one by one. */
   readonly plan: GangPlan | null;
   /** The requested queue, which a started application keeps. */
   readonly queueName: string | undefined;
-  /** Why only its bound pods are submitted: its PodGroup is missing or invalid. */
-  readonly blocker: string | null;
+  /** The user that is charged, as JSON. */
+  readonly user: string;
+  readonly runTimeLimitMs: Millis | undefined;
+  /** Why only its bound pods are in the core, for example because its PodGroup is missing. */
+  blocker: string | null;
   /** Its placeholders in the core by name, each with its node once it is placed. */
   readonly placeholders: Map<string, PlaceholderSlot & { nodeName?: string }> | null;
   /** Whether the binding of a member has been observed. */
   hasBound: boolean;
   /** All its placed members are being evicted; their replacements wait for the next attempt. */
   isDraining: boolean;
+  /** Its leader or driver has succeeded, so no lost member will be replaced. */
+  isFinishing?: boolean | undefined;
 }
 
 /** A declared gang, translated for the core in view of the pods that exist. */
 export interface GangPlan {
   readonly gang: Gang;
   readonly declaration: NonNullable<AddApplication["gang"]>;
+  /** The task group of a pod in that declaration; null: it is not a member. */
+  readonly groupOf: (pod: PodFacts) => string | null;
+  /** It has subgroups, or consists of several PodGroups. */
+  readonly isTree?: boolean;
+  /** Its PodGroup asks for only one pod, so it also runs in a queue that accepts no gangs. */
+  readonly isOptional?: boolean;
+  /** How the members that only `minResources` stands for are placed. */
+  readonly worker?: Pod;
+  /** What a new leader holds for members that do not exist yet. */
+  readonly hold?: UpdateGang["hold"];
   readonly slots: readonly PlaceholderSlot[];
   /** The resources of the minimum. */
   readonly total: Resources;
@@ -40,6 +57,10 @@ export interface PlaceholderSlot {
   readonly name: string;
   readonly taskGroupName: string;
   readonly size: Resources;
+  /** It exists only in the core, and gets no pod. */
+  readonly isVirtual?: boolean;
+  /** It is placed like this pod. Default: like a member of its task group. */
+  readonly template?: Pod;
 }
 
 /** The core places a gang in one step, but the API server binds its pods one by one. */

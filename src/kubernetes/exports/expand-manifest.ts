@@ -1,5 +1,6 @@
 import { isZero } from "../../core/model/resources/resources.js";
 import { groupKeyOf } from "../cache/cluster-book.js";
+import { hasKnownStartup } from "../objects/declarations/operators.js";
 import { groupKey } from "../objects/declarations/pod-group-spec.js";
 import { type PodGroupFacts, readPodGroup } from "../objects/declarations/read-pod-group.js";
 import { readPod } from "../objects/pods/read-pod.js";
@@ -68,7 +69,8 @@ export function expandManifest(
 
 /**
  * The deferred pods of each gang that cannot reach its minimum without them, by application ID.
- * YuniKorn task groups are not affected: placeholders stand in for their missing members.
+ * Placeholders stand in for the missing members of YuniKorn task groups, and for those of known
+ * operators whose PodGroup has `minResources`.
  */
 function findDeadlocks(
   pods: Expansion["pods"],
@@ -86,7 +88,9 @@ function findDeadlocks(
   >();
   for (const pod of pods) {
     const facts = readPod(pod);
-    const gang = facts.gang ?? podGroups.get(groupKeyOf(facts))?.gang;
+    const podGroup = podGroups.get(groupKeyOf(facts));
+    if (podGroup?.minResources && hasKnownStartup(facts.labels)) continue;
+    const gang = facts.gang ?? podGroup?.gang;
     const [group] = gang?.style === "Hard" ? gang.taskGroups : [];
     if (group === undefined || !isZero(group.minResource)) continue;
     const counts = gangs.get(facts.applicationID) ?? {

@@ -197,7 +197,7 @@ export class OfflineCluster {
    */
   ask(changes: readonly Change[]): readonly Request[] {
     const requests = toRequests(this.shim.book, changes, this.now);
-    // The second round lifts what holds for one attempt only, such as a tentative domain.
+    // Pods other than the unbound members of started gangs follow in a second round.
     return [...requests, ...toRequests(this.shim.book, [], this.now)];
   }
 

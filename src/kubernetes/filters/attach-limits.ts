@@ -17,7 +17,7 @@ export function attachLimitHost(book: ClusterBook): ConditionsHost {
   const cache = new WeakMap<readonly AskedMember[], readonly PodFacts[]>();
   const findFacts = (member: AskedMember): PodFacts | undefined =>
     findMember(book, member)?.facts ??
-    book.applications.get(member.applicationID)?.moved?.get(member.key);
+    book.applications.get(member.applicationID)?.expected?.get(member.key)?.facts;
   const podsOn = ({ id, members }: Site): readonly PodFacts[] => {
     const own =
       cache.get(members) ??

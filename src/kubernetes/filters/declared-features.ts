@@ -27,8 +27,8 @@ function findFuturePod(book: ClusterBook, ask: AskedMember): PodFacts | undefine
   const pod = findMember(book, ask)?.facts;
   if (pod?.isPlaceholder === false) return pod;
   const app = book.applications.get(ask.applicationID);
-  const moved = app?.moved?.get(ask.key);
-  if (moved !== undefined) return moved;
+  const expected = app?.expected?.get(ask.key);
+  if (expected !== undefined) return expected.facts;
   for (const { facts } of app?.members ?? [])
     if (facts.taskGroupName === ask.taskGroupName) return facts;
   return undefined;

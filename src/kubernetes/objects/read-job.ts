@@ -2,23 +2,51 @@ import type { Millis } from "../../core/base/time.js";
 import type { TopologyRequest } from "./declarations/gang.js";
 import { readKaiTopology } from "./declarations/kai.js";
 import { readRunTimeLimit } from "./declarations/read-policy.js";
-import type { PodObject } from "./parsing/pod-object.js";
+import { findText, type ObjectMeta } from "./parsing/object-meta.js";
+
+/** A Job as raw JSON: the fields that are read. */
+export interface JobObject {
+  readonly metadata?: ObjectMeta;
+  readonly spec?: {
+    readonly activeDeadlineSeconds?: number;
+    readonly parallelism?: number;
+    readonly completions?: number;
+    readonly suspend?: boolean;
+  };
+  readonly status?: {
+    readonly conditions?: readonly { readonly type?: string; readonly status?: string }[];
+  };
+}
 
 /** The settings of a Job that its pods do not carry. */
 export interface JobFacts {
   readonly createdAt?: Millis | undefined;
   readonly runTimeLimitMs: Millis | undefined;
   readonly topology: TopologyRequest | undefined;
+  /** How many pods it runs at once. */
+  readonly size?: number | undefined;
+  /** Why it creates no further pods; undefined: it does. */
+  readonly stoppedBy?: "suspension" | "end" | undefined;
+  /** The Kueue queue that it names. */
+  readonly kueueQueue?: string | undefined;
 }
 
+const endConditions = ["Complete", "Failed", "FailureTarget", "SuccessCriteriaMet"];
+
 /** Reads a Job. */
-export function readJob({ metadata, spec }: PodObject): JobFacts {
-  const runTimeLimitMs = readRunTimeLimit(
-    metadata?.annotations,
-    spec?.activeDeadlineSeconds,
-    () => {},
-  );
-  const topology = readKaiTopology(metadata?.annotations);
-  const createdAt = Date.parse(metadata?.creationTimestamp ?? "") || undefined;
-  return { createdAt, runTimeLimitMs, topology };
+export function readJob({ metadata, spec, status }: JobObject): JobFacts {
+  const { activeDeadlineSeconds, parallelism, completions, suspend } = spec ?? {};
+  const hasEnded =
+    Boolean(metadata?.deletionTimestamp) ||
+    status?.conditions?.some(
+      ({ type = "", status }) => status === "True" && endConditions.includes(type),
+    );
+  return {
+    createdAt: Date.parse(metadata?.creationTimestamp ?? "") || undefined,
+    runTimeLimitMs: readRunTimeLimit(metadata?.annotations, activeDeadlineSeconds, () => {}),
+    topology: readKaiTopology(metadata?.annotations),
+    size: parallelism === undefined ? undefined : Math.min(parallelism, completions ?? parallelism),
+    stoppedBy: suspend ? "suspension" : hasEnded ? "end" : undefined,
+    kueueQueue: findText(metadata?.labels, "kueue.x-k8s.io/queue-name") ?? undefined,
+  };
 }

@@ -1,16 +1,17 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Configure } from "../../core/contract/input.js";
 import type { Change } from "../cache/change.js";
-import { type ClusterBook, markDirty, markStale, nodeOf } from "../cache/cluster-book.js";
+import { type ClusterBook, jobKeyOf, markDirty, markStale, nodeOf } from "../cache/cluster-book.js";
 import type { Node, Pod } from "../cache/entries.js";
 import { setOrDelete } from "../cache/storage.js";
 import { groupKey } from "../objects/declarations/pod-group-spec.js";
 import type { PodGroupFacts } from "../objects/declarations/read-pod-group.js";
+import type { JobFacts } from "../objects/read-job.js";
 import type { NamespaceFacts } from "../objects/read-namespace.js";
 import type { NodeFacts } from "../objects/read-node.js";
 import { noteClaimChange } from "./bindings.js";
 import { applyDenial } from "./denials.js";
-import { markTreeDirty, parentKeyOf } from "./subgroups/find-unit.js";
+import { hasChildren, parentKeyOf } from "./trees/tree-root.js";
 import { removePod, updatePod } from "./update-pod.js";
 
 /** Updates the book, and marks the objects that must be reconciled as a result. */
@@ -41,9 +42,9 @@ export function applyChange(book: ClusterBook, change: Change, now: Millis): voi
     case "queues":
       return updateQueues(book, change.request);
     case "job":
-      if (isSameJson(book.jobs.get(change.key) ?? null, change.value)) return;
-      setOrDelete(book.jobs, change.key, change.value);
-      return reviewApplications(book, book.podsByJob.get(change.key));
+      return updateJob(book, change.key, change.value);
+    case "resourceQuota":
+      return updateQuota(book, change.key, change.value === true);
     case "hierarchy":
       setOrDelete(book.hierarchies, change.key, change.value);
       for (const node of book.nodes.values()) book.dirty.nodes.add(node);
@@ -70,7 +71,6 @@ function updateQueues(book: ClusterBook, request: Configure | null): void {
 export function retryRefused(book: ClusterBook): void {
   // Nothing has been submitted yet.
   if (!book.hasQueues) return;
-  for (const key of book.units.keys()) book.dirty.trees.add(key);
   for (const app of book.applications.values()) {
     if (app.state !== "open" || (app.isGang && !app.hasStarted)) book.dirty.applications.add(app);
   }
@@ -112,11 +112,27 @@ function updatePodGroup(book: ClusterBook, key: string, facts: PodGroupFacts | n
   const [oldParent, parent] = [parentKeyOf(old), parentKeyOf(facts)];
   if (oldParent) book.childGroups.delete(oldParent, key);
   if (parent) book.childGroups.add(parent, key);
-  markTreeDirty(book, key);
-  if (oldParent) markTreeDirty(book, oldParent);
-  // The pods below it may have left their tree.
-  if (oldParent || book.units.has(key)) book.dirty.trees.add(key);
+  if (oldParent) book.dirty.trees.add(oldParent);
+  if (oldParent || parent || hasChildren(old) || hasChildren(facts)) book.dirty.trees.add(key);
   reviewApplications(book, book.podsByGroup.get(key));
+}
+
+function updateJob(book: ClusterBook, key: string, facts: JobFacts | null): void {
+  if (isSameJson(book.jobs.get(key) ?? null, facts)) return;
+  setOrDelete(book.jobs, key, facts);
+  reviewApplications(book, book.podsByJob.get(key));
+  // It may no longer replace the pods that it has lost.
+  for (const app of book.holding) {
+    const lost = [...(app.expected?.values() ?? [])];
+    if (lost.some((pod) => jobKeyOf(pod.facts) === key)) book.dirty.applications.add(app);
+  }
+}
+
+function updateQuota(book: ClusterBook, key: string, limitsPods: boolean): void {
+  const [namespace = ""] = key.split("/");
+  if (book.podQuotas.get(namespace).has(key) === limitsPods) return;
+  book.podQuotas[limitsPods ? "add" : "delete"](namespace, key);
+  retryRefused(book);
 }
 
 function reviewApplications(book: ClusterBook, pods: Iterable<Pod>): void {

@@ -9,6 +9,7 @@ import { VolumePlan } from "../filters/volume-plan.js";
 import { quote } from "../objects/parsing/quote.js";
 import type { Claim } from "../objects/read-storage.js";
 import { avoidNode, unplace } from "./denials.js";
+import { selectFirstBindings } from "./trees/tree-start.js";
 
 type Progress = "ready" | "waiting" | "failed";
 
@@ -26,18 +27,21 @@ export function flushBindings(book: ClusterBook): void {
     plan.assume(binding.choices ?? []);
     batches.add(pod.application?.submission?.plan ? pod.application : pod, [pod, binding]);
   }
-  for (const [, batch] of batches.entries()) {
+  for (const [owner, batch] of batches.entries()) {
     const states = [...batch].map(([pod, binding]) => advanceBinding(book, plan, pod, binding));
     if (!states.includes("failed") && states.includes("waiting")) {
       for (const [, binding] of batch) binding.isDelayed = true;
       continue;
     }
+    const first = "members" in owner ? selectFirstBindings(book, owner) : undefined;
     const hasFailed =
+      first === null ||
       states.includes("failed") ||
       [...batch].some(
         ([pod, { nodeName, isDelayed }]) => isDelayed && !stillFits(book, pod, nodeName),
       );
     for (const [pod, { nodeName }] of batch) {
+      if (!hasFailed && first?.has(pod.facts) === false) continue;
       book.bindings.delete(pod);
       if (hasFailed) unplace(book, pod);
       else book.actions.push({ kind: "bind", pod: pod.facts, nodeName });

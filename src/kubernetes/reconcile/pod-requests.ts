@@ -1,15 +1,10 @@
-import type { Member, Request } from "../../core/contract/input.js";
-import {
-  deletionTimeTag,
-  terminationGraceTag,
-} from "../../core/model/application/termination-grace.js";
+import type { Millis } from "../../core/base/time.js";
+import type { Member, ReleaseAllocation, Request } from "../../core/contract/input.js";
 import { type ClusterBook, groupKeyOf } from "../cache/cluster-book.js";
 import { keyOf, type Pod } from "../cache/entries.js";
-import type { PlaceholderSlot } from "../cache/submission.js";
+import type { PlaceholderSlot, Submission } from "../cache/submission.js";
 import { isAwaitingVictims, wakeWhenVictimsAreOverdue } from "../filters/nominations.js";
 import { hasSucceeded, type PodFacts } from "../objects/pods/read-pod.js";
-import { coreGroupOf } from "./gangs/core-group.js";
-import { isMovable } from "./moves.js";
 
 /** Asks the core for a node, or updates a pending ask. */
 export function ask(book: ClusterBook, pod: Pod): Request {
@@ -35,10 +30,11 @@ export function placeholderAsk(book: ClusterBook, owner: PodFacts, slot: Placeho
 
 /** Reports a bound pod as an allocation of its application. */
 export function allocation(book: ClusterBook, pod: Pod, nodeID: string): Request {
-  const { resources: resourcePerAlloc } = pod.facts;
+  const { resources: resourcePerAlloc, isLeaving, deletionAt } = pod.facts;
   return {
     kind: "allocation",
     ...member(book, pod),
+    ...(isLeaving && { stopsAt: deletionAt ?? book.now + graceOf(pod.facts) }),
     nodeID,
     resourcePerAlloc,
     allocationTags: tagsOf(pod.facts),
@@ -46,7 +42,7 @@ export function allocation(book: ClusterBook, pod: Pod, nodeID: string): Request
 }
 
 /** Releases the ask or allocation of a pod, or confirms a release that the core asked for. */
-export function release(pod: Pod): Request {
+export function release(pod: Pod): ReleaseAllocation {
   return {
     kind: "releaseAllocation",
     applicationID: pod.application?.id ?? "",
@@ -77,16 +73,23 @@ export function releaseForeign({ facts: { uid: allocationKey } }: Pod): Request 
   return { kind: "releaseAllocation", applicationID: "", allocationKey, terminationType };
 }
 
+/** The task group of a pod in the core. */
+export function taskGroupOf(
+  submission: Submission | null | undefined,
+  pod: PodFacts,
+): string | null {
+  return submission?.plan && !pod.isPlaceholder ? submission.plan.groupOf(pod) : pod.taskGroupName;
+}
+
 function member(book: ClusterBook, pod: Pod): Member {
   const { facts, application } = pod;
   const { isPlaceholder, rank } = facts;
-  const gang = application?.submission?.plan?.gang;
-  const taskGroupName =
-    gang && !isPlaceholder ? coreGroupOf(gang, facts).name : facts.taskGroupName;
+  const taskGroupName = taskGroupOf(application?.submission, facts);
   return {
     allocationKey: keyOf(pod),
     applicationID: application?.id ?? "",
-    originator: facts.isOriginator,
+    originator: facts.isOriginator || facts.isLeader === true,
+    terminationGracePeriodMs: graceOf(facts),
     ...priorityOf(book, facts, facts.mayPreempt && !isAwaitingVictims(book, pod), isMovable(facts)),
     ...(taskGroupName !== null && { taskGroupName, placeholder: isPlaceholder }),
     ...(rank !== undefined && { rank }),
@@ -112,16 +115,31 @@ function priorityOf(
   };
 }
 
-const defaultGraceSeconds = 30;
+/**
+ * Whether a controller would replace an evicted pod within the same application. A new driver
+ * starts a new application, and so does a pod whose application is named after its UID.
+ */
+function isMovable(pod: PodFacts): boolean {
+  const { controller, isPlaceholder, isOriginator, applicationID, uid } = pod;
+  return (
+    controller !== undefined &&
+    !isPlaceholder &&
+    !isOriginator &&
+    !applicationID.endsWith(`-${uid}`)
+  );
+}
+
+/** The API server accepts any 64-bit number of seconds. */
+function graceOf({ terminationGracePeriodSeconds: seconds = 30 }: PodFacts): Millis {
+  return Math.min(Math.max(0, Math.ceil(seconds)), maxGraceSeconds) * 1000;
+}
+
+const maxGraceSeconds = 2 ** 32;
 
 /** The creation time keeps the order of the pods across a restart. */
-function tagsOf(facts: PodFacts): Readonly<Record<string, string>> {
-  const { createdAt, requiredNode, deletionAt, terminationGracePeriodSeconds } = facts;
+function tagsOf({ createdAt, requiredNode }: PodFacts): Readonly<Record<string, string>> {
   const creationTime = String(Math.floor(createdAt / 1000));
-  return {
-    creationTime,
-    [terminationGraceTag]: String(terminationGracePeriodSeconds ?? defaultGraceSeconds),
-    ...(deletionAt && { [deletionTimeTag]: String(Math.ceil(deletionAt / 1000)) }),
-    ...(requiredNode !== null && { "yunikorn.apache.org/requiredNode": requiredNode }),
-  };
+  return requiredNode === null
+    ? { creationTime }
+    : { creationTime, "yunikorn.apache.org/requiredNode": requiredNode };
 }

@@ -1,65 +1,83 @@
 import type { Request } from "../../core/contract/input.js";
+import { terminationMarginMs } from "../../core/model/application/termination-grace.js";
 import { type ClusterBook, warnPod } from "../cache/cluster-book.js";
-import { type Application, firstOf, nothing, type Pod } from "../cache/entries.js";
-import { isBinding, isRunning } from "../cache/pod-state.js";
+import { type Application, firstOf, nothing } from "../cache/entries.js";
+import { hasRunningMember, isBinding, isRunning } from "../cache/pod-state.js";
 import type { Submission } from "../cache/submission.js";
 import { countTiedSurplus } from "./gangs/minimum.js";
+import { releaseWrongSlots } from "./gangs/placeholders.js";
 import { beginStart, enforceStartDeadline } from "./gangs/start-deadline.js";
-import { awaitMovedPods } from "./moves.js";
+import { reviewHeldPlaces } from "./held-places.js";
 import { placeholderAsk } from "./pod-requests.js";
 import { type PlannedSubmission, planSubmission } from "./submission.js";
+import { canUpdate, setBlocker, updateSubmission } from "./update-submission.js";
 
 /**
- * Submits an application once it can be scheduled, and removes it with its last pod. A gang without
- * placed members is withdrawn when it becomes incomplete, and resubmitted when its minimum changes.
+ * Submits an application once it can be scheduled, keeps its gang up to date, and removes it with
+ * its last pod. A gang of which the core holds nothing is withdrawn when it becomes incomplete.
  */
 export function reconcileApplication(book: ClusterBook, app: Application): readonly Request[] {
   book.dirty.applications.delete(app);
-  const isMoving = awaitMovedPods(book, app);
-  if (app.members.size === 0) return isMoving ? [] : dissolve(book, app);
+  const withdrawals = reviewHeldPlaces(book, app);
+  if (app.members.size === 0) return app.expected ? withdrawals : dissolve(book, app);
   const current = app.submission;
-  if (current !== null && !app.isGang && !app.isStale) return [];
+  if (current !== null && !app.isGang && !app.isStale) return withdrawals;
   enforceStartDeadline(book, app);
-  const members = [...app.members];
-  app.hasStarted = members.some(({ facts }) => facts.nodeName !== null);
+  app.hasStarted = [...app.members].some(({ facts }) => facts.nodeName !== null);
   const plan = current?.plan;
-  if (plan && plan.tiedSurplus !== countTiedSurplus(book, app, plan.gang)) app.isStale = true;
-  if (current !== null && !mayResubmit(book, app, current, members)) return [];
-  if (isMoving) return [];
+  if (plan && !plan.isTree && plan.tiedSurplus !== countTiedSurplus(book, app, plan.gang))
+    app.isStale = true;
+  const releases = [...withdrawals, ...releaseWrongSlots(book, app)];
+  if (current !== null && !needsPlan(book, app, current)) return releases;
+  return [...releases, ...applyPlan(book, app, current)];
+}
+
+function applyPlan(
+  book: ClusterBook,
+  app: Application,
+  current: Submission | null,
+): readonly Request[] {
   app.isStale = false;
   const warnings: string[] = [];
-  const next = planSubmission(book, app, (warning) => warnings.push(warning));
-  if ("until" in next) {
-    if (next.until !== null) book.timers.add(app, next.until);
-    return withdraw(book, app);
-  }
-  if (
-    current?.blocker === next.blocker &&
-    JSON.stringify(current.request) === JSON.stringify(next.request)
-  )
-    return [];
+  const { next, wait } = planSubmission(book, app, (warning) => warnings.push(warning));
+  if (wait?.until != null) book.timers.add(app, wait.until);
+  if (current !== null && wait !== undefined && (app.hasStarted || app.expected !== undefined))
+    return setBlocker(book, app, current, wait.reason);
+  if (next === undefined) return withdraw(book, app);
+  const isUpdate = current !== null && canUpdate(app, current, next);
+  const requests = isUpdate ? updateSubmission(book, app, current, next) : [];
+  if (isUpdate && requests.length === 0) return [];
   if (!app.hasStarted) warnPod(book, firstOf(app), [...new Set(warnings)]);
+  if (isUpdate) return requests;
   app.isResubmitted = current !== null;
   return [...withdraw(book, app), ...submit(book, app, next)];
 }
 
-/** A resubmission would lose the bindings and evictions that are in progress. */
-function mayResubmit(
-  book: ClusterBook,
-  app: Application,
-  current: Submission,
-  members: readonly Pod[],
-): boolean {
-  const hasVictims = members.some(
-    ({ releaseType, held }) => releaseType !== null && held.as === "allocation",
-  );
-  const hasBindings = members.some(isBinding);
-  const isDraining =
-    app.isGang && hasVictims && !hasBindings && !members.some((pod) => isRunning(book, pod));
-  if (isDraining !== current.isDraining) for (const pod of members) book.dirty.pods.add(pod);
+/**
+ * A gang that waits for its start is planned after every change, and a running one only when an
+ * object that it depends on has changed.
+ */
+function needsPlan(book: ClusterBook, app: Application, current: Submission): boolean {
+  const hasBindings = [...app.members].some(isBinding);
+  const isDraining = app.isGang && !hasBindings && awaitVictims(book, app);
+  if (isDraining !== current.isDraining) for (const pod of app.members) book.dirty.pods.add(pod);
   current.isDraining = isDraining;
-  if (hasVictims || hasBindings) return false;
-  return !app.hasStarted || (app.isStale && !book.starts.has(app) && !current.placeholders?.size);
+  if (isDraining) return false;
+  if (!hasBindings && !hasRunningMember(book, app)) return true;
+  // The pods of a new subgroup need their task group at once.
+  return app.isStale && (current.plan?.isTree === true || !(hasBindings || book.starts.has(app)));
+}
+
+/** A new attempt waits for the evicted pods of the previous one until they are overdue. */
+function awaitVictims(book: ClusterBook, app: Application): boolean {
+  const members = [...app.members];
+  const victims = members.filter((pod) => pod.releaseType !== null && pod.held.as === "allocation");
+  if (victims.length === 0 || members.some((pod) => isRunning(book, pod))) return false;
+  const overdueAt =
+    victims.reduce((latest, { facts }) => Math.max(latest, facts.deletionAt ?? 0), app.evictedAt) +
+    terminationMarginMs;
+  if (overdueAt > book.now) book.timers.add(app, overdueAt);
+  return overdueAt > book.now;
 }
 
 function submit(
@@ -67,16 +85,21 @@ function submit(
   app: Application,
   submission: PlannedSubmission,
 ): readonly Request[] {
+  const { request, plan } = submission;
   app.state = "open";
   app.submission = app.hasStarted ? { ...submission, request: null } : submission;
-  if (app.hasStarted) beginStart(book, app);
+  if (hasRunningMember(book, app)) beginStart(book, app);
   for (const pod of [...app.members, ...app.placeholders.values()]) book.dirty.pods.add(pod);
+  if (plan?.hold) {
+    const { declaration: gang, hold } = plan;
+    book.lastRequests.push({ kind: "updateGang", applicationID: app.id, gang, hold });
+  }
   // Existing placeholder pods are reconciled like any other pod.
   const slots = [...(submission.placeholders?.values() ?? [])].filter(
     ({ name }) => !app.placeholders.has(name),
   );
   const owner = firstOf(app);
-  return [submission.request, ...slots.map((slot) => placeholderAsk(book, owner, slot))];
+  return [request, ...slots.map((slot) => placeholderAsk(book, owner, slot))];
 }
 
 function withdraw(book: ClusterBook, app: Application): readonly Request[] {
@@ -102,6 +125,8 @@ function dissolve(book: ClusterBook, app: Application): readonly Request[] {
 export function forgetSubmission(book: ClusterBook, app: Application): void {
   app.state = "new";
   app.submission = null;
+  app.expected = undefined;
+  book.holding.delete(app);
   book.starts.delete(app);
   for (const pod of [...app.members, ...app.placeholders.values()]) {
     book.bindings.delete(pod);

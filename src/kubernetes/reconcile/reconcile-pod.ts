@@ -1,12 +1,11 @@
 import type { Request } from "../../core/contract/input.js";
 import { isSame } from "../../core/model/resources/resources.js";
-import { type ClusterBook, groupKeyOf, nodeOf } from "../cache/cluster-book.js";
+import { type ClusterBook, nodeOf } from "../cache/cluster-book.js";
 import { type Held, nothing, type Pod } from "../cache/entries.js";
 import { isSchedulable } from "../cache/pod-state.js";
 import { findNodeRefusal } from "../filters/node-refusal.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import { allocation, ask, foreign, release, releaseForeign } from "./pod-requests.js";
-import { markTreeDirty } from "./subgroups/find-unit.js";
 
 /** The requests that bring the core's view of a pod up to date. */
 export function reconcilePod(book: ClusterBook, pod: Pod): readonly Request[] {
@@ -49,8 +48,6 @@ export function notePlacement(book: ClusterBook, pod: Pod, nodeName: string): vo
   if (pod.facts.nodeName !== null) return;
   book.bindings.set(pod, { nodeName, placedAt: book.now });
   book.placed.add(nodeName, pod);
-  // Optional groups may start now.
-  markTreeDirty(book, groupKeyOf(pod.facts));
 }
 
 function desiredState(book: ClusterBook, pod: Pod): Held {
@@ -93,7 +90,9 @@ function differenceTo(book: ClusterBook, pod: Pod, due: Held): readonly Request[
       return !pod.isStale && isSameSize && isAlike(sent, facts) ? [] : [ask(book, pod)];
     case "allocation": {
       const isElsewhere = held.as === "allocation" && held.nodeName !== due.nodeName;
-      if (held.as === "allocation" && !isElsewhere && isSameSize) return [];
+      // A terminating member no longer counts for its gang.
+      const isStopping = facts.isLeaving && !sent.isLeaving && pod.application?.isGang;
+      if (held.as === "allocation" && !isElsewhere && isSameSize && !isStopping) return [];
       const report = allocation(book, pod, due.nodeName);
       return isElsewhere ? [release(pod), report] : [report];
     }

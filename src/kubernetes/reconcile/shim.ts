@@ -10,7 +10,8 @@ import { ClusterBook, type MappingSettings } from "../cache/cluster-book.js";
 import { clusterHost } from "../filters/cluster-host.js";
 import { maxTaskGroups } from "../objects/declarations/gang.js";
 import { GateTimeouts } from "./gangs/gate-timeouts.js";
-import { toActions } from "./to-actions.js";
+import { warnOfPartialStarts } from "./partial-starts.js";
+import { onIgnored, toActions } from "./to-actions.js";
 import { nextReconcileAt, reconcileInSteps } from "./to-requests.js";
 
 /**
@@ -95,6 +96,7 @@ export class Shim {
       yield* this.send(requests);
       requests = yield* reconcileInSteps(book, [], this.now);
       const isSettled = requests.length + book.actions.length === 0;
+      if (isSettled) warnOfPartialStarts(book);
       if (isSettled && this.gateTimeouts.check(this.current))
         requests = yield* reconcileInSteps(book, [], this.now);
     } while (requests.length + book.actions.length > 0);
@@ -115,6 +117,7 @@ export class Shim {
       this.coreWakeAt = response.wakeAt;
       [this.book.partition] = state.partitions;
       more = backlog.length > 0 || response.more;
+      for (const ignored of response.ignored) onIgnored(this.book, ignored);
       yield toActions(this.book, response.effects);
     }
   }

@@ -1,61 +1,72 @@
 import type { Millis } from "../../core/base/time.js";
 import type { AddApplication } from "../../core/contract/input.js";
-import { sharedSlotTag } from "../../core/model/application/shared-slot.js";
-import { noResources, plus } from "../../core/model/resources/resources.js";
 import { type ClusterBook, groupKeyOf, jobKeyOf } from "../cache/cluster-book.js";
-import { type Application, firstOf } from "../cache/entries.js";
-import { isSchedulable } from "../cache/pod-state.js";
+import type { Pod } from "../cache/entries.js";
+import { type Application, findFirst, firstOf } from "../cache/entries.js";
+import { hasRunningMember, isRunning, isSchedulable } from "../cache/pod-state.js";
 import type { GangPlan, Submission } from "../cache/submission.js";
-import type { Gang } from "../objects/declarations/gang.js";
 import type { Texts } from "../objects/parsing/object-meta.js";
 import { quote } from "../objects/parsing/quote.js";
 import type { Report } from "../objects/parsing/read-amounts.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import { findGang } from "./gangs/find-gang.js";
-import { existingSlots, planGang, type Wait } from "./gangs/plan-gang.js";
-import { findUnit } from "./subgroups/find-unit.js";
+import { sumOf } from "./gangs/min-resources.js";
+import { existingSlots } from "./gangs/placeholders.js";
+import { planGang } from "./gangs/plan-gang.js";
+import type { Wait } from "./gangs/wait.js";
+import { findTree } from "./trees/group-tree.js";
+import { planTree } from "./trees/plan-tree.js";
 
 /** A submission that has not been sent yet. */
 export type PlannedSubmission = Submission & { readonly request: AddApplication };
 
-/** What the core should be sent for an application as it is now, or what it waits for. */
+/** What the core should be sent for an application as it is now. */
+export interface Outcome {
+  /**
+   * Absent while it waits, unless it has bound pods: they are charged to their queue in any case.
+   */
+  readonly next?: PlannedSubmission;
+  readonly wait?: Wait;
+}
+
+/** Plans an application from the objects that exist. */
 export function planSubmission(
   book: ClusterBook,
   app: Application,
   warn: Report = () => {},
-): PlannedSubmission | Wait {
-  const first = app.detachedFrom ?? firstOf(app);
-  const unit = findUnit(book, first);
-  const owner = unit?.owner ?? first;
-  const group = unit ?? book.podGroups.get(groupKeyOf(first));
-  for (const warning of group?.warnings ?? []) {
-    warn(`PodGroup ${quote(first.podGroup)}: ${warning}`);
-  }
-  const gang = findGang(book, app);
-  if (gang === null && hasTopologyRequest(book, first))
-    warn("The topology request is ignored: the pod is not in a gang.");
-  const outcome = planStart(book, app, gang, warn);
-  const isWait = outcome !== null && "until" in outcome;
-  // Bound pods are charged to their queue in any case.
-  if (isWait && !app.hasStarted) return outcome;
-  const rejection = isWait ? null : findRejection(book, app, outcome);
-  const plan = isWait || rejection !== null ? null : outcome;
+): Outcome {
+  const first = firstOf(app);
+  // Pods that only wait must not choose the queue that bound pods are admitted to by force.
+  const owner = findFirst(app, (pod) => pod.nodeName !== null && !pod.isLeaving)
+    ? first
+    : (findFirst(app, (pod) => pod.nodeName !== null) ?? first);
+  const kept = app.hasStarted ? app.submission : null;
+  const queueName = kept?.queueName ?? requestedQueueOf(book, owner);
+  const user = kept?.user ?? JSON.stringify(owner.ugi);
+  const isOtherRun =
+    owner !== first &&
+    (queueName !== requestedQueueOf(book, first) || user !== JSON.stringify(first.ugi));
+  const outcome = app.isGang && isOtherRun ? waitForEarlierRun : planStart(book, app, warn);
+  const wait = outcome !== null && "until" in outcome ? outcome : undefined;
+  if (wait !== undefined && !app.hasStarted) return { wait };
+  const planned = outcome === null || "until" in outcome ? null : outcome;
+  const rejection = findRejection(book, app, planned);
+  if (rejection !== null && planned?.isOptional) warn(`The gang is ignored: ${rejection}.`);
+  const plan = rejection === null ? planned : null;
   const slots = plan?.slots ?? (app.hasStarted ? existingSlots(app) : []);
-  const keptQueue = app.hasStarted ? app.submission?.queueName : undefined;
-  const queueName = keptQueue ?? owner.queueName ?? resolveFlatQueue(book, owner);
   const runTimeLimitMs = runTimeLimitOf(book, app);
   const request: AddApplication = {
     kind: "addApplication",
     applicationID: app.id,
     ugi: owner.ugi,
-    tags: tagsOf(book, app, first),
+    tags: tagsOf(book, app, owner),
     ...(queueName && { queueName }),
     ...(runTimeLimitMs && { runTimeLimitMs }),
     // The core rejects a total above the queue's maximum. Other schedulers let such a gang wait.
     placeholderAsk:
       plan !== null && !app.hasStarted && first.podGroupFormat === undefined && !first.flatQueueName
         ? plan.total
-        : slots.map(({ size }) => size).reduce(plus, noResources),
+        : sumOf(slots.filter(({ isVirtual }) => !isVirtual).map(({ size }) => size)),
     ...(plan && {
       gang: plan.declaration,
       executionTimeoutMilliSeconds: plan.gang.timeoutMs,
@@ -64,48 +75,62 @@ export function planSubmission(
   };
   const placeholders =
     slots.length === 0 ? null : new Map(slots.map((slot) => [slot.name, { ...slot }]));
+  const blocker = wait?.reason ?? (planned?.isOptional ? null : rejection);
+  const state = { blocker, placeholders, hasBound: false, isDraining: false };
   return {
-    request,
-    plan,
-    queueName,
-    blocker: typeof gang === "string" ? gang : rejection,
-    placeholders,
-    hasBound: false,
-    isDraining: false,
+    next: { request, plan, queueName, user, runTimeLimitMs, ...state },
+    ...(wait && { wait }),
   };
 }
 
-function tagsOf(book: ClusterBook, { hasStarted }: Application, first: PodFacts): Texts {
+const waitForEarlierRun: Wait = {
+  reason: "earlier pods of its gang, in another queue or of another user, are still terminating",
+  until: null,
+};
+
+function tagsOf(book: ClusterBook, { hasStarted }: Application, { namespace }: PodFacts): Texts {
   return {
-    ...book.namespaces.get(first.namespace)?.tags,
-    namespace: first.namespace,
+    ...book.namespaces.get(namespace)?.tags,
+    namespace,
     ...(hasStarted && { "application.create.force": "true" }),
-    ...(findUnit(book, first)?.sharesSlot && { [sharedSlotTag]: "true" }),
   };
 }
 
 function findRejection(book: ClusterBook, app: Application, plan: GangPlan | null): string | null {
-  const known = app.hasStarted ? book.rejectedGangs.get(app) : undefined;
+  const known = app.hasStarted || plan?.isOptional ? book.rejectedGangs.get(app) : undefined;
   return known && known.declaration === JSON.stringify(plan?.declaration) ? known.reason : null;
+}
+
+function planStart(book: ClusterBook, app: Application, warn: Report): GangPlan | Wait | null {
+  const first = firstOf(app);
+  const gang = findGang(book, app);
+  const tree = gang === null || typeof gang === "string" ? undefined : findTree(book, app);
+  const group = book.podGroups.get(groupKeyOf(first));
+  for (const { name, warnings } of tree?.groups ?? (group ? [group] : []))
+    for (const warning of warnings) warn(`PodGroup ${quote(name)}: ${warning}`);
+  for (const warning of tree?.warnings ?? []) warn(`PodGroup ${quote(first.podGroup)}: ${warning}`);
+  if (gang === null && hasTopologyRequest(book, first))
+    warn("The topology request is ignored: the pod is not in a gang.");
+  const backoff = hasRunningMember(book, app) ? undefined : book.backoffs.get(app);
+  if (backoff !== undefined && backoff.until > book.now) return backoff;
+  if (typeof gang === "string") return { reason: gang, until: null };
+  const isActive = (pod: Pod): boolean => isSchedulable(book, pod) || isRunning(book, pod);
+  if ((app.isGang || !app.hasStarted) && ![...app.members].some(isActive))
+    return { reason: "none of its pods can be scheduled yet", until: null };
+  if (gang === null) return app.isGang || app.hasStarted ? null : waitForGrouper(book, first);
+  if (app.hasTimedOut) return null;
+  return tree ? planTree(book, app, gang, tree, warn) : planGang(book, app, gang, warn);
+}
+
+/** KAI's pod grouper adds the group to a pod shortly after its creation. */
+function waitForGrouper({ now, settings }: ClusterBook, pod: PodFacts): Wait | null {
+  const until = Math.min(now, pod.createdAt) + 2 * settings.gatherMs;
+  if (pod.schedulerName !== "kai-scheduler" || until <= now) return null;
+  return { reason: "waiting for KAI's pod grouper to assign a PodGroup", until };
 }
 
 function hasTopologyRequest({ jobs }: ClusterBook, pod: PodFacts): boolean {
   return Boolean(pod.podSet ?? pod.gangDefaults?.topology ?? jobs.get(jobKeyOf(pod))?.topology);
-}
-
-function planStart(
-  book: ClusterBook,
-  app: Application,
-  gang: Gang | null | string,
-  warn: Report,
-): GangPlan | Wait | null {
-  const backoff = book.backoffs.get(app);
-  if (backoff !== undefined && backoff.until > book.now) return backoff;
-  if (typeof gang === "string") return { reason: gang, until: null };
-  if (!app.hasStarted && ![...app.members].some((pod) => isSchedulable(book, pod))) {
-    return { reason: "none of its pods can be scheduled yet", until: null };
-  }
-  return gang === null || app.hasTimedOut ? null : planGang(book, app, gang, warn);
 }
 
 /** The queue that a pod or its PodGroup names in the way of Volcano, KAI or Kueue. */
@@ -115,8 +140,9 @@ export function flatQueueOf(book: ClusterBook, pod: PodFacts): string | undefine
   return declared === "default" ? pod.flatQueueName : (declared ?? pod.flatQueueName);
 }
 
-/** Such names have no path: they mean the one queue of that name, at any depth. */
-function resolveFlatQueue(book: ClusterBook, pod: PodFacts): string | undefined {
+/** A name of that kind has no path: it means the one queue of that name, at any depth. */
+function requestedQueueOf(book: ClusterBook, pod: PodFacts): string | undefined {
+  if (pod.queueName !== null) return pod.queueName;
   const name = flatQueueOf(book, pod);
   if (name === undefined) return undefined;
   const suffix = `.${name.toLowerCase()}`;

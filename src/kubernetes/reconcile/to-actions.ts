@@ -1,15 +1,14 @@
-import type { Effect, NewAllocation, Release } from "../../core/contract/response.js";
+import type { Effect, Ignored, NewAllocation, Release } from "../../core/contract/response.js";
 import { isTerminal } from "../../core/model/profile/life-cycle.js";
 import type { Action } from "../cache/action.js";
 import { type ClusterBook, findPod, markDirty, warnPod } from "../cache/cluster-book.js";
-import { seatOf } from "../cache/deprecated-fields.js";
 import { type Application, firstOf, nothing, type Pod } from "../cache/entries.js";
-import type { PlaceholderSlot } from "../cache/submission.js";
 import { expectDetachments } from "../filters/attach-limits.js";
 import { quote } from "../objects/parsing/quote.js";
 import { retryRefused } from "./apply-change.js";
 import { flushBindings } from "./bindings.js";
-import { noteMove } from "./moves.js";
+import { createPlaceholder } from "./gangs/placeholders.js";
+import { noteMove } from "./held-places.js";
 import { forgetSubmission } from "./reconcile-application.js";
 import { notePlacement } from "./reconcile-pod.js";
 import { flatQueueOf } from "./submission.js";
@@ -69,6 +68,7 @@ function isCurrent(app: Application | undefined): app is Application {
 
 function onAccepted(book: ClusterBook, app: Application): void {
   app.isResubmitted = false;
+  if (app.submission?.plan) book.rejectedGangs.delete(app);
   if (app.hasStarted) return;
   const first = firstOf(app);
   const named = flatQueueOf(book, first);
@@ -86,16 +86,34 @@ function onAccepted(book: ClusterBook, app: Application): void {
 }
 
 function onRejected(book: ClusterBook, app: Application, reason: string): void {
-  const plan = app.submission?.plan;
-  if (plan && app.hasStarted) {
-    // Without the declaration, its bound pods can still be charged to their queue.
-    book.rejectedGangs.set(app, { declaration: JSON.stringify(plan.declaration), reason });
-    book.dirty.applications.add(app);
-  }
+  retryWithoutGang(book, app, reason);
   forgetSubmission(book, app);
   app.isResubmitted = false;
   app.state = "refused";
   app.refusal = reason;
+}
+
+/**
+ * Without the declaration, bound pods can still be charged to their queue, and a group of one runs.
+ */
+function retryWithoutGang(book: ClusterBook, app: Application, reason: string): void {
+  const plan = app.submission?.plan;
+  const isUnwanted = plan?.isOptional && reason.startsWith("QUEUE_SORT_UNSUPPORTED");
+  if (!plan || !(app.hasStarted || isUnwanted)) return;
+  book.rejectedGangs.set(app, { declaration: JSON.stringify(plan.declaration), reason });
+  app.isStale = true;
+  book.dirty.applications.add(app);
+}
+
+/** After the core has refused to edit a gang. A pending one is submitted anew, and so rejected. */
+export function onIgnored(book: ClusterBook, { request, code, reason = "" }: Ignored): void {
+  if (code !== "INVALID_UPDATE" || request.kind !== "updateGang") return;
+  const app = book.applications.get(request.applicationID);
+  if (!isCurrent(app) || app.submission === null) return;
+  if (app.hasStarted) return retryWithoutGang(book, app, reason);
+  book.answers.push({ kind: "removeApplication", applicationID: app.id });
+  forgetSubmission(book, app);
+  book.dirty.applications.add(app);
 }
 
 function onAllocated(book: ClusterBook, app: Application, allocation: NewAllocation): void {
@@ -110,25 +128,6 @@ function onAllocated(book: ClusterBook, app: Application, allocation: NewAllocat
   if (book.settings.startGate === "fit") createPlaceholder(book, app, slot, nodeID);
 }
 
-function createPlaceholder(
-  book: ClusterBook,
-  app: Application,
-  seat: PlaceholderSlot,
-  nodeName: string | null,
-): void {
-  const gang = app.submission?.plan?.gang;
-  if (gang === undefined) return;
-  const image = book.settings.placeholderImage;
-  book.actions.push({
-    kind: "createPlaceholder",
-    owner: firstOf(app),
-    gang,
-    seat: seatOf(seat),
-    nodeName,
-    image,
-  });
-}
-
 /** The core asks for a release, or confirms one. */
 function onReleased(book: ClusterBook, release: Release): void {
   const { applicationID, allocationKey, terminationType } = release;
@@ -136,6 +135,11 @@ function onReleased(book: ClusterBook, release: Release): void {
   if (!isCurrent(app)) return;
   const pod = findPod(book, release);
   if (pod === undefined) app.submission?.placeholders?.delete(allocationKey);
+  const expected = app.expected?.get(allocationKey);
+  if (expected !== undefined) {
+    expected.isConfirmed = true;
+    book.dirty.applications.add(app);
+  }
   if (terminationType === "STOPPED_BY_RM") return pod && forgetAllocation(book, pod);
   if (pod === undefined) {
     book.answers.push({ kind: "releaseAllocation", applicationID, allocationKey, terminationType });

@@ -3,13 +3,14 @@ import type { Request } from "../../core/contract/input.js";
 import type { Change } from "../cache/change.js";
 import { type ClusterBook, markStale } from "../cache/cluster-book.js";
 import type { Application, Pod } from "../cache/entries.js";
+import { MultiMap } from "../cache/multi-map.js";
 import { isSchedulable } from "../cache/pod-state.js";
 import { applyChange } from "./apply-change.js";
-import { detachFormerMembers } from "./gangs/detach.js";
+import { releaseEndedMembers } from "./held-places.js";
 import { reconcileApplication } from "./reconcile-application.js";
 import { reconcileNode } from "./reconcile-node.js";
 import { reconcilePod } from "./reconcile-pod.js";
-import { regroup } from "./subgroups/regroup.js";
+import { regroup } from "./trees/regroup.js";
 
 /**
  * Applies cluster changes, and returns the requests that bring the core up to date. Alternate
@@ -60,8 +61,8 @@ export function* reconcileInSteps(
   if (!knowsQueues(book)) return book.answers.splice(0);
   fireTimers(book);
   regroup(book);
-  for (const app of dirty.applications) if (app.isGang) detachFormerMembers(book, app);
-  const answers = book.answers.splice(0);
+  // An edited gang is declared without the members that have succeeded, so they go first.
+  const answers = [...book.answers.splice(0), ...releaseEndedPods(book)];
   // Unbound members of started gangs get a round of their own. After a restart in the middle of
   // binding, not even a pod of higher priority may take the capacity that was meant for them.
   const started = yield* reconcileApplications(
@@ -72,7 +73,18 @@ export function* reconcileInSteps(
   const hasLateMembers = [...dirty.pods].some(isLate);
   const others = hasLateMembers ? [] : yield* reconcileApplications(book, () => true);
   const pods = yield* reconcilePods(book, hasLateMembers ? isLate : () => true);
-  return [...answers, ...reconcileNodes(book), ...started, ...others, ...pods];
+  const last = book.lastRequests.splice(0);
+  return [...answers, ...reconcileNodes(book), ...started, ...others, ...pods, ...last];
+}
+
+function releaseEndedPods(book: ClusterBook): readonly Request[] {
+  const ended = new MultiMap<Application, Pod>();
+  for (const pod of book.dirty.pods) {
+    const { application: app, facts, held } = pod;
+    if (app?.isGang && facts.hasEnded && !facts.isPlaceholder && held.as === "allocation")
+      ended.add(app, pod);
+  }
+  return [...ended.entries()].flatMap(([app, pods]) => releaseEndedMembers(book, app, [...pods]));
 }
 
 function fireTimers(book: ClusterBook): void {

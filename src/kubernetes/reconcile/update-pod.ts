@@ -15,8 +15,9 @@ import { scopeToNamespace } from "../objects/declarations/application-id.js";
 import { findSubgroup } from "../objects/declarations/subgroups.js";
 import { hasSucceeded, type PodFacts } from "../objects/pods/read-pod.js";
 import { noteBound } from "./gangs/start-deadline.js";
+import { indexWorkload } from "./partial-starts.js";
 import { release } from "./pod-requests.js";
-import { findUnit, groupIDOf } from "./subgroups/find-unit.js";
+import { groupIDOf } from "./trees/tree-root.js";
 
 /** Stores a new or changed pod in the book and its indexes. */
 export function updatePod(book: ClusterBook, given: PodFacts): void {
@@ -31,7 +32,7 @@ export function updatePod(book: ClusterBook, given: PodFacts): void {
   const known = book.pods.get(facts.uid);
   const countsAsSuccess =
     isOurs && hasSucceeded(facts) && facts.taskGroupName !== null && !facts.isPlaceholder;
-  if (facts.hasEnded && !countsAsSuccess) return removePod(book, facts.uid);
+  if (facts.hasEnded && !countsAsSuccess) return removePod(book, facts.uid, facts);
   if (known === undefined) {
     if (isOurs && facts.nodeName === null) warnPod(book, facts, facts.warnings);
     return addPod(book, facts, isOurs ? applicationOf(book, applicationID) : null);
@@ -65,12 +66,19 @@ export function addPod(book: ClusterBook, facts: PodFacts, application: Applicat
   updateMembership(book, pod);
 }
 
-/** Drops a pod. Its resources are released at the next reconciliation. */
-export function removePod(book: ClusterBook, uid: string): void {
+/**
+ * Drops a pod. Its resources are released at the next reconciliation.
+ *
+ * @param ended  its last version, if it has ended by itself; otherwise it counts as deleted
+ */
+export function removePod(book: ClusterBook, uid: string, ended?: PodFacts): void {
   const pod = book.pods.get(uid);
   if (pod === undefined) return;
   index(book, pod, "delete");
-  if (!pod.facts.hasEnded) pod.facts = { ...pod.facts, hasEnded: true, hasFailed: true };
+  if (!pod.facts.hasEnded) {
+    const isLeaving = ended?.isLeaving ?? true;
+    pod.facts = { ...pod.facts, hasEnded: true, hasFailed: true, isLeaving };
+  }
   book.pods.delete(uid);
   updateMembership(book, pod);
 }
@@ -87,10 +95,7 @@ export function withGroupOf(book: ClusterBook, given: PodFacts): PodFacts {
   const facts = subgroup === given.subgroup ? given : { ...given, subgroup };
   let { applicationID } = facts;
   if (facts.podGroup !== null)
-    applicationID =
-      findEvictingApplication(book, facts) ??
-      findUnit(book, facts)?.applicationID ??
-      groupIDOf(facts);
+    applicationID = findEvictingApplication(book, facts) ?? groupIDOf(book, facts);
   else if (!book.settings.sharedApplicationIDs)
     applicationID = scopeToNamespace(applicationID, facts.namespace);
   return applicationID === facts.applicationID ? facts : { ...facts, applicationID };
@@ -106,6 +111,10 @@ function updateMembership(book: ClusterBook, pod: Pod): void {
   const { application: app, facts } = pod;
   markDirty(book, pod);
   if (app === null) return;
+  // The declaration of a tree depends on its pods, and every one names a task group for its leader.
+  const plan = app.submission?.plan;
+  if (plan && (plan.isTree || facts.isLeader) && app.members.has(pod) === facts.hasEnded)
+    app.isStale = true;
   if (facts.isPlaceholder) {
     if (!facts.hasEnded) app.placeholders.set(facts.name, pod);
     else if (app.placeholders.get(facts.name) === pod) removePlaceholder(book, app, pod);
@@ -113,7 +122,7 @@ function updateMembership(book: ClusterBook, pod: Pod): void {
   else {
     app.members.add(pod);
     app.hasStarted ||= facts.nodeName !== null;
-    app.isGang ||= app.detachedFrom === null && (facts.gang !== null || facts.podGroup !== null);
+    app.isGang ||= facts.gang !== null || facts.podGroup !== null;
   }
 }
 
@@ -134,6 +143,7 @@ function index(book: ClusterBook, pod: Pod, operation: "add" | "delete"): void {
   }
   if (facts.hasEnded) return book.succeeded[operation](facts.applicationID, pod);
   for (const { name } of claims) book.podsByClaim[operation](`${namespace}/${name}`, pod);
+  if (application !== null) indexWorkload(book, pod, operation);
   if (application !== null && nodeName === null) book.podsByJob[operation](jobKeyOf(facts), pod);
   if (operation === "delete") book.nominated.delete(facts.nominatedNodeName ?? "", pod);
   const name = nodeName ?? requiredNode;

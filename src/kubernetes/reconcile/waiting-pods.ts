@@ -7,6 +7,7 @@ import { outstanding } from "../../query/outstanding.js";
 import { renderObstacle } from "../../query/render-obstacle.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
 import { type Application, keyOf, type Pod } from "../cache/entries.js";
+import type { PlaceholderSlot } from "../cache/submission.js";
 import { findSelectedCordonedNode } from "../filters/cordoned-nodes.js";
 import { findDeniedNodes } from "../filters/denied-nodes.js";
 import { findNodeRefusal } from "../filters/node-refusal.js";
@@ -56,9 +57,11 @@ export function waitingPods(shim: Shim, _now: Millis): readonly WaitingPod[] {
       isWaiting(book, pod),
     );
     if (waiting.length === 0 || app.members.size === 0) return [];
-    const slots = app.submission?.placeholders?.keys() ?? [];
+    const slots = app.submission?.placeholders?.values() ?? [];
     // Members wait for the placeholders of their gang.
-    const common = findCommon(book, app) ?? firstAnswer(slots, (name) => inCore(app, name));
+    const common =
+      findCommon(book, app) ??
+      firstAnswer(slots, (slot) => withGateAdvice(book, slot, inCore(app, slot.name)));
     return waiting.flatMap((pod) => {
       const cause = findOwn(book, pod) ?? common ?? inCore(app, keyOf(pod));
       if (cause === undefined) return [];
@@ -139,8 +142,8 @@ function findCommon(book: ClusterBook, app: Application): Cause | undefined {
   if (app.submission?.blocker) return skipped("gathering", app.submission.blocker);
   if (app.state === "open") return undefined;
   if (app.state === "refused") return skipped("rejected", app.refusal);
-  const wait = planSubmission(book, app);
-  if (!("until" in wait)) return undefined;
+  const { wait } = planSubmission(book, app);
+  if (wait === undefined) return undefined;
   return skipped(wait === book.backoffs.get(app) ? "api-refusal" : "gathering", wait.reason);
 }
 
@@ -149,6 +152,17 @@ function withCordon(book: ClusterBook, { facts }: Pod, cause: Cause): Cause {
   const name = cause.wantsNode ? findSelectedCordonedNode(book, facts) : undefined;
   if (name === undefined) return cause;
   return { ...cause, sentence: `${cause.sentence}; node ${quote(name)} matches, but is cordoned` };
+}
+
+/** An autoscaler adds nodes only for pending pods, and this placeholder has none yet. */
+function withGateAdvice(
+  { settings, isOffline }: ClusterBook,
+  { isVirtual }: PlaceholderSlot,
+  cause: Cause | undefined,
+): Cause | undefined {
+  if (!cause?.wantsNode || isVirtual || isOffline || settings.startGate !== "fit") return cause;
+  const advice = "an autoscaler sees the members that have no pod yet only with --start-gate quota";
+  return { ...cause, sentence: `${cause.sentence}; ${advice}` };
 }
 
 /** The core's reason for a gang need not name the nodes that were ruled out. */

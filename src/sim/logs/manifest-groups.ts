@@ -2,7 +2,6 @@ import { podTags } from "../../constraints/index.js";
 import type { Millis } from "../../core/base/time.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { Application } from "../../kubernetes/cache/entries.js";
-import { coreGroupOf } from "../../kubernetes/reconcile/gangs/core-group.js";
 import type { MemberPlan } from "../workload.js";
 
 /** The labels with which controllers tell apart the pods of one template. */
@@ -49,7 +48,6 @@ export function groupsOf(app: Members, runTimeOf: (uid: string) => Millis): read
 }
 
 function podsOf({ members, submission }: Members): readonly Member[] {
-  const gang = submission?.plan?.gang;
   const selectors = JSON.stringify([
     ...new Set([...members].map(({ facts }) => facts.constraints)),
   ]);
@@ -72,7 +70,7 @@ function podsOf({ members, submission }: Members): readonly Member[] {
     return {
       uid: facts.uid,
       group: taskGroupName ?? "pod",
-      coreGroup: gang && coreGroupOf(gang, facts).name,
+      coreGroup: submission?.plan?.groupOf(facts) ?? undefined,
       size,
       tags,
     };

@@ -9,7 +9,6 @@ import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js"
 import { isWork } from "../../kubernetes/exports/workloads/controllers.js";
 import { findController } from "../../kubernetes/objects/parsing/object-meta.js";
 import type { Report } from "../../kubernetes/objects/parsing/read-amounts.js";
-import { findUnit } from "../../kubernetes/reconcile/subgroups/find-unit.js";
 import { planSubmission } from "../../kubernetes/reconcile/submission.js";
 import { plural, type RowTally } from "../row-account.js";
 import type { Job } from "../workload.js";
@@ -18,6 +17,7 @@ import { UniqueNames } from "./job-log.js";
 import { ManifestHistory } from "./manifest-history.js";
 import { type ApplicationRun, runsOf } from "./manifest-runs.js";
 import { type Times, timesOf, together } from "./manifest-times.js";
+import { partsOf } from "./manifest-trees.js";
 
 /** The pods to create, and the times of each by UID. */
 interface Pods {
@@ -59,25 +59,27 @@ export function jobsIn(
     const isRecorded = times.recordedWaitMs !== undefined;
     const request =
       submitted.get(id) ?? (isRecorded ? submitAsStarted(cluster, app, warn) : undefined);
-    const { book } = cluster.shim;
-    if (request === undefined && submitted.size > 0 && findUnit(book, firstOf(app)) !== undefined) {
-      warn(`${id} is left out: ${reasonOf(cluster, app)}.`);
-      continue;
-    }
     if (request === undefined) return { message: `${id} never starts: ${reasonOf(cluster, app)}` };
-    if (request.gang?.taskGroups.some(({ parent }) => parent !== undefined))
+    if (hasNestedTopology(request))
       warn(`${id}: topology requests that span several subgroups are not simulated.`);
     const gang = request.gang !== undefined || !submitted.has(id);
-    const runs = runsOf(app, gang, timesByPod);
-    for (const [at, run] of runs.entries()) {
-      jobs.push({
-        ...jobOf(request, app, run),
-        gang,
-        id: runs.length > 1 ? `${id}#${at + 1}` : id,
-      });
+    for (const part of partsOf(cluster.shim.book, app, warn)) {
+      const runs = runsOf(part, gang, timesByPod);
+      for (const [at, run] of runs.entries()) {
+        jobs.push({
+          ...jobOf(request, app, run),
+          gang,
+          id: runs.length > 1 ? `${part.id}#${at + 1}` : part.id,
+        });
+      }
     }
   }
   return jobs.sort((a, b) => a.submitAt - b.submitAt);
+}
+
+function hasNestedTopology({ gang }: AddApplication): boolean {
+  const parents = new Set(gang?.taskGroups.map(({ parent }) => parent));
+  return gang?.taskGroups.some(({ name, topology }) => topology && parents.has(name)) === true;
 }
 
 /** Submits pods that did run as the shim submits bound pods: without their PodGroup or peers. */
@@ -88,8 +90,7 @@ function submitAsStarted(
 ): AddApplication | undefined {
   warn(`${app.id} runs as a gang of its exported pods: ${reasonOf(cluster, app)}.`);
   app.hasStarted = true;
-  const planned = planSubmission(cluster.shim.book, app);
-  return "until" in planned ? undefined : planned.request;
+  return planSubmission(cluster.shim.book, app).next?.request;
 }
 
 function podsOf(
@@ -167,8 +168,7 @@ function asCreated(object: KubernetesObject, suffix: string): KubernetesObject {
 
 /** Why the shim would never submit an application. */
 function reasonOf({ shim }: OfflineCluster, app: Application): string {
-  const gathered = planSubmission(shim.book, app);
-  return "until" in gathered ? gathered.reason : "it has no pods that may be placed";
+  return planSubmission(shim.book, app).wait?.reason ?? "it has no pods that may be placed";
 }
 
 function jobOf(

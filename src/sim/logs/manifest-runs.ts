@@ -1,4 +1,3 @@
-import type { Application } from "../../kubernetes/cache/entries.js";
 import type { MemberPlan } from "../workload.js";
 import { once } from "./job-log.js";
 import { groupsOf, type Members } from "./manifest-groups.js";
@@ -15,7 +14,7 @@ export interface ApplicationRun {
  * gang, pods that were created after a member had ended are a retry, not further members.
  */
 export function runsOf(
-  app: Application,
+  app: Members,
   isGang: boolean,
   timesByPod: ReadonlyMap<string, Times>,
 ): ApplicationRun[] {

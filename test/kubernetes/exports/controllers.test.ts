@@ -140,11 +140,15 @@ describe.each<[string, (count: unknown) => Json]>([
   });
 });
 
+test("a gang cannot reach its minimum with an ordered StatefulSet", () => {
+  const set = statefulSet({ replicas: 2, template: merge(template, inPodGroup("g")) });
+  expect(submit([podGroup("g", 2), set])).toMatchObject({
+    nodes: [],
+    warnings: expect.stringContaining("never starts"),
+  });
+});
+
 test.each<[string, Json]>([
-  [
-    "an ordered StatefulSet",
-    [podGroup("g", 2), statefulSet({ replicas: 2, template: merge(template, inPodGroup("g")) })],
-  ],
   [
     "a launcher that waits for its workers",
     mpiJob({
@@ -157,11 +161,9 @@ test.each<[string, Json]>([
     "dependent Jobs",
     [trainJob(2), runtime(openMpi({ dependsOn: [{ name: "node", status: "Ready" }] }))],
   ],
-])("a gang cannot reach its minimum with %s", (_, manifest) => {
-  expect(submit(manifest)).toMatchObject({
-    nodes: [],
-    warnings: expect.stringContaining("never starts"),
-  });
+])("the minResources of its operator let a gang start with %s", (_, manifest) => {
+  const { nodes, pods, warnings } = submit(manifest);
+  expect([nodes.length, warnings]).toEqual([pods.length, ""]);
 });
 
 test.each<[string, Json]>([

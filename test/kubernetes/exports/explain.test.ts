@@ -130,7 +130,7 @@ test("the name of a PodGroup also selects its optional subgroups", () => {
     ["explain", "train"],
     objectsOf(kai, { minimum: 1, children: pairs("pq") }),
   );
-  expect(stdout).toMatch(/train\/p" starts at once.*train\/q" is pending/s);
+  expect(stdout).toMatch(/^Ask "q-0" .* is pending.*Placed: 2 of 4 pods/);
 });
 
 test.each([

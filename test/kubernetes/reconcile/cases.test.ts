@@ -315,8 +315,8 @@ test.each<[RegExp, Json[]]>([
     ],
   ],
   [
-    /spec.minResources/,
-    [volcanoGroup({ minMember: 1, minResources: { cpu: "9" } }), pod("train", inVolcano)],
+    /spec.minResources: "lots" is not a valid quantity/,
+    [volcanoGroup({ minMember: 1, minResources: { cpu: "lots" } }), pod("train", inVolcano)],
   ],
   [
     /Queue "typo" is ignored/,

@@ -81,7 +81,7 @@ test("the success of a launcher Job counts when the worker Job of the same run r
       .add(pod("train-1", ...workers))
       .wait(60_000)
       .nodesOf("train"),
-  ).toBe("a1 b1");
+  ).toBe("b1 b2");
 });
 
 test("the last pod of a sliced gang is retried after the others have succeeded", () => {

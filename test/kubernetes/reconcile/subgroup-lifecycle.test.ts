@@ -143,9 +143,9 @@ describe.each(Object.entries({ kai, native, volcano }))("%s subgroups", (_, form
     const objects = patched(twoOfThree, /^train$/, whole);
     const resume = (cluster) => (restarts ? cluster.restart() : cluster);
 
-    test("are preempted together with the optional ones", () => {
+    test("lose only an optional one, as a whole, if that suffices", () => {
       const cluster = resume(clusterOf(`${four} ax5 ax6`, objects));
-      expect(cluster.add(urgent).wait(minute).evicted).toHaveLength(6);
+      expect(cluster.add(urgent).wait(minute).evicted.sort().join()).toMatch(/^(.)-0,\1-1$/);
     });
 
     test("keep running while enough of them are intact", () => {
@@ -163,6 +163,13 @@ describe.each(Object.entries({ kai, native, volcano }))("%s subgroups", (_, form
       expect(resume(cluster).wait(hour).evicted).toEqual([]);
     });
   });
+});
+
+test("a composite with disruptionMode all is preempted together with its optional children", () => {
+  const objects = objectsOf(native, { minimum: 2, children: pairs("pqr") });
+  const all = { spec: { disruptionMode: { all: {} } } };
+  const cluster = clusterOf(`${four} ax5 ax6`, patched(objects, /^train$/, all));
+  expect(cluster.add(urgent).wait(minute).evicted).toHaveLength(6);
 });
 
 describe.each([false, true])("children with disruptionMode all, with a restart: %s", (restarts) => {

@@ -186,14 +186,15 @@ test.each(["kai.scheduler/topology-required-placement", "kueue.x-k8s.io/podset-r
   },
 );
 
-test("an optional subgroup in one of several Kueue pod sets gives a warning", () => {
+test("an optional subgroup stays in the domain of its Kueue pod set, beside another pod", () => {
   const member = (name) => [
     ...kai.member(name),
     annotated({ "kueue.x-k8s.io/podset-required-topology": zone }),
   ];
   const objects = objectsOf({ ...kai, member }, { minimum: 1, children: pairs("pq") });
-  const cluster = clusterOf("ax1 ax2 ax3", [...objects, pod("leader", ...kai.member(""))]);
-  expect(cluster.warnings).toEqual([expect.stringContaining('"q" starts on its own')]);
+  const cluster = clusterOf("ax1 ax2 cx1", [...objects, pod("leader", ...kai.member(""))]);
+  expect([cluster.add(...nodes("bx1 bx2")).nodesOf("q"), cluster.warnings]).toEqual(["", []]);
+  expect(cluster.add(...nodes("ay1 ay2")).nodesOf("q")).toBe("ay1 ay2");
 });
 
 test("a pod that names an unknown subgroup gives a warning", () => {
@@ -230,3 +231,22 @@ test.each([
   );
   expect(cluster.nodesOf("q")).toBe("ax1 ax1");
 });
+
+test.each(["p", "q", "r"])(
+  "two of three subgroups start although %s can never be placed",
+  (bad) => {
+    const term = {
+      labelSelector: { matchLabels: { "kai.scheduler/subgroup-name": bad } },
+      topologyKey: zone,
+    };
+    const podAntiAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [term] };
+    const member = (name) => [
+      ...kai.member(name),
+      name === bad ? { spec: { affinity: { podAntiAffinity } } } : {},
+    ];
+    const objects = objectsOf({ ...kai, member }, { minimum: 2, children: pairs("pqr") });
+    const cluster = clusterOf("ax1 ax2 ax3 ax4 ax5 ax6", objects);
+    expect([cluster.nodesOf(bad), cluster.nodesOf("").split(" ").length]).toEqual(["", 4]);
+    expect([...cluster.shim.book.applications.keys()]).toEqual(["default/PodGroup.kai/train"]);
+  },
+);

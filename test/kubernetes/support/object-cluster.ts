@@ -50,6 +50,13 @@ export class ObjectCluster {
     return this.add(...this.objects.values());
   }
 
+  /** A copy of the objects under a new scheduler. */
+  fork(): ObjectCluster {
+    const copy = new ObjectCluster([], this.settings, this.queues);
+    copy.now = this.now;
+    return copy.add(...this.objects.values());
+  }
+
   wait(ms: number): this {
     const end = this.now + ms;
     for (let round = 0; round < 10_000; round++) {

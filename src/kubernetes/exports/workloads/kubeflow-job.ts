@@ -1,9 +1,11 @@
 import * as z from "zod";
+import { ascending } from "../../../core/base/order.js";
+import { isLeader } from "../../objects/declarations/operators.js";
 import { amounts, text } from "../object-schema.js";
 import { patch } from "./patch.js";
-import { findIntendedFormat, inPodGroup, volcanoQueueKey } from "./pod-groups.js";
+import { findIntendedFormat, inPodGroup, minResourcesFor, volcanoQueueKey } from "./pod-groups.js";
 import { count, parseField, podTemplate } from "./spec-schema.js";
-import { type Controller, labelled, replicate } from "./workload.js";
+import { type Controller, labelled, type NewPod, replicate } from "./workload.js";
 
 const prefix = "training.kubeflow.org/";
 
@@ -41,6 +43,7 @@ export function expandKubeflowJob(field: string): Controller {
           template,
           { isDeferred },
           labelled({
+            [`${prefix}operator-name`]: job.kind === "MPIJob" ? "mpi-operator" : undefined,
             [`${prefix}job-name`]: job.name,
             [`${prefix}job-role`]: job.kind === "MPIJob" || role === "master" ? role : undefined,
             [`${prefix}replica-type`]: role,
@@ -56,7 +59,7 @@ export function expandKubeflowJob(field: string): Controller {
       minAvailable: minMember = pods.length,
       queue = job.annotations[volcanoQueueKey],
       priorityClass: priorityClassName,
-      minResources,
+      minResources = minResourcesFor(launchersFirst(pods).slice(0, minMember)),
       scheduleTimeoutSeconds,
     } = policy ?? {};
     const settings = {
@@ -66,4 +69,8 @@ export function expandKubeflowJob(field: string): Controller {
     };
     return inPodGroup(job, format, { minMember, ...settings[format] }, pods);
   };
+}
+
+function launchersFirst(pods: readonly NewPod[]): readonly NewPod[] {
+  return [...pods].sort(ascending(({ metadata }) => Number(!isLeader(metadata?.labels ?? {}))));
 }

@@ -3,7 +3,13 @@ import { text } from "../object-schema.js";
 import { claimTemplates, mountingClaims } from "./claims.js";
 import { withExclusiveTopology } from "./exclusive-topology.js";
 import { patch } from "./patch.js";
-import { findIntendedFormat, inPodGroup, kueueQueueKey, volcanoQueueKey } from "./pod-groups.js";
+import {
+  findIntendedFormat,
+  inPodGroup,
+  kueueQueueKey,
+  minResourcesFor,
+  volcanoQueueKey,
+} from "./pod-groups.js";
 import { count, parseField, podTemplate, size } from "./spec-schema.js";
 import {
   annotated,
@@ -53,7 +59,11 @@ export const expandLeaderWorkerSet: Controller = (set) => {
     return inPodGroup(
       { ...set, name },
       format,
-      { minMember, queue: set.annotations[volcanoQueueKey] },
+      {
+        minMember,
+        minResources: format === "volcano" ? minResourcesFor(pods) : undefined,
+        queue: set.annotations[volcanoQueueKey],
+      },
       pods,
     );
   });
@@ -77,7 +87,10 @@ function podOf(set: Workload, template: GroupTemplate, group: number, index: num
       [`${prefix}subgroup-index`]: subgroup,
       [`${prefix}subgroup-key`]: subgroup && `${leader}.${subgroup}`,
     }),
-    annotated({ [exclusiveKey]: set.annotations[exclusiveKey] }),
+    annotated({
+      [exclusiveKey]: set.annotations[exclusiveKey],
+      [`${prefix}size`]: `${template.size}`,
+    }),
     mountingClaims(set, volumeClaimTemplates, name),
   );
   return withExclusiveTopology(

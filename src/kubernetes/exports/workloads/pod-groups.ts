@@ -1,6 +1,11 @@
 import * as z from "zod";
+import { noResources, plus } from "../../../core/model/resources/resources.js";
+import { writeAmounts } from "../../objects/declarations/write-gang.js";
 import { fieldKeys } from "../../objects/parsing/field-keys.js";
+import type { Quantities } from "../../objects/parsing/pod-object.js";
+import { podResourcesOf } from "../../objects/pods/pod-resources.js";
 import { readPod } from "../../objects/pods/read-pod.js";
+import { withDefaultRequests } from "./admission.js";
 import { patch } from "./patch.js";
 import { mapping, size } from "./spec-schema.js";
 import { annotated, labelled, type NewPod, type Workload } from "./workload.js";
@@ -53,6 +58,17 @@ export function inPodGroup(
   const metadata = { name, labels, annotations };
   create({ apiVersion, kind: "PodGroup", metadata, spec: patch(spec, { queue }) });
   return pods.map((pod) => patch(pod, join(name)));
+}
+
+/**
+ * The `minResources` that an operator computes for the pods of its minimum. They matter only if
+ * some of these are created later.
+ */
+export function minResourcesFor(pods: readonly NewPod[]): Quantities | undefined {
+  if (!pods.some(({ isDeferred }) => isDeferred)) return undefined;
+  // Invalid quantities are reported for the pods.
+  const sizes = pods.map((pod) => podResourcesOf(withDefaultRequests(pod), () => {}));
+  return writeAmounts(sizes.reduce(plus, noResources));
 }
 
 /**

@@ -3,7 +3,7 @@ import { InvalidObject } from "../../objects/parsing/parse-object.js";
 import { amounts, flag, labels, text } from "../object-schema.js";
 import { expandJobSet, jobSetSpec } from "./job-set.js";
 import { patch } from "./patch.js";
-import { inPodGroup, volcanoQueueKey } from "./pod-groups.js";
+import { inPodGroup, minResourcesFor, volcanoQueueKey } from "./pod-groups.js";
 import { count, mapping, parseField, templateMetadata } from "./spec-schema.js";
 import { type Controller, findKnown, type Workload } from "./workload.js";
 
@@ -56,11 +56,10 @@ export const expandTrainJob: Controller = (job) => {
     spec: patch({ ...template.spec, replicatedJobs }, { scheduling }),
   });
   const { coscheduling, volcano } = podGroupPolicy;
-  const minMember = pods.length;
-  if (coscheduling)
-    return inPodGroup(job, "scheduler-plugins", { ...coscheduling, minMember }, pods);
+  const size = { minMember: pods.length, minResources: minResourcesFor(pods) };
+  if (coscheduling) return inPodGroup(job, "scheduler-plugins", { ...coscheduling, ...size }, pods);
   const queue = annotations[volcanoQueueKey];
-  return volcano ? inPodGroup(job, "volcano", { ...volcano, minMember, queue }, pods) : pods;
+  return volcano ? inPodGroup(job, "volcano", { ...volcano, ...size, queue }, pods) : pods;
 };
 
 function getRuntime(

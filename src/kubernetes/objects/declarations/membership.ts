@@ -1,7 +1,7 @@
 import { firstAnswer } from "../../../constraints/first-answer.js";
 import type { Millis } from "../../../core/base/time.js";
 import { fieldKeys } from "../parsing/field-keys.js";
-import { findText, type ObjectMeta } from "../parsing/object-meta.js";
+import { findController, findText, type ObjectMeta } from "../parsing/object-meta.js";
 import type { PodObject } from "../parsing/pod-object.js";
 import { quote } from "../parsing/quote.js";
 import type { Report } from "../parsing/read-amounts.js";
@@ -10,12 +10,13 @@ import type { DisruptionPolicy, Gang, TopologyRequest } from "./gang.js";
 import { warnOfIgnoredKeys } from "./ignored-keys.js";
 import { readKaiTopology } from "./kai.js";
 import { findKueueGroup, jobIndexKey, type PodSet, readKueueGang, readPodSet } from "./kueue.js";
+import { readStartup, type Startup } from "./operators.js";
 import { type GroupFormat, groupApplicationID } from "./pod-group-spec.js";
 import { readGang } from "./read-gang.js";
 import { readDisruption } from "./read-policy.js";
 
 /** The application and the gang that a pod belongs to. */
-export interface Membership {
+export interface Membership extends Startup {
   readonly applicationID: string;
   readonly taskGroupName: string | null;
   /** The gang that the pod itself declares. */
@@ -67,6 +68,7 @@ export function readMembership(pod: PodObject, refuse: Report, warn: Report): Me
   const boundAt = Date.parse(scheduled?.lastTransitionTime ?? "");
   return {
     ...group,
+    ...readStartup(metadata),
     ...(role && { role }),
     ...(rank !== undefined && { rank }),
     ...(boundAt >= 0 && { boundAt }),
@@ -81,9 +83,11 @@ function readGroup(pod: PodObject, refuse: Report, warn: Report): Membership {
   const gang = readGang(annotations, refuse, warn);
   const taskGroupName = findText(annotations, fieldKeys.taskGroup);
   const references = referencesOf(pod, warn);
+  // The Job controller adds a native group without being asked, so any other comes first.
+  if (references[0]?.[0] === "native" && findController(metadata)?.kind === "Job")
+    references.push(...references.splice(0, 1));
   const chosen = gang === null && taskGroupName === null ? references.shift() : undefined;
   for (const [format, name] of references) {
-    // The Job controller adds native groups without being asked.
     if (format !== "native")
       warn(`The ${format} group ${quote(name)} is ignored: the pod is in another gang.`);
   }

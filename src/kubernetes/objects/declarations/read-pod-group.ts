@@ -2,6 +2,7 @@ import type { Millis } from "../../../core/base/time.js";
 import type { Resources } from "../../../core/model/resources/resources.js";
 import { findController, type ObjectMeta, type OwnerReference } from "../parsing/object-meta.js";
 import { InvalidObject } from "../parsing/parse-object.js";
+import type { Quantities } from "../parsing/pod-object.js";
 import { type Report, readAmounts } from "../parsing/read-amounts.js";
 import { type Gang, unsizedGroup } from "./gang.js";
 import { warnOfIgnoredKeys } from "./ignored-keys.js";
@@ -88,7 +89,7 @@ export function readPodGroup(object: PodGroupObject): PodGroupFacts {
     queue: spec.queue || undefined,
     priorityClassName: spec.priorityClassName,
     mayPreempt: spec.mayPreempt,
-    minResources: spec.minResources && readAmounts(spec.minResources, "spec.minResources", warn),
+    minResources: spec.minResources && readMinResources(spec.minResources, warn),
     runTimeLimitMs: readRunTimeLimit(annotations, undefined, warn),
     parent: spec.parent || undefined,
     isScheduled: status?.conditions?.some((each) => each.type === type && each.status === "True"),
@@ -99,6 +100,13 @@ export function readPodGroup(object: PodGroupObject): PodGroupFacts {
     unsupported: faults.length === 0 ? null : faults.join(" "),
     warnings,
   };
+}
+
+/** Volcano's controller adds the names of a ResourceQuota, which no node has. */
+function readMinResources(given: Quantities, warn: Report): Resources {
+  const named = Object.entries(given).filter(([name]) => !/^(count\/|limits\.)/.test(name));
+  const requests = named.map(([name, amount]) => [name.replace(/^requests\./, ""), amount]);
+  return readAmounts(Object.fromEntries(requests), "spec.minResources", warn);
 }
 
 /** The type of the condition that a scheduler sets on a native PodGroup. */

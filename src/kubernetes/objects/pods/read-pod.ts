@@ -4,6 +4,7 @@ import type { Millis } from "../../../core/base/time.js";
 import type { UserGroupInformation } from "../../../core/contract/input.js";
 import type { Resources } from "../../../core/model/resources/resources.js";
 import { type Membership, readMembership } from "../declarations/membership.js";
+import { isLeader } from "../declarations/operators.js";
 import { readRunTimeLimit } from "../declarations/read-policy.js";
 import { constraintsOf } from "../parsing/constraints-of.js";
 import { fieldKeys } from "../parsing/field-keys.js";
@@ -41,6 +42,8 @@ export interface PodFacts extends Membership {
   readonly mayPreempt: boolean;
   /** A driver: it creates the other pods of its application, which cannot run without it. */
   readonly isOriginator: boolean;
+  /** A head, launcher or leader: it belongs to the minimum of its gang, and is preempted last. */
+  readonly isLeader?: boolean | undefined;
   /** The node of a DaemonSet pod. */
   readonly requiredNode: string | null;
   readonly nominatedNodeName?: string | undefined;
@@ -133,6 +136,7 @@ export function readPod(pod: PodObject, isFree: FindFreeClaim = () => false): Po
     imagePullSecrets: gang === null && taskGroupName === null ? undefined : spec.imagePullSecrets,
     unsupported: faults.length === 0 ? null : faults.join(" "),
     warnings,
+    ...(isLeader(labels) && { isLeader: true }),
     ...membership,
   };
 }

@@ -6,19 +6,32 @@ import type { PodFacts } from "../../objects/pods/read-pod.js";
 /** Holds the pods outside all declared task groups, such as a driver. */
 export const ungrouped = "(ungrouped)";
 
-type Member = Pick<PodFacts, "taskGroupName" | "role" | "subgroup" | "podSet">;
+type Member = Pick<PodFacts, "taskGroupName" | "role" | "podSet" | "isLeader" | "rank">;
 
-/** The name of a pod's role within its task group. */
-export function roleNameOf({ subgroup, role }: Member): string | undefined {
-  return subgroup ?? role;
+/**
+ * The core's task group for a pod: the declared one, split by role and by Kueue pod set. A leader
+ * gets one of its own, so that no other pod can take its part in the minimum. That is not needed
+ * for rank 0, which the core selects first.
+ */
+export function coreGroupOf(gang: Gang, pod: Member): NestedGroup {
+  const shared = sharedGroupOf(gang, pod);
+  if (!pod.isLeader || pod.rank === 0 || !hasAnonymousMembers(gang, pod)) return shared;
+  return { name: `${shared.name}/(leader)`, parent: shared.topology ? shared : shared.parent };
 }
 
-/** The core's task group for a pod: the declared one, split by role and by Kueue pod set. */
-export function coreGroupOf({ taskGroups }: Gang, pod: Member): NestedGroup {
+/** Whether the minimum that covers a pod is only a count, which any of the gang's pods can meet. */
+export function hasAnonymousMembers({ taskGroups }: Gang, pod: Member): boolean {
+  const group = findByName(taskGroups, pod.taskGroupName);
+  return (
+    group !== undefined && isZero(group.minResource) && !findByName(group.roles ?? [], pod.role)
+  );
+}
+
+function sharedGroupOf({ taskGroups }: Gang, pod: Member): NestedGroup {
   const { podSet } = pod;
   const group = findByName(taskGroups, pod.taskGroupName);
   if (group === undefined) return { name: ungrouped };
-  const role = group.roles && findByName(group.roles, roleNameOf(pod));
+  const role = group.roles && findByName(group.roles, pod.role);
   const { topology, parent } = role ?? group;
   const declared = { name: role ? `${group.name}/${role.name}` : group.name, topology, parent };
   if (podSet === undefined) return declared;

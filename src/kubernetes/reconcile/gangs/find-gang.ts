@@ -3,7 +3,7 @@ import { type Application, findFirst } from "../../cache/entries.js";
 import type { Gang } from "../../objects/declarations/gang.js";
 import { quote } from "../../objects/parsing/quote.js";
 import type { PodFacts } from "../../objects/pods/read-pod.js";
-import { findUnit } from "../subgroups/find-unit.js";
+import { findRoot } from "../trees/tree-root.js";
 
 /** The gang of an application; null if it has none; a string says why it cannot be scheduled. */
 export function findGang(book: ClusterBook, app: Application): Gang | null | string {
@@ -21,8 +21,14 @@ export function findGang(book: ClusterBook, app: Application): Gang | null | str
 function findInPodGroup(book: ClusterBook, pod: PodFacts): Gang | null | string {
   const group = book.podGroups.get(groupKeyOf(pod));
   if (group === undefined) return `there is no PodGroup ${pod.podGroup} that ganger can read`;
-  const unit = findUnit(book, pod);
-  if (unit !== undefined) return unit.blocker ?? unit.gang;
-  if (group.parent === undefined) return group.unsupported ?? group.gang;
-  return `CompositePodGroup ${quote(group.parent)} or its parent was not found`;
+  const root = findRoot(book, pod);
+  if (root === undefined)
+    return `CompositePodGroup ${quote(group.parent)} or its parent was not found`;
+  const { unsupported, gang, minResources } = root;
+  if (unsupported !== null || gang === null) return unsupported;
+  // With `LeaderReady`, a LeaderWorkerSet writes `minMember: 1` but asks for its whole group.
+  const [only] = gang.taskGroups;
+  return minResources && pod.groupSize && only?.minMember === 1
+    ? { ...gang, taskGroups: [{ ...only, minMember: pod.groupSize }] }
+    : gang;
 }

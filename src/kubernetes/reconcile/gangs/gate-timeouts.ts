@@ -6,7 +6,6 @@ import { type ClusterBook, markDirty } from "../../cache/cluster-book.js";
 import { type Application, firstOf } from "../../cache/entries.js";
 import { isSchedulable } from "../../cache/pod-state.js";
 import { groupApplicationID } from "../../objects/declarations/pod-group-spec.js";
-import { findUnit } from "../subgroups/find-unit.js";
 import { type Fit, findPartialGangs } from "./partial-gangs.js";
 
 /** A check tries to place every pending gang, which is too costly for each change of a pod. */
@@ -66,7 +65,7 @@ export class GateTimeouts {
 
   private findPartial(state: SchedulerState, ids: readonly string[]): ReadonlyMap<string, Fit> {
     const { book } = this;
-    const timed = ids.filter((id) => hasTimeout(book, book.applications.get(id)));
+    const timed = ids.filter((id) => hasTimeout(book.applications.get(id)));
     if (timed.length === 0) return new Map();
     return lookInto(state, this.host, (view) => {
       const [partition] = view.partitions;
@@ -89,14 +88,14 @@ function isPending({ submission, hasStarted, members }: Application): boolean {
  * Only YuniKorn task groups and plain Kubernetes PodGroups time out: other schedulers let a gang
  * wait, and single pods would lose their topology request.
  */
-function hasTimeout(book: ClusterBook, app: Application | undefined): boolean {
+function hasTimeout(app: Application | undefined): boolean {
   const declaration = app?.submission?.plan?.declaration;
   if (app === undefined || declaration === undefined) return false;
   if ([declaration, ...declaration.taskGroups].some(({ topology }) => topology)) return false;
   const first = firstOf(app);
   const isKueue =
     app.id === groupApplicationID(first.namespace, first.taskGroupName ?? "", "kueue");
-  return !isKueue && first.podGroupFormat === undefined && findUnit(book, first) === undefined;
+  return !isKueue && first.podGroupFormat === undefined && !app.submission?.plan?.isTree;
 }
 
 /** A Hard gang fails, unless only its driver lacks a node. Any other continues as single pods. */

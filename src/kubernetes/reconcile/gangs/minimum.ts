@@ -2,10 +2,11 @@ import { groupBy } from "../../../core/base/group-by.js";
 import { ascending, inOrder } from "../../../core/base/order.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import type { Application, Pod } from "../../cache/entries.js";
-import { isRunning, isSchedulable } from "../../cache/pod-state.js";
+import { hasRunningMember, isRunning, isSchedulable } from "../../cache/pod-state.js";
 import type { Gang, Role, TaskGroup } from "../../objects/declarations/gang.js";
+import { isInMPIJob, operatorKeys } from "../../objects/declarations/operators.js";
 import type { PodFacts } from "../../objects/pods/read-pod.js";
-import { coreGroupOf, roleNameOf, ungrouped } from "./core-group.js";
+import { coreGroupOf, hasAnonymousMembers, ungrouped } from "./core-group.js";
 import { successesOfRun } from "./successes.js";
 
 /** The pods that make up the minimum of a gang, and the members that are missing from it. */
@@ -13,6 +14,7 @@ export interface Minimum {
   readonly pods: readonly PodFacts[];
   readonly shortfalls: readonly Shortfall[];
   readonly hasStarted: boolean;
+  readonly hasSuccesses: boolean;
 }
 
 /** A task group or role with fewer schedulable pods than its `minMember`. */
@@ -22,20 +24,25 @@ export interface Shortfall {
   readonly present: number;
   /** Not counting members that have succeeded, so it can be 0. */
   readonly missing: number;
+  /** The missing member is the leader, whatever the number of pods. */
+  readonly isLeader?: boolean;
 }
 
-const runningThenOldest = inOrder<PodFacts>(
+const selectionOrder = inOrder<PodFacts>(
+  ascending(({ isLeader }) => Number(!isLeader)),
   ascending(({ nodeName }) => (nodeName === null ? 1 : 0)),
   ascending(({ createdAt }) => createdAt),
   ascending(({ name }) => name),
 );
 
-/** Fills each role, then the rest of each task group. A driver is part of the minimum. */
+/**
+ * Fills each role, then the rest of each task group. Leaders and a driver are part of the minimum.
+ */
 export function selectMinimum(book: ClusterBook, app: Application, gang: Gang): Minimum {
   const candidates = factsOf(
     [...app.members].filter((pod) => isRunning(book, pod) || isSchedulable(book, pod)),
-  ).sort(runningThenOldest);
-  const hasStarted = candidates.some(({ nodeName }) => nodeName !== null);
+  ).sort(selectionOrder);
+  const hasStarted = hasRunningMember(book, app);
   const succeeded = successesOfRun(
     book,
     factsOf([...book.succeeded.get(app.id)]),
@@ -69,7 +76,37 @@ export function selectMinimum(book: ClusterBook, app: Application, gang: Gang): 
   }
   if (gang.isIndivisible)
     for (const pod of candidates) if (pod.nodeName !== null) selected.add(pod);
-  return { pods: [...selected], shortfalls, hasStarted };
+  const hasSuccesses = succeeded.length > 0;
+  const minimum = { pods: [...selected], shortfalls, hasStarted, hasSuccesses };
+  return lacksLeader(app, gang, [...candidates, ...succeeded])
+    ? withLeader(gang, minimum)
+    : minimum;
+}
+
+/** An MPIJob always has a launcher; of other workloads, a leader is known only once it was seen. */
+function lacksLeader({ expected }: Application, gang: Gang, pods: readonly PodFacts[]): boolean {
+  const [first] = pods;
+  if (first === undefined || pods.some(({ isLeader }) => isLeader)) return false;
+  const lost = [...(expected?.values() ?? [])].find(({ facts }) => facts.isLeader)?.facts;
+  if (lost !== undefined) return lost.rank !== 0 && hasAnonymousMembers(gang, lost);
+  return isInMPIGroup(first) && gang.taskGroups.every(({ roles }) => roles === undefined);
+}
+
+/** The operator names the PodGroup after the MPIJob. */
+function isInMPIGroup({ labels, podGroup }: PodFacts): boolean {
+  return isInMPIJob(labels) && labels[operatorKeys.kubeflowJob] === podGroup;
+}
+
+/** Gives the leader the part of a missing member, or else of the last selected one. */
+function withLeader({ taskGroups: [group] }: Gang, minimum: Minimum): Minimum {
+  if (group === undefined) return minimum;
+  const { pods, shortfalls } = minimum;
+  const open = shortfalls.find(({ role, missing }) => role === undefined && missing > 0);
+  const leader = { group, role: undefined, present: pods.length, missing: 1, isLeader: true };
+  const others = shortfalls.map((each) =>
+    each === open ? { ...each, missing: each.missing - 1 } : each,
+  );
+  return { ...minimum, pods: open ? pods : pods.slice(0, -1), shortfalls: [...others, leader] };
 }
 
 /** How many running pods raise the minimum, because the core would preempt them one by one. */
@@ -87,7 +124,7 @@ function indexByRole(
   pods: readonly PodFacts[],
 ): (group: TaskGroup, role: Role | undefined) => readonly PodFacts[] {
   const byGroup = groupBy(pods, ({ taskGroupName }) => taskGroupName);
-  const byRole = groupBy(pods, roleNameOf);
+  const byRole = groupBy(pods, ({ role }) => role);
   return ({ name }, role) =>
     (role
       ? byRole.get(role.name)?.filter((pod) => pod.taskGroupName === name)

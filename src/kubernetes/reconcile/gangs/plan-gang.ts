@@ -1,36 +1,21 @@
-import type { Millis } from "../../../core/base/time.js";
-import {
-  amountOf,
-  isZero,
-  noResources,
-  plus,
-  typesOf,
-} from "../../../core/model/resources/resources.js";
+import { isZero } from "../../../core/model/resources/resources.js";
 import { type ClusterBook, groupKeyOf } from "../../cache/cluster-book.js";
 import { type Application, firstOf } from "../../cache/entries.js";
-import { isSchedulable } from "../../cache/pod-state.js";
-import type { GangPlan, PlaceholderSlot } from "../../cache/submission.js";
-import type { Gang, TaskGroup } from "../../objects/declarations/gang.js";
-import { groupApplicationID } from "../../objects/declarations/pod-group-spec.js";
+import { isInGang, isSchedulable } from "../../cache/pod-state.js";
+import type { GangPlan } from "../../cache/submission.js";
+import type { Gang } from "../../objects/declarations/gang.js";
 import { quote } from "../../objects/parsing/quote.js";
 import type { Report } from "../../objects/parsing/read-amounts.js";
-import { placeholderName } from "../../objects/pods/placeholder-pod.js";
-import { findUnit } from "../subgroups/find-unit.js";
+import { coreGroupOf } from "./core-group.js";
 import { declareGang } from "./declaration.js";
-import { countTiedSurplus, type Minimum, type Shortfall, selectMinimum } from "./minimum.js";
+import { type DeferredMembers, findDeferredMembers } from "./deferred-members.js";
+import { planRemainder, sumOf } from "./min-resources.js";
+import { countTiedSurplus, type Minimum, selectMinimum } from "./minimum.js";
+import { existingSlots, hasSize, planSlots } from "./placeholders.js";
 import { countNeverBound } from "./start-deadline.js";
+import { defaultPlaceholderTimeoutMs, type Wait, waitForSurplus } from "./wait.js";
 
-/** Why an application is not submitted to the core yet. */
-export interface Wait {
-  readonly reason: string;
-  /** When to look again; null: only a change in the cluster helps. */
-  readonly until: Millis | null;
-}
-
-/** YuniKorn's default placeholder timeout. */
-const softTimeoutMs = 15 * 60_000;
-
-/** Plans the submission of a gang. Null: its pods are scheduled one by one. */
+/** Plans the submission of a gang without subgroups. Null: its pods are scheduled one by one. */
 export function planGang(
   book: ClusterBook,
   app: Application,
@@ -38,39 +23,56 @@ export function planGang(
   warn: Report,
 ): GangPlan | Wait | null {
   const minimum = selectMinimum(book, app, gang);
-  const { pods, shortfalls, hasStarted } = minimum;
-  const wait = hasStarted ? undefined : waitForMembers(book, app, gang, minimum);
+  const { pods, hasStarted, hasSuccesses } = minimum;
+  const deferred = findDeferredMembers(book, app, gang, minimum);
+  const wait = hasStarted ? undefined : waitForMembers(book, app, gang, minimum, deferred);
   if (wait !== undefined) return wait;
-  const slots = hasStarted ? existingSlots(app) : shortfalls.flatMap((each) => slotsFor(app, each));
+  const known = deferred && "slots" in deferred ? deferred : undefined;
+  if (known?.hasRest)
+    warn("The gang starts without the later Jobs of its JobSet. Their capacity is held for them.");
+  const expected = known?.slots ?? planSlots(book, app, minimum, warn);
+  const slots = hasStarted ? existingSlots(app) : expected;
   const faults = new Set<string>();
   const refuse = (fault: string) => faults.add(fault);
-  const declaration = declareGang(book, app, gang, minimum, { refuse, warn });
+  const declaration = declareGang(book, app, gang, minimum, known?.slots, { refuse, warn });
   const { taskGroups, disruption } = declaration;
   if (faults.size > 0 && !hasStarted) return { reason: [...faults].join("; "), until: null };
   if (taskGroups.every(({ minMember }) => minMember === 0)) return null;
-  const total = [...pods.map((pod) => pod.resources), ...slots.map(({ size }) => size)].reduce(
-    plus,
-    noResources,
-  );
-  const group = book.podGroups.get(groupKeyOf(firstOf(app)));
-  const isWholeGroup =
-    group && app.id === groupApplicationID(group.namespace, group.name, group.format);
-  const minResources = (isWholeGroup && group.minResources) || noResources;
-  if (typesOf(total).some((type) => amountOf(minResources, type) > amountOf(total, type))) {
-    warn("spec.minResources of the PodGroup is ignored: its minMember pods request less.");
-  }
+  const total = sumOf([...pods.map((pod) => pod.resources), ...slots.map(({ size }) => size)]);
+  const missing = minimum.shortfalls.reduce((sum, each) => sum + each.missing, 0);
+  const { minResources, ...remainder } = planRemainder(book, app, gang, {
+    total,
+    hasStarted,
+    hasSuccesses,
+    deferred: known?.hasRest ? [] : expected.filter(({ isVirtual }) => isVirtual),
+    missing,
+  });
   // Controllers also create groups of one, which must run in queues that accept no gangs.
-  const isTrivial =
-    pods.length === 1 && shortfalls.length === 0 && disruption === "member" && pods[0]?.podGroup;
-  if (isTrivial && [declaration, ...taskGroups].every(({ topology }) => !topology)) return null;
+  const isOptional =
+    book.podGroups.get(groupKeyOf(firstOf(app)))?.gang?.taskGroups[0]?.minMember === 1 &&
+    disruption === "member" &&
+    [declaration, ...taskGroups].every(({ topology }) => !topology);
+  if (isOptional && pods.length + missing === 1 && minResources === undefined) return null;
+  const outsiders = hasStarted ? undefined : findOutsiders(app);
   return {
     gang,
-    declaration,
+    declaration: { ...declaration, ...(minResources && { minResources }) },
+    groupOf: (pod) => (outsiders?.has(pod.uid) ? null : coreGroupOf(gang, pod).name),
     slots,
     total,
     tiedSurplus: countTiedSurplus(book, app, gang),
     startSize: hasStarted ? countNeverBound(book, app, minimum) : pods.length,
+    ...(isOptional && { isOptional }),
+    ...remainder,
   };
+}
+
+/**
+ * Bound pods that only share the application. As members, they would make the gang a started one.
+ */
+function findOutsiders({ members }: Application): ReadonlySet<string> | undefined {
+  const bound = [...members].filter((pod) => pod.facts.nodeName !== null && !isInGang(pod));
+  return bound.length === 0 ? undefined : new Set(bound.map(({ facts }) => facts.uid));
 }
 
 /** Undefined: the gang can be submitted. Null: a Soft gang has timed out. */
@@ -79,11 +81,13 @@ function waitForMembers(
   app: Application,
   gang: Gang,
   { pods, shortfalls }: Minimum,
+  deferred: DeferredMembers | undefined,
 ): Wait | null | undefined {
   const incomplete = shortfalls.filter(({ missing }) => missing > 0);
   const blocked = [...app.members].find(
     (pod) =>
       !pod.facts.isLeaving &&
+      pod.facts.nodeName === null &&
       !isSchedulable(book, pod) &&
       incomplete.some(({ group }) => group.name === pod.facts.taskGroupName),
   );
@@ -93,63 +97,23 @@ function waitForMembers(
       until: null,
     };
   const [first] = [...incomplete, ...shortfalls];
-  if (first === undefined) {
-    const fixesDomain = gang.hasNoMinimum || findUnit(book, firstOf(app))?.fixesDomain;
-    return fixesDomain ? waitForSurplus(book, app) : undefined;
-  }
+  if (first === undefined) return gang.hasNoMinimum ? waitForSurplus(book, app) : undefined;
   const { name, minMember } = first.role ?? first.group;
-  const reason = `group ${quote(name)} has ${first.present} of ${minMember} members`;
+  const count = first.isLeader ? "no leader" : `${first.present} of ${minMember} members`;
+  const advice = deferred && "advice" in deferred ? `; ${deferred.advice}` : "";
+  const reason = `group ${quote(name)} has ${count}${advice}`;
   const isSoft = gang.style === "Soft";
   // A driver creates the missing members only once it runs.
   const hasDriver = isSoft && pods.some(({ isOriginator }) => isOriginator);
+  const isDeferred = deferred !== undefined && "slots" in deferred;
+  if (isDeferred && deferred.isCertain) return undefined;
   if (
+    isDeferred ||
     incomplete.every(({ group }) => hasSize(group) || (hasDriver && !isZero(group.minResource)))
   ) {
     const until = app.joinedAt + book.settings.gatherMs;
     return until <= book.now || app.placeholders.size > 0 ? undefined : { reason, until };
   }
-  const until = isSoft ? app.joinedAt + (gang.timeoutMs || softTimeoutMs) : null;
+  const until = isSoft ? app.joinedAt + (gang.timeoutMs || defaultPlaceholderTimeoutMs) : null;
   return until !== null && until <= book.now ? null : { reason, until };
-}
-
-/** The first pod fixes the domain, so the core should see the pods that are still being created. */
-function waitForSurplus(
-  { now, settings: { gatherMs } }: ClusterBook,
-  app: Application,
-): Wait | undefined {
-  const until = Math.min(app.joinedAt + gatherMs, firstOf(app).createdAt + 5 * gatherMs);
-  return until <= now ? undefined : { reason: "waiting for further pods of its group", until };
-}
-
-/** Whether a placeholder would reserve more than a pod slot. */
-function hasSize({ minResource }: TaskGroup): boolean {
-  return typesOf(minResource).some((type) => type !== "pods");
-}
-
-/** The placeholders whose pods exist. */
-export function existingSlots({ placeholders }: Application): readonly PlaceholderSlot[] {
-  return [...placeholders.values()]
-    .filter(({ facts, releaseType }) => releaseType === null && !facts.isLeaving)
-    .map(({ facts }) => ({
-      name: facts.name,
-      taskGroupName: facts.taskGroupName ?? "",
-      size: facts.resources,
-    }));
-}
-
-/** Existing placeholder pods are used first. */
-function slotsFor(
-  app: Application,
-  { group, present, missing }: Shortfall,
-): readonly PlaceholderSlot[] {
-  const { name: taskGroupName, minResource: size } = group;
-  const slots = existingSlots(app)
-    .filter((slot) => slot.taskGroupName === taskGroupName)
-    .slice(0, missing);
-  const owner = firstOf(app);
-  for (let number = present; slots.length < missing; number++) {
-    const name = placeholderName(owner, group, number);
-    if (!app.placeholders.has(name)) slots.push({ name, taskGroupName, size });
-  }
-  return slots;
 }

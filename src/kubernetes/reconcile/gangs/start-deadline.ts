@@ -1,15 +1,12 @@
 import { type ClusterBook, groupKeyOf } from "../../cache/cluster-book.js";
 import type { Application, Pod } from "../../cache/entries.js";
 import { isPlaced } from "../../cache/pod-state.js";
+import type { GangStart } from "../../cache/submission.js";
+import { hasRunningMinimum } from "../trees/tree-start.js";
 import type { Minimum } from "./minimum.js";
+import { maxStartAgeMs } from "./wait.js";
 
 const defaultTimeoutMs = 5 * 60_000;
-
-/**
- * A start that a crash interrupted looks like a gang that has lost a member and kept a surplus one.
- * A new leader assumes the former only up to this age.
- */
-export const maxStartAgeMs = 60 * 60_000;
 
 /**
  * Recognizes a start that the previous leader left unfinished: the pods are exactly the minimum,
@@ -51,18 +48,25 @@ export function noteBound(book: ClusterBook, { application: app, facts }: Pod): 
   const start = book.starts.get(app);
   if (start === undefined) return;
   start.remaining -= 1;
-  if (start.remaining > 0) return;
+  if (start.remaining <= 0) endStart(book, app, start);
+}
+
+function endStart(book: ClusterBook, app: Application, { deadline }: GangStart): void {
   book.starts.delete(app);
-  book.timers.delete(app, start.deadline);
+  book.timers.delete(app, deadline);
 }
 
 /** Evicts a gang that was never completely bound, whatever its disruption mode. */
 export function enforceStartDeadline(book: ClusterBook, app: Application): void {
   const start = book.starts.get(app);
-  if (start === undefined || start.deadline > book.now) return;
+  if (start === undefined) return;
+  const isTree = start.remaining === Number.POSITIVE_INFINITY;
+  if (isTree && hasRunningMinimum(book, app)) return endStart(book, app, start);
+  if (start.deadline > book.now) return;
   book.starts.delete(app);
   app.evictedAt = book.now;
-  const reason = `${start.remaining} of its gang's members could not be bound in time`;
+  const count = isTree ? "some" : start.remaining;
+  const reason = `${count} of its gang's members could not be bound in time`;
   for (const pod of app.members) {
     if (!isPlaced(book, pod)) continue;
     pod.releaseType = "PREEMPTED_BY_SCHEDULER";

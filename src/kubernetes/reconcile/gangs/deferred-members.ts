@@ -1,0 +1,129 @@
+import { groupBy } from "../../../core/base/group-by.js";
+import { isZero, type Resources, resourcesOf } from "../../../core/model/resources/resources.js";
+import { type ClusterBook, groupKeyOf, jobKeyOf } from "../../cache/cluster-book.js";
+import type { Application } from "../../cache/entries.js";
+import type { PlaceholderSlot } from "../../cache/submission.js";
+import { guessWorker } from "../../filters/expected-pods.js";
+import type { Gang } from "../../objects/declarations/gang.js";
+import { operatorKeys } from "../../objects/declarations/operators.js";
+import type { PodFacts } from "../../objects/pods/read-pod.js";
+import { coreGroupOf } from "./core-group.js";
+import { excessOf, minResourcesOf, sumOf } from "./min-resources.js";
+import type { Minimum } from "./minimum.js";
+
+/**
+ * Members of a PodGroup's minimum that its operator creates only after other members run. Waiting
+ * for them would be a deadlock, so the gang starts with capacity held for them:
+ *
+ * - the workers of a LeaderWorkerSet with `exclusive-topology` or `startupPolicy: LeaderReady`;
+ * - all but the first pod of each Job of a JobSet with `exclusive-topology`;
+ * - the Jobs of a JobSet that have `dependsOn`;
+ * - the launcher of an MPIJob with `launcherCreationPolicy: WaitForWorkersReady`.
+ */
+export type DeferredMembers =
+  | {
+      /** Placeholders without pods, for the members whose size is known. */
+      readonly slots: readonly PlaceholderSlot[];
+      /** Whether the other missing members are known only in sum, from `minResources`. */
+      readonly hasRest: boolean;
+      /** False: only their absence shows that they are deferred, so wait for them briefly. */
+      readonly isCertain: boolean;
+    }
+  /** Their size is unknown. The advice names the setting to change. */
+  | { readonly advice: string };
+
+type Slot = Omit<PlaceholderSlot, "name">;
+
+/** The deferred members, if they account for all that a gang lacks. */
+export function findDeferredMembers(
+  book: ClusterBook,
+  app: Application,
+  gang: Gang,
+  { pods, shortfalls }: Minimum,
+): DeferredMembers | undefined {
+  const missing = shortfalls.reduce((sum, each) => sum + each.missing, 0);
+  const [first] = pods;
+  if (missing === 0 || first === undefined || first.podGroup === null) return undefined;
+  const stated = minResourcesOf(book, app);
+  const share = shareOf(excessOf(stated, sumOf(pods.map((pod) => pod.resources))), missing);
+  const found = (slots: readonly Slot[], isCertain: boolean, hasRest = false): DeferredMembers => ({
+    slots: slots.map((slot, i) => ({
+      ...slot,
+      name: `${first.uid}/expected/${i}`,
+      isVirtual: true,
+    })),
+    hasRest,
+    isCertain,
+  });
+  const slotLike = (pod: PodFacts): Slot => ({
+    taskGroupName: coreGroupOf(gang, pod).name,
+    size: pod.resources,
+    template: pod,
+  });
+  const leader = pods.find(({ isLeader, groupSize }) => isLeader && groupSize !== undefined);
+  if (leader !== undefined && createsWorkersLater(book, leader)) {
+    const worker = pods.find((pod) => pod !== leader);
+    if (worker === undefined && isZero(stated)) return adviceFor("workers", "exclusive-topology");
+    const template = worker ?? guessWorker(book, leader, share, missing);
+    const slot = worker ? slotLike(worker) : { ...slotLike(leader), size: share, template };
+    return found(Array(missing).fill(slot), true);
+  }
+  if (missing === 1 && shortfalls.some(({ isLeader }) => isLeader)) {
+    if (isZero(stated)) return adviceFor("launcher", "launcherCreationPolicy: WaitForWorkersReady");
+    const { name } = coreGroupOf(gang, { taskGroupName: first.taskGroupName, isLeader: true });
+    const template = guessWorker(book, first, share);
+    return found([{ taskGroupName: name, size: share, template }], false);
+  }
+  const followers = findFollowers(book, pods, pods.length + missing);
+  if (followers.length >= missing) return found(followers.slice(0, missing).map(slotLike), true);
+  if (!hasLaterJobs(book, app, [...pods, ...followers])) return undefined;
+  return isZero(stated)
+    ? adviceFor("further Jobs", "dependsOn")
+    : found(followers.map(slotLike), false, true);
+}
+
+function adviceFor(members: string, setting: string): DeferredMembers {
+  const remedy = `set spec.minResources of the PodGroup, or remove ${setting}`;
+  return { advice: `if its operator creates the ${members} only later, ${remedy}` };
+}
+
+/** LeaderWorkerSet writes `minMember: 1` for `startupPolicy: LeaderReady`. */
+function createsWorkersLater({ podGroups }: ClusterBook, leader: PodFacts): boolean {
+  const declared = podGroups.get(groupKeyOf(leader))?.gang?.taskGroups[0]?.minMember;
+  return leader.isExclusive === true || declared === 1;
+}
+
+function shareOf(total: Resources, count: number): Resources {
+  const each = Object.entries(total).map(
+    ([type, amount]) => [type, Math.ceil(amount / count)] as const,
+  );
+  return resourcesOf(new Map([...each, ["pods", 1]]));
+}
+
+/**
+ * For each pod that the Jobs of an exclusive JobSet have yet to create, the first pod of its Job.
+ *
+ * @param size  of the gang, which is divided evenly if the Jobs cannot be read
+ */
+export function findFollowers(
+  book: ClusterBook,
+  pods: readonly PodFacts[],
+  size: number,
+): readonly PodFacts[] {
+  const exclusive = pods.filter((pod) => pod.isExclusive && operatorKeys.jobSet in pod.labels);
+  const byJob = groupBy(exclusive, jobKeyOf);
+  return [...byJob].flatMap(([key, own]) => {
+    const wanted = book.jobs.get(key)?.size ?? Math.ceil(size / byJob.size);
+    return Array.from({ length: wanted - own.length }, () => own[0] ?? []).flat();
+  });
+}
+
+/** Whether the Jobs of a JobSet that have pods are complete, and it has more Jobs than these. */
+function hasLaterJobs(book: ClusterBook, app: Application, pods: readonly PodFacts[]): boolean {
+  const succeeded = [...book.succeeded.get(app.id)].map(({ facts }) => facts);
+  const byJob = groupBy([...pods, ...succeeded], jobKeyOf);
+  return (
+    Number(pods[0]?.labels[operatorKeys.jobSetJobs]) > byJob.size &&
+    [...byJob].every(([key, own]) => own.length >= (book.jobs.get(key)?.size ?? 0))
+  );
+}

@@ -1,0 +1,119 @@
+import type { Request } from "../../../core/contract/input.js";
+import { isZero, typesOf } from "../../../core/model/resources/resources.js";
+import type { ClusterBook } from "../../cache/cluster-book.js";
+import { seatOf } from "../../cache/deprecated-fields.js";
+import { type Application, firstOf } from "../../cache/entries.js";
+import { isSchedulable } from "../../cache/pod-state.js";
+import type { PlaceholderSlot } from "../../cache/submission.js";
+import type { TaskGroup } from "../../objects/declarations/gang.js";
+import type { Report } from "../../objects/parsing/read-amounts.js";
+import { placeholderName } from "../../objects/pods/placeholder-pod.js";
+import { findFollowers } from "./deferred-members.js";
+import { excessOf } from "./min-resources.js";
+import type { Minimum } from "./minimum.js";
+
+/** Whether a placeholder would reserve more than a pod slot. */
+export function hasSize({ minResource }: TaskGroup): boolean {
+  return typesOf(minResource).some((type) => type !== "pods");
+}
+
+/** The placeholders whose pods exist. */
+export function existingSlots({ placeholders }: Application): readonly PlaceholderSlot[] {
+  return [...placeholders.values()]
+    .filter(({ facts, releaseType }) => releaseType === null && !facts.isLeaving)
+    .map(({ facts }) => ({
+      name: facts.name,
+      taskGroupName: facts.taskGroupName ?? "",
+      size: facts.resources,
+    }));
+}
+
+/**
+ * A placeholder for each missing member of a task group with a declared size. Existing placeholder
+ * pods are used first. A ResourceQuota would count new ones, and refuse the members that they wait
+ * for, so they get no pods in such a namespace unless an autoscaler has to see them.
+ */
+export function planSlots(
+  book: ClusterBook,
+  app: Application,
+  { pods, shortfalls }: Minimum,
+  warn: Report,
+): readonly PlaceholderSlot[] {
+  const owner = firstOf(app);
+  const hasQuota = book.podQuotas.get(owner.namespace).size > 0;
+  const isVirtual = hasQuota && book.settings.startGate === "fit";
+  const slots = shortfalls.flatMap(({ group, present, missing }) => {
+    const { name: taskGroupName, minResource: size } = group;
+    const own = existingSlots(app)
+      .filter((slot) => slot.taskGroupName === taskGroupName)
+      .slice(0, missing);
+    for (let number = present; own.length < missing && !isZero(size); number++) {
+      const name = placeholderName(owner, group, number);
+      if (!app.placeholders.has(name))
+        own.push({ name, taskGroupName, size, ...(isVirtual && { isVirtual }) });
+    }
+    const peers = pods.filter((pod) => pod.taskGroupName === taskGroupName);
+    const followers = findFollowers(book, peers, group.minMember);
+    return own.map((slot, i) => (followers[i] ? { ...slot, template: followers[i] } : slot));
+  });
+  if (hasQuota && !isVirtual && slots.length > 0) warn(quotaWarning);
+  return slots;
+}
+
+const quotaWarning =
+  "With --start-gate quota, placeholder pods count against the ResourceQuota of the namespace. " +
+  "Unless it allows twice the size of the gang, the API server may refuse the other members.";
+
+/** Has the pod of a placeholder created, on a node or pending. */
+export function createPlaceholder(
+  book: ClusterBook,
+  app: Application,
+  slot: PlaceholderSlot,
+  nodeName: string | null,
+): void {
+  const gang = app.submission?.plan?.gang;
+  if (gang === undefined || slot.isVirtual) return;
+  book.actions.push({
+    kind: "createPlaceholder",
+    owner: firstOf(app),
+    gang,
+    seat: seatOf(slot),
+    nodeName,
+    image: book.settings.placeholderImage,
+  });
+}
+
+/** Gives up a placeholder. If it has a pod, reconciling that pod deletes and releases it. */
+export function releaseSlot(book: ClusterBook, app: Application, name: string): readonly Request[] {
+  app.submission?.placeholders?.delete(name);
+  const pod = app.placeholders.get(name);
+  if (pod !== undefined) {
+    book.dirty.pods.add(pod);
+    return [];
+  }
+  const terminationType = "STOPPED_BY_RM";
+  return [
+    { kind: "releaseAllocation", applicationID: app.id, allocationKey: name, terminationType },
+  ];
+}
+
+/**
+ * Gives up the placeholders without pods once a member arrives that cannot replace them, because
+ * it is larger or in another task group than expected. They would be in its way. It gets their
+ * capacity first, as the repair of its gang.
+ */
+export function releaseWrongSlots(book: ClusterBook, app: Application): readonly Request[] {
+  const { plan, placeholders } = app.submission ?? {};
+  const slots = [...(placeholders?.values() ?? [])].filter(({ isVirtual }) => isVirtual);
+  if (!plan || slots.length === 0 || !app.hasStarted) return [];
+  const isWrong = [...app.members].some((pod) => {
+    if (pod.held.as !== "nothing" || !isSchedulable(book, pod)) return false;
+    const name = plan.groupOf(pod.facts);
+    const own = slots.filter(({ taskGroupName }) => taskGroupName === name);
+    return own.length === 0
+      ? !plan.declaration.taskGroups.some((group) => group.name === name)
+      : !own.some(({ size }) => isZero(excessOf(pod.facts.resources, size)));
+  });
+  app.isStale ||= isWrong;
+  return isWrong ? slots.flatMap(({ name }) => releaseSlot(book, app, name)) : [];
+}

@@ -1,0 +1,28 @@
+import type { Millis } from "../../../core/base/time.js";
+import type { ClusterBook } from "../../cache/cluster-book.js";
+import { type Application, firstOf } from "../../cache/entries.js";
+
+/** Why the pending pods of an application are not sent to the core yet. */
+export interface Wait {
+  readonly reason: string;
+  /** When to look again; null: only a change in the cluster helps. */
+  readonly until: Millis | null;
+}
+
+/** YuniKorn's default placeholder timeout. */
+export const defaultPlaceholderTimeoutMs: Millis = 15 * 60_000;
+
+/**
+ * A start that a crash interrupted looks like a gang that has lost a member and kept a surplus one.
+ * A new leader assumes the former only up to this age.
+ */
+export const maxStartAgeMs: Millis = 60 * 60_000;
+
+/** The first pod fixes the domain, so the core should see the pods that are still being created. */
+export function waitForSurplus(
+  { now, settings: { gatherMs } }: ClusterBook,
+  app: Application,
+): Wait | undefined {
+  const until = Math.min(app.joinedAt + gatherMs, firstOf(app).createdAt + 5 * gatherMs);
+  return until <= now ? undefined : { reason: "waiting for further pods of its group", until };
+}

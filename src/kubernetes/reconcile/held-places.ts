@@ -1,0 +1,175 @@
+import { groupBy } from "../../core/base/group-by.js";
+import type { Millis } from "../../core/base/time.js";
+import type { Request } from "../../core/contract/input.js";
+import { amountOf, noResources, typesOf } from "../../core/model/resources/resources.js";
+import { type ClusterBook, jobKeyOf } from "../cache/cluster-book.js";
+import { type Application, type ExpectedPod, nothing, type Pod } from "../cache/entries.js";
+import { isPlaced, isRunning } from "../cache/pod-state.js";
+import type { GangPlan } from "../cache/submission.js";
+import { operatorKeys } from "../objects/declarations/operators.js";
+import { hasSucceeded, type PodFacts } from "../objects/pods/read-pod.js";
+import { excessOf, minResourcesOf, sumOf } from "./gangs/min-resources.js";
+import { release } from "./pod-requests.js";
+import { hasRunningMinimum } from "./trees/tree-start.js";
+
+// A controller creates a replacement only after the old pod has ended, and a Job waits ten seconds
+// or more. Waiting work would take the capacity first, so the core holds it for a gang's lost
+// members. No object says that a replacement will come. This file infers it, and withdraws the
+// expectation once the evidence is gone, because a held place idles for up to five minutes.
+
+/**
+ * How long the places of a gang without pods are held. A JobSet or LeaderWorkerSet that restarts
+ * deletes all its pods and recreates them within seconds; one that is deleted looks the same.
+ */
+const restartMs = 10_000;
+
+/**
+ * Releases the members of a gang that have ended since the last reconciliation. Their places are
+ * held if they failed, or if they were deleted and their gang is now below a minimum. A
+ * deleted surplus member was probably scaled away.
+ */
+export function releaseEndedMembers(
+  book: ClusterBook,
+  app: Application,
+  ended: readonly Pod[],
+): readonly Request[] {
+  const plan = app.submission?.plan;
+  if (app.submission && ended.some(({ facts }) => endsRun(facts)))
+    app.submission.isFinishing = true;
+  const lost = ended.filter((pod) => isLost(book, pod));
+  const held = new Set<Pod>();
+  if (plan && lost.length > 0) {
+    const isNeeded = shortfallCounter(book, app, plan);
+    const deadlineOf = deadlines(book, app);
+    for (const pod of lost) {
+      const { facts } = pod;
+      const expected = { facts, lostAt: book.now, hadJob: book.jobs.has(jobKeyOf(facts)) };
+      if (deadlineOf(expected) <= book.now || !(isNeeded(facts) || !facts.isLeaving)) continue;
+      app.expected = (app.expected ?? new Map()).set(facts.uid, expected);
+      held.add(pod);
+    }
+  }
+  return ended.map((pod) => {
+    const request = release(pod);
+    pod.held = nothing;
+    return held.has(pod) ? { ...request, replacementExpected: true } : request;
+  });
+}
+
+/** A pod that the book still has, under the same UID, has only moved to another application. */
+function isLost({ pods }: ClusterBook, { facts, releaseType }: Pod): boolean {
+  return (
+    facts.nodeName !== null && releaseType === null && !hasSucceeded(facts) && !pods.has(facts.uid)
+  );
+}
+
+/** Its operator deletes the other pods once a leader or driver has succeeded. */
+function endsRun(facts: PodFacts): boolean {
+  return hasSucceeded(facts) && (facts.isLeader === true || facts.isOriginator);
+}
+
+/** Tells for one lost pod after another whether a minimum, of members or resources, lacks it. */
+function shortfallCounter(
+  book: ClusterBook,
+  app: Application,
+  { declaration, groupOf }: GangPlan,
+): (pod: PodFacts) => boolean {
+  const present = [
+    ...[...app.members].filter((pod) => isPlaced(book, pod)),
+    ...(app.expected?.values() ?? []),
+  ].map(({ facts }) => facts);
+  const byGroup = groupBy(present, groupOf);
+  const inCore = book.partition?.applications.get(app.id)?.gang?.minimums;
+  const lacking = new Map<string | null, number>(
+    (inCore ?? declaration.taskGroups).map(({ name, minMember }) => [
+      name,
+      minMember - (byGroup.get(name)?.length ?? 0),
+    ]),
+  );
+  let lackingInTotal = (declaration.minTotalMembers ?? 0) - present.length;
+  const stated = app.members.size > 0 ? minResourcesOf(book, app) : noResources;
+  let unused = excessOf(stated, sumOf(present.map(({ resources }) => resources)));
+  return (pod) => {
+    const isStated = typesOf(unused).some((type) => amountOf(pod.resources, type) > 0);
+    unused = excessOf(unused, pod.resources);
+    const name = groupOf(pod);
+    const count = lacking.get(name) ?? 0;
+    lacking.set(name, count - 1);
+    return lackingInTotal-- > 0 || count > 0 || isStated;
+  };
+}
+
+/** Until when each lost pod of an application can be expected back, judging by its controller. */
+function deadlines(book: ClusterBook, app: Application): (pod: ExpectedPod) => Millis {
+  const { now, jobs } = book;
+  const { plan, isFinishing } = app.submission ?? {};
+  const members = [...app.members];
+  const staying = members.filter(({ facts }) => !facts.isLeaving);
+  const byJob = groupBy(staying, ({ facts }) => jobKeyOf(facts));
+  const groups = new Set(plan?.isTree ? staying.map(({ facts }) => plan.groupOf(facts)) : []);
+  const hasOptionalGroups = plan?.isTree && staying.length > 0 && hasRunningMinimum(book, app);
+  let lastLossAt = Number.NEGATIVE_INFINITY;
+  for (const { lostAt = lastLossAt } of app.expected?.values() ?? [])
+    lastLossAt = Math.max(lastLossAt, lostAt);
+  return ({ facts, lostAt = now, hadJob }) => {
+    const key = jobKeyOf(facts);
+    const job = jobs.get(key);
+    if (isFinishing || job?.stoppedBy === "suspension") return now;
+    if (job !== undefined && job.stoppedBy === undefined) {
+      const running = byJob.get(key)?.filter((pod) => isRunning(book, pod)).length ?? 0;
+      return running >= (job.size ?? Number.POSITIVE_INFINITY) ? now : Number.POSITIVE_INFINITY;
+    }
+    const isInJobSet = operatorKeys.jobSet in facts.labels;
+    if (key !== "" && !isInJobSet && (hadJob || job !== undefined)) return now;
+    // Without permission to read Jobs, a failure is taken to be retried.
+    if (key !== "" && !hadJob && !facts.isLeaving) return Number.POSITIVE_INFINITY;
+    const isScaledAway = hasOptionalGroups && !groups.has(plan.groupOf(facts));
+    if (staying.length > 0 && !isScaledAway) return Number.POSITIVE_INFINITY;
+    const mayRestart = key === "" ? /^(?!Pod\/)./.test(facts.controller ?? "") : isInJobSet;
+    if (!mayRestart) return now;
+    return members.length > staying.length && !isScaledAway
+      ? Number.POSITIVE_INFINITY
+      : Math.max(lostAt, lastLossAt) + restartMs;
+  };
+}
+
+/** Remembers a pod that consolidation evicts, so that its constraints apply at its new place. */
+export function noteMove(app: Application, facts: PodFacts): void {
+  app.expected = (app.expected ?? new Map()).set(facts.uid, { facts, isConfirmed: true });
+}
+
+/**
+ * Forgets the places that were taken or have expired, and gives up those for which no pod will
+ * come. While any is left, the application must stay submitted, even without pods.
+ */
+export function reviewHeldPlaces(book: ClusterBook, app: Application): readonly Request[] {
+  const { expected } = app;
+  if (expected === undefined) return [];
+  const places = app.state === "open" ? book.partition?.applications.get(app.id)?.held : undefined;
+  const expiry = new Map(places?.map(({ shape, expiresAt }) => [shape.key, expiresAt]));
+  const deadlineOf = deadlines(book, app);
+  const requests: Request[] = [];
+  for (const [uid, pod] of expected) {
+    const { lostAt, isConfirmed } = pod;
+    const expiresAt = expiry.get(uid) ?? (isConfirmed ? 0 : (lostAt ?? 0) + restartMs);
+    const deadline = lostAt === undefined ? expiresAt : Math.min(expiresAt, deadlineOf(pod));
+    if (deadline > book.now) book.timers.add(app, deadline);
+    else {
+      expected.delete(uid);
+      if (expiresAt > book.now) requests.push(withdrawal(app, uid));
+    }
+  }
+  if (expected.size === 0) app.expected = undefined;
+  book.holding[expected.size === 0 ? "delete" : "add"](app);
+  return requests;
+}
+
+function withdrawal({ id }: Application, allocationKey: string): Request {
+  return {
+    kind: "releaseAllocation",
+    applicationID: id,
+    allocationKey,
+    terminationType: "STOPPED_BY_RM",
+    replacementExpected: false,
+  };
+}

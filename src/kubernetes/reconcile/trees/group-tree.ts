@@ -1,0 +1,183 @@
+import { groupBy } from "../../../core/base/group-by.js";
+import { ascending, inOrder } from "../../../core/base/order.js";
+import { type ClusterBook, groupKeyOf } from "../../cache/cluster-book.js";
+import type { Application } from "../../cache/entries.js";
+import { maxGroupDepth } from "../../objects/declarations/gang.js";
+import { groupKey } from "../../objects/declarations/pod-group-spec.js";
+import type { PodGroupFacts } from "../../objects/declarations/read-pod-group.js";
+import { findPolicy, type Subgroups } from "../../objects/declarations/subgroups.js";
+import { quote } from "../../objects/parsing/quote.js";
+import type { PodFacts } from "../../objects/pods/read-pod.js";
+import { successesOfRun } from "../gangs/successes.js";
+import { type GroupNode, podsWithin } from "./group-node.js";
+import { findRoot, hasChildren } from "./tree-root.js";
+
+/** The groups of one application. */
+export interface GroupTree {
+  readonly root: GroupNode;
+  /** The objects that declare it, the outermost first. */
+  readonly groups: readonly PodGroupFacts[];
+  /** The pods of the present run that have succeeded. They count towards every minimum. */
+  readonly successes: ReadonlySet<PodFacts>;
+  readonly warnings: readonly string[];
+}
+
+/** The tree of an application whose PodGroup has subgroups or a gang as its parent. */
+export function findTree(book: ClusterBook, app: Application): GroupTree | undefined {
+  const members = [...app.members].map(({ facts }) => facts);
+  const top = members[0] && findRoot(book, members[0]);
+  if (top === undefined || !hasChildren(top)) return undefined;
+  const succeeded = [...book.succeeded.get(app.id)].map(({ facts }) => facts);
+  // A subgroup that only its pods define must outlive them while their places are held.
+  const expected = [...(app.expected?.values() ?? [])].map(({ facts }) => facts);
+  const pods = [...members, ...succeeded, ...expected];
+  const groups: PodGroupFacts[] = [];
+  const warnings: string[] = [];
+  const byGroup = groupBy(pods, groupKeyOf);
+  const nodeOf = (group: PodGroupFacts, depth: number): GroupNode => {
+    const { namespace, name, format, gang, subgroups } = group;
+    const key = groupKey(namespace, name, format);
+    groups.push(group);
+    if (subgroups !== undefined) return subgroupTreeOf(group, subgroups, pods, warnings);
+    // A group with the basic policy counts for its parent once one member runs.
+    const minimum = gang?.taskGroups[0]?.minMember ?? 1;
+    const settings = { topology: gang?.topology, isWhole: gang?.disruption === "gang" };
+    if (format !== "composite") return { ...leafOf(name, byGroup.get(key), minimum), ...settings };
+    const children = [...(depth < maxGroupDepth ? book.childGroups.get(key) : [])]
+      .flatMap((child) => book.podGroups.get(child) ?? [])
+      .map((child) => nodeOf(child, depth + 1));
+    const subject = `CompositePodGroup ${quote(name)}`;
+    return { ...parentOf(`${name}/*`, children, minimum), ...settings, subject, unit: "groups" };
+  };
+  const root = nodeOf(top, 0);
+  const current = members.filter(({ isLeaving }) => !isLeaving);
+  const successes = new Set(successesOfRun(book, succeeded, current, smallestSizeOf(root)));
+  return { root, groups, successes, warnings };
+}
+
+/**
+ * The tree of a PodGroup of KAI or Volcano. Its root needs all its children: the listed subgroups
+ * together, each policy, and the pods outside any subgroup.
+ */
+function subgroupTreeOf(
+  { name, gang }: PodGroupFacts,
+  subgroups: Subgroups,
+  pods: readonly PodFacts[],
+  warnings: string[],
+): GroupNode {
+  const bySubgroup = groupBy(pods, ({ subgroup }) => subgroup);
+  const own = bySubgroup.get(undefined) ?? [];
+  const tasks = gang?.taskGroups[0]?.roles ?? [];
+  const dividedTasks = new Set(pods.flatMap(({ subgroup, role }) => (subgroup ? [role] : [])));
+  let policies = policyNodesOf(subgroups, bySubgroup);
+  for (const task of tasks.filter((task) => dividedTasks.has(task.name))) {
+    const count = pods.filter(({ role }) => role === task.name).length;
+    const isTask = (policy: GroupNode): boolean =>
+      podsWithin(policy).length === count &&
+      podsWithin(policy).every(({ role }) => role === task.name);
+    if (!policies.some(isTask) && task.minMember > 0)
+      warnings.push(
+        `spec.minTaskMember of ${quote(task.name)} is ignored: ` +
+          "no subGroupPolicy selects exactly the pods of that task.",
+      );
+    policies = policies.map((policy) =>
+      isTask(policy) ? { ...policy, minTotalMembers: task.minMember } : policy,
+    );
+  }
+  if (subgroups.listed.length > 0) warnings.push(...warnOfUnknownSubgroups(own));
+  const wholeTasks = tasks.filter((task) => !dividedTasks.has(task.name));
+  const byTask = groupBy(own, ({ role, isLeader }) =>
+    wholeTasks.some((task) => task.name === role) ? role : isLeader === true,
+  );
+  const children = [
+    ...(subgroups.listed.length > 0 ? [listedTreeOf(name, subgroups, bySubgroup)] : []),
+    ...policies,
+    ...wholeTasks.map((task) =>
+      leafOf(`(task) ${task.name}`, byTask.get(task.name), task.minMember, task.name),
+    ),
+    ...(byTask.has(true) ? [leafOf("(leader)", byTask.get(true), 1)] : []),
+    leafOf("(other pods)", byTask.get(false), 0),
+  ];
+  return {
+    ...parentOf("(root)", children, children.length),
+    subject: `group ${quote(name)}`,
+    minTotalMembers: subgroups.minMember,
+    topology: gang?.topology,
+  };
+}
+
+type PodsBySubgroup = ReadonlyMap<string | undefined, readonly PodFacts[]>;
+
+function listedTreeOf(
+  groupName: string,
+  { listed, minSubgroups }: Subgroups,
+  bySubgroup: PodsBySubgroup,
+): GroupNode {
+  const byParent = groupBy(listed, ({ parent }) => parent);
+  const childrenOf = (parent: string | undefined): GroupNode[] =>
+    (byParent.get(parent) ?? []).map(({ name, minMember, minSubgroups, topology }) => {
+      const children = childrenOf(name);
+      const pods = bySubgroup.get(name) ?? [];
+      return children.length === 0
+        ? { ...leafOf(name, pods, minMember), topology }
+        : { ...parentOf(name, children, minSubgroups ?? children.length), pods, topology };
+    });
+  const children = childrenOf(undefined);
+  return {
+    ...parentOf("(subgroups)", children, minSubgroups ?? children.length),
+    subject: `group ${quote(groupName)}`,
+  };
+}
+
+function policyNodesOf(subgroups: Subgroups, bySubgroup: PodsBySubgroup): GroupNode[] {
+  const derived = [...bySubgroup].flatMap(([name, pods]) => (name ? [{ name, pods }] : []));
+  const byPolicy = groupBy(derived, ({ pods }) => findPolicy(subgroups, pods[0]?.labels ?? {}));
+  return subgroups.policies.map((policy, i) => {
+    const { name, minMember, minSubgroups, topology } = policy;
+    const children = (byPolicy.get(policy) ?? []).map((subgroup) => ({
+      ...leafOf(subgroup.name, subgroup.pods, minMember),
+      topology,
+    }));
+    const subject = `subGroupPolicy ${quote(name)}`;
+    return { ...parentOf(`(policy ${i}) ${name}`, children, minSubgroups), subject };
+  });
+}
+
+function warnOfUnknownSubgroups(pods: readonly PodFacts[]): readonly string[] {
+  return [...new Set(pods.flatMap(({ role }) => role ?? []))]
+    .sort()
+    .slice(0, 3)
+    .map((name) => `a pod names the subgroup ${quote(name)}, which is not in spec.subGroups.`);
+}
+
+function leafOf(
+  name: string,
+  pods: readonly PodFacts[] | undefined,
+  minMember: number,
+  label: string = name,
+): GroupNode {
+  const subject = `group ${quote(label)}`;
+  const noChildren = { children: [], minGroups: 0, minTotalMembers: 0 };
+  return { name, subject, unit: "subgroups", pods: pods ?? [], minMember, ...noChildren };
+}
+
+/** `worker-2` comes before `worker-10`. */
+const nameOrder = inOrder<GroupNode>(
+  ascending(({ name }) => name.length),
+  ascending(({ name }) => name),
+);
+
+/** A group without pods of its own. */
+export function parentOf(
+  name: string,
+  children: readonly GroupNode[],
+  minGroups: number,
+): GroupNode {
+  return { ...leafOf(name, [], 0), children: [...children].sort(nameOrder), minGroups };
+}
+
+function smallestSizeOf({ minMember, children, minGroups, minTotalMembers }: GroupNode): number {
+  const sizes = children.map(smallestSizeOf).sort((a, b) => a - b);
+  const size = sizes.slice(0, minGroups).reduce((sum, each) => sum + each, minMember);
+  return Math.max(size, minTotalMembers);
+}

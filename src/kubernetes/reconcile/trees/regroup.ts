@@ -1,0 +1,31 @@
+import { type ClusterBook, markStale } from "../../cache/cluster-book.js";
+import type { Pod } from "../../cache/entries.js";
+import { updatePod, withGroupOf } from "../update-pod.js";
+import { parentKeyOf } from "./tree-root.js";
+
+/**
+ * After groups of a tree have changed, moves its pods to their present application and subgroup,
+ * and has their gangs declared again.
+ */
+export function regroup(book: ClusterBook): void {
+  const { dirty } = book;
+  for (const pod of podsAround(book, dirty.trees)) {
+    if (withGroupOf(book, pod.facts) !== pod.facts) updatePod(book, pod.facts);
+    const current = book.pods.get(pod.facts.uid);
+    if (!current?.application) continue;
+    current.application.isStale = true;
+    dirty.applications.add(current.application);
+    markStale(book, [current]);
+  }
+  dirty.trees.clear();
+}
+
+/** The pods of the trees that contain these groups, even if a parent is missing or in a cycle. */
+function podsAround(book: ClusterBook, changed: ReadonlySet<string>): readonly Pod[] {
+  const keys = new Set(changed);
+  for (const key of keys) {
+    keys.add(parentKeyOf(book.podGroups.get(key)) ?? key);
+    for (const child of book.childGroups.get(key)) keys.add(child);
+  }
+  return [...keys].flatMap((key) => [...book.podsByGroup.get(key)]);
+}

@@ -1,0 +1,126 @@
+import type { AddApplication, Request, UpdateGang } from "../../core/contract/input.js";
+import type { ClusterBook } from "../cache/cluster-book.js";
+import { type Application, firstOf, keyOf } from "../cache/entries.js";
+import { hasRunningMember, isBinding } from "../cache/pod-state.js";
+import type { PlaceholderSlot, Submission } from "../cache/submission.js";
+import { createPlaceholder, releaseSlot } from "./gangs/placeholders.js";
+import { placeholderAsk, taskGroupOf } from "./pod-requests.js";
+import type { PlannedSubmission } from "./submission.js";
+
+/**
+ * Whether the core's application can be edited, and so keeps its position, its reservation and its
+ * pods. Otherwise it is replaced: another queue, user or timeout makes another application, and so
+ * does a new attempt of which the core holds nothing.
+ */
+export function canUpdate(app: Application, current: Submission, next: PlannedSubmission): boolean {
+  const { request, queueName, user } = current;
+  // Removing it would lose the bindings and evictions that are in progress.
+  if ([...app.members].some((pod) => isBinding(pod) || pod.releaseType !== null)) return true;
+  // Bound pods that were recovered without their PodGroup move to its queue.
+  if (app.hasStarted) return queueName === next.queueName;
+  if (app.expected !== undefined) return queueName === next.queueName && user === next.user;
+  if (request === null) return false;
+  // Its members are about to replace these placeholders.
+  if (hasPlacedSlot(app, current)) return isSame(request, next.request);
+  const isResized = [...(next.placeholders?.values() ?? [])].some(({ name, size }) => {
+    const known = current.placeholders?.get(name);
+    return known !== undefined && !isSame(known.size, size);
+  });
+  return !isResized && isSame(identityOf(request), identityOf(next.request));
+}
+
+function identityOf({ gang, placeholderAsk: _, runTimeLimitMs: __, ...identity }: AddApplication) {
+  return [identity, gang === undefined];
+}
+
+function hasPlacedSlot(app: Application, { placeholders }: Submission): boolean {
+  return [...(placeholders?.values() ?? [])].some(
+    ({ name, nodeName }) =>
+      nodeName !== undefined || app.placeholders.get(name)?.held.as === "allocation",
+  );
+}
+
+/** Keeps the pending pods of a submitted application out of the core, or with null lets them in. */
+export function setBlocker(
+  book: ClusterBook,
+  app: Application,
+  submission: Submission,
+  blocker: string | null,
+): readonly Request[] {
+  if ((submission.blocker === null) !== (blocker === null))
+    for (const pod of app.members) book.dirty.pods.add(pod);
+  submission.blocker = blocker;
+  return [];
+}
+
+/** Sends the core the difference between two plans of one application. */
+export function updateSubmission(
+  book: ClusterBook,
+  app: Application,
+  current: Submission,
+  next: PlannedSubmission,
+): readonly Request[] {
+  const isUnderWay = hasRunningMember(book, app) || [...app.members].some(isBinding);
+  const keepsSlots = isUnderWay || (current.request !== null && hasPlacedSlot(app, current));
+  const members = [...app.members].filter(
+    ({ held }) => held.as === "ask" || held.as === "allocation",
+  );
+  const isChanged =
+    !isSame(current.plan?.declaration, next.plan?.declaration) ||
+    current.runTimeLimitMs !== next.runTimeLimitMs ||
+    current.plan?.gang.style !== next.plan?.gang.style ||
+    members.some(({ facts }) => taskGroupOf(current, facts) !== taskGroupOf(next, facts));
+  setBlocker(book, app, current, next.blocker);
+  const { placeholders, hasBound, isFinishing } = current;
+  app.submission = {
+    ...next,
+    request: current.request && next.request,
+    queueName: current.queueName,
+    user: current.user,
+    placeholders: placeholders ?? (keepsSlots || next.placeholders === null ? null : new Map()),
+    ...(isUnderWay && { hasBound, isFinishing }),
+  };
+  const update: UpdateGang = {
+    kind: "updateGang",
+    applicationID: app.id,
+    gang: next.plan?.declaration ?? null,
+    members: members.map((pod) => ({
+      allocationKey: keyOf(pod),
+      taskGroupName: taskGroupOf(next, pod.facts) ?? "",
+    })),
+    runTimeLimitMs: next.runTimeLimitMs ?? 0,
+    ...(next.plan && { gangSchedulingStyle: next.plan.gang.style }),
+  };
+  const slots = keepsSlots ? [] : updateSlots(book, app, next.placeholders ?? new Map());
+  return isChanged ? [update, ...slots] : slots;
+}
+
+function updateSlots(
+  book: ClusterBook,
+  app: Application,
+  wanted: ReadonlyMap<string, PlaceholderSlot>,
+): readonly Request[] {
+  const slots = app.submission?.placeholders;
+  if (slots == null) return [];
+  const requests = [...slots.keys()].flatMap((name) =>
+    wanted.has(name) ? [] : releaseSlot(book, app, name),
+  );
+  const owner = firstOf(app);
+  for (const [name, slot] of wanted) {
+    const [known, pod] = [slots.get(name), app.placeholders.get(name)];
+    const isAsWanted =
+      known?.isVirtual === slot.isVirtual && isSame(known?.template, slot.template);
+    if (known !== undefined && (isAsWanted || known.nodeName !== undefined)) continue;
+    slots.set(name, { ...slot });
+    if (pod !== undefined) book.dirty.pods.add(pod);
+    else {
+      requests.push(placeholderAsk(book, owner, slot));
+      if (book.settings.startGate === "quota") createPlaceholder(book, app, slot, null);
+    }
+  }
+  return requests;
+}
+
+function isSame(a: unknown, b: unknown): boolean {
+  return a === b || JSON.stringify(a) === JSON.stringify(b);
+}

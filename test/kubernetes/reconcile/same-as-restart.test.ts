@@ -1,0 +1,13 @@
+import { expect, test } from "vitest";
+import { runEdits } from "../support/edit-run.js";
+
+const seeds = Number(process.env.SEEDS ?? 40);
+
+test("after any changes, no pod is pending that a restart would bind", {
+  timeout: 30_000 + seeds * 1000,
+}, () => {
+  const runs = Array.from({ length: seeds }, (_, seed) => runEdits(seed));
+  const mean = (field) => runs.reduce((sum, run) => sum + run[field], 0) / seeds;
+  expect(mean("bindings")).toBeGreaterThan(3);
+  expect(mean("comparisons")).toBeGreaterThan(10);
+});
