@@ -131,7 +131,9 @@ export class OperatorCluster extends InstalledCluster {
    * which requests nothing. A test can then assert that something did not happen.
    */
   async untilSettled(): Promise<void> {
-    const spec = { containers: [{ name: "main", image: "any" }] };
+    // A ResourceQuota refuses pods without a request.
+    const resources = { requests: { cpu: "0" } };
+    const spec = { containers: [{ name: "main", image: "any", resources }] };
     const probe = merge(pod(`probe-${this.probes++}`, inQueue("high")), { spec });
     await create(this.bed, probe);
     await this.untilBound(probe.metadata.name, 1);
