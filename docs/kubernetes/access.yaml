@@ -38,7 +38,8 @@ rules:
   - apiGroups: [batch.volcano.sh, kubeflow.org]
     resources: [jobs, jaxjobs, mpijobs, mxjobs, paddlejobs, pytorchjobs, tfjobs, xgboostjobs]
     verbs: [get]
-  - apiGroups: [scheduling.volcano.sh]
+  # The phase of a PodGroup.
+  - apiGroups: [scheduling.volcano.sh, scheduling.x-k8s.io]
     resources: [podgroups, podgroups/status]
     verbs: [patch]
   # Placeholder pods would count against these.

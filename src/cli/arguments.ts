@@ -1,5 +1,6 @@
 import { type CompareArguments, compareArguments } from "./compare/arguments.js";
 import { findInfoRequest, type InfoRequest } from "./info.js";
+import { type LogSettings, logLevels } from "./kubernetes-log.js";
 import type { RunSpec } from "./load-run.js";
 import {
   choiceOf,
@@ -64,7 +65,7 @@ export interface ValidateArguments {
 }
 
 /** The arguments of `kubernetes`. */
-export interface KubernetesArguments {
+export interface KubernetesArguments extends LogSettings {
   /** Default: as for `kubectl`, or the pod's service account. */
   readonly kubeconfig: string | undefined;
   /** Also the name of the Lease. */
@@ -76,6 +77,10 @@ export interface KubernetesArguments {
   readonly placeholderImage: string | undefined;
   readonly sharedApplicationIDs: boolean;
   readonly listen: { readonly address: string; readonly port: number };
+  /** Undefined: no status page. */
+  readonly status:
+    | (KubernetesArguments["listen"] & { readonly hosts: readonly string[] })
+    | undefined;
 }
 
 /** A command, or a one-line usage error. */
@@ -131,6 +136,12 @@ function commandOf(name: string, { flags, texts, positionals: rest }: Options): 
 
 function kubernetesCommand(texts: OptionValues, flags: ReadonlySet<string>): Command {
   const names = schedulerNamesOption(texts.get("scheduler-name"));
+  const status = texts.get("status-listen") ?? "127.0.0.1:9181";
+  const hosts =
+    texts
+      .get("status-hosts")
+      ?.split(",")
+      .map((name) => name.trim()) ?? [];
   return {
     kind: "kubernetes",
     kubeconfig: texts.get("kubeconfig"),
@@ -140,16 +151,19 @@ function kubernetesCommand(texts: OptionValues, flags: ReadonlySet<string>): Com
     startGate: choiceOf("--start-gate", ["quota", "fit"], texts.get("start-gate") ?? "fit"),
     placeholderImage: texts.get("placeholder-image"),
     sharedApplicationIDs: flags.has("shared-application-ids"),
-    listen: listenOf(texts.get("listen") ?? "127.0.0.1:9180"),
+    listen: listenOf("--listen", texts.get("listen") ?? "127.0.0.1:9180"),
+    status: status === "off" ? undefined : { ...listenOf("--status-listen", status), hosts },
+    logLevel: choiceOf("--log-level", logLevels, texts.get("log-level") ?? "info"),
+    logFormat: choiceOf("--log-format", ["text", "json"], texts.get("log-format") ?? "text"),
   };
 }
 
-function listenOf(text: string): KubernetesArguments["listen"] {
+function listenOf(option: string, text: string): KubernetesArguments["listen"] {
   const [, address, digits] = /^(.+):([0-9]{1,5})$/.exec(text) ?? [];
   const port = Number(digits);
   if (address !== undefined && port <= 65_535) return { address, port };
   throw new UsageError(
-    `--listen must be an address and a port such as 0.0.0.0:9180, not '${text}'`,
+    `${option} must be an address and a port such as 0.0.0.0:9180, not '${text}'`,
   );
 }
 

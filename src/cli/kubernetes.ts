@@ -1,10 +1,12 @@
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
-import { escapeControls } from "../protocol/escape-controls.js";
+import { optional } from "../core/base/optional.js";
+import type { RunListener } from "../kubernetes/index.js";
 import type { KubernetesArguments } from "./arguments.js";
 import { reasonOf } from "./files.js";
 import { exitCodes, type Io, printError } from "./io.js";
+import { createLog } from "./kubernetes-log.js";
 
 /** How long a gang waits for its next pod before placeholders are created for the missing ones. */
 const gatherMs = 2000;
@@ -18,9 +20,7 @@ export async function runKubernetes(settings: KubernetesArguments, io: Io): Prom
   limitHeapGrowth();
   const stop = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => stop.abort());
-  const log = (text: string): void => {
-    io.stderr.write(`${new Date().toISOString()} ${escapeControls(text)}\n`);
-  };
+  const log = createLog(io, settings);
   try {
     const { config, namespace: home } = await openConfig(settings.kubeconfig);
     const {
@@ -34,29 +34,50 @@ export async function runKubernetes(settings: KubernetesArguments, io: Io): Prom
     } = settings;
     const names = [schedulerName, ...additionalSchedulerNames].join(", ");
     // Another replica may hold the lease.
-    log(`waiting for the leader lease at ${config.getCurrentCluster()?.server} as ${names}`);
+    log(
+      "info",
+      `waiting for the leader lease at ${config.getCurrentCluster()?.server} as ${names}`,
+    );
     await runScheduler(
       config,
       {
         ...{ schedulerName, startGate, gatherMs, listen, placeholderImage, sharedApplicationIDs },
         additionalSchedulerNames,
+        ...optional("status", settings.status),
         queues: { namespace, names: ["yunikorn-defaults", "yunikorn-configs"] },
         lease: { namespace, name: schedulerName },
         // With a stable identity, a restarted pod need not wait for its own lease to expire.
         identity: process.env["POD_NAME"] ?? `${hostname()}_${randomUUID()}`,
       },
-      {
-        onReady: () => log("this replica is the leader and schedules pods"),
-        onReport: (reason) => log(reason),
-        onNotice: log,
-        onFault: ({ message }, action) => log(`${action?.kind ?? "API server"}: ${message}`),
-      },
+      listenerFor(log),
       stop.signal,
     );
     return exitCodes.ok;
   } catch (fault) {
     return printError(io, reasonOf(fault));
   }
+}
+
+function listenerFor(log: ReturnType<typeof createLog>): RunListener {
+  return {
+    onReady: () => log("info", "this replica is the leader and schedules pods"),
+    onReport: (reason) => log("error", reason),
+    onNotice: (message) => log(message.startsWith("the status page") ? "info" : "warn", message),
+    onFault: ({ message }, action) => log("error", `${action?.kind ?? "API server"}: ${message}`),
+    onDecision: (decision) =>
+      log(/rejected|timed-out/.test(decision.event) ? "warn" : "info", decision),
+    onDone: (action) => {
+      if (action.kind !== "bind") return;
+      const { namespace, name, applicationID: application } = action.pod;
+      const entry = {
+        event: "bound",
+        pod: `${namespace}/${name}`,
+        application,
+        node: action.nodeName,
+      };
+      log("debug", entry);
+    },
+  };
 }
 
 /**

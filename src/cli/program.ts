@@ -259,5 +259,12 @@ function addKubernetesCommand(program: Command): void {
       "--shared-application-ids",
       "equal application IDs in different namespaces are one application",
     )
-    .option("--listen <host:port>", "serve /healthz, /readyz, /metrics (default: 127.0.0.1:9180)");
+    .option("--listen <host:port>", "serve /healthz, /readyz, /metrics (default: 127.0.0.1:9180)")
+    .option(
+      "--status-listen <host:port>",
+      "serve the status page, or off (default: 127.0.0.1:9181)",
+    )
+    .option("--status-hosts <names>", "host names of that page besides localhost, with commas")
+    .option("--log-level <level>", "error, warn, info (default) or debug, which adds each binding")
+    .option("--log-format <format>", "text (default) or json");
 }

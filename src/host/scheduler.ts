@@ -90,10 +90,11 @@ const schedulerOptionNames: OptionNames<SchedulerOptions> = {
 export class Scheduler {
   /** The notes that were in the store at the start. */
   readonly notes: ReadonlyMap<string, string>;
+  /** The callbacks that it was created with. Pass them to queries about `state`. */
+  readonly callbacks: HostCallbacks;
   private readonly events: Emitter<SchedulerEvents> = mitt<SchedulerEvents>();
   private readonly clock: Clock;
   private readonly time = new LogicalTime();
-  private readonly callbacks: HostCallbacks;
   private readonly journal: Journal | undefined;
   private readonly warnings: Warnings;
   private current: SchedulerState;

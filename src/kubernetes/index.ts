@@ -16,10 +16,12 @@
 export type { Action } from "./cache/action.js";
 export type { Change } from "./cache/change.js";
 export { ClusterBook, type MappingSettings } from "./cache/cluster-book.js";
+export type { Decision } from "./cache/decision.js";
 export type { ClusterConfig } from "./control/access.js";
 export { type Api, ApiError, connect } from "./control/api.js";
 export { type FetchedCluster, fetchCluster } from "./control/fetch-cluster.js";
 export { openConfig } from "./control/open-config.js";
+export type { RunListener } from "./control/replica.js";
 export { type RunSettings, runScheduler } from "./control/run.js";
 export {
   type ScheduleListener,

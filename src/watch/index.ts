@@ -1,5 +1,5 @@
 /**
- * Monitoring: the records of Apache YuniKorn's REST API, and Prometheus metrics.
+ * Monitoring: a status page, the records of Apache YuniKorn's REST API, and Prometheus metrics.
  *
  * @example
  * ```ts
@@ -23,7 +23,14 @@ export {
 } from "./metrics/register-metrics.js";
 export { SchedulerMetrics } from "./metrics/scheduler-metrics.js";
 export { Tally } from "./metrics/tally.js";
-export * from "./records/application.js";
+export {
+  type ApplicationFilter,
+  type ApplicationRecord,
+  type Beside,
+  listApplications,
+  listEndedApplications,
+  type TaskGroupRecord,
+} from "./records/application.js";
 export type {
   /** @deprecated An internal helper, exported only for compatibility. */
   Attempt,
@@ -42,7 +49,7 @@ export type {
   ForeignRecord,
   MemberRecord,
 } from "./records/member.js";
-export * from "./records/node.js";
+export { listNodes, type NodeRecord } from "./records/node.js";
 export {
   listNodeUsage,
   type NodeUsageBucket,
@@ -58,3 +65,5 @@ export {
 } from "./records/queue.js";
 export * from "./records/usage.js";
 export type { ResourceHistory, ResourceUse } from "./resource-time.js";
+export { type StatusHandler, type StatusOptions, statusHandler } from "./status/status-handler.js";
+export type { HostDetails, WaitingJob } from "./status/waiting-jobs.js";

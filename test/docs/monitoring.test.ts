@@ -41,7 +41,9 @@ test("the example answers each path of the table, and /metrics", async () => {
     const { status, text } = await get(path);
     expect([path, status, typeof JSON.parse(text)]).toEqual([path, 200, "object"]);
   }
-  const [first, second] = JSON.parse((await get("/ws/v1/partition/default/queue/root.lab/x")).text);
+  const [first, second] = JSON.parse(
+    (await get("/ws/v1/partition/default/queue/root.lab/applications")).text,
+  );
   expect(first.allocations).toHaveLength(1);
   expect(second.requests[0].allocationLog[0].message).toBe("Not enough queue quota");
   expect((await get("/metrics")).text).toContain("milliseconds_count 1\n");
@@ -49,7 +51,7 @@ test("the example answers each path of the table, and /metrics", async () => {
 
 test("the example rejects unknown paths", async () => {
   const get = await startExample();
-  const paths = ["/", "//", "/ws/v1/partition/x/queues", "/ws/v1/partition/%zz", "/ws/v1/x?y"];
+  const paths = ["/x", "//", "/ws/v1/partition/x/queues", "/ws/v1/partition/%zz", "/ws/v1/x?y"];
   const statuses = await Promise.all(paths.map(async (path) => (await get(path)).status));
   expect(statuses).toEqual([404, 404, 404, 400, 404]);
 });

@@ -7,6 +7,7 @@ import type { PodFacts } from "../objects/pods/read-pod.js";
 import type { Action } from "./action.js";
 import { CachedObjects } from "./cached-objects.js";
 import { Cordons } from "./cordons.js";
+import type { Decision } from "./decision.js";
 import { DeprecatedApplicationFields, DeprecatedNodeFields } from "./deprecated-fields.js";
 import type { Application, DeniedNodes, Node, PendingBinding, Pod } from "./entries.js";
 import { MultiMap } from "./multi-map.js";
@@ -105,6 +106,8 @@ export class ClusterBook extends CachedObjects {
   isOffline = false;
   /** Why the queue file was rejected, if no valid one has been seen. */
   queuesFault: string | null = null;
+  /** Receives each decision for the log. */
+  onDecision: ((decision: Decision) => void) | undefined;
   /** Requests to send before any others. */
   readonly answers: Request[] = [];
   /** Requests to send once the core knows all bound pods. */

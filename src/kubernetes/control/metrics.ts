@@ -49,8 +49,14 @@ export class Metrics {
     },
   ];
 
-  /** @param snapshot called at each scrape */
-  constructor(private readonly snapshot: () => GaugeSource) {}
+  /**
+   * @param snapshot  called at each scrape
+   * @param listOthers  further metrics to serve
+   */
+  constructor(
+    private readonly snapshot: () => GaugeSource,
+    private readonly listOthers: () => readonly Metric[] = () => [],
+  ) {}
 
   /** Records the time from the creation of a pod to its binding. */
   bound(seconds: number): void {
@@ -73,6 +79,6 @@ export class Metrics {
     const found = gauges.map(([name, help, labels, read]): Metric => {
       return { name, help, type: "gauge", labels, read: () => read(source) };
     });
-    return renderMetrics([...this.counted, ...found]);
+    return renderMetrics([...this.counted, ...found, ...this.listOthers()]);
   }
 }

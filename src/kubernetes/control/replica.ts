@@ -1,17 +1,22 @@
 import type { Millis } from "../../core/base/time.js";
 import { defaultConfig } from "../../protocol/config/index.js";
+import { SchedulerMetrics, type StatusHandler, statusHandler } from "../../watch/index.js";
 import type { Action } from "../cache/action.js";
 import type { MappingSettings } from "../cache/cluster-book.js";
+import type { Decision } from "../cache/decision.js";
 import { Shim } from "../reconcile/shim.js";
 import { type WaitingPod, waitingPods } from "../reconcile/waiting-pods.js";
 import type { Api, ApiError } from "./api.js";
 import { ApiFailures } from "./api-failures.js";
+import { CallFeed } from "./call-feed.js";
 import type { GaugeSource } from "./gauges.js";
 import { Metrics } from "./metrics.js";
 import { pauseFor } from "./pause.js";
+import { PodGroupPhaseWriter } from "./pod-group-phase.js";
 import { PodGroupStatusWriter } from "./pod-group-status.js";
 import { writeQueueEvent } from "./queue-event.js";
 import { type ScheduleListener, scheduleCluster } from "./schedule-cluster.js";
+import { listUnsubmitted, podNameOf } from "./status-details.js";
 import { StatusWriter } from "./status-writer.js";
 import { VolcanoEnqueuer } from "./volcano-enqueuer.js";
 import type { QueueMaps } from "./watch-cluster.js";
@@ -21,10 +26,22 @@ export interface ReplicaSettings extends MappingSettings {
   readonly queues: QueueMaps;
 }
 
+/** Callbacks for the log of a replica. */
+export interface RunListener extends ScheduleListener {
+  /** A gang has started, pods are preempted, a timeout has passed or the queues were reloaded. */
+  readonly onDecision?: (decision: Decision) => void;
+}
+
 /** How often pod conditions are brought up to date. */
 const statusPeriodMs = 1000;
 /** The largest share of time spent on computing pending reasons. */
 const maxTimeShare = 0.05;
+
+const outages = {
+  standby: "This replica is a standby. The Lease names the leader, which has the status.",
+  syncing: "This replica has just become the leader, and is listing the cluster.",
+  leader: undefined,
+};
 
 /** One replica of the scheduler: the leader or a standby. */
 export class Replica {
@@ -33,13 +50,18 @@ export class Replica {
   /** As of the last time that the core was up to date. */
   private waiting: readonly WaitingPod[] = [];
   private readonly failures = new ApiFailures();
+  private readonly feed = new CallFeed(() => this.shim);
+  private readonly coreMetrics = new SchedulerMetrics(this.feed);
   /** Served at `/metrics`. */
-  readonly metrics = new Metrics(() => this.snapshot());
+  readonly metrics = new Metrics(
+    () => this.snapshot(),
+    () => this.coreMetrics.list(),
+  );
 
   constructor(
     private readonly api: Api,
     private readonly settings: ReplicaSettings,
-    private readonly listener: ScheduleListener,
+    private readonly listener: RunListener,
   ) {
     this.shim = this.newShim();
   }
@@ -47,6 +69,16 @@ export class Replica {
   /** False while a new leader lists the cluster. */
   get isReady(): boolean {
     return this.role !== "syncing";
+  }
+
+  /** A handler for the status page, which shows the preemptions from now on. */
+  createStatusHandler(hosts: readonly string[] = []): StatusHandler {
+    return statusHandler(this.feed, {
+      hosts,
+      findOutage: () => outages[this.role],
+      nameOf: (member) => podNameOf(this.shim.book, member),
+      listUnsubmitted: () => listUnsubmitted(this.shim.book, this.waiting),
+    });
   }
 
   /** Records a failed request. */
@@ -87,7 +119,10 @@ export class Replica {
   }
 
   private newShim(): Shim {
-    return new Shim(this.settings, defaultConfig());
+    const shim = new Shim(this.settings, defaultConfig());
+    shim.onCall = (call) => this.feed.publish(call);
+    shim.book.onDecision = this.listener.onDecision;
+    return shim;
   }
 
   private snapshot(): GaugeSource {
@@ -110,12 +145,14 @@ export class Replica {
 
   private countReaction(ms: Millis): void {
     this.metrics.reacted(ms / 1000);
+    this.coreMetrics.took(ms / 1000);
     this.listener.onReaction?.(ms);
   }
 
   private async writeStatuses(signal: AbortSignal): Promise<void> {
     const writer = new StatusWriter(this.api, this.onFault);
     const groups = new PodGroupStatusWriter(this.api, this.onFault);
+    const phases = new PodGroupPhaseWriter(this.api, this.onFault);
     const volcano = new VolcanoEnqueuer(this.api, this.onFault);
     while (!signal.aborted) {
       while (this.shim.isBusy && !signal.aborted) await pauseFor(0, signal);
@@ -126,6 +163,7 @@ export class Replica {
       await Promise.all([
         writer.update(waiting, Date.now()),
         groups.update(this.shim.book, waiting, Date.now()),
+        phases.update(this.shim.book, waiting, Date.now()),
         volcano.update(this.shim.book, Date.now()),
       ]);
       await pauseFor(Math.max(statusPeriodMs, tookMs / maxTimeShare), signal);

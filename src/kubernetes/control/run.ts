@@ -1,9 +1,8 @@
 import type { ClusterConfig } from "./access.js";
 import { connect, openConnections } from "./api.js";
 import { Lease } from "./lease.js";
-import { Replica, type ReplicaSettings } from "./replica.js";
-import type { ScheduleListener } from "./schedule-cluster.js";
-import { serve } from "./serve.js";
+import { Replica, type ReplicaSettings, type RunListener } from "./replica.js";
+import { type Listening, listen, serve } from "./serve.js";
 import { whileLeading } from "./while-leading.js";
 
 /** The settings of the scheduler as a standalone program. */
@@ -14,6 +13,11 @@ export interface RunSettings extends ReplicaSettings {
   readonly identity: string;
   /** The address for probes and metrics. */
   readonly listen: { readonly address: string; readonly port: number };
+  /**
+   * The address for the status page, which shows every tenant's jobs and has no authentication.
+   * `hosts` are further names that a request may use. Default: no page.
+   */
+  readonly status?: RunSettings["listen"] & { readonly hosts?: readonly string[] };
 }
 
 /**
@@ -23,14 +27,14 @@ export interface RunSettings extends ReplicaSettings {
 export async function runScheduler(
   config: ClusterConfig,
   settings: RunSettings,
-  listener: ScheduleListener,
+  listener: RunListener,
   signal: AbortSignal,
 ): Promise<void> {
   const api = connect(config);
   const replica = new Replica(api, settings, listener);
   // Its renewals must not queue behind hundreds of bindings.
   const leaseApi = connect(config, 1);
-  const { identity, listen } = settings;
+  const { identity } = settings;
   const lease = new Lease(leaseApi, { ...settings.lease, identity, onFault: replica.onFault });
   const onTermEnd = (): void => {
     if (!signal.aborted && !lease.isHeld)
@@ -45,12 +49,32 @@ export async function runScheduler(
     return replica.lead(() => lease.isHeld, term);
   };
   const isReady = () => replica.isReady;
-  const server = await serve({ ...listen, isReady, metrics: replica.metrics });
+  const server = await serve({ ...settings.listen, isReady, metrics: replica.metrics });
+  let page: Listening | undefined;
   try {
+    page = await serveStatus(replica, settings, listener);
     while (!signal.aborted) await whileLeading(lease, signal, lead);
   } finally {
-    await server.stop();
+    await Promise.all([server.stop(), page?.stop()]);
     api.close();
     leaseApi.close();
+  }
+}
+
+/** Scheduling matters more than the page, whose port another replica on this host may have. */
+async function serveStatus(
+  replica: Replica,
+  { status }: RunSettings,
+  { onNotice }: RunListener,
+): Promise<Listening | undefined> {
+  if (status === undefined) return undefined;
+  try {
+    const page = await listen(status, replica.createStatusHandler(status.hosts));
+    const host = status.address.includes(":") ? `[${status.address}]` : status.address;
+    onNotice?.(`the status page is at http://${host}:${page.port}/`);
+    return page;
+  } catch (fault) {
+    onNotice?.(`there is no status page: ${fault instanceof Error ? fault.message : fault}`);
+    return undefined;
   }
 }

@@ -1,4 +1,4 @@
-import http, { type ServerResponse } from "node:http";
+import http, { type RequestListener, type ServerResponse } from "node:http";
 import { metricsContentType } from "../../watch/index.js";
 import type { Metrics } from "./metrics.js";
 
@@ -13,15 +13,15 @@ export interface ServeOptions {
   readonly metrics: Pick<Metrics, "render">;
 }
 
-/** Answers `/healthz`, `/readyz` and `/metrics` until it is stopped. */
+/** A server that runs until it is stopped. */
 export interface Listening {
   readonly port: number;
   readonly stop: () => Promise<void>;
 }
 
-/** Starts the server. Rejects if the port is in use. */
-export async function serve(options: ServeOptions): Promise<Listening> {
-  const server = http.createServer((request, response) => {
+/** Answers `/healthz`, `/readyz` and `/metrics`. Rejects if the port is in use. */
+export function serve(options: ServeOptions): Promise<Listening> {
+  return listen(options, (request, response) => {
     const isRead = request.method === "GET" || request.method === "HEAD";
     if (!isRead) return respond(response, 405, "Only GET is answered.\n");
     try {
@@ -30,6 +30,14 @@ export async function serve(options: ServeOptions): Promise<Listening> {
       respond(response, 500, `${fault}\n`);
     }
   });
+}
+
+/** Starts a server with any handler. Rejects if the port is in use. */
+export async function listen(
+  options: Pick<ServeOptions, "address" | "port">,
+  handler: RequestListener,
+): Promise<Listening> {
+  const server = http.createServer(handler);
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
     server.listen(options.port, options.address, resolve);

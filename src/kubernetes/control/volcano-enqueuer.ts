@@ -3,7 +3,8 @@ import type { ClusterBook } from "../cache/cluster-book.js";
 import { schedulerNamesOf } from "../cache/scheduler-names.js";
 import type { PodGroupFacts } from "../objects/declarations/read-pod-group.js";
 import type { OwnerReference } from "../objects/parsing/object-meta.js";
-import { type Api, ApiError, orElse } from "./api.js";
+import { type Api, ApiError } from "./api.js";
+import { patchStatus } from "./pod-group-phase.js";
 
 /** Volcano's and Kubeflow's jobs get no pods while their PodGroup is Pending. */
 const waitingKinds = /^(batch\.volcano\.sh|kubeflow\.org)\/\w+ \w*Job$/;
@@ -41,7 +42,7 @@ export class VolcanoEnqueuer {
         this.dueAt.set(group.uid, now + retryMs);
         try {
           if (await this.namesScheduler(group, owner, schedulerNamesOf(settings)))
-            await this.enqueue(group);
+            await patchStatus(this.api, group, { phase: "Inqueue" });
           else this.dueAt.set(group.uid, Number.POSITIVE_INFINITY);
         } catch (fault) {
           if (!(fault instanceof ApiError)) throw fault;
@@ -64,17 +65,5 @@ export class VolcanoEnqueuer {
     );
     const text = JSON.stringify(spec);
     return schedulerNames.some((each) => text.includes(`"schedulerName":${JSON.stringify(each)}`));
-  }
-
-  private async enqueue({ apiVersion, namespace, name, uid }: PodGroupFacts): Promise<void> {
-    const path = `/apis/${apiVersion}/namespaces/${namespace}/podgroups/${name}`;
-    const body = { metadata: { uid }, status: { phase: "Inqueue" } };
-    const options = { contentType: "application/merge-patch+json" };
-    // Not every release of the CRD has a status subresource.
-    await orElse(
-      () => this.api.request("PATCH", `${path}/status`, body, options),
-      404,
-      () => this.api.request("PATCH", path, body, options),
-    );
   }
 }

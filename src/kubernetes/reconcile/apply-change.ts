@@ -107,7 +107,7 @@ function updateNode(book: ClusterBook, node: Node, facts: NodeFacts | null): voi
 function updatePodGroup(book: ClusterBook, key: string, facts: PodGroupFacts | null): void {
   const old = book.podGroups.get(key);
   setOrDelete(book.podGroups, key, facts);
-  const noStatus = { isScheduled: undefined, pendingOwner: undefined };
+  const noStatus = { isScheduled: undefined, pendingOwner: undefined, runningPods: undefined };
   if (isSameJson({ ...old, ...noStatus }, { ...facts, ...noStatus })) return;
   const [oldParent, parent] = [parentKeyOf(old), parentKeyOf(facts)];
   if (oldParent) book.childGroups.delete(oldParent, key);

@@ -1,6 +1,6 @@
-import { advance } from "../../core/advance.js";
+import { type Advance, advance } from "../../core/advance.js";
 import type { Millis } from "../../core/base/time.js";
-import type { Request } from "../../core/contract/input.js";
+import type { Input, Request } from "../../core/contract/input.js";
 import { createState } from "../../core/create-state.js";
 import type { SchedulerConfig } from "../../core/model/config.js";
 import type { SchedulerState } from "../../core/model/state.js";
@@ -9,6 +9,7 @@ import type { Change } from "../cache/change.js";
 import { ClusterBook, type MappingSettings } from "../cache/cluster-book.js";
 import { clusterHost } from "../filters/cluster-host.js";
 import { maxTaskGroups } from "../objects/declarations/gang.js";
+import { reportEffects } from "./decisions.js";
 import { GateTimeouts } from "./gangs/gate-timeouts.js";
 import { warnOfPartialStarts } from "./partial-starts.js";
 import { onIgnored, toActions } from "./to-actions.js";
@@ -20,11 +21,20 @@ import { nextReconcileAt, reconcileInSteps } from "./to-requests.js";
  */
 const [requestsPerCall, stepsPerCall] = [2000, 20];
 
+/** One call of `advance`. */
+export interface CoreCall extends Advance {
+  readonly before: SchedulerState;
+  readonly input: Input;
+  readonly now: Millis;
+}
+
 /** Connects a cluster to the core, without any I/O: changes go in, actions come out. */
 export class Shim {
   readonly book: ClusterBook;
   /** The callbacks that the core is run with; pass them to queries about `state`. */
   readonly host: ReturnType<typeof clusterHost>;
+  /** Receives each call of the core with its events, before its effects are applied. @internal */
+  onCall: ((call: CoreCall) => void) | undefined;
   private readonly gateTimeouts: GateTimeouts;
   private current: SchedulerState;
   private coreWakeAt: Millis | null = null;
@@ -107,16 +117,14 @@ export class Shim {
     for (let more = true; more; ) {
       const requests = backlog.splice(0, requestsPerCall);
       const maxSteps = backlog.length > 0 ? 0 : stepsPerCall;
-      const { state, response } = advance(
-        this.current,
-        { requests, maxSteps },
-        this.now,
-        this.host,
-      );
+      const [before, input] = [this.current, { requests, maxSteps, events: Boolean(this.onCall) }];
+      const { state, response, events } = advance(before, input, this.now, this.host);
       this.current = state;
       this.coreWakeAt = response.wakeAt;
       [this.book.partition] = state.partitions;
       more = backlog.length > 0 || response.more;
+      this.onCall?.({ before, input, now: this.now, state, response, events });
+      reportEffects(this.book, state, response.effects);
       for (const ignored of response.ignored) onIgnored(this.book, ignored);
       yield toActions(this.book, response.effects);
     }

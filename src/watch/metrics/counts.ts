@@ -1,5 +1,7 @@
 import type { SchedulerEvent } from "../../core/contract/event.js";
 import type { Scheduler } from "../../host/scheduler.js";
+import { recordPreemptions } from "../preemptions.js";
+import { GuaranteeWaits } from "./guarantee-waits.js";
 import { Histogram } from "./histogram.js";
 import { Tally } from "./tally.js";
 
@@ -15,12 +17,25 @@ export class Counts {
   readonly endedInQueue = new Tally();
   /** By `state`. */
   readonly nodes = tallyBy("state", "failed", "decommissioned");
+  /** Preempted allocations, by their `queue` and the `rule`. */
+  readonly preemptions = new Tally();
+  readonly guaranteeWaits = new GuaranteeWaits();
   /** In seconds. */
   readonly cycles = new Histogram([1e-4, 1e-3, 1e-2, 1e-1, 1, 10, 100, 1000]);
   /** The outcome of the application that is about to leave its queue. */
   private outcome: "completed" | "failed" | undefined;
 
-  constructor(scheduler: Pick<Scheduler, "on">) {
+  constructor(scheduler: Pick<Scheduler, "on" | "state">) {
+    scheduler.on("releasedAllocations", ({ releases }) => {
+      for (const { queueName: queue, rule, victimCount } of recordPreemptions(
+        scheduler.state,
+        releases,
+      ))
+        this.preemptions.add({ queue, rule }, victimCount);
+    });
+    scheduler.on("response", () =>
+      this.guaranteeWaits.update(scheduler.state, scheduler.state.now),
+    );
     scheduler.on("event", (event) => this.hear(event));
     scheduler.on("rejectedAllocation", () => this.attempts.add({ state: "error" }));
     scheduler.on("rejectedNode", () => this.nodes.add({ state: "failed" }));

@@ -1,5 +1,7 @@
+import type { Millis } from "../../core/base/time.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import type { Scheduler } from "../../host/scheduler.js";
+import { presentTimeOf } from "../present-time.js";
 import { Counts } from "./counts.js";
 import { fairShareField, fairShareResources } from "./fair-share-samples.js";
 import { type Metric, renderMetrics, type Sample } from "./metric.js";
@@ -12,7 +14,7 @@ import {
 } from "./state-samples.js";
 
 type Row = Omit<Metric, "read"> & {
-  readonly read: (state: SchedulerState, counts: Counts) => readonly Sample[];
+  readonly read: (state: SchedulerState, counts: Counts, now: Millis) => readonly Sample[];
 };
 
 /** The metrics with fixed names. Source: C-270. */
@@ -88,6 +90,27 @@ const rows: readonly Row[] = [
     read: (state) => fairShareField(state, "pastUsage"),
   },
   {
+    name: "ganger_preemptions_total",
+    help: "Preempted allocations, by their queue and the rule",
+    type: "counter",
+    labels: ["queue", "rule"],
+    read: (_, { preemptions }) => preemptions.read(),
+  },
+  {
+    name: "ganger_guarantee_wait_seconds_total",
+    help: "Time during which a job of a leaf queue waited although it fitted an unused guarantee",
+    type: "counter",
+    labels: ["queue"],
+    read: (state, { guaranteeWaits }, now) => guaranteeWaits.readTotals(state, now),
+  },
+  {
+    name: "ganger_guarantee_longest_wait_seconds",
+    help: "The longest present wait of such a job",
+    type: "gauge",
+    labels: ["queue"],
+    read: (state, { guaranteeWaits }, now) => guaranteeWaits.readLongest(state, now),
+  },
+  {
     name: "yunikorn_scheduler_scheduling_cycle_milliseconds",
     help: "Duration of a scheduler call, in seconds",
     type: "histogram",
@@ -112,7 +135,10 @@ export class SchedulerMetrics {
   /** All metrics. Each new node resource type adds one. */
   list(): readonly Metric[] {
     const { counts, scheduler } = this;
-    const always = rows.map((row) => ({ ...row, read: () => row.read(scheduler.state, counts) }));
+    const always = rows.map((row) => ({
+      ...row,
+      read: () => row.read(scheduler.state, counts, presentTimeOf(scheduler.state)),
+    }));
     return [...always, ...nodeUsageMetrics(() => scheduler.state)];
   }
 

@@ -1,10 +1,10 @@
 import { groupBy } from "../../core/base/group-by.js";
-import { ascending, inOrder } from "../../core/base/order.js";
+import { ascending, compare, inOrder } from "../../core/base/order.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Application, FinishedApplication } from "../../core/model/application/application.js";
 import { awaitsReplacement } from "../../core/model/application/ask.js";
 import type { TaskGroup } from "../../core/model/application/task-group.js";
-import { findPartition } from "../../core/model/partition/partition.js";
+import { findPartition, type Partition } from "../../core/model/partition/partition.js";
 import type { ApplicationState } from "../../core/model/profile/life-cycle.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
@@ -81,7 +81,7 @@ export interface Beside {
 export function listApplications(
   state: SchedulerState,
   { partitionName, queuePath, applicationID }: ApplicationFilter = {},
-  { callbacks = {}, history }: Beside = {},
+  context: Beside = {},
 ): readonly ApplicationRecord[] {
   const partition = findPartition(state, partitionName);
   if (partition === undefined) return [];
@@ -89,10 +89,21 @@ export function listApplications(
     ({ id, submission: { queue } }) =>
       id === (applicationID ?? id) && queue === (queuePath ?? queue),
   );
+  return applicationRecords(state, partition, meant.map(({ id }) => id).sort(compare), context);
+}
+
+/** The records of the active applications among some IDs. */
+export function applicationRecords(
+  state: SchedulerState,
+  partition: Partition,
+  ids: readonly string[],
+  { callbacks = {}, history }: Beside,
+): readonly ApplicationRecord[] {
+  const meant = ids.flatMap((id) => partition.applications.get(id) ?? []);
   if (meant.length === 0) return [];
   const attemptOf = tryAsks(state, partition.name, callbacks);
   const provisional = groupBy(provisionalNodes(partition), (each) => each.applicationID);
-  return meant.sort(ascending(({ id }) => id)).map((app) => ({
+  return meant.map((app) => ({
     ...applicationRecord(partition.name, app, provisional.get(app.id) ?? [], attemptOf),
     ...omitEmpty({ ...history?.find(partition.name, app.id) }),
   }));

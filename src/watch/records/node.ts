@@ -1,8 +1,8 @@
 import { groupBy } from "../../core/base/group-by.js";
-import { ascending } from "../../core/base/order.js";
+import { ascending, compare } from "../../core/base/order.js";
 import type { Allocation } from "../../core/model/application/allocation.js";
 import { availableOn, type Node } from "../../core/model/node/node.js";
-import { findPartition } from "../../core/model/partition/partition.js";
+import { findPartition, type Partition } from "../../core/model/partition/partition.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { usedPercent } from "../../query/sparse/percent.js";
@@ -37,13 +37,20 @@ export interface NodeRecord {
 /** The nodes of a partition, by id; none where there is no such partition. */
 export function listNodes(state: SchedulerState, partitionName?: string): readonly NodeRecord[] {
   const partition = findPartition(state, partitionName);
-  if (partition === undefined) return [];
+  return partition ? nodeRecords(partition, [...partition.nodes.keys()].sort(compare)) : [];
+}
+
+/** The records of the nodes among some IDs. */
+export function nodeRecords(partition: Partition, ids: readonly string[]): readonly NodeRecord[] {
   const { applications, nodes } = partition;
-  const allocations = [...applications.rows()].flatMap((app) => [...app.allocations.rows()]);
+  const wanted = new Set(ids);
+  const allocations = [...applications.rows()].flatMap((app) =>
+    [...app.allocations.rows()].filter(({ nodeID }) => wanted.has(nodeID)),
+  );
   const placed = groupBy(allocations, ({ nodeID }) => nodeID);
   const reservations = groupBy(listReservations(partition), ({ node }) => node);
-  return [...nodes.rows()]
-    .sort(ascending(({ id }) => id))
+  return ids
+    .flatMap((id) => nodes.get(id) ?? [])
     .map((node) => nodeRecord(node, placed.get(node.id) ?? [], reservations.get(node.id) ?? []));
 }
 

@@ -17,6 +17,7 @@ export class ObjectCluster {
   readonly objects = new Map<string, Json>();
   readonly evicted: string[] = [];
   readonly warnings: string[] = [];
+  readonly decisions: Json[] = [];
   isDenied: (action: Action) => boolean = () => false;
   shim: Shim;
   private now = 0;
@@ -85,10 +86,12 @@ export class ObjectCluster {
 
   private newShim(): Shim {
     this.changes = [{ kind: "queues", request: configureRequest(this.queues) }];
-    return new Shim(
+    const shim = new Shim(
       { schedulerName: "ganger", gatherMs: 2000, startGate: "fit", ...this.settings },
       defaultConfig(),
     );
+    shim.book.onDecision = (decision) => this.decisions.push(decision);
+    return shim;
   }
 
   private store(given: Json): void {

@@ -23,6 +23,7 @@ export interface PodGroupObject {
   readonly spec?: object;
   readonly status?: {
     readonly phase?: string;
+    readonly running?: number;
     readonly conditions?: readonly { readonly type?: string; readonly status?: string }[];
   };
 }
@@ -47,6 +48,8 @@ export interface PodGroupFacts {
   readonly parent?: string | undefined;
   /** Whether its status already records that it was scheduled. */
   readonly isScheduled?: boolean | undefined;
+  /** How many pods its status counts, if that has the phase Running. */
+  readonly runningPods?: number | undefined;
   /** The controller of a Volcano PodGroup that has not left the phase Pending. */
   readonly pendingOwner?: OwnerReference | undefined;
   /** As for a pod: none of its pods is bound while this is set. */
@@ -93,6 +96,7 @@ export function readPodGroup(object: PodGroupObject): PodGroupFacts {
     runTimeLimitMs: readRunTimeLimit(annotations, undefined, warn),
     parent: spec.parent || undefined,
     isScheduled: status?.conditions?.some((each) => each.type === type && each.status === "True"),
+    runningPods: status?.phase === "Running" ? status.running : undefined,
     pendingOwner:
       format === "volcano" && (status?.phase || "Pending") === "Pending"
         ? findController(metadata)

@@ -6,6 +6,7 @@ import { type ClusterBook, markDirty } from "../../cache/cluster-book.js";
 import { type Application, firstOf } from "../../cache/entries.js";
 import { isSchedulable } from "../../cache/pod-state.js";
 import { groupApplicationID } from "../../objects/declarations/pod-group-spec.js";
+import { reportTimeout } from "../decisions.js";
 import { type Fit, findPartialGangs } from "./partial-gangs.js";
 
 /** A check tries to place every pending gang, which is too costly for each change of a pod. */
@@ -102,6 +103,7 @@ function hasTimeout(app: Application | undefined): boolean {
 function timeOut(book: ClusterBook, app: Application, fit: Fit): void {
   const fails = app.submission?.plan?.gang.style === "Hard" && fit !== "all";
   app.hasTimedOut = !fails;
+  reportTimeout(book, app.id, `${reason}, so it ${fails ? "fails" : "continues as single pods"}`);
   for (const pod of app.members) {
     markDirty(book, pod);
     if (!fails || !isSchedulable(book, pod)) continue;

@@ -6,6 +6,7 @@ import type { GangPlan } from "../../cache/submission.js";
 import type { Gang } from "../../objects/declarations/gang.js";
 import { quote } from "../../objects/parsing/quote.js";
 import type { Report } from "../../objects/parsing/read-amounts.js";
+import { reportTimeout } from "../decisions.js";
 import { coreGroupOf } from "./core-group.js";
 import { declareGang } from "./declaration.js";
 import { type DeferredMembers, findDeferredMembers } from "./deferred-members.js";
@@ -115,5 +116,7 @@ function waitForMembers(
     return until <= book.now || app.placeholders.size > 0 ? undefined : { reason, until };
   }
   const until = isSoft ? app.joinedAt + (gang.timeoutMs || defaultPlaceholderTimeoutMs) : null;
-  return until !== null && until <= book.now ? null : { reason, until };
+  if (until === null || until > book.now) return { reason, until };
+  if (app.state === "new") reportTimeout(book, app.id, `${reason}, so it continues as single pods`);
+  return null;
 }

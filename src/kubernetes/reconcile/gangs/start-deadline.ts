@@ -2,6 +2,7 @@ import { type ClusterBook, groupKeyOf } from "../../cache/cluster-book.js";
 import type { Application, Pod } from "../../cache/entries.js";
 import { isPlaced } from "../../cache/pod-state.js";
 import type { GangStart } from "../../cache/submission.js";
+import { reportStart, reportTimeout } from "../decisions.js";
 import { hasRunningMinimum } from "../trees/tree-start.js";
 import type { Minimum } from "./minimum.js";
 import { maxStartAgeMs } from "./wait.js";
@@ -44,6 +45,7 @@ export function beginStart(book: ClusterBook, app: Application): void {
 /** Counts an observed binding towards the start of the pod's gang. */
 export function noteBound(book: ClusterBook, { application: app, facts }: Pod): void {
   if (app === null || facts.isPlaceholder) return;
+  if (app.submission?.plan && !app.submission.hasBound) reportStart(book, app);
   beginStart(book, app);
   const start = book.starts.get(app);
   if (start === undefined) return;
@@ -67,6 +69,7 @@ export function enforceStartDeadline(book: ClusterBook, app: Application): void 
   app.evictedAt = book.now;
   const count = isTree ? "some" : start.remaining;
   const reason = `${count} of its gang's members could not be bound in time`;
+  reportTimeout(book, app.id, `${reason}, so it is evicted`);
   for (const pod of app.members) {
     if (!isPlaced(book, pod)) continue;
     pod.releaseType = "PREEMPTED_BY_SCHEDULER";

@@ -1,0 +1,38 @@
+import type { Preemption } from "../../core/contract/response.js";
+
+/** Something that the scheduler has decided, for its log. */
+export type Decision =
+  /** The first pod of a gang is bound. */
+  | {
+      readonly event: "gang-started";
+      readonly application: string;
+      readonly queue: string;
+      /** The pods that were placed with it, and the number of their nodes. */
+      readonly pods: number;
+      readonly nodes: number;
+      /** Since its oldest pod was created. */
+      readonly waitedSeconds: number;
+    }
+  /** Pods of one application are evicted. */
+  | {
+      readonly event: "preempted";
+      readonly application: string;
+      readonly queue: string;
+      readonly pods: number;
+      /** The names of the first ten, separated by commas. */
+      readonly victims: string;
+      /** Absent if the rule needs no preemptor. */
+      readonly preemptor?: string;
+      readonly preemptorQueue: string;
+      readonly rule: Preemption["rule"];
+      readonly reason: string;
+    }
+  | {
+      readonly event: "timed-out";
+      readonly application: string;
+      readonly queue: string;
+      readonly reason: string;
+    }
+  | { readonly event: "rejected"; readonly application: string; readonly reason: string }
+  | { readonly event: "queues-loaded"; readonly queues: number; readonly checksum?: string }
+  | { readonly event: "queues-rejected"; readonly reason: string };

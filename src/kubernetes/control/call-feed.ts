@@ -1,0 +1,39 @@
+import { EventEmitter } from "node:events";
+import type { HostCallbacks } from "../../core/contract/host.js";
+import type { SchedulerState } from "../../core/model/state.js";
+import type { SchedulerEvents } from "../../host/scheduler.js";
+import type { CoreCall, Shim } from "../reconcile/shim.js";
+
+/**
+ * Presents the shims of successive terms as one `Scheduler`, as far as `ganger/watch` needs it: the
+ * present state, and the effects and events of each call.
+ */
+export class CallFeed {
+  private readonly emitter = new EventEmitter();
+
+  constructor(private readonly currentShim: () => Shim) {}
+
+  get state(): SchedulerState {
+    return this.currentShim().state;
+  }
+
+  get callbacks(): HostCallbacks {
+    return this.currentShim().host;
+  }
+
+  /** Adds a listener, and returns a function that removes it. */
+  on<Kind extends keyof SchedulerEvents>(
+    kind: Kind,
+    listener: (event: SchedulerEvents[Kind]) => void,
+  ): () => void {
+    this.emitter.on(kind, listener);
+    return () => void this.emitter.off(kind, listener);
+  }
+
+  /** Passes on one call of the core. */
+  publish({ response, events }: CoreCall): void {
+    for (const effect of response.effects) this.emitter.emit(effect.kind, effect);
+    for (const event of events) this.emitter.emit("event", event);
+    this.emitter.emit("response", response);
+  }
+}

@@ -1,0 +1,159 @@
+import type { Millis } from "../../core/base/time.js";
+import type { ClusterBook } from "../cache/cluster-book.js";
+import type { PodGroupFacts } from "../objects/declarations/read-pod-group.js";
+import type { WaitingPod } from "../reconcile/waiting-pods.js";
+import { type Api, ApiError, orElse } from "./api.js";
+import { timeOf } from "./event.js";
+
+/** The state of the pods of a group. */
+interface Progress {
+  /** `incomplete`: some pods are bound, but fewer than the minimum. */
+  readonly stage: "empty" | "pending" | "incomplete" | "running" | "finished";
+  readonly running: number;
+  readonly succeeded: number;
+  /** The pending reason of one of its pods. */
+  readonly message: string;
+}
+
+/** Volcano's controllers create no pods for a Pending group, so a waiting one stays Inqueue. */
+const phases: Readonly<Record<string, Readonly<Record<Progress["stage"], string>>>> = {
+  volcano: {
+    empty: "Inqueue",
+    pending: "Inqueue",
+    incomplete: "Unknown",
+    running: "Running",
+    finished: "Completed",
+  },
+  "scheduler-plugins": {
+    empty: "Pending",
+    pending: "Scheduling",
+    incomplete: "Scheduling",
+    running: "Running",
+    finished: "Finished",
+  },
+};
+
+const maxWritesPerCall = 20;
+/** The least time between two writes in the same phase. */
+const rewriteMs = 30_000;
+
+interface Written {
+  readonly uid: string | undefined;
+  /** Null: the write has failed. */
+  readonly progress: Progress | null;
+  readonly at: Millis;
+  readonly changedAt: Millis;
+}
+
+/** Maintains the status of the Volcano and scheduler-plugins PodGroups whose pods are ganger's. */
+export class PodGroupPhaseWriter {
+  /** By group key. */
+  private readonly written = new Map<string, Written>();
+
+  constructor(
+    private readonly api: Api,
+    private readonly onFault: (fault: ApiError) => void,
+  ) {}
+
+  /** Writes some of the statuses that are out of date. Call it about once a second. */
+  async update(book: ClusterBook, waiting: readonly WaitingPod[], now: Millis): Promise<void> {
+    const reasons = new Map(waiting.map(({ uid, sentence }) => [uid, sentence]));
+    for (const [key, { uid }] of this.written)
+      if (book.podGroups.get(key)?.uid !== uid) this.written.delete(key);
+    const writes: Promise<void>[] = [];
+    for (const [key, group] of book.podGroups) {
+      const last = this.written.get(key);
+      if (phases[group.format ?? ""] === undefined) continue;
+      const progress = progressOf(book, key, reasons);
+      // A group without pods may be another scheduler's, and a finished one stays finished.
+      const isLeftAlone = last === undefined || last.progress?.stage === "finished";
+      if ((progress.stage === "empty" && isLeftAlone) || !isDue(last, progress, now)) continue;
+      // A new leader need not repeat what the previous one wrote.
+      if (
+        last === undefined &&
+        progress.stage === "running" &&
+        group.runningPods === progress.running
+      )
+        this.written.set(key, { uid: group.uid, progress, at: now, changedAt: now });
+      else if (writes.push(this.write(key, group, progress, now)) >= maxWritesPerCall) break;
+    }
+    await Promise.all(writes);
+  }
+
+  private async write(
+    key: string,
+    group: PodGroupFacts,
+    progress: Progress,
+    now: Millis,
+  ): Promise<void> {
+    const last = this.written.get(key);
+    const changedAt = last?.progress?.stage === progress.stage ? last.changedAt : now;
+    const entry = { uid: group.uid, at: now, changedAt };
+    try {
+      await patchStatus(this.api, group, statusOf(group, progress, changedAt));
+      this.written.set(key, { ...entry, progress });
+    } catch (fault) {
+      if (!(fault instanceof ApiError)) throw fault;
+      this.written.set(key, { ...entry, progress: null });
+      if (fault.status !== 404 && fault.status !== 409) this.onFault(fault);
+    }
+  }
+}
+
+function isDue(last: Written | undefined, progress: Progress, now: Millis): boolean {
+  if (last === undefined || (last.progress && last.progress.stage !== progress.stage)) return true;
+  return now - last.at >= rewriteMs && JSON.stringify(last.progress) !== JSON.stringify(progress);
+}
+
+function progressOf(
+  book: ClusterBook,
+  key: string,
+  reasons: ReadonlyMap<string, string>,
+): Progress {
+  let [running, succeeded, pending, message] = [0, 0, 0, ""];
+  for (const { facts } of book.podsByGroup.get(key)) {
+    if (facts.hasEnded) succeeded += 1;
+    else if (facts.isLeaving) continue;
+    else if (facts.nodeName !== null) running += 1;
+    else {
+      pending += 1;
+      message ||= reasons.get(facts.uid) ?? "";
+    }
+  }
+  const hasMinimum =
+    running + succeeded >= (book.podGroups.get(key)?.gang?.taskGroups[0]?.minMember ?? 1);
+  const idle = pending > 0 ? "pending" : hasMinimum ? "finished" : "empty";
+  const stage = running === 0 ? idle : hasMinimum ? "running" : "incomplete";
+  return { stage, running, succeeded, message: stage === "running" ? "" : message };
+}
+
+function statusOf(
+  { format = "native" }: PodGroupFacts,
+  progress: Progress,
+  changedAt: Millis,
+): object {
+  const { stage, running, succeeded, message } = progress;
+  const status = { phase: phases[format]?.[stage], running, succeeded };
+  if (format !== "volcano") return status;
+  const condition =
+    stage === "running" || stage === "finished"
+      ? { type: "Scheduled", reason: "Scheduled", message: "its minimum is bound" }
+      : { type: "Unschedulable", reason: "NotEnoughResources", message };
+  const lastTransitionTime = timeOf(changedAt);
+  const conditions =
+    stage === "empty" ? [] : [{ ...condition, status: "True", lastTransitionTime }];
+  return { ...status, conditions };
+}
+
+/** Merges fields into the status of a PodGroup. Not every release of a CRD has that subresource. */
+export async function patchStatus(api: Api, group: PodGroupFacts, status: object): Promise<void> {
+  const { apiVersion, namespace, name, uid } = group;
+  const path = `/apis/${apiVersion}/namespaces/${namespace}/podgroups/${name}`;
+  const body = { metadata: { uid }, status };
+  const options = { contentType: "application/merge-patch+json" };
+  await orElse(
+    () => api.request("PATCH", `${path}/status`, body, options),
+    404,
+    () => api.request("PATCH", path, body, options),
+  );
+}

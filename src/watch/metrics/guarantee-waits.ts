@@ -1,0 +1,78 @@
+import type { Millis } from "../../core/base/time.js";
+import { demandOfAsk } from "../../core/index/asks/demand.js";
+import { findGangDemand } from "../../core/index/asks/eligibility.js";
+import type { ApplicationEntry, QueueEntry } from "../../core/index/entries.js";
+import { findUp } from "../../core/index/queues/find-up.js";
+import { findGuarantor, hasUnusedGuarantee } from "../../core/ledger/entitlement/guarantees.js";
+import type { SchedulerState } from "../../core/model/state.js";
+import { lookInto } from "../../query/look-into.js";
+import type { Sample } from "./metric.js";
+import { Tally } from "./tally.js";
+
+const sampleIntervalMs = 1000;
+
+/**
+ * Measures how long leaf queues have had a waiting job that fits an unused guarantee, their own or
+ * an ancestor's. Such a job should start within the preemption delay, so a long wait means that
+ * priorities, fences or limits defeat the guarantee.
+ */
+export class GuaranteeWaits {
+  private readonly seconds = new Tally();
+  /** By leaf path: since when each of its jobs has waited so, by submission. */
+  private waiting = new Map<string, ReadonlyMap<number, Millis>>();
+  private sampledAt = Number.NEGATIVE_INFINITY;
+
+  /** Takes a sample unless the last one is recent. */
+  update(state: SchedulerState, now: Millis): void {
+    if (now - this.sampledAt >= sampleIntervalMs) this.sample(state, now);
+  }
+
+  /** The total time for each queue. It counts once however many of its jobs wait. */
+  readTotals(state: SchedulerState, now: Millis): readonly Sample[] {
+    this.sample(state, now);
+    return this.seconds.read();
+  }
+
+  /** The longest present wait for each queue that has one. */
+  readLongest(state: SchedulerState, now: Millis): readonly Sample[] {
+    this.sample(state, now);
+    return [...this.waiting].map(([queue, jobs]) => {
+      let since = now;
+      for (const at of jobs.values()) since = Math.min(since, at);
+      return { labels: { queue }, value: (now - since) / 1000 };
+    });
+  }
+
+  private sample(state: SchedulerState, now: Millis): void {
+    const before = this.waiting;
+    for (const queue of before.keys())
+      this.seconds.add({ queue }, Math.max(0, now - this.sampledAt) / 1000);
+    this.sampledAt = Math.max(now, this.sampledAt);
+    const waiting = new Map<string, Map<number, Millis>>();
+    const leaves = (queues: Iterable<QueueEntry>): QueueEntry[] =>
+      [...queues].filter(
+        (queue) => queue.children.length === 0 && findUp(queue, hasUnusedGuarantee),
+      );
+    lookInto(state, {}, ({ partitions }) => {
+      for (const { path, applications } of partitions.flatMap(({ queues }) =>
+        leaves(queues.values()),
+      ))
+        for (const { submission } of [...applications].filter(waitsWithinGuarantee)) {
+          const since = before.get(path)?.get(submission.sequence) ?? now;
+          waiting.set(path, (waiting.get(path) ?? new Map()).set(submission.sequence, since));
+        }
+    });
+    this.waiting = waiting;
+  }
+}
+
+/** An incomplete gang waits for its own members, not for capacity. */
+function waitsWithinGuarantee(app: ApplicationEntry): boolean {
+  if (app.pendingCount === 0) return false;
+  const gang = findGangDemand(app);
+  if (gang !== undefined) return findGuarantor(gang) !== undefined;
+  if (app.gangState?.needsAllOrNothing) return false;
+  return [...app.askSets.values()].some(
+    ({ asks: { first } }) => first !== undefined && findGuarantor(demandOfAsk(first)) !== undefined,
+  );
+}

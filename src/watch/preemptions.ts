@@ -1,0 +1,67 @@
+import { groupBy } from "../core/base/group-by.js";
+import type { Preemption, Release } from "../core/contract/response.js";
+import type { MemberName } from "../core/model/application/claim.js";
+import { findPartition } from "../core/model/partition/partition.js";
+import type { SchedulerState } from "../core/model/state.js";
+
+/** The members of one application that were preempted for one cause. */
+export interface PreemptionRecord {
+  /** In milliseconds since the epoch. */
+  readonly at: number;
+  readonly partition: string;
+  readonly applicationID: string;
+  readonly queueName: string;
+  readonly victimCount: number;
+  /** The names of the first ten victims. */
+  readonly victims: readonly string[];
+  readonly rule: Preemption["rule"];
+  /** The application that they make way for; null if the rule needs none. */
+  readonly preemptor: string | null;
+  /** The queue of the preemptor, or the one that is above its quota. */
+  readonly preemptorQueue: string;
+}
+
+/** Why each rule evicts. "Its" refers to the preemptor. */
+export const preemptionCauses: Readonly<Record<Preemption["rule"], string>> = {
+  guarantee: "its queue is below its guarantee",
+  "fair-share": "its queue is below its fair share",
+  consolidation: "this pod is moved to make space for it",
+  priority: "it has a higher priority",
+  "required-node": "it can run only on this node",
+  quota: "the queue is above its maximum",
+  "degraded-gang": "the gang stayed below its minimum for its whole grace period",
+};
+
+const maxNamedVictims = 10;
+
+/** The preemptions among the releases of one effect. */
+export function recordPreemptions(
+  state: SchedulerState,
+  releases: readonly Release[],
+  nameOf?: (member: MemberName) => string | undefined,
+): PreemptionRecord[] {
+  const byCause = groupBy(
+    releases.filter(({ preemption }) => preemption !== undefined),
+    ({ applicationID, preemption }) =>
+      JSON.stringify([applicationID, preemption?.rule, preemption?.ask?.applicationID]),
+  );
+  return [...byCause.values()].flatMap((victims) => {
+    const [first] = victims;
+    if (first?.preemption === undefined) return [];
+    const { partitionName: partition, applicationID, preemption } = first;
+    const app = findPartition(state, partition)?.applications.get(applicationID);
+    return {
+      at: state.now,
+      partition,
+      applicationID,
+      queueName: app?.submission.queue ?? "",
+      victimCount: victims.length,
+      victims: victims
+        .slice(0, maxNamedVictims)
+        .map((each) => nameOf?.(each) ?? each.allocationKey),
+      rule: preemption.rule,
+      preemptor: preemption.ask?.applicationID ?? null,
+      preemptorQueue: preemption.queue,
+    };
+  });
+}

@@ -1,0 +1,90 @@
+import { compare } from "../../core/base/order.js";
+import { findPartition, type Partition } from "../../core/model/partition/partition.js";
+import type { Queue } from "../../core/model/queue/queue.js";
+import { amountOf, type Resources, typesOf } from "../../core/model/resources/resources.js";
+import type { SchedulerState } from "../../core/model/state.js";
+import { type FairShare, listFairShares } from "../../query/entitlement/fair-shares.js";
+import { lookInto } from "../../query/look-into.js";
+import { renderAmount } from "../../query/render-amount.js";
+import { ownMax } from "../records/queue.js";
+import { type Html, html } from "./html.js";
+
+/** The queues of a partition, each before its descendants. */
+export function listQueues({ queues }: Partition, within: string | null): Queue[] {
+  // A space sorts before every character of a queue name.
+  const keyOf = ({ path }: Queue): string => path.replaceAll(".", " ");
+  return [...queues.rows()]
+    .filter(({ path }) => !within || `${path}.`.startsWith(`${within.toLowerCase()}.`))
+    .sort((a, b) => compare(keyOf(a), keyOf(b)));
+}
+
+/** A row for each resource of each queue. */
+export function renderQueues(
+  state: SchedulerState,
+  partition: Partition,
+  queues: readonly Queue[],
+  linkOf: (path: string) => string,
+): Html {
+  const shares = lookInto(state, {}, (view) => {
+    const entry = findPartition(view, partition.name);
+    return entry && listFairShares(view.names, entry);
+  });
+  const amounts = ["Used", "Guaranteed", "Fair share", "Maximum", "Pending"];
+  return html`<table>
+<thead><tr><th>Queue</th><th>Resource</th>
+${amounts.map((name) => html`<th class="amount">${name}</th>`)}
+<th>Of the cluster</th></tr></thead>
+${queues.map((queue) => rowsOf(partition, queue, shares?.get(queue.path), linkOf(queue.path)))}
+</table>
+<p class="soft">Orange is usage above a guarantee, which other queues may reclaim.
+The line marks the guarantee. Only queues that share by weight have a fair share.</p>`;
+}
+
+function rowsOf(
+  partition: Partition,
+  queue: Queue,
+  share: FairShare | undefined,
+  link: string,
+): Html {
+  const { path, allocated, pending, settings } = queue;
+  const [guaranteed, max] = [settings.guaranteed?.max, ownMax(partition, queue) ?? undefined];
+  const limited = settings.parent === null ? [] : [guaranteed, max];
+  const named = [allocated, pending, ...limited].flatMap((each) => typesOf(each ?? {}));
+  // Every pod uses a pod slot, which matters only where a queue limits them.
+  const isShown = (type: string): boolean =>
+    type !== "pods" || limited.some((each) => each?.[type] !== undefined);
+  const types = [...new Set(named)].filter(isShown).sort(compare);
+  const names = path.split(".");
+  const name = html`<th rowspan="${Math.max(1, types.length)}"
+style="padding-left: ${names.length - 1}rem">
+<a href="${link}" title="${path}">${names.at(-1)}</a></th>`;
+  if (types.length === 0)
+    return html`<tbody><tr>${name}<td colspan="7" class="soft">idle</td></tr></tbody>`;
+  const rows = types.map((type, i) => {
+    const cell = (amounts: Resources | undefined, absent = "–"): Html => {
+      const amount = amounts?.[type];
+      const text = amount === undefined ? absent : renderAmount(type, amount);
+      return html`<td class="amount">${text}</td>`;
+    };
+    const limits = [guaranteed, share?.resources, max].map((each) => cell(each));
+    const bar = barOf(
+      amountOf(allocated, type),
+      guaranteed?.[type],
+      amountOf(partition.total, type),
+    );
+    return html`<tr>${i === 0 && name}<td>${type}</td>
+${cell(allocated, "0")}${limits}${cell(pending, "0")}
+<td>${bar}</td></tr>`;
+  });
+  return html`<tbody>${rows}</tbody>`;
+}
+
+function barOf(used: number, guaranteed: number | undefined, capacity: number): Html {
+  const percent = (amount: number): string =>
+    `${Math.min(100, (100 * amount) / Math.max(1, capacity)).toFixed(1)}%`;
+  const mark = guaranteed !== undefined && percent(guaranteed);
+  return html`<div class="bar" role="img" aria-label="${percent(used)}">
+<div class="borrowed" style="width: ${percent(used)}"></div>
+<div class="used" style="width: ${percent(Math.min(used, guaranteed ?? used))}"></div>
+${mark && html`<div class="guarantee" style="left: ${mark}"></div>`}</div>`;
+}

@@ -1,0 +1,134 @@
+import { compare } from "../../core/base/order.js";
+import { findPartition, type Partition } from "../../core/model/partition/partition.js";
+import { applicationRecords, listEndedApplications } from "../records/application.js";
+import { nodeRecords } from "../records/node.js";
+import { listNodeUsage } from "../records/node-usage.js";
+import { listPartitions } from "../records/partition.js";
+import { type QueueRecord, queueTree } from "../records/queue.js";
+import { listGroups, listUsers } from "../records/usage.js";
+import { type Page, pageOf, RequestError } from "./paging.js";
+import { pageOfWaitingJobs, type StatusSource, selectPreemptions } from "./status-source.js";
+
+/** One record, or a page of a list. */
+export type RestAnswer = { readonly record: unknown } | { readonly page: Page<unknown> };
+
+interface RouteContext {
+  readonly source: StatusSource;
+  readonly partition: Partition;
+  readonly query: URLSearchParams;
+  /** The path segment in place of `*`. */
+  readonly name: string;
+}
+
+type Route = (context: RouteContext) => RestAnswer;
+
+const recordsPerPage = 100;
+
+function paged(list: (context: RouteContext) => readonly unknown[]): Route {
+  return (context) => ({ page: pageOf(list(context), context.query, recordsPerPage) });
+}
+
+/** Only the records of the page are computed. */
+function pagedByID(
+  listIDs: (context: RouteContext) => Iterable<string>,
+  recordsOf: (context: RouteContext, ids: readonly string[]) => readonly unknown[],
+): Route {
+  return (context) => {
+    const page = pageOf([...listIDs(context)].sort(compare), context.query, recordsPerPage);
+    return { page: { ...page, items: recordsOf(context, page.items) } };
+  };
+}
+
+function single(kind: string, find: (context: RouteContext) => unknown): Route {
+  return (context) => ({ record: found(kind, context.name, find(context)) });
+}
+
+function found<Value>(kind: string, name: string, value: Value | undefined): Value {
+  if (value === undefined) throw new RequestError(404, `There is no ${kind} "${name}".`);
+  return value;
+}
+
+const applications = ({ source, partition }: RouteContext, ids: readonly string[]) =>
+  applicationRecords(source.state, partition, ids, source);
+
+const nodes = ({ partition }: RouteContext, ids: readonly string[]) => nodeRecords(partition, ids);
+
+function ended(...states: readonly string[]): Route {
+  return paged(({ source: { state, history }, partition }) =>
+    listEndedApplications(state, partition.name, history).filter(
+      ({ applicationState }) => states.length === 0 || states.includes(applicationState),
+    ),
+  );
+}
+
+function findQueue(queue: QueueRecord | undefined, path: string): QueueRecord | undefined {
+  if (queue === undefined || queue.queuename === path) return queue;
+  const child = queue.children?.find(({ queuename }) => `${path}.`.startsWith(`${queuename}.`));
+  return findQueue(child, path);
+}
+
+function idsInQueue({ partition, name }: RouteContext): readonly string[] {
+  const { path } = found("queue", name, partition.queues.get(name.toLowerCase()));
+  return [...partition.applications.rows()].flatMap(({ id, submission }) =>
+    submission.queue === path ? id : [],
+  );
+}
+
+/** The paths below `/ws/v1/partition/NAME/`. The last two are ganger's own. */
+const routes: ReadonlyMap<string, Route> = new Map(
+  Object.entries({
+    queues: ({ source, partition }) => ({ record: queueTree(source.state, partition.name) }),
+    "queue/*": single("queue", ({ source, partition, name }) =>
+      findQueue(queueTree(source.state, partition.name), name.toLowerCase()),
+    ),
+    "queue/*/applications": pagedByID(idsInQueue, applications),
+    "applications/active": pagedByID(
+      ({ partition }) => partition.applications.keys(),
+      applications,
+    ),
+    "applications/completed": ended("Completed", "Failed", "Killed"),
+    "applications/rejected": ended("Rejected"),
+    "applications/ended": ended(),
+    "application/*": single("application", (context) => applications(context, [context.name])[0]),
+    nodes: pagedByID(({ partition }) => partition.nodes.keys(), nodes),
+    "node/*": single("node", (context) => nodes(context, [context.name])[0]),
+    "node-utilizations": paged(({ source, partition }) =>
+      listNodeUsage(source.state, partition.name),
+    ),
+    "usage/users": paged(({ source, partition }) => listUsers(source.state, partition.name)),
+    "usage/groups": paged(({ source, partition }) => listGroups(source.state, partition.name)),
+    waiting: ({ source, partition, query }) => ({
+      page: pageOfWaitingJobs(source, partition.name, query),
+    }),
+    preemptions: paged(({ source, partition, query }) =>
+      selectPreemptions(source, partition.name, query),
+    ),
+  } satisfies Record<string, Route>),
+);
+
+/** The partition of a request. Throws a `RequestError`. */
+export function partitionNamed({ state }: StatusSource, name: string): Partition {
+  return found("partition", name, findPartition(state, name));
+}
+
+/**
+ * Answers a request below `/ws/v1/`. Throws a `RequestError`.
+ *
+ * @param path  its decoded segments after that prefix
+ */
+export function answerRest(
+  source: StatusSource,
+  path: readonly string[],
+  query: URLSearchParams,
+): RestAnswer {
+  const [first, partitionName = "", kind = "", name = "", ...rest] = path;
+  if (first === "partitions" && path.length === 1) return { record: listPartitions(source.state) };
+  const keys = [path.slice(2), [kind, "*", ...rest]].map((segments) => segments.join("/"));
+  const route = first === "partition" && (routes.get(keys[0] ?? "") ?? routes.get(keys[1] ?? ""));
+  if (!route) {
+    const below = [...routes.keys()].join(", ");
+    const known = `/ws/v1/partitions, and below /ws/v1/partition/default: ${below}`;
+    throw new RequestError(404, `There is no such path. There are ${known}.`);
+  }
+  return route({ source, partition: partitionNamed(source, partitionName), query, name });
+}

@@ -1,0 +1,170 @@
+import { optional } from "../../core/base/optional.js";
+import type { HostCallbacks } from "../../core/contract/host.js";
+import { systemClock } from "../../host/clock.js";
+import type { Scheduler } from "../../host/scheduler.js";
+import type { ApplicationHistory } from "../application-history.js";
+import { type PreemptionRecord, recordPreemptions } from "../preemptions.js";
+import { linkTo, RequestError } from "./paging.js";
+import { answerRest } from "./rest-routes.js";
+import { renderStatusPage } from "./status-page.js";
+import type { StatusSource } from "./status-source.js";
+import type { HostDetails } from "./waiting-jobs.js";
+
+/** The options of {@link statusHandler}. */
+export interface StatusOptions extends HostDetails {
+  /**
+   * Further names that the `Host` header may have, without a port. `localhost` and IP addresses are
+   * always accepted. Other names are refused, because a web page could point its own at this port.
+   */
+  readonly hosts?: readonly string[];
+  /** Adds state logs and resource times to the application records. */
+  readonly history?: ApplicationHistory;
+  /** Why no request can be answered now, such as on a standby; undefined if it can. */
+  readonly findOutage?: () => string | undefined;
+}
+
+/** A listener for the requests of `node:http`, or of a framework built on it. */
+export type StatusHandler = (
+  request: {
+    readonly method?: string | undefined;
+    readonly url?: string | undefined;
+    readonly headers: { readonly host?: string | undefined };
+  },
+  response: {
+    writeHead(status: number, headers: Record<string, string>): unknown;
+    end(body: string): unknown;
+  },
+) => void;
+
+interface Answer {
+  readonly status: number;
+  readonly type: string;
+  readonly body: string;
+  readonly headers?: Readonly<Record<string, string>>;
+}
+
+const maxPreemptions = 1000;
+const maxQueuedRequests = 32;
+
+/**
+ * The share of the thread that answers may take, and how much of it may be saved up for a burst.
+ */
+const [timeShare, burstMs] = [0.1, 300];
+
+const commonHeaders = {
+  "Cache-Control": "no-store",
+  "Content-Security-Policy":
+    "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'; frame-ancestors 'none'",
+  "X-Content-Type-Options": "nosniff",
+};
+
+/**
+ * Serves a read-only status page at `/`, and the records of YuniKorn's REST API below `/ws/v1/`.
+ * It shows every user's jobs and has no authentication, so listen on a loopback address. Requests
+ * are answered one by one, and take at most a tenth of the time.
+ *
+ * @example
+ * ```ts
+ * import { createServer } from "node:http";
+ * import { createScheduler } from "ganger/host";
+ * import { statusHandler } from "ganger/watch";
+ *
+ * const server = createServer(statusHandler(createScheduler())); // or pool.scheduler
+ * server.listen(0, "127.0.0.1", () => server.close());
+ * ```
+ */
+export function statusHandler(
+  scheduler: Pick<Scheduler, "on" | "state"> & { readonly callbacks?: HostCallbacks },
+  options: StatusOptions = {},
+): StatusHandler {
+  const { hosts = [], history, findOutage, nameOf, listUnsubmitted } = options;
+  const preemptions: PreemptionRecord[] = [];
+  scheduler.on("releasedAllocations", ({ releases }) => {
+    for (const each of recordPreemptions(scheduler.state, releases, nameOf))
+      if (preemptions.unshift(each) > maxPreemptions) preemptions.pop();
+  });
+  const answer = (url: string): Answer => {
+    const outage = findOutage?.();
+    if (outage !== undefined) return failure(503, outage);
+    const { state, callbacks = {} } = scheduler;
+    const details = {
+      ...optional("history", history),
+      ...optional("nameOf", nameOf),
+      ...optional("listUnsubmitted", listUnsubmitted),
+    };
+    return answerSafely({ state, callbacks, preemptions, ...details }, url);
+  };
+  const throttle = new Throttle();
+  return ({ method, url = "/", headers: { host = "" } }, response) => {
+    const send = ({ status, type, body, headers }: Answer): void => {
+      const contentType = `${type}; charset=utf-8`;
+      response.writeHead(status, { "Content-Type": contentType, ...commonHeaders, ...headers });
+      response.end(body);
+    };
+    if (!isAllowedHost(host, hosts)) return send(failure(421, "This host name is not allowed."));
+    if (method !== "GET" && method !== "HEAD")
+      return send({ ...failure(405, "The status is read-only."), headers: { Allow: "GET, HEAD" } });
+    if (!throttle.add(() => send(answer(url))))
+      send(failure(429, "Too many requests are waiting."));
+  };
+}
+
+function isAllowedHost(header: string, hosts: readonly string[]): boolean {
+  const name = header.toLowerCase().replace(/:[0-9]+$/, "");
+  return (
+    /^(localhost|[0-9]{1,3}(\.[0-9]{1,3}){3}|\[[0-9a-f:.]+\])$/.test(name) ||
+    hosts.some((each) => each.toLowerCase() === name)
+  );
+}
+
+function answerSafely(source: StatusSource, url: string): Answer {
+  try {
+    const [path = "", ...search] = url.split("?");
+    const query = new URLSearchParams(search.join("?"));
+    if (path === "/")
+      return { status: 200, type: "text/html", body: renderStatusPage(source, query) };
+    if (!path.startsWith("/ws/v1/")) return failure(404, "There are / and /ws/v1/partitions.");
+    const segments = path.replace(/\/$/, "").split("/").slice(3).map(decodeURIComponent);
+    const answer = answerRest(source, segments, query);
+    const type = "application/json";
+    if ("record" in answer) return { status: 200, type, body: JSON.stringify(answer.record) };
+    const { items, offset, limit, total } = answer.page;
+    const next = offset + limit < total && linkTo(query, "offset", offset + limit);
+    const headers = { "X-Total-Count": `${total}`, ...(next && { Link: `<${next}>; rel="next"` }) };
+    return { status: 200, type, body: JSON.stringify(items), headers };
+  } catch (fault) {
+    if (fault instanceof RequestError) return failure(fault.status, fault.message);
+    return failure(fault instanceof URIError ? 400 : 500, `${fault}`);
+  }
+}
+
+function failure(status: number, message: string): Answer {
+  return { status, type: "text/plain", body: `${message}\n` };
+}
+
+/** Runs tasks one by one, and pauses when they exceed their share of the time. */
+class Throttle {
+  private readonly tasks: (() => void)[] = [];
+  private idleAt = Number.NEGATIVE_INFINITY;
+
+  /** False: too many are waiting. */
+  add(task: () => void): boolean {
+    if (this.tasks.length >= maxQueuedRequests) return false;
+    if (this.tasks.push(task) === 1) this.schedule();
+    return true;
+  }
+
+  private schedule(): void {
+    systemClock.after(Math.max(0, this.idleAt - performance.now()), () => {
+      const begunAt = performance.now();
+      try {
+        this.tasks[0]?.();
+      } finally {
+        this.tasks.shift();
+        const from = Math.max(this.idleAt, begunAt - burstMs / timeShare);
+        this.idleAt = from + (performance.now() - begunAt) / timeShare;
+        if (this.tasks.length > 0) this.schedule();
+      }
+    });
+  }
+}

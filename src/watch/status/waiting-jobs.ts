@@ -1,0 +1,101 @@
+import { ascending, inOrder } from "../../core/base/order.js";
+import type { Millis } from "../../core/base/time.js";
+import type { HostCallbacks } from "../../core/contract/host.js";
+import type { ApplicationEntry, QueueEntry } from "../../core/index/entries.js";
+import type { MemberName } from "../../core/model/application/claim.js";
+import { findPartition } from "../../core/model/partition/partition.js";
+import type { Resources } from "../../core/model/resources/resources.js";
+import type { SchedulerState } from "../../core/model/state.js";
+import { pendingOrder, queueOrder } from "../../core/policy/queue-order/queue-order.js";
+import { explain } from "../../query/explain.js";
+import { lookInto } from "../../query/look-into.js";
+import { obstacleFor } from "../../query/obstacle-for.js";
+import { renderExplanation } from "../../query/render-explanation.js";
+import { renderObstacleAt } from "../../query/render-obstacle.js";
+
+/** An application that has pending work. */
+export interface WaitingJob {
+  readonly applicationID: string;
+  /** Empty: it has none yet. */
+  readonly queueName: string;
+  readonly user?: string;
+  /** In milliseconds since the epoch. */
+  readonly submittedAt?: Millis;
+  readonly pendingResource?: Resources;
+  /** Absent only until `explainJobs`. */
+  readonly explanation?: string;
+}
+
+/** What a host knows about its work beyond the state. */
+export interface HostDetails {
+  /** The name to show for an ask or allocation, such as that of its pod. Default: its key. */
+  readonly nameOf?: (member: MemberName) => string | undefined;
+  /** Jobs that the host holds back, each with its explanation. They are listed last. */
+  readonly listUnsubmitted?: () => readonly WaitingJob[];
+}
+
+/**
+ * The applications with pending asks in the order in which they would be tried now: holders of a
+ * reservation, then queue by queue. A start changes the shares, and with them the order of queues.
+ */
+export function listWaitingJobs(state: SchedulerState, partitionName: string): WaitingJob[] {
+  const rows = findPartition(state, partitionName)?.applications;
+  return lookInto(state, {}, (view) => {
+    const root = findPartition(view, partitionName)?.root;
+    return (root === undefined ? [] : waitingIn(root))
+      .sort(ascending(({ reservation }) => Number(reservation === null)))
+      .map(({ submission: { id, queue, user } }): WaitingJob => {
+        const { submittedAt = state.now, pending = {} } = rows?.get(id) ?? {};
+        return { applicationID: id, queueName: queue, user, submittedAt, pendingResource: pending };
+      });
+  });
+}
+
+function waitingIn(queue: QueueEntry): ApplicationEntry[] {
+  const own = [...queue.applications]
+    .filter(({ pendingCount }) => pendingCount > 0)
+    .sort(
+      inOrder(
+        ascending(({ rank }) => Number(rank === null)),
+        (a, b) => (a.rank && b.rank ? queue.rankOrder(a.rank, b.rank) : 0),
+        ascending(({ submission }) => submission.sequence),
+      ),
+    );
+  const children = [...queue.children].sort(
+    inOrder<QueueEntry>(
+      queueOrder(queue.settings),
+      pendingOrder,
+      ascending(({ path }) => path),
+    ),
+  );
+  return [...own, ...children.flatMap(waitingIn)];
+}
+
+/**
+ * Checking remedies can be slow on a large cluster. After this long, jobs get only their reason.
+ */
+const explainBudgetMs = 200;
+
+/** Adds the explanation to each job that has none. */
+export function explainJobs(
+  state: SchedulerState,
+  partitionName: string,
+  jobs: readonly WaitingJob[],
+  { callbacks, nameOf }: HostDetails & { readonly callbacks: HostCallbacks },
+): WaitingJob[] {
+  const deadline = Date.now() + explainBudgetMs;
+  const describe = (applicationID: string): string => {
+    const question = { applicationID, partitionName };
+    if (Date.now() > deadline) {
+      const obstacle = obstacleFor(state, question, callbacks);
+      return obstacle ? `Pending: ${renderObstacleAt(obstacle, state.now)}.` : "Schedulable.";
+    }
+    const found = explain(state, question, callbacks);
+    if (found === undefined) return "Its asks are about to be allocated.";
+    return renderExplanation({ ...found, allocationKey: nameOf?.(found) ?? found.allocationKey });
+  };
+  return jobs.map((job) => ({
+    ...job,
+    explanation: job.explanation ?? describe(job.applicationID),
+  }));
+}
