@@ -71,7 +71,7 @@ test("the page shows queues, why jobs wait, and for whom one was preempted", asy
   const text = (await get("/")).text
     .replace(/<style>.*<\/style>/s, "")
     .replace(/(<[^>]*>|\s)+/g, " ");
-  expect(text).toMatch(/blue gpu 0 8 8 – 8 .* red gpu 16 8 8 – 8/);
+  expect(text).toMatch(/blue gpu 0 8 8 – 8 red gpu 16 8 8 – 8/);
   expect(text).toMatch(/Waiting jobs \(2\).* urgent root.blue .* later root.red .*is pending: /);
   expect(text).toMatch(
     /red-2 root.red .* urgent root.blue guarantee : its queue is below its guarantee/,

@@ -1,9 +1,9 @@
 import type { Millis } from "../../core/base/time.js";
-import { demandOfAsk } from "../../core/index/asks/demand.js";
+import { type Demand, demandOfAsk } from "../../core/index/asks/demand.js";
 import { findGangDemand } from "../../core/index/asks/eligibility.js";
 import type { ApplicationEntry, QueueEntry } from "../../core/index/entries.js";
 import { findUp } from "../../core/index/queues/find-up.js";
-import { findGuarantor, hasUnusedGuarantee } from "../../core/ledger/entitlement/guarantees.js";
+import { findGuarantor } from "../../core/ledger/entitlement/guarantees.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { lookInto } from "../../query/look-into.js";
 import type { Sample } from "./metric.js";
@@ -49,13 +49,9 @@ export class GuaranteeWaits {
       this.seconds.add({ queue }, Math.max(0, now - this.sampledAt) / 1000);
     this.sampledAt = Math.max(now, this.sampledAt);
     const waiting = new Map<string, Map<number, Millis>>();
-    const leaves = (queues: Iterable<QueueEntry>): QueueEntry[] =>
-      [...queues].filter(
-        (queue) => queue.children.length === 0 && findUp(queue, hasUnusedGuarantee),
-      );
     lookInto(state, {}, ({ partitions }) => {
       for (const { path, applications } of partitions.flatMap(({ queues }) =>
-        leaves(queues.values()),
+        [...queues.values()].filter(mayHaveSuchJobs),
       ))
         for (const { submission } of [...applications].filter(waitsWithinGuarantee)) {
           const since = before.get(path)?.get(submission.sequence) ?? now;
@@ -66,13 +62,28 @@ export class GuaranteeWaits {
   }
 }
 
+function mayHaveSuchJobs(queue: QueueEntry): boolean {
+  return (
+    queue.children.length === 0 &&
+    queue.pending.some((amount) => amount > 0) &&
+    findUp(queue, ({ guaranteed }) => guaranteed !== null) !== undefined
+  );
+}
+
 /** An incomplete gang waits for its own members, not for capacity. */
 function waitsWithinGuarantee(app: ApplicationEntry): boolean {
   if (app.pendingCount === 0) return false;
   const gang = findGangDemand(app);
-  if (gang !== undefined) return findGuarantor(gang) !== undefined;
+  if (gang !== undefined) return fitsGuarantee(gang);
   if (app.gangState?.needsAllOrNothing) return false;
   return [...app.askSets.values()].some(
-    ({ asks: { first } }) => first !== undefined && findGuarantor(demandOfAsk(first)) !== undefined,
+    ({ asks: { first } }) => first !== undefined && fitsGuarantee(demandOfAsk(first)),
   );
+}
+
+/** While its victims stop, a preemptor already counts as usage of its queue. */
+function fitsGuarantee(demand: Demand): boolean {
+  const { types } = demand.total;
+  const total = demand.app.nominatedCount > 0 ? { types, amounts: [] } : demand.total;
+  return findGuarantor({ ...demand, total }) !== undefined;
 }
