@@ -1,3 +1,4 @@
+# Generated from the Helm chart by `npm run manifests`.
 # The namespace, service account, RBAC rules and flow control of ganger.
 apiVersion: v1
 kind: Namespace

@@ -1,3 +1,4 @@
+# Generated from the Helm chart by `npm run manifests`.
 # Two replicas: one schedules, the other takes over within seconds when it is gone.
 apiVersion: apps/v1
 kind: Deployment
@@ -24,8 +25,14 @@ spec:
             matchLabels: { app: ganger }
       containers:
         - name: ganger
-          image: ganger:0.1.0 # built from the Dockerfile beside this file
-          args: [kubernetes, --scheduler-name=ganger, --listen, "0.0.0.0:9180"]
+          image: "ganger:0.1.0"
+          args:
+            - kubernetes
+            - --scheduler-name=ganger
+            - --listen=0.0.0.0:9180
+            - --start-gate=fit
+            - --log-level=info
+            - --log-format=text
           env:
             - name: POD_NAME
               valueFrom:
@@ -40,8 +47,11 @@ spec:
           readinessProbe:
             httpGet: { path: /readyz, port: http }
           resources:
-            requests: { cpu: 250m, memory: 256Mi }
-            limits: { memory: 1Gi }
+            limits:
+              memory: 1Gi
+            requests:
+              cpu: 250m
+              memory: 256Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -1,3 +1,4 @@
+# Generated from the Helm chart by `npm run manifests`.
 # The labels and annotations of a pod decide which quotas it is charged to. This policy freezes them
 # once the pod is bound, so that running pods cannot be moved out of a queue or a user's limit.
 apiVersion: admissionregistration.k8s.io/v1

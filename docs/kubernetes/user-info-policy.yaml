@@ -1,3 +1,4 @@
+# Generated from the Helm chart by `npm run manifests`.
 # ganger takes a pod's user and groups from the annotation yunikorn.apache.org/user.info. This policy
 # allows only the requester's own name and groups there, so that ACLs and user limits hold.
 apiVersion: admissionregistration.k8s.io/v1

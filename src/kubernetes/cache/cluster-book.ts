@@ -106,6 +106,8 @@ export class ClusterBook extends CachedObjects {
   isOffline = false;
   /** Why the queue file was rejected, if no valid one has been seen. */
   queuesFault: string | null = null;
+  /** Whether the latest queue file was rejected, even if an earlier one is in force. */
+  hasRejectedQueues = false;
   /** Receives each decision for the log. */
   onDecision: ((decision: Decision) => void) | undefined;
   /** Requests to send before any others. */

@@ -10,6 +10,8 @@ export interface GaugeSource {
   /** The queue and the pending reason of each pending pod. */
   readonly waiting: Iterable<{ readonly queue: string; readonly kind: string }>;
   readonly isLeader: boolean;
+  /** Whether the latest queue file was invalid. */
+  readonly hasRejectedQueues?: boolean;
 }
 
 /** Pending pods by queue and pending reason. */

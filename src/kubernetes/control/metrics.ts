@@ -13,6 +13,12 @@ const gauges: readonly (readonly [
   ["ganger_queue_used", "Queue usage in cores, bytes or units", ["queue", "resource"], queueUse],
   ["ganger_queue_max", "Queue maximum", ["queue", "resource"], queueMax],
   [
+    "ganger_queues_rejected",
+    "1 while the queue file is invalid",
+    [],
+    ({ hasRejectedQueues }) => [{ labels: {}, value: hasRejectedQueues ? 1 : 0 }],
+  ],
+  [
     "ganger_leader",
     "1 on the leader",
     [],

@@ -127,7 +127,11 @@ export class Replica {
 
   private snapshot(): GaugeSource {
     const isLeader = this.role !== "standby";
-    return { state: this.shim.state, waiting: this.listWaiting(), isLeader };
+    const {
+      state,
+      book: { hasRejectedQueues },
+    } = this.shim;
+    return { state, waiting: this.listWaiting(), isLeader, hasRejectedQueues };
   }
 
   private listWaiting(): readonly WaitingPod[] {

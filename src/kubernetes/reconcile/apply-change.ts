@@ -63,8 +63,8 @@ export function applyChange(book: ClusterBook, change: Change, now: Millis): voi
 function updateQueues(book: ClusterBook, request: Configure | null): void {
   const before = book.answers.findIndex(({ kind }) => kind === "configure");
   if (before >= 0) book.answers.splice(before, 1);
-  if (request === null) book.queuesFault = null;
-  else book.answers.push(request);
+  if (request !== null) book.answers.push(request);
+  else [book.queuesFault, book.hasRejectedQueues] = [null, false];
 }
 
 /** Reconsiders rejected work and waiting gangs after a change of the settings they depend on. */

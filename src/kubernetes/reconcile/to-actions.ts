@@ -48,8 +48,10 @@ function applyEffect(book: ClusterBook, effect: Effect): void {
     case "acceptedConfig":
       book.hasQueues = true;
       book.queuesFault = null;
+      book.hasRejectedQueues = false;
       return retryRefused(book);
     case "rejectedConfig":
+      book.hasRejectedQueues = true;
       if (!book.hasQueues) book.queuesFault = effect.reason;
       book.actions.push({ kind: "report", about: "queues", reason: effect.reason });
       return;

@@ -1,0 +1,45 @@
+groups:
+  - name: ganger
+    rules:
+      - alert: GangerHasNoLeader
+        expr: absent(ganger_leader == 1)
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: No replica of ganger holds the Lease, so its pods are not scheduled.
+      - alert: GangerQueuesRejected
+        expr: max(ganger_queues_rejected) == 1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: The queue file is invalid. After a change of leader, no pod will be scheduled.
+      - alert: GangerGuaranteeNotMet
+        expr: max by (queue) (ganger_guarantee_longest_wait_seconds) > 900
+        labels: { severity: warning }
+        annotations:
+          summary: "A job within the guarantee of {{ $labels.queue }} has waited for over 15 minutes."
+          description: The status page says why, and which setting would let it preempt.
+      - alert: GangerPreemptsOften
+        expr: sum by (queue) (increase(ganger_preemptions_total[1h])) > 500
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Over 500 pods of {{ $labels.queue }} were preempted in an hour."
+      - alert: GangerPodsCannotRun
+        expr: sum by (queue, obstacle) (ganger_pods_pending{obstacle=~"never|rejected|unsupported"}) > 0
+        for: 30m
+        labels: { severity: info }
+        annotations:
+          summary: "Pods of {{ $labels.queue }} cannot run as configured ({{ $labels.obstacle }})."
+      - alert: GangerApiRequestsFail
+        expr: sum by (status) (rate(ganger_api_errors_total[5m])) > 0.1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Requests to the API server keep failing with status {{ $labels.status }}."
+      - alert: GangerIsOverloaded
+        expr: sum(rate(ganger_reaction_seconds_sum[5m])) > 0.8
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: Scheduling takes over 80% of the leader's one thread, so pods are bound late.

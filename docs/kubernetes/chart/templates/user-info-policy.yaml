@@ -1,0 +1,85 @@
+{{- if .Values.admissionPolicies.enabled }}
+# ganger takes a pod's user and groups from the annotation yunikorn.apache.org/user.info. This policy
+# allows only the requester's own name and groups there, so that ACLs and user limits hold.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: ganger-user-info
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: ["", apps, batch]
+        apiVersions: [v1]
+        operations: [CREATE, UPDATE]
+        resources:
+          [
+            pods,
+            pods/status,
+            replicationcontrollers,
+            deployments,
+            replicasets,
+            statefulsets,
+            daemonsets,
+            jobs,
+            cronjobs,
+          ]
+  matchConditions:
+    # Trusted controllers copy the annotation from templates that this policy has checked.
+    # Add an operator here only if another policy checks its custom resources.
+    - name: untrusted
+      expression: >-
+        !(request.userInfo.username in [
+          'system:serviceaccount:{{ .Release.Namespace }}:ganger',
+          {{- range .Values.admissionPolicies.trustedUsers }}
+          {{ toJson . }},
+          {{- end }}
+          'system:kube-controller-manager',
+          'system:serviceaccount:kube-system:cronjob-controller',
+          'system:serviceaccount:kube-system:daemon-set-controller',
+          'system:serviceaccount:kube-system:deployment-controller',
+          'system:serviceaccount:kube-system:job-controller',
+          'system:serviceaccount:kube-system:replicaset-controller',
+          'system:serviceaccount:kube-system:replication-controller',
+          'system:serviceaccount:kube-system:statefulset-controller'
+        ])
+  variables:
+    # The new and the old value of the annotation.
+    - name: values
+      expression: >-
+        [object, oldObject].map(o, o == null ? '' :
+          (has(o.spec.jobTemplate) ? o.spec.jobTemplate.spec.template : has(o.spec.template) ? o.spec.template : o)
+            .?metadata.?annotations[?'yunikorn.apache.org/user.info'].orValue(''))
+    # CEL cannot parse JSON. Splitting at quotes gives its strings, and its shape with each as S.
+    - name: strings
+      expression: >-
+        string(variables.values[0]).findAll('"[^"]*"').map(s, s.substring(1, s.size() - 1))
+    - name: shape
+      expression: >-
+        string(variables.values[0]).findAll(r'"[^"\\]*"|\S').map(t, t.size() > 1 ? 'S' : t.lowerAscii()).join()
+    # The index of the key "user" among the strings, or -1 for any other shape.
+    - name: userAt
+      expression: >-
+        variables.shape.matches(r'^\{S:S(,S:\[(S(,S)*)?\])?\}$') ? 0 :
+        variables.shape.matches(r'^\{S:\[(S(,S)*)?\],S:S\}$') ? variables.strings.size() - 2 : -1
+  validations:
+    - expression: >-
+        variables.values[0] in ['', variables.values[1]] || (variables.userAt >= 0 &&
+          variables.strings.all(i, s,
+            i == variables.userAt ? s == 'user' :
+            i == variables.userAt + 1 ? s == request.userInfo.username || s == 'nobody' :
+            i == (variables.userAt == 0 ? 2 : 0) ? s == 'groups' :
+            s in request.userInfo.groups))
+      reason: Forbidden
+      messageExpression: >-
+        'yunikorn.apache.org/user.info must name the requesting user and only its groups, such as {"user": "' +
+        request.userInfo.username + '", "groups": []}'
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: ganger-user-info
+spec:
+  policyName: ganger-user-info
+  validationActions: [Deny]
+{{- end }}

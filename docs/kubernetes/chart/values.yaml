@@ -1,0 +1,62 @@
+image:
+  # Build it from docs/kubernetes/Dockerfile, and push it to a registry of yours.
+  repository: ganger
+  # Default: the chart's appVersion.
+  tag: ""
+imagePullSecrets: []
+
+# The values of schedulerName that ganger serves, such as [ganger, yunikorn, volcano]. The first
+# names the Lease. Never list the name of another scheduler that runs in the cluster.
+schedulerNames: [ganger]
+
+# The text of queues.yaml: --set-file queues=queues.yaml. It is written to the ConfigMap
+# yunikorn-configs only when this value changes, so an upgrade keeps what you have edited there.
+# Without queues, each namespace gets an unlimited one.
+queues: ""
+
+# fit, or quota for a cluster with an autoscaler.
+startGate: fit
+# error, warn, info or debug; text or json.
+logLevel: info
+logFormat: text
+extraArgs: []
+
+record:
+  # Records the scheduler's inputs and decisions in /var/lib/ganger.
+  enabled: false
+  maxSize: 1Gi
+  # A claim that all replicas can mount. Default: an emptyDir, which is lost with its pod.
+  claimName: ""
+
+replicas: 2
+resources:
+  requests: { cpu: 250m, memory: 256Mi }
+  limits: { memory: 1Gi }
+# The limit of the JavaScript heap. Keep it at about 80% of the memory limit.
+heapMiB: 820
+nodeSelector: {}
+tolerations: []
+priorityClassName: ""
+
+# The ValidatingAdmissionPolicies that keep users from evading ACLs and quotas. They need
+# Kubernetes 1.33.
+admissionPolicies:
+  enabled: true
+  # Further users that may set yunikorn.apache.org/user.info for others, such as an operator.
+  trustedUsers: []
+
+# These two need the Prometheus Operator. Its Prometheus may select them by their labels.
+serviceMonitor:
+  enabled: false
+  labels: {}
+  interval: 30s
+prometheusRule:
+  enabled: false
+  labels: {}
+# A ConfigMap for Grafana's dashboard sidecar.
+dashboard:
+  enabled: false
+  labels: { grafana_dashboard: "1" }
+
+# Only for `helm template`. With `helm install`, pass --create-namespace.
+createNamespace: false
