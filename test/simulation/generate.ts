@@ -1,4 +1,5 @@
 import { dice, range } from "../batch/cluster.js";
+import { addTreeFeatures, treeFeatureOdds } from "./generate-trees.js";
 import {
   type ClusterEvent,
   type JobSpec,
@@ -11,7 +12,7 @@ import {
 } from "./scenario.js";
 
 /** The percentage of seeds that have each feature. */
-export const featureOdds = {
+const baseOdds = {
   nested: 40,
   guarantees: 90,
   cpu: 35,
@@ -62,17 +63,26 @@ export const featureOdds = {
   minResources: 15,
 };
 
-const batchOnly = ["maxSteps", "recordedRecovery", "requiredNodes", "replacements", "minResources"];
+export const featureOdds = { ...baseOdds, ...treeFeatureOdds };
+
+const batchOnly = [
+  ...["maxSteps", "recordedRecovery", "requiredNodes", "replacements", "minResources"],
+  ...Object.keys(treeFeatureOdds),
+];
 
 /** Draws the features of a seed, and a small, overloaded cluster that uses them. */
 export function generate(seed: number, on: string[] = [], off: string[] = []) {
-  const random = dice(seed);
-  const drawn = Object.keys(featureOdds).filter(
-    (name) => (random.int(1, 100) <= featureOdds[name] || on.includes(name)) && !off.includes(name),
-  );
+  // With dice of their own, the tree features leave the rest of a seed's scenario as it is.
+  const [random, forTrees] = [dice(seed), dice(-seed)];
+  const drawn = Object.keys(featureOdds).filter((name) => {
+    const roll = (name in baseOdds ? random : forTrees).int(1, 100);
+    return (roll <= featureOdds[name] || on.includes(name)) && !off.includes(name);
+  });
   const features = drawn.filter((name) => !drawn.includes("modern") || !batchOnly.includes(name));
+  const scenario = new Generator(random, features).scenario();
+  addTreeFeatures(scenario, forTrees, features);
   // JSON drops the undefined fields, and makes the run equal to that of a saved case.
-  const text = JSON.stringify(new Generator(random, features).scenario());
+  const text = JSON.stringify(scenario);
   return { features, scenario: JSON.parse(text) as Scenario };
 }
 

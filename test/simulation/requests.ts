@@ -15,7 +15,11 @@ export const hasDevices = ({ jobs }: Scenario) =>
 
 export function createHost(scenario: Scenario) {
   if (hasDevices(scenario)) return joinHosts(constraintsHost(), sharedDevices("share"));
-  return scenario.jobs.some(({ filters }) => isSet(filters)) ? constraintsHost() : {};
+  return scenario.jobs.some(
+    ({ filters, groups }) => isSet(filters) || groups.some(({ rack }) => rack),
+  )
+    ? constraintsHost()
+    : {};
 }
 
 const isSet = (record = {}) => Object.keys(record).length > 0;
@@ -48,13 +52,28 @@ export function addNode({ id, size, rack }: NodeSpec) {
   return { kind: "node", action: "CREATE", nodeID: id, schedulableResource: size, attributes };
 }
 
-export function addApplication({ id, queue, user = "ada", limit, gang, groups }: JobSpec) {
-  const { placeholdersFor, workersAfter, surplus = 0, ...spec } = gang ?? {};
+export const groupName = ({ prefix = "g" }: JobSpec, group: number) => `${prefix}${group}`;
+
+function taskGroupsOf(job: JobSpec) {
+  const { inner } = job.gang ?? {};
+  const own = job.groups.map(({ count, minMember = count, isInner, disruption, topology }, i) => ({
+    name: groupName(job, i),
+    minMember,
+    ...(isInner && inner && { parent: "inner" }),
+    ...(disruption && { disruption }),
+    ...(topology && { topology }),
+  }));
+  return inner ? [{ name: "inner", minMember: 0, ...inner }, ...own] : own;
+}
+
+export function addApplication(job: JobSpec) {
+  const { id, queue, user = "ada", limit, gang, groups } = job;
+  const { placeholdersFor, workersAfter, surplus = 0, inner: _, ...spec } = gang ?? {};
   const total: Size = {};
   for (const { count, size } of groups)
     for (const type in size)
       total[type] = (total[type] ?? 0) + size[type] * (count + (workersAfter ? surplus : 0));
-  const taskGroups = groups.map(({ count }, i) => ({ name: `g${i}`, minMember: count }));
+  const taskGroups = taskGroupsOf(job);
   const isDeclared = gang && (!placeholdersFor || isSet(spec));
   return {
     kind: "addApplication",
@@ -70,6 +89,8 @@ export function addApplication({ id, queue, user = "ada", limit, gang, groups }:
 }
 
 export function askFor(job: JobSpec, allocationKey: string, group: number, placeholder: boolean) {
+  const { rack } = job.groups[group];
+  const filters = rack ? { ...job.filters, rack } : job.filters;
   return {
     kind: "ask",
     applicationID: job.id,
@@ -77,9 +98,9 @@ export function askFor(job: JobSpec, allocationKey: string, group: number, place
     resourceAsk: job.groups[group].size,
     priority: job.priority ?? 0,
     preemptionPolicy: { allowPreemptSelf: true, allowPreemptOther: true, ...job.policy },
-    ...(job.gang && { taskGroupName: `g${group}`, placeholder }),
+    ...(job.gang && { taskGroupName: groupName(job, group), placeholder }),
     tags: {
-      ...(isSet(job.filters) && filterTags(job)),
+      ...(isSet(filters) && filterTags({ ...job, filters })),
       ...(job.requiredNode && { "yunikorn.apache.org/requiredNode": job.requiredNode }),
     },
   };

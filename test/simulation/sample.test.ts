@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { seeds } from "../batch/cluster.js";
 import { generate } from "./generate.js";
+import { treeFeatureOdds } from "./generate-trees.js";
 import { simulate } from "./simulate.js";
 
 /** Each reaches a rare combination of features that a small sample misses. */
@@ -9,9 +10,16 @@ const rare = [
   3414, 4173, 5307, 6367, 7538, 7558, 7813, 14850, 15464, 16476, 18903,
 ];
 
-test.each([...seeds(60), ...rare])(
-  "the promises hold: npm run test:simulation -- --seed %i",
-  (seed) => {
-    expect(simulate(generate(seed).scenario).violations).toEqual([]);
-  },
-);
+const treeFeatures = Object.keys(treeFeatureOdds);
+
+test.each(rare)(`the promises hold: --seed %i --without ${treeFeatures}`, (seed) => {
+  expect(simulate(generate(seed, [], treeFeatures).scenario).violations).toEqual([]);
+});
+
+test.each(seeds(20))(`the promises hold: --seed %i --with ${treeFeatures}`, (seed) => {
+  expect(simulate(generate(seed, treeFeatures).scenario).violations).toEqual([]);
+});
+
+test.each(seeds(60))("the promises hold: npm run test:simulation -- --seed %i", (seed) => {
+  expect(simulate(generate(seed).scenario).violations).toEqual([]);
+});

@@ -31,21 +31,50 @@ export interface QueueSpec {
   properties?: Record<string, string>;
 }
 
+interface TreeFields {
+  disruption?: "gang";
+  topology?: { required: string };
+}
+
+export interface GroupSpec extends TreeFields {
+  count: number;
+  size: Size;
+  /** After an edit. Default: `count`. */
+  minMember?: number;
+  isInner?: boolean;
+  /** A node selector of this group alone. */
+  rack?: string;
+}
+
+/** What an edit changes. The gang keeps its asks. */
+export interface Edit {
+  gang?: JobSpec["gang"];
+  /** The minimum of the last group is lowered (-1), or takes in a surplus member (1). */
+  minMember?: number;
+  limit?: number;
+  /** Gives all task groups new names, and moves their members. */
+  renames?: boolean;
+}
+
 export interface JobSpec {
   id: string;
   at: number;
   queue: string;
-  groups: { count: number; size: Size }[];
+  groups: GroupSpec[];
   /** Absent: independent tasks. */
   gang?: {
     /** Members of the last group above its minimum. */
     surplus?: number;
-    disruption?: "member";
+    disruption?: "member" | "gang";
     topology?: { required?: string; preferred?: string };
     /** Starts with placeholders, and replaces them after this time. */
     placeholdersFor?: number;
     /** Declares its surplus as `minResources`, and asks for it this long after its start. */
     workersAfter?: number;
+    /** These make it a group tree. `inner` is the parent of the groups with `isInner`. */
+    minGroups?: number;
+    minTotalMembers?: number;
+    inner?: TreeFields & { minGroups?: number; minTotalMembers?: number };
   };
   /** Absent: a service, which runs until the calm phase is over. */
   runs?: number;
@@ -58,6 +87,8 @@ export interface JobSpec {
   priority?: number;
   policy?: { allowPreemptOther?: false; neverPreempt?: true; movable?: false };
   requiredNode?: string;
+  /** The names of its task groups start with this. Default: `g`. */
+  prefix?: string;
   filters?: { rack?: string; color?: string; avoids?: string; port?: number; together?: boolean };
 }
 
@@ -67,6 +98,9 @@ export type ClusterEvent = { at: number } & (
   | { kind: "reload"; queue?: QueueSpec }
   /** With `replacedAfter` the release announces a replacement, which fails `again` more times. */
   | { kind: "fail"; job: string; replacedAfter?: number; again?: number }
+  /** A member is reported as stopping, and is released this much later. */
+  | { kind: "stop"; job: string; takes: number }
+  | ({ kind: "edit"; job: string } & Edit)
 );
 
 export interface Replay {

@@ -1,5 +1,5 @@
 import type { Effect, Release, Request } from "../../src/index.js";
-import { addApplication, addNode, askFor, configOf } from "./requests.js";
+import { addApplication, addNode, askFor, configOf, groupName } from "./requests.js";
 import { type ClusterEvent, calmUntil, type JobSpec, minute, type Scenario } from "./scenario.js";
 
 interface Member {
@@ -7,6 +7,9 @@ interface Member {
   group: number;
   isPlaceholder: boolean;
   phase: "pending" | "running" | "stopping";
+  nodeID?: string;
+  /** It was reported as stopping, and its successor has been asked for. */
+  isReplaced?: boolean;
 }
 
 interface Job {
@@ -51,7 +54,7 @@ export class Shim {
 
   receive(effect: Effect): void {
     const job = this.jobs.get(effect.applicationID);
-    if (effect.kind === "newAllocation" && job) this.started(job, effect.allocationKey);
+    if (effect.kind === "newAllocation" && job) this.started(job, effect);
     if (effect.kind === "releasedAllocations") for (const one of effect.releases) this.stop(one);
     // A placeholder gang above its queue's quota is rejected, and one that times out fails.
     if (effect.kind === "rejectedApplication") this.jobs.delete(effect.applicationID);
@@ -107,10 +110,10 @@ export class Shim {
     return askFor(job.spec, key, group, isPlaceholder);
   }
 
-  private started(job: Job, key: string): void {
+  private started(job: Job, { allocationKey: key, nodeID }): void {
     const { gang, runs } = job.spec;
     const member = job.members.get(key);
-    member.phase = "running";
+    Object.assign(member, { phase: "running", nodeID });
     if (!job.hasAskedAll)
       this.later(job, gang.placeholdersFor ?? gang.workersAfter, () => this.askRest(job));
     if (member.isPlaceholder || job.run) return;
@@ -136,6 +139,7 @@ export class Shim {
     const job = this.jobs.get(applicationID);
     const member = job?.members.get(allocationKey);
     if (!member) return;
+    if (member.isReplaced) return void job.members.delete(allocationKey);
     member.phase = "stopping";
     if (runningIn(job).length === 0) job.run = undefined;
     this.later(job, preemption ? (job.spec.stopsAfter ?? 5) : 1, () => {
@@ -152,6 +156,8 @@ export class Shim {
 
   private play(event: ClusterEvent): Request[] {
     if (event.kind === "fail") return this.fail(event);
+    if (event.kind === "edit") return this.edit(event);
+    if (event.kind === "stop") return this.beginToStop(event);
     if (event.kind === "reload") {
       const { queue } = event;
       this.queues = this.queues.map((old) =>
@@ -170,6 +176,51 @@ export class Shim {
     if (event.kind === "drain") return request("DRAIN_NODE");
     this.lostNodes.add(node.id);
     return request("DECOMISSION");
+  }
+
+  private edit(event: Extract<ClusterEvent, { kind: "edit" }>): Request[] {
+    const job = this.jobs.get(event.job);
+    if (!job?.spec.gang) return [];
+    const { groups, gang, limit, prefix = "g" } = job.spec;
+    const last = groups.at(-1);
+    const minMember = Math.max(1, last.count + Math.min(event.minMember ?? 0, gang.surplus ?? 0));
+    job.spec = {
+      ...job.spec,
+      gang: { ...gang, ...event.gang },
+      groups: event.minMember === undefined ? groups : groups.with(-1, { ...last, minMember }),
+      limit: event.limit ?? limit,
+      prefix: event.renames ? `${prefix}g` : prefix,
+    };
+    const { applicationID, gang: declared, runTimeLimitMs } = addApplication(job.spec);
+    const members = [...job.members.values()].map(({ key, group }) => ({
+      allocationKey: key,
+      taskGroupName: groupName(job.spec, group),
+    }));
+    const limited = runTimeLimitMs && { runTimeLimitMs };
+    return [{ kind: "updateGang", applicationID, gang: declared, members, ...limited }];
+  }
+
+  /** The replacement is asked for at once, as a Deployment does. */
+  private beginToStop({ job: id, takes }: Extract<ClusterEvent, { kind: "stop" }>): Request[] {
+    const job = this.jobs.get(id);
+    const member = job?.hasAskedAll && runningIn(job).find(({ isPlaceholder }) => !isPlaceholder);
+    if (!member || this.lostNodes.has(member.nodeID)) return [];
+    const { key: allocationKey, nodeID, group } = member;
+    const named = { applicationID: id, allocationKey };
+    member.phase = "stopping";
+    member.isReplaced = true;
+    if (runningIn(job).length === 0) job.run = undefined;
+    this.later(job, takes, () =>
+      job.members.delete(allocationKey)
+        ? [{ kind: "releaseAllocation", ...named, terminationType: "STOPPED_BY_RM" }]
+        : [],
+    );
+    const resourcePerAlloc = job.spec.groups[group].size;
+    const stopsAt = this.nowMs + 600_000;
+    return [
+      { kind: "allocation", ...named, nodeID, resourcePerAlloc, stopsAt },
+      this.ask(job, group),
+    ];
   }
 
   private fail(event: Extract<ClusterEvent, { kind: "fail" }>): Request[] {

@@ -2,7 +2,7 @@ import type { Scenario } from "./scenario.js";
 
 /** Fields that a scenario cannot do without, and names that only make sense as they are. */
 const required = new Set(
-  "nodes queues jobs events replays id at path queue groups count size kind node job every".split(
+  "nodes queues jobs events replays id at path queue groups count size kind node job every takes".split(
     " ",
   ),
 );
@@ -55,6 +55,7 @@ function isValid({ nodes, queues, jobs, events }: Scenario): boolean {
     events.every((event) => event.kind !== "resize" || hasSize(event)) &&
     queues.every(({ path }) => has(path.replace(/\.\w+$/, ""))) &&
     nodes.every((node) => node.rack && hasSize(node)) &&
-    jobs.every(({ queue, groups }) => has(queue) && groups.length > 0 && groups.every(hasSize))
+    jobs.every(({ queue, groups }) => has(queue) && groups.length > 0 && groups.every(hasSize)) &&
+    jobs.every(({ gang, groups }) => !gang?.inner || groups.some(({ isInner }) => isInner))
   );
 }

@@ -20,10 +20,16 @@ export function renderTimeline(scenario: Scenario, calls: Call[], violation?: Vi
     `nodes ${nodes.map(({ id, size, rack }) => `${id} ${rack} ${compact(size)}`).join("; ")}`,
     ...queues.map(({ path, ...rest }) => `queue ${path} ${compact(rest)}`),
     ...jobs.map(({ id, at: _, queue, groups, ...rest }) => {
-      const members = groups.map(({ count, size }) => `${count} x ${compact(size)}`).join(" + ");
+      const members = groups
+        .map(({ count, size, ...more }) => `${count} x ${compact({ ...size, ...more })}`)
+        .join(" + ");
       return `job ${id} ${queue} ${members} ${compact(rest)}`;
     }),
-    ...[...events.filter(({ kind }) => kind === "reload"), ...replays, options].map(compact),
+    ...[
+      ...events.filter(({ kind }) => kind === "reload" || kind === "edit"),
+      ...replays,
+      options,
+    ].map(compact),
     ...lines,
     violation && `${renderTime(violation.at)} FAILS ${violation.check}: ${violation.message}`,
   ]
@@ -56,6 +62,10 @@ function describeRequest(request: Request): Phrase[] {
       return [["ask", request.allocationKey]];
     case "removeApplication":
       return [["end", request.applicationID]];
+    case "updateGang":
+      return [["edit", request.applicationID]];
+    case "allocation":
+      return [["stopping", request.allocationKey]];
     case "configure":
       return [["reload", "queues"]];
     case "node": {

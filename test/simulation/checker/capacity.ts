@@ -9,6 +9,7 @@ import {
   needsOneRack,
   selects,
 } from "./fit.js";
+import { rackMatesOf } from "./trees.js";
 
 /** Promise 1: no start overfills a node, a device, a quota or a limit, or violates a constraint. */
 export function capacity(checker: Checker): Check {
@@ -41,7 +42,12 @@ export function capacity(checker: Checker): Check {
       siblings.some(({ stopping }) => !stopping) &&
       siblings.every((other) => other.node.rack !== node.rack);
     const clashes = others.some((other) => other.node === node && conflicts(job, other.job));
-    const isRefused = !selects(job, node) || isApart || clashes;
+    const leavesGroup = rackMatesOf(pod, others).some(
+      (mates) =>
+        mates.some(({ stopping }) => !stopping) &&
+        mates.every((mate) => mate.node.rack !== node.rack),
+    );
+    const isRefused = !selects(pod, node) || leavesGroup || isApart || clashes;
     checker.verify("1-constraint", isRefused && `${key} may not run on ${node.id}`);
     // A member inherits its placeholder's capacity, even if the node or quota has shrunk since.
     if (replaced.some((old) => old.job === job && old.startedAt < cluster.changedAt)) return;

@@ -1,6 +1,7 @@
 import type { Call } from "../simulate.js";
 import { capacity } from "./capacity.js";
-import { Cluster, type Demand, type Pod } from "./cluster.js";
+import { Cluster, type Demand, type Pod, without } from "./cluster.js";
+import { mayFit } from "./fit.js";
 import { guarantees } from "./guarantees.js";
 import { HeldCapacity } from "./held-capacity.js";
 import { noIdling, noStarvation, stability, trueReasons } from "./progress.js";
@@ -28,6 +29,8 @@ export interface Check {
   request?(request): void;
   /** Consecutive starts of one job. Their `node` is already set. */
   start?(pods: Pod[]): void;
+  /** Judges an eviction and remembers nothing, so it can be asked about several preemptors. */
+  assess?(eviction: Eviction): void;
   evict?(eviction: Eviction): void;
   /** `more` is false, and nothing will be requested or decided before `until`. */
   rest?(until: number): void;
@@ -103,6 +106,15 @@ export class Checker {
     this.notify("finish");
   }
 
+  /** Whether a check would pass. Nothing is recorded. */
+  private passes(check: () => void): boolean {
+    const [violations, counters] = [this.violations.splice(0), { ...this.counters }];
+    check();
+    const found = this.violations.splice(0, Infinity, ...violations);
+    for (const name in this.counters) this.counters[name] = counters[name] ?? 0;
+    return found.length === 0;
+  }
+
   private notify(hook: keyof Check, argument?: unknown): void {
     for (const check of this.checks) check[hook]?.(argument);
   }
@@ -128,8 +140,14 @@ export class Checker {
     for (const rule of rules.values()) this.count(`evictions ${rule}`);
     const victims = [...rules.keys()];
     const ask = cluster.find(releases[0].preemption.ask?.allocationKey);
-    const whole = ask && cluster.demandsOf(ask.job).find(({ asks }) => asks.includes(ask));
+    const demands = ask ? cluster.demandsOf(ask.job).filter(({ asks }) => asks.includes(ask)) : [];
+    // Effects do not say for which choice of groups a tree preempts, so one has to justify them.
+    const isJustified = (preemptor: Demand) =>
+      mayFit(preemptor, cluster.nodes, without(cluster.running, victims)) &&
+      this.passes(() => this.notify("assess", { victims, rules, preemptor }));
+    const whole = (demands.length > 1 && demands.find(isJustified)) || demands[0];
     const preemptor = whole ?? (ask && { job: ask.job, asks: [ask] });
+    this.notify("assess", { victims, rules, preemptor });
     this.notify("evict", { victims, rules, preemptor });
     for (const pod of victims) {
       pod.stopping = "PREEMPTED_BY_SCHEDULER";

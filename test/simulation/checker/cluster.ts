@@ -1,4 +1,5 @@
 import type { Size } from "../scenario.js";
+import { demandsOfTree, type Group, isSatisfied, isTree } from "./trees.js";
 
 export interface Node {
   id: string;
@@ -28,10 +29,13 @@ export interface Job {
   isIndivisible: boolean;
   /** Since when it has had running pods other than placeholders. */
   runningSince?: number;
-  gang?: { topology?: { required?: string; preferred?: string }; minResources?: Size };
+  gang?: Group & { taskGroups: Group[]; minResources?: Size };
+  isTree: boolean;
   priority: number;
   policy: { allowPreemptOther: boolean; neverPreempt?: boolean; movable?: boolean };
-  filters: { rack?: string; color?: string; avoids?: string; port?: boolean; together?: boolean };
+  filters: { color?: string; avoids?: string; port?: boolean; together?: boolean };
+  /** The node selectors of its asks; undefined stands for none. */
+  racks: Set<string | undefined>;
   requiredNode?: string;
   hasLimit: boolean;
   submittedAt: number;
@@ -47,6 +51,8 @@ export interface Pod {
   group?: string;
   size: Size;
   isPlaceholder: boolean;
+  /** Its node selector. */
+  rack?: string;
   node?: Node;
   startedAt?: number;
   /** The termination type of a release that is not yet confirmed. */
@@ -57,6 +63,8 @@ export interface Pod {
 export interface Demand {
   job: Job;
   asks: Pod[];
+  /** In a tree: the group that they satisfy. Other demands may be other choices for it. */
+  subgang?: Group;
 }
 
 export const [second, minute] = [1000, 60_000];
@@ -76,7 +84,9 @@ export const keysOf = (pods: Pod[]) => pods.map(({ key }) => key).join(" ");
 export const countIn = (pods: Pod[], job: Job, group: string) =>
   pods.filter((pod) => pod.job === job && pod.group === group).length;
 export const hasMinimum = (job: Job, pods: Pod[]) =>
-  Object.keys(job.minimum).every((group) => countIn(pods, job, group) >= job.minimum[group]);
+  job.isTree
+    ? isSatisfied(job, job.gang, pods)
+    : Object.keys(job.minimum).every((group) => countIn(pods, job, group) >= job.minimum[group]);
 
 /** A duration property of a job's leaf. Scenarios write them in seconds. */
 export const durationOf = ({ queues: [leaf] }: Job, name: string, absentMs: number) =>
@@ -128,6 +138,7 @@ export class Cluster {
   demandsOf(job: Job): Demand[] {
     const { running } = this;
     const pending = this.pending.filter((pod) => pod.job === job);
+    if (job.isTree) return demandsOfTree(job, pending, running);
     const missing = (group) => (job.minimum[group] ?? 0) - countIn(running, job, group);
     const position = (pod, i) => countIn(pending.slice(0, i), job, pod.group);
     const singly = (pods) => pods.map((pod) => ({ job, asks: [pod] }));
@@ -145,6 +156,8 @@ export class Cluster {
     if (kind === "node") this.changeNode(request);
     if (kind === "configure") this.configure(request.config.partitions[0].root, "root");
     if (kind === "addApplication") this.addJob(request);
+    if (kind === "updateGang" && this.jobs.has(applicationID)) this.editJob(request);
+    if (kind === "allocation") this.noteStopping(request.allocationKey);
     if (kind === "removeApplication") this.removeJob(applicationID);
     if (kind === "ask" && this.jobs.has(applicationID)) this.addAsk(request);
     if (kind === "releaseAllocation") this.remove(({ key }) => key === request.allocationKey);
@@ -194,13 +207,27 @@ export class Cluster {
       id,
       user: ugi.user,
       queues: above.reverse(),
-      gang,
-      minimum: Object.fromEntries(gang?.taskGroups.map((g) => [g.name, g.minMember]) ?? []),
-      isIndivisible: Boolean(gang ?? placeholderAsk) && gang?.disruption !== "member",
+      ...declare(gang, placeholderAsk),
       hasLimit: runTimeLimitMs > 0,
       submittedAt: this.now,
       hasStarted: false,
     });
+  }
+
+  private editJob({ applicationID, gang, members, runTimeLimitMs }): void {
+    const job = Object.assign(this.jobs.get(applicationID), declare(gang));
+    job.hasLimit ||= runTimeLimitMs > 0;
+    job.changedAt = this.now;
+    this.changedAt = this.now;
+    for (const { allocationKey, taskGroupName } of members) {
+      const pod = this.find(allocationKey);
+      if (pod) pod.group = taskGroupName;
+    }
+  }
+
+  private noteStopping(key: string): void {
+    const pod = this.find(key);
+    if (pod) pod.stopping ??= "STOPPED_BY_RM";
   }
 
   private addAsk(ask): void {
@@ -208,16 +235,27 @@ export class Cluster {
     const job = this.jobs.get(ask.applicationID);
     job.priority = ask.priority;
     job.policy = ask.preemptionPolicy;
-    job.filters ??= decodeFilters(tags);
+    const { rack, ...filters } = decodeFilters(tags);
+    job.filters ??= filters;
+    job.racks = new Set(job.racks).add(rack);
     job.requiredNode = tags["yunikorn.apache.org/requiredNode"];
     job.changedAt = this.now;
     if (isPlaceholder && !job.gang && !job.hasStarted)
       job.minimum[group] = (job.minimum[group] ?? 0) + 1;
-    this.pending.push({ key, job, group, size: ask.resourceAsk, isPlaceholder });
+    this.pending.push({ key, job, group, size: ask.resourceAsk, isPlaceholder, rack });
   }
 }
 
-function decodeFilters(tags: Record<string, string>): Job["filters"] {
+function declare(gang: Job["gang"], placeholderAsk?: Size) {
+  return {
+    gang,
+    isTree: isTree(gang),
+    minimum: Object.fromEntries(gang?.taskGroups.map((g) => [g.name, g.minMember]) ?? []),
+    isIndivisible: Boolean(gang ?? placeholderAsk) && gang?.disruption !== "member",
+  };
+}
+
+function decodeFilters(tags: Record<string, string>) {
   const text = Object.values(tags).find((value) => value.startsWith("{"));
   const { labels, hostPorts, constraints } = JSON.parse(text ?? "{}");
   const { podAffinity, podAntiAffinity } = constraints?.affinity ?? {};

@@ -15,6 +15,7 @@ import {
   without,
 } from "./cluster.js";
 import { fits, lacks, mayFit, withRest } from "./fit.js";
+import { unitInTree } from "./trees.js";
 
 export const isExtended = (type: string) => type !== "vcore";
 
@@ -79,12 +80,13 @@ export function mayPreempt(job: Job, victim: Job): boolean {
 }
 
 /** The other waiting demands that could hold a reservation: an infeasible one never does. */
-export function possibleHolders(cluster: Cluster, { asks }: Demand): Demand[] {
+export function possibleHolders(cluster: Cluster, { asks, subgang }: Demand): Demand[] {
   return cluster
     .demands()
     .filter(
       (other) =>
         !asks.includes(other.asks[0]) &&
+        (subgang === undefined || other.subgang !== subgang) &&
         (other.job.gang?.minResources || mayFit(other, cluster.nodes, [])),
     );
 }
@@ -115,14 +117,18 @@ export function rivalsOf(
   });
 }
 
-export const isSurplus = ({ job, group }: Pod, pods: Pod[]) =>
-  countIn(pods, job, group) > job.minimum[group];
+export const isSurplus = (pod: Pod, pods: Pod[]) =>
+  pod.job.isTree
+    ? hasMinimum(pod.job, without(pods, unitInTree(pod, pods)))
+    : countIn(pods, pod.job, pod.group) > pod.job.minimum[pod.group];
 
+/** Any group of a tree may be the one that counts as surplus, so none is kept. */
 export const withoutSurplus = (pods: Pod[]) =>
-  pods.filter((pod, i) => !isSurplus(pod, pods.slice(0, i + 1)));
+  pods.filter((pod, i) => !pod.job.isTree && !isSurplus(pod, pods.slice(0, i + 1)));
 
 /** The pods that have to be evicted together with one. */
 export function unitOf(pod: Pod, pods: Pod[]): Pod[] {
+  if (pod.job.isTree) return unitInTree(pod, pods);
   const isAlone = !pod.job.isIndivisible || isSurplus(pod, pods);
   return isAlone ? [pod] : pods.filter(({ job }) => job === pod.job);
 }
@@ -175,7 +181,7 @@ export function findReclaim(cluster: Cluster, demand: Demand, guarantor: Queue, 
     });
   const types = typesOf(demand.asks).filter((type) => type in guarantor.guaranteed);
   const isLegal = (unit: Pod[], left: Pod[]) => {
-    const isMinimum = unit[0].group && (unit.length > 1 || !isSurplus(unit[0], left));
+    const isMinimum = unit[0].group && !unit.every((pod) => isSurplus(pod, left));
     const counted = isMinimum ? withoutSurplus(left) : left;
     return types.some(
       (type) => isBorrowed(unit, type, counted) && lacks(demand, type, nodes, left),

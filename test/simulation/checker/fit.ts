@@ -8,14 +8,15 @@ import {
   sumOf,
   typesOf,
 } from "./cluster.js";
+import { rackMatesOf } from "./trees.js";
 
 export const deviceSize = 1000;
 
 export const needsOneRack = ({ gang, filters }: Job) =>
   gang?.topology?.required || filters.together;
 
-export const selects = ({ filters, requiredNode }: Job, node: Node) =>
-  (filters.rack ?? node.rack) === node.rack && (requiredNode ?? node.id) === node.id;
+export const selects = ({ rack, job }: Pick<Pod, "rack" | "job">, node: Node) =>
+  (rack ?? node.rack) === node.rack && (job.requiredNode ?? node.id) === node.id;
 
 /** Whether a host port or anti-affinity keeps the pods of two jobs off the same node. */
 export const conflicts = ({ filters: a }: Job, { filters: b }: Job) =>
@@ -66,12 +67,15 @@ function canAssign(asks: Pod[], nodes: Node[], pods: Pod[], accepts): boolean {
   return nodes.some(
     (node) =>
       !node.isDraining &&
-      selects(ask.job, node) &&
+      selects(ask, node) &&
+      rackMatesOf(ask, pods)
+        .flat()
+        .every((mate) => mate.node.rack === node.rack) &&
       !(
         needsOneRack(ask.job) && pods.some((p) => p.job === ask.job && p.node.rack !== node.rack)
       ) &&
       accepts(ask, node, pods) &&
-      canAssign(rest, nodes, [...pods, { job: ask.job, size: ask.size, node }], accepts),
+      canAssign(rest, nodes, [...pods, { ...ask, node }], accepts),
   );
 }
 

@@ -30,14 +30,16 @@ export function guarantees(checker: Checker): Check {
     const [{ job }] = pods;
     const { nodes, placed, running } = cluster;
     // The first demand among the starts decides: surplus members may follow a guaranteed minimum.
-    const first = cluster.demandsOf(job).find(({ asks }) => asks.includes(pods[0]))?.asks ?? pods;
+    const isFirst = ({ asks }: Demand) =>
+      asks.includes(pods[0]) &&
+      (!job.isTree || asks.every((ask) => pods.slice(0, asks.length).includes(ask)));
+    const first = cluster.demandsOf(job).find(isFirst)?.asks ?? pods;
+    // The further steps of a tree cannot be told apart.
+    const rest = job.isTree ? [] : pods.slice(first.length);
     for (const { demand, queue } of owners()) {
       if (job.queues.includes(queue) || outranks(job, demand.job)) continue;
       let before = placed;
-      for (const step of [
-        pods.slice(0, first.length),
-        ...pods.slice(first.length).map((p) => [p]),
-      ]) {
+      for (const step of [pods.slice(0, first.length), ...rest.map((p) => [p])]) {
         const counted = [...running, ...before.slice(placed.length)];
         const borrows = !branchOf(job, demand.job).some((own) => mayCover(own, step, counted));
         const couldStart = borrows && fits(demand, nodes, before);

@@ -11,6 +11,7 @@ import {
 } from "./cluster.js";
 import { mayPreempt } from "./entitlement.js";
 import { fits, freeOn, withRest } from "./fit.js";
+import { within } from "./trees.js";
 
 /** Capacity for a member that has no ask yet. */
 interface Hold {
@@ -59,6 +60,8 @@ export class HeldCapacity implements Check {
   request({ kind, applicationID, allocationKey, terminationType, replacementExpected }): void {
     const { cluster } = this;
     if (kind === "node" || kind === "configure") this.loosen(() => true);
+    if (kind === "updateGang" || kind === "allocation")
+      this.loosen(({ id }) => id === applicationID);
     if (kind === "removeApplication")
       this.holds = this.holds.filter(({ pod }) => pod.job.id !== applicationID);
     if (terminationType === "STOPPED_BY_RM") this.loosen(({ id }) => id === applicationID);
@@ -85,6 +88,7 @@ export class HeldCapacity implements Check {
     const isFirm =
       !job.hasStarted &&
       !Object.values(job.filters).some(Boolean) &&
+      pods.every(({ rack }) => !rack) &&
       fits({ job, asks: pods }, this.cluster.nodes, []);
     for (const pod of withRest({ job, asks: pods }).slice(pods.length))
       this.add("workers", pod, longestHoldMs, isFirm);
@@ -97,7 +101,9 @@ export class HeldCapacity implements Check {
         mayPreempt(preemptor.job, holder) ||
         victims.some(({ job }) => job === holder),
     );
-    if (preemptor) this.nominated.push(...withRest(preemptor));
+    if (preemptor?.subgang)
+      this.nominated.push(...within(preemptor.job, preemptor.subgang, this.cluster.pending));
+    else if (preemptor) this.nominated.push(...withRest(preemptor));
     for (const [pod, rule] of rules)
       if (rule === "consolidation") this.add("moved", pod, longestHoldMs, true);
   }

@@ -88,7 +88,11 @@ export function noIdling(checker: Checker): Check {
       );
     if (scopesOf(demand.job).some(({ has }) => holders.some(has))) return false;
     const unwanted = cluster.nodes.filter(
-      (node) => !holders.some((job) => job.gang?.minResources || selects(job, node)),
+      (node) =>
+        !holders.some(
+          (job) =>
+            job.gang?.minResources || [...job.racks].some((rack) => selects({ job, rack }, node)),
+        ),
     );
     return fitsNow(cluster, demand, unwanted);
   }

@@ -1,6 +1,7 @@
 import type { Check, Checker, Eviction } from "./checker.js";
 import {
   type Demand,
+  hasMinimum,
   keysOf,
   minute,
   type Pod,
@@ -19,6 +20,7 @@ import {
   withoutSurplus,
 } from "./entitlement.js";
 import { conflicts, findFullQuota, freeOn, lacks, withRest } from "./fit.js";
+import { minimalSets } from "./trees.js";
 
 /** Promise 3: a queue loses work to another only while it borrows what the preemptor lacks. */
 export function protection(checker: Checker): Check {
@@ -67,10 +69,18 @@ export function protection(checker: Checker): Check {
     const borrows = (queue, pods, type) =>
       usageOf(queue, [...pods, ...held.pods()], type) > (queue.guaranteed?.[type] ?? 0);
     const isLegal = (unit: Pod[], left: Pod[]) => {
-      const counted = [...without(left, unit), ...withoutSurplus(unit)];
-      return branchOf(unit[0].job, preemptor.job).every(
-        (queue) => !queue.guaranteed || types.some((type) => borrows(queue, counted, type)),
-      );
+      const [{ job }] = unit;
+      const isWholeTree =
+        job.isTree && hasMinimum(job, unit) && !hasMinimum(job, without(left, unit));
+      const minimums = isWholeTree
+        ? minimalSets(job, job.gang, unit, [])
+        : [job.isTree ? unit : withoutSurplus(unit)];
+      return minimums.some((minimum) => {
+        const counted = [...without(left, unit), ...minimum];
+        return branchOf(job, preemptor.job).every(
+          (queue) => !queue.guaranteed || types.some((type) => borrows(queue, counted, type)),
+        );
+      });
     };
     const areGone = (left: Pod[]) => victims.every((pod) => !left.includes(pod));
     checker.verify(
@@ -87,7 +97,7 @@ export function protection(checker: Checker): Check {
   }
 
   return {
-    evict(eviction) {
+    assess(eviction) {
       const { preemptor, victims, rules } = eviction;
       for (const [{ job, key }, rule] of rules)
         if (job.policy.neverPreempt && rule !== "degraded-gang")

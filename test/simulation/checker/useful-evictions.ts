@@ -9,6 +9,7 @@ import {
   searchVictims,
 } from "./entitlement.js";
 import { fits } from "./fit.js";
+import { brokenGroups, keepsUnits } from "./trees.js";
 
 /** After this time a release is overdue, and the preemptor may give up its nominated nodes. */
 const overdueAfterMs = 12 * minute;
@@ -24,9 +25,7 @@ export function usefulEvictions(checker: Checker): Check {
     const running = without(cluster.running, victims);
     return [...new Set(candidates.map(({ job }) => job))]
       .flatMap((job) => subsetsOf(candidates.filter((pod) => pod.job === job)).slice(1))
-      .filter(
-        (kept) => !kept[0].job.isIndivisible || hasMinimum(kept[0].job, [...running, ...kept]),
-      )
+      .filter((kept) => isViable(kept, [...running, ...kept], victims))
       .find((kept) => fits(preemptor, openNodes(cluster, preemptor), [...left, ...kept]));
   }
 
@@ -85,12 +84,13 @@ export function usefulEvictions(checker: Checker): Check {
   }
 
   return {
-    evict(eviction) {
+    assess(eviction) {
       const fresh = eviction.victims.find(({ startedAt }) => startedAt === cluster.now);
       checker.verify("5-instant", fresh && `${fresh.key} is started and evicted at once`);
-      if (!eviction.preemptor) return;
-      checkNeed(eviction);
-      open.push({ ...eviction, at: cluster.now });
+      if (eviction.preemptor) checkNeed(eviction);
+    },
+    evict(eviction) {
+      if (eviction.preemptor) open.push({ ...eviction, at: cluster.now });
     },
     start(pods) {
       const [{ job }] = pods;
@@ -115,6 +115,13 @@ export function usefulEvictions(checker: Checker): Check {
       }
     },
   };
+}
+
+/** Whether some victims of one job would be of use if they kept running. */
+function isViable(kept: Pod[], running: Pod[], victims: Pod[]): boolean {
+  const [{ job }] = kept;
+  if (job.isTree) return keepsUnits(kept, victims) && brokenGroups(job, running).length === 0;
+  return !job.isIndivisible || hasMinimum(job, running);
 }
 
 const subsetsOf = ([first, ...rest]: Pod[]): Pod[][] =>

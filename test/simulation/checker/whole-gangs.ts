@@ -1,7 +1,16 @@
-import type { Check, Checker } from "./checker.js";
-import { gracePeriodMs, hasMinimum, type Job, minute, second, without } from "./cluster.js";
+import type { Check, Checker, Eviction } from "./checker.js";
+import {
+  gracePeriodMs,
+  hasMinimum,
+  type Job,
+  minute,
+  type Pod,
+  second,
+  without,
+} from "./cluster.js";
 import { findFullQuota, withRest } from "./fit.js";
 import { isFreeInSum } from "./held-capacity.js";
+import { brokenGroups, groupsOf, isSatisfied, keepsUnits, startsWhole, within } from "./trees.js";
 
 /** A degraded gang waits for releases that can repair it, until they are overdue. */
 const overdueAfterMs = 12 * minute;
@@ -11,6 +20,48 @@ export function wholeGangs(checker: Checker): Check {
   const { cluster, held } = checker;
   const degradedAt = new Map<Job, number>();
   const replacing = new Set<string>();
+  let groupsDegradedAt = new Map<string, number>();
+
+  function checkTreeStart(pods: Pod[]): void {
+    const [{ job }] = pods;
+    const [before, after] = [cluster.running, [...cluster.running, ...pods]];
+    for (const group of groupsOf(job)) {
+      if (isSatisfied(job, group, after)) groupsDegradedAt.delete(`${job.id} ${group.name}`);
+      if (within(job, group, pods).length === 0 || !startsWhole(job, group, before)) continue;
+      const name = `${job.id} ${group.name ?? ""}`;
+      checker.verify("2-group", !isSatisfied(job, group, after) && `${name} starts in part`);
+    }
+  }
+
+  function checkTreeEviction(job: Job, { victims, rules }: Eviction): void {
+    const { running } = cluster;
+    const own = victims.filter((pod) => pod.job === job);
+    const before = brokenGroups(job, running);
+    const broken = brokenGroups(job, without(running, victims)).find((g) => !before.includes(g));
+    checker.verify("2-evict", broken && `${job.id} ${broken.name ?? ""} is left below its minimum`);
+    if (rules.get(own[0]) !== "degraded-gang")
+      return checker.verify("2-unit", !keepsUnits(own, running) && `a unit of ${job.id} is split`);
+    const intact = own.find((pod) => !before.some((g) => within(job, g, [pod]).length > 0));
+    checker.verify("2-intact", intact && `${intact.key} is released, and its group is intact`);
+  }
+
+  function checkGroups(until: number): void {
+    const trees = [...cluster.jobs.values()].filter(({ isTree }) => isTree);
+    const names = trees.flatMap((job) =>
+      brokenGroups(job, cluster.running).map(({ name }) => `${job.id} ${name}`),
+    );
+    groupsDegradedAt = new Map(
+      names.map((name) => [name, groupsDegradedAt.get(name) ?? cluster.now]),
+    );
+    for (const [name, since] of groupsDegradedAt)
+      checker.verify("2-degraded", isLate(since, until) && `${name} stays degraded for too long`);
+  }
+
+  function isLate(since: number, until: number): boolean {
+    const dueAt = since + gracePeriodMs + (cluster.hasReleases ? overdueAfterMs : 0);
+    return until > Math.max(dueAt, cluster.now) + 20 * second;
+  }
+
   return {
     request({ terminationType, applicationID }) {
       if (terminationType === "PLACEHOLDER_REPLACED") replacing.add(applicationID);
@@ -19,6 +70,7 @@ export function wholeGangs(checker: Checker): Check {
       const [{ job, group }] = pods;
       const isWhole = hasMinimum(job, [...cluster.running, ...pods]);
       if (isWhole) degradedAt.delete(job);
+      if (job.isTree) return checkTreeStart(pods);
       if (!group || replacing.has(job.id)) return;
       const hasMembers = cluster.placed.some((pod) => pod.job === job);
       if (
@@ -31,9 +83,11 @@ export function wholeGangs(checker: Checker): Check {
       const isShort = findFullQuota({ job, asks }, cluster.placed) || !isFreeInSum(cluster, asks);
       checker.verify("2-total", isShort && `the minResources of ${job.id} do not fit`);
     },
-    evict({ victims }) {
+    evict(eviction) {
+      const { victims } = eviction;
       const left = without(cluster.running, victims);
       for (const job of new Set(victims.map((pod) => pod.job))) {
+        if (job.isTree) checkTreeEviction(job, eviction);
         if (!job.isIndivisible || !hasMinimum(job, cluster.running)) continue;
         const isBroken = left.some((pod) => pod.job === job) && !hasMinimum(job, left);
         checker.verify("2-evict", isBroken && `${job.id} is left below its minimum`);
@@ -41,6 +95,7 @@ export function wholeGangs(checker: Checker): Check {
     },
     rest(until) {
       replacing.clear();
+      checkGroups(until);
       const { running } = cluster;
       for (const job of cluster.jobs.values()) {
         if (!job.isIndivisible || hasMinimum(job, running) || !cluster.runs(job)) {
@@ -48,10 +103,10 @@ export function wholeGangs(checker: Checker): Check {
           continue;
         }
         if (!degradedAt.has(job)) degradedAt.set(job, cluster.now);
-        const dueAt =
-          degradedAt.get(job) + gracePeriodMs + (cluster.hasReleases ? overdueAfterMs : 0);
-        const isLate = until > Math.max(dueAt, cluster.now) + 20 * second;
-        checker.verify("2-degraded", isLate && `${job.id} stays degraded beyond its grace period`);
+        checker.verify(
+          "2-degraded",
+          isLate(degradedAt.get(job), until) && `${job.id} stays degraded beyond its grace period`,
+        );
       }
     },
   };
