@@ -7,6 +7,7 @@ import { tryAsk } from "../../core/flow/cycle/try-ask.js";
 import { canUseClaim } from "../../core/flow/cycle/try-claim.js";
 import { tryDemand } from "../../core/flow/cycle/try-demand.js";
 import { tryEach } from "../../core/flow/cycle/try-replacement.js";
+import { SubgangFailures } from "../../core/flow/cycle/try-subgang.js";
 import { nodeFilterOf } from "../../core/flow/member/node-filter.js";
 import { conditionsKeyOf } from "../../core/flow/planner/plan.js";
 import { findOwnReservation } from "../../core/flow/reservation/precedence.js";
@@ -84,6 +85,7 @@ export function isGated(askSet: AskSet): boolean {
 export class ObstacleFinder {
   private readonly failuresByClass = new Map<string, Failure | undefined>();
   private readonly failuresByGang = new Map<Demand | GroupNode, Failure | undefined>();
+  private readonly subgangs = new SubgangFailures();
   private readonly reasons = new Map<Failure, Map<string, Obstacle>>();
   private readonly reservations = new Map<ReservationEntry, Obstacle["reservation"]>();
   private readonly replacements = new Map<AskClass, boolean>();
@@ -158,7 +160,9 @@ export class ObstacleFinder {
   private tryGang(demand: Demand): Failure | undefined {
     const { subgang } = demand;
     if (subgang !== undefined)
-      return cached(this.failuresByGang, subgang, () => findSubgangFailure(this.view, demand));
+      return cached(this.failuresByGang, subgang, () =>
+        findSubgangFailure(this.view, demand, this.subgangs),
+      );
     return cached(this.failuresByGang, demand, () => {
       const { gangState, nominatedCount, eligibilityFlags, limitKey } = demand.app;
       const conditions =

@@ -1,9 +1,9 @@
 import { groupBy } from "../../core/base/group-by.js";
 import { type Failure, isFailure } from "../../core/flow/cycle/failure.js";
 import { tryDemand } from "../../core/flow/cycle/try-demand.js";
-import { tryAnyChoice } from "../../core/flow/cycle/try-subgang.js";
+import { SubgangFailures } from "../../core/flow/cycle/try-subgang.js";
 import { hasHostFilter } from "../../core/flow/member/node-filter.js";
-import { searchChoices } from "../../core/flow/planner/choose-groups.js";
+import { type ChoiceOutcome, searchChoices } from "../../core/flow/planner/choose-groups.js";
 import { eligibleNodes, isInfeasible } from "../../core/flow/planner/feasibility.js";
 import { maxStartTrials } from "../../core/flow/planner/tuning.js";
 import { findOwnReservation } from "../../core/flow/reservation/precedence.js";
@@ -11,6 +11,7 @@ import { type Demand, demandOfGang } from "../../core/index/asks/demand.js";
 import type { GroupNode } from "../../core/index/asks/tree/group-node.js";
 import { hasAlternatives } from "../../core/index/asks/tree/subgang-demand.js";
 import { holdsWhenEmpty } from "../../core/index/nodes/node-pool.js";
+import { findShortage } from "../../core/ledger/shortages.js";
 import type { View } from "../../core/ledger/view.js";
 import { cached } from "../cached.js";
 
@@ -24,9 +25,9 @@ export interface LikeliestChoice {
 const known = new WeakMap<View, Map<GroupNode, LikeliestChoice>>();
 
 /**
- * The choice that has preempted or reserved, or else the smallest that only waits for capacity. So
- * a group that can never be placed does not hide what the others wait for. Any other demand stands
- * for itself.
+ * The choice that is closest to its start: it has preempted, fits but for reservations, has one
+ * itself, or only waits for capacity. So a group that can never be placed does not hide what the
+ * others wait for. Any other demand stands for itself.
  */
 export function likeliestChoice(view: View, first: Demand): LikeliestChoice {
   const { subgang } = first;
@@ -38,27 +39,39 @@ export function likeliestChoice(view: View, first: Demand): LikeliestChoice {
 }
 
 function choose(view: View, first: Demand): LikeliestChoice {
-  const isNominated = first.asks.some(({ claim }) => claim?.kind === "nomination");
-  const settled = isNominated ? first : findOwnReservation(first)?.demand;
-  if (settled !== undefined) return { demand: settled, isExhausted: false };
+  if (first.asks.some(({ claim }) => claim?.kind === "nomination"))
+    return { demand: first, isExhausted: false };
+  const search = (succeeds: (demand: Demand) => boolean): ChoiceOutcome =>
+    searchChoices(view, first, { budget: maxStartTrials, succeeds });
   const isFeasible = (demand: Demand): boolean => !isInfeasible(view, demand);
   const hasNodes = (demand: Demand): boolean =>
     isFeasible(demand) && hasEligibleNodes(view, demand);
   const isAccepted = (demand: Demand): boolean => {
-    const outcome = tryDemand(view, demand);
+    const outcome = tryDemand(view, demand, []);
     return !isFailure(outcome) || outcome.at !== "host";
   };
-  let isExhausted = false;
-  for (const succeeds of [
-    (demand: Demand) => hasNodes(demand) && isAccepted(demand),
-    hasNodes,
-    isFeasible,
+  let outcome: ChoiceOutcome = "none";
+  for (const find of [
+    () => findUnreserved(view, first),
+    () => findOwnReservation(first)?.demand ?? "none",
+    () => search((demand) => hasNodes(demand) && isAccepted(demand)),
+    () => search(hasNodes),
+    () => search(isFeasible),
   ]) {
-    const demand = searchChoices(view, first, { budget: maxStartTrials, succeeds });
-    if (typeof demand !== "string") return { demand, isExhausted: false };
-    isExhausted = demand === "exhausted";
+    outcome = find();
+    if (typeof outcome !== "string") return { demand: outcome, isExhausted: false };
   }
-  return { demand: first, isExhausted };
+  return { demand: first, isExhausted: outcome === "exhausted" };
+}
+
+/** A choice that only the reservations of others keep from starting. */
+function findUnreserved(view: View, first: Demand): ChoiceOutcome {
+  if (first.app.partition.reservations.all.length === 0) return "none";
+  return searchChoices(view, first, {
+    budget: maxStartTrials,
+    succeeds: (demand) => !isFailure(tryDemand(view, demand, [])),
+    rulesOut: (least) => first.app.held === null && findShortage(first.app, least) !== undefined,
+  });
 }
 
 /** Whether the host allows enough nodes for a demand, and for each of its task groups. */
@@ -71,8 +84,12 @@ function hasEligibleNodes(view: View, demand: Demand): boolean {
 }
 
 /** What blocks the likeliest choice of a subgang; undefined: some choice can start now. */
-export function findSubgangFailure(view: View, first: Demand): Failure | undefined {
-  const start = tryAnyChoice(view, first);
+export function findSubgangFailure(
+  view: View,
+  first: Demand,
+  subgangs = new SubgangFailures(),
+): Failure | undefined {
+  const start = subgangs.tryStart(view, first);
   if ("kind" in start) return undefined;
   const { demand } = likeliestChoice(view, first);
   const outcome = demand === first ? start.failures[0] : tryDemand(view, demand);

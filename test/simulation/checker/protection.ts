@@ -66,8 +66,11 @@ export function protection(checker: Checker): Check {
   function checkBorrowing(preemptor: Demand, victims: Pod[]): void {
     const { running, nodes } = cluster;
     const types = possiblyLacking(preemptor, victims);
+    // A queue answers for the members that its own shim is slow to stop.
+    const stopping = cluster.placed.filter((pod) => pod.stopping === "STOPPED_BY_RM");
     const borrows = (queue, pods, type) =>
-      usageOf(queue, [...pods, ...held.pods()], type) > (queue.guaranteed?.[type] ?? 0);
+      usageOf(queue, [...pods, ...held.pods(), ...stopping], type) >
+      (queue.guaranteed?.[type] ?? 0);
     const isLegal = (unit: Pod[], left: Pod[]) => {
       const [{ job }] = unit;
       const isWholeTree =

@@ -8,6 +8,7 @@ import { reservationsAhead } from "../reservation/precedence.js";
 import { likelyRunTime } from "../reservation/run-time.js";
 import type { Decision } from "./decision.js";
 import { type Placeable, tryAskClass } from "./try-ask-class.js";
+import type { SubgangFailures } from "./try-subgang.js";
 
 /**
  * Chooses what a leaf starts next while reservations exist. An ask class may then offer an ask set
@@ -23,6 +24,7 @@ export class BackfillChoice {
   constructor(
     private readonly view: View,
     private readonly leaf: QueueEntry,
+    private readonly subgangs: SubgangFailures,
   ) {
     this.isDue = leaf.settings.applicationSortPolicy === "due";
   }
@@ -43,7 +45,7 @@ export class BackfillChoice {
     const areaOf = (each: AskSet): number =>
       isByArea ? likelyRunTime(each) * shareOf(demandOf(each).total, each.app.partition.total) : 0;
     if (this.isBetter(askSet, areaOf(askSet))) {
-      const found = tryAskClass(this.view, askClass, askSet);
+      const found = tryAskClass(this.view, askClass, askSet, this.subgangs);
       if (found === undefined) return;
       const area = areaOf(found.askSet);
       if (this.isBetter(found.askSet, area))

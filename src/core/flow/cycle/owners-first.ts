@@ -18,6 +18,7 @@ import { isFailure } from "./failure.js";
 import { tryAsk } from "./try-ask.js";
 import type { Placeable } from "./try-ask-class.js";
 import { tryAskClass } from "./try-ask-class.js";
+import { SubgangFailures } from "./try-subgang.js";
 import { walkQueues } from "./walk-queues.js";
 
 /**
@@ -57,6 +58,7 @@ function tryOwners(view: View, leaf: QueueEntry, borrower: Demand): Decision | u
   const { askClasses } = leaf.placement;
   const isOwner = (askSet: AskSet): boolean => outranksByGuarantee(demandOf(askSet), borrower);
   const passed = new WaitList();
+  const subgangs = new SubgangFailures();
   let best: Placeable | undefined;
   for (
     let { first: askClass } = askClasses;
@@ -68,7 +70,9 @@ function tryOwners(view: View, leaf: QueueEntry, borrower: Demand): Decision | u
     // With backoff a class holds asks of any size, so one failure says nothing about the others.
     const isUniform = leaf.settings.backoff === 0 || eligibilityOf(first) === "gang";
     if (isOwner(first)) {
-      const found = isUniform ? tryAskClass(view, askClass, first) : tryAlone(view, first);
+      const found = isUniform
+        ? tryAskClass(view, askClass, first, subgangs)
+        : tryAlone(view, first);
       if (found === undefined && isUniform) continue;
       if (
         found !== undefined &&

@@ -17,7 +17,7 @@ import { findNodeToReserve } from "./find-node-to-reserve.js";
 import { shareFailure } from "./share-failure.js";
 import { tryAsk } from "./try-ask.js";
 import { tryDemand } from "./try-demand.js";
-import { blockSubgang, tryAnyChoice } from "./try-subgang.js";
+import { blockSubgang, type SubgangFailures } from "./try-subgang.js";
 
 /** An ask set that can be placed now. */
 export interface Placeable {
@@ -30,10 +30,15 @@ export interface Placeable {
  * expected to end in time. On failure the class waits, or the ask set that the host refused leaves
  * it. Source: C-41, B-31, L-03.
  */
-export function tryAskClass(view: View, askClass: AskClass, first: AskSet): Placeable | undefined {
+export function tryAskClass(
+  view: View,
+  askClass: AskClass,
+  first: AskSet,
+  subgangs: SubgangFailures,
+): Placeable | undefined {
   const { partition } = first.app;
   if (first.app.gangState?.tree !== undefined && eligibilityOf(first) === "gang") {
-    const start = tryAnyChoice(view, demandOf(first));
+    const start = subgangs.tryStart(view, demandOf(first));
     if ("kind" in start) return { askSet: first, decision: start };
     blockSubgang(partition, askClass, start);
     return undefined;

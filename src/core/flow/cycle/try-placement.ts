@@ -13,7 +13,7 @@ import { ownersFirst } from "./owners-first.js";
 import { reviewSharedFailures } from "./share-failure.js";
 import { tryApplication } from "./try-application.js";
 import { tryAskClass } from "./try-ask-class.js";
-import { tryAnyChoice } from "./try-subgang.js";
+import { SubgangFailures } from "./try-subgang.js";
 import { walkQueues } from "./walk-queues.js";
 
 /**
@@ -33,6 +33,7 @@ export function tryPlacement(view: View, partition: PartitionEntry): Decision | 
 
 /** Replacements come before other work of equal or lower priority, in any queue. Source: B-05. */
 function tryRepairs(view: View, partition: PartitionEntry, next: Demand): Decision | undefined {
+  const subgangs = new SubgangFailures();
   for (const app of gangsUnderRepair(partition)) {
     if (app === next.app && isRepair(next)) break;
     const tried = new Set<MemberEntry>();
@@ -47,7 +48,7 @@ function tryRepairs(view: View, partition: PartitionEntry, next: Demand): Decisi
       if (!isRepair(demand) || comparePriority(demand, next) < 0) continue;
       if (tried.has(demand.first)) continue;
       tried.add(demand.first);
-      const outcome = tryAnyChoice(view, demand);
+      const outcome = subgangs.tryStart(view, demand);
       if ("kind" in outcome) return outcome;
     }
   }
@@ -59,7 +60,8 @@ function tryLeaf(view: View, partition: PartitionEntry, leaf: QueueEntry): Decis
   const { askClasses } = leaf.placement;
   const gate = leaf.gate.isOpen ? new GateWalk(view, partition, leaf) : undefined;
   const isBackfilling = partition.choices.backfill && partition.reservations.all.length > 0;
-  const choice = isBackfilling ? new BackfillChoice(view, leaf) : undefined;
+  const subgangs = new SubgangFailures();
+  const choice = isBackfilling ? new BackfillChoice(view, leaf, subgangs) : undefined;
   let decision: Decision | undefined;
   for (
     let askClass = askClasses.first;
@@ -73,7 +75,7 @@ function tryLeaf(view: View, partition: PartitionEntry, leaf: QueueEntry): Decis
     if (leaf.settings.backoff > 0 && eligibilityOf(askSet) !== "gang")
       decision = tryApplication(view, partition, askClass);
     else if (choice !== undefined) choice.consider(askClass, askSet);
-    else decision = tryAskClass(view, askClass, askSet)?.decision;
+    else decision = tryAskClass(view, askClass, askSet, subgangs)?.decision;
   }
   const chosen = choice?.finish();
   return decision ?? chosen ?? gate?.tryBefore(undefined);

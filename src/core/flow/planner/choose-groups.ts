@@ -55,7 +55,7 @@ const [asksPerTrial, groupsPerTrial] = [16, 256];
 
 class ChoiceSearch {
   private readonly chooser: Chooser;
-  private readonly twins: Twins;
+  private knownTwins: Twins | undefined;
   /** By group, the most asks that a solution can have, and the fewest that are yet to be tried. */
   private readonly limits = new Map<GroupNode, number>();
   private readonly floors = new Map<GroupNode, number>();
@@ -64,13 +64,12 @@ class ChoiceSearch {
   private learns = true;
 
   constructor(
-    view: View,
+    private readonly view: View,
     private readonly first: Demand,
     private readonly subgang: GroupNode,
     private readonly trial: Trial,
   ) {
     this.chooser = new Chooser(treeOf(first.app), subgang);
-    this.twins = new Twins(view, first.app, subgang);
     this.failed.add(keyOf(choiceOf(first)));
     this.left = trial.budget;
   }
@@ -87,6 +86,11 @@ class ChoiceSearch {
     this.learns = false;
     this.left = maxAffinityChoices;
     return this.search() ?? outcome;
+  }
+
+  private get twins(): Twins {
+    this.knownTwins ??= new Twins(this.view, this.first.app, this.subgang);
+    return this.knownTwins;
   }
 
   private readonly limitOf = (node: GroupNode): number => this.limits.get(node) ?? node.available;

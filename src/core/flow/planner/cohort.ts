@@ -34,13 +34,20 @@ export function cohortOf({ app, asks, leaving }: Demand, withRunning = true): Co
       : [];
   const byGroup = groupBy([...running, ...asks], ({ shape }) => shape.taskGroupName);
   for (const members of byGroup.values()) members.sort(rankOrder);
+  // A tree may have thousands of scopes, and a demand in only one of them.
+  const asking = new Set<TopologyScope>();
+  for (const { shape } of asks) {
+    let scope = gangState.scopes.byGroup.get(shape.taskGroupName ?? "");
+    for (; scope !== undefined && !asking.has(scope); scope = scope.parent) asking.add(scope);
+  }
   const membersOf = ({ name }: GangTaskGroup): MemberEntry[] => byGroup.get(name) ?? [];
   const ofGroups = (
     groups: readonly GangTaskGroup[],
     request: TopologyRequest,
     parts?: readonly Cohort[],
   ): Cohort[] => {
-    const members = groups.flatMap(membersOf);
+    const members: MemberEntry[] = [];
+    for (const group of groups) for (const member of membersOf(group)) members.push(member);
     if (!members.some(isPending)) return [];
     const cohort = cohortWith(members, request, parts ?? segmentsOf(groups, membersOf, request));
     const { tree } = gangState;
@@ -53,7 +60,10 @@ export function cohortOf({ app, asks, leaving }: Demand, withRunning = true): Co
   const ofScope = (scope: TopologyScope): Cohort[] => {
     const { groups, children, request } = scope;
     if (children.length === 0) return ofGroups(groups, request);
-    const parts = [...ofGroups(groups, inheritedFrom(scope)), ...children.flatMap(ofScope)].sort(
+    const parts = [
+      ...ofGroups(groups, inheritedFrom(scope)),
+      ...children.filter((child) => asking.has(child)).flatMap(ofScope),
+    ].sort(
       (a, b) => Number(isConfined(b)) - Number(isConfined(a)) || b.asks.length - a.asks.length,
     );
     const { segment: _, ...whole } = request;
@@ -70,8 +80,10 @@ export function innermostCohort(demand: Demand): Cohort {
   return whole.required === undefined && only !== undefined && other === undefined ? only : whole;
 }
 
-function groupsWithin({ groups, children }: TopologyScope): GangTaskGroup[] {
-  return [...groups, ...children.flatMap(groupsWithin)];
+function groupsWithin(scope: TopologyScope, into: GangTaskGroup[] = []): GangTaskGroup[] {
+  for (const group of scope.groups) into.push(group);
+  for (const child of scope.children) groupsWithin(child, into);
+  return into;
 }
 
 /** The domains that satisfy the required level of a cohort, whatever their capacity. */
@@ -119,8 +131,9 @@ function cohortWith(
   parts: readonly Cohort[],
 ): Cohort {
   const asks = members.filter(isPending);
-  const anchors =
-    asks.length === members.length ? [] : [...new Set(members.flatMap(({ node }) => node ?? []))];
+  const nodes = new Set<NodeEntry>();
+  if (asks.length < members.length) for (const { node } of members) if (node) nodes.add(node);
+  const anchors = [...nodes];
   return { asks, bounds: boundsOf(asks), surplus: 0, anchors, required, preferred, segment, parts };
 }
 

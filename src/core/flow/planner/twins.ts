@@ -36,6 +36,11 @@ export class Twins {
     }
   }
 
+  /** Equal for sibling subgangs that are alike. */
+  get key(): string {
+    return [...this.numbers.keys()].join();
+  }
+
   /** The closest earlier sibling that is like a group. */
   readonly twinOf = (node: GroupNode): GroupNode | undefined => this.earlier.get(node);
 

@@ -91,6 +91,10 @@ function carryOver(view: View, app: ApplicationEntry, old: GangState): void {
   gang.degradedSince = old.degradedSince;
   gang.startedAt = old.startedAt;
   gang.tree?.restore({ degradedGroups: old.tree?.status.degradedGroups ?? [] });
+  for (const { name, hasLost } of old.tree?.root.listSubtree() ?? []) {
+    const group = gang.tree?.find(name);
+    if (group !== undefined) group.hasLost = hasLost;
+  }
   trackDegradation(view, app);
   const held = groupBy(heldPlacesOf(app, "replacement"), ({ shape }) => shape.taskGroupName);
   for (const [name, places] of held) {

@@ -11,6 +11,7 @@ import type { LeafScan } from "../../index/reservations/reservations.js";
 import { hasUnusedGuarantee } from "../../ledger/entitlement/guarantees.js";
 import { comparePriority } from "../../ledger/entitlement/priority.js";
 import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
+import { findInfeasibleQuota } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { searchChoices } from "../planner/choose-groups.js";
 import { eligibleNodes, isInfeasible } from "../planner/feasibility.js";
@@ -168,6 +169,7 @@ function considerChoices(view: View, first: Demand, scan: LeafScan): Reservation
   let outcome: ReservationPlan | number = 0;
   searchChoices(view, first, {
     budget: maxCostlyTrials,
+    rulesOut: (total) => findInfeasibleQuota({ ...first, total }) !== undefined,
     succeeds(demand, isWhole) {
       const result = consider(view, demand, scan);
       if (typeof result === "number") outcome = Math.max(result, Number(outcome));
