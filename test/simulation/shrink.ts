@@ -1,11 +1,10 @@
 import type { Scenario } from "./scenario.js";
 
 /** Fields that a scenario cannot do without, and names that only make sense as they are. */
-const required = new Set(
-  "nodes queues jobs events replays id at path queue groups count size kind node job every takes".split(
-    " ",
-  ),
-);
+const required = new Set([
+  ..."nodes queues jobs events replays id at path queue".split(" "),
+  ..."groups count size kind node job every takes".split(" "),
+]);
 
 /** Drops parts of a scenario and lowers its numbers for as long as it still fails. */
 export function shrink(start: Scenario, fails: (scenario: Scenario) => boolean): Scenario {
