@@ -97,6 +97,18 @@ describe.each([member, whole])("B-50, B-51 a tree with %j", (mode) => {
     expect(cluster.release("q", 2).counts()).toEqual([2, 0, 2]);
   });
 
+  test("does not leave the zone in which its failed members are expected", () => {
+    const groups = [...pairs("p", inZone("a")), { name: "q", minMember: 3, ...inZone("b") }];
+    const cluster = new TreeCluster("ax ax bx bx").tree(groups, {
+      ...mode,
+      minGroups: 1,
+      ...required("zone"),
+    });
+    cluster.addNodes(nodesIn("bx"));
+    cluster.release("p", 2, { replacementExpected: true }).wait(minute);
+    expect(cluster.add("p", 2, 8, inZone("a").tags).counts("pq")).toEqual([2, 0]);
+  });
+
   test("starts as placeholders", () => {
     const cluster = new TreeCluster(`${four} ax`).tree(pairs("pqr"), twoOf, { placeholders: true });
     expect(cluster.partition.placeholderCount).toBe(4);

@@ -110,6 +110,6 @@ export function unitInTree(pod: Pod, pods: Pod[]): Pod[] {
 
 /** The pods of its own job with which a pod has to share a rack because of a task group. */
 export const rackMatesOf = ({ job, group }: Pod, pods: Pod[]) =>
-  (job.isTree ? pathTo(job, group) : [])
+  (job.gang ? pathTo(job, group) : [])
     .filter(({ name, topology }) => name && topology?.required)
     .map((each) => within(job, each, pods));

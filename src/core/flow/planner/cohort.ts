@@ -5,6 +5,7 @@ import { isLive } from "../../index/asks/member-status.js";
 import { rankOrder } from "../../index/asks/rank-order.js";
 import type { Domain, MemberEntry, NodeEntry, PartitionEntry } from "../../index/entries.js";
 import { keysDownTo } from "../../index/nodes/domain.js";
+import { heldPlacesOf, matchHeldPlaces } from "../../ledger/held-places.js";
 import type { GangTaskGroup, TopologyRequest } from "../../model/application/gang.js";
 import { inheritedFrom, type TopologyScope } from "../../model/application/topology-scope.js";
 
@@ -25,7 +26,8 @@ export interface Cohort {
 }
 
 /** The cohorts of a demand as a tree, with one for each topology scope that has asks. */
-export function cohortOf({ app, asks, leaving }: Demand, withRunning = true): Cohort {
+export function cohortOf(demand: Demand, withRunning = true): Cohort {
+  const { app, asks, leaving } = demand;
   const { gangState } = app;
   if (gangState?.scopes === undefined) return cohortWith(asks, {}, []);
   const running =
@@ -40,6 +42,7 @@ export function cohortOf({ app, asks, leaving }: Demand, withRunning = true): Co
     let scope = gangState.scopes.byGroup.get(shape.taskGroupName ?? "");
     for (; scope !== undefined && !asking.has(scope); scope = scope.parent) asking.add(scope);
   }
+  const expected = withRunning ? expectedBeside(demand) : undefined;
   const membersOf = ({ name }: GangTaskGroup): MemberEntry[] => byGroup.get(name) ?? [];
   const ofGroups = (
     groups: readonly GangTaskGroup[],
@@ -55,7 +58,10 @@ export function cohortOf({ app, asks, leaving }: Demand, withRunning = true): Co
       (sum, { name }) => sum + (tree?.find(name)?.available ?? gangState.pendingSurplusOf(name)),
       tree === undefined ? 0 : -cohort.asks.length,
     );
-    return [{ ...cohort, surplus: withRunning ? Math.max(0, surplus) : 0 }];
+    const anchors = expected
+      ? [...cohort.anchors, ...groups.flatMap(({ name }) => expected.get(name) ?? [])]
+      : cohort.anchors;
+    return [{ ...cohort, anchors, surplus: withRunning ? Math.max(0, surplus) : 0 }];
   };
   const ofScope = (scope: TopologyScope): Cohort[] => {
     const { groups, children, request } = scope;
@@ -71,6 +77,20 @@ export function cohortOf({ app, asks, leaving }: Demand, withRunning = true): Co
   };
   // An ask outside the task groups is no member of the gang.
   return ofScope(gangState.scopes.root)[0] ?? cohortWith(asks, {}, []);
+}
+
+/**
+ * By task group, the nodes that are held for other groups of a subgang's tree. They fix its domains
+ * as running members do, or the expected members could not take their places.
+ */
+function expectedBeside(demand: Demand): ReadonlyMap<string | null, NodeEntry[]> | undefined {
+  const { app, asks, subgang } = demand;
+  if (subgang === undefined || app.held === null) return undefined;
+  if (matchHeldPlaces(demand).size > 0 || asks.some(({ claim }) => claim !== null))
+    return undefined;
+  const places = [...heldPlacesOf(app, "replacement"), ...heldPlacesOf(app, "move")];
+  const byGroup = groupBy(places, ({ shape }) => shape.taskGroupName);
+  return new Map([...byGroup].map(([name, own]) => [name, own.flatMap(({ node }) => node ?? [])]));
 }
 
 /** The cohort of a demand, less a level that has one part and requires nothing. */
