@@ -22,6 +22,7 @@ export function runCycle(view: View, maxSteps: number): boolean {
     while (steps < maxSteps) {
       const decision = decide(view, partition);
       if (decision === undefined) break;
+      const hadLimits = partition.ends.limitedCount > 0;
       applyDecision(view, decision);
       // Node filters see a node's members, so a placement may change their result.
       if (isHostAsked) requeueFiltered(partition, membersOf(decision));
@@ -29,8 +30,9 @@ export function runCycle(view: View, maxSteps: number): boolean {
       steps += 1;
       reconcileGangs(view, partition);
       reviewAfterStep(view, partition);
-      // Victims give start times to demands that were denied a reservation.
-      if (decision.kind === "nominate" || decision.kind === "preempt")
+      // Victims and the first limit give start times to demands that were denied a reservation.
+      const isFirstLimit = !hadLimits && partition.ends.limitedCount > 0;
+      if (decision.kind === "nominate" || decision.kind === "preempt" || isFirstLimit)
         partition.reservations.restartScan();
     }
   }
