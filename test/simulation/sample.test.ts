@@ -16,6 +16,16 @@ test.each(rare)(`the promises hold: --seed %i --without ${treeFeatures}`, (seed)
   expect(simulate(generate(seed, [], treeFeatures).scenario).violations).toEqual([]);
 });
 
+const contested = "trees,gangs,guarantees,restores";
+const placed = `${contested},topology,replacements,consolidation,elastic,podFilters`;
+
+test.each([
+  [2433, `${contested},edits`],
+  ...[5959, 6088, 6460, 6554].map((seed): [number, string] => [seed, placed]),
+])("the promises hold: --seed %i --with %s --without modern", (seed, features) => {
+  expect(simulate(generate(seed, features.split(","), ["modern"]).scenario).violations).toEqual([]);
+});
+
 test.each(seeds(20))(`the promises hold: --seed %i --with ${treeFeatures}`, (seed) => {
   expect(simulate(generate(seed, treeFeatures).scenario).violations).toEqual([]);
 });

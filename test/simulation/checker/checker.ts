@@ -140,7 +140,9 @@ export class Checker {
     for (const rule of rules.values()) this.count(`evictions ${rule}`);
     const victims = [...rules.keys()];
     const ask = cluster.find(releases[0].preemption.ask?.allocationKey);
-    const demands = ask ? cluster.demandsOf(ask.job).filter(({ asks }) => asks.includes(ask)) : [];
+    // The asks of a task group are equal, so it does not matter which of them a tree chooses.
+    const isNamed = (pod: Pod) => pod === ask || (pod.job.isTree && pod.group === ask.group);
+    const demands = ask ? cluster.demandsOf(ask.job).filter(({ asks }) => asks.some(isNamed)) : [];
     // Effects do not say for which choice of groups a tree preempts, so one has to justify them.
     const isJustified = (preemptor: Demand) =>
       mayFit(preemptor, cluster.nodes, without(cluster.running, victims)) &&

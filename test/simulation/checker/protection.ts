@@ -20,7 +20,7 @@ import {
   withoutSurplus,
 } from "./entitlement.js";
 import { conflicts, findFullQuota, freeOn, lacks, withRest } from "./fit.js";
-import { minimalSets } from "./trees.js";
+import { minimalSets, withWholeUnits } from "./trees.js";
 
 /** Promise 3: a queue loses work to another only while it borrows what the preemptor lacks. */
 export function protection(checker: Checker): Check {
@@ -76,7 +76,7 @@ export function protection(checker: Checker): Check {
       const isWholeTree =
         job.isTree && hasMinimum(job, unit) && !hasMinimum(job, without(left, unit));
       const minimums = isWholeTree
-        ? minimalSets(job, job.gang, unit, [])
+        ? minimalSets(job, job.gang, unit, []).map((set) => withWholeUnits(set, unit))
         : [job.isTree ? unit : withoutSurplus(unit)];
       return minimums.some((minimum) => {
         const counted = [...without(left, unit), ...minimum];

@@ -69,6 +69,13 @@ export const keepsUnits = (some: Pod[], all: Pod[]) =>
     return !unit || within(job, unit, all).every((pod) => some.includes(pod));
   });
 
+/** Some pods and the rest of their units, which cannot be evicted without them. */
+export const withWholeUnits = (some: Pod[], all: Pod[]) =>
+  all.filter((pod) => {
+    const unit = unitGroupOf(pod.job, pod.group);
+    return unit ? within(pod.job, unit, some).length > 0 : some.includes(pod);
+  });
+
 /** The smallest sets of `pods` with which a group is satisfied, the earliest of each task group. */
 export function minimalSets(job: Job, group: Group, pods: Pod[], beside: Pod[]): Pod[][] {
   let sets: Pod[][] = [[]];

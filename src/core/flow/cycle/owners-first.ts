@@ -18,7 +18,7 @@ import { isFailure } from "./failure.js";
 import { tryAsk } from "./try-ask.js";
 import type { Placeable } from "./try-ask-class.js";
 import { tryAskClass } from "./try-ask-class.js";
-import { SubgangFailures } from "./try-subgang.js";
+import { SubgangFailures, tryChoiceWhere } from "./try-subgang.js";
 import { walkQueues } from "./walk-queues.js";
 
 /**
@@ -56,7 +56,7 @@ function hasOwnerBelow({ placement }: QueueEntry, borrower: QueueEntry): boolean
 
 function tryOwners(view: View, leaf: QueueEntry, borrower: Demand): Decision | undefined {
   const { askClasses } = leaf.placement;
-  const isOwner = (askSet: AskSet): boolean => outranksByGuarantee(demandOf(askSet), borrower);
+  const isOwner = (demand: Demand): boolean => outranksByGuarantee(demand, borrower);
   const passed = new WaitList();
   const subgangs = new SubgangFailures();
   let best: Placeable | undefined;
@@ -69,18 +69,18 @@ function tryOwners(view: View, leaf: QueueEntry, borrower: Demand): Decision | u
     if (best !== undefined && leaf.order(best.askSet, first) <= 0) break;
     // With backoff a class holds asks of any size, so one failure says nothing about the others.
     const isUniform = leaf.settings.backoff === 0 || eligibilityOf(first) === "gang";
-    if (isOwner(first)) {
-      const found = isUniform
-        ? tryAskClass(view, askClass, first, subgangs)
-        : tryAlone(view, first);
+    let found: Placeable | undefined;
+    if (isOwner(demandOf(first))) {
+      found = isUniform ? tryAskClass(view, askClass, first, subgangs) : tryAlone(view, first);
       if (found === undefined && isUniform) continue;
-      if (
-        found !== undefined &&
-        outranksByGuarantee(placedBy(found.decision) ?? demandOf(found.askSet), borrower) &&
-        (best === undefined || leaf.order(found.askSet, best.askSet) < 0)
-      )
-        best = found;
     }
+    if (found === undefined || !isOwner(placedBy(found.decision) ?? demandOf(found.askSet))) {
+      // The choice that is preferred for a tree may exceed the guarantee where another does not.
+      const decision = first.app.gangState?.tree && tryChoiceWhere(view, demandOf(first), isOwner);
+      found = decision && { askSet: first, decision };
+    }
+    if (found !== undefined && (best === undefined || leaf.order(found.askSet, best.askSet) < 0))
+      best = found;
     askClass.leave();
     passed.wait(askClass, 0);
   }

@@ -8,7 +8,7 @@ import { findShortage } from "../../ledger/shortages.js";
 import { tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { searchChoices, type Trial } from "../planner/choose-groups.js";
-import { maxStartTrials } from "../planner/tuning.js";
+import { maxCostlyTrials, maxStartTrials } from "../planner/tuning.js";
 import { Twins } from "../planner/twins.js";
 import { findOwnReservation } from "../reservation/precedence.js";
 import type { Decision } from "./decision.js";
@@ -56,6 +56,31 @@ export function tryAnyChoice(view: View, first: Demand): Decision | NoChoice {
     const reserved = isExhausted ? findOwnReservation(first) : undefined;
     if (reserved !== undefined) trial.succeeds(reserved.demand, true);
     return start ?? { failures, isExhausted };
+  });
+}
+
+/** Starts a subgang with a choice that meets a condition, which must hold for its parts too. */
+export function tryChoiceWhere(
+  view: View,
+  first: Demand,
+  holds: (demand: Demand) => boolean,
+): Decision | undefined {
+  if (!hasAlternatives(first)) return undefined;
+  let start: Decision | undefined;
+  const trial: Trial = {
+    budget: maxCostlyTrials,
+    rulesOut: (total) => !holds({ ...first, total }),
+    succeeds(demand, isWhole) {
+      const result = holds(demand) ? tryUnnominated(view, demand) : undefined;
+      if (result === undefined || isFailure(result)) return false;
+      if (isWhole) start = result;
+      return true;
+    },
+  };
+  return tentatively(first.app.partition, (transaction) => {
+    transaction.liftNominations(nomineesOf(first));
+    searchChoices(view, first, trial);
+    return start;
   });
 }
 

@@ -100,6 +100,7 @@ export class VictimSearch {
     this.spareUnneeded();
     this.transaction.attempt(() => this.swapForOneGang());
     this.swapForSurplus();
+    this.shrinkGroups();
     // A victim evicted only to free the guarantee would restart at once and exceed it again.
     if (!this.isWithinGuarantee()) return "short";
     // Together the victims may take their queue so far down that one could reclaim its guarantee.
@@ -147,6 +148,27 @@ export class VictimSearch {
       });
       victims.shrinking = [];
       if (isSwapped) this.spareUnneeded();
+    }
+  }
+
+  /** A group of a tree may have become the unit of a member only because of a spared victim. */
+  private shrinkGroups(): void {
+    const { victims, transaction } = this;
+    const groups = victims
+      .chosen()
+      .filter(({ app, cost, members }) => app.gangState?.tree && cost.isSurplus && members[1]);
+    for (const unit of groups.slice(0, maxSingleGangs)) {
+      const inside = new Set(unit.members);
+      const isPart = ({ members }: VictimUnit): boolean =>
+        members.length < inside.size && members.every((member) => inside.has(member));
+      if (unit.app.gangState?.disruption !== "gang" || !victims.chosen().includes(unit)) continue;
+      victims.shrinking = [unit];
+      const isShrunk = transaction.attempt(() => {
+        victims.spare(unit);
+        return victims.only(isPart, () => this.complete());
+      });
+      victims.shrinking = [];
+      if (isShrunk) this.spareUnneeded();
     }
   }
 
