@@ -11,7 +11,7 @@ RUN npm pack --pack-destination /
 FROM node:22-alpine
 WORKDIR /ganger
 COPY --from=build /ganger-*.tgz /package/
-RUN npm install --omit=dev /package/*.tgz @kubernetes/client-node@1
+RUN npm install --omit=dev /package/*.tgz @kubernetes/client-node@1 @bufbuild/cel@0.6 @bufbuild/protobuf@2
 USER 1000
 ENTRYPOINT ["node", "node_modules/ganger/dist/cli/main.js"]
 CMD ["kubernetes"]

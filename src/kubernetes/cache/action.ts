@@ -1,6 +1,7 @@
 import type { Gang } from "../objects/declarations/gang.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import type { Seat } from "./deprecated-fields.js";
+import type { ClaimWrite } from "./devices/claim-writes.js";
 import type { VolumeChoice } from "./storage.js";
 
 /** The object that an event is about. */
@@ -20,6 +21,7 @@ export type Action =
       readonly pod: PodFacts;
       readonly nodeName: string;
     } & VolumeChoice)
+  | ClaimWrite
   /** Creates a pod that reserves resources for a member that does not exist yet. */
   | {
       readonly kind: "createPlaceholder";

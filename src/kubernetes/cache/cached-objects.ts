@@ -1,6 +1,7 @@
 import type { PodGroupFacts } from "../objects/declarations/read-pod-group.js";
 import type { JobFacts } from "../objects/read-job.js";
 import type { NamespaceFacts } from "../objects/read-namespace.js";
+import { DeviceCache } from "./devices/device-cache.js";
 import { DisruptionBudgets } from "./disruption-budgets.js";
 import { MultiMap } from "./multi-map.js";
 import { Storage } from "./storage.js";
@@ -23,5 +24,7 @@ export class CachedObjects {
   /** By namespace: the keys of the ResourceQuotas that limit pods or their resources. */
   readonly podQuotas = new MultiMap<string, string>();
   readonly storage = new Storage();
+  /** @internal */
+  readonly devices = new DeviceCache();
   readonly budgets = new DisruptionBudgets();
 }

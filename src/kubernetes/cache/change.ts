@@ -7,6 +7,7 @@ import type { NamespaceFacts } from "../objects/read-namespace.js";
 import type { NodeFacts } from "../objects/read-node.js";
 import type { PriorityClassFacts } from "../objects/read-priority-class.js";
 import type { Action } from "./action.js";
+import type { DeviceChange } from "./devices/device-cache.js";
 import type { Keyed, StorageChange } from "./storage.js";
 
 /** A change in the cluster. */
@@ -28,6 +29,7 @@ export type Change =
   /** Whether a ResourceQuota limits pods or their resources. */
   | Keyed<"resourceQuota", boolean>
   | StorageChange
+  | DeviceChange
   | Denial;
 
 /** The API server has refused an action, for example by an admission policy. */

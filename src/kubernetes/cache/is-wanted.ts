@@ -1,5 +1,6 @@
 import type { Action } from "./action.js";
 import type { ClusterBook } from "./cluster-book.js";
+import { findRemainder } from "./devices/claim-writes.js";
 
 /** Whether an action is still needed: it has not been done, and no later change has voided it. */
 export function isWanted(book: ClusterBook, action: Action): boolean {
@@ -14,6 +15,9 @@ export function isWanted(book: ClusterBook, action: Action): boolean {
       if (claim === undefined || claim.isBound || claim.selectedNode !== null) return false;
       return book.storage.volumes.get(action.volume?.name ?? "")?.claimKey === undefined;
     }
+    case "reserveDevices":
+    case "releaseDevices":
+      return findRemainder(book, action) !== undefined;
     case "createPlaceholder": {
       const app = book.applications.get(action.owner.applicationID);
       const slot = app?.submission?.placeholders?.get(action.seat.name);

@@ -2,10 +2,12 @@ import type { ClusterBook } from "./cluster-book.js";
 import type { Application, Pod } from "./entries.js";
 
 /** Whether a pod is unbound and nothing about the pod itself keeps it from being scheduled. */
-export function isSchedulable(book: ClusterBook, { facts, releaseType, refusal }: Pod): boolean {
+export function isSchedulable(book: ClusterBook, pod: Pod): boolean {
+  const { facts, releaseType, refusal } = pod;
   const { nodeName, hasEnded, isLeaving, isGated, unsupported, claims } = facts;
   if (nodeName !== null || hasEnded || isLeaving || isGated) return false;
   if (unsupported !== null || releaseType !== null || refusal !== null) return false;
+  if (facts.devices && book.devices.needs.get(pod)?.problem !== undefined) return false;
   return claims === undefined || typeof book.storage.resolve(facts) !== "string";
 }
 

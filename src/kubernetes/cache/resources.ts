@@ -1,6 +1,9 @@
 import { readHierarchy } from "../objects/declarations/kai.js";
 import { type GroupFormat, groupKey } from "../objects/declarations/pod-group-spec.js";
 import { type PodGroupObject, readPodGroup } from "../objects/declarations/read-pod-group.js";
+import { readDeviceClaim } from "../objects/devices/read-device-claim.js";
+import { readDeviceClass } from "../objects/devices/read-device-class.js";
+import { readSlice, readTaintRule } from "../objects/devices/read-slice.js";
 import type { PodObject } from "../objects/parsing/pod-object.js";
 import { readPod } from "../objects/pods/read-pod.js";
 import { readAttachLimits, readAttachment } from "../objects/read-attachments.js";
@@ -145,7 +148,30 @@ export const resources: readonly Resource[] = [
     ...api("VolumeAttachment", "storage.k8s.io", "volumeattachments"),
     ...keyed("attachment", byName, readAttachment),
   },
+  {
+    ...api("DeviceClass", "resource.k8s.io", "deviceclasses"),
+    ...keyed("deviceClass", byName, readDeviceClass),
+  },
+  {
+    ...api("ResourceSlice", "resource.k8s.io", "resourceslices"),
+    ...keyed("deviceSlice", byName, readSlice),
+  },
+  {
+    ...api("ResourceClaim", "resource.k8s.io", "resourceclaims"),
+    ...keyed("deviceClaim", byNamespace, readDeviceClaim),
+  },
+  {
+    ...api("DeviceTaintRule", "resource.k8s.io", "devicetaintrules", ["v1", "v1beta2", "v1alpha3"]),
+    ...keyed("deviceTaintRule", byName, readTaintRule),
+  },
 ];
+
+/** Only queries read these, to generate the claims of pods that do not exist yet. */
+export const claimTemplates = api(
+  "ResourceClaimTemplate",
+  "resource.k8s.io",
+  "resourceclaimtemplates",
+);
 
 /** The resource of an exported object. Without an API group, the kind alone decides. */
 export function findResource({ kind, apiVersion }: ApiObject): Resource | undefined {

@@ -1,6 +1,7 @@
 import type { Action } from "../cache/action.js";
 import type { Denial } from "../cache/change.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
+import { findRemainder } from "../cache/devices/claim-writes.js";
 import { isWanted } from "../cache/is-wanted.js";
 import { MultiMap } from "../cache/multi-map.js";
 import { findDeniedNodes } from "../filters/denied-nodes.js";
@@ -140,6 +141,8 @@ export class Dispatcher {
   }
 
   private withLatestVersions(action: Action): Action {
+    if (action.kind === "reserveDevices" || action.kind === "releaseDevices")
+      return findRemainder(this.book, action) ?? action;
     if (action.kind !== "bindClaim") return action;
     const { claims, volumes } = this.book.storage;
     const { claim, volume } = action;
@@ -161,7 +164,7 @@ export class Dispatcher {
 }
 
 function isDenial({ kind }: Action, { status }: ApiError, attempt: number): boolean {
-  if (kind !== "bind" && kind !== "bindClaim" && kind !== "createPlaceholder") return false;
+  if (!["bind", "bindClaim", "reserveDevices", "createPlaceholder"].includes(kind)) return false;
   return (
     [400, 401, 403, 413, 422].includes(status ?? 0) ||
     (status === 500 && attempt >= maxInternalErrors)

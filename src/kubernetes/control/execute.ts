@@ -5,6 +5,7 @@ import type { PodFacts } from "../objects/pods/read-pod.js";
 import { selectedNodeKey } from "../objects/read-storage.js";
 import { type Api, ApiError } from "./api.js";
 import { timeOf, warningAbout } from "./event.js";
+import { releaseDevices, reserveDevices } from "./write-claims.js";
 
 type Eviction = Extract<Action, { readonly kind: "evict" }>;
 
@@ -25,6 +26,10 @@ export async function execute(api: Api, action: Action, isDryRun = false): Promi
     }
     case "bindClaim":
       return await bindClaim(api, action);
+    case "reserveDevices":
+      return await reserveDevices(api, action);
+    case "releaseDevices":
+      return await releaseDevices(api, action);
     case "createPlaceholder": {
       const { owner, gang, seat, nodeName, image } = action;
       const group = gang.taskGroups.find(({ name }) => name === seat.taskGroupName);

@@ -72,7 +72,7 @@ export interface Endpoint {
  */
 export async function* endpointsOf(
   api: Api,
-  { group, plural, versions }: Resource,
+  { group, plural, versions }: Pick<Resource, "group" | "plural" | "versions">,
   options: RequestOptions = {},
 ): AsyncGenerator<Endpoint> {
   const at = (version: string): Endpoint =>

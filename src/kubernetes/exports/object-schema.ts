@@ -2,6 +2,7 @@ import * as z from "zod";
 import { isPlainObject } from "../../protocol/plain-object.js";
 import { findResource, resources as knownKinds } from "../cache/resources.js";
 import { InvalidObject } from "../objects/parsing/parse-object.js";
+import { readTemplate } from "./device-objects.js";
 
 // No API server has validated a file, so the types of the fields that are read are checked here.
 // Every field is optional, and unknown fields are allowed.
@@ -93,7 +94,11 @@ export const podSchema = fields({
     overhead: amounts,
     volumes: listOf({ name: text, persistentVolumeClaim: fields({ claimName: text }) }),
     imagePullSecrets: listOf({ name: text }),
-    resourceClaims: listOf({}),
+    resourceClaims: listOf({
+      name: text,
+      resourceClaimName: text,
+      resourceClaimTemplateName: text,
+    }),
     schedulingGates: listOf({}),
     schedulingGroup: fields({ podGroupName: text }),
     nodeSelector: labels,
@@ -105,6 +110,8 @@ export const podSchema = fields({
     phase: text,
     nominatedNodeName: text,
     conditions: listOf({ type: text, reason: text }),
+    resourceClaimStatuses: listOf({ name: text, resourceClaimName: text }),
+    extendedResourceClaimStatus: fields({ resourceClaimName: text }),
     containerStatuses: containers,
     initContainerStatuses: containers,
     resources,
@@ -149,6 +156,7 @@ export function findObjectError(item: unknown): string | undefined {
   try {
     // The readers of the other kinds have their own schemas.
     if (!schemas.has(kind)) findResource(item)?.changed(item, "");
+    if (kind === "ResourceClaimTemplate") readTemplate(item);
     return undefined;
   } catch (error) {
     if (error instanceof InvalidObject) return `${subject}: ${error.message}`;

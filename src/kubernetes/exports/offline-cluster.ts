@@ -11,6 +11,7 @@ import { Shim } from "../reconcile/shim.js";
 import { toRequests } from "../reconcile/to-requests.js";
 import { applicationIDIn } from "../reconcile/update-pod.js";
 import { waitingPods } from "../reconcile/waiting-pods.js";
+import { copySlices, warnOfMissingDevices, withDeviceClaims } from "./device-objects.js";
 import { expandManifest } from "./expand-manifest.js";
 import { withClaims } from "./implied-claims.js";
 import type { KubernetesObject } from "./read-objects.js";
@@ -98,7 +99,11 @@ export class OfflineCluster {
     this.shim.book.isOffline = true;
     this.pods = pods;
     this.controllers = new Map(pods.map(({ uid, controller }) => [uid, controller]));
-    this.warnings = [...this.react(changes), ...this.warnOfMissingGroups(pods)];
+    this.warnings = [
+      ...this.react(changes),
+      ...this.warnOfMissingGroups(pods),
+      ...(options.isComplete ? [] : warnOfMissingDevices(objects)),
+    ];
   }
 
   /** Adds the objects of a manifest and the pods that they would create. */
@@ -141,7 +146,7 @@ export class OfflineCluster {
   }
 
   private changesFor(objects: readonly KubernetesObject[]): readonly Change[] {
-    const all = withClaims(objects, this.known);
+    const all = withDeviceClaims(withClaims(objects, this.known), this.known);
     return toChanges(
       all,
       this.options.isComplete ? () => false : uncheckedClaims([...this.known, ...all]),
@@ -180,15 +185,16 @@ export class OfflineCluster {
     return warningsIn(actions);
   }
 
-  /** Copies of a node; undefined if it does not exist. */
+  /** Copies of a node, with its devices; undefined if it does not exist. */
   planNodes(name: string, count: number): readonly Change[] | undefined {
     const facts = this.shim.book.nodes.get(name)?.facts;
     if (facts == null) return undefined;
-    return Array.from({ length: count }, (_, i) => {
+    return Array.from({ length: count }, (_, i): Change[] => {
       const own = `${name}-new-${i + 1}`;
       const labels = { ...facts.labels, "kubernetes.io/hostname": own };
-      return { kind: "node", node: { ...facts, name: own, labels } };
-    });
+      const slices = copySlices(this.shim.book, name, own);
+      return [{ kind: "node", node: { ...facts, name: own, labels } }, ...slices];
+    }).flat();
   }
 
   /**
@@ -226,6 +232,7 @@ function warningsIn(actions: readonly Action[]): readonly string[] {
 }
 
 function isDependency({ kind }: KubernetesObject): boolean {
+  if (kind === "ResourceClaimTemplate" || kind === "ComputeDomain") return true;
   return /^PersistentVolume|^LimitRange$|Class$|TrainingRuntime$/.test(kind);
 }
 

@@ -2,6 +2,7 @@ import type { Change } from "../cache/change.js";
 import { findResource } from "../cache/resources.js";
 import { findController, findText } from "../objects/parsing/object-meta.js";
 import { type PodFacts, readPod } from "../objects/pods/read-pod.js";
+import { withPodNames } from "./device-objects.js";
 import type { KubernetesObject } from "./read-objects.js";
 import { withDefaultRequests } from "./workloads/admission.js";
 
@@ -16,7 +17,7 @@ export function toChanges(
   return objects.map(withNamespace).flatMap((object): Change | readonly Change[] => {
     if (object.kind === "Pod") return { kind: "pod", pod: readByName(object, isUnchecked) };
     const resource = findResource(object);
-    return resource?.changed(object, resource.keyOf(object)) ?? [];
+    return resource ? withPodNames(resource.changed(object, resource.keyOf(object)), object) : [];
   });
 }
 

@@ -10,6 +10,7 @@ import { attachLimitHost } from "./attach-limits.js";
 import { cordonHost } from "./cordoned-nodes.js";
 import { featureHost } from "./declared-features.js";
 import { denialHost } from "./denied-nodes.js";
+import { deviceHost } from "./devices/device-host.js";
 import { podFinder } from "./expected-pods.js";
 import { nominationHost } from "./nominations.js";
 import { volumeHost } from "./volume-host.js";
@@ -25,6 +26,7 @@ export function clusterHost(book: ClusterBook): ConditionsHost & HostCallbacks {
       attachLimitHost(book),
       nominationHost(book),
       denialHost(book),
+      deviceHost(book),
     ),
     budgetViolations: (victims) =>
       book.budgets.countViolations(

@@ -51,6 +51,11 @@ export function applyChange(book: ClusterBook, change: Change, now: Millis): voi
       return retryRefused(book);
     case "budget":
       return book.budgets.set(change.key, change.value);
+    case "deviceClass":
+    case "deviceSlice":
+    case "deviceClaim":
+    case "deviceTaintRule":
+      return book.devices.apply(change, now);
     case "denied":
       return applyDenial(book, change);
     default:

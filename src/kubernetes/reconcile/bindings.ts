@@ -4,11 +4,13 @@ import { MultiMap } from "../cache/multi-map.js";
 import { isBinding } from "../cache/pod-state.js";
 import type { PodVolumes } from "../cache/storage.js";
 import { stopExpectingDetachments } from "../filters/attach-limits.js";
+import { batchOf } from "../filters/devices/device-host.js";
 import { awaitsDetachment, stillFits } from "../filters/recheck-node.js";
 import { VolumePlan } from "../filters/volume-plan.js";
 import { quote } from "../objects/parsing/quote.js";
 import type { Claim } from "../objects/read-storage.js";
 import { avoidNode, unplace } from "./denials.js";
+import { advanceDevices } from "./devices/advance-devices.js";
 import { selectFirstBindings } from "./trees/tree-start.js";
 
 type Progress = "ready" | "waiting" | "failed";
@@ -17,18 +19,19 @@ type Progress = "ready" | "waiting" | "failed";
 const volumeTimeoutMs = 600_000;
 
 /**
- * Binds the placed pods whose claims are bound, and requests volumes for the others. The members of
- * a gang wait for each other, and all give up their nodes if one of them has to.
+ * Binds the placed pods whose volumes and devices are ready, and requests those of the others. The
+ * members of a gang wait for each other, and all give up their nodes if one of them has to.
  */
 export function flushBindings(book: ClusterBook): void {
   const plan = new VolumePlan(book);
   const batches = new MultiMap<Application | Pod, readonly [Pod, PendingBinding]>();
   for (const [pod, binding] of book.bindings) {
     plan.assume(binding.choices ?? []);
-    batches.add(pod.application?.submission?.plan ? pod.application : pod, [pod, binding]);
+    batches.add(batchOf(pod), [pod, binding]);
   }
   for (const [owner, batch] of batches.entries()) {
     const states = [...batch].map(([pod, binding]) => advanceBinding(book, plan, pod, binding));
+    if (!states.includes("failed")) states.push(advanceDevices(book, batch));
     if (!states.includes("failed") && states.includes("waiting")) {
       for (const [, binding] of batch) binding.isDelayed = true;
       continue;

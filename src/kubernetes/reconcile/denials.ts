@@ -9,16 +9,22 @@ import { release } from "./pod-requests.js";
 /** What was denied is tried again this long after the latest denial. */
 const retryMs = 30_000;
 
+const refusedWrites = {
+  bind: "bind it",
+  bindClaim: "bind its claim",
+  reserveDevices: "allocate its devices",
+} as const;
+
 /** Gives back what the core allocated for a denied action, so that it can plan again. */
 export function applyDenial(book: ClusterBook, denial: Denial): void {
   const { action, reason, unsent, isOutdated } = denial;
   if (!isOutdated && isWanted(book, action)) {
     if (action.kind === "createPlaceholder") backOff(book, action.owner.applicationID, reason);
-    if (action.kind === "bind" || action.kind === "bindClaim") {
+    if (action.kind === "bind" || action.kind === "bindClaim" || action.kind === "reserveDevices") {
       const pod = book.pods.get(action.pod.uid);
-      const what = action.kind === "bind" ? "it" : "its claim";
+      const what = refusedWrites[action.kind];
       if (pod !== undefined)
-        avoidNode(book, pod, action.nodeName, `the API server refuses to bind ${what}: ${reason}`);
+        avoidNode(book, pod, action.nodeName, `the API server refuses to ${what}: ${reason}`);
     }
   }
   for (const each of [action, ...unsent]) {

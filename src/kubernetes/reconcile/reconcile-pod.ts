@@ -17,7 +17,10 @@ export function reconcilePod(book: ClusterBook, pod: Pod): readonly Request[] {
     for (const node of book.cordons.nodes) book.dirty.nodes.add(node);
   const requests = differenceTo(book, pod, due);
   pod.isStale = false;
-  pod.sent = facts;
+  // The core learns the new size of a placed pod once that is bound.
+  const { resources } = pod.sent;
+  const isResized = resources !== facts.resources && due.as === "ask" && "nodeName" in pod.held;
+  pod.sent = isResized ? { ...facts, resources } : facts;
   // A foreign allocation is released only once the core has accepted the pod as a member.
   if (requests.length > 0 && !(pod.held.as === "foreign" && due.as === "allocation"))
     pod.held = due;

@@ -49,6 +49,7 @@ function applyEffect(book: ClusterBook, effect: Effect): void {
       book.hasQueues = true;
       book.queuesFault = null;
       book.hasRejectedQueues = false;
+      book.devices.changed.mayFit = true;
       return retryRefused(book);
     case "rejectedConfig":
       book.hasRejectedQueues = true;

@@ -6,6 +6,7 @@ import type { Application, Pod } from "../cache/entries.js";
 import { MultiMap } from "../cache/multi-map.js";
 import { isSchedulable } from "../cache/pod-state.js";
 import { applyChange } from "./apply-change.js";
+import { reconcileDevices } from "./devices/reconcile-devices.js";
 import { releaseEndedMembers } from "./held-places.js";
 import { reconcileApplication } from "./reconcile-application.js";
 import { reconcileNode } from "./reconcile-node.js";
@@ -61,6 +62,7 @@ export function* reconcileInSteps(
   if (!knowsQueues(book)) return book.answers.splice(0);
   fireTimers(book);
   regroup(book);
+  reconcileDevices(book);
   // An edited gang is declared without the members that have succeeded, so they go first.
   const answers = [...book.answers.splice(0), ...releaseEndedPods(book)];
   // Unbound members of started gangs get a round of their own. After a restart in the middle of

@@ -110,6 +110,7 @@ function findEvictingApplication({ pods }: ClusterBook, { uid }: PodFacts): stri
 function updateMembership(book: ClusterBook, pod: Pod): void {
   const { application: app, facts } = pod;
   markDirty(book, pod);
+  book.devices.notePod(pod);
   if (app === null) return;
   // The declaration of a tree depends on its pods, and every one names a task group for its leader.
   const plan = app.submission?.plan;

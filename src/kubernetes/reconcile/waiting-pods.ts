@@ -15,6 +15,7 @@ import { isAwaitingVictims } from "../filters/nominations.js";
 import { quote } from "../objects/parsing/quote.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import { findBindingDelay } from "./bindings.js";
+import { findDeviceDelay, isWritingClaims, shortageWriter } from "./devices/device-reasons.js";
 import type { Shim } from "./shim.js";
 import { planSubmission } from "./submission.js";
 
@@ -32,7 +33,8 @@ export interface WaitingPod {
     | "rejected"
     | "gathering"
     | "api-refusal"
-    | "volume";
+    | "volume"
+    | "device";
   /** Begins in lower case and has no full stop. */
   readonly sentence: string;
   /** Whether another node would let it run, so that an autoscaler should act. */
@@ -44,7 +46,7 @@ export interface WaitingPod {
 type Cause = Pick<WaitingPod, "kind" | "sentence" | "wantsNode">;
 
 /** The pending pods of this scheduler, except gated and terminating ones. */
-export function waitingPods(shim: Shim, _now: Millis): readonly WaitingPod[] {
+export function waitingPods(shim: Shim, now: Millis): readonly WaitingPod[] {
   const { book, state } = shim;
   let causes: ReadonlyMap<string, Cause> | undefined;
   // Often no ask is pending, and the core need not be queried.
@@ -52,6 +54,9 @@ export function waitingPods(shim: Shim, _now: Millis): readonly WaitingPod[] {
     causes ??= readCauses(shim);
     return causes.get(nameOf(app.id, key));
   };
+  const addShortage = shortageWriter(book, now);
+  const withShortage = (pod: Pod, cause: Cause): Cause =>
+    cause.wantsNode ? { ...cause, sentence: addShortage(pod, cause.sentence) } : cause;
   return [...book.applications.values()].flatMap((app) => {
     const waiting = [...app.members, ...app.placeholders.values()].filter((pod) =>
       isWaiting(book, pod),
@@ -74,7 +79,7 @@ export function waitingPods(shim: Shim, _now: Millis): readonly WaitingPod[] {
           namespace,
           name,
           queue,
-          ...withDenial(book, pod, withCordon(book, pod, cause)),
+          ...withDenial(book, pod, withCordon(book, pod, withShortage(pod, cause))),
           ...(nominatedNodeName && { nominatedNodeName }),
         },
       ];
@@ -116,7 +121,7 @@ function isWaiting(book: ClusterBook, pod: Pod): boolean {
     nodeName === null &&
     !isGated &&
     !isLeaving &&
-    (pod.held.as !== "allocation" || book.bindings.has(pod))
+    (pod.held.as !== "allocation" || (book.bindings.has(pod) && !isWritingClaims(book, pod)))
   );
 }
 
@@ -127,6 +132,8 @@ function findOwn(book: ClusterBook, pod: Pod): Cause | undefined {
   if (refusal !== null) return skipped("rejected", refusal);
   const volumes = book.storage.resolve(facts);
   if (typeof volumes === "string") return skipped("volume", volumes);
+  const ofDevices = findDeviceDelay(book, pod);
+  if (ofDevices !== undefined) return skipped("device", ofDevices);
   const delay = findBindingDelay(book, pod, volumes);
   if (delay !== undefined) return skipped("volume", delay);
   const ofNode = findNodeRefusal(book, facts);
@@ -168,7 +175,7 @@ function withGateAdvice(
 /** The core's reason for a gang need not name the nodes that were ruled out. */
 function withDenial(book: ClusterBook, pod: Pod, cause: Cause): Cause {
   const [denied] = findDeniedNodes(book, pod) ?? [];
-  if (denied === undefined || cause.kind === "volume") return cause;
+  if (denied === undefined || cause.kind === "volume" || cause.kind === "device") return cause;
   return skipped(
     "api-refusal",
     `${denied[1]} (node ${quote(denied[0])}), and no other node is available`,

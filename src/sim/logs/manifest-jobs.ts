@@ -9,6 +9,7 @@ import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js"
 import { isWork } from "../../kubernetes/exports/workloads/controllers.js";
 import { findController } from "../../kubernetes/objects/parsing/object-meta.js";
 import type { Report } from "../../kubernetes/objects/parsing/read-amounts.js";
+import type { PodFacts } from "../../kubernetes/objects/pods/read-pod.js";
 import { planSubmission } from "../../kubernetes/reconcile/submission.js";
 import { plural, type RowTally } from "../row-account.js";
 import type { Job } from "../workload.js";
@@ -93,6 +94,10 @@ function submitAsStarted(
   return planSubmission(cluster.shim.book, app).next?.request;
 }
 
+function findFault({ unsupported, devices }: PodFacts): string | null {
+  return unsupported ?? (devices?.claims ? "Resource claims are not simulated." : null);
+}
+
 function podsOf(
   cluster: OfflineCluster,
   objects: readonly KubernetesObject[],
@@ -125,7 +130,7 @@ function podsOf(
       continue;
     }
     if (!planned.ok) return planned;
-    const fault = planned.pods.flat().find(({ unsupported }) => unsupported !== null)?.unsupported;
+    const fault = planned.pods.flat().map(findFault).find(Boolean);
     if (fault && !history.hasFinished) return { message: `${name}: ${fault}` };
     if (fault) {
       tally.skip("unsupported", `${name}: ${fault}`);

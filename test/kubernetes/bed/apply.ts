@@ -3,7 +3,7 @@ import type { Bed } from "./start-bed.js";
 
 const namespaced = [
   /^(Pod|ConfigMap|ResourceQuota|PersistentVolumeClaim|CompositePodGroup|CSIStorageCapacity)/,
-  /^(\w*Job|Ray|LeaderWorkerSet)/,
+  /^(\w*Job|Ray|LeaderWorkerSet|ResourceClaim)/,
 ];
 
 /** The collection of an object. Namespaced kinds default to the namespace `default`. */
@@ -36,14 +36,24 @@ export async function remove({ api }: Bed, ...objects: readonly Json[]): Promise
   }
 }
 
-/** An admission policy, with its binding, that denies the creations for which a rule is false. */
-export function admissionPolicy(name: string, resource: string, expression: string): Json[] {
+/**
+ * An admission policy, with its binding, that denies the creations for which a rule is false.
+ *
+ * @param target  other `apiGroups` or `operations`
+ */
+export function admissionPolicy(
+  name: string,
+  resource: string,
+  expression: string,
+  target: Json = {},
+): Json[] {
   const common = { apiVersion: "admissionregistration.k8s.io/v1", metadata: { name } };
   const rule = {
     apiGroups: [""],
     apiVersions: ["v1"],
     operations: ["CREATE"],
     resources: [resource],
+    ...target,
   };
   const spec = {
     matchConstraints: { resourceRules: [rule] },

@@ -90,6 +90,7 @@ const controllers = [
   "podgroup-protection",
   "persistentvolume-binder",
   "ephemeral-volume",
+  "resourceclaim",
 ];
 const controllerArgs = [
   ...schedulerArgs,

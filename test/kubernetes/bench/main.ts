@@ -3,6 +3,8 @@ import { cpus } from "node:os";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { end } from "../bed/ganger.js";
 import { type Bed, startBed } from "../bed/start-bed.js";
+import { measureClaims } from "./claims.js";
+import { measureDevices } from "./devices.js";
 import { type FullClusterOptions, measureFullCluster } from "./full-cluster.js";
 import { measureBindings, measureExisting, measurePods, removePods } from "./measure.js";
 import { type Side, sides } from "./sides.js";
@@ -14,6 +16,8 @@ const command = new Command("npm run bench:kubernetes --")
   .option("--runs <count>", "how often each is measured; the median counts", positiveInteger, 5)
   .option("--only <text>", "only the schedulers whose name has this text", "")
   .option("--case <text>", "only the cases whose name has this text", "")
+  .option("--claims", "pods with a ResourceClaim each, instead of those cases")
+  .option("--devices", "planning time and memory with devices, without an API server")
   .optionsGroup("Lease renewals and memory on a mock API server, instead:")
   .option("--startup", "a start with 150,000 pods")
   .addOption(new Option("--full", "a full cluster with all features on").conflicts("startup"))
@@ -26,6 +30,8 @@ interface Options extends FullClusterOptions {
   readonly runs: number;
   readonly only: string;
   readonly case: string;
+  readonly claims?: true;
+  readonly devices?: true;
   readonly startup?: true;
   readonly full?: true;
 }
@@ -41,6 +47,8 @@ export async function main(args: string[]): Promise<void> {
   if (values.startup) return measureStartup();
   if (values.full) return measureFullCluster(values);
   const chosen = sides.filter(({ name }) => name.includes(values.only));
+  if (values.claims) return measureClaims(chosen, values.runs);
+  if (values.devices) return measureDevices(values.runs);
   const bed = await startBed();
   try {
     await bed.addNodes(100, { cpu: 32 });

@@ -140,7 +140,7 @@ describe("a native PodGroup", () => {
     [
       "that shares devices",
       { schedulingPolicy: { gang }, resourceClaims: [{ name: "gpu" }] },
-      "Resource claims are not supported.",
+      "Resource claims of a PodGroup are not supported.",
     ],
     [
       "that is too large",

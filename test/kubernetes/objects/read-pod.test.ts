@@ -247,7 +247,11 @@ const unsupported: readonly [string, PodSpec, string | null][] = [
     },
     null,
   ],
-  ["devices", { resourceClaims: [{ name: "gpu" }] }, "Resource claims are not supported."],
+  [
+    "a claim without a source",
+    { resourceClaims: [{ name: "gpu" }] },
+    'Resource claim "gpu" names neither a claim nor a template.',
+  ],
   [
     "a workload",
     { workloadRef: { name: "w" } },
@@ -256,7 +260,8 @@ const unsupported: readonly [string, PodSpec, string | null][] = [
   [
     "two things",
     { containers: [{ name: "a", resources: { requests: { cpu: "x" } } }], resourceClaims: [{}] },
-    'Container "a": "x" is not a valid quantity of "cpu". Resource claims are not supported.',
+    'Container "a": "x" is not a valid quantity of "cpu". ' +
+      'Resource claim "" names neither a claim nor a template.',
   ],
 ];
 

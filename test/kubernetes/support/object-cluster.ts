@@ -1,6 +1,7 @@
 import type { Action } from "../../../src/kubernetes/cache/action.js";
 import type { Change } from "../../../src/kubernetes/cache/change.js";
 import type { MappingSettings } from "../../../src/kubernetes/cache/cluster-book.js";
+import { findRemainder } from "../../../src/kubernetes/cache/devices/claim-writes.js";
 import { isWanted } from "../../../src/kubernetes/cache/is-wanted.js";
 import { findResource } from "../../../src/kubernetes/cache/resources.js";
 import { placeholderPod } from "../../../src/kubernetes/objects/pods/placeholder-pod.js";
@@ -9,6 +10,7 @@ import { Shim } from "../../../src/kubernetes/reconcile/shim.js";
 import { type WaitingPod, waitingPods } from "../../../src/kubernetes/reconcile/waiting-pods.js";
 import { configureRequest, defaultConfig } from "../../../src/protocol/config/index.js";
 import type { Json } from "../bed/api.js";
+import { applyClaimWrite } from "./claim-writes.js";
 import { annotated, merge, queueFile, runningOn } from "./objects.js";
 
 /** An in-memory API server of raw objects, which the shim reads as it does a live one. */
@@ -147,6 +149,13 @@ export class ObjectCluster {
             spec: { claimRef: { namespace, name } },
           });
         return update(`PersistentVolumeClaim/${name}`, annotated({ [selectedNodeKey]: nodeName }));
+      }
+      case "reserveDevices":
+      case "releaseDevices": {
+        const write = findRemainder(this.shim.book, action) ?? action;
+        const { stored, dropped } = applyClaimWrite(this.objects, write);
+        for (const object of stored) this.store(object);
+        return dropped ? this.drop(dropped) : undefined;
       }
       case "createPlaceholder": {
         const { owner, gang, seat, nodeName, image } = action;

@@ -134,7 +134,9 @@ test.each<[string, number, ...object[]]>([
 });
 
 test("one unsupported pod does not refuse a whole history", () => {
-  const claiming = patch(pod("a", [8, 8, 9]), "spec", { resourceClaims: [{ name: "gpu" }] });
+  const claiming = patch(pod("a", [8, 8, 9]), "spec", {
+    resourceClaims: [{ name: "gpu", resourceClaimName: "gpu" }],
+  });
   expect(replay([done, claiming]).warnings).toMatch(/1 of 2 rows skipped.*Pod a: Resource claims/);
 });
 

@@ -67,6 +67,16 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [csinodes, volumeattachments]
     verbs: [list, watch]
+  # Dynamic resource allocation. Only queries read the templates.
+  - apiGroups: [resource.k8s.io]
+    resources: [deviceclasses, resourceslices, devicetaintrules, resourceclaimtemplates]
+    verbs: [list, watch]
+  - apiGroups: [resource.k8s.io]
+    resources: [resourceclaims]
+    verbs: [list, watch, create, patch, delete]
+  - apiGroups: [resource.k8s.io]
+    resources: [resourceclaims/status, resourceclaims/binding]
+    verbs: [patch]
   # Pod binding.
   - apiGroups: [""]
     resources: [pods/binding]

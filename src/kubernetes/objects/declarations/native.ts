@@ -32,7 +32,7 @@ export const readNativeSpec: SpecReader = (given, refuse, warn) => {
   const { disruptionMode: mode, schedulingPolicy: { gang } = {} } = spec;
   const [level, ...otherLevels] = spec.schedulingConstraints?.topology ?? [];
   if (otherLevels.length > 0) refuse("More than one topology constraint is not supported.");
-  if (spec.resourceClaims?.length) refuse("Resource claims are not supported.");
+  if (spec.resourceClaims?.length) refuse("Resource claims of a PodGroup are not supported.");
   const isUnit = typeof mode === "object" ? mode.all !== undefined : mode === "PodGroup";
   return {
     minMember: gang?.minCount ?? gang?.minGroupCount ?? 0,

@@ -1,7 +1,8 @@
-const maxCached = 10_000;
-
 /** Caches the results of a pure function by the JSON of its argument. */
-export function memoize<Input, Value>(compute: (input: Input) => Value): (input: Input) => Value {
+export function memoize<Input, Value>(
+  compute: (input: Input) => Value,
+  maxCached = 10_000,
+): (input: Input) => Value {
   const cache = new Map<string, Value>();
   return (input) => {
     const key = JSON.stringify(input);

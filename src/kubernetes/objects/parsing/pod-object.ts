@@ -30,7 +30,11 @@ export interface PodSpec extends Constraints {
   /** What running a pod costs beyond its containers. */
   readonly overhead?: Quantities;
   readonly volumes?: readonly VolumeObject[];
-  readonly resourceClaims?: readonly unknown[];
+  readonly resourceClaims?: readonly {
+    readonly name?: string;
+    readonly resourceClaimName?: string;
+    readonly resourceClaimTemplateName?: string;
+  }[];
   /** A gated pod must not be scheduled. */
   readonly schedulingGates?: readonly unknown[];
   /** Native gang scheduling, from Kubernetes 1.36 on. */
@@ -74,6 +78,12 @@ export interface PodStatus {
     readonly reason?: string;
     readonly lastTransitionTime?: string;
   }[];
+  /** The claims that were generated from templates. An entry without a claim name needs none. */
+  readonly resourceClaimStatuses?: readonly {
+    readonly name?: string;
+    readonly resourceClaimName?: string;
+  }[];
+  readonly extendedResourceClaimStatus?: { readonly resourceClaimName?: string };
   readonly containerStatuses?: readonly ContainerStatus[];
   readonly initContainerStatuses?: readonly ContainerStatus[];
   readonly resources?: ResourceRequirements;

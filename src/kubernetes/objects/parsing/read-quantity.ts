@@ -7,6 +7,19 @@ import type { Quantity } from "../../../core/model/resources/resources.js";
  * @param unitsPerOne  a power of 10: 3 counts in thousandths
  */
 export function readQuantity(given: string | number, unitsPerOne: 0 | 3): Quantity | undefined {
+  const quantity = Number(readScaled(given, unitsPerOne));
+  return Number.isSafeInteger(quantity) ? quantity : undefined;
+}
+
+/** How many of the units of `readExactQuantity` make 1. */
+export const unitsPerWhole = 1_000_000_000n;
+
+/** Parses a quantity of any size into billionths, the precision of Kubernetes. */
+export function readExactQuantity(given: string): bigint | undefined {
+  return readScaled(given, 9);
+}
+
+function readScaled(given: string | number, unitsPerOne: number): bigint | undefined {
   const match = notation.exec(String(given));
   if (match === null) return undefined;
   const [, whole = "", fraction = "", exponent = "0", suffix = ""] = match;
@@ -14,8 +27,7 @@ export function readQuantity(given: string | number, unitsPerOne: 0 | 3): Quanti
 
   const tens = Number(exponent) + (decimal.get(suffix) ?? 0) - fraction.length + unitsPerOne;
   const digits = BigInt(whole + fraction) << BigInt(binary.get(suffix) ?? 0);
-  const quantity = Number(tens < 0 ? dividedUp(digits, tenTo(-tens)) : digits * tenTo(tens));
-  return Number.isSafeInteger(quantity) ? quantity : undefined;
+  return tens < 0 ? dividedUp(digits, tenTo(-tens)) : digits * tenTo(tens);
 }
 
 /** A decimal number of bounded length, then an exponent or a suffix. */

@@ -37,8 +37,32 @@ interface PodRequests {
   }[];
 }
 
-/** The effective requests of a pod, computed as in Kubernetes. Equal pods share one object. */
-export function podResourcesOf({ spec = {}, status = {} }: PodObject, report: Report): Resources {
+/** The extended resources, such as `nvidia.com/gpu`, that one container requests. */
+export interface ContainerRequests {
+  readonly name: string;
+  /** False for an init container that ends before the next container starts. */
+  readonly keepsRunning: boolean;
+  readonly amounts: Resources;
+}
+
+/** What a pod requests. Equal pods share one object. */
+export interface PodResources {
+  /** The effective requests, computed as in Kubernetes. */
+  readonly resources: Resources;
+  /** In the order in which the containers start; undefined if there are none. */
+  readonly extended: readonly ContainerRequests[] | undefined;
+}
+
+/** The effective requests of a pod. */
+export function podResourcesOf(pod: PodObject, report: Report): Resources {
+  return readPodResources(pod, report).resources;
+}
+
+/** Reads the requests of a pod and its containers. */
+export function readPodResources(
+  { spec = {}, status = {} }: PodObject,
+  report: Report,
+): PodResources {
   const { initContainers = [], containers = [], overhead } = spec;
   const describe = (
     { name, resources }: ContainerObject,
@@ -49,7 +73,7 @@ export function podResourcesOf({ spec = {}, status = {} }: PodObject, report: Re
     return { name, keepsRunning, requests: requestsOf(resources?.requests, actual, status) };
   };
   const declared = spec.resources?.requests;
-  const { resources, faults } = cachedTotalOf({
+  const read = cachedTotalOf({
     overhead,
     declared,
     podLevel: requestsOf(declared, status, status),
@@ -60,8 +84,8 @@ export function podResourcesOf({ spec = {}, status = {} }: PodObject, report: Re
       ...containers.map((each) => describe(each, true, status.containerStatuses)),
     ],
   });
-  for (const fault of faults) report(fault);
-  return resources;
+  for (const fault of read.faults) report(fault);
+  return read;
 }
 
 /** Whether an init container goes on running beside the others. */
@@ -85,8 +109,18 @@ const shared = interner<Resources>();
 /** Every update of every pod of a workload repeats the same requests. */
 const cachedTotalOf = memoize((pod: PodRequests) => {
   const faults = new Set<string>();
-  return { resources: shared(totalOf(pod, (fault) => faults.add(fault))), faults };
+  const resources = shared(totalOf(pod, (fault) => faults.add(fault)));
+  return { resources, extended: extendedOf(pod), faults };
 });
+
+function extendedOf({ containers }: PodRequests): readonly ContainerRequests[] | undefined {
+  const found = containers.flatMap(({ name = "", keepsRunning, requests: [given] }) => {
+    const all = Object.entries(readAmounts(given, "", () => {}));
+    const own = all.filter(([type]) => type.includes("/"));
+    return own.length === 0 ? [] : [{ name, keepsRunning, amounts: resourcesOf(own) }];
+  });
+  return found.length === 0 ? undefined : found;
+}
 
 function totalOf(pod: PodRequests, report: Report): Resources {
   const read = (requests: Requests, subject: string): Resources =>

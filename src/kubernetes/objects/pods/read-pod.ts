@@ -11,7 +11,8 @@ import { fieldKeys } from "../parsing/field-keys.js";
 import { interner } from "../parsing/intern.js";
 import { findController, findText, type ObjectMeta, type Texts } from "../parsing/object-meta.js";
 import type { PodObject, PodSpec } from "../parsing/pod-object.js";
-import { isSidecar, podResourcesOf } from "./pod-resources.js";
+import { type PodDevices, readPodDevices } from "./pod-devices.js";
+import { isSidecar, readPodResources } from "./pod-resources.js";
 import { readUser } from "./read-user.js";
 import { reportUnsupported } from "./report-unsupported.js";
 import { requiredFeaturesOf } from "./required-features.js";
@@ -59,6 +60,10 @@ export interface PodFacts extends Membership {
   readonly constraints: Constraints | null;
   readonly hostPorts?: readonly HostPort[] | undefined;
   readonly claims?: readonly PodClaim[] | undefined;
+  /** Absent: it has neither ResourceClaims nor requests for extended resources. */
+  readonly devices?: PodDevices | undefined;
+  /** Set if the shim has added the counts of its devices to `resources`. @internal */
+  readonly resourcesWithoutDevices?: Resources | undefined;
   /** What its node must list in `status.declaredFeatures`. */
   readonly requiredFeatures?: readonly string[] | undefined;
   readonly runTimeLimitMs?: Millis | undefined;
@@ -98,7 +103,8 @@ export function readPod(pod: PodObject, isFree: FindFreeClaim = () => false): Po
 
   const membership = readMembership(pod, refuse, warn);
   const { gang, taskGroupName } = membership;
-  const resources = podResourcesOf(pod, refuse);
+  const { resources, extended } = readPodResources(pod, refuse);
+  const devices = readPodDevices(pod, extended, refuse);
   const isDriver = findText(labels, fieldKeys.sparkRole) === "driver";
   const owner = findController(metadata);
   reportUnsupported(pod, refuse);
@@ -136,6 +142,7 @@ export function readPod(pod: PodObject, isFree: FindFreeClaim = () => false): Po
     imagePullSecrets: gang === null && taskGroupName === null ? undefined : spec.imagePullSecrets,
     unsupported: faults.length === 0 ? null : faults.join(" "),
     warnings,
+    ...(devices && { devices }),
     ...(isLeader(labels) && { isLeader: true }),
     ...membership,
   };

@@ -10,11 +10,12 @@ export function reportUnsupported({ metadata, spec = {} }: PodObject, refuse: Re
       refuse(`Volume ${quote(volume.name)} is of a kind that is not supported.`);
   }
   const fraction = gpuFractionKeys.find((key) => findText(metadata?.annotations, key) !== null);
-  if (fraction) refuse(`GPU fractions are not supported (annotation ${fraction}).`);
-  if ((spec.resourceClaims ?? []).length > 0) refuse("Resource claims are not supported.");
+  if (fraction)
+    refuse(`GPU fractions are not supported (annotation ${fraction}). ${sharingAdvice}`);
   if (spec.workloadRef) refuse("Workloads are supported from Kubernetes 1.36 on.");
 }
 
+const sharingAdvice = "Use a ResourceClaim for consumable capacity.";
 const gpuFractionKeys = ["gpu-fraction", "gpu-memory", "gpu-fraction-num-devices"];
 
 /** Claims, and volumes that any node can mount. Inline disks attach to one node at a time. */

@@ -3,7 +3,7 @@ import { type ClusterBook, groupKeyOf } from "../../cache/cluster-book.js";
 import { type Application, firstOf } from "../../cache/entries.js";
 import { isInGang, isSchedulable } from "../../cache/pod-state.js";
 import type { GangPlan } from "../../cache/submission.js";
-import type { Gang } from "../../objects/declarations/gang.js";
+import type { Gang, TaskGroup } from "../../objects/declarations/gang.js";
 import { quote } from "../../objects/parsing/quote.js";
 import type { Report } from "../../objects/parsing/read-amounts.js";
 import { reportTimeout } from "../decisions.js";
@@ -108,10 +108,12 @@ function waitForMembers(
   const hasDriver = isSoft && pods.some(({ isOriginator }) => isOriginator);
   const isDeferred = deferred !== undefined && "slots" in deferred;
   if (isDeferred && deferred.isCertain) return undefined;
-  if (
-    isDeferred ||
-    incomplete.every(({ group }) => hasSize(group) || (hasDriver && !isZero(group.minResource)))
-  ) {
+  // Placeholder pods cannot hold devices.
+  const hasClaims = ({ name }: TaskGroup): boolean =>
+    pods.some((pod) => pod.taskGroupName === name && pod.devices?.claims);
+  const hasPlaceholders = (group: TaskGroup): boolean =>
+    !hasClaims(group) && (hasSize(group) || (hasDriver && !isZero(group.minResource)));
+  if (isDeferred || incomplete.every(({ group }) => hasPlaceholders(group))) {
     const until = app.joinedAt + book.settings.gatherMs;
     return until <= book.now || app.placeholders.size > 0 ? undefined : { reason, until };
   }

@@ -1,0 +1,146 @@
+// The core counts devices, and this filter checks that particular ones can be chosen. It remembers
+// nothing: what is in use follows from the claims and from the members of the node, so the core can
+// try placements and victims and roll them back.
+//
+// A claim is deallocated a moment after its pods are gone. If the filter waited for that, a
+// preemptor would look for further victims. So it treats such devices as free, and the binding
+// waits for them instead.
+
+import type { ConditionsHost } from "../../../constraints/index.js";
+import { groupBy } from "../../../core/base/group-by.js";
+import type { AskedMember, Conditions, Site, Sites } from "../../../core/contract/host.js";
+import { type ClusterBook, findMember } from "../../cache/cluster-book.js";
+import type { PodNeeds } from "../../cache/devices/device-cache.js";
+import type { Application, Pod } from "../../cache/entries.js";
+import { presenceCheck } from "../presence.js";
+import { type Attempt, DevicePlan, type IsFreed, tentativePodsOn } from "./device-plan.js";
+import { placeholderConditions, refusePlainRequest } from "./plain-requests.js";
+import { findQueueRefusal } from "./queue-rules.js";
+
+/** A preferred alternative outweighs the largest weight of one node affinity term. */
+const scorePerRank = -200;
+
+/** Restricts each pod to the nodes on which its claims can be allocated. */
+export function deviceHost(book: ClusterBook): ConditionsHost {
+  const isPresent = presenceCheck();
+  const { needs: allNeeds, inventory } = book.devices;
+  return {
+    conditionsOf: (ask, sites) => {
+      if (ask.placeholder) return inventory.isEmpty ? null : placeholderConditions(book, ask);
+      const pod = allNeeds.size === 0 ? undefined : findMember(book, ask);
+      const needs = pod && allNeeds.get(pod);
+      if (!pod || !needs) return null;
+      const refusal = findQueueRefusal(book, pod, needs);
+      if (refusal !== undefined)
+        return { key: refusal, ignoresMembers: true, refuse: () => refusal };
+      const filter = new DeviceFilter(book, pod, needs, sites, (each) => isPresent(each, sites));
+      return filter.conditionsFor(ask);
+    },
+  };
+}
+
+/** The pods whose bindings wait for each other, and whose claims are solved together. */
+export function batchOf(pod: Pod): Application | Pod {
+  return pod.application?.submission?.plan ? pod.application : pod;
+}
+
+class DeviceFilter {
+  /** The tentative allocations of the whole cluster, after so many changes of its nodes. */
+  private everywhere: { readonly plan: DevicePlan; readonly changes: number } | undefined;
+  private readonly dependsOnOtherNodes: boolean;
+  private readonly empty: DevicePlan;
+
+  constructor(
+    private readonly book: ClusterBook,
+    private readonly pod: Pod,
+    private readonly needs: PodNeeds,
+    private readonly sites: Sites,
+    private readonly isPresent: (pod: Pod) => boolean,
+  ) {
+    const { users, holds, inventory } = book.devices;
+    this.empty = new DevicePlan(book);
+    this.dependsOnOtherNodes =
+      needs.claims.some(({ key }) => users.get(key).size > 1 && !holds.find(key)) ||
+      inventory.hasNetworkDevices(() => [
+        ...needs.extended.map(([, className]) => className),
+        ...needs.claims.flatMap(({ spec }) => spec.requests.flat().map((r) => r.deviceClassName)),
+      ]);
+  }
+
+  conditionsFor(ask: AskedMember): Conditions {
+    const { book, needs } = this;
+    const hasChoice = needs.claims.some(({ spec }) => spec.requests.some((all) => all.length > 1));
+    const score = (site: Site): number => {
+      const attempt = this.attemptOn(site);
+      return typeof attempt === "string" ? 0 : scorePerRank * attempt.rank;
+    };
+    return {
+      key: needs.key,
+      refuse: (site) => {
+        for (const [type] of needs.extended) {
+          const refusal = refusePlainRequest(book, ask, type, site);
+          if (refusal !== undefined) return refusal;
+        }
+        const attempt = this.attemptOn(site);
+        return typeof attempt === "string" ? attempt : undefined;
+      },
+      score: hasChoice ? score : undefined,
+    };
+  }
+
+  /** Other pods get the devices that they will really get. Only its own gang can make way. */
+  private attemptOn(site: Site): Attempt | string {
+    const { book, pod } = this;
+    const node = book.nodes.get(site.id)?.facts;
+    if (!node) return "the node is gone";
+    const isFreed = this.freedOn(site);
+    if (this.dependsOnOtherNodes) return this.planEverywhere().tryPods([pod], node, isFreed);
+    const others = this.othersOn(site);
+    if (others.length === 0) return this.empty.tryPods([pod], node, isFreed);
+    const plan = new DevicePlan(book);
+    const isPeer = (other: Pod): boolean => batchOf(other) === batchOf(pod);
+    const strangers = others.filter((other) => !isPeer(other));
+    if (!this.assumeOn(plan, site, strangers)) return "its devices are promised to other pods";
+    return plan.tryPods([...others.filter(isPeer), pod], node, isFreed);
+  }
+
+  private othersOn(site: Site): readonly Pod[] {
+    return tentativePodsOn(this.book, site).filter((other) => other !== this.pod);
+  }
+
+  private assumeOn(plan: DevicePlan, site: Site, pods: readonly Pod[]): boolean {
+    const node = this.book.nodes.get(site.id)?.facts;
+    for (const batch of node ? groupBy(pods, batchOf).values() : []) {
+      const attempt = node && plan.choose(batch, node, this.freedOn(site));
+      if (!attempt || typeof attempt === "string") return false;
+      plan.assume(attempt);
+    }
+    return true;
+  }
+
+  private planEverywhere(): DevicePlan {
+    const changes = this.sites.changed.length;
+    if (this.everywhere?.changes === changes) return this.everywhere.plan;
+    const plan = new DevicePlan(this.book);
+    for (const site of this.sites.all) this.assumeOn(plan, site, this.othersOn(site));
+    this.everywhere = { plan, changes };
+    return plan;
+  }
+
+  /** A claim is free if each of its pods is gone, or the core is trying it as a victim. */
+  private freedOn(site: Site): IsFreed {
+    const { devices, pods, now } = this.book;
+    const isRemoved = (uid: string): boolean => {
+      const pod = pods.get(uid);
+      if (pod?.held.as !== "allocation") return false;
+      if (pod.held.nodeName !== site.id) return !this.isPresent(pod);
+      return !site.members.some(({ key }) => key === uid);
+    };
+    return (hold) => {
+      const isExpected = now < (hold.endsBy ?? 0);
+      const consumers = devices.consumersOf(hold);
+      if (consumers.length === 0) return isExpected;
+      return consumers.every((uid) => (isExpected && hold.leaving?.has(uid)) || isRemoved(uid));
+    };
+  }
+}

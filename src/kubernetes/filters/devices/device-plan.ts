@@ -1,0 +1,159 @@
+import { hashOf } from "../../../core/base/hash.js";
+import type { Site } from "../../../core/contract/host.js";
+import { amountOf } from "../../../core/model/resources/resources.js";
+import type { ClusterBook } from "../../cache/cluster-book.js";
+import type { ClaimNeed, PodNeeds } from "../../cache/devices/device-cache.js";
+import type { Hold } from "../../cache/devices/holds.js";
+import type { Pod } from "../../cache/entries.js";
+import { allocate, type Choice, type Solution } from "../../devices/allocate.js";
+import { nodeSelectorOf } from "../../devices/encode-allocation.js";
+import { extendedClaimOf } from "../../devices/extended-claim.js";
+import { type Device, reaches } from "../../devices/pool.js";
+import type { Share, Usage } from "../../devices/usage.js";
+import { type DeviceAllocation, readClaimSpec } from "../../objects/devices/read-device-claim.js";
+import { quote } from "../../objects/parsing/quote.js";
+import type { NodeFacts } from "../../objects/read-node.js";
+
+/** Whether the devices of a hold may be given to another claim. */
+export type IsFreed = (hold: Hold) => boolean;
+
+/** Devices for some pods on one node. */
+export interface Attempt extends Solution {
+  readonly nodeName: string;
+  /** The claims that `choices` are for. */
+  readonly fresh: readonly ClaimNeed[];
+  /** The keys of their claims that were allocated already. */
+  readonly reused: readonly string[];
+}
+
+const nothingFreed: IsFreed = () => false;
+const unused: readonly Share[] = Object.freeze([]);
+
+/** Tentative allocations on top of the cache, which it does not change. */
+export class DevicePlan {
+  private readonly chosen = new Map<string, Pick<DeviceAllocation, "nodeSelector">>();
+  private readonly taken = new Map<string, readonly Share[]>();
+  private readonly reused = new Set<string>();
+
+  constructor(private readonly book: ClusterBook) {}
+
+  /** Solves the claims of some pods together, or returns why that is impossible. */
+  tryPods(pods: readonly Pod[], node: NodeFacts, isFreed: IsFreed): Attempt | string {
+    const { holds, inventory } = this.book.devices;
+    const [fresh, reused]: [ClaimNeed[], string[]] = [[], []];
+    for (const pod of pods) {
+      const claims = claimsOn(this.book, pod, node);
+      if (typeof claims === "string") return claims;
+      for (const claim of claims) {
+        const known = holds.find(claim.key)?.allocation ?? this.chosen.get(claim.key);
+        if (known?.nodeSelector && !reaches(known, node))
+          return `${claim.subject} is allocated on another node`;
+        if (known !== undefined) reused.push(claim.key);
+        else if (!fresh.some(({ key }) => key === claim.key)) fresh.push(claim);
+      }
+    }
+    const isKept = (hold: Hold): boolean =>
+      hold.state === "abandoned"
+        ? !fresh.some(({ key }) => key === hold.key) && !isFreed(hold)
+        : this.reused.has(hold.key) || reused.includes(hold.key) || !isFreed(hold);
+    const usage: Usage = (device) => sharesOf(this.book, device, isKept, this.taken.get(device.id));
+    const compiled = fresh.map((claim) => claim.compiled);
+    const result = allocate(compiled, inventory.stockOn(node.name), usage);
+    if ("reason" in result) return `${fresh[result.claim]?.subject}: ${result.reason}`;
+    return { choices: result.choices, rank: result.rank, nodeName: node.name, fresh, reused };
+  }
+
+  /** Like `tryPods`, but takes devices that have yet to be freed only if it must. */
+  choose(pods: readonly Pod[], node: NodeFacts, isFreed: IsFreed): Attempt | string {
+    const now = this.tryPods(pods, node, nothingFreed);
+    if (typeof now !== "string" && now.rank === 0) return now;
+    const later = this.tryPods(pods, node, isFreed);
+    if (typeof now === "string") return later;
+    return typeof later !== "string" && later.rank < now.rank ? later : now;
+  }
+
+  /** Lets further attempts see this one. */
+  assume({ fresh, choices, reused, nodeName }: Attempt): void {
+    for (const key of reused) this.reused.add(key);
+    for (const [i, { key }] of fresh.entries()) {
+      const own: readonly Choice[] = choices[i] ?? [];
+      this.chosen.set(key, { nodeSelector: nodeSelectorOf(own, nodeName) });
+      for (const { alternative, device, share } of own) {
+        if (!alternative.spec.adminAccess)
+          this.taken.set(device.id, [...(this.taken.get(device.id) ?? []), share]);
+      }
+    }
+  }
+}
+
+/** The shares of a device that belong to the holds which pass a test, after some others. */
+export function sharesOf(
+  { devices }: ClusterBook,
+  { id }: Device,
+  counts: (hold: Hold) => boolean,
+  others: readonly Share[] = unused,
+): readonly Share[] {
+  const uses = devices.holds.byDevice.get(id);
+  if (uses.size === 0) return others;
+  const shares = [...others];
+  for (const { hold, share } of uses) if (counts(hold)) shares.push(share);
+  return shares;
+}
+
+/** The pods on a node whose devices have not been chosen yet. */
+export function tentativePodsOn({ pods, devices }: ClusterBook, site: Site): readonly Pod[] {
+  const found: Pod[] = [];
+  for (const { key } of site.members) {
+    const pod = pods.get(key);
+    if (!pod || !devices.needs.has(pod) || devices.plans.has(pod)) continue;
+    if (pod.facts.nodeName !== site.id && !pod.facts.isPlaceholder) found.push(pod);
+  }
+  return found;
+}
+
+/** The claims that a pod needs on a node, or what is wrong with them. */
+export function claimsOn(
+  book: ClusterBook,
+  pod: Pod,
+  node: NodeFacts,
+): readonly ClaimNeed[] | string {
+  const needs = book.devices.needs.get(pod);
+  if (needs === undefined) return [];
+  const extended = findExtendedClaim(book, pod, needs, node);
+  if (typeof extended === "string") return extended;
+  const claims = extended ? [...needs.claims, extended] : needs.claims;
+  // Consolidation asks where the replacement of a bound pod would fit.
+  return pod.facts.nodeName === null
+    ? claims
+    : claims.map((claim) => (claim.isGenerated ? { ...claim, key: `${claim.key}/next` } : claim));
+}
+
+/** By the resources that the node does not provide otherwise. */
+const extendedClaims = new WeakMap<PodNeeds, Map<string, ClaimNeed | string>>();
+
+function findExtendedClaim(
+  { devices }: ClusterBook,
+  { facts }: Pod,
+  needs: PodNeeds,
+  { allocatable, allocatableWithoutDevices = allocatable }: NodeFacts,
+): ClaimNeed | string | undefined {
+  if (needs.extended.length === 0) return undefined;
+  const wanted = needs.extended.filter(([name]) => amountOf(allocatableWithoutDevices, name) === 0);
+  if (wanted.length === 0) return undefined;
+  const subject = `the claim for ${wanted.map(([name]) => quote(name)).join(" and ")}`;
+  const known = extendedClaims.get(needs) ?? new Map<string, ClaimNeed | string>();
+  if (known.has(subject)) return known.get(subject);
+  const extended = extendedClaimOf(facts.devices?.extended ?? [], wanted);
+  const spec = readClaimSpec(extended.spec);
+  const compiled = devices.inventory.classes.compile(spec);
+  // The name is derived, so that a new leader finds the claim, and one name never has two specs.
+  const hash = (hashOf(facts.uid + JSON.stringify(extended)) >>> 0).toString(36);
+  const prefix = facts.name.slice(0, 200).replace(/\.$/, "");
+  const key = `${facts.namespace}/${prefix}-extended-resources-${hash}`;
+  const claim =
+    typeof compiled === "string"
+      ? `${subject}: ${compiled}`
+      : { key, subject, spec, compiled, isGenerated: true, extended };
+  extendedClaims.set(needs, known.set(subject, claim));
+  return claim;
+}

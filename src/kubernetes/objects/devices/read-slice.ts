@@ -1,0 +1,151 @@
+import * as z from "zod";
+import type { NodeSelectorTerm, Taint } from "../../../constraints/constraints.js";
+import { parseObject } from "../parsing/parse-object.js";
+import { quote } from "../parsing/quote.js";
+import { nodeSelector } from "../parsing/selector-schemas.js";
+import { findUnknownField, listOf, quantity, taint } from "./schemas.js";
+
+/** The nodes from which a device can be used. Without a field, none. */
+export interface Reach {
+  readonly nodeName?: string | undefined;
+  readonly nodeSelector?: { readonly nodeSelectorTerms: readonly NodeSelectorTerm[] } | undefined;
+  readonly allNodes?: boolean | undefined;
+}
+
+/** An attribute of a device. Exactly one field is set. */
+export interface Attribute {
+  readonly string?: string | undefined;
+  readonly int?: number | undefined;
+  readonly bool?: boolean | undefined;
+  readonly version?: string | undefined;
+}
+
+/** How requests for a share of a capacity are rounded. */
+export interface RequestPolicy {
+  readonly default?: string | undefined;
+  readonly validValues?: readonly string[] | undefined;
+  readonly validRange?:
+    | Readonly<Partial<Record<"min" | "max" | "step", string | undefined>>>
+    | undefined;
+}
+
+/** A capacity of a device. */
+export interface Capacity {
+  readonly value: string;
+  readonly requestPolicy?: RequestPolicy | undefined;
+}
+
+type Counters = Readonly<Record<string, { readonly value: string }>>;
+
+/** A device as its driver publishes it. */
+export interface DeviceFacts extends Reach {
+  readonly name: string;
+  readonly attributes?: Readonly<Record<string, Attribute>> | undefined;
+  readonly capacity?: Readonly<Record<string, Capacity>> | undefined;
+  readonly consumesCounters?:
+    | readonly { readonly counterSet: string; readonly counters: Counters }[]
+    | undefined;
+  readonly taints?: readonly Taint[] | undefined;
+  readonly bindsToNode?: boolean | undefined;
+  readonly bindingConditions?: readonly string[] | undefined;
+  readonly bindingFailureConditions?: readonly string[] | undefined;
+  readonly allowMultipleAllocations?: boolean | undefined;
+  /** A feature of it that ganger lacks, as a noun phrase. Such a device is never allocated. */
+  readonly unsupported?: string | undefined;
+}
+
+/** The `spec` of a ResourceSlice. */
+export interface SliceFacts extends Reach {
+  readonly driver: string;
+  readonly pool: {
+    readonly name: string;
+    readonly generation: number;
+    readonly resourceSliceCount: number;
+  };
+  readonly perDeviceNodeSelection?: boolean | undefined;
+  readonly devices: readonly DeviceFacts[];
+  readonly sharedCounters: readonly { readonly name: string; readonly counters: Counters }[];
+}
+
+/** A DeviceTaintRule. */
+export interface TaintRule {
+  /** Absent: it applies to no device. */
+  readonly deviceSelector?:
+    | Readonly<Partial<Record<"driver" | "pool" | "device", string | undefined>>>
+    | undefined;
+  readonly taint: Taint;
+}
+
+const reach = { nodeName: z.string(), nodeSelector, allNodes: z.boolean() };
+const counters = z.record(z.string(), z.object({ value: quantity }));
+const attribute = z
+  .looseObject({ string: z.string(), int: z.number(), bool: z.boolean(), version: z.string() })
+  .partial();
+const validRange = z.object({ min: quantity, max: quantity, step: quantity }).partial();
+const requestPolicy = z.object({ default: quantity, validValues: z.array(quantity), validRange });
+const device = z
+  .looseObject({
+    ...reach,
+    attributes: z.record(z.string(), attribute),
+    capacity: z.record(
+      z.string(),
+      z.object({ value: quantity, requestPolicy: requestPolicy.partial().optional() }),
+    ),
+    consumesCounters: z.array(z.object({ counterSet: z.string(), counters })),
+    taints: z.array(taint),
+    bindsToNode: z.boolean(),
+    bindingConditions: z.array(z.string()),
+    bindingFailureConditions: z.array(z.string()),
+    allowMultipleAllocations: z.boolean(),
+  })
+  .partial()
+  .extend({ name: z.string() });
+const slice = z.object({
+  spec: z
+    .object({ ...reach, perDeviceNodeSelection: z.boolean() })
+    .partial()
+    .extend({
+      driver: z.string(),
+      pool: z.object({
+        name: z.string(),
+        generation: z.number().default(0),
+        resourceSliceCount: z.number(),
+      }),
+      devices: listOf(device),
+      sharedCounters: listOf(z.object({ name: z.string(), counters })),
+    }),
+});
+
+/** Reads a ResourceSlice. Throws `InvalidObject`. */
+export function readSlice({ spec }: { readonly spec?: unknown }): SliceFacts {
+  const read = parseObject(slice, { spec }).spec;
+  const devices = read.devices.map((each) => {
+    const unsupported = findUnsupported(each);
+    return unsupported === undefined ? each : { ...each, unsupported };
+  });
+  return { ...read, devices };
+}
+
+function findUnsupported(read: z.infer<typeof device>): string | undefined {
+  const field = findUnknownField(read, device);
+  if (field === "nodeAllocatableResourceMappings") return "node-allocatable mappings";
+  if (field !== undefined) return `the unknown field ${quote(field)}`;
+  for (const value of Object.values(read.attributes ?? {})) {
+    const type = findUnknownField(value, attribute);
+    if (type === undefined) continue;
+    return /^(int|bool|string|version)s$/.test(type)
+      ? "list attributes"
+      : `an attribute of the unknown type ${quote(type)}`;
+  }
+  return undefined;
+}
+
+const deviceSelector = z.object({ driver: z.string(), pool: z.string(), device: z.string() });
+const rule = z.object({
+  spec: z.object({ deviceSelector: deviceSelector.partial().optional(), taint }),
+});
+
+/** Reads a DeviceTaintRule. Throws `InvalidObject`. */
+export function readTaintRule({ spec }: { readonly spec?: unknown }): TaintRule {
+  return parseObject(rule, { spec }).spec;
+}

@@ -1,0 +1,164 @@
+import type { ClusterBook } from "../../cache/cluster-book.js";
+import { isWritten } from "../../cache/devices/claim-writes.js";
+import type { PlannedClaim, PodPlan } from "../../cache/devices/device-cache.js";
+import { type Hold, hasSameDevices } from "../../cache/devices/holds.js";
+import type { Pod } from "../../cache/entries.js";
+import { deviceID } from "../../devices/pool.js";
+import { hasRoom, shareIn } from "../../devices/usage.js";
+import { sharesOf } from "../../filters/devices/device-plan.js";
+import { quote } from "../../objects/parsing/quote.js";
+import { avoidNode } from "../denials.js";
+import { type Placed, planDevices } from "./plan-devices.js";
+
+/** `blocked`: another claim has yet to give up a device, so nothing may be written. */
+type Progress = "ready" | "waiting" | "blocked" | "failed";
+
+/** As long as kube-scheduler waits for binding conditions. */
+const timeoutMs = 600_000;
+
+/**
+ * Takes the pods of one gang, or a single pod, a step towards their bindings: chooses their
+ * devices, writes their claims, and waits until the cache shows the writes and the devices are
+ * ready.
+ */
+export function advanceDevices(
+  book: ClusterBook,
+  batch: Iterable<Placed>,
+): Exclude<Progress, "blocked"> {
+  const { needs, plans } = book.devices;
+  if (needs.size === 0) return "ready";
+  const placed = [...batch].filter(([pod]) => needs.has(pod) || plans.has(pod));
+  const unplanned = placed.filter(([pod]) => !plans.has(pod));
+  if (unplanned.length > 0 && !planDevices(book, unplanned)) return "failed";
+  if (book.isOffline) return "ready";
+  const own = placed.flatMap(([pod]) => {
+    const plan = plans.get(pod);
+    return plan ? [new PodProgress(book, pod, plan)] : [];
+  });
+  const states = own.map((each) => each.check());
+  if (states.includes("failed")) return "failed";
+  if (states.every((state) => state === "ready")) return "ready";
+  if (!states.includes("blocked")) requestWrites(book, own);
+  return "waiting";
+}
+
+/** One write for each claim, however many of the pods share it. */
+function requestWrites(book: ClusterBook, pods: readonly PodProgress[]): void {
+  const consumersByKey = new Map<string, { name: string; uid: string }[]>();
+  for (const { pod, plan } of pods) {
+    if (plan.isSent) continue;
+    plan.isSent = true;
+    const { namespace, name, uid } = pod.facts;
+    for (const planned of plan.claims) {
+      if (isWritten(book, pod, planned)) continue;
+      const { key, allocation, extended } = planned;
+      const consumers = consumersByKey.get(key) ?? [];
+      consumersByKey.set(key, consumers);
+      if (consumers.push({ name, uid }) > 1) continue;
+      book.actions.push({
+        kind: "reserveDevices",
+        pod: pod.facts,
+        nodeName: plan.binding.nodeName,
+        claimName: key.slice(namespace.length + 1),
+        claim: book.devices.claims.get(key) ?? null,
+        allocation,
+        consumers,
+        extended,
+      });
+    }
+  }
+}
+
+class PodProgress {
+  constructor(
+    private readonly book: ClusterBook,
+    readonly pod: Pod,
+    readonly plan: PodPlan,
+  ) {}
+
+  check(): Progress {
+    const { book, pod, plan } = this;
+    if (book.devices.needs.get(pod)?.problem !== undefined) return "failed";
+    plan.delay = undefined;
+    let progress: Progress = "ready";
+    for (const claim of plan.claims) {
+      const own = this.checkClaim(claim);
+      if (own === "failed") return own;
+      if (progress !== "blocked" && own !== "ready") progress = own;
+    }
+    return progress;
+  }
+
+  private checkClaim(claim: PlannedClaim): Progress {
+    const { book, pod, plan } = this;
+    const hold = book.devices.holds.find(claim.key);
+    if (!hold || !hasSameDevices(hold.allocation, claim.allocation)) return "failed";
+    const isDone = isWritten(book, pod, claim);
+    const room = isDone || !plan.isSent ? this.checkRoom(claim, hold) : "ready";
+    if (room !== "ready") return room;
+    if (isDone) return this.checkConditions(claim);
+    if (book.now < plan.binding.placedAt + timeoutMs) return "waiting";
+    return this.giveUp(`${claim.subject} was not written in time`);
+  }
+
+  /** Another scheduler may have allocated the same devices. */
+  private checkRoom({ key, subject, allocation }: PlannedClaim, own: Hold): Progress {
+    const { book, plan } = this;
+    const stock = book.devices.inventory.stockOn(plan.binding.nodeName).devices;
+    const ending = new Set<Hold>();
+    const fits = (counts: (hold: Hold) => boolean): boolean =>
+      allocation.devices.results.every((result) => {
+        const id = deviceID(result);
+        const device = stock.find((each) => each.id === id);
+        // A driver need not go on listing a device that is allocated.
+        if (device === undefined) return own.state === "observed";
+        const isOther = (hold: Hold): boolean => hold.key !== key && counts(hold);
+        const share = shareIn(result);
+        return result.adminAccess || hasRoom(device, share, (d) => sharesOf(book, d, isOther));
+      });
+    if (fits(() => true)) return "ready";
+    const stays = (hold: Hold): boolean => {
+      if (book.devices.isEnding(hold, book.now)) ending.add(hold);
+      return !ending.has(hold);
+    };
+    if (!fits(stays)) return this.giveUp(`the devices for ${subject} are no longer available`);
+    for (const { endsBy = book.now } of ending) this.wakeAt(endsBy);
+    plan.delay = `waiting for other claims to release the devices for ${subject}`;
+    return "blocked";
+  }
+
+  private checkConditions({ key, subject, allocation }: PlannedClaim): Progress {
+    const { book, plan } = this;
+    const statuses = book.devices.claims.get(key)?.devices ?? [];
+    let awaited: string | undefined;
+    for (const result of allocation.devices.results) {
+      if (!result.bindingConditions?.length) continue;
+      const isTrue = (type: string): boolean =>
+        statuses.some(
+          (status) =>
+            deviceID(status) === deviceID(result) &&
+            status.conditions.some((each) => each.type === type && each.status === "True"),
+        );
+      const failure = result.bindingFailureConditions?.find(isTrue);
+      if (failure !== undefined) return this.giveUp(`a device of ${subject} has ${quote(failure)}`);
+      awaited ??= result.bindingConditions.find((type) => !isTrue(type));
+    }
+    if (awaited === undefined) return "ready";
+    const allocatedAt = Date.parse(allocation.allocationTimestamp ?? "");
+    const deadline = (Number.isNaN(allocatedAt) ? plan.binding.placedAt : allocatedAt) + timeoutMs;
+    const condition = `the condition ${quote(awaited)} of ${subject}`;
+    if (book.now >= deadline) return this.giveUp(`${condition} was not met in time`);
+    this.wakeAt(deadline);
+    plan.delay = `waiting for ${condition}`;
+    return "waiting";
+  }
+
+  private wakeAt(at: number): void {
+    if (this.pod.application !== null) this.book.timers.add(this.pod.application, at);
+  }
+
+  private giveUp(reason: string): Progress {
+    avoidNode(this.book, this.pod, this.plan.binding.nodeName, reason);
+    return "failed";
+  }
+}

@@ -1,0 +1,98 @@
+// A claim can be written for a pod that is then not bound: its gang has given up, or the leader has
+// died. The controller frees only the claims of pods that are gone, so the shim undoes such writes.
+// After a change of leader it first lets the pod try to use them.
+
+import type { ClusterBook } from "../../cache/cluster-book.js";
+import type { Pod } from "../../cache/entries.js";
+import { isBinding } from "../../cache/pod-state.js";
+import type { DeviceClaim } from "../../objects/devices/read-device-claim.js";
+
+/** How long the devices of an abandoned plan are kept back in case its write is under way. */
+const writeInFlightMs = 5000;
+
+/** Forgets the plans of the pods that are bound, gone or no longer placed. */
+export function dropEndedPlans(book: ClusterBook): void {
+  const { plans, planners, holds, changed, leftovers } = book.devices;
+  for (const [pod, { claims, isSent }] of plans) {
+    if (isBinding(pod)) continue;
+    plans.delete(pod);
+    if (!pod.facts.hasEnded) changed.pods.add(pod);
+    for (const { key } of claims) {
+      planners.delete(key, pod);
+      changed.claims.add(key);
+      const hold = holds.find(key);
+      if (hold?.state === "observed" && isSent && isUnplaced(pod)) leftovers.set(key, book.now);
+      if (hold?.state !== "assumed" || planners.get(key).size > 0) continue;
+      holds.remove(hold);
+      if (isSent) holds.add({ ...hold, state: "abandoned", endsBy: book.now + writeInFlightMs });
+    }
+  }
+  for (const [, abandoned] of holds.abandoned.entries())
+    for (const hold of abandoned) if ((hold.endsBy ?? 0) <= book.now) holds.remove(hold);
+}
+
+/** Releases the claims that have been left over for long enough, and notes finished releases. */
+export function reviewLeftovers(book: ClusterBook): void {
+  const { claims, leftovers, releases, changed } = book.devices;
+  for (const [key, uids] of releases) {
+    const claim = claims.get(key);
+    if (claim !== undefined && !isReleased(claim, uids)) continue;
+    releases.delete(key);
+    changed.claims.add(key);
+  }
+  for (const [key, dueAt] of leftovers) {
+    const claim = claims.get(key);
+    const pods = claim && !releases.has(key) ? findUnplacedUsers(book, key, claim) : [];
+    const [first] = pods;
+    if (claim === undefined || !first?.application) leftovers.delete(key);
+    else if (book.now < dueAt) book.timers.add(first.application, dueAt);
+    else if (claim.isExtended || claim.reservedFor.length > 0 || isBlocked(book, first))
+      release(book, claim, first, pods);
+  }
+}
+
+function release(book: ClusterBook, claim: DeviceClaim, first: Pod, pods: readonly Pod[]): void {
+  const { devices } = book;
+  const key = `${claim.namespace}/${claim.name}`;
+  const consumers = pods.map(({ facts }) => facts.uid);
+  devices.leftovers.delete(key);
+  devices.releases.set(key, consumers);
+  devices.expectRemoval(key, consumers, book.now);
+  devices.changed.claims.add(key);
+  devices.changed.pods.add(first);
+  devices.changed.mayFit = true;
+  book.actions.push({ kind: "releaseDevices", pod: first.facts, claim, consumers });
+}
+
+function isReleased(claim: DeviceClaim, uids: readonly string[]): boolean {
+  if (claim.isExtended || claim.reservedFor.some(({ uid }) => uids.includes(uid))) return false;
+  return claim.allocation === undefined || claim.reservedFor.length > 0;
+}
+
+/** The pods of this scheduler for which a claim was written, and that have no use for it. */
+function findUnplacedUsers(book: ClusterBook, key: string, claim: DeviceClaim): readonly Pod[] {
+  const { users, planners } = book.devices;
+  if (claim.isExtended) {
+    const owner = book.pods.get(claim.ownerUID ?? "");
+    if (!owner?.application || planners.get(key).has(owner)) return [];
+    const { nodeName, devices } = owner.facts;
+    const isOther = nodeName !== null && devices?.extendedClaimName !== claim.name;
+    return isOther || isUnplaced(owner) ? [owner] : [];
+  }
+  const unplaced = (pods: Iterable<Pod>): Pod[] => [...pods].filter(isUnplaced);
+  if (claim.reservedFor.length > 0)
+    return unplaced(claim.reservedFor.flatMap(({ uid }) => book.pods.get(uid) ?? []));
+  const isPinned = claim.allocation?.nodeSelector !== undefined && planners.get(key).size === 0;
+  return isPinned ? unplaced(users.get(key)) : [];
+}
+
+function isUnplaced({ application, facts, held, releaseType }: Pod): boolean {
+  const isPending = facts.nodeName === null && !facts.hasEnded && !facts.isLeaving;
+  return application !== null && isPending && held.as !== "allocation" && releaseType === null;
+}
+
+/** Whether the core has found no node for a pod, and is not preempting for it either. */
+function isBlocked({ partition }: ClusterBook, { application, facts }: Pod): boolean {
+  const ask = partition?.applications.get(application?.id ?? "")?.asks.get(facts.uid);
+  return ask !== undefined && ask.claim?.kind !== "preemption";
+}

@@ -1,0 +1,53 @@
+import { groupBy } from "../../../core/base/group-by.js";
+import type { ClusterBook } from "../../cache/cluster-book.js";
+import type { PlannedClaim } from "../../cache/devices/device-cache.js";
+import type { Hold } from "../../cache/devices/holds.js";
+import type { PendingBinding, Pod } from "../../cache/entries.js";
+import { encodeAllocation } from "../../devices/encode-allocation.js";
+import { claimsOn, DevicePlan } from "../../filters/devices/device-plan.js";
+import { findQueueRefusal } from "../../filters/devices/queue-rules.js";
+import { avoidNode } from "../denials.js";
+
+/** A pod that the core has placed. */
+export type Placed = readonly [Pod, PendingBinding];
+
+/** Chooses the devices of newly placed pods, and holds them. False if a pod cannot have any. */
+export function planDevices(book: ClusterBook, placed: readonly Placed[]): boolean {
+  const byNode = groupBy(placed, ([, { nodeName }]) => nodeName);
+  return [...byNode].every(([nodeName, local]) => planOnNode(book, nodeName, local));
+}
+
+function planOnNode(book: ClusterBook, nodeName: string, placed: readonly Placed[]): boolean {
+  const { devices, now } = book;
+  const node = book.nodes.get(nodeName)?.facts;
+  const pods = placed.map(([pod]) => pod);
+  if (!node || pods.some((pod) => isRefused(book, pod))) return false;
+  const isEnding = (hold: Hold): boolean => devices.isEnding(hold, now);
+  const attempt = new DevicePlan(book).choose(pods, node, isEnding);
+  if (typeof attempt === "string") {
+    for (const pod of pods) avoidNode(book, pod, nodeName, attempt);
+    return false;
+  }
+  for (const [i, { key, spec }] of attempt.fresh.entries()) {
+    const allocation = encodeAllocation(attempt.choices[i] ?? [], { key, spec, nodeName, now });
+    devices.holds.add({ key, allocation, state: "assumed" });
+  }
+  for (const [pod, binding] of placed) {
+    const needed = claimsOn(book, pod, node);
+    const claims = (typeof needed === "string" ? [] : needed).flatMap((claim): PlannedClaim[] => {
+      const hold = devices.holds.find(claim.key);
+      hold?.leaving?.delete(pod.facts.uid);
+      devices.planners.add(claim.key, pod);
+      if (!claim.isGenerated) devices.changed.claims.add(claim.key);
+      return hold ? [{ ...claim, allocation: hold.allocation }] : [];
+    });
+    devices.plans.set(pod, { binding, claims, isSent: false });
+  }
+  return true;
+}
+
+/** The node filter does not know the queue of an application in the call that submits it. */
+function isRefused(book: ClusterBook, pod: Pod): boolean {
+  const needs = book.devices.needs.get(pod);
+  return needs !== undefined && (needs.problem ?? findQueueRefusal(book, pod, needs)) !== undefined;
+}

@@ -1,0 +1,120 @@
+import { isSame } from "../../../core/model/resources/resources.js";
+import { type ClusterBook, markDirty, markStale } from "../../cache/cluster-book.js";
+import type { Pod } from "../../cache/entries.js";
+import { deviceID } from "../../devices/pool.js";
+import { quote } from "../../objects/parsing/quote.js";
+import { dropEndedPlans, reviewLeftovers } from "./leftovers.js";
+import { claimKeysOf, findNeeds } from "./pod-needs.js";
+import { SharedClaims } from "./shared-claims.js";
+
+/** Adds the counts of devices to the nodes and pods that have changed, and undoes stale writes. */
+export function reconcileDevices(book: ClusterBook): void {
+  const { changed, needs, users, claims, leftovers } = book.devices;
+  reconcileInventory(book);
+  for (const pod of changed.pods) indexPod(book, pod);
+  noteUnexpectedRemovals(book);
+  dropEndedPlans(book);
+  for (const key of changed.claims) {
+    const claim = claims.get(key);
+    if (claim?.allocation) reportDuplicates(book, key);
+    if ((claim?.allocation || claim?.isExtended) && !leftovers.has(key))
+      leftovers.set(key, book.now + leftoverGraceMs);
+  }
+  reviewLeftovers(book);
+  for (const key of changed.claims) for (const pod of users.get(key)) changed.pods.add(pod);
+  for (const uid of changed.owners) {
+    const owner = book.pods.get(uid);
+    if (owner !== undefined) changed.pods.add(owner);
+  }
+  const shared = new SharedClaims(book);
+  for (const pod of changed.pods) if (!pod.facts.hasEnded) recount(book, pod, shared);
+  if (changed.mayFit) {
+    const asks = [...needs.keys()].filter(({ held }) => held.as === "ask");
+    markStale(book, asks);
+  }
+  changed.pods.clear();
+  changed.claims.clear();
+  changed.owners.clear();
+  changed.mayFit = false;
+}
+
+/** How long a pod has to be placed where an earlier write has allocated its claim. */
+const leftoverGraceMs = 5000;
+
+function reconcileInventory(book: ClusterBook): void {
+  const { inventory, changed } = book.devices;
+  const refreshed = inventory.refresh();
+  if (refreshed === undefined && inventory.isEmpty) return;
+  const { nodes = [], affectsClaims = false } = refreshed ?? {};
+  for (const name of nodes === "all" ? book.nodes.keys() : nodes) {
+    inventory.forget(name);
+    const node = book.nodes.get(name);
+    if (node !== undefined) book.dirty.nodes.add(node);
+  }
+  for (const node of book.dirty.nodes) {
+    if (node.facts === null) inventory.forget(node.name);
+    else node.facts = inventory.withDevices(node.facts);
+  }
+  changed.mayFit ||= refreshed !== undefined;
+  for (const pod of affectsClaims ? book.pods.values() : [])
+    if (pod.facts.devices) changed.pods.add(pod);
+}
+
+function indexPod(book: ClusterBook, pod: Pod): void {
+  const { devices } = book;
+  const { needs, users, changed, claimsByPod } = devices;
+  const { uid, hasEnded } = pod.facts;
+  const [before, after] = [needs.get(pod)?.keys ?? [], hasEnded ? [] : claimKeysOf(pod)];
+  for (const key of before) users.delete(key, pod);
+  for (const key of after) users.add(key, pod);
+  for (const key of [...before, ...after, ...claimsByPod.get(uid)]) changed.claims.add(key);
+  if (!hasEnded) return;
+  needs.delete(pod);
+  changed.consumers.delete(uid);
+  // A relabelled pod goes on as another entry.
+  if (book.pods.get(uid)?.facts.hasEnded === false) return;
+  for (const key of claimsByPod.get(uid)) devices.expectRemoval(key, [uid], book.now);
+}
+
+/** The release of a bound pod wakes the asks that wait for its devices. Nothing else does. */
+function noteUnexpectedRemovals({ devices: { changed }, pods }: ClusterBook): void {
+  for (const uid of changed.consumers) changed.mayFit ||= !pods.get(uid)?.facts.nodeName;
+  changed.consumers.clear();
+}
+
+function recount(book: ClusterBook, pod: Pod, shared: SharedClaims): void {
+  const { facts, application } = pod;
+  const [old, needs] = [book.devices.needs.get(pod), findNeeds(book, pod, shared)];
+  if (old === undefined && needs === undefined) return;
+  if (needs === undefined) book.devices.needs.delete(pod);
+  else book.devices.needs.set(pod, needs);
+  const own = facts.resourcesWithoutDevices ?? facts.resources;
+  const resources = needs?.resources ?? own;
+  if (!isSame(resources, facts.resources))
+    pod.facts = { ...facts, resources, resourcesWithoutDevices: own };
+  const isResized = !isSame(old?.resources ?? own, resources);
+  if (isResized) markDirty(book, pod);
+  if (isResized && application?.isGang && old !== undefined) application.isStale = true;
+  const isChanged = old?.key !== needs?.key || old?.problem !== needs?.problem;
+  if (isChanged && !book.devices.plans.has(pod)) markStale(book, [pod]);
+}
+
+/** The API server accepts one device in two claims, which two schedulers can cause. */
+function reportDuplicates(book: ClusterBook, key: string): void {
+  const { holds } = book.devices;
+  const own = holds.find(key);
+  if (own === undefined || own.isReported) return;
+  for (const result of own.allocation.devices.results) {
+    const id = deviceID(result);
+    for (const { hold, share } of result.adminAccess ? [] : holds.byDevice.get(id)) {
+      if (hold === own || hold.state !== "observed") continue;
+      if (share !== "whole" && result.shareID !== undefined) continue;
+      const claims = `${quote(hold.key)} and ${quote(key)}`;
+      const advice = "only one scheduler may allocate a device";
+      const reason = `device ${quote(id)} is allocated to both ${claims}; ${advice}`;
+      book.actions.push({ kind: "report", about: "node", reason });
+      [own.isReported, hold.isReported] = [true, true];
+      return;
+    }
+  }
+}
