@@ -1,14 +1,23 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
 import { pathOf, remove } from "../bed/apply.js";
 import { until } from "../bed/until.js";
 import { podsPath } from "../support/installed-cluster.js";
-import { inQueue } from "../support/objects.js";
-import { isRunning, OperatorCluster, smallNodes, smallPod } from "../support/operator-cluster.js";
+import { container, inQueue, merge } from "../support/objects.js";
+import {
+  isRunning,
+  nodeWithCores,
+  OperatorCluster,
+  smallNodes,
+  smallPod,
+} from "../support/operator-cluster.js";
 import { mpiGroup, mpiPod } from "../support/operator-objects.js";
 import { jobSet, leaderWorkerSet, rayCluster } from "../support/recipes.js";
 
 const cluster = new OperatorCluster();
 const mpiWorkers = ["worker-0", "worker-1", "worker-2"].map(mpiPod);
+/** The memory exceeds that of KubeRay's init container, so a worker equals its placeholder. */
+const twoCores = container(0, { resources: { requests: { cpu: "2", memory: "1Gi" } } });
 
 /** Starts ganger, and once a gang fills the cluster, adds a pod that waits. Returns the members. */
 async function runWithWaitingPod(prefix: string, size: number): Promise<string[]> {
@@ -105,50 +114,64 @@ describe("a lost member's node is kept for its replacement", () => {
 
 test("a pending RayCluster with task groups that is scaled down starts once it fits", async () => {
   await cluster.useKubeRay("yunikorn");
-  await cluster.add(...smallNodes("a1 a2 a3"), rayCluster());
+  await cluster.add(nodeWithCores("a1", 5), rayCluster("ray", { template: twoCores }));
   await cluster.start();
-  await cluster.untilCreated("ray", 4);
-  await cluster.untilSettled();
-  const smaller = rayCluster("ray", { replicas: 2, minReplicas: 2 });
+  const [head = ""] = await cluster.untilCreated("ray", 4);
+  await cluster.untilPending(head, /needs 7/);
+  // A gang waits two seconds for further pods; only then does a placeholder stand in for one.
+  await sleep(3000);
+  const smaller = rayCluster("ray", { template: twoCores, replicas: 2, minReplicas: 2 });
   await cluster.bed.api.patch(pathOf(smaller), smaller);
   await cluster.untilCreated("ray", 3);
   await cluster.untilSettled();
-  await cluster.add(...smallNodes("b1 b2"));
+  await cluster.add(nodeWithCores("a2", 5), nodeWithCores("a3", 5));
   await cluster.untilRunning("ray", 3);
 });
 
-describe("workers are preempted before their", () => {
-  const urgent = (count: number) =>
-    Array.from({ length: count }, (_, i) => smallPod(`urgent-${i}`, inQueue("high")));
+test("an MPI launcher is part of the minimum, although it is the youngest pod", async () => {
+  await cluster.add(...smallNodes("a1 a2 a3"), mpiGroup(3), ...mpiWorkers);
+  // Creation times have a resolution of one second.
+  await sleep(1000);
+  await cluster.add(mpiPod("launcher"));
+  await cluster.start();
+  expect(await cluster.untilRunning("solve", 3)).toContain("solve-launcher");
+});
 
-  test.each(["yunikorn", "volcano", "scheduler-plugins"])("Ray head, %s", async (mode) => {
+describe("a worker is preempted, although the leader is the smallest victim that suffices", () => {
+  /** The gang has a leader of one core and three workers of two. */
+  async function expectLeaderSpared(prefix: string, leaderName: RegExp): Promise<void> {
+    await cluster.add(nodeWithCores("a1", 7));
+    await cluster.start();
+    await cluster.untilRunning(prefix, 4);
+    const leader = (await cluster.pods(prefix)).find(({ metadata }) =>
+      leaderName.test(metadata.name),
+    );
+    await cluster.add(smallPod("urgent", inQueue("high")));
+    await cluster.untilRunning("urgent", 1);
+    await cluster.untilRunning(prefix, 3);
+    expect(await uidsOf(leader.metadata.name)).toContain(leader.metadata.uid);
+  }
+
+  test.each(["yunikorn", "volcano", "scheduler-plugins"])("a Ray head, %s", async (mode) => {
     await cluster.useKubeRay(mode);
-    await cluster.add(...smallNodes("a1 a2 a3 a4"), rayCluster());
-    await cluster.start();
-    const [head] = await cluster.untilRunning("ray", 4);
-    await cluster.add(...urgent(3));
-    await cluster.untilRunning("urgent", 3);
-    expect(head).toMatch(/^ray-head/);
-    expect(await cluster.running("ray")).toEqual([head]);
+    await cluster.add(rayCluster("ray", { template: twoCores }));
+    await expectLeaderSpared("ray", /^ray-head/);
   });
 
-  test("MPI launcher, which is also part of the minimum", async () => {
-    await cluster.add(...smallNodes("a1 a2 a3"), mpiGroup(3), ...mpiWorkers, mpiPod("launcher"));
-    await cluster.start();
-    expect(await cluster.untilRunning("solve", 3)).toContain("solve-launcher");
-    await cluster.add(...urgent(2));
-    await cluster.untilRunning("urgent", 2);
-    expect(await cluster.running("solve")).toEqual(["solve-launcher"]);
+  test("an MPI launcher", async () => {
+    const workers = mpiWorkers.map((worker) => merge(worker, twoCores));
+    await cluster.add(mpiGroup(4), ...workers, mpiPod("launcher"));
+    await expectLeaderSpared("solve", /^solve-launcher/);
   });
 
-  test("leader", async () => {
-    const leaderWorkerTemplate = { restartPolicy: "None" };
-    const set = leaderWorkerSet("serve", { replicas: 1, leaderWorkerTemplate });
-    await cluster.add(...smallNodes("a1 a2 a3"), set);
-    await cluster.start();
-    await cluster.untilRunning("serve", 3);
-    await cluster.add(...urgent(2));
-    await cluster.untilRunning("urgent", 2);
-    expect(await cluster.running("serve")).toEqual(["serve-0"]);
+  test("the leader of a LeaderWorkerSet", async () => {
+    const leaderWorkerTemplate = {
+      size: 4,
+      restartPolicy: "None",
+      leaderTemplate: leaderWorkerSet().spec.leaderWorkerTemplate.workerTemplate,
+      workerTemplate: twoCores,
+    };
+    await cluster.add(leaderWorkerSet("serve", { replicas: 1, leaderWorkerTemplate }));
+    await expectLeaderSpared("serve", /^serve-0$/);
   });
 });

@@ -30,10 +30,15 @@ partitions:
   return { data: { "queues.yaml": file } };
 }
 
-/** Nodes of one core each. The first letter of a name is its rack. */
+/** The first letter of its name is its rack. */
+export function nodeWithCores(name: string, cores: number): Json {
+  const offer = { cpu: `${cores}` };
+  return node(name, { status: { allocatable: offer, capacity: offer } });
+}
+
+/** Nodes of one core each. */
 export function smallNodes(names: string): Json[] {
-  const status = { allocatable: { cpu: "1" }, capacity: { cpu: "1" } };
-  return names.split(" ").map((name) => node(name, { status }));
+  return names.split(" ").map((name) => nodeWithCores(name, 1));
 }
 
 /** A pod of one core. */
