@@ -8,8 +8,9 @@ export default defineConfig({
   },
   test: {
     include: ["test/**/*.test.ts"],
-    exclude: ["test/browser/**", "test/kubernetes/live/**", "test/package/**"],
-    // No test leaves anything behind, and to load the modules anew for each file takes half the time.
+    exclude: ["test/browser/**", "test/kubernetes/{live,operations}/**", "test/package/**"],
+    // No test leaves anything behind, and to load the modules anew for each file takes half the
+    // time.
     isolate: false,
     // Most tests compute; one core left idle would double their time on a small machine.
     maxWorkers: "100%",

@@ -1,0 +1,76 @@
+import { join } from "node:path";
+import { loadAll } from "js-yaml";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { type Bed, startBed } from "../bed/start-bed.js";
+import { chart, helm, run } from "./chart.js";
+
+let bed: Bed;
+beforeAll(async () => {
+  bed = await startBed();
+});
+afterAll(() => bed?.stop());
+
+const render = async (...settings: string[]) => {
+  const options = [
+    "--namespace=batch",
+    "--kube-version=1.36.0",
+    ...settings.map((each) => `--set=${each}`),
+  ];
+  return loadAll((await run("helm", ["template", "ganger", chart, ...options])).stdout).filter(
+    Boolean,
+  );
+};
+
+test("the plain manifests are those of the chart", async () => {
+  const script = join(import.meta.dirname, "../../../.ci/manifests.mjs");
+  expect((await run(process.execPath, [script, "--check"])).stderr).toBe("");
+});
+
+test("the scheduler names and the namespace reach every manifest", async () => {
+  const text = JSON.stringify(await render("schedulerNames={volcano,ganger}"));
+  expect(text).toContain("--scheduler-name=volcano,ganger");
+  expect(text).toContain("in 'volcano,ganger'.split");
+  expect(text).toContain('"resourceNames":["volcano"]');
+  expect(text).toContain("system:serviceaccount:batch:ganger");
+  expect(text).not.toMatch(/"namespaces?":\[?"ganger"/);
+});
+
+test("the ServiceMonitor selects a Service with the port of the metrics", async () => {
+  const objects = await render(
+    "serviceMonitor.enabled=true",
+    "prometheusRule.enabled=true",
+    "dashboard.enabled=true",
+  );
+  const [monitor, service, rule, dashboard] = [
+    "ServiceMonitor",
+    "Service",
+    "PrometheusRule",
+    "ConfigMap",
+  ].map((kind) => objects.find((each) => each.kind === kind));
+  expect(service.metadata.labels).toEqual(monitor.spec.selector.matchLabels);
+  expect(service.spec.ports).toMatchObject([{ name: monitor.spec.endpoints[0].port, port: 9180 }]);
+  expect(JSON.stringify(rule.spec.groups)).toContain("{{ $labels.queue }}");
+  expect(JSON.parse(dashboard.data["ganger.json"]).title).toBe("ganger");
+});
+
+test.each(["schedulerName=volcano", "schedulerNames={a'b}", "startGate=off"])(
+  "the value %s is refused",
+  async (setting) => {
+    await expect(render(setting)).rejects.toThrow(/schema/);
+  },
+);
+
+test("an upgrade keeps the queues, unless their value changes", async () => {
+  const path = "/api/v1/namespaces/batch/configmaps/yunikorn-configs";
+  const current = async () => (await bed.api.get(path)).data["queues.yaml"];
+  await helm(bed, "install", { queues: "first" }, "--create-namespace");
+  await helm(bed, "upgrade", { queues: "second" });
+  expect(await current()).toBe("second");
+  await bed.api.patch(path, { data: { "queues.yaml": "edited" } });
+  for (const values of [{ queues: "second", replicas: 1 }, { replicas: 3 }, { queues: "second" }]) {
+    await helm(bed, "upgrade", values);
+    expect(await current()).toBe("edited");
+  }
+  await run("helm", ["uninstall", "ganger", "--namespace=batch", `--kubeconfig=${bed.kubeconfig}`]);
+  expect(await current()).toBe("edited");
+});
