@@ -13,6 +13,13 @@ metadata:
   name: ganger
   namespace: ganger
 ---
+# The leader fills it. Created here, so that ganger need not be allowed to create ConfigMaps.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: ganger-history
+  namespace: ganger
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -128,6 +135,11 @@ rules:
     resources: [leases]
     resourceNames: [ganger]
     verbs: [get, update]
+  # Fair-share usage and run times, for the next leader.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [ganger-history]
+    verbs: [get, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -1,3 +1,4 @@
+import { readQuantity } from "../kubernetes/objects/parsing/read-quantity.js";
 import { type CompareArguments, compareArguments } from "./compare/arguments.js";
 import { findInfoRequest, type InfoRequest } from "./info.js";
 import { type LogSettings, logLevels } from "./kubernetes-log.js";
@@ -77,6 +78,7 @@ export interface KubernetesArguments extends LogSettings {
   readonly placeholderImage: string | undefined;
   readonly sharedApplicationIDs: boolean;
   readonly listen: { readonly address: string; readonly port: number };
+  readonly record: { readonly directory: string; readonly maxBytes: number } | undefined;
   /** Undefined: no status page. */
   readonly status:
     | (KubernetesArguments["listen"] & { readonly hosts: readonly string[] })
@@ -153,9 +155,23 @@ function kubernetesCommand(texts: OptionValues, flags: ReadonlySet<string>): Com
     sharedApplicationIDs: flags.has("shared-application-ids"),
     listen: listenOf("--listen", texts.get("listen") ?? "127.0.0.1:9180"),
     status: status === "off" ? undefined : { ...listenOf("--status-listen", status), hosts },
+    record: recordOf(texts.get("record"), texts.get("record-max-size")),
     logLevel: choiceOf("--log-level", logLevels, texts.get("log-level") ?? "info"),
     logFormat: choiceOf("--log-format", ["text", "json"], texts.get("log-format") ?? "text"),
   };
+}
+
+function recordOf(
+  directory: string | undefined,
+  size: string | undefined,
+): KubernetesArguments["record"] {
+  if (directory === undefined && size !== undefined)
+    throw new UsageError("--record-max-size needs --record");
+  if (directory === undefined) return undefined;
+  if (directory.trim() === "") throw new UsageError("--record needs a folder");
+  const maxBytes = readQuantity(size ?? "1Gi", 0);
+  if (maxBytes !== undefined && maxBytes >= 2 ** 20) return { directory, maxBytes };
+  throw new UsageError(`--record-max-size must be a size of at least 1Mi, not '${size}'`);
 }
 
 function listenOf(option: string, text: string): KubernetesArguments["listen"] {

@@ -1,5 +1,6 @@
 import type { HostCallbacks } from "../core/contract/host.js";
 import type { SchedulerState } from "../core/model/state.js";
+import type { RecordedCluster } from "../kubernetes/recording/recorded-cluster.js";
 import { MalformedCall } from "../protocol/replay/replayer.js";
 import { restore } from "../protocol/restore.js";
 import { callbacksFor } from "../sim/run/callbacks.js";
@@ -18,6 +19,8 @@ export type StateLoaded =
       readonly ok: true;
       readonly state: SchedulerState;
       readonly host: HostCallbacks;
+      /** For a Kubernetes recording. */
+      readonly recorded?: RecordedCluster;
       readonly warnings?: readonly string[];
     }
   | LoadError;
@@ -43,9 +46,10 @@ export function loadState(file: string, at: Moment | undefined, nodes?: string):
     case "scenario":
       return simulateScenario(file, at, nodes);
     case "store":
+    case "recording":
     case "trace": {
       const read = readRecording(file, source, (recording) => stateIn(recording, at));
-      return read.ok ? { ok: true, state: read.answer, host: builtInCallbacks() } : read;
+      return read.ok ? read.answer : read;
     }
   }
 }
@@ -62,11 +66,13 @@ function readSnapshot(file: string, text: string, at: Moment | undefined): State
 }
 
 /** Replays from the latest snapshot before `at`. */
-function stateIn(recording: Recording, at: Moment | undefined): SchedulerState {
-  const [last] = recording.until(instantOf(at, recording)).slice(-1);
+function stateIn(recording: Recording, at: Moment | undefined): StateLoaded {
+  const last = [...recording.until(instantOf(at, recording), true)].at(-1);
   if (last === undefined) throw new Error("a recording has a beginning");
   const { state, unapplied } = replaySegment(last);
-  if (unapplied.length === 0) return state;
+  const { cluster: recorded } = last;
+  const host = recorded?.host ?? builtInCallbacks();
+  if (unapplied.length === 0) return { ok: true, state, host, ...(recorded && { recorded }) };
   throw new MalformedCall(`an effect cannot be applied: ${JSON.stringify(unapplied[0])}`);
 }
 

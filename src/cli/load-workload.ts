@@ -15,6 +15,8 @@ import type { NodePlan } from "../sim/workload.js";
 import type { WorkloadRead } from "../sim/workload-read.js";
 import { readText, sizeLimits, tooLarge } from "./files.js";
 import { loadNodes } from "./load-nodes.js";
+import { loadRecordedWorkload } from "./load-recorded-workload.js";
+import { isRecording } from "./recording-folder.js";
 import type { WorkloadArguments } from "./workload-arguments.js";
 
 /** The built-in workloads by name. */
@@ -76,6 +78,8 @@ const optionOf = {
   runTime: "--run-time",
 } as const;
 
+const optionKeys = ["nodes", "columns", "resource", "runTime"] as const;
+
 /** Resolves a built-in name or a path. */
 export function sourceOf(file = standard): string | URL {
   const own = builtIn.get(file);
@@ -96,6 +100,12 @@ export function loadWorkload(
   const { file = standard } = given;
   const options = readOptions(given, seed);
   if ("message" in options) return { ok: false, ...options };
+  if (isRecording(sourceOf(file))) {
+    const unused = optionKeys.find((key) => options[key] !== undefined);
+    if (unused === undefined) return loadRecordedWorkload(file);
+    const message = `${file} is a recording, for which ${optionOf[unused]} means nothing`;
+    return { ok: false, message };
+  }
   const read = readText(sourceOf(file), {
     limit: sizeLimits.log,
     mayBeLatin1: (text) => !readerOf(text, options).isDocument,
@@ -136,8 +146,7 @@ function decode(text: string, options: Options): WorkloadRead {
   if (isDocument && text.length > sizeLimits.document) {
     return { ok: false, message: `${tooLarge(sizeLimits.document)} for ${name}` };
   }
-  const keys = ["nodes", "columns", "resource", "runTime"] as const;
-  const unused = keys.find((key) => options[key] !== undefined && !takes.includes(key));
+  const unused = optionKeys.find((key) => options[key] !== undefined && !takes.includes(key));
   if (unused === undefined) return read(text, options);
   if (read === readScenario && !text.includes("applications")) {
     const formats = "sacct --parsable2 output, a table with a header, SWF or Kubernetes manifests";

@@ -134,7 +134,7 @@ function addSourceOptions(command: Command): void {
     .option("--namespace <name>", "namespace of the queue ConfigMap (default: from the kubeconfig)")
     .option(
       "--state <file>",
-      "read a store, snapshot, trace or scenario, or a job log with --nodes",
+      "read a store, snapshot, trace, recording or scenario, or a job log with --nodes",
     )
     .option("--at <time>", `with --state: ${time}`);
 }
@@ -265,6 +265,8 @@ function addKubernetesCommand(program: Command): void {
       "serve the status page, or off (default: 127.0.0.1:9181)",
     )
     .option("--status-hosts <names>", "host names of that page besides localhost, with commas")
+    .option("--record <folder>", "record for explain --state, replay, report, simulate and compare")
+    .option("--record-max-size <size>", "delete the oldest records above this size (default: 1Gi)")
     .option("--log-level <level>", "error, warn, info (default) or debug, which adds each binding")
     .option("--log-format <format>", "text (default) or json");
 }

@@ -5,6 +5,8 @@ import type { HostCallbacks } from "../core/contract/host.js";
 import { createState } from "../core/create-state.js";
 import type { SchedulerState } from "../core/model/state.js";
 import { avoidFailedMachines } from "../host/pool/avoid-machines.js";
+import { listSegments, readSegment } from "../kubernetes/recording/read-segment.js";
+import type { RecordedCluster } from "../kubernetes/recording/recorded-cluster.js";
 import { MalformedCall, type RecordedCall, Replayer } from "../protocol/replay/replayer.js";
 import { restore } from "../protocol/restore.js";
 import { type DecodedTrace, decodeTrace, type TraceLine } from "../protocol/trace.js";
@@ -18,12 +20,14 @@ import type { RecordingFile } from "./source-file.js";
 interface Segment {
   readonly start: () => SchedulerState;
   readonly calls: Iterable<RecordedCall>;
+  /** Only in a Kubernetes recording. It follows the calls. */
+  readonly cluster?: RecordedCluster;
 }
 
-/** The calls in a store or a trace. */
+/** The calls in a store, a trace or a Kubernetes recording. */
 export interface Recording extends Timeline {
-  /** The segments up to a timestamp; never empty. */
-  readonly until: (instant: Millis) => readonly Segment[];
+  /** The segments up to a timestamp; never empty. With `onlyLast`, earlier ones may be left out. */
+  readonly until: (instant: Millis, onlyLast?: boolean) => Iterable<Segment>;
 }
 
 /** Opens a recording for the duration of `use`. An error is returned as a one-line message. */
@@ -37,6 +41,7 @@ export function readRecording<Answer>(
       const trace = decodeTrace(file.text);
       return trace.ok ? { ok: true, answer: use(inTrace(trace)) } : errorAt(name, trace.issues[0]);
     }
+    if (file.kind === "recording") return { ok: true, answer: use(inFolder(name)) };
     const history = readHistory(name);
     try {
       return { ok: true, answer: use(inStore(name, history)) };
@@ -66,10 +71,10 @@ export function builtInCallbacks(): HostCallbacks {
  * @param onCall  receives each call and its result, with events
  */
 export function replaySegment(
-  { start, calls }: Segment,
+  { start, calls, cluster }: Segment,
   onCall?: (call: RecordedCall, next: Advance) => void,
 ): Replayer {
-  const replayer = new Replayer(start(), builtInCallbacks());
+  const replayer = new Replayer(start(), cluster?.host ?? builtInCallbacks());
   for (const call of calls) {
     const next = replayer.apply({ ...call, events: onCall !== undefined });
     onCall?.(call, next);
@@ -92,6 +97,30 @@ function* callsOf(lines: readonly TraceLine[], last: Millis): Generator<Recorded
     const effects = next !== undefined && "effects" in next ? next.effects : undefined;
     if ("requests" in line) yield { ...line, effects };
   }
+}
+
+/** Segments are opened one at a time, since a week of them would not fit in memory. */
+function inFolder(directory: string): Recording {
+  const files = listSegments(directory);
+  const beginsAt = files[0]?.at ?? 0;
+  function* until(instant: Millis, onlyLast = false): Generator<Segment> {
+    const earlier = files.filter(({ at }) => at <= instant);
+    let isEmpty = true;
+    for (const { path } of onlyLast ? earlier.reverse() : earlier) {
+      const segment = readSegment(path, instant);
+      if (segment === undefined) continue;
+      isEmpty = false;
+      yield { ...segment, start: () => segment.state };
+      if (onlyLast) return;
+    }
+    if (!isEmpty) return;
+    throw new TimeError(
+      instant < beginsAt
+        ? `goes back to ${renderInstant(beginsAt)} and no further`
+        : "has no complete snapshot by then",
+    );
+  }
+  return { beginsAt, calendarStartAt: 0, until };
 }
 
 function inStore(path: string, history: History): Recording {

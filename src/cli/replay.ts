@@ -35,8 +35,9 @@ interface Replayed extends Pick<Recording, "calendarStartAt"> {
 export function runReplay({ file, until, snapshot, json, force }: ReplayArguments, io: Io): number {
   const source = openSource(file);
   if (!source.ok) return printError(io, source.message);
-  if (source.kind !== "store" && source.kind !== "trace") {
-    return printError(io, `${file} is a ${source.kind}; only a store or a trace can be replayed`);
+  if (source.kind === "snapshot" || source.kind === "scenario") {
+    const kinds = "only a store or a trace can be replayed, or the folder of a recording";
+    return printError(io, `${file} is a ${source.kind}; ${kinds}`);
   }
   const read = readRecording(file, source, (recording) => replay(recording, until));
   if (!read.ok) return printError(io, read.message);

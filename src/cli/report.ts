@@ -70,11 +70,13 @@ function printSummary({ summary, difference }: Reported, out: string, io: Io): n
 function report(name: string, recording: Recording, file: OutputFile): Reported {
   let difference: Difference | null = null;
   let follower: Follower | undefined;
-  for (const { start, calls } of recording.until(end)) {
-    const state = start();
+  for (const segment of recording.until(end)) {
+    const state = segment.start();
+    // A new leader does not continue the state of the previous one.
+    if (segment.cluster !== undefined) follower?.jumpTo(state);
     const followed = follower ?? followFrom(state, recording);
     follower = followed;
-    const replayed = replaySegment({ start: () => state, calls }, (call, next) =>
+    const replayed = replaySegment({ ...segment, start: () => state }, (call, next) =>
       followed.hear(call, next),
     );
     difference ??= replayed.difference;

@@ -3,10 +3,12 @@ import { isTable } from "../sim/logs/read-table.js";
 import { isSacct } from "../sim/logs/slurm/sacct.js";
 import { isDatabase, readText, sizeLimits } from "./files.js";
 import { sourceOf } from "./load-workload.js";
+import { isRecording } from "./recording-folder.js";
 
-/** A store, or a trace with its text. */
+/** A store, the folder of a Kubernetes recording, or a trace with its text. */
 export type RecordingFile =
   | { readonly ok: true; readonly kind: "store" }
+  | { readonly ok: true; readonly kind: "recording" }
   | { readonly ok: true; readonly kind: "trace"; readonly text: string };
 
 /** The detected kind of a file, or a one-line error. */
@@ -19,6 +21,7 @@ type SourceFile =
 /** Detects the kind of a file or built-in workload. */
 export function openSource(file: string): SourceFile {
   const source = sourceOf(file);
+  if (isRecording(source)) return { ok: true, kind: "recording" };
   if (isDatabase(source)) return { ok: true, kind: "store" };
   const read = readText(source, {
     limit: sizeLimits.log,

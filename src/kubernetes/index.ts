@@ -44,3 +44,4 @@ export {
   toRequests,
 } from "./reconcile/to-requests.js";
 export { type WaitingPod, waitingPods } from "./reconcile/waiting-pods.js";
+export type { RecordSettings } from "./recording/segment-writer.js";

@@ -8,6 +8,7 @@ import {
   type PodSchedulingStatus,
 } from "../../kubernetes/exports/application-status.js";
 import type { OfflineCluster } from "../../kubernetes/exports/offline-cluster.js";
+import type { RecordedCluster } from "../../kubernetes/recording/recorded-cluster.js";
 import { obstacles } from "../../query/obstacles.js";
 import { renderObstacleAt } from "../../query/render-obstacle.js";
 
@@ -17,6 +18,8 @@ export interface QueryContext {
   readonly host: HostCallbacks;
   /** Null if the state does not come from Kubernetes. */
   readonly cluster: OfflineCluster | null;
+  /** If the state comes from a Kubernetes recording. */
+  readonly recorded?: RecordedCluster;
 }
 
 /** The query context of a cluster. */
@@ -26,7 +29,8 @@ export function contextOf(cluster: OfflineCluster): QueryContext {
 }
 
 /** The status of each application that has not ended. */
-export function statusesOf({ state, host, cluster }: QueryContext): readonly ApplicationStatus[] {
+export function statusesOf(context: QueryContext): readonly ApplicationStatus[] {
+  const { state, host, cluster, recorded } = context;
   if (cluster !== null) return listStatuses(cluster.shim, cluster.now);
   const waiting = new Map(
     obstacles(state, host).map(({ partitionName, applicationID, allocationKey, obstacle }) => [
@@ -34,11 +38,43 @@ export function statusesOf({ state, host, cluster }: QueryContext): readonly App
       { kind: obstacle.kind, sentence: renderObstacleAt(obstacle, state.now) },
     ]),
   );
-  return state.partitions.flatMap(({ name, applications }) =>
+  const statuses = state.partitions.flatMap(({ name, applications }) =>
     [...applications.rows()]
       .sort(ascending(({ id }) => id))
       .map((app) => statusOf(app, (key) => waiting.get(nameOf(name, app.id, key)) ?? next)),
   );
+  return recorded === undefined ? statuses : withRecorded(statuses, recorded);
+}
+
+/** Adds the names of pods, and the pending reasons that the core's state does not give. */
+function withRecorded(
+  statuses: readonly ApplicationStatus[],
+  recorded: RecordedCluster,
+): readonly ApplicationStatus[] {
+  const byID = new Map<string, ApplicationStatus>();
+  for (const status of statuses) {
+    const { applicationID } = status;
+    const pods = status.pods.map((pod) => ({
+      ...pod,
+      name: recorded.findPod({ applicationID, allocationKey: pod.name })?.name ?? pod.name,
+    }));
+    byID.set(applicationID, { ...status, pods: pods.sort(ascending(({ name }) => name)) });
+  }
+  for (const [applicationID, { queue, kind, sentence, pods: names }] of recorded.reasons) {
+    const known = byID.get(applicationID)?.pods ?? [];
+    const isPlaced = (name: string): boolean =>
+      known.some((pod) => pod.name === name && pod.nodeName !== null);
+    // A reason is recorded up to a second after the change.
+    if (known.length > 0 && kind !== "volume" && names.every(isPlaced)) continue;
+    const waitsFor = { kind, sentence };
+    const pods = [
+      ...names.map((name) => ({ name, nodeName: null, waitsFor })),
+      ...known.filter(({ name }) => !names.includes(name)),
+    ];
+    const outcome = kind === "rejected" || kind === "unsupported" ? "refused" : "waits";
+    byID.set(applicationID, { applicationID, queue, outcome, pods });
+  }
+  return [...byID.values()];
 }
 
 /** Matches an application's id, the id without its namespace, or the name of one of its pods. */

@@ -35,15 +35,9 @@ function answer(context: QueryContext, query: Query, io: Io): number {
     printResult(io, json, { applications: estimated }, overview(context, estimated, query.runTime));
     return exitCodes.ok;
   }
-  const matching = statuses.filter((status) => hasName(status, name) || isSubgroupOf(status, name));
+  const matching = statuses.filter((status) => hasName(status, name));
   if (matching.length === 0) return printError(io, notFound(context, statuses, name));
   return explainAll(context, matching, query, io);
-}
-
-/** An optional subgroup is an application of its own, whose ID extends that of its PodGroup. */
-function isSubgroupOf(status: ApplicationStatus, name: string): boolean {
-  const [applicationID] = /^[^/]+\/PodGroup\.[^/]+\/[^/]+/.exec(status.applicationID) ?? [];
-  return applicationID !== undefined && hasName({ ...status, applicationID }, name);
 }
 
 function explainJob({ cluster }: QueryContext, job: string, query: Query, io: Io): number {
@@ -70,7 +64,10 @@ function explainAll(
     const { applicationID, outcome } = status;
     const found = outcome === "waits" ? explain(state, { applicationID }, host) : undefined;
     const startsIn = outcome === "waits" ? findStart(context, applicationID, runTime) : null;
-    return { ...status, explanation: found ?? null, startsIn };
+    // A replay lacks the filters of volumes and devices, so the recorded reason may be the only
+    // one.
+    const isHidden = found?.obstacle === null && context.recorded?.reasons.has(applicationID);
+    return { ...status, explanation: isHidden ? null : (found ?? null), startsIn };
   });
   const lines = explained.map((one) => renderExplained(one, runTime));
   printResult(io, json, { applications: explained }, lines);

@@ -29,7 +29,7 @@ function openFiles(source: Exclude<Source, { readonly kind: "cluster" }>, io: Io
   }
   const loaded = loadState(source.file, source.at, source.nodes);
   if (!loaded.ok) return loaded;
-  const { state, host, warnings = [] } = loaded;
+  const { state, host, recorded, warnings = [] } = loaded;
   warn(io, warnings);
-  return { ok: true, context: { state, host, cluster: null } };
+  return { ok: true, context: { state, host, cluster: null, ...(recorded && { recorded }) } };
 }

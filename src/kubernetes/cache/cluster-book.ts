@@ -4,6 +4,7 @@ import type { Request } from "../../core/contract/input.js";
 import type { Partition } from "../../core/model/partition/partition.js";
 import { groupKey } from "../objects/declarations/pod-group-spec.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
+import type { NodeFacts } from "../objects/read-node.js";
 import type { Action } from "./action.js";
 import { CachedObjects } from "./cached-objects.js";
 import { Cordons } from "./cordons.js";
@@ -110,6 +111,8 @@ export class ClusterBook extends CachedObjects {
   hasRejectedQueues = false;
   /** Receives each decision for the log. */
   onDecision: ((decision: Decision) => void) | undefined;
+  /** Receives each changed node for a recording. */
+  onNode: ((node: NodeFacts) => void) | undefined;
   /** Requests to send before any others. */
   readonly answers: Request[] = [];
   /** Requests to send once the core knows all bound pods. */
@@ -135,7 +138,7 @@ export function findPod(
 /** The pod that a host callback is asked about. */
 export function findMember(
   book: ClusterBook,
-  { applicationID, key }: AskedMember,
+  { applicationID, key }: Pick<AskedMember, "applicationID" | "key">,
 ): Pod | undefined {
   return findPod(book, { applicationID, allocationKey: key });
 }

@@ -6,10 +6,13 @@ import type { MappingSettings } from "../cache/cluster-book.js";
 import type { Decision } from "../cache/decision.js";
 import { Shim } from "../reconcile/shim.js";
 import { type WaitingPod, waitingPods } from "../reconcile/waiting-pods.js";
+import { Recorder } from "../recording/recorder.js";
+import type { RecordSettings } from "../recording/segment-writer.js";
 import type { Api, ApiError } from "./api.js";
 import { ApiFailures } from "./api-failures.js";
 import { CallFeed } from "./call-feed.js";
 import type { GaugeSource } from "./gauges.js";
+import { HistoryStore } from "./history-store.js";
 import { Metrics } from "./metrics.js";
 import { pauseFor } from "./pause.js";
 import { PodGroupPhaseWriter } from "./pod-group-phase.js";
@@ -24,6 +27,8 @@ import type { QueueMaps } from "./watch-cluster.js";
 /** What is scheduled, and how. */
 export interface ReplicaSettings extends MappingSettings {
   readonly queues: QueueMaps;
+  /** Default: nothing is recorded. */
+  readonly record?: RecordSettings;
 }
 
 /** Callbacks for the log of a replica. */
@@ -36,6 +41,9 @@ export interface RunListener extends ScheduleListener {
 const statusPeriodMs = 1000;
 /** The largest share of time spent on computing pending reasons. */
 const maxTimeShare = 0.05;
+/** A crash loses at most this much of the usage history. */
+const historyPeriodMs = 60_000;
+const flushPeriodMs = 1000;
 
 const outages = {
   standby: "This replica is a standby. The Lease names the leader, which has the status.",
@@ -47,6 +55,7 @@ const outages = {
 export class Replica {
   private role: "standby" | "syncing" | "leader" = "standby";
   private shim: Shim;
+  private recorder: Recorder | undefined;
   /** As of the last time that the core was up to date. */
   private waiting: readonly WaitingPod[] = [];
   private readonly failures = new ApiFailures();
@@ -95,7 +104,12 @@ export class Replica {
    */
   async lead(mayAct: () => boolean, signal: AbortSignal): Promise<void> {
     this.role = "syncing";
-    const { queues } = this.settings;
+    const { queues, schedulerName, record } = this.settings;
+    const onNotice = (message: string): void => this.listener.onNotice?.(message);
+    const history = new HistoryStore(this.api, queues.namespace, schedulerName, onNotice);
+    this.shim.history = await history.load();
+    const recorder = record && new Recorder(this.shim, record, onNotice);
+    this.recorder = recorder;
     const scheduling = scheduleCluster(this.api, this.shim, {
       ...{ queues, mayAct, signal, onFault: this.onFault },
       onReady: () => {
@@ -109,10 +123,19 @@ export class Replica {
         }
         this.listener.onReport?.(reason, about);
       },
-      onNotice: (message) => this.listener.onNotice?.(message),
+      onNotice,
       onReaction: (ms) => this.countReaction(ms),
     });
-    await Promise.all([scheduling, this.writeStatuses(signal)]);
+    await Promise.all([
+      scheduling,
+      this.writeStatuses(signal),
+      repeat(historyPeriodMs, signal, async () => {
+        // Until the history is in the state, the state would overwrite it with less.
+        if (mayAct() && this.shim.history === undefined) await history.save(this.shim.state);
+      }),
+      recorder && repeat(flushPeriodMs, signal, () => recorder.flush()),
+    ]);
+    this.recorder = undefined;
     this.role = "standby";
     // A standby must not report stale metrics.
     this.shim = this.newShim();
@@ -120,7 +143,11 @@ export class Replica {
 
   private newShim(): Shim {
     const shim = new Shim(this.settings, defaultConfig());
-    shim.onCall = (call) => this.feed.publish(call);
+    shim.onCall = (call) => {
+      this.recorder?.addCall(call);
+      this.feed.publish(call);
+    };
+    shim.book.onNode = (node) => this.recorder?.addNode(node);
     shim.book.onDecision = this.listener.onDecision;
     return shim;
   }
@@ -148,6 +175,7 @@ export class Replica {
   }
 
   private countReaction(ms: Millis): void {
+    this.recorder?.afterReaction();
     this.metrics.reacted(ms / 1000);
     this.coreMetrics.took(ms / 1000);
     this.listener.onReaction?.(ms);
@@ -163,6 +191,7 @@ export class Replica {
       if (signal.aborted) return;
       const begin = performance.now();
       const waiting = this.listWaiting();
+      this.recorder?.addReasons(waiting);
       const tookMs = performance.now() - begin;
       await Promise.all([
         writer.update(waiting, Date.now()),
@@ -173,4 +202,12 @@ export class Replica {
       await pauseFor(Math.max(statusPeriodMs, tookMs / maxTimeShare), signal);
     }
   }
+}
+
+/** Runs a task after each pause, and a last time when the signal fires. */
+async function repeat(ms: Millis, signal: AbortSignal, task: () => Promise<void>): Promise<void> {
+  do {
+    await pauseFor(ms, signal);
+    await task();
+  } while (!signal.aborted);
 }

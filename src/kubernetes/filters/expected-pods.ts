@@ -12,7 +12,9 @@ import type { PodFacts } from "../objects/pods/read-pod.js";
  * Finds the pod whose constraints apply to a member of the core. A placeholder or a held place has
  * none of its own, and is placed like the pod that it stands for.
  */
-export function podFinder(book: ClusterBook): (member: AskedMember) => ExpectedPod | null {
+export function podFinder(
+  book: ClusterBook,
+): (member: Pick<AskedMember, "applicationID" | "key" | "taskGroupName">) => ExpectedPod | null {
   // The constraints detect changes by identity, so each task group keeps one object.
   const declared = new WeakMap<TaskGroup, ExpectedPod>();
   return (member) => {

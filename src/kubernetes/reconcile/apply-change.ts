@@ -23,6 +23,7 @@ export function applyChange(book: ClusterBook, change: Change, now: Millis): voi
     case "podGone":
       return removePod(book, change.uid);
     case "node":
+      book.onNode?.(change.node);
       return updateNode(book, nodeOf(book, change.node.name), change.node);
     case "nodeGone":
       return updateNode(book, nodeOf(book, change.name), null);

@@ -11,6 +11,7 @@ import { clusterHost } from "../filters/cluster-host.js";
 import { maxTaskGroups } from "../objects/declarations/gang.js";
 import { reportEffects } from "./decisions.js";
 import { GateTimeouts } from "./gangs/gate-timeouts.js";
+import { type SchedulingHistory, withHistory } from "./history.js";
 import { warnOfPartialStarts } from "./partial-starts.js";
 import { onIgnored, toActions } from "./to-actions.js";
 import { nextReconcileAt, reconcileInSteps } from "./to-requests.js";
@@ -35,6 +36,10 @@ export class Shim {
   readonly host: ReturnType<typeof clusterHost>;
   /** Receives each call of the core with its events, before its effects are applied. @internal */
   onCall: ((call: CoreCall) => void) | undefined;
+  /**
+   * The history of the previous leader. It is applied as soon as the queues are known. @internal
+   */
+  history: SchedulingHistory | undefined;
   private readonly gateTimeouts: GateTimeouts;
   private current: SchedulerState;
   private coreWakeAt: Millis | null = null;
@@ -114,6 +119,10 @@ export class Shim {
 
   /** The core schedules nothing until it has received all requests. */
   private *send(backlog: Request[]): Generator<readonly Action[], void> {
+    if (this.history !== undefined && this.book.hasQueues) {
+      this.current = withHistory(this.current, this.history);
+      this.history = undefined;
+    }
     for (let more = true; more; ) {
       const requests = backlog.splice(0, requestsPerCall);
       const maxSteps = backlog.length > 0 ? 0 : stepsPerCall;

@@ -3,6 +3,7 @@ import type { Millis } from "../../core/base/time.js";
 import type { NodeEvent } from "../../core/contract/event.js";
 import type { Input } from "../../core/contract/input.js";
 import type { SchedulerConfig } from "../../core/model/config.js";
+import type { Partition } from "../../core/model/partition/partition.js";
 import { defaultPartition, findPartition } from "../../core/model/partition/partition.js";
 import type { ResourceType } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
@@ -52,10 +53,7 @@ export class Follower implements Scene {
     });
     this.sampler = new Sampler({ resource, jobs: [] });
     const partition = findPartition(state, undefined);
-    for (const { id, total, attributes } of partition?.nodes.rows() ?? []) {
-      this.cluster.set(id, total);
-      recorder.topology.setLabels(id, attributes);
-    }
+    this.setNodes(partition);
     for (const app of partition?.applications.rows() ?? []) this.past.addExisting(app, beginsAt);
   }
 
@@ -75,7 +73,7 @@ export class Follower implements Scene {
 
   /** Adds a call. It must have been made with `events: true`. */
   hear({ requests = [] }: Input, next: Advance): void {
-    const now = next.state.now - this.beginsAt;
+    const now = Math.max(this.world.now, next.state.now - this.beginsAt);
     if (now > this.world.now) this.sample(now);
     this.world.now = now;
     this.state = next.state;
@@ -85,6 +83,25 @@ export class Follower implements Scene {
     this.placements += next.response.newAllocations.length;
     for (const event of next.events) if (event.kind === "node") this.applyNodeEvent(event);
     this.past.applyCall(requests, next);
+  }
+
+  /** Continues with a state that no call has led to. What differs is taken to have happened now. */
+  jumpTo(state: SchedulerState): void {
+    const now = Math.max(this.world.now, state.now - this.beginsAt);
+    if (now > this.world.now) this.sample(now);
+    this.world.now = now;
+    const [before, after] = [this.state, state].map((each) => findPartition(each, undefined));
+    this.state = state;
+    this.setNodes(after);
+    if (before && after) this.past.applyDifference(before, after, this.beginsAt);
+    for (const id of before?.nodes.keys() ?? []) if (!after?.nodes.get(id)) this.cluster.remove(id);
+  }
+
+  private setNodes(partition: Partition | undefined): void {
+    for (const { id, total, attributes } of partition?.nodes.rows() ?? []) {
+      this.cluster.set(id, total);
+      this.recorder.topology.setLabels(id, attributes);
+    }
   }
 
   /**

@@ -5,6 +5,7 @@ import type { AddApplication, Request } from "../../core/contract/input.js";
 import type { RejectedApplication } from "../../core/contract/response.js";
 import { reservationTimeout } from "../../core/flow/application/change-state.js";
 import type { Application } from "../../core/model/application/application.js";
+import type { Partition } from "../../core/model/partition/partition.js";
 import { defaultPartition, findPartition } from "../../core/model/partition/partition.js";
 import { isPositive } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
@@ -47,6 +48,16 @@ export class PastJobs {
     job.settle();
     if (job.history.startedAt === null) return;
     job.history.startedAt = Math.max(...placed.map(({ placedAt }) => placedAt)) - beginsAt;
+  }
+
+  /** Applies what has changed between two states, where no calls were recorded. */
+  applyDifference(before: Partition, after: Partition, beginsAt: Millis): void {
+    for (const old of before.applications.rows()) {
+      const job = this.byId.get(old.id);
+      if (job !== undefined) applyChanges(job, old, after.applications.get(old.id));
+    }
+    for (const app of after.applications.rows())
+      if (!before.applications.get(app.id)) this.addExisting(app, beginsAt);
   }
 
   /** Applies a call that was made with events. */
@@ -126,6 +137,20 @@ export class PastJobs {
     job?.refuse(reason);
     job?.end();
   }
+}
+
+/** @param app  undefined if the application has ended */
+function applyChanges(job: PastJob, old: Application, app: Application | undefined): void {
+  const isIn = (each: Application | undefined, key: string) =>
+    (each?.allocations.get(key) ?? each?.asks.get(key)) !== undefined;
+  for (const key of old.allocations.keys()) if (!app?.allocations.get(key)) job.leave(key, "ended");
+  for (const key of old.asks.keys()) if (!isIn(app, key)) job.leave(key, "dropped");
+  const placed = [...(app?.allocations.rows() ?? [])];
+  for (const { key, shape, resources } of [...placed, ...(app?.asks.rows() ?? [])])
+    if (!isIn(old, key)) job.ask(key, shape.taskGroupName ?? "", resources, shape.placeholder);
+  for (const { key, nodeID } of placed) if (!old.allocations.get(key)) job.place(key, nodeID);
+  job.settle();
+  if (app === undefined) job.end();
 }
 
 function applyMemberEvent(

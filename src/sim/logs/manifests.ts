@@ -43,16 +43,12 @@ export function readManifests(text: string, options: ManifestOptions = {}): Work
   const all = jobsIn(read.objects, config, options.runTime, (text) => warnings.push(text), tally);
   if ("message" in all) return refuse(all.message);
   const resource = mainResource(typesOn(nodes));
-  const capacity = clusterCapacityOf(nodes);
   const startAt = all[0]?.submitAt ?? 0;
   const calendar = startAt > 0 && { calendarStartAt: startAt };
-  const jobs: Job[] = [];
-  for (const job of all) {
-    const misfit = findMisfit(job, capacity);
-    const amount = amountOf(jobSize(job), resource) / unitOf({ resource });
-    if (misfit === undefined) jobs.push({ ...job, submitAt: job.submitAt - startAt });
-    else tally.skip("too-large", misfit, (amount * (job.groups[0]?.runsForMs ?? 0)) / 3_600_000);
-  }
+  const jobs = keepFitting(all, nodes, resource, tally).map((job) => ({
+    ...job,
+    submitAt: job.submitAt - startAt,
+  }));
   // System pods, even finished ones, are kept for months longer than the jobs that use GPUs.
   const counted = jobs.filter((job) => amountOf(jobSize(job), resource) > 0);
   const window = optional(
@@ -77,6 +73,23 @@ function abridge(warnings: readonly string[]): readonly string[] {
   return rest > 0
     ? [...warnings.slice(0, maxWarnings), `and ${plural(rest, "more warning")}`]
     : warnings;
+}
+
+/** Leaves out the jobs that the nodes could never hold, and counts them. */
+export function keepFitting(
+  jobs: readonly Job[],
+  nodes: readonly NodePlan[],
+  resource: string,
+  tally: RowTally,
+): Job[] {
+  const capacity = clusterCapacityOf(nodes);
+  return jobs.filter((job) => {
+    const misfit = findMisfit(job, capacity);
+    const amount = amountOf(jobSize(job), resource) / unitOf({ resource });
+    if (misfit !== undefined)
+      tally.skip("too-large", misfit, (amount * (job.groups[0]?.runsForMs ?? 0)) / 3_600_000);
+    return misfit === undefined;
+  });
 }
 
 /** Only a gang has to fit as a whole. */

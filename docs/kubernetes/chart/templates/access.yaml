@@ -129,6 +129,18 @@ rules:
     resources: [leases]
     resourceNames: [{{ first .Values.schedulerNames }}]
     verbs: [get, update]
+  # Fair-share usage and run times, for the next leader.
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [ganger-history]
+    verbs: [get, patch]
+---
+# The leader fills it. Created here, so that ganger need not be allowed to create ConfigMaps.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: ganger-history
+  namespace: {{ .Release.Namespace }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

@@ -1,0 +1,49 @@
+import { emptyTable } from "../../core/base/table.js";
+import type { RunHistory } from "../../core/model/partition/run-times.js";
+import type { PastUsage } from "../../core/model/queue/past-usage.js";
+import type { SchedulerState } from "../../core/model/state.js";
+
+/** What the core has learned over time, and no object of the cluster shows. */
+export interface SchedulingHistory {
+  /** By parent queue. With and without a half-life, the records measure different things. */
+  readonly usage: readonly {
+    readonly path: string;
+    readonly hasHalfLife: boolean;
+    readonly records: readonly PastUsage[];
+  }[];
+  readonly runTimes: readonly RunHistory[];
+}
+
+/** The fair-share usage and the run times in a state. */
+export function historyOf({ partitions: [partition] }: SchedulerState): SchedulingHistory {
+  const usage = [...(partition?.queues.rows() ?? [])].flatMap(({ path, settings, pastUsage }) =>
+    pastUsage
+      ? { path, hasHalfLife: Boolean(settings.fairShareHalfLifeMs), records: pastUsage }
+      : [],
+  );
+  return { usage, runTimes: [...(partition?.runTimes?.rows() ?? [])] };
+}
+
+/** Adds a history to a state that has its queues. Queues that have changed their kind get none. */
+export function withHistory(state: SchedulerState, history: SchedulingHistory): SchedulerState {
+  const [partition, ...others] = state.partitions;
+  if (partition === undefined) return state;
+  let { queues } = partition;
+  for (const { path, hasHalfLife, records } of history.usage) {
+    const queue = queues.get(path);
+    if (queue === undefined || Boolean(queue.settings.fairShareHalfLifeMs) !== hasHalfLife)
+      continue;
+    // The clock of the previous leader may have been ahead.
+    const pastUsage = records.map((each) => ({
+      ...each,
+      changedAt: Math.min(each.changedAt, state.now),
+    }));
+    queues = queues.set(path, Object.freeze({ ...queue, pastUsage }));
+  }
+  const runTimes = history.runTimes.reduce(
+    (table, each) => table.set(each.user, each),
+    emptyTable<RunHistory>(),
+  );
+  const restored = Object.freeze({ ...partition, queues, ...(runTimes.size > 0 && { runTimes }) });
+  return Object.freeze({ ...state, partitions: Object.freeze([restored, ...others]) });
+}

@@ -1,0 +1,203 @@
+import { groupBy } from "../../core/base/group-by.js";
+import type { Millis } from "../../core/base/time.js";
+import type { Request } from "../../core/contract/input.js";
+import type { SchedulerState } from "../../core/model/state.js";
+import { snapshot } from "../../protocol/snapshot.js";
+import { type ClusterBook, findPod } from "../cache/cluster-book.js";
+import { keyOf, type Pod } from "../cache/entries.js";
+import { podFinder } from "../filters/expected-pods.js";
+import type { NodeFacts } from "../objects/read-node.js";
+import type { CoreCall, Shim } from "../reconcile/shim.js";
+import type { WaitingPod } from "../reconcile/waiting-pods.js";
+import {
+  type CallEntry,
+  type Notes,
+  type PodNote,
+  type ReasonNote,
+  type SegmentHeader,
+  snapshotEnd,
+} from "./format.js";
+import { type RecordSettings, SegmentWriter } from "./segment-writer.js";
+
+const retryMs = 30_000;
+const notesPerLine = 1000;
+const maxNamedPods = 20;
+
+/** Records the calls of one shim. It drops what it cannot write, and never holds up scheduling. */
+export class Recorder {
+  private segment: SegmentWriter | undefined;
+  private written: Promise<void> | undefined;
+  private retryAt: Millis = 0;
+  private lastFault: string | undefined;
+  /** What the present segment already has, as JSON. */
+  private reasons = new Map<string, string>();
+  private taints = new Map<string, string>();
+  private readonly namespaces = new Map<string, unknown>();
+  private readonly findPod: ReturnType<typeof podFinder>;
+
+  /** @param onNotice  hears when recording stops or resumes */
+  constructor(
+    private readonly shim: Shim,
+    private readonly settings: RecordSettings,
+    private readonly onNotice: (message: string) => void,
+  ) {
+    this.findPod = podFinder(shim.book);
+  }
+
+  /** Call this after each reaction. A segment begins only when the core is up to date. */
+  afterReaction(): void {
+    const { segment, shim } = this;
+    if (segment?.fault !== undefined) {
+      if (segment.fault !== this.lastFault)
+        this.onNotice(`recording has stopped, and is retried every 30s: ${segment.fault}`);
+      [this.lastFault, this.segment, this.retryAt] = [
+        segment.fault,
+        undefined,
+        shim.book.now + retryMs,
+      ];
+    }
+    const isDue = this.segment?.isFull ?? shim.book.now >= this.retryAt;
+    if (isDue && !shim.isBusy) this.beginSegment(shim.state, shim.book);
+  }
+
+  /** Records a call of the core. */
+  addCall({ input: { requests = [], maxSteps = 0 }, now: at, response }: CoreCall): void {
+    if (this.segment === undefined) return;
+    const pods = requests.flatMap((request) => this.noteOn(request) ?? []);
+    if (pods.length > 0) this.add({ at, pods, ...this.notesOnNamespaces(pods) });
+    this.add({ at, requests, maxSteps, effects: response.effects } satisfies CallEntry);
+  }
+
+  /** Records the taints of a changed node, which the core is not sent. */
+  addNode({ name, taints }: NodeFacts): void {
+    const text = JSON.stringify(taints);
+    if (this.segment === undefined || text === (this.taints.get(name) ?? "[]")) return;
+    this.taints.set(name, text);
+    this.add({ at: this.shim.book.now, taints: [[name, taints]] });
+  }
+
+  /** Records the changes in those pending reasons that a replay might not find. */
+  addReasons(waiting: readonly WaitingPod[]): void {
+    if (this.segment === undefined) return;
+    const { pods, now: at } = this.shim.book;
+    const own = waiting.filter(
+      ({ uid, kind }) => kind === "refused" || isBeyondCore(pods.get(uid)),
+    );
+    const before = this.reasons;
+    const reasons: ReasonNote[] = [];
+    this.reasons = new Map();
+    for (const [applicationID = "", members] of groupBy(
+      own,
+      ({ uid }) => pods.get(uid)?.facts.applicationID,
+    )) {
+      const [{ queue = "", kind = "gathering", sentence = "" } = {}] = members;
+      const reason = {
+        queue,
+        kind,
+        sentence,
+        pods: members.slice(0, maxNamedPods).map(({ name }) => name),
+      };
+      const text = JSON.stringify(reason);
+      this.reasons.set(applicationID, text);
+      if (before.get(applicationID) !== text) reasons.push({ applicationID, reason });
+    }
+    for (const applicationID of before.keys())
+      if (!this.reasons.has(applicationID)) reasons.push({ applicationID });
+    if (reasons.length > 0) this.add({ at, reasons });
+  }
+
+  /** Writes what has been recorded. Call it about once a second, and at the end. */
+  async flush(): Promise<void> {
+    const { segment } = this;
+    await (segment?.flush() ?? this.written);
+    if (segment === undefined || segment.fault !== undefined || this.lastFault === undefined)
+      return;
+    this.lastFault = undefined;
+    this.onNotice("recording has resumed");
+  }
+
+  private add(entry: Notes | CallEntry): void {
+    this.segment?.add(lineOf(entry));
+  }
+
+  private beginSegment(state: SchedulerState, book: ClusterBook): void {
+    const { now: at } = state;
+    const taints = [...book.nodes.values()].flatMap(({ name, facts }) =>
+      facts?.taints.length ? [[name, facts.taints] as const] : [],
+    );
+    this.taints = new Map(taints.map(([name, own]) => [name, JSON.stringify(own)]));
+    const reasons = [...this.reasons].map(([applicationID, text]) => ({
+      applicationID,
+      reason: JSON.parse(text),
+    }));
+    const namespaces = [...book.namespaces].map(([name, { labels }]) => [name, labels] as const);
+    const pods = [...book.pods.values()];
+    const slots = [...book.applications.values()].flatMap(({ id, submission }) =>
+      [...(submission?.placeholders?.values() ?? [])].flatMap(
+        ({ name, taskGroupName }) => this.noteOnMember(id, name, taskGroupName) ?? [],
+      ),
+    );
+    function* lines(): Generator<string> {
+      yield lineOf({ recording: 1, at } satisfies SegmentHeader);
+      yield* snapshot(state);
+      for (let i = 0; i < pods.length; i += notesPerLine)
+        yield lineOf({ at, pods: pods.slice(i, i + notesPerLine).map(noteOnPod) });
+      yield lineOf({ at, pods: slots, taints, namespaces, reasons } satisfies Notes);
+      yield `${snapshotEnd}\n`;
+    }
+    this.segment = new SegmentWriter(
+      this.settings,
+      at,
+      lines(),
+      this.segment?.flush() ?? this.written,
+    );
+    this.written = this.segment.flush();
+  }
+
+  private noteOn(request: Request): PodNote | undefined {
+    if (request.kind !== "ask" && request.kind !== "allocation") return undefined;
+    const { applicationID, allocationKey, taskGroupName } = request;
+    if (applicationID !== "") return this.noteOnMember(applicationID, allocationKey, taskGroupName);
+    const pod = this.shim.book.pods.get(allocationKey);
+    return pod && { ...noteOnPod(pod), applicationID, key: allocationKey };
+  }
+
+  private noteOnMember(
+    applicationID: string,
+    key: string,
+    taskGroupName = "",
+  ): PodNote | undefined {
+    const pod = this.findPod({ applicationID, key, taskGroupName });
+    const name = findPod(this.shim.book, { applicationID, allocationKey: key })?.facts.name;
+    if (pod === null) return undefined;
+    const { namespace, labels, constraints, hostPorts } = pod;
+    return { applicationID, key, name, namespace, labels, constraints, hostPorts };
+  }
+
+  private notesOnNamespaces(pods: readonly PodNote[]): Pick<Notes, "namespaces"> {
+    const namespaces = pods.flatMap(({ namespace = "" }) => {
+      const labels = this.shim.book.namespaces.get(namespace)?.labels;
+      if (labels === undefined || this.namespaces.get(namespace) === labels) return [];
+      this.namespaces.set(namespace, labels);
+      return [[namespace, labels] as const];
+    });
+    return namespaces.length === 0 ? {} : { namespaces };
+  }
+}
+
+/** Volumes are filtered by objects that are not recorded. */
+function isBeyondCore(pod: Pod | undefined): boolean {
+  return pod !== undefined && (pod.held.as !== "ask" || pod.facts.claims !== undefined);
+}
+
+function noteOnPod(pod: Pod): PodNote {
+  const { uid, name, namespace, labels, constraints, hostPorts, nodeName } = pod.facts;
+  const shared = { namespace, labels, constraints, hostPorts };
+  return pod.application === null || pod.held.as === "foreign"
+    ? { applicationID: "", key: uid, nodeName: nodeName ?? undefined, ...shared }
+    : { applicationID: pod.application.id, key: keyOf(pod), name, ...shared };
+}
+
+function lineOf(entry: object): string {
+  return `${JSON.stringify(entry)}\n`;
+}

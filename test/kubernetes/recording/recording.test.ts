@@ -1,0 +1,166 @@
+import { randomBytes } from "node:crypto";
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
+import { expect, test } from "vitest";
+import { ganger } from "../../support/cli.js";
+import { Folder } from "../../support/folder.js";
+import {
+  annotated,
+  claim,
+  container,
+  foreign,
+  inQueue,
+  labelled,
+  mounting,
+  node,
+  pod,
+  pods,
+  runningOn,
+} from "../support/objects.js";
+import { clusterOf, group, inGroup } from "../support/operator-pods.js";
+import { record } from "../support/recording.js";
+
+const folder = new Folder();
+const minute = 60_000;
+let count = 0;
+const newFolder = () => join(folder.path, `recording-${count++}`);
+const filesIn = (path) => readdirSync(path).map((name) => join(path, name));
+const explain = (path, ...args) => ganger("explain", "--state", path, ...args);
+const sentenceOf = (path, ...args) =>
+  JSON.parse(explain(path, "--json", ...args).stdout).applications[0].pods[0].waitsFor.sentence;
+
+const apart = {
+  spec: {
+    affinity: {
+      podAntiAffinity: {
+        requiredDuringSchedulingIgnoredDuringExecution: [
+          { labelSelector: { matchLabels: { app: "db" } }, topologyKey: "kubernetes.io/hostname" },
+        ],
+      },
+    },
+  },
+};
+const tainted = { spec: { taints: [{ key: "repair", effect: "NoSchedule" }] } };
+
+const reasons = {
+  "a full cluster": [pod("other", runningOn("a1")), pod("p")],
+  "a quota": [node("a2"), pod("other", inQueue("small")), pod("p", inQueue("small"))],
+  "a taint": [node("a1", tainted), pod("p")],
+  "a node selector": [pod("p", { spec: { nodeSelector: { disk: "ssd" } } })],
+  "a pod of another scheduler": [
+    pod("db", container(0), foreign, labelled({ app: "db" }), runningOn("a1")),
+    pod("p", apart),
+  ],
+  "a missing PodGroup": [pod("p", inGroup("none"))],
+  "missing members": [group("g", 3), pod("p", inGroup("g"))],
+  "an unknown queue": [pod("p", inQueue("org"))],
+  "an unbound claim": [claim("data", "none"), pod("p", mounting("data"))],
+};
+
+test.each(
+  Object.keys(reasons).flatMap((name) => [
+    [name, "before"],
+    [name, "after"],
+  ]),
+)(
+  "explain repeats the reason of the live cluster: %s, %s the recording began",
+  async (name, when) => {
+    const [cluster, path] = [clusterOf("a1", when === "before" ? reasons[name] : []), newFolder()];
+    const recording = record(cluster, path);
+    if (when === "after") cluster.add(...reasons[name]);
+    cluster.wait(minute);
+    await recording.flush();
+    expect(sentenceOf(path, "p")).toBe(cluster.pending("p")?.sentence ?? "pending");
+    expect(ganger("replay", path).code).toBe(0);
+  },
+);
+
+test("--at, replay and report span a change of leader", async () => {
+  const [cluster, path] = [clusterOf("a1 a2"), newFolder()];
+  const first = record(cluster, path);
+  cluster.add(group("old", 2), ...pods("old", 2, inGroup("old"))).wait(minute);
+  cluster.add(group("new", 2), ...pods("new", 2, inGroup("new"))).wait(minute);
+  const { sentence } = cluster.pending("new-0");
+  await first.flush();
+  const second = record(cluster.restart(), path);
+  cluster.wait(minute).delete("Pod/old-0", "Pod/old-1").wait(minute);
+  await second.flush();
+
+  expect(sentenceOf(path, "new", "--at", "1970-01-01T00:01:30Z")).toBe(sentence);
+  expect(explain(path, "new").stdout).not.toContain(sentence);
+  expect(explain(path, "--at", "1970-01-01T00:00:01Z").stderr).toContain("and no further");
+  expect(ganger("replay", path).code).toBe(0);
+  const report = ganger("report", path, "--out", join(folder.path, "report.html"));
+  expect([report.code, report.stdout]).toEqual([0, expect.stringMatching(/jobs\s+2\b/)]);
+});
+
+test("no environment variable, command or other annotation is recorded", async () => {
+  const secret = container(1, {
+    command: ["secret"],
+    args: ["secret"],
+    env: [{ name: "secret", value: "secret" }],
+  });
+  const applied = annotated({ "kubectl.kubernetes.io/last-applied-configuration": "secret" });
+  const objects = (name) => [
+    group(name, 1, undefined, applied),
+    pod(name, secret, applied, inGroup(name)),
+    pod(`${name}-other`, secret, applied, foreign, runningOn("a1")),
+  ];
+  const [cluster, path] = [clusterOf("a1", objects("early")), newFolder()];
+  const recording = record(cluster, path);
+  cluster.add(...objects("late")).wait(minute);
+  await recording.flush();
+  const text = filesIn(path)
+    .map((file) => gunzipSync(readFileSync(file)).toString())
+    .join();
+  expect([text.includes("late-other"), text.includes("secret")]).toEqual([true, false]);
+});
+
+test("a recording that is cut off at any byte stays readable", async () => {
+  const [cluster, path] = [clusterOf("a1"), newFolder()];
+  const recording = record(cluster, path);
+  await recording.flush();
+  const [file] = filesIn(path);
+  const snapshotSize = statSync(file).size;
+  for (const each of pods("p", 3)) {
+    cluster.add(each).wait(minute);
+    await recording.flush();
+  }
+  const whole = readFileSync(file);
+  for (let size = snapshotSize; size < whole.length; size += 31) {
+    writeFileSync(file, whole.subarray(0, size));
+    expect([size, ganger("replay", path).code]).toEqual([size, 0]);
+  }
+  writeFileSync(file, whole.subarray(0, 100));
+  expect(ganger("replay", path).stderr).toContain("has no complete snapshot");
+});
+
+test("scheduling goes on while the folder cannot be written, and recording resumes", async () => {
+  const blocker = folder.file("blocker", "");
+  const [cluster, path] = [clusterOf("a1"), join(blocker, "recording")];
+  const recording = record(cluster, path);
+  await recording.flush();
+  expect(cluster.add(pod("p")).wait(3000).nodesOf("p")).toBe("a1");
+  rmSync(blocker);
+  cluster.wait(minute).add(pod("q")).wait(minute);
+  await recording.flush();
+  expect(recording.notices).toEqual([expect.stringContaining("stopped"), "recording has resumed"]);
+  expect(sentenceOf(path, "q")).toBe(cluster.pending("q").sentence);
+});
+
+test("the oldest segments are deleted to stay within the limit, and other files are kept", async () => {
+  const [cluster, path, limit] = [clusterOf("a1"), newFolder(), 100_000];
+  const recording = record(cluster, path, limit);
+  await recording.flush();
+  writeFileSync(join(path, "notes.txt"), "");
+  for (let i = 0; i < 80; i++) {
+    cluster.add(pod(`p${i}`, labelled({ noise: randomBytes(2000).toString("hex") })));
+    cluster.wait(3000).delete(`Pod/p${i}`);
+    await recording.flush();
+    expect(filesIn(path).reduce((sum, file) => sum + statSync(file).size, 0)).toBeLessThan(limit);
+  }
+  expect(readdirSync(path)).toContain("notes.txt");
+  expect([recording.notices, ganger("replay", path).code]).toEqual([[], 0]);
+  expect(explain(path, "--at", "1970-01-01T00:00:10Z").stderr).toContain("and no further");
+});
