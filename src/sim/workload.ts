@@ -1,4 +1,5 @@
 import type { Millis } from "../core/base/time.js";
+import type { PreemptionPolicy } from "../core/model/application/ask.js";
 import type { Disruption, TopologyRequest } from "../core/model/application/gang.js";
 import type { SchedulerConfig } from "../core/model/config.js";
 import type { GangStyle } from "../core/model/profile/profile.js";
@@ -38,6 +39,8 @@ export interface MemberPlan extends MemberSeen {
   readonly topology?: TopologyRequest;
   /** Placement constraints, from `podTags` of `ganger/constraints`. Absent: none. */
   readonly tags?: Readonly<Record<string, string>>;
+  /** Absent: the members can preempt, be preempted and be moved. */
+  readonly preemptionPolicy?: PreemptionPolicy;
 }
 
 /** A job, as a scheduler sees it. */

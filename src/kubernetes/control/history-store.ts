@@ -7,7 +7,7 @@ import { type Api, ApiError } from "./api.js";
 
 const mapName = "ganger-history";
 
-/** A ConfigMap holds 1 MiB. */
+/** A limit for decompression. A ConfigMap itself holds 1 MiB. */
 const maxTextBytes = 2 ** 26;
 
 /**

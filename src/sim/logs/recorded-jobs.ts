@@ -57,18 +57,29 @@ export function jobsOf(pods: Iterable<RecordedPod>, period: RecordedPeriod): Rec
     placedAt && endedAt && !preemptedAt ? endedAt - placedAt : [],
   );
   const medianMs = medianOf(durations) ?? period.endAt - period.startAt;
+  const keepsPlace = keepPlaces(runs);
   const jobs = byApplication
     .flatMap(({ id, runs }) =>
       runs.flatMap((run, i) =>
         jobOf(runs.length > 1 ? `${id}#${i + 1}` : id, run, period, medianMs),
       ),
     )
-    .sort((a, b) => a.submitAt - b.submitAt);
+    .sort((a, b) => a.submitAt - b.submitAt)
+    .map((job) => (keepsPlace ? { ...job, sortKey: job.submitAt } : job));
   const unstarted = runs.filter(({ last }) =>
     last.every(({ placedAt }) => placedAt === undefined),
   ).length;
   const open = runs.filter(({ last }) => last.some(({ endedAt }) => endedAt === undefined)).length;
   return { jobs, unstarted, unfinished: open - unstarted, settings: delaysOf(relevant, runs) };
+}
+
+/** Whether most preempted jobs stayed in their application, and so kept their queue position. */
+function keepPlaces(runs: readonly Run[]): boolean {
+  const restarted = runs.filter(({ first, last }) => first !== last);
+  const kept = restarted.filter(
+    ({ first, last }) => first[0]?.submission.addedAt === last[0]?.submission.addedAt,
+  );
+  return 2 * kept.length > restarted.length;
 }
 
 function delaysOf(pods: readonly RecordedPod[], runs: readonly Run[]): RecordedJobs["settings"] {
@@ -183,6 +194,7 @@ function groupsOf(
       members,
       size: first.size,
       runsForMs: Math.max(1, Math.round(totalMs / members)),
+      preemptionPolicy: first.shape.preemptionPolicy,
       ...optional("topology", topology),
       ...optional("tags", period.tagsOf(first)),
     };

@@ -85,7 +85,6 @@ export function removeJob(job: Job): RemoveApplication {
 
 /** Pods can preempt and be preempted, as on Kubernetes. */
 const preemptionPolicy = Object.freeze({ allowPreemptSelf: true, allowPreemptOther: true });
-const immovable = Object.freeze({ ...preemptionPolicy, movable: false });
 
 /** Asks for one pod. Only the members of a gang belong to a task group. */
 export function askForPod(job: Job, pod: Pod, settings: SimulationSettings): AllocationAsk {
@@ -96,7 +95,7 @@ export function askForPod(job: Job, pod: Pod, settings: SimulationSettings): All
     applicationID: job.id,
     allocationKey: key,
     resourceAsk: group.size,
-    preemptionPolicy,
+    preemptionPolicy: group.preemptionPolicy ?? preemptionPolicy,
   };
   if (job.priority !== undefined) ask.priority = job.priority;
   if (group.tags !== undefined) ask.tags = group.tags;
@@ -105,7 +104,7 @@ export function askForPod(job: Job, pod: Pod, settings: SimulationSettings): All
     ask.placeholder = placeholder;
     // It would come back with placeholders in a new application, for which nothing is held.
     if (settings.profile === "batch" && usesPlaceholders(settings))
-      ask.preemptionPolicy = immovable;
+      ask.preemptionPolicy = { ...preemptionPolicy, ...group.preemptionPolicy, movable: false };
     if (job.topology ?? group.topology) ask.rank = rankOf(key);
   }
   return ask;

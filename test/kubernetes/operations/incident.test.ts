@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -38,6 +39,10 @@ afterAll(async () => {
   await bed?.stop();
 });
 
+/** The output of a command that must succeed. */
+const ganger = (...args) =>
+  execFileSync(process.execPath, [program, ...args], { encoding: "utf8" });
+const podsPath = "/api/v1/namespaces/default/pods";
 const logOf = (name: string) => readFileSync(join(bed.folder, `${name}.log`), "utf8");
 
 /** Runs a replica with the arguments and the service account of the installed Deployment. */
@@ -107,7 +112,12 @@ async function checkQueries(prometheus): Promise<void> {
 }
 
 test("an administrator installs ganger, sees a preemption, and replays it", async () => {
-  await helm(bed, "install", { queues: queuesWith(2) }, "--create-namespace");
+  await helm(
+    bed,
+    "install",
+    { queues: queuesWith(2), record: { enabled: true } },
+    "--create-namespace",
+  );
   const leader = await startReplica("first");
   await until(async () => expect(logOf("first")).toContain("is the leader"));
   const standby = await startReplica("second");
@@ -145,6 +155,7 @@ test("an administrator installs ganger, sees a preemption, and replays it", asyn
   await until(async () => expect((await fetch(`http://${standby.status}/`)).status).toBe(503));
   await until(() => checkQueries(prometheus));
 
+  const incident = new Date().toISOString();
   await end(leader.child, "SIGKILL");
   await until(
     async () => expect(await (await fetch(`http://${standby.status}/`)).text()).toContain(reason),
@@ -152,4 +163,25 @@ test("an administrator installs ganger, sees a preemption, and replays it", asyn
   );
   const { alerts } = await prometheus("alerts");
   expect(alerts.map(({ labels }) => labels.alertname)).toEqual(["GangerHasNoLeader"]);
+
+  await bed.api.delete(`${podsPath}?labelSelector=queue%3Droot.red&gracePeriodSeconds=0`);
+  await until(async () => expect(logOf("second")).toMatch(/gang-started application=\S+blue-tune/));
+  await end(standby.child, "SIGTERM");
+  const recording = join(bed.folder, "recording");
+  expect(ganger("explain", "blue-tune", "--state", recording, "--at", incident)).toContain(reason);
+  expect(ganger("explain", "blue-tune", "--state", recording)).not.toContain(reason);
+  expect(ganger("replay", recording)).toBeTruthy();
+
+  const larger = join(bed.folder, "larger.yaml");
+  writeFileSync(larger, queuesWith(4));
+  const compare = [
+    "compare",
+    "as-is",
+    `queues=${larger}`,
+    "--workload",
+    recording,
+    "--exact",
+    "--seeds=1",
+  ];
+  console.log(ganger(...compare), ganger(...compare, "--json").slice(0, 2500));
 });

@@ -17,6 +17,7 @@ import {
   pod,
   pods,
   runningOn,
+  yunikorn,
 } from "../support/objects.js";
 import { clusterOf, group, inGroup } from "../support/operator-pods.js";
 import { record } from "../support/recording.js";
@@ -54,7 +55,7 @@ const reasons = {
   ],
   "a missing PodGroup": [pod("p", inGroup("none"))],
   "missing members": [group("g", 3), pod("p", inGroup("g"))],
-  "an unknown queue": [pod("p", inQueue("org"))],
+  "an invalid declaration": [pod("p", annotated({ [`${yunikorn}/task-groups`]: "[" }))],
   "an unbound claim": [claim("data", "none"), pod("p", mounting("data"))],
 };
 
@@ -92,7 +93,10 @@ test("--at, replay and report span a change of leader", async () => {
   expect(explain(path, "--at", "1970-01-01T00:00:01Z").stderr).toContain("and no further");
   expect(ganger("replay", path).code).toBe(0);
   const report = ganger("report", path, "--out", join(folder.path, "report.html"));
-  expect([report.code, report.stdout]).toEqual([0, expect.stringMatching(/jobs\s+2\b/)]);
+  expect([report.code, report.stdout]).toEqual([
+    0,
+    expect.stringMatching(/1 done, 0 rejected, 1 unfinished/),
+  ]);
 });
 
 test("no environment variable, command or other annotation is recorded", async () => {
@@ -149,7 +153,7 @@ test("scheduling goes on while the folder cannot be written, and recording resum
   expect(sentenceOf(path, "q")).toBe(cluster.pending("q").sentence);
 });
 
-test("the oldest segments are deleted to stay within the limit, and other files are kept", async () => {
+test("only the oldest segments are deleted to stay within the limit", async () => {
   const [cluster, path, limit] = [clusterOf("a1"), newFolder(), 100_000];
   const recording = record(cluster, path, limit);
   await recording.flush();

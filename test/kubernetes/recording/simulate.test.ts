@@ -1,10 +1,10 @@
 import { join } from "node:path";
-import { test } from "vitest";
+import { expect, test } from "vitest";
 import { ganger } from "../../support/cli.js";
 import { Folder } from "../../support/folder.js";
 import { ObjectCluster } from "../support/object-cluster.js";
-import { annotated, container, gpu, inQueue, nodes, pods } from "../support/objects.js";
-import { group, inGroup } from "../support/operator-pods.js";
+import { annotated, container, gpu, inQueue, merge, nodes, pods } from "../support/objects.js";
+import { group, inGroup, inPhase } from "../support/operator-pods.js";
 import { picker } from "../support/random.js";
 import { record } from "../support/recording.js";
 
@@ -23,7 +23,7 @@ partitions:
 `;
 
 /** Two teams overload six nodes. A preempted job is created again, and runs from its start. */
-async function run(seed: string, queues: string, path: string): Promise<number> {
+async function run(seed: string, queues: string, path: string, failoverAt = 0): Promise<number> {
   const pick = picker(seed);
   const cluster = new ObjectCluster(nodes("a1 a2 a3 b1 b2 b3"), {}, queues).wait(tick);
   let recording = record(cluster, path);
@@ -39,25 +39,32 @@ async function run(seed: string, queues: string, path: string): Promise<number> 
     pods(name, size, inGroup(name), container(gpus), inQueue(team), whole);
   const keysOf = (job) => membersOf(job).map(({ metadata }) => `Pod/${metadata.name}`);
   const [open, waits] = [new Set(jobs), new Map()];
+  /** When the controller of a job next acts, and how. */
+  function stepOf(job): [number, () => unknown] {
+    const keys = keysOf(job);
+    const { metadata, status } = cluster.objects.get(keys[0]) ?? {};
+    if (!metadata)
+      return [job.submitAt, () => cluster.add(group(job.name, job.size), ...membersOf(job))];
+    if (!status?.conditions) return [Number.POSITIVE_INFINITY, () => {}];
+    const startedAt = Date.parse(status.conditions[0].lastTransitionTime);
+    if (!waits.has(job)) waits.set(job, startedAt - job.submitAt);
+    if (metadata.deletionTimestamp)
+      return [
+        Date.parse(metadata.deletionTimestamp),
+        () => cluster.delete(...keys).add(...membersOf(job)),
+      ];
+    const ended = keys.map((key) => merge(cluster.objects.get(key), inPhase("Succeeded")));
+    return [startedAt + job.runsFor, () => cluster.add(...ended) && open.delete(job)];
+  }
   for (let now = tick; open.size > 0; ) {
-    let next = now + tick;
-    for (const job of open) {
-      if (now === job.submitAt) cluster.add(group(job.name, job.size), ...membersOf(job));
-      if (now < job.submitAt) next = Math.min(next, job.submitAt);
-      const { metadata, status } = cluster.objects.get(keysOf(job)[0]) ?? {};
-      if (!status?.conditions) continue;
-      const startedAt = Date.parse(status.conditions[0].lastTransitionTime);
-      if (!waits.has(job)) waits.set(job, startedAt - job.submitAt);
-      const endsAt = Date.parse(metadata.deletionTimestamp) || startedAt + job.runsFor;
-      if (now < endsAt) next = Math.min(next, endsAt);
-      else if (metadata.deletionTimestamp) cluster.delete(...keysOf(job)).add(...membersOf(job));
-      else if (open.delete(job)) cluster.delete(...keysOf(job), `PodGroup/${job.name}`);
-    }
-    if (!process.env.NOR && now < 100 * tick && next >= 100 * tick) {
+    const [[at, act]] = [...open].map(stepOf).sort(([a], [b]) => a - b);
+    const next = Math.min(at, cluster.shim.wakeAt ?? at);
+    if (now < failoverAt && next >= failoverAt) {
       await recording.flush();
       recording = record(cluster.restart(), path);
     }
-    cluster.wait(next - now);
+    if (next > now) cluster.wait(next - now);
+    else act();
     now = next;
   }
   await recording.flush();
@@ -65,24 +72,33 @@ async function run(seed: string, queues: string, path: string): Promise<number> 
 }
 
 const guarantee = `resources: { guaranteed: { ${gpu}: 24 } }`;
+const simulated = (path: string) => JSON.parse(ganger("simulate", path, "--json").stdout);
 
-test.each(
-  [1, 2, 3, 4, 5, 6, 7, 8].flatMap((i) => [
-    ["without guarantees" + i, ""],
-    ["with preemption" + i, guarantee],
-  ]),
-)("a simulated recording of 60 jobs %s has the same mean wait", async (name, settings) => {
-  const path = join(folder.path, name);
-  const waitMs = await run(name, queuesOf(settings), path);
-  const { stdout, stderr } = ganger("simulate", path, "--json");
-  const t = JSON.parse(stdout).total;
-  console.log(
-    "R",
-    name,
-    Math.round(waitMs),
-    t.calibration.recorded.mean,
-    t.wait.mean,
-    (t.wait.mean / waitMs).toFixed(3),
-    t.evictions,
-  );
+/** `SEEDS=8` prints the ratios that the performance page reports. */
+const seeds = Array.from({ length: Number(process.env.SEEDS ?? 1) }, (_, i) => i + 1);
+
+test.each([
+  ["without guarantees", ""],
+  ["with preemption", guarantee],
+])(
+  "simulated recordings of 60 jobs %s have the same mean wait",
+  async (name, settings) => {
+    const ratios = [];
+    for (const seed of seeds) {
+      const path = join(folder.path, `${name}${seed}`);
+      const waitMs = await run(`${name} ${seed}`, queuesOf(settings), path);
+      const { wait, calibration, evictions } = simulated(path).total;
+      expect([calibration.recorded.mean, evictions > 0]).toEqual([Math.round(waitMs), !!settings]);
+      ratios.push(wait.mean / waitMs);
+    }
+    if (seeds.length > 1) console.log(name, ratios.map((ratio) => ratio.toFixed(2)).join(" "));
+    expect(Math.abs(ratios.reduce((a, b) => a + b) / ratios.length - 1)).toBeLessThan(0.1);
+  },
+  300_000,
+);
+
+test("a job that spans a change of leader or a preemption is simulated once", async () => {
+  const path = join(folder.path, "failover");
+  await run("failover", queuesOf(guarantee), path, 100 * tick);
+  expect(simulated(path)).toMatchObject({ done: 60, total: { gangs: 60 } });
 });

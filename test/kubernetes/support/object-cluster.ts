@@ -48,8 +48,9 @@ export class ObjectCluster {
     return this.wait(0);
   }
 
-  restart(): this {
+  restart(history?: Shim["history"]): this {
     this.shim = this.newShim();
+    this.shim.history = history;
     return this.add(...this.objects.values());
   }
 

@@ -1,0 +1,79 @@
+import { expect, test } from "vitest";
+import { ApiError } from "../../../src/kubernetes/control/api.js";
+import { HistoryStore } from "../../../src/kubernetes/control/history-store.js";
+import { historyOf } from "../../../src/kubernetes/reconcile/history.js";
+import { ObjectCluster } from "../support/object-cluster.js";
+import { inQueue, nodes, pod } from "../support/objects.js";
+import { inPhase } from "../support/operator-pods.js";
+import { fakeApi } from "./fake-api.js";
+
+const hour = 3_600_000;
+const queues = `
+partitions:
+  - name: default
+    queues:
+      - name: root
+        submitacl: "*"
+        properties: { fairshare.halflife: 7d }
+        queues: [{ name: blue }, { name: red }]
+`;
+
+/** Blue has used the only node for a day. */
+function usedCluster(): ObjectCluster {
+  const cluster = new ObjectCluster([...nodes("a1"), pod("past", inQueue("blue"))], {}, queues);
+  return cluster
+    .wait(24 * hour)
+    .patch("Pod/past", inPhase("Succeeded"))
+    .wait(hour);
+}
+
+function storeWith(configMap: object, fail = () => undefined) {
+  const notices: string[] = [];
+  const api = fakeApi(({ body }) => fail() ?? Object.assign(configMap, body));
+  return {
+    api,
+    notices,
+    store: new HistoryStore(api, "ns", "ganger", (text) => notices.push(text)),
+  };
+}
+
+test.each([
+  [true, "red"],
+  [false, "blue"],
+])("a new leader that has the history (%s) serves %s first", async (hasHistory, first) => {
+  const [cluster, configMap] = [usedCluster(), {}];
+  const [old, next] = [storeWith(configMap), storeWith(configMap)];
+  await old.store.load();
+  await old.store.save(cluster.shim.state);
+  const saved = historyOf(cluster.shim.state);
+  const history = await next.store.load();
+  expect([history, saved.runTimes.length, next.notices]).toMatchObject([saved, 1, []]);
+
+  cluster.restart(hasHistory ? history : undefined);
+  cluster.add(pod("blue", inQueue("blue")), pod("red", inQueue("red"))).wait(hour);
+  expect(cluster.nodesOf(first)).toBe("a1");
+});
+
+test("an unchanged history is written once", async () => {
+  const [{ state }, { store, api }] = [usedCluster().shim, storeWith({})];
+  await store.load();
+  await store.save(state);
+  await store.save(state);
+  expect(api.asked.map(({ method }) => method)).toEqual(["GET", "PATCH"]);
+});
+
+test("a damaged history is reported and replaced", async () => {
+  const { store, notices, api } = storeWith({ binaryData: { ganger: "AAAA" } });
+  expect(await store.load()).toBeUndefined();
+  await store.save(usedCluster().shim.state);
+  expect([notices.length, api.asked.at(-1).method]).toEqual([1, "PATCH"]);
+});
+
+test("a history that could not be fetched is not overwritten", async () => {
+  const { store, api } = storeWith({}, () => {
+    throw new ApiError(500, "down");
+  });
+  await store.load();
+  await store.save(usedCluster().shim.state);
+  expect(api.asked.map(({ method }) => method)).toEqual(["GET"]);
+});
