@@ -24,7 +24,7 @@ th, td { padding: 0.35rem 0.75rem 0.35rem 0; text-align: left; vertical-align: t
 thead th, .soft { color: var(--soft); font-weight: 400; }
 tbody { border-top: 1px solid var(--line); }
 .amount { text-align: right; white-space: nowrap; }
-.text { min-width: 10rem; overflow-wrap: anywhere; }
+.text { min-width: 15rem; overflow-wrap: anywhere; }
 .bar { position: relative; width: 11rem; height: 0.6rem; margin-top: 0.4rem;
   background: var(--track); }
 .bar > * { position: absolute; height: 100%; }

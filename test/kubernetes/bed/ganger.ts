@@ -3,15 +3,16 @@ import { once } from "node:events";
 import { resolve } from "node:path";
 import type { Bed } from "./start-bed.js";
 
-const program = resolve(import.meta.dirname, "../../../dist/cli/main.js");
+const built = resolve(import.meta.dirname, "../../../dist/cli/main.js");
 
 /**
  * Starts `ganger kubernetes` on a bed; it logs to `NAME.log` in the folder.
  *
+ * @param bed  with `program`, the path of another build's `cli/main.js`
  * @param name  the replica; one that starts again by the same name takes over at once
  */
 export function startGanger(
-  bed: Pick<Bed, "kubeconfig" | "start">,
+  { program = built, ...bed }: Pick<Bed, "kubeconfig" | "start"> & { program?: string },
   name = "ganger",
   ...args: string[]
 ): ChildProcess {

@@ -7,7 +7,7 @@ import { measureClaims } from "./claims.js";
 import { measureDevices } from "./devices.js";
 import { type FullClusterOptions, measureFullCluster } from "./full-cluster.js";
 import { measureBindings, measureExisting, measurePods, removePods } from "./measure.js";
-import { type Side, sides } from "./sides.js";
+import { gangerSides, type Side, type SideOptions, sidesOf } from "./sides.js";
 import { measureStartup } from "./startup.js";
 import { podsOf, type Workload, workloads } from "./workloads.js";
 
@@ -18,6 +18,8 @@ const command = new Command("npm run bench:kubernetes --")
   .option("--case <text>", "only the cases whose name has this text", "")
   .option("--claims", "pods with a ResourceClaim each, instead of those cases")
   .option("--devices", "planning time and memory with devices, without an API server")
+  .option("--observed", "also with a debug log, a recording and an open status page")
+  .option("--baseline <file>", "also the dist/cli/main.js of another build")
   .optionsGroup("Lease renewals and memory on a mock API server, instead:")
   .option("--startup", "a start with 150,000 pods")
   .addOption(new Option("--full", "a full cluster with all features on").conflicts("startup"))
@@ -26,7 +28,7 @@ const command = new Command("npm run bench:kubernetes --")
   .option("--speed <factor>", "divides its run times of two hours on average", positiveInteger, 10)
   .option("--seed <number>", "varies its jobs", positiveInteger, 1);
 
-interface Options extends FullClusterOptions {
+interface Options extends FullClusterOptions, SideOptions {
   readonly runs: number;
   readonly only: string;
   readonly case: string;
@@ -44,9 +46,9 @@ function positiveInteger(text: string): number {
 /** Prints the pods bound per second in each case. */
 export async function main(args: string[]): Promise<void> {
   const values = command.parse(args, { from: "user" }).opts<Options>();
-  if (values.startup) return measureStartup();
+  if (values.startup) return measureStartup(gangerSides(values));
   if (values.full) return measureFullCluster(values);
-  const chosen = sides.filter(({ name }) => name.includes(values.only));
+  const chosen = sidesOf(values).filter(({ name }) => name.includes(values.only));
   if (values.claims) return measureClaims(chosen, values.runs);
   if (values.devices) return measureDevices(values.runs);
   const bed = await startBed();

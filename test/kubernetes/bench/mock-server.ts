@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Json } from "../bed/api.js";
-import { startGanger } from "../bed/ganger.js";
 import { findPorts, openProcesses } from "../bed/processes.js";
+import { plain } from "./sides.js";
 
 /** The objects of a list, made on demand. */
 export interface Collection {
@@ -33,7 +33,11 @@ export interface MockRun {
 }
 
 /** Runs `ganger kubernetes` on a loopback mock until `isOver`, which is polled. */
-export async function runOnMock(cluster: MockCluster, isOver: () => boolean): Promise<MockRun> {
+export async function runOnMock(
+  cluster: MockCluster,
+  isOver: () => boolean,
+  side = plain,
+): Promise<MockRun> {
   const mock = new MockServer(cluster);
   const [port] = await findPorts(1);
   const server = createServer((request, response) =>
@@ -50,7 +54,7 @@ export async function runOnMock(cluster: MockCluster, isOver: () => boolean): Pr
     const kubeconfig = join(processes.folder, "kubeconfig");
     await writeFile(kubeconfig, kubeconfigOf(`http://127.0.0.1:${port}`));
     const startedAt = performance.now();
-    const scheduler = startGanger({ ...processes, kubeconfig });
+    const scheduler = await side.start({ ...processes, kubeconfig });
     while (!isOver()) {
       await sleep(200);
       if (scheduler.exitCode === null && scheduler.signalCode === null) continue;

@@ -1,6 +1,7 @@
 import type { Json } from "../bed/api.js";
 import { container, inTaskGroups, node, pod, runningOn } from "../support/objects.js";
 import { type MockCluster, renderRun, runOnMock } from "./mock-server.js";
+import type { GangerSide } from "./sides.js";
 
 const [podCount, nodeCount] = [150_000, 5000];
 
@@ -59,18 +60,18 @@ function clusterOf(jobSize: number, onBound: () => void): MockCluster {
 }
 
 /** Prints the peak memory and the longest gap between lease renewals. */
-export async function measureStartup(): Promise<void> {
-  for (const jobSize of [10, 1]) {
+export async function measureStartup(sides: readonly GangerSide[]): Promise<void> {
+  for (const [jobSize, side] of [10, 1].flatMap((size) => sides.map((each) => [size, each]))) {
     let boundAt: number | undefined;
     let endAt = performance.now() + 300_000;
     const cluster = clusterOf(jobSize, () => {
       boundAt ??= performance.now();
       endAt = boundAt + 10_000;
     });
-    const run = await runOnMock(cluster, () => performance.now() > endAt);
+    const run = await runOnMock(cluster, () => performance.now() > endAt, side);
     if (boundAt === undefined) throw new Error("no pod was bound");
     console.log(
-      `${podCount} pods of ${JSON.stringify(podAt(0, jobSize)).length} bytes`,
+      `${side.name}: ${podCount} pods of ${JSON.stringify(podAt(0, jobSize)).length} bytes`,
       `in jobs of ${jobSize}:`,
       `first binding after ${((boundAt - run.startedAt) / 1000).toFixed(0)} s,`,
       renderRun(run),

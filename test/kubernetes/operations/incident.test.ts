@@ -19,7 +19,7 @@ partitions:
     queues:
       - name: root
         submitacl: "*"
-        properties: { preemption.delay: 1s }
+        properties: { preemption.delay: 1s, fairshare.halflife: 7d }
         queues:
           - name: blue
             resources: { guaranteed: { vcore: ${blue} } }
@@ -167,10 +167,15 @@ test("an administrator installs ganger, sees a preemption, and replays it", asyn
   await bed.api.delete(`${podsPath}?labelSelector=queue%3Droot.red&gracePeriodSeconds=0`);
   await until(async () => expect(logOf("second")).toMatch(/gang-started application=\S+blue-tune/));
   await end(standby.child, "SIGTERM");
+  const history = await bed.api.get("/api/v1/namespaces/batch/configmaps/ganger-history");
+  expect([Object.keys(history.binaryData), logOf("second").includes("ganger-history")]).toEqual([
+    ["ganger"],
+    false,
+  ]);
   const recording = join(bed.folder, "recording");
   expect(ganger("explain", "blue-tune", "--state", recording, "--at", incident)).toContain(reason);
   expect(ganger("explain", "blue-tune", "--state", recording)).not.toContain(reason);
-  expect(ganger("replay", recording)).toBeTruthy();
+  expect(ganger("replay", recording, "--json")).toContain('"difference": null');
 
   const larger = join(bed.folder, "larger.yaml");
   writeFileSync(larger, queuesWith(4));
@@ -183,5 +188,9 @@ test("an administrator installs ganger, sees a preemption, and replays it", asyn
     "--exact",
     "--seeds=1",
   ];
-  console.log(ganger(...compare), ganger(...compare, "--json").slice(0, 2500));
+  const { settings } = JSON.parse(ganger(...compare, "--json"));
+  const [before, after] = settings.map(
+    ({ queues }) => queues.find(({ queue }) => queue === "root.blue").wait.mean.mean,
+  );
+  expect(after).toBeLessThan(before / 2);
 });

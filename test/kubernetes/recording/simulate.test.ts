@@ -74,8 +74,8 @@ async function run(seed: string, queues: string, path: string, failoverAt = 0): 
 const guarantee = `resources: { guaranteed: { ${gpu}: 24 } }`;
 const simulated = (path: string) => JSON.parse(ganger("simulate", path, "--json").stdout);
 
-/** `SEEDS=8` prints the ratios that the performance page reports. */
-const seeds = Array.from({ length: Number(process.env.SEEDS ?? 1) }, (_, i) => i + 1);
+/** `SEEDS=10` prints the ratios that the performance page reports. */
+const seeds = Array.from({ length: Number(process.env.SEEDS ?? 2) }, (_, i) => i + 1);
 
 test.each([
   ["without guarantees", ""],
@@ -91,7 +91,7 @@ test.each([
       expect([calibration.recorded.mean, evictions > 0]).toEqual([Math.round(waitMs), !!settings]);
       ratios.push(wait.mean / waitMs);
     }
-    if (seeds.length > 1) console.log(name, ratios.map((ratio) => ratio.toFixed(2)).join(" "));
+    if (process.env.SEEDS) console.log(name, ratios.map((ratio) => ratio.toFixed(2)).join(" "));
     expect(Math.abs(ratios.reduce((a, b) => a + b) / ratios.length - 1)).toBeLessThan(0.1);
   },
   300_000,
