@@ -86,6 +86,7 @@ describe("the HTTP endpoint", () => {
       'ganger_queue_used{queue="root",resource="vcore"} 3',
       'ganger_queue_used{queue="root.a",resource="memory"} 10',
       'ganger_queue_used{queue="root.a",resource="vcore"} 3',
+      "ganger_queues_rejected 0",
       "ganger_reaction_seconds_count 1",
       "ganger_reaction_seconds_sum 0.002",
     ]);
