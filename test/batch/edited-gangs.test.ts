@@ -208,3 +208,39 @@ test("sharesApplicationSlot exempts an application from maxapplications", () => 
   cluster.tasks("other", "a", 1, 8);
   expect([cluster.running("part"), cluster.running("other")]).toEqual([1, 0]);
 });
+
+describe("places that a shim gives up or restores", () => {
+  const hold = (gpu) => ({ hold: { resources: { gpu }, durationMs: minute } });
+
+  test("replacementExpected: false frees a held place at once", () => {
+    const { cluster } = clusterOf(nodesOf(3, 8), false);
+    cluster.tasks("job", "a", 3, 8);
+    const [allocationKey] = cluster.jobs.get("job").live.keys();
+    cluster.tasks("next", "a", 1, 8);
+    cluster.fail("job");
+    expect(cluster.running("next")).toBe(0);
+    const release = { kind: "releaseAllocation", applicationID: "job", allocationKey };
+    cluster.send([{ ...release, terminationType: "STOPPED_BY_RM", replacementExpected: false }]);
+    expect(cluster.running("next")).toBe(1);
+  });
+
+  test.each([false, true])("a hold lasts for its duration (restart: %s)", (restarts) => {
+    const { cluster, edit } = clusterOf(nodesOf(3, 8), restarts);
+    cluster.gang("job", "a", [[1, 8]]);
+    edit(needing(1), hold(8));
+    cluster.tasks("next", "a", 2, 8);
+    cluster.wait(minute - second);
+    expect(cluster.running("next")).toBe(1);
+    cluster.wait(2 * second);
+    expect(cluster.running("next")).toBe(2);
+  });
+
+  test("a hold of more than is free preempts nothing", () => {
+    const { cluster, edit } = clusterOf(nodesOf(2, 8), false);
+    cluster.gang("job", "a", [[1, 8]]);
+    cluster.tasks("other", "a", 1, 8);
+    edit(needing(1), hold(16));
+    cluster.wait(hour);
+    expect([cluster.running("job"), cluster.running("other")]).toEqual([1, 1]);
+  });
+});
