@@ -4,7 +4,7 @@ import { isRecordedEffect } from "../protocol/replay/recorded-effect.js";
 import { snapshot } from "../protocol/snapshot.js";
 import { filesOf } from "../sqlite/store-files.js";
 import { renderDifference } from "./difference.js";
-import { exitCodes, type Io, printError, printResult } from "./io.js";
+import { exitCodes, type Io, printError, printResult, printWarnings } from "./io.js";
 import { instantOf, type Moment } from "./moment.js";
 import { OutputError, openOutput } from "./output-file.js";
 import { type Recording, readRecording, replaySegment } from "./recording.js";
@@ -29,6 +29,8 @@ interface Replayed extends Pick<Recording, "calendarStartAt"> {
   readonly state: SchedulerState;
   /** The first effect that this version would not emit. */
   readonly difference: Difference | null;
+  /** Whether some decisions could only be shown, because their filters are not recorded. */
+  readonly isUnchecked: boolean;
 }
 
 /** Prints the recorded effects up to a time and the state then. Returns the exit code. */
@@ -41,7 +43,7 @@ export function runReplay({ file, until, snapshot, json, force }: ReplayArgument
   }
   const read = readRecording(file, source, (recording) => replay(recording, until));
   if (!read.ok) return printError(io, read.message);
-  const { emitted, state, difference, calendarStartAt } = read.answer;
+  const { emitted, state, difference, isUnchecked, calendarStartAt } = read.answer;
   const sources = source.kind === "store" ? filesOf(file) : [file];
   try {
     if (snapshot !== undefined) writeSnapshot(snapshot, sources, state, force);
@@ -58,6 +60,8 @@ export function runReplay({ file, until, snapshot, json, force }: ReplayArgument
     { messages, state: overview, difference },
     renderReplay(emitted, overview, calendarStartAt),
   );
+  if (isUnchecked)
+    printWarnings(io, ["volumes and devices are not recorded, so not every decision was checked"]);
   if (difference === null) return exitCodes.ok;
   printError(io, renderDifference(difference));
   return exitCodes.incomplete;
@@ -78,6 +82,7 @@ function writeSnapshot(
 function replay(recording: Recording, until: Moment | undefined): Replayed {
   const emitted: TimedEffect[] = [];
   let difference: Difference | null = null;
+  let isUnchecked = false;
   let state: SchedulerState | undefined;
   for (const segment of recording.until(instantOf(until, recording))) {
     const replayed = replaySegment(segment, ({ at, effects }, { response }) => {
@@ -85,8 +90,9 @@ function replay(recording: Recording, until: Moment | undefined): Replayed {
       for (const effect of recorded) emitted.push({ at, effect });
     });
     state = replayed.state;
-    difference ??= replayed.difference;
+    if (segment.cluster?.hasClaims) isUnchecked ||= replayed.difference !== null;
+    else difference ??= replayed.difference;
   }
   if (state === undefined) throw new Error("a recording has a beginning");
-  return { emitted, state, difference, calendarStartAt: recording.calendarStartAt };
+  return { emitted, state, difference, isUnchecked, calendarStartAt: recording.calendarStartAt };
 }

@@ -79,7 +79,7 @@ function report(name: string, recording: Recording, file: OutputFile): Reported 
     const replayed = replaySegment({ ...segment, start: () => state }, (call, next) =>
       followed.hear(call, next),
     );
-    difference ??= replayed.difference;
+    if (!segment.cluster?.hasClaims) difference ??= replayed.difference;
   }
   if (follower === undefined) throw new Error("a recording has a beginning");
   const run = follower.record(name, null);

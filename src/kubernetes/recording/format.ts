@@ -27,6 +27,8 @@ export interface PodNote extends Pod {
   readonly key: string;
   readonly name?: string | undefined;
   readonly nodeName?: string | undefined;
+  /** Its volumes or devices restrict its nodes in a way that is not recorded. */
+  readonly hasClaims?: true;
 }
 
 /** A pending reason that the core's state alone may not give, such as a missing PodGroup. */

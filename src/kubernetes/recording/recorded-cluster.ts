@@ -14,6 +14,8 @@ export class RecordedCluster {
   readonly host: HostCallbacks;
   /** By application ID. */
   readonly reasons = new Map<string, NonNullable<ReasonNote["reason"]>>();
+  /** Whether a pod has had volumes or devices, so that a replay may place it elsewhere. */
+  hasClaims = false;
   private readonly pods = new Map<string, PodNote>();
   private readonly nodes = new Map<string, Machine>();
   private readonly foreignPods = new Map<string, readonly PodNote[]>();
@@ -45,6 +47,7 @@ export class RecordedCluster {
 
   applyNotes({ pods = [], taints = [], namespaces = [], reasons = [] }: Notes): void {
     for (const pod of pods) {
+      this.hasClaims ||= pod.hasClaims === true;
       const { applicationID, key, nodeName } = pod;
       this.pods.set(`${applicationID} ${key}`, pod);
       if (nodeName !== undefined) this.foreignPods.set(nodeName, [...this.othersThan(pod), pod]);

@@ -6,6 +6,7 @@ import { snapshot } from "../../protocol/snapshot.js";
 import { type ClusterBook, findPod } from "../cache/cluster-book.js";
 import { keyOf, type Pod } from "../cache/entries.js";
 import { podFinder } from "../filters/expected-pods.js";
+import type { PodFacts } from "../objects/pods/read-pod.js";
 import type { NodeFacts } from "../objects/read-node.js";
 import type { CoreCall, Shim } from "../reconcile/shim.js";
 import type { WaitingPod } from "../reconcile/waiting-pods.js";
@@ -168,10 +169,19 @@ export class Recorder {
     taskGroupName = "",
   ): PodNote | undefined {
     const pod = this.findPod({ applicationID, key, taskGroupName });
-    const name = findPod(this.shim.book, { applicationID, allocationKey: key })?.facts.name;
+    const facts = findPod(this.shim.book, { applicationID, allocationKey: key })?.facts;
     if (pod === null) return undefined;
     const { namespace, labels, constraints, hostPorts } = pod;
-    return { applicationID, key, name, namespace, labels, constraints, hostPorts };
+    const note = {
+      applicationID,
+      key,
+      name: facts?.name,
+      namespace,
+      labels,
+      constraints,
+      hostPorts,
+    };
+    return facts && hasClaims(facts) ? { ...note, hasClaims: true } : note;
   }
 
   private notesOnNamespaces(pods: readonly PodNote[]): Pick<Notes, "namespaces"> {
@@ -185,9 +195,13 @@ export class Recorder {
   }
 }
 
-/** Volumes are filtered by objects that are not recorded. */
 function isBeyondCore(pod: Pod | undefined): boolean {
-  return pod !== undefined && (pod.held.as !== "ask" || pod.facts.claims !== undefined);
+  return pod !== undefined && (pod.held.as !== "ask" || hasClaims(pod.facts));
+}
+
+/** Volumes and devices are filtered by objects that are not recorded. */
+function hasClaims({ claims, devices, resourcesWithoutDevices }: PodFacts): boolean {
+  return (claims ?? devices?.claims ?? resourcesWithoutDevices) !== undefined;
 }
 
 function noteOnPod(pod: Pod): PodNote {
@@ -195,7 +209,13 @@ function noteOnPod(pod: Pod): PodNote {
   const shared = { namespace, labels, constraints, hostPorts };
   return pod.application === null || pod.held.as === "foreign"
     ? { applicationID: "", key: uid, nodeName: nodeName ?? undefined, ...shared }
-    : { applicationID: pod.application.id, key: keyOf(pod), name, ...shared };
+    : {
+        applicationID: pod.application.id,
+        key: keyOf(pod),
+        name,
+        ...shared,
+        ...(hasClaims(pod.facts) && { hasClaims: true }),
+      };
 }
 
 function lineOf(entry: object): string {

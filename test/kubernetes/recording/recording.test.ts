@@ -5,6 +5,7 @@ import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { ganger } from "../../support/cli.js";
 import { Folder } from "../../support/folder.js";
+import { claimingPod, gpuClass, gpuNode, gpus, where, withAttributes } from "../support/devices.js";
 import {
   annotated,
   claim,
@@ -56,6 +57,17 @@ const reasons = {
   "a missing PodGroup": [pod("p", inGroup("none"))],
   "missing members": [group("g", 3), pod("p", inGroup("g"))],
   "an invalid declaration": [pod("p", annotated({ [`${yunikorn}/task-groups`]: "[" }))],
+  "a device selector": [
+    gpuClass,
+    ...gpuNode("b1", [withAttributes({ model: "small" })]),
+    ...claimingPod("p", gpus(1, where('model == "large"'))),
+  ],
+  "devices in use": [
+    gpuClass,
+    ...gpuNode("b1", 2),
+    ...claimingPod("first", gpus(2)),
+    ...claimingPod("p", gpus(1)),
+  ],
   "an unbound claim": [claim("data", "none"), pod("p", mounting("data"))],
 };
 
