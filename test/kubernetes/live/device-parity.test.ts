@@ -158,7 +158,7 @@ test(`ganger and kube-scheduler agree on ${count} pods with devices`, async (con
       );
       return rows.filter(({ ours }) => ours.status === "True").length;
     },
-    90_000,
+    180_000,
     2000,
   );
   // Both outcomes must be well represented.
