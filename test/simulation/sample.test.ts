@@ -21,7 +21,7 @@ const placed = `${contested},topology,replacements,consolidation,elastic,podFilt
 
 test.each([
   [2433, `${contested},edits`],
-  ...[5959, 6088, 6460, 6554].map((seed): [number, string] => [seed, placed]),
+  ...[5959, 6088, 6460, 6554, 6912].map((seed): [number, string] => [seed, placed]),
 ])("the promises hold: --seed %i --with %s --without modern", (seed, features) => {
   expect(simulate(generate(seed, features.split(","), ["modern"]).scenario).violations).toEqual([]);
 });

@@ -84,14 +84,16 @@ export class VictimSet {
       : { app, members: [member], size, cost: baseCostOf(member, surplus, this.view.now) };
     if (base === null) return undefined;
     const checkpoint = this.transaction.checkpoint();
-    if (isWhole && app.gangState?.hasSurplus) this.spareWithin(base.members);
+    // The queue must still borrow without the members that an optional group has already lost.
+    const added = isWhole && surplus > 0 ? this.withoutVictims(base) : base;
+    if (isWhole && app.gangState?.hasSurplus) this.spareWithin(added.members);
     const { surplusIn } = surplus > 0 ? noLoss : this;
     const rule =
       this.shrinking.find((whole) => whole.app === app)?.rule ??
       this.rules.ruleFor({
         app,
-        members: base.members,
-        size: base.size,
+        members: added.members,
+        size: added.size,
         cost: base.cost,
         surplusIn,
       });
@@ -100,7 +102,7 @@ export class VictimSet {
       members: base.members,
       size: base.size,
       rule,
-      cost: this.costOf(base, rule === "consolidation"),
+      cost: this.costOf(added, rule === "consolidation"),
     };
     this.transaction.rollback(checkpoint);
     if (unit && this.allows(unit)) return unit;
@@ -210,6 +212,13 @@ export class VictimSet {
   /** Whether nothing has been evicted or placed for it, so that other preemptors see the same. */
   get isUntouched(): boolean {
     return this.log.length === 0 && this.transaction.placedCount === 0;
+  }
+
+  private withoutVictims(unit: Omit<VictimUnit, "rule">): Omit<VictimUnit, "rule"> {
+    const members = unit.members.filter((member) => !this.unitByMember.has(member));
+    return members.length === unit.members.length
+      ? unit
+      : { ...unit, members, size: totalOf(members) };
   }
 
   private spareWithin(members: readonly MemberEntry[]): void {
