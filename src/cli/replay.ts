@@ -4,7 +4,7 @@ import { isRecordedEffect } from "../protocol/replay/recorded-effect.js";
 import { snapshot } from "../protocol/snapshot.js";
 import { filesOf } from "../sqlite/store-files.js";
 import { renderDifference } from "./difference.js";
-import { exitCodes, type Io, printError, printResult, printWarnings } from "./io.js";
+import { exitCodes, type Io, printError, printResult, warn } from "./io.js";
 import { instantOf, type Moment } from "./moment.js";
 import { OutputError, openOutput } from "./output-file.js";
 import { type Recording, readRecording, replaySegment } from "./recording.js";
@@ -61,7 +61,7 @@ export function runReplay({ file, until, snapshot, json, force }: ReplayArgument
     renderReplay(emitted, overview, calendarStartAt),
   );
   if (isUnchecked)
-    printWarnings(io, ["volumes and devices are not recorded, so not every decision was checked"]);
+    warn(io, ["volumes and devices are not recorded, so not every decision was checked"]);
   if (difference === null) return exitCodes.ok;
   printError(io, renderDifference(difference));
   return exitCodes.incomplete;
