@@ -19,7 +19,7 @@ function read(name: string): string {
 
 describe("the manifests", () => {
   test.each([
-    ["access.yaml", 7],
+    ["access.yaml", 8],
     ["queues.yaml", 1],
     ["user-info-policy.yaml", 2],
     ["queue-policy.yaml", 2],
@@ -57,7 +57,7 @@ describe("the manifests", () => {
 });
 
 describe("the page", () => {
-  const rows = (title: string) => tableIn(sectionNamed(page, title), 0);
+  const rows = (title: string, of = page) => tableIn(sectionNamed(of, title), 0);
 
   test("has each option, as the help has them", () => {
     const options = renderHelp("kubernetes");
@@ -70,7 +70,7 @@ describe("the page", () => {
     const state = createState({ config: aConfig() });
     const text = new Metrics(() => ({ state, waiting: [], isLeader: false })).render();
     const names = [...text.matchAll(/^# TYPE (\S+)/gm)].map(([, name]) => name);
-    const onPage = rows("Probes and metrics").flatMap(
+    const onPage = rows("Metrics and alerts", readPage("guides/operating.md")).flatMap(
       ([cell = ""]) => cell.match(/ganger_\w+/g) ?? [],
     );
     expect(onPage.sort()).toEqual(names.sort());

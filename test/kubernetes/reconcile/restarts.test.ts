@@ -1,10 +1,12 @@
 import fc from "fast-check";
-import { test } from "vitest";
+import { expect, test } from "vitest";
 import { amountOf, fits, noResources, plus } from "../../../src/core/model/resources/resources.js";
 import type { PodFacts } from "../../../src/kubernetes/objects/pods/read-pod.js";
 import { aConfig } from "../../../src/testing/index.js";
 import { disagreements } from "../support/agreement.js";
 import { aGang, aPod, FakeKubernetes, gangPods } from "../support/fake-kubernetes.js";
+import { ObjectCluster } from "../support/object-cluster.js";
+import { inPodGroup, nodes, podGroup, pods, queueFile, rack } from "../support/objects.js";
 
 const size = "vcore=1000 pods=1";
 const max = 9;
@@ -179,4 +181,15 @@ test("whenever the scheduler is killed, gangs are whole, quotas hold and nothing
     }),
     { numRuns: Number(process.env["RUNS"] ?? 200) },
   );
+});
+
+test("a gang whose successes have met its minimum stays in its rack after a restart", () => {
+  const inRack = { schedulingConstraints: { topology: [{ key: rack }] } };
+  const cluster = new ObjectCluster(
+    [...nodes("a1 a2"), podGroup("job", 1, inRack), ...pods("job", 4, inPodGroup("job"))],
+    {},
+    `${queueFile}    topologylevels: [${rack}]`,
+  ).wait(5000);
+  cluster.add(...nodes("b1")).patch("Pod/job-0", { status: { phase: "Succeeded" } });
+  expect(cluster.wait(5000).restart().wait(5000).nodesOf("job")).not.toContain("b1");
 });

@@ -71,6 +71,16 @@ function countGroups(
   for (const { taskGroupName } of deferred ?? [])
     add(groups.get(taskGroupName) ?? { name: taskGroupName }, 1);
   for (const { facts } of app.members) add(coreGroupOf(gang, facts), 0);
+  // If successes have used up the minimum, the remaining pods must still keep to the topology.
+  const all = [...groups.values()];
+  if (
+    all.every(({ minMember }) => minMember === 0) &&
+    [gang, ...all].some((each) => each.topology)
+  ) {
+    const live = [...app.members].filter(({ facts }) => !facts.isLeaving && !facts.isGated);
+    const member = live.find(({ facts }) => facts.nodeName !== null) ?? live[0];
+    if (member !== undefined) add(coreGroupOf(gang, member.facts), 1);
+  }
   // The first pods of a role may come after the start, and must find its topology request.
   for (const { name: taskGroupName, roles = [] } of gang.taskGroups) {
     for (const { name: role } of roles) add(coreGroupOf(gang, { taskGroupName, role }), 0);
