@@ -142,7 +142,12 @@ function index(book: ClusterBook, pod: Pod, operation: "add" | "delete"): void {
   if (application !== null && facts.podGroup !== null) {
     book.podsByGroup[operation](groupKeyOf(facts), pod);
   }
-  if (facts.hasEnded) return book.succeeded[operation](facts.applicationID, pod);
+  if (facts.hasEnded) {
+    // Its application may have ended, and another one with the same ID counts its success.
+    const current = book.applications.get(facts.applicationID);
+    if (current !== undefined) book.dirty.applications.add(current);
+    return book.succeeded[operation](facts.applicationID, pod);
+  }
   for (const { name } of claims) book.podsByClaim[operation](`${namespace}/${name}`, pod);
   if (application !== null) indexWorkload(book, pod, operation);
   if (application !== null && nodeName === null) book.podsByJob[operation](jobKeyOf(facts), pod);

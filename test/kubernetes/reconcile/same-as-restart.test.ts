@@ -11,3 +11,7 @@ test("after any changes, no pod is pending that a restart would bind", {
   expect(mean("bindings")).toBeGreaterThan(3);
   expect(mean("comparisons")).toBeGreaterThan(10);
 });
+
+test("a tree is planned again when a success of its earlier application is deleted", () => {
+  expect(runEdits(1344).comparisons).toBeGreaterThan(0);
+});
