@@ -1,3 +1,4 @@
+import type { Millis } from "../core/base/time.js";
 import type { HostCallbacks } from "../core/contract/host.js";
 import type { SchedulerState } from "../core/model/state.js";
 import type { RecordedCluster } from "../kubernetes/recording/recorded-cluster.js";
@@ -8,7 +9,7 @@ import { stateAt } from "../sim/run/simulate.js";
 import { errorAt } from "./error-at.js";
 import type { LoadError } from "./load-queues.js";
 import { loadRun } from "./load-run.js";
-import { instantOf, type Moment, TimeError } from "./moment.js";
+import { instantOf, type Moment, renderInstant, TimeError } from "./moment.js";
 import { builtInCallbacks, type Recording, readRecording, replaySegment } from "./recording.js";
 import { asItIs } from "./run-settings.js";
 import { openSource } from "./source-file.js";
@@ -72,7 +73,9 @@ function stateIn(recording: Recording, at: Moment | undefined): StateLoaded {
   const { state, unapplied } = replaySegment(last);
   const { cluster: recorded } = last;
   const host = recorded?.host ?? builtInCallbacks();
-  if (unapplied.length === 0) return { ok: true, state, host, ...(recorded && { recorded }) };
+  const warnings = recorded && at && warnOfGap(state.now, instantOf(at, recording));
+  if (unapplied.length === 0)
+    return { ok: true, state, host, ...(recorded && { recorded, warnings: warnings ?? [] }) };
   throw new MalformedCall(`an effect cannot be applied: ${JSON.stringify(unapplied[0])}`);
 }
 
@@ -96,4 +99,10 @@ function simulateScenario(file: string, at: Moment | undefined, nodes?: string):
     if (!(error instanceof TimeError)) throw error;
     return { ok: false, message: `${file} ${error.message}` };
   }
+}
+
+/** The scheduler may have been idle or down since its last call, or the recording incomplete. */
+function warnOfGap(recordedAt: Millis, askedAt: Millis): string[] {
+  if (askedAt - recordedAt <= 60_000) return [];
+  return [`nothing was recorded between ${renderInstant(recordedAt)} and that time`];
 }

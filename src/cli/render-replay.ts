@@ -2,6 +2,7 @@ import type { Millis } from "../core/base/time.js";
 import type { Effect } from "../core/contract/response.js";
 import type { SchedulerState } from "../core/model/state.js";
 import type { ApplicationStatus } from "../kubernetes/exports/application-status.js";
+import type { RecordedCluster } from "../kubernetes/recording/recorded-cluster.js";
 import { count } from "../query/render-amount.js";
 import { renderMessage } from "../report/render-message.js";
 import { countStates } from "../watch/records/count-states.js";
@@ -27,13 +28,14 @@ export interface Overview {
 }
 
 /** Counts nodes and applications, and lists the pending applications. */
-export function overviewOf(state: SchedulerState): Overview {
+export function overviewOf(state: SchedulerState, recorded?: RecordedCluster): Overview {
+  const host = recorded?.host ?? builtInCallbacks();
   const apps = state.partitions.flatMap(({ applications }) => [...applications.rows()]);
   return {
     now: state.now,
     nodes: state.partitions.reduce((sum, { nodes }) => sum + nodes.size, 0),
     applications: countStates(apps),
-    waiting: statusesOf({ state, host: builtInCallbacks(), cluster: null }).filter(
+    waiting: statusesOf({ state, host, cluster: null, ...(recorded && { recorded }) }).filter(
       ({ outcome }) => outcome !== "runs",
     ),
   };

@@ -1,4 +1,5 @@
 import type { SchedulerState } from "../core/model/state.js";
+import type { RecordedCluster } from "../kubernetes/recording/recorded-cluster.js";
 import type { Difference } from "../protocol/replay/difference.js";
 import { isRecordedEffect } from "../protocol/replay/recorded-effect.js";
 import { snapshot } from "../protocol/snapshot.js";
@@ -27,6 +28,7 @@ export interface ReplayArguments {
 interface Replayed extends Pick<Recording, "calendarStartAt"> {
   readonly emitted: readonly TimedEffect[];
   readonly state: SchedulerState;
+  readonly cluster: RecordedCluster | undefined;
   /** The first effect that this version would not emit. */
   readonly difference: Difference | null;
   /** Whether some decisions could only be shown, because their filters are not recorded. */
@@ -52,7 +54,7 @@ export function runReplay({ file, until, snapshot, json, force }: ReplayArgument
     return printError(io, fault.message);
   }
 
-  const overview = overviewOf(state);
+  const overview = overviewOf(state, read.answer.cluster);
   const messages = emitted.map(({ at, effect }) => ({ at, ...effect }));
   printResult(
     io,
@@ -83,16 +85,24 @@ function replay(recording: Recording, until: Moment | undefined): Replayed {
   const emitted: TimedEffect[] = [];
   let difference: Difference | null = null;
   let isUnchecked = false;
+  let cluster: RecordedCluster | undefined;
   let state: SchedulerState | undefined;
   for (const segment of recording.until(instantOf(until, recording))) {
     const replayed = replaySegment(segment, ({ at, effects }, { response }) => {
       const recorded = effects?.filter(isRecordedEffect) ?? response.effects;
       for (const effect of recorded) emitted.push({ at, effect });
     });
-    state = replayed.state;
+    [state, cluster] = [replayed.state, segment.cluster];
     if (segment.cluster?.hasClaims) isUnchecked ||= replayed.difference !== null;
     else difference ??= replayed.difference;
   }
   if (state === undefined) throw new Error("a recording has a beginning");
-  return { emitted, state, difference, isUnchecked, calendarStartAt: recording.calendarStartAt };
+  return {
+    emitted,
+    state,
+    cluster,
+    difference,
+    isUnchecked,
+    calendarStartAt: recording.calendarStartAt,
+  };
 }

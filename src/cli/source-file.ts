@@ -29,6 +29,8 @@ export function openSource(file: string): SourceFile {
   });
   if (!read.ok) return read;
   const { text } = read;
+  if (text.startsWith('{"recording":'))
+    return { ok: false, message: `${file} is a part of a recording; name its folder instead` };
   if (text.startsWith('{"snapshot":')) return { ok: true, kind: "snapshot", text };
   if (text.trimStart().startsWith("{") && !isManifest(text) && !isSacct(text))
     return { ok: true, kind: "trace", text };

@@ -77,10 +77,15 @@ function withRecorded(
   return [...byID.values()];
 }
 
-/** Matches an application's id, the id without its namespace, or the name of one of its pods. */
+/**
+ * Matches an application's id or its end, the name of its workload in an id of the form
+ * `NAMESPACE/KIND/NAME/UID`, or the name of one of its pods. A namespace may precede the last two.
+ */
 export function hasName({ applicationID, pods }: ApplicationStatus, name: string): boolean {
-  const isItsID = applicationID === name || applicationID.endsWith(`/${name}`);
-  return isItsID || pods.some((pod) => pod.name === name);
+  if (applicationID === name || applicationID.endsWith(`/${name}`)) return true;
+  const [namespace, , workload] = applicationID.split("/");
+  const own = name.startsWith(`${namespace}/`) ? name.slice(name.indexOf("/") + 1) : name;
+  return own === workload || pods.some((pod) => pod.name === own);
 }
 
 type Cause = NonNullable<PodSchedulingStatus["waitsFor"]>;

@@ -113,7 +113,8 @@ function notFound(
 ): string {
   const waiting = statuses.filter(({ outcome }) => outcome !== "runs");
   const ids = waiting.slice(0, 5).map(({ applicationID }) => applicationID);
-  const rest = ids.length === 0 ? "nothing is pending" : `pending: ${ids.join(", ")}`;
+  const more = waiting.length > ids.length ? ` and ${waiting.length - ids.length} more` : "";
+  const rest = ids.length === 0 ? "nothing is pending" : `pending: ${ids.join(", ")}${more}`;
   return findPast(context, name) ?? `there is no application or pod ${quote(name)}; ${rest}`;
 }
 

@@ -4,6 +4,7 @@ import type { Request } from "../../core/contract/input.js";
 import type { Partition } from "../../core/model/partition/partition.js";
 import { groupKey } from "../objects/declarations/pod-group-spec.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
+import type { NamespaceFacts } from "../objects/read-namespace.js";
 import type { NodeFacts } from "../objects/read-node.js";
 import type { Action } from "./action.js";
 import { CachedObjects } from "./cached-objects.js";
@@ -111,8 +112,9 @@ export class ClusterBook extends CachedObjects {
   hasRejectedQueues = false;
   /** Receives each decision for the log. */
   onDecision: ((decision: Decision) => void) | undefined;
-  /** Receives each changed node for a recording. */
+  /** They receive each changed node and namespace for a recording. */
   onNode: ((node: NodeFacts) => void) | undefined;
+  onNamespace: ((namespace: NamespaceFacts) => void) | undefined;
   /** Requests to send before any others. */
   readonly answers: Request[] = [];
   /** Requests to send once the core knows all bound pods. */

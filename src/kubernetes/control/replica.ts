@@ -148,6 +148,7 @@ export class Replica {
       this.feed.publish(call);
     };
     shim.book.onNode = (node) => this.recorder?.addNode(node);
+    shim.book.onNamespace = (namespace) => this.recorder?.addNamespace(namespace);
     shim.book.onDecision = this.listener.onDecision;
     return shim;
   }

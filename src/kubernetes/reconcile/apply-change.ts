@@ -28,6 +28,7 @@ export function applyChange(book: ClusterBook, change: Change, now: Millis): voi
     case "nodeGone":
       return updateNode(book, nodeOf(book, change.name), null);
     case "namespace":
+      book.onNamespace?.(change.namespace);
       return updateNamespace(book, change.namespace);
     case "podGroup": {
       const { namespace, name, format } = change.podGroup;

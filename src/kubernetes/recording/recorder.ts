@@ -7,6 +7,7 @@ import { type ClusterBook, findPod } from "../cache/cluster-book.js";
 import { keyOf, type Pod } from "../cache/entries.js";
 import { podFinder } from "../filters/expected-pods.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
+import type { NamespaceFacts } from "../objects/read-namespace.js";
 import type { NodeFacts } from "../objects/read-node.js";
 import type { CoreCall, Shim } from "../reconcile/shim.js";
 import type { WaitingPod } from "../reconcile/waiting-pods.js";
@@ -33,7 +34,6 @@ export class Recorder {
   /** What the present segment already has, as JSON. */
   private reasons = new Map<string, string>();
   private taints = new Map<string, string>();
-  private readonly namespaces = new Map<string, unknown>();
   private readonly findPod: ReturnType<typeof podFinder>;
 
   /** @param onNotice  hears when recording stops or resumes */
@@ -65,7 +65,7 @@ export class Recorder {
   addCall({ input: { requests = [], maxSteps = 0 }, now: at, response }: CoreCall): void {
     if (this.segment === undefined) return;
     const pods = requests.flatMap((request) => this.noteOn(request) ?? []);
-    if (pods.length > 0) this.add({ at, pods, ...this.notesOnNamespaces(pods) });
+    if (pods.length > 0) this.add({ at, pods });
     this.add({ at, requests, maxSteps, effects: response.effects } satisfies CallEntry);
   }
 
@@ -75,6 +75,11 @@ export class Recorder {
     if (this.segment === undefined || text === (this.taints.get(name) ?? "[]")) return;
     this.taints.set(name, text);
     this.add({ at: this.shim.book.now, taints: [[name, taints]] });
+  }
+
+  /** Records the labels of a changed namespace, which pod affinity can select. */
+  addNamespace({ name, labels }: NamespaceFacts): void {
+    this.add({ at: this.shim.book.now, namespaces: [[name, labels]] });
   }
 
   /** Records the changes in those pending reasons that a replay might not find. */
@@ -182,16 +187,6 @@ export class Recorder {
       hostPorts,
     };
     return facts && hasClaims(facts) ? { ...note, hasClaims: true } : note;
-  }
-
-  private notesOnNamespaces(pods: readonly PodNote[]): Pick<Notes, "namespaces"> {
-    const namespaces = pods.flatMap(({ namespace = "" }) => {
-      const labels = this.shim.book.namespaces.get(namespace)?.labels;
-      if (labels === undefined || this.namespaces.get(namespace) === labels) return [];
-      this.namespaces.set(namespace, labels);
-      return [[namespace, labels] as const];
-    });
-    return namespaces.length === 0 ? {} : { namespaces };
   }
 }
 

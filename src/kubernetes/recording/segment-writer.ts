@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { appendFile, mkdir, readdir, rm, stat } from "node:fs/promises";
+import { appendFile, constants, mkdir, readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
@@ -115,7 +115,9 @@ export class SegmentWriter {
     if (size > maxBytes)
       throw new Error(`a segment needs more than the limit of ${maxBytes} bytes`);
     if (size + this.otherBytes > maxBytes) await this.prune(size);
-    await appendFile(this.path, data, { mode: 0o640 });
+    // If the file has been moved away, a new one without a snapshot would be unreadable.
+    const flag = this.start.bytes === 0 ? "a" : constants.O_WRONLY | constants.O_APPEND;
+    await appendFile(this.path, data, { mode: 0o640, flag });
     part.length += text.length;
     part.bytes += data.length;
   }

@@ -18,6 +18,7 @@ export interface RecordedPod {
   /** When the core first had it. */
   readonly askedAt: Millis;
   placedAt?: Millis | undefined;
+  nodeID?: string | undefined;
   endedAt?: Millis | undefined;
   preemptedAt?: Millis;
 }
@@ -79,6 +80,7 @@ export class RecordedPods {
     this.all.set(name.allocationKey, Object.assign(pod, { submission, shape, endedAt: undefined }));
     // A binding may have been denied.
     pod.placedAt = allocation && (pod.placedAt ?? now);
+    pod.nodeID = allocation?.nodeID;
     if (allocation?.released === "PREEMPTED_BY_SCHEDULER") pod.preemptedAt ??= now;
   }
 }

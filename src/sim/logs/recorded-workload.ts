@@ -35,7 +35,9 @@ const taintsKey = "ganger/taints";
 /** The jobs of a recording, with the queues and nodes that the cluster had at its end. */
 export function workloadOfRecording(replayed: Replayed): WorkloadRead {
   const { pods, last, cluster, startAt } = replayed;
-  const rows = [...(last.partitions[0]?.nodes.rows() ?? [])].filter((node) => node.schedulable);
+  const used = new Set(pods.map(({ nodeID }) => nodeID));
+  const all = [...(last.partitions[0]?.nodes.rows() ?? [])];
+  const rows = all.filter((node) => node.schedulable);
   const taintSets = new Map(
     rows.map(({ id }) => [JSON.stringify(cluster.taintsOf(id)), cluster.taintsOf(id)]),
   );
@@ -70,6 +72,8 @@ export function workloadOfRecording(replayed: Replayed): WorkloadRead {
   const resource = mainResource(typesOn(nodes));
   const tally = new RowTally();
   const jobs = keepFitting(recorded.jobs, nodes, resource, tally);
+  const kept = new Set(nodes.map(({ id }) => id));
+  const lost = all.filter(({ id }) => used.has(id) && !kept.has(id)).length;
   const name = `${plural(jobs.length, "job")} of a recording on ${plural(nodes.length, "node")}`;
   const workload = {
     name,
@@ -79,11 +83,17 @@ export function workloadOfRecording(replayed: Replayed): WorkloadRead {
     resource,
     calendarStartAt: startAt,
   };
-  const read = catchInputError(() => withAccount(workload, tally, warningsOf(replayed, recorded)));
+  const read = catchInputError(() =>
+    withAccount(workload, tally, warningsOf(replayed, recorded, lost)),
+  );
   return read.ok ? { ...read, settings: { ...read.settings, ...recorded.settings } } : read;
 }
 
-function warningsOf(replayed: Replayed, { unfinished, unstarted }: RecordedJobs): string[] {
+function warningsOf(
+  replayed: Replayed,
+  { unfinished, unstarted }: RecordedJobs,
+  lost: number,
+): string[] {
   const { first, last } = replayed;
   const before = first.partitions[0]?.nodes.size ?? 0;
   const after = last.partitions[0]?.nodes.size ?? 0;
@@ -93,6 +103,7 @@ function warningsOf(replayed: Replayed, { unfinished, unstarted }: RecordedJobs)
       `${plural(unstarted, "job")} still waited at the end, and will run for the median time`,
     before !== after &&
       `it begins with ${plural(before, "node")}; the ${after} at its end are simulated`,
+    lost > 0 && `it leaves out ${plural(lost, "node")} that ran jobs but ended cordoned or tainted`,
     replayed.hasReloads && "its queues were changed; the last ones are simulated",
   ].filter((warning) => warning !== false);
 }

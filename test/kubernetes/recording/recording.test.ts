@@ -15,12 +15,13 @@ import {
   labelled,
   mounting,
   node,
+  object,
   pod,
   pods,
   runningOn,
   yunikorn,
 } from "../support/objects.js";
-import { clusterOf, group, inGroup } from "../support/operator-pods.js";
+import { clusterOf, group, inGroup, ownedBy } from "../support/operator-pods.js";
 import { record } from "../support/recording.js";
 
 const folder = new Folder();
@@ -179,4 +180,60 @@ test("only the oldest segments are deleted to stay within the limit", async () =
   expect(readdirSync(path)).toContain("notes.txt");
   expect([recording.notices, ganger("replay", path).code]).toEqual([[], 0]);
   expect(explain(path, "--at", "1970-01-01T00:00:10Z").stderr).toContain("and no further");
+});
+
+test("a Job is found by its name, and a time after the end gives a warning", async () => {
+  const [cluster, path] = [clusterOf("a1", [pod("other")]), newFolder()];
+  const recording = record(cluster, path);
+  const selector = { spec: { nodeSelector: { disk: "ssd" } } };
+  cluster.add(pod("train-x1", ownedBy("Job", "train"), selector)).wait(minute);
+  await recording.flush();
+  const { sentence } = cluster.pending("train-x1");
+  for (const name of ["train", "default/train", "default/train-x1"])
+    expect(sentenceOf(path, name)).toBe(sentence);
+  expect(ganger("replay", path).stdout).toContain(sentence);
+  expect(explain(path, "--at", "1970-01-02T00:00:00Z").stderr).toContain("nothing was recorded");
+  expect(ganger("replay", filesIn(path)[0]).stderr).toContain("name its folder");
+});
+
+test("a new segment begins if the open one is deleted", async () => {
+  const [cluster, path] = [clusterOf("a1"), newFolder()];
+  const recording = record(cluster, path);
+  await recording.flush();
+  rmSync(filesIn(path)[0]);
+  cluster.add(...pods("p", 2)).wait(3000);
+  await recording.flush();
+  cluster.wait(minute).wait(minute);
+  await recording.flush();
+  expect(sentenceOf(path, "p-1")).toBe(cluster.pending("p-1").sentence);
+});
+
+test("a change of namespace labels is replayed", async () => {
+  const term = {
+    labelSelector: { matchLabels: { app: "db" } },
+    namespaceSelector: { matchLabels: { team: "a" } },
+    topologyKey: "kubernetes.io/hostname",
+  };
+  const podAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [term] };
+  const cluster = clusterOf("a1", [
+    object("v1", "Namespace", "default"),
+    pod("db", container(0), labelled({ app: "db" })),
+    pod("p", { spec: { affinity: { podAffinity } } }),
+  ]);
+  const path = newFolder();
+  const recording = record(cluster, path);
+  cluster.patch("Namespace/default", labelled({ team: "a" })).wait(minute);
+  await recording.flush();
+  expect([cluster.nodesOf("p"), ganger("replay", path).code]).toEqual(["a1", 0]);
+});
+
+test("a simulation warns of a node that was used, and tainted by the end", async () => {
+  const [cluster, path] = [clusterOf("a1 a2"), newFolder()];
+  const recording = record(cluster, path);
+  cluster
+    .add(...pods("p", 2))
+    .wait(minute)
+    .patch("Node/a2", tainted);
+  await recording.flush();
+  expect(ganger("simulate", path).stderr).toContain("leaves out 1 node");
 });

@@ -9,6 +9,7 @@ export function record(cluster: ObjectCluster, directory: string, maxBytes = 2 *
   const recorder = new Recorder(shim, { directory, maxBytes }, (text) => notices.push(text));
   shim.onCall = (call) => recorder.addCall(call);
   shim.book.onNode = (node) => recorder.addNode(node);
+  shim.book.onNamespace = (namespace) => recorder.addNamespace(namespace);
   const react = shim.react.bind(shim);
   shim.react = (...args) => {
     const actions = react(...args);
