@@ -134,7 +134,12 @@ export function takeHeldPlace(names: TypeNames, ask: MemberEntry, node: NodeEntr
   dropHeldPlace(local ?? match);
 }
 
-function shrinkRemainder(names: TypeNames, { app, size }: MemberEntry, node: NodeEntry): void {
+/** Takes a size out of an application's remainder, first on a node if one is given. */
+export function shrinkRemainder(
+  names: TypeNames,
+  { app, size }: Pick<MemberEntry, "app" | "size">,
+  node?: NodeEntry,
+): void {
   const due = names.amountsOf(size.resources);
   for (const place of heldPlacesOf(app, "remainder").sort(
     ascending((each) => Number(each.node !== node)),
@@ -154,7 +159,7 @@ function shrinkRemainder(names: TypeNames, { app, size }: MemberEntry, node: Nod
         app,
         shape: place.shape,
         size: names.sizeOf(names.resourcesOf(left)),
-        node: place.node ?? node,
+        node: must(place.node ?? node, "a held place has a node"),
         hold,
       });
   }

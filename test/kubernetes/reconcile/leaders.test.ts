@@ -314,3 +314,23 @@ test("the group that a JobSet names comes before the one that the Job controller
   const cluster = clusterOf("a1", [group("set", 2), ...members]);
   expect([bound(cluster, ""), bound(cluster.add(node("a2")), "")]).toEqual([0, 2]);
 });
+
+describe("minResources that are no multiple of a member", () => {
+  const needing = (gpus) =>
+    group("g", 1, 0, { spec: { minResources: { cpu: "3", [gpu]: `${gpus}` } } });
+  const leader = pod("g-0", container(0), inGroup("g"), inQueue("org.prod"));
+
+  test("preempt on a full cluster", () => {
+    const cluster = clusterOf("a1 a2", pods("low", 2)).add(needing(16), leader).wait(5000);
+    expect(cluster.evicted.sort()).toEqual(["low-0", "low-1"]);
+    expect(bound(cluster.delete("Pod/low-0", "Pod/low-1").wait(3000), "g")).toBe(1);
+  });
+
+  test.each([
+    [8, 1],
+    [16, 0],
+  ])("hold what an edit to %i GPUs leaves", (gpus, others) => {
+    const cluster = clusterOf("a1 a2", [needing(16), leader]).add(...pods("other", 2));
+    expect(bound(cluster.wait(3000).add(needing(gpus)).wait(3000), "other")).toBe(others);
+  });
+});

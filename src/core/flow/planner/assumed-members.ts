@@ -77,8 +77,10 @@ export function remainderFilterOf(view: View, demand: Demand): (node: NodeEntry)
   if (remainder === undefined || !hasHostFilter(view)) return () => true;
   const shape = remainderShapeOf(first, false);
   const { refuse } = nodeFilterOf(view, expectedAsk({ app, shape, size: first.size }));
-  const accepted = new Set([...app.partition.nodes.values()].filter((node) => !refuse(node)));
-  return holdsInSum(accepted, remainder, capacityOf) ? (node) => accepted.has(node) : () => true;
+  const accepted = [...app.partition.nodes.values()].filter((node) => !refuse(node));
+  // A plan for the empty cluster has copies of the nodes.
+  const ids = new Set(accepted.map(({ id }) => id));
+  return holdsInSum(accepted, remainder, capacityOf) ? ({ id }) => ids.has(id) : () => true;
 }
 
 /**

@@ -2,10 +2,11 @@ import { describe } from "../../base/fail.js";
 import { optional } from "../../base/optional.js";
 import type { UpdateGang } from "../../contract/input.js";
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
+import { shrinkRemainder } from "../../ledger/held-places.js";
 import { ignore, type View } from "../../ledger/view.js";
 import type { Submission } from "../../model/application/application.js";
 import type { GangStyle } from "../../model/profile/profile.js";
-import { noResources } from "../../model/resources/resources.js";
+import { amountOf, noResources, resourcesOf, typesOf } from "../../model/resources/resources.js";
 import { predictRunTime } from "../application/run-history.js";
 import { type Refusal, reasonFor, refusal } from "../messages/refusal.js";
 import { restoreRemainder } from "../planner/remainder.js";
@@ -28,9 +29,21 @@ export function updateGang(view: View, request: UpdateGang): void {
   }
   const [submission, moves] = [editSubmission(view, app, request), movesOf(app, request)];
   const { hold } = request;
+  shrinkToMinResources(view, app, submission);
   if (moves.size > 0 || !isInForce(app, submission)) replaceGang(view, app, submission, moves);
   else if (hold === undefined) ignore(view, request, "NO_CHANGE");
   if (hold !== undefined) restoreRemainder(view, app, hold.resources, hold.durationMs);
+}
+
+/** Frees as much of the remainder as an edit takes away from `minResources`. */
+function shrinkToMinResources({ names }: View, app: ApplicationEntry, { gang }: Submission): void {
+  const before = app.submission.gang?.minResources;
+  if (before === undefined) return;
+  const after = gang?.minResources ?? noResources;
+  const excess = typesOf(before).map(
+    (type) => [type, Math.max(0, amountOf(before, type) - amountOf(after, type))] as const,
+  );
+  shrinkRemainder(names, { app, size: names.sizeOf(resourcesOf(excess)) });
 }
 
 function refuseHold({ profile }: View, { hold }: UpdateGang): Refusal | undefined {
