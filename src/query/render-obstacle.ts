@@ -253,7 +253,9 @@ function renderShortage(shortage: Shortage): string {
     `${renderAmount(resource, used)} of ${renderAmount(resource, max, "down")} ${resource} in use`,
     ...(reserved > 0 ? [`${renderAmount(resource, reserved)} reserved for other gangs`] : []),
     `${renderAmount(resource, wanted)} requested`,
-    ...(nominated ? [`${renderAmount(resource, nominated)} set aside for preemptors`] : []),
+    ...(nominated
+      ? [`${renderAmount(resource, nominated)} held for preemptors or replacements`]
+      : []),
   ];
   const scope = isGang ? " for the whole gang" : "";
   return `${boundOf(at)} has insufficient headroom${scope}: ${figures.join(", ")}`;
