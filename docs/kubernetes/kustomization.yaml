@@ -28,7 +28,12 @@ replacements:
         fieldPaths: ["spec.matchConditions.[name=bound-by-ganger].expression"]
         options: { delimiter: "'", index: 1 }
   - source:
-      { kind: ConfigMap, name: settings, fieldPath: data.schedulerNames, options: { delimiter: "," } }
+      {
+        kind: ConfigMap,
+        name: settings,
+        fieldPath: data.schedulerNames,
+        options: { delimiter: "," },
+      }
     targets:
       - select: { kind: Role, name: ganger }
         fieldPaths: [rules.2.resourceNames.0]
