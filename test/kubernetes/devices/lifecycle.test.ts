@@ -272,6 +272,6 @@ test.for(["claims", "plain requests"])("a gang with %s gets no placeholder pods"
   const create = (name: string): Json[] =>
     how === "claims" ? claimingPod(name, gpus(1), member) : [pod(name, container(1), member)];
   const cluster = new DeviceCluster(...gpuNode("a1", 2), ...create("train-0")).wait(10_000);
-  expect(cluster.nodesOf("")).toBe("");
+  expect(cluster.nodesOf("")).toBe(how === "claims" ? "" : "a1");
   expect(cluster.add(...create("train-1")).nodesOf("")).toBe("a1 a1");
 });

@@ -58,6 +58,9 @@ function reconcileInventory(book: ClusterBook): void {
   changed.mayFit ||= refreshed !== undefined;
   for (const pod of affectsClaims ? book.pods.values() : [])
     if (pod.facts.devices) changed.pods.add(pod);
+  // Whether a placeholder gets a pod depends on the resources that devices serve.
+  for (const app of affectsClaims ? book.applications.values() : [])
+    if (app.submission?.placeholders && !app.hasStarted) book.dirty.applications.add(app);
 }
 
 function indexPod(book: ClusterBook, pod: Pod): void {

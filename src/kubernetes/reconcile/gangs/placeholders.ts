@@ -31,7 +31,8 @@ export function existingSlots({ placeholders }: Application): readonly Placehold
 /**
  * A placeholder for each missing member of a task group with a declared size. Existing placeholder
  * pods are used first. A ResourceQuota would count new ones, and refuse the members that they wait
- * for, so they get no pods in such a namespace unless an autoscaler has to see them.
+ * for, so they get no pods in such a namespace unless an autoscaler has to see them. Nor do those
+ * that devices may have to serve, which a placeholder pod cannot hold.
  */
 export function planSlots(
   book: ClusterBook,
@@ -41,9 +42,11 @@ export function planSlots(
 ): readonly PlaceholderSlot[] {
   const owner = firstOf(app);
   const hasQuota = book.podQuotas.get(owner.namespace).size > 0;
-  const isVirtual = hasQuota && book.settings.startGate === "fit";
+  const avoidsPods = hasQuota && book.settings.startGate === "fit";
+  const { classes } = book.devices.inventory;
   const slots = shortfalls.flatMap(({ group, present, missing }) => {
     const { name: taskGroupName, minResource: size } = group;
+    const isVirtual = avoidsPods || typesOf(size).some((type) => classes.findServing(type));
     const own = existingSlots(app)
       .filter((slot) => slot.taskGroupName === taskGroupName)
       .slice(0, missing);
@@ -56,7 +59,7 @@ export function planSlots(
     const followers = findFollowers(book, peers, group.minMember);
     return own.map((slot, i) => (followers[i] ? { ...slot, template: followers[i] } : slot));
   });
-  if (hasQuota && !isVirtual && slots.length > 0) warn(quotaWarning);
+  if (hasQuota && !avoidsPods && slots.some(({ isVirtual }) => !isVirtual)) warn(quotaWarning);
   return slots;
 }
 
