@@ -61,6 +61,8 @@ export interface PlaceholderSlot {
   readonly isVirtual?: boolean;
   /** It is placed like this pod. Default: like a member of its task group. */
   readonly template?: Pod;
+  /** The UID of a pod whose claim templates its member is expected to use too. */
+  readonly claimsLike?: string;
 }
 
 /** The core places a gang in one step, but the API server binds its pods one by one. */

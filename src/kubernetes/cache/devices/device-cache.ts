@@ -43,6 +43,8 @@ export interface PodNeeds {
   readonly key: string;
   /** Its requests with the counts of its devices. */
   readonly resources: Resources;
+  /** The counts of the claims from templates, of which a pod like it would get its own. */
+  readonly generated: Resources;
   /** The resources of which it may get more than it is counted for. */
   readonly uncertain: readonly string[];
 }

@@ -13,7 +13,8 @@ import { type ClusterBook, findMember } from "../../cache/cluster-book.js";
 import type { PodNeeds } from "../../cache/devices/device-cache.js";
 import type { Application, Pod } from "../../cache/entries.js";
 import { presenceCheck } from "../presence.js";
-import { type Attempt, DevicePlan, type IsFreed, tentativePodsOn } from "./device-plan.js";
+import { type Attempt, DevicePlan, freedOn, tentativePodsOn } from "./device-plan.js";
+import { expectedClaimConditions } from "./expected-claims.js";
 import { placeholderConditions, refusePlainRequest } from "./plain-requests.js";
 import { findQueueRefusal } from "./queue-rules.js";
 
@@ -26,7 +27,11 @@ export function deviceHost(book: ClusterBook): ConditionsHost {
   const { needs: allNeeds, inventory } = book.devices;
   return {
     conditionsOf: (ask, sites) => {
-      if (ask.placeholder) return inventory.isEmpty ? null : placeholderConditions(book, ask);
+      if (ask.placeholder && inventory.isEmpty) return null;
+      if (ask.placeholder) {
+        const expected = expectedClaimConditions(book, ask, (each) => isPresent(each, sites));
+        return expected ?? placeholderConditions(book, ask);
+      }
       const pod = allNeeds.size === 0 ? undefined : findMember(book, ask);
       const needs = pod && allNeeds.get(pod);
       if (!pod || !needs) return null;
@@ -93,7 +98,7 @@ class DeviceFilter {
     const { book, pod } = this;
     const node = book.nodes.get(site.id)?.facts;
     if (!node) return "the node is gone";
-    const isFreed = this.freedOn(site);
+    const isFreed = freedOn(book, site, this.isPresent);
     if (this.dependsOnOtherNodes) return this.planEverywhere().tryPods([pod], node, isFreed);
     const others = this.othersOn(site);
     if (others.length === 0) return this.empty.tryPods([pod], node, isFreed);
@@ -111,7 +116,7 @@ class DeviceFilter {
   private assumeOn(plan: DevicePlan, site: Site, pods: readonly Pod[]): boolean {
     const node = this.book.nodes.get(site.id)?.facts;
     for (const batch of node ? groupBy(pods, batchOf).values() : []) {
-      const attempt = node && plan.choose(batch, node, this.freedOn(site));
+      const attempt = node && plan.choose(batch, node, freedOn(this.book, site, this.isPresent));
       if (!attempt || typeof attempt === "string") return false;
       plan.assume(attempt);
     }
@@ -125,22 +130,5 @@ class DeviceFilter {
     for (const site of this.sites.all) this.assumeOn(plan, site, this.othersOn(site));
     this.everywhere = { plan, changes };
     return plan;
-  }
-
-  /** A claim is free if each of its pods is gone, or the core is trying it as a victim. */
-  private freedOn(site: Site): IsFreed {
-    const { devices, pods, now } = this.book;
-    const isRemoved = (uid: string): boolean => {
-      const pod = pods.get(uid);
-      if (pod?.held.as !== "allocation") return false;
-      if (pod.held.nodeName !== site.id) return !this.isPresent(pod);
-      return !site.members.some(({ key }) => key === uid);
-    };
-    return (hold) => {
-      const isExpected = now < (hold.endsBy ?? 0);
-      const consumers = devices.consumersOf(hold);
-      if (consumers.length === 0) return isExpected;
-      return consumers.every((uid) => (isExpected && hold.leaving?.has(uid)) || isRemoved(uid));
-    };
   }
 }

@@ -157,3 +157,20 @@ function findExtendedClaim(
   extendedClaims.set(needs, known.set(subject, claim));
   return claim;
 }
+
+/** A claim is free if each of its pods is gone, or the core is trying it as a victim. */
+export function freedOn(book: ClusterBook, site: Site, isPresent: (pod: Pod) => boolean): IsFreed {
+  const { devices, pods, now } = book;
+  const isRemoved = (uid: string): boolean => {
+    const pod = pods.get(uid);
+    if (pod?.held.as !== "allocation") return false;
+    if (pod.held.nodeName !== site.id) return !isPresent(pod);
+    return !site.members.some(({ key }) => key === uid);
+  };
+  return (hold) => {
+    const isExpected = now < (hold.endsBy ?? 0);
+    const consumers = devices.consumersOf(hold);
+    if (consumers.length === 0) return isExpected;
+    return consumers.every((uid) => (isExpected && hold.leaving?.has(uid)) || isRemoved(uid));
+  };
+}

@@ -1,5 +1,6 @@
 import {
   amountOf,
+  noResources,
   plus,
   type Resources,
   resourcesOf,
@@ -44,6 +45,7 @@ class NeedsBuilder {
   private readonly counts: Map<string, number>;
   private readonly uncertain = new Set<string>();
   private readonly keyParts: unknown[] = [];
+  private generated = noResources;
   private problem: string | undefined;
 
   constructor(
@@ -74,11 +76,15 @@ class NeedsBuilder {
     if (allocation || users.get(key).size > 1)
       this.keyParts.push(key, allocation?.nodeSelector, this.shared.findHolderID(key));
     if (!this.shared.isCharged(key, this.pod)) return;
+    const charge = (amounts: Resources): void => {
+      this.add(amounts);
+      if (isGenerated) this.generated = plus(this.generated, amounts);
+    };
     for (const request of claim.spec.requests) {
-      if (allocation === undefined) this.countUnallocated(request);
+      if (allocation === undefined) charge(this.countUnallocated(request));
       for (const spec of allocation ? request : []) {
         const results = allocation?.devices.results.filter((each) => each.request === spec.name);
-        this.add(this.chargeOf(spec, results?.length ?? 0));
+        charge(this.chargeOf(spec, results?.length ?? 0));
       }
     }
   }
@@ -110,6 +116,7 @@ class NeedsBuilder {
       problem: this.problem,
       key: JSON.stringify([...this.keyParts, ...plain]),
       resources: sharedResources(resourcesOf(this.counts)),
+      generated: sharedResources(this.generated),
       uncertain: [...this.uncertain],
     };
   }
@@ -122,14 +129,16 @@ class NeedsBuilder {
   }
 
   /** Counts the least that any alternative takes of each resource. */
-  private countUnallocated(alternatives: readonly AlternativeSpec[]): void {
+  private countUnallocated(alternatives: readonly AlternativeSpec[]): Resources {
     const charges = alternatives.map((spec) => this.chargeOf(spec, fewestOf(spec)));
     const isOpen = alternatives.some(({ count }) => count === "all");
+    const least = new Map<string, number>();
     for (const type of typesOf(charges.reduce(plus, {}))) {
       const amounts = charges.map((charge) => amountOf(charge, type));
       if (isOpen || new Set(amounts).size > 1) this.uncertain.add(type);
-      this.add({ [type]: Math.min(...amounts) });
+      least.set(type, Math.min(...amounts));
     }
+    return resourcesOf(least);
   }
 
   private chargeOf({ deviceClassName, adminAccess }: AlternativeSpec, count: number): Resources {

@@ -7,6 +7,7 @@ import { guessWorker } from "../../filters/expected-pods.js";
 import type { Gang } from "../../objects/declarations/gang.js";
 import { operatorKeys } from "../../objects/declarations/operators.js";
 import type { PodFacts } from "../../objects/pods/read-pod.js";
+import { withClaimsOf } from "./claimed-devices.js";
 import { coreGroupOf } from "./core-group.js";
 import { excessOf, minResourcesOf, sumOf } from "./min-resources.js";
 import type { Minimum } from "./minimum.js";
@@ -57,15 +58,17 @@ export function findDeferredMembers(
   });
   const slotLike = (pod: PodFacts): Slot => ({
     taskGroupName: coreGroupOf(gang, pod).name,
-    size: pod.resources,
+    ...withClaimsOf(book, pod, pod.resources, pod.resources),
     template: pod,
   });
   const leader = pods.find(({ isLeader, groupSize }) => isLeader && groupSize !== undefined);
   if (leader !== undefined && createsWorkersLater(book, leader)) {
     const worker = pods.find((pod) => pod !== leader);
     if (worker === undefined && isZero(stated)) return adviceFor("workers", "exclusive-topology");
-    const template = worker ?? guessWorker(book, leader, share, missing);
-    const slot = worker ? slotLike(worker) : { ...slotLike(leader), size: share, template };
+    if (worker !== undefined) return found(Array(missing).fill(slotLike(worker)), true);
+    const sized = withClaimsOf(book, leader, share, stated);
+    const template = guessWorker(book, leader, sized.size, missing);
+    const slot = { taskGroupName: coreGroupOf(gang, leader).name, ...sized, template };
     return found(Array(missing).fill(slot), true);
   }
   if (missing === 1 && shortfalls.some(({ isLeader }) => isLeader)) {

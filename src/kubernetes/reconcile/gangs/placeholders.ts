@@ -8,6 +8,7 @@ import type { PlaceholderSlot } from "../../cache/submission.js";
 import type { TaskGroup } from "../../objects/declarations/gang.js";
 import type { Report } from "../../objects/parsing/read-amounts.js";
 import { placeholderName } from "../../objects/pods/placeholder-pod.js";
+import { withClaimsOf } from "./claimed-devices.js";
 import { findFollowers } from "./deferred-members.js";
 import { excessOf } from "./min-resources.js";
 import type { Minimum } from "./minimum.js";
@@ -46,16 +47,21 @@ export function planSlots(
   const { classes } = book.devices.inventory;
   const slots = shortfalls.flatMap(({ group, present, missing }) => {
     const { name: taskGroupName, minResource: size } = group;
-    const isVirtual = avoidsPods || typesOf(size).some((type) => classes.findServing(type));
+    const peers = pods.filter((pod) => pod.taskGroupName === taskGroupName);
+    const claimant = peers.find((pod) => pod.devices?.claims);
+    const sized = claimant ? withClaimsOf(book, claimant, size, size) : { size };
+    const isVirtual =
+      avoidsPods ||
+      claimant !== undefined ||
+      typesOf(size).some((type) => classes.findServing(type));
     const own = existingSlots(app)
       .filter((slot) => slot.taskGroupName === taskGroupName)
       .slice(0, missing);
     for (let number = present; own.length < missing && !isZero(size); number++) {
       const name = placeholderName(owner, group, number);
       if (!app.placeholders.has(name))
-        own.push({ name, taskGroupName, size, ...(isVirtual && { isVirtual }) });
+        own.push({ name, taskGroupName, ...sized, ...(isVirtual && { isVirtual }) });
     }
-    const peers = pods.filter((pod) => pod.taskGroupName === taskGroupName);
     const followers = findFollowers(book, peers, group.minMember);
     return own.map((slot, i) => (followers[i] ? { ...slot, template: followers[i] } : slot));
   });

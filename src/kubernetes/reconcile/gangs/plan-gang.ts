@@ -7,6 +7,7 @@ import type { Gang, TaskGroup } from "../../objects/declarations/gang.js";
 import { quote } from "../../objects/parsing/quote.js";
 import type { Report } from "../../objects/parsing/read-amounts.js";
 import { reportTimeout } from "../decisions.js";
+import { mayPrecedeGroup } from "./claimed-devices.js";
 import { coreGroupOf } from "./core-group.js";
 import { declareGang } from "./declaration.js";
 import { type DeferredMembers, findDeferredMembers } from "./deferred-members.js";
@@ -108,9 +109,9 @@ function waitForMembers(
   const hasDriver = isSoft && pods.some(({ isOriginator }) => isOriginator);
   const isDeferred = deferred !== undefined && "slots" in deferred;
   if (isDeferred && deferred.isCertain) return undefined;
-  // Placeholder pods cannot hold devices.
+  // Only real members get particular devices, so they are awaited unless that could deadlock.
   const hasClaims = ({ name }: TaskGroup): boolean =>
-    pods.some((pod) => pod.taskGroupName === name && pod.devices?.claims);
+    pods.some((pod) => pod.taskGroupName === name && pod.devices?.claims && !mayPrecedeGroup(pod));
   const hasPlaceholders = (group: TaskGroup): boolean =>
     !hasClaims(group) && (hasSize(group) || (hasDriver && !isZero(group.minResource)));
   if (isDeferred || incomplete.every(({ group }) => hasPlaceholders(group))) {
