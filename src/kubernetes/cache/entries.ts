@@ -8,6 +8,7 @@ import type {
   DeprecatedNodeFields,
   DeprecatedPodFields,
 } from "./deprecated-fields.js";
+import type { Hold } from "./devices/holds.js";
 import type { VolumeChoice } from "./storage.js";
 import type { Submission } from "./submission.js";
 
@@ -73,6 +74,8 @@ export interface ExpectedPod {
   readonly lostAt?: Millis;
   /** Whether its Job was in the cache at that time. */
   readonly hadJob?: boolean;
+  /** The allocations of its claims, whose devices are kept for the replacement. */
+  readonly holds?: readonly Hold[] | undefined;
   /** Whether the core has seen its release, so that its state shows the place. */
   isConfirmed?: boolean;
 }

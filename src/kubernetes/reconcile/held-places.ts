@@ -43,7 +43,8 @@ export function releaseEndedMembers(
     const deadlineOf = deadlines(book, app);
     for (const pod of lost) {
       const { facts } = pod;
-      const expected = { facts, lostAt: book.now, hadJob: book.jobs.has(jobKeyOf(facts)) };
+      const holds = book.devices.lastHolds.get(pod);
+      const expected = { facts, holds, lostAt: book.now, hadJob: book.jobs.has(jobKeyOf(facts)) };
       if (deadlineOf(expected) <= book.now || !(isNeeded(facts) || !facts.isLeaving)) continue;
       app.expected = (app.expected ?? new Map()).set(facts.uid, expected);
       held.add(pod);

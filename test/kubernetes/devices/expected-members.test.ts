@@ -24,7 +24,7 @@ import {
   pod,
   pods,
 } from "../support/objects.js";
-import { exclusiveGroup, group, inGroup } from "../support/operator-pods.js";
+import { exclusiveGroup, group, inGroup, inPhase, job, ownedBy } from "../support/operator-pods.js";
 
 const twoNodes = [...gpuNode("a1", 8), ...gpuNode("a2", 8)];
 const executor = merge(
@@ -113,4 +113,41 @@ test("a claim that a leader names is not expected again for its workers", () => 
   const leader = pod("p-0", using("shared"), inGroup("p"), ofTwo("p", 0));
   const objects = [deviceClaim("shared", gpus(2)), lwsGroup("p", 1), leader];
   expect(new DeviceCluster(...gpuNode("a1", 2), ...objects).wait(3000).nodesOf("p")).toBe("a1");
+});
+
+const ofJob = merge(inGroup("g"), ownedBy("Job", "train"));
+const replacement = claimingPod("g-2", gpus(1, onlyLarge), ofJob);
+const runningJob = (): DeviceCluster =>
+  new DeviceCluster(
+    ...gpuNode("a1", [large, large, small, small]),
+    job("train", 2),
+    group("g", 2),
+    ...claimingPods("g", 2, gpus(1, onlyLarge), ofJob),
+  ).wait(3000);
+const fail = (cluster: DeviceCluster): DeviceCluster =>
+  cluster.patch("Pod/g-0", inPhase("Failed")).finish("g-0").wait(1000);
+
+test.for([
+  ["the same kind", onlyLarge, ""],
+  ["any kind", {}, "a1/d2"],
+] as const)("a held place keeps its device from a claim for %s", ([, selector, expected]) => {
+  const cluster = fail(runningJob()).add(...claimingPod("other", gpus(1, selector)));
+  cluster
+    .wait(9000)
+    .add(...replacement)
+    .wait(1000);
+  expect([cluster.devicesOf("g-2"), cluster.devicesOf("other")]).toEqual(["a1/d0", expected]);
+});
+
+test("a replacement gets its device if another claim arrives with it", () => {
+  const cluster = fail(runningJob()).add(...claimingPod("other", gpus(1)), ...replacement);
+  expect([cluster.devicesOf("g-2"), cluster.devicesOf("other")]).toEqual(["a1/d0", "a1/d2"]);
+});
+
+test.for(["expires", "is withdrawn"])("a held device is free once its place %s", (how) => {
+  const cluster = fail(runningJob().add(...claimingPod("other", gpus(1, onlyLarge))));
+  expect(cluster.pending("other")?.sentence).toContain("the matching devices are in use");
+  if (how === "expires") cluster.wait(300_000);
+  else cluster.patch("Job/train", { spec: { parallelism: 1 } }).wait(1000);
+  expect(cluster.devicesOf("other")).toBe("a1/d0");
 });

@@ -74,6 +74,8 @@ export class DeviceCache {
   readonly claimsByPod = new MultiMap<string, string>();
   /** Only for pods that have claims, or requests that devices can serve. */
   readonly needs = new Map<Pod, PodNeeds>();
+  /** The allocations of each bound pod. Its claims may be seen to be freed before it ends. */
+  readonly lastHolds = new WeakMap<Pod, readonly Hold[]>();
   /** By claim key. */
   readonly users = new MultiMap<string, Pod>();
   readonly plans = new Map<Pod, PodPlan>();

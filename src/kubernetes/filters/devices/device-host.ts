@@ -15,6 +15,7 @@ import type { Application, Pod } from "../../cache/entries.js";
 import { presenceCheck } from "../presence.js";
 import { type Attempt, DevicePlan, freedOn, tentativePodsOn } from "./device-plan.js";
 import { expectedClaimConditions } from "./expected-claims.js";
+import { heldOnSite } from "./held-devices.js";
 import { placeholderConditions, refusePlainRequest } from "./plain-requests.js";
 import { findQueueRefusal } from "./queue-rules.js";
 
@@ -80,7 +81,8 @@ class DeviceFilter {
       return typeof attempt === "string" ? 0 : scorePerRank * attempt.rank;
     };
     return {
-      key: needs.key,
+      // Only its own application may use the devices of a held place.
+      key: this.pod.application?.expected ? needs.key + ask.applicationID : needs.key,
       refuse: (site) => {
         for (const [type] of needs.extended) {
           const refusal = refusePlainRequest(book, ask, type, site);
@@ -99,14 +101,15 @@ class DeviceFilter {
     const node = book.nodes.get(site.id)?.facts;
     if (!node) return "the node is gone";
     const isFreed = freedOn(book, site, this.isPresent);
-    if (this.dependsOnOtherNodes) return this.planEverywhere().tryPods([pod], node, isFreed);
+    const held = heldOnSite(book, site);
+    if (this.dependsOnOtherNodes) return this.planEverywhere().tryPods([pod], node, isFreed, held);
     const others = this.othersOn(site);
-    if (others.length === 0) return this.empty.tryPods([pod], node, isFreed);
+    if (others.length === 0) return this.empty.tryPods([pod], node, isFreed, held);
     const plan = new DevicePlan(book);
     const isPeer = (other: Pod): boolean => batchOf(other) === batchOf(pod);
     const strangers = others.filter((other) => !isPeer(other));
     if (!this.assumeOn(plan, site, strangers)) return "its devices are promised to other pods";
-    return plan.tryPods([...others.filter(isPeer), pod], node, isFreed);
+    return plan.tryPods([...others.filter(isPeer), pod], node, isFreed, held);
   }
 
   private othersOn(site: Site): readonly Pod[] {
@@ -116,7 +119,8 @@ class DeviceFilter {
   private assumeOn(plan: DevicePlan, site: Site, pods: readonly Pod[]): boolean {
     const node = this.book.nodes.get(site.id)?.facts;
     for (const batch of node ? groupBy(pods, batchOf).values() : []) {
-      const attempt = node && plan.choose(batch, node, freedOn(this.book, site, this.isPresent));
+      const isFreed = freedOn(this.book, site, this.isPresent);
+      const attempt = node && plan.choose(batch, node, isFreed, heldOnSite(this.book, site));
       if (!attempt || typeof attempt === "string") return false;
       plan.assume(attempt);
     }

@@ -8,11 +8,12 @@ import type { Pod } from "../../cache/entries.js";
 import { allocate, type Choice, type Solution } from "../../devices/allocate.js";
 import { nodeSelectorOf } from "../../devices/encode-allocation.js";
 import { extendedClaimOf } from "../../devices/extended-claim.js";
-import { type Device, reaches } from "../../devices/pool.js";
-import type { Share, Usage } from "../../devices/usage.js";
+import { type Device, deviceID, reaches } from "../../devices/pool.js";
+import { type Share, shareIn, type Usage } from "../../devices/usage.js";
 import { type DeviceAllocation, readClaimSpec } from "../../objects/devices/read-device-claim.js";
 import { quote } from "../../objects/parsing/quote.js";
 import type { NodeFacts } from "../../objects/read-node.js";
+import { type HeldDevices, lostOnNode } from "./held-devices.js";
 
 /** Whether the devices of a hold may be given to another claim. */
 export type IsFreed = (hold: Hold) => boolean;
@@ -38,7 +39,12 @@ export class DevicePlan {
   constructor(private readonly book: ClusterBook) {}
 
   /** Solves the claims of some pods together, or returns why that is impossible. */
-  tryPods(pods: readonly Pod[], node: NodeFacts, isFreed: IsFreed): Attempt | string {
+  tryPods(
+    pods: readonly Pod[],
+    node: NodeFacts,
+    isFreed: IsFreed,
+    held: readonly HeldDevices[],
+  ): Attempt | string {
     const { holds, inventory } = this.book.devices;
     const [fresh, reused]: [ClaimNeed[], string[]] = [[], []];
     for (const pod of pods) {
@@ -56,18 +62,60 @@ export class DevicePlan {
       hold.state === "abandoned"
         ? !fresh.some(({ key }) => key === hold.key) && !isFreed(hold)
         : this.reused.has(hold.key) || reused.includes(hold.key) || !isFreed(hold);
-    const usage: Usage = (device) => sharesOf(this.book, device, isKept, this.taken.get(device.id));
+    const taken = this.takenWith(held, pods, isKept);
+    const usage: Usage = (device) => sharesOf(this.book, device, isKept, taken.get(device.id));
     const compiled = fresh.map((claim) => claim.compiled);
     const result = allocate(compiled, inventory.stockOn(node.name), usage);
     if ("reason" in result) return `${fresh[result.claim]?.subject}: ${result.reason}`;
     return { choices: result.choices, rank: result.rank, nodeName: node.name, fresh, reused };
   }
 
-  /** Like `tryPods`, but takes devices that have yet to be freed only if it must. */
-  choose(pods: readonly Pod[], node: NodeFacts, isFreed: IsFreed): Attempt | string {
-    const now = this.tryPods(pods, node, nothingFreed);
+  /** Adds the devices that are held for other applications, unless their claim still counts. */
+  private takenWith(
+    held: readonly HeldDevices[],
+    pods: readonly Pod[],
+    isKept: (hold: Hold) => boolean,
+  ): ReadonlyMap<string, readonly Share[]> {
+    if (held.length === 0) return this.taken;
+    const taken = new Map(this.taken);
+    const others = held.filter(({ app }) => !pods.some((pod) => pod.application === app));
+    const byKey = new Map(others.flatMap(({ holds }) => holds.map((hold) => [hold.key, hold])));
+    for (const [key, { allocation }] of byKey) {
+      const current = this.book.devices.holds.find(key);
+      if (current && isKept(current)) continue;
+      for (const result of allocation.devices.results) {
+        const id = deviceID(result);
+        if (!result.adminAccess) taken.set(id, [...(taken.get(id) ?? []), shareIn(result)]);
+      }
+    }
+    return taken;
+  }
+
+  /**
+   * Like `tryPods`, but takes devices that have yet to be freed only if it must. The same goes for
+   * those of a place that was just used up, whose replacement may get its devices after these pods.
+   */
+  choose(
+    pods: readonly Pod[],
+    node: NodeFacts,
+    isFreed: IsFreed,
+    held: readonly HeldDevices[],
+  ): Attempt | string {
+    const lost = lostOnNode(this.book, node.name);
+    const attempt = this.preferFree(pods, node, isFreed, lost);
+    const isFinal = typeof attempt !== "string" || lost.length === held.length;
+    return isFinal ? attempt : this.preferFree(pods, node, isFreed, held);
+  }
+
+  private preferFree(
+    pods: readonly Pod[],
+    node: NodeFacts,
+    isFreed: IsFreed,
+    held: readonly HeldDevices[],
+  ): Attempt | string {
+    const now = this.tryPods(pods, node, nothingFreed, held);
     if (typeof now !== "string" && now.rank === 0) return now;
-    const later = this.tryPods(pods, node, isFreed);
+    const later = this.tryPods(pods, node, isFreed, held);
     if (typeof now === "string") return later;
     return typeof later !== "string" && later.rank < now.rank ? later : now;
   }

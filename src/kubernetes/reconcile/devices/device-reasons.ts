@@ -3,6 +3,7 @@ import type { Millis } from "../../../core/base/time.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import type { Pod } from "../../cache/entries.js";
 import { DevicePlan } from "../../filters/devices/device-plan.js";
+import { heldOnNode } from "../../filters/devices/held-devices.js";
 import { findQueueRefusal } from "../../filters/devices/queue-rules.js";
 
 /** Writes that take less than this are not reported, which would cost two more for each pod. */
@@ -102,7 +103,7 @@ function findShortage(book: ClusterBook, pod: Pod): Shortage | undefined {
       })
     )
       continue;
-    const attempt = plan.tryPods([pod], facts, () => false);
+    const attempt = plan.tryPods([pod], facts, () => false, heldOnNode(book, facts.name));
     if (typeof attempt === "string") counts.set(attempt, (counts.get(attempt) ?? 0) + 1);
     else isPartial = true;
   }

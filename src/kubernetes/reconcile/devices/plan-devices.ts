@@ -5,6 +5,7 @@ import type { Hold } from "../../cache/devices/holds.js";
 import type { PendingBinding, Pod } from "../../cache/entries.js";
 import { encodeAllocation } from "../../devices/encode-allocation.js";
 import { claimsOn, DevicePlan } from "../../filters/devices/device-plan.js";
+import { heldOnNode } from "../../filters/devices/held-devices.js";
 import { findQueueRefusal } from "../../filters/devices/queue-rules.js";
 import { avoidNode } from "../denials.js";
 
@@ -23,7 +24,7 @@ function planOnNode(book: ClusterBook, nodeName: string, placed: readonly Placed
   const pods = placed.map(([pod]) => pod);
   if (!node || pods.some((pod) => isRefused(book, pod))) return false;
   const isEnding = (hold: Hold): boolean => devices.isEnding(hold, now);
-  const attempt = new DevicePlan(book).choose(pods, node, isEnding);
+  const attempt = new DevicePlan(book).choose(pods, node, isEnding, heldOnNode(book, nodeName));
   if (typeof attempt === "string") {
     for (const pod of pods) avoidNode(book, pod, nodeName, attempt);
     return false;

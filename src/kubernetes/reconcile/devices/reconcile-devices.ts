@@ -91,6 +91,7 @@ function recount(book: ClusterBook, pod: Pod, shared: SharedClaims): void {
   if (old === undefined && needs === undefined) return;
   if (needs === undefined) book.devices.needs.delete(pod);
   else book.devices.needs.set(pod, needs);
+  if (facts.nodeName !== null) rememberHolds(book, pod);
   const own = facts.resourcesWithoutDevices ?? facts.resources;
   const resources = needs?.resources ?? own;
   if (!isSame(resources, facts.resources))
@@ -100,6 +101,13 @@ function recount(book: ClusterBook, pod: Pod, shared: SharedClaims): void {
   if (isResized && application?.isGang && old !== undefined) application.isStale = true;
   const isChanged = old?.key !== needs?.key || old?.problem !== needs?.problem;
   if (isChanged && !book.devices.plans.has(pod)) markStale(book, [pod]);
+}
+
+function rememberHolds({ devices }: ClusterBook, pod: Pod): void {
+  const keys = [...devices.claimsByPod.get(pod.facts.uid)];
+  const holds = keys.flatMap((key) => devices.holds.find(key) ?? []);
+  const earlier = devices.lastHolds.get(pod)?.filter(({ key }) => !keys.includes(key)) ?? [];
+  if (holds.length > 0) devices.lastHolds.set(pod, [...earlier, ...holds]);
 }
 
 /** The API server accepts one device in two claims, which two schedulers can cause. */
