@@ -1,4 +1,4 @@
-import { expect, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { type Selector, selectorCompiler } from "../../../src/kubernetes/devices/selector.js";
 import type { DeviceFacts } from "../../../src/kubernetes/objects/devices/read-slice.js";
 
@@ -70,8 +70,14 @@ test("a selector that is costly on every device is given up after a few", () => 
 });
 
 test("without the CEL library, a selector says what to install", async () => {
+  const loader = "../../../src/kubernetes/devices/cel/load-cel.js";
+  // Later test files share these modules.
+  onTestFinished(() => {
+    vi.doUnmock(loader);
+    vi.resetModules();
+  });
   vi.resetModules();
-  vi.doMock("../../../src/kubernetes/devices/cel/load-cel.js", () => ({ loadCel: () => {} }));
+  vi.doMock(loader, () => ({ loadCel: () => {} }));
   const { compileCel } = await import("../../../src/kubernetes/devices/cel/compile.js");
   expect(compileCel("true")).toMatch(/npm install @bufbuild\/cel/);
 });
