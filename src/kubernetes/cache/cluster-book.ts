@@ -95,7 +95,7 @@ export class ClusterBook extends CachedObjects {
   /** @deprecated Use `dirty`. */
   readonly restless = this.dirty;
   /** @deprecated Always empty: a tree of groups is one application. */
-  readonly units: ReadonlyMap<string, never> = new Map<string, never>();
+  readonly units = new Map<string, ReadonlyMap<string, never>>();
   /** @deprecated Always empty: the core chooses among optional groups. */
   readonly openChoices = new MultiMap<string, string>();
   /** The time of the latest `toRequests`. */

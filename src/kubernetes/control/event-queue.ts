@@ -16,9 +16,7 @@ export interface EventQueueOptions {
   readonly capacity?: number;
 }
 
-interface QueuedEvent {
-  readonly metadata: { readonly namespace: string };
-}
+type QueuedEvent = () => { readonly metadata: { readonly namespace: string } };
 
 /** The pause after each event, which keeps them below 50 a second. */
 const intervalMs = 20;
@@ -43,11 +41,13 @@ export class EventQueue {
 
   /** Queues the `Scheduled` event of a pod that has been bound. */
   addScheduled({ namespace, name, uid }: PodFacts, nodeName: string): void {
-    const message = `Assigned ${namespace}/${name} to ${nodeName}`;
-    const subject = { kind: "Pod", namespace, name, uid } as const;
-    const event = warningAbout(subject, "Scheduled", message, Date.now());
-    const metadata = { namespace, name: `${uid}.scheduled` };
-    this.add(this.others, Object.assign(event, { type: "Normal", metadata }));
+    const at = Date.now();
+    // It is built when it is written, which is not while bindings are under way.
+    this.add(this.others, () => {
+      const message = `Assigned ${namespace}/${name} to ${nodeName}`;
+      const event = warningAbout({ kind: "Pod", namespace, name, uid }, "Scheduled", message, at);
+      return { ...event, type: "Normal", metadata: { namespace, name: `${uid}.scheduled` } };
+    });
   }
 
   /** Queues a warning about a node. Events of cluster-scoped objects are kept in `default`. */
@@ -56,7 +56,7 @@ export class EventQueue {
     const subject = { kind: "Node", name: nodeName, uid: nodeName } as const;
     const event = warningAbout(subject, "Overcommitted", message, Date.now());
     const metadata = { namespace: "default", generateName: `${nodeName.slice(0, 200)}-` };
-    this.add(this.warnings, { ...event, metadata });
+    this.add(this.warnings, () => ({ ...event, metadata }));
   }
 
   /** Writes events until the signal fires. */
@@ -71,7 +71,7 @@ export class EventQueue {
         });
       } else if (mayWrite()) {
         events.delete(event);
-        await this.write(event);
+        await this.write(event());
       }
       await pauseFor(intervalMs, signal);
     }
@@ -87,7 +87,7 @@ export class EventQueue {
     this.wake = undefined;
   }
 
-  private async write(event: QueuedEvent): Promise<void> {
+  private async write(event: ReturnType<QueuedEvent>): Promise<void> {
     const { signal } = this.options;
     try {
       const path = `/api/v1/namespaces/${event.metadata.namespace}/events`;
