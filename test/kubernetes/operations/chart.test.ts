@@ -41,12 +41,10 @@ test("the ServiceMonitor selects a Service with the port of the metrics", async 
     "prometheusRule.enabled=true",
     "dashboard.enabled=true",
   );
-  const [monitor, service, rule, dashboard] = [
-    "ServiceMonitor",
-    "Service",
-    "PrometheusRule",
-    "ConfigMap",
-  ].map((kind) => objects.find((each) => each.kind === kind));
+  const [monitor, service, rule] = ["ServiceMonitor", "Service", "PrometheusRule"].map((kind) =>
+    objects.find((each) => each.kind === kind),
+  );
+  const dashboard = objects.find(({ metadata }) => metadata.labels?.grafana_dashboard);
   expect(service.metadata.labels).toEqual(monitor.spec.selector.matchLabels);
   expect(service.spec.ports).toMatchObject([{ name: monitor.spec.endpoints[0].port, port: 9180 }]);
   expect(JSON.stringify(rule.spec.groups)).toContain("{{ $labels.queue }}");
