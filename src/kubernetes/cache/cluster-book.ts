@@ -10,6 +10,7 @@ import type { Action } from "./action.js";
 import { CachedObjects } from "./cached-objects.js";
 import { Cordons } from "./cordons.js";
 import type { Decision } from "./decision.js";
+import type { Assignment } from "./deprecated-fields.js";
 import { DeprecatedApplicationFields, DeprecatedNodeFields } from "./deprecated-fields.js";
 import type { Application, DeniedNodes, Node, PendingBinding, Pod } from "./entries.js";
 import { MultiMap } from "./multi-map.js";
@@ -95,7 +96,7 @@ export class ClusterBook extends CachedObjects {
   /** @deprecated Use `dirty`. */
   readonly restless = this.dirty;
   /** @deprecated Always empty: a tree of groups is one application. */
-  readonly units = new Map<string, ReadonlyMap<string, never>>();
+  readonly units = new Map<string, ReadonlyMap<string, Assignment>>();
   /** @deprecated Always empty: the core chooses among optional groups. */
   readonly openChoices = new MultiMap<string, string>();
   /** The time of the latest `toRequests`. */

@@ -1,4 +1,6 @@
 import type { TerminationType } from "../../core/model/application/allocation.js";
+import type { Gang } from "../objects/declarations/gang.js";
+import type { Texts } from "../objects/parsing/object-meta.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import type { NodeFacts } from "../objects/read-node.js";
 import type { MultiMap } from "./multi-map.js";
@@ -92,4 +94,20 @@ export class DeprecatedApplicationFields<Pod> {
   get kinds(): ReadonlyMap<string, string> {
     return new Map();
   }
+}
+
+/** The entries of `ClusterBook.units` in earlier releases. Only the type remains. */
+export interface Assignment {
+  readonly unit: {
+    readonly applicationID: string;
+    readonly gang: Gang;
+    readonly blocker: string | null;
+    readonly owner: PodFacts | undefined;
+    readonly hasAlternatives: boolean;
+    readonly fixesDomain: boolean;
+    readonly isTentative: boolean;
+    readonly warnings: readonly string[];
+    sharesSlot: boolean;
+  };
+  readonly domain: { readonly attributes: Texts; readonly key: string };
 }
