@@ -47,7 +47,11 @@ test("a native gang waits for its rack, then starts, and its status shows both",
   await cluster.add(node("b3"));
   await untilStatus("True");
   expect(await cluster.nodesOf("")).toEqual(["b1", "b2", "b3"]);
-  expect(cluster.log().trim().split("\n")).toHaveLength(2);
+  expect(cluster.log().trim().split("\n")).toEqual(
+    ["leader lease", "status page", "is the leader", "queues-loaded", "gang-started"].map((text) =>
+      expect.stringContaining(text),
+    ),
+  );
   expect(await cluster.bed.kubectl("get", "events")).not.toContain("Misunderstood");
 });
 
