@@ -33,5 +33,5 @@ function replayAll(recording: Recording): Replayed {
   }
   if (first === undefined || end === undefined) throw new Error("a recording has a beginning");
   const hasReloads = checksums.size > 1;
-  return { ...end, pods: [...pods.all.values()], first, startAt: first.now, hasReloads };
+  return { ...end, pods: [...pods.all.values()], first, hasReloads };
 }

@@ -87,5 +87,5 @@ function neverPreemptUsage({ neverPreempt }: QueueEntry, type: number): number {
 
 /** One never-preemptible member protects all of such a gang, so all of it counts. */
 function isEvictedWhole({ gangState }: ApplicationEntry): boolean {
-  return gangState?.disruption === "gang" || gangState?.tree?.hasUnits === true;
+  return gangState?.hasVictimUnits === true;
 }

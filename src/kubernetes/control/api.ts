@@ -16,6 +16,9 @@ export interface RequestOptions {
   readonly timeoutMs?: number;
 }
 
+/** The options of a JSON merge patch. */
+export const mergePatch: RequestOptions = { contentType: "application/merge-patch+json" };
+
 /** A client of the API server that passes JSON through unchanged. */
 export interface Api {
   /**

@@ -3,7 +3,7 @@ import type { Action, Subject } from "../cache/action.js";
 import { placeholderPod } from "../objects/pods/placeholder-pod.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import { selectedNodeKey } from "../objects/read-storage.js";
-import { type Api, ApiError } from "./api.js";
+import { type Api, ApiError, mergePatch } from "./api.js";
 import { timeOf, warningAbout } from "./event.js";
 import { releaseDevices, reserveDevices } from "./write-claims.js";
 
@@ -128,8 +128,6 @@ async function warn(api: Api, about: Subject, reason: string, message: string): 
     if (!(fault instanceof ApiError) || fault.status === null) throw fault;
   }
 }
-
-const mergePatch = { contentType: "application/merge-patch+json" };
 
 function pathOf({ namespace, name }: PodFacts): string {
   return `/api/v1/namespaces/${namespace}/pods/${name}`;

@@ -3,7 +3,8 @@ import { gunzipSync, gzip } from "node:zlib";
 import type { SchedulerState } from "../../core/model/state.js";
 import { readHistory } from "../objects/read-history.js";
 import { historyOf, type SchedulingHistory } from "../reconcile/history.js";
-import { type Api, ApiError } from "./api.js";
+import { type Api, mergePatch } from "./api.js";
+import { isUnavailable } from "./list.js";
 
 const mapName = "ganger-history";
 
@@ -43,8 +44,7 @@ export class HistoryStore {
       return readHistory(JSON.parse(data.toString()));
     } catch (fault) {
       // The administrator may yet create it or allow it.
-      if (fault instanceof ApiError && (fault.status === 403 || fault.status === 404))
-        this.text = "";
+      if (isUnavailable(fault)) this.text = "";
       this.notice(`cannot read the ConfigMap ${mapName}, so usage history starts anew`, fault);
       return undefined;
     }
@@ -58,8 +58,7 @@ export class HistoryStore {
     if (this.text === undefined || text === this.text || isEmpty) return;
     const binaryData = { [this.key]: (await promisify(gzip)(text)).toString("base64") };
     try {
-      const contentType = "application/merge-patch+json";
-      await this.api.request("PATCH", this.path, { binaryData }, { contentType });
+      await this.api.request("PATCH", this.path, { binaryData }, mergePatch);
       [this.text, this.lastNotice] = [text, ""];
     } catch (fault) {
       this.notice(

@@ -2,7 +2,7 @@ import type { Millis } from "../../core/base/time.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
 import type { PodGroupFacts } from "../objects/declarations/read-pod-group.js";
 import type { WaitingPod } from "../reconcile/waiting-pods.js";
-import { type Api, ApiError, orElse } from "./api.js";
+import { type Api, ApiError, mergePatch, orElse } from "./api.js";
 import { timeOf } from "./event.js";
 
 /** The state of the pods of a group. */
@@ -150,10 +150,9 @@ export async function patchStatus(api: Api, group: PodGroupFacts, status: object
   const { apiVersion, namespace, name, uid } = group;
   const path = `/apis/${apiVersion}/namespaces/${namespace}/podgroups/${name}`;
   const body = { metadata: { uid }, status };
-  const options = { contentType: "application/merge-patch+json" };
   await orElse(
-    () => api.request("PATCH", `${path}/status`, body, options),
+    () => api.request("PATCH", `${path}/status`, body, mergePatch),
     404,
-    () => api.request("PATCH", path, body, options),
+    () => api.request("PATCH", path, body, mergePatch),
   );
 }

@@ -1,10 +1,10 @@
 import { groupBy } from "../../core/base/group-by.js";
 import { ascending } from "../../core/base/order.js";
 import type { MemberName } from "../../core/model/application/claim.js";
+import { sumOf } from "../../core/model/resources/amounts.js";
 import type { WaitingJob } from "../../watch/status/waiting-jobs.js";
 import { type ClusterBook, findPod } from "../cache/cluster-book.js";
 import { firstOf } from "../cache/entries.js";
-import { sumOf } from "../reconcile/gangs/min-resources.js";
 import type { WaitingPod } from "../reconcile/waiting-pods.js";
 
 /** The name of a member's pod. A placeholder without one goes by the pod that it was made for. */

@@ -1,6 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 import type { WaitingPod } from "../reconcile/waiting-pods.js";
-import { type Api, ApiError, orElse } from "./api.js";
+import { type Api, ApiError, mergePatch, orElse } from "./api.js";
 import { timeOf, warningAbout } from "./event.js";
 import { StatusThrottle, type StatusUpdate } from "./status-throttle.js";
 
@@ -93,10 +93,7 @@ export class StatusWriter {
         ...news,
         metadata: { namespace, name },
       });
-    const change = () =>
-      this.api.request("PATCH", `${path}/${name}`, news, {
-        contentType: "application/merge-patch+json",
-      });
+    const change = () => this.api.request("PATCH", `${path}/${name}`, news, mergePatch);
     await (times === 1 ? orElse(create, 409, change) : orElse(change, 404, create));
   }
 }

@@ -6,10 +6,10 @@ import {
 } from "../objects/devices/read-device-claim.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import type { Api } from "./api.js";
+import { mergePatch } from "./api.js";
 
 /** Without it, the controller never deallocates a claim. */
 const finalizer = "resource.kubernetes.io/delete-protection";
-const mergePatch = { contentType: "application/merge-patch+json" };
 
 /** Each write is conditional on the version that the one before it has returned. */
 export async function reserveDevices(api: Api, action: ReserveDevices): Promise<void> {

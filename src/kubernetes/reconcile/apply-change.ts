@@ -11,6 +11,7 @@ import type { NamespaceFacts } from "../objects/read-namespace.js";
 import type { NodeFacts } from "../objects/read-node.js";
 import { noteClaimChange } from "./bindings.js";
 import { applyDenial } from "./denials.js";
+import { isSameJson } from "./same-json.js";
 import { hasChildren, parentKeyOf } from "./trees/tree-root.js";
 import { removePod, updatePod } from "./update-pod.js";
 
@@ -148,8 +149,4 @@ function reviewApplications(book: ClusterBook, pods: Iterable<Pod>): void {
     application.isStale = true;
     book.dirty.applications.add(application);
   }
-}
-
-function isSameJson(a: unknown, b: unknown): boolean {
-  return JSON.stringify(a) === JSON.stringify(b);
 }

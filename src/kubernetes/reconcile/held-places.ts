@@ -1,14 +1,15 @@
 import { groupBy } from "../../core/base/group-by.js";
 import type { Millis } from "../../core/base/time.js";
 import type { Request } from "../../core/contract/input.js";
-import { amountOf, noResources, typesOf } from "../../core/model/resources/resources.js";
+import { sumOf } from "../../core/model/resources/amounts.js";
+import { amountOf, excessOf, noResources, typesOf } from "../../core/model/resources/resources.js";
 import { type ClusterBook, jobKeyOf } from "../cache/cluster-book.js";
 import { type Application, type ExpectedPod, nothing, type Pod } from "../cache/entries.js";
 import { isPlaced, isRunning } from "../cache/pod-state.js";
 import type { GangPlan } from "../cache/submission.js";
 import { operatorKeys } from "../objects/declarations/operators.js";
 import { hasSucceeded, type PodFacts } from "../objects/pods/read-pod.js";
-import { excessOf, minResourcesOf, sumOf } from "./gangs/min-resources.js";
+import { minResourcesOf } from "./gangs/min-resources.js";
 import { release } from "./pod-requests.js";
 import { hasRunningMinimum } from "./trees/tree-start.js";
 

@@ -24,7 +24,6 @@ const [requestsPerCall, stepsPerCall] = [2000, 20];
 
 /** One call of `advance`. */
 export interface CoreCall extends Advance {
-  readonly before: SchedulerState;
   readonly input: Input;
   readonly now: Millis;
 }
@@ -126,13 +125,13 @@ export class Shim {
     for (let more = true; more; ) {
       const requests = backlog.splice(0, requestsPerCall);
       const maxSteps = backlog.length > 0 ? 0 : stepsPerCall;
-      const [before, input] = [this.current, { requests, maxSteps, events: Boolean(this.onCall) }];
-      const { state, response, events } = advance(before, input, this.now, this.host);
+      const input = { requests, maxSteps, events: Boolean(this.onCall) };
+      const { state, response, events } = advance(this.current, input, this.now, this.host);
       this.current = state;
       this.coreWakeAt = response.wakeAt;
       [this.book.partition] = state.partitions;
       more = backlog.length > 0 || response.more;
-      this.onCall?.({ before, input, now: this.now, state, response, events });
+      this.onCall?.({ input, now: this.now, state, response, events });
       reportEffects(this.book, state, response.effects);
       for (const ignored of response.ignored) onIgnored(this.book, ignored);
       yield toActions(this.book, response.effects);

@@ -1,5 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 import type { AddApplication } from "../../core/contract/input.js";
+import { sumOf } from "../../core/model/resources/amounts.js";
 import { type ClusterBook, groupKeyOf, jobKeyOf } from "../cache/cluster-book.js";
 import type { Pod } from "../cache/entries.js";
 import { type Application, findFirst, firstOf } from "../cache/entries.js";
@@ -10,7 +11,6 @@ import { quote } from "../objects/parsing/quote.js";
 import type { Report } from "../objects/parsing/read-amounts.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import { findGang } from "./gangs/find-gang.js";
-import { sumOf } from "./gangs/min-resources.js";
 import { existingSlots } from "./gangs/placeholders.js";
 import { planGang } from "./gangs/plan-gang.js";
 import type { Wait } from "./gangs/wait.js";

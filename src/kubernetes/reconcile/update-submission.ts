@@ -5,6 +5,7 @@ import { hasRunningMember, isBinding } from "../cache/pod-state.js";
 import type { PlaceholderSlot, Submission } from "../cache/submission.js";
 import { createPlaceholder, releaseSlot } from "./gangs/placeholders.js";
 import { placeholderAsk, taskGroupOf } from "./pod-requests.js";
+import { isSameJson } from "./same-json.js";
 import type { PlannedSubmission } from "./submission.js";
 
 /**
@@ -21,12 +22,12 @@ export function canUpdate(app: Application, current: Submission, next: PlannedSu
   if (app.expected !== undefined) return queueName === next.queueName && user === next.user;
   if (request === null) return false;
   // Its members are about to replace these placeholders.
-  if (hasPlacedSlot(app, current)) return isSame(request, next.request);
+  if (hasPlacedSlot(app, current)) return isSameJson(request, next.request);
   const isResized = [...(next.placeholders?.values() ?? [])].some(({ name, size }) => {
     const known = current.placeholders?.get(name);
-    return known !== undefined && !isSame(known.size, size);
+    return known !== undefined && !isSameJson(known.size, size);
   });
-  return !isResized && isSame(identityOf(request), identityOf(next.request));
+  return !isResized && isSameJson(identityOf(request), identityOf(next.request));
 }
 
 function identityOf({ gang, placeholderAsk: _, runTimeLimitMs: __, ...identity }: AddApplication) {
@@ -66,7 +67,7 @@ export function updateSubmission(
     ({ held }) => held.as === "ask" || held.as === "allocation",
   );
   const isChanged =
-    !isSame(current.plan?.declaration, next.plan?.declaration) ||
+    !isSameJson(current.plan?.declaration, next.plan?.declaration) ||
     current.runTimeLimitMs !== next.runTimeLimitMs ||
     current.plan?.gang.style !== next.plan?.gang.style ||
     members.some(({ facts }) => taskGroupOf(current, facts) !== taskGroupOf(next, facts));
@@ -109,7 +110,7 @@ function updateSlots(
   for (const [name, slot] of wanted) {
     const [known, pod] = [slots.get(name), app.placeholders.get(name)];
     const isAsWanted =
-      known?.isVirtual === slot.isVirtual && isSame(known?.template, slot.template);
+      known?.isVirtual === slot.isVirtual && isSameJson(known?.template, slot.template);
     if (known !== undefined && (isAsWanted || known.nodeName !== undefined)) continue;
     slots.set(name, { ...slot });
     if (pod !== undefined) book.dirty.pods.add(pod);
@@ -119,8 +120,4 @@ function updateSlots(
     }
   }
   return requests;
-}
-
-function isSame(a: unknown, b: unknown): boolean {
-  return a === b || JSON.stringify(a) === JSON.stringify(b);
 }

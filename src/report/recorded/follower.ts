@@ -73,10 +73,7 @@ export class Follower implements Scene {
 
   /** Adds a call. It must have been made with `events: true`. */
   hear({ requests = [] }: Input, next: Advance): void {
-    const now = Math.max(this.world.now, next.state.now - this.beginsAt);
-    if (now > this.world.now) this.sample(now);
-    this.world.now = now;
-    this.state = next.state;
+    this.advanceTo(next.state);
     this.recorder.topology.observe(requests);
     this.calls += 1;
     this.requests += requests.length;
@@ -87,14 +84,18 @@ export class Follower implements Scene {
 
   /** Continues with a state that no call has led to. What differs is taken to have happened now. */
   jumpTo(state: SchedulerState): void {
-    const now = Math.max(this.world.now, state.now - this.beginsAt);
-    if (now > this.world.now) this.sample(now);
-    this.world.now = now;
     const [before, after] = [this.state, state].map((each) => findPartition(each, undefined));
-    this.state = state;
+    this.advanceTo(state);
     this.setNodes(after);
     if (before && after) this.past.applyDifference(before, after, this.beginsAt);
     for (const id of before?.nodes.keys() ?? []) if (!after?.nodes.get(id)) this.cluster.remove(id);
+  }
+
+  private advanceTo(state: SchedulerState): void {
+    const now = Math.max(this.world.now, state.now - this.beginsAt);
+    if (now > this.world.now) this.sample(now);
+    this.world.now = now;
+    this.state = state;
   }
 
   private setNodes(partition: Partition | undefined): void {

@@ -1,9 +1,8 @@
 import type { Constraints, Taint } from "../../constraints/constraints.js";
 import { podTags } from "../../constraints/index.js";
 import { refuseTaints } from "../../constraints/node-rules.js";
-import type { Millis } from "../../core/base/time.js";
 import type { Node } from "../../core/model/node/node.js";
-import { amountOf, resourcesOf, typesOf } from "../../core/model/resources/resources.js";
+import { excessOf } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import type { RecordedCluster } from "../../kubernetes/recording/recorded-cluster.js";
 import { configInForce } from "../../query/config-in-force.js";
@@ -24,7 +23,6 @@ export interface Replayed {
   readonly last: SchedulerState;
   /** At the end. */
   readonly cluster: RecordedCluster;
-  readonly startAt: Millis;
   /** Whether the queues were reloaded with another file. */
   readonly hasReloads: boolean;
 }
@@ -34,7 +32,8 @@ const taintsKey = "ganger/taints";
 
 /** The jobs of a recording, with the queues and nodes that the cluster had at its end. */
 export function workloadOfRecording(replayed: Replayed): WorkloadRead {
-  const { pods, last, cluster, startAt } = replayed;
+  const { pods, first, last, cluster } = replayed;
+  const startAt = first.now;
   const used = new Set(pods.map(({ nodeID }) => nodeID));
   const all = [...(last.partitions[0]?.nodes.rows() ?? [])];
   const rows = all.filter((node) => node.schedulable);
@@ -114,12 +113,7 @@ function tolerates(constraints: Constraints | null | undefined, taints: readonly
 
 /** Pods of other schedulers are taken to stay. */
 function planOf({ id, total, occupied, attributes }: Node, taints: string): NodePlan {
-  const capacity = resourcesOf(
-    typesOf(total).map((type) => [
-      type,
-      Math.max(0, amountOf(total, type) - amountOf(occupied, type)),
-    ]),
-  );
+  const capacity = excessOf(total, occupied);
   return { id, capacity, attributes: { ...attributes, [taintsKey]: taints } };
 }
 

@@ -1,6 +1,7 @@
 import { compare } from "../../core/base/order.js";
 import { findPartition, type Partition } from "../../core/model/partition/partition.js";
 import type { Queue } from "../../core/model/queue/queue.js";
+import { isBelow } from "../../core/model/queue/tree.js";
 import { amountOf, type Resources, typesOf } from "../../core/model/resources/resources.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { type FairShare, listFairShares } from "../../query/entitlement/fair-shares.js";
@@ -14,7 +15,7 @@ export function listQueues({ queues }: Partition, within: string | null): Queue[
   // A space sorts before every character of a queue name.
   const keyOf = ({ path }: Queue): string => path.replaceAll(".", " ");
   return [...queues.rows()]
-    .filter(({ path }) => !within || `${path}.`.startsWith(`${within.toLowerCase()}.`))
+    .filter(({ path }) => !within || isBelow(path, within.toLowerCase()))
     .sort((a, b) => compare(keyOf(a), keyOf(b)));
 }
 

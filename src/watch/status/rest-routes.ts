@@ -1,5 +1,6 @@
 import { compare } from "../../core/base/order.js";
 import { findPartition, type Partition } from "../../core/model/partition/partition.js";
+import { isBelow } from "../../core/model/queue/tree.js";
 import { applicationRecords, listEndedApplications } from "../records/application.js";
 import { nodeRecords } from "../records/node.js";
 import { listNodeUsage } from "../records/node-usage.js";
@@ -63,7 +64,7 @@ function ended(...states: readonly string[]): Route {
 
 function findQueue(queue: QueueRecord | undefined, path: string): QueueRecord | undefined {
   if (queue === undefined || queue.queuename === path) return queue;
-  const child = queue.children?.find(({ queuename }) => `${path}.`.startsWith(`${queuename}.`));
+  const child = queue.children?.find(({ queuename }) => isBelow(path, queuename));
   return findQueue(child, path);
 }
 

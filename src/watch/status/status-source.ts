@@ -1,4 +1,5 @@
 import type { HostCallbacks } from "../../core/contract/host.js";
+import { isBelow } from "../../core/model/queue/tree.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import type { ApplicationHistory } from "../application-history.js";
 import type { PreemptionRecord } from "../preemptions.js";
@@ -59,8 +60,5 @@ export function selectPreemptions(
 /** `queue` selects a queue with its descendants, and `job` the IDs that contain a text. */
 function isSelected(query: URLSearchParams, { applicationID, queueName }: WaitingJob): boolean {
   const queue = query.get("queue")?.toLowerCase();
-  return (
-    (!queue || `${queueName}.`.startsWith(`${queue}.`)) &&
-    applicationID.includes(query.get("job") ?? "")
-  );
+  return (!queue || isBelow(queueName, queue)) && applicationID.includes(query.get("job") ?? "");
 }

@@ -1,9 +1,8 @@
 import { execFile } from "node:child_process";
-import { once } from "node:events";
 import { writeFileSync } from "node:fs";
-import { createServer } from "node:net";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { findPorts } from "../bed/processes.js";
 import type { Bed } from "../bed/start-bed.js";
 import { manifests } from "../support/installed-cluster.js";
 
@@ -20,9 +19,6 @@ export async function helm(bed: Bed, command: string, values: object, ...more: s
 
 /** A loopback address that nothing listens on. */
 export async function freeAddress(): Promise<string> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address();
-  await once(server.close(), "close");
+  const [port] = await findPorts(1);
   return `127.0.0.1:${port}`;
 }

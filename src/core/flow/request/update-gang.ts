@@ -6,7 +6,7 @@ import { shrinkRemainder } from "../../ledger/held-places.js";
 import { ignore, type View } from "../../ledger/view.js";
 import type { Submission } from "../../model/application/application.js";
 import type { GangStyle } from "../../model/profile/profile.js";
-import { amountOf, noResources, resourcesOf, typesOf } from "../../model/resources/resources.js";
+import { excessOf, noResources } from "../../model/resources/resources.js";
 import { predictRunTime } from "../application/run-history.js";
 import { type Refusal, reasonFor, refusal } from "../messages/refusal.js";
 import { restoreRemainder } from "../planner/remainder.js";
@@ -39,11 +39,8 @@ export function updateGang(view: View, request: UpdateGang): void {
 function shrinkToMinResources({ names }: View, app: ApplicationEntry, { gang }: Submission): void {
   const before = app.submission.gang?.minResources;
   if (before === undefined) return;
-  const after = gang?.minResources ?? noResources;
-  const excess = typesOf(before).map(
-    (type) => [type, Math.max(0, amountOf(before, type) - amountOf(after, type))] as const,
-  );
-  shrinkRemainder(names, { app, size: names.sizeOf(resourcesOf(excess)) });
+  const excess = excessOf(before, gang?.minResources ?? noResources);
+  shrinkRemainder(names, { app, size: names.sizeOf(excess) });
 }
 
 function refuseHold({ profile }: View, { hold }: UpdateGang): Refusal | undefined {

@@ -190,6 +190,11 @@ export class GangState {
     });
   }
 
+  /** Whether evicting one member can take others with it. */
+  get hasVictimUnits(): boolean {
+    return this.disruption === "gang" || this.tree?.hasUnits === true;
+  }
+
   /** For a tree, whether it may have any. */
   get hasSurplus(): boolean {
     return this.tree === undefined ? this.aboveMinimum.size > 0 : this.tree.root.liveWithin > 0;

@@ -53,6 +53,15 @@ export function minus(a: Resources, b: Resources): Resources {
   return combine(a, b, (x, y) => x - y);
 }
 
+/** How much the first amounts exceed the second. */
+export function excessOf(amounts: Resources, others: Resources): Resources {
+  return resourcesOf(
+    typesOf(amounts)
+      .map((type) => [type, amountOf(amounts, type) - amountOf(others, type)] as const)
+      .filter(([, amount]) => amount > 0),
+  );
+}
+
 /** True when every amount is 0 or no type is named. */
 export function isZero(resources: Resources): boolean {
   return typesOf(resources).every((type) => amountOf(resources, type) === 0);

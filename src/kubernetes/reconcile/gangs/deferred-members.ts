@@ -1,5 +1,11 @@
 import { groupBy } from "../../../core/base/group-by.js";
-import { isZero, type Resources, resourcesOf } from "../../../core/model/resources/resources.js";
+import { sumOf } from "../../../core/model/resources/amounts.js";
+import {
+  excessOf,
+  isZero,
+  type Resources,
+  resourcesOf,
+} from "../../../core/model/resources/resources.js";
 import { type ClusterBook, groupKeyOf, jobKeyOf } from "../../cache/cluster-book.js";
 import type { Application } from "../../cache/entries.js";
 import type { PlaceholderSlot } from "../../cache/submission.js";
@@ -9,7 +15,7 @@ import { operatorKeys } from "../../objects/declarations/operators.js";
 import type { PodFacts } from "../../objects/pods/read-pod.js";
 import { withClaimsOf } from "./claimed-devices.js";
 import { coreGroupOf } from "./core-group.js";
-import { excessOf, minResourcesOf, sumOf } from "./min-resources.js";
+import { minResourcesOf } from "./min-resources.js";
 import type { Minimum } from "./minimum.js";
 
 /**

@@ -1,13 +1,11 @@
 import type { Millis } from "../../../core/base/time.js";
 import { defaultGracePeriodMs } from "../../../core/model/application/gang.js";
+import { sumOf } from "../../../core/model/resources/amounts.js";
 import {
-  amountOf,
+  excessOf,
   isZero,
   noResources,
-  plus,
   type Resources,
-  resourcesOf,
-  typesOf,
 } from "../../../core/model/resources/resources.js";
 import { type ClusterBook, jobKeyOf } from "../../cache/cluster-book.js";
 import { type Application, findFirst, firstOf } from "../../cache/entries.js";
@@ -38,15 +36,6 @@ export type Remainder = Pick<GangPlan, "worker" | "hold"> & { readonly minResour
 /** The `minResources` of an application's PodGroup; empty if it states none. */
 export function minResourcesOf(book: ClusterBook, app: Application): Resources {
   return findRoot(book, firstOf(app))?.minResources ?? noResources;
-}
-
-/** How much the first amounts exceed the second. */
-export function excessOf(amounts: Resources, others: Resources): Resources {
-  return resourcesOf(
-    typesOf(amounts)
-      .map((type) => [type, amountOf(amounts, type) - amountOf(others, type)] as const)
-      .filter(([, amount]) => amount > 0),
-  );
 }
 
 /**
@@ -122,9 +111,4 @@ function findRetriedPods(book: ClusterBook, { members }: Application): readonly 
   return [...lacking.values()].flatMap(({ like, count }) =>
     Array.from({ length: count }, () => like),
   );
-}
-
-/** The sum of some sizes. */
-export function sumOf(sizes: readonly Resources[]): Resources {
-  return sizes.reduce(plus, noResources);
 }

@@ -1,5 +1,5 @@
 import type { Request } from "../../../core/contract/input.js";
-import { isZero, typesOf } from "../../../core/model/resources/resources.js";
+import { excessOf, isZero, typesOf } from "../../../core/model/resources/resources.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import { seatOf } from "../../cache/deprecated-fields.js";
 import { type Application, firstOf } from "../../cache/entries.js";
@@ -10,7 +10,6 @@ import type { Report } from "../../objects/parsing/read-amounts.js";
 import { placeholderName } from "../../objects/pods/placeholder-pod.js";
 import { withClaimsOf } from "./claimed-devices.js";
 import { findFollowers } from "./deferred-members.js";
-import { excessOf } from "./min-resources.js";
 import type { Minimum } from "./minimum.js";
 
 /** Whether a placeholder would reserve more than a pod slot. */

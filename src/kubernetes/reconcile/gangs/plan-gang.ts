@@ -1,3 +1,4 @@
+import { sumOf } from "../../../core/model/resources/amounts.js";
 import { isZero } from "../../../core/model/resources/resources.js";
 import { type ClusterBook, groupKeyOf } from "../../cache/cluster-book.js";
 import { type Application, firstOf } from "../../cache/entries.js";
@@ -11,7 +12,7 @@ import { mayPrecedeGroup } from "./claimed-devices.js";
 import { coreGroupOf } from "./core-group.js";
 import { declareGang } from "./declaration.js";
 import { type DeferredMembers, findDeferredMembers } from "./deferred-members.js";
-import { planRemainder, sumOf } from "./min-resources.js";
+import { planRemainder } from "./min-resources.js";
 import { countTiedSurplus, type Minimum, selectMinimum } from "./minimum.js";
 import { existingSlots, hasSize, planSlots } from "./placeholders.js";
 import { countNeverBound } from "./start-deadline.js";

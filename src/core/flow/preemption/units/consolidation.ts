@@ -80,8 +80,7 @@ function fitsInSum({ app, total }: Demand): boolean {
  */
 function isMovable({ app, members }: Candidate): boolean {
   if (
-    (app.held !== null &&
-      (app.gangState?.disruption === "gang" || app.gangState?.tree?.hasUnits)) ||
+    (app.held !== null && app.gangState?.hasVictimUnits) ||
     app.gangState?.tree?.degraded.size ||
     app.nominatedCount > 0 ||
     app.gangState?.isBelowMinimum

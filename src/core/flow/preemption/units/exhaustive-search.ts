@@ -141,7 +141,7 @@ function findUseful(
   const eligible = isByCapacity(victims, demand) ? eligibleNodes(view, demand) : undefined;
   const lacksQuota = findFull(demand.app.scopes, demand.total)?.scope.isCluster === false;
   const withGang = (member: MemberEntry): MemberEntry[] =>
-    member.app.gangState?.disruption === "gang" || member.app.gangState?.tree?.hasUnits
+    member.app.gangState?.hasVictimUnits
       ? [member, ...[...member.app.members.values()].filter(isLive)]
       : [member];
   const evictable = members.filter((member) => victims.unitOf(member) !== undefined);
