@@ -4,7 +4,7 @@ import { MultiMap } from "../cache/multi-map.js";
 import { isBinding } from "../cache/pod-state.js";
 import type { PodVolumes } from "../cache/storage.js";
 import { stopExpectingDetachments } from "../filters/attach-limits.js";
-import { batchOf } from "../filters/devices/device-host.js";
+import { batchOf } from "../filters/devices/device-plan.js";
 import { awaitsDetachment, stillFits } from "../filters/recheck-node.js";
 import { VolumePlan } from "../filters/volume-plan.js";
 import { quote } from "../objects/parsing/quote.js";

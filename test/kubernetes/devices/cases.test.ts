@@ -87,7 +87,7 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
   "D-11 a gang needs a free channel on each node of one domain": [
     [
       ...["a1", "a2", "b1", "b2"].map((name) => slice(name, 1)),
-      deviceClaim("other", gpus(1), allocatedOn("a1", ["d0"], "other")),
+      deviceClaim("other", gpus(1), allocatedOn("a1", ["d0"])),
       podGroup("train", 2, { schedulingConstraints: { topology: [{ key: rack }] } }),
       ...claimingPods("train", 2, gpus(1), inPodGroup("train")),
     ],
@@ -196,7 +196,7 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
         slice("a1", [], { ...ofTwo, sharedCounters: [{ name: "card", counters: memory("80Gi") }] }),
       ),
       slice("a1", [part("whole", "80Gi"), part("half", "40Gi"), part("half", "40Gi")], ofTwo),
-      deviceClaim("other", gpus(1), allocatedOn("a1", ["d1"], "other")),
+      deviceClaim("other", gpus(1), allocatedOn("a1", ["d1"])),
       ...one(gpus(1, where('kind == "half"'))),
       ...claimingPod("train-whole", gpus(1, where('kind == "whole"'))),
     ],

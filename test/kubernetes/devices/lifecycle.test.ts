@@ -254,7 +254,7 @@ test("D-22 an unreserved allocation that blocks its own pod is cleared", () => {
 
 test("D-23 a pod gives up a device that another claim has got, which is reported", () => {
   const cluster = new DeviceCluster(...gpuNode("a1", [slow]), ...claimingPod("train", gpus(1)));
-  const rival = deviceClaim("rival", gpus(1), allocatedOn("a1", ["d0"], "rival"));
+  const rival = deviceClaim("rival", gpus(1), allocatedOn("a1", ["d0"]));
   const { shim } = cluster;
   const value = shim.book.devices.claims.get("default/train");
   if (value === undefined) throw new Error("the claim is missing");

@@ -1,3 +1,4 @@
+import type { Action } from "../../../src/kubernetes/cache/action.js";
 import type { Json } from "../bed/api.js";
 import { devicesIn, gpuClass } from "./devices.js";
 import { ObjectCluster } from "./object-cluster.js";
@@ -11,8 +12,30 @@ export const deviceQueueFile = `${urgentQueueFile}\
 
 /** A server-free cluster with the class `gpu`, and the duties of the claim controller. */
 export class DeviceCluster extends ObjectCluster {
+  private slow: { readonly podName: string; readonly writes: Action[] } | undefined;
+
   constructor(...objects: readonly Json[]) {
     super([gpuClass, ...objects], {}, deviceQueueFile);
+  }
+
+  /** Keeps the writes that allocate the claims of a pod in flight until `landWrites`. */
+  delayWrites(podName: string): this {
+    this.slow = { podName, writes: [] };
+    return this;
+  }
+
+  landWrites(): this {
+    const writes = this.slow?.writes ?? [];
+    if (writes.length === 0) throw new Error("no write is in flight");
+    this.slow = undefined;
+    for (const write of writes) this.execute(write);
+    return this.wait(0);
+  }
+
+  protected override execute(action: Action): void {
+    if (action.kind === "reserveDevices" && action.pod.name === this.slow?.podName)
+      this.slow.writes.push(action);
+    else super.execute(action);
   }
 
   claim(name: string): Json {

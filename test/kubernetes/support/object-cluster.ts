@@ -123,7 +123,7 @@ export class ObjectCluster {
     if (change) this.changes.push(change);
   }
 
-  private execute(action: Action): void {
+  protected execute(action: Action): void {
     const update = (key: string, patch: Json) => this.store(merge(this.objects.get(key), patch));
     if (this.isDenied(action)) {
       this.changes.push({ kind: "denied", action, reason: "denied by policy", unsent: [] });

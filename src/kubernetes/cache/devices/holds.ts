@@ -52,6 +52,16 @@ export class Holds {
         this.byDevice.add(deviceID(result), { hold, share: shareIn(result) });
   }
 
+  /** The other holds that have a device of this one, unless both have only a share of it. */
+  *rivalsOf(own: Hold): Generator<readonly [id: string, rival: Hold]> {
+    for (const result of own.allocation.devices.results) {
+      const id = deviceID(result);
+      for (const { hold, share } of result.adminAccess ? [] : this.byDevice.get(id))
+        if (hold.key !== own.key && (share === "whole" || result.shareID === undefined))
+          yield [id, hold];
+    }
+  }
+
   remove(hold: Hold | undefined): void {
     if (hold === undefined) return;
     if (hold.state === "abandoned") this.abandoned.delete(hold.key, hold);

@@ -7,15 +7,15 @@
 // waits for them instead.
 
 import type { ConditionsHost } from "../../../constraints/index.js";
-import { groupBy } from "../../../core/base/group-by.js";
 import type { AskedMember, Conditions, Site, Sites } from "../../../core/contract/host.js";
 import { type ClusterBook, findMember } from "../../cache/cluster-book.js";
 import type { PodNeeds } from "../../cache/devices/device-cache.js";
-import type { Application, Pod } from "../../cache/entries.js";
+import type { Pod } from "../../cache/entries.js";
 import { presenceCheck } from "../presence.js";
-import { type Attempt, DevicePlan, freedOn, tentativePodsOn } from "./device-plan.js";
+import { type Attempt, batchOf, DevicePlan, freedOn, tentativePodsOn } from "./device-plan.js";
 import { expectedClaimConditions } from "./expected-claims.js";
 import { heldOnSite } from "./held-devices.js";
+import { inheritedNomineesOn } from "./nominees.js";
 import { placeholderConditions, refusePlainRequest } from "./plain-requests.js";
 import { findQueueRefusal } from "./queue-rules.js";
 
@@ -43,11 +43,6 @@ export function deviceHost(book: ClusterBook): ConditionsHost {
       return filter.conditionsFor(ask);
     },
   };
-}
-
-/** The pods whose bindings wait for each other, and whose claims are solved together. */
-export function batchOf(pod: Pod): Application | Pod {
-  return pod.application?.submission?.plan ? pod.application : pod;
 }
 
 class DeviceFilter {
@@ -104,11 +99,15 @@ class DeviceFilter {
     const held = heldOnSite(book, site);
     if (this.dependsOnOtherNodes) return this.planEverywhere().tryPods([pod], node, isFreed, held);
     const others = this.othersOn(site);
-    if (others.length === 0) return this.empty.tryPods([pod], node, isFreed, held);
+    const nominees = this.nomineesBeside(others, site);
+    if (others.length + nominees.length === 0)
+      return this.empty.tryPods([pod], node, isFreed, held);
     const plan = new DevicePlan(book);
     const isPeer = (other: Pod): boolean => batchOf(other) === batchOf(pod);
     const strangers = others.filter((other) => !isPeer(other));
-    if (!this.assumeOn(plan, site, strangers)) return "its devices are promised to other pods";
+    if (!plan.assumePods(strangers, node, isFreed, held))
+      return "its devices are promised to other pods";
+    plan.assumePods(nominees, node, isFreed, held);
     return plan.tryPods([...others.filter(isPeer), pod], node, isFreed, held);
   }
 
@@ -116,22 +115,23 @@ class DeviceFilter {
     return tentativePodsOn(this.book, site).filter((other) => other !== this.pod);
   }
 
-  private assumeOn(plan: DevicePlan, site: Site, pods: readonly Pod[]): boolean {
-    const node = this.book.nodes.get(site.id)?.facts;
-    for (const batch of node ? groupBy(pods, batchOf).values() : []) {
-      const isFreed = freedOn(this.book, site, this.isPresent);
-      const attempt = node && plan.choose(batch, node, isFreed, heldOnSite(this.book, site));
-      if (!attempt || typeof attempt === "string") return false;
-      plan.assume(attempt);
-    }
-    return true;
+  /** The nominations of the core are among the members of a node. Inherited ones are not. */
+  private nomineesBeside(others: readonly Pod[], site: Site): readonly Pod[] {
+    const nominees = inheritedNomineesOn(this.book, site.id, [this.pod]);
+    return nominees.length === 0 ? nominees : nominees.filter((each) => !others.includes(each));
   }
 
   private planEverywhere(): DevicePlan {
     const changes = this.sites.changed.length;
     if (this.everywhere?.changes === changes) return this.everywhere.plan;
-    const plan = new DevicePlan(this.book);
-    for (const site of this.sites.all) this.assumeOn(plan, site, this.othersOn(site));
+    const { book } = this;
+    const plan = new DevicePlan(book);
+    for (const site of this.sites.all) {
+      const [node, others] = [book.nodes.get(site.id)?.facts, this.othersOn(site)];
+      const pods = [...others, ...this.nomineesBeside(others, site)];
+      if (node && pods.length > 0)
+        plan.assumePods(pods, node, freedOn(book, site, this.isPresent), heldOnSite(book, site));
+    }
     this.everywhere = { plan, changes };
     return plan;
   }

@@ -1,19 +1,21 @@
+import { groupBy } from "../../../core/base/group-by.js";
 import { hashOf } from "../../../core/base/hash.js";
 import type { Site } from "../../../core/contract/host.js";
 import { amountOf } from "../../../core/model/resources/resources.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import type { ClaimNeed, PodNeeds } from "../../cache/devices/device-cache.js";
 import type { Hold } from "../../cache/devices/holds.js";
-import type { Pod } from "../../cache/entries.js";
+import type { Application, Pod } from "../../cache/entries.js";
 import { allocate, type Choice, type Solution } from "../../devices/allocate.js";
 import { nodeSelectorOf } from "../../devices/encode-allocation.js";
 import { extendedClaimOf } from "../../devices/extended-claim.js";
 import { type Device, deviceID, reaches } from "../../devices/pool.js";
-import { type Share, shareIn, type Usage } from "../../devices/usage.js";
+import { hasRoom, type Share, shareIn, type Usage } from "../../devices/usage.js";
 import { type DeviceAllocation, readClaimSpec } from "../../objects/devices/read-device-claim.js";
 import { quote } from "../../objects/parsing/quote.js";
 import type { NodeFacts } from "../../objects/read-node.js";
 import { type HeldDevices, lostOnNode } from "./held-devices.js";
+import { isFreedByVictims } from "./nominees.js";
 
 /** Whether the devices of a hold may be given to another claim. */
 export type IsFreed = (hold: Hold) => boolean;
@@ -29,6 +31,11 @@ export interface Attempt extends Solution {
 
 const nothingFreed: IsFreed = () => false;
 const unused: readonly Share[] = Object.freeze([]);
+
+/** The pods whose bindings wait for each other, and whose claims are solved together. */
+export function batchOf(pod: Pod): Application | Pod {
+  return pod.application?.submission?.plan ? pod.application : pod;
+}
 
 /** Tentative allocations on top of the cache, which it does not change. */
 export class DevicePlan {
@@ -46,7 +53,7 @@ export class DevicePlan {
     held: readonly HeldDevices[],
   ): Attempt | string {
     const { holds, inventory } = this.book.devices;
-    const [fresh, reused]: [ClaimNeed[], string[]] = [[], []];
+    const [fresh, existing]: [ClaimNeed[], ClaimNeed[]] = [[], []];
     for (const pod of pods) {
       const claims = claimsOn(this.book, pod, node);
       if (typeof claims === "string") return claims;
@@ -54,20 +61,42 @@ export class DevicePlan {
         const known = holds.find(claim.key)?.allocation ?? this.chosen.get(claim.key);
         if (known?.nodeSelector && !reaches(known, node))
           return `${claim.subject} is allocated on another node`;
-        if (known !== undefined) reused.push(claim.key);
+        if (known !== undefined) existing.push(claim);
         else if (!fresh.some(({ key }) => key === claim.key)) fresh.push(claim);
       }
     }
+    const reused = existing.map(({ key }) => key);
     const isKept = (hold: Hold): boolean =>
       hold.state === "abandoned"
         ? !fresh.some(({ key }) => key === hold.key) && !isFreed(hold)
         : this.reused.has(hold.key) || reused.includes(hold.key) || !isFreed(hold);
     const taken = this.takenWith(held, pods, isKept);
+    const lost = existing.find(({ key }) => this.isContested(key, node, isKept, taken));
+    if (lost !== undefined) return `${lost.subject}: its devices are promised to another claim`;
     const usage: Usage = (device) => sharesOf(this.book, device, isKept, taken.get(device.id));
     const compiled = fresh.map((claim) => claim.compiled);
     const result = allocate(compiled, inventory.stockOn(node.name), usage);
     if ("reason" in result) return `${fresh[result.claim]?.subject}: ${result.reason}`;
     return { choices: result.choices, rank: result.rank, nodeName: node.name, fresh, reused };
+  }
+
+  /** Whether other claims rely on the release of an allocation, so that it can get no new pod. */
+  private isContested(
+    key: string,
+    node: NodeFacts,
+    isKept: (hold: Hold) => boolean,
+    taken: ReadonlyMap<string, readonly Share[]>,
+  ): boolean {
+    const { holds, inventory } = this.book.devices;
+    const own = holds.find(key);
+    if (own?.state !== "observed") return false;
+    const isOther = (hold: Hold): boolean => hold.key !== key && isKept(hold);
+    const usage: Usage = (device) => sharesOf(this.book, device, isOther, taken.get(device.id));
+    return own.allocation.devices.results.some((result) => {
+      const id = deviceID(result);
+      const device = inventory.stockOn(node.name).devices.find((each) => each.id === id);
+      return device && !result.adminAccess && !hasRoom(device, shareIn(result), usage);
+    });
   }
 
   /** Adds the devices that are held for other applications, unless their claim still counts. */
@@ -120,8 +149,28 @@ export class DevicePlan {
     return typeof later !== "string" && later.rank < now.rank ? later : now;
   }
 
-  /** Lets further attempts see this one. */
-  assume({ fresh, choices, reused, nodeName }: Attempt): void {
+  /**
+   * Chooses devices for pods that are placed on a node or nominated to it, and lets further
+   * attempts see them. Returns whether all have got theirs.
+   */
+  assumePods(
+    pods: Iterable<Pod>,
+    node: NodeFacts,
+    isFreed: IsFreed,
+    held: readonly HeldDevices[],
+  ): boolean {
+    const willBeFreed: IsFreed = (hold) => isFreed(hold) || isFreedByVictims(this.book, hold);
+    let isComplete = true;
+    for (const batch of groupBy(pods, batchOf).values()) {
+      let attempt = this.choose(batch, node, isFreed, held);
+      if (typeof attempt === "string") attempt = this.choose(batch, node, willBeFreed, held);
+      if (typeof attempt === "string") isComplete = false;
+      else this.assume(attempt);
+    }
+    return isComplete;
+  }
+
+  private assume({ fresh, choices, reused, nodeName }: Attempt): void {
     for (const key of reused) this.reused.add(key);
     for (const [i, { key }] of fresh.entries()) {
       const own: readonly Choice[] = choices[i] ?? [];

@@ -3,12 +3,25 @@
 // After a change of leader it first lets the pod try to use them.
 
 import type { ClusterBook } from "../../cache/cluster-book.js";
+import { hasSameDevices } from "../../cache/devices/holds.js";
 import type { Pod } from "../../cache/entries.js";
 import { isBinding } from "../../cache/pod-state.js";
 import type { DeviceClaim } from "../../objects/devices/read-device-claim.js";
+import { unplace } from "../denials.js";
 
 /** How long the devices of an abandoned plan are kept back in case its write is under way. */
 const writeInFlightMs = 5000;
+
+/** Unplaces the pods for whose claim other devices were written, such as by an earlier attempt. */
+export function unplaceOvertaken(book: ClusterBook, key: string): void {
+  const { holds, planners, plans } = book.devices;
+  const hold = holds.find(key);
+  if (hold?.state !== "observed") return;
+  for (const pod of planners.get(key)) {
+    const planned = plans.get(pod)?.claims.find((each) => each.key === key);
+    if (planned && !hasSameDevices(planned.allocation, hold.allocation)) unplace(book, pod);
+  }
+}
 
 /** Forgets the plans of the pods that are bound, gone or no longer placed. */
 export function dropEndedPlans(book: ClusterBook): void {
@@ -31,6 +44,33 @@ export function dropEndedPlans(book: ClusterBook): void {
     for (const hold of abandoned) if ((hold.endsBy ?? 0) <= book.now) holds.remove(hold);
 }
 
+/**
+ * Notes which consumers of a claim will be removed from it without an eviction: by the controller,
+ * or as leftovers. This follows from the objects alone, so it also holds for a write that arrives
+ * after its pod has lost its place, and for a new leader.
+ */
+export function noteLeavingConsumers(book: ClusterBook, key: string): void {
+  const { devices, pods, isOffline, now } = book;
+  const hold = devices.holds.find(key);
+  if (hold?.state !== "observed") return;
+  for (const { apiGroup, resource, uid } of devices.claims.get(key)?.reservedFor ?? []) {
+    if (apiGroup || resource !== "pods") continue;
+    const pod = pods.get(uid);
+    // An export need not have the pods of every namespace.
+    if (pod === undefined && isOffline) continue;
+    if (pod && !isDone(pod) && !isUnplaced(pod)) hold.leaving?.delete(uid);
+    else if (!hold.leaving?.has(uid)) {
+      devices.expectRemoval(key, [uid], now);
+      devices.changed.mayFit = true;
+    }
+  }
+}
+
+/** Whether the controller removes a pod from its claims. */
+function isDone({ facts }: Pod): boolean {
+  return facts.hasEnded || (facts.isLeaving && facts.nodeName === null);
+}
+
 /** Releases the claims that have been left over for long enough, and notes finished releases. */
 export function reviewLeftovers(book: ClusterBook): void {
   const { claims, leftovers, releases, changed } = book.devices;
@@ -45,10 +85,16 @@ export function reviewLeftovers(book: ClusterBook): void {
     const pods = claim && !releases.has(key) ? findUnplacedUsers(book, key, claim) : [];
     const [first] = pods;
     if (claim === undefined || !first?.application) leftovers.delete(key);
-    else if (book.now < dueAt) book.timers.add(first.application, dueAt);
+    else if (book.now < dueAt && !isNeeded(book, key)) book.timers.add(first.application, dueAt);
     else if (claim.isExtended || claim.reservedFor.length > 0 || isBlocked(book, first))
       release(book, claim, first, pods);
   }
+}
+
+/** Whether another claim has got a device of this one, or waits for it. */
+function isNeeded({ devices: { holds } }: ClusterBook, key: string): boolean {
+  const hold = holds.find(key);
+  return hold !== undefined && !holds.rivalsOf(hold).next().done;
 }
 
 function release(book: ClusterBook, claim: DeviceClaim, first: Pod, pods: readonly Pod[]): void {

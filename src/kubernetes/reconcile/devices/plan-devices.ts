@@ -4,9 +4,11 @@ import type { PlannedClaim } from "../../cache/devices/device-cache.js";
 import type { Hold } from "../../cache/devices/holds.js";
 import type { PendingBinding, Pod } from "../../cache/entries.js";
 import { encodeAllocation } from "../../devices/encode-allocation.js";
-import { claimsOn, DevicePlan } from "../../filters/devices/device-plan.js";
+import { type Attempt, claimsOn, DevicePlan } from "../../filters/devices/device-plan.js";
 import { heldOnNode } from "../../filters/devices/held-devices.js";
+import { inheritedNomineesOn, nomineesOn } from "../../filters/devices/nominees.js";
 import { findQueueRefusal } from "../../filters/devices/queue-rules.js";
+import type { NodeFacts } from "../../objects/read-node.js";
 import { avoidNode } from "../denials.js";
 
 /** A pod that the core has placed. */
@@ -23,8 +25,7 @@ function planOnNode(book: ClusterBook, nodeName: string, placed: readonly Placed
   const node = book.nodes.get(nodeName)?.facts;
   const pods = placed.map(([pod]) => pod);
   if (!node || pods.some((pod) => isRefused(book, pod))) return false;
-  const isEnding = (hold: Hold): boolean => devices.isEnding(hold, now);
-  const attempt = new DevicePlan(book).choose(pods, node, isEnding, heldOnNode(book, nodeName));
+  const attempt = chooseDevices(book, pods, node);
   if (typeof attempt === "string") {
     for (const pod of pods) avoidNode(book, pod, nodeName, attempt);
     return false;
@@ -45,6 +46,20 @@ function planOnNode(book: ClusterBook, nodeName: string, placed: readonly Placed
     devices.plans.set(pod, { binding, claims, isSent: false });
   }
   return true;
+}
+
+/** Leaves preemptors their devices, unless the core has placed these pods in their stead. */
+function chooseDevices(book: ClusterBook, pods: readonly Pod[], node: NodeFacts): Attempt | string {
+  const isEnding = (hold: Hold): boolean => book.devices.isEnding(hold, book.now);
+  const held = heldOnNode(book, node.name);
+  const nominees = [...nomineesOn(book, node.name), ...inheritedNomineesOn(book, node.name, pods)];
+  if (nominees.length > 0) {
+    const plan = new DevicePlan(book);
+    plan.assumePods(new Set(nominees), node, isEnding, held);
+    const attempt = plan.choose(pods, node, isEnding, held);
+    if (typeof attempt !== "string") return attempt;
+  }
+  return new DevicePlan(book).choose(pods, node, isEnding, held);
 }
 
 /** The node filter does not know the queue of an application in the call that submits it. */

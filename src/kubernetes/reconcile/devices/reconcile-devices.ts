@@ -1,9 +1,13 @@
 import { isSame } from "../../../core/model/resources/resources.js";
 import { type ClusterBook, markDirty, markStale } from "../../cache/cluster-book.js";
 import type { Pod } from "../../cache/entries.js";
-import { deviceID } from "../../devices/pool.js";
 import { quote } from "../../objects/parsing/quote.js";
-import { dropEndedPlans, reviewLeftovers } from "./leftovers.js";
+import {
+  dropEndedPlans,
+  noteLeavingConsumers,
+  reviewLeftovers,
+  unplaceOvertaken,
+} from "./leftovers.js";
 import { claimKeysOf, findNeeds } from "./pod-needs.js";
 import { SharedClaims } from "./shared-claims.js";
 
@@ -13,7 +17,9 @@ export function reconcileDevices(book: ClusterBook): void {
   reconcileInventory(book);
   for (const pod of changed.pods) indexPod(book, pod);
   noteUnexpectedRemovals(book);
+  for (const key of changed.claims) unplaceOvertaken(book, key);
   dropEndedPlans(book);
+  for (const key of changed.claims) noteLeavingConsumers(book, key);
   for (const key of changed.claims) {
     const claim = claims.get(key);
     if (claim?.allocation) reportDuplicates(book, key);
@@ -112,20 +118,16 @@ function rememberHolds({ devices }: ClusterBook, pod: Pod): void {
 
 /** The API server accepts one device in two claims, which two schedulers can cause. */
 function reportDuplicates(book: ClusterBook, key: string): void {
-  const { holds } = book.devices;
-  const own = holds.find(key);
-  if (own === undefined || own.isReported) return;
-  for (const result of own.allocation.devices.results) {
-    const id = deviceID(result);
-    for (const { hold, share } of result.adminAccess ? [] : holds.byDevice.get(id)) {
-      if (hold === own || hold.state !== "observed") continue;
-      if (share !== "whole" && result.shareID !== undefined) continue;
-      const claims = `${quote(hold.key)} and ${quote(key)}`;
-      const advice = "only one scheduler may allocate a device";
-      const reason = `device ${quote(id)} is allocated to both ${claims}; ${advice}`;
-      book.actions.push({ kind: "report", about: "node", reason });
-      [own.isReported, hold.isReported] = [true, true];
-      return;
-    }
+  const { devices, now } = book;
+  const own = devices.holds.find(key);
+  if (own === undefined || own.isReported || devices.isEnding(own, now)) return;
+  for (const [id, hold] of devices.holds.rivalsOf(own)) {
+    if (hold.state !== "observed" || devices.isEnding(hold, now)) continue;
+    const claims = `${quote(hold.key)} and ${quote(key)}`;
+    const advice = "only one scheduler may allocate a device";
+    const reason = `device ${quote(id)} is allocated to both ${claims}; ${advice}`;
+    book.actions.push({ kind: "report", about: "node", reason });
+    [own.isReported, hold.isReported] = [true, true];
+    return;
   }
 }
