@@ -1,7 +1,11 @@
 import { readHierarchy } from "../objects/declarations/kai.js";
 import { type GroupFormat, groupKey } from "../objects/declarations/pod-group-spec.js";
 import { type PodGroupObject, readPodGroup } from "../objects/declarations/read-pod-group.js";
-import { readDeviceClaim } from "../objects/devices/read-device-claim.js";
+import {
+  readClaimSpec,
+  readDeviceClaim,
+  readTemplate,
+} from "../objects/devices/read-device-claim.js";
 import { readDeviceClass } from "../objects/devices/read-device-class.js";
 import { readSlice, readTaintRule } from "../objects/devices/read-slice.js";
 import type { PodObject } from "../objects/parsing/pod-object.js";
@@ -9,6 +13,7 @@ import { readPod } from "../objects/pods/read-pod.js";
 import { readAttachLimits, readAttachment } from "../objects/read-attachments.js";
 import { readBudget } from "../objects/read-budget.js";
 import { readJob } from "../objects/read-job.js";
+import { readWorkerClaimTemplates } from "../objects/read-leader-worker-set.js";
 import { readNamespace } from "../objects/read-namespace.js";
 import { type NodeObject, readNode } from "../objects/read-node.js";
 import { type PriorityClassObject, readPriorityClass } from "../objects/read-priority-class.js";
@@ -161,17 +166,18 @@ export const resources: readonly Resource[] = [
     ...keyed("deviceClaim", byNamespace, readDeviceClaim),
   },
   {
+    ...api("ResourceClaimTemplate", "resource.k8s.io", "resourceclaimtemplates"),
+    ...keyed("deviceClaimTemplate", byNamespace, (object) => readClaimSpec(readTemplate(object))),
+  },
+  {
+    ...api("LeaderWorkerSet", "leaderworkerset.x-k8s.io", "leaderworkersets"),
+    ...keyed("leaderWorkerSet", byNamespace, readWorkerClaimTemplates),
+  },
+  {
     ...api("DeviceTaintRule", "resource.k8s.io", "devicetaintrules", ["v1", "v1beta2", "v1alpha3"]),
     ...keyed("deviceTaintRule", byName, readTaintRule),
   },
 ];
-
-/** Only queries read these, to generate the claims of pods that do not exist yet. */
-export const claimTemplates = api(
-  "ResourceClaimTemplate",
-  "resource.k8s.io",
-  "resourceclaimtemplates",
-);
 
 /** The resource of an exported object. Without an API group, the kind alone decides. */
 export function findResource({ kind, apiVersion }: ApiObject): Resource | undefined {

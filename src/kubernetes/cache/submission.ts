@@ -61,7 +61,7 @@ export interface PlaceholderSlot {
   readonly isVirtual?: boolean;
   /** It is placed like this pod. Default: like a member of its task group. */
   readonly template?: Pod;
-  /** The UID of a pod whose claim templates its member is expected to use too. */
+  /** The UID of the pod from which the claims of its member are inferred (`withClaimsOf`). */
   readonly claimsLike?: string;
 }
 

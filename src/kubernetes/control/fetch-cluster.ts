@@ -1,4 +1,4 @@
-import { type ApiObject, claimTemplates, resources } from "../cache/resources.js";
+import { type ApiObject, type Resource, resources } from "../cache/resources.js";
 import type { Api } from "./api.js";
 import { endpointsOf, isExpired, isUnavailable, type Page, Pager } from "./list.js";
 import { type ConfigMapObject, findQueueFile } from "./queue-file.js";
@@ -18,7 +18,7 @@ export async function fetchCluster(
   { namespace, names }: QueueMaps,
 ): Promise<FetchedCluster> {
   const [lists, maps] = await Promise.all([
-    Promise.all([...resources, claimTemplates].map((resource) => listAll(api, resource))),
+    Promise.all(resources.map((resource) => listAll(api, resource))),
     Promise.all(names.map((name) => getConfigMap(api, namespace, name))),
   ]);
   const queues = maps.flatMap((map) => findQueueFile(map) ?? []).at(-1);
@@ -26,7 +26,7 @@ export async function fetchCluster(
   return { items: lists.flat(), queues };
 }
 
-async function listAll(api: Api, resource: typeof claimTemplates): Promise<readonly object[]> {
+async function listAll(api: Api, resource: Resource): Promise<readonly object[]> {
   const { kind } = resource;
   for await (const { apiVersion, path } of endpointsOf(api, resource)) {
     try {

@@ -1,24 +1,15 @@
 import * as z from "zod";
 import type { Change } from "../cache/change.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
-import { readClaimSpec } from "../objects/devices/read-device-claim.js";
+import { readTemplate } from "../objects/devices/read-device-claim.js";
 import { findController } from "../objects/parsing/object-meta.js";
-import { parseObject } from "../objects/parsing/parse-object.js";
 import type { KubernetesObject } from "./read-objects.js";
 
 const apiVersion = "resource.k8s.io/v1";
 const channelClass = "compute-domain-default-channel.nvidia.com";
-const template = z.object({ spec: z.object({ spec: z.looseObject({}).default({}) }) });
 const computeDomain = z.object({
   spec: z.object({ channel: z.object({ resourceClaimTemplate: z.object({ name: z.string() }) }) }),
 });
-
-/** The claim `spec` in a ResourceClaimTemplate. Throws `InvalidObject`. */
-export function readTemplate(object: object): object {
-  const { spec } = parseObject(template, object).spec;
-  readClaimSpec(spec);
-  return spec;
-}
 
 /**
  * Adds the claims that controllers would generate from ResourceClaimTemplates and ComputeDomains.

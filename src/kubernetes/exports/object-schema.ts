@@ -2,7 +2,6 @@ import * as z from "zod";
 import { isPlainObject } from "../../protocol/plain-object.js";
 import { findResource, resources as knownKinds } from "../cache/resources.js";
 import { InvalidObject } from "../objects/parsing/parse-object.js";
-import { readTemplate } from "./device-objects.js";
 
 // No API server has validated a file, so the types of the fields that are read are checked here.
 // Every field is optional, and unknown fields are allowed.
@@ -156,7 +155,6 @@ export function findObjectError(item: unknown): string | undefined {
   try {
     // The readers of the other kinds have their own schemas.
     if (!schemas.has(kind)) findResource(item)?.changed(item, "");
-    if (kind === "ResourceClaimTemplate") readTemplate(item);
     return undefined;
   } catch (error) {
     if (error instanceof InvalidObject) return `${subject}: ${error.message}`;

@@ -57,7 +57,9 @@ export function applyChange(book: ClusterBook, change: Change, now: Millis): voi
     case "deviceClass":
     case "deviceSlice":
     case "deviceClaim":
+    case "deviceClaimTemplate":
     case "deviceTaintRule":
+    case "leaderWorkerSet":
       return book.devices.apply(change, now);
     case "denied":
       return applyDenial(book, change);

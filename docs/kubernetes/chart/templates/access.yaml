@@ -52,6 +52,10 @@ rules:
   - apiGroups: [batch]
     resources: [jobs]
     verbs: [list, watch]
+  # The claims of workers that are created only after their leader has started.
+  - apiGroups: [leaderworkerset.x-k8s.io]
+    resources: [leaderworkersets]
+    verbs: [list, watch]
   # The choice of preemption victims.
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
@@ -67,7 +71,7 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [csinodes, volumeattachments]
     verbs: [list, watch]
-  # Dynamic resource allocation. Only queries read the templates.
+  # Dynamic resource allocation.
   - apiGroups: [resource.k8s.io]
     resources: [deviceclasses, resourceslices, devicetaintrules, resourceclaimtemplates]
     verbs: [list, watch]

@@ -1,9 +1,15 @@
 import { compare } from "../../../core/base/order.js";
-import { type Resources, resourcesOf } from "../../../core/model/resources/resources.js";
-import { type CompiledClaim, compileClaim } from "../../devices/compile-claim.js";
+import {
+  amountOf,
+  plus,
+  type Resources,
+  resourcesOf,
+  typesOf,
+} from "../../../core/model/resources/resources.js";
+import { type CompiledClaim, compileClaim, fewestOf } from "../../devices/compile-claim.js";
 import type { Device, Pool } from "../../devices/pool.js";
 import { type Selector, selectorCompiler, testAll } from "../../devices/selector.js";
-import type { ClaimSpec } from "../../objects/devices/read-device-claim.js";
+import type { AlternativeSpec, ClaimSpec } from "../../objects/devices/read-device-claim.js";
 import { classResourcePrefix, type DeviceClass } from "../../objects/devices/read-device-class.js";
 
 const maxCachedClaims = 1000;
@@ -81,6 +87,19 @@ export class ClassIndex {
   /** The resources that one device of a class is charged as. */
   chargesOf(className: string): readonly string[] {
     return this.charges.get(className) ?? [];
+  }
+
+  /** What so many devices for a request are charged as. */
+  chargeFor({ deviceClassName, adminAccess }: AlternativeSpec, count: number): Resources {
+    const names = adminAccess ? [] : this.chargesOf(deviceClassName);
+    return resourcesOf(names.map((name) => [name, count]));
+  }
+
+  /** The least that any alternative of a request takes of each resource. */
+  leastFor(alternatives: readonly AlternativeSpec[]): Resources {
+    const charges = alternatives.map((spec) => this.chargeFor(spec, fewestOf(spec)));
+    const least = (type: string): number => Math.min(...charges.map((of) => amountOf(of, type)));
+    return resourcesOf(typesOf(charges.reduce(plus, {})).map((type) => [type, least(type)]));
   }
 
   /** The class that serves plain requests for a resource. It need not exist if it is named. */

@@ -14,7 +14,12 @@ import { type Hold, Holds, hasSameDevices } from "./holds.js";
 import { Inventory, type InventoryChange } from "./inventory.js";
 
 /** A change of an object of dynamic resource allocation. */
-export type DeviceChange = InventoryChange | Keyed<"deviceClaim", DeviceClaim>;
+export type DeviceChange =
+  | InventoryChange
+  | Keyed<"deviceClaim", DeviceClaim>
+  | Keyed<"deviceClaimTemplate", ClaimSpec>
+  /** The claim templates of its workers. */
+  | Keyed<"leaderWorkerSet", readonly string[]>;
 
 /** A claim that a pod needs. */
 export interface ClaimNeed {
@@ -70,6 +75,10 @@ export class DeviceCache {
   readonly holds = new Holds();
   /** By `namespace/name`. */
   readonly claims = new Map<string, DeviceClaim>();
+  /** The ResourceClaimTemplates, by `namespace/name`. */
+  readonly templates = new Map<string, ClaimSpec>();
+  /** By `namespace/name` of a LeaderWorkerSet: the names of its workers' claim templates. */
+  readonly workerTemplates = new Map<string, readonly string[]>();
   /** By pod UID: the keys of the claims that are reserved for it, or were created for it. */
   readonly claimsByPod = new MultiMap<string, string>();
   /** Only for pods that have claims, or requests that devices can serve. */
@@ -95,6 +104,8 @@ export class DeviceCache {
     consumers: new Set<string>(),
     /** Pending pods may fit now, although the core has seen no release. */
     mayFit: false,
+    /** The claims of workers that do not exist yet may be other ones now. */
+    workers: false,
   };
 
   /** Notes that a pod was added, has changed or has ended. */
@@ -105,8 +116,22 @@ export class DeviceCache {
   }
 
   apply(change: DeviceChange, now: Millis): void {
-    if (change.kind !== "deviceClaim") return this.inventory.apply(change);
-    const { key, value: claim } = change;
+    switch (change.kind) {
+      case "deviceClaim":
+        return this.applyClaim(change.key, change.value, now);
+      case "deviceClaimTemplate":
+        this.changed.workers = true;
+        return setOrDelete(this.templates, change.key, change.value);
+      case "leaderWorkerSet":
+        this.changed.workers ||=
+          this.workerTemplates.get(change.key)?.join() !== change.value?.join();
+        return setOrDelete(this.workerTemplates, change.key, change.value);
+      default:
+        return this.inventory.apply(change);
+    }
+  }
+
+  private applyClaim(key: string, claim: DeviceClaim | null, now: Millis): void {
     const old = this.claims.get(key);
     for (const uid of podsOf(old)) this.claimsByPod.delete(uid, key);
     for (const uid of podsOf(claim)) this.claimsByPod.add(uid, key);

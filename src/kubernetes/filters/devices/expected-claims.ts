@@ -1,5 +1,6 @@
 import type { AskedMember, Conditions, Site } from "../../../core/contract/host.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
+import { findWorkerClaims } from "../../cache/devices/worker-claims.js";
 import type { Pod } from "../../cache/entries.js";
 import { allocate } from "../../devices/allocate.js";
 import type { Usage } from "../../devices/usage.js";
@@ -17,23 +18,22 @@ export function expectedClaimConditions(
   const slots = book.applications.get(ask.applicationID)?.submission?.placeholders;
   const uid = slots?.get(ask.key)?.claimsLike;
   const model = uid === undefined ? undefined : book.pods.get(uid);
-  const needs = model && book.devices.needs.get(model);
-  if (needs === undefined) return null;
-  const claims = needs.claims.filter(({ isGenerated }) => isGenerated);
-  const isAlike = ({ key }: AskedMember): boolean =>
-    key !== ask.key && (key === uid || slots?.get(key)?.claimsLike === uid);
+  if (model === undefined) return null;
+  const own = book.devices.needs.get(model)?.claims.filter(({ isGenerated }) => isGenerated) ?? [];
+  const expected = findWorkerClaims(book.devices, model.facts)?.claims ?? own;
+  const claimsOf = ({ key }: AskedMember): typeof expected => {
+    if (key === uid) return own;
+    return key !== ask.key && slots?.get(key)?.claimsLike === uid ? expected : [];
+  };
   const refuse = (site: Site): string | undefined => {
     const isFreed = freedOn(book, site, isPresent);
     const usage: Usage = (device) =>
-      sharesOf(
-        book,
-        device,
-        (hold) => !claims.some(({ key }) => key === hold.key) && !isFreed(hold),
-      );
-    const all = [ask, ...site.members.filter(isAlike)].flatMap(() => claims);
+      sharesOf(book, device, (hold) => !own.some(({ key }) => key === hold.key) && !isFreed(hold));
+    const all = [...site.members.flatMap(claimsOf), ...expected];
     const compiled = all.map((claim) => claim.compiled);
     const result = allocate(compiled, book.devices.inventory.stockOn(site.id), usage);
     return "reason" in result ? `${all[result.claim]?.subject}: ${result.reason}` : undefined;
   };
-  return { key: JSON.stringify(["expected", uid, needs.key]), refuse };
+  const ids = [own, expected].map((claims) => claims.map(({ compiled }) => compiled.id));
+  return { key: JSON.stringify(["expected", uid, ids]), refuse };
 }

@@ -237,3 +237,10 @@ function findUnsupported(read: z.infer<typeof devices>): string | undefined {
     ? undefined
     : "a constraint without matchAttribute or distinctAttribute";
 }
+
+const template = z.object({ spec: z.object({ spec: z.looseObject({}).default({}) }) });
+
+/** The claim `spec` in a ResourceClaimTemplate, as raw JSON. Throws `InvalidObject`. */
+export function readTemplate(object: object): object {
+  return parseObject(template, object).spec.spec;
+}

@@ -84,7 +84,7 @@ class NeedsBuilder {
       if (allocation === undefined) charge(this.countUnallocated(request));
       for (const spec of allocation ? request : []) {
         const results = allocation?.devices.results.filter((each) => each.request === spec.name);
-        charge(this.chargeOf(spec, results?.length ?? 0));
+        charge(inventory.classes.chargeFor(spec, results?.length ?? 0));
       }
     }
   }
@@ -128,22 +128,14 @@ class NeedsBuilder {
     return this.shared.hasPlace(key, this.pod) ? undefined : "is shared by too many pods";
   }
 
-  /** Counts the least that any alternative takes of each resource. */
+  /** Counts the least that a request takes, and notes of what it may take more. */
   private countUnallocated(alternatives: readonly AlternativeSpec[]): Resources {
-    const charges = alternatives.map((spec) => this.chargeOf(spec, fewestOf(spec)));
-    const isOpen = alternatives.some(({ count }) => count === "all");
-    const least = new Map<string, number>();
-    for (const type of typesOf(charges.reduce(plus, {}))) {
-      const amounts = charges.map((charge) => amountOf(charge, type));
-      if (isOpen || new Set(amounts).size > 1) this.uncertain.add(type);
-      least.set(type, Math.min(...amounts));
-    }
-    return resourcesOf(least);
-  }
-
-  private chargeOf({ deviceClassName, adminAccess }: AlternativeSpec, count: number): Resources {
-    const names = adminAccess ? [] : this.book.devices.inventory.classes.chargesOf(deviceClassName);
-    return resourcesOf(names.map((name) => [name, count]));
+    const { classes } = this.book.devices.inventory;
+    const least = classes.leastFor(alternatives);
+    for (const spec of alternatives)
+      for (const [type, amount] of Object.entries(classes.chargeFor(spec, fewestOf(spec))))
+        if (spec.count === "all" || amount > amountOf(least, type)) this.uncertain.add(type);
+    return least;
   }
 
   private add(amounts: Resources): void {

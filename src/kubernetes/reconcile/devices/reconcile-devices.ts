@@ -1,5 +1,6 @@
 import { isSame } from "../../../core/model/resources/resources.js";
 import { type ClusterBook, markDirty, markStale } from "../../cache/cluster-book.js";
+import { leaderWorkerSetOf } from "../../cache/devices/worker-claims.js";
 import type { Pod } from "../../cache/entries.js";
 import { quote } from "../../objects/parsing/quote.js";
 import {
@@ -15,6 +16,7 @@ import { SharedClaims } from "./shared-claims.js";
 export function reconcileDevices(book: ClusterBook): void {
   const { changed, needs, users, claims, leftovers } = book.devices;
   reconcileInventory(book);
+  if (changed.workers) reviewLeaders(book);
   for (const pod of changed.pods) indexPod(book, pod);
   noteUnexpectedRemovals(book);
   for (const key of changed.claims) unplaceOvertaken(book, key);
@@ -62,11 +64,23 @@ function reconcileInventory(book: ClusterBook): void {
     else node.facts = inventory.withDevices(node.facts);
   }
   changed.mayFit ||= refreshed !== undefined;
+  changed.workers ||= affectsClaims;
   for (const pod of affectsClaims ? book.pods.values() : [])
     if (pod.facts.devices) changed.pods.add(pod);
   // Whether a placeholder gets a pod depends on the resources that devices serve.
   for (const app of affectsClaims ? book.applications.values() : [])
     if (app.submission?.placeholders && !app.hasStarted) book.dirty.applications.add(app);
+}
+
+/** Has the gangs of pending leaders planned again, with the present claims of their workers. */
+function reviewLeaders({ applications, devices, dirty }: ClusterBook): void {
+  devices.changed.workers = false;
+  for (const app of applications.values()) {
+    if (!app.isGang || app.hasStarted) continue;
+    if (![...app.members].some(({ facts }) => leaderWorkerSetOf(facts))) continue;
+    app.isStale = true;
+    dirty.applications.add(app);
+  }
 }
 
 function indexPod(book: ClusterBook, pod: Pod): void {

@@ -1,34 +1,67 @@
 import {
   amountOf,
+  excessOf,
   plus,
   type Resources,
   resourcesOf,
   typesOf,
 } from "../../../core/model/resources/resources.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
+import { findWorkerClaims, leaderWorkerSetOf } from "../../cache/devices/worker-claims.js";
 import type { PlaceholderSlot } from "../../cache/submission.js";
+import { quote } from "../../objects/parsing/quote.js";
 import type { PodFacts } from "../../objects/pods/read-pod.js";
 
 /**
- * Adds the devices that a pod claims from templates to the size of a member that is expected to be
- * like it. Operators leave claims out of the sizes that they declare.
+ * Adds claimed devices to the size of a member that does not exist yet, because operators leave
+ * claims out of the sizes that they declare. A worker of a LeaderWorkerSet has the claims that its
+ * set shows. Any other member is expected to have those of an existing pod.
  *
- * @param stated  a declared size, which takes precedence for the resources that it names
+ * @param stated  a declared size, which overrides that expectation for the resources that it names
  */
 export function withClaimsOf(
   book: ClusterBook,
-  { uid }: PodFacts,
+  facts: PodFacts,
   size: Resources,
   stated: Resources,
 ): Pick<PlaceholderSlot, "size" | "claimsLike"> {
-  const pod = book.pods.get(uid);
-  const counts = (pod && book.devices.needs.get(pod)?.generated) ?? {};
+  const pod = book.pods.get(facts.uid);
+  const known = findWorkerClaims(book.devices, facts)?.counts;
+  const counts = known ?? (pod && book.devices.needs.get(pod)?.generated) ?? {};
   const types = typesOf(counts).filter((type) => amountOf(counts, type) > 0);
   const unstated = types.filter((type) => amountOf(stated, type) === 0);
-  const total = plus(size, resourcesOf(unstated.map((type) => [type, amountOf(counts, type)])));
+  const added = known
+    ? excessOf(known, size)
+    : resourcesOf(unstated.map((type) => [type, amountOf(counts, type)]));
+  const total = plus(size, added);
   const isAlike =
     types.length > 0 && types.every((type) => amountOf(total, type) >= amountOf(counts, type));
-  return { size: total, ...(isAlike && { claimsLike: uid }) };
+  return { size: total, ...(isAlike && { claimsLike: facts.uid }) };
+}
+
+/** Whether a pod is a leader whose workers are known to have claims. */
+export function leadsClaimants({ devices }: ClusterBook, pod: PodFacts): boolean {
+  return Boolean(findWorkerClaims(devices, pod)?.claims.length);
+}
+
+/** A warning if the workers of a leader may have claims for which nothing is held. */
+export function warnOfUnknownClaims(
+  { devices, isOffline }: ClusterBook,
+  leader: PodFacts,
+  size: Resources,
+): string | undefined {
+  const key = leaderWorkerSetOf(leader);
+  const { classes } = devices.inventory;
+  if (key === undefined || devices.workerTemplates.has(key) || classes.byName.size === 0)
+    return undefined;
+  if (typesOf(size).some((type) => amountOf(size, type) > 0 && classes.findServing(type)))
+    return undefined;
+  const remedy = isOffline ? "export leaderworkersets too" : "let ganger watch leaderworkersets";
+  return (
+    `ganger cannot read the LeaderWorkerSet ${quote(key)}, so this leader starts without devices ` +
+    `for its workers. If they have resource claims, ${remedy}, ` +
+    "or name the devices' resource in spec.minResources of the PodGroup."
+  );
 }
 
 /** Whether an operator may wait for this pod to run before it creates the rest of its group. */

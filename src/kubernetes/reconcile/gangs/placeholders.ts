@@ -8,7 +8,7 @@ import type { PlaceholderSlot } from "../../cache/submission.js";
 import type { TaskGroup } from "../../objects/declarations/gang.js";
 import type { Report } from "../../objects/parsing/read-amounts.js";
 import { placeholderName } from "../../objects/pods/placeholder-pod.js";
-import { withClaimsOf } from "./claimed-devices.js";
+import { leadsClaimants, withClaimsOf } from "./claimed-devices.js";
 import { findFollowers } from "./deferred-members.js";
 import type { Minimum } from "./minimum.js";
 
@@ -47,7 +47,8 @@ export function planSlots(
   const slots = shortfalls.flatMap(({ group, present, missing }) => {
     const { name: taskGroupName, minResource: size } = group;
     const peers = pods.filter((pod) => pod.taskGroupName === taskGroupName);
-    const claimant = peers.find((pod) => pod.devices?.claims);
+    const claimant =
+      pods.find((pod) => leadsClaimants(book, pod)) ?? peers.find((pod) => pod.devices?.claims);
     const sized = claimant ? withClaimsOf(book, claimant, size, size) : { size };
     const isVirtual =
       avoidsPods ||

@@ -31,6 +31,7 @@ export function planGang(
   const wait = hasStarted ? undefined : waitForMembers(book, app, gang, minimum, deferred);
   if (wait !== undefined) return wait;
   const known = deferred && "slots" in deferred ? deferred : undefined;
+  if (known?.warning && !hasStarted) warn(known.warning);
   if (known?.hasRest)
     warn("The gang starts without the later Jobs of its JobSet. Their capacity is held for them.");
   const expected = known?.slots ?? planSlots(book, app, minimum, warn);

@@ -1,0 +1,11 @@
+import * as z from "zod";
+
+const claim = z.object({ resourceClaimTemplateName: z.string().nullish() });
+const workerTemplate = z.object({ spec: z.object({ resourceClaims: z.array(claim) }) });
+const schema = z.object({ spec: z.object({ leaderWorkerTemplate: z.object({ workerTemplate }) }) });
+
+/** The names of the ResourceClaimTemplates from which each worker of a LeaderWorkerSet claims. */
+export function readWorkerClaimTemplates(object: object): readonly string[] {
+  const worker = schema.safeParse(object).data?.spec.leaderWorkerTemplate.workerTemplate;
+  return worker?.spec.resourceClaims.flatMap((each) => each.resourceClaimTemplateName || []) ?? [];
+}
