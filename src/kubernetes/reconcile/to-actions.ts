@@ -123,7 +123,8 @@ function onAllocated(book: ClusterBook, app: Application, allocation: NewAllocat
   const { allocationKey, nodeID } = allocation;
   const pod = findPod(book, allocation);
   if (app.submission !== null && pod?.facts.isPlaceholder === false) app.submission.request = null;
-
+  // It may have taken a held place, which must not count as well when another member is lost.
+  if (app.expected !== undefined) book.dirty.applications.add(app);
   if (pod !== undefined) return notePlacement(book, pod, nodeID);
   const slot = app.submission?.placeholders?.get(allocationKey);
   if (slot === undefined) return;

@@ -21,9 +21,13 @@ export class ObjectCluster {
   readonly warnings: string[] = [];
   readonly decisions: Json[] = [];
   isDenied: (action: Action) => boolean = () => false;
+  /** Such an action is carried out only by `completeSlowActions`. */
+  isSlow: (action: Action) => boolean = () => false;
   shim: Shim;
   private now = 0;
   private changes: Change[] = [];
+  private slowActions: Action[] = [];
+  private isPaused = false;
 
   constructor(
     objects: readonly Json[],
@@ -48,6 +52,25 @@ export class ObjectCluster {
     return this.wait(0);
   }
 
+  /** Makes changes that the scheduler sees only with the next ones, as after a busy moment. */
+  unseen(change: () => void): this {
+    this.isPaused = true;
+    this.now++;
+    change();
+    this.isPaused = false;
+    return this;
+  }
+
+  completeSlowActions(): this {
+    for (const action of this.slowActions.splice(0)) {
+      const pod = "pod" in action ? this.objects.get(`Pod/${action.pod.name}`) : undefined;
+      // The API server refuses to bind a pod that was deleted meanwhile.
+      const isLive = pod?.metadata.uid === action.pod?.uid && !pod?.metadata.deletionTimestamp;
+      if (isLive || action.kind !== "bind") this.execute(action);
+    }
+    return this.wait(0);
+  }
+
   restart(history?: Shim["history"]): this {
     this.shim = this.newShim();
     this.shim.history = history;
@@ -62,11 +85,16 @@ export class ObjectCluster {
   }
 
   wait(ms: number): this {
+    if (this.isPaused) return this;
     const end = this.now + ms;
     for (let round = 0; round < 10_000; round++) {
       // Yielding after every call of the core must not change any result.
       const actions = this.shim.react(this.changes.splice(0), this.now, () => true);
-      for (const action of actions) if (isWanted(this.shim.book, action)) this.execute(action);
+      for (const action of actions) {
+        if (!isWanted(this.shim.book, action)) continue;
+        if (this.isSlow(action)) this.slowActions.push(action);
+        else this.execute(action);
+      }
       if (this.changes.length > 0 || this.shim.wakeAt === this.now) continue;
       if (this.now === end) return this;
       this.now = Math.min(end, this.shim.wakeAt ?? end);
@@ -88,6 +116,7 @@ export class ObjectCluster {
   }
 
   private newShim(): Shim {
+    this.slowActions = [];
     this.changes = [{ kind: "queues", request: configureRequest(this.queues) }];
     const shim = new Shim(
       { schedulerName: "ganger", gatherMs: 2000, startGate: "fit", ...this.settings },

@@ -75,7 +75,7 @@ function findLostHold(
   app: Application,
   { timeoutMs, gracePeriodMs = defaultGracePeriodMs }: Gang,
   stated: Resources,
-  { deferred = [], missing = 0 }: KnownSize,
+  { total, deferred = [], missing = 0 }: KnownSize,
 ): LostHold | undefined {
   const running = [...app.members].filter((pod) => isRunning(book, pod)).map(({ facts }) => facts);
   const startedAt = running.reduce(
@@ -83,10 +83,9 @@ function findLostHold(
     book.now,
   );
   const durationMs = startedAt + (timeoutMs || defaultPlaceholderTimeoutMs) - book.now;
-  const resources =
-    deferred.length > 0
-      ? sumOf(deferred.map(({ size }) => size))
-      : excessOf(stated, sumOf(running.map((pod) => pod.resources)));
+  // Members that exist but are not bound yet take their capacity out of the hold.
+  const whole = deferred.length > 0 ? sumOf([total, ...deferred.map(({ size }) => size)]) : stated;
+  const resources = excessOf(whole, sumOf(running.map((pod) => pod.resources)));
   if (durationMs > 0 && !isZero(resources)) return { resources, durationMs };
   const retried = findRetriedPods(book, app).slice(0, missing);
   const [like] = retried;
