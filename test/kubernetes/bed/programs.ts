@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
-import { mkdir, readFile, rename, writeFile } from "node:fs/promises";
+import { mkdir, readFile, rename } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -63,24 +63,6 @@ export async function getProgram(name: Program): Promise<string> {
 async function readVersion(): Promise<string | undefined> {
   const pins = await readFile(join(pinsOf("kubernetes"), "go.mod"), "utf8");
   return /k8s\.io\/kubernetes (\S+)/.exec(pins)?.[1];
-}
-
-/** A file that tells KWOK how pods live: they run at once, and those of a Job end after seconds. */
-export async function getStages(): Promise<string> {
-  const file = join(await cacheOf("kwok"), "stages.yaml");
-  if (existsSync(file)) return file;
-  const sources = await getSources("kwok", "sigs.k8s.io/kwok");
-  const stages = await Promise.all(
-    [
-      "node/fast/node-initialize.yaml",
-      "node/heartbeat-with-lease/node-heartbeat-with-lease.yaml",
-      "pod/fast/pod-ready.yaml",
-      "pod/fast/pod-delete.yaml",
-      "pod/general/pod-complete.yaml",
-    ].map((stage) => readFile(join(sources, "kustomize", "stage", stage), "utf8")),
-  );
-  await writeFile(file, stages.join("\n---\n"));
-  return file;
 }
 
 /** The folder of a Go module's sources, at the version that a folder in `programs/` pins. */

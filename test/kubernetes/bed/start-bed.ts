@@ -4,7 +4,8 @@ import { promisify } from "node:util";
 import { type Access, type Api, openApi } from "./api.js";
 import { podGroups, startApiServer, writeKubeconfig } from "./api-server.js";
 import { openProcesses, type Processes } from "./processes.js";
-import { getProgram, getStages, type Program } from "./programs.js";
+import { getProgram, type Program } from "./programs.js";
+import { writeStages } from "./stages.js";
 
 /** A cluster with a real API server, whose nodes and pods are simulated. */
 export interface Bed extends Access, Pick<Processes, "whilePaused"> {
@@ -56,7 +57,7 @@ export async function startBed(options: BedOptions = {}): Promise<Bed> {
     await bed.startProgram("kwok", [
       "--v=WARN",
       "--manage-all-nodes",
-      `--config=${await getStages()}`,
+      `--config=${await writeStages(bed.folder)}`,
     ]);
     if (options.hasScheduler) await bed.startProgram("kube-scheduler", schedulerArgs);
     if (options.hasControllers) {

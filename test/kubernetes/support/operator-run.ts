@@ -89,6 +89,7 @@ export class OperatorRun {
   async loseMember(restartsScheduler: boolean): Promise<void> {
     const gang = this.pick(...(await this.untilStable()));
     const isUpdating = await this.isUpdating(gang.workload);
+    const isLeaderWorkerSet = gang.workload.kind === "LeaderWorkerSet";
     const victim = this.pick(...gang.pods);
     const how = this.pick("fail", "delete");
     this.log(`${how} ${nameOf(victim)}`);
@@ -96,13 +97,15 @@ export class OperatorRun {
     const loss =
       how === "fail" ? this.cluster.fail(nameOf(victim)) : this.cluster.bed.api.delete(path);
     await loss.catch((error) => {
-      if (!isUpdating || error.status !== 404) throw error;
+      if (!isLeaderWorkerSet || error.status !== 404) throw error;
     });
     if (restartsScheduler) await this.restartScheduler();
     const restartsWhole = gang.workload.kind !== "RayCluster";
     // A gang without pods leaves no trace for a new scheduler, and a new revision is a new gang.
     if (restartsWhole && (restartsScheduler || isUpdating)) return;
-    const lost = (restartsWhole ? gang.pods : [victim]).map(({ metadata }) => metadata.uid);
+    // A failed pod is deleted at once, which a LeaderWorkerSet can miss: it alone is then replaced.
+    const mustRestart = restartsWhole && !(isLeaderWorkerSet && how === "fail");
+    const lost = (mustRestart ? gang.pods : [victim]).map(({ metadata }) => metadata.uid);
     await until(async () => {
       const now = (await this.gangs()).find(({ name }) => name === gang.name);
       const pods = now?.pods.filter(({ metadata }) => !lost.includes(metadata.uid)) ?? [];
