@@ -208,8 +208,8 @@ test("Q-113 to Q-118 Quota preemption", () => {
   }
 });
 
-test("C-150 C-154 Reclaiming a guarantee", () => {
-  const promised = sectionNamed(guide, "Reclaiming a guarantee");
+test("C-150 C-154 Reclaim in classic and modern", () => {
+  const promised = sectionNamed(guide, "Reclaim in classic and modern");
   const apps = [from("u", "x", "root.lab"), from("u", "y", "root.prod")];
   const cluster = new DocCluster(blockIn(promised, "yaml"))
     .at(0, aNode("n1", "vcore=4000"), aNode("n2", "vcore=4000"), ...apps)

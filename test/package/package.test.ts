@@ -6,6 +6,7 @@ import { checkPackage, createPackageFromTarballData } from "@arethetypeswrong/co
 import { filterProblems } from "@arethetypeswrong/core/problems";
 import { publint } from "publint";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { tutorialFiles } from "../support/tutorial.js";
 import { type Installed, install } from "./install.js";
 
 /** Made of an optional package, and good for nothing without it. */
@@ -49,6 +50,17 @@ test("what runs in a browser compiles without the types of Node", () => {
   const modules = ["ganger", "ganger/config", "ganger/constraints", "ganger/protocol"];
   const options = { module: "preserve", lib: ["es2022", "dom"], types: [] };
   expect(compile(modules, options)).toBe("");
+});
+
+test("the tutorial's programs print what it shows, and its tests pass", () => {
+  const files = tutorialFiles();
+  for (const [name, { code }] of files) writeFileSync(join(installed.folder, name), code);
+  const node = (...words: string[]) =>
+    spawnSync(process.execPath, words, { cwd: installed.folder, encoding: "utf8" });
+  for (const name of ["exchange.mjs", "main.mjs"])
+    expect(node(name)).toMatchObject({ status: 0, stderr: "", stdout: files.get(name)?.output });
+  const { stdout } = node("--test", "--test-reporter=tap", "shim.test.mjs");
+  expect(stdout).toContain("# pass 2\n# fail 0\n");
 });
 
 test("each module can be imported without optional packages", () => {

@@ -39,7 +39,8 @@ export function readQueuePages(): Page {
     "placement-rules",
     "preemption",
   ];
-  const names = ["reference/queues-yaml.md", ...concepts.map((name) => `concepts/${name}.md`)];
+  const references = ["reference/queues-yaml.md", "reference/preemption-rules.md"];
+  const names = [...references, ...concepts.map((name) => `concepts/${name}.md`)];
   const pages = names.map(readPage);
   return {
     text: pages.map(({ text }) => text).join(""),
