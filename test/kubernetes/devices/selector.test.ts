@@ -33,6 +33,12 @@ test.for([
   'semver("v1.0", true).isGreaterThan(semver("1.0.0-rc.1"))',
   `cel.bind(a, ${own}, cel.bind(i, a.index, [1, 2].all(n, n < i) && a.healthy))`,
   `${own}.exists(name, name + "s" == "models")`,
+  `${own}.all(k, v, k != "") && !${own}.all(k, v, k == "index" && v == 3)`,
+  `${own}.exists(k, v, k == "index" && v == 3) && [5, 6, 5].existsOne(i, v, i > 0 && v == 5)`,
+  "device.attributes.exists(domain, all, all.exists(k, v, [k].all(i, w, w == 'pcieRoot')))",
+  "[4, 5].transformList(i, v, i + v) == [4, 6] && [4, 5].transformList(i, v, i > 0, v) == [5]",
+  '{"a": 1, "b": 2}.transformMap(k, v, k != "a", v * 2) == {"b": 4}',
+  '["x", "y"].transformMapEntry(i, v, {v: i}) == {"x": 0, "y": 1}',
   `${own}.missing == 1 || true`,
 ])("D-04 %s", (expression) => {
   expect(evaluate(expression)).toBe(true);
@@ -52,6 +58,8 @@ test.for([
   ["optional syntax", `${own}.?model.orValue("") == ""`, /optional syntax/],
   ["an unknown function", 'url("a").getHost() == ""', /function "(url|getHost)" is not supported/],
   ["nested loops", nest(12, (inner) => `${digits}.all(i, ${inner})`, "true"), /cost limit/],
+  ["nested pairs", nest(12, (inner) => `${digits}.all(i, v, ${inner})`, "true"), /cost limit/],
+  ["a repeated key", "[1, 2].transformMapEntry(i, v, {0: v}) == {}", /occurs twice/],
   ["a string that doubles", doubling('"ab"', "x + x"), /cost limit/],
   ["a list that doubles", doubling("[1]", "[x, x]"), /cost limit/],
   ["a huge pattern", '"a".matches("((a{1000}){1000}){1000}")', /cost limit/],

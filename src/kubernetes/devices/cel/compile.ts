@@ -4,6 +4,7 @@ import { quote } from "../../objects/parsing/quote.js";
 import { deviceVariable, kubernetesFunctions } from "./library.js";
 import { type Cel, loadCel } from "./load-cel.js";
 import { meters, Rewriter } from "./rewrite.js";
+import { comprehensionFunctions } from "./two-variables.js";
 
 /** Evaluates a selector for a device, and stops after `maxSteps`. A text is an error. */
 export type Program = (
@@ -58,6 +59,7 @@ class Compiler {
       funcs: [
         ...cel.strings,
         ...kubernetesFunctions(cel),
+        ...comprehensionFunctions(cel),
         this.meter(meters.loop, (_, steps) => this.spend(steps)),
         this.meter(meters.value, (value) => this.spendOn(value)),
         this.meter(meters.pattern, (pattern) => this.spend(costOfPattern(String(pattern)))),

@@ -2,6 +2,7 @@
 // binding becomes a loop over nothing, and whatever can repeat or grow passes through a meter.
 
 import type { Cel } from "./load-cel.js";
+import { expandMacro, helpers } from "./two-variables.js";
 
 type Expr = ReturnType<Cel["parse"]>["expr"];
 type Call = Extract<Expr["exprKind"], { case: "callExpr" }>["value"];
@@ -9,12 +10,22 @@ type Call = Extract<Expr["exprKind"], { case: "callExpr" }>["value"];
 /** The functions that a rewritten expression calls. Each returns its first argument. */
 export const meters = { loop: "@loop", value: "@value", pattern: "@pattern" } as const;
 
-/** The functions whose result can be much larger than each of their arguments. */
-const growing: ReadonlySet<string> = new Set(["_+_", "replace", "join", "split", "format"]);
+/** The functions whose result can be much larger than each argument, or that copy an argument. */
+const growing: ReadonlySet<string> = new Set([
+  "_+_",
+  "replace",
+  "join",
+  "split",
+  "format",
+  ...Object.values(helpers),
+]);
 
 /** Rewrites an expression in place, and collects the names of the functions that it calls. */
 export class Rewriter {
   readonly functions = new Set<string>();
+  /** The operands of expanded macros, by the identifiers that stand for them. */
+  private readonly operands = new Map<string, Expr>();
+  private operandCount = 0;
 
   constructor(private readonly cel: Cel) {}
 
@@ -27,6 +38,11 @@ export class Rewriter {
         const { value } = kind.value.constantKind;
         const hasLength = typeof value === "string" || value instanceof Uint8Array;
         return 1 + (hasLength ? value.length >> 5 : 0);
+      }
+      case "identExpr": {
+        const operand = this.operands.get(kind.value.name);
+        this.operands.delete(kind.value.name);
+        return operand ? this.replace(expr, operand) : 1;
       }
       case "selectExpr":
         return 1 + this.rewrite(kind.value.operand);
@@ -56,12 +72,33 @@ export class Rewriter {
   }
 
   private rewriteCall(expr: Expr, { function: name, target, args }: Call): number {
+    const expansion = target && this.expand(name, target, args);
+    if (expansion) return this.replace(expr, expansion);
     const steps = this.rewriteAll([target, ...args]);
     if (name === "bind" && nameOf(target) === "cel" && this.bind(expr, args)) return steps;
     this.functions.add(name);
     const last = args.at(-1);
     if (name === "matches" && last) this.wrap(last, meters.pattern, 0);
     return growing.has(name) ? this.measure(expr, steps) : steps;
+  }
+
+  /** The expansion of a comprehension with two variables; undefined for any other call. */
+  private expand(name: string, target: Expr, args: readonly Expr[]): Expr | undefined {
+    const [key, value] = args.slice(0, 2).map(nameOf);
+    if (!key || !value || key === value) return undefined;
+    const named = [target, ...args.slice(2)].map(
+      (each) => [`__${++this.operandCount}`, each] as const,
+    );
+    const [range = "", ...rest] = named.map(([identifier]) => identifier);
+    const text = expandMacro(name, { range, key, value, rest });
+    if (text === undefined) return undefined;
+    for (const [identifier, operand] of named) this.operands.set(identifier, operand);
+    return this.cel.parse(text).expr;
+  }
+
+  private replace(expr: Expr, by: Expr): number {
+    expr.exprKind = by.exprKind;
+    return this.rewrite(expr);
   }
 
   private bind(expr: Expr, [variable, accuInit, result]: readonly Expr[]): boolean {
