@@ -65,7 +65,7 @@ function withRecorded(
     const isPlaced = (name: string): boolean =>
       known.some((pod) => pod.name === name && pod.nodeName !== null);
     // A reason is recorded up to a second after the change.
-    if (known.length > 0 && kind !== "volume" && names.every(isPlaced)) continue;
+    if (known.length > 0 && !delaysBinding(kind) && names.every(isPlaced)) continue;
     const waitsFor = { kind, sentence };
     const pods = [
       ...names.map((name) => ({ name, nodeName: null, waitsFor })),
@@ -75,6 +75,11 @@ function withRecorded(
     byID.set(applicationID, { applicationID, queue, outcome, pods });
   }
   return [...byID.values()];
+}
+
+/** A pod can have such a reason although the core has placed it. */
+function delaysBinding(kind: Cause["kind"]): boolean {
+  return kind === "volume" || kind === "device";
 }
 
 /**

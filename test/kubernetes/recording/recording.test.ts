@@ -69,6 +69,11 @@ const reasons = {
     ...claimingPod("first", gpus(2)),
     ...claimingPod("p", gpus(1)),
   ],
+  "a binding condition": [
+    gpuClass,
+    ...gpuNode("b1", [{ bindingConditions: ["Attached"], bindingFailureConditions: ["Broken"] }]),
+    ...claimingPod("p", gpus(1)),
+  ],
   "an unbound claim": [claim("data", "none"), pod("p", mounting("data"))],
 };
 
