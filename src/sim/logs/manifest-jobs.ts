@@ -95,7 +95,10 @@ function submitAsStarted(
 }
 
 function findFault({ unsupported, devices }: PodFacts): string | null {
-  return unsupported ?? (devices?.claims ? "Resource claims are not simulated." : null);
+  const claims =
+    "Resource claims (spec.resourceClaims) are not simulated. Request the devices as a plain " +
+    "resource, such as nvidia.com/gpu, or use ganger explain or ganger what-if, which read claims.";
+  return unsupported ?? (devices?.claims ? claims : null);
 }
 
 function podsOf(

@@ -95,6 +95,14 @@ describe("manifests", () => {
     });
   });
 
+  test("a pod with resource claims is refused, and the message names what works", () => {
+    const resourceClaims = [{ name: "gpus", resourceClaimTemplateName: "two-gpus" }];
+    const text = job("c", { activeDeadlineSeconds: 60 }, { resourceClaims });
+    expect(readManifests(text, "message" in nodes ? {} : { nodes })).toMatchObject({
+      message: expect.stringMatching(/^Job c: Resource claims .* not simulated.*plain.*what-if/),
+    });
+  });
+
   test("exported objects arrive at their creation times", () => {
     const made = (name: string, minute: string) =>
       job(name).replace('"metadata":{', `$&"creationTimestamp":"2026-01-31T08:${minute}:00Z",`);
