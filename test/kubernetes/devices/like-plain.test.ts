@@ -98,3 +98,21 @@ test.for([
   expect(limit).toBeLessThan(220);
   expect(startOf(large, "claims")).toBeLessThanOrEqual(limit ?? 0);
 });
+
+test.for([
+  { subject: "a gang of 2 × 4", members: 2, size: 4, seconds: 700 },
+  { subject: "a pod of 4", members: 1, size: 4, seconds: 420 },
+  {
+    subject: "a gang of particular devices",
+    members: 2,
+    size: 2,
+    seconds: 630,
+    selector: where("index < 2"),
+  },
+])("D-13 with run-time limits, $subject reserves at once and waits $seconds s", (shape) => {
+  const queue = { spec: { activeDeadlineSeconds: 630 } };
+  const small = stream(queue).map((job, i) => ({ ...job, at: 7 * i }));
+  const large = { name: "large", at: 70, steps: 10, queue, ...shape };
+  const { starts } = run([...small, large], "claims", ["a1", "a2"], 150);
+  expect(starts["large-0"]).toBe(70 + shape.seconds / 10);
+});
