@@ -261,6 +261,39 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
     "a1",
     /in use/,
   ],
+  "D-15 a selector error on one node is named before the devices in use on others": [
+    [
+      ...["a1", "a2"].map((name) => slice(name, [large])),
+      slice("b1", 1),
+      pod("cores", container(0, { resources: { requests: { cpu: "32" } } }), runningOn("b1")),
+      ...claimingPods("train", 3, gpus(1, where('model == "large"'))),
+    ],
+    "a1 a2",
+    /selector error: .*model/,
+  ],
+  "D-15 a gang whose members have devices only one at a time names their claim": [
+    [
+      slice("a1", 4),
+      podGroup("train", 3),
+      ...claimingPods("train", 3, gpus(1, where("index == 0")), inPodGroup("train")),
+    ],
+    "",
+    /2 of its gang's pods would lack devices: ResourceClaim "own": request "gpu": .* in use/,
+  ],
+  "D-15 the selector error of one member is shown for its gang": [
+    [
+      slice("a1", 4),
+      podGroup("train", 2),
+      ...claimingPod("train-0", gpus(1, where("indx == 0")), inPodGroup("train")),
+      ...claimingPod("train-1", gpus(1), inPodGroup("train")),
+    ],
+    "",
+    /1 of its gang's pods would lack devices: .*selector error: .*indx/,
+  ],
+  "D-01 an entry without a claim name needs no claim": [
+    [pod("train-0", fromTemplate("t"), { status: { resourceClaimStatuses: [{ name: "own" }] } })],
+    "a1",
+  ],
   "D-01 a missing claim": [[pod("train-0", using("none"))], "", /"none" does not exist/],
   "D-01 a claim that is not generated yet": [[pod("train-0", fromTemplate("t"))], "", /template/],
   "D-01 a missing class": [one(gpus(1, { deviceClassName: "x" })), "", /Class "x" does not exist/],

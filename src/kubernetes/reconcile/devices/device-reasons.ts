@@ -1,10 +1,14 @@
-import { refuseNode } from "../../../constraints/index.js";
 import type { Millis } from "../../../core/base/time.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import type { Pod } from "../../cache/entries.js";
-import { DevicePlan } from "../../filters/devices/device-plan.js";
-import { heldOnNode } from "../../filters/devices/held-devices.js";
 import { findQueueRefusal } from "../../filters/devices/queue-rules.js";
+import {
+  findGangShortage,
+  findShortage,
+  isNoMatch,
+  type Shortage,
+  shortageKeyOf,
+} from "./shortages.js";
 
 /** Writes that take less than this are not reported, which would cost two more for each pod. */
 const briefWriteMs = 5000;
@@ -25,14 +29,6 @@ export function findDeviceDelay(book: ClusterBook, pod: Pod): string | undefined
   return plan.delay ?? "waiting for its devices, or those of its gang, to be allocated and ready";
 }
 
-/** The most telling reason why nodes lack the devices for a pod. */
-interface Shortage {
-  readonly reason: string;
-  readonly nodes: number;
-  /** Whether some other node has the devices. */
-  readonly isPartial: boolean;
-}
-
 interface Finding {
   readonly shortage: Shortage | undefined;
   readonly at: Millis;
@@ -47,22 +43,21 @@ const smallCluster = 100;
 
 const findings = new WeakMap<ClusterBook, ReadonlyMap<string, Finding>>();
 
-/** Returns a function that finds the shortage of a pod, for one listing of pending reasons. */
-function shortageFinder(book: ClusterBook, now: Millis): (pod: Pod) => Shortage | undefined {
+type Finder = (key: string, search: () => Shortage | undefined) => Shortage | undefined;
+
+/** Returns a function that runs a search or reuses its result, for one listing of pending reasons. */
+function shortageFinder(book: ClusterBook, now: Millis): Finder {
   const [earlier, current] = [findings.get(book), new Map<string, Finding>()];
   findings.set(book, current);
   const { size } = book.nodes;
   const isExact = book.isOffline || size <= smallCluster;
   let searched = 0;
-  return (pod) => {
-    const needs = book.devices.needs.get(pod);
-    if (needs === undefined) return undefined;
-    const key = needs.key + JSON.stringify(pod.facts.constraints);
+  return (key, search) => {
     let finding = current.get(key) ?? earlier?.get(key);
     const isDue = isExact || !finding || now >= finding.at + size * reuseMsPerNode;
     if (!current.has(key) && isDue && (isExact || searched < maxNodesPerListing)) {
       searched += size;
-      finding = { shortage: findShortage(book, pod), at: now };
+      finding = { shortage: search(), at: now };
     }
     if (finding !== undefined) current.set(key, finding);
     return finding?.shortage;
@@ -78,42 +73,19 @@ export function shortageWriter(
   now: Millis,
 ): (pod: Pod, sentence: string) => string {
   const find = shortageFinder(book, now);
-  return (pod, sentence) => {
-    const shortage = find(pod);
-    if (shortage === undefined || sentence.includes(shortage.reason)) return sentence;
-    const { reason, nodes, isPartial } = shortage;
-    if (!isPartial) return `${sentence}; ${reason}`;
-    // A single pod would fit on that other node, so it waits for something else.
-    if (!pod.application?.isGang || isNoMatch(reason)) return sentence;
-    return `${sentence}; on ${nodes} ${nodes === 1 ? "node" : "nodes"}, ${reason}`;
+  const noteOn = (pod: Pod): readonly [reason: string, prefix?: string] | undefined => {
+    const { application: app } = pod;
+    const own = find(shortageKeyOf(book, pod), () => findShortage(book, pod));
+    if (own && !own.isPartial) return [own.reason];
+    // A single pod would fit on some node, so it waits for something else.
+    if (!app?.isGang) return undefined;
+    if (own && !isNoMatch(own.reason))
+      return [own.reason, `on ${own.nodes} ${own.nodes === 1 ? "node" : "nodes"}, `];
+    const common = find(app.id, () => findGangShortage(book, app));
+    return common && [common.reason];
   };
-}
-
-function findShortage(book: ClusterBook, pod: Pod): Shortage | undefined {
-  const plan = new DevicePlan(book);
-  const counts = new Map<string, number>();
-  let isPartial = false;
-  for (const { facts } of book.nodes.values()) {
-    if (
-      !facts ||
-      refuseNode(pod.facts.constraints ?? {}, {
-        id: facts.name,
-        labels: facts.labels,
-        taints: facts.taints,
-      })
-    )
-      continue;
-    const attempt = plan.tryPods([pod], facts, () => false, heldOnNode(book, facts.name));
-    if (typeof attempt === "string") counts.set(attempt, (counts.get(attempt) ?? 0) + 1);
-    else isPartial = true;
-  }
-  const weightOf = ([reason, count]: readonly [string, number]): number =>
-    isNoMatch(reason) ? 0 : count;
-  const [first] = [...counts].sort((a, b) => weightOf(b) - weightOf(a));
-  return first && { reason: first[0], nodes: first[1], isPartial };
-}
-
-/** Most clusters have nodes without any such device, and they explain the least. */
-function isNoMatch(reason: string): boolean {
-  return reason.split("; ").every((part) => part.endsWith("no device matches"));
+  return (pod, sentence) => {
+    const [reason, prefix = ""] = (book.devices.needs.has(pod) && noteOn(pod)) || [""];
+    return sentence.includes(reason) ? sentence : `${sentence}; ${prefix}${reason}`;
+  };
 }

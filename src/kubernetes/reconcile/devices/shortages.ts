@@ -1,0 +1,92 @@
+import { refuseNode } from "../../../constraints/index.js";
+import { groupBy } from "../../../core/base/group-by.js";
+import type { ClusterBook } from "../../cache/cluster-book.js";
+import type { Application, Pod } from "../../cache/entries.js";
+import { DevicePlan } from "../../filters/devices/device-plan.js";
+import { heldOnNode } from "../../filters/devices/held-devices.js";
+import type { NodeFacts } from "../../objects/read-node.js";
+
+/** The most telling reason why nodes lack the devices for a pod. */
+export interface Shortage {
+  readonly reason: string;
+  readonly nodes: number;
+  /** Whether some other node has the devices. */
+  readonly isPartial: boolean;
+}
+
+/** Undefined if each node that the pod selects has its devices. */
+export function findShortage(book: ClusterBook, pod: Pod): Shortage | undefined {
+  const counts = new Map<string, number>();
+  let isPartial = false;
+  for (const { facts } of book.nodes.values()) {
+    if (!facts || !selects(pod, facts)) continue;
+    const reason = findRefusal(book, [pod], facts);
+    if (reason === undefined) isPartial = true;
+    else counts.set(reason, (counts.get(reason) ?? 0) + 1);
+  }
+  const first = mostTelling(counts);
+  return first && { reason: first[0], nodes: first[1], isPartial };
+}
+
+/** Fills node after node with the pending members of a gang. Undefined if all get devices. */
+export function findGangShortage(book: ClusterBook, app: Application): Shortage | undefined {
+  const { needs } = book.devices;
+  const pending = [...app.members].filter((pod) => pod.held.as === "ask" && needs.has(pod));
+  const kinds = [...groupBy(pending, (pod) => shortageKeyOf(book, pod)).values()].map((pods) => ({
+    left: [...pods],
+    counts: new Map<string, number>(),
+  }));
+  for (const { facts } of book.nodes.values()) {
+    const local: Pod[] = [];
+    for (const { left, counts } of kinds) {
+      for (let pod = left.at(-1); facts && pod && selects(pod, facts); pod = left.at(-1)) {
+        const reason = findRefusal(book, [...local, pod], facts);
+        if (reason !== undefined) {
+          counts.set(reason, (counts.get(reason) ?? 0) + 1);
+          break;
+        }
+        local.push(...left.splice(-1));
+      }
+    }
+  }
+  const short = kinds.filter(({ left }) => left.length > 0);
+  const first = mostTelling(short.flatMap(({ counts }) => [...counts]));
+  const lacking = short.reduce((sum, { left }) => sum + left.length, 0);
+  const summary = `${lacking} of its gang's pods would lack devices`;
+  return first && { reason: `${summary}: ${first[0]}`, nodes: first[1], isPartial: false };
+}
+
+/** Pods with equal keys have equal shortages. */
+export function shortageKeyOf({ devices }: ClusterBook, pod: Pod): string {
+  return devices.needs.get(pod)?.key + JSON.stringify(pod.facts.constraints);
+}
+
+function selects({ facts }: Pod, { name, labels, taints }: NodeFacts): boolean {
+  return !refuseNode(facts.constraints ?? {}, { id: name, labels, taints });
+}
+
+function findRefusal(book: ClusterBook, pods: readonly Pod[], node: NodeFacts): string | undefined {
+  const attempt = new DevicePlan(book).tryPods(
+    pods,
+    node,
+    () => false,
+    heldOnNode(book, node.name),
+  );
+  return typeof attempt === "string" ? attempt : undefined;
+}
+
+type Count = readonly [reason: string, nodes: number];
+
+/** An error comes first, because the user must correct it. */
+function mostTelling(counts: Iterable<Count>): Count | undefined {
+  const weightOf = ([reason, count]: Count): number => {
+    if (reason.includes(": selector error: ")) return Number.MAX_SAFE_INTEGER;
+    return isNoMatch(reason) ? 0 : count;
+  };
+  return [...counts].sort((a, b) => weightOf(b) - weightOf(a))[0];
+}
+
+/** Most clusters have nodes without any such device, and they explain the least. */
+export function isNoMatch(reason: string): boolean {
+  return reason.split("; ").every((part) => part.endsWith("no device matches"));
+}
