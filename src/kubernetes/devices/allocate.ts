@@ -52,13 +52,33 @@ const maxSteps = 20_000;
 /** A claim that has reached that limit so often gets a small one, or it would delay other pods. */
 const maxLongSearches = 16;
 
+/** The searches that have reached `maxSteps`. Not repeating them leaves steps for other nodes. */
+const exhausted = new WeakMap<Stock, Map<string, Failure>>();
+const maxExhausted = 16;
+
 /** Allocates all claims together, or none. It changes neither the stock nor the usage. */
 export function allocate(
   claims: readonly CompiledClaim[],
   stock: Stock,
   usage: Usage,
 ): Solution | Failure {
-  return new Search(claims, stock, usage).run();
+  const known = exhausted.get(stock);
+  const signature = (): string =>
+    `${claims.map(({ id }) => id)} ${stock.devices.map((device) => usage(device).length)}`;
+  const repeated = known?.get(signature());
+  if (repeated !== undefined) return repeated;
+  const search = new Search(claims, stock, usage);
+  const result = search.run();
+  if (search.steps > maxSteps && "reason" in result) {
+    const kept = known && known.size < maxExhausted ? known : new Map<string, Failure>();
+    exhausted.set(stock, kept.set(signature(), result));
+  }
+  return result;
+}
+
+/** Whether the searches for a claim get only the small limit. */
+export function isCostly({ longSearches }: CompiledClaim): boolean {
+  return longSearches >= maxLongSearches;
 }
 
 /** A request of the claim with an index. */
@@ -75,7 +95,7 @@ class Search {
   private readonly taken = new Map<Device, readonly Share[]>();
   private readonly usage: Usage = (device) => this.taken.get(device) ?? this.before(device);
   private readonly limit: number;
-  private steps = 0;
+  steps = 0;
   private rank = 0;
   private hasCounted = false;
   /** The index of the furthest request that was reached. */
@@ -93,8 +113,9 @@ class Search {
       for (const alternatives of requests) this.requests.push({ claim, alternatives, choices });
       return choices;
     });
-    const isCostly = claims.some(({ longSearches }) => longSearches >= maxLongSearches);
-    this.limit = isCostly ? 500 + 2 * this.requests.length * stock.devices.length : maxSteps;
+    this.limit = claims.some(isCostly)
+      ? 500 + 2 * this.requests.length * stock.devices.length
+      : maxSteps;
   }
 
   run(): Solution | Failure {

@@ -27,7 +27,7 @@ export interface CompiledClaim {
   readonly id: number;
   /** The alternatives of each request, the preferred one first. */
   readonly requests: readonly (readonly Alternative[])[];
-  /** How often a search for it has reached the step limit. */
+  /** How often a search for it has reached the step limit since `renewSearchBudgets`. */
   longSearches: number;
 }
 

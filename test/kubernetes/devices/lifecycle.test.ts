@@ -15,6 +15,7 @@ import {
   slice,
   using,
   where,
+  withAttributes,
 } from "../support/devices.js";
 import {
   container,
@@ -76,6 +77,20 @@ test("D-05 the members of a gang on one node are solved together", () => {
     ...claimingPod("train-1", gpus(1, where("index == 0")), inPodGroup("train")),
   );
   expect([cluster.devicesOf("train-0"), cluster.devicesOf("train-1")]).toEqual(["a1/d1", "a1/d0"]);
+});
+
+test("D-05 a claim that reaches the search limit on many nodes still finds the one that fits", () => {
+  const roots = (...sizes: number[]): Json[] =>
+    sizes.flatMap((size, root) => Array(size).fill(withAttributes({ root })));
+  const constraints = [{ matchAttribute: `${gpuDriver}/root` }];
+  const hopeless = roots(7, 7, 7, 7, 7, 7, 7, 7, 7);
+  const cluster = new DeviceCluster(
+    ...Array.from({ length: 17 }, (_, i) => gpuNode(`a${i}`, hopeless)).flat(),
+    ...claimingPod("train", { ...gpus(8), constraints }),
+  );
+  expect(cluster.pending("train")?.sentence).toMatch(/the search reached its limit/);
+  cluster.add(...gpuNode("b1", roots(7, 8, 7, 7, 7, 7, 7, 7, 7)));
+  expect(cluster.wait(60_000).nodesOf("train")).toBe("b1");
 });
 
 test("D-12 a shared claim is charged once for as long as one of its pods runs", () => {

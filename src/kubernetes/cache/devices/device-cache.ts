@@ -94,6 +94,8 @@ export class DeviceCache {
   readonly leftovers = new Map<string, Millis>();
   /** By claim key: the consumers that are being removed from it. */
   readonly releases = new Map<string, readonly string[]>();
+  /** When the claims that have used up their long searches get new ones. */
+  searchBudgetsDueAt: Millis = 0;
   /** What has changed since the last reconciliation. */
   readonly changed = {
     pods: new Set<Pod>(),

@@ -2,6 +2,7 @@ import { isSame } from "../../../core/model/resources/resources.js";
 import { type ClusterBook, markDirty, markStale } from "../../cache/cluster-book.js";
 import { leaderWorkerSetOf } from "../../cache/devices/worker-claims.js";
 import type { Pod } from "../../cache/entries.js";
+import { isCostly } from "../../devices/allocate.js";
 import { quote } from "../../objects/parsing/quote.js";
 import {
   dropEndedPlans,
@@ -36,6 +37,7 @@ export function reconcileDevices(book: ClusterBook): void {
   }
   const shared = new SharedClaims(book);
   for (const pod of changed.pods) if (!pod.facts.hasEnded) recount(book, pod, shared);
+  renewSearchBudgets(book);
   if (changed.mayFit) {
     const asks = [...needs.keys()].filter(({ held }) => held.as === "ask");
     markStale(book, asks);
@@ -48,6 +50,24 @@ export function reconcileDevices(book: ClusterBook): void {
 
 /** How long a pod has to be placed where an earlier write has allocated its claim. */
 const leftoverGraceMs = 5000;
+
+const searchBudgetPeriodMs = 60_000;
+
+/** Lets the pods whose searches were cut short try again, so that they are not pending for ever. */
+function renewSearchBudgets(book: ClusterBook): void {
+  const { devices, now } = book;
+  if (now < devices.searchBudgetsDueAt) return;
+  devices.searchBudgetsDueAt = now + searchBudgetPeriodMs;
+  const costly = [...devices.needs].filter(([, { claims }]) =>
+    claims.some(({ compiled }) => isCostly(compiled)),
+  );
+  for (const [pod, { claims }] of costly) {
+    for (const { compiled } of claims) compiled.longSearches = 0;
+    if (pod.held.as !== "ask" || pod.application === null) continue;
+    markStale(book, [pod]);
+    book.timers.add(pod.application, devices.searchBudgetsDueAt);
+  }
+}
 
 function reconcileInventory(book: ClusterBook): void {
   const { inventory, changed } = book.devices;
