@@ -79,7 +79,7 @@ test("D-05 the members of a gang on one node are solved together", () => {
   expect([cluster.devicesOf("train-0"), cluster.devicesOf("train-1")]).toEqual(["a1/d1", "a1/d0"]);
 });
 
-test("D-05 a claim that reaches the search limit on many nodes still finds the one that fits", () => {
+test("D-05 a claim that reaches the search limit on many nodes finds the one that fits", () => {
   const roots = (...sizes: number[]): Json[] =>
     sizes.flatMap((size, root) => Array(size).fill(withAttributes({ root })));
   const constraints = [{ matchAttribute: `${gpuDriver}/root` }];

@@ -45,7 +45,7 @@ const findings = new WeakMap<ClusterBook, ReadonlyMap<string, Finding>>();
 
 type Finder = (key: string, search: () => Shortage | undefined) => Shortage | undefined;
 
-/** Returns a function that runs a search or reuses its result, for one listing of pending reasons. */
+/** Returns a function that runs a search or reuses its result, for one listing of reasons. */
 function shortageFinder(book: ClusterBook, now: Millis): Finder {
   const [earlier, current] = [findings.get(book), new Map<string, Finding>()];
   findings.set(book, current);
