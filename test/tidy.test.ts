@@ -191,7 +191,7 @@ function cached<T>(compute: (file: string) => T): (file: string) => T {
 function listFiles(folder: string): string[] {
   return readdirSync(folder)
     .map((entry) => join(folder, entry))
-    .filter((path) => path !== join(root, "docs/reference/api"))
+    .filter((path) => path !== join(root, "docs/site"))
     .flatMap((path) => (statSync(path).isDirectory() ? listFiles(path) : [path]))
     .sort();
 }
