@@ -4,7 +4,9 @@ import type { SchedulerState } from "../../core/model/state.js";
 import { readHistory } from "../objects/read-history.js";
 import { historyOf, type SchedulingHistory } from "../reconcile/history.js";
 import { type Api, mergePatch } from "./api.js";
+import { BackOff } from "./back-off.js";
 import { isUnavailable } from "./list.js";
+import { pauseFor } from "./pause.js";
 
 const mapName = "ganger-history";
 
@@ -45,9 +47,22 @@ export class HistoryStore {
     } catch (fault) {
       // The administrator may yet create it or allow it.
       if (isUnavailable(fault)) this.text = "";
-      this.notice(`cannot read the ConfigMap ${mapName}, so usage history starts anew`, fault);
+      const outcome = this.text === undefined ? "is missing until a retry succeeds" : "starts anew";
+      this.notice(`cannot read the ConfigMap ${mapName}, so usage history ${outcome}`, fault);
       return undefined;
     }
+  }
+
+  /** Repeats a `load` that got a server error or no answer. Undefined if there is no need to. */
+  async retryLoad(signal: AbortSignal): Promise<SchedulingHistory | undefined> {
+    const backOff = new BackOff();
+    let history: SchedulingHistory | undefined;
+    while (this.text === undefined) {
+      await pauseFor(backOff.fail(), signal);
+      if (signal.aborted) break;
+      history = await this.load();
+    }
+    return history;
   }
 
   /** Writes the history of a state if it has changed. */

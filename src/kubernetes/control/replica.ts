@@ -129,6 +129,7 @@ export class Replica {
     await Promise.all([
       scheduling,
       this.writeStatuses(signal),
+      this.loadLate(history, signal),
       repeat(historyPeriodMs, signal, async () => {
         // Until the history is in the state, the state would overwrite it with less.
         if (mayAct() && this.shim.history === undefined) await history.save(this.shim.state);
@@ -139,6 +140,14 @@ export class Replica {
     this.role = "standby";
     // A standby must not report stale metrics.
     this.shim = this.newShim();
+  }
+
+  /** Scheduling does not wait for a history that could not be read at first. */
+  private async loadLate(store: HistoryStore, signal: AbortSignal): Promise<void> {
+    const history = await store.retryLoad(signal);
+    if (history === undefined) return;
+    this.shim.history = history;
+    this.recorder?.endSegment();
   }
 
   private newShim(): Shim {

@@ -24,7 +24,10 @@ export function historyOf({ partitions: [partition] }: SchedulerState): Scheduli
   return { usage, runTimes: [...(partition?.runTimes?.rows() ?? [])] };
 }
 
-/** Adds a history to a state that has its queues. Queues that have changed their kind get none. */
+/**
+ * Adds a history to a state that has its queues. Queues that have changed their kind get none. If
+ * the history arrives late, the state keeps its run times, and the usage of queues that are new.
+ */
 export function withHistory(state: SchedulerState, history: SchedulingHistory): SchedulerState {
   const [partition, ...others] = state.partitions;
   if (partition === undefined) return state;
@@ -38,9 +41,11 @@ export function withHistory(state: SchedulerState, history: SchedulingHistory): 
       ...each,
       changedAt: Math.min(each.changedAt, state.now),
     }));
+    const paths = new Set(records.map((each) => each.path));
+    pastUsage.push(...(queue.pastUsage ?? []).filter((each) => !paths.has(each.path)));
     queues = queues.set(path, Object.freeze({ ...queue, pastUsage }));
   }
-  const runTimes = history.runTimes.reduce(
+  const runTimes = [...history.runTimes, ...(partition.runTimes?.rows() ?? [])].reduce(
     (table, each) => table.set(each.user, each),
     emptyTable<RunHistory>(),
   );

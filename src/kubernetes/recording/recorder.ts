@@ -61,6 +61,13 @@ export class Recorder {
     if (isDue && !shim.isBusy) this.beginSegment(shim.state, shim.book);
   }
 
+  /** Call this before the state changes outside a call, which a replay could not follow. */
+  endSegment(): void {
+    if (this.segment === undefined || this.segment.fault !== undefined) return;
+    this.written = this.segment.flush();
+    this.segment = undefined;
+  }
+
   /** Records a call of the core. */
   addCall({ input: { requests = [], maxSteps = 0 }, now: at, response }: CoreCall): void {
     if (this.segment === undefined) return;

@@ -77,3 +77,23 @@ test("a history that could not be fetched is not overwritten", async () => {
   await store.save(usedCluster().shim.state);
   expect(api.asked.map(({ method }) => method)).toEqual(["GET"]);
 });
+
+test("a history is fetched again after a server error, applied and then saved", async () => {
+  const [cluster, configMap] = [usedCluster(), {}];
+  const old = storeWith(configMap).store;
+  await old.load();
+  await old.save(cluster.shim.state);
+  let isDown = true;
+  const { store, api } = storeWith(configMap, () => {
+    if (isDown) throw new ApiError(503, "down");
+  });
+  cluster.restart(await store.load());
+  cluster.add(pod("brief", inQueue("red"))).wait(60_000);
+  await store.save(cluster.shim.state);
+  isDown = false;
+  cluster.shim.history = await store.retryLoad(new AbortController().signal);
+  cluster.add(pod("blue", inQueue("blue")), pod("red", inQueue("red")));
+  expect(cluster.patch("Pod/brief", inPhase("Succeeded")).nodesOf("red")).toBe("a1");
+  await store.save(cluster.shim.state);
+  expect(api.asked.map(({ method }) => method)).toEqual(["GET", "GET", "PATCH"]);
+});
