@@ -63,7 +63,7 @@ function listenerFor(log: ReturnType<typeof createLog>): RunListener {
   return {
     onReady: () => log("info", "this replica is the leader and schedules pods"),
     onReport: (reason) => log("error", reason),
-    onNotice: (message) => log(message.startsWith("the status page") ? "info" : "warn", message),
+    onNotice: (message, level) => log(level ?? "warn", message),
     onFault: ({ message }, action) => log("error", `${action?.kind ?? "API server"}: ${message}`),
     onDecision: (decision) =>
       log(/rejected|timed-out/.test(decision.event) ? "warn" : "info", decision),

@@ -105,7 +105,8 @@ export class Replica {
   async lead(mayAct: () => boolean, signal: AbortSignal): Promise<void> {
     this.role = "syncing";
     const { queues, schedulerName, record } = this.settings;
-    const onNotice = (message: string): void => this.listener.onNotice?.(message);
+    const onNotice = (message: string, level?: "info"): void =>
+      this.listener.onNotice?.(message, level);
     const history = new HistoryStore(this.api, queues.namespace, schedulerName, onNotice);
     this.shim.history = await history.load();
     const recorder = record && new Recorder(this.shim, record, onNotice);

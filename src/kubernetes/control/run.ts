@@ -71,7 +71,7 @@ async function serveStatus(
   try {
     const page = await listen(status, replica.createStatusHandler(status.hosts));
     const host = status.address.includes(":") ? `[${status.address}]` : status.address;
-    onNotice?.(`the status page is at http://${host}:${page.port}/`);
+    onNotice?.(`the status page is at http://${host}:${page.port}/`, "info");
     return page;
   } catch (fault) {
     onNotice?.(`there is no status page: ${fault instanceof Error ? fault.message : fault}`);

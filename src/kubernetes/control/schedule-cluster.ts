@@ -17,8 +17,8 @@ export interface ScheduleListener {
   readonly onFault?: (fault: ApiError, action?: Action) => void;
   /** A problem that the administrator must fix. */
   readonly onReport?: (reason: string, about: ReportSubject) => void;
-  /** Receives a line for the log, such as a lost lease or a missing permission. */
-  readonly onNotice?: (message: string) => void;
+  /** Receives a line for the log. Without a level it is a warning, such as of a lost lease. */
+  readonly onNotice?: (message: string, level?: "info") => void;
   /** Receives the duration of each reaction. */
   readonly onReaction?: (ms: Millis) => void;
 }

@@ -40,7 +40,7 @@ export class Recorder {
   constructor(
     private readonly shim: Shim,
     private readonly settings: RecordSettings,
-    private readonly onNotice: (message: string) => void,
+    private readonly onNotice: (message: string, level?: "info") => void,
   ) {
     this.findPod = podFinder(shim.book);
   }
@@ -126,7 +126,7 @@ export class Recorder {
     if (segment === undefined || segment.fault !== undefined || this.lastFault === undefined)
       return;
     this.lastFault = undefined;
-    this.onNotice("recording has resumed");
+    this.onNotice("recording has resumed", "info");
   }
 
   private add(entry: Notes | CallEntry): void {

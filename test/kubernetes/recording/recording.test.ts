@@ -167,7 +167,10 @@ test("scheduling goes on while the folder cannot be written, and recording resum
   rmSync(blocker);
   cluster.wait(minute).add(pod("q")).wait(minute);
   await recording.flush();
-  expect(recording.notices).toEqual([expect.stringContaining("stopped"), "recording has resumed"]);
+  expect(recording.notices).toEqual([
+    expect.stringMatching(/^warn: .*stopped/),
+    "info: recording has resumed",
+  ]);
   expect(sentenceOf(path, "q")).toBe(cluster.pending("q").sentence);
 });
 

@@ -6,7 +6,9 @@ import type { ObjectCluster } from "./object-cluster.js";
 export function record(cluster: ObjectCluster, directory: string, maxBytes = 2 ** 30) {
   const { shim } = cluster;
   const notices: string[] = [];
-  const recorder = new Recorder(shim, { directory, maxBytes }, (text) => notices.push(text));
+  const recorder = new Recorder(shim, { directory, maxBytes }, (text, level = "warn") =>
+    notices.push(`${level}: ${text}`),
+  );
   shim.onCall = (call) => recorder.addCall(call);
   shim.book.onNode = (node) => recorder.addNode(node);
   shim.book.onNamespace = (namespace) => recorder.addNamespace(namespace);
