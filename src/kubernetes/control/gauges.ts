@@ -12,6 +12,8 @@ export interface GaugeSource {
   readonly isLeader: boolean;
   /** Whether the latest queue file was invalid. */
   readonly hasRejectedQueues?: boolean;
+  /** Whether a recording was requested and cannot be written. */
+  readonly hasRecordingStopped?: boolean;
 }
 
 /** Pending pods by queue and pending reason. */

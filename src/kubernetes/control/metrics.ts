@@ -19,6 +19,12 @@ const gauges: readonly (readonly [
     ({ hasRejectedQueues }) => [{ labels: {}, value: hasRejectedQueues ? 1 : 0 }],
   ],
   [
+    "ganger_recording_stopped",
+    "1 while the recording cannot be written",
+    [],
+    ({ hasRecordingStopped }) => [{ labels: {}, value: hasRecordingStopped ? 1 : 0 }],
+  ],
+  [
     "ganger_leader",
     "1 on the leader",
     [],

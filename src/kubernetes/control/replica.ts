@@ -169,7 +169,8 @@ export class Replica {
       state,
       book: { hasRejectedQueues },
     } = this.shim;
-    return { state, waiting: this.listWaiting(), isLeader, hasRejectedQueues };
+    const hasRecordingStopped = this.recorder?.hasStopped === true;
+    return { state, waiting: this.listWaiting(), isLeader, hasRejectedQueues, hasRecordingStopped };
   }
 
   private listWaiting(): readonly WaitingPod[] {

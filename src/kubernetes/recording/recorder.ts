@@ -45,6 +45,11 @@ export class Recorder {
     this.findPod = podFinder(shim.book);
   }
 
+  /** Whether a write has failed, and none has succeeded since. */
+  get hasStopped(): boolean {
+    return (this.segment?.fault ?? this.lastFault) !== undefined;
+  }
+
   /** Call this after each reaction. A segment begins only when the core is up to date. */
   afterReaction(): void {
     const { segment, shim } = this;

@@ -89,6 +89,7 @@ describe("the HTTP endpoint", () => {
       "ganger_queues_rejected 0",
       "ganger_reaction_seconds_count 1",
       "ganger_reaction_seconds_sum 0.002",
+      "ganger_recording_stopped 0",
     ]);
   });
 

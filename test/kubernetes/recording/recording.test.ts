@@ -164,6 +164,7 @@ test("scheduling goes on while the folder cannot be written, and recording resum
   const recording = record(cluster, path);
   await recording.flush();
   expect(cluster.add(pod("p")).wait(3000).nodesOf("p")).toBe("a1");
+  expect(recording.recorder.hasStopped).toBe(true);
   rmSync(blocker);
   cluster.wait(minute).add(pod("q")).wait(minute);
   await recording.flush();
@@ -171,6 +172,7 @@ test("scheduling goes on while the folder cannot be written, and recording resum
     expect.stringMatching(/^warn: .*stopped/),
     "info: recording has resumed",
   ]);
+  expect(recording.recorder.hasStopped).toBe(false);
   expect(sentenceOf(path, "q")).toBe(cluster.pending("q").sentence);
 });
 

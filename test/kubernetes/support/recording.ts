@@ -20,5 +20,5 @@ export function record(cluster: ObjectCluster, directory: string, maxBytes = 2 *
     return actions;
   };
   cluster.wait(0);
-  return { notices, flush: () => recorder.flush() };
+  return { recorder, notices, flush: () => recorder.flush() };
 }

@@ -37,6 +37,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Requests to the API server keep failing with status {{ $labels.status }}."
+      - alert: GangerRecordingStopped
+        expr: max(ganger_recording_stopped) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The recording cannot be written. The leader's log has the cause.
       - alert: GangerIsOverloaded
         expr: sum(rate(ganger_reaction_seconds_sum[5m])) > 0.8
         for: 15m
