@@ -18,16 +18,16 @@ const modules = entryPoints.map((path) => {
 });
 
 const concepts = readdirSync(join(root, "docs/concepts")).map((name) => `concepts/${name}`);
+const guides = ["embedding", "node-filters", "simulation"].map((name) => `guides/${name}.md`);
 /** The examples of the manual. The expected output is in the text block after each. */
-const manual = ["../README.md", "guides/embedding.md", "guides/simulation.md", ...concepts].flatMap(
-  (page) =>
-    readPage(page).sections.flatMap(({ title, blocks }) =>
-      blocks.flatMap(({ language, text: code }, index) => {
-        const next = blocks[index + 1];
-        const output = next?.language === "text" ? next.text.trimEnd() : undefined;
-        return language === "ts" && output ? [{ title: `${page}: ${title}`, code, output }] : [];
-      }),
-    ),
+const manual = ["../README.md", "internals/planner.md", ...guides, ...concepts].flatMap((page) =>
+  readPage(page).sections.flatMap(({ title, blocks }) =>
+    blocks.flatMap(({ language, text: code }, index) => {
+      const next = blocks[index + 1];
+      const output = next?.language === "text" ? next.text.trimEnd() : undefined;
+      return language === "ts" && output ? [{ title: `${page}: ${title}`, code, output }] : [];
+    }),
+  ),
 );
 const examples = [...modules, ...manual];
 

@@ -1,3 +1,10 @@
+// The planner finds nodes on which the asks of a demand fit together. Starts, reservations and
+// preemption all ask it, so that they cannot disagree. It counts slots, chooses topology domains,
+// packs by first fit, and backtracks only for tight or constrained demands: members of 4, 3 and 3
+// GPUs fit nodes of 6 and 4 only if the 4 goes to the smaller node. It leaves the transaction
+// unchanged, and an exhausted budget never proves a demand infeasible. First fit costs one node
+// search per member; tuning.ts bounds the rest. See docs/internals/planner.md.
+
 import type { Demand } from "../../index/asks/demand.js";
 import type { NodeEntry } from "../../index/entries.js";
 import type { NodePool } from "../../index/nodes/node-pool.js";

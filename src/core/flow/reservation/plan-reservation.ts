@@ -1,3 +1,10 @@
+// A reservation forecasts when a blocked demand will start, and holds what it lacks first: an
+// application slot, quota or nodes. If nodes open at 0, 1h and three at 2h, a gang of four starts
+// at 2h with one node to spare. Other work may start if it ends by then or takes only that node. An
+// application has one reservation at most, a node one holder, and a stale row is planned again
+// before the next placement. Equal members are forecast by counting, others in O(allocations). See
+// docs/internals/reservation-planning.md.
+
 import { groupBy } from "../../base/group-by.js";
 import { optional } from "../../base/optional.js";
 import type { Millis } from "../../base/time.js";
@@ -87,7 +94,8 @@ class ReservationPlanner {
     }
     const plan = this.planNodes();
     if (plan !== "nodes-taken" || own === undefined || own.nodes.size > 0) return plan;
-    // It keeps its headroom until its turn for the nodes, or it would lack the two in turns.
+    // Keep the quota reserved while another job holds the nodes. Otherwise small jobs take the
+    // quota, and the two are never free together.
     return this.planQuota(
       held,
       Math.max(0, ...this.rivalsForNodes().map(({ startAt }) => startAt)),

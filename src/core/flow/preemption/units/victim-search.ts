@@ -1,3 +1,10 @@
+// The victim search is greedy about cost and exact about the result. In a transaction, it evicts
+// the cheapest legal victims for one member after another, and then spares those that the planner
+// can do without. A preemptor of two nodes may first take a task and then a gang of two; the task
+// is then spared. The victims let the whole demand start and each is necessary, or there are none.
+// It compares a window of nodes and plans once per victim; tuning.ts bounds both. See
+// docs/internals/victim-search.md.
+
 import { groupBy } from "../../../base/group-by.js";
 import type { Demand } from "../../../index/asks/demand.js";
 import type {
