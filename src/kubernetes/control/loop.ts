@@ -13,8 +13,11 @@ export interface LoopOptions {
   readonly onReaction?: ((ms: Millis) => void) | undefined;
 }
 
-/** A long reaction is split, so that lease renewals, probes and bindings go on meanwhile. */
-const sliceMs = 50;
+/**
+ * A long reaction is split, so that lease renewals, probes and bindings go on meanwhile. A
+ * connection gets its next request only between slices, so they are shorter than a round trip.
+ */
+const sliceMs = 5;
 
 /** Runs a shim on batches of changes, and at its `wakeAt`. */
 export class Loop {
