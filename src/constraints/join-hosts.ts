@@ -8,7 +8,9 @@ export type ConditionsHost = Required<Pick<HostCallbacks, "conditionsOf">>;
 export function joinHosts(...hosts: readonly ConditionsHost[]): ConditionsHost {
   return {
     conditionsOf: (ask, sites, replaced) => {
-      const conditions = hosts.flatMap((host) => host.conditionsOf(ask, sites, replaced) ?? []);
+      const conditions = hosts
+        .map((host) => host.conditionsOf(ask, sites, replaced))
+        .filter((each) => each != null);
       const [only] = conditions;
       return conditions.length < 2 ? (only ?? null) : joined(conditions);
     },

@@ -120,7 +120,10 @@ export class TopologyCounts {
       known.source.others === others &&
       known.source.machine === machine;
     if (isSame && (!this.isTrackingPods || this.hasSamePods(known))) return;
-    const pods = [...members.flatMap((member) => this.book.podOf(member) ?? []), ...others];
+    const pods = members
+      .map((member) => this.book.podOf(member))
+      .filter((pod) => pod != null)
+      .concat(others);
     const { labels, taints } =
       machine ??
       (known?.source.site === site && known.source.machine === null

@@ -66,9 +66,10 @@ function noteIn(
   events: SchedulerEvent[],
   partitionName: string,
 ): PartitionEntry["note"] {
-  const none = { referenceID: "", message: "", resources: noResources };
   return (event) => {
-    events.push(Object.freeze({ partitionName, at: view.now, ...none, ...event }));
+    const at = view.now;
+    const defaults = { partitionName, at, referenceID: "", message: "", resources: noResources };
+    events.push(Object.freeze(Object.assign(defaults, event)));
   };
 }
 

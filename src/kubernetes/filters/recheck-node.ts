@@ -1,5 +1,5 @@
 import { refusePorts } from "../../constraints/host-ports.js";
-import { amountOf, typesIn } from "../../core/model/resources/resources.js";
+import { amountOf, type Resources, typesIn } from "../../core/model/resources/resources.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
 import type { Pod } from "../cache/entries.js";
 import { isBinding } from "../cache/pod-state.js";
@@ -15,10 +15,13 @@ export function stillFits(book: ClusterBook, pod: Pod, nodeName: string): boolea
   const allocatable = book.nodes.get(nodeName)?.facts?.allocatable;
   if (allocatable === undefined || isClaimTaken(book, pod)) return false;
   const neighbours = neighboursOf(book, pod, nodeName);
+  // Pods of one size share one object, which is slower to read than to count.
+  const counts = new Map<Resources, number>([[facts.resources, 1]]);
+  for (const { resources } of neighbours) counts.set(resources, (counts.get(resources) ?? 0) + 1);
   const isEnough = (type: string): boolean => {
-    const wanted = amountOf(facts.resources, type);
-    const used = neighbours.reduce((sum, { resources }) => sum + amountOf(resources, type), 0);
-    return wanted === 0 || used + wanted <= amountOf(allocatable, type);
+    let used = 0;
+    for (const [resources, count] of counts) used += count * amountOf(resources, type);
+    return used <= amountOf(allocatable, type);
   };
   return (
     typesIn(facts.resources).every(isEnough) &&
@@ -39,13 +42,13 @@ export function awaitsDetachment(book: ClusterBook, pod: Pod, nodeName: string):
 /** The pods that are bound to a node, are being bound to it, or will be together with this one. */
 function neighboursOf(book: ClusterBook, pod: Pod, nodeName: string): readonly PodFacts[] {
   const gang = pod.application?.isGang ? pod.application : undefined;
-  const placed = [...book.placed.get(nodeName)].filter(
-    (other) =>
-      other !== pod &&
-      isBindingTo(other, nodeName) &&
-      (other.application === gang || !book.bindings.has(other)),
-  );
-  return [...(book.nodes.get(nodeName)?.pods ?? []), ...placed].map(({ facts }) => facts);
+  const neighbours: PodFacts[] = [];
+  for (const { facts } of book.nodes.get(nodeName)?.pods ?? []) neighbours.push(facts);
+  for (const other of book.placed.get(nodeName)) {
+    if (other === pod || !isBindingTo(other, nodeName)) continue;
+    if (other.application === gang || !book.bindings.has(other)) neighbours.push(other.facts);
+  }
+  return neighbours;
 }
 
 /** Drops the pods that have been bound, or have lost their place, from `book.placed`. */

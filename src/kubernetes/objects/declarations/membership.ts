@@ -38,6 +38,8 @@ export interface Membership extends Startup {
   readonly gangDefaults?: DisruptionPolicy & { readonly topology?: TopologyRequest };
 }
 
+type Writable<Value> = { -readonly [Key in keyof Value]: Value[Key] };
+
 /** Reads the gang declarations of a pod. Of several, the first in the documented order applies. */
 export function readMembership(pod: PodObject, refuse: Report, warn: Report): Membership {
   const { metadata = {} } = pod;
@@ -46,7 +48,9 @@ export function readMembership(pod: PodObject, refuse: Report, warn: Report): Me
     findText(annotations, "scheduling.volcano.sh/queue-name") ??
     findText(labels, "kai.scheduler/queue") ??
     findText(labels, "kueue.x-k8s.io/queue-name");
-  const group = { ...readGroup(pod, refuse, warn), ...(flatQueueName && { flatQueueName }) };
+  // This runs for each update of each pod, and assignments are faster than spreads.
+  const group: Writable<Membership> = readGroup(pod, refuse, warn);
+  if (flatQueueName) group.flatQueueName = flatQueueName;
   const isMember = group.gang !== null || group.taskGroupName !== null;
   const podSet = readPodSet(metadata, isMember ? refuse : warn);
   const topology = readKaiTopology(annotations);
@@ -66,15 +70,13 @@ export function readMembership(pod: PodObject, refuse: Report, warn: Report): Me
     ? pod.status?.conditions?.find(({ type }) => type === "PodScheduled")
     : undefined;
   const boundAt = Date.parse(scheduled?.lastTransitionTime ?? "");
-  return {
-    ...group,
-    ...readStartup(metadata),
-    ...(role && { role }),
-    ...(rank !== undefined && { rank }),
-    ...(boundAt >= 0 && { boundAt }),
-    ...(podSet && { podSet }),
-    ...(Object.keys(gangDefaults).length > 0 && { gangDefaults }),
-  };
+  Object.assign(group, readStartup(metadata));
+  if (role) group.role = role;
+  if (rank !== undefined) group.rank = rank;
+  if (boundAt >= 0) group.boundAt = boundAt;
+  if (podSet) group.podSet = podSet;
+  if (Object.keys(gangDefaults).length > 0) group.gangDefaults = gangDefaults;
+  return group;
 }
 
 function readGroup(pod: PodObject, refuse: Report, warn: Report): Membership {
@@ -123,7 +125,7 @@ function referencesOf({ metadata = {}, spec }: PodObject, warn: Report): [GroupF
     ["kai", findText(annotations, "pod-group-name")],
     ["kueue", findKueueGroup(metadata, warn)],
   ];
-  return names.flatMap(([format, name]) => (name ? [[format, name]] : []));
+  return names.filter((each): each is [GroupFormat, string] => Boolean(each[1]));
 }
 
 const indexKeys = [

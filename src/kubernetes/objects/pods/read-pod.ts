@@ -109,7 +109,7 @@ export function readPod(pod: PodObject, isFree: FindFreeClaim = () => false): Po
   const owner = findController(metadata);
   reportUnsupported(pod, refuse);
 
-  return {
+  const facts = {
     uid: metadata.uid ?? "",
     namespace: metadata.namespace ?? "",
     name: metadata.name ?? "",
@@ -142,10 +142,9 @@ export function readPod(pod: PodObject, isFree: FindFreeClaim = () => false): Po
     imagePullSecrets: gang === null && taskGroupName === null ? undefined : spec.imagePullSecrets,
     unsupported: faults.length === 0 ? null : faults.join(" "),
     warnings,
-    ...(devices && { devices }),
-    ...(isLeader(labels) && { isLeader: true }),
-    ...membership,
   };
+  const optional = { ...(devices && { devices }), ...(isLeader(labels) && { isLeader: true }) };
+  return Object.assign(facts, optional, membership);
 }
 
 /** A pod that exits cleanly because it is being deleted has not completed its work. */
@@ -156,6 +155,7 @@ export function hasSucceeded({ hasEnded, hasFailed, isLeaving }: PodFacts): bool
 /** Init containers other than sidecars do not count, as in kube-scheduler. */
 function hostPortsOf({ containers = [], initContainers = [], hostNetwork }: PodSpec): HostPort[] {
   return [...containers, ...initContainers.filter(isSidecar)]
+    .filter(({ ports }) => ports != null)
     .flatMap(({ ports }) => ports ?? [])
     .flatMap(({ hostPort: declared, containerPort, protocol, hostIP }) => {
       const hostPort = declared || (hostNetwork ? containerPort : undefined);
