@@ -1,6 +1,6 @@
 import { createScheduler, jobRequests, machineRequest } from "../../src/host/index.js";
 import type { Request } from "../../src/index.js";
-import { aRelease, ManualClock } from "../../src/testing/index.js";
+import { ManualClock } from "../../src/testing/index.js";
 
 /** A row of a worked example of the manual, by column name. */
 export type Job = Readonly<Record<string, string | undefined>>;
@@ -45,13 +45,14 @@ export function outcomesOf({ nodes, gpus, queues, jobs }: JobTable): string[] {
   const scheduler = createScheduler({ clock, ...(queues === undefined ? {} : { queues }) });
   const starts = new Map<string, number>();
   const losses = new Map<string, number[]>();
-  scheduler.on("newAllocation", ({ applicationID: id, allocationKey }) => {
-    starts.set(id, starts.get(id) ?? clock.now());
+  scheduler.on("newAllocation", ({ applicationID: id }) => {
+    if (starts.has(id)) return;
+    starts.set(id, clock.now());
     const job = jobs.find((each) => each["job"] === id);
     const runTime = job?.["runs for"] ?? job?.["limit"];
     if (runTime === undefined || runTime === "none") return;
-    const release = { ...aRelease(id, allocationKey), succeeded: true };
-    clock.after(millisOf(runTime), () => scheduler.submit([release]));
+    const removal: Request = { kind: "removeApplication", applicationID: id };
+    clock.after(millisOf(runTime), () => scheduler.submit([removal]));
   });
   scheduler.on("releasedAllocations", ({ releases }) => {
     const victims = releases.filter(({ preemption }) => preemption);

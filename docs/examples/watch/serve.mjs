@@ -11,7 +11,8 @@ import {
 
 const lab = { name: "lab", max: { vcore: 8000 } };
 const root = { name: "root", submitAcl: "*", queues: [lab] };
-const scheduler = new Scheduler({ config: { partitions: [{ name: "default", root }] } });
+const config = { partitions: [{ name: "default", root }] };
+const scheduler = new Scheduler({ config, profile: "batch" });
 const metrics = new SchedulerMetrics(scheduler);
 const history = new ApplicationHistory(scheduler);
 
