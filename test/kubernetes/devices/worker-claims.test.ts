@@ -56,6 +56,14 @@ describe.for(["PodGroup", "task group"])("workers alone have claims, in a %s", (
     expect(["p", "q", "other"].map((name) => cluster.nodesOf(name))).toEqual(["a1 a1", "", ""]);
   });
 
+  test.for([
+    ["template", [claimingSet], /Template "worker" of its workers: it does not exist/],
+    ["set", [], /cannot read the LeaderWorkerSet/],
+  ] as const)("a leader gets a warning if the %s is missing", ([, known, warning]) => {
+    const own = [...gpuNode("a1", 8), ...known, podGroupOf("p"), leaderOf("p", inGang("p"))];
+    expect(new DeviceCluster(...own).wait(5000).warnings).toEqual([expect.stringMatching(warning)]);
+  });
+
   test("a new leader of ganger holds the devices again", () => {
     const cluster = new DeviceCluster(...objects).wait(5000).restart();
     cluster.add(...claimingPod("other", gpus(1))).wait(5000);

@@ -13,6 +13,8 @@ export interface WorkerClaims {
   readonly claims: readonly { readonly subject: string; readonly compiled: CompiledClaim }[];
   /** The counts of their devices. */
   readonly counts: Resources;
+  /** Why a claim is left out, for each that is. */
+  readonly faults: readonly string[];
 }
 
 /** The `namespace/name` of the LeaderWorkerSet in which a pod is a leader; undefined: none. */
@@ -21,19 +23,26 @@ export function leaderWorkerSetOf({ namespace, labels }: PodFacts): string | und
   return name && labels[operatorKeys.lwsIndex] === "0" ? `${namespace}/${name}` : undefined;
 }
 
-/** Undefined unless the pod is a leader of a known LeaderWorkerSet. Invalid claims are left out. */
+/** Undefined unless the pod is a leader of a known LeaderWorkerSet. */
 export function findWorkerClaims(
   { workerTemplates, templates, inventory: { classes } }: DeviceCache,
   leader: PodFacts,
 ): WorkerClaims | undefined {
   const names = workerTemplates.get(leaderWorkerSetOf(leader) ?? "");
   if (names === undefined) return undefined;
+  const faults: string[] = [];
   const claims = names.flatMap((name) => {
     const spec = templates.get(`${leader.namespace}/${name}`);
-    const compiled = spec && classes.compile(spec);
-    if (spec === undefined || typeof compiled !== "object") return [];
-    return { subject: `ResourceClaimTemplate ${quote(name)} of its workers`, spec, compiled };
+    const subject = `ResourceClaimTemplate ${quote(name)} of its workers`;
+    const compiled = spec ? classes.compile(spec) : "it does not exist";
+    if (spec && typeof compiled !== "string") return { subject, spec, compiled };
+    faults.push(`${subject}: ${compiled}`);
+    return [];
   });
   const requests = claims.flatMap(({ spec }) => spec.requests);
-  return { claims, counts: requests.map((each) => classes.leastFor(each)).reduce(plus, {}) };
+  return {
+    claims,
+    faults,
+    counts: requests.map((each) => classes.leastFor(each)).reduce(plus, {}),
+  };
 }

@@ -10,6 +10,7 @@ import type { ClusterBook } from "../../cache/cluster-book.js";
 import { findWorkerClaims, leaderWorkerSetOf } from "../../cache/devices/worker-claims.js";
 import type { PlaceholderSlot } from "../../cache/submission.js";
 import { quote } from "../../objects/parsing/quote.js";
+import type { Report } from "../../objects/parsing/read-amounts.js";
 import type { PodFacts } from "../../objects/pods/read-pod.js";
 
 /**
@@ -44,23 +45,27 @@ export function leadsClaimants({ devices }: ClusterBook, pod: PodFacts): boolean
   return Boolean(findWorkerClaims(devices, pod)?.claims.length);
 }
 
-/** A warning if the workers of a leader may have claims for which nothing is held. */
+/** Warns if the missing workers of a leader may have claims for which nothing is held. */
 export function warnOfUnknownClaims(
   { devices, isOffline }: ClusterBook,
-  leader: PodFacts,
-  size: Resources,
-): string | undefined {
-  const key = leaderWorkerSetOf(leader);
+  pods: readonly PodFacts[],
+  slots: readonly PlaceholderSlot[],
+  warn: Report,
+): void {
+  const [leader] = pods;
+  const key = leader && pods.length === 1 ? leaderWorkerSetOf(leader) : undefined;
+  if (leader === undefined || key === undefined || slots.length === 0) return;
+  const known = findWorkerClaims(devices, leader);
+  for (const fault of known?.faults ?? []) warn(`No devices are held for ${fault}.`);
   const { classes } = devices.inventory;
-  if (key === undefined || devices.workerTemplates.has(key) || classes.byName.size === 0)
-    return undefined;
-  if (typesOf(size).some((type) => amountOf(size, type) > 0 && classes.findServing(type)))
-    return undefined;
+  const hasDevices = ({ size }: PlaceholderSlot): boolean =>
+    typesOf(size).some((type) => amountOf(size, type) > 0 && classes.findServing(type));
+  if (known !== undefined || classes.byName.size === 0 || slots.some(hasDevices)) return;
   const remedy = isOffline ? "export leaderworkersets too" : "let ganger watch leaderworkersets";
-  return (
+  warn(
     `ganger cannot read the LeaderWorkerSet ${quote(key)}, so this leader starts without devices ` +
-    `for its workers. If they have resource claims, ${remedy}, ` +
-    "or name the devices' resource in spec.minResources of the PodGroup."
+      `for its workers. If they have resource claims, ${remedy}, or name the devices' resource ` +
+      "in the gang's minResources or minResource.",
   );
 }
 

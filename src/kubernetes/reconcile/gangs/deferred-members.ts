@@ -13,7 +13,7 @@ import { guessWorker } from "../../filters/expected-pods.js";
 import type { Gang } from "../../objects/declarations/gang.js";
 import { operatorKeys } from "../../objects/declarations/operators.js";
 import type { PodFacts } from "../../objects/pods/read-pod.js";
-import { warnOfUnknownClaims, withClaimsOf } from "./claimed-devices.js";
+import { withClaimsOf } from "./claimed-devices.js";
 import { coreGroupOf } from "./core-group.js";
 import { minResourcesOf } from "./min-resources.js";
 import type { Minimum } from "./minimum.js";
@@ -35,8 +35,6 @@ export type DeferredMembers =
       readonly hasRest: boolean;
       /** False: only their absence shows that they are deferred, so wait for them briefly. */
       readonly isCertain: boolean;
-      /** What may be missing from the sizes of the slots. */
-      readonly warning?: string | undefined;
     }
   /** Their size is unknown. The advice names the setting to change. */
   | { readonly advice: string };
@@ -77,8 +75,7 @@ export function findDeferredMembers(
     const sized = withClaimsOf(book, leader, share, stated);
     const template = guessWorker(book, leader, sized.size, missing);
     const slot = { taskGroupName: coreGroupOf(gang, leader).name, ...sized, template };
-    const warning = warnOfUnknownClaims(book, leader, sized.size);
-    return { ...found(Array(missing).fill(slot), true), warning };
+    return found(Array(missing).fill(slot), true);
   }
   if (missing === 1 && shortfalls.some(({ isLeader }) => isLeader)) {
     if (isZero(stated)) return adviceFor("launcher", "launcherCreationPolicy: WaitForWorkersReady");

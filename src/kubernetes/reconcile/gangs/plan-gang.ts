@@ -8,7 +8,7 @@ import type { Gang, TaskGroup } from "../../objects/declarations/gang.js";
 import { quote } from "../../objects/parsing/quote.js";
 import type { Report } from "../../objects/parsing/read-amounts.js";
 import { reportTimeout } from "../decisions.js";
-import { mayPrecedeGroup } from "./claimed-devices.js";
+import { mayPrecedeGroup, warnOfUnknownClaims } from "./claimed-devices.js";
 import { coreGroupOf } from "./core-group.js";
 import { declareGang } from "./declaration.js";
 import { type DeferredMembers, findDeferredMembers } from "./deferred-members.js";
@@ -31,11 +31,11 @@ export function planGang(
   const wait = hasStarted ? undefined : waitForMembers(book, app, gang, minimum, deferred);
   if (wait !== undefined) return wait;
   const known = deferred && "slots" in deferred ? deferred : undefined;
-  if (known?.warning && !hasStarted) warn(known.warning);
   if (known?.hasRest)
     warn("The gang starts without the later Jobs of its JobSet. Their capacity is held for them.");
   const expected = known?.slots ?? planSlots(book, app, minimum, warn);
   const slots = hasStarted ? existingSlots(app) : expected;
+  if (!hasStarted) warnOfUnknownClaims(book, pods, slots, warn);
   const faults = new Set<string>();
   const refuse = (fault: string) => faults.add(fault);
   const declaration = declareGang(book, app, gang, minimum, known?.slots, { refuse, warn });
