@@ -186,9 +186,10 @@ function askClassFor(askSet: AskSet): AskClass | null {
   const key = classKey(askSet, eligibility);
   const known = queue.askClasses.get(key);
   if (known !== undefined) {
-    // An infeasible gang may have changed since.
-    if ((eligibility === "gang" || hasOwnClass(askSet)) && known.waitEntries.length > 0)
-      requeue(known);
+    if (known.waitEntries.length === 0) return known;
+    // An infeasible gang may have changed since, and a newcomer may be short enough to backfill.
+    const isReserved = askSet.app.partition.waiting.isWaitingFor("reservation", known);
+    if (eligibility === "gang" || hasOwnClass(askSet) || isReserved) requeue(known);
     return known;
   }
   const gangs = usesStartGate(askSet.app) ? queue.gate : queue.placement;

@@ -50,6 +50,11 @@ export class WaitingAsks<M extends DeadlineSubject<M>, App extends BackoffSubjec
     waitListIn(this.byCondition, condition).wait(waiter, 0);
   }
 
+  /** Whether a waiter waits for a condition. */
+  isWaitingFor(condition: WaitCondition, { waitEntries }: Waiter): boolean {
+    return waitEntries.some(({ waitList }) => waitList === this.byCondition.get(condition));
+  }
+
   /** Waits until a size fits on one node. `type` is its scarcest resource. */
   waitForSize(size: Sum, type: number, waiter: Waiter): void {
     waitListIn(this.byResource, type).wait(waiter, amountIn(size, type), size);
