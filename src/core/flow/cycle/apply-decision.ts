@@ -35,6 +35,8 @@ export function applyDecision(view: View, decision: Decision): void {
       clearNode(decision.placement);
       makeClaim(view, { kind: "reservation", ...decision.placement });
       return;
+    case "endClaim":
+      return endClaim(decision.claim);
     case "startGang":
       return startGang(view, decision.demand, decision.placements);
     case "replace":

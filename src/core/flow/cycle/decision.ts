@@ -1,6 +1,11 @@
 import { unreachable } from "../../base/fail.js";
 import { type Demand, demandOfAsk } from "../../index/asks/demand.js";
-import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
+import type {
+  ApplicationEntry,
+  ClaimEntry,
+  MemberEntry,
+  PartitionEntry,
+} from "../../index/entries.js";
 import type { Replacement } from "../member/replacement.js";
 import type { Placement } from "../planner/packing.js";
 import type { Eviction } from "../preemption/eviction.js";
@@ -13,6 +18,8 @@ export type Decision =
   | { readonly kind: "place"; readonly placement: Placement }
   /** Reserves a node for an unschedulable ask. */
   | { readonly kind: "reserve"; readonly placement: Placement }
+  /** An ask gives up its node, because its quota is now too small for it. */
+  | { readonly kind: "endClaim"; readonly claim: ClaimEntry }
   | {
       readonly kind: "startGang";
       readonly demand: Demand;
@@ -69,6 +76,7 @@ export function membersOf(decision: Decision): readonly MemberEntry[] {
     case "retrySearches":
     case "setReservation":
     case "endReservation":
+    case "endClaim":
     case "endNomination":
     case "renewClaims":
     case "releaseGang":

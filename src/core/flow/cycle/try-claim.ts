@@ -1,11 +1,16 @@
 import { must } from "../../base/fail.js";
 import type { AskClass } from "../../index/asks/ask-class.js";
-import { totalOf } from "../../index/asks/demand.js";
+import { demandOfAsk, totalOf } from "../../index/asks/demand.js";
 import { isBeforeGate } from "../../index/asks/eligibility.js";
 import type { MemberEntry, NodeEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
 import { fitsOn } from "../../index/nodes/capacity.js";
 import { usesGangPreemption } from "../../index/preemption/preemptor-rules.js";
-import { findGangShortage, findShortageFor, type Shortage } from "../../ledger/shortages.js";
+import {
+  findGangShortage,
+  findInfeasibleQuota,
+  findShortageFor,
+  type Shortage,
+} from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { type NodeFilter, nodeFilterOf } from "../member/node-filter.js";
 import type { Decision } from "./decision.js";
@@ -35,6 +40,8 @@ function tryLeaf(view: View, partition: PartitionEntry, leaf: QueueEntry): Decis
   }
   for (const askClass of askClasses) {
     const ask = claimantOf(askClass);
+    if (ask.claim !== null && partition.choices.backfill && findInfeasibleQuota(demandOfAsk(ask)))
+      return { kind: "endClaim", claim: ask.claim };
     blockAskClass(partition, askClass, findFailure(ask, nodeFilterOf(view, ask)));
   }
   return undefined;
