@@ -1,10 +1,12 @@
 import { requeueFiltered } from "../../index/asks/reindex.js";
+import type { PartitionEntry } from "../../index/entries.js";
 import type { View } from "../../ledger/view.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
+import { mayLosePrecedence } from "../reservation/precedence.js";
 import { reviewAfterStep, reviewReservations } from "../reservation/renew.js";
 import { applyDecision } from "./apply-decision.js";
 import { decide } from "./decide.js";
-import { isStep, membersOf } from "./decision.js";
+import { type Decision, isStep, membersOf, placedBy } from "./decision.js";
 
 /**
  * Runs steps until none is possible or the budget is spent, exhausting partitions in name order.
@@ -23,6 +25,8 @@ export function runCycle(view: View, maxSteps: number): boolean {
       const decision = decide(view, partition);
       if (decision === undefined) break;
       const hadLimits = partition.ends.limitedCount > 0;
+      const hasScanned = partition.reservations.scans.size > 0;
+      const weakensHolder = hasScanned && mayWeakenHolder(partition, decision);
       applyDecision(view, decision);
       // Node filters see a node's members, so a placement may change their result.
       if (isHostAsked) requeueFiltered(partition, membersOf(decision));
@@ -32,9 +36,15 @@ export function runCycle(view: View, maxSteps: number): boolean {
       reviewAfterStep(view, partition);
       // Victims and the first limit give start times to demands that were denied a reservation.
       const isFirstLimit = !hadLimits && partition.ends.limitedCount > 0;
-      if (decision.kind === "nominate" || decision.kind === "preempt" || isFirstLimit)
-        partition.reservations.restartScan();
+      const hasVictims = decision.kind === "nominate" || decision.kind === "preempt";
+      if (hasVictims || isFirstLimit || weakensHolder) partition.reservations.restartScan();
     }
   }
   return steps >= maxSteps;
+}
+
+/** After such a start, a demand that was denied a reservation may take over that of the holder. */
+function mayWeakenHolder({ reservations: { all } }: PartitionEntry, decision: Decision): boolean {
+  const started = all.length > 0 ? placedBy(decision) : undefined;
+  return started !== undefined && all.some((entry) => mayLosePrecedence(entry, started));
 }

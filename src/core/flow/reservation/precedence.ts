@@ -2,10 +2,11 @@ import { compare } from "../../base/order.js";
 import { memberOrder } from "../../index/asks/ask-set.js";
 import type { Demand } from "../../index/asks/demand.js";
 import { isBuilding, needsNodesAtOnce } from "../../index/asks/eligibility.js";
+import { contains } from "../../index/queues/find-up.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import { noReservations } from "../../index/reservations/reservations.js";
 import { couldReclaimFrom } from "../../ledger/entitlement/fair-share.js";
-import { hasBetterGuarantee } from "../../ledger/entitlement/guarantees.js";
+import { covers, hasBetterGuarantee } from "../../ledger/entitlement/guarantees.js";
 import { comparePriority } from "../../ledger/entitlement/priority.js";
 
 /** Whether a demand replaces lost members, and so comes before new work. Source: B-05. */
@@ -26,6 +27,20 @@ export function yieldsTo({ demand: holder }: ReservationEntry, demand: Demand): 
   return (
     precedence === 0 && couldReclaimFrom(holder, demand) && !hasBetterGuarantee(holder, demand)
   );
+}
+
+/**
+ * Whether a start may make a reservation yield to more demands: it uses up a guarantee that covers
+ * the holder, or raises a share by which the holder is compared under fair-share reclaim.
+ */
+export function mayLosePrecedence({ demand: holder }: ReservationEntry, started: Demand): boolean {
+  if (holder.first === started.first) return false;
+  for (let { queue } = holder.app; queue.parent !== null; queue = queue.parent) {
+    if (!contains(queue, started.app.queue)) continue;
+    if (queue.parent.settings.reclaimsFairShare && queue.parent.children.length > 1) return true;
+    if (covers(queue, holder.total) && !covers(queue, holder.total, started.total)) return true;
+  }
+  return false;
 }
 
 /** Whether a demand may take over the one reservation of its application from another. */

@@ -1,7 +1,7 @@
 import type { Demand } from "../../index/asks/demand.js";
 import type { QueueEntry } from "../../index/entries.js";
 import { contains, findUp } from "../../index/queues/find-up.js";
-import type { Sum } from "../../model/resources/amounts.js";
+import { amountIn, type Sum } from "../../model/resources/amounts.js";
 
 /** What a queue will use of a type once the preemptions in progress are complete. Source: C-188. */
 export function settledUsage(
@@ -21,8 +21,12 @@ export function findGuarantor({ app, total }: Demand): QueueEntry | undefined {
   return queue ?? undefined;
 }
 
-/** Whether the guarantee of a queue names a type of a size, and has enough left of all it names. */
-export function covers(queue: QueueEntry, { types, amounts }: Sum): boolean {
+/**
+ * Whether the guarantee of a queue names a type of a size, and has enough left of all it names.
+ *
+ * @param besides  further usage to assume
+ */
+export function covers(queue: QueueEntry, { types, amounts }: Sum, besides?: Sum): boolean {
   const { guaranteed } = queue;
   if (guaranteed === null) return false;
   let isNamed = false;
@@ -30,7 +34,8 @@ export function covers(queue: QueueEntry, { types, amounts }: Sum): boolean {
     const type = types[i] ?? 0;
     const guarantee = guaranteed[type];
     if (guarantee === undefined) continue;
-    if (settledUsage(queue, type) + (amounts[i] ?? 0) > guarantee) return false;
+    const wanted = (amounts[i] ?? 0) + (besides === undefined ? 0 : amountIn(besides, type));
+    if (settledUsage(queue, type) + wanted > guarantee) return false;
     isNamed = true;
   }
   return isNamed;
