@@ -1,6 +1,6 @@
 import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/asks/demand.js";
-import type { ApplicationEntry } from "../../index/entries.js";
+import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import type { View } from "../../ledger/view.js";
 import type { Horizon } from "../../model/partition/reservation.js";
@@ -43,14 +43,16 @@ export function runTimeAgainst({ now, profile }: View, { demand, app }: Reservat
 }
 
 /** Whether a demand has waited long enough to reserve against work without limits. Source: B-20. */
-export function isStarving({ now, profile }: View, demand: Demand): boolean {
-  const { app, isGang, first, createdAt } = demand;
+export function isStarving(view: View, demand: Demand): boolean {
+  const { app, isGang, first } = demand;
   if (isGang) return app.life.impatientSince !== null || isRepair(demand);
-  const { gangPatienceMs } = profile.timing;
-  return (
-    now - createdAt >= gangPatienceMs &&
-    (first.gaveUpAt === null || now - first.gaveUpAt > gangPatienceMs)
-  );
+  return view.now >= starvesAt(view, first);
+}
+
+/** When a single ask reaches the starvation threshold. */
+export function starvesAt({ profile }: View, { shape, gaveUpAt }: MemberEntry): Millis {
+  const since = gaveUpAt === null ? shape.createdAt : Math.max(shape.createdAt, gaveUpAt + 1);
+  return since + profile.timing.gangPatienceMs;
 }
 
 /**

@@ -13,6 +13,7 @@ import { armGraceTimer, reconcileGangs } from "../application/reconcile-gangs.js
 import { expireHeldPlaces } from "../member/expected-members.js";
 import { enforceQuota } from "../preemption/enforce-quota.js";
 import { cleanQueues } from "../queue/clean-queues.js";
+import { nextTakeoverAt } from "../reservation/next-takeover.js";
 import { expireReservation } from "../reservation/renew.js";
 import { endPlaceholders } from "./end-placeholders.js";
 import { endStart } from "./end-start.js";
@@ -44,7 +45,8 @@ export function fireTimers(
 /** The time of the next timer or scheduled retry; null if there is none. Source: X-03. */
 export function nextDueAt(view: View): Millis | null {
   let next = nextDue(view)?.timer.dueAt ?? Number.POSITIVE_INFINITY;
-  for (const { waiting, preemptionQueue, ends, reservations } of view.partitions) {
+  for (const partition of view.partitions) {
+    const { waiting, preemptionQueue, ends, reservations } = partition;
     const { deadlines, inBackoff } = waiting;
     const pause = nextBackoffEnd(inBackoff, view.now);
     next = Math.min(
@@ -52,6 +54,7 @@ export function nextDueAt(view: View): Millis | null {
       pause,
       deadlines.nextAfter(view.now),
       preemptionQueue.nextAfter(view.now),
+      nextTakeoverAt(view, partition),
     );
     if (preemptionQueue.nominees.size + reservations.all.length > 0)
       next = Math.min(next, ends.nextOverdueAfter(view.now));

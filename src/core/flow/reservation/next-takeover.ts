@@ -1,0 +1,42 @@
+import type { Millis } from "../../base/time.js";
+import { demandOfAsk } from "../../index/asks/demand.js";
+import { eligibilityOf } from "../../index/asks/eligibility.js";
+import { reindexMarked } from "../../index/asks/reindex.js";
+import type { PartitionEntry } from "../../index/entries.js";
+import { candidatesOf } from "../../index/reservations/holder-candidates.js";
+import type { View } from "../../ledger/view.js";
+import { leavesInOrder } from "./choose-holder.js";
+import { passesTo } from "./precedence.js";
+import { starvesAt } from "./run-time.js";
+import { denialCosts, leafBudget, maxLeaves } from "./tuning.js";
+
+/** The search for holders passes no more applications of a leaf that are not starving yet. */
+const maxCandidates = leafBudget / denialCosts["quota-taken"];
+
+/**
+ * When a single ask next reaches the starvation threshold and may take over a reservation, which
+ * can free the nodes of that holder for other work. A gang has a timer for this. Infinite: never.
+ */
+export function nextTakeoverAt(view: View, partition: PartitionEntry): Millis {
+  const { reservations, choices, root } = partition;
+  let next = Number.POSITIVE_INFINITY;
+  if (!choices.backfill || reservations.all.length === 0) return next;
+  reindexMarked(partition);
+  let leaves = 0;
+  for (const leaf of leavesInOrder(root)) {
+    if (++leaves > maxLeaves) break;
+    let candidates = 0;
+    for (const { app } of candidatesOf(leaf)) {
+      if (++candidates > maxCandidates) break;
+      for (const askSet of app.askSets.values()) {
+        const ask = askSet.asks.first;
+        const at = ask === undefined ? next : starvesAt(view, ask);
+        if (!ask || at <= view.now || at >= next || eligibilityOf(askSet) !== "placement") continue;
+        const demand = demandOfAsk(ask);
+        if (reservations.all.some((entry) => entry !== app.reservation && passesTo(entry, demand)))
+          next = at;
+      }
+    }
+  }
+  return next;
+}
