@@ -164,3 +164,14 @@ test.each([
   cluster.gang("g", "a", [[2, 1]], { ...inRack, extra });
   expect(racksOf(cluster)).toBe(expected);
 });
+
+test.each([
+  [[1, 3, 4], "r2"],
+  [[3, 4, 1], "r2"],
+  [[1, 3], "r1"],
+  [[3, 1], "r1"],
+])("a gang that already spans racks on nodes %j grows in %s", (on, rack) => {
+  const cluster = new Cluster(tree("r1[1 1] r2[1 1 1]"), undefined, levels);
+  cluster.gang("g", "a", [[on.length, 1]], { ...inRack, on, extra: 1 });
+  expect(cluster.labelsOf("g", "rack").slice(on.length)).toEqual([rack]);
+});

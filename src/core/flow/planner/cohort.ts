@@ -1,5 +1,6 @@
 import { groupBy } from "../../base/group-by.js";
 import { optional } from "../../base/optional.js";
+import { ascending } from "../../base/order.js";
 import { boundsOf, type Demand, type SlotBound } from "../../index/asks/demand.js";
 import { isLive } from "../../index/asks/member-status.js";
 import { rankOrder } from "../../index/asks/rank-order.js";
@@ -114,7 +115,7 @@ export function allowedDomains(
 ): readonly Domain[] {
   if (required === undefined) return [scope];
   const keys = keysDownTo(topologyLevels, required);
-  const anchor = anchors.find(({ attributes }) => attributes[required] !== undefined);
+  const anchor = findAnchor(anchors, keys);
   if (anchor === undefined) return scope.domainsAt(keys);
   const domain = scope.findPart(keys, anchor);
   return domain === undefined ? [] : [domain];
@@ -128,13 +129,29 @@ export function keepsDomains(
 ): boolean {
   const { required, anchors, asks, parts } = cohort;
   const keys = required === undefined ? [] : keysDownTo(partition.topologyLevels, required);
-  const anchor = anchors.find(({ attributes }) => attributes[required ?? ""] !== undefined);
+  const anchor = findAnchor(anchors, keys);
   const nodes = asks.flatMap((ask) => nodeOf.get(ask) ?? []);
   const model = (anchor ?? nodes[0])?.attributes;
   return (
     nodes.every(({ attributes }) => keys.every((key) => attributes[key] === model?.[key])) &&
     parts.every((part) => keepsDomains(partition, part, nodeOf))
   );
+}
+
+/**
+ * The node that fixes the required domain. Members that started before the request may be in
+ * several domains. Then the one with most of their nodes counts, whatever their order of arrival.
+ */
+function findAnchor(anchors: readonly NodeEntry[], keys: readonly string[]): NodeEntry | undefined {
+  const level = keys.at(-1) ?? "";
+  const nodes = anchors.filter(({ attributes }) => attributes[level] !== undefined);
+  const model = nodes[0]?.attributes;
+  if (nodes.every(({ attributes }) => keys.every((key) => attributes[key] === model?.[key])))
+    return nodes[0];
+  const byDomain = groupBy([...new Set(nodes)].sort(ascending(({ id }) => id)), ({ attributes }) =>
+    JSON.stringify(keys.map((key) => attributes[key])),
+  );
+  return [...byDomain.values()].reduce((a, b) => (b.length > a.length ? b : a))[0];
 }
 
 function isPending({ status }: MemberEntry): boolean {
