@@ -207,8 +207,9 @@ function renderOwnReservation({ nodeID, releases }: OfKind<"room-kept">): string
   return `${reserved}, but ${count(releases, "allocation")} must terminate first`;
 }
 
-function renderReservedNodes({ nodes, applicationID }: OfKind<"kept-for-others">): string {
+function renderReservedNodes({ nodes, applicationID, isOwn }: OfKind<"kept-for-others">): string {
   const subject = `${count(nodes, "node")} with free capacity ${nodes === 1 ? "is" : "are"}`;
+  if (isOwn) return `${subject} held for other members that its own application expects`;
   return `${subject} reserved for other work, such as ${quote(applicationID)}`;
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { advance, outstanding, renderExplanation } from "../../src/index.js";
+import { advance, outstanding, renderExplanation, renderObstacle } from "../../src/index.js";
 import { anApplication } from "../../src/testing/index.js";
 import { hour, minute, nodesOf, owner, range, second } from "./cluster.js";
 import { SharedCluster, tenants } from "./shared-cluster.js";
@@ -197,6 +197,7 @@ test("explain names the place that another task of the application cannot take",
     obstacle: { kind: "kept-for-others", applicationID: "train" },
     held: [{ applicationID: "train", resources: { gpu: 3 } }],
   });
+  expect(renderObstacle(cluster.explain("train").obstacle)).toContain("its own application");
 });
 
 describe("a leader with minResources", () => {

@@ -109,6 +109,8 @@ type Reason =
       readonly nodes: number;
       /** One of the reservation holders. */
       readonly applicationID: ApplicationID;
+      /** The capacity is held only for other, expected members of the ask's own application. */
+      readonly isOwn?: boolean;
     }
   /** Its required node is not registered. */
   | { readonly kind: "unknown-node"; readonly nodeID: NodeID }

@@ -8,7 +8,7 @@ import { tallyRefusals } from "../../core/flow/member/tally-refusals.js";
 import { fitsEmptyCluster, isInfeasible } from "../../core/flow/planner/feasibility.js";
 import { type Demand, demandOfAsk, type SlotBound } from "../../core/index/asks/demand.js";
 import { demandOf, eligibilityOf, needsNodesAtOnce } from "../../core/index/asks/eligibility.js";
-import type { ApplicationEntry, MemberEntry } from "../../core/index/entries.js";
+import type { ApplicationEntry, MemberEntry, NodeEntry } from "../../core/index/entries.js";
 import { couldHold, fitsOn, freeOn } from "../../core/index/nodes/capacity.js";
 import { isOpen } from "../../core/index/nodes/node-index.js";
 import { holdsWhenEmpty } from "../../core/index/nodes/node-pool.js";
@@ -41,9 +41,8 @@ export function describeFailure(view: View, ask: MemberEntry, failure: Failure):
     return { kind: "search-exhausted", members: demand.asks.length };
   if (permanent !== undefined) return permanent;
   const lacksNodes = cause.at === "nodes" || cause.at === "order";
-  const reserved = lacksNodes
-    ? (describeClaimedNodes(view, ask) ?? describeHeld(view, demand))
-    : undefined;
+  const claimed = lacksNodes || cause.at === "host" ? describeClaimedNodes(view, ask) : undefined;
+  const reserved = claimed ?? (lacksNodes ? describeHeld(view, demand) : undefined);
   if (reserved !== undefined) return reserved;
   if (lacksNodes || cause.at === "host" || isClusterFull(cause)) {
     const closest = describeDomains(view, demand, false);
@@ -223,18 +222,25 @@ function describeShortage(view: View, { askSet }: MemberEntry, shortage: Shortag
 /** The reason of a demand that would fit on nodes that single asks have reserved. Source: C-60. */
 function describeClaimedNodes(view: View, ask: MemberEntry): Obstacle | undefined {
   const { partition } = ask.app;
+  if (partition.nodeIndex.claimed.size === 0) return undefined;
+  const demand = demandFor(view, ask);
+  const { refuse } = nodeFilterOf(view, ask);
+  const isUsable = (node: NodeEntry): boolean =>
+    demand.isGang
+      ? demand.bounds.some(({ size }) => fitsOn(node, size))
+      : fitsOn(node, ask.size) && refuse(node) === undefined;
   const reserved = [...partition.nodeIndex.claimed].filter(
-    (node) => node.schedulable && !isOpen(node) && fitsOn(node, ask.size),
+    (node) => node.schedulable && !isOpen(node) && isUsable(node),
   );
   const [applicationID] = reserved
     .flatMap(({ claims }) => [...claims].map(({ app }) => app.submission.id))
     .sort();
   if (applicationID === undefined || ask.shape.requiredNode !== null) return undefined;
   const wouldFit =
-    !demandFor(view, ask).isGang ||
+    !demand.isGang ||
     tentatively(partition, (transaction) => {
       transaction.reopenClaimedNodes();
-      return findUnreservedFailure(view, demandFor(view, ask)) === undefined;
+      return findUnreservedFailure(view, demand) === undefined;
     });
   return wouldFit ? { kind: "kept-for-others", nodes: reserved.length, applicationID } : undefined;
 }

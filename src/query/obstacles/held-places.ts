@@ -31,18 +31,19 @@ export function heldAgainst(view: View, demand: Demand): MemberEntry[] {
 /** The pending reason of a demand that would fit if no capacity were held for expected members. */
 export function describeHeld(view: View, demand: Demand): Obstacle | undefined {
   const places = heldAgainst(view, demand);
-  const [first] = places;
-  if (first === undefined) return undefined;
+  if (places.length === 0) return undefined;
   const plan = tentatively(demand.app.partition, (transaction) => {
     for (const place of places) transaction.evict(place);
     return findDemandShortage(demand) ?? planPlacement(view, transaction, demand);
   });
   if (!isPlan(plan)) return undefined;
   const inWay = places.filter((place) => plan.some(({ node }) => node === place.node));
-  const { applicationID } = (inWay[0] ?? first).shape;
+  const named = inWay.length > 0 ? inWay : places;
+  const other = named.find(({ app }) => app !== demand.app);
   return {
     kind: "kept-for-others",
     nodes: new Set(inWay.map(({ node }) => node)).size,
-    applicationID,
+    applicationID: (other?.app ?? demand.app).submission.id,
+    ...(other === undefined && { isOwn: true }),
   };
 }
