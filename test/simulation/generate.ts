@@ -63,7 +63,7 @@ const baseOdds = {
   minResources: 15,
 };
 
-export const featureOdds = { ...baseOdds, ...treeFeatureOdds };
+export const featureOdds = { ...baseOdds, ...treeFeatureOdds, idleCalls: 30 };
 
 const batchOnly = [
   ...["maxSteps", "recordedRecovery", "requiredNodes", "replacements", "minResources"],
@@ -72,15 +72,19 @@ const batchOnly = [
 
 /** Draws the features of a seed, and a small, overloaded cluster that uses them. */
 export function generate(seed: number, on: string[] = [], off: string[] = []) {
-  // With dice of their own, the tree features leave the rest of a seed's scenario as it is.
-  const [random, forTrees] = [dice(seed), dice(-seed)];
+  // With dice of their own, features leave the rest of a seed's scenario as it is.
+  const [random, forTrees, others] = [dice(seed), dice(-seed), dice(~seed)];
   const drawn = Object.keys(featureOdds).filter((name) => {
-    const roll = (name in baseOdds ? random : forTrees).int(1, 100);
+    const roll = (name in baseOdds ? random : name in treeFeatureOdds ? forTrees : others).int(
+      1,
+      100,
+    );
     return (roll <= featureOdds[name] || on.includes(name)) && !off.includes(name);
   });
   const features = drawn.filter((name) => !drawn.includes("modern") || !batchOnly.includes(name));
   const scenario = new Generator(random, features).scenario();
   addTreeFeatures(scenario, forTrees, features);
+  if (features.includes("idleCalls")) scenario.replays.push({ kind: "idleCalls", every: 1 });
   // JSON drops the undefined fields, and makes the run equal to that of a saved case.
   const text = JSON.stringify(scenario);
   return { features, scenario: JSON.parse(text) as Scenario };

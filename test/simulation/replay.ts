@@ -14,6 +14,7 @@ const maxDisturbances = 4;
 const aftermath = 15;
 
 export function replay(scenario: Scenario, how: Replay, calls: Call[], checker: Checker): void {
+  if (how.kind === "idleCalls") return replayWithIdleCalls(scenario, calls, checker);
   const usesStore = how.kind === "recovery" || how.kind === "recordedRecovery";
   const play = (usesStore ? storePlayer : corePlayer)(scenario, how, checker);
   const length = how.kind === "maxSteps" ? 40 : how.every * maxDisturbances + aftermath;
@@ -24,6 +25,29 @@ export function replay(scenario: Scenario, how: Replay, calls: Call[], checker: 
     if (actual === expected) continue;
     checker.fail(`11-${how.kind}`, `the replay decides: ${actual || "nothing"}`, call.at);
     return;
+  }
+}
+
+/**
+ * Adds a call without requests just before each call of the run. It comes before `wakeAt`, so
+ * whatever it decides could have happened earlier, had the host been told to call.
+ */
+function replayWithIdleCalls(scenario: Scenario, calls: Call[], checker: Checker): void {
+  const host = createHost(scenario);
+  let state = ganger.createState(startOptions(scenario));
+  for (const call of calls) {
+    const at = call.at - 1;
+    if (at > state.now) {
+      const idle = settle(state, { at, requests: [] }, host);
+      const decided = renderEffects(idle.effects);
+      checker.count("checked 9-wake");
+      if (decided) return checker.fail("9-wake", `a call before wakeAt decides: ${decided}`, at);
+      state = idle.state;
+    }
+    const result = settle(state, call, host);
+    // Reservations are planned at the time of a call, so the two runs may diverge.
+    if (renderEffects(result.effects) !== renderEffects(call.effects)) return;
+    state = result.state;
   }
 }
 

@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { seeds } from "../batch/cluster.js";
 import { generate } from "./generate.js";
@@ -14,6 +15,13 @@ const treeFeatures = Object.keys(treeFeatureOdds);
 
 test.each(rare)(`the promises hold: --seed %i --without ${treeFeatures}`, (seed) => {
   expect(simulate(generate(seed, [], treeFeatures).scenario).violations).toEqual([]);
+});
+
+const cases = new URL("cases/", import.meta.url);
+
+test.each(readdirSync(cases))("the promises hold: --case test/simulation/cases/%s", (name) => {
+  const scenario = JSON.parse(readFileSync(new URL(name, cases), "utf8"));
+  expect(simulate(scenario).violations).toEqual([]);
 });
 
 const contested = "trees,gangs,guarantees,restores";

@@ -104,7 +104,7 @@ export type ClusterEvent = { at: number } & (
 );
 
 export interface Replay {
-  kind: "queries" | "restores" | "recovery" | "recordedRecovery" | "maxSteps";
+  kind: "queries" | "restores" | "recovery" | "recordedRecovery" | "maxSteps" | "idleCalls";
   /** The number of calls between two disturbances, or the value of `maxSteps`. */
   every: number;
 }

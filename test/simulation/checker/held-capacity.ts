@@ -69,8 +69,10 @@ export class HeldCapacity implements Check {
     if (!pod) return;
     const count = (this.failures.get(pod.job) ?? 0) + 1;
     this.failures.set(pod.job, count);
-    const isFirm =
-      count === 1 && cluster.changedAt <= pod.startedAt && hasMinimum(pod.job, cluster.running);
+    // A member inherits its placeholder's capacity on a shrunk node. A replacement does not.
+    const isOverfull = typesOf([pod]).some((type) => freeOn(pod.node, cluster.placed, type) < 0);
+    const isUnchanged = cluster.changedAt <= pod.startedAt && !isOverfull;
+    const isFirm = count === 1 && isUnchanged && hasMinimum(pod.job, cluster.running);
     if (count <= maxFailures) this.add("replacement", pod, gracePeriodMs, isFirm);
   }
 
