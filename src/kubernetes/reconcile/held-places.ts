@@ -11,7 +11,7 @@ import { operatorKeys } from "../objects/declarations/operators.js";
 import { hasSucceeded, type PodFacts } from "../objects/pods/read-pod.js";
 import { minResourcesOf } from "./gangs/min-resources.js";
 import { release } from "./pod-requests.js";
-import { hasRunningMinimum } from "./trees/tree-start.js";
+import { hasPossibleMinimum } from "./trees/tree-start.js";
 
 // A controller creates a replacement only after the old pod has ended, and a Job waits ten seconds
 // or more. Waiting work would take the capacity first, so the core holds it for a gang's lost
@@ -23,6 +23,12 @@ import { hasRunningMinimum } from "./trees/tree-start.js";
  * deletes all its pods and recreates them within seconds; one that is deleted looks the same.
  */
 const restartMs = 10_000;
+
+/**
+ * KubeRay replaces a deleted worker at once, so one without a successor by then was scaled away.
+ * This allows for a change of the operator's leader.
+ */
+const rayReplacementMs = 30_000;
 
 /**
  * Releases the members of a gang that have ended since the last reconciliation. Their places are
@@ -109,7 +115,7 @@ function deadlines(book: ClusterBook, app: Application): (pod: ExpectedPod) => M
   const staying = members.filter(({ facts }) => !facts.isLeaving);
   const byJob = groupBy(staying, ({ facts }) => jobKeyOf(facts));
   const groups = new Set(plan?.isTree ? staying.map(({ facts }) => plan.groupOf(facts)) : []);
-  const hasOptionalGroups = plan?.isTree && staying.length > 0 && hasRunningMinimum(book, app);
+  const hasOptionalGroups = plan?.isTree && staying.length > 0 && hasPossibleMinimum(book, app);
   let lastLossAt = Number.NEGATIVE_INFINITY;
   for (const { lostAt = lastLossAt } of app.expected?.values() ?? [])
     lastLossAt = Math.max(lastLossAt, lostAt);
@@ -126,13 +132,19 @@ function deadlines(book: ClusterBook, app: Application): (pod: ExpectedPod) => M
     // Without permission to read Jobs, a failure is taken to be retried.
     if (key !== "" && !hadJob && !facts.isLeaving) return Number.POSITIVE_INFINITY;
     const isScaledAway = hasOptionalGroups && !groups.has(plan.groupOf(facts));
-    if (staying.length > 0 && !isScaledAway) return Number.POSITIVE_INFINITY;
+    if (staying.length > 0 && !isScaledAway)
+      return mayBeRayScaleDown(facts) ? lostAt + rayReplacementMs : Number.POSITIVE_INFINITY;
     const mayRestart = key === "" ? /^(?!Pod\/)./.test(facts.controller ?? "") : isInJobSet;
     if (!mayRestart) return now;
     return members.length > staying.length && !isScaledAway
       ? Number.POSITIVE_INFINITY
       : Math.max(lostAt, lastLossAt) + restartMs;
   };
+}
+
+/** KubeRay lowers the minimum of a gang only in a Volcano PodGroup. */
+function mayBeRayScaleDown({ labels, isLeaving, podGroupFormat }: PodFacts): boolean {
+  return isLeaving && labels[operatorKeys.rayNodeType] === "worker" && podGroupFormat !== "volcano";
 }
 
 /** Remembers a pod that consolidation evicts, so that its constraints apply at its new place. */

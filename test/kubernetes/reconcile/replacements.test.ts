@@ -191,3 +191,31 @@ describe("the node goes to waiting work", () => {
     expect([bound(cluster, "urgent"), bound(cluster, "retry")]).toEqual([1, 0]);
   });
 });
+
+describe("a deleted Ray worker whose minimum KubeRay does not update", () => {
+  const worker = (name) => rayPod(name, inGang("ray", 4));
+  const ray = () => busy(["head", "w1", "w2", "w3"].map(worker));
+
+  test("keeps its node for a prompt replacement", () => {
+    const cluster = ray()
+      .delete("Pod/w3")
+      .wait(20 * second)
+      .add(worker("w4"));
+    expect([bound(cluster.wait(minute), "w4"), bound(cluster, "other")]).toEqual([1, 0]);
+  });
+
+  test("was scaled away if none comes within 30 seconds", () => {
+    expect(
+      bound(
+        ray()
+          .delete("Pod/w3")
+          .wait(30 * second),
+        "other",
+      ),
+    ).toBe(1);
+  });
+
+  test("keeps its node for longer if it failed", () => {
+    expect(bound(ray().patch("Pod/w3", inPhase("Failed")).wait(minute), "other")).toBe(0);
+  });
+});

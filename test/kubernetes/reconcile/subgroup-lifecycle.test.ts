@@ -41,6 +41,12 @@ describe.each(Object.entries({ kai, native, volcano }))("%s subgroups", (_, form
   const twoOfThree = objectsOf(format, { minimum: 2, children: pairs("pqr") });
   const both = objectsOf(format, { children: pairs("pq") });
 
+  test("take the nodes of a deleted sibling that they can stand in for", () => {
+    const cluster = clusterOf("ax1 ax2", objectsOf(format, { minimum: 1, children: pairs("pq") }));
+    expect(counts(cluster)).toEqual([2, 0, 0]);
+    expect(counts(cluster.delete("Pod/p-0", "Pod/p-1").wait(15_000))).toEqual([0, 2, 0]);
+  });
+
   test("start without one whose nodes do not exist, offline too", () => {
     expect(counts(clusterOf(four, patched(twoOfThree, /^p-/, inZone("b"))))).toEqual([0, 2, 2]);
     const children = pairs(["train1", "train2"]);

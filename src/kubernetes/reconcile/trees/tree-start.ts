@@ -15,6 +15,13 @@ export function hasRunningMinimum(book: ClusterBook, app: Application): boolean 
   return tree === undefined || hasMinimum(book, tree, (pod) => isRunning(book, pod));
 }
 
+/** Whether they would do so together with its pending pods. */
+export function hasPossibleMinimum(book: ClusterBook, app: Application): boolean {
+  const tree = findTree(book, app);
+  const counts = (pod: Pod): boolean => isRunning(book, pod) || isSchedulable(book, pod);
+  return tree === undefined || hasMinimum(book, tree, counts);
+}
+
 /**
  * The `startSize` of a tree: infinite if it has yet to start, because no count of bindings tells
  * when it has. That includes a start that the previous leader left unfinished: no pod of the
