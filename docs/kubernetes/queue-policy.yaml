@@ -22,7 +22,8 @@ spec:
          'yunikorn.apache.org/queue', 'queue', 'yunikorn.apache.org/user.info',
          'scheduling.k8s.io/group-name', 'scheduling.volcano.sh/queue-name',
          'scheduling.x-k8s.io/pod-group', 'pod-group-name', 'kai.scheduler/queue',
-         'kueue.x-k8s.io/pod-group-name', 'kueue.x-k8s.io/queue-name'].all(key,
+         'kueue.x-k8s.io/pod-group-name', 'kueue.x-k8s.io/queue-name',
+         'ganger/requested-queue'].all(key,
           object.metadata.?labels[?key].orValue('') == oldObject.metadata.?labels[?key].orValue('') &&
           object.metadata.?annotations[?key].orValue('') == oldObject.metadata.?annotations[?key].orValue(''))
       reason: Forbidden

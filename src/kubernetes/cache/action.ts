@@ -14,7 +14,13 @@ export interface Subject {
 
 /** A write to the cluster, or a message for its administrator. */
 export type Action =
-  | { readonly kind: "bind"; readonly pod: PodFacts; readonly nodeName: string }
+  | {
+      readonly kind: "bind";
+      readonly pod: PodFacts;
+      readonly nodeName: string;
+      /** Annotations of the Binding, which the API server copies to the pod. */
+      readonly annotations?: Readonly<Record<string, string>>;
+    }
   /** Reserves a volume for a claim of the pod, or asks the provisioner for one on its node. */
   | ({
       readonly kind: "bindClaim";

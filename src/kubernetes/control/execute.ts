@@ -17,9 +17,10 @@ type Eviction = Extract<Action, { readonly kind: "evict" }>;
 export async function execute(api: Api, action: Action, isDryRun = false): Promise<void> {
   switch (action.kind) {
     case "bind": {
-      const { pod, nodeName } = action;
+      const { pod, nodeName, annotations } = action;
       const target = { apiVersion: "v1", kind: "Node", name: nodeName };
-      const metadata = { name: pod.name, namespace: pod.namespace, uid: pod.uid };
+      const { name, namespace, uid } = pod;
+      const metadata = { name, namespace, uid, ...(annotations && { annotations }) };
       const binding = { apiVersion: "v1", kind: "Binding", metadata, target };
       await api.request("POST", `${pathOf(pod)}/binding${isDryRun ? "?dryRun=All" : ""}`, binding);
       return;

@@ -11,6 +11,7 @@ import { quote } from "../objects/parsing/quote.js";
 import type { Claim } from "../objects/read-storage.js";
 import { avoidNode, unplace } from "./denials.js";
 import { advanceDevices } from "./devices/advance-devices.js";
+import { recordQueue } from "./started-queue.js";
 import { selectFirstBindings } from "./trees/tree-start.js";
 
 type Progress = "ready" | "waiting" | "failed";
@@ -47,7 +48,7 @@ export function flushBindings(book: ClusterBook): void {
       if (!hasFailed && first?.has(pod.facts) === false) continue;
       book.bindings.delete(pod);
       if (hasFailed) unplace(book, pod);
-      else book.actions.push({ kind: "bind", pod: pod.facts, nodeName });
+      else book.actions.push({ kind: "bind", pod: pod.facts, nodeName, ...recordQueue(pod) });
     }
   }
 }

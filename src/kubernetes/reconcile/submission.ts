@@ -14,6 +14,7 @@ import { findGang } from "./gangs/find-gang.js";
 import { existingSlots } from "./gangs/placeholders.js";
 import { planGang } from "./gangs/plan-gang.js";
 import type { Wait } from "./gangs/wait.js";
+import { findStartedQueue } from "./started-queue.js";
 import { findTree } from "./trees/group-tree.js";
 import { planTree } from "./trees/plan-tree.js";
 
@@ -41,7 +42,9 @@ export function planSubmission(
     ? first
     : (findFirst(app, (pod) => pod.nodeName !== null) ?? first);
   const kept = app.hasStarted ? app.submission : null;
-  const queueName = kept?.queueName ?? requestedQueueOf(book, owner);
+  const started = app.hasStarted ? findStartedQueue(app) : undefined;
+  const queueName =
+    kept?.queueName ?? (started ? started.queueName : requestedQueueOf(book, owner));
   const user = kept?.user ?? JSON.stringify(owner.ugi);
   const isOtherRun =
     owner !== first &&

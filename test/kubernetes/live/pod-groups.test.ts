@@ -91,6 +91,8 @@ test("a CRD that is installed later is discovered", async () => {
   expect(await cluster.nodesOf("")).toEqual([]);
   await cluster.add(node("c1"));
   await cluster.untilBound("train", 4);
+  const [{ metadata }] = await cluster.pods("train");
+  expect(metadata.annotations["ganger/requested-queue"]).toBe("(none)");
 });
 
 test.each([

@@ -149,3 +149,24 @@ test("offline, the requests of a handwritten pod default to its limits", () => {
   const containers = [{ resources: { limits: { "nvidia.com/gpu": 8 } } }];
   expect(offline(pods("train", 4, { spec: { containers } }))).toBe("a1 b1 b2");
 });
+
+test.each([
+  ["small", undefined, "root.small"],
+  ["small", "prod", "root.small"],
+  [undefined, "small", "root.default"],
+])(
+  "a gang that started in queue %s stays there after an edit to %s and a restart",
+  (from, to, path) => {
+    const group = (queue) => volcanoGroup({ minMember: 1, queue });
+    const cluster = live([group(from), ...pods("train", 4, inVolcano)]).add(group(to));
+    expect(cluster.pending("train-3")?.queue).toBe(path);
+    expect(cluster.restart().wait(3000).pending("train-3")?.queue).toBe(path);
+  },
+);
+
+test("a pod cannot choose its queue by the annotation that bindings write", () => {
+  const copied = annotated({ "ganger/requested-queue": "root.org.prod" });
+  const group = volcanoGroup({ minMember: 1, queue: "small" });
+  const cluster = live([group, ...pods("train", 2, inVolcano, copied)]);
+  expect(cluster.restart().wait(3000).pending("train-1")?.queue).toBe("root.small");
+});

@@ -12,6 +12,13 @@ test("after any changes, no pod is pending that a restart would bind", {
   expect(mean("comparisons")).toBeGreaterThan(10);
 });
 
+test.each([
+  ["the queue of a running gang is edited", 1244],
+  ["a gang that spans two racks is confined to one", 1150],
+])("a restart agrees after %s", (_, seed) => {
+  expect(runEdits(seed).comparisons).toBeGreaterThan(0);
+});
+
 test("a tree is planned again when a success of its earlier application is deleted", () => {
   expect(runEdits(1344).comparisons).toBeGreaterThan(0);
 });

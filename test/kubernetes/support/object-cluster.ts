@@ -165,7 +165,11 @@ export class ObjectCluster {
         ];
         return update(
           `Pod/${action.pod.name}`,
-          merge(runningOn(action.nodeName), { status: { conditions } }),
+          merge(
+            runningOn(action.nodeName),
+            { status: { conditions } },
+            action.annotations ? annotated(action.annotations) : {},
+          ),
         );
       }
       case "bindClaim": {

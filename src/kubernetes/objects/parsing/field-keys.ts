@@ -10,6 +10,8 @@ export const fieldKeys = Object.freeze({
   /** Label or annotation: the queue. */
   queue: `${domain}queue`,
   olderQueue: "queue",
+  /** Written with the binding: the queue that the pod's application had requested by then. */
+  boundQueue: "ganger/requested-queue",
   user: `${domain}user.info`,
   taskGroup: `${domain}task-group-name`,
   taskGroups: `${domain}task-groups`,

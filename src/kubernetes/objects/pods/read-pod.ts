@@ -53,6 +53,8 @@ export interface PodFacts extends Membership {
   readonly controller?: string | undefined;
   /** Null: its PodGroup or the placement rules decide. */
   readonly queueName: string | null;
+  /** What its binding recorded as the requested queue of its application. @internal */
+  readonly boundQueue?: string | undefined;
   readonly ugi: UserGroupInformation;
   readonly isPlaceholder: boolean;
   readonly labels: Texts;
@@ -107,6 +109,7 @@ export function readPod(pod: PodObject, isFree: FindFreeClaim = () => false): Po
   const devices = readPodDevices(pod, extended, refuse);
   const isDriver = findText(labels, fieldKeys.sparkRole) === "driver";
   const owner = findController(metadata);
+  const boundQueue = spec.nodeName ? findText(annotations, fieldKeys.boundQueue) : null;
   reportUnsupported(pod, refuse);
 
   const facts = {
@@ -144,7 +147,7 @@ export function readPod(pod: PodObject, isFree: FindFreeClaim = () => false): Po
     warnings,
   };
   const optional = { ...(devices && { devices }), ...(isLeader(labels) && { isLeader: true }) };
-  return Object.assign(facts, optional, membership);
+  return Object.assign(facts, optional, membership, boundQueue && { boundQueue });
 }
 
 /** A pod that exits cleanly because it is being deleted has not completed its work. */
