@@ -9,6 +9,7 @@ import type { HostMember } from "../nodes/sites.js";
 import { headroomAt, type QuotaUsage } from "../queues/headroom.js";
 import { type BackoffSubject, backoffOrder } from "./backoff.js";
 import { type DeadlineSubject, ReservationDeadlines } from "./deadlines.js";
+import { EqualDemands } from "./equal-demands.js";
 import type { RequeueHint } from "./wait-list.js";
 import { requeue, type WaitEntry, type Waiter, WaitList, waitListIn } from "./wait-list.js";
 import type { WaitCondition, WakeUpEvent } from "./wake-ups.js";
@@ -50,9 +51,13 @@ export class WaitingAsks<M extends DeadlineSubject<M>, App extends BackoffSubjec
     waitListIn(this.byCondition, condition).wait(waiter, 0);
   }
 
-  /** Whether a waiter waits for a condition. */
+  /** Whether a waiter waits for a condition, by itself or with equal demands. */
   isWaitingFor(condition: WaitCondition, { waitEntries }: Waiter): boolean {
-    return waitEntries.some(({ waitList }) => waitList === this.byCondition.get(condition));
+    return waitEntries.some(({ waitList }) =>
+      waitList instanceof EqualDemands
+        ? this.isWaitingFor(condition, waitList)
+        : waitList === this.byCondition.get(condition),
+    );
   }
 
   /** Waits until a size fits on one node. `type` is its scarcest resource. */
