@@ -6,7 +6,7 @@ import type { PartitionEntry } from "../../index/entries.js";
 import { candidatesOf } from "../../index/reservations/holder-candidates.js";
 import type { View } from "../../ledger/view.js";
 import { leavesInOrder } from "./choose-holder.js";
-import { passesTo } from "./precedence.js";
+import { mayYieldToLeaf, passesTo } from "./precedence.js";
 import { starvesAt } from "./run-time.js";
 import { denialCosts, leafBudget, maxLeaves } from "./tuning.js";
 
@@ -25,6 +25,7 @@ export function nextTakeoverAt(view: View, partition: PartitionEntry): Millis {
   let leaves = 0;
   for (const leaf of leavesInOrder(root)) {
     if (++leaves > maxLeaves) break;
+    if (!reservations.all.some((entry) => mayYieldToLeaf(entry, leaf))) continue;
     let candidates = 0;
     for (const { app } of candidatesOf(leaf)) {
       if (++candidates > maxCandidates) break;

@@ -2,12 +2,17 @@ import { compare } from "../../base/order.js";
 import { memberOrder } from "../../index/asks/ask-set.js";
 import type { Demand } from "../../index/asks/demand.js";
 import { isBuilding, needsNodesAtOnce } from "../../index/asks/eligibility.js";
-import { contains } from "../../index/queues/find-up.js";
+import type { QueueEntry } from "../../index/entries.js";
+import { contains, findUp } from "../../index/queues/find-up.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import { noReservations } from "../../index/reservations/reservations.js";
-import { couldReclaimFrom } from "../../ledger/entitlement/fair-share.js";
-import { covers, hasBetterGuarantee } from "../../ledger/entitlement/guarantees.js";
-import { comparePriority } from "../../ledger/entitlement/priority.js";
+import { couldReclaimFrom, isBehindUnderReclaim } from "../../ledger/entitlement/fair-share.js";
+import {
+  covers,
+  hasBetterGuarantee,
+  hasUnusedGuarantee,
+} from "../../ledger/entitlement/guarantees.js";
+import { comparePriority, hasHigherPriority } from "../../ledger/entitlement/priority.js";
 
 /** Whether a demand replaces lost members, and so comes before new work. Source: B-05. */
 export function isRepair({ app: { gangState }, first, subgang }: Demand): boolean {
@@ -27,6 +32,13 @@ export function yieldsTo({ demand: holder }: ReservationEntry, demand: Demand): 
   return (
     precedence === 0 && couldReclaimFrom(holder, demand) && !hasBetterGuarantee(holder, demand)
   );
+}
+
+/** False if a reservation yields to no demand of a leaf. It does not look at the leaf's asks. */
+export function mayYieldToLeaf({ demand: holder }: ReservationEntry, leaf: QueueEntry): boolean {
+  if (leaf === holder.app.queue || holder.app.partition.gangs.degraded.size > 0) return true;
+  if (hasHigherPriority(leaf, holder) || findUp(leaf, hasUnusedGuarantee)) return true;
+  return isBehindUnderReclaim(leaf, holder.app.queue);
 }
 
 /**

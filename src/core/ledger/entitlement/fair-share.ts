@@ -224,10 +224,17 @@ export function mayReclaimFairShare({ app, total }: Demand, divisions: Divisions
  * reservation then yields, which saves the eviction. A queue that borrows nothing never yields.
  */
 export function couldReclaimFrom(holder: Demand, { app, total }: Demand): boolean {
+  if (!isBehindUnderReclaim(app.queue, holder.app.queue)) return false;
   const own = topOfBranch(app.queue, holder.app.queue);
-  if (app.queue === holder.app.queue || !own.parent?.settings.reclaimsFairShare) return false;
   const sibling = topOfBranch(holder.app.queue, app.queue);
   const held = settledShare(sibling) / weightOf(sibling);
-  const isBehind = settledShare(own) / weightOf(own) < held;
-  return isBehind && (settledShare(own, total) - tolerance) / weightOf(own) <= held;
+  return (settledShare(own, total) - tolerance) / weightOf(own) <= held;
+}
+
+/** Whether fair-share reclaim applies where two leaves branch, and the first has less. */
+export function isBehindUnderReclaim(leaf: QueueEntry, other: QueueEntry): boolean {
+  const own = topOfBranch(leaf, other);
+  if (leaf === other || !own.parent?.settings.reclaimsFairShare) return false;
+  const sibling = topOfBranch(other, leaf);
+  return settledShare(own) / weightOf(own) < settledShare(sibling) / weightOf(sibling);
 }

@@ -6,14 +6,23 @@ import { hasBetterGuarantee, isGuaranteedAgainst } from "./guarantees.js";
 
 /** Compares priorities where two leaves branch, after the offsets and fences on the way. */
 export function comparePriority(a: Demand, b: Demand): number {
-  return priorityAgainst(a, b) - priorityAgainst(b, a);
+  const { queue: leaf } = a.app;
+  const { queue: other } = b.app;
+  return priorityAgainst(a.priority, leaf, other) - priorityAgainst(b.priority, other, leaf);
 }
 
-function priorityAgainst({ app, priority }: Demand, other: Demand): number {
+/** Whether any pending ask of a leaf has a higher priority than a demand. */
+export function hasHigherPriority(leaf: QueueEntry, { app: { queue }, priority }: Demand): boolean {
+  return (
+    priorityAgainst(leaf.priorities.highest, leaf, queue) > priorityAgainst(priority, queue, leaf)
+  );
+}
+
+function priorityAgainst(priority: number, leaf: QueueEntry, other: QueueEntry): number {
   let effective = priority;
   for (
-    let queue: QueueEntry | null = app.queue;
-    queue !== null && !contains(queue, other.app.queue);
+    let queue: QueueEntry | null = leaf;
+    queue !== null && !contains(queue, other);
     queue = queue.parent
   ) {
     const { priorityOffset, priorityPolicy } = queue.settings;
