@@ -9,6 +9,7 @@ import { isPlaced, isRunning } from "../cache/pod-state.js";
 import type { GangPlan } from "../cache/submission.js";
 import { operatorKeys } from "../objects/declarations/operators.js";
 import { hasSucceeded, type PodFacts } from "../objects/pods/read-pod.js";
+import { exchangePlaces } from "./exchange-places.js";
 import { minResourcesOf } from "./gangs/min-resources.js";
 import { release } from "./pod-requests.js";
 import { hasPossibleMinimum } from "./trees/tree-start.js";
@@ -161,6 +162,7 @@ export function reviewHeldPlaces(book: ClusterBook, app: Application): readonly 
   if (expected === undefined) return [];
   const places = app.state === "open" ? book.partition?.applications.get(app.id)?.held : undefined;
   const expiry = new Map(places?.map(({ shape, expiresAt }) => [shape.key, expiresAt]));
+  exchangePlaces(book, app, (key) => expiry.has(key));
   const deadlineOf = deadlines(book, app);
   const requests: Request[] = [];
   for (const [uid, pod] of expected) {

@@ -1,0 +1,56 @@
+import { expect, test } from "vitest";
+import { pod } from "../support/objects.js";
+import {
+  bound,
+  clusterOf,
+  group,
+  inGroup,
+  job,
+  jobSetPod,
+  lwsPod,
+} from "../support/operator-pods.js";
+import { playRepair, repairs } from "../support/repair-orders.js";
+
+const seeds = Array.from({ length: Number(process.env["SEEDS"] ?? 8) }, (_, seed) => `${seed}`);
+const titles = Object.keys(repairs);
+
+test.each(titles)("in any order of changes, %s gets its nodes back", (title) => {
+  const runs = seeds.map((seed) => playRepair(repairs[title], seed));
+  expect(runs.filter(({ count }) => count !== 4)).toEqual([]);
+});
+
+test.each(titles.slice(0, 2))("if the scheduler restarts, %s does not run in part", (title) => {
+  const runs = seeds.map((seed) => playRepair(repairs[title], seed, true));
+  expect(runs.filter(({ count }) => count !== 4 && count !== 0)).toEqual([]);
+});
+
+const [leader, ...workers] = [0, 1, 2].map((i) => lwsPod("serve", i, 3));
+
+test("a member with a binding in flight is not counted beside the place that it took", () => {
+  const cluster = clusterOf("a1 a2 a3", [group("serve", 3, 3), leader, ...workers]);
+  cluster.add(pod("other")).delete("Pod/serve-0").wait(1).isSlow = ({ kind }) => kind === "bind";
+  cluster.add(leader).delete("Pod/serve-1").completeSlowActions();
+  expect(bound(cluster, "other")).toBe(0);
+});
+
+test("a new scheduler holds a node for a missing worker beside those that are pending", () => {
+  const cluster = clusterOf("a1 a2 a3", [group("serve", 1, 3), leader]).add(pod("other"));
+  cluster.unseen(() => cluster.add(workers[0]).restart()).wait(1000);
+  expect([bound(cluster, "serve"), bound(cluster, "other")]).toEqual([2, 0]);
+});
+
+test.each(["x", "y"])(
+  "if two Jobs lose a pod and %s replaces it first, the other has a node",
+  (first) => {
+    const member = (name, jobName) => jobSetPod(name, jobName, inGroup("set"));
+    const members = ["x", "y"].flatMap((name) => [0, 1].map((i) => member(`${name}${i}`, name)));
+    const cluster = clusterOf("a1 a2 b1 b2", [
+      group("set", 4),
+      job("x", 2),
+      job("y", 2),
+      ...members,
+    ]);
+    cluster.add(pod("other")).delete("Pod/y0").delete("Pod/x0");
+    expect(bound(cluster.add(member("new", first)).wait(10_000), "other")).toBe(0);
+  },
+);
