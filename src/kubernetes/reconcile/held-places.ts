@@ -11,6 +11,7 @@ import { operatorKeys } from "../objects/declarations/operators.js";
 import { hasSucceeded, type PodFacts } from "../objects/pods/read-pod.js";
 import { exchangePlaces } from "./exchange-places.js";
 import { minResourcesOf } from "./gangs/min-resources.js";
+import { restartMs } from "./gangs/wait.js";
 import { release } from "./pod-requests.js";
 import { hasPossibleMinimum } from "./trees/tree-start.js";
 
@@ -18,12 +19,6 @@ import { hasPossibleMinimum } from "./trees/tree-start.js";
 // or more. Waiting work would take the capacity first, so the core holds it for a gang's lost
 // members. No object says that a replacement will come. This file infers it, and withdraws the
 // expectation once the evidence is gone, because a held place idles for up to five minutes.
-
-/**
- * How long the places of a gang without pods are held. A JobSet or LeaderWorkerSet that restarts
- * deletes all its pods and recreates them within seconds; one that is deleted looks the same.
- */
-const restartMs = 10_000;
 
 /**
  * KubeRay replaces a deleted worker at once, so one without a successor by then was scaled away.
@@ -46,23 +41,33 @@ export function releaseEndedMembers(
     app.submission.isFinishing = true;
   const lost = ended.filter((pod) => isLost(book, pod));
   const held = new Set<Pod>();
+  const updates: Request[] = [];
   if (plan && lost.length > 0) {
-    const isNeeded = shortfallCounter(book, app, plan);
+    const needFor = shortfallCounter(book, app, plan);
     const deadlineOf = deadlines(book, app);
     for (const pod of lost) {
       const { facts } = pod;
       const holds = book.devices.lastHolds.get(pod);
       const expected = { facts, holds, lostAt: book.now, hadJob: book.jobs.has(jobKeyOf(facts)) };
-      if (deadlineOf(expected) <= book.now || !(isNeeded(facts) || !facts.isLeaving)) continue;
-      app.expected = (app.expected ?? new Map()).set(facts.uid, expected);
-      held.add(pod);
+      if (deadlineOf(expected) <= book.now) continue;
+      const need = needFor(facts);
+      if (facts.isLeaving && need === "none") continue;
+      if (facts.isLeaving && need === "other group") {
+        // A place would suit only a member of the same task group.
+        const hold = { resources: facts.resources, durationMs: restartMs };
+        updates.push({ kind: "updateGang", applicationID: app.id, gang: plan.declaration, hold });
+      } else {
+        app.expected = (app.expected ?? new Map()).set(facts.uid, expected);
+        held.add(pod);
+      }
     }
   }
-  return ended.map((pod) => {
+  const releases = ended.map((pod) => {
     const request = release(pod);
     pod.held = nothing;
     return held.has(pod) ? { ...request, replacementExpected: true } : request;
   });
+  return [...releases, ...updates];
 }
 
 /** A pod that the book still has, under the same UID, has only moved to another application. */
@@ -77,12 +82,15 @@ function endsRun(facts: PodFacts): boolean {
   return hasSucceeded(facts) && (facts.isLeader === true || facts.isOriginator);
 }
 
-/** Tells for one lost pod after another whether a minimum, of members or resources, lacks it. */
+/**
+ * Tells for one lost pod after another whether a minimum, of members or resources, lacks it. "Other
+ * group": it was replaced while it terminated, on the node that another task group needed.
+ */
 function shortfallCounter(
   book: ClusterBook,
   app: Application,
-  { declaration, groupOf }: GangPlan,
-): (pod: PodFacts) => boolean {
+  { declaration, groupOf, isTree }: GangPlan,
+): (pod: PodFacts) => "none" | "own group" | "other group" {
   const present = [
     ...[...app.members].filter((pod) => isPlaced(book, pod)),
     ...(app.expected?.values() ?? []),
@@ -104,7 +112,10 @@ function shortfallCounter(
     const name = groupOf(pod);
     const count = lacking.get(name) ?? 0;
     lacking.set(name, count - 1);
-    return lackingInTotal-- > 0 || count > 0 || isStated;
+    const isNeeded = lackingInTotal-- > 0 || isStated;
+    if (count > 0) return "own group";
+    if (!isNeeded) return "none";
+    return !isTree && [...lacking.values()].some((each) => each > 0) ? "other group" : "own group";
   };
 }
 

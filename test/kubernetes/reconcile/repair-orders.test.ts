@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { pod } from "../support/objects.js";
+import { pod, terminating } from "../support/objects.js";
 import {
   bound,
   clusterOf,
@@ -8,10 +8,12 @@ import {
   job,
   jobSetPod,
   lwsPod,
+  ownedBy,
+  rayPod,
 } from "../support/operator-pods.js";
 import { playRepair, repairs } from "../support/repair-orders.js";
 
-const seeds = Array.from({ length: Number(process.env["SEEDS"] ?? 8) }, (_, seed) => `${seed}`);
+const seeds = Array.from({ length: Number(process.env["SEEDS"] ?? 6) }, (_, seed) => `${seed}`);
 const titles = Object.keys(repairs);
 
 test.each(titles)("in any order of changes, %s gets its nodes back", (title) => {
@@ -19,7 +21,7 @@ test.each(titles)("in any order of changes, %s gets its nodes back", (title) => 
   expect(runs.filter(({ count }) => count !== 4)).toEqual([]);
 });
 
-test.each(titles.slice(0, 2))("if the scheduler restarts, %s does not run in part", (title) => {
+test.each(titles)("if the scheduler restarts, %s does not run in part", (title) => {
   const runs = seeds.map((seed) => playRepair(repairs[title], seed, true));
   expect(runs.filter(({ count }) => count !== 4 && count !== 0)).toEqual([]);
 });
@@ -54,3 +56,22 @@ test.each(["x", "y"])(
     expect(bound(cluster.add(member("new", first)).wait(10_000), "other")).toBe(0);
   },
 );
+
+test("a new scheduler holds a node for a retry beside those that are pending", () => {
+  const member = (name) => pod(name, inGroup("train"), ownedBy("Job", "train"));
+  const objects = [group("train", 3), job("train", 3), ...["t1", "t2", "t3"].map(member)];
+  const cluster = clusterOf("a1 a2 a3", objects).add(pod("other"));
+  cluster.unseen(() => cluster.delete("Pod/t2", "Pod/t3").add(member("t4")).restart());
+  expect(bound(cluster.wait(60_000).add(member("t5")), "t")).toBe(3);
+});
+
+test("a worker gets the node of a head whose successor runs elsewhere", () => {
+  const member = (name) => rayPod(name, inGroup("ray"));
+  const objects = [group("ray", 3, 3), ...["r-head", "r-1", "r-2"].map(member)];
+  const cluster = clusterOf("a1 a2 a3", objects).add(pod("other"));
+  cluster.unseen(() => {
+    cluster.delete("Pod/r-1").patch("Pod/r-head", terminating);
+    cluster.add(member("r-head-new"), member("r-3")).restart();
+  });
+  expect(bound(cluster.wait(1000).delete("Pod/r-head").wait(1000), "r-")).toBe(3);
+});

@@ -130,7 +130,9 @@ export function playRepair({ objects, changes }: Repair, seed: string, mayRestar
     const name = pick(...names.filter(isReady));
     cluster.unseen(() => changes[name][1](cluster));
     // Without the PodGroup, nothing tells a new scheduler the size of the gang.
-    const isRestart = name === restartAfter && cluster.objects.has("PodGroup/g");
+    const isRestart =
+      name === restartAfter &&
+      objects.every((each) => each.kind !== "PodGroup" || cluster.objects.has(keyOf(each)));
     const next = isRestart ? "restart" : pick("busy", "busy", "wait", "bind");
     history.push(name, next);
     if (next === "restart") cluster.restart();

@@ -49,7 +49,7 @@ export function planGang(
     hasStarted,
     hasSuccesses,
     deferred: known?.hasRest ? [] : expected.filter(({ isVirtual }) => isVirtual),
-    missing,
+    shortfalls: minimum.shortfalls,
   });
   // Controllers also create groups of one, which must run in queues that accept no gangs.
   const isOptional =

@@ -26,3 +26,9 @@ export function waitForSurplus(
   const until = Math.min(app.joinedAt + gatherMs, firstOf(app).createdAt + 5 * gatherMs);
   return until <= now ? undefined : { reason: "waiting for further pods of its group", until };
 }
+
+/**
+ * How long the places of a gang without pods are held. A JobSet or LeaderWorkerSet that restarts
+ * deletes all its pods and recreates them within seconds; one that is deleted looks the same.
+ */
+export const restartMs = 10_000;
