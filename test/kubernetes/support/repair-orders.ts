@@ -1,6 +1,16 @@
 import type { Json } from "../bed/api.js";
 import type { ObjectCluster } from "./object-cluster.js";
-import { annotated, inGang, pod, terminating } from "./objects.js";
+import {
+  annotated,
+  inGang,
+  inKai,
+  inVolcano,
+  kaiGroup,
+  labelled,
+  pod,
+  terminating,
+  volcanoGroup,
+} from "./objects.js";
 import {
   bound,
   clusterOf,
@@ -90,6 +100,8 @@ const members = (...more: Json[]): Json[] => indexes.map((i) => pod(`g-${i}`, ..
 const ofJob = members(inGroup("g"), ownedBy("Job", "g"));
 const rayPods = (declaration: Json): Json[] =>
   ["head", "1", "2", "3"].map((name) => rayPod(`g-${name}`, declaration));
+const inHalves = (memberOf: (half: string) => Json[]): Json[] =>
+  indexes.map((i) => pod(`g-${i}`, ...memberOf(i < 2 ? "x" : "y")));
 const asUnit = annotated({ "ganger/disruption": "gang" });
 
 /** By title. */
@@ -105,6 +117,25 @@ export const repairs: Readonly<Record<string, Repair>> = {
   "a RayCluster with task groups": losses("terminates", rayPods(inGang("g", 4))),
   "a RayCluster with a PodGroup": losses("terminates", rayPods(inGroup("g")), group("g", 4, 4)),
   "a Spark application": losses("terminates", members(inGroup("g")), group("g", 1, 4)),
+  "a Job in KAI subgroups": losses(
+    "fails",
+    inHalves((half) => [
+      inKai,
+      ownedBy("Job", "g"),
+      labelled({ "kai.scheduler/subgroup-name": half }),
+    ]),
+    kaiGroup({ minMember: 4, subGroups: ["x", "y"].map((name) => ({ name, minMember: 2 })) }),
+    job("g", 4),
+  ),
+  "a Volcano gang with two roles": losses(
+    "terminates",
+    inHalves((half) => [
+      inVolcano,
+      ownedBy("PyTorchJob", "g"),
+      annotated({ "volcano.sh/task-spec": half }),
+    ]),
+    volcanoGroup({ minMember: 4, minTaskMember: { x: 2, y: 2 } }),
+  ),
   "an MPIJob": losses(
     "fails",
     [mpiPod("g-launcher", "launcher"), ...[1, 2, 3].map((i) => mpiPod(`g-${i}`, "worker"))],

@@ -9,7 +9,7 @@ import type { PlaceholderSlot } from "../../cache/submission.js";
 import type { Gang } from "../../objects/declarations/gang.js";
 import { operatorKeys } from "../../objects/declarations/operators.js";
 import type { PodFacts } from "../../objects/pods/read-pod.js";
-import type { Shortfall } from "./minimum.js";
+import type { Minimum } from "./minimum.js";
 import { defaultPlaceholderTimeoutMs, restartMs } from "./wait.js";
 
 /** What is known of the size of a gang apart from its `minResources`. */
@@ -21,8 +21,15 @@ export interface KnownSize {
   readonly hasSuccesses: boolean;
   /** For a started gang: the members that would have placeholders without pods. */
   readonly deferred?: readonly PlaceholderSlot[];
-  /** For a started gang: the members that its minimum lacks. */
-  readonly shortfalls?: readonly Shortfall[];
+  /** Called only for a started gang that a new leader recovers. */
+  readonly findGaps: () => Gaps;
+}
+
+/** The members of a minimum that do not run. */
+export interface Gaps {
+  readonly pending: readonly PodFacts[];
+  /** For each that does not exist, a pod that is probably like it. */
+  readonly missing: readonly PodFacts[];
 }
 
 /** Capacity that the previous leader held for a started gang. */
@@ -43,7 +50,7 @@ export function findLostHold(
   app: Application,
   { timeoutMs, gracePeriodMs = defaultGracePeriodMs }: Gang,
   stated: Resources,
-  { total, deferred = [], shortfalls = [] }: KnownSize,
+  { deferred = [], findGaps }: KnownSize,
 ): LostHold | undefined {
   const running = [...app.members].filter((pod) => isRunning(book, pod)).map(({ facts }) => facts);
   const startedAt = running.reduce(
@@ -51,43 +58,46 @@ export function findLostHold(
     book.now,
   );
   const durationMs = startedAt + (timeoutMs || defaultPlaceholderTimeoutMs) - book.now;
-  const used = sumOf(running.map((pod) => pod.resources));
+  const { pending, missing } = findGaps();
   // Members that exist but are not bound yet take their capacity out of the hold.
   const withPending = (sizes: readonly Resources[]): Resources =>
-    sumOf([excessOf(total, used), ...sizes]);
+    sumOf([...pending.map((pod) => pod.resources), ...sizes]);
   const resources =
-    deferred.length > 0 ? withPending(deferred.map(({ size }) => size)) : excessOf(stated, used);
+    deferred.length > 0
+      ? withPending(deferred.map(({ size }) => size))
+      : excessOf(stated, sumOf(running.map((pod) => pod.resources)));
   if (durationMs > 0 && !isZero(resources)) return { resources, durationMs };
-  const missing = shortfalls.reduce((sum, each) => sum + each.missing, 0);
   const retried = findRetriedPods(book, app);
-  const lost = [...retried, ...findSiblings(running, shortfalls)].slice(0, missing);
-  const [like] = lost;
+  const siblings = missing.filter(({ controller }) => controller !== undefined);
+  const lost = [...retried, ...siblings].slice(0, missing.length);
+  const isTerminating = [...app.members].some(({ facts }) => facts.isLeaving);
+  const [like] = isTerminating ? [...lost, ...pending] : lost;
   // A Job of a JobSet that has no pods during its back-off is not among the retried.
-  const hasBackOff = retried.length > 0 || operatorKeys.jobSet in (like?.labels ?? {});
+  const isSlow = isTerminating || retried.length > 0 || operatorKeys.jobSet in (like?.labels ?? {});
   return (
     like && {
       resources: withPending(lost.map((pod) => pod.resources)),
-      durationMs: hasBackOff ? gracePeriodMs : Math.min(gracePeriodMs, restartMs),
+      durationMs: isSlow ? gracePeriodMs : Math.min(gracePeriodMs, restartMs),
       like,
     }
   );
 }
 
-/** For each missing member, a pod of its task group and role that has a controller. */
-function findSiblings(
-  running: readonly PodFacts[],
-  shortfalls: readonly Shortfall[],
-): readonly PodFacts[] {
-  return shortfalls.flatMap(({ group, role, missing }) => {
-    const siblings = running.filter(
-      (pod) =>
-        pod.controller !== undefined &&
-        pod.taskGroupName === group.name &&
-        (role === undefined || pod.role === role.name),
+/** The gaps of a gang without subgroups. */
+export function gapsOf({ pods, shortfalls }: Minimum): Gaps {
+  const missing = shortfalls.flatMap(({ group, role, missing }) => {
+    const siblings = pods.filter(
+      (pod) => pod.taskGroupName === group.name && (role === undefined || pod.role === role.name),
     );
-    const like = siblings.find(({ isLeader }) => !isLeader) ?? siblings[0];
-    return like === undefined ? [] : Array.from({ length: missing }, () => like);
+    return likeOneOf([...siblings, ...pods], missing);
   });
+  return { pending: pods.filter(({ nodeName }) => nodeName === null), missing };
+}
+
+/** So many times the first worker among some pods, or else the first pod. */
+export function likeOneOf(pods: readonly PodFacts[], count: number): readonly PodFacts[] {
+  const like = pods.find(({ isLeader }) => !isLeader) ?? pods[0];
+  return like === undefined ? [] : Array.from({ length: count }, () => like);
 }
 
 /** A sibling for each pod that a Job lacks, as it does during its back-off after a failure. */

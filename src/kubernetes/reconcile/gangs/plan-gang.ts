@@ -12,6 +12,7 @@ import { mayPrecedeGroup, warnOfUnknownClaims } from "./claimed-devices.js";
 import { coreGroupOf } from "./core-group.js";
 import { declareGang } from "./declaration.js";
 import { type DeferredMembers, findDeferredMembers } from "./deferred-members.js";
+import { gapsOf } from "./lost-holds.js";
 import { planRemainder } from "./min-resources.js";
 import { countTiedSurplus, type Minimum, selectMinimum } from "./minimum.js";
 import { existingSlots, hasSize, planSlots } from "./placeholders.js";
@@ -49,7 +50,7 @@ export function planGang(
     hasStarted,
     hasSuccesses,
     deferred: known?.hasRest ? [] : expected.filter(({ isVirtual }) => isVirtual),
-    shortfalls: minimum.shortfalls,
+    findGaps: () => gapsOf(minimum),
   });
   // Controllers also create groups of one, which must run in queues that accept no gangs.
   const isOptional =
