@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Json } from "../bed/api.js";
 import { pathOf } from "../bed/apply.js";
 import { until } from "../bed/until.js";
+import { claimTemplate, fromTemplate, gpuClass, gpuNode, gpus } from "../support/devices.js";
 import { annotated, labelled, merge, object, rack } from "../support/objects.js";
 import {
   OperatorCluster,
@@ -40,6 +41,24 @@ describe("a group starts only if its minResources fit", () => {
     const [leader] = await cluster.untilRunning("serve", 3);
     await cluster.untilSettled();
     expect(await cluster.running()).toEqual([leader, `${leader}-1`, `${leader}-2`]);
+  });
+
+  test("a leader without claims starts only if the devices of its workers fit", async () => {
+    const set = leaderWorkerSet();
+    const { workerTemplate: leaderTemplate } = set.spec.leaderWorkerTemplate;
+    const workerTemplate = merge(leaderTemplate, fromTemplate("worker"));
+    const nodes = ["a1", "a2", "a3"].flatMap((name) => gpuNode(name, 2));
+    await cluster.add(gpuClass, claimTemplate("worker", gpus(2)), ...nodes);
+    await cluster.add(
+      merge(set, { spec: { leaderWorkerTemplate: { leaderTemplate, workerTemplate } } }),
+    );
+    await cluster.untilCreated("serve", 2);
+    await cluster.start();
+    const [leader] = await cluster.untilRunning("serve", 3);
+    await cluster.untilSettled();
+    expect(await cluster.running()).toEqual([leader, `${leader}-1`, `${leader}-2`]);
+    await cluster.add(...gpuNode("a4", 2));
+    await cluster.untilRunning("serve", 6);
   });
 
   test("of two Spark drivers on two nodes, one runs with its executor", async () => {

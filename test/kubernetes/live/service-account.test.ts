@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import type { Json } from "../bed/api.js";
 import { pathOf } from "../bed/apply.js";
 import { until } from "../bed/until.js";
@@ -75,4 +75,18 @@ test("a pod is nominated while it waits for its volume, and not bound to a full 
   await cluster.untilPending("p", /^Unschedulable/);
   const { spec, status } = await read();
   expect([spec.nodeName, status.nominatedNodeName]).toEqual([undefined, undefined]);
+});
+
+test("without the right to watch LeaderWorkerSets, ganger says so once and schedules", async () => {
+  const path = "/apis/rbac.authorization.k8s.io/v1/clusterroles/ganger";
+  const { rules } = await cluster.bed.api.get(path);
+  onTestFinished(() => cluster.bed.api.patch(path, { rules }));
+  const earlier = rules.filter(({ resources }: Json) => !resources.includes("leaderworkersets"));
+  await cluster.bed.api.patch(path, { rules: earlier });
+  await cluster.add(node("a1"), pod("p"));
+  await cluster.start();
+  await cluster.untilBound("p", 1);
+  expect(cluster.log().match(/continuing without \w+/g)).toEqual([
+    "continuing without leaderworkersets",
+  ]);
 });
