@@ -146,8 +146,8 @@ function needsAsk(book: ClusterBook, pod: Pod): boolean {
 }
 
 /** When `toRequests` must be called even if nothing changes; null: never. */
-export function nextReconcileAt({ timers }: ClusterBook): Millis | null {
-  let next: Millis | null = null;
+export function nextReconcileAt({ timers, devices }: ClusterBook): Millis | null {
+  let next = devices.awaitsSearchBudget ? devices.searchBudgetsDueAt : null;
   for (const [, times] of timers.entries()) for (const at of times) next = Math.min(next ?? at, at);
   return next;
 }

@@ -90,7 +90,10 @@ test("D-05 a claim that reaches the search limit on many nodes finds the one tha
   );
   expect(cluster.pending("train")?.sentence).toMatch(/the search reached its limit/);
   cluster.add(...gpuNode("b1", roots(7, 8, 7, 7, 7, 7, 7, 7, 7)));
+  // On a quiet cluster, nothing else would cause the retry.
+  expect(cluster.shim.wakeAt).toBe(60_000);
   expect(cluster.wait(60_000).nodesOf("train")).toBe("b1");
+  expect(cluster.wait(60_000).shim.wakeAt).toBeNull();
 });
 
 test("D-12 a shared claim is charged once for as long as one of its pods runs", () => {

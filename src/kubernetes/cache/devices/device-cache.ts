@@ -96,6 +96,8 @@ export class DeviceCache {
   readonly releases = new Map<string, readonly string[]>();
   /** When the claims that have used up their long searches get new ones. */
   searchBudgetsDueAt: Millis = 0;
+  /** Whether such a claim has failed on a node since then, so that a wake-up is needed. */
+  awaitsSearchBudget = false;
   /** What has changed since the last reconciliation. */
   readonly changed = {
     pods: new Set<Pod>(),

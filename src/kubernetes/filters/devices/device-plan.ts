@@ -6,7 +6,7 @@ import type { ClusterBook } from "../../cache/cluster-book.js";
 import type { ClaimNeed, PodNeeds } from "../../cache/devices/device-cache.js";
 import type { Hold } from "../../cache/devices/holds.js";
 import type { Application, Pod } from "../../cache/entries.js";
-import { allocate, type Choice, type Solution } from "../../devices/allocate.js";
+import { allocate, type Choice, isCostly, type Solution } from "../../devices/allocate.js";
 import { nodeSelectorOf } from "../../devices/encode-allocation.js";
 import { extendedClaimOf } from "../../devices/extended-claim.js";
 import { type Device, deviceID, reaches } from "../../devices/pool.js";
@@ -76,6 +76,7 @@ export class DevicePlan {
     const usage: Usage = (device) => sharesOf(this.book, device, isKept, taken.get(device.id));
     const compiled = fresh.map((claim) => claim.compiled);
     const result = allocate(compiled, inventory.stockOn(node.name), usage);
+    if ("reason" in result && compiled.some(isCostly)) this.book.devices.awaitsSearchBudget = true;
     if ("reason" in result) return `${fresh[result.claim]?.subject}: ${result.reason}`;
     return { choices: result.choices, rank: result.rank, nodeName: node.name, fresh, reused };
   }

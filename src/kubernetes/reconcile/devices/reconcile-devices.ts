@@ -58,14 +58,13 @@ function renewSearchBudgets(book: ClusterBook): void {
   const { devices, now } = book;
   if (now < devices.searchBudgetsDueAt) return;
   devices.searchBudgetsDueAt = now + searchBudgetPeriodMs;
+  devices.awaitsSearchBudget = false;
   const costly = [...devices.needs].filter(([, { claims }]) =>
     claims.some(({ compiled }) => isCostly(compiled)),
   );
   for (const [pod, { claims }] of costly) {
     for (const { compiled } of claims) compiled.longSearches = 0;
-    if (pod.held.as !== "ask" || pod.application === null) continue;
-    markStale(book, [pod]);
-    book.timers.add(pod.application, devices.searchBudgetsDueAt);
+    if (pod.held.as === "ask") markStale(book, [pod]);
   }
 }
 
