@@ -275,7 +275,8 @@ function renderNoNode(obstacle: OfKind<"no-node">): string {
   return `no node has ${size} free (largest free amount: ${most}); ${later}`;
 }
 
-function renderRefusals({ reasons }: OfKind<"refused">): string {
+function renderRefusals({ reasons, isDueToPeer }: OfKind<"refused">): string {
   const each = reasons.map(({ reason, nodes }) => `${count(nodes, "node")}: ${reason}`);
-  return `no node with free capacity meets its constraints (${each.join("; ")})`;
+  const refusal = `no node with free capacity meets its constraints (${each.join("; ")})`;
+  return isDueToPeer ? `another member of its gang cannot be placed: ${refusal}` : refusal;
 }

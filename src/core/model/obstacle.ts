@@ -133,7 +133,12 @@ type Reason =
   /** No node has the attribute of a required topology level. Source: B-40. */
   | { readonly kind: "unknown-level"; readonly level: string }
   /** The host filtered out every node with enough free capacity. */
-  | { readonly kind: "refused"; readonly reasons: readonly HostRefusal[] }
+  | {
+      readonly kind: "refused";
+      readonly reasons: readonly HostRefusal[];
+      /** The reasons are those of another member of its gang. The ask itself has a node. */
+      readonly isDueToPeer?: boolean;
+    }
   /** It would not fit even in an idle cluster. Source: L-16. */
   | {
       readonly kind: "never";

@@ -3,8 +3,6 @@ import { optional } from "../../core/base/optional.js";
 import { type Failure, isFailure } from "../../core/flow/cycle/failure.js";
 import { tryDemand } from "../../core/flow/cycle/try-demand.js";
 import { nodeFilterOf } from "../../core/flow/member/node-filter.js";
-import { pickNode } from "../../core/flow/member/pick-node.js";
-import { tallyRefusals } from "../../core/flow/member/tally-refusals.js";
 import { fitsEmptyCluster, isInfeasible } from "../../core/flow/planner/feasibility.js";
 import { type Demand, demandOfAsk, type SlotBound } from "../../core/index/asks/demand.js";
 import { demandOf, eligibilityOf, needsNodesAtOnce } from "../../core/index/asks/eligibility.js";
@@ -17,7 +15,7 @@ import { accountName } from "../../core/index/queues/usage.js";
 import { findInfeasibleQuota, type Shortage } from "../../core/ledger/shortages.js";
 import { tentatively } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
-import type { HostRefusal, Obstacle } from "../../core/model/obstacle.js";
+import type { Obstacle } from "../../core/model/obstacle.js";
 import {
   type Amounts,
   addTo,
@@ -28,6 +26,7 @@ import {
 import type { Resources } from "../../core/model/resources/resources.js";
 import { describeHeld } from "./held-places.js";
 import { likeliestChoice } from "./likeliest-choice.js";
+import { describeRefusals } from "./refusals.js";
 import { describeReserved } from "./reservations.js";
 import { describeDomains, findUnknownLevel } from "./topology.js";
 
@@ -87,7 +86,7 @@ function describe(view: View, ask: MemberEntry, failure: Failure): Obstacle {
     case "host":
       if (failure.isExhausted)
         return { kind: "search-exhausted", members: demandFor(view, ask).asks.length };
-      return failure.at === "order" ? describeOrder(view, ask) : describeRefusals(view, ask);
+      return failure.at === "order" ? describeOrder(view, ask) : describeHostFailure(view, ask);
     default:
       return unreachable(failure);
   }
@@ -153,32 +152,10 @@ function describeOrder(view: View, ask: MemberEntry): Obstacle {
   return { kind: "gang-does-not-pack", members: demandFor(view, ask).asks.length };
 }
 
-/** Without a refusal for the ask alone, the members of its gang conflict with each other. */
-function describeRefusals(view: View, ask: MemberEntry): Obstacle {
+function describeHostFailure(view: View, ask: MemberEntry): Obstacle {
   const { asks, subgang, first } = demandFor(view, ask);
-  if (subgang !== undefined && !asks.includes(ask)) return describeRefusals(view, first);
-  const reasons = tallyRefusals(view, ask);
-  if (reasons.length === 0) return describeOrder(view, ask);
-  const besidePeers = tallyBesidePeers(view, ask);
-  return { kind: "refused", reasons: besidePeers.length > reasons.length ? besidePeers : reasons };
-}
-
-/** Each member of a gang may need a tally of its own, so large gangs get none. */
-const maxPeers = 64;
-
-/** The refusals once the other members of its gang are placed, as they may take its host port. */
-function tallyBesidePeers(view: View, ask: MemberEntry): readonly HostRefusal[] {
-  const { asks, isGang } = demandFor(view, ask);
-  if (!isGang || asks.length > maxPeers || nodeFilterOf(view, ask).ignoresMembers) return [];
-  const { partition } = ask.app;
-  return tentatively(partition, (transaction) => {
-    for (const peer of asks.filter((each) => each !== ask)) {
-      const node = pickNode(partition.nodeIndex, peer, nodeFilterOf(view, peer));
-      if (node === undefined) break;
-      transaction.allocate(peer, node);
-    }
-    return tallyRefusals(view, ask);
-  });
+  const subject = subgang !== undefined && !asks.includes(ask) ? first : ask;
+  return describeRefusals(view, subject, asks) ?? describeOrder(view, ask);
 }
 
 function describeShortage(view: View, { askSet }: MemberEntry, shortage: Shortage): Obstacle {
