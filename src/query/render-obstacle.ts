@@ -277,6 +277,8 @@ function renderNoNode(obstacle: OfKind<"no-node">): string {
 
 function renderRefusals({ reasons, isDueToPeer }: OfKind<"refused">): string {
   const each = reasons.map(({ reason, nodes }) => `${count(nodes, "node")}: ${reason}`);
-  const refusal = `no node with free capacity meets its constraints (${each.join("; ")})`;
+  // The node of a placeholder may be the only one that was tried, and it has no free capacity.
+  const details = each.length > 0 ? ` (${each.join("; ")})` : "";
+  const refusal = `no node with free capacity meets its constraints${details}`;
   return isDueToPeer ? `another member of its gang cannot be placed: ${refusal}` : refusal;
 }

@@ -280,3 +280,9 @@ test.each([
 ])("%i ms is shown as %s", (durationMs, text) => {
   expect(renderDuration(durationMs)).toBe(text);
 });
+
+test("a refusal without reasons has no empty parentheses", () => {
+  expect(renderObstacle({ kind: "refused", reasons: [] })).toBe(
+    "no node with free capacity meets its constraints",
+  );
+});
