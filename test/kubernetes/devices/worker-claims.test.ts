@@ -21,6 +21,7 @@ import {
   merge,
   object,
   pod,
+  runningOn,
 } from "../support/objects.js";
 import { exclusiveGroup, group, inGroup } from "../support/operator-pods.js";
 
@@ -83,6 +84,23 @@ test("an exclusive leader goes to the rack that has its worker's kind of device"
     leaderOf("p", inGroup("p"), exclusiveGroup("p")),
   );
   expect(cluster.wait(3000).nodesOf("p")).toBe("b1");
+});
+
+test("a new leader of ganger holds a node that has the worker's kind of device", () => {
+  const [large, small] = [withAttributes({ model: "large" }), withAttributes({ model: "small" })];
+  const claim = gpus(1, where('model == "large"'));
+  const cluster = new DeviceCluster(
+    ...gpuNode("a1", [small]),
+    ...gpuNode("b1", [large]),
+    ...gpuNode("c1", [small]),
+    claimingSet,
+    claimTemplate("worker", claim),
+    podGroupOf("p"),
+    leaderOf("p", inGroup("p"), runningOn("a1")),
+  );
+  cluster.add(...claimingPod("other", claim)).wait(3000);
+  cluster.add(...claimingPod("p-1", claim, inGroup("p"), memberOf("p", 1))).wait(3000);
+  expect([cluster.nodesOf("p-1"), cluster.nodesOf("other")]).toEqual(["b1", ""]);
 });
 
 test("a leader waits while the claims of its workers exceed the quota", () => {

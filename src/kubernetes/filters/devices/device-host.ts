@@ -33,6 +33,9 @@ export function deviceHost(book: ClusterBook): ConditionsHost {
         const expected = expectedClaimConditions(book, ask, (each) => isPresent(each, sites));
         return expected ?? placeholderConditions(book, ask);
       }
+      // The core gives the parts of a hold an empty key.
+      if (ask.key === "" && !inventory.isEmpty)
+        return expectedClaimConditions(book, ask, (each) => isPresent(each, sites));
       const pod = allNeeds.size === 0 ? undefined : findMember(book, ask);
       const needs = pod && allNeeds.get(pod);
       if (!pod || !needs) return null;

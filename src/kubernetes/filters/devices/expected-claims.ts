@@ -1,7 +1,7 @@
 import type { AskedMember, Conditions, Site } from "../../../core/contract/host.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import { findWorkerClaims } from "../../cache/devices/worker-claims.js";
-import type { Pod } from "../../cache/entries.js";
+import { findFirst, type Pod } from "../../cache/entries.js";
 import { allocate } from "../../devices/allocate.js";
 import type { Usage } from "../../devices/usage.js";
 import { freedOn, sharesOf } from "./device-plan.js";
@@ -16,7 +16,7 @@ export function expectedClaimConditions(
   isPresent: (pod: Pod) => boolean,
 ): Conditions | null {
   const slots = book.applications.get(ask.applicationID)?.submission?.placeholders;
-  const uid = slots?.get(ask.key)?.claimsLike;
+  const uid = slots?.get(ask.key)?.claimsLike ?? findRunningLeader(book, ask);
   const model = uid === undefined ? undefined : book.pods.get(uid);
   if (model === undefined) return null;
   const own = book.devices.needs.get(model)?.claims.filter(({ isGenerated }) => isGenerated) ?? [];
@@ -36,4 +36,11 @@ export function expectedClaimConditions(
   };
   const ids = [own, expected].map((claims) => claims.map(({ compiled }) => compiled.id));
   return { key: JSON.stringify(["expected", uid, ids]), refuse };
+}
+
+/** A new leader of ganger holds the capacity of missing workers again, under an empty key. */
+function findRunningLeader(book: ClusterBook, ask: AskedMember): string | undefined {
+  const app = ask.key === "" ? book.applications.get(ask.applicationID) : undefined;
+  if (!app?.hasStarted) return undefined;
+  return findFirst(app, (pod) => Boolean(findWorkerClaims(book.devices, pod)?.claims.length))?.uid;
 }
