@@ -3,6 +3,7 @@ import type { Change } from "../cache/change.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
 import { readTemplate } from "../objects/devices/read-device-claim.js";
 import { findController } from "../objects/parsing/object-meta.js";
+import { withStableClaim } from "./older-claims.js";
 import type { KubernetesObject } from "./read-objects.js";
 
 const apiVersion = "resource.k8s.io/v1";
@@ -17,9 +18,10 @@ const computeDomain = z.object({
  * @param existing  the objects that the cluster already has
  */
 export function withDeviceClaims(
-  objects: readonly KubernetesObject[],
+  given: readonly KubernetesObject[],
   existing: readonly KubernetesObject[],
 ): readonly KubernetesObject[] {
+  const objects = given.map(withStableClaim);
   if (!objects.some(hasClaims)) return objects;
   const templates = new Map([...existing, ...objects].flatMap(templatesIn));
   const exported = objects.filter(({ kind }) => kind === "ResourceClaim");
@@ -53,7 +55,7 @@ function keyOf({ metadata }: KubernetesObject, name: string | undefined): string
 
 function templatesIn(object: KubernetesObject): (readonly [string, object])[] {
   if (object.kind === "ResourceClaimTemplate")
-    return [[keyOf(object, object.metadata?.name), readTemplate(object)]];
+    return [[keyOf(object, object.metadata?.name), readTemplate(withStableClaim(object))]];
   const domain = object.kind === "ComputeDomain" ? computeDomain.safeParse(object).data : undefined;
   if (domain === undefined) return [];
   const requests = [{ name: "channel", exactly: { deviceClassName: channelClass } }];

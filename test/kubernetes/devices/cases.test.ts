@@ -1,17 +1,13 @@
 import { describe, expect, test } from "vitest";
-import { OfflineCluster } from "../../../src/kubernetes/exports/offline-cluster.js";
-import { readItems } from "../../../src/kubernetes/exports/read-objects.js";
 import { waitingPods } from "../../../src/kubernetes/reconcile/waiting-pods.js";
-import { decodeConfig } from "../../../src/protocol/config/index.js";
 import type { Json } from "../bed/api.js";
-import { DeviceCluster, deviceQueueFile } from "../support/device-cluster.js";
+import { DeviceCluster } from "../support/device-cluster.js";
 import {
   allocatedOn,
   bareNode,
   cel,
   claimingPod,
   claimingPods,
-  claimTemplate,
   deviceClaim,
   deviceClass,
   fromTemplate,
@@ -39,6 +35,7 @@ import {
   rack,
   runningOn,
 } from "../support/objects.js";
+import { nodesIn, offline } from "../support/offline-devices.js";
 
 const nodes = [
   ...["a1", "a2", "b1", "b2"].map((name) => bareNode(name)),
@@ -334,18 +331,6 @@ const cases: Record<string, [objects: Json[], nodes: string, reason?: RegExp]> =
   ],
 };
 
-function offline(...objects: Json[]): OfflineCluster {
-  const [read, decoded] = [readItems(objects), decodeConfig(deviceQueueFile)];
-  if (!read.ok || !decoded.ok) throw new Error(JSON.stringify([read, decoded]));
-  return new OfflineCluster(decoded.config, read.objects, "ganger");
-}
-
-function nodesIn({ shim }: OfflineCluster): string {
-  const own = [...shim.book.pods.values()].filter(({ facts }) => facts.name.startsWith("train"));
-  const names = own.flatMap(({ held }) => (held.as === "allocation" ? held.nodeName : []));
-  return names.sort().join(" ");
-}
-
 describe.for(Object.entries(cases))("%s", ([, [objects, expected, reason]]) => {
   const last = objects.filter(({ kind }) => kind === "Pod").at(-1).metadata.name;
 
@@ -361,38 +346,5 @@ describe.for(Object.entries(cases))("%s", ([, [objects, expected, reason]]) => {
     const waiting = waitingPods(cluster.shim, cluster.now).find(({ name }) => name === last);
     expect(nodesIn(cluster)).toBe(expected);
     expect(waiting?.sentence ?? "").toMatch(reason ?? /^$/);
-  });
-});
-
-describe("D-16 offline", () => {
-  test("claims come from templates and ComputeDomains", () => {
-    const channel = { resourceClaimTemplate: { name: "channel" } };
-    const cluster = offline(
-      ...nodes,
-      gpuClass,
-      deviceClass("compute-domain-default-channel.nvidia.com", "channels"),
-      slice("a2", 1),
-      slice("b2", 1, { driver: "channels" }),
-      claimTemplate("gpu", gpus(1)),
-      object("resource.nvidia.com/v1beta1", "ComputeDomain", "domain", { spec: { channel } }),
-      ...pods("train-a", 2, fromTemplate("gpu")),
-      ...pods("train-b", 2, fromTemplate("channel")),
-    );
-    expect([nodesIn(cluster), cluster.warnings]).toEqual(["a2 b2", []]);
-  });
-
-  test("a copied node has devices of its own", () => {
-    const cluster = offline(
-      gpuClass,
-      ...nodes,
-      slice("a1", 2),
-      ...claimingPods("train", 3, gpus(2)),
-    );
-    cluster.shim.react(cluster.planNodes("a1", 1) ?? [], cluster.now);
-    expect(nodesIn(cluster)).toBe("a1 a1-new-1");
-  });
-
-  test("an export without the objects for its claims gets a warning", () => {
-    expect(offline(...nodes, pod("train", using("x"))).warnings.join()).toMatch(/resourceslices/);
   });
 });
