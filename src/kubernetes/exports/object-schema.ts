@@ -2,6 +2,7 @@ import * as z from "zod";
 import { isPlainObject } from "../../protocol/plain-object.js";
 import { findResource, resources as knownKinds } from "../cache/resources.js";
 import { InvalidObject } from "../objects/parsing/parse-object.js";
+import { withStableClaim } from "./older-claims.js";
 
 // No API server has validated a file, so the types of the fields that are read are checked here.
 // Every field is optional, and unknown fields are allowed.
@@ -154,7 +155,7 @@ export function findObjectError(item: unknown): string | undefined {
   if (issue !== undefined) return `${subject}: ${issue.path.join(".")} must be ${issue.message}`;
   try {
     // The readers of the other kinds have their own schemas.
-    if (!schemas.has(kind)) findResource(item)?.changed(item, "");
+    if (!schemas.has(kind)) findResource(item)?.changed(withStableClaim(item), "");
     return undefined;
   } catch (error) {
     if (error instanceof InvalidObject) return `${subject}: ${error.message}`;

@@ -48,6 +48,8 @@ describe("D-16 offline", () => {
       pod("train-b", using("own")),
     );
     expect(nodesIn(cluster)).toBe("a1 b1");
+    const invalid = claimTemplate("bad", { requests: [{ ...devices.requests[0], count: "2" }] });
+    expect(() => offline(older(invalid))).toThrow(/ResourceClaimTemplate bad: .*count/);
   });
 
   test("a copied node has devices of its own", () => {
