@@ -57,52 +57,80 @@ export async function main(args: string[]): Promise<void> {
     console.log(`Pods bound per second, everything on ${cpus().length} cores:\n`);
     print("", [...chosen.map(({ name }) => name), "bindings alone"]);
     for (const workload of workloads.filter(({ name }) => name.includes(values.case))) {
-      const rates = await measureAll(bed, workload, chosen, values.runs);
+      const results = await measureAll(bed, workload, chosen, values.runs);
       print(
         workload.name,
-        rates.map((all) => `${median(all)} (${all.join(" ")})`),
+        results.map((all) => summarize(all.map(({ rate }) => rate))),
       );
+      const totals = results.slice(0, -1).map((all) => all.flatMap(({ totalMs }) => totalMs ?? []));
+      if (workload.exists) print("  ms from start to end", totals.map(summarize));
     }
   } finally {
     await bed.stop();
   }
 }
 
-/** The rates of each side, then those of bare bindings: all take turns, so that noise meets all. */
+/**
+ * The results of each side, then those of bare bindings. All take turns, so that noise meets all,
+ * and each run begins with another one, so that none always follows the same predecessor.
+ */
 async function measureAll(bed: Bed, workload: Workload, chosen: readonly Side[], runs: number) {
-  const rates: number[][] = [...chosen.map(() => []), []];
+  const results: Result[][] = [...chosen.map(() => []), []];
   for (let run = 0; run < runs; run++) {
-    for (const [i, side] of chosen.entries()) {
-      rates[i]?.push(Math.round(await measureSide(bed, workload, side)));
+    const order = [...results.keys()].map((i) => (i + run) % results.length);
+    for (const i of run % 2 === 0 ? order : order.reverse()) {
+      const side = chosen[i];
+      results[i]?.push(
+        await (side ? measureSide(bed, workload, side) : measureBare(bed, workload)),
+      );
     }
-    rates.at(-1)?.push(Math.round(await measureBindings(bed.api, podsOf(workload, "nobody"))));
-    console.error(`${workload.name}, run ${run + 1}: ${rates.map((all) => all.at(-1)).join(" ")}`);
-    await removePods(bed.api);
+    const rates = results.map((all) => Math.round(all.at(-1)?.rate ?? 0));
+    console.error(`${workload.name}, run ${run + 1}: ${rates.join(" ")}`);
   }
-  return rates;
+  return results;
 }
 
-async function measureSide(bed: Bed, workload: Workload, side: Side): Promise<number> {
+/**
+ * Pods per second and, for existing pods, the time from a scheduler's start to its last binding.
+ */
+interface Result {
+  readonly rate: number;
+  readonly totalMs?: number;
+}
+
+async function measureBare({ api }: Bed, workload: Workload): Promise<Result> {
+  const rate = await measureBindings(api, podsOf(workload, "nobody"));
+  await removePods(api);
+  return { rate };
+}
+
+async function measureSide(bed: Bed, workload: Workload, side: Side): Promise<Result> {
   let scheduler: ChildProcess | undefined;
+  let startedAt = 0;
   const start = async (): Promise<void> => {
+    startedAt = performance.now();
     scheduler = await side.start(bed);
   };
   try {
-    if (workload.exists)
-      return await measureExisting(bed.api, podsOf(workload, side.schedulerName), start);
+    if (workload.exists) {
+      const rate = await measureExisting(bed.api, podsOf(workload, side.schedulerName), start);
+      return { rate, totalMs: performance.now() - startedAt };
+    }
     await start();
     // The first pod waits until the scheduler has read the cluster.
     await measurePods(bed.api, podsOf({ name: "", gangs: 1, members: 1 }, side.schedulerName));
     await removePods(bed.api);
-    return await measurePods(bed.api, podsOf(workload, side.schedulerName));
+    return { rate: await measurePods(bed.api, podsOf(workload, side.schedulerName)) };
   } finally {
     if (scheduler) await end(scheduler, "SIGKILL");
     await removePods(bed.api);
   }
 }
 
-function median(rates: readonly number[]): number {
-  return [...rates].sort((a, b) => a - b)[Math.floor(rates.length / 2)] ?? 0;
+/** The median, and then all values. */
+function summarize(values: readonly number[]): string {
+  const all = values.map(Math.round);
+  return `${[...all].sort((a, b) => a - b)[all.length >> 1]} (${all.join(" ")})`;
 }
 
 function print(name: string, cells: readonly string[]): void {
