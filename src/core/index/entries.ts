@@ -1,3 +1,4 @@
+import type { Mutable } from "../base/mutable.js";
 import type { Order } from "../base/order.js";
 import type { Table } from "../base/table.js";
 import type { Millis } from "../base/time.js";
@@ -51,8 +52,6 @@ interface Entry {
   /** Dirty: its row must be rebuilt at the next commit. */
   isDirty: boolean;
 }
-
-type Mutable<Row> = { -readonly [Field in keyof Row]: Row[Field] };
 
 /** One member: an ask, or the allocation that came of it. */
 export interface MemberEntry extends Entry, HostMember, MemberLifecycle, Preemptor<MemberEntry> {

@@ -14,8 +14,9 @@ export function exchangePlaces(
   { expected, members }: Application,
   isHeld: (key: string) => boolean,
 ): void {
-  const taken = [...(expected ?? [])].filter(([key, pod]) => pod.isConfirmed && !isHeld(key));
-  if (expected === undefined || taken.length === 0) return;
+  if (expected === undefined) return;
+  const taken = [...expected].filter(([key, pod]) => pod.isConfirmed && !isHeld(key));
+  if (taken.length === 0) return;
   const left = [...expected].filter(([key]) => isHeld(key));
   const counts = new Map<string, number>();
   const add = ({ facts }: Pick<ExpectedPod, "facts">, count: number): void =>
@@ -23,13 +24,13 @@ export function exchangePlaces(
   // A terminating member will have a place of its own.
   for (const pod of members) if (pod.held.as === "allocation") add(pod, 1);
   for (const [, pod] of left) add(pod, 1);
-  const excessOf = ({ facts }: ExpectedPod): number =>
+  const surplusOfJob = ({ facts }: ExpectedPod): number =>
     (counts.get(jobKeyOf(facts)) ?? 0) -
     (book.jobs.get(jobKeyOf(facts))?.size ?? Number.POSITIVE_INFINITY);
   for (const [key, spare] of left) {
-    if (excessOf(spare) <= 0) continue;
+    if (surplusOfJob(spare) <= 0) continue;
     const at = taken.findIndex(
-      ([, pod]) => excessOf(pod) < 0 && isSame(pod.facts.resources, spare.facts.resources),
+      ([, pod]) => surplusOfJob(pod) < 0 && isSame(pod.facts.resources, spare.facts.resources),
     );
     const [, heir] = (at < 0 ? undefined : taken.splice(at, 1)[0]) ?? [];
     if (heir === undefined) continue;

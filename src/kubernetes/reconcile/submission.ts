@@ -42,7 +42,8 @@ export function planSubmission(
     ? first
     : (findFirst(app, (pod) => pod.nodeName !== null) ?? first);
   const kept = app.hasStarted ? app.submission : null;
-  const started = app.hasStarted ? findStartedQueue(app) : undefined;
+  const started =
+    app.hasStarted && kept?.queueName === undefined ? findStartedQueue(app) : undefined;
   const queueName =
     kept?.queueName ?? (started ? started.queueName : requestedQueueOf(book, owner));
   const user = kept?.user ?? JSON.stringify(owner.ugi);

@@ -46,3 +46,8 @@ export function findWorkerClaims(
     counts: requests.map((each) => classes.leastFor(each)).reduce(plus, {}),
   };
 }
+
+/** Whether a pod is a leader whose workers are known to have claims. */
+export function leadsClaimants(devices: DeviceCache, pod: PodFacts): boolean {
+  return Boolean(findWorkerClaims(devices, pod)?.claims.length);
+}

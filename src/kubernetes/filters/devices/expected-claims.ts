@@ -1,6 +1,6 @@
 import type { AskedMember, Conditions, Site } from "../../../core/contract/host.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
-import { findWorkerClaims } from "../../cache/devices/worker-claims.js";
+import { findWorkerClaims, leadsClaimants } from "../../cache/devices/worker-claims.js";
 import { findFirst, type Pod } from "../../cache/entries.js";
 import { allocate } from "../../devices/allocate.js";
 import type { Usage } from "../../devices/usage.js";
@@ -42,5 +42,5 @@ export function expectedClaimConditions(
 function findRunningLeader(book: ClusterBook, ask: AskedMember): string | undefined {
   const app = ask.key === "" ? book.applications.get(ask.applicationID) : undefined;
   if (!app?.hasStarted) return undefined;
-  return findFirst(app, (pod) => Boolean(findWorkerClaims(book.devices, pod)?.claims.length))?.uid;
+  return findFirst(app, (pod) => leadsClaimants(book.devices, pod))?.uid;
 }

@@ -1,4 +1,5 @@
 import { firstAnswer } from "../../../constraints/first-answer.js";
+import type { Mutable } from "../../../core/base/mutable.js";
 import type { Millis } from "../../../core/base/time.js";
 import { fieldKeys } from "../parsing/field-keys.js";
 import { findController, findText, type ObjectMeta } from "../parsing/object-meta.js";
@@ -38,8 +39,6 @@ export interface Membership extends Startup {
   readonly gangDefaults?: DisruptionPolicy & { readonly topology?: TopologyRequest };
 }
 
-type Writable<Value> = { -readonly [Key in keyof Value]: Value[Key] };
-
 /** Reads the gang declarations of a pod. Of several, the first in the documented order applies. */
 export function readMembership(pod: PodObject, refuse: Report, warn: Report): Membership {
   const { metadata = {} } = pod;
@@ -49,7 +48,7 @@ export function readMembership(pod: PodObject, refuse: Report, warn: Report): Me
     findText(labels, "kai.scheduler/queue") ??
     findText(labels, "kueue.x-k8s.io/queue-name");
   // This runs for each update of each pod, and assignments are faster than spreads.
-  const group: Writable<Membership> = readGroup(pod, refuse, warn);
+  const group: Mutable<Membership> = readGroup(pod, refuse, warn);
   if (flatQueueName) group.flatQueueName = flatQueueName;
   const isMember = group.gang !== null || group.taskGroupName !== null;
   const podSet = readPodSet(metadata, isMember ? refuse : warn);

@@ -40,11 +40,6 @@ export function withClaimsOf(
   return { size: total, ...(isAlike && { claimsLike: facts.uid }) };
 }
 
-/** Whether a pod is a leader whose workers are known to have claims. */
-export function leadsClaimants({ devices }: ClusterBook, pod: PodFacts): boolean {
-  return Boolean(findWorkerClaims(devices, pod)?.claims.length);
-}
-
 /** Warns if the missing workers of a leader may have claims for which nothing is held. */
 export function warnOfUnknownClaims(
   { devices, isOffline }: ClusterBook,

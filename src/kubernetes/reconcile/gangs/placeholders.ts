@@ -2,13 +2,14 @@ import type { Request } from "../../../core/contract/input.js";
 import { excessOf, isZero, typesOf } from "../../../core/model/resources/resources.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import { seatOf } from "../../cache/deprecated-fields.js";
+import { leadsClaimants } from "../../cache/devices/worker-claims.js";
 import { type Application, firstOf } from "../../cache/entries.js";
 import { isSchedulable } from "../../cache/pod-state.js";
 import type { PlaceholderSlot } from "../../cache/submission.js";
 import type { TaskGroup } from "../../objects/declarations/gang.js";
 import type { Report } from "../../objects/parsing/read-amounts.js";
 import { placeholderName } from "../../objects/pods/placeholder-pod.js";
-import { leadsClaimants, withClaimsOf } from "./claimed-devices.js";
+import { withClaimsOf } from "./claimed-devices.js";
 import { findFollowers } from "./deferred-members.js";
 import type { Minimum } from "./minimum.js";
 
@@ -48,7 +49,8 @@ export function planSlots(
     const { name: taskGroupName, minResource: size } = group;
     const peers = pods.filter((pod) => pod.taskGroupName === taskGroupName);
     const claimant =
-      pods.find((pod) => leadsClaimants(book, pod)) ?? peers.find((pod) => pod.devices?.claims);
+      pods.find((pod) => leadsClaimants(book.devices, pod)) ??
+      peers.find((pod) => pod.devices?.claims);
     const sized = claimant ? withClaimsOf(book, claimant, size, size) : { size };
     const isVirtual =
       avoidsPods ||

@@ -49,7 +49,7 @@ export function planTree(
     total: noResources,
     hasStarted,
     hasSuccesses: tree.successes.size > 0,
-    findGaps: () => gapsOfTree(book, tree),
+    findGaps: () => gapsOfTree(book, tree, isPresent),
   });
   return {
     gang,

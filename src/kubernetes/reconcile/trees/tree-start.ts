@@ -24,9 +24,8 @@ export function hasPossibleMinimum(book: ClusterBook, app: Application): boolean
 }
 
 /** What a started tree lacks for its minimum, in the groups that it needs or that have begun. */
-export function gapsOfTree(book: ClusterBook, tree: GroupTree): Gaps {
+export function gapsOfTree(book: ClusterBook, tree: GroupTree, isPresent: PodTest): Gaps {
   if (hasMinimum(book, tree, (pod) => isRunning(book, pod))) return { pending: [], missing: [] };
-  const isPresent = testOf(book, tree, (pod) => isRunning(book, pod) || isSchedulable(book, pod));
   const all = podsWithin(tree.root).filter(isPresent);
   const missingIn = ({ pods, minMember, children, minGroups }: GroupNode): readonly PodFacts[] => {
     const own = pods.filter(isPresent);
