@@ -114,11 +114,17 @@ export function matchHeldPlaces({
 
 /**
  * The held places that are a demand's own to use. A new start of a gang with a remainder replaces
- * them all.
+ * them all. A single ask may use any place of its size, since its filters may refuse the first.
  */
 export function placesFor(demand: Demand): MemberEntry[] {
-  if (demand.app.held === null || demand.remainder !== undefined) return heldPlacesOf(demand.app);
-  return [...matchHeldPlaces(demand).values(), ...heldPlacesOf(demand.app, "remainder")];
+  const { app, asks, first, remainder } = demand;
+  if (app.held === null || remainder !== undefined) return heldPlacesOf(app);
+  const matched = [...matchHeldPlaces(demand).values()];
+  const isAlike = (place: MemberEntry): boolean =>
+    place.size.key === first.size.key && suits(place, first, "fits");
+  const hasChoice = asks.length === 1 && matched.some(isAlike);
+  const others = hasChoice ? heldPlacesOf(app, "replacement").filter(isAlike) : [];
+  return [...new Set([...matched, ...others]), ...heldPlacesOf(app, "remainder")];
 }
 
 /** Uses up what was held for an ask that now gets a node, so that it counts only once. */
@@ -168,7 +174,7 @@ export function shrinkRemainder(
 /**
  * A member of the same task group may be smaller than its place. A retry may have any size, such as
  * more memory. It is an ask that came after the failure, in the same task group or, without one, in
- * an application of which nothing else runs.
+ * an application of which nothing else runs. A place without a task group suits a retry in any.
  */
 function suits(
   place: MemberEntry,
@@ -180,8 +186,8 @@ function suits(
     return match === "exact"
       ? group === other && shape.rank === place.shape.rank
       : (group ?? other) === (other ?? group);
-  if (match === "exact" || group !== other) return false;
-  if (group !== null && fitsInPlace(size, place)) return true;
+  if (match === "exact" || group !== (other ?? group)) return false;
+  if (other !== null && fitsInPlace(size, place)) return true;
   const isLater = shape.arrival > (app.held?.get(place)?.sequence ?? Number.POSITIVE_INFINITY);
   return (
     match === "retry" && isLater && (group !== null || app.realCount + app.placeholderCount === 0)
