@@ -75,6 +75,8 @@ export class ClusterBook extends CachedObjects {
   >();
   /** The applications that have `expected` pods. */
   readonly holding = new Set<Application>();
+  /** Gangs whose held places a new leader restores, with their stand-ins by key once asked for. */
+  readonly recovering = new Map<Application, ReadonlyMap<string, PodFacts> | null>();
   /** Workloads whose pods declare no gang although they usually do, by their description. */
   readonly workloads = {
     pods: new MultiMap<string, Pod>(),

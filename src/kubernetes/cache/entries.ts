@@ -72,6 +72,8 @@ export interface ExpectedPod {
   readonly facts: PodFacts;
   /** Absent: consolidation has moved it. */
   readonly lostAt?: Millis;
+  /** Its loss was not observed, so `facts` are those of a pod that is probably like it. */
+  readonly isInferred?: boolean;
   /** Whether its Job was in the cache at that time. */
   readonly hadJob?: boolean;
   /** The allocations of its claims, whose devices are kept for the replacement. */

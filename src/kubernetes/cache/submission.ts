@@ -24,6 +24,8 @@ export interface Submission {
   hasBound: boolean;
   /** All its placed members are being evicted; their replacements wait for the next attempt. */
   isDraining: boolean;
+  /** A new leader has found a gang without running pods or without its PodGroup, so has no plan. */
+  readonly isUndeclared?: boolean;
   /** Its leader or driver has succeeded, so no lost member will be replaced. */
   isFinishing?: boolean | undefined;
 }
@@ -42,6 +44,8 @@ export interface GangPlan {
   readonly worker?: Pod;
   /** What a new leader holds for members that do not exist yet. */
   readonly hold?: UpdateGang["hold"];
+  /** That hold covers all the members that its minimum lacks. */
+  readonly awaitsLaterMembers?: boolean;
   readonly slots: readonly PlaceholderSlot[];
   /** The resources of the minimum. */
   readonly total: Resources;

@@ -10,6 +10,8 @@ import type { GangPlan } from "../cache/submission.js";
 import { operatorKeys } from "../objects/declarations/operators.js";
 import { hasSucceeded, type PodFacts } from "../objects/pods/read-pod.js";
 import { exchangePlaces } from "./exchange-places.js";
+import { findLastGang } from "./gangs/find-gang.js";
+import { findLackingMembers } from "./gangs/lacking-members.js";
 import { minResourcesOf } from "./gangs/min-resources.js";
 import { restartMs } from "./gangs/wait.js";
 import { release } from "./pod-requests.js";
@@ -21,10 +23,10 @@ import { hasPossibleMinimum } from "./trees/tree-start.js";
 // expectation once the evidence is gone, because a held place idles for up to five minutes.
 
 /**
- * KubeRay replaces a deleted worker at once, so one without a successor by then was scaled away.
- * This allows for a change of the operator's leader.
+ * Operators replace a deleted pod at once, so a Ray worker without a successor by then was scaled
+ * away. This allows for a change of the operator's leader.
  */
-const rayReplacementMs = 30_000;
+const promptReplacementMs = 30_000;
 
 /**
  * Releases the members of a gang that have ended since the last reconciliation. Their places are
@@ -36,38 +38,85 @@ export function releaseEndedMembers(
   app: Application,
   ended: readonly Pod[],
 ): readonly Request[] {
-  const plan = app.submission?.plan;
-  if (app.submission && ended.some(({ facts }) => endsRun(facts)))
-    app.submission.isFinishing = true;
-  const lost = ended.filter((pod) => isLost(book, pod));
-  const held = new Set<Pod>();
-  const updates: Request[] = [];
-  if (plan && lost.length > 0) {
-    const needFor = shortfallCounter(book, app, plan);
-    const deadlineOf = deadlines(book, app);
-    for (const pod of lost) {
-      const { facts } = pod;
-      const holds = book.devices.lastHolds.get(pod);
-      const expected = { facts, holds, lostAt: book.now, hadJob: book.jobs.has(jobKeyOf(facts)) };
-      if (deadlineOf(expected) <= book.now) continue;
-      const need = needFor(facts);
-      if (facts.isLeaving && need === "none") continue;
-      if (facts.isLeaving && need === "other group") {
-        // A place would suit only a member of the same task group.
-        const hold = { resources: facts.resources, durationMs: restartMs };
-        updates.push({ kind: "updateGang", applicationID: app.id, gang: plan.declaration, hold });
-      } else {
-        app.expected = (app.expected ?? new Map()).set(facts.uid, expected);
-        held.add(pod);
-      }
-    }
-  }
+  const { submission } = app;
+  if (submission && ended.some(({ facts }) => endsRun(facts))) submission.isFinishing = true;
+  const isGang = submission?.plan || submission?.isUndeclared;
+  const lost = isGang ? ended.filter((pod) => isLost(book, pod)) : [];
+  const moves = lost.length === 0 ? [] : expectReplacements(book, app, lost);
   const releases = ended.map((pod) => {
     const request = release(pod);
     pod.held = nothing;
-    return held.has(pod) ? { ...request, replacementExpected: true } : request;
+    const isHeld = lost.length > 0 && app.expected?.get(pod.facts.uid)?.lostAt !== undefined;
+    return isHeld ? { ...request, replacementExpected: true } : request;
   });
-  return [...releases, ...updates];
+  return [...moves, ...releases];
+}
+
+/**
+ * Notes for whom the place of each lost pod is held. That may be another member: a pod that was
+ * replaced while it terminated may have taken the node that another Job or task group needed.
+ */
+function expectReplacements(
+  book: ClusterBook,
+  app: Application,
+  lost: readonly Pod[],
+): readonly Request[] {
+  const plan = app.submission?.plan;
+  const needFor = plan ? shortfallCounter(book, app, plan) : () => "own group";
+  const deadlineOf = deadlines(book, app);
+  const expect = (pod: ExpectedPod): void => {
+    app.expected = (app.expected ?? new Map()).set(pod.facts.uid, pod);
+  };
+  const spare: PodFacts[] = [];
+  const ungrouped: string[] = [];
+  for (const pod of lost) {
+    const { facts } = pod;
+    const own = { ...lossOf(book, facts), holds: book.devices.lastHolds.get(pod) };
+    const need = deadlineOf(own) > book.now ? needFor(facts) : undefined;
+    if (need === undefined || (facts.isLeaving && need === "none")) spare.push(facts);
+    else expect(own);
+    if (facts.isLeaving && need === "other group") ungrouped.push(facts.uid);
+  }
+  const heirs = spare.length > 0 ? inferLosses(book, app) : [];
+  for (const [i, { uid, nodeName }] of spare.entries()) {
+    const heir = heirs[i];
+    if (heir === undefined) break;
+    expect({ ...heir, facts: { ...heir.facts, uid, nodeName } });
+    ungrouped.push(uid);
+  }
+  if (!plan || ungrouped.length === 0) return [];
+  // The update restores the declared minimums, which successes may have lowered.
+  app.isStale = true;
+  // A place outside all task groups suits a member of any.
+  const members = ungrouped.map((allocationKey) => ({ allocationKey, taskGroupName: "" }));
+  return [{ kind: "updateGang", applicationID: app.id, gang: plan.declaration, members }];
+}
+
+/** The members that a gang lacks without a place, as far as their controllers will create them. */
+export function inferLosses(book: ClusterBook, app: Application): readonly ExpectedPod[] {
+  const lacking = findLackingMembers(book, app).filter(({ controller }) => controller);
+  if (lacking.length === 0) return [];
+  const deadlineOf = deadlines(book, app);
+  return lacking
+    .map((like) => ({ ...lossOf(book, { ...like, isLeaving: true }), isInferred: true }))
+    .filter((lost) => deadlineOf(lost) > book.now);
+}
+
+function lossOf({ now, jobs }: ClusterBook, facts: PodFacts): ExpectedPod {
+  return { facts, lostAt: now, hadJob: jobs.has(jobKeyOf(facts)) };
+}
+
+/**
+ * Whether the previous leader may have held places for an application with bound pods. It held none
+ * for a victim, which shows by the pod that is nominated to its node.
+ */
+export function mayHaveHeldPlaces(book: ClusterBook, app: Application): boolean {
+  if (!app.isGang || !app.hasStarted) return false;
+  const isVictim = ({ facts, releaseType }: Pod): boolean =>
+    releaseType !== null ||
+    (facts.isLeaving &&
+      [...book.nominated.get(facts.nodeName ?? "")].some((pod) => pod.application !== app));
+  return ![...app.members].some(isVictim) && findLastGang(book, app) !== null;
 }
 
 /** A pod that the book still has, under the same UID, has only moved to another application. */
@@ -84,12 +133,12 @@ function endsRun(facts: PodFacts): boolean {
 
 /**
  * Tells for one lost pod after another whether a minimum, of members or resources, lacks it. "Other
- * group": it was replaced while it terminated, on the node that another task group needed.
+ * group": its own task group is complete, and another is not.
  */
 function shortfallCounter(
   book: ClusterBook,
   app: Application,
-  { declaration, groupOf, isTree }: GangPlan,
+  { declaration, groupOf }: GangPlan,
 ): (pod: PodFacts) => "none" | "own group" | "other group" {
   const present = [
     ...[...app.members].filter((pod) => isPlaced(book, pod)),
@@ -115,7 +164,7 @@ function shortfallCounter(
     const isNeeded = lackingInTotal-- > 0 || isStated;
     if (count > 0) return "own group";
     if (!isNeeded) return "none";
-    return !isTree && [...lacking.values()].some((each) => each > 0) ? "other group" : "own group";
+    return [...lacking.values()].some((each) => each > 0) ? "other group" : "own group";
   };
 }
 
@@ -131,7 +180,7 @@ function deadlines(book: ClusterBook, app: Application): (pod: ExpectedPod) => M
   let lastLossAt = Number.NEGATIVE_INFINITY;
   for (const { lostAt = lastLossAt } of app.expected?.values() ?? [])
     lastLossAt = Math.max(lastLossAt, lostAt);
-  return ({ facts, lostAt = now, hadJob }) => {
+  return ({ facts, lostAt = now, hadJob, isInferred }) => {
     const key = jobKeyOf(facts);
     const job = jobs.get(key);
     if (isFinishing || job?.stoppedBy === "suspension") return now;
@@ -143,9 +192,15 @@ function deadlines(book: ClusterBook, app: Application): (pod: ExpectedPod) => M
     if (key !== "" && !isInJobSet && (hadJob || job !== undefined)) return now;
     // Without permission to read Jobs, a failure is taken to be retried.
     if (key !== "" && !hadJob && !facts.isLeaving) return Number.POSITIVE_INFINITY;
-    const isScaledAway = hasOptionalGroups && !groups.has(plan.groupOf(facts));
-    if (staying.length > 0 && !isScaledAway)
-      return mayBeRayScaleDown(facts) ? lostAt + rayReplacementMs : Number.POSITIVE_INFINITY;
+    const isScaledAway = hasOptionalGroups && !isInferred && !groups.has(plan.groupOf(facts));
+    if (staying.length > 0 && !isScaledAway) {
+      // A Job of a JobSet may be in its back-off, and a restart waits for terminating pods.
+      const isPrompt = isInferred
+        ? !isInJobSet && members.length === staying.length
+        : mayBeRayScaleDown(facts);
+      const since = isInferred ? Math.max(lostAt, lastLossAt) : lostAt;
+      return isPrompt ? since + promptReplacementMs : Number.POSITIVE_INFINITY;
+    }
     const mayRestart = key === "" ? /^(?!Pod\/)./.test(facts.controller ?? "") : isInJobSet;
     if (!mayRestart) return now;
     return members.length > staying.length && !isScaledAway
@@ -183,7 +238,7 @@ export function reviewHeldPlaces(book: ClusterBook, app: Application): readonly 
     if (deadline > book.now) book.timers.add(app, deadline);
     else {
       expected.delete(uid);
-      if (expiresAt > book.now) requests.push(withdrawal(app, uid));
+      if (expiresAt > book.now) requests.push(releasePlace(app, uid, false));
     }
   }
   if (expected.size === 0) app.expected = undefined;
@@ -191,12 +246,17 @@ export function reviewHeldPlaces(book: ClusterBook, app: Application): readonly 
   return requests;
 }
 
-function withdrawal({ id }: Application, allocationKey: string): Request {
+/** Releases a member that has no pod, or withdraws the place that it has left. */
+export function releasePlace(
+  { id }: Application,
+  allocationKey: string,
+  replacementExpected: boolean,
+): Request {
   return {
     kind: "releaseAllocation",
     applicationID: id,
     allocationKey,
     terminationType: "STOPPED_BY_RM",
-    replacementExpected: false,
+    replacementExpected,
   };
 }

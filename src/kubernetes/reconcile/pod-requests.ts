@@ -28,6 +28,13 @@ export function placeholderAsk(book: ClusterBook, owner: PodFacts, slot: Placeho
   };
 }
 
+/** Asks for the capacity of a lost member, outside all task groups and without preemption. */
+export function standInAsk(book: ClusterBook, like: PodFacts): Request {
+  const { applicationID, uid: allocationKey, resources: resourceAsk } = like;
+  const priority = priorityOf(book, like, false, false);
+  return { kind: "ask", applicationID, allocationKey, resourceAsk, ...priority };
+}
+
 /** Reports a bound pod as an allocation of its application. */
 export function allocation(book: ClusterBook, pod: Pod, nodeID: string): Request {
   const { resources: resourcePerAlloc, isLeaving, deletionAt } = pod.facts;
@@ -78,6 +85,8 @@ export function taskGroupOf(
   submission: Submission | null | undefined,
   pod: PodFacts,
 ): string | null {
+  // Its group is not known yet, and a place that it leaves must suit its replacement.
+  if (submission?.isUndeclared && !pod.isPlaceholder) return null;
   return submission?.plan && !pod.isPlaceholder ? submission.plan.groupOf(pod) : pod.taskGroupName;
 }
 

@@ -7,7 +7,7 @@ import type { Submission } from "../cache/submission.js";
 import { countTiedSurplus } from "./gangs/minimum.js";
 import { releaseWrongSlots } from "./gangs/placeholders.js";
 import { beginStart, enforceStartDeadline } from "./gangs/start-deadline.js";
-import { reviewHeldPlaces } from "./held-places.js";
+import { mayHaveHeldPlaces, reviewHeldPlaces } from "./held-places.js";
 import { placeholderAsk } from "./pod-requests.js";
 import { type PlannedSubmission, planSubmission } from "./submission.js";
 import { canUpdate, setBlocker, updateSubmission } from "./update-submission.js";
@@ -38,6 +38,7 @@ function applyPlan(
   current: Submission | null,
 ): readonly Request[] {
   app.isStale = false;
+  if (current === null && mayHaveHeldPlaces(book, app)) book.recovering.set(app, null);
   const warnings: string[] = [];
   const { next, wait } = planSubmission(book, app, (warning) => warnings.push(warning));
   if (wait?.until != null) book.timers.add(app, wait.until);

@@ -80,7 +80,8 @@ export function planSubmission(
   const placeholders =
     slots.length === 0 ? null : new Map(slots.map((slot) => [slot.name, { ...slot }]));
   const blocker = wait?.reason ?? (planned?.isOptional ? null : rejection);
-  const state = { blocker, placeholders, hasBound: false, isDraining: false };
+  const isUndeclared = wait !== undefined && book.recovering.has(app);
+  const state = { blocker, placeholders, hasBound: false, isDraining: false, isUndeclared };
   return {
     next: { request, plan, queueName, user, runTimeLimitMs, ...state },
     ...(wait && { wait }),
@@ -118,6 +119,9 @@ function planStart(book: ClusterBook, app: Application, warn: Report): GangPlan 
   const backoff = hasRunningMember(book, app) ? undefined : book.backoffs.get(app);
   if (backoff !== undefined && backoff.until > book.now) return backoff;
   if (typeof gang === "string") return { reason: gang, until: null };
+  // The core would place no stand-in for a declared gang of which nothing runs.
+  if (book.recovering.has(app) && !hasRunningMember(book, app))
+    return { reason: "its earlier pods are still terminating", until: null };
   const isActive = (pod: Pod): boolean => isSchedulable(book, pod) || isRunning(book, pod);
   if ((app.isGang || !app.hasStarted) && ![...app.members].some(isActive))
     return { reason: "none of its pods can be scheduled yet", until: null };

@@ -126,6 +126,9 @@ function onAllocated(book: ClusterBook, app: Application, allocation: NewAllocat
   // It may have taken a held place, which must not count as well when another member is lost.
   if (app.expected !== undefined) book.dirty.applications.add(app);
   if (pod !== undefined) return notePlacement(book, pod, nodeID);
+  const standIn = app.expected?.get(allocationKey);
+  if (standIn !== undefined)
+    app.expected?.set(allocationKey, { ...standIn, facts: { ...standIn.facts, nodeName: nodeID } });
   const slot = app.submission?.placeholders?.get(allocationKey);
   if (slot === undefined) return;
   slot.nodeName = nodeID;

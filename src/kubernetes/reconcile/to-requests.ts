@@ -11,6 +11,7 @@ import { releaseEndedMembers } from "./held-places.js";
 import { reconcileApplication } from "./reconcile-application.js";
 import { reconcileNode } from "./reconcile-node.js";
 import { reconcilePod } from "./reconcile-pod.js";
+import { restorePlaces } from "./restore-places.js";
 import { regroup } from "./trees/regroup.js";
 
 /**
@@ -64,15 +65,16 @@ export function* reconcileInSteps(
   regroup(book);
   reconcileDevices(book);
   // An edited gang is declared without the members that have succeeded, so they go first.
-  const answers = [...book.answers.splice(0), ...releaseEndedPods(book)];
+  const answers = [...book.answers.splice(0), ...releaseEndedPods(book), ...restorePlaces(book)];
   // Unbound members of started gangs get a round of their own. After a restart in the middle of
   // binding, not even a pod of higher priority may take the capacity that was meant for them.
+  // The same holds for the places of their lost members.
   const started = yield* reconcileApplications(
     book,
     ({ hasStarted, state }) => hasStarted || state === "open",
   );
   const isLate = (pod: Pod) => isLateMember(book, pod);
-  const hasLateMembers = [...dirty.pods].some(isLate);
+  const hasLateMembers = book.recovering.size > 0 || [...dirty.pods].some(isLate);
   const others = hasLateMembers ? [] : yield* reconcileApplications(book, () => true);
   const pods = yield* reconcilePods(book, hasLateMembers ? isLate : () => true);
   const last = book.lastRequests.splice(0);

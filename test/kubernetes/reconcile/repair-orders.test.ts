@@ -1,8 +1,9 @@
-import { expect, test } from "vitest";
-import { pod, terminating } from "../support/objects.js";
+import { describe, expect, test } from "vitest";
+import { inQueue, pod, pods, terminating } from "../support/objects.js";
 import {
   bound,
   clusterOf,
+  exclusiveJob,
   group,
   inGroup,
   job,
@@ -21,8 +22,9 @@ test.each(titles)("in any order of changes, %s gets its nodes back", (title) => 
   expect(runs.filter(({ count }) => count !== 4)).toEqual([]);
 });
 
-test.each(titles)("if the scheduler restarts, %s does not run in part", (title) => {
+test.each(titles)("if the scheduler restarts, %s gets its nodes back", (title) => {
   const runs = seeds.map((seed) => playRepair(repairs[title], seed, true));
+  expect(runs.filter(({ count, isInferable }) => isInferable && count !== 4)).toEqual([]);
   expect(runs.filter(({ count }) => count !== 4 && count !== 0)).toEqual([]);
 });
 
@@ -74,4 +76,47 @@ test("a worker gets the node of a head whose successor runs elsewhere", () => {
     cluster.add(member("r-head-new"), member("r-3")).restart();
   });
   expect(bound(cluster.wait(1000).delete("Pod/r-head").wait(1000), "r-")).toBe(3);
+});
+
+test("a replacement takes its own Job's place while that of another Job is held", () => {
+  const member = (name, job) => jobSetPod(name, job, inGroup("set"), exclusiveJob(job));
+  const members = ["x", "y"].flatMap((name) => [0, 1].map((i) => member(`${name}${i}`, name)));
+  const cluster = clusterOf("a1 a2 b1 b2", [group("set", 4), job("x", 2), job("y", 2), ...members]);
+  const node = cluster.nodesOf("y0");
+  cluster.add(pod("other")).delete("Pod/x0").delete("Pod/y0").add(member("new", "y"));
+  expect([cluster.nodesOf("new"), bound(cluster, "other")]).toEqual([node, 0]);
+});
+
+describe("a new scheduler that finds only terminating pods of a gang", () => {
+  const member = (name) => rayPod(name, inGroup("ray"));
+  const ending = () => {
+    const cluster = clusterOf("a1 a2", [group("ray", 2), member("r-head"), member("r-1")]);
+    return cluster.patch("Pod/r-head", terminating).patch("Pod/r-1", terminating);
+  };
+
+  test("holds its nodes until ten seconds after the last has ended", () => {
+    const cluster = ending()
+      .delete("Pod/r-head")
+      .add(...pods("other", 2));
+    cluster.restart().wait(40_000).delete("Pod/r-1");
+    expect(bound(cluster.wait(9000), "other")).toBe(0);
+    expect(bound(cluster.wait(1000), "other")).toBe(2);
+  });
+
+  test("gives the place of a lost head to a smaller one", () => {
+    const small = {
+      spec: { containers: [{ name: "main", resources: { requests: { cpu: "1" } } }] },
+    };
+    const cluster = ending().delete("Pod/r-head").add(pod("other")).restart().delete("Pod/r-1");
+    cluster.add(rayPod("r-head", inGroup("ray"), small), member("r-2"));
+    expect(bound(cluster, "r-")).toBe(2);
+    expect(cluster.shim.book.holding.size).toBe(0);
+  });
+
+  test("holds nothing against the pod that they were preempted for", () => {
+    const cluster = ending();
+    const nominated = { status: { nominatedNodeName: cluster.nodesOf("r-1") } };
+    cluster.add(pod("urgent", inQueue("default"), nominated)).restart();
+    expect(bound(cluster.delete("Pod/r-1"), "urgent")).toBe(1);
+  });
 });

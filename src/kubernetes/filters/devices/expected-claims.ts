@@ -38,9 +38,10 @@ export function expectedClaimConditions(
   return { key: JSON.stringify(["expected", uid, ids]), refuse };
 }
 
-/** A new leader of ganger holds the capacity of missing workers again, under an empty key. */
+/** A new leader of ganger holds the capacity of missing workers again, in sum or one by one. */
 function findRunningLeader(book: ClusterBook, ask: AskedMember): string | undefined {
-  const app = ask.key === "" ? book.applications.get(ask.applicationID) : undefined;
-  if (!app?.hasStarted) return undefined;
+  const app = book.applications.get(ask.applicationID);
+  if (!app?.hasStarted || !(ask.key === "" || app.expected?.get(ask.key)?.isInferred))
+    return undefined;
   return findFirst(app, (pod) => leadsClaimants(book.devices, pod))?.uid;
 }

@@ -11,6 +11,7 @@ export const operatorKeys = Object.freeze({
   kubeflowReplicaType: "training.kubeflow.org/replica-type",
   jobSet: "jobset.sigs.k8s.io/jobset-name",
   jobSetTemplate: "jobset.sigs.k8s.io/replicatedjob-name",
+  jobSetJobKey: "jobset.sigs.k8s.io/job-key",
   /** The number of Jobs in the whole JobSet. */
   jobSetJobs: "jobset.sigs.k8s.io/global-replicas",
   jobSetExclusive: "alpha.jobset.sigs.k8s.io/exclusive-topology",

@@ -1,13 +1,8 @@
 import { groupBy } from "../../../core/base/group-by.js";
 import { sumOf } from "../../../core/model/resources/amounts.js";
-import {
-  excessOf,
-  isZero,
-  type Resources,
-  resourcesOf,
-} from "../../../core/model/resources/resources.js";
+import { excessOf, isZero } from "../../../core/model/resources/resources.js";
 import { type ClusterBook, groupKeyOf, jobKeyOf } from "../../cache/cluster-book.js";
-import type { Application } from "../../cache/entries.js";
+import { type Application, findFirst } from "../../cache/entries.js";
 import type { PlaceholderSlot } from "../../cache/submission.js";
 import { guessWorker } from "../../filters/expected-pods.js";
 import type { Gang } from "../../objects/declarations/gang.js";
@@ -17,6 +12,7 @@ import { withClaimsOf } from "./claimed-devices.js";
 import { coreGroupOf } from "./core-group.js";
 import { minResourcesOf } from "./min-resources.js";
 import type { Minimum } from "./minimum.js";
+import { shareOf } from "./share-of.js";
 
 /**
  * Members of a PodGroup's minimum that its operator creates only after other members run. Waiting
@@ -46,7 +42,7 @@ export function findDeferredMembers(
   book: ClusterBook,
   app: Application,
   gang: Gang,
-  { pods, shortfalls }: Minimum,
+  { pods, shortfalls, hasStarted }: Minimum,
 ): DeferredMembers | undefined {
   const missing = shortfalls.reduce((sum, each) => sum + each.missing, 0);
   const [first] = pods;
@@ -69,7 +65,9 @@ export function findDeferredMembers(
   });
   const leader = pods.find(({ isLeader, groupSize }) => isLeader && groupSize !== undefined);
   if (leader !== undefined && createsWorkersLater(book, leader)) {
-    const worker = pods.find((pod) => pod !== leader);
+    const worker =
+      pods.find((pod) => pod !== leader) ??
+      (hasStarted ? findFirst(app, (pod) => pod.isLeaving && !pod.isLeader) : undefined);
     if (worker === undefined && isZero(stated)) return adviceFor("workers", "exclusive-topology");
     if (worker !== undefined) return found(Array(missing).fill(slotLike(worker)), true);
     const sized = withClaimsOf(book, leader, share, stated);
@@ -100,13 +98,6 @@ function adviceFor(members: string, setting: string): DeferredMembers {
 function createsWorkersLater({ podGroups }: ClusterBook, leader: PodFacts): boolean {
   const declared = podGroups.get(groupKeyOf(leader))?.gang?.taskGroups[0]?.minMember;
   return leader.isExclusive === true || declared === 1;
-}
-
-function shareOf(total: Resources, count: number): Resources {
-  const each = Object.entries(total).map(
-    ([type, amount]) => [type, Math.ceil(amount / count)] as const,
-  );
-  return resourcesOf(new Map([...each, ["pods", 1]]));
 }
 
 /**

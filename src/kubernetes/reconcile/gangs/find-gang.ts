@@ -7,15 +7,23 @@ import { findRoot } from "../trees/tree-root.js";
 
 /** The gang of an application; null if it has none; a string says why it cannot be scheduled. */
 export function findGang(book: ClusterBook, app: Application): Gang | null | string {
-  const pod =
-    app.isGang &&
-    findFirst(app, ({ gang, podGroup, isLeaving }) => !isLeaving && (gang ?? podGroup) !== null);
+  const pod = app.isGang && findFirst(app, (each) => !each.isLeaving && namesGang(each));
   if (!pod) return null;
   const gang = pod.gang ?? findInPodGroup(book, pod);
   if (gang === null || typeof gang === "string") return gang;
   const topology = book.jobs.get(jobKeyOf(pod))?.topology;
   const defaults = findFirst(app, ({ gangDefaults }) => gangDefaults !== undefined)?.gangDefaults;
   return { ...(topology && { topology }), ...defaults, ...gang };
+}
+
+/** The same, or else the gang that its terminating pods were in. */
+export function findLastGang(book: ClusterBook, app: Application): Gang | null | string {
+  const pod = findFirst(app, namesGang);
+  return findGang(book, app) ?? (pod ? (pod.gang ?? findInPodGroup(book, pod)) : null);
+}
+
+function namesGang({ gang, podGroup }: PodFacts): boolean {
+  return (gang ?? podGroup) !== null;
 }
 
 function findInPodGroup(book: ClusterBook, pod: PodFacts): Gang | null | string {

@@ -13,7 +13,9 @@ import { findRoot } from "../trees/tree-root.js";
 import { findLostHold, type KnownSize } from "./lost-holds.js";
 
 /** The part of a plan that concerns members without a pod or a placeholder. */
-export type Remainder = Pick<GangPlan, "worker" | "hold"> & { readonly minResources?: Resources };
+export type Remainder = Pick<GangPlan, "worker" | "hold" | "awaitsLaterMembers"> & {
+  readonly minResources?: Resources;
+};
 
 /** The `minResources` of an application's PodGroup; empty if it states none. */
 export function minResourcesOf(book: ClusterBook, app: Application): Resources {
@@ -37,11 +39,11 @@ export function planRemainder(
   if (!hasRemainder && hold === undefined) return {};
   const leader = findFirst(app, (pod) => pod.isLeader === true) ?? firstOf(app);
   const worker =
-    known.deferred?.[0]?.template ??
-    (hold?.like || guessWorker(book, leader, hold?.resources ?? excessOf(stated, known.total)));
+    known.later?.slots[0]?.template ??
+    guessWorker(book, leader, hold?.resources ?? excessOf(stated, known.total));
   return {
     worker,
     ...(hasRemainder && { minResources: stated }),
-    ...(hold && { hold: { resources: hold.resources, durationMs: hold.durationMs } }),
+    ...(hold && { hold, awaitsLaterMembers: known.later !== undefined }),
   };
 }

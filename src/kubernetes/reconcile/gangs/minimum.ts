@@ -39,10 +39,19 @@ const selectionOrder = inOrder<PodFacts>(
  * Fills each role, then the rest of each task group. Leaders and a driver are part of the minimum.
  */
 export function selectMinimum(book: ClusterBook, app: Application, gang: Gang): Minimum {
-  const candidates = factsOf(
-    [...app.members].filter((pod) => isRunning(book, pod) || isSchedulable(book, pod)),
-  ).sort(selectionOrder);
-  const hasStarted = hasRunningMember(book, app);
+  const pods = [...app.members].filter((pod) => isRunning(book, pod) || isSchedulable(book, pod));
+  return selectAmong(book, app, gang, factsOf(pods), hasRunningMember(book, app));
+}
+
+/** The same among given pods. */
+export function selectAmong(
+  book: ClusterBook,
+  app: Application,
+  gang: Gang,
+  given: readonly PodFacts[],
+  hasStarted: boolean,
+): Minimum {
+  const candidates = [...given].sort(selectionOrder);
   const succeeded = successesOfRun(
     book,
     factsOf([...book.succeeded.get(app.id)]),

@@ -3,7 +3,7 @@ import { isZero } from "../../../core/model/resources/resources.js";
 import { type ClusterBook, groupKeyOf } from "../../cache/cluster-book.js";
 import { type Application, firstOf } from "../../cache/entries.js";
 import { isInGang, isSchedulable } from "../../cache/pod-state.js";
-import type { GangPlan } from "../../cache/submission.js";
+import type { GangPlan, PlaceholderSlot } from "../../cache/submission.js";
 import type { Gang, TaskGroup } from "../../objects/declarations/gang.js";
 import { quote } from "../../objects/parsing/quote.js";
 import type { Report } from "../../objects/parsing/read-amounts.js";
@@ -12,7 +12,7 @@ import { mayPrecedeGroup, warnOfUnknownClaims } from "./claimed-devices.js";
 import { coreGroupOf } from "./core-group.js";
 import { declareGang } from "./declaration.js";
 import { type DeferredMembers, findDeferredMembers } from "./deferred-members.js";
-import { gapsOf } from "./lost-holds.js";
+import type { KnownSize } from "./lost-holds.js";
 import { planRemainder } from "./min-resources.js";
 import { countTiedSurplus, type Minimum, selectMinimum } from "./minimum.js";
 import { existingSlots, hasSize, planSlots } from "./placeholders.js";
@@ -49,8 +49,7 @@ export function planGang(
     total,
     hasStarted,
     hasSuccesses,
-    deferred: known?.hasRest ? [] : expected.filter(({ isVirtual }) => isVirtual),
-    findGaps: () => gapsOf(minimum),
+    ...(hasStarted && findLaterMembers(minimum, expected, known?.hasRest === true)),
   });
   // Controllers also create groups of one, which must run in queues that accept no gangs.
   const isOptional =
@@ -70,6 +69,17 @@ export function planGang(
     ...(isOptional && { isOptional }),
     ...remainder,
   };
+}
+
+/** The missing members that would have placeholders without pods, unless they are like a pod. */
+function findLaterMembers(
+  { pods }: Minimum,
+  expected: readonly PlaceholderSlot[],
+  hasRest: boolean,
+): Pick<KnownSize, "later"> {
+  const slots = hasRest ? [] : expected.filter(({ isVirtual }) => isVirtual);
+  if (!hasRest && slots.every(({ template }) => template && "uid" in template)) return {};
+  return { later: { slots, pending: pods.filter(({ nodeName }) => nodeName === null) } };
 }
 
 /**

@@ -15,7 +15,7 @@ import { resolveTopology } from "../gangs/topology.js";
 import { type Wait, waitForSurplus } from "../gangs/wait.js";
 import { findMinimum, type GroupNode, type PodTest, podsWithin } from "./group-node.js";
 import { type GroupTree, parentOf } from "./group-tree.js";
-import { countTreeStart, gapsOfTree, testOf } from "./tree-start.js";
+import { countTreeStart, testOf } from "./tree-start.js";
 
 /** Plans the submission of a tree of groups. The core chooses the children that start. */
 export function planTree(
@@ -49,7 +49,6 @@ export function planTree(
     total: noResources,
     hasStarted,
     hasSuccesses: tree.successes.size > 0,
-    findGaps: () => gapsOfTree(book, tree, isPresent),
   });
   return {
     gang,

@@ -2,9 +2,8 @@ import type { ClusterBook } from "../../cache/cluster-book.js";
 import type { Application, Pod } from "../../cache/entries.js";
 import { isPlaced, isRunning, isSchedulable } from "../../cache/pod-state.js";
 import type { PodFacts } from "../../objects/pods/read-pod.js";
-import { type Gaps, likeOneOf } from "../gangs/lost-holds.js";
 import { maxStartAgeMs } from "../gangs/wait.js";
-import { findMinimum, type GroupNode, type PodTest, podsWithin } from "./group-node.js";
+import { findMinimum, type PodTest } from "./group-node.js";
 import { findTree, type GroupTree } from "./group-tree.js";
 
 // The core places the minimum of a tree and its optional groups together, but the API server binds
@@ -21,24 +20,6 @@ export function hasPossibleMinimum(book: ClusterBook, app: Application): boolean
   const tree = findTree(book, app);
   const counts = (pod: Pod): boolean => isRunning(book, pod) || isSchedulable(book, pod);
   return tree === undefined || hasMinimum(book, tree, counts);
-}
-
-/** What a started tree lacks for its minimum, in the groups that it needs or that have begun. */
-export function gapsOfTree(book: ClusterBook, tree: GroupTree, isPresent: PodTest): Gaps {
-  if (hasMinimum(book, tree, (pod) => isRunning(book, pod))) return { pending: [], missing: [] };
-  const all = podsWithin(tree.root).filter(isPresent);
-  const missingIn = ({ pods, minMember, children, minGroups }: GroupNode): readonly PodFacts[] => {
-    const own = pods.filter(isPresent);
-    const needed = children.filter(
-      (child) => minGroups >= children.length || podsWithin(child).some(isPresent),
-    );
-    const count = Math.max(0, minMember - own.length);
-    return [...(count > 0 ? likeOneOf([...own, ...all], count) : []), ...needed.flatMap(missingIn)];
-  };
-  return {
-    pending: all.filter(({ nodeName }) => nodeName === null),
-    missing: missingIn(tree.root),
-  };
 }
 
 /**

@@ -1,0 +1,92 @@
+import type { Request } from "../../core/contract/input.js";
+import type { GangTaskGroup } from "../../core/model/application/gang.js";
+import type { ClusterBook } from "../cache/cluster-book.js";
+import type { Application } from "../cache/entries.js";
+import { operatorKeys } from "../objects/declarations/operators.js";
+import type { PodFacts } from "../objects/pods/read-pod.js";
+import { unknownJob } from "./gangs/lacking-members.js";
+import { inferLosses, releasePlace } from "./held-places.js";
+import { standInAsk } from "./pod-requests.js";
+
+// No object shows the places that the previous leader held for lost members. So a new leader loses
+// those members again: before any other work may ask, it has the core place a stand-in for each,
+// and releases that with a replacement expected. From then on they are places like any other.
+
+/**
+ * Takes the next of these two steps for each recovered gang whose pods the core knows.
+ */
+export function restorePlaces(book: ClusterBook): readonly Request[] {
+  return [...book.recovering].flatMap(([app, standIns]) => {
+    const asks = standIns === null && app.state === "open" ? askForStandIns(book, app) : [];
+    if (asks.length > 0) return asks;
+    book.recovering.delete(app);
+    // Its declaration was withheld if nothing of it runs.
+    if (app.submission?.isUndeclared) {
+      app.isStale = true;
+      book.dirty.applications.add(app);
+    }
+    return [...(standIns ?? [])].flatMap(([key, facts]) => releaseStandIn(book, app, key, facts));
+  });
+}
+
+function askForStandIns(book: ClusterBook, app: Application): readonly Request[] {
+  if (app.submission?.plan?.awaitsLaterMembers) return [];
+  const standIns = new Map<string, PodFacts>();
+  const inDomains = domainSelector(book, app);
+  const asks = inferLosses(book, app).map((lost, i) => {
+    const uid = `${lost.facts.uid}/lost/${i}`;
+    const facts = { ...lost.facts, uid, nodeName: null };
+    standIns.set(uid, facts);
+    const whileAsked = { ...facts, ...inDomains(lost.facts), labels: labelsWhileAsked(facts) };
+    app.expected = (app.expected ?? new Map()).set(uid, { ...lost, facts: whileAsked });
+    return standInAsk(book, facts);
+  });
+  book.recovering.set(app, standIns);
+  return asks;
+}
+
+function releaseStandIn(
+  book: ClusterBook,
+  app: Application,
+  key: string,
+  facts: PodFacts,
+): readonly Request[] {
+  const lost = app.expected?.get(key);
+  if (lost === undefined) return [];
+  const { nodeName } = lost.facts;
+  if (nodeName === null) app.expected?.delete(key);
+  else app.expected?.set(key, { ...lost, facts: { ...facts, nodeName } });
+  book.dirty.applications.add(app);
+  return [releasePlace(app, key, nodeName !== null)];
+}
+
+/** With a key of its own, a Job without pods stays out of the domains of the other Jobs. */
+function labelsWhileAsked({ controller, labels }: PodFacts): PodFacts["labels"] {
+  return controller === unknownJob ? { ...labels, [operatorKeys.jobSetJobKey]: "unknown" } : labels;
+}
+
+/** A stand-in is in no task group, so a node selector keeps it in the domains of its sibling. */
+function domainSelector(
+  book: ClusterBook,
+  { submission, members }: Application,
+): (like: PodFacts) => Pick<PodFacts, "constraints"> {
+  const { declaration, groupOf } = submission?.plan ?? {};
+  const groups = new Map(declaration?.taskGroups.map((group) => [group.name, group]));
+  const pathOf = (name: string | null | undefined): readonly GangTaskGroup[] => {
+    const group = groups.get(name ?? "");
+    return group === undefined ? [] : [group, ...pathOf(group.parent)];
+  };
+  const nodeOfGroup = new Map<GangTaskGroup, string>();
+  for (const { facts, held } of members)
+    if (held.as === "allocation")
+      for (const group of pathOf(groupOf?.(facts))) nodeOfGroup.set(group, held.nodeName);
+  return (like) => {
+    const required = pathOf(groupOf?.(like)).flatMap((group) => {
+      const { labels = {} } = book.nodes.get(nodeOfGroup.get(group) ?? "")?.facts ?? {};
+      const keys = group.topology?.required?.split(",") ?? [];
+      return Object.entries(labels).filter(([key]) => keys.includes(key));
+    });
+    const nodeSelector = { ...like.constraints?.nodeSelector, ...Object.fromEntries(required) };
+    return { constraints: { ...like.constraints, nodeSelector } };
+  };
+}
