@@ -6,8 +6,10 @@ import {
   driver,
   gpu,
   inGang,
+  inKai,
   inQueue,
   inTaskGroups,
+  kaiGroup,
   labelled,
   node,
   nodes,
@@ -15,6 +17,7 @@ import {
   pod,
   pods,
   queueFile,
+  rack,
   yunikorn,
 } from "../support/objects.js";
 import {
@@ -269,6 +272,34 @@ test("the reason of a driver whose executors need more nodes names the start gat
     "--start-gate quota",
   );
 });
+
+describe.each(["fit", "quota"])(
+  "a gang that fits no rack whole, under the gate %s",
+  (startGate) => {
+    const inOneRack = kaiGroup({
+      minMember: 3,
+      topologyConstraint: { requiredTopologyLevel: rack },
+    });
+    const waiting = () =>
+      clusterOf(four, [inOneRack, ...pods("train", 3, inKai)], { startGate }).wait(60 * minute);
+
+    test("shows an autoscaler only pods that each fit an existing node", () => {
+      const cluster = waiting();
+      const all = [...cluster.objects.values()].filter(({ kind }) => kind === "Pod");
+      expect(all.map(({ spec }) => spec)).toEqual(pods("train", 3).map(({ spec }) => spec));
+      for (const { metadata } of all)
+        expect(cluster.pending(metadata.name)).toMatchObject({
+          wantsNode: true,
+          sentence: expect.stringContaining(rack),
+        });
+      expect(bound(cluster.add(pod("alone")), "alone")).toBe(1);
+    });
+
+    test("starts once a node is added to a rack", () => {
+      expect(waiting().add(node("b3")).nodesOf("train")).toBe("b1 b2 b3");
+    });
+  },
+);
 
 describe("a workload that declares no gang", () => {
   const named = (schedulerName) => ({ spec: { schedulerName } });
