@@ -15,6 +15,7 @@ import { findLackingMembers } from "./gangs/lacking-members.js";
 import { minResourcesOf } from "./gangs/min-resources.js";
 import { restartMs } from "./gangs/wait.js";
 import { release } from "./pod-requests.js";
+import { hasSuccessor } from "./rolling-updates.js";
 import { hasPossibleMinimum } from "./trees/tree-start.js";
 
 // A controller creates a replacement only after the old pod has ended, and a Job waits ten seconds
@@ -177,6 +178,7 @@ function deadlines(book: ClusterBook, app: Application): (pod: ExpectedPod) => M
   const byJob = groupBy(staying, ({ facts }) => jobKeyOf(facts));
   const groups = new Set(plan?.isTree ? staying.map(({ facts }) => plan.groupOf(facts)) : []);
   const hasOptionalGroups = plan?.isTree && staying.length > 0 && hasPossibleMinimum(book, app);
+  let isSuperseded: boolean | undefined;
   let lastLossAt = Number.NEGATIVE_INFINITY;
   for (const { lostAt = lastLossAt } of app.expected?.values() ?? [])
     lastLossAt = Math.max(lastLossAt, lostAt);
@@ -202,7 +204,8 @@ function deadlines(book: ClusterBook, app: Application): (pod: ExpectedPod) => M
       return isPrompt ? since + promptReplacementMs : Number.POSITIVE_INFINITY;
     }
     const mayRestart = key === "" ? /^(?!Pod\/)./.test(facts.controller ?? "") : isInJobSet;
-    if (!mayRestart) return now;
+    if (members.length === 0) isSuperseded ??= hasSuccessor(book, facts);
+    if (!mayRestart || isSuperseded) return now;
     return members.length > staying.length && !isScaledAway
       ? Number.POSITIVE_INFINITY
       : Math.max(lostAt, lastLossAt) + restartMs;

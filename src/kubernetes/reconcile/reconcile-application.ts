@@ -9,6 +9,7 @@ import { releaseWrongSlots } from "./gangs/placeholders.js";
 import { beginStart, enforceStartDeadline } from "./gangs/start-deadline.js";
 import { mayHaveHeldPlaces, reviewHeldPlaces } from "./held-places.js";
 import { placeholderAsk } from "./pod-requests.js";
+import { reviewPredecessors } from "./rolling-updates.js";
 import { type PlannedSubmission, planSubmission } from "./submission.js";
 import { canUpdate, setBlocker, updateSubmission } from "./update-submission.js";
 
@@ -89,6 +90,7 @@ function submit(
   const { request, plan } = submission;
   app.state = "open";
   app.submission = app.hasStarted ? { ...submission, request: null } : submission;
+  reviewPredecessors(book, app);
   if (hasRunningMember(book, app)) beginStart(book, app);
   for (const pod of [...app.members, ...app.placeholders.values()]) book.dirty.pods.add(pod);
   if (plan?.hold) {

@@ -219,3 +219,37 @@ describe("a deleted Ray worker whose minimum KubeRay does not update", () => {
     expect(bound(ray().patch("Pod/w3", inPhase("Failed")).wait(minute), "other")).toBe(0);
   });
 });
+
+describe.each([4, 1])("a rolling update of a LeaderWorkerSet with minMember %i", (minMember) => {
+  const urgent = { spec: { priority: 10, preemptionPolicy: "Never" } };
+  const members = (revision, name = "serve") =>
+    [0, 1, 2, 3].map((i) => lwsPod(name, i, 4, inGroup(revision), urgent));
+  const withOldGroupGone = () =>
+    busy([group("old", minMember, 4), ...members("old")])
+      .delete("Pod/serve-0", "PodGroup/old")
+      .delete("Pod/serve-1", "Pod/serve-2", "Pod/serve-3");
+
+  test("starts the new revision at once, and keeps the nodes until then", () => {
+    const cluster = withOldGroupGone().add(group("new", minMember, 4));
+    for (const each of members("new")) cluster.wait(100).add(each);
+    expect([bound(cluster, "serve"), bound(cluster, "other")]).toEqual([4, 0]);
+  });
+
+  test("does so if the new leader exists while old workers terminate", () => {
+    const [leader, ...workers] = members("new");
+    const old = [1, 2, 3].map((i) => `Pod/serve-${i}`);
+    const cluster = busy([group("old", minMember, 4), ...members("old")]);
+    for (const key of old) cluster.patch(key, terminating);
+    cluster
+      .delete("Pod/serve-0", "PodGroup/old")
+      .wait(100)
+      .add(leader, group("new", minMember, 4));
+    for (const key of old) cluster.wait(5 * second).delete(key);
+    expect([bound(cluster.add(...workers), "serve"), bound(cluster, "other")]).toEqual([4, 0]);
+  });
+
+  test("is not assumed when another group starts", () => {
+    const cluster = withOldGroupGone().add(group("new", minMember, 4), ...members("new", "next"));
+    expect(bound(cluster.wait(9 * second), "next")).toBe(0);
+  });
+});
