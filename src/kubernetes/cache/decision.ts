@@ -27,6 +27,15 @@ export type Decision =
       readonly rule: Preemption["rule"];
       readonly reason: string;
     }
+  /** Other work has taken capacity that was held for pods that do not exist yet. */
+  | {
+      readonly event: "hold-reclaimed";
+      readonly application: string;
+      readonly queue: string;
+      readonly places: number;
+      /** Absent if it is not known yet. */
+      readonly preemptor?: string;
+    }
   | {
       readonly event: "timed-out";
       readonly application: string;

@@ -13,6 +13,7 @@ import { reportEffects } from "./decisions.js";
 import { GateTimeouts } from "./gangs/gate-timeouts.js";
 import { type SchedulingHistory, withHistory } from "./history.js";
 import { warnOfPartialStarts } from "./partial-starts.js";
+import { ReclaimedHolds } from "./reclaimed-holds.js";
 import { onIgnored, toActions } from "./to-actions.js";
 import { nextReconcileAt, reconcileInSteps } from "./to-requests.js";
 
@@ -40,6 +41,7 @@ export class Shim {
    */
   history: SchedulingHistory | undefined;
   private readonly gateTimeouts: GateTimeouts;
+  private readonly reclaimedHolds: ReclaimedHolds;
   private current: SchedulerState;
   private coreWakeAt: Millis | null = null;
   private changes: Change[] = [];
@@ -51,6 +53,7 @@ export class Shim {
     this.book = new ClusterBook(settings);
     this.host = clusterHost(this.book);
     this.gateTimeouts = new GateTimeouts(this.book, this.host);
+    this.reclaimedHolds = new ReclaimedHolds(this.book);
     this.current = createState({
       config,
       profile: "batch",
@@ -133,6 +136,7 @@ export class Shim {
       more = backlog.length > 0 || response.more;
       this.onCall?.({ input, now: this.now, state, response, events });
       reportEffects(this.book, state, response.effects);
+      this.reclaimedHolds.report(requests, response.effects, this.now);
       for (const ignored of response.ignored) onIgnored(this.book, ignored);
       yield toActions(this.book, response.effects);
     }

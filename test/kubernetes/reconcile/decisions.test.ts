@@ -10,7 +10,7 @@ import {
   pods,
   yunikorn,
 } from "../support/objects.js";
-import { clusterOf, group, inGroup } from "../support/operator-pods.js";
+import { clusterOf, group, inGroup, lwsPod } from "../support/operator-pods.js";
 
 const minute = 60_000;
 const logged = (cluster, event) => cluster.decisions.filter((each) => each.event === event);
@@ -85,4 +85,40 @@ test.each([
   log("info", "hidden");
   log("warn", { event: "rejected", application: "a b\nlevel=error\x9b" });
   expect(text.split("\n")).toEqual([expect.stringMatching(expected), ""]);
+});
+
+test.each([
+  ["a leader's workers after a restart", [group("train", 1, 2), lwsPod("train", 0, 2)], true],
+  ["minResources", [group("train", 1, 2), pod("driver", inGroup("train"))], false],
+])("reclaiming the capacity held for %s is logged", (_, objects, restarts) => {
+  const cluster = clusterOf("a1 a2", objects);
+  (restarts ? cluster.restart() : cluster).add(pod("urgent", inQueue("org.prod"))).wait(minute);
+  expect([cluster.evicted, logged(cluster, "hold-reclaimed")]).toEqual([
+    [],
+    [
+      {
+        event: "hold-reclaimed",
+        application,
+        queue: "root.default",
+        places: 1,
+        preemptor: expect.stringContaining("urgent"),
+      },
+    ],
+  ]);
+});
+
+test.each([
+  ["expires", (cluster) => cluster.add(pod("other")).wait(20 * minute)],
+  ["is used", (cluster) => cluster.add(pod("executor", inGroup("train")))],
+  ["is lowered", (cluster) => cluster.add(pod("other"), group("train", 1, 1))],
+  [
+    "loses its node",
+    (cluster) => cluster.delete(`Node/${cluster.nodesOf("") === "a1" ? "a2" : "a1"}`),
+  ],
+])("a hold that %s is not logged as reclaimed", (_, act) => {
+  const cluster = clusterOf("a1 a2", [group("train", 1, 2), pod("driver", inGroup("train"))]);
+  const held = () => cluster.shim.book.partition.applications.get(application).held?.length ?? 0;
+  expect(held()).toBe(1);
+  act(cluster);
+  expect([held(), logged(cluster, "hold-reclaimed")]).toEqual([0, []]);
 });
