@@ -12,9 +12,7 @@ import { standInAsk } from "./pod-requests.js";
 // those members again: before any other work may ask, it has the core place a stand-in for each,
 // and releases that with a replacement expected. From then on they are places like any other.
 
-/**
- * Takes the next of these two steps for each recovered gang whose pods the core knows.
- */
+/** Takes the next of these two steps for each recovered gang whose pods the core knows. */
 export function restorePlaces(book: ClusterBook): readonly Request[] {
   return [...book.recovering].flatMap(([app, standIns]) => {
     const asks = standIns === null && app.state === "open" ? askForStandIns(book, app) : [];
@@ -27,6 +25,16 @@ export function restorePlaces(book: ClusterBook): readonly Request[] {
     }
     return [...(standIns ?? [])].flatMap(([key, facts]) => releaseStandIn(book, app, key, facts));
   });
+}
+
+/**
+ * Whether the pending members of a gang ask only after its places are restored. If they had to wait
+ * for a terminating member, they would reserve the nodes that the stand-ins need.
+ */
+export function awaitsStandIns({ recovering }: ClusterBook, app: Application): boolean {
+  if (!recovering.has(app)) return false;
+  for (const { facts } of app.members) if (facts.isLeaving) return true;
+  return false;
 }
 
 function askForStandIns(book: ClusterBook, app: Application): readonly Request[] {

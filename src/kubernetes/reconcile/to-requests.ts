@@ -11,7 +11,7 @@ import { releaseEndedMembers } from "./held-places.js";
 import { reconcileApplication } from "./reconcile-application.js";
 import { reconcileNode } from "./reconcile-node.js";
 import { reconcilePod } from "./reconcile-pod.js";
-import { restorePlaces } from "./restore-places.js";
+import { awaitsStandIns, restorePlaces } from "./restore-places.js";
 import { regroup } from "./trees/regroup.js";
 
 /**
@@ -140,7 +140,8 @@ function reconcilePods(book: ClusterBook, mayAsk: (pod: Pod) => boolean): Steps 
 function isLateMember(book: ClusterBook, pod: Pod): boolean {
   const { application: app, facts } = pod;
   if (!app?.isGang || !app.hasStarted || app.submission?.isDraining !== false) return false;
-  return !facts.isPlaceholder && facts.requiredNode === null && needsAsk(book, pod);
+  const isUnasked = !facts.isPlaceholder && facts.requiredNode === null && needsAsk(book, pod);
+  return isUnasked && !awaitsStandIns(book, app);
 }
 
 function needsAsk(book: ClusterBook, pod: Pod): boolean {

@@ -28,6 +28,11 @@ test.each(titles)("if the scheduler restarts, %s gets its nodes back", (title) =
   expect(runs.filter(({ count }) => count !== 4 && count !== 0)).toEqual([]);
 });
 
+test("pending members that wait for a terminating one do not keep a stand-in from its node", () => {
+  const { count } = playRepair(repairs["KAI subgroups whose pods are deleted"], "124", true);
+  expect(count).toBe(4);
+});
+
 const [leader, ...workers] = [0, 1, 2].map((i) => lwsPod("serve", i, 3));
 
 test("a member with a binding in flight is not counted beside the place that it took", () => {

@@ -115,11 +115,13 @@ function gapsOfWorkload(
 ): readonly PodFacts[] {
   const done = [...book.succeeded.get(app.id)].map(({ facts }) => facts);
   const all = [...covered, ...pending];
-  const jobs = [...groupBy([...covered, ...done], jobKeyOf)];
-  const known = jobs.flatMap(([key]) => book.jobs.get(key)?.size ?? []);
+  // Pending pods show a Job, but may be the successors of those that are counted.
+  const counts = groupBy([...covered, ...done], jobKeyOf);
+  const jobs = [...new Set([...all, ...done].map(jobKeyOf))];
+  const known = jobs.flatMap((key) => book.jobs.get(key)?.size ?? []);
   // A Job that is gone, or has no pods, is taken to be as large as the largest.
   const largest = jobs.reduce(
-    (most, [key, { length }]) => Math.max(most, book.jobs.get(key)?.size ?? length),
+    (most, key) => Math.max(most, book.jobs.get(key)?.size ?? counts.get(key)?.length ?? 0),
     0,
   );
   const jobCount = Math.max(jobs.length, Number(all[0]?.labels[operatorKeys.jobSetJobs]) || 0);
