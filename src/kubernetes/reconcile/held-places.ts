@@ -9,12 +9,11 @@ import { isPlaced, isRunning } from "../cache/pod-state.js";
 import type { GangPlan } from "../cache/submission.js";
 import { operatorKeys } from "../objects/declarations/operators.js";
 import { hasSucceeded, type PodFacts } from "../objects/pods/read-pod.js";
-import { exchangePlaces } from "./exchange-places.js";
 import { findLastGang } from "./gangs/find-gang.js";
 import { findLackingMembers } from "./gangs/lacking-members.js";
 import { minResourcesOf } from "./gangs/min-resources.js";
 import { restartMs } from "./gangs/wait.js";
-import { release } from "./pod-requests.js";
+import { release, taskGroupOf } from "./pod-requests.js";
 import { hasSuccessor } from "./rolling-updates.js";
 import { hasPossibleMinimum } from "./trees/tree-start.js";
 
@@ -68,22 +67,22 @@ function expectReplacements(
   const expect = (pod: ExpectedPod): void => {
     app.expected = (app.expected ?? new Map()).set(pod.facts.uid, pod);
   };
-  const spare: PodFacts[] = [];
+  const spare: ExpectedPod[] = [];
   const ungrouped: string[] = [];
   for (const pod of lost) {
     const { facts } = pod;
     const own = { ...lossOf(book, facts), holds: book.devices.lastHolds.get(pod) };
     const need = deadlineOf(own) > book.now ? needFor(facts) : undefined;
-    if (need === undefined || (facts.isLeaving && need === "none")) spare.push(facts);
+    if (need === undefined || (facts.isLeaving && need === "none")) spare.push(own);
     else expect(own);
     if (facts.isLeaving && need === "other group") ungrouped.push(facts.uid);
   }
   const heirs = spare.length > 0 ? inferLosses(book, app) : [];
-  for (const [i, { uid, nodeName }] of spare.entries()) {
+  for (const [i, pod] of spare.entries()) {
     const heir = heirs[i];
     if (heir === undefined) break;
-    expect({ ...heir, facts: { ...heir.facts, uid, nodeName } });
-    ungrouped.push(uid);
+    expect(inherit(heir, pod));
+    ungrouped.push(pod.facts.uid);
   }
   if (!plan || ungrouped.length === 0) return [];
   // The update restores the declared minimums, which successes may have lowered.
@@ -101,6 +100,13 @@ export function inferLosses(book: ClusterBook, app: Application): readonly Expec
   return lacking
     .map((like) => ({ ...lossOf(book, { ...like, isLeaving: true }), isInferred: true }))
     .filter((lost) => deadlineOf(lost) > book.now);
+}
+
+/** An inferred member in the place of a lost pod, whose node, devices and time of loss it keeps. */
+function inherit(heir: ExpectedPod, lost: ExpectedPod): ExpectedPod {
+  const hadJob = Boolean(heir.hadJob || lost.hadJob);
+  const { uid, nodeName } = lost.facts;
+  return { ...lost, facts: { ...heir.facts, uid, nodeName }, hadJob, isInferred: true };
 }
 
 function lossOf({ now, jobs }: ClusterBook, facts: PodFacts): ExpectedPod {
@@ -230,19 +236,35 @@ export function reviewHeldPlaces(book: ClusterBook, app: Application): readonly 
   const { expected } = app;
   if (expected === undefined) return [];
   const places = app.state === "open" ? book.partition?.applications.get(app.id)?.held : undefined;
-  const expiry = new Map(places?.map(({ shape, expiresAt }) => [shape.key, expiresAt]));
-  exchangePlaces(book, app, (key) => expiry.has(key));
+  const placeOf = new Map(places?.map((place) => [place.shape.key, place]));
   const deadlineOf = deadlines(book, app);
-  const requests: Request[] = [];
+  const ended = new Map<string, ExpectedPod>();
   for (const [uid, pod] of expected) {
     const { lostAt, isConfirmed } = pod;
-    const expiresAt = expiry.get(uid) ?? (isConfirmed ? 0 : (lostAt ?? 0) + restartMs);
+    const expiresAt = placeOf.get(uid)?.expiresAt ?? (isConfirmed ? 0 : (lostAt ?? 0) + restartMs);
     const deadline = lostAt === undefined ? expiresAt : Math.min(expiresAt, deadlineOf(pod));
     if (deadline > book.now) book.timers.add(app, deadline);
     else {
       expected.delete(uid);
-      if (expiresAt > book.now) requests.push(releasePlace(app, uid, false));
+      if (expiresAt > book.now) ended.set(uid, pod);
     }
+  }
+  // A replacement may take any place of its size, so the one that is left may be another Job's.
+  const heirs = ended.size > 0 ? [...inferLosses(book, app)] : [];
+  const requests: Request[] = [];
+  for (const [uid, pod] of ended) {
+    const group = placeOf.get(uid)?.shape.taskGroupName ?? null;
+    const at = heirs.findIndex(
+      ({ facts }) =>
+        jobKeyOf(facts) !== "" && (group === null || group === taskGroupOf(app.submission, facts)),
+    );
+    const [heir] = at < 0 ? [] : heirs.splice(at, 1);
+    const inherited = heir && inherit(heir, pod);
+    if (inherited && deadlineOf(inherited) > book.now) {
+      expected.set(uid, inherited);
+      const expiresAt = placeOf.get(uid)?.expiresAt ?? book.now + restartMs;
+      book.timers.add(app, Math.min(expiresAt, deadlineOf(inherited)));
+    } else requests.push(releasePlace(app, uid, false));
   }
   if (expected.size === 0) app.expected = undefined;
   book.holding[expected.size === 0 ? "delete" : "add"](app);

@@ -125,3 +125,15 @@ describe("a new scheduler that finds only terminating pods of a gang", () => {
     expect(bound(cluster.delete("Pod/r-1"), "urgent")).toBe(1);
   });
 });
+
+test("a Job gets the place of another whose replacement is still being bound to its node", () => {
+  const member = (name, jobName) => jobSetPod(name, jobName, inGroup("set"));
+  const members = ["x", "y"].flatMap((name) => [0, 1].map((i) => member(`${name}${i}`, name)));
+  const cluster = clusterOf("a1 a2 b1 b2", [group("set", 4), job("x", 2), job("y", 2), ...members]);
+  cluster.add(pod("other")).isSlow = ({ kind }) => kind === "bind";
+  cluster.patch("Pod/x0", terminating).patch("Pod/y0", terminating).add(member("y2", "y"));
+  cluster.patch("Pod/x1", terminating).delete("Pod/x0").delete("Pod/y0").delete("Pod/x1");
+  cluster.isSlow = () => false;
+  cluster.completeSlowActions().add(member("x2", "x"), member("x3", "x"));
+  expect([bound(cluster, "x"), bound(cluster, "y"), bound(cluster, "other")]).toEqual([2, 2, 0]);
+});
