@@ -1,6 +1,7 @@
 import { type Advance, advance } from "../../core/advance.js";
 import type { Millis } from "../../core/base/time.js";
 import type { Input, Request } from "../../core/contract/input.js";
+import type { UpdateResponse } from "../../core/contract/response.js";
 import { createState } from "../../core/create-state.js";
 import type { SchedulerConfig } from "../../core/model/config.js";
 import type { SchedulerState } from "../../core/model/state.js";
@@ -22,6 +23,9 @@ import { nextReconcileAt, reconcileInSteps } from "./to-requests.js";
  * because each can be a victim search over the whole cluster.
  */
 const [requestsPerCall, stepsPerCall] = [2000, 20];
+
+/** Calls that only place pods are cheap, so a batch of them runs without a pause in between. */
+const [callsPerBatch, podsPerBatch] = [10, 4000];
 
 /** One call of `advance`. */
 export interface CoreCall extends Advance {
@@ -126,19 +130,34 @@ export class Shim {
       this.history = undefined;
     }
     for (let more = true; more; ) {
-      const requests = backlog.splice(0, requestsPerCall);
-      const maxSteps = backlog.length > 0 ? 0 : stepsPerCall;
-      const input = { requests, maxSteps, events: Boolean(this.onCall) };
-      const { state, response, events } = advance(this.current, input, this.now, this.host);
-      this.current = state;
-      this.coreWakeAt = response.wakeAt;
-      [this.book.partition] = state.partitions;
-      more = backlog.length > 0 || response.more;
-      this.onCall?.({ input, now: this.now, state, response, events });
-      reportEffects(this.book, state, response.effects);
-      this.reclaimedHolds.report(requests, response.effects, this.now);
-      for (const ignored of response.ignored) onIgnored(this.book, ignored);
-      yield toActions(this.book, response.effects);
+      const actions: (readonly Action[])[] = [];
+      let placed = 0;
+      let isCheap = true;
+      while (more && isCheap && actions.length < callsPerBatch && placed < podsPerBatch) {
+        const response = this.call(backlog);
+        const { effects, newAllocations, releasedAllocations } = response;
+        more = backlog.length > 0 || response.more;
+        placed += newAllocations.length;
+        isCheap = newAllocations.length >= stepsPerCall && releasedAllocations.length === 0;
+        actions.push(toActions(this.book, effects));
+      }
+      yield actions.flat();
     }
+  }
+
+  /** One call of the core, with the first requests of the backlog. */
+  private call(backlog: Request[]): UpdateResponse {
+    const requests = backlog.splice(0, requestsPerCall);
+    const maxSteps = backlog.length > 0 ? 0 : stepsPerCall;
+    const input = { requests, maxSteps, events: Boolean(this.onCall) };
+    const { state, response, events } = advance(this.current, input, this.now, this.host);
+    this.current = state;
+    this.coreWakeAt = response.wakeAt;
+    [this.book.partition] = state.partitions;
+    this.onCall?.({ input, now: this.now, state, response, events });
+    reportEffects(this.book, state, response.effects);
+    this.reclaimedHolds.report(requests, response.effects, this.now);
+    for (const ignored of response.ignored) onIgnored(this.book, ignored);
+    return response;
   }
 }
