@@ -68,6 +68,8 @@ export interface SharedSearches {
   readonly divisions: Divisions;
   /** By member size, then by the victims that the rules allow. */
   readonly surveys: Map<string, Map<string, Survey>>;
+  /** By kind of preemptor, why its search found no victims. */
+  readonly failures: Map<string, "short" | "no-help" | "too-young">;
   /** The subgangs that have found no victims, and whether waiting may help. */
   readonly subgangs: Map<GroupNode, "later" | "no-help">;
 }

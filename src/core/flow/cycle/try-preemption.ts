@@ -1,11 +1,11 @@
 import type { Demand } from "../../index/asks/demand.js";
 import { hasAlternatives } from "../../index/asks/tree/subgang-demand.js";
-import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
+import type { MemberEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
 import { DuePreemptors } from "../../index/preemption/due-preemptors.js";
 import { usesGangPreemption } from "../../index/preemption/preemptor-rules.js";
-import { findStopped } from "../../index/queues/find-up.js";
-import { mayReclaimFairShare } from "../../ledger/entitlement/fair-share.js";
-import { findGuarantor } from "../../ledger/entitlement/guarantees.js";
+import { findStopped, findUp } from "../../index/queues/find-up.js";
+import { isBelowFairShare, mayReclaimFairShare } from "../../ledger/entitlement/fair-share.js";
+import { findGuarantor, isBelowGuarantee } from "../../ledger/entitlement/guarantees.js";
 import { couldEvict } from "../../ledger/entitlement/priority.js";
 import type { Divisions } from "../../ledger/entitlement/siblings.js";
 import type { SharedSearches, View } from "../../ledger/view.js";
@@ -36,7 +36,12 @@ export function tryPreemption(
     view.duePreemptors = new DuePreemptors(partition, view.now);
   const failed: MemberEntry[] = [];
   let retriesUnprompted = false;
-  const shared: SharedSearches = { divisions: new Map(), surveys: new Map(), subgangs: new Map() };
+  const shared: SharedSearches = {
+    divisions: new Map(),
+    surveys: new Map(),
+    failures: new Map(),
+    subgangs: new Map(),
+  };
   const due = view.duePreemptors.inOrder();
   for (const ask of next === undefined ? due : threatsTo(next, due)) {
     view.shared = hasCapacitySetAside(ask) ? undefined : shared;
@@ -47,11 +52,10 @@ export function tryPreemption(
     if (typeof eviction === "string") {
       failed.push(ask);
       retriesUnprompted ||= eviction === "later";
-    } else if (failed.length === 0) {
-      return "units" in eviction
-        ? { kind: "nominate", nomination: eviction }
-        : { kind: "preempt", eviction };
-    } else break;
+    } else if ("units" in eviction && !retriesUnprompted && failed.every(changesNothing)) {
+      return { kind: "nominate", nomination: eviction, failed };
+    } else if (failed.length === 0 && !("units" in eviction)) return { kind: "preempt", eviction };
+    else break;
   }
   return failed.length === 0
     ? undefined
@@ -74,6 +78,7 @@ function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
   if (shape.requiredNode !== null || !usesGangPreemption(app)) return true;
   if (app.partition.consolidatesAlways || app.queue.settings.preemptsWithinQueue) return true;
   if (hasCapacitySetAside(ask)) return true;
+  if (!app.gangState?.tree && !mayLeafReclaim(app.queue, divisions)) return false;
   const demand = findPreemptingDemand(ask);
   if (demand === undefined) return false;
   return (
@@ -81,6 +86,18 @@ function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
     findGuarantor(demand) !== undefined ||
     mayReclaimFairShare(demand, divisions)
   );
+}
+
+/** Most of a backlog is in queues that have more than their share, whatever the demand. */
+function mayLeafReclaim(leaf: QueueEntry, divisions: Divisions): boolean {
+  const mayClaim = (queue: QueueEntry): boolean =>
+    isBelowGuarantee(queue) || isBelowFairShare(queue, divisions);
+  return findUp(leaf, mayClaim) !== undefined;
+}
+
+/** Whether postponing its search frees no node, so that the victims found after it still hold. */
+function changesNothing({ app, claim }: MemberEntry): boolean {
+  return app.nominatedCount === 0 && claim === null;
 }
 
 /** That counts as usage until the search lifts it. */

@@ -18,7 +18,13 @@ import { eligibleNodes, isInfeasible } from "../planner/feasibility.js";
 import { conditionsKeyOf } from "../planner/plan.js";
 import { maxCostlyTrials } from "../planner/tuning.js";
 import { planReservation, type ReservationPlan } from "./plan-reservation.js";
-import { findOwnReservation, isRepair, replacesSibling, yieldsTo } from "./precedence.js";
+import {
+  findOwnReservation,
+  isRepair,
+  mayYieldToLeaf,
+  replacesSibling,
+  yieldsTo,
+} from "./precedence.js";
 import { isStarving } from "./run-time.js";
 import { denialCosts, leafBudget, maxLeaves } from "./tuning.js";
 
@@ -37,9 +43,11 @@ export function chooseHolder(
   reservations.isScanOutdated ||= next !== undefined;
   const repair = chooseRepair(view, partition, next);
   if (repair !== undefined || (next !== undefined && isRepair(next))) return repair;
+  const holder = findHolderOfAllNodes(view, partition);
   let searched = 0;
   for (const leaf of leavesInOrder(root)) {
     if (leaf === next?.app.queue || (++searched > maxLeaves && root.reservations.length > 0)) break;
+    if (holder && !mayYieldToLeaf(holder, leaf) && !findUp(leaf, hasBounds)) continue;
     const plan = scanLeaf(view, leaf, undefined);
     if (plan !== undefined) return plan;
   }
@@ -219,10 +227,18 @@ function isBehindLastHolder(
   own: ReservationEntry | undefined,
 ): boolean {
   const { partition, queue } = demand.app;
-  const holder = partition.root.reservations.find(({ nodes }) => nodes.size > 0);
-  if (holder === undefined || findUp(queue, hasBounds) !== undefined) return false;
-  if (holder !== own && yieldsTo(holder, demand)) return false;
-  return eligibleNodes(view, holder.demand).size === partition.nodes.size;
+  if (findUp(queue, hasBounds) !== undefined) return false;
+  const holder = findHolderOfAllNodes(view, partition);
+  return holder !== undefined && (holder === own || !yieldsTo(holder, demand));
+}
+
+/** The oldest holder of nodes, if it could use every node. */
+function findHolderOfAllNodes(
+  view: View,
+  { root, nodes }: PartitionEntry,
+): ReservationEntry | undefined {
+  const holder = root.reservations.find((entry) => entry.nodes.size > 0);
+  return holder && eligibleNodes(view, holder.demand).size === nodes.size ? holder : undefined;
 }
 
 function hasBounds({ settings: { max, maxApplications, limits } }: QueueEntry): boolean {

@@ -10,7 +10,7 @@ import { couldReclaimFrom, isBehindUnderReclaim } from "../../ledger/entitlement
 import {
   covers,
   hasBetterGuarantee,
-  hasUnusedGuarantee,
+  isBelowGuarantee,
 } from "../../ledger/entitlement/guarantees.js";
 import { comparePriority, hasHigherPriority } from "../../ledger/entitlement/priority.js";
 
@@ -37,7 +37,7 @@ export function yieldsTo({ demand: holder }: ReservationEntry, demand: Demand): 
 /** False if a reservation yields to no demand of a leaf. It does not look at the leaf's asks. */
 export function mayYieldToLeaf({ demand: holder }: ReservationEntry, leaf: QueueEntry): boolean {
   if (leaf === holder.app.queue || holder.app.partition.gangs.degraded.size > 0) return true;
-  if (hasHigherPriority(leaf, holder) || findUp(leaf, hasUnusedGuarantee)) return true;
+  if (hasHigherPriority(leaf, holder) || findUp(leaf, isBelowGuarantee)) return true;
   return isBehindUnderReclaim(leaf, holder.app.queue);
 }
 

@@ -34,6 +34,9 @@ export class WaitingQueues<Q extends WaitingQueue> {
   /** The children that await reindexing. */
   private readonly moved = new Set<Q>();
   private readonly peersOf = new Map<Q, IndexedPeers<Q>>();
+  /** The beginning of the order, and the rest. Both are dropped when the index changes. */
+  private resolved: Q[] = [];
+  private unresolved: Generator<Q> | undefined;
   private readonly firstKeys: Order<QueueStanding>;
   private readonly keys: Order<QueueStanding>;
   private readonly indexed: OrderedList<IndexedPeers<Q>, QueueStanding>;
@@ -57,7 +60,22 @@ export class WaitingQueues<Q extends WaitingQueue> {
 
   /** The children in order. No key may change during the iteration. */
   *[Symbol.iterator](): IterableIterator<Q> {
-    this.reindexMarked();
+    for (let i = 0, queue = this.at(0); queue !== undefined; queue = this.at(++i)) yield queue;
+  }
+
+  /** The child at a position. Ties are resolved only as far as anyone has asked. */
+  at(position: number): Q | undefined {
+    if (position === 0 && this.moved.size > 0) this.reindexMarked();
+    while (this.resolved.length <= position) {
+      this.unresolved ??= this.resolve();
+      const { done, value } = this.unresolved.next();
+      if (done) return undefined;
+      this.resolved.push(value);
+    }
+    return this.resolved[position];
+  }
+
+  private *resolve(): Generator<Q> {
     const first = firstOfTied(this.firstTied());
     if (first === undefined) return;
     yield first;
@@ -100,12 +118,14 @@ export class WaitingQueues<Q extends WaitingQueue> {
 
   private takeOut(queue: Q, peers: IndexedPeers<Q> | undefined): void {
     if (peers === undefined) return;
+    this.dropOrder();
     peers.queues.remove(queue);
     this.peersOf.delete(queue);
     if (peers.queues.size === 0) this.indexed.remove(peers);
   }
 
   private putIn(queue: Q): void {
+    this.dropOrder();
     const { priority, share, pending } = queue;
     const known = this.indexed.find(queue);
     const queues = known?.queues ?? new OrderedList<Q>(byPath);
@@ -122,11 +142,18 @@ export class WaitingQueues<Q extends WaitingQueue> {
       this.putIn(queue);
       return;
     }
+    this.dropOrder();
     this.indexed.remove(peers);
     peers.priority = queue.priority;
     peers.share = queue.share;
     peers.pending = [...queue.pending];
     this.indexed.insert(peers);
+  }
+
+  private dropOrder(): void {
+    if (this.unresolved === undefined) return;
+    this.unresolved = undefined;
+    this.resolved = [];
   }
 }
 

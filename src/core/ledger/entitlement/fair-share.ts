@@ -207,16 +207,19 @@ function isAhead(
 /** False if `FairShares.mayReclaim` would be. It costs much less for many demands at once. */
 export function mayReclaimFairShare({ app, total }: Demand, divisions: Divisions): boolean {
   const mayClaim = (own: QueueEntry): boolean => {
-    if (!own.parent?.settings.reclaimsFairShare) return false;
-    const siblings = siblingsOf(own.parent, divisions);
+    if (own.parent === null || !isBelowFairShare(own, divisions)) return false;
     const claimant = { own, ownShare: settledShare(own, total) };
-    if (!siblings.furthestAhead.some((sibling) => isAhead(sibling, claimant))) return false;
-    // A preemptor can only reduce what is borrowed, and with it every fair part.
-    return (
-      claimant.ownShare === 0 || settledShare(own) < siblings.partOf(own, siblings.levelAfter(0))
-    );
+    return siblingsOf(own.parent, divisions).furthestAhead.some((each) => isAhead(each, claimant));
   };
   return mayContend(app) && findUp(app.queue, mayClaim) !== undefined;
+}
+
+/** False if no demand may reclaim for a queue: it only reduces every fair part of the others. */
+export function isBelowFairShare(queue: QueueEntry, divisions: Divisions): boolean {
+  const { parent } = queue;
+  return (
+    parent?.settings.reclaimsFairShare === true && siblingsOf(parent, divisions).isBehind(queue)
+  );
 }
 
 /**

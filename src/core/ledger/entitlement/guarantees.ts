@@ -50,6 +50,13 @@ export function hasUnusedGuarantee(queue: QueueEntry): boolean {
   );
 }
 
+/** False if the guarantee of a queue covers no demand. */
+export function isBelowGuarantee(queue: QueueEntry): boolean {
+  return (
+    queue.guaranteed?.some((amount, type) => settledUsage(queue, type) < (amount ?? 0)) ?? false
+  );
+}
+
 /** The lowest queue that guarantees a type of a demand. */
 export function findNearestGuarantee({
   app,

@@ -63,6 +63,13 @@ export class Siblings {
     return Math.min(demand, weight * level);
   }
 
+  /** Whether a child borrows nothing, or less than its fair part. */
+  isBehind(child: QueueEntry): boolean {
+    if (this.furthestAhead.length === 0) return false;
+    const { held } = this.borrower(child);
+    return held === 0 || held < this.partOf(child, this.levelAfter(0));
+  }
+
   /** Whether a child borrowed more than its fair part at a level. */
   exceeds(child: QueueEntry, level: number): boolean {
     const { held, weight } = this.borrower(child);

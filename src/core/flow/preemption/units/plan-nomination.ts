@@ -1,30 +1,59 @@
 import type { Demand } from "../../../index/asks/demand.js";
 import { mayPreemptOthers } from "../../../index/asks/demand.js";
 import type { QueueEntry } from "../../../index/entries.js";
+import { mayContend } from "../../../ledger/entitlement/contention.js";
 import { allocationsIn, isFirstEviction, whenEvictable } from "../../../ledger/evictions.js";
 import { findGuaranteeShortage } from "../../../ledger/never-preempt.js";
 import { findFull, findShortage } from "../../../ledger/shortages.js";
 import { type Transaction, tentatively } from "../../../ledger/transaction.js";
 import type { View } from "../../../ledger/view.js";
 import { isInfeasible } from "../../planner/feasibility.js";
-import { isPlan, planPlacement } from "../../planner/plan.js";
+import { conditionsKeyOf, dependsOnNeighbours, isPlan, planPlacement } from "../../planner/plan.js";
 import { holdRemainder } from "../../planner/remainder.js";
 import { planPassing } from "../../reservation/guaranteed-passing.js";
 import type { NoEviction, NoVictims } from "../eviction.js";
 import { assumeReleases } from "./assume-releases.js";
 import { listAttempts } from "./attempts.js";
 import { maxStuckRounds, stuckWindowMs } from "./tuning.js";
-import type { VictimRules } from "./victim-rules.js";
+import { lowestPriorityOf, type VictimRules } from "./victim-rules.js";
 import { type Nomination, VictimSearch } from "./victim-search.js";
 import { VictimSet } from "./victim-set.js";
 import type { VictimUnit } from "./victim-unit.js";
 
 /** Chooses victims whose eviction lets a whole demand start, or none. Source: B-12 to B-15. */
 export function planNomination(view: View, demand: Demand): Nomination | NoVictims {
-  const { partition } = demand.app;
   if (!mayPreemptOthers(demand)) return "not-allowed";
   if (findGuaranteeShortage(demand.app, demand.asks) !== undefined) return "guarantee";
-  return tentatively(partition, (transaction) => {
+  const kind = view.shared && kindOf(view, demand);
+  const known = kind === undefined ? undefined : view.shared?.failures.get(kind);
+  if (known !== undefined) return known;
+  const outcome = searchNomination(view, demand);
+  if (kind && (outcome === "short" || outcome === "no-help" || outcome === "too-young"))
+    view.shared?.failures.set(kind, outcome);
+  return outcome;
+}
+
+/** Equal for preemptors that find the same victims; undefined: more than these facts matter. */
+function kindOf(view: View, demand: Demand): string | undefined {
+  const { app, subgang, key } = demand;
+  const { queue, partition, limitKey } = app;
+  const isByAge = partition.consolidatesAlways || queue.settings.preemptsNewer;
+  if (isByAge || subgang || view.host.preemptionPredicate || isStuck(view, demand))
+    return undefined;
+  if (app.realCount + app.placeholderCount > 0 || view.host.predicate) return undefined;
+  const conditions = conditionsKeyOf(view, demand);
+  if (conditions === undefined || dependsOnNeighbours(view, demand)) return undefined;
+  const rights = `${lowestPriorityOf(demand)} ${mayContend(app)} ${app.eligibilityFlags}`;
+  return `${queue.path} ${rights} ${limitKey} ${key} ${conditions}`;
+}
+
+function isStuck({ now }: View, { app, createdAt }: Demand): boolean {
+  const since = Math.max(createdAt, now - stuckWindowMs);
+  return app.partition.ends.countStuckRounds(since, now) >= maxStuckRounds;
+}
+
+function searchNomination(view: View, demand: Demand): Nomination | NoVictims {
+  return tentatively(demand.app.partition, (transaction) => {
     transaction.liftNominations(demand.asks);
     transaction.liftHeldPlaces(demand);
     const attempts = listAttempts(view, demand);
@@ -45,8 +74,7 @@ export function planNomination(view: View, demand: Demand): Nomination | NoVicti
             holds: holdRemainder(view, transaction, demand, placements),
           };
     }
-    const since = Math.max(demand.createdAt, view.now - stuckWindowMs);
-    if (partition.ends.countStuckRounds(since, view.now) >= maxStuckRounds) return "later";
+    if (isStuck(view, demand)) return "later";
     assumeReleases(
       view,
       transaction,
