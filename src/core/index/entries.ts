@@ -11,7 +11,7 @@ import type { TaskGroup } from "../model/application/task-group.js";
 import type { NodeID } from "../model/node/node.js";
 import type { Queue, QueueSettings } from "../model/queue/queue.js";
 import type { QueueState } from "../model/queue/queue-state.js";
-import type { Amounts, Size, Sum } from "../model/resources/amounts.js";
+import type { Amounts, Size } from "../model/resources/amounts.js";
 import type { Resources } from "../model/resources/resources.js";
 import type { QuotaAmounts } from "../model/resources/share.js";
 import type { ApplicationRank } from "../policy/application-order.js";
@@ -34,6 +34,7 @@ import type {
 import type { LeafVictims } from "./preemption/leaf-victims.js";
 import type { PreemptionQueue, Preemptor } from "./preemption/preemption-queue.js";
 import type { ReleaseForecast } from "./preemption/release-forecast.js";
+import type { VictimList } from "./preemption/victim-list.js";
 import type { QuotaUsage } from "./queues/headroom.js";
 import type { UsageHistory } from "./queues/usage-history.js";
 import type { WaitingQueues } from "./queues/waiting-queues.js";
@@ -250,14 +251,7 @@ export interface QueueEntry extends QuotaScope {
   /** A leaf's victim candidates; null until first needed. */
   leafVictims: LeafVictims<MemberEntry, NodeEntry> | null;
   /** Of a leaf, built on first use: its allocations by cost, its applications by rank. */
-  victims: {
-    readonly at: Millis;
-    members: readonly MemberEntry[];
-    /** For each of them the size of its victim unit; null where that depends on earlier victims. */
-    unitSizes: readonly (Sum | null)[];
-    readonly distinctSizes: readonly Sum[];
-    readonly changedGangs: Set<ApplicationEntry>;
-  } | null;
+  victims: VictimList | null;
   candidates: HolderCandidates | null;
   /** The gangs in its subtree that run more members than their minimum. */
   readonly surplusGangs: Set<GangState>;

@@ -19,6 +19,7 @@ import type {
 } from "../index/entries.js";
 import { enterNode, leaveNode, noteSite } from "../index/nodes/sites.js";
 import { usesGangPreemption } from "../index/preemption/preemptor-rules.js";
+import { noteVictimChange } from "../index/preemption/victim-list.js";
 import { refreshShare } from "../index/queues/fair-base.js";
 import { markScopesFreed, refreshFreedNode } from "../index/waiting/mark-freed.js";
 import type { TerminationType } from "../model/application/allocation.js";
@@ -126,7 +127,7 @@ export function markStopping(member: MemberEntry, stopsAt: Millis, now: Millis):
   setShape(member, { ...member.shape, stopsAt });
   track(member, 1);
   if (member.released === null) markReleased(member, "STOPPED_BY_RM", now);
-  member.app.queue.victims = null;
+  noteVictimChange(member.app, "order");
   member.app.partition.reservations.invalidateAll();
   member.app.partition.preemptionQueue.hasChanged = true;
 }
@@ -213,7 +214,7 @@ export function indexMember(member: MemberEntry): void {
   if (isFreePlaceholder(member)) offerPlaceholder(groupOf(member), member);
   if (member.status === "allocated") {
     member.app.queue.leafVictims?.enter(member);
-    member.app.queue.victims = null;
+    noteVictimChange(member.app, "order");
   }
   const node = countedOn(member);
   if (node !== null) enterNode(member, node);

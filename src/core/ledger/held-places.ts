@@ -6,6 +6,7 @@ import { requeueFiltered } from "../index/asks/reindex.js";
 import type { ApplicationEntry, MemberEntry, NodeEntry } from "../index/entries.js";
 import { newMember } from "../index/new-entries.js";
 import { enterNode, leaveNode } from "../index/nodes/sites.js";
+import { noteVictimChange } from "../index/preemption/victim-list.js";
 import { refreshShare } from "../index/queues/fair-base.js";
 import { queuesUp } from "../index/queues/find-up.js";
 import { markScopesFreed, refreshFreedNode } from "../index/waiting/mark-freed.js";
@@ -203,7 +204,7 @@ function publish(app: ApplicationEntry, node: NodeEntry): void {
   const { partition } = app;
   if (!node.isRemoved) refreshFreedNode(partition, node);
   for (const queue of queuesUp(app.queue)) refreshShare(queue);
-  app.queue.victims = null;
+  noteVictimChange(app, "order");
   app.gangState?.noteChange();
   markScopesFreed(app);
   markApplicationDirty(app);

@@ -32,6 +32,8 @@ export function tentatively<Answer>(
 export interface DeferredReleases {
   /** Whether a node still has some. The planner does not use such a node. */
   has(node: NodeEntry): boolean;
+  /** Every node for which `has` is true, and perhaps others. */
+  listNodes(): Iterable<NodeEntry>;
   /** Call this before evicting from a node or reading its free capacity. */
   applyOn(node: NodeEntry | null): void;
   /** Call this before planning: it covers every node that the planner could choose. */

@@ -18,6 +18,7 @@ import type {
   QueueEntry,
 } from "../index/entries.js";
 import type { DuePreemptors } from "../index/preemption/due-preemptors.js";
+import { noteVictimChange } from "../index/preemption/victim-list.js";
 import type { Index } from "../index/state-index.js";
 import type { BlockTracker } from "../index/waiting/block-tracker.js";
 import type { Profile, ProfileTable } from "../model/profile/profile.js";
@@ -124,6 +125,7 @@ export function markGroupDirty(app: ApplicationEntry, group: GroupEntry): void {
 /** Marks an application as dirty and for reindexing. */
 export function markApplicationDirty(app: ApplicationEntry): void {
   markForReindex(app);
+  noteVictimChange(app);
   enter(app.partition, app.partition.dirty.applications, app);
 }
 

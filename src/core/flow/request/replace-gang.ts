@@ -6,6 +6,7 @@ import type { GangState } from "../../index/asks/gang-state.js";
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import { newGangState } from "../../index/new-entries.js";
 import { retryUnitSearches } from "../../index/preemption/preemptor-rules.js";
+import { noteVictimChange } from "../../index/preemption/victim-list.js";
 import { redeclare, setShape } from "../../ledger/bookkeeping.js";
 import { endClaim, endNominations } from "../../ledger/claims.js";
 import { dropAnnouncedSize } from "../../ledger/gang.js";
@@ -60,7 +61,7 @@ export function replaceGang(
   // The new declaration may turn its members into victims.
   retryUnitSearches(partition);
   retryUnitSearches(app);
-  app.queue.victims = null;
+  noteVictimChange(app, "order");
   markApplicationDirty(app);
 }
 

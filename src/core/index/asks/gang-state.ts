@@ -16,6 +16,7 @@ import {
 } from "../../model/application/topology-scope.js";
 import type { Sum } from "../../model/resources/amounts.js";
 import type { ApplicationEntry, MemberEntry } from "../entries.js";
+import { noteVictimChange } from "../preemption/victim-list.js";
 import { queuesUp } from "../queues/find-up.js";
 import { type Demand, demandOfGang, withRemainder } from "./demand.js";
 import { isBeforeGate } from "./eligibility.js";
@@ -288,9 +289,7 @@ export class GangState {
     this.knownDemand = null;
     this.conditions = "";
     this.needsReindex = true;
-    const { queue } = this.app;
-    if ((queue.victims?.changedGangs.add(this.app).size ?? 0) > maxChangedGangs)
-      queue.victims = null;
+    noteVictimChange(this.app, "gang");
     if (!this.isUnreconciled) this.app.partition.gangs.changed.push(this.app);
     this.isUnreconciled = true;
   }
@@ -338,6 +337,3 @@ export class GangState {
     return selected;
   }
 }
-
-/** Bounds what the victim list of a leaf retains while no preemptor reads it. */
-const maxChangedGangs = 64;

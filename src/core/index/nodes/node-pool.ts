@@ -27,7 +27,7 @@ interface SlotCounts<N extends PooledNode> {
 const maxCountedSizes = 64;
 
 /** Keeps sums of slots exact, however small the size. */
-const maxSlotsPerNode = 16_777_216;
+export const maxSlotsPerNode = 16_777_216;
 
 /** How many members of a size fit in the free capacity of a node; 0 if it takes nothing new. */
 export function slotsOn(node: IndexedNode, size: Sum): number {
@@ -58,6 +58,8 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
   private readonly unsorted: N[] = [];
   private root: DomainOf<N> | null = null;
 
+  /** By type: the free amounts by ordinal, and the version that they show. */
+  private readonly free = new Map<number, { readonly amounts: Float64Array; version: number }>();
   private readonly counts = new Map<string, SlotCounts<N>>();
   /** By kind of demand that did not pack: the nodes as they were then, and the outcome. */
   private readonly failures = new Map<
@@ -74,6 +76,7 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
       node.ordinal = ordinal;
     });
     this.versions = new Float64Array(nodes.length);
+    this.free.clear();
     this.root = new DomainOf(nodes, new Map());
     return this.root;
   }
@@ -145,6 +148,22 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
     for (const { ordinal } of domain.nodes) slots += byNode[ordinal] ?? 0;
     byDomain.set(domain, slots);
     return slots;
+  }
+
+  /** The free amount of a type on each node, by ordinal. It is valid until the next change. */
+  freeAmounts(type: number): Float64Array {
+    const { nodes } = this.everywhere;
+    const known = this.free.get(type) ?? { amounts: new Float64Array(nodes.length), version: -1 };
+    const { amounts, version } = known;
+    if (version === this.version) return amounts;
+    const { versions } = this;
+    for (let ordinal = 0; ordinal < versions.length; ordinal++) {
+      if ((versions[ordinal] ?? 0) > version)
+        amounts[ordinal] = freeOn(must(nodes[ordinal], "an ordinal has a node"), type);
+    }
+    known.version = this.version;
+    this.free.set(type, known);
+    return amounts;
   }
 
   /** Remembers that a search failed whose result depends only on how `describe` sees the nodes. */

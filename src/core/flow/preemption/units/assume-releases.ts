@@ -63,5 +63,5 @@ function deferReleases(
     });
     for (const node of best) applyOn(node);
   };
-  return { has, applyOn, applyOnBestNodes };
+  return { has, listNodes: () => byNode.keys(), applyOn, applyOnBestNodes };
 }

@@ -97,7 +97,7 @@ export function isHopeless(victims: VictimSet, demand: Demand): boolean {
 function listFew(victims: VictimSet, limit: number): MemberEntry[] | undefined {
   const members: MemberEntry[] = [];
   for (const leaf of victims.rules.leaves.keys()) {
-    for (const member of victims.likely.listIn(leaf))
+    for (const { member } of victims.likely.listIn(leaf))
       if (victims.unitOf(member) !== undefined && members.push(member) > limit) return undefined;
   }
   return members;

@@ -1,7 +1,6 @@
-import type { Millis } from "../../../base/time.js";
-import type { MemberEntry, QueueEntry } from "../../../index/entries.js";
+import type { QueueEntry } from "../../../index/entries.js";
+import type { ListedVictim, VictimList } from "../../../index/preemption/victim-list.js";
 import type { Sum } from "../../../model/resources/amounts.js";
-import { victimsIn } from "./victim-cost.js";
 import type { VictimRules } from "./victim-rules.js";
 
 /**
@@ -14,16 +13,16 @@ export class LikelyVictims {
   /** @param onRefusal  called when a size is refused */
   constructor(
     private readonly rules: VictimRules,
-    private readonly now: Millis,
+    readonly victimsIn: (leaf: QueueEntry) => VictimList,
     private readonly onRefusal: () => void,
   ) {}
 
-  listIn(leaf: QueueEntry): MemberEntry[] {
-    return victimsIn(leaf, this.now).members.filter(this.testFor(leaf));
+  listIn(leaf: QueueEntry): ListedVictim[] {
+    return this.victimsIn(leaf).victims.filter(this.testFor(leaf));
   }
 
   hasAnyIn(leaf: QueueEntry): boolean {
-    return victimsIn(leaf, this.now).members.some(this.testFor(leaf));
+    return this.victimsIn(leaf).victims.some(this.testFor(leaf));
   }
 
   /** Equal for preemptors with the same list in every leaf. Read it before any eviction. */
@@ -32,23 +31,20 @@ export class LikelyVictims {
     let key = "";
     for (const [leaf, highest] of this.rules.leaves) {
       key += ` ${leaf.path} ${highest} `;
-      for (const size of victimsIn(leaf, this.now).distinctSizes)
-        key += Number(this.refuses(leaf, size));
+      for (const size of this.victimsIn(leaf).unitSizes) key += Number(this.refuses(leaf, size));
     }
     this.knownKey = key;
     return key;
   }
 
-  private testFor(leaf: QueueEntry): (member: MemberEntry, position: number) => boolean {
-    const { unitSizes } = victimsIn(leaf, this.now);
+  private testFor(leaf: QueueEntry): (victim: ListedVictim) => boolean {
+    const mayHaveEnded = this.victimsIn(leaf).changed.size > 0;
     const highest = this.rules.leaves.get(leaf) ?? Number.NEGATIVE_INFINITY;
     const verdicts = new Map<Sum, boolean>();
-    return (member, position) => {
-      const size = unitSizes[position] ?? null;
+    return ({ member, priority, unitSize: size }) => {
       const known = size === null ? false : verdicts.get(size);
-      // The list may still have members that have ended.
-      if (known === true || member.node === null || member.released !== null) return false;
-      if (member.shape.priority > highest) return false;
+      if (known === true || priority > highest) return false;
+      if (mayHaveEnded && (member.node === null || member.released !== null)) return false;
       if (size === null || known === false) return true;
       const isRefused = this.refuses(leaf, size);
       verdicts.set(size, isRefused);

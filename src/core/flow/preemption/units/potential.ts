@@ -3,7 +3,12 @@ import type { Demand } from "../../../index/asks/demand.js";
 import type { Domain, MemberEntry, NodeEntry } from "../../../index/entries.js";
 import { freeOn } from "../../../index/nodes/capacity.js";
 import { byNodeID, isOpen } from "../../../index/nodes/node-index.js";
-import { type KeyedSum, slotsIn, slotsOn } from "../../../index/nodes/node-pool.js";
+import {
+  type KeyedSum,
+  maxSlotsPerNode,
+  slotsIn,
+  slotsOn,
+} from "../../../index/nodes/node-pool.js";
 import { isAwaited } from "../../../index/reservations/expected-ends.js";
 import type { Survey } from "../../../ledger/view.js";
 import { type Amounts, addTo, amountIn, type Sum } from "../../../model/resources/amounts.js";
@@ -61,8 +66,8 @@ export function* promisingNodes(victims: VictimSet, size: KeyedSum): Generator<L
       .filter((node) => !seen.has(node))
       .sort(byNodeID)
       .map((node) => ({ node }));
-  const isNew = ({ node }: MemberEntry): boolean =>
-    node !== null && slots[node.ordinal] !== 0 && !seen.has(node);
+  const isNew = (member: MemberEntry, ordinal: number): boolean =>
+    slots[ordinal] !== 0 && !seen.has(member.node);
   for (const member of victims.candidates(isNew)) {
     const { node } = member;
     seen.add(node);
@@ -86,14 +91,14 @@ export function surveyPotential(victims: VictimSet, size: KeyedSum): Survey {
 
 /**
  * Whether a survey shows that a demand cannot fit. On a large cluster most searches are cheaper
- * than a survey, so only that of an earlier preemptor with the same victims is used.
+ * than a survey, so one is made only after an earlier preemptor has needed one and failed.
  */
 export function isRuledOutBySurvey(victims: VictimSet, demand: Demand): boolean {
   const { size, count } = must(demand.bounds[0], "a demand has a bound");
   const { partition, nodes } = victims.transaction;
-  const isSmall = partition.allocationCount <= maxSmallCluster;
-  const survey = isSmall ? surveyPotential(victims, size) : findSurvey(victims, size);
-  if (survey === undefined) return false;
+  const mayFail = victims.isUntouched && (victims.view.shared?.surveys.size ?? 0) > 0;
+  if (partition.allocationCount > maxSmallCluster && !mayFail) return false;
+  const survey = surveyPotential(victims, size);
   // Nodes without candidates are not surveyed, but their releases count.
   victims.transaction.deferred?.applyOnBestNodes();
   const domains = allowedDomains(partition, cohortOf(demand), nodes.everywhere);
@@ -114,32 +119,38 @@ function findSurvey(victims: VictimSet, { key }: KeyedSum): Survey | undefined {
   return byVictims?.get(victims.likely.key);
 }
 
+/** It reads only flat arrays, because visiting thousands of nodes would miss the CPU's caches. */
 function countPotential(victims: VictimSet, { types, amounts }: Sum): Survey {
-  const { nodes, deferred } = victims.transaction;
-  const { length } = nodes.everywhere.nodes;
-  const freed = new Float64Array(length * types.length);
-  const slots = new Float64Array(length);
-  const touched: NodeEntry[] = [];
-  for (const leaf of victims.rules.leaves.keys()) {
-    for (const { node, size } of victims.likely.listIn(leaf)) {
-      if (node === null) continue;
-      const { ordinal } = node;
-      if (slots[ordinal] === 0) touched.push(node);
-      slots[ordinal] = 1;
-      for (let i = 0, at = ordinal * types.length; i < types.length; i++, at++)
-        freed[at] = (freed[at] ?? 0) + amountIn(size, types[i] ?? 0);
+  const { nodes: pool, deferred } = victims.transaction;
+  const { nodes } = pool.everywhere;
+  const slots = new Float64Array(nodes.length);
+  const touched: number[] = [];
+  // Until the slots are known, `slots` has the row of a node in `freed`, counted from 1.
+  const freed: number[] = [];
+  const free = (ordinal: number, size: Sum): void => {
+    if (slots[ordinal] === 0) {
+      slots[ordinal] = touched.push(ordinal);
+      for (const _ of types) freed.push(0);
     }
+    for (let i = 0, at = ((slots[ordinal] ?? 1) - 1) * types.length; i < types.length; i++, at++)
+      freed[at] = (freed[at] ?? 0) + amountIn(size, types[i] ?? 0);
+  };
+  for (const leaf of victims.rules.leaves.keys())
+    for (const { ordinal, size } of victims.likely.listIn(leaf)) free(ordinal, size);
+  for (const node of deferred?.listNodes() ?? []) {
+    for (const member of slots[node.ordinal] === 0 ? [] : node.members)
+      if (isDeferred(victims, member, node)) free(node.ordinal, member.size);
   }
-  for (const node of touched) {
-    const start = node.ordinal * types.length;
-    const free = (type: number): number =>
-      freeOn(node, type) + (freed[start + types.indexOf(type)] ?? 0);
-    for (const member of deferred?.has(node) ? node.members : []) {
-      if (!isDeferred(victims, member, node)) continue;
-      for (const [i, type] of types.entries())
-        freed[start + i] = (freed[start + i] ?? 0) + amountIn(member.size, type);
+  const columns = types.map((type) => pool.freeAmounts(type));
+  const useful: NodeEntry[] = [];
+  touched.forEach((ordinal, row) => {
+    let count = maxSlotsPerNode;
+    for (let i = 0; i < types.length; i++) {
+      const amount = (columns[i]?.[ordinal] ?? 0) + (freed[row * types.length + i] ?? 0);
+      count = Math.min(count, Math.floor(amount / (amounts[i] ?? 1)));
     }
-    slots[node.ordinal] = slotsIn(free, { types, amounts });
-  }
-  return { slots, nodes: touched.filter(({ ordinal }) => slots[ordinal] !== 0) };
+    slots[ordinal] = Math.max(0, count);
+    if (count > 0) useful.push(must(nodes[ordinal], "an ordinal has a node"));
+  });
+  return { slots, nodes: useful };
 }

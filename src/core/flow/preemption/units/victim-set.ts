@@ -4,6 +4,7 @@ import { isLive } from "../../../index/asks/member-status.js";
 import { Cursor } from "../../../index/collections/cursor.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
 import { askedMember } from "../../../index/nodes/sites.js";
+import type { ListedVictim } from "../../../index/preemption/victim-list.js";
 import { weightOf } from "../../../index/queues/weighted-share.js";
 import { noLoss } from "../../../ledger/entitlement/borrowing.js";
 import { branchOf, excessOver } from "../../../ledger/entitlement/guarantees.js";
@@ -14,9 +15,10 @@ import { amountIn, emptySum, type Sum } from "../../../model/resources/amounts.j
 import { shareOf } from "../../../policy/node-order/packing.js";
 import { costOrder, penalties, type VictimCost } from "../../../policy/victim-order/unit-order.js";
 import { LikelyVictims } from "./likely-victims.js";
+import { victimsIn } from "./list-victims.js";
 import { TreeVictims } from "./tree-victims.js";
 import { budgetWindow } from "./tuning.js";
-import { baseCostOf, surplusAround, victimsIn, wholeCostOf } from "./victim-cost.js";
+import { baseCostOf, surplusAround, wholeCostOf } from "./victim-cost.js";
 import type { VictimRules } from "./victim-rules.js";
 import { isMoved, type VictimUnit } from "./victim-unit.js";
 
@@ -49,9 +51,13 @@ export class VictimSet {
   ) {
     rules.fairShares?.forgetAnswers();
     this.trees = new TreeVictims(view.now, (member) => this.isCandidate(member));
-    this.likely = new LikelyVictims(rules, view.now, () => {
-      this.isAnyProtected = true;
-    });
+    this.likely = new LikelyVictims(
+      rules,
+      (leaf) => victimsIn(transaction.partition, leaf, view.now),
+      () => {
+        this.isAnyProtected = true;
+      },
+    );
   }
 
   /** The position from which `chosen` lists later choices. */
@@ -167,29 +173,29 @@ export class VictimSet {
 
   /** The matching members that may be evicted, the cheapest first at each moment. */
   *candidates(
-    matches: (member: MemberEntry) => boolean = () => true,
+    matches: (member: MemberEntry, nodeOrdinal: number) => boolean = () => true,
     leaves: Iterable<QueueEntry> = this.rules.leaves.keys(),
   ): Generator<MemberEntry> {
     let heads = [...leaves]
       .filter((leaf) => this.likely.hasAnyIn(leaf))
-      .map((leaf) => new Cursor(victimsIn(leaf, this.view.now).members));
-    const priced = new Map<Cursor<MemberEntry>, VictimCost>();
+      .map((leaf) => new Cursor(this.likely.victimsIn(leaf).victims));
+    const priced = new Map<Cursor<ListedVictim>, VictimCost>();
     let { changes } = this;
     for (;;) {
-      let best: { head: Cursor<MemberEntry>; member: MemberEntry; cost: VictimCost } | undefined;
+      let best: { head: Cursor<ListedVictim>; member: MemberEntry; cost: VictimCost } | undefined;
       if (changes !== this.changes) priced.clear();
       for (const head of heads) {
         for (; head.item !== undefined; head.step()) {
-          const cost = matches(head.item)
-            ? (priced.get(head) ?? this.unitOf(head.item)?.cost)
+          const { member, ordinal } = head.item;
+          const cost = matches(member, ordinal)
+            ? (priced.get(head) ?? this.unitOf(member)?.cost)
             : undefined;
           if (cost === undefined) {
             priced.delete(head);
             continue;
           }
           priced.set(head, cost);
-          if (best === undefined || costOrder(cost, best.cost) < 0)
-            best = { head, member: head.item, cost };
+          if (best === undefined || costOrder(cost, best.cost) < 0) best = { head, member, cost };
           break;
         }
       }
@@ -320,8 +326,10 @@ export class VictimSet {
     if (!leaf.settings.preemptsWithinQueue || !mayPreemptOthers({ asks: members })) return false;
     const sorted =
       this.byPriority.get(leaf) ??
-      victimsIn(leaf, this.view.now)
-        .members.filter(mayBeReclaimed)
+      this.likely
+        .victimsIn(leaf)
+        .victims.map(({ member }) => member)
+        .filter(mayBeReclaimed)
         .sort(ascending(({ shape }) => shape.priority));
     this.byPriority.set(leaf, sorted);
     return (

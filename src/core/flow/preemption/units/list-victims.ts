@@ -1,0 +1,118 @@
+import { must } from "../../../base/fail.js";
+import type { Millis } from "../../../base/time.js";
+import { keyedSum, totalOf } from "../../../index/asks/demand.js";
+import { isLive } from "../../../index/asks/member-status.js";
+import type { ApplicationEntry, PartitionEntry, QueueEntry } from "../../../index/entries.js";
+import { type ListedVictim, VictimList } from "../../../index/preemption/victim-list.js";
+import { mayBeReclaimed } from "../../../ledger/evictions.js";
+import type { Sum } from "../../../model/resources/amounts.js";
+import { costOrderInLeaf } from "../../../policy/victim-order/unit-order.js";
+import {
+  baseCostOf,
+  countedRunMs,
+  lostShareOf,
+  surplusAround,
+  surplusOfTree,
+} from "./victim-cost.js";
+
+const maxEndedVictims = 32;
+const maxGangSizes = 256;
+
+/** The allocations of a leaf, roughly the cheapest first. Some may have ended at this instant. */
+export function victimsIn(partition: PartitionEntry, leaf: QueueEntry, now: Millis): VictimList {
+  const { everywhere } = partition.nodeIndex;
+  if (leaf.victims?.everywhere !== everywhere || leaf.victims.gangSizes.size > maxGangSizes)
+    leaf.victims = new VictimList(everywhere, leaf.applications);
+  const list = leaf.victims;
+  if (list.changedGangs.size > 0) {
+    // A change to a gang reorders its members, unless none of them is left to evict.
+    for (const { members } of list.changedGangs)
+      if ([...members.values()].some(mayBeReclaimed)) list.at = null;
+    list.changedGangs.clear();
+  }
+  if (list.at !== now) update(list, now);
+  if (list.changed.size === 0) return list;
+  // Earlier victims gather at the front, where every search would pass them again.
+  const first = list.victims.findIndex(({ member }) => mayBeReclaimed(member));
+  if (first > maxEndedVictims) list.victims = list.victims.slice(first);
+  return list;
+}
+
+/** Costs grow at different rates, but the old order is almost right and so sorts in linear time. */
+function update(list: VictimList, now: Millis): void {
+  const { byApplication, changed } = list;
+  const added: (readonly ListedVictim[])[] = [];
+  for (const app of changed) {
+    for (const victim of byApplication.get(app) ?? []) victim.isReplaced = true;
+    const own = app.isRemoved ? [] : listApplication(list, app, now);
+    if (own.length > 0) byApplication.set(app, own);
+    else byApplication.delete(app);
+    added.push(own);
+  }
+  // A search may still be reading the old array.
+  const victims = list.victims.filter(({ isReplaced }) => !isReplaced).concat(added.flat());
+  for (const victim of victims) victim.lostWork = lostWorkOf(victim, now);
+  list.victims = victims.sort(costOrderInLeaf);
+  if (changed.size > 0) list.unitSizes = distinctUnitSizes(victims);
+  list.at = now;
+  changed.clear();
+}
+
+function distinctUnitSizes(victims: readonly ListedVictim[]): Sum[] {
+  const sizes = new Set<Sum>();
+  for (const { unitSize } of victims) if (unitSize !== null) sizes.add(unitSize);
+  return [...sizes];
+}
+
+function lostWorkOf({ member, share, placedAt, isSurplus }: ListedVictim, now: Millis): number {
+  if (!Number.isNaN(share)) return share * countedRunMs(placedAt, now);
+  const around = surplusAround(member);
+  return baseCostOf(member, isSurplus || !Number.isFinite(around) ? around : 0, now).lostWork;
+}
+
+function listApplication(list: VictimList, app: ApplicationEntry, now: Millis): ListedVictim[] {
+  const { members, gangState, held, realCount, placeholderCount } = app;
+  if (realCount + placeholderCount === 0 && held === null) return [];
+  const own = [...members.values(), ...(held?.keys() ?? [])].filter(mayBeReclaimed);
+  const whole = gangState?.disruption === "gang" ? sizeOfGang(list, app) : undefined;
+  // Any member could go as surplus, but only as many as there are: the youngest are listed so.
+  const surplus = !gangState?.hasSurplus
+    ? undefined
+    : gangState.tree
+      ? surplusOfTree(gangState.tree)
+      : new Set(gangState.listSurplus().flat());
+  return own.map((member) => {
+    const { shape, size, status, placedAt, node } = member;
+    const around = surplusAround(member);
+    const listed = surplus?.has(member) || !Number.isFinite(around) ? around : 0;
+    const { penalty, priority, excess, isSurplus, lostWork, order } = baseCostOf(
+      member,
+      listed,
+      now,
+    );
+    const isWhole = whole !== undefined && around <= 0 && status !== "held";
+    return {
+      penalty,
+      priority,
+      excess,
+      isSurplus,
+      lostWork,
+      order,
+      member,
+      ordinal: must(node ?? undefined, "a victim has a node").ordinal,
+      size,
+      unitSize: surplus !== undefined ? null : isWhole ? whole : size,
+      // The list is kept while the tasks of an originator end. A held place has no rate.
+      share: shape.originator ? 0 : status === "held" ? Number.NaN : lostShareOf(member, listed),
+      placedAt,
+      isReplaced: false,
+    };
+  });
+}
+
+function sizeOfGang({ gangSizes }: VictimList, { members }: ApplicationEntry): Sum {
+  const { types, amounts } = totalOf([...members.values()].filter(isLive));
+  const size = keyedSum(types, amounts);
+  if (!gangSizes.has(size.key)) gangSizes.set(size.key, size);
+  return gangSizes.get(size.key) ?? size;
+}

@@ -1,0 +1,67 @@
+import type { Millis } from "../../base/time.js";
+import type { Sum } from "../../model/resources/amounts.js";
+import type { VictimCost } from "../../policy/victim-order/unit-order.js";
+import type { ApplicationEntry, Domain, MemberEntry } from "../entries.js";
+
+/** An allocation with its cost, and what is needed to price and count it without visiting it. */
+export interface ListedVictim extends VictimCost {
+  lostWork: number;
+  readonly member: MemberEntry;
+  /** The ordinal of its node. */
+  readonly ordinal: number;
+  readonly size: Sum;
+  /** The size of its victim unit; null where that depends on earlier victims. */
+  readonly unitSize: Sum | null;
+  /** The work that is lost per ms of its run time. */
+  readonly share: number;
+  readonly placedAt: Millis;
+  /** Its application has been listed again since. */
+  isReplaced: boolean;
+}
+
+/** Bounds the ended applications that a list retains while no preemptor reads it. */
+const minChangeLimit = 64;
+
+/**
+ * The allocations of a leaf by cost. Changes only name the application, which the next search lists
+ * again, so a round of searches costs what has changed since the last.
+ */
+export class VictimList {
+  /** Cheapest first at the time `at`. Some may have ended, unless `changed` is empty. */
+  victims: ListedVictim[] = [];
+  /** Null: a change may have reordered them. */
+  at: Millis | null = null;
+  readonly byApplication = new Map<ApplicationEntry, readonly ListedVictim[]>();
+  /** The applications whose victims are out of date. */
+  readonly changed: Set<ApplicationEntry>;
+  /** Those of them whose gang has changed since the list was last read. */
+  readonly changedGangs = new Set<ApplicationEntry>();
+  /** The distinct sizes of the units. Gangs of equal size share one, by its key. */
+  unitSizes: readonly Sum[] = [];
+  readonly gangSizes = new Map<string, Sum>();
+
+  /** @param everywhere  the nodes that the ordinals refer to */
+  constructor(
+    readonly everywhere: Domain,
+    applications: Iterable<ApplicationEntry>,
+  ) {
+    this.changed = new Set(applications);
+  }
+}
+
+/**
+ * Notes a change to an application.
+ *
+ * @param kind  `order`: it may add victims or reorder them; `gang`: it does so if any are left
+ */
+export function noteVictimChange(app: ApplicationEntry, kind?: "order" | "gang"): void {
+  const { queue } = app;
+  const { victims: list } = queue;
+  if (list === null) return;
+  const holdsNothing = app.realCount + app.placeholderCount === 0 && app.held === null;
+  if (holdsNothing && !list.byApplication.has(app)) return;
+  list.changed.add(app);
+  if (kind === "gang") list.changedGangs.add(app);
+  if (kind === "order") list.at = null;
+  if (list.changed.size > minChangeLimit + list.byApplication.size) queue.victims = null;
+}
