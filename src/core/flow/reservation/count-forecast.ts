@@ -22,6 +22,13 @@ import { isPlan, isUniform, planPlacement } from "../planner/plan.js";
 import type { Forecast } from "./forecast.js";
 import { endsOfHeld, hasFirmEnd } from "./timeline.js";
 
+/** When and where a demand fits, and how many of its members would. */
+interface Start {
+  readonly at: Millis;
+  readonly domain: Domain;
+  readonly slots: number;
+}
+
 /** The forecast of a demand whose members are interchangeable, so that counting slots is exact. */
 export class CountForecast {
   private constructor(
@@ -62,16 +69,12 @@ export class CountForecast {
   findEarliest(transaction: Transaction, only?: Domain): Forecast | undefined {
     const { slots, demand, horizon, allows, view } = this;
     const { length: count } = demand.asks;
-    let best: { readonly at: Millis; readonly domain: Domain; readonly slots: number } | undefined;
     const domains = only === undefined ? this.domains : [only];
-    for (const domain of domains) {
-      const at = slots.timeFor(count, domain, allows, (best?.at ?? Number.POSITIVE_INFINITY) + 1);
-      if (at === Number.POSITIVE_INFINITY) continue;
-      const fitting = domains.length > 1 ? slots.slotsAt(at, domain, allows) : count;
-      if (best === undefined || at < best.at || fitting < best.slots)
-        best = { at, domain, slots: fitting };
-      if (at === atOnce) break;
-    }
+    // A renewal usually keeps or improves its start time, and that bound spares most nodes a visit.
+    const { reservation } = demand.app;
+    const best =
+      (reservation && this.findBest(domains, reservation.startAt)) ??
+      this.findBest(domains, Number.POSITIVE_INFINITY);
     if (best === undefined) return undefined;
     const { at, domain } = best;
     const spare = view.profile.choices.backfill ? slots.slotsAt(at, slots.everywhere) - count : 0;
@@ -87,6 +90,21 @@ export class CountForecast {
       placements,
       spare,
     };
+  }
+
+  private findBest(domains: readonly Domain[], latest: Millis): Start | undefined {
+    const { slots, allows } = this;
+    const { length: count } = this.demand.asks;
+    let best: Start | undefined;
+    for (const domain of domains) {
+      const at = slots.timeFor(count, domain, allows, (best?.at ?? latest) + 1);
+      if (at === Number.POSITIVE_INFINITY) continue;
+      const fitting = domains.length > 1 ? slots.slotsAt(at, domain, allows) : count;
+      if (best === undefined || at < best.at || fitting < best.slots)
+        best = { at, domain, slots: fitting };
+      if (at === atOnce) break;
+    }
+    return best;
   }
 
   private get allows(): NodeTest {

@@ -33,6 +33,12 @@ export interface PreemptorRules<M> {
  */
 export class PreemptorSet<M extends Preemptor<M>> {
   readonly asks: OrderedList<M>;
+  first: M | undefined;
+  /** When the first ask may search. */
+  entitledAt: Millis = 0;
+  arrival = 0;
+  /** When the first ask's last search failed; null if it has not searched. */
+  soughtAt: Millis | null = null;
 
   constructor(
     readonly key: string,
@@ -43,19 +49,13 @@ export class PreemptorSet<M extends Preemptor<M>> {
     );
   }
 
-  /** When the first ask may search. */
-  get entitledAt(): Millis {
+  /** Copies the fields of the first ask, which sorting and each round read for every set. */
+  refresh(): void {
     const { first } = this.asks;
-    return first === undefined ? 0 : this.rules.entitledAt(first);
-  }
-
-  get arrival(): number {
-    return this.asks.first?.shape.arrival ?? 0;
-  }
-
-  /** When the first ask's last search failed; null if it has not searched. */
-  get soughtAt(): Millis | null {
-    return this.asks.first?.soughtAt ?? null;
+    this.first = first;
+    this.entitledAt = first === undefined ? 0 : this.rules.entitledAt(first);
+    this.arrival = first?.shape.arrival ?? 0;
+    this.soughtAt = first?.soughtAt ?? null;
   }
 }
 
@@ -125,10 +125,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   /** The preemptors of a round that have seen a change since their search, and that pass a test. */
   listRound(now: Millis, mayHelp: (ask: M) => boolean): M[] {
     const asks: M[] = [];
-    for (const {
-      asks: { first },
-      soughtAt,
-    } of this.awaitingRound) {
+    for (const { first, soughtAt } of this.awaitingRound) {
       if (first === undefined || soughtAt === null || soughtAt > Math.min(this.changedAt, now - 1))
         break;
       if (mayHelp(first)) asks.push(first);
@@ -181,8 +178,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   }
 
   /** Whether `due` lists the first ask of a set. */
-  isDue({ asks, entitledAt, soughtAt }: PreemptorSet<M>, now: Millis): boolean {
-    const { first } = asks;
+  isDue({ first, entitledAt, soughtAt }: PreemptorSet<M>, now: Millis): boolean {
     if (first === undefined) return false;
     if (soughtAt === null) return entitledAt <= now;
     if (this.rules.retriesInRounds(first)) return false;
@@ -218,17 +214,15 @@ export class PreemptionQueue<M extends Preemptor<M>> {
 
   /** Preemptors that have not searched yet. */
   private *firstSearches(): Generator<DueSearch<M>> {
-    for (const { asks } of this.fresh) {
-      if (asks.first !== undefined)
-        yield { at: this.rules.entitledAt(asks.first), ask: asks.first };
-    }
+    for (const { first, entitledAt } of this.fresh)
+      if (first !== undefined) yield { at: entitledAt, ask: first };
   }
 
   /** Preemptors that have seen a change since their failed search. */
   private *retries(): Generator<DueSearch<M>> {
-    for (const { asks, soughtAt } of this.stalled) {
-      if (asks.first === undefined || soughtAt === null || soughtAt > this.changedAt) return;
-      yield { at: this.retryAt(soughtAt), ask: asks.first };
+    for (const { first, soughtAt } of this.stalled) {
+      if (first === undefined || soughtAt === null || soughtAt > this.changedAt) return;
+      yield { at: this.retryAt(soughtAt), ask: first };
     }
   }
 
@@ -241,10 +235,11 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     this.changes?.sets.add(preemptorSet);
     if (preemptorSet.asks.size > 0) this.listOf(preemptorSet).remove(preemptorSet);
     change();
+    preemptorSet.refresh();
     if (preemptorSet.asks.size > 0) this.listOf(preemptorSet).insert(preemptorSet);
   }
 
-  private listOf({ asks: { first } }: PreemptorSet<M>): OrderedList<PreemptorSet<M>> {
+  private listOf({ first }: PreemptorSet<M>): OrderedList<PreemptorSet<M>> {
     if (first === undefined || first.soughtAt === null) return this.fresh;
     return this.rules.retriesInRounds(first) ? this.awaitingRound : this.stalled;
   }

@@ -1,13 +1,7 @@
 import { must } from "../../base/fail.js";
 import type { QueueEntry } from "../../index/entries.js";
 import { borrowedShare, wantedShare, weightOf } from "../../index/queues/weighted-share.js";
-import {
-  type Amounts,
-  amountIn,
-  emptySum,
-  isEmpty,
-  type Sum,
-} from "../../model/resources/amounts.js";
+import { amountIn, emptySum, isEmpty, type Sum } from "../../model/resources/amounts.js";
 import {
   fillSorted,
   smallestDemandFirst,
@@ -101,9 +95,12 @@ export function presentShare(queue: QueueEntry): number {
 
 /** The borrowed share after the preemptions in progress, with `change` added or taken away. */
 export function settledShare(queue: QueueEntry, change: Sum = emptySum, sign: 1 | -1 = 1): number {
-  const held: Amounts = [];
+  const { allocated, preempting, reclaiming } = queue;
+  if (change === emptySum && isEmpty(preempting) && isEmpty(reclaiming))
+    return borrowedShare(queue, allocated);
+  const held = allocated.slice();
   const types = queue.parent?.fairMax?.length ?? 0;
   for (let type = 0; type < types; type++)
-    held.push(settledUsage(queue, type) + sign * amountIn(change, type));
+    held[type] = settledUsage(queue, type) + sign * amountIn(change, type);
   return borrowedShare(queue, held);
 }
