@@ -67,20 +67,29 @@ export interface View {
 /** Results that hold for every preemptor for which no capacity is set aside. */
 export interface SharedSearches {
   readonly divisions: Divisions;
-  /** By member size, then by the victims that the rules allow. */
-  readonly surveys: Map<string, Map<string, Survey>>;
+  /** By resource types and the victims that the rules allow. */
+  readonly reclaimable: Map<string, Reclaimable>;
   /** By kind of preemptor, why its search found no victims. */
   readonly failures: Map<string, "short" | "no-help" | "too-young">;
   /** The subgangs that have found no victims, and whether waiting may help. */
   readonly subgangs: Map<GroupNode, "later" | "no-help">;
 }
 
+/** What would be free on the nodes that have candidates, if all of those were evicted. */
+export interface Reclaimable {
+  readonly ordinals: readonly number[];
+  /** For each of these nodes, one amount per resource type. */
+  readonly amounts: readonly number[];
+  /** By member size. */
+  readonly surveys: Map<string, Survey>;
+}
+
 /** Upper bounds of the slots that evictions could give. */
 export interface Survey {
   /** By ordinal; 0 for a node without candidates. */
-  readonly slots: Float64Array;
-  /** Those with any, in no particular order. */
-  readonly nodes: readonly NodeEntry[];
+  readonly slots: Int32Array;
+  /** How many nodes have any. */
+  readonly nodeCount: number;
 }
 
 /** The next number of the state's one sequence. */

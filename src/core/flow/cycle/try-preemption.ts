@@ -38,7 +38,7 @@ export function tryPreemption(
   let retriesUnprompted = false;
   const shared: SharedSearches = {
     divisions: new Map(),
-    surveys: new Map(),
+    reclaimable: new Map(),
     failures: new Map(),
     subgangs: new Map(),
   };

@@ -150,6 +150,11 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
     return slots;
   }
 
+  /** How many members of a size fit on each node, by ordinal. It is valid until the next change. */
+  slotsByNode(size: KeyedSum): Float64Array {
+    return this.countsOf(size).byNode;
+  }
+
   /** The free amount of a type on each node, by ordinal. It is valid until the next change. */
   freeAmounts(type: number): Float64Array {
     const { nodes } = this.everywhere;

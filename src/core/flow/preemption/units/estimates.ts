@@ -14,7 +14,8 @@ import {
 import { shareOf } from "../../../policy/node-order/packing.js";
 import { costOrder, totalCost, type VictimCost } from "../../../policy/victim-order/unit-order.js";
 import type { Offer } from "./node-offers.js";
-import { isDeferred, potentialOn, surveyPotential } from "./potential.js";
+import { potentialOn } from "./potential.js";
+import { surveyPotential } from "./survey.js";
 import type { VictimSet } from "./victim-set.js";
 import type { VictimUnit } from "./victim-unit.js";
 
@@ -28,7 +29,7 @@ export function estimateOffer(victims: VictimSet, node: NodeEntry, size: Sum): O
   for (const type of size.types) shift(lacking, type, amountIn(size, type) - freeOn(node, type));
   const local: LocalUnit[] = [];
   for (const member of node.members) {
-    if (isDeferred(victims, member, node)) takeFrom(lacking, member.size);
+    if (victims.isDeferred(member, node)) takeFrom(lacking, member.size);
     const gang = local.find(
       ({ unit }) =>
         unit.members.length > 1 &&

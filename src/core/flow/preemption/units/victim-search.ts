@@ -34,8 +34,8 @@ import type { NoVictims } from "../eviction.js";
 import { clearCohort, clearForMoved } from "./clear-cohort.js";
 import { ExhaustiveSearch, isHopeless } from "./exhaustive-search.js";
 import { hostApprovesAll } from "./host-approval.js";
-import { isRuledOutBySurvey } from "./potential.js";
 import { holdForMove, mayFitElsewhere, relocate } from "./relocation.js";
+import { isRuledOutBySurvey } from "./survey.js";
 import {
   maxExhaustiveCandidates,
   maxReplannedUnits,

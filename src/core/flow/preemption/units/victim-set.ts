@@ -2,10 +2,16 @@ import { ascending } from "../../../base/order.js";
 import { mayPreemptOthers, totalOf } from "../../../index/asks/demand.js";
 import { isLive } from "../../../index/asks/member-status.js";
 import { Cursor } from "../../../index/collections/cursor.js";
-import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
+import type {
+  ApplicationEntry,
+  MemberEntry,
+  NodeEntry,
+  QueueEntry,
+} from "../../../index/entries.js";
 import { askedMember } from "../../../index/nodes/sites.js";
 import type { ListedVictim } from "../../../index/preemption/victim-list.js";
 import { weightOf } from "../../../index/queues/weighted-share.js";
+import { isAwaited } from "../../../index/reservations/expected-ends.js";
 import { noLoss } from "../../../ledger/entitlement/borrowing.js";
 import { branchOf, excessOver } from "../../../ledger/entitlement/guarantees.js";
 import { allocationsIn, mayBeReclaimed, protectedUntil } from "../../../ledger/evictions.js";
@@ -218,6 +224,11 @@ export class VictimSet {
   /** Whether nothing has been evicted or placed for it, so that other preemptors see the same. */
   get isUntouched(): boolean {
     return this.log.length === 0 && this.transaction.placedCount === 0;
+  }
+
+  /** Whether a member is being released, which the transaction does not show on its node yet. */
+  isDeferred(member: MemberEntry, node: NodeEntry): boolean {
+    return isAwaited(member, this.view.now) && this.transaction.deferred?.has(node) === true;
   }
 
   private withoutVictims(unit: Omit<VictimUnit, "rule">): Omit<VictimUnit, "rule"> {

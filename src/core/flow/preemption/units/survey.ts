@@ -1,0 +1,89 @@
+import { must } from "../../../base/fail.js";
+import type { Demand } from "../../../index/asks/demand.js";
+import { type KeyedSum, maxSlotsPerNode } from "../../../index/nodes/node-pool.js";
+import type { Reclaimable, Survey } from "../../../ledger/view.js";
+import { amountIn, type Sum } from "../../../model/resources/amounts.js";
+import { allowedDomains, cohortOf } from "../../planner/cohort.js";
+import { maxSmallCluster } from "./tuning.js";
+import type { VictimSet } from "./victim-set.js";
+
+// A survey counts, for all nodes at once, how many members would fit if every candidate were
+// evicted. It reads only flat arrays, because visiting thousands of nodes misses the CPU's caches.
+// Preemptors with the same candidates share what can be freed, and with the same size the result.
+
+/** `potentialOn` for all nodes that have candidates, without the sizes that the rules refuse. */
+export function surveyPotential(victims: VictimSet, size: KeyedSum): Survey {
+  const shared = victims.isUntouched ? victims.view.shared?.reclaimable : undefined;
+  const key = shared && `${size.types.join()}${victims.likely.key}`;
+  const reclaimable = (key && shared?.get(key)) || sumReclaimable(victims, size.types);
+  if (key) shared?.set(key, reclaimable);
+  const { length } = victims.transaction.nodes.everywhere.nodes;
+  const survey = reclaimable.surveys.get(size.key) ?? countSlots(reclaimable, size, length);
+  reclaimable.surveys.set(size.key, survey);
+  return survey;
+}
+
+/**
+ * Whether a survey shows that a demand cannot fit. On a large cluster most searches are cheaper
+ * than a survey, so one is made only after an earlier preemptor has needed one and failed.
+ */
+export function isRuledOutBySurvey(victims: VictimSet, demand: Demand): boolean {
+  const { size, count } = must(demand.bounds[0], "a demand has a bound");
+  const { partition, nodes, deferred } = victims.transaction;
+  const mayFail = victims.isUntouched && (victims.view.shared?.reclaimable.size ?? 0) > 0;
+  if (partition.allocationCount > maxSmallCluster && !mayFail) return false;
+  const { slots } = surveyPotential(victims, size);
+  // Nodes without candidates are not surveyed, but their releases count.
+  deferred?.applyOnBestNodes();
+  const present = nodes.slotsByNode(size);
+  return allowedDomains(partition, cohortOf(demand), nodes.everywhere).every(({ ordinals }) => {
+    let missing = count;
+    for (let i = 0; i < ordinals.length && missing > 0; i++) {
+      const ordinal = ordinals[i] ?? 0;
+      missing -= slots[ordinal] || (present[ordinal] ?? 0);
+    }
+    return missing > 0;
+  });
+}
+
+function sumReclaimable(victims: VictimSet, types: readonly number[]): Reclaimable {
+  const { nodes, deferred } = victims.transaction;
+  const free = types.map((type) => nodes.freeAmounts(type));
+  // By ordinal, where the amounts of a node end; 0: it has no candidates.
+  const ends = new Int32Array(nodes.everywhere.nodes.length);
+  const [ordinals, amounts]: [number[], number[]] = [[], []];
+  const add = (ordinal: number, size: Sum): void => {
+    if (ends[ordinal] === 0) {
+      ordinals.push(ordinal);
+      for (let i = 0; i < types.length; i++) amounts.push(free[i]?.[ordinal] ?? 0);
+      ends[ordinal] = amounts.length;
+    }
+    for (let i = 0, at = (ends[ordinal] ?? 0) - types.length; i < types.length; i++, at++) {
+      const type = types[i] ?? 0;
+      const amount = size.types[i] === type ? (size.amounts[i] ?? 0) : amountIn(size, type);
+      amounts[at] = (amounts[at] ?? 0) + amount;
+    }
+  };
+  for (const leaf of victims.rules.leaves.keys())
+    for (const { ordinal, size } of victims.likely.listIn(leaf)) add(ordinal, size);
+  for (const node of deferred?.listNodes() ?? []) {
+    for (const member of ends[node.ordinal] === 0 ? [] : node.members)
+      if (victims.isDeferred(member, node)) add(node.ordinal, member.size);
+  }
+  return { ordinals, amounts, surveys: new Map() };
+}
+
+function countSlots({ ordinals, amounts }: Reclaimable, size: Sum, allNodes: number): Survey {
+  const { length } = size.types;
+  const slots = new Int32Array(allNodes);
+  let nodeCount = 0;
+  for (let row = 0; row < ordinals.length; row++) {
+    let count = maxSlotsPerNode;
+    for (let i = 0; i < length && count >= 1; i++)
+      count = Math.min(count, (amounts[row * length + i] ?? 0) / (size.amounts[i] ?? 1));
+    if (count < 1) continue;
+    slots[ordinals[row] ?? 0] = Math.floor(count);
+    nodeCount += 1;
+  }
+  return { slots, nodeCount };
+}
