@@ -1,10 +1,11 @@
 import type { AskClass } from "../../index/asks/ask-class.js";
 import type { Demand } from "../../index/asks/demand.js";
-import { demandOf } from "../../index/asks/eligibility.js";
+import { demandOf, needsNodesAtOnce } from "../../index/asks/eligibility.js";
 import type { AskSet, PartitionEntry } from "../../index/entries.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import type { EqualDemands } from "../../index/waiting/equal-demands.js";
 import type { View } from "../../ledger/view.js";
+import { hasHostFilter } from "../member/node-filter.js";
 import { allowedDomains, innermostCohort } from "../planner/cohort.js";
 import { mayHold } from "../planner/place-cohort.js";
 import { conditionsKeyOf, findShortBound, isPlan } from "../planner/plan.js";
@@ -15,6 +16,7 @@ import {
   planAround,
   type Reserved,
 } from "../reservation/backfill.js";
+import { mayYieldToLeaf } from "../reservation/precedence.js";
 import { likelyRunTime, runTimeAgainst } from "../reservation/run-time.js";
 import { type Failure, waitAt } from "./failure.js";
 
@@ -80,10 +82,16 @@ function lacksCapacity(demand: Demand): boolean {
   );
 }
 
+function blocksEveryLeaf(entry: ReservationEntry | undefined): boolean {
+  return entry !== undefined && entry.nodes.size > 0 && needsNodesAtOnce(entry.demand);
+}
+
 /** Finds the classes that reservations still block, planning once per set of reservations. */
 class BackfillCheck {
   /** Of a class that is blocked. */
   failure: Reserved | undefined;
+  /** A reservation that alone leaves no space for the demand, whatever its leaf. */
+  private holder: ReservationEntry | undefined;
   private readonly known: { blocking: readonly ReservationEntry[]; isBlocked: boolean }[] = [];
 
   constructor(
@@ -91,12 +99,26 @@ class BackfillCheck {
     private readonly key: string,
   ) {}
 
-  isBlocked({ askSets }: AskClass): boolean {
+  isBlocked(askClass: AskClass): boolean {
+    if (this.isStillTooLong(askClass)) return true;
+    const { askSets } = askClass;
     const { first } = askSets;
     if (first === undefined || !this.blocks(first, askSets)) return false;
+    const runTime = this.holder && runTimeAgainst(this.view, this.holder);
+    if (runTime !== undefined) {
+      const ms = runTime(askSets.findLeast(runTime) ?? first);
+      askClass.shortest = { leaf: first.app.queue, runTime, ms };
+    }
     // A `due` leaf may start with its shortest job.
     const isDue = askSets.size > 1 && first.app.queue.settings.applicationSortPolicy === "due";
     return !isDue || this.blocks(askSets.findLeast(likelyRunTime) ?? first, askSets);
+  }
+
+  /** The usual answer for all but the first class. It visits none of the class's applications. */
+  private isStillTooLong({ shortest }: AskClass): boolean {
+    const { holder, view } = this;
+    if (holder === undefined || shortest?.runTime !== runTimeAgainst(view, holder)) return false;
+    return view.now + shortest.ms > holder.startAt && !mayYieldToLeaf(holder, shortest.leaf);
   }
 
   private blocks(askSet: AskSet, askSets: AskClass["askSets"]): boolean {
@@ -120,6 +142,8 @@ class BackfillCheck {
     const outcome = planAround(view, demand, blocking);
     const isBlocked = !isPlan(outcome) && lacksSpareNodes(outcome);
     if (isBlocked) this.failure = outcome;
+    if (isBlocked && blocking.length === 1 && !hasHostFilter(view) && blocksEveryLeaf(blocking[0]))
+      [this.holder] = blocking;
     this.known.push({ blocking, isBlocked });
     return isBlocked;
   }

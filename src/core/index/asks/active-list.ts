@@ -1,5 +1,7 @@
 import type { Order } from "../../base/order.js";
+import type { Millis } from "../../base/time.js";
 import { OrderedList } from "../collections/ordered.js";
+import type { QueueEntry } from "../entries.js";
 import { leaveWaitLists, type WaitEntry, type Waiter } from "../waiting/wait-list.js";
 
 /**
@@ -9,6 +11,8 @@ import { leaveWaitLists, type WaitEntry, type Waiter } from "../waiting/wait-lis
 export class AskClassOf<S> implements Waiter {
   readonly waitEntries: WaitEntry[] = [];
   readonly askSets: OrderedList<S>;
+  /** Noted when a reservation blocks the class, and forgotten when its ask sets change. */
+  shortest: ShortestRun<S> | null = null;
 
   /** @param owner its active list */
   constructor(
@@ -24,6 +28,7 @@ export class AskClassOf<S> implements Waiter {
     const isLater = this.isLater(askSet);
     if (!isLater) this.leave();
     this.askSets.insert(askSet);
+    this.shortest = null;
     if (!isLater) this.enter();
   }
 
@@ -32,6 +37,7 @@ export class AskClassOf<S> implements Waiter {
     const isLater = this.isLater(askSet);
     if (!isLater) this.leave();
     this.askSets.remove(askSet);
+    this.shortest = null;
     if (!isLater) this.enter();
   }
 
@@ -53,6 +59,13 @@ export class AskClassOf<S> implements Waiter {
     const { first } = this.askSets;
     return first !== undefined && first !== askSet && this.order(first, askSet) < 0;
   }
+}
+
+/** The shortest run time in an ask class, by one way to estimate it. */
+interface ShortestRun<S> {
+  readonly leaf: QueueEntry;
+  readonly runTime: (askSet: S) => Millis;
+  readonly ms: Millis;
 }
 
 /** A list of ask classes, sorted by their first ask sets. */
