@@ -101,6 +101,19 @@ export function keyOf({ facts: { isPlaceholder, name, uid } }: Pod): string {
   return isPlaceholder ? name : uid;
 }
 
+/** No UID or name of a pod has a `#`. */
+const standInMark = "#lost-";
+
+/** The allocation key of a stand-in for a lost member (see `restore-places.ts`). */
+export function standInKey(like: PodFacts, index: number): string {
+  return `${like.uid}${standInMark}${index}`;
+}
+
+/** Whether an allocation key is that of a stand-in, and so of no pod. */
+export function isStandInKey(key: string): boolean {
+  return key.includes(standInMark);
+}
+
 /** The oldest member, which decides the queue and the user of its application. */
 export function firstOf(app: Application): PodFacts {
   return must(

@@ -2,6 +2,7 @@ import { EventEmitter } from "node:events";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import type { SchedulerEvents } from "../../host/scheduler.js";
+import { isStandInKey } from "../cache/entries.js";
 import type { CoreCall, Shim } from "../reconcile/shim.js";
 
 /**
@@ -30,10 +31,12 @@ export class CallFeed {
     return () => void this.emitter.off(kind, listener);
   }
 
-  /** Passes on one call of the core. */
+  /** Passes on one call of the core. The events of stand-ins would be counted as those of pods. */
   publish({ response, events }: CoreCall): void {
     for (const effect of response.effects) this.emitter.emit(effect.kind, effect);
-    for (const event of events) this.emitter.emit("event", event);
+    for (const event of events)
+      if (!isStandInKey(event.referenceID) && !isStandInKey(event.objectID))
+        this.emitter.emit("event", event);
     this.emitter.emit("response", response);
   }
 }

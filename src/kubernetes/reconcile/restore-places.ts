@@ -1,7 +1,7 @@
 import type { Request } from "../../core/contract/input.js";
 import type { GangTaskGroup } from "../../core/model/application/gang.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
-import type { Application } from "../cache/entries.js";
+import { type Application, standInKey } from "../cache/entries.js";
 import { operatorKeys } from "../objects/declarations/operators.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import { unknownJob } from "./gangs/lacking-members.js";
@@ -42,7 +42,7 @@ function askForStandIns(book: ClusterBook, app: Application): readonly Request[]
   const standIns = new Map<string, PodFacts>();
   const inDomains = domainSelector(book, app);
   const asks = inferLosses(book, app).map((lost, i) => {
-    const uid = `${lost.facts.uid}/lost/${i}`;
+    const uid = standInKey(lost.facts, i);
     const facts = { ...lost.facts, uid, nodeName: null };
     standIns.set(uid, facts);
     const whileAsked = { ...facts, ...inDomains(lost.facts), labels: labelsWhileAsked(facts) };

@@ -5,6 +5,7 @@ import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Request } from "../../core/contract/input.js";
 import type { MemberName } from "../../core/model/application/claim.js";
 import type { SchedulerState } from "../../core/model/state.js";
+import { isStandInKey } from "../cache/entries.js";
 import type { Texts } from "../objects/parsing/object-meta.js";
 import type { Notes, PodNote, ReasonNote } from "./format.js";
 
@@ -34,6 +35,11 @@ export class RecordedCluster {
 
   findPod({ applicationID, allocationKey }: MemberName): PodNote | undefined {
     return this.pods.get(`${applicationID} ${allocationKey}`);
+  }
+
+  /** Whether a member only served to restore a held place, and was never a pod. */
+  isStandIn({ allocationKey }: MemberName): boolean {
+    return isStandInKey(allocationKey);
   }
 
   taintsOf(nodeName: string): readonly Taint[] {

@@ -4,7 +4,7 @@ import type { Request } from "../../core/contract/input.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { snapshot } from "../../protocol/snapshot.js";
 import { type ClusterBook, findPod } from "../cache/cluster-book.js";
-import { keyOf, type Pod } from "../cache/entries.js";
+import { type Application, keyOf, type Pod } from "../cache/entries.js";
 import { podFinder } from "../filters/expected-pods.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import type { NamespaceFacts } from "../objects/read-namespace.js";
@@ -34,6 +34,8 @@ export class Recorder {
   /** What the present segment already has, as JSON. */
   private reasons = new Map<string, string>();
   private taints = new Map<string, string>();
+  /** The pods that do not exist yet, and that the present segment has a note on. */
+  private expected = new WeakSet<object>();
   private readonly findPod: ReturnType<typeof podFinder>;
 
   /** @param onNotice  hears when recording stops or resumes */
@@ -76,7 +78,16 @@ export class Recorder {
   /** Records a call of the core. */
   addCall({ input: { requests = [], maxSteps = 0 }, now: at, response }: CoreCall): void {
     if (this.segment === undefined) return;
-    const pods = requests.flatMap((request) => this.noteOn(request) ?? []);
+    const { applications, holding } = this.shim.book;
+    const declared = requests.flatMap((request) =>
+      request.kind === "addApplication" || request.kind === "updateGang"
+        ? (applications.get(request.applicationID) ?? [])
+        : [],
+    );
+    const pods = [
+      ...requests.flatMap((request) => this.noteOn(request) ?? []),
+      ...[...declared, ...holding].flatMap((app) => this.notesOnExpected(app)),
+    ];
     if (pods.length > 0) this.add({ at, pods });
     this.add({ at, requests, maxSteps, effects: response.effects } satisfies CallEntry);
   }
@@ -155,12 +166,20 @@ export class Recorder {
         ({ name, taskGroupName }) => this.noteOnMember(id, name, taskGroupName) ?? [],
       ),
     );
+    this.expected = new WeakSet();
+    const expected = [...book.applications.values()].flatMap((app) => this.notesOnExpected(app));
     function* lines(): Generator<string> {
       yield lineOf({ recording: 1, at } satisfies SegmentHeader);
       yield* snapshot(state);
       for (let i = 0; i < pods.length; i += notesPerLine)
         yield lineOf({ at, pods: pods.slice(i, i + notesPerLine).map(noteOnPod) });
-      yield lineOf({ at, pods: slots, taints, namespaces, reasons } satisfies Notes);
+      yield lineOf({
+        at,
+        pods: [...slots, ...expected],
+        taints,
+        namespaces,
+        reasons,
+      } satisfies Notes);
       yield `${snapshotEnd}\n`;
     }
     this.segment = new SegmentWriter(
@@ -170,6 +189,18 @@ export class Recorder {
       this.segment?.flush() ?? this.written,
     );
     this.written = this.segment.flush();
+  }
+
+  /** The new or changed pods that an application's held places stand for. */
+  private notesOnExpected({ id, submission, expected }: Application): readonly PodNote[] {
+    const note = (key: string, pod: object | undefined): readonly PodNote[] => {
+      if (pod === undefined || this.expected.has(pod)) return [];
+      this.expected.add(pod);
+      return [this.noteOnMember(id, key) ?? []].flat();
+    };
+    // The core gives the parts of `minResources` an empty key.
+    const places = [...(expected ?? [])].flatMap(([key, { facts }]) => note(key, facts));
+    return [...note("", submission?.plan?.worker), ...places];
   }
 
   private noteOn(request: Request): PodNote | undefined {
@@ -198,7 +229,8 @@ export class Recorder {
       constraints,
       hostPorts,
     };
-    return facts && hasClaims(facts) ? { ...note, hasClaims: true } : note;
+    const like = facts ?? this.shim.book.applications.get(applicationID)?.expected?.get(key)?.facts;
+    return like && hasClaims(like) ? { ...note, hasClaims: true } : note;
   }
 }
 

@@ -68,7 +68,7 @@ export class RecordedPods {
       return;
     }
     const { shape, resources: size } = row;
-    if (shape.placeholder) return;
+    if (shape.placeholder || cluster.isStandIn(name)) return;
     const { submission } = app;
     const pod: RecordedPod = known ?? {
       submission,

@@ -52,6 +52,12 @@ export class ObjectCluster {
     return this.wait(0);
   }
 
+  /** Reports a change that is not one of an object here, such as of the queue file. */
+  tell(change: Change): this {
+    this.changes.push(change);
+    return this.wait(0);
+  }
+
   /** Makes changes that the scheduler sees only with the next ones, as after a busy moment. */
   unseen(change: () => void): this {
     this.isPaused = true;
@@ -201,10 +207,15 @@ export class ObjectCluster {
       case "evict": {
         this.evicted.push(action.pod.name);
         const key = `Pod/${action.pod.name}`;
-        const { metadata, spec } = this.objects.get(key);
+        const { metadata, spec, status } = this.objects.get(key);
         const endsAt = new Date(this.now + 1000 * (spec.terminationGracePeriodSeconds ?? 30));
         const { deletionTimestamp = endsAt.toISOString() } = metadata;
-        return update(key, { metadata: { deletionTimestamp } });
+        const reason = action.cause === "Preempted" ? "PreemptionByScheduler" : action.cause;
+        const conditions = [
+          ...(status?.conditions ?? []),
+          { type: "DisruptionTarget", status: "True", reason },
+        ];
+        return update(key, { metadata: { deletionTimestamp }, status: { conditions } });
       }
       case "fail":
         return update(`Pod/${action.pod.name}`, { status: { phase: "Failed" } });
