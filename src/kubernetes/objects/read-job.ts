@@ -14,6 +14,7 @@ export interface JobObject {
     readonly suspend?: boolean;
   };
   readonly status?: {
+    readonly succeeded?: number;
     readonly conditions?: readonly { readonly type?: string; readonly status?: string }[];
   };
 }
@@ -25,6 +26,8 @@ export interface JobFacts {
   readonly topology: TopologyRequest | undefined;
   /** How many pods it runs at once. */
   readonly size?: number | undefined;
+  /** How many more of its pods must succeed. Set once that is fewer than `size`. @internal */
+  readonly completionsLeft?: number | undefined;
   /** Why it creates no further pods; undefined: it does. */
   readonly stoppedBy?: "suspension" | "end" | undefined;
   /** The Kueue queue that it names. */
@@ -41,11 +44,15 @@ export function readJob({ metadata, spec, status }: JobObject): JobFacts {
     status?.conditions?.some(
       ({ type = "", status }) => status === "True" && endConditions.includes(type),
     );
+  const size =
+    parallelism === undefined ? undefined : Math.min(parallelism, completions ?? parallelism);
+  const left = (completions ?? Number.POSITIVE_INFINITY) - (status?.succeeded ?? 0);
   return {
     createdAt: Date.parse(metadata?.creationTimestamp ?? "") || undefined,
     runTimeLimitMs: readRunTimeLimit(metadata?.annotations, activeDeadlineSeconds, () => {}),
     topology: readKaiTopology(metadata?.annotations),
-    size: parallelism === undefined ? undefined : Math.min(parallelism, completions ?? parallelism),
+    size,
+    ...(left < (size ?? 0) && { completionsLeft: left }),
     stoppedBy: suspend ? "suspension" : hasEnded ? "end" : undefined,
     kueueQueue: findText(metadata?.labels, "kueue.x-k8s.io/queue-name") ?? undefined,
   };

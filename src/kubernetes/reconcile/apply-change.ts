@@ -128,14 +128,21 @@ function updatePodGroup(book: ClusterBook, key: string, facts: PodGroupFacts | n
 }
 
 function updateJob(book: ClusterBook, key: string, facts: JobFacts | null): void {
-  if (isSameJson(book.jobs.get(key) ?? null, facts)) return;
+  const old = book.jobs.get(key);
+  if (isSameJson(old ?? null, facts)) return;
   setOrDelete(book.jobs, key, facts);
-  reviewApplications(book, book.podsByJob.get(key));
+  // A success changes nothing for its pending pods.
+  if (!isSameJson(settingsOf(old), settingsOf(facts)))
+    reviewApplications(book, book.podsByJob.get(key));
   // It may no longer replace the pods that it has lost.
   for (const app of book.holding) {
     const lost = [...(app.expected?.values() ?? [])];
     if (lost.some((pod) => jobKeyOf(pod.facts) === key)) book.dirty.applications.add(app);
   }
+}
+
+function settingsOf(job: JobFacts | null | undefined): JobFacts | null {
+  return job ? { ...job, completionsLeft: undefined } : null;
 }
 
 function updateQuota(book: ClusterBook, key: string, limitsPods: boolean): void {

@@ -12,6 +12,7 @@ import { hasSucceeded, type PodFacts } from "../objects/pods/read-pod.js";
 import { findLastGang } from "./gangs/find-gang.js";
 import { findLackingMembers } from "./gangs/lacking-members.js";
 import { minResourcesOf } from "./gangs/min-resources.js";
+import { successesOfRun } from "./gangs/successes.js";
 import { restartMs } from "./gangs/wait.js";
 import { release, taskGroupOf } from "./pod-requests.js";
 import { hasSuccessor } from "./rolling-updates.js";
@@ -115,22 +116,36 @@ function lossOf({ now, jobs }: ClusterBook, facts: PodFacts): ExpectedPod {
 
 /**
  * Whether the previous leader may have held places for an application with bound pods. It held none
- * for a victim, which shows by the pod that is nominated to its node.
+ * for a victim, which shows by its condition, or by the pod that is nominated to its node.
  */
 export function mayHaveHeldPlaces(book: ClusterBook, app: Application): boolean {
   if (!app.isGang || !app.hasStarted) return false;
-  const isVictim = ({ facts, releaseType }: Pod): boolean =>
-    releaseType !== null ||
-    (facts.isLeaving &&
-      [...book.nominated.get(facts.nodeName ?? "")].some((pod) => pod.application !== app));
+  const isVictim = (pod: Pod): boolean =>
+    isEvicted(pod) ||
+    (pod.facts.isLeaving &&
+      [...book.nominated.get(pod.facts.nodeName ?? "")].some((each) => each.application !== app));
   return ![...app.members].some(isVictim) && findLastGang(book, app) !== null;
 }
 
+/** Whether the leader or driver of a gang's bound pods succeeded before it was submitted. */
+export function hasFinishedRun(book: ClusterBook, app: Application): boolean {
+  const succeeded = [...book.succeeded.get(app.id)].map(({ facts }) => facts);
+  if (!succeeded.some(endsRun)) return false;
+  const current = [...app.members].map(({ facts }) => facts);
+  if (current.some(({ isLeader, isOriginator }) => isLeader || isOriginator)) return false;
+  // With a size of 1, only the successes that are certainly of this run count.
+  return successesOfRun(book, succeeded, current, 1).some(endsRun);
+}
+
+/** By this leader or by the previous one. */
+function isEvicted({ facts, releaseType }: Pod): boolean {
+  return releaseType !== null || facts.isEvicted === true;
+}
+
 /** A pod that the book still has, under the same UID, has only moved to another application. */
-function isLost({ pods }: ClusterBook, { facts, releaseType }: Pod): boolean {
-  return (
-    facts.nodeName !== null && releaseType === null && !hasSucceeded(facts) && !pods.has(facts.uid)
-  );
+function isLost({ pods }: ClusterBook, pod: Pod): boolean {
+  const { facts } = pod;
+  return facts.nodeName !== null && !isEvicted(pod) && !hasSucceeded(facts) && !pods.has(facts.uid);
 }
 
 /** Its operator deletes the other pods once a leader or driver has succeeded. */
@@ -194,7 +209,8 @@ function deadlines(book: ClusterBook, app: Application): (pod: ExpectedPod) => M
     if (isFinishing || job?.stoppedBy === "suspension") return now;
     if (job !== undefined && job.stoppedBy === undefined) {
       const running = byJob.get(key)?.filter((pod) => isRunning(book, pod)).length ?? 0;
-      return running >= (job.size ?? Number.POSITIVE_INFINITY) ? now : Number.POSITIVE_INFINITY;
+      const { size = Number.POSITIVE_INFINITY, completionsLeft = size } = job;
+      return running >= Math.min(size, completionsLeft) ? now : Number.POSITIVE_INFINITY;
     }
     const isInJobSet = operatorKeys.jobSet in facts.labels;
     if (key !== "" && !isInJobSet && (hadJob || job !== undefined)) return now;

@@ -7,7 +7,7 @@ import type { Submission } from "../cache/submission.js";
 import { countTiedSurplus } from "./gangs/minimum.js";
 import { releaseWrongSlots } from "./gangs/placeholders.js";
 import { beginStart, enforceStartDeadline } from "./gangs/start-deadline.js";
-import { mayHaveHeldPlaces, reviewHeldPlaces } from "./held-places.js";
+import { hasFinishedRun, mayHaveHeldPlaces, reviewHeldPlaces } from "./held-places.js";
 import { placeholderAsk } from "./pod-requests.js";
 import { reviewPredecessors } from "./rolling-updates.js";
 import { type PlannedSubmission, planSubmission } from "./submission.js";
@@ -89,7 +89,9 @@ function submit(
 ): readonly Request[] {
   const { request, plan } = submission;
   app.state = "open";
-  app.submission = app.hasStarted ? { ...submission, request: null } : submission;
+  app.submission = app.hasStarted
+    ? { ...submission, request: null, isFinishing: hasFinishedRun(book, app) }
+    : submission;
   reviewPredecessors(book, app);
   if (hasRunningMember(book, app)) beginStart(book, app);
   for (const pod of [...app.members, ...app.placeholders.values()]) book.dirty.pods.add(pod);

@@ -75,6 +75,7 @@ export interface PodStatus {
   readonly nominatedNodeName?: string;
   readonly conditions?: readonly {
     readonly type?: string;
+    readonly status?: string;
     readonly reason?: string;
     readonly lastTransitionTime?: string;
   }[];

@@ -10,7 +10,7 @@ import { constraintsOf } from "../parsing/constraints-of.js";
 import { fieldKeys } from "../parsing/field-keys.js";
 import { interner } from "../parsing/intern.js";
 import { findController, findText, type ObjectMeta, type Texts } from "../parsing/object-meta.js";
-import type { PodObject, PodSpec } from "../parsing/pod-object.js";
+import type { PodObject, PodSpec, PodStatus } from "../parsing/pod-object.js";
 import { type PodDevices, readPodDevices } from "./pod-devices.js";
 import { isSidecar, readPodResources } from "./pod-resources.js";
 import { readUser } from "./read-user.js";
@@ -32,6 +32,8 @@ export interface PodFacts extends Membership {
   readonly isLeaving: boolean;
   /** The deletion timestamp: when the grace period of a terminating pod ends. */
   readonly deletionAt?: Millis | undefined;
+  /** It is terminating because a scheduler has evicted it. @internal */
+  readonly isEvicted?: boolean | undefined;
   readonly terminationGracePeriodSeconds?: number | undefined;
   /** It has scheduling gates. */
   readonly isGated: boolean;
@@ -146,13 +148,23 @@ export function readPod(pod: PodObject, isFree: FindFreeClaim = () => false): Po
     unsupported: faults.length === 0 ? null : faults.join(" "),
     warnings,
   };
-  const optional = { ...(devices && { devices }), ...(isLeader(labels) && { isLeader: true }) };
+  const optional = {
+    ...(devices && { devices }),
+    ...(isLeader(labels) && { isLeader: true }),
+    ...(facts.isLeaving && hasEvictionCondition(status) && { isEvicted: true }),
+  };
   return Object.assign(facts, optional, membership, boundQueue && { boundQueue });
 }
 
 /** A pod that exits cleanly because it is being deleted has not completed its work. */
 export function hasSucceeded({ hasEnded, hasFailed, isLeaving }: PodFacts): boolean {
   return hasEnded && !hasFailed && !isLeaving;
+}
+
+/** With a reason that `control/execute.ts` writes. A drain, for example, gives another. */
+function hasEvictionCondition({ conditions }: PodStatus): boolean {
+  const { status, reason } = conditions?.find(({ type }) => type === "DisruptionTarget") ?? {};
+  return status === "True" && (reason === "PreemptionByScheduler" || reason === "GangFailed");
 }
 
 /** Init containers other than sidecars do not count, as in kube-scheduler. */

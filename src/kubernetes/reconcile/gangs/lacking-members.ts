@@ -28,9 +28,18 @@ interface Members {
  * place is set aside. Each is given as a pod that is probably like it.
  */
 export function findLackingMembers(book: ClusterBook, app: Application): readonly PodFacts[] {
+  const members = membersOf(book, app);
+  return byJob(book, members, findGaps(book, app, members));
+}
+
+/** The same, including those that no Job will create, as after its `parallelism` was lowered. */
+export function findGaps(
+  book: ClusterBook,
+  app: Application,
+  members = membersOf(book, app),
+): readonly PodFacts[] {
   const gang = findLastGang(book, app);
   if (gang === null) return [];
-  const members = membersOf(book, app);
   const tree = typeof gang === "string" ? undefined : findTree(book, app);
   const gaps =
     typeof gang === "string"
@@ -38,7 +47,7 @@ export function findLackingMembers(book: ClusterBook, app: Application): readonl
       : tree
         ? gapsOfTree(tree, members)
         : gapsOfGang(book, app, gang, members);
-  return byJob(book, members, gaps.slice(app.placeholders.size));
+  return gaps.slice(app.placeholders.size);
 }
 
 function membersOf(book: ClusterBook, app: Application): Members {

@@ -7,7 +7,7 @@ import { isRunning } from "../../cache/pod-state.js";
 import type { PlaceholderSlot } from "../../cache/submission.js";
 import type { Gang } from "../../objects/declarations/gang.js";
 import type { PodFacts } from "../../objects/pods/read-pod.js";
-import { findLackingMembers } from "./lacking-members.js";
+import { findGaps } from "./lacking-members.js";
 import { defaultPlaceholderTimeoutMs } from "./wait.js";
 
 /** What is known of the size of a gang apart from its `minResources`. */
@@ -53,10 +53,7 @@ export function findLostHold(
   const durationMs = startedAt + (timeoutMs || defaultPlaceholderTimeoutMs) - book.now;
   if (durationMs <= 0) return undefined;
   const sizesOf = (pods: readonly PodFacts[]) => pods.map((pod) => pod.resources);
-  const covered = [
-    ...bound.map(({ facts }) => facts),
-    ...(later ? [] : findLackingMembers(book, app)),
-  ];
+  const covered = [...bound.map(({ facts }) => facts), ...(later ? [] : findGaps(book, app))];
   // Members that exist but are not bound yet take their capacity out of the hold.
   const resources = later?.slots.length
     ? sumOf([...sizesOf(later.pending), ...later.slots.map(({ size }) => size)])
