@@ -5,6 +5,7 @@ import {
   entitlement,
   explain,
   type SchedulerConfig,
+  type SchedulerState,
 } from "../../../../src/index.js";
 import { decodeConfig } from "../../../../src/protocol/config/index.js";
 import { snapshot } from "../../../../src/protocol/snapshot.js";
@@ -135,6 +136,15 @@ describe("B-35 past usage", () => {
     expect(fairShareField(cluster.state, "pastUsage").map(({ value }) => value)).toEqual([0.25, 0]);
     cluster.send([{ kind: "configure", config: aConfig("root.a") }]);
     expect([...snapshot(cluster.state)].join("")).not.toContain("pastUsage");
+  });
+
+  test("X-01 the share of a queue without pending asks follows its past usage", () => {
+    const cluster = new SharedCluster(config, 1, "gpu=8").submit(1, { ...a, ...whole });
+    const shareIn = (state: SchedulerState) => entitlement(state, { queuePath: "root.a" })?.share;
+    const afterJob = shareIn(cluster.run(hour).state) ?? 0;
+    const { state } = cluster.run(24 * hour);
+    expect(shareIn(state)).toBeCloseTo(1 + (afterJob - 1) / 2, 9);
+    expect(shareIn(state)).toBe(shareIn(Object.freeze({ ...state })));
   });
 
   test("does not touch a guarantee", () => {
