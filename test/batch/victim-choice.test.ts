@@ -247,3 +247,14 @@ describe("fair-share reclaim", () => {
     },
   );
 });
+
+test("B-13 a young gang and the place held for it are cheaper than an old task", () => {
+  const cluster = new SharedCluster(nodesOf(2, 8), owner(8));
+  cluster.tasks("old", "b", 1, 8);
+  cluster.wait(20 * hour);
+  cluster.gang("young", "b", [[4, 2]]);
+  cluster.fail("young");
+  cluster.tasks("owner", "a", 1, 8);
+  cluster.wait(minute);
+  expect([cluster.running("owner"), cluster.lost("old"), cluster.lost("young")]).toEqual([1, 0, 3]);
+});

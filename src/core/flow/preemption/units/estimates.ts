@@ -1,5 +1,6 @@
+import { ascending } from "../../../base/order.js";
 import { type SlotBound, totalOf } from "../../../index/asks/demand.js";
-import type { Domain, NodeEntry } from "../../../index/entries.js";
+import type { Domain, MemberEntry, NodeEntry } from "../../../index/entries.js";
 import { freeOn } from "../../../index/nodes/capacity.js";
 import { slotsOn } from "../../../index/nodes/node-pool.js";
 import type { Survey } from "../../../ledger/view.js";
@@ -22,18 +23,22 @@ import type { VictimUnit } from "./victim-unit.js";
 // Trying victims in a transaction is exact, but too slow for every node of a large cluster. These
 // estimates only add up sizes and costs. They decide which nodes and domains are tried first.
 
+const oldestFirst = ascending(({ order }: MemberEntry) => order);
+
 /** What `findOffer` finds if only capacity matters, and no victim changes the cost of another. */
 export function estimateOffer(victims: VictimSet, node: NodeEntry, size: Sum): Offer | undefined {
   if (potentialOn(victims, node, size) === 0) return undefined;
   const lacking: Amounts = [];
   for (const type of size.types) shift(lacking, type, amountIn(size, type) - freeOn(node, type));
   const local: LocalUnit[] = [];
-  for (const member of node.members) {
+  // The order of `node.members` depends on earlier transactions, and so on the index's history.
+  for (const member of [...node.members].sort(oldestFirst)) {
     if (victims.isDeferred(member, node)) takeFrom(lacking, member.size);
     const gang = local.find(
       ({ unit }) =>
         unit.members.length > 1 &&
         unit.app === member.app &&
+        member.status !== "held" &&
         (!member.app.gangState?.tree || unit.members.includes(member)),
     );
     const unit = gang === undefined ? victims.unitOf(member) : undefined;
