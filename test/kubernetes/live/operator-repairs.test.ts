@@ -97,7 +97,14 @@ describe("a lost member's node is kept for its replacement", () => {
     await cluster.add(...smallNodes("a1 a2 a3"), leaderWorkerSet("serve", { replicas: 1 }));
     await runWithWaitingPod("serve", 3);
     const lost = await uidsOf("serve");
+    // The controller restarts the group only if it reads the pod while that is being deleted, and a
+    // failed pod has no grace period.
+    const setFinalizers = (finalizers: readonly string[]) =>
+      cluster.bed.api.patch(`${podsPath}/serve-0-1`, { metadata: { finalizers } });
+    await setFinalizers(["example.com/test"]);
     await cluster.fail("serve-0-1");
+    await until(async () => expect(await cluster.running("serve")).not.toContain("serve-0"));
+    await setFinalizers([]);
     await untilReplaced("serve", 3, lost);
     await expectStillWaiting();
   });
