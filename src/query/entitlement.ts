@@ -1,5 +1,6 @@
 import { must } from "../core/base/fail.js";
 import { optional } from "../core/base/optional.js";
+import { weightedShare } from "../core/index/queues/weighted-share.js";
 import { findPartition, type Partition } from "../core/model/partition/partition.js";
 import type { Resources } from "../core/model/resources/resources.js";
 import type { Sparse, SparseResources } from "../core/model/resources/sparse/sparse.js";
@@ -73,11 +74,10 @@ function shareOf(
 ): Pick<Entitlement, "share" | "fairShare"> {
   return lookInto(state, {}, (view) => {
     const partition = must(findPartition(view, name), "a partition with a row is in the index");
-    const { share, parent } = must(
-      partition.queues.get(path),
-      "a queue with a row is in the index",
-    );
-    if (!parent?.sharesByWeight) return { share };
+    const queue = must(partition.queues.get(path), "a queue with a row is in the index");
+    if (!queue.parent?.sharesByWeight) return { share: queue.share };
+    // The index does not update the share of an idle queue as its past usage decays.
+    const share = weightedShare(queue);
     return { share, ...optional("fairShare", listFairShares(view.names, partition).get(path)) };
   });
 }

@@ -50,7 +50,8 @@ function chargeChildren(
   const maxRecords = children.length + partition.profile.caps.dynamicQueues;
   parent.usageHistory ??= new UsageHistory(halfLifeOf(parent), from, undefined);
   if (parent.usageHistory.advanceTo(until, levels, maxRecords)) markQueueDirty(partition, parent);
-  for (const child of children) refreshShare(child);
+  // A share only orders the queues that have pending asks, and a new ask refreshes it.
+  for (const child of children) if (child.pendingCount > 0) refreshShare(child);
 }
 
 function dropHistory(partition: PartitionEntry, queue: QueueEntry): void {

@@ -8,6 +8,8 @@ import type { VictimRules } from "./victim-rules.js";
  * is 2 GPUs above its fair share may refuse all its jobs of 8, and one question shows that.
  */
 export class LikelyVictims {
+  /** Whether a list has left out an allocation because of its size. */
+  hasRefused = false;
   private knownKey: string | undefined;
 
   /** @param onRefusal  called when a size is refused */
@@ -48,6 +50,7 @@ export class LikelyVictims {
       if (size === null || known === false) return true;
       const isRefused = this.refuses(leaf, size);
       verdicts.set(size, isRefused);
+      this.hasRefused ||= isRefused;
       if (isRefused) this.onRefusal();
       return !isRefused;
     };

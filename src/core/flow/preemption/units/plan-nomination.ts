@@ -1,6 +1,7 @@
 import type { Demand } from "../../../index/asks/demand.js";
 import { mayPreemptOthers } from "../../../index/asks/demand.js";
 import type { QueueEntry } from "../../../index/entries.js";
+import { movesOthersAt } from "../../../index/preemption/preemptor-rules.js";
 import { mayContend } from "../../../ledger/entitlement/contention.js";
 import { allocationsIn, isFirstEviction, whenEvictable } from "../../../ledger/evictions.js";
 import { findGuaranteeShortage } from "../../../ledger/never-preempt.js";
@@ -43,7 +44,8 @@ function kindOf(view: View, demand: Demand): string | undefined {
   if (app.realCount + app.placeholderCount > 0 || view.host.predicate) return undefined;
   const conditions = conditionsKeyOf(view, demand);
   if (conditions === undefined || dependsOnNeighbours(view, demand)) return undefined;
-  const rights = `${lowestPriorityOf(demand)} ${mayContend(app)} ${app.eligibilityFlags}`;
+  const mayMove = view.now >= movesOthersAt(demand);
+  const rights = `${lowestPriorityOf(demand)} ${mayContend(app)} ${mayMove} ${app.eligibilityFlags}`;
   return `${queue.path} ${rights} ${limitKey} ${key} ${conditions}`;
 }
 

@@ -17,6 +17,7 @@ export function surveyPotential(victims: VictimSet, size: KeyedSum): Survey {
   const key = shared && `${size.types.join()}${victims.likely.key}`;
   const reclaimable = (key && shared?.get(key)) || sumReclaimable(victims, size.types);
   if (key) shared?.set(key, reclaimable);
+  victims.isAnyProtected ||= reclaimable.isAnyRefused;
   const { length } = victims.transaction.nodes.everywhere.nodes;
   const survey = reclaimable.surveys.get(size.key) ?? countSlots(reclaimable, size, length);
   reclaimable.surveys.set(size.key, survey);
@@ -70,7 +71,7 @@ function sumReclaimable(victims: VictimSet, types: readonly number[]): Reclaimab
     for (const member of ends[node.ordinal] === 0 ? [] : node.members)
       if (victims.isDeferred(member, node)) add(node.ordinal, member.size);
   }
-  return { ordinals, amounts, surveys: new Map() };
+  return { ordinals, amounts, isAnyRefused: victims.likely.hasRefused, surveys: new Map() };
 }
 
 function countSlots({ ordinals, amounts }: Reclaimable, size: Sum, allNodes: number): Survey {
