@@ -45,8 +45,8 @@ function kindOf(view: View, demand: Demand): string | undefined {
   const conditions = conditionsKeyOf(view, demand);
   if (conditions === undefined || dependsOnNeighbours(view, demand)) return undefined;
   const mayMove = view.now >= movesOthersAt(demand);
-  const rights = `${lowestPriorityOf(demand)} ${mayContend(app)} ${mayMove} ${app.eligibilityFlags}`;
-  return `${queue.path} ${rights} ${limitKey} ${key} ${conditions}`;
+  const rights = `${lowestPriorityOf(demand)} ${mayContend(app)} ${mayMove}`;
+  return `${queue.path} ${rights} ${app.eligibilityFlags} ${limitKey} ${key} ${conditions}`;
 }
 
 function isStuck({ now }: View, { app, createdAt }: Demand): boolean {
