@@ -3,31 +3,42 @@ export const noPriority = -2147483648;
 
 /** A multiset of priorities that tracks its maximum. */
 export class PriorityCount {
-  private readonly counts = new Map<number, number>();
-
   /** The highest priority counted, or `noPriority`. */
   highest = noPriority;
+  private highestCount = 0;
+  /** The counts of the others. Most applications have one priority, and so need no map. */
+  private lower: Map<number, number> | null = null;
 
   /** Counts one more. */
   add(priority: number): void {
-    this.counts.set(priority, (this.counts.get(priority) ?? 0) + 1);
-    if (priority > this.highest) this.highest = priority;
+    if (priority === this.highest) this.highestCount += 1;
+    else if (priority < this.highest) this.addLower(priority, 1);
+    else {
+      if (this.highestCount > 0) this.addLower(this.highest, this.highestCount);
+      this.highest = priority;
+      this.highestCount = 1;
+    }
   }
 
   /** Counts one less. */
   remove(priority: number): void {
-    const left = (this.counts.get(priority) ?? 0) - 1;
-    if (left > 0) {
-      this.counts.set(priority, left);
-      return;
-    }
-    this.counts.delete(priority);
-    if (priority === this.highest) this.highest = this.findHighest();
+    if (priority !== this.highest) this.addLower(priority, -1);
+    else if (this.highestCount > 1) this.highestCount -= 1;
+    else this.dropHighest();
   }
 
-  private findHighest(): number {
-    let highest = noPriority;
-    for (const priority of this.counts.keys()) if (priority > highest) highest = priority;
-    return highest;
+  private addLower(priority: number, change: number): void {
+    this.lower ??= new Map();
+    const count = (this.lower.get(priority) ?? 0) + change;
+    if (count > 0) this.lower.set(priority, count);
+    else this.lower.delete(priority);
+  }
+
+  private dropHighest(): void {
+    this.highest = noPriority;
+    for (const priority of this.lower?.keys() ?? [])
+      this.highest = Math.max(this.highest, priority);
+    this.highestCount = this.lower?.get(this.highest) ?? 0;
+    this.lower?.delete(this.highest);
   }
 }

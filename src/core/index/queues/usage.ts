@@ -78,9 +78,10 @@ function charge(
     usage.applicationCount += 1;
     return usage;
   });
-  app.usages = [...app.usages, ...joined];
+  // Unlike a spread, `concat` leaves no spare capacity in these long-lived arrays.
+  app.usages = app.usages.concat(joined);
   // Root stays last, so a shortage there means that more nodes would help.
-  app.scopes = [...app.scopes.slice(0, -1), ...joined, ...app.scopes.slice(-1)];
+  app.scopes = app.scopes.slice(0, -1).concat(joined, app.scopes.slice(-1));
   app.limitKey = app.usages.filter(isBounded).map(nameOf).join(" ");
 }
 
