@@ -12,21 +12,35 @@ import { leastLostMs } from "./tuning.js";
 
 /** The cost of a member as far as it does not depend on the preemptor. */
 export function baseCostOf(member: MemberEntry, surplus: number, now: Millis): VictimCost {
-  const { app, shape, order, placedAt, status } = member;
-  return {
-    penalty:
+  return new BaseCost(member, surplus, now);
+}
+
+/**
+ * A class, because V8 shares one layout between all literals with these fields. Once another stores
+ * a fraction where this stores 0, each new literal has to be migrated when it is read.
+ */
+class BaseCost implements VictimCost {
+  readonly penalty: number;
+  readonly priority: number;
+  readonly excess = 0;
+  readonly isSurplus: boolean;
+  readonly lostWork: number;
+  readonly order: number;
+
+  constructor(member: MemberEntry, surplus: number, now: Millis) {
+    const { app, shape, order, placedAt, status } = member;
+    this.penalty =
       penalties.originator * Number(shape.originator) +
-      penalties.optedOut * Number(!shape.preemptionPolicy.allowPreemptSelf),
-    priority: shape.priority,
-    excess: 0,
-    isSurplus: surplus > 0 && Number.isFinite(surplus),
+      penalties.optedOut * Number(!shape.preemptionPolicy.allowPreemptSelf);
+    this.priority = shape.priority;
+    this.isSurplus = surplus > 0 && Number.isFinite(surplus);
     // A held place goes just before the gang that needs it.
-    lostWork:
+    this.lostWork =
       status === "held"
         ? (takesAll(member, surplus) ? lostWorkOf(app, now) : 0) - 1
-        : lostShareOf(member, surplus) * countedRunMs(placedAt, now),
-    order,
-  };
+        : lostShareOf(member, surplus) * countedRunMs(placedAt, now);
+    this.order = order;
+  }
 }
 
 /** The share of the cluster whose work is lost with an allocation. */
