@@ -1,4 +1,5 @@
 import { must } from "../base/fail.js";
+import type { Mutable } from "../base/mutable.js";
 import type { Table } from "../base/table.js";
 import type {
   ApplicationEntry,
@@ -50,7 +51,7 @@ function partitionRow(base: Partition, partition: PartitionEntry, names: TypeNam
   partition.isDirty = false;
   const { gangClaim, reservations } = partition.reservations.rows;
   // Optional fields are assigned: spreading them into a literal of this size is slow.
-  const row: { -readonly [Field in keyof Partition]: Partition[Field] } = {
+  const row: Mutable<Partition> = {
     name: partition.name,
     state: partition.state,
     nodeSort: partition.nodeSort,

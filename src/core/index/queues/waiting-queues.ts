@@ -64,7 +64,7 @@ export class WaitingQueues<Q extends WaitingQueue> {
   }
 
   /** The child at a position. Ties are resolved only as far as anyone has asked. */
-  at(position: number): Q | undefined {
+  private at(position: number): Q | undefined {
     if (position === 0 && this.moved.size > 0) this.reindexMarked();
     while (this.resolved.length <= position) {
       this.unresolved ??= this.resolve();

@@ -1,6 +1,5 @@
-import { ascending } from "../../../base/order.js";
 import { type SlotBound, totalOf } from "../../../index/asks/demand.js";
-import type { Domain, MemberEntry, NodeEntry } from "../../../index/entries.js";
+import type { Domain, NodeEntry } from "../../../index/entries.js";
 import { freeOn } from "../../../index/nodes/capacity.js";
 import { slotsOn } from "../../../index/nodes/node-pool.js";
 import type { Survey } from "../../../ledger/view.js";
@@ -17,13 +16,12 @@ import { costOrder, totalCost, type VictimCost } from "../../../policy/victim-or
 import type { Offer } from "./node-offers.js";
 import { potentialOn } from "./potential.js";
 import { surveyPotential } from "./survey.js";
+import { oldestFirst } from "./victim-cost.js";
 import type { VictimSet } from "./victim-set.js";
 import type { VictimUnit } from "./victim-unit.js";
 
 // Trying victims in a transaction is exact, but too slow for every node of a large cluster. These
 // estimates only add up sizes and costs. They decide which nodes and domains are tried first.
-
-const oldestFirst = ascending(({ order }: MemberEntry) => order);
 
 /** What `findOffer` finds if only capacity matters, and no victim changes the cost of another. */
 export function estimateOffer(victims: VictimSet, node: NodeEntry, size: Sum): Offer | undefined {

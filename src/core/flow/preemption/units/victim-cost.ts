@@ -1,4 +1,4 @@
-import { ascending } from "../../../base/order.js";
+import { ascending, type Order } from "../../../base/order.js";
 import type { Millis } from "../../../base/time.js";
 import { isLive } from "../../../index/asks/member-status.js";
 import type { GroupNode } from "../../../index/asks/tree/group-node.js";
@@ -9,6 +9,9 @@ import { listOf } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import { penalties, type VictimCost } from "../../../policy/victim-order/unit-order.js";
 import { leastLostMs } from "./tuning.js";
+
+/** The order of allocation. */
+export const oldestFirst: Order<MemberEntry> = ascending(({ order }) => order);
 
 /** The cost of a member as far as it does not depend on the preemptor. */
 export function baseCostOf(member: MemberEntry, surplus: number, now: Millis): VictimCost {
@@ -93,10 +96,7 @@ function isStalled({ gangState, held }: ApplicationEntry): boolean {
 
 /** The work that evicting all members of an application would waste. */
 function lostWorkOf({ members }: ApplicationEntry, now: Millis): number {
-  return lostWorkIn(
-    [...members.values()].filter(isLive).sort(ascending(({ order }) => order)),
-    now,
-  );
+  return lostWorkIn([...members.values()].filter(isLive).sort(oldestFirst), now);
 }
 
 function lostWorkIn(members: readonly MemberEntry[], now: Millis): number {

@@ -24,7 +24,7 @@ import { LikelyVictims } from "./likely-victims.js";
 import { victimsIn } from "./list-victims.js";
 import { TreeVictims } from "./tree-victims.js";
 import { budgetWindow } from "./tuning.js";
-import { baseCostOf, surplusAround, wholeCostOf } from "./victim-cost.js";
+import { baseCostOf, oldestFirst, surplusAround, wholeCostOf } from "./victim-cost.js";
 import type { VictimRules } from "./victim-rules.js";
 import { isMoved, type VictimUnit } from "./victim-unit.js";
 
@@ -282,7 +282,7 @@ export class VictimSet {
   private wholeGang({ app }: MemberEntry): Omit<VictimUnit, "rule"> | null {
     const known = this.gangs.get(app);
     if (known !== undefined) return known;
-    const members = [...app.members.values()].filter(isLive).sort(ascending(({ order }) => order));
+    const members = [...app.members.values()].filter(isLive).sort(oldestFirst);
     const size = totalOf(members);
     const whole = wholeCostOf(app, members, this.view.now);
     const gang = members.every((member) => this.isCandidate(member))
