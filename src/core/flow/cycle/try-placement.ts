@@ -2,7 +2,9 @@ import { must } from "../../base/fail.js";
 import type { Demand } from "../../index/asks/demand.js";
 import { demandOf, eligibilityOf } from "../../index/asks/eligibility.js";
 import type { MemberEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
+import { findUp } from "../../index/queues/find-up.js";
 import { gangsUnderRepair } from "../../index/reservations/holder-candidates.js";
+import { hasUnusedGuarantee } from "../../ledger/entitlement/guarantees.js";
 import { comparePriority } from "../../ledger/entitlement/priority.js";
 import type { View } from "../../ledger/view.js";
 import { isRepair } from "../reservation/precedence.js";
@@ -10,7 +12,7 @@ import { BackfillChoice } from "./backfill-choice.js";
 import { type Decision, placedBy } from "./decision.js";
 import { GateWalk } from "./gate/gate-walk.js";
 import { ownersFirst } from "./owners-first.js";
-import { reviewSharedFailures } from "./share-failure.js";
+import { WokenClasses } from "./share-failure.js";
 import { tryApplication } from "./try-application.js";
 import { tryAskClass } from "./try-ask-class.js";
 import { SubgangFailures } from "./try-subgang.js";
@@ -21,14 +23,34 @@ import { walkQueues } from "./walk-queues.js";
  * class, and is not tried until what blocked it has changed. Source: C-16, C-17, C-41, L-03.
  */
 export function tryPlacement(view: View, partition: PartitionEntry): Decision | undefined {
-  reviewSharedFailures(view, partition);
-  const first = walkQueues(partition.root, "placement", (leaf) => tryLeaf(view, partition, leaf));
-  const demand =
-    first !== undefined && partition.gangs.degraded.size > 0 ? placedBy(first) : undefined;
+  const { equalDemands, gangs, choices, guaranteedQueues } = partition;
+  const woken = equalDemands.woken.size > 0 ? new WokenClasses(view, partition) : undefined;
+  const first = tryInOrder(view, partition, woken);
+  const demand = first !== undefined && gangs.degraded.size > 0 ? placedBy(first) : undefined;
+  const prefersOwners = first !== undefined && choices.backfill && guaranteedQueues.size > 0;
+  if (demand !== undefined) woken?.requeueWhere(() => true);
+  if (prefersOwners) woken?.requeueWhere((leaf) => findUp(leaf, hasUnusedGuarantee) !== undefined);
+  woken?.close();
   const next = (demand && tryRepairs(view, partition, demand)) ?? first;
-  return next && partition.choices.backfill && partition.guaranteedQueues.size > 0
-    ? ownersFirst(view, partition, next)
-    : next;
+  return next && prefersOwners ? ownersFirst(view, partition, next) : next;
+}
+
+/** The first placement in the order of the queues. */
+function tryInOrder(
+  view: View,
+  partition: PartitionEntry,
+  woken: WokenClasses | undefined,
+): Decision | undefined {
+  const { root } = partition;
+  const last = woken?.requeueFirstLeaf();
+  const found = walkQueues(
+    root,
+    "placement",
+    (leaf) => tryLeaf(view, partition, leaf) ?? (leaf === last ? null : undefined),
+  );
+  if (found !== null) return found;
+  woken?.requeueWhere(() => true);
+  return walkQueues(root, "placement", (leaf) => tryLeaf(view, partition, leaf));
 }
 
 /** Replacements come before other work of equal or lower priority, in any queue. Source: B-05. */

@@ -1,21 +1,20 @@
 import type { Stage } from "../../index/asks/ask-class.js";
 import type { QueueEntry } from "../../index/entries.js";
-import type { Decision } from "./decision.js";
 
 /**
- * Visits queues with active asks depth first, in scheduling order, until one yields a decision.
+ * Visits queues with active asks depth first, in scheduling order, until one yields a result.
  * Skips stopped subtrees. Source: C-16, Q-72, Q-87.
  */
-export function walkQueues(
+export function walkQueues<Result>(
   queue: QueueEntry,
   stage: Stage,
-  tryLeaf: (leaf: QueueEntry) => Decision | undefined,
-): Decision | undefined {
+  tryLeaf: (leaf: QueueEntry) => Result | undefined,
+): Result | undefined {
   if (queue.state === "Stopped") return undefined;
   if (queue.settings.kind === "leaf") return tryLeaf(queue);
   for (const child of activeChildren(queue, stage)) {
-    const decision = walkQueues(child, stage, tryLeaf);
-    if (decision !== undefined) return decision;
+    const result = walkQueues(child, stage, tryLeaf);
+    if (result !== undefined) return result;
   }
   return undefined;
 }

@@ -28,5 +28,7 @@ export function queuesUp(lowest: QueueEntry): QueueEntry[] {
 
 /** Whether a queue is another or one of its ancestors. */
 export function contains(queue: QueueEntry, other: QueueEntry): boolean {
-  return queue === other || (other.parent !== null && contains(queue, other.parent));
+  let inner: QueueEntry | null = other;
+  while (inner !== null && inner !== queue) inner = inner.parent;
+  return inner !== null;
 }

@@ -1,37 +1,52 @@
 import type { AskClass } from "../asks/ask-class.js";
-import {
-  leaveWaitLists,
-  type WaitEntry,
-  type Waiter,
-  WaitList,
-  type WaitOrder,
-} from "./wait-list.js";
+import type { QueueEntry } from "../entries.js";
+import { leaveWaitLists, neverRequeue, type WaitEntry, type Waiter } from "./wait-list.js";
+
+/** A class that waits with equal demands. */
+export interface GroupedClass extends WaitEntry<AskClass> {
+  readonly leaf: QueueEntry;
+}
 
 /**
  * The ask classes of all leaves that lack node capacity for equal demands. They wait as one, so an
  * event that does not help them costs one check instead of one attempt per leaf.
  */
-export class EqualDemands extends WaitList<AskClass> implements Waiter {
+export class EqualDemands implements Waiter {
   readonly waitEntries: WaitEntry[] = [];
   /** The failures for which it is on a wait list. */
   readonly waitsFor = new Set<string>();
+  readonly classes = new Set<GroupedClass>();
 
   /** @param key  the key of the demands */
   constructor(
     readonly key: string,
     private readonly owner: EqualDemandGroups,
-  ) {
-    super();
-  }
+  ) {}
 
   enter(): void {
     this.waitsFor.clear();
     this.owner.woken.add(this);
   }
 
-  override leave(entry: WaitOrder): void {
-    super.leave(entry);
-    if (this.first !== undefined) return;
+  /** Adds a class. */
+  add(askClass: AskClass, leaf: QueueEntry): void {
+    const entry: GroupedClass = {
+      waitList: this,
+      waiter: askClass,
+      need: 0,
+      size: null,
+      requeueHint: neverRequeue,
+      arrival: 0,
+      leaf,
+    };
+    this.classes.add(entry);
+    askClass.waitEntries.push(entry);
+  }
+
+  /** Removes a class. The group ends with the last one. */
+  leave(entry: GroupedClass): void {
+    this.classes.delete(entry);
+    if (this.classes.size > 0) return;
     leaveWaitLists(this);
     this.owner.woken.delete(this);
     this.owner.byKey.delete(this.key);
@@ -45,10 +60,10 @@ export class EqualDemandGroups {
   readonly woken = new Set<EqualDemands>();
 
   /** Adds a class to the group of its demand. */
-  join(key: string, askClass: AskClass): EqualDemands {
+  join(key: string, askClass: AskClass, leaf: QueueEntry): EqualDemands {
     const group = this.byKey.get(key) ?? new EqualDemands(key, this);
     this.byKey.set(key, group);
-    group.wait(askClass, 0);
+    group.add(askClass, leaf);
     return group;
   }
 }
