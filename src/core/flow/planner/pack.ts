@@ -1,5 +1,6 @@
 import { type Demand, keyedSum } from "../../index/asks/demand.js";
 import type { MemberEntry, NodeEntry } from "../../index/entries.js";
+import { slotsOn } from "../../index/nodes/node-pool.js";
 import { amountIn } from "../../model/resources/amounts.js";
 import type { Packing, Placement, Shape } from "./packing.js";
 import { searchPlacement, usableCapacityFor } from "./search.js";
@@ -28,6 +29,23 @@ export function pack(
     packing,
     packing.shapesOf(asks).map((shape) => ({ nodes: all, ...shape })),
   );
+}
+
+/**
+ * First fit for equal members without conditions, as long as each fills its node. Then no placement
+ * changes the choice for the next, and one pass finds all nodes without placing anything.
+ *
+ * @returns as many placements as fit; undefined: a node has space for two
+ */
+export function packOnePerNode(packing: Packing, { asks, first }: Demand): Placement[] | undefined {
+  const placements: Placement[] = [];
+  const last = packing.transaction.nodes.firstFit(first.size, (node) => {
+    const ask = asks[placements.length];
+    if (ask === undefined || packing.slotsFor(ask, node) === 0) return false;
+    placements.push({ ask, node });
+    return placements.length === asks.length || slotsOn(node, ask.size) > 1;
+  });
+  return last === undefined || placements.length === asks.length ? placements : undefined;
 }
 
 /**

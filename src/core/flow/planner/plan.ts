@@ -15,7 +15,7 @@ import type { Sum } from "../../model/resources/amounts.js";
 import { anyOf, hasHostFilter, nodeFilterOf } from "../member/node-filter.js";
 import { remainderFits, withAssumedMembers } from "./assumed-members.js";
 import { cohortOf } from "./cohort.js";
-import { pack, packMixed } from "./pack.js";
+import { pack, packMixed, packOnePerNode } from "./pack.js";
 import { Packing, type Placement, type PlanOptions } from "./packing.js";
 import { placeCohort } from "./place-cohort.js";
 import { maxShapes } from "./tuning.js";
@@ -49,6 +49,9 @@ export function planPlacement(
   if (short !== undefined) return short;
   const { gangState } = demand.app;
   const packing = new Packing(view, transaction, options);
+  const direct = isPlain(view, demand, options) ? packOnePerNode(packing, demand) : undefined;
+  if (direct !== undefined)
+    return direct.length === demand.asks.length ? direct : { at: "nodes", size: demand.first.size };
   const checkpoint = transaction.checkpoint();
   const isPlaced = gangState?.topologyKey
     ? placeCohort(packing, cohortOf(demand, !options.isHypothetical), transaction.nodes.everywhere)
@@ -65,6 +68,13 @@ export function planPlacement(
   const isAnchored = Boolean(gangState?.topologyKey && gangState.live > 0);
   if (demand.bounds.length > 1 || isExhausted || isAnchored) return { at: "order", isExhausted };
   return { at: "nodes", size: demand.first.size };
+}
+
+/** Whether the asks of a demand are equal, and only capacity and the node order matter. */
+function isPlain(view: View, demand: Demand, { preferred }: PlanOptions): boolean {
+  const { app, asks, sizes, remainder } = demand;
+  if (sizes.length > 1 || app.gangState?.topologyKey || remainder || preferred) return false;
+  return !hasHostFilter(view) && asks.every(({ shape }) => shape.requiredNode === null);
 }
 
 /** Whether nothing but their different sizes makes it hard to place the asks of a demand. */
