@@ -1,3 +1,4 @@
+import { ascending } from "../base/order.js";
 import type { Millis } from "../base/time.js";
 import type { PartitionEntry, QueueEntry } from "../index/entries.js";
 import { refreshShare } from "../index/queues/fair-base.js";
@@ -41,18 +42,28 @@ function chargeChildren(
   until: Millis,
 ): void {
   const { children, settings } = parent;
-  const fairParts = settings.fairShareHalfLifeMs === undefined ? listFairParts(parent) : [];
+  parent.usageHistory ??= new UsageHistory(halfLifeOf(parent), from, undefined);
+  const { usageHistory: history } = parent;
+  const chargesDeviation = settings.fairShareHalfLifeMs === undefined;
+  const fairParts = chargesDeviation ? listFairParts(parent) : [];
   const levels = new Map<string, number>();
-  children.forEach((child, i) => {
+  const charged = history.touched === null ? children : [...history.touched].sort(byName);
+  charged.forEach((child, i) => {
     const level = borrowedShare(child, child.allocated) - (fairParts[i] ?? 0);
+    // A removed child may have a successor with its path.
     if (Math.abs(level) > tolerance) levels.set(child.path, level);
+    else if (!levels.has(child.path)) levels.set(child.path, 0);
   });
   const maxRecords = children.length + partition.profile.caps.dynamicQueues;
-  parent.usageHistory ??= new UsageHistory(halfLifeOf(parent), from, undefined);
-  if (parent.usageHistory.advanceTo(until, levels, maxRecords)) markQueueDirty(partition, parent);
+  if (history.advanceTo(until, levels, maxRecords)) markQueueDirty(partition, parent);
+  history.touched = null;
   // A share only orders the queues that have pending asks, and a new ask refreshes it.
   for (const child of children) if (child.pendingCount > 0) refreshShare(child);
+  // The fair part of a child also changes with the usage of its siblings.
+  if (!chargesDeviation) history.touched = new Set();
 }
+
+const byName = ascending<QueueEntry>(({ settings }) => settings.name);
 
 function dropHistory(partition: PartitionEntry, queue: QueueEntry): void {
   partition.queuesWithHistory.delete(queue);

@@ -19,6 +19,7 @@ export function refreshShare(queue: QueueEntry): void {
     ? weightedShare(queue)
     : fairShare(queue.allocated, queue.guaranteed, queue.fairMax);
   queue.parent?.waiting.note(queue);
+  queue.parent?.usageHistory?.touched?.add(queue);
 }
 
 /** Switches the order of siblings if an added or removed queue is the only one with a weight. */

@@ -1,5 +1,6 @@
 import type { Millis } from "../../base/time.js";
 import { averageAt, type PastUsage } from "../../model/queue/past-usage.js";
+import type { QueueEntry } from "../entries.js";
 
 /** After this many half-lives without usage, a record is below a millionth and is dropped. */
 const retention = 20;
@@ -8,6 +9,8 @@ const retention = 20;
 export class UsageHistory {
   /** By path, least recently changed first. */
   private readonly records: Map<string, PastUsage>;
+  /** The children whose usage may have changed since the last `advanceTo`; null: any may have. */
+  touched: Set<QueueEntry> | null = null;
 
   /** @param rows  the records as the state holds them */
   constructor(
@@ -27,16 +30,19 @@ export class UsageHistory {
   /**
    * Accounts for the time until `now`.
    *
-   * @param levels  the usage during that time, by path, of the children that had any
+   * @param levels  the usage during that time, by path: of the touched children, in order of name;
+   *   if `touched` is null, of all
    * @param maxRecords  beyond this many, the children that have been idle longest are forgotten
    * @returns whether `rows` changed
    */
   advanceTo(now: Millis, levels: ReadonlyMap<string, number>, maxRecords: number): boolean {
     const changed: string[] = [];
-    for (const { path, level } of this.records.values()) {
-      if (level !== (levels.get(path) ?? 0)) changed.push(path);
+    const isComplete = this.touched === null;
+    for (const { path, level } of isComplete || levels.size > 0 ? this.records.values() : []) {
+      if (level !== (levels.get(path) ?? (isComplete ? 0 : level))) changed.push(path);
     }
-    for (const path of levels.keys()) if (!this.records.has(path)) changed.push(path);
+    for (const [path, level] of levels)
+      if (level !== 0 && !this.records.has(path)) changed.push(path);
     for (const path of changed) this.record(path, levels.get(path) ?? 0);
     if (changed.length > 0) {
       this.prune(maxRecords);

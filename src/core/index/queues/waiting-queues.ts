@@ -25,6 +25,9 @@ interface IndexedPeers<Q> extends Peers<Q> {
   readonly queues: OrderedList<Q>;
 }
 
+/** Fewer changed children than this are always moved one by one. */
+const minSortedAgain = 4;
+
 /**
  * A parent's children with pending asks, in scheduling order. Call `note` when a child's key
  * changes. Reindexing is deferred to the next iteration, so repeated changes cost one update.
@@ -39,7 +42,7 @@ export class WaitingQueues<Q extends WaitingQueue> {
   private unresolved: Generator<Q> | undefined;
   private readonly firstKeys: Order<QueueStanding>;
   private readonly keys: Order<QueueStanding>;
-  private readonly indexed: OrderedList<IndexedPeers<Q>, QueueStanding>;
+  private indexed: OrderedList<IndexedPeers<Q>, QueueStanding>;
 
   constructor(parent: { readonly prioritySort: boolean }) {
     this.firstKeys = queueOrder(parent);
@@ -107,6 +110,8 @@ export class WaitingQueues<Q extends WaitingQueue> {
   }
 
   private reindexMarked(): void {
+    if (this.moved.size > minSortedAgain && 2 * this.moved.size > this.indexed.size)
+      this.sortAgain();
     for (const queue of this.moved) {
       const peers = this.peersOf.get(queue);
       if (!isCandidate(queue)) this.takeOut(queue, peers);
@@ -114,6 +119,33 @@ export class WaitingQueues<Q extends WaitingQueue> {
       else if (this.keys(peers, queue) !== 0) this.move(queue, peers);
     }
     this.moved.clear();
+  }
+
+  /**
+   * With past usage, time changes every share but hardly the order. Sorting such a list takes about
+   * one comparison per child. Children that have or gain peers are left marked.
+   */
+  private sortAgain(): void {
+    const all = [...this.indexed];
+    for (const peers of all) {
+      const queue = peers.queues.size === 1 ? peers.queues.first : undefined;
+      if (queue === undefined || !isCandidate(queue) || !this.moved.delete(queue)) continue;
+      copyKeys(queue, peers);
+    }
+    this.dropOrder();
+    this.indexed = new OrderedList(this.keys);
+    let last: IndexedPeers<Q> | undefined;
+    for (const peers of all.sort(this.keys)) {
+      if (last === undefined || this.keys(last, peers) !== 0) {
+        this.indexed.insert(peers);
+        last = peers;
+        continue;
+      }
+      for (const queue of peers.queues) {
+        this.peersOf.delete(queue);
+        this.moved.add(queue);
+      }
+    }
   }
 
   private takeOut(queue: Q, peers: IndexedPeers<Q> | undefined): void {
@@ -144,9 +176,7 @@ export class WaitingQueues<Q extends WaitingQueue> {
     }
     this.dropOrder();
     this.indexed.remove(peers);
-    peers.priority = queue.priority;
-    peers.share = queue.share;
-    peers.pending = [...queue.pending];
+    copyKeys(queue, peers);
     this.indexed.insert(peers);
   }
 
@@ -155,6 +185,12 @@ export class WaitingQueues<Q extends WaitingQueue> {
     this.unresolved = undefined;
     this.resolved = [];
   }
+}
+
+function copyKeys<Q>({ priority, share, pending }: QueueStanding, peers: IndexedPeers<Q>): void {
+  peers.priority = priority;
+  peers.share = share;
+  peers.pending = pending.slice();
 }
 
 /** Source: Q-87, Q-138. */
