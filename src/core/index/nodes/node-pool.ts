@@ -30,14 +30,17 @@ const maxCountedSizes = 64;
 export const maxSlotsPerNode = 16_777_216;
 
 /** How many members of a size fit in the free capacity of a node; 0 if it takes nothing new. */
-export function slotsOn(node: IndexedNode, size: Sum): number {
-  return isOpen(node) ? slotsIn((type) => freeOn(node, type), size) : 0;
+export function slotsOn(node: IndexedNode, { types, amounts }: Sum): number {
+  let slots = isOpen(node) ? maxSlotsPerNode : 0;
+  for (let i = 0; i < types.length && slots > 0; i++)
+    slots = Math.min(slots, Math.floor(freeOn(node, types[i] ?? 0) / (amounts[i] ?? 1)));
+  return Math.max(0, slots);
 }
 
 /** How many members of a size fit in a free capacity. */
 export function slotsIn(free: (type: number) => number, { types, amounts }: Sum): number {
   let slots = maxSlotsPerNode;
-  for (let i = 0; i < types.length; i++)
+  for (let i = 0; i < types.length && slots > 0; i++)
     slots = Math.min(slots, Math.floor(free(types[i] ?? 0) / (amounts[i] ?? 1)));
   return Math.max(0, slots);
 }
