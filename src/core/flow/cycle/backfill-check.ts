@@ -5,6 +5,7 @@ import type { AskSet } from "../../index/entries.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import type { GroupedClass } from "../../index/waiting/equal-demands.js";
 import type { View } from "../../ledger/view.js";
+import type { Sum } from "../../model/resources/amounts.js";
 import { hasHostFilter } from "../member/node-filter.js";
 import { conditionsKeyOf, isPlan } from "../planner/plan.js";
 import {
@@ -42,10 +43,14 @@ export class BackfillCheck {
   failure: Reserved | undefined;
   private readonly known: { blocking: readonly ReservationEntry[]; isBlocked: boolean }[] = [];
 
-  /** @param holder  a reservation that alone leaves no space for the demand, whatever its leaf */
+  /**
+   * @param key  that of the demands; `total` is their size, if known
+   * @param holder  a reservation that alone leaves no space for the demand, whatever its leaf
+   */
   constructor(
     private readonly view: View,
     private readonly key: string,
+    private readonly total: Sum | undefined,
     private holder: ReservationEntry | undefined,
   ) {
     this.failure = holder && { at: "reserved", reservation: holder, scope: null };
@@ -71,7 +76,7 @@ export class BackfillCheck {
   isStillTooLong({ waiter: { shortest }, leaf }: GroupedClass): boolean {
     const { holder, view } = this;
     if (holder === undefined || shortest?.runTime !== runTimeAgainst(view, holder)) return false;
-    return view.now + shortest.ms > holder.startAt && !mayYieldToLeaf(holder, leaf);
+    return view.now + shortest.ms > holder.startAt && !mayYieldToLeaf(holder, leaf, this.total);
   }
 
   private blocks(askSet: AskSet, askSets: AskClass["askSets"]): boolean {

@@ -93,7 +93,8 @@ export class WokenClasses {
       wait(partition, group, { at: "nodes", size: demand.first.size });
       return;
     }
-    const check = new BackfillCheck(this.view, group.key, count && spareSlots?.holder);
+    const holder = count && spareSlots?.holder;
+    const check = new BackfillCheck(this.view, group.key, demand?.total, holder);
     if (check.failure !== undefined) wait(partition, group, check.failure);
     for (const grouped of group.classes) {
       if (check.isStillTooLong(grouped)) continue;

@@ -9,10 +9,12 @@ import { noReservations } from "../../index/reservations/reservations.js";
 import { couldReclaimFrom, isBehindUnderReclaim } from "../../ledger/entitlement/fair-share.js";
 import {
   covers,
+  findCovering,
   hasBetterGuarantee,
   isBelowGuarantee,
 } from "../../ledger/entitlement/guarantees.js";
 import { comparePriority, hasHigherPriority } from "../../ledger/entitlement/priority.js";
+import type { Sum } from "../../model/resources/amounts.js";
 
 /** Whether a demand replaces lost members, and so comes before new work. Source: B-05. */
 export function isRepair({ app: { gangState }, first, subgang }: Demand): boolean {
@@ -30,15 +32,29 @@ export function yieldsTo({ demand: holder }: ReservationEntry, demand: Demand): 
     comparePriority(demand, holder) || Number(isRepair(demand)) - Number(isRepair(holder));
   if (precedence > 0 || hasBetterGuarantee(demand, holder)) return true;
   return (
-    precedence === 0 && couldReclaimFrom(holder, demand) && !hasBetterGuarantee(holder, demand)
+    precedence === 0 &&
+    couldReclaimFrom(holder, demand.app.queue, demand.total) &&
+    !hasBetterGuarantee(holder, demand)
   );
 }
 
-/** False if a reservation yields to no demand of a leaf. It does not look at the leaf's asks. */
-export function mayYieldToLeaf({ demand: holder }: ReservationEntry, leaf: QueueEntry): boolean {
+/**
+ * False if a reservation yields to no demand of a leaf. It does not look at the leaf's asks.
+ *
+ * @param total  limits the question to demands of this size
+ */
+export function mayYieldToLeaf(
+  { demand: holder }: ReservationEntry,
+  leaf: QueueEntry,
+  total?: Sum,
+): boolean {
   if (leaf === holder.app.queue || holder.app.partition.gangs.degraded.size > 0) return true;
-  if (hasHigherPriority(leaf, holder) || findUp(leaf, isBelowGuarantee)) return true;
-  return isBehindUnderReclaim(leaf, holder.app.queue);
+  if (hasHigherPriority(leaf, holder)) return true;
+  if (total !== undefined)
+    return findCovering(leaf, total) !== undefined || couldReclaimFrom(holder, leaf, total);
+  return (
+    findUp(leaf, isBelowGuarantee) !== undefined || isBehindUnderReclaim(leaf, holder.app.queue)
+  );
 }
 
 /**

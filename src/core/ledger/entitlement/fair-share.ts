@@ -17,6 +17,8 @@ interface Claimant {
   readonly ownShare: number;
   /** Victims inside it may offset the demand, so `ownShare` is only a lower bound. */
   readonly hasInnerVictims: boolean;
+  /** The siblings that borrow more than their fair part. */
+  readonly exceeding: ReadonlySet<QueueEntry>;
 }
 
 interface Levels {
@@ -63,17 +65,15 @@ export class FairShares {
     for (const own of mayContend(app) ? path : []) {
       if (!own.parent?.settings.reclaimsFairShare) continue;
       const hasInnerVictims = this.claimants.size > 0;
-      const claimant = {
-        own,
-        hasInnerVictims,
-        ownShare: settledShare(own, hasInnerVictims ? emptySum : total),
-      };
+      const ownShare = settledShare(own, hasInnerVictims ? emptySum : total);
       // None is ahead in a balanced cluster, which is much cheaper to see than the fair parts.
       const siblings = siblingsOf(own.parent, divisions);
-      if (!siblings.furthestAhead.some((sibling) => isAhead(sibling, claimant))) continue;
-      this.levels.set(own.parent, this.divide(own.parent, siblings));
-      if (claimant.ownShare === 0 || settledShare(own) < this.partOf(own).ofUsed - tolerance)
-        this.claimants.set(own.parent, claimant);
+      if (!siblings.furthestAhead.some((sibling) => isAhead(sibling, { own, ownShare }))) continue;
+      const levels = this.divide(own.parent, siblings);
+      this.levels.set(own.parent, levels);
+      if (ownShare !== 0 && settledShare(own) >= this.partOf(own).ofUsed - tolerance) continue;
+      const exceeding = siblings.listExceeding(levels.ofUsed);
+      this.claimants.set(own.parent, { own, ownShare, hasInnerVictims, exceeding });
     }
   }
 
@@ -107,8 +107,7 @@ export class FairShares {
   mayLoseAny(sibling: QueueEntry): boolean {
     const claimant = this.claimants.get(sibling.parent);
     if (claimant === undefined) return false;
-    const { siblings, ofUsed } = this.levelsAround(sibling);
-    return claimant.ownShare === 0 || siblings.exceeds(sibling, ofUsed);
+    return claimant.ownShare === 0 || claimant.exceeding.has(sibling);
   }
 
   /** Call this when the usage of a queue has changed. The fair parts stay as they are. */
@@ -223,15 +222,17 @@ export function isBelowFairShare(queue: QueueEntry, divisions: Divisions): boole
 }
 
 /**
- * Whether a demand could preempt the holder of a reservation as soon as that had started. The
- * reservation then yields, which saves the eviction. A queue that borrows nothing never yields.
+ * Whether a demand of a leaf could preempt the holder of a reservation as soon as that had started.
+ * The reservation then yields, which saves the eviction. A queue that borrows nothing never yields.
  */
-export function couldReclaimFrom(holder: Demand, { app, total }: Demand): boolean {
-  if (!isBehindUnderReclaim(app.queue, holder.app.queue)) return false;
-  const own = topOfBranch(app.queue, holder.app.queue);
-  const sibling = topOfBranch(holder.app.queue, app.queue);
-  const held = settledShare(sibling) / weightOf(sibling);
-  return (settledShare(own, total) - tolerance) / weightOf(own) <= held;
+export function couldReclaimFrom({ app }: Demand, leaf: QueueEntry, total: Sum): boolean {
+  const own = topOfBranch(leaf, app.queue);
+  if (leaf === app.queue || !own.parent?.settings.reclaimsFairShare) return false;
+  const sibling = topOfBranch(app.queue, leaf);
+  const [weight, held] = [weightOf(own), settledShare(sibling) / weightOf(sibling)];
+  return (
+    settledShare(own) / weight < held && (settledShare(own, total) - tolerance) / weight <= held
+  );
 }
 
 /** Whether fair-share reclaim applies where two leaves branch, and the first has less. */

@@ -16,7 +16,12 @@ export function settledUsage(
  * a job too large for its team's guarantee may still use its department's. Source: B-14.
  */
 export function findGuarantor({ app, total }: Demand): QueueEntry | undefined {
-  let queue: QueueEntry | null = app.queue;
+  return findCovering(app.queue, total);
+}
+
+/** The lowest queue, from a leaf up, whose guarantee covers a size. */
+export function findCovering(leaf: QueueEntry, total: Sum): QueueEntry | undefined {
+  let queue: QueueEntry | null = leaf;
   while (queue !== null && !covers(queue, total)) queue = queue.parent;
   return queue ?? undefined;
 }
@@ -84,6 +89,7 @@ export function branchOf(leaf: QueueEntry, other: QueueEntry): QueueEntry[] {
 /** The last queue of `branchOf`, for two different leaves. */
 export function topOfBranch(leaf: QueueEntry, other: QueueEntry): QueueEntry {
   let top = leaf;
+  if (leaf.parent === other.parent) return top;
   while (top.parent !== null && !contains(top.parent, other)) top = top.parent;
   return top;
 }

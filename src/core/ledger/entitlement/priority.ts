@@ -42,5 +42,8 @@ export function couldEvict(preemptor: Demand, other: Demand): boolean {
   if (queue === other.app.queue)
     return queue.settings.preemptsWithinQueue === true && preemptor.priority > other.priority;
   if (comparePriority(preemptor, other) < 0 || isGuaranteedAgainst(other, queue)) return false;
-  return isGuaranteedAgainst(preemptor, other.app.queue) || couldReclaimFrom(other, preemptor);
+  return (
+    isGuaranteedAgainst(preemptor, other.app.queue) ||
+    couldReclaimFrom(other, queue, preemptor.total)
+  );
 }

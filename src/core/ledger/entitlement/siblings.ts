@@ -31,7 +31,9 @@ export class Siblings {
   private known: Map<QueueEntry, Borrower> | undefined;
   private sorted: readonly Borrower[] = [];
   private borrowed = 0;
-  private presentLevel: number | undefined;
+  /** By the change in what is borrowed; and by level. Preemptors have few different sizes. */
+  private readonly levels = new Map<number, number>();
+  private readonly exceeding = new Map<number, ReadonlySet<QueueEntry>>();
 
   constructor(private readonly parent: QueueEntry) {
     let top: { readonly queue: QueueEntry; readonly level: number }[] = [];
@@ -45,10 +47,12 @@ export class Siblings {
 
   /** The fair part per unit of weight, if `change` more were borrowed than now. */
   levelAfter(change: number): number {
+    const known = this.levels.get(change);
+    if (known !== undefined) return known;
     this.divide();
-    if (change !== 0) return fillSorted(this.borrowed + change, this.sorted);
-    this.presentLevel ??= fillSorted(this.borrowed, this.sorted);
-    return this.presentLevel;
+    const level = fillSorted(this.borrowed + change, this.sorted);
+    this.levels.set(change, level);
+    return level;
   }
 
   /** The fair part of a child at a level. */
@@ -64,10 +68,15 @@ export class Siblings {
     return held === 0 || held < this.partOf(child, this.levelAfter(0));
   }
 
-  /** Whether a child borrowed more than its fair part at a level. */
-  exceeds(child: QueueEntry, level: number): boolean {
-    const { held, weight } = this.borrower(child);
-    return held > weight * level;
+  /** The children that borrow more than their fair part at a level. */
+  listExceeding(level: number): ReadonlySet<QueueEntry> {
+    const known = this.exceeding.get(level);
+    if (known !== undefined) return known;
+    const children = new Set<QueueEntry>();
+    for (const [child, { held, weight }] of this.divide())
+      if (held > weight * level) children.add(child);
+    this.exceeding.set(level, children);
+    return children;
   }
 
   private borrower(child: QueueEntry): Borrower {
