@@ -90,8 +90,8 @@ export interface Reclaimable {
 export interface Survey {
   /** By ordinal; 0 for a node without candidates. */
   readonly slots: Int32Array;
-  /** How many nodes have any. */
-  readonly nodeCount: number;
+  /** The nodes that have any. */
+  readonly ordinals: readonly number[];
 }
 
 /** The next number of the state's one sequence. */

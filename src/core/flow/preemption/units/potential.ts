@@ -42,11 +42,13 @@ export function* promisingNodes(victims: VictimSet, size: KeyedSum): Generator<L
     else if (++misses === maxUselessNodes) break;
   }
   if (misses < maxUselessNodes) return;
-  const { slots, nodeCount } = surveyPotential(victims, size);
-  if (nodeCount <= comparedNodes) {
+  const { slots, ordinals } = surveyPotential(victims, size);
+  if (ordinals.length <= comparedNodes) {
     const { nodes } = victims.transaction.nodes.everywhere;
-    for (const node of nodes.filter((_, ordinal) => slots[ordinal] !== 0))
-      if (!seen.has(node)) yield { node };
+    for (const ordinal of [...ordinals].sort((a, b) => a - b)) {
+      const node = nodes[ordinal];
+      if (node !== undefined && !seen.has(node)) yield { node };
+    }
     return;
   }
   const isNew = (member: MemberEntry, ordinal: number): boolean =>

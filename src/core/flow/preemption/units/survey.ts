@@ -1,6 +1,12 @@
 import { must } from "../../../base/fail.js";
 import type { Demand } from "../../../index/asks/demand.js";
-import { type KeyedSum, maxSlotsPerNode } from "../../../index/nodes/node-pool.js";
+import type { NodeEntry } from "../../../index/entries.js";
+import {
+  type KeyedSum,
+  maxSlotsPerNode,
+  type NodePool,
+  slotsOn,
+} from "../../../index/nodes/node-pool.js";
 import type { Reclaimable, Survey } from "../../../ledger/view.js";
 import { amountIn, type Sum } from "../../../model/resources/amounts.js";
 import { allowedDomains, cohortOf } from "../../planner/cohort.js";
@@ -25,17 +31,24 @@ export function surveyPotential(victims: VictimSet, size: KeyedSum): Survey {
 }
 
 /**
- * Whether a survey shows that a demand cannot fit. On a large cluster most searches are cheaper
- * than a survey, so one is made only after an earlier preemptor has needed one and failed.
+ * On a large cluster most searches are cheaper than a survey, so one is made in advance only after
+ * an earlier preemptor has needed one and failed.
  */
+export function isWorthSurveying({ transaction, view, isUntouched }: VictimSet): boolean {
+  if (transaction.partition.allocationCount <= maxSmallCluster) return true;
+  return isUntouched && (view.shared?.reclaimable.size ?? 0) > 0;
+}
+
+/** Whether a survey shows that a demand cannot fit. */
 export function isRuledOutBySurvey(victims: VictimSet, demand: Demand): boolean {
   const { size, count } = must(demand.bounds[0], "a demand has a bound");
   const { partition, nodes, deferred } = victims.transaction;
-  const mayFail = victims.isUntouched && (victims.view.shared?.reclaimable.size ?? 0) > 0;
-  if (partition.allocationCount > maxSmallCluster && !mayFail) return false;
-  const { slots } = surveyPotential(victims, size);
+  const survey = surveyPotential(victims, size);
   // Nodes without candidates are not surveyed, but their releases count.
   deferred?.applyOnBestNodes();
+  if (!mayFitAnywhere(nodes, survey, size, count)) return true;
+  if (!demand.app.gangState?.topologyKey) return false;
+  const { slots } = survey;
   const present = nodes.slotsByNode(size);
   return allowedDomains(partition, cohortOf(demand), nodes.everywhere).every(({ ordinals }) => {
     let missing = count;
@@ -45,6 +58,21 @@ export function isRuledOutBySurvey(victims: VictimSet, demand: Demand): boolean 
     }
     return missing > 0;
   });
+}
+
+function mayFitAnywhere(
+  nodes: NodePool<NodeEntry>,
+  { slots, ordinals }: Survey,
+  size: KeyedSum,
+  count: number,
+): boolean {
+  if (ordinals.length >= count) return true;
+  let missing = count;
+  for (const ordinal of ordinals) {
+    const node = must(nodes.everywhere.nodes[ordinal], "an ordinal has a node");
+    missing -= (slots[ordinal] ?? 0) - slotsOn(node, size);
+  }
+  return missing <= 0 || nodes.holds(size, missing);
 }
 
 function sumReclaimable(victims: VictimSet, types: readonly number[]): Reclaimable {
@@ -77,14 +105,14 @@ function sumReclaimable(victims: VictimSet, types: readonly number[]): Reclaimab
 function countSlots({ ordinals, amounts }: Reclaimable, size: Sum, allNodes: number): Survey {
   const { length } = size.types;
   const slots = new Int32Array(allNodes);
-  let nodeCount = 0;
+  const useful: number[] = [];
   for (let row = 0; row < ordinals.length; row++) {
     let count = maxSlotsPerNode;
     for (let i = 0; i < length && count >= 1; i++)
       count = Math.min(count, (amounts[row * length + i] ?? 0) / (size.amounts[i] ?? 1));
     if (count < 1) continue;
     slots[ordinals[row] ?? 0] = Math.floor(count);
-    nodeCount += 1;
+    useful.push(ordinals[row] ?? 0);
   }
-  return { slots, nodeCount };
+  return { slots, ordinals: useful };
 }

@@ -35,7 +35,7 @@ import { clearCohort, clearForMoved } from "./clear-cohort.js";
 import { ExhaustiveSearch, isHopeless } from "./exhaustive-search.js";
 import { hostApprovesAll } from "./host-approval.js";
 import { holdForMove, mayFitElsewhere, relocate } from "./relocation.js";
-import { isRuledOutBySurvey } from "./survey.js";
+import { isRuledOutBySurvey, isWorthSurveying } from "./survey.js";
 import {
   maxExhaustiveCandidates,
   maxReplannedUnits,
@@ -121,9 +121,9 @@ export class VictimSearch {
   /** Adds victims until the demand fits. */
   private complete(): boolean {
     if (this.fits()) return true;
-    if (isRuledOutBySurvey(this.victims, this.demand) || isHopeless(this.victims, this.demand))
-      return false;
-    const { victims } = this;
+    const { victims, demand } = this;
+    if (isWorthSurveying(victims) && isRuledOutBySurvey(victims, demand)) return false;
+    if (isHopeless(victims, demand)) return false;
     const clear = (): boolean => this.transaction.attempt(() => this.clearNodes());
     return (
       (victims.rules.moves !== undefined && victims.only(mayFitElsewhere, clear)) ||
@@ -131,7 +131,7 @@ export class VictimSearch {
       this.transaction.attempt(
         () => this.evictAll() || (victims.rules.fairShares?.isNested === true && this.clearNodes()),
       ) ||
-      new ExhaustiveSearch(this.victims, this.demand, () => this.fits()).run()
+      new ExhaustiveSearch(victims, demand, () => this.fits()).run()
     );
   }
 
