@@ -26,6 +26,9 @@ interface SlotCounts<N extends PooledNode> {
 
 const maxCountedSizes = 64;
 
+/** Scans of all nodes pass over so many consecutive ordinals at once, if none of them matters. */
+export const blockSize = 16;
+
 /** Keeps sums of slots exact, however small the size. */
 export const maxSlotsPerNode = 16_777_216;
 
@@ -58,6 +61,8 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
   version = 0;
   /** By ordinal, the version of a node's last change. It is replaced when the ordinals change. */
   versions: Float64Array = new Float64Array(0);
+  /** The latest of `versions` in each block of ordinals. */
+  blockVersions: Float64Array = new Float64Array(0);
   private readonly unsorted: N[] = [];
   private root: DomainOf<N> | null = null;
 
@@ -79,6 +84,7 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
       node.ordinal = ordinal;
     });
     this.versions = new Float64Array(nodes.length);
+    this.blockVersions = new Float64Array(Math.ceil(nodes.length / blockSize));
     this.free.clear();
     this.root = new DomainOf(nodes, new Map());
     return this.root;
@@ -113,7 +119,9 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
   touch(node: N): void {
     this.changed?.add(node);
     this.version += 1;
-    if (this.root !== null) this.versions[node.ordinal] = this.version;
+    if (this.root === null) return;
+    this.versions[node.ordinal] = this.version;
+    this.blockVersions[Math.floor(node.ordinal / blockSize)] = this.version;
   }
 
   override firstFit(size: Sum, accepts: (node: N) => boolean): N | undefined {
@@ -164,10 +172,14 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
     const known = this.free.get(type) ?? { amounts: new Float64Array(nodes.length), version: -1 };
     const { amounts, version } = known;
     if (version === this.version) return amounts;
-    const { versions } = this;
-    for (let ordinal = 0; ordinal < versions.length; ordinal++) {
-      if ((versions[ordinal] ?? 0) > version)
-        amounts[ordinal] = freeOn(must(nodes[ordinal], "an ordinal has a node"), type);
+    const { versions, blockVersions } = this;
+    for (let block = 0; block < blockVersions.length; block++) {
+      if ((blockVersions[block] ?? 0) <= version) continue;
+      const end = Math.min(nodes.length, (block + 1) * blockSize);
+      for (let ordinal = block * blockSize; ordinal < end; ordinal++) {
+        if ((versions[ordinal] ?? 0) > version)
+          amounts[ordinal] = freeOn(must(nodes[ordinal], "an ordinal has a node"), type);
+      }
     }
     known.version = this.version;
     this.free.set(type, known);

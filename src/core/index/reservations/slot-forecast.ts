@@ -4,7 +4,7 @@ import type { Horizon } from "../../model/partition/reservation.js";
 import { type Amounts, addTo, type Sum } from "../../model/resources/amounts.js";
 import type { Domain, MemberEntry, NodeEntry, PartitionEntry } from "../entries.js";
 import { freeOn } from "../nodes/capacity.js";
-import { type KeyedSum, type NodePool, slotsIn } from "../nodes/node-pool.js";
+import { blockSize, type KeyedSum, type NodePool, slotsIn } from "../nodes/node-pool.js";
 import { expectedEndOf, hasFixedEnd } from "./expected-ends.js";
 
 /** From a time on, a node has capacity for so many more members. */
@@ -50,7 +50,8 @@ export function slotForecastOf(
  * or of one domain.
  *
  * A node is read again only after it has changed, or once one of its expected ends has passed.
- * Questions scan flat arrays of times, and visit only the nodes that open early enough to matter.
+ * Questions scan flat arrays of times, block by block, and visit only the nodes that open early
+ * enough to matter.
  */
 export class SlotForecast {
   /** These are by ordinal. Openings are in order of time. */
@@ -59,6 +60,10 @@ export class SlotForecast {
   /** The planning times for which the openings of a node hold. */
   private readonly validFrom: Float64Array;
   private readonly validUntil: Float64Array;
+  /** These are by block of ordinals: the earliest opening, and the times for which all hold. */
+  private readonly blockFirstAt: Float64Array;
+  private readonly blockValidFrom: Float64Array;
+  private readonly blockValidUntil: Float64Array;
   private version = -1;
   private plannedAt: Millis = 0;
 
@@ -71,18 +76,22 @@ export class SlotForecast {
     this.firstAt = new Float64Array(length);
     this.validFrom = new Float64Array(length);
     this.validUntil = new Float64Array(length);
+    const blocks = Math.ceil(length / blockSize);
+    this.blockFirstAt = new Float64Array(blocks);
+    this.blockValidFrom = new Float64Array(blocks);
+    this.blockValidUntil = new Float64Array(blocks);
   }
 
-  update({ version, versions }: NodePool<NodeEntry>, horizon: Horizon): void {
+  update({ version, versions, blockVersions }: NodePool<NodeEntry>, horizon: Horizon): void {
     const { plannedAt } = horizon;
-    const { validFrom, validUntil, version: read } = this;
+    const { blockValidFrom, blockValidUntil, version: read } = this;
     if (version === read && plannedAt === this.plannedAt) return;
-    for (let i = 0; i < versions.length; i++) {
+    for (let block = 0; block < blockVersions.length; block++) {
       const isValid =
-        (versions[i] ?? 0) <= read &&
-        (validFrom[i] ?? 0) <= plannedAt &&
-        plannedAt <= (validUntil[i] ?? 0);
-      if (!isValid) this.read(this.nodeAt(i), horizon);
+        (blockVersions[block] ?? 0) <= read &&
+        (blockValidFrom[block] ?? 0) <= plannedAt &&
+        plannedAt <= (blockValidUntil[block] ?? 0);
+      if (!isValid) this.updateBlock(block, versions, horizon);
     }
     this.version = version;
     this.plannedAt = plannedAt;
@@ -90,13 +99,16 @@ export class SlotForecast {
 
   /** When `count` members fit in a domain; infinite if that is not before `before`. */
   timeFor(count: number, { ordinals }: Domain, allows: NodeTest, before: Millis = never): Millis {
-    const { firstAt } = this;
     // The earliest openings so far, in order of time, and no more than `count` members need.
     const earliest: Opening[] = [];
     let [slots, bound] = [0, before];
-    for (let i = 0; i < ordinals.length; i++) {
+    for (
+      let i = this.nextOpen(ordinals, 0, bound);
+      i >= 0;
+      i = this.nextOpen(ordinals, i + 1, bound)
+    ) {
       const ordinal = ordinals[i] ?? 0;
-      if ((firstAt[ordinal] ?? never) >= bound || !allows(this.nodeAt(ordinal))) continue;
+      if ((this.firstAt[ordinal] ?? never) >= bound || !allows(this.nodeAt(ordinal))) continue;
       for (const opening of this.openings[ordinal] ?? []) {
         if (opening.at >= bound) break;
         insertByTime(earliest, opening);
@@ -114,11 +126,14 @@ export class SlotForecast {
 
   /** How many members fit in a domain at a time. */
   slotsAt(time: Millis, { ordinals }: Domain, allows?: NodeTest): number {
-    const { firstAt } = this;
     let slots = 0;
-    for (let i = 0; i < ordinals.length; i++) {
+    for (
+      let i = this.nextOpen(ordinals, 0, time);
+      i >= 0;
+      i = this.nextOpen(ordinals, i + 1, time)
+    ) {
       const ordinal = ordinals[i] ?? 0;
-      if ((firstAt[ordinal] ?? never) > time || allows?.(this.nodeAt(ordinal)) === false) continue;
+      if (allows?.(this.nodeAt(ordinal)) === false) continue;
       for (const opening of this.openings[ordinal] ?? []) {
         if (opening.at > time) break;
         slots += opening.slots;
@@ -129,10 +144,13 @@ export class SlotForecast {
 
   /** The nodes of a domain that have capacity at a time, each with its slots and last opening. */
   *openAt(time: Millis, { ordinals }: Domain, allows: NodeTest): Generator<Opening> {
-    const { firstAt } = this;
-    for (let i = 0; i < ordinals.length; i++) {
+    for (
+      let i = this.nextOpen(ordinals, 0, time);
+      i >= 0;
+      i = this.nextOpen(ordinals, i + 1, time)
+    ) {
       const ordinal = ordinals[i] ?? 0;
-      if ((firstAt[ordinal] ?? never) > time || !allows(this.nodeAt(ordinal))) continue;
+      if (!allows(this.nodeAt(ordinal))) continue;
       let sum: Opening | undefined;
       for (const opening of this.openings[ordinal] ?? []) {
         if (opening.at > time) break;
@@ -140,6 +158,40 @@ export class SlotForecast {
       }
       if (sum !== undefined) yield sum;
     }
+  }
+
+  /** The next position in a domain whose node opens by a time; -1 if there is none. */
+  private nextOpen(ordinals: Int32Array, from: number, time: Millis): number {
+    const { firstAt, blockFirstAt } = this;
+    const isEverywhere = ordinals === this.everywhere.ordinals;
+    for (let i = from; i < ordinals.length; i++) {
+      if (isEverywhere && i % blockSize === 0 && (blockFirstAt[i / blockSize] ?? never) > time)
+        i += blockSize - 1;
+      else if ((firstAt[ordinals[i] ?? 0] ?? never) <= time) return i;
+    }
+    return -1;
+  }
+
+  private updateBlock(block: number, versions: Float64Array, horizon: Horizon): void {
+    const { plannedAt } = horizon;
+    const { firstAt, validFrom, validUntil } = this;
+    const end = Math.min(firstAt.length, (block + 1) * blockSize);
+    let first = never;
+    let from = -never;
+    let until = never;
+    for (let i = block * blockSize; i < end; i++) {
+      const isValid =
+        (versions[i] ?? 0) <= this.version &&
+        (validFrom[i] ?? 0) <= plannedAt &&
+        plannedAt <= (validUntil[i] ?? 0);
+      if (!isValid) this.read(this.nodeAt(i), horizon);
+      first = Math.min(first, firstAt[i] ?? never);
+      from = Math.max(from, validFrom[i] ?? 0);
+      until = Math.min(until, validUntil[i] ?? 0);
+    }
+    this.blockFirstAt[block] = first;
+    this.blockValidFrom[block] = from;
+    this.blockValidUntil[block] = until;
   }
 
   private nodeAt(ordinal: number): NodeEntry {
