@@ -4,7 +4,9 @@ import { demandOf } from "../../index/asks/eligibility.js";
 import type { PartitionEntry, QueueEntry } from "../../index/entries.js";
 import type { EqualDemands, GroupedClass } from "../../index/waiting/equal-demands.js";
 import { requeue } from "../../index/waiting/wait-list.js";
+import { findFull } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
+import { amountIn } from "../../model/resources/amounts.js";
 import { allowedDomains, innermostCohort } from "../planner/cohort.js";
 import { mayHold } from "../planner/place-cohort.js";
 import { findShortBound } from "../planner/plan.js";
@@ -26,12 +28,18 @@ import { type Failure, waitAt } from "./failure.js";
 
 /** Lets a class wait with equal demands. False if its failure is its own. */
 export function shareFailure(askClass: AskClass, demand: Demand, failure: Failure): boolean {
-  if (!dependsOnlyOnKey(demand) || (failure.at !== "nodes" && !lacksSpareNodes(failure)))
-    return false;
+  const isShared =
+    failure.at === "nodes" || lacksSpareNodes(failure) || lacksClusterTotal(demand, failure);
+  if (!isShared || !dependsOnlyOnKey(demand)) return false;
   const { partition, queue } = demand.app;
   askClass.leave();
   wait(partition, partition.equalDemands.join(demand.key, askClass, queue), failure);
   return true;
+}
+
+function lacksClusterTotal({ total }: Demand, failure: Failure): boolean {
+  if (failure.at !== "quota" || !failure.scope.isCluster) return false;
+  return typeof failure.resource === "number" && failure.need === amountIn(total, failure.resource);
 }
 
 /** A class of a woken group that counting has not ruled out. */
@@ -39,6 +47,8 @@ interface Candidate {
   readonly grouped: GroupedClass;
   readonly group: EqualDemands;
   readonly check: BackfillCheck;
+  /** Counting says that it fits, so that checking it first would only plan it twice. */
+  readonly isLikely: boolean;
 }
 
 /** The classes of the woken groups during one step. End it with `close`. */
@@ -62,17 +72,18 @@ export class WokenClasses {
    */
   requeueFirstLeaf(): QueueEntry | undefined {
     const { byLeaf } = this;
-    for (const leaf of byLeaf.size > 1 ? leavesInOrder(this.partition.root) : []) {
-      if (this.requeueIn(leaf) && byLeaf.size > 0) return leaf;
-      if (byLeaf.size < 2) break;
+    for (const leaf of byLeaf.size > 1 ? leavesInOrder(this.partition.root) : byLeaf.keys()) {
+      if (this.requeueIn(leaf, true) && byLeaf.size > 0) return leaf;
+      if (byLeaf.size === 0) break;
     }
+    // Stopped leaves have no place in the order.
     this.requeueWhere(() => true);
     return undefined;
   }
 
   /** Requeues the classes that may fit, in the leaves that pass a test. */
   requeueWhere(isWanted: (leaf: QueueEntry) => boolean): void {
-    for (const leaf of this.byLeaf.keys()) if (isWanted(leaf)) this.requeueIn(leaf);
+    for (const leaf of this.byLeaf.keys()) if (isWanted(leaf)) this.requeueIn(leaf, false);
   }
 
   /** Leaves the groups whose classes were not all checked to the next step. */
@@ -88,6 +99,11 @@ export class WokenClasses {
     const askSet = first?.waiter.askSets.first;
     const own = askSet && demandOf(askSet);
     const demand = own?.key === group.key && dependsOnlyOnKey(own) ? own : undefined;
+    const shortage = demand && findFull([partition.root], demand.total);
+    if (shortage !== undefined) {
+      wait(partition, group, shortage);
+      return;
+    }
     const count = demand && spareSlots?.findShortage(demand.first.size, demand.asks.length);
     if (demand && (count ? count.free < demand.asks.length : lacksCapacity(demand))) {
       wait(partition, group, { at: "nodes", size: demand.first.size });
@@ -96,24 +112,26 @@ export class WokenClasses {
     const holder = count && spareSlots?.holder;
     const check = new BackfillCheck(this.view, group.key, demand?.total, holder);
     if (check.failure !== undefined) wait(partition, group, check.failure);
+    const isLikely = demand !== undefined && !count && !demand.app.gangState?.topologyKey;
     for (const grouped of group.classes) {
       if (check.isStillTooLong(grouped)) continue;
       const candidates = byLeaf.get(grouped.leaf);
-      if (candidates === undefined) byLeaf.set(grouped.leaf, [{ grouped, group, check }]);
-      else candidates.push({ grouped, group, check });
+      const candidate = { grouped, group, check, isLikely };
+      if (candidates === undefined) byLeaf.set(grouped.leaf, [candidate]);
+      else candidates.push(candidate);
     }
   }
 
   /** Whether it has requeued any class. */
-  private requeueIn(leaf: QueueEntry): boolean {
+  private requeueIn(leaf: QueueEntry, isFirst: boolean): boolean {
     const candidates = this.byLeaf.get(leaf);
     if (candidates === undefined) return false;
     this.byLeaf.delete(leaf);
     let isRequeued = false;
-    for (const { grouped, group, check } of candidates) {
+    for (const { grouped, group, check, isLikely } of candidates) {
       // An attempt in an earlier leaf may have reindexed it.
       if (!group.classes.has(grouped)) continue;
-      if (check.isBlocked(grouped) && check.failure !== undefined) {
+      if (!(isFirst && isLikely) && check.isBlocked(grouped) && check.failure !== undefined) {
         wait(this.partition, group, check.failure);
         continue;
       }
