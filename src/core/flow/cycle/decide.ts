@@ -7,9 +7,10 @@ import type { Decision } from "./decision.js";
 import { expireDeadlines } from "./expire-deadlines.js";
 import { reviewNominations } from "./review-nominations.js";
 import { tryClaim } from "./try-claim.js";
-import { tryPreemption, tryRound } from "./try-preemption.js";
+import { tryPreemption } from "./try-preemption.js";
 import { tryReplacement } from "./try-replacement.js";
 import { tryPlacementOrReservation, tryRenewal } from "./try-reservation.js";
+import { tryRound } from "./try-round.js";
 import { tryStart } from "./try-start.js";
 
 /** A scheduling stage. It leaves nothing changed except the index's caches. */

@@ -1,15 +1,11 @@
 import type { Demand } from "../../index/asks/demand.js";
-import { hasAlternatives } from "../../index/asks/tree/subgang-demand.js";
-import type { MemberEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
+import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { DuePreemptors } from "../../index/preemption/due-preemptors.js";
-import { usesGangPreemption } from "../../index/preemption/preemptor-rules.js";
-import { findStopped, findUp } from "../../index/queues/find-up.js";
-import { isBelowFairShare, mayReclaimFairShare } from "../../ledger/entitlement/fair-share.js";
-import { findGuarantor, isBelowGuarantee } from "../../ledger/entitlement/guarantees.js";
+import { findStopped } from "../../index/queues/find-up.js";
 import { couldEvict } from "../../ledger/entitlement/priority.js";
-import type { Divisions } from "../../ledger/entitlement/siblings.js";
 import type { SharedSearches, View } from "../../ledger/view.js";
 import type { Eviction, NoVictims } from "../preemption/eviction.js";
+import { hasCapacitySetAside, mayHaveRule } from "../preemption/possible-rules.js";
 import { findPreemptingDemand } from "../preemption/preempting-demand.js";
 import { planRequiredNodeEviction, strategyFor } from "../preemption/strategy.js";
 import { maxEarlyPreemptors } from "../preemption/units/tuning.js";
@@ -44,7 +40,7 @@ export function tryPreemption(
   };
   const due = view.duePreemptors.inOrder();
   for (const ask of next === undefined ? due : threatsTo(next, due)) {
-    view.shared = hasCapacitySetAside(ask) ? undefined : shared;
+    view.shared = hasCapacitySetAside(ask.app) ? undefined : shared;
     const eviction = mayHaveRule(ask, shared.divisions)
       ? findVictims(view, ask, "forSet")
       : "guarantee";
@@ -62,47 +58,9 @@ export function tryPreemption(
     : { kind: "postponeSearch", asks: failed, retriesUnprompted };
 }
 
-/** The round of retries that is due, if any. Source: C-154. */
-export function tryRound(view: View, partition: PartitionEntry): Decision | undefined {
-  const { preemptionQueue } = partition;
-  preemptionQueue.recordChange(view.now);
-  if (preemptionQueue.roundAt > view.now) return undefined;
-  const divisions: Divisions = new Map();
-  const asks = preemptionQueue.listRound(view.now, (ask) => mayHaveRule(ask, divisions));
-  return { kind: "retrySearches", partition, asks };
-}
-
-/** False if `listAttempts` would be empty, which is much cheaper to see for many asks at once. */
-function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
-  const { app, shape } = ask;
-  if (shape.requiredNode !== null || !usesGangPreemption(app)) return true;
-  if (app.partition.consolidatesAlways || app.queue.settings.preemptsWithinQueue) return true;
-  if (hasCapacitySetAside(ask)) return true;
-  if (!app.gangState?.tree && !mayLeafReclaim(app.queue, divisions)) return false;
-  const demand = findPreemptingDemand(ask);
-  if (demand === undefined) return false;
-  return (
-    hasAlternatives(demand) ||
-    findGuarantor(demand) !== undefined ||
-    mayReclaimFairShare(demand, divisions)
-  );
-}
-
-/** Most of a backlog is in queues that have more than their share, whatever the demand. */
-function mayLeafReclaim(leaf: QueueEntry, divisions: Divisions): boolean {
-  const mayClaim = (queue: QueueEntry): boolean =>
-    isBelowGuarantee(queue) || isBelowFairShare(queue, divisions);
-  return findUp(leaf, mayClaim) !== undefined;
-}
-
 /** Whether postponing its search frees no node, so that the victims found after it still hold. */
 function changesNothing({ app, claim }: MemberEntry): boolean {
   return app.nominatedCount === 0 && claim === null;
-}
-
-/** That counts as usage until the search lifts it. */
-function hasCapacitySetAside({ app }: MemberEntry): boolean {
-  return app.nominatedCount > 0 || app.held !== null;
 }
 
 function* threatsTo(next: Demand, due: Iterable<MemberEntry>): Generator<MemberEntry> {

@@ -42,6 +42,7 @@ export class PreemptorSet<M extends Preemptor<M>> {
 
   constructor(
     readonly key: string,
+    readonly app: M["app"],
     private readonly rules: PreemptorRules<M>,
   ) {
     this.asks = new OrderedList(
@@ -123,12 +124,12 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   }
 
   /** The preemptors of a round that have seen a change since their search, and that pass a test. */
-  listRound(now: Millis, mayHelp: (ask: M) => boolean): M[] {
+  listRound(now: Millis, mayHelp: (ask: M, app: M["app"]) => boolean): M[] {
     const asks: M[] = [];
-    for (const { first, soughtAt } of this.awaitingRound) {
+    for (const { first, app, soughtAt } of this.awaitingRound) {
       if (first === undefined || soughtAt === null || soughtAt > Math.min(this.changedAt, now - 1))
         break;
-      if (mayHelp(first)) asks.push(first);
+      if (mayHelp(first, app)) asks.push(first);
     }
     return asks;
   }
@@ -138,7 +139,7 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     if (this.rules.isNominee(ask)) this.nominees.insert(ask);
     if (!this.rules.mayPreempt(ask)) return;
     const key = this.rules.keyOf(ask);
-    const preemptorSet = this.byKey.get(key) ?? new PreemptorSet(key, this.rules);
+    const preemptorSet = this.byKey.get(key) ?? new PreemptorSet(key, ask.app, this.rules);
     this.byKey.set(key, preemptorSet);
     this.change(preemptorSet, () => preemptorSet.asks.insert(ask));
     ask.preemptorSet = preemptorSet;
