@@ -2,11 +2,10 @@ import { compare } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/asks/demand.js";
 import type { Domain, MemberEntry, NodeEntry } from "../../index/entries.js";
+import { atOnce, plannedEndOf } from "../../index/reservations/free-capacity-forecast.js";
 import {
-  atOnce,
   type NodeTest,
   type Opening,
-  plannedEndOf,
   type SlotForecast,
   slotForecastOf,
 } from "../../index/reservations/slot-forecast.js";

@@ -4,7 +4,7 @@ import { Cursor } from "../../index/collections/cursor.js";
 import { merged } from "../../index/collections/merged.js";
 import type { ApplicationEntry, MemberEntry, NodeEntry } from "../../index/entries.js";
 import { byTime, type ExpectedEnd } from "../../index/reservations/expected-ends.js";
-import { plannedEndOf } from "../../index/reservations/slot-forecast.js";
+import { plannedEndOf } from "../../index/reservations/free-capacity-forecast.js";
 import { heldPlacesOf } from "../../ledger/held-places.js";
 import type { Transaction } from "../../ledger/transaction.js";
 import type { Horizon } from "../../model/partition/reservation.js";

@@ -4,7 +4,7 @@ import type { Reservation } from "../../model/partition/reservation.js";
 import type { ApplicationRank } from "../../policy/application-order.js";
 import type { ApplicationEntry, QueueEntry } from "../entries.js";
 import type { ReservationEntry } from "./reservation-entry.js";
-import type { SlotForecast } from "./slot-forecast.js";
+import type { Forecasts } from "./slot-forecast.js";
 
 /** How far the applications of a leaf have been considered for a reservation. */
 export interface LeafScan {
@@ -29,8 +29,8 @@ export class Reservations {
   readonly unplannable = new Map<string, Set<string>>();
   /** When the latest of them was tried. */
   unplannableAt: Millis = 0;
-  /** By member size and horizon, the least recently used first. */
-  readonly slotForecasts = new Map<string, SlotForecast>();
+  /** By horizon, the least recently used first. */
+  readonly forecasts = new Map<string, Forecasts>();
   /** These three last for one scheduling cycle at most. */
   readonly scans = new Map<QueueEntry, LeafScan>();
   isScanOutdated = false;

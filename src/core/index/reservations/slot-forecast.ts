@@ -1,11 +1,10 @@
 import { must } from "../../base/fail.js";
 import type { Millis } from "../../base/time.js";
 import type { Horizon } from "../../model/partition/reservation.js";
-import { type Amounts, addTo, type Sum } from "../../model/resources/amounts.js";
-import type { Domain, MemberEntry, NodeEntry, PartitionEntry } from "../entries.js";
-import { freeOn } from "../nodes/capacity.js";
-import { blockSize, type KeyedSum, type NodePool, slotsIn } from "../nodes/node-pool.js";
-import { expectedEndOf, hasFixedEnd } from "./expected-ends.js";
+import type { Sum } from "../../model/resources/amounts.js";
+import type { Domain, NodeEntry, PartitionEntry } from "../entries.js";
+import { blockSize, type KeyedSum, maxSlotsPerNode } from "../nodes/node-pool.js";
+import { FreeCapacityForecast, insertByTime } from "./free-capacity-forecast.js";
 
 /** From a time on, a node has capacity for so many more members. */
 export interface Opening {
@@ -17,30 +16,50 @@ export interface Opening {
 /** Whether a forecast may count on a node. */
 export type NodeTest = (node: NodeEntry) => boolean;
 
-/** The time of capacity that is free already. */
-export const atOnce = Number.NEGATIVE_INFINITY;
-
 const never = Number.POSITIVE_INFINITY;
 
-/** So many forecasts are kept, the most recently used. No result depends on it. */
-const maxForecasts = 32;
+/** So many forecasts are kept, the most recently used. No result depends on them. */
+const maxHorizons = 12;
+const maxSizes = 24;
+
+/** The forecasts for one horizon, apart from its planning time. */
+export interface Forecasts {
+  readonly capacity: FreeCapacityForecast;
+  readonly bySize: Map<string, SlotForecast>;
+}
 
 /** The forecast of a partition for members of one size, brought up to date. */
 export function slotForecastOf(
-  { nodeIndex, reservations: { slotForecasts } }: PartitionEntry,
+  { nodeIndex, reservations: { forecasts } }: PartitionEntry,
   size: KeyedSum,
   horizon: Horizon,
 ): SlotForecast {
-  const key = `${size.key} ${horizon.timeoutMs} ${horizon.limitsOnly}`;
-  const known = slotForecasts.get(key);
   const { everywhere } = nodeIndex;
-  const forecast = known?.everywhere === everywhere ? known : new SlotForecast(everywhere, size);
-  slotForecasts.delete(key);
-  const [oldest] = slotForecasts.keys();
-  if (oldest !== undefined && slotForecasts.size >= maxForecasts) slotForecasts.delete(oldest);
-  slotForecasts.set(key, forecast);
-  forecast.update(nodeIndex, horizon);
+  const key = `${horizon.timeoutMs} ${horizon.limitsOnly}`;
+  if (forecasts.get(key)?.capacity.everywhere !== everywhere) forecasts.delete(key);
+  const { capacity, bySize } = recent(forecasts, key, maxHorizons, () => ({
+    capacity: new FreeCapacityForecast(everywhere),
+    bySize: new Map(),
+  }));
+  const forecast = recent(bySize, size.key, maxSizes, () => new SlotForecast(capacity, size));
+  capacity.update(nodeIndex, horizon);
+  forecast.update();
   return forecast;
+}
+
+/** The value of a key in a map that forgets the least recently used. */
+function recent<Value>(
+  values: Map<string, Value>,
+  key: string,
+  limit: number,
+  create: () => Value,
+): Value {
+  const value = values.get(key) ?? create();
+  values.delete(key);
+  const [oldest] = values.size < limit ? [] : values.keys();
+  if (oldest !== undefined) values.delete(oldest);
+  values.set(key, value);
+  return value;
 }
 
 /**
@@ -49,52 +68,46 @@ export function slotForecastOf(
  * 4 GPUs at 10:00 and at 11:00. A gang of n such members fits at the n-th opening of the cluster,
  * or of one domain.
  *
- * A node is read again only after it has changed, or once one of its expected ends has passed.
  * Questions scan flat arrays of times, block by block, and visit only the nodes that open early
  * enough to matter.
  */
 export class SlotForecast {
-  /** These are by ordinal. Openings are in order of time. */
-  private readonly openings: (readonly Opening[])[];
+  readonly everywhere: Domain;
+  /** The earliest opening of each node, by ordinal, and of each block. */
   private readonly firstAt: Float64Array;
-  /** The planning times for which the openings of a node hold. */
-  private readonly validFrom: Float64Array;
-  private readonly validUntil: Float64Array;
-  /** These are by block of ordinals: the earliest opening, and the times for which all hold. */
   private readonly blockFirstAt: Float64Array;
-  private readonly blockValidFrom: Float64Array;
-  private readonly blockValidUntil: Float64Array;
-  private version = -1;
-  private plannedAt: Millis = 0;
+  /** By ordinal, the slots of that opening, and when they may next grow. */
+  private readonly firstSlots: Float64Array;
+  private readonly nextAt: Float64Array;
+  private revision = 0;
 
   constructor(
-    readonly everywhere: Domain,
+    private readonly capacity: FreeCapacityForecast,
     private readonly size: Sum,
   ) {
-    const { length } = everywhere.nodes;
-    this.openings = everywhere.nodes.map(() => []);
+    this.everywhere = capacity.everywhere;
+    const { length } = capacity.revisions;
     this.firstAt = new Float64Array(length);
-    this.validFrom = new Float64Array(length);
-    this.validUntil = new Float64Array(length);
-    const blocks = Math.ceil(length / blockSize);
-    this.blockFirstAt = new Float64Array(blocks);
-    this.blockValidFrom = new Float64Array(blocks);
-    this.blockValidUntil = new Float64Array(blocks);
+    this.firstSlots = new Float64Array(length);
+    this.nextAt = new Float64Array(length);
+    this.blockFirstAt = new Float64Array(capacity.blockRevisions.length);
   }
 
-  update({ version, versions, blockVersions }: NodePool<NodeEntry>, horizon: Horizon): void {
-    const { plannedAt } = horizon;
-    const { blockValidFrom, blockValidUntil, version: read } = this;
-    if (version === read && plannedAt === this.plannedAt) return;
-    for (let block = 0; block < blockVersions.length; block++) {
-      const isValid =
-        (blockVersions[block] ?? 0) <= read &&
-        (blockValidFrom[block] ?? 0) <= plannedAt &&
-        plannedAt <= (blockValidUntil[block] ?? 0);
-      if (!isValid) this.updateBlock(block, versions, horizon);
+  /** Catches up with the forecast of free capacity. */
+  update(): void {
+    const { revision, revisions, blockRevisions } = this.capacity;
+    const { firstAt, revision: read } = this;
+    for (let block = 0; revision > read && block < blockRevisions.length; block++) {
+      if ((blockRevisions[block] ?? 0) <= read) continue;
+      const end = Math.min(firstAt.length, (block + 1) * blockSize);
+      let first = never;
+      for (let i = block * blockSize; i < end; i++) {
+        if ((revisions[i] ?? 0) > read) this.readFirstOpening(i);
+        first = Math.min(first, firstAt[i] ?? never);
+      }
+      this.blockFirstAt[block] = first;
     }
-    this.version = version;
-    this.plannedAt = plannedAt;
+    this.revision = revision;
   }
 
   /** When `count` members fit in a domain; infinite if that is not before `before`. */
@@ -109,7 +122,7 @@ export class SlotForecast {
     ) {
       const ordinal = ordinals[i] ?? 0;
       if ((this.firstAt[ordinal] ?? never) >= bound || !allows(this.nodeAt(ordinal))) continue;
-      for (const opening of this.openings[ordinal] ?? []) {
+      for (const opening of this.openingsOf(ordinal, bound)) {
         if (opening.at >= bound) break;
         insertByTime(earliest, opening);
         slots += opening.slots;
@@ -133,11 +146,7 @@ export class SlotForecast {
       i = this.nextOpen(ordinals, i + 1, time)
     ) {
       const ordinal = ordinals[i] ?? 0;
-      if (allows?.(this.nodeAt(ordinal)) === false) continue;
-      for (const opening of this.openings[ordinal] ?? []) {
-        if (opening.at > time) break;
-        slots += opening.slots;
-      }
+      if (!allows || allows(this.nodeAt(ordinal))) slots += this.slotsOnAt(ordinal, time);
     }
     return slots;
   }
@@ -151,12 +160,8 @@ export class SlotForecast {
     ) {
       const ordinal = ordinals[i] ?? 0;
       if (!allows(this.nodeAt(ordinal))) continue;
-      let sum: Opening | undefined;
-      for (const opening of this.openings[ordinal] ?? []) {
-        if (opening.at > time) break;
-        sum = sum === undefined ? opening : { ...opening, slots: sum.slots + opening.slots };
-      }
-      if (sum !== undefined) yield sum;
+      const last = this.openingsOf(ordinal, time).at(-1);
+      if (last !== undefined) yield { ...last, slots: this.slotsOnAt(ordinal, time) };
     }
   }
 
@@ -172,76 +177,58 @@ export class SlotForecast {
     return -1;
   }
 
-  private updateBlock(block: number, versions: Float64Array, horizon: Horizon): void {
-    const { plannedAt } = horizon;
-    const { firstAt, validFrom, validUntil } = this;
-    const end = Math.min(firstAt.length, (block + 1) * blockSize);
-    let first = never;
-    let from = -never;
-    let until = never;
-    for (let i = block * blockSize; i < end; i++) {
-      const isValid =
-        (versions[i] ?? 0) <= this.version &&
-        (validFrom[i] ?? 0) <= plannedAt &&
-        plannedAt <= (validUntil[i] ?? 0);
-      if (!isValid) this.read(this.nodeAt(i), horizon);
-      first = Math.min(first, firstAt[i] ?? never);
-      from = Math.max(from, validFrom[i] ?? 0);
-      until = Math.min(until, validUntil[i] ?? 0);
-    }
-    this.blockFirstAt[block] = first;
-    this.blockValidFrom[block] = from;
-    this.blockValidUntil[block] = until;
-  }
-
   private nodeAt(ordinal: number): NodeEntry {
     return must(this.everywhere.nodes[ordinal], "an ordinal has a node");
   }
 
-  private read(node: NodeEntry, horizon: Horizon): void {
-    const { plannedAt } = horizon;
-    const ends: { readonly at: Millis; readonly size: Sum }[] = [];
-    let validUntil = never;
-    for (const member of node.schedulable ? node.members : []) {
-      const at = plannedEndOf(member, horizon);
-      if (at === never) continue;
-      insertByTime(ends, { at, size: member.size });
-      const isFixed = member.status === "allocated" && hasFixedEnd(member, plannedAt);
-      validUntil = Math.min(validUntil, isFixed ? Math.max(plannedAt, at - 1) : plannedAt);
+  private readFirstOpening(ordinal: number): void {
+    const rows = this.capacity.rows[ordinal] ?? [];
+    const length = this.capacity.rowLengths[ordinal] ?? 1;
+    let start = -length;
+    let slots = 0;
+    while (slots === 0 && start + length < rows.length) {
+      start += length;
+      slots = this.slotsInRow(rows, start, length);
     }
-    const released: Amounts = [];
-    const free = (type: number): number => freeOn(node, type) + (released[type] ?? 0);
+    this.firstAt[ordinal] = slots > 0 ? (rows[start] ?? never) : never;
+    this.firstSlots[ordinal] = slots;
+    this.nextAt[ordinal] = start + length < rows.length ? (rows[start + length] ?? never) : never;
+  }
+
+  /** The openings of a node up to a time, in order. Like `slotsOnAt`, for a node open by then. */
+  private openingsOf(ordinal: number, time: Millis): Opening[] {
+    const [at, first] = [this.firstAt[ordinal] ?? never, this.firstSlots[ordinal] ?? 0];
+    if (first > 0 && time < (this.nextAt[ordinal] ?? never))
+      return [{ at, slots: first, node: this.nodeAt(ordinal) }];
+    const rows = this.capacity.rows[ordinal] ?? [];
+    const length = this.capacity.rowLengths[ordinal] ?? 1;
     const openings: Opening[] = [];
-    let known = node.schedulable ? slotsIn(free, this.size) : 0;
-    if (known > 0) openings.push({ at: atOnce, slots: known, node });
-    for (const { at, size } of ends) {
-      addTo(released, size);
-      const slots = slotsIn(free, this.size) - known;
-      if (slots > 0) openings.push({ at, slots, node });
+    let known = 0;
+    for (let start = 0; start < rows.length && (rows[start] ?? never) <= time; start += length) {
+      const slots = this.slotsInRow(rows, start, length) - known;
+      if (slots > 0) openings.push({ at: rows[start] ?? never, slots, node: this.nodeAt(ordinal) });
       known += slots;
     }
-    const { ordinal } = node;
-    this.openings[ordinal] = openings;
-    this.firstAt[ordinal] = openings[0]?.at ?? never;
-    this.validFrom[ordinal] = plannedAt;
-    this.validUntil[ordinal] = validUntil;
+    return openings;
   }
-}
 
-/** When a member leaves its node. A held place is expected to end as if its member started now. */
-export function plannedEndOf(member: MemberEntry, horizon: Horizon): Millis {
-  if (member.status === "allocated") return expectedEndOf(member, horizon);
-  return member.status === "held"
-    ? expectedEndOf({ ...member, placedAt: horizon.plannedAt }, horizon)
-    : never;
-}
-
-function insertByTime<Item extends { readonly at: Millis }>(sorted: Item[], item: Item): void {
-  let at = sorted.length;
-  for (; at > 0; at--) {
-    const earlier = sorted[at - 1];
-    if (earlier === undefined || earlier.at <= item.at) break;
-    sorted[at] = earlier;
+  private slotsOnAt(ordinal: number, time: Millis): number {
+    if (time < (this.nextAt[ordinal] ?? never)) return this.firstSlots[ordinal] ?? 0;
+    const rows = this.capacity.rows[ordinal] ?? [];
+    const length = this.capacity.rowLengths[ordinal] ?? 1;
+    let start = rows.length - length;
+    while (start >= 0 && (rows[start] ?? never) > time) start -= length;
+    return start < 0 ? 0 : this.slotsInRow(rows, start, length);
   }
-  sorted[at] = item;
+
+  private slotsInRow(rows: readonly number[], start: number, length: number): number {
+    const { types, amounts } = this.size;
+    let slots = maxSlotsPerNode;
+    for (let i = 0; i < types.length && slots > 0; i++) {
+      const column = 1 + (types[i] ?? 0);
+      const free = column < length ? (rows[start + column] ?? 0) : 0;
+      slots = Math.min(slots, Math.floor(free / (amounts[i] ?? 1)));
+    }
+    return Math.max(0, slots);
+  }
 }
