@@ -295,13 +295,19 @@ export class Scheduler {
       } catch (error) {
         this.onListenerError(error);
       }
-      for (const effect of response.effects) {
-        this.events.emit(effect.kind, effect);
-        this.events.emit("effect", effect);
-      }
+      this.emitEffects(response.effects);
       for (const ignored of response.ignored) this.events.emit("ignored", ignored);
       for (const event of events) this.events.emit("event", event);
       this.events.emit("response", response);
+    }
+  }
+
+  private emitEffects(effects: readonly Effect[]): void {
+    const { all } = this.events;
+    if (all.size === 1 && all.has("response")) return;
+    for (const effect of effects) {
+      this.events.emit(effect.kind, effect);
+      this.events.emit("effect", effect);
     }
   }
 

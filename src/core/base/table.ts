@@ -35,7 +35,7 @@ export interface TableEdit<Row> {
 
 /** A table without rows. */
 export function emptyTable<Row>(): Table<Row> {
-  return new TrieTable<Row>(undefined, 0);
+  return noRows;
 }
 
 /** A table of these rows. The last row of a key wins. */
@@ -112,6 +112,8 @@ class TrieTable<Row> implements Table<Row> {
     return root === this.root ? this : new TrieTable(root, this.size + change.growth);
   }
 }
+
+const noRows: Table<never> = new TrieTable<never>(undefined, 0);
 
 class TrieEdit<Row> implements TableEdit<Row> {
   private readonly change = new Change();

@@ -227,9 +227,11 @@ function removeChild<Row>(
   at: number,
   change: Change,
 ): Trie<Row> | undefined {
-  const children = branch.children.slice();
-  children.splice(at, 1);
-  const [first] = children;
+  const children = new Array<Trie<Row>>(branch.children.length - 1);
+  let from = 0;
+  let to = 0;
+  for (const child of branch.children) if (from++ !== at) children[to++] = child;
+  const first = children[0];
   if (children.length <= 1 && !(first instanceof Branch)) return first;
   return withChildren(branch, branch.map & ~(1 << slot), children, change);
 }

@@ -1,6 +1,6 @@
 import { must } from "../base/fail.js";
 import type { Mutable } from "../base/mutable.js";
-import type { Table } from "../base/table.js";
+import { emptyTable, type Table } from "../base/table.js";
 import type {
   ApplicationEntry,
   MemberEntry,
@@ -103,19 +103,24 @@ function writeApplications(
 /** A member is in one table at a time: an ask until it is placed, then an allocation. */
 function writeMembers(app: ApplicationEntry): void {
   if (app.dirtyMembers.length === 0) return;
-  const tables = { asks: app.asks.edit(), allocations: app.allocations.edit() };
+  // A gang starts and ends as a whole, which empties a table without a deletion per member.
+  const hasAsks = app.pendingCount + app.replacingCount > 0;
+  const hasAllocations = app.realCount + app.placeholderCount > 0;
+  const asks = hasAsks ? app.asks.edit() : undefined;
+  const allocations = hasAllocations ? app.allocations.edit() : undefined;
   for (const member of app.dirtyMembers) {
     const { key } = member.shape;
     const table = tableOf(member);
-    if (member.written !== null && member.written !== table) tables[member.written].delete(key);
-    if (table === "asks") tables.asks.set(key, askRow(member));
-    if (table === "allocations") tables.allocations.set(key, allocationRow(member));
+    if (table === "asks") asks?.set(key, askRow(member));
+    else if (member.written === "asks") asks?.delete(key);
+    if (table === "allocations") allocations?.set(key, allocationRow(member));
+    else if (member.written === "allocations") allocations?.delete(key);
     member.written = table;
     member.isDirty = false;
   }
   app.dirtyMembers.length = 0;
-  app.asks = tables.asks.done();
-  app.allocations = tables.allocations.done();
+  app.asks = asks?.done() ?? emptyTable();
+  app.allocations = allocations?.done() ?? emptyTable();
 }
 
 function tableOf({ status }: MemberEntry): MemberEntry["written"] {

@@ -1,4 +1,5 @@
 import { must } from "../base/fail.js";
+import type { Mutable } from "../base/mutable.js";
 import { optional } from "../base/optional.js";
 import { ascending, inOrder } from "../base/order.js";
 import { storedClaimKinds } from "../index/asks/claim-target.js";
@@ -25,7 +26,7 @@ import type { TypeNames } from "../model/resources/amounts.js";
 /** The row of an ask. */
 export function askRow(member: MemberEntry): Ask {
   const { shape, size, claim } = member;
-  return Object.freeze({
+  const row: Mutable<Ask> = {
     key: shape.key,
     shape,
     resources: size.resources,
@@ -33,8 +34,9 @@ export function askRow(member: MemberEntry): Ask {
     gaveUpAt: member.gaveUpAt,
     preemptedAt: member.preemptedAt,
     soughtAt: member.soughtAt,
-    ...optional("failures", member.failures || undefined),
-  });
+  };
+  if (member.failures > 0) row.failures = member.failures;
+  return Object.freeze(row);
 }
 
 function claimRow(claim: ClaimEntry): Claim {
@@ -62,7 +64,7 @@ function nameOf({ app, shape }: MemberEntry): MemberName {
 /** The row of a member that is placed. */
 export function allocationRow(member: MemberEntry): Allocation {
   const { shape, size, releasedFor } = member;
-  return Object.freeze({
+  const row: Mutable<Allocation> = {
     key: shape.key,
     shape,
     resources: size.resources,
@@ -72,10 +74,11 @@ export function allocationRow(member: MemberEntry): Allocation {
     released: member.released,
     makesRoomFor: releasedFor === null ? null : nameOf(releasedFor.ask),
     placeholderCreatedAt: member.placeholderCreatedAt,
-    ...optional("releasedAt", member.releasedAt ?? undefined),
-    ...optional("devices", member.devices),
-    ...optional("failures", member.failures || undefined),
-  });
+  };
+  if (member.releasedAt !== null) row.releasedAt = member.releasedAt;
+  if (member.devices !== undefined) row.devices = member.devices;
+  if (member.failures > 0) row.failures = member.failures;
+  return Object.freeze(row);
 }
 
 /** The row of a task group. */

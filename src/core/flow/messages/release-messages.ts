@@ -1,3 +1,4 @@
+import type { Mutable } from "../../base/mutable.js";
 import { ascending, inOrder, type Order } from "../../base/order.js";
 import type { Preemption, Release } from "../../contract/response.js";
 import type { MemberEntry } from "../../index/entries.js";
@@ -45,8 +46,9 @@ function listReleases(
   message: string,
   preemption?: Preemption,
 ): readonly Release[] {
-  const releases = [...members].sort(keyOrder).map(({ app, shape }) =>
-    Object.freeze({
+  const sorted = members.length === 1 ? members : [...members].sort(keyOrder);
+  const releases = sorted.map(({ app, shape }) => {
+    const release: Mutable<Release> = {
       partitionName: app.partition.name,
       applicationID: app.submission.id,
       submission: app.submission.sequence,
@@ -54,8 +56,9 @@ function listReleases(
       arrival: shape.arrival,
       terminationType,
       message,
-      ...(preemption === undefined ? {} : { preemption }),
-    }),
-  );
+    };
+    if (preemption !== undefined) release.preemption = preemption;
+    return Object.freeze(release);
+  });
   return Object.freeze(releases);
 }

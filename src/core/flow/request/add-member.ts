@@ -1,4 +1,4 @@
-import { optional } from "../../base/optional.js";
+import type { Mutable } from "../../base/mutable.js";
 import type { Millis } from "../../base/time.js";
 import type { Member } from "../../contract/input.js";
 import { addGroup } from "../../index/asks/ask-set.js";
@@ -72,6 +72,7 @@ const neither: PreemptionPolicy = Object.freeze({
   allowPreemptSelf: false,
   allowPreemptOther: false,
 });
+const both: PreemptionPolicy = Object.freeze({ allowPreemptSelf: true, allowPreemptOther: true });
 
 function shapeOf(
   view: View,
@@ -81,7 +82,7 @@ function shapeOf(
 ): MemberShape {
   const taskGroupName = request.taskGroupName || expectedGroup(view, app, details);
   const placeholder = request.placeholder === true && taskGroupName !== "";
-  return Object.freeze({
+  const shape: Mutable<MemberShape> = {
     applicationID: request.applicationID,
     key: request.allocationKey,
     taskGroupName: taskGroupName === "" ? null : taskGroupName,
@@ -94,9 +95,13 @@ function shapeOf(
     requiredNode: requiredNodeOf(details.tags),
     tags: keepTags(details.tags),
     executionTimeoutMs: details.executionTimeoutMs,
-    ...optional("rank", request.rank ?? app.gangState?.defaultRank(taskGroupName, placeholder)),
-    ...optional("terminationGracePeriodMs", request.terminationGracePeriodMs),
-  });
+  };
+  const rank = request.rank ?? app.gangState?.defaultRank(taskGroupName, placeholder);
+  if (rank !== undefined) shape.rank = rank;
+  const { terminationGracePeriodMs } = request;
+  if (terminationGracePeriodMs !== undefined)
+    shape.terminationGracePeriodMs = terminationGracePeriodMs;
+  return Object.freeze(shape);
 }
 
 /** A replacement that names no task group joins that of the member which it replaces. */
@@ -119,6 +124,8 @@ function policyOf({ preemptionPolicy }: Member): PreemptionPolicy {
     neverPreempt,
     movable,
   } = preemptionPolicy;
+  const isPlain = neverPreempt !== true && movable !== false;
+  if (isPlain && allowPreemptSelf === true && allowPreemptOther === true) return both;
   return Object.freeze({
     allowPreemptSelf,
     allowPreemptOther,

@@ -10,16 +10,15 @@ export function checkGang(
   isDeclared: boolean,
 ): Refusal | undefined {
   if (isZero(placeholderAsk) && !isDeclared) return undefined;
-  const asked = renderResources(placeholderAsk);
   if (queue.settings.applicationSortPolicy === "fair") {
-    const gang = isDeclared ? "a gang" : `a gang of ${asked}`;
+    const gang = isDeclared ? "a gang" : `a gang of ${renderResources(placeholderAsk)}`;
     const detail = `queue ${queue.path} has the unsupported sort type fair for ${gang}`;
     return refusal("QUEUE_SORT_UNSUPPORTED", detail);
   }
   const quota = quotaAbove(queue);
   if (quota === null || fitsQuota(quota, placeholderAsk)) return undefined;
   const detail =
-    `the gang of ${asked} is larger than max queue allocation ` +
+    `the gang of ${renderResources(placeholderAsk)} is larger than max queue allocation ` +
     `${renderResources(quota.max)} of ${queue.path}`;
   return refusal("PLACEHOLDER_ASK_OVER_QUOTA", detail);
 }

@@ -7,7 +7,6 @@ import { dropHeldPlace, heldPlacesOf } from "../../ledger/held-places.js";
 import { ignore, type View } from "../../ledger/view.js";
 import { isIdleState } from "../../model/profile/life-cycle.js";
 import { checkIdle } from "../application/check-idle.js";
-import { lowerMinimum } from "../application/reconcile-gangs.js";
 import { recordRun } from "../application/run-history.js";
 import { expectReplacement, releaseHeldPlaces } from "../member/expected-members.js";
 import { membersIn } from "../member/members-in.js";
@@ -57,7 +56,8 @@ function releaseHeldPlace(view: View, app: ApplicationEntry, request: ReleaseAll
 /** A member that succeeded needs no successor, even if it was being moved. Source: B-05. */
 function noteOutcome(view: View, member: MemberEntry, request: ReleaseAllocation): void {
   if (request.succeeded === true && !member.shape.placeholder) {
-    lowerMinimum(member);
+    member.app.gangState?.noteSuccess(member);
+    if (member.app.held === null) return;
     for (const place of heldPlacesOf(member.app, "move"))
       if (place.shape.arrival === member.shape.arrival) dropHeldPlace(place);
   } else if (request.replacementExpected === true) expectReplacement(view, member);

@@ -10,7 +10,9 @@ export type Tags = Readonly<Record<string, string>>;
  * the first by code unit counts.
  */
 export function findTag(tags: Tags, name: string): string | undefined {
-  const spellings = Object.keys(tags).filter((key) => key.toLowerCase() === name.toLowerCase());
+  const names = Object.keys(tags);
+  if (names.length === 0) return undefined;
+  const spellings = names.filter((key) => key.toLowerCase() === name.toLowerCase());
   const [key] = spellings.sort(compare);
   return key === undefined ? undefined : tags[key];
 }

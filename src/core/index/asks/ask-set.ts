@@ -126,13 +126,16 @@ function askSetFor(ask: MemberEntry): AskSet {
   const { app, shape, size, conditions } = ask;
   const { placeholder, requiredNode } = shape;
   const group = placeholder && !app.gangState?.isDeclaredTree ? null : shape.taskGroupName;
+  const reservationStatus = reservationStatusOf(ask);
+  // Equal asks arrive in a row, and a comparison with the latest set is cheaper than a key.
+  const latest = app.unindexed.at(-1);
+  if (latest?.group === group && isEquivalent(ask, latest, reservationStatus)) return latest;
   const kind =
     group === null
       ? placeholder
         ? "placeholder"
         : "plain"
       : `${placeholder ? "placeholder" : "member"} ${group}`;
-  const reservationStatus = reservationStatusOf(ask);
   // Reservations are per ask, so a reserved ask has its own set.
   const suffix =
     reservationStatus === "claim"
@@ -149,6 +152,21 @@ function askSetFor(ask: MemberEntry): AskSet {
   app.askSets.set(key, askSet);
   if (group !== null) app.groups.get(group)?.askSets.add(askSet);
   return askSet;
+}
+
+/** True only if an ask has the key of a set of its own task group. */
+function isEquivalent(ask: MemberEntry, askSet: AskSet, status: ReservationStatus): boolean {
+  const { first } = askSet.asks;
+  return (
+    first !== undefined &&
+    ask.claim === null &&
+    status === askSet.reservationStatus &&
+    ask.size === askSet.size &&
+    ask.conditions === askSet.conditions &&
+    ask.shape.placeholder === askSet.placeholder &&
+    ask.shape.requiredNode === askSet.requiredNode &&
+    isConfined(ask) === isConfined(first)
+  );
 }
 
 function reservationStatusOf({ claim, mayReserve }: MemberEntry): ReservationStatus {

@@ -29,6 +29,8 @@ import { GroupTree } from "./tree/group-tree.js";
 class GroupCount {
   /** Allocations that were not asked to stop. */
   live = 0;
+  /** Whether it is counted among the groups with a surplus. */
+  isAboveMinimum = false;
   readonly placeholders = new Set<MemberEntry>();
   readonly asks = new Set<MemberEntry>();
 
@@ -77,7 +79,7 @@ export class GangState {
   private knownDemand: Demand | null = null;
   private knownSurplus: MemberEntry[][] | null = null;
   private isListedWithSurplus = false;
-  private readonly aboveMinimum = new Set<GroupCount>();
+  private groupsAboveMinimum = 0;
 
   constructor(
     private readonly app: ApplicationEntry,
@@ -198,7 +200,7 @@ export class GangState {
 
   /** For a tree, whether it may have any. */
   get hasSurplus(): boolean {
-    return this.tree === undefined ? this.aboveMinimum.size > 0 : this.tree.root.liveWithin > 0;
+    return this.tree === undefined ? this.groupsAboveMinimum > 0 : this.tree.root.liveWithin > 0;
   }
 
   /** For each task group above its minimum, as many of its youngest members as it could lose. */
@@ -206,9 +208,9 @@ export class GangState {
     if (this.knownSurplus !== null) return this.knownSurplus;
     const running = [...this.app.members.values()].filter(isLive).sort((a, b) => a.order - b.order);
     const byGroup = groupBy(running, ({ shape }) => shape.taskGroupName);
-    this.knownSurplus = [...this.aboveMinimum].map(
-      ({ name, minimum }) => byGroup.get(name)?.slice(minimum) ?? [],
-    );
+    this.knownSurplus = this.inOrder()
+      .filter(({ isAboveMinimum }) => isAboveMinimum)
+      .map(({ name, minimum }) => byGroup.get(name)?.slice(minimum) ?? []);
     return this.knownSurplus;
   }
 
@@ -247,6 +249,18 @@ export class GangState {
     if (group === undefined || !this.keepsMinimum) return;
     group.minimum = Math.max(0, minimum);
     this.trackSurplus(group);
+    this.noteChange();
+  }
+
+  /** Lowers the minimum of its task group for a member that the caller removes next. */
+  noteSuccess(member: MemberEntry): void {
+    const { taskGroupName: name } = member.shape;
+    this.tree?.addSuccesses(name, 1);
+    const group = this.findGroup(name);
+    if (group === undefined || !this.keepsMinimum) return;
+    group.minimum = Math.max(0, group.minimum - 1);
+    // The removal of a live member updates the surplus, and usually leaves it as it is now.
+    if (!isLive(member)) this.trackSurplus(group);
     this.noteChange();
   }
 
@@ -298,8 +312,9 @@ export class GangState {
     if (!this.keepsMinimum) return;
     const { isListedWithSurplus: before } = this;
     this.knownSurplus = null;
-    if (group.live > group.minimum) this.aboveMinimum.add(group);
-    else if (this.aboveMinimum.size > 0) this.aboveMinimum.delete(group);
+    const isAboveMinimum = group.live > group.minimum;
+    this.groupsAboveMinimum += Number(isAboveMinimum) - Number(group.isAboveMinimum);
+    group.isAboveMinimum = isAboveMinimum;
     this.isListedWithSurplus = this.hasSurplus;
     if (before === this.isListedWithSurplus) return;
     for (const { surplusGangs } of queuesUp(this.app.queue))
@@ -329,7 +344,7 @@ export class GangState {
     const selected: MemberEntry[] = [];
     const takesAllPlaceholders = isBeforeGate(this.app);
     for (const { missing, placeholders, asks } of this.inOrder()) {
-      const pending = [...placeholders, ...asks];
+      const pending = placeholders.size === 0 ? [...asks] : [...placeholders, ...asks];
       const count = takesAllPlaceholders ? placeholders.size : missing;
       if (pending.length > count) pending.sort(selectionOrder).length = count;
       for (const ask of pending.sort(rankOrder)) selected.push(ask);

@@ -14,6 +14,8 @@ export class OrderedList<T extends Keys, Keys = T> {
   private readonly chunks: T[][] = [];
   private count = 0;
   private changes = 0;
+  /** Where the last change ended within its chunk. Only a first guess for the next search. */
+  private hint = 0;
   /** By chunk and measure, its first item with the lowest value; null until that is asked for. */
   private least: Map<T[], Map<(item: T) => number, T>> | null = null;
 
@@ -68,6 +70,7 @@ export class OrderedList<T extends Keys, Keys = T> {
     const place = this.placeIn(chunk, item);
     invariant(!this.ties(chunk[place], item), "no two items of an ordered list tie");
     this.least?.delete(chunk);
+    this.hint = place + 1;
     if (place === chunk.length) chunk.push(item);
     else chunk.splice(place, 0, item);
     if (chunk.length > largestChunk) this.cut(at, chunk);
@@ -80,7 +83,9 @@ export class OrderedList<T extends Keys, Keys = T> {
     const at = isFirst ? 0 : this.chunkOf(item);
     const chunk = this.chunks[at] ?? [];
     const place = isFirst ? 0 : this.placeIn(chunk, item);
-    invariant(this.ties(chunk[place], item), "what is removed from an ordered list is in it");
+    const isListed = isFirst || this.ties(chunk[place], item);
+    invariant(isListed, "what is removed from an ordered list is in it");
+    this.hint = place;
     this.changes++;
     this.count--;
     this.least?.delete(chunk);
@@ -128,17 +133,24 @@ export class OrderedList<T extends Keys, Keys = T> {
 
   /** The lower bound of an item within a chunk. */
   private placeIn(chunk: readonly T[], item: Keys): number {
-    const last = chunk[chunk.length - 1];
-    if (last !== undefined && this.order(last, item) < 0) return chunk.length;
     let low = 0;
     let high = chunk.length;
+    // Neighbours are often changed in a row, such as the members of a gang.
+    const hint = Math.min(this.hint, high);
+    if (hint > 0 && !this.isBefore(chunk[hint - 1], item)) high = hint - 1;
+    else if (hint === high || !this.isBefore(chunk[hint], item)) return hint;
+    else if (this.isBefore(chunk[high - 1], item)) return high;
+    else low = hint + 1;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      const other = chunk[middle];
-      if (other !== undefined && this.order(other, item) < 0) low = middle + 1;
+      if (this.isBefore(chunk[middle], item)) low = middle + 1;
       else high = middle;
     }
     return low;
+  }
+
+  private isBefore(other: T | undefined, item: Keys): boolean {
+    return other !== undefined && this.order(other, item) < 0;
   }
 
   private leastIn(chunk: T[], measure: (item: T) => number): T {

@@ -104,11 +104,11 @@ export class ExpectedEnds<M extends TimedMember> {
       if (one > 0) this.releasing.add(member);
       else this.releasing.delete(member);
       const end = { at: overdueAt(member), order: member.order, member };
-      this.byOverdue[one > 0 ? "insert" : "remove"](end);
+      countIn(this.byOverdue, end, one);
       return;
     }
     if (member.app.submission.runTimeLimitMs !== undefined) this.limitedCount += one;
-    if (this.isSorted) this.list(member, one > 0 ? "insert" : "remove");
+    if (this.isSorted) this.list(member, one);
   }
 
   /** The releasing allocations that are not overdue at a time. */
@@ -218,17 +218,22 @@ export class ExpectedEnds<M extends TimedMember> {
     if (this.isSorted) return;
     this.isSorted = true;
     for (const { members } of this.nodes.values()) {
-      for (const member of members) if (isLive(member)) this.list(member, "insert");
+      for (const member of members) if (isLive(member)) this.list(member, 1);
     }
   }
 
-  private list(member: M, change: "insert" | "remove"): void {
+  private list(member: M, one: 1 | -1): void {
     const { placedAt, order } = member;
     const { runTimeLimitMs, predictedRunTimeMs } = member.app.submission;
     if (runTimeLimitMs !== undefined)
-      return this.byLimit[change]({ at: placedAt + runTimeLimitMs, order, member });
-    this.byStart[change]({ at: placedAt, order, member });
+      return countIn(this.byLimit, { at: placedAt + runTimeLimitMs, order, member }, one);
+    countIn(this.byStart, { at: placedAt, order, member }, one);
     if (predictedRunTimeMs !== undefined)
-      this.byPrediction[change]({ at: placedAt + predictedRunTimeMs, order, member });
+      countIn(this.byPrediction, { at: placedAt + predictedRunTimeMs, order, member }, one);
   }
+}
+
+function countIn<M>(list: EndList<M>, end: ExpectedEnd<M>, one: 1 | -1): void {
+  if (one > 0) list.insert(end);
+  else list.remove(end);
 }

@@ -21,7 +21,12 @@ export function findPartition<One extends { readonly name: string }>(
   name: string | undefined,
 ): One | undefined {
   const wanted = name || defaultPartition;
-  return partitions.find((partition) => partition.name === wanted);
+  // This runs for every request, and `find` is slow on a frozen list.
+  for (let i = 0; i < partitions.length; i++) {
+    const partition = partitions[i];
+    if (partition?.name === wanted) return partition;
+  }
+  return undefined;
 }
 
 /** How nodes are ordered for an ask. */

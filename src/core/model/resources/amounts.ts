@@ -1,5 +1,6 @@
 import {
   amountOf,
+  newRecord,
   noResources,
   type Resources,
   type ResourceType,
@@ -38,6 +39,8 @@ export class TypeNames {
 
   /** By their keys. */
   private readonly sizes = new Map<string, Size>();
+  /** The members of a gang arrive one after the other, and are mostly of one size. */
+  private lastSize = noSize;
   /** Recently built records by a hash of their totals: many nodes and users hold the same. */
   private readonly records: (
     | { readonly totals: Amounts; readonly record: Resources }
@@ -72,6 +75,12 @@ export class TypeNames {
 
   /** Converts resources to a size without zeros. Equal sizes usually share one object. */
   sizeOf(resources: Resources): Size {
+    if (resources === noResources) return noSize;
+    if (!isSizeOf(resources, this.lastSize)) this.lastSize = this.intern(resources);
+    return this.lastSize;
+  }
+
+  private intern(resources: Resources): Size {
     const types: number[] = [];
     const amounts: number[] = [];
     let key = "";
@@ -105,8 +114,7 @@ export class TypeNames {
     const slot = slotOf(totals);
     const known = this.records[slot];
     if (known !== undefined && areEqual(known.totals, totals)) return known.record;
-    // Unlike `Object.create(null)`, this gives a compact object that is cheap to freeze.
-    const record: Record<ResourceType, number> = Object.setPrototypeOf({}, null);
+    const record = newRecord();
     for (const type of this.sorted) {
       const amount = totals[type] ?? 0;
       if (amount !== 0) record[this.nameOf(type)] = amount;
@@ -131,6 +139,19 @@ export class TypeNames {
 
 /** The capacity of the size cache. */
 const mostSizes = 10_000;
+
+const noSize: Size = { types: [], amounts: [], key: "", resources: noResources };
+
+/** Whether a record names exactly the types of a size, with its amounts. */
+function isSizeOf(resources: Resources, size: Size): boolean {
+  const types = Object.keys(resources);
+  if (types.length !== size.types.length) return false;
+  for (const type of types) {
+    const amount = size.resources[type];
+    if (amount === undefined || amount !== resources[type]) return false;
+  }
+  return true;
+}
 
 /** Sums resources without intermediate rounding. */
 export function sumOf(parts: Iterable<Resources>): Resources {

@@ -12,9 +12,14 @@ export type Resources = Readonly<Record<ResourceType, Quantity>>;
 /** The empty resources. */
 export const noResources: Resources = Object.freeze(Object.create(null));
 
+/** Unlike `Object.create(null)`, this gives a compact object that is cheap to freeze and list. */
+export function newRecord(): Record<ResourceType, Quantity> {
+  return Object.setPrototypeOf({}, null);
+}
+
 /** Freezes amounts by type; zero amounts are left out. Later entries of one type win. */
 export function resourcesOf(entries: Iterable<readonly [ResourceType, Quantity]>): Resources {
-  const record: Record<ResourceType, Quantity> = Object.create(null);
+  const record = newRecord();
   for (const [type, amount] of entries) {
     if (amount !== 0) record[type] = amount;
     else delete record[type];
@@ -30,7 +35,9 @@ export function typesOf(resources: Resources): ResourceType[] {
 
 /** The types with a non-zero quantity, in no particular order. */
 export function typesIn(resources: Resources): ResourceType[] {
-  return Object.keys(resources).filter((type) => amountOf(resources, type) !== 0);
+  const types = Object.keys(resources);
+  const isUsed = (type: ResourceType): boolean => (resources[type] ?? 0) !== 0;
+  return types.every(isUsed) ? types : types.filter(isUsed);
 }
 
 /** The amount of one type; 0 where the type is absent. */
