@@ -6,6 +6,7 @@ import type { UpdateResponse } from "../../core/contract/response.js";
 import { createState } from "../../core/create-state.js";
 import type { Choices } from "../../core/model/profile/profile.js";
 import type { SchedulerState } from "../../core/model/state.js";
+import { asDouble } from "../../host/as-double.js";
 import { Scheduler } from "../../host/scheduler.js";
 import type { SimulationSettings } from "../settings.js";
 import { findGapCause } from "../wait-gap.js";
@@ -185,7 +186,7 @@ class Run {
   private nextAt(): Millis | null {
     if (this.shim.isDone || this.idleCalls > maxIdleCalls) return null;
     const next = Math.min(this.shim.nextAt ?? endOfTime, this.scheduler.wakeAt ?? endOfTime);
-    return next < endOfTime ? next : null;
+    return next < endOfTime ? asDouble(next) : null;
   }
 
   private submit(): void {

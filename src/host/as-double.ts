@@ -1,0 +1,10 @@
+import type { Millis } from "../core/base/time.js";
+
+/**
+ * The same time, which V8 now holds as a double. Fields that have only held small integers change
+ * their layout when a clock that starts at 0 passes 2^31 ms (25 days), and all compiled code that
+ * reads them is discarded. Times that are derived from the result have the final layout at once.
+ */
+export function asDouble(at: Millis): Millis {
+  return at * 0.5 * 2;
+}
