@@ -118,7 +118,7 @@ export function markReleased(member: MemberEntry, type: TerminationType, now: Mi
   track(member, 1);
   if (type !== "PLACEHOLDER_REPLACED") partition.reservations.invalidateAll();
   markMemberDirty(member);
-  if (isPreempted(member)) countPreempting(member, addTo);
+  if (isPreempted(member)) countPreempting(member, 1);
 }
 
 /** Notes that the shim is stopping an allocation. A release that was requested keeps its type. */
@@ -167,18 +167,19 @@ export function count(
   change: (totals: Amounts, size: Size) => void,
   one: 1 | -1,
 ): void {
-  if (member.status === "pending") countPending(member, change, one);
+  if (member.status === "pending") countPending(member, one);
   if (member.status === "replacing") member.app.replacingCount += one;
-  if (member.status === "allocated") countAllocated(member, change, one);
+  if (member.status === "allocated") countAllocated(member, one);
   if (member.shape.preemptionPolicy.neverPreempt) countNeverPreempt(member, change);
   const node = countedOn(member);
-  if (node !== null) change(node.allocated, member.size);
+  if (node !== null) addTo(node.allocated, member.size, one);
   if (node === null || member.claim?.kind !== "nomination") return;
   member.app.nominatedCount += one;
   trackNominee(member.app);
   node.nominated ??= [];
-  change(node.nominated, member.size);
-  for (const scope of member.app.scopes) if (!scope.isCluster) change(scope.nominated, member.size);
+  addTo(node.nominated, member.size, one);
+  for (const scope of member.app.scopes)
+    if (!scope.isCluster) addTo(scope.nominated, member.size, one);
 }
 
 /** The node whose usage includes a member: its own, or the target of its replacement. */
@@ -270,25 +271,21 @@ function isFreePlaceholder(member: MemberEntry): boolean {
   return member.status === "allocated" && member.shape.placeholder && member.released === null;
 }
 
-function countPending(
-  member: MemberEntry,
-  change: (totals: Amounts, size: Size) => void,
-  one: 1 | -1,
-): void {
+function countPending(member: MemberEntry, one: 1 | -1): void {
   const { app, size, shape, claim } = member;
   app.pendingCount += one;
   if (one > 0) app.priorities.add(shape.priority);
   else app.priorities.remove(shape.priority);
   if (shape.placeholder) {
     app.pendingPlaceholders += one;
-    change(app.placeholdersAsked, size);
+    addTo(app.placeholdersAsked, size, one);
   }
-  change(app.pending, size);
+  addTo(app.pending, size, one);
   const isGang = app.submission.gang !== undefined || app.gang.types.length > 0;
   const jobs = !isGang || app.pendingCount === Math.max(0, one) ? one : 0;
   for (let queue: QueueEntry | null = app.queue; queue !== null; queue = queue.parent) {
-    change(queue.pending, size);
-    if (awaitsVictims(claim)) change(queue.reclaiming, size);
+    addTo(queue.pending, size, one);
+    if (awaitsVictims(claim)) addTo(queue.reclaiming, size, one);
     queue.pendingCount += one;
     queue.pendingJobs += jobs;
     if (queue.parent?.sharesByWeight) refreshShare(queue);
@@ -296,25 +293,21 @@ function countPending(
   }
 }
 
-function countAllocated(
-  member: MemberEntry,
-  change: (totals: Amounts, size: Size) => void,
-  one: 1 | -1,
-): void {
+function countAllocated(member: MemberEntry, one: 1 | -1): void {
   const { app, size, shape } = member;
   app.partition.allocationCount += one;
   if (shape.placeholder) {
     app.partition.placeholderCount += one;
     app.placeholderCount += one;
-    change(app.allocatedPlaceholder, size);
+    addTo(app.allocatedPlaceholder, size, one);
   } else {
     app.realCount += one;
-    change(app.allocated, size);
+    addTo(app.allocated, size, one);
   }
-  if (isPreempted(member)) countPreempting(member, change);
+  if (isPreempted(member)) countPreempting(member, one);
   const isFirstOrLast = app.realCount + app.placeholderCount === Math.max(0, one);
   for (const scope of app.scopes) {
-    change(scope.allocated, size);
+    addTo(scope.allocated, size, one);
     if (isFirstOrLast && !app.sharesSlot) scope.slotsInUse += one;
   }
   for (let queue: QueueEntry | null = app.queue; queue !== null; queue = queue.parent) {
@@ -323,12 +316,9 @@ function countAllocated(
 }
 
 /** Source: C-225. */
-function countPreempting(
-  { app, size }: MemberEntry,
-  change: (totals: Amounts, size: Size) => void,
-): void {
+function countPreempting({ app, size }: MemberEntry, one: 1 | -1): void {
   for (let queue: QueueEntry | null = app.queue; queue !== null; queue = queue.parent) {
-    change(queue.preempting, size);
+    addTo(queue.preempting, size, one);
     markQueueDirty(app.partition, queue);
   }
 }

@@ -7,7 +7,7 @@ import type {
 } from "../../core/contract/response.js";
 import { type Job, type MemberPlan, memberCount } from "../workload.js";
 import { JobHistory } from "./job-history.js";
-import { keysOf, type Pod, type PodContext, Pods } from "./pods.js";
+import { type Pod, type PodContext, type PodKeys, Pods } from "./pods.js";
 import {
   askForPod,
   type Confirmation,
@@ -26,6 +26,7 @@ const minResubmitMs = 1000;
 /** What a job needs from the shim. */
 export interface JobContext extends PodContext {
   readonly world: World;
+  readonly podKeys: PodKeys;
   /** The job is done, was rejected, or has used up its attempts. */
   onSettled(run: JobRun): void;
   /** The leaf that schedules the jobs of a queue, where that is another one. */
@@ -209,7 +210,7 @@ export class JobRun {
 
   private ask(placeholder: boolean): void {
     for (const group of this.job.groups) {
-      const keys = keysOf(group, placeholder, this.history.attempts);
+      const keys = this.context.podKeys.keysOf(group, placeholder, this.history.attempts);
       for (const key of keys) this.askFor(this.pods.add(key, group, placeholder));
     }
   }
@@ -221,7 +222,7 @@ export class JobRun {
 
   private beginAll(): void {
     this.hasStarted = true;
-    const members = [...this.pods].filter((pod) => !pod.placeholder);
+    const members = this.pods.listMembers();
     for (const pod of members) pod.restoredMs = Math.min(this.checkpointMs, pod.group.runsForMs);
     for (const group of this.job.groups) {
       const pods = members.filter((pod) => pod.group === group);

@@ -1,5 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 import { amountOf, type ResourceType } from "../../core/model/resources/resources.js";
+import { once } from "../logs/job-log.js";
 import type { Job, JobSeen, MemberSeen } from "../workload.js";
 import type { Cluster } from "./cluster.js";
 import type { StayEnd, StayOf } from "./stay.js";
@@ -61,6 +62,13 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
 
   [Symbol.iterator](): Iterator<Pod<Owner>> {
     return this.byKey.values();
+  }
+
+  /** The pods that are no placeholders, oldest first. */
+  listMembers(): Pod<Owner>[] {
+    const members: Pod<Owner>[] = [];
+    for (const pod of this.byKey.values()) if (!pod.placeholder) members.push(pod);
+    return members;
   }
 
   /** True while this pod is pending or placed. */
@@ -147,21 +155,28 @@ export class Pods<Owner extends JobSeen = Job> implements Iterable<Pod<Owner>> {
   }
 }
 
-/**
- * The keys of all placeholders or members of a group. They differ from attempt to attempt, like the
- * ids of real pods.
- */
-export function keysOf(
-  { name, members }: Pick<MemberSeen, "name" | "members">,
-  placeholder: boolean,
-  attempt: number,
-): string[] {
-  const kind = placeholder ? "placeholder" : "member";
-  const digits = String(members).length;
-  const first = `${name}-${kind}-${attempt}-`;
-  const keys: string[] = [];
-  for (let at = 1; at <= members; at++) keys.push(first + String(at).padStart(digits, "0"));
-  return keys;
+const maxKeyLists = 1000;
+
+/** Names pods. Jobs share equal keys, so that each text is built and hashed once. */
+export class PodKeys {
+  private readonly lists = new Map<string, string[]>();
+
+  /**
+   * The keys of all placeholders or members of a group. They differ from attempt to attempt, like
+   * the ids of real pods.
+   */
+  keysOf(
+    { name, members }: Pick<MemberSeen, "name" | "members">,
+    placeholder: boolean,
+    attempt: number,
+  ): string[] {
+    const first = `${name}-${placeholder ? "placeholder" : "member"}-${attempt}-`;
+    const digits = String(members).length;
+    if (this.lists.size > maxKeyLists) this.lists.clear();
+    const keys = once(this.lists, first + digits, (): string[] => []);
+    while (keys.length < members) keys.push(first + String(keys.length + 1).padStart(digits, "0"));
+    return keys.slice(0, members);
+  }
 }
 
 /** The position in its task group, from 0, of a pod from `keysOf` or of its replacement. */

@@ -1,3 +1,4 @@
+import type { Mutable } from "../../core/base/mutable.js";
 import { optional } from "../../core/base/optional.js";
 import type {
   AddApplication,
@@ -39,17 +40,22 @@ export function removeNode(nodeID: string): NodeRequest {
 export function submitJob(job: Job, settings: SimulationSettings): AddApplication {
   const timeout = job.placeholderTimeoutMs ?? settings.placeholderTimeoutMs;
   const { user, userGroups } = job;
-  return {
+  const request: Mutable<AddApplication> = {
     kind: "addApplication",
     applicationID: job.id,
     queueName: job.queue,
-    ugi: { user, ...optional("groups", userGroups) },
-    ...optional("tags", job.tags),
-    ...(timeout === null ? {} : { executionTimeoutMilliSeconds: timeout }),
-    ...optional("runTimeLimitMs", job.runTimeLimitMs),
-    ...optional("sortKey", job.sortKey),
-    ...(job.gang && gangFields(job, settings)),
+    ugi: userGroups === undefined ? { user } : { user, groups: userGroups },
   };
+  if (job.tags !== undefined) request.tags = job.tags;
+  if (timeout !== null) request.executionTimeoutMilliSeconds = timeout;
+  if (job.runTimeLimitMs !== undefined) request.runTimeLimitMs = job.runTimeLimitMs;
+  if (job.sortKey !== undefined) request.sortKey = job.sortKey;
+  if (!job.gang) return request;
+  request.placeholderAsk = jobSize(job);
+  request.gangSchedulingStyle = job.style;
+  const gang = declarationOf(job, settings);
+  if (gang !== undefined) request.gang = gang;
+  return request;
 }
 
 /**
@@ -60,22 +66,20 @@ export function usesPlaceholders({ profile, startGate }: SimulationSettings): bo
   return profile !== "batch" || (startGate ?? "fit") !== "fit";
 }
 
-function gangFields(job: Job, settings: SimulationSettings): Partial<AddApplication> {
+function declarationOf(job: Job, settings: SimulationSettings): AddApplication["gang"] {
   const { groups, topology, disruption } = job;
-  const fields = { placeholderAsk: jobSize(job), gangSchedulingStyle: job.style };
   const needsDeclaration = topology ?? disruption ?? groups.some((group) => group.topology);
-  if (usesPlaceholders(settings) && !needsDeclaration) return fields;
+  if (usesPlaceholders(settings) && !needsDeclaration) return undefined;
   const taskGroups = groups.map((group) => ({
     name: group.name,
     minMember: group.members,
     ...optional("topology", group.topology),
   }));
-  const gang = {
+  return {
     taskGroups,
     ...optional("topology", topology),
     ...optional("disruption", disruption),
   };
-  return Object.assign({}, fields, { gang });
 }
 
 /** Removes a job's application with all its asks and allocations. */
@@ -90,7 +94,7 @@ const preemptionPolicy = Object.freeze({ allowPreemptSelf: true, allowPreemptOth
 export function askForPod(job: Job, pod: Pod, settings: SimulationSettings): AllocationAsk {
   const { key, group, placeholder } = pod;
   // This runs for every pod, so it avoids the temporary objects of spreads.
-  const ask: { -readonly [Field in keyof AllocationAsk]: AllocationAsk[Field] } = {
+  const ask: Mutable<AllocationAsk> = {
     kind: "ask",
     applicationID: job.id,
     allocationKey: key,

@@ -12,6 +12,7 @@ import { Autoscaler } from "./autoscaler.js";
 import { Cluster } from "./cluster.js";
 import { GuaranteeWaits } from "./guarantee-waits.js";
 import { type JobContext, JobRun } from "./job-run.js";
+import { PodKeys } from "./pods.js";
 import type { JobRecord } from "./run-record.js";
 import { Submissions } from "./submissions.js";
 import { World } from "./world.js";
@@ -53,6 +54,7 @@ export class Shim {
     this.context = {
       routes: routesOf(workload),
       world: this.world,
+      podKeys: new PodKeys(),
       cluster: this.cluster,
       resource,
       onStay,

@@ -1,4 +1,4 @@
-import { optional } from "../../base/optional.js";
+import type { Mutable } from "../../base/mutable.js";
 import type { Millis } from "../../base/time.js";
 import type { AddApplication, RemoveApplication } from "../../contract/input.js";
 import type { ApplicationEntry, QueueEntry } from "../../index/entries.js";
@@ -84,7 +84,7 @@ function openLeaf(
   { partition, applicant, path }: Admitted,
   { placeholderAsk = noResources, gang }: AddApplication,
 ): QueueEntry | Refusal {
-  const nearest = nearestQueue(partition, path);
+  const nearest = partition.queues.get(path) ?? nearestQueue(partition, path);
   const leaf = nearest.path === path ? nearest : createQueues(view, partition, nearest, path);
   if ("code" in leaf) return leaf;
   const unfit =
@@ -110,7 +110,7 @@ function submissionOf(
 ): Submission {
   const { gang, placeholderAsk = noResources, runTimeLimitMs = 0, sortKey } = request;
   const limitMs = isDuration(runTimeLimitMs) ? runTimeLimitMs : undefined;
-  return Object.freeze({
+  const submission: Mutable<Submission> = {
     id: request.applicationID,
     sequence: nextSequence(view),
     queue: leaf.path,
@@ -121,12 +121,14 @@ function submissionOf(
     placeholderAsk: gang === undefined ? copyOf(placeholderAsk) : noResources,
     placeholderTimeoutMs: timeoutOf(view, request),
     style: styleOf(view, request),
-    ...optional("gang", gang && keepGangSpec(gang)),
-    ...optional("runTimeLimitMs", limitMs),
-    ...optional("sortKey", sortKey),
-    ...optional("predictedRunTimeMs", predictRunTime(partition, leaf, user, limitMs)),
-    ...optional("sharesApplicationSlot", request.sharesApplicationSlot === true || undefined),
-  });
+  };
+  if (gang !== undefined) submission.gang = gang && keepGangSpec(gang);
+  if (limitMs !== undefined) submission.runTimeLimitMs = limitMs;
+  if (sortKey !== undefined) submission.sortKey = sortKey;
+  const predictedMs = predictRunTime(partition, leaf, user, limitMs);
+  if (predictedMs !== undefined) submission.predictedRunTimeMs = predictedMs;
+  if (request.sharesApplicationSlot === true) submission.sharesApplicationSlot = true;
+  return Object.freeze(submission);
 }
 
 /** The placeholder timeout, less the time before a restart if the profile counts it (G-84). */

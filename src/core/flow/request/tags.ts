@@ -37,4 +37,4 @@ export function keepTags(tags: Tags | undefined): Tags {
   return tags === undefined ? noTags : frozenCopy(tags);
 }
 
-const noTags: Tags = Object.freeze(Object.create(null));
+const noTags: Tags = Object.freeze(Object.setPrototypeOf({}, null));

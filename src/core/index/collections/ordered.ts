@@ -1,9 +1,6 @@
 import { invariant } from "../../base/fail.js";
 import type { Order } from "../../base/order.js";
 
-/** A chunk that outgrows this is cut in two. */
-const largestChunk = 512;
-
 /**
  * A sorted list, chunked so that inserts and removals cost about the same anywhere. An item's keys
  * must not change while it is listed.
@@ -19,8 +16,15 @@ export class OrderedList<T extends Keys, Keys = T> {
   /** By chunk and measure, its first item with the lowest value; null until that is asked for. */
   private least: Map<T[], Map<(item: T) => number, T>> | null = null;
 
-  /** @param order  total: no two items of the list ever tie */
-  constructor(order: Order<Keys>) {
+  /**
+   * @param order  total: no two items of the list ever tie
+   * @param largestChunk  a chunk that outgrows this is cut in two. Small chunks make changes in
+   * the middle cheaper, and `findAtMost` and `findLeast` slower
+   */
+  constructor(
+    order: Order<Keys>,
+    private readonly largestChunk = 512,
+  ) {
     this.order = order;
   }
 
@@ -73,7 +77,7 @@ export class OrderedList<T extends Keys, Keys = T> {
     this.hint = place + 1;
     if (place === chunk.length) chunk.push(item);
     else chunk.splice(place, 0, item);
-    if (chunk.length > largestChunk) this.cut(at, chunk);
+    if (chunk.length > this.largestChunk) this.cut(at, chunk);
   }
 
   /** Takes out the item that ties with this one, which must be there. */

@@ -33,6 +33,8 @@ export const byTime: Order<EndKey> = (a, b) => a.at - b.at || a.order - b.order;
 
 const never = Number.POSITIVE_INFINITY;
 const shortestOverrunMs = 60_000;
+/** Every start and end of an allocation changes the middle of a list. */
+const largestChunk = 32;
 
 /** Only profiles with gang preemption record `releasedAt`; elsewhere nothing becomes overdue. */
 function overdueAt({ shape, releasedAt }: TimedMember): Millis {
@@ -90,10 +92,10 @@ export class ExpectedEnds<M extends TimedMember> {
   private readonly stopping = new Set<M>();
   /** The releasing allocations by the time at which they become overdue. */
   private readonly byOverdue: EndList<M> = new OrderedList(byTime);
-  private readonly byLimit: EndList<M> = new OrderedList(byTime);
+  private readonly byLimit: EndList<M> = new OrderedList(byTime, largestChunk);
   /** These two hold the allocations without a limit. */
-  private readonly byPrediction: EndList<M> = new OrderedList(byTime);
-  private readonly byStart: EndList<M> = new OrderedList(byTime);
+  private readonly byPrediction: EndList<M> = new OrderedList(byTime, largestChunk);
+  private readonly byStart: EndList<M> = new OrderedList(byTime, largestChunk);
 
   constructor(private readonly nodes: ReadonlyMap<string, { readonly members: Iterable<M> }>) {}
 

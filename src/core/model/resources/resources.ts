@@ -10,7 +10,7 @@ export type Quantity = number;
 export type Resources = Readonly<Record<ResourceType, Quantity>>;
 
 /** The empty resources. */
-export const noResources: Resources = Object.freeze(Object.create(null));
+export const noResources: Resources = Object.freeze(newRecord());
 
 /** Unlike `Object.create(null)`, this gives a compact object that is cheap to freeze and list. */
 export function newRecord(): Record<ResourceType, Quantity> {
