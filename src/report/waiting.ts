@@ -1,4 +1,3 @@
-import { ascending } from "../core/base/order.js";
 import type { Millis } from "../core/base/time.js";
 
 /** Wait statistics, in ms. */
@@ -12,7 +11,7 @@ export interface Waiting {
 /** Summarises waits, rounding the mean to whole ms. Null for an empty list. */
 export function waitingOf(waits: readonly Millis[]): Waiting | null {
   if (waits.length === 0) return null;
-  const sorted = [...waits].sort(ascending((wait) => wait));
+  const sorted = Float64Array.from(waits).sort();
   const sum = sorted.reduce((total, wait) => total + wait, 0);
   return {
     mean: Math.round(sum / sorted.length),

@@ -39,7 +39,7 @@ export function warnOfGap(
 /** Compares the simulation with its log; undefined if the log records no waits. */
 export function calibrationOf(all: readonly JobRecord[]): Calibration | undefined {
   const jobs = all.filter((job) => job.recordedWaitMs !== undefined && job.startedAt !== null);
-  const recorded = waitingOf(jobs.flatMap((job) => job.recordedWaitMs ?? []));
+  const recorded = waitingOf(jobs.map((job) => job.recordedWaitMs ?? 0));
   const simulated = waitingOf(waitsOf(jobs));
   if (recorded === null || simulated === null) return undefined;
   return { jobs: jobs.length, recorded, simulated };

@@ -39,7 +39,7 @@ export function delayOf({ delayMs, submittedAt, startedAt, endedAt }: JobRecord)
 
 /** Delay statistics; null if no job finished. */
 export function delaysOf(jobs: readonly JobRecord[]): Waiting | null {
-  return waitingOf(jobs.flatMap((job) => delayOf(job) ?? []));
+  return waitingOf(jobs.map(delayOf).filter((delay) => delay !== null));
 }
 
 /** Whether jobs lost anything that their waits do not show. */

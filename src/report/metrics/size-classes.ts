@@ -57,7 +57,9 @@ export function sizeClassesOf(run: RunRecord): SizeClass[] {
 
 /** The wait of each job that started. */
 export function waitsOf(jobs: readonly JobRecord[]): Millis[] {
-  return jobs.flatMap((job) => (job.startedAt === null ? [] : [job.startedAt - job.submittedAt]));
+  return jobs
+    .map(({ startedAt, submittedAt }) => (startedAt === null ? null : startedAt - submittedAt))
+    .filter((wait) => wait !== null);
 }
 
 /** Groups jobs by the path of their queue. */
