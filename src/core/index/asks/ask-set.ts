@@ -147,8 +147,19 @@ function askSetFor(ask: MemberEntry): AskSet {
   const known = app.askSets.get(key);
   if (known !== undefined) return known;
   const asks = new OrderedList(memberOrder);
-  const alike = { size, placeholder, group, conditions, reservationStatus, requiredNode };
-  const askSet: AskSet = { app, key, ...alike, asks, askClass: null, isUnindexed: false };
+  const askSet: AskSet = {
+    app,
+    key,
+    size,
+    placeholder,
+    group,
+    conditions,
+    reservationStatus,
+    requiredNode,
+    asks,
+    askClass: null,
+    isUnindexed: false,
+  };
   app.askSets.set(key, askSet);
   if (group !== null) app.groups.get(group)?.askSets.add(askSet);
   return askSet;

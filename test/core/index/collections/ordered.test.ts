@@ -97,13 +97,13 @@ describe("OrderedList", () => {
 
   test("through any changes it is as a plain array that is sorted again", () => {
     const steps = fc.array(fc.record({ id: fc.nat(300), rank: fc.nat(2) }), { maxLength: 400 });
-    const check = fc.property(steps, (items) => {
-      const list = new OrderedList(byRank);
+    const check = fc.property(steps, fc.constantFrom(undefined, 2, 32), (items, largestChunk) => {
+      const list = new OrderedList(byRank, largestChunk);
       const plain = new Map<number, Item>();
       for (const item of items) takeStep(list, plain, item);
       expectSame(list, plain);
     });
-    fc.assert(check, { numRuns: 300 });
+    fc.assert(check, { numRuns: 900 });
   });
 
   test("a long list that loses and gains items near its front stays sorted", () => {

@@ -22,6 +22,27 @@ const someResources: fc.Arbitrary<Resources> = fc
   .map(resourcesOf);
 
 describe("type names", () => {
+  test.each<Resources>([
+    { a: 1 },
+    { a: 1, b: 3 },
+    { a: 1, c: 2 },
+    { a: 1, b: 0 },
+    { b: 2, a: 1 },
+    {},
+  ])("give %o a size that does not depend on the one before", (resources) => {
+    const names = new TypeNames();
+    names.sizeOf({ a: 1, b: 2 });
+    expect(names.sizeOf(resources).resources).toEqual(resourcesOf(Object.entries(resources)));
+  });
+
+  test("read a record again that the caller has changed", () => {
+    const names = new TypeNames();
+    const resources = { a: 1 };
+    names.sizeOf(resources);
+    resources.a = 2;
+    expect(names.sizeOf(resources).amounts).toEqual([2]);
+  });
+
   test("get numbers in order of first sight and keep them", () => {
     const names = new TypeNames();
     expect(["vcore", "memory", "vcore", "__proto__"].map((type) => names.numberOf(type))).toEqual([
