@@ -6,7 +6,7 @@ import type { TaskGroup } from "../model/application/task-group.js";
 import type { Node } from "../model/node/node.js";
 import type { Choices } from "../model/profile/profile.js";
 import type { QueueSettings } from "../model/queue/queue.js";
-import { type Amounts, addTo, type Size, type TypeNames } from "../model/resources/amounts.js";
+import { addTo, newAmounts, type Size, type TypeNames } from "../model/resources/amounts.js";
 import type { Quota } from "../model/resources/quota.js";
 import { amountOf, noResources, typesOf } from "../model/resources/resources.js";
 import type { QuotaAmounts } from "../model/resources/share.js";
@@ -33,14 +33,14 @@ import { noReservations } from "./reservations/reservations.js";
 /** A node without members. */
 export function newNode(names: TypeNames, row: Omit<Node, "allocated" | "occupied">): NodeEntry {
   const { id, attributes, total, foreign, schedulable } = row;
-  const occupied: Amounts = [];
+  const occupied = newAmounts();
   for (const resources of foreign.rows()) addTo(occupied, names.sizeOf(resources));
   const node: Omit<NodeEntry, "site"> = {
     id,
     attributes,
     capacity: total,
     total: names.amountsOf(total),
-    allocated: [],
+    allocated: newAmounts(),
     foreign,
     occupied,
     schedulable,
@@ -73,7 +73,7 @@ export function newQueue(
     maxApplications: settings.maxApplications,
     slotsTaken: 0,
     slotsInUse: 0,
-    nominated: [],
+    nominated: newAmounts(),
     reservations: noReservations,
     parent,
     children: [],
@@ -83,13 +83,13 @@ export function newQueue(
     max: quotaAmountsOf(names, settings.max),
     guaranteed: quotaAmountsOf(names, settings.guaranteed),
     fairMax: null,
-    allocated: [],
-    pending: [],
-    preempting: [],
+    allocated: newAmounts(),
+    pending: newAmounts(),
+    preempting: newAmounts(),
     evictions: null,
-    reclaiming: [],
-    held: [],
-    gangReserved: [],
+    reclaiming: newAmounts(),
+    held: newAmounts(),
+    gangReserved: newAmounts(),
     running: 0,
     starting: 0,
     pendingCount: 0,
@@ -162,8 +162,8 @@ export function newApplication(
     nominatedCount: 0,
     held: null,
     isRemoved: false,
-    pending: [],
-    allocated: [],
+    pending: newAmounts(),
+    allocated: newAmounts(),
     allocatedPlaceholder: [],
     placeholdersPlaced: [],
     placeholdersAsked: [],

@@ -24,7 +24,13 @@ import { refreshShare } from "../index/queues/fair-base.js";
 import { markScopesFreed, refreshFreedNode } from "../index/waiting/mark-freed.js";
 import type { TerminationType } from "../model/application/allocation.js";
 import type { MemberShape } from "../model/application/ask.js";
-import { type Amounts, addTo, type Size, takeFrom } from "../model/resources/amounts.js";
+import {
+  type Amounts,
+  addTo,
+  newAmounts,
+  type Size,
+  takeFrom,
+} from "../model/resources/amounts.js";
 import { refreshCounted, trackNominee } from "./count-state.js";
 import { countNeverPreempt } from "./never-preempt.js";
 import { noteClaims } from "./notes.js";
@@ -176,7 +182,7 @@ export function count(
   if (node === null || member.claim?.kind !== "nomination") return;
   member.app.nominatedCount += one;
   trackNominee(member.app);
-  node.nominated ??= [];
+  node.nominated ??= newAmounts();
   addTo(node.nominated, member.size, one);
   for (const scope of member.app.scopes)
     if (!scope.isCluster) addTo(scope.nominated, member.size, one);

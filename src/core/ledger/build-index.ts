@@ -39,7 +39,7 @@ import type { NodeSort, Partition } from "../model/partition/partition.js";
 import { type Reservation, reservationsIn } from "../model/partition/reservation.js";
 import type { Choices, Profile } from "../model/profile/profile.js";
 import { rootPath } from "../model/queue/tree.js";
-import { type Amounts, addTo, TypeNames } from "../model/resources/amounts.js";
+import { addTo, newAmounts, TypeNames } from "../model/resources/amounts.js";
 import type { SchedulerState } from "../model/state.js";
 import { nodeScore, type Weights } from "../policy/node-order/index.js";
 import { acceleratorScore } from "../policy/node-order/pack-accelerators.js";
@@ -149,7 +149,7 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
   const queues = buildQueues(names, profile.choices, row);
   const root = must(queues.get(rootPath), "a partition has a root");
   // Shared array: root's maximum is the cluster's capacity.
-  const total: Amounts = [];
+  const total = newAmounts();
   root.max = total;
   const nodes = new Map<string, NodeEntry>();
   return {

@@ -17,7 +17,7 @@ import type { ReservationEntry } from "../../index/reservations/reservation-entr
 import { findShortScopes, type ShortScopes } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import type { Horizon, Reservation } from "../../model/partition/reservation.js";
-import { type Amounts, addTo } from "../../model/resources/amounts.js";
+import { addTo, newAmounts } from "../../model/resources/amounts.js";
 import type { Resources } from "../../model/resources/resources.js";
 import { anyNode, hasHostFilter, nodeFilterOf } from "../member/node-filter.js";
 import { eligibleNodes } from "../planner/feasibility.js";
@@ -289,7 +289,7 @@ class ReservationPlanner {
 function amountOn({ names }: View, local: readonly Placement[]): Resources {
   const [only] = local;
   if (only !== undefined && local.length === 1) return only.ask.size.resources;
-  const sum: Amounts = [];
+  const sum = newAmounts();
   for (const { ask } of local) addTo(sum, ask.size);
   return names.resourcesOf(sum);
 }

@@ -1,13 +1,7 @@
 import { must } from "../../base/fail.js";
 import { groupBy } from "../../base/group-by.js";
 import type { Millis } from "../../base/time.js";
-import {
-  type Amounts,
-  addTo,
-  amountIn,
-  type Size,
-  type Sum,
-} from "../../model/resources/amounts.js";
+import { addTo, amountIn, newAmounts, type Size, type Sum } from "../../model/resources/amounts.js";
 import type { ApplicationEntry, MemberEntry } from "../entries.js";
 import type { KeyedSum } from "../nodes/node-pool.js";
 import type { GroupNode } from "./tree/group-node.js";
@@ -106,7 +100,7 @@ export function withRemainder(demand: Demand, minResources: Sum): Demand {
 
 /** The sum of the sizes of members, with its types in order of first appearance. */
 export function totalOf(members: readonly { readonly size: Sum }[]): Sum {
-  const totals: Amounts = [];
+  const totals = newAmounts();
   const types: number[] = [];
   for (const { size } of members) {
     addTo(totals, size);

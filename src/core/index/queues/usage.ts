@@ -7,7 +7,7 @@ import {
   type Limit,
 } from "../../model/queue/limit.js";
 import { usageKey } from "../../model/queue/usage.js";
-import type { TypeNames } from "../../model/resources/amounts.js";
+import { newAmounts, type TypeNames } from "../../model/resources/amounts.js";
 import type { ApplicationEntry, PartitionEntry, QuotaScope, UsageEntry } from "../entries.js";
 import { quotaAmountsOf } from "../new-entries.js";
 import { noReservations } from "../reservations/reservations.js";
@@ -70,7 +70,7 @@ function charge(
 ): void {
   const known = usagesOf(app.partition, kind);
   const find: FindLimit = kind === "user" ? findUserLimit : findGroupLimit;
-  const joined = queuesUp(app.queue).map(({ path, settings }) => {
+  const joined = Array.from(queuesUp(app.queue), ({ path, settings }) => {
     const key = usageKey(name, path);
     const usage =
       known.get(key) ?? newUsage(names, { kind, key, name, path }, find(settings.limits, name));
@@ -102,11 +102,11 @@ function newUsage(
     max: quotaAmountsOf(names, max === null ? null : { max }),
     isCluster: false,
     maxApplications: limit?.maxApplications ?? 0,
-    allocated: [],
-    gangReserved: [],
+    allocated: newAmounts(),
+    gangReserved: newAmounts(),
     slotsTaken: 0,
     slotsInUse: 0,
-    nominated: [],
+    nominated: newAmounts(),
     reservations: noReservations,
     starting: 0,
     waitLists: new Map(),

@@ -1,4 +1,4 @@
-import { type Amounts, isEmpty } from "../../model/resources/amounts.js";
+import { type Amounts, isEmpty, newAmounts } from "../../model/resources/amounts.js";
 import { fairShare } from "../../model/resources/share.js";
 import { fillLevel } from "../../policy/queue-order/fill-level.js";
 import type { QueueEntry } from "../entries.js";
@@ -120,7 +120,7 @@ function wantsGuaranteedType({ guaranteed, pending, pendingCount }: QueueEntry):
 
 /** What a queue holds or waits for. A maximum on one type limits the other types in proportion. */
 export function cappedDemand({ children, allocated, pending, max }: QueueEntry): Amounts {
-  const wanted: Amounts = [];
+  const wanted = newAmounts();
   for (const part of children.length === 0 ? [allocated, pending] : children.map(cappedDemand))
     for (let type = 0; type < part.length; type++)
       wanted[type] = (wanted[type] ?? 0) + (part[type] ?? 0);

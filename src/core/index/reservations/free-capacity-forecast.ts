@@ -1,7 +1,7 @@
 import { must } from "../../base/fail.js";
 import type { Millis } from "../../base/time.js";
 import type { Horizon } from "../../model/partition/reservation.js";
-import { type Amounts, addTo, type Sum } from "../../model/resources/amounts.js";
+import { addTo, newAmounts, type Sum } from "../../model/resources/amounts.js";
 import type { Domain, MemberEntry, NodeEntry } from "../entries.js";
 import { freeOn } from "../nodes/capacity.js";
 import { blockSize, type NodePool } from "../nodes/node-pool.js";
@@ -99,7 +99,7 @@ export class FreeCapacityForecast {
     }
     const { ordinal, total } = node;
     const rows: number[] = [];
-    const released: Amounts = [];
+    const released = newAmounts();
     const addRow = (at: Millis): void => {
       rows.push(at);
       for (let type = 0; type < total.length; type++)

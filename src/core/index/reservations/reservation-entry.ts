@@ -6,6 +6,7 @@ import {
   type Amounts,
   addTo,
   amountIn,
+  newAmounts,
   type Sum,
   type TypeNames,
   takeFrom,
@@ -75,7 +76,7 @@ export class ReservationEntry {
 
   /** What is free on a node at a time, by default the start time, if nothing more is placed. */
   freeAt(node: NodeEntry, at: Millis = this.startAt): (type: number) => number {
-    const released: Amounts = [];
+    const released = newAmounts();
     for (const member of node.members) {
       if (member.status === "allocated" && expectedEndOf(member, this.row) <= at)
         addTo(released, member.size);
@@ -106,7 +107,7 @@ export class ReservationEntry {
   private releasedIn(scope: QuotaScope): Amounts {
     const known = this.released?.get(scope);
     if (known !== undefined) return known;
-    const released: Amounts = [];
+    const released = newAmounts();
     for (const { at, member } of this.app.partition.ends.inOrder(this.row)) {
       if (at > this.startAt) break;
       if (member.app.scopes.includes(scope)) addTo(released, member.size);

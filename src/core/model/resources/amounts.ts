@@ -17,6 +17,20 @@ export interface Amounts extends Array<number> {
   rest?: number[];
 }
 
+/**
+ * Empty totals, in the most general form that V8 has for arrays of numbers: doubles, perhaps with
+ * holes. Totals of several forms meet in the same functions, where V8 converts them one after the
+ * other and each time discards the compiled code that reads them.
+ */
+export function newAmounts(): Amounts {
+  const totals = new Array<number>(usualTypeCount);
+  totals[0] = 0.5;
+  while (totals.length > 0) totals.pop();
+  return totals;
+}
+
+const usualTypeCount = 4;
+
 /** One size, kept sparse: `amounts[i]` of the interned type `types[i]`. Never changed. */
 export interface Size {
   readonly types: readonly number[];
@@ -82,7 +96,7 @@ export class TypeNames {
 
   private intern(resources: Resources): Size {
     const types: number[] = [];
-    const amounts: number[] = [];
+    const amounts = newAmounts();
     let key = "";
     for (const type of typesOf(resources)) {
       const amount = amountOf(resources, type);
@@ -103,7 +117,7 @@ export class TypeNames {
 
   /** Resources as totals. */
   amountsOf(resources: Resources): Amounts {
-    const totals: Amounts = [];
+    const totals = newAmounts();
     addTo(totals, this.sizeOf(resources));
     return totals;
   }
@@ -156,7 +170,7 @@ function isSizeOf(resources: Resources, size: Size): boolean {
 /** Sums resources without intermediate rounding. */
 export function sumOf(parts: Iterable<Resources>): Resources {
   const names = new TypeNames();
-  const totals: Amounts = [];
+  const totals = newAmounts();
   // Equal sizes are mostly one object.
   const sizes = new Map<Resources, Size>();
   for (const part of parts) {
@@ -177,7 +191,7 @@ export function takeFrom(totals: Amounts, size: Sum): void {
   addTo(totals, size, -1);
 }
 
-/** Adds one amount; totals stay without holes, so that they stay fast. */
+/** Adds one amount; missing types before it become 0. */
 export function shift(totals: Amounts, type: number, amount: number): void {
   while (totals.length <= type) totals.push(0);
   const old = totals[type] ?? 0;

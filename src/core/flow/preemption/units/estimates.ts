@@ -7,6 +7,7 @@ import {
   type Amounts,
   addTo,
   amountIn,
+  newAmounts,
   type Sum,
   shift,
   takeFrom,
@@ -26,7 +27,7 @@ import type { VictimUnit } from "./victim-unit.js";
 /** What `findOffer` finds if only capacity matters, and no victim changes the cost of another. */
 export function estimateOffer(victims: VictimSet, node: NodeEntry, size: Sum): Offer | undefined {
   if (potentialOn(victims, node, size) === 0) return undefined;
-  const lacking: Amounts = [];
+  const lacking = newAmounts();
   for (const type of size.types) shift(lacking, type, amountIn(size, type) - freeOn(node, type));
   const local: LocalUnit[] = [];
   // The order of `node.members` depends on earlier transactions, and so on the index's history.

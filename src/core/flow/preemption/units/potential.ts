@@ -2,7 +2,7 @@ import type { MemberEntry, NodeEntry } from "../../../index/entries.js";
 import { freeOn } from "../../../index/nodes/capacity.js";
 import { isOpen } from "../../../index/nodes/node-index.js";
 import { type KeyedSum, slotsIn } from "../../../index/nodes/node-pool.js";
-import { type Amounts, addTo, type Sum } from "../../../model/resources/amounts.js";
+import { type Amounts, addTo, newAmounts, type Sum } from "../../../model/resources/amounts.js";
 import type { VictimCost } from "../../../policy/victim-order/unit-order.js";
 import type { Lead } from "./node-offers.js";
 import { surveyPotential } from "./survey.js";
@@ -18,7 +18,7 @@ export function potentialOn(victims: VictimSet, node: NodeEntry, size: Sum): num
   let freed: Amounts | undefined;
   for (const member of node.members) {
     if (!victims.isCandidate(member) && !victims.isDeferred(member, node)) continue;
-    freed ??= [];
+    freed ??= newAmounts();
     addTo(freed, member.size);
   }
   return slotsIn((type) => freeOn(node, type) + (freed?.[type] ?? 0), size);

@@ -5,7 +5,7 @@ import { freeOn } from "../../../index/nodes/capacity.js";
 import { slotsIn } from "../../../index/nodes/node-pool.js";
 import { headroomAt } from "../../../index/queues/headroom.js";
 import { isAwaited } from "../../../index/reservations/expected-ends.js";
-import { type Amounts, addTo, amountIn } from "../../../model/resources/amounts.js";
+import { addTo, amountIn, newAmounts } from "../../../model/resources/amounts.js";
 import type { Candidate } from "./victim-unit.js";
 
 /** The resource types that a demand lacks before any victim is chosen: by quota and by node. */
@@ -65,7 +65,7 @@ export class Scarcity {
     const isFree = (member: MemberEntry): boolean =>
       isAwaited(member, this.now) ||
       (member.app === app && member.status === "pending" && this.demand.asks.includes(member));
-    const freed: Amounts = [];
+    const freed = newAmounts();
     for (const member of node.members) if (isFree(member)) addTo(freed, member.size);
     const lacking = total.types.filter((type) => {
       let usable = 0;
