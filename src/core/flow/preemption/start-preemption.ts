@@ -45,9 +45,7 @@ export function postponeSearch(
     const gang = ask.app.nominatedCount > 0 ? findGangDemandFor(ask) : undefined;
     if (gang?.asks.includes(ask)) endNominations(gang.asks);
     const { preemptionQueue } = ask.app.partition;
-    preemptionQueue.reindex(ask, () => {
-      ask.soughtAt = view.now;
-    });
+    preemptionQueue.setSoughtAt(ask, view.now);
     markMemberDirty(ask);
     armSearchTimer(view, ask);
     if (retriesUnprompted) preemptionQueue.hasChanged = true;
@@ -63,9 +61,7 @@ export function retrySearches(
   partition.preemptionQueue.retriedAt = now;
   partition.isDirty = true;
   for (const ask of asks) {
-    partition.preemptionQueue.reindex(ask, () => {
-      ask.soughtAt = null;
-    });
+    partition.preemptionQueue.setSoughtAt(ask, null);
     markMemberDirty(ask);
   }
 }

@@ -166,6 +166,15 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     if (ask.status === "pending") this.enter(ask);
   }
 
+  /** Records when a preemptor's search failed; null: it is due again. */
+  setSoughtAt(ask: M, at: Millis | null): void {
+    const set = (): void => {
+      ask.soughtAt = at;
+    };
+    if (ask.preemptorSet === null) this.reindex(ask, set);
+    else this.change(ask.preemptorSet, set);
+  }
+
   /** The preemptors that may search now, longest due first. */
   due(now: Millis): readonly M[] {
     const due: M[] = [];
