@@ -1,3 +1,4 @@
+import type { Millis } from "../../../base/time.js";
 import type { Preemption } from "../../../contract/response.js";
 import type { Demand } from "../../../index/asks/demand.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
@@ -50,7 +51,7 @@ export function victimRulesFor(
   if (!hasOtherRule && !fairShares.mayReclaim) return undefined;
   const priority = lowestPriorityOf(demand);
   const borrowing = new Borrowing(names, total, guarantor);
-  let scarcity: Scarcity | undefined;
+  const scarceIn = scarceTypesFor(now, demand);
   const claimOn = (
     leaf: QueueEntry,
     top: QueueEntry,
@@ -64,15 +65,14 @@ export function victimRulesFor(
   };
   const ruleFor: VictimRules["ruleFor"] = (unit) => {
     const { queue: leaf } = unit.app;
-    scarcity ??= new Scarcity(now, demand);
     if (leaf === ownLeaf) {
       // What its nodes lack has to be read before they lose a victim.
-      scarcity.typesIn(unit);
+      scarceIn(unit);
       return preemptsWithinQueue && unit.cost.priority < priority ? "priority" : undefined;
     }
     const rule = claimOn(leaf, topOfBranch(leaf, ownLeaf), unit, unit.members);
     if (rule === undefined) return undefined;
-    const scarce = scarcity.typesIn(unit);
+    const scarce = scarceIn(unit);
     return branchOf(leaf, ownLeaf).every((queue) => borrowing.mayLose(queue, unit, scarce))
       ? rule
       : undefined;
@@ -92,6 +92,16 @@ export function victimRulesFor(
     leaf !== ownLeaf &&
     claimOn(leaf, topOfBranch(leaf, ownLeaf), { ...noLoss, size }) === undefined;
   return { leaves, preemptor: app, types, ruleFor, refusesSize, fairShares };
+}
+
+/** The types of a unit that a demand lacks. Without guarantees it makes no difference. */
+function scarceTypesFor(now: Millis, demand: Demand): (unit: Candidate) => readonly number[] {
+  if (demand.app.partition.guaranteedQueues.size === 0) return ({ size }) => size.types;
+  let scarcity: Scarcity | undefined;
+  return (unit) => {
+    scarcity ??= new Scarcity(now, demand);
+    return scarcity.typesIn(unit);
+  };
 }
 
 /** No victim outranks any member of its preemptor. */
