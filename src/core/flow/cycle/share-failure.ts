@@ -7,8 +7,8 @@ import { requeue } from "../../index/waiting/wait-list.js";
 import { findFull } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { amountIn } from "../../model/resources/amounts.js";
-import { allowedDomains, innermostCohort } from "../planner/cohort.js";
-import { mayHold } from "../planner/place-cohort.js";
+import { innermostCohort } from "../planner/cohort.js";
+import { listHolding } from "../planner/place-cohort.js";
 import { findShortBound } from "../planner/plan.js";
 import { leavesInOrder } from "../reservation/choose-holder.js";
 import { SpareSlots } from "../reservation/spare-slots.js";
@@ -153,8 +153,5 @@ function lacksCapacity(demand: Demand): boolean {
   const { nodeIndex: nodes } = partition;
   if (findShortBound(nodes, demand) !== undefined) return true;
   if (!gangState?.topologyKey) return false;
-  const cohort = innermostCohort(demand);
-  return !allowedDomains(partition, cohort, nodes.everywhere).some((domain) =>
-    mayHold({ nodes }, cohort, domain),
-  );
+  return listHolding({ nodes, partition }, innermostCohort(demand), nodes.everywhere).length === 0;
 }

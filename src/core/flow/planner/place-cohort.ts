@@ -36,6 +36,18 @@ export function mayHold(
   return bounds.every(({ size, count }) => nodes.countSlots(size, domain) >= count);
 }
 
+/** The allowed domains of a scope for which `mayHold` is true. */
+export function listHolding(
+  { nodes, partition }: Pick<Transaction, "nodes" | "partition">,
+  cohort: Cohort,
+  scope: Domain,
+): Domain[] {
+  return cohort.bounds.reduce(
+    (domains: Domain[], { size, count }) => nodes.filterHolding(size, count, domains),
+    [...allowedDomains(partition, cohort, scope)],
+  );
+}
+
 /** The required domains in tiers: those that also hold the most surplus members come first. */
 function requiredDomains(
   { transaction }: Packing,
@@ -43,9 +55,7 @@ function requiredDomains(
   scope: Domain,
   fit: BestFit,
 ): Iterable<readonly Domain[]> {
-  const allowed = allowedDomains(transaction.partition, cohort, scope).filter((domain) =>
-    mayHold(transaction, cohort, domain),
-  );
+  const allowed = listHolding(transaction, cohort, scope);
   if (cohort.surplus === 0 || allowed.length < 2) return [allowed];
   const wanted = fit.need + Math.ceil(cohort.surplus / (cohort.segment?.size ?? 1));
   const shortfallOf = (domain: Domain): number => Math.max(0, wanted - fit.capacityOf(domain));

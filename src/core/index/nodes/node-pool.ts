@@ -152,13 +152,13 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
 
   /** How many members of a size fit in a domain. */
   countSlots(size: KeyedSum, domain: DomainOf<N> = this.everywhere): number {
-    const { byNode, byDomain } = this.countsOf(size);
-    const known = byDomain.get(domain);
-    if (known !== undefined) return known;
-    let slots = 0;
-    for (const { ordinal } of domain.nodes) slots += byNode[ordinal] ?? 0;
-    byDomain.set(domain, slots);
-    return slots;
+    return slotsInDomain(this.countsOf(size), domain);
+  }
+
+  /** The domains in which `count` members of a size fit. */
+  filterHolding(size: KeyedSum, count: number, domains: readonly DomainOf<N>[]): DomainOf<N>[] {
+    const counts = this.countsOf(size);
+    return domains.filter((domain) => slotsInDomain(counts, domain) >= count);
   }
 
   /** How many members of a size fit on each node, by ordinal. It is valid until the next change. */
@@ -252,6 +252,18 @@ export class NodePool<N extends PooledNode> extends NodeIndex<N> {
       super.refresh(node);
     }
   }
+}
+
+function slotsInDomain<N extends PooledNode>(
+  { byNode, byDomain }: SlotCounts<N>,
+  domain: DomainOf<N>,
+): number {
+  const known = byDomain.get(domain);
+  if (known !== undefined) return known;
+  let slots = 0;
+  for (const { ordinal } of domain.nodes) slots += byNode[ordinal] ?? 0;
+  byDomain.set(domain, slots);
+  return slots;
 }
 
 /** What is known about the nodes as they would be without allocations. */
