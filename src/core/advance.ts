@@ -1,5 +1,5 @@
 import { argumentError } from "./base/fail.js";
-import type { Millis } from "./base/time.js";
+import { asDouble, type Millis } from "./base/time.js";
 import { collect } from "./contract/collect.js";
 import type { SchedulerEvent } from "./contract/event.js";
 import type { HostCallbacks } from "./contract/host.js";
@@ -52,7 +52,7 @@ export function advance(
 
   const view = openView(state, host, wantsEvents);
   if (wantsEvents) noteBlocked(view);
-  fireTimers(view, now);
+  fireTimers(view, asDouble(now));
   applyRequests(view, requests);
   const warnings = findWarnings(view, call);
   const more = runCycle(view, maxSteps);

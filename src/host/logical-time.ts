@@ -1,5 +1,4 @@
 import type { Millis } from "../core/base/time.js";
-import { asDouble } from "./as-double.js";
 
 /** Up to this setback it is better to pause, because timestamps then stay those of the clock. */
 const maxPauseMs = 15 * 60_000;
@@ -24,7 +23,7 @@ export class LogicalTime {
       this.setBackFrom = this.toClock(latest);
       this.offsetMs = latest - clockAt;
     }
-    return asDouble(Math.max(latest, clockAt + this.offsetMs));
+    return Math.max(latest, clockAt + this.offsetMs);
   }
 
   /** What the clock will read at a logical time. */

@@ -1,12 +1,11 @@
 import { optional } from "../../core/base/optional.js";
-import type { Millis } from "../../core/base/time.js";
+import { asDouble, type Millis } from "../../core/base/time.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Request } from "../../core/contract/input.js";
 import type { UpdateResponse } from "../../core/contract/response.js";
 import { createState } from "../../core/create-state.js";
 import type { Choices } from "../../core/model/profile/profile.js";
 import type { SchedulerState } from "../../core/model/state.js";
-import { asDouble } from "../../host/as-double.js";
 import { Scheduler } from "../../host/scheduler.js";
 import type { SimulationSettings } from "../settings.js";
 import { findGapCause } from "../wait-gap.js";

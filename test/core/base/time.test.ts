@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { asDouble } from "../../src/host/as-double.js";
+import { asDouble } from "../../../src/core/base/time.js";
 
 test.each([0, 1, 2 ** 31 + 1, 2 ** 52 + 1, Number.MAX_SAFE_INTEGER])("%d keeps its value", (at) => {
   expect(asDouble(at)).toBe(at);
