@@ -338,6 +338,7 @@ export interface PartitionEntry
   readonly ends: ExpectedEnds<MemberEntry>;
   /** The applications with held places. */
   readonly holding: Set<ApplicationEntry>;
+  /** In order of their latest turn. */
   readonly contention: Map<ApplicationEntry, Contention>;
   /** Null until a preemptor needs it. */
   releaseForecast: ReleaseForecast | null;

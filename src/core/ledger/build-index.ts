@@ -46,6 +46,7 @@ import { acceleratorScore } from "../policy/node-order/pack-accelerators.js";
 import { joinApplication, registerApplication } from "./applications.js";
 import { claiming, count, indexMember, pending } from "./bookkeeping.js";
 import { countState, setCounted } from "./count-state.js";
+import { sortTurns } from "./entitlement/contention.js";
 import { linkHeldPlace } from "./held-places.js";
 import { loadUsageHistories } from "./past-usage.js";
 import { countQueue } from "./queues.js";
@@ -80,6 +81,7 @@ function buildPartition(names: TypeNames, profile: Profile, row: Partition): Par
   for (const app of applications) buildApplication(names, partition, app);
   for (const app of applications) linkClaims(partition, app);
   partition.gangs.changed.length = 0;
+  sortTurns(partition);
   for (const node of partition.nodes.values()) {
     partition.nodeIndex.insert(node);
     trackOvercommit(partition, node);

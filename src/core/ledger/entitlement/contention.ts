@@ -16,8 +16,16 @@ const cooldownMs = 1_800_000;
 export function countTurn(app: ApplicationEntry, role: "preemptor" | "victim", at: Millis): void {
   const turns = app.partition.contention.get(app)?.turns ?? 0;
   if (turns % 2 !== Number(role === "victim")) return;
+  app.partition.contention.delete(app);
   app.partition.contention.set(app, Object.freeze({ turns: turns + 1, at }));
   markApplicationDirty(app);
+}
+
+/** Orders the turns by time, once they have been loaded from rows. */
+export function sortTurns({ contention }: PartitionEntry): void {
+  const sorted = [...contention].sort(([, a], [, b]) => a.at - b.at);
+  contention.clear();
+  for (const [app, turns] of sorted) contention.set(app, turns);
 }
 
 /** Whether an application may preempt for its fair share or by age. */
@@ -28,7 +36,7 @@ export function mayContend(app: ApplicationEntry): boolean {
 /** After a submission, a completion or a node change, earlier turns prove no circle. */
 export function forgetTurns({ contention, preemptionQueue }: PartitionEntry, now: Millis): void {
   for (const [app, { at }] of contention) {
-    if (now - at < cooldownMs) continue;
+    if (now - at < cooldownMs) return;
     preemptionQueue.hasChanged ||= !mayContend(app);
     contention.delete(app);
     markApplicationDirty(app);
