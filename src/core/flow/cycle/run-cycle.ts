@@ -25,9 +25,10 @@ export function runCycle(view: View, maxSteps: number): boolean {
       const decision = decide(view, partition);
       if (decision === undefined) break;
       const hadLimits = partition.ends.limitedCount > 0;
-      const hasScanned = partition.reservations.scans.size > 0;
-      const weakensHolder = hasScanned && mayWeakenHolder(partition, decision);
+      const weakensHolder = mayWeakenHolder(partition, decision);
+      const mayLoseReservation = weakensHolder && partition.reservations.scans.size > 0;
       applyDecision(view, decision);
+      if (weakensHolder) partition.waiting.notify("holder-weakened");
       // Node filters see a node's members, so a placement may change their result.
       if (isHostAsked) requeueFiltered(partition, membersOf(decision));
       if (!isStep(decision)) continue;
@@ -37,13 +38,13 @@ export function runCycle(view: View, maxSteps: number): boolean {
       // Victims and the first limit give start times to demands that were denied a reservation.
       const isFirstLimit = !hadLimits && partition.ends.limitedCount > 0;
       const hasVictims = decision.kind === "nominate" || decision.kind === "preempt";
-      if (hasVictims || isFirstLimit || weakensHolder) partition.reservations.restartScan();
+      if (hasVictims || isFirstLimit || mayLoseReservation) partition.reservations.restartScan();
     }
   }
   return steps >= maxSteps;
 }
 
-/** After such a start, a demand that was denied a reservation may take over that of the holder. */
+/** After such a start, a demand that a reservation blocked may pass the holder or replace it. */
 function mayWeakenHolder({ reservations: { all } }: PartitionEntry, decision: Decision): boolean {
   const started = all.length > 0 ? placedBy(decision) : undefined;
   return started !== undefined && all.some((entry) => mayLosePrecedence(entry, started));

@@ -27,6 +27,7 @@ export const wakeUps = {
   "member-left": ["capacity"],
   "feasibility-changed": ["cluster-change"],
   "reservation-changed": ["reservation", "unreserved-node"],
+  "holder-weakened": ["reservation"],
 } as const satisfies Record<string, readonly WaitCondition[]>;
 
 /** A change after which some pending asks are tried again. */
