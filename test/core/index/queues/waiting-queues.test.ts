@@ -86,6 +86,19 @@ describe("the children of a parent that want something", () => {
     );
   });
 
+  test("match a plain sort when all shares change, and some become equal or cease to be", () => {
+    const keys = { state: "Active", priority: 0, share: 0, pendingCount: 1 } as const;
+    const siblings: Sibling[] = [..."abcdefgh"].map((path) => ({ ...keys, path, pending: [1] }));
+    const waiting = waitingOf(siblings);
+    for (const shares of ["87654321", "12344321", "21345678", "55555555", "12345678"]) {
+      siblings.forEach((queue, i) => {
+        queue.share = Number(shares[i]);
+        waiting.note(queue);
+      });
+      expect(pathsOf(waiting)).toEqual(plainly(siblings, true));
+    }
+  });
+
   test("Q-138 Q-141 match a plain sort after each removal", () => {
     const many = fc.array(someKeys, { minLength: 20, maxLength: 60 });
     fc.assert(
