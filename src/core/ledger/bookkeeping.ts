@@ -65,6 +65,10 @@ export function claiming(claim: ClaimEntry): MemberPosition {
   return { status: claim.kind === "replacement" ? "replacing" : "pending", node: null, claim };
 }
 
+function opensNode(ended: ClaimEntry | null): boolean {
+  return ended !== null && ended.kind !== "replacement" && ended.node?.claims.size === 0;
+}
+
 /**
  * Changes a member's status and updates the totals of its application, queues, user, group, node
  * and partition. This is also where its claim is created or ended. Source: I-01 to I-09, I-16.
@@ -90,7 +94,9 @@ export function moveMember(member: MemberEntry, to: MemberPosition): void {
     markScopesFreed(app);
   const startsAsNominated = ended?.kind === "nomination" && left === to.node;
   if (left !== null && !startsAsNominated) app.partition.waiting.notify("member-left");
-  if (ended?.kind === "nomination" && !startsAsNominated) requeueFiltered(app.partition);
+  // An ask that its filter refused everywhere else may be accepted on the capacity that opens.
+  if (ended?.kind === "nomination" ? !startsAsNominated : opensNode(ended))
+    requeueFiltered(app.partition);
   if (before === "allocated" && left !== null) updateReservations(member, left, -1);
   if (to.node !== null) updateReservations(member, to.node, 1);
   if (holdsAmount(ended) || holdsAmount(to.claim)) app.partition.reservations.invalidateAll();

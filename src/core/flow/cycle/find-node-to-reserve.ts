@@ -14,7 +14,9 @@ export function findNodeToReserve(
 ): Placement | "refused" | undefined {
   const node = findTightest(ask);
   if (node === undefined) return undefined;
-  return refuseReservation(node) === undefined ? { ask, node } : "refused";
+  if (refuseReservation(node) === undefined) return { ask, node };
+  ask.app.partition.waiting.noteRefusedReservation();
+  return "refused";
 }
 
 /** The node with the least free capacity among those large enough for the ask. */

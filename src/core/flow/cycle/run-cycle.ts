@@ -27,18 +27,22 @@ export function runCycle(view: View, maxSteps: number): boolean {
       const hadLimits = partition.ends.limitedCount > 0;
       const weakensHolder = mayWeakenHolder(partition, decision);
       const mayLoseReservation = weakensHolder && partition.reservations.scans.size > 0;
+      const startsNominee = (placedBy(decision)?.app.nominatedCount ?? 0) > 0;
       applyDecision(view, decision);
       if (weakensHolder) partition.waiting.notify("holder-weakened");
       // Node filters see a node's members, so a placement may change their result.
       if (isHostAsked) requeueFiltered(partition, membersOf(decision));
       if (!isStep(decision)) continue;
       steps += 1;
+      partition.waiting.notify("step-taken");
       reconcileGangs(view, partition);
       reviewAfterStep(view, partition);
-      // Victims and the first limit give start times to demands that were denied a reservation.
+      // Victims, the first limit and the start of a preemptor, whose nominated capacity had no
+      // expected end, give start times to demands that were denied a reservation.
       const isFirstLimit = !hadLimits && partition.ends.limitedCount > 0;
       const hasVictims = decision.kind === "nominate" || decision.kind === "preempt";
-      if (hasVictims || isFirstLimit || mayLoseReservation) partition.reservations.restartScan();
+      if (hasVictims || isFirstLimit || startsNominee || mayLoseReservation)
+        partition.reservations.restartScan();
     }
   }
   return steps >= maxSteps;

@@ -37,6 +37,8 @@ export function tryApplication(
   askClass.leave();
   for (const failure of failures.values()) waitAt(partition, askClass, failure);
   partition.waiting.waitFor("unreserved-node", askClass);
+  if ([...failures.values()].some(({ at }) => at === "reserved"))
+    partition.waiting.waitFor("placement", askClass);
   if (app.held !== null) partition.waiting.waitFor("capacity", askClass);
   return undefined;
 }

@@ -65,6 +65,7 @@ export function tryAskClass(
   const { mayReserve, shape } = must(askSet.asks.first, "an ask set in an ask class has an ask");
   if (mayReserve || (shape.requiredNode !== null && isAtNodes(outcome)))
     partition.waiting.waitFor("unreserved-node", askClass);
+  if (mayReserve && outcome.at === "reserved") partition.waiting.waitFor("placement", askClass);
   return undefined;
 }
 

@@ -45,6 +45,7 @@ export class WaitingAsks<M extends DeadlineSubject<M>, App extends BackoffSubjec
   private readonly byNode = new Map<ClaimedNode, WaitList>();
   private readonly freedScopes = new Set<QuotaUsage>();
   private readonly freedNodes = new Set<ClaimedNode>();
+  private isReservationRefused = false;
 
   /** Waits until an event may have met a condition. */
   waitFor(condition: WaitCondition, waiter: Waiter): void {
@@ -80,8 +81,18 @@ export class WaitingAsks<M extends DeadlineSubject<M>, App extends BackoffSubjec
     for (const condition of wakeUps[event]) this.byCondition.get(condition)?.requeueUpTo(0);
   }
 
+  /**
+   * Notes that the host refused the node that an ask would reserve. Any placement, and any other
+   * reservation, may make another node the tightest.
+   */
+  noteRefusedReservation(): void {
+    this.isReservationRefused = true;
+  }
+
   /** Requeues the asks that the host refused and that these placements may help; absent: all. */
   notifyPlaced(placed?: readonly HostMember[]): void {
+    if (this.isReservationRefused) this.notify("tightest-node-changed");
+    this.isReservationRefused = false;
     this.filtered.requeueUpTo(
       0,
       ({ requeueHint }) => placed === undefined || placed.some(requeueHint),

@@ -1,6 +1,6 @@
 /** What pending asks can wait for, apart from an amount of a resource and the host's filters. */
 export type WaitCondition =
-  /** They would reserve a node, but found none unreserved. */
+  /** They would reserve a node, but found none unreserved, or the host refused it. */
   | "unreserved-node"
   /** Their required node does not exist. */
   | "new-node"
@@ -12,6 +12,8 @@ export type WaitCondition =
   | "cluster-change"
   /** A reservation blocks them. */
   | "reservation"
+  /** They fit only reserved capacity, and may reserve a node once they no longer do. */
+  | "placement"
   /** They have preempted, and wait until an allocation or a claim ends. */
   | "capacity";
 
@@ -23,7 +25,9 @@ export const wakeUps = {
   "node-removed": ["smaller-cluster"],
   "node-usage-changed": ["any-node-change"],
   "node-unreserved": ["unreserved-node"],
+  "tightest-node-changed": ["unreserved-node"],
   "ask-may-reserve": ["unreserved-node"],
+  "step-taken": ["placement"],
   "member-left": ["capacity"],
   "feasibility-changed": ["cluster-change"],
   "reservation-changed": ["reservation", "unreserved-node"],

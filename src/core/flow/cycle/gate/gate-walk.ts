@@ -17,6 +17,8 @@ export class GateWalk {
 
   /** Whether one of the gangs is eligible for a node reservation. */
   private wouldReserve = false;
+  /** Whether such a gang fits only the capacity of another's reservation. */
+  private isBehindReservation = false;
 
   constructor(
     private readonly view: View,
@@ -44,6 +46,7 @@ export class GateWalk {
     for (const failure of this.failures) waitAt(this.partition, leaf.gate, failure);
     if (admission.blocksLaterGangs) this.partition.waiting.waitFor("smaller-cluster", leaf.gate);
     if (this.wouldReserve) this.partition.waiting.waitFor("unreserved-node", leaf.gate);
+    if (this.isBehindReservation) this.partition.waiting.waitFor("placement", leaf.gate);
     return undefined;
   }
 
@@ -53,7 +56,9 @@ export class GateWalk {
     failure: Failure,
   ): Placement | undefined {
     const isOnlyOne = this.partition.choices.startGate === "quota";
-    if (!isOnlyOne || reservationStatus !== "eligible" || !isAtNodes(failure)) return undefined;
+    if (!isOnlyOne || reservationStatus !== "eligible") return undefined;
+    this.isBehindReservation ||= failure.at === "reserved";
+    if (!isAtNodes(failure)) return undefined;
     this.wouldReserve = true;
     for (const ask of asks) {
       const kept = findNodeToReserve(ask, nodeFilterOf(this.view, ask));

@@ -1,0 +1,82 @@
+// A step can unblock work that has already been tried in its call. That work must not be left to
+// the next call, or `maxSteps` and the index would change decisions.
+import { describe, expect, test } from "vitest";
+import {
+  Cluster,
+  guaranteed,
+  hour,
+  minute,
+  nodesOf,
+  second,
+  selecting,
+  stopMs,
+} from "../../../batch/cluster.js";
+
+const policy = { allowPreemptOther: false };
+const claimOf = (cluster, id) => [...cluster.partition.applications.get(id).asks.rows()][0].claim;
+const inZone = (zone) => ({ tags: selecting({ zone }) });
+
+/** One node of 8 GPUs in each of these zones. */
+function zoned(...zones) {
+  const nodes = zones.flatMap((zone) => nodesOf(1, 8, { zone }));
+  return new Cluster(nodes, { a: {}, b: {}, c: {} }, { profile: "modern", constraints: true });
+}
+
+test("a gang reserves as soon as a preemptor starts and so gets an expected end", () => {
+  const queues = { a: guaranteed(8), b: {}, c: {}, d: guaranteed(8), e: {} };
+  const cluster = new Cluster([...nodesOf(2, 8), ...nodesOf(1, 1)], queues);
+  cluster.gang("small", "e", [[1, 1]], { on: [3], limit: 9 * hour });
+  cluster.gang("victim", "c", [[1, 8]], { on: [1], limit: hour });
+  cluster.gang("other", "d", [[1, 8]], { on: [2], limit: hour });
+  cluster.gang("preemptor", "a", [[1, 8]], { limit: hour });
+  cluster.wait(30 * second + stopMs - 1);
+  cluster.together(() => {
+    cluster.agenda.shift().act();
+    cluster.end("other");
+    cluster.gang("wide", "b", [[2, 8]], { limit: hour, priority: 5, policy });
+    cluster.gang("long", "e", [[1, 8]], { limit: 9 * hour, policy });
+  });
+  expect([cluster.running("preemptor"), cluster.running("long")]).toEqual([1, 0]);
+  expect(cluster.reservationOf("wide").startAt).toBe(cluster.now + hour);
+});
+
+describe("node reservations", () => {
+  test("an ask that was refused the tightest node reserves the next once that is taken", () => {
+    const cluster = zoned("x", "y");
+    cluster.addNodes(nodesOf(2, 4));
+    cluster.tasks("half", "c", 1, 4, { on: [2] });
+    cluster.tasks("full", "c", 1, 8, { on: [1] });
+    cluster.tasks("picky", "a", 1, 8, inZone("y"));
+    cluster.tasks("any", "c", 1, 8);
+    cluster.now += minute;
+    cluster.send([]);
+    expect(["any", "picky"].map((id) => claimOf(cluster, id)?.nodeID)).toEqual(["n1", "n2"]);
+  });
+
+  test("an ask with a filter takes a node whose reservation has just ended", () => {
+    const cluster = zoned("x", "x", "y");
+    cluster.tasks("stays", "c", 1, 8, { on: [1] });
+    cluster.tasks("ends", "c", 1, 8, { on: [2] });
+    cluster.tasks("first", "a", 1, 4, inZone("x"));
+    cluster.tasks("second", "b", 1, 4, inZone("x"));
+    cluster.wait(minute);
+    expect(["first", "second"].map((id) => claimOf(cluster, id)?.nodeID)).toEqual(["n1", "n2"]);
+    cluster.end("ends");
+    expect(["first", "second"].map((id) => cluster.nodesOf(id))).toEqual([["n2"], ["n2"]]);
+  });
+
+  test("an ask behind a gang's reservation reserves a node once it fits nowhere", () => {
+    const cluster = zoned("x", "x", "x");
+    cluster.addNodes(nodesOf(4, 2));
+    cluster.tasks("stays", "c", 2, 8, { on: [1, 2] });
+    cluster.gang("holder", "b", [[2, 5]]);
+    cluster.wait(10 * minute);
+    expect(cluster.reservationOf("holder").nodes).toContain("n3");
+    cluster.tasks("large", "a", 1, 6);
+    cluster.wait(minute);
+    expect(claimOf(cluster, "large")).toBeNull();
+    cluster.tasks("small", "c", 1, 3);
+    expect(cluster.nodesOf("small")).toEqual(["n3"]);
+    expect(claimOf(cluster, "large")).toMatchObject({ kind: "reservation" });
+  });
+});
