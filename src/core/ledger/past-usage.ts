@@ -45,6 +45,7 @@ function chargeChildren(
   parent.usageHistory ??= new UsageHistory(halfLifeOf(parent), from, undefined);
   const { usageHistory: history } = parent;
   const chargesDeviation = settings.fairShareHalfLifeMs === undefined;
+  // These are by position in `children`, which are then all charged.
   const fairParts = chargesDeviation ? listFairParts(parent) : [];
   const levels = new Map<string, number>();
   const charged = history.touched === null ? children : [...history.touched].sort(byName);
@@ -56,6 +57,7 @@ function chargeChildren(
   });
   const maxRecords = children.length + partition.profile.caps.dynamicQueues;
   if (history.advanceTo(until, levels, maxRecords)) markQueueDirty(partition, parent);
+  // Refreshing a share would count as a change.
   history.touched = null;
   // A share only orders the queues that have pending asks, and a new ask refreshes it.
   for (const child of children) if (child.pendingCount > 0) refreshShare(child);

@@ -134,9 +134,3 @@ export function noteLoss(member: MemberEntry, loss: GangLoss): void {
   const surplus = gangState.surplusOf(member.shape.taskGroupName);
   if (surplus < Number(isLive(member))) gangState.lostTo = loss;
 }
-
-/** Lowers the minimum of a member's task group by one. Source: B-05. */
-export function lowerMinimum({ app: { gangState }, shape: { taskGroupName } }: MemberEntry): void {
-  gangState?.tree?.addSuccesses(taskGroupName, 1);
-  gangState?.setMinimum(taskGroupName, gangState.minimumOf(taskGroupName) - 1);
-}

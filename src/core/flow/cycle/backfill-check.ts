@@ -65,7 +65,7 @@ export class BackfillCheck {
     const runTime = this.holder && runTimeAgainst(this.view, this.holder);
     if (runTime !== undefined) {
       const ms = runTime(askSets.findLeast(runTime) ?? first);
-      askClass.shortest = { leaf: first.app.queue, runTime, ms };
+      askClass.shortest = { runTime, ms };
     }
     // A `due` leaf may start with its shortest job.
     const isDue = askSets.size > 1 && first.app.queue.settings.applicationSortPolicy === "due";

@@ -37,6 +37,7 @@ export function shareFailure(askClass: AskClass, demand: Demand, failure: Failur
   return true;
 }
 
+/** Whether the whole cluster has less free than a demand needs, which is so in every leaf. */
 function lacksClusterTotal({ total }: Demand, failure: Failure): boolean {
   if (failure.at !== "quota" || !failure.scope.isCluster) return false;
   return typeof failure.resource === "number" && failure.need === amountIn(total, failure.resource);

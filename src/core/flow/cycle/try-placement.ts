@@ -42,13 +42,14 @@ function tryInOrder(
   woken: WokenClasses | undefined,
 ): Decision | undefined {
   const { root } = partition;
+  // The leaves after this one have not got their classes back, so the walk must not pass it.
   const last = woken?.requeueFirstLeaf();
   const found = walkQueues(
     root,
     "placement",
-    (leaf) => tryLeaf(view, partition, leaf) ?? (leaf === last ? null : undefined),
+    (leaf) => tryLeaf(view, partition, leaf) ?? (leaf === last ? "requeue-rest" : undefined),
   );
-  if (found !== null) return found;
+  if (found !== "requeue-rest") return found;
   woken?.requeueWhere(() => true);
   return walkQueues(root, "placement", (leaf) => tryLeaf(view, partition, leaf));
 }

@@ -19,7 +19,7 @@ export function tryRound(view: View, partition: PartitionEntry): Decision | unde
   const mayHelp = (ask: MemberEntry, app: ApplicationEntry): boolean => {
     const { queue, gangState } = app;
     if (!byLeaf.has(queue)) byLeaf.set(queue, mayLeafReclaim(queue, divisions));
-    // This reads less of the backlog than `mayHaveRule` does.
+    // This reads less than `mayHaveRule`: a round has only searches by units, for any node.
     if (!byLeaf.get(queue) && !gangState?.tree && !mayHaveOtherRule(app)) return false;
     return mayHaveRule(ask, divisions);
   };

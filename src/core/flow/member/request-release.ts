@@ -8,7 +8,7 @@ import { heldPlacesOf } from "../../ledger/held-places.js";
 import { noteRequest } from "../../ledger/notes.js";
 import type { View } from "../../ledger/view.js";
 import type { TerminationType } from "../../model/application/allocation.js";
-import { lowerMinimum, noteLoss } from "../application/reconcile-gangs.js";
+import { noteLoss } from "../application/reconcile-gangs.js";
 import { emitReleased } from "../messages/release-messages.js";
 import { releaseHeldPlaces } from "./expected-members.js";
 
@@ -24,7 +24,7 @@ export function requestRelease(
   for (const member of members) {
     if (type === "TIMEOUT" && member.shape.placeholder) {
       // Where the placeholders set the minimum, one that was never used does not count.
-      if (member.app.submission.gang === undefined) lowerMinimum(member);
+      if (member.app.submission.gang === undefined) member.app.gangState?.lowerMinimum(member);
       else noteLoss(member, "timeout");
     }
     markReleased(member, type, view.now);

@@ -56,7 +56,7 @@ function releaseHeldPlace(view: View, app: ApplicationEntry, request: ReleaseAll
 /** A member that succeeded needs no successor, even if it was being moved. Source: B-05. */
 function noteOutcome(view: View, member: MemberEntry, request: ReleaseAllocation): void {
   if (request.succeeded === true && !member.shape.placeholder) {
-    member.app.gangState?.noteSuccess(member);
+    member.app.gangState?.lowerMinimum(member);
     if (member.app.held === null) return;
     for (const place of heldPlacesOf(member.app, "move"))
       if (place.shape.arrival === member.shape.arrival) dropHeldPlace(place);

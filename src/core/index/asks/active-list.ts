@@ -1,7 +1,6 @@
 import type { Order } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import { OrderedList } from "../collections/ordered.js";
-import type { QueueEntry } from "../entries.js";
 import { leaveWaitLists, type WaitEntry, type Waiter } from "../waiting/wait-list.js";
 
 /**
@@ -63,7 +62,6 @@ export class AskClassOf<S> implements Waiter {
 
 /** The shortest run time in an ask class, by one way to estimate it. */
 interface ShortestRun<S> {
-  readonly leaf: QueueEntry;
   readonly runTime: (askSet: S) => Millis;
   readonly ms: Millis;
 }

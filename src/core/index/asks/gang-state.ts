@@ -252,14 +252,14 @@ export class GangState {
     this.noteChange();
   }
 
-  /** Lowers the minimum of its task group for a member that the caller removes next. */
-  noteSuccess(member: MemberEntry): void {
+  /** Lowers the minimum of its task group for a member that is released next. Source: B-05. */
+  lowerMinimum(member: MemberEntry): void {
     const { taskGroupName: name } = member.shape;
     this.tree?.addSuccesses(name, 1);
     const group = this.findGroup(name);
     if (group === undefined || !this.keepsMinimum) return;
     group.minimum = Math.max(0, group.minimum - 1);
-    // The removal of a live member updates the surplus, and usually leaves it as it is now.
+    // The release of a live member updates the surplus, and usually leaves it as it is now.
     if (!isLive(member)) this.trackSurplus(group);
     this.noteChange();
   }
