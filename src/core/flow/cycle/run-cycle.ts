@@ -1,12 +1,14 @@
+import type { Demand } from "../../index/asks/demand.js";
 import { requeueFiltered } from "../../index/asks/reindex.js";
 import type { PartitionEntry } from "../../index/entries.js";
 import type { View } from "../../ledger/view.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
+import { rescanBeside } from "../reservation/choose-holder.js";
 import { mayLosePrecedence } from "../reservation/precedence.js";
 import { reviewAfterStep, reviewReservations } from "../reservation/renew.js";
 import { applyDecision } from "./apply-decision.js";
 import { decide } from "./decide.js";
-import { type Decision, isStep, membersOf, placedBy } from "./decision.js";
+import { isStep, membersOf, placedBy } from "./decision.js";
 
 /**
  * Runs steps until none is possible or the budget is spent, exhausting partitions in name order.
@@ -25,9 +27,10 @@ export function runCycle(view: View, maxSteps: number): boolean {
       const decision = decide(view, partition);
       if (decision === undefined) break;
       const hadLimits = partition.ends.limitedCount > 0;
-      const weakensHolder = mayWeakenHolder(partition, decision);
+      const started = placedBy(decision);
+      const weakensHolder = started !== undefined && mayWeakenHolder(partition, started);
       const mayLoseReservation = weakensHolder && partition.reservations.scans.size > 0;
-      const startsNominee = (placedBy(decision)?.app.nominatedCount ?? 0) > 0;
+      const startsNominee = started !== undefined && started.app.nominatedCount > 0;
       applyDecision(view, decision);
       if (weakensHolder) partition.waiting.notify("holder-weakened");
       // Node filters see a node's members, so a placement may change their result.
@@ -43,13 +46,13 @@ export function runCycle(view: View, maxSteps: number): boolean {
       const hasVictims = decision.kind === "nominate" || decision.kind === "preempt";
       if (hasVictims || isFirstLimit || startsNominee || mayLoseReservation)
         partition.reservations.restartScan();
+      else if (started !== undefined) rescanBeside(started.app);
     }
   }
   return steps >= maxSteps;
 }
 
 /** After such a start, a demand that a reservation blocked may pass the holder or replace it. */
-function mayWeakenHolder({ reservations: { all } }: PartitionEntry, decision: Decision): boolean {
-  const started = all.length > 0 ? placedBy(decision) : undefined;
-  return started !== undefined && all.some((entry) => mayLosePrecedence(entry, started));
+function mayWeakenHolder({ reservations: { all } }: PartitionEntry, started: Demand): boolean {
+  return all.some((entry) => mayLosePrecedence(entry, started));
 }

@@ -4,7 +4,7 @@ import { type Demand, demandOfAsk } from "../../index/asks/demand.js";
 import { eligibilityOf, findGangDemand, listSubgangDemands } from "../../index/asks/eligibility.js";
 import { hasAlternatives } from "../../index/asks/tree/subgang-demand.js";
 import type { ApplicationEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
-import { findUp } from "../../index/queues/find-up.js";
+import { contains, findUp } from "../../index/queues/find-up.js";
 import { candidatesOf, gangsUnderRepair } from "../../index/reservations/holder-candidates.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import type { LeafScan } from "../../index/reservations/reservations.js";
@@ -52,6 +52,21 @@ export function chooseHolder(
     if (plan !== undefined) return plan;
   }
   return next && scanLeaf(view, next.app.queue, next);
+}
+
+/**
+ * After a start, a demand that was denied nodes may lack quota or a slot instead, and can reserve
+ * that. So the leaves that share a bounded scope with the start are scanned again.
+ */
+export function rescanBeside({ scopes, partition }: ApplicationEntry): void {
+  const { scans } = partition.reservations;
+  for (const { path, max, maxApplications, isCluster } of scans.size > 0 ? scopes : []) {
+    const isBounded = (max !== null && !isCluster) || maxApplications > 0;
+    const queue = isBounded ? partition.queues.get(path) : undefined;
+    if (queue === undefined) continue;
+    for (const [leaf, { denied }] of scans)
+      if (denied !== null && contains(queue, leaf)) scans.delete(leaf);
+  }
 }
 
 /** False where it is known that no demand can get a reservation. */

@@ -29,12 +29,12 @@ export function reviewReservations(view: View, { reservations, root }: Partition
     if (!entry.row.isStale && isOutdated(view, entry)) reservations.invalidate(entry);
 }
 
-function isOutdated(view: View, { row, demand, nodes, scopes, app }: ReservationEntry): boolean {
-  const { ends, allocationCount, state } = app.partition;
+function isOutdated(view: View, entry: ReservationEntry): boolean {
+  const { row, demand, nodes, scopes, app } = entry;
+  const { ends, state } = app.partition;
   if (state === "Stopped" || findStopped(app.queue) !== undefined) return true;
   if (findGuaranteeShortage(app, demand.asks) !== undefined) return true;
-  if (row.limitsOnly && allocationCount > ends.limitedCount && isStarving(view, demand))
-    return true;
+  if (ignoresUnlimitedWork(view, entry)) return true;
   if (nodes.size === 0) {
     const short = findShortScopes(demand);
     if (waitsFor(short) !== row.waitsFor || eligibleNodes(view, demand).size === 0) return true;
@@ -47,6 +47,12 @@ function isOutdated(view: View, { row, demand, nodes, scopes, app }: Reservation
     ends.hasOverrun(row.plannedAt, view.now, isCharged) ||
     countRefused(view, demand, nodes) !== row.refused
   );
+}
+
+/** Whether a plan counted only on limits, although its holder may wait for other work by now. */
+function ignoresUnlimitedWork(view: View, { row, demand, app }: ReservationEntry): boolean {
+  const { ends, allocationCount } = app.partition;
+  return row.limitsOnly && allocationCount > ends.limitedCount && isStarving(view, demand);
 }
 
 /** A new plan for a stale reservation; undefined: it ends. */
@@ -90,19 +96,20 @@ export function expireReservation(view: View, app: ApplicationEntry): void {
 }
 
 /**
- * A start can change which slot or quota a holder lacks, and what its filter refuses. The next call
- * would see that, so the next step does too, and `maxSteps` changes nothing.
+ * A start can change which slot or quota a holder lacks, what its filter refuses, and whether any
+ * work has no limit. The next call would see that, so the next step does too, and `maxSteps`
+ * changes nothing.
  */
 export function reviewAfterStep(view: View, { reservations }: PartitionEntry): void {
   if (reservations.displaced.size > 0) {
     reservations.displaced.clear();
     reservations.restartScan();
   }
-  for (const entry of reservations.all)
-    if (
-      (entry.nodes.size === 0 || !nodeFilterOf(view, entry.demand.first).ignoresMembers) &&
-      !entry.row.isStale &&
-      isOutdated(view, entry)
-    )
+  for (const entry of reservations.all) {
+    if (entry.row.isStale) continue;
+    const mayDiffer =
+      entry.nodes.size === 0 || !nodeFilterOf(view, entry.demand.first).ignoresMembers;
+    if (mayDiffer ? isOutdated(view, entry) : ignoresUnlimitedWork(view, entry))
       reservations.invalidate(entry);
+  }
 }

@@ -40,6 +40,31 @@ test("a gang reserves as soon as a preemptor starts and so gets an expected end"
   expect(cluster.reservationOf("wide").startAt).toBe(cluster.now + hour);
 });
 
+test("a starving gang's plan counts on work without a limit from the start of that work", () => {
+  const cluster = new Cluster([...nodesOf(2, 8), ...nodesOf(1, 1)], { a: {}, b: {} });
+  cluster.gang("running", "b", [[1, 8]], { limit: 9 * hour });
+  cluster.gang("wide", "a", [[2, 8]], { limit: hour });
+  cluster.wait(hour);
+  expect(cluster.reservationOf("wide").limitsOnly).toBe(true);
+  cluster.gang("unlimited", "b", [[1, 1]]);
+  expect(cluster.running("unlimited")).toBe(1);
+  expect(cluster.reservationOf("wide").limitsOnly).toBe(false);
+});
+
+test("a gang that was denied nodes reserves its quota as soon as a start fills that", () => {
+  const queues = { a: { max: { gpu: 16 } }, b: {} };
+  const cluster = new Cluster(nodesOf(3, 8), queues);
+  cluster.gang("running", "b", [[2, 8]], { limit: 9 * hour });
+  cluster.gang("wide", "b", [[3, 8]], { limit: hour, priority: 5 });
+  cluster.together(() => {
+    cluster.gang("blocked", "a", [[2, 8]], { limit: 9 * hour });
+    cluster.gang("short", "a", [[1, 4]], { limit: hour });
+    cluster.gang("later", "a", [[1, 4]], { limit: 2 * hour });
+  });
+  expect([cluster.running("short"), cluster.running("later")]).toEqual([1, 0]);
+  expect(cluster.reservationOf("blocked")).toMatchObject({ waitsFor: "quota", startAt: hour });
+});
+
 describe("node reservations", () => {
   test("an ask that was refused the tightest node reserves the next once that is taken", () => {
     const cluster = zoned("x", "y");
