@@ -35,6 +35,8 @@ export function runCycle(view: View, maxSteps: number): boolean {
       if (weakensHolder) partition.waiting.notify("holder-weakened");
       // Node filters see a node's members, so a placement may change their result.
       if (isHostAsked) requeueFiltered(partition, membersOf(decision));
+      // The search for holders has passed over the demand while it was nominated.
+      if (decision.kind === "endNomination") partition.reservations.restartScan();
       if (!isStep(decision)) continue;
       steps += 1;
       partition.waiting.notify("step-taken");

@@ -65,6 +65,17 @@ test("a gang that was denied nodes reserves its quota as soon as a start fills t
   expect(cluster.reservationOf("blocked")).toMatchObject({ waitsFor: "quota", startAt: hour });
 });
 
+test("a gang reserves in the call in which it gives up on a victim that does not stop", () => {
+  const cluster = new Cluster(nodesOf(2, 8), { a: guaranteed(8), b: {}, c: guaranteed(8) });
+  cluster.gang("victim", "b", [[1, 8]], { limit: 9 * hour, stopsAfter: 9 * hour });
+  cluster.gang("other", "c", [[1, 8]], { limit: 5 * hour });
+  cluster.gang("preemptor", "a", [[1, 8]], { limit: hour });
+  cluster.wait(40 * second);
+  expect(claimOf(cluster, "preemptor")).toMatchObject({ kind: "preemption" });
+  while (claimOf(cluster, "preemptor") !== null) cluster.wait(cluster.wakeAt - cluster.now);
+  expect(cluster.reservationOf("preemptor")?.startAt).toBe(5 * hour);
+});
+
 describe("node reservations", () => {
   test("an ask that was refused the tightest node reserves the next once that is taken", () => {
     const cluster = zoned("x", "y");
