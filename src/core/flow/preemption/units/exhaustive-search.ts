@@ -1,7 +1,7 @@
 import { ascending } from "../../../base/order.js";
 import { type Demand, totalOf } from "../../../index/asks/demand.js";
 import { isLive } from "../../../index/asks/member-status.js";
-import type { MemberEntry } from "../../../index/entries.js";
+import type { MemberEntry, NodeEntry } from "../../../index/entries.js";
 import { fitsOn } from "../../../index/nodes/capacity.js";
 import { headroomAt } from "../../../index/queues/headroom.js";
 import { findFull } from "../../../ledger/shortages.js";
@@ -27,6 +27,8 @@ import { isMoved } from "./victim-unit.js";
  */
 export class ExhaustiveSearch {
   private setsLeft: number;
+  /** On how many nodes victims can be of use: one for each ask, unless more than space matters. */
+  private maxNodes = Number.POSITIVE_INFINITY;
 
   constructor(
     private readonly victims: VictimSet,
@@ -42,6 +44,7 @@ export class ExhaustiveSearch {
     const members = victims.isAnyProtected ? listFew(victims, maxCountedCandidates) : undefined;
     const useful = members && findUseful(victims, this.demand, members);
     if (useful === undefined || useful.length > maxExhaustiveCandidates) return false;
+    if (needsOnlySpace(victims, this.demand)) this.maxNodes = this.demand.asks.length;
     // Only the last victim may take a queue below its guarantee, so the largest come last.
     const { types } = victims.rules;
     const shares = new Map(
@@ -56,10 +59,11 @@ export class ExhaustiveSearch {
         ];
       }),
     );
-    return this.trySetsOf(useful.sort(ascending((member) => shares.get(member) ?? 0)));
+    return this.trySetsOf(useful.sort(ascending((member) => shares.get(member) ?? 0)), new Set());
   }
 
-  private trySetsOf(members: readonly MemberEntry[]): boolean {
+  /** @param used  the nodes of the single victims so far, all of which the demand has to use */
+  private trySetsOf(members: readonly MemberEntry[], used: ReadonlySet<NodeEntry | null>): boolean {
     const { victims, demand } = this;
     const tried = new Set<unknown>();
     const areAlike = isByCapacity(victims, demand);
@@ -77,8 +81,11 @@ export class ExhaustiveSearch {
       if (this.setsLeft-- <= 0) return false;
       const isFound = victims.transaction.attempt(() => {
         victims.evict(unit);
-        const rest = findUseful(victims, demand, members.slice(i + 1));
-        return rest !== undefined && (this.fits() || this.trySetsOf(rest));
+        const nodes = unit.members.length > 1 ? used : new Set(used).add(member.node);
+        const mayHelp = ({ node, app }: MemberEntry): boolean =>
+          nodes.size < this.maxNodes || nodes.has(node) || app.gangState?.hasVictimUnits === true;
+        const rest = findUseful(victims, demand, members.slice(i + 1).filter(mayHelp));
+        return rest !== undefined && (this.fits() || this.trySetsOf(rest, nodes));
       });
       if (isFound) return true;
     }
@@ -124,6 +131,17 @@ function isByCapacity({ view, rules }: VictimSet, demand: Demand): boolean {
     preemptionPredicate ||
     dependsOnNeighbours(view, demand)
   );
+}
+
+/** Whether no victim is needed for a quota or a guarantee, or to make another one legal. */
+function needsOnlySpace(victims: VictimSet, demand: Demand): boolean {
+  const { rules, transaction } = victims;
+  if (!isByCapacity(victims, demand) || rules.evictsForGuarantee || rules.fairShares?.isNested)
+    return false;
+  const lacksQuota = demand.app.scopes.some(
+    (scope) => !scope.isCluster && findFull([scope], demand.total) !== undefined,
+  );
+  return !lacksQuota && transaction.partition.root.surplusGangs.size === 0;
 }
 
 /**
