@@ -14,7 +14,7 @@ import { runTimeAgainst } from "../reservation/run-time.js";
 import type { Decision } from "./decision.js";
 import { blockAskClass, type Failure, isAtNodes, isFailure } from "./failure.js";
 import { findNodeToReserve } from "./find-node-to-reserve.js";
-import { shareFailure } from "./share-failure.js";
+import { shareFailure } from "./shortcuts/share-failure.js";
 import { tryAsk } from "./try-ask.js";
 import { tryDemand } from "./try-demand.js";
 import { blockSubgang, type SubgangFailures } from "./try-subgang.js";

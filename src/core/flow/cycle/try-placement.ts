@@ -12,7 +12,7 @@ import { BackfillChoice } from "./backfill-choice.js";
 import { type Decision, placedBy } from "./decision.js";
 import { GateWalk } from "./gate/gate-walk.js";
 import { ownersFirst } from "./owners-first.js";
-import { WokenClasses } from "./share-failure.js";
+import { WokenClasses } from "./shortcuts/share-failure.js";
 import { tryApplication } from "./try-application.js";
 import { tryAskClass } from "./try-ask-class.js";
 import { SubgangFailures } from "./try-subgang.js";

@@ -6,7 +6,11 @@ import type {
 } from "../../index/entries.js";
 import type { Divisions } from "../../ledger/entitlement/siblings.js";
 import type { View } from "../../ledger/view.js";
-import { mayHaveOtherRule, mayHaveRule, mayLeafReclaim } from "../preemption/possible-rules.js";
+import {
+  mayHaveOtherRule,
+  mayHaveRule,
+  mayLeafReclaim,
+} from "../preemption/shortcuts/possible-rules.js";
 import type { Decision } from "./decision.js";
 
 /** The round of retries that is due, if any, for those that a rule may allow. Source: C-154. */

@@ -14,9 +14,9 @@ import {
 } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import { costOrder, totalCost, type VictimCost } from "../../../policy/victim-order/unit-order.js";
+import { surveyPotential } from "../shortcuts/survey.js";
 import type { Offer } from "./node-offers.js";
 import { potentialOn } from "./potential.js";
-import { surveyPotential } from "./survey.js";
 import { oldestFirst } from "./victim-cost.js";
 import type { VictimSet } from "./victim-set.js";
 import type { VictimUnit } from "./victim-unit.js";

@@ -11,7 +11,7 @@ import { allowedDomains, cohortOf } from "../../planner/cohort.js";
 import { eligibleNodes } from "../../planner/feasibility.js";
 import { mayHold } from "../../planner/place-cohort.js";
 import { dependsOnNeighbours, findShortBound } from "../../planner/plan.js";
-import { areStillRefused, findRefusals } from "./filter-bound.js";
+import { areStillRefused, findRefusals } from "../shortcuts/filter-bound.js";
 import {
   maxCountedCandidates,
   maxExhaustiveCandidates,

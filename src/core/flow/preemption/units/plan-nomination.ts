@@ -13,7 +13,7 @@ import { conditionsKeyOf, dependsOnNeighbours, isPlan, planPlacement } from "../
 import { holdRemainder } from "../../planner/remainder.js";
 import { planPassing } from "../../reservation/guaranteed-passing.js";
 import type { NoEviction, NoVictims } from "../eviction.js";
-import { assumeReleases } from "./assume-releases.js";
+import { assumeReleases } from "../shortcuts/assume-releases.js";
 import { listAttempts } from "./attempts.js";
 import { maxStuckRounds, stuckWindowMs } from "./tuning.js";
 import { lowestPriorityOf, type VictimRules } from "./victim-rules.js";

@@ -4,8 +4,8 @@ import { isOpen } from "../../../index/nodes/node-index.js";
 import { type KeyedSum, slotsIn } from "../../../index/nodes/node-pool.js";
 import { type Amounts, addTo, newAmounts, type Sum } from "../../../model/resources/amounts.js";
 import type { VictimCost } from "../../../policy/victim-order/unit-order.js";
+import { surveyPotential } from "../shortcuts/survey.js";
 import type { Lead } from "./node-offers.js";
-import { surveyPotential } from "./survey.js";
 import { comparedNodes, maxUselessNodes } from "./tuning.js";
 import type { VictimSet } from "./victim-set.js";
 

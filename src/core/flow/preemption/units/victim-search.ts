@@ -31,11 +31,11 @@ import {
 } from "../../planner/plan.js";
 import { spreadRemainder } from "../../planner/remainder.js";
 import type { NoVictims } from "../eviction.js";
+import { isRuledOutBySurvey, isWorthSurveying } from "../shortcuts/survey.js";
 import { clearCohort, clearForMoved } from "./clear-cohort.js";
 import { ExhaustiveSearch, isHopeless } from "./exhaustive-search.js";
 import { hostApprovesAll } from "./host-approval.js";
 import { holdForMove, mayFitElsewhere, relocate } from "./relocation.js";
-import { isRuledOutBySurvey, isWorthSurveying } from "./survey.js";
 import {
   maxExhaustiveCandidates,
   maxReplannedUnits,

@@ -20,7 +20,7 @@ import type { View } from "../../../ledger/view.js";
 import { amountIn, emptySum, type Sum } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import { costOrder, penalties, type VictimCost } from "../../../policy/victim-order/unit-order.js";
-import { LikelyVictims } from "./likely-victims.js";
+import { LikelyVictims } from "../shortcuts/likely-victims.js";
 import { victimsIn } from "./list-victims.js";
 import { TreeVictims } from "./tree-victims.js";
 import { budgetWindow } from "./tuning.js";

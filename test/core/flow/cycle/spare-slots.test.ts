@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { SpareSlots } from "../../../../src/core/flow/reservation/spare-slots.js";
+import { SpareSlots } from "../../../../src/core/flow/cycle/shortcuts/spare-slots.js";
 import { openView } from "../../../../src/core/ledger/open-view.js";
 import { Cluster, hour } from "../../../batch/cluster.js";
 

@@ -1,7 +1,7 @@
 import type { QueueEntry } from "../../../index/entries.js";
 import type { ListedVictim, VictimList } from "../../../index/preemption/victim-list.js";
 import type { Sum } from "../../../model/resources/amounts.js";
-import type { VictimRules } from "./victim-rules.js";
+import type { VictimRules } from "../units/victim-rules.js";
 
 /**
  * The allocations that remain once the rules have refused whole sizes and priorities. A queue that

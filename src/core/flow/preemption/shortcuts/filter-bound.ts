@@ -9,7 +9,7 @@ import type { View } from "../../../ledger/view.js";
 import { nodeFilterOf } from "../../member/node-filter.js";
 import { Packing } from "../../planner/packing.js";
 import { dependsOnNeighbours, isPlan, planPlacement } from "../../planner/plan.js";
-import type { VictimSet } from "./victim-set.js";
+import type { VictimSet } from "../units/victim-set.js";
 
 /** Nodes that the host refuses for an ask. */
 interface Refusal {

@@ -10,8 +10,8 @@ import {
 import type { Reclaimable, Survey } from "../../../ledger/view.js";
 import { amountIn, type Sum } from "../../../model/resources/amounts.js";
 import { allowedDomains, cohortOf } from "../../planner/cohort.js";
-import { maxSmallCluster } from "./tuning.js";
-import type { VictimSet } from "./victim-set.js";
+import { maxSmallCluster } from "../units/tuning.js";
+import type { VictimSet } from "../units/victim-set.js";
 
 // A survey counts, for all nodes at once, how many members would fit if every candidate were
 // evicted. It reads only flat arrays, because visiting thousands of nodes misses the CPU's caches.

@@ -7,7 +7,7 @@ import type { View } from "../../../ledger/view.js";
 import { listOf } from "../../../model/resources/amounts.js";
 import { nodeFilterOf } from "../../member/node-filter.js";
 import { isUniform } from "../../planner/plan.js";
-import { maxDeferringAsks } from "./tuning.js";
+import { maxDeferringAsks } from "../units/tuning.js";
 
 /**
  * Makes a transaction show the awaited releases as complete, for the victim search of a demand.

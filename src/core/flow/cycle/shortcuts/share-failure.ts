@@ -1,24 +1,24 @@
-import type { AskClass } from "../../index/asks/ask-class.js";
-import type { Demand } from "../../index/asks/demand.js";
-import { demandOf } from "../../index/asks/eligibility.js";
-import type { PartitionEntry, QueueEntry } from "../../index/entries.js";
-import type { EqualDemands, GroupedClass } from "../../index/waiting/equal-demands.js";
-import { requeue } from "../../index/waiting/wait-list.js";
-import { findFull } from "../../ledger/shortages.js";
-import type { View } from "../../ledger/view.js";
-import { amountIn } from "../../model/resources/amounts.js";
-import { innermostCohort } from "../planner/cohort.js";
-import { listHolding } from "../planner/place-cohort.js";
-import { findShortBound } from "../planner/plan.js";
-import { leavesInOrder } from "../reservation/choose-holder.js";
-import { SpareSlots } from "../reservation/spare-slots.js";
+import type { AskClass } from "../../../index/asks/ask-class.js";
+import type { Demand } from "../../../index/asks/demand.js";
+import { demandOf } from "../../../index/asks/eligibility.js";
+import type { PartitionEntry, QueueEntry } from "../../../index/entries.js";
+import type { EqualDemands, GroupedClass } from "../../../index/waiting/equal-demands.js";
+import { requeue } from "../../../index/waiting/wait-list.js";
+import { findFull } from "../../../ledger/shortages.js";
+import type { View } from "../../../ledger/view.js";
+import { amountIn } from "../../../model/resources/amounts.js";
+import { innermostCohort } from "../../planner/cohort.js";
+import { listHolding } from "../../planner/place-cohort.js";
+import { findShortBound } from "../../planner/plan.js";
+import { leavesInOrder } from "../../reservation/choose-holder.js";
+import { type Failure, waitAt } from "../failure.js";
 import {
   BackfillCheck,
   blocksEveryLeaf,
   dependsOnlyOnKey,
   lacksSpareNodes,
 } from "./backfill-check.js";
-import { type Failure, waitAt } from "./failure.js";
+import { SpareSlots } from "./spare-slots.js";
 
 // A full cluster has the same few job shapes waiting in every queue. Whether one fits depends on
 // the nodes and on the reservations ahead of it, not on its queue. So the classes of all leaves

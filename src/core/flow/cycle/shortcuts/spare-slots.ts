@@ -1,7 +1,7 @@
-import type { NodeEntry } from "../../index/entries.js";
-import { slotsIn, slotsOn } from "../../index/nodes/node-pool.js";
-import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
-import { amountIn, type Sum } from "../../model/resources/amounts.js";
+import type { NodeEntry } from "../../../index/entries.js";
+import { slotsIn, slotsOn } from "../../../index/nodes/node-pool.js";
+import type { ReservationEntry } from "../../../index/reservations/reservation-entry.js";
+import { amountIn, type Sum } from "../../../model/resources/amounts.js";
 
 /** Upper bounds of how many members of a size, or of any larger one, can start now. */
 export interface SlotCount {

@@ -1,23 +1,23 @@
-import type { AskClass } from "../../index/asks/ask-class.js";
-import type { Demand } from "../../index/asks/demand.js";
-import { demandOf, needsNodesAtOnce } from "../../index/asks/eligibility.js";
-import type { AskSet } from "../../index/entries.js";
-import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
-import type { GroupedClass } from "../../index/waiting/equal-demands.js";
-import type { View } from "../../ledger/view.js";
-import type { Sum } from "../../model/resources/amounts.js";
-import { hasHostFilter } from "../member/node-filter.js";
-import { conditionsKeyOf, isPlan } from "../planner/plan.js";
+import type { AskClass } from "../../../index/asks/ask-class.js";
+import type { Demand } from "../../../index/asks/demand.js";
+import { demandOf, needsNodesAtOnce } from "../../../index/asks/eligibility.js";
+import type { AskSet } from "../../../index/entries.js";
+import type { ReservationEntry } from "../../../index/reservations/reservation-entry.js";
+import type { GroupedClass } from "../../../index/waiting/equal-demands.js";
+import type { View } from "../../../ledger/view.js";
+import type { Sum } from "../../../model/resources/amounts.js";
+import { hasHostFilter } from "../../member/node-filter.js";
+import { conditionsKeyOf, isPlan } from "../../planner/plan.js";
 import {
   blockingReservations,
   findReservedHeadroom,
   isDrainingFor,
   planAround,
   type Reserved,
-} from "../reservation/backfill.js";
-import { mayYieldToLeaf } from "../reservation/precedence.js";
-import { likelyRunTime, runTimeAgainst } from "../reservation/run-time.js";
-import type { Failure } from "./failure.js";
+} from "../../reservation/backfill.js";
+import { mayYieldToLeaf } from "../../reservation/precedence.js";
+import { likelyRunTime, runTimeAgainst } from "../../reservation/run-time.js";
+import type { Failure } from "../failure.js";
 
 /** Not so with held or nominated capacity, a required node, or members that fix a domain. */
 export function dependsOnlyOnKey({ app, asks, first, sizes, remainder }: Demand): boolean {

@@ -1,11 +1,11 @@
-import { hasAlternatives } from "../../index/asks/tree/subgang-demand.js";
-import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../index/entries.js";
-import { usesGangPreemption } from "../../index/preemption/preemptor-rules.js";
-import { findUp } from "../../index/queues/find-up.js";
-import { isBelowFairShare, mayReclaimFairShare } from "../../ledger/entitlement/fair-share.js";
-import { findGuarantor, isBelowGuarantee } from "../../ledger/entitlement/guarantees.js";
-import type { Divisions } from "../../ledger/entitlement/siblings.js";
-import { findPreemptingDemand } from "./preempting-demand.js";
+import { hasAlternatives } from "../../../index/asks/tree/subgang-demand.js";
+import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
+import { usesGangPreemption } from "../../../index/preemption/preemptor-rules.js";
+import { findUp } from "../../../index/queues/find-up.js";
+import { isBelowFairShare, mayReclaimFairShare } from "../../../ledger/entitlement/fair-share.js";
+import { findGuarantor, isBelowGuarantee } from "../../../ledger/entitlement/guarantees.js";
+import type { Divisions } from "../../../ledger/entitlement/siblings.js";
+import { findPreemptingDemand } from "../preempting-demand.js";
 
 /** False if `listAttempts` would be empty, which is much cheaper to see for many asks at once. */
 export function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
