@@ -14,6 +14,7 @@ import { fireTimers, nextDueAt } from "./flow/timers/fire-timers.js";
 import { cacheIndex } from "./index/index-cache.js";
 import { commit } from "./ledger/commit.js";
 import { openView } from "./ledger/open-view.js";
+import { allShortcuts, type Shortcuts } from "./ledger/shortcuts.js";
 import type { View } from "./ledger/view.js";
 import type { SchedulerState } from "./model/state.js";
 
@@ -46,11 +47,21 @@ export function advance(
   host: HostCallbacks = {},
 ): Advance {
   // `policyOf` fills in the flags that a submitted request may omit.
-  const call = input as Input;
+  return advanceWith(allShortcuts, state, input as Input, now, host);
+}
+
+/** `advance` with only some shortcuts, for tests. The package does not export it. */
+export function advanceWith(
+  shortcuts: Shortcuts,
+  state: SchedulerState,
+  call: Input,
+  now: Millis,
+  host: HostCallbacks,
+): Advance {
   checkArguments(state, call, now);
   const { requests = [], maxSteps = defaultMaxSteps, events: wantsEvents = false } = call;
 
-  const view = openView(state, host, wantsEvents);
+  const view = openView(state, host, wantsEvents, shortcuts);
   if (wantsEvents) noteBlocked(view);
   fireTimers(view, asDouble(now));
   applyRequests(view, requests);

@@ -1,5 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { featureOdds, generate } from "./generate.js";
+import { bisectShortcuts } from "./reference.js";
 import type { Scenario } from "./scenario.js";
 import { shrink } from "./shrink.js";
 import { simulate } from "./simulate.js";
@@ -55,7 +56,8 @@ function runOne(original: Scenario, options: Options): number {
   const checks = run(original, options.only).violations.map(({ check }) => check);
   const first = checks.slice(0, 1);
   const fails = (scenario: Scenario) => run(scenario, first).violations.length > 0;
-  const scenario = checks.length > 0 && options.shrink ? shrink(original, fails) : original;
+  const bisected = first[0] === "11-reference" ? bisectShortcuts(original, fails) : original;
+  const scenario = checks.length > 0 && options.shrink ? shrink(bisected, fails) : bisected;
   const { calls, violations } = run(scenario, first);
   console.log(renderTimeline(scenario, calls, violations[0]));
   if (checks.length !== 1) console.log(`Failed checks: ${checks.join(", ") || "none"}`);

@@ -1,5 +1,7 @@
 // All that the simulation uses of ganger. With `--build`, these imports go to another checkout.
 export { constraintsHost, joinHosts, podTags, sharedDevices } from "../../src/constraints/index.js";
+export { advanceWith } from "../../src/core/advance.js";
+export { allShortcuts } from "../../src/core/ledger/shortcuts.js";
 export { Scheduler } from "../../src/host/index.js";
 export {
   advance,

@@ -14,6 +14,8 @@ export interface Scenario {
   modern?: boolean;
   /** Too large for the checker: only promise 11 and the invariants are checked. */
   large?: boolean;
+  /** The shortcuts that the reference turns off. Default: all. */
+  shortcutsOff?: string[];
   evictions?: { perQueueAndMinute?: number; minimumRunMs?: number };
 }
 

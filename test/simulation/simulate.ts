@@ -3,6 +3,7 @@ import type { Effect, Request } from "../../src/index.js";
 import { Checker, type Violation } from "./checker/checker.js";
 import { compareCalls } from "./compare-calls.js";
 import { createState, obstacles } from "./product.js";
+import { Reference } from "./reference.js";
 import { replay } from "./replay.js";
 import { createHost, startOptions } from "./requests.js";
 import { endAt, type Scenario } from "./scenario.js";
@@ -36,6 +37,7 @@ export function simulate(scenario: Scenario): Outcome {
     if (scenario.large) return compareCalls(scenario, calls, checker);
     let state = createState(options);
     let wakeAt = Infinity;
+    const reference = new Reference(scenario, checker);
     for (
       let at = 0;
       at < endAt * 1000 && !checker.isLooping;
@@ -45,6 +47,7 @@ export function simulate(scenario: Scenario): Outcome {
       if (call.requests.length === 0 && at < wakeAt) continue;
       if (calls.push(call) > maxCalls) throw new Error("the scheduler never comes to rest");
       ({ state, wakeAt, effects: call.effects } = settle(state, call, host));
+      reference.compare(call, { state, wakeAt, effects: call.effects });
       if (call.requests.length + call.effects.length === 0) continue;
       checker.observe(call);
       if (asksForReasons) checker.observeReasons(obstacles(state, host));

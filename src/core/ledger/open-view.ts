@@ -8,6 +8,7 @@ import { profileTable } from "../model/profile/profiles.js";
 import { noResources } from "../model/resources/resources.js";
 import type { SchedulerState } from "../model/state.js";
 import { buildIndex } from "./build-index.js";
+import { allShortcuts, type Shortcuts } from "./shortcuts.js";
 import type { View } from "./view.js";
 
 /**
@@ -15,8 +16,13 @@ import type { View } from "./view.js";
  *
  * @param wantsEvents  whether to record events
  */
-export function openView(state: SchedulerState, host: HostCallbacks, wantsEvents = false): View {
-  const index = openIndex(state, host);
+export function openView(
+  state: SchedulerState,
+  host: HostCallbacks,
+  wantsEvents = false,
+  shortcuts: Shortcuts = allShortcuts,
+): View {
+  const index = openIndex(state, host, shortcuts);
   for (const partition of index.partitions) {
     partition.sites = null;
     partition.preemptionQueue.changes = null;
@@ -31,6 +37,7 @@ export function openView(state: SchedulerState, host: HostCallbacks, wantsEvents
     profile: state.profile,
     table: profileTable(state.profile),
     host,
+    shortcuts,
     state,
     now: state.now,
     sequence: state.sequence,
@@ -73,8 +80,12 @@ function noteIn(
   };
 }
 
-function openIndex(state: SchedulerState, { conditionsOf }: HostCallbacks): Index {
-  const known = takeIndex(state);
+function openIndex(
+  state: SchedulerState,
+  { conditionsOf }: HostCallbacks,
+  { keptIndex }: Shortcuts,
+): Index {
+  const known = keptIndex ? takeIndex(state) : undefined;
   const index = known === undefined || isStale(known, conditionsOf) ? buildIndex(state) : known;
   index.conditionsOf = conditionsOf ?? index.conditionsOf;
   return index;

@@ -26,6 +26,7 @@ import type { Profile, ProfileTable } from "../model/profile/profile.js";
 import type { TypeNames } from "../model/resources/amounts.js";
 import type { SchedulerState } from "../model/state.js";
 import type { Divisions } from "./entitlement/siblings.js";
+import type { Shortcuts } from "./shortcuts.js";
 
 /**
  * The working context of one `advance`: the index and the outputs so far. Timers, requests and
@@ -38,6 +39,7 @@ export interface View {
   readonly profile: Profile;
   readonly table: ProfileTable;
   readonly host: HostCallbacks;
+  readonly shortcuts: Shortcuts;
   /** The last committed state. */
   state: SchedulerState;
   now: Millis;
@@ -49,7 +51,7 @@ export interface View {
   /** For those sets of `eligibleNodes` that depend on affinity, the starts that outdate them. */
   eligibleUntil?: Map<ReadonlySet<NodeEntry>, RequeueHint>;
   /** Of the partition that last looked for victims in this call. */
-  duePreemptors?: DuePreemptors;
+  duePreemptors?: DuePreemptors | undefined;
   /** What the searches for victims share while they fail one after the other. */
   shared?: SharedSearches | undefined;
   /** A node filter of this call had `assign`. */

@@ -1,7 +1,7 @@
 import { groupBy } from "../../core/base/group-by.js";
 import { type Failure, isFailure } from "../../core/flow/cycle/failure.js";
+import { SubgangFailures } from "../../core/flow/cycle/shortcuts/subgang-failures.js";
 import { tryDemand } from "../../core/flow/cycle/try-demand.js";
-import { SubgangFailures } from "../../core/flow/cycle/try-subgang.js";
 import { hasHostFilter } from "../../core/flow/member/node-filter.js";
 import { type ChoiceOutcome, searchChoices } from "../../core/flow/planner/choose-groups.js";
 import { eligibleNodes, isInfeasible } from "../../core/flow/planner/feasibility.js";

@@ -7,8 +7,8 @@ import { shareOf } from "../../policy/node-order/packing.js";
 import { reservationsAhead } from "../reservation/precedence.js";
 import { likelyRunTime } from "../reservation/run-time.js";
 import type { Decision } from "./decision.js";
+import type { SubgangFailures } from "./shortcuts/subgang-failures.js";
 import { type Placeable, tryAskClass } from "./try-ask-class.js";
-import type { SubgangFailures } from "./try-subgang.js";
 
 /**
  * Chooses what a leaf starts next while reservations exist. An ask class may then offer an ask set

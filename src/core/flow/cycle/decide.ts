@@ -6,6 +6,7 @@ import { findExpiredGang } from "../preemption/units/degraded-gangs.js";
 import type { Decision } from "./decision.js";
 import { expireDeadlines } from "./expire-deadlines.js";
 import { reviewNominations } from "./review-nominations.js";
+import { dropCaches } from "./shortcuts/drop-caches.js";
 import { tryClaim } from "./try-claim.js";
 import { tryPreemption } from "./try-preemption.js";
 import { tryReplacement } from "./try-replacement.js";
@@ -30,6 +31,7 @@ export function decide(view: View, partition: PartitionEntry): Decision | undefi
   view.searchAgainAt = undefined;
   expireDeadlines(view, partition);
   reconcileGangs(view, partition);
+  dropCaches(view, partition);
   // Reindex even if there is nothing to do, so that removed applications are not retained.
   reindexMarked(partition);
   partition.waiting.requeue();

@@ -15,10 +15,11 @@ import type { View } from "../../ledger/view.js";
 import type { Decision } from "./decision.js";
 import { placedBy } from "./decision.js";
 import { isFailure } from "./failure.js";
+import { SubgangFailures } from "./shortcuts/subgang-failures.js";
 import { tryAsk } from "./try-ask.js";
 import type { Placeable } from "./try-ask-class.js";
 import { tryAskClass } from "./try-ask-class.js";
-import { SubgangFailures, tryChoiceWhere } from "./try-subgang.js";
+import { tryChoiceWhere } from "./try-subgang.js";
 import { walkQueues } from "./walk-queues.js";
 
 /**
@@ -37,7 +38,7 @@ export function ownersFirst(view: View, partition: PartitionEntry, next: Decisio
   if (placesFor(borrower).length > 0) return next;
   // Outside its own guarantor it is no borrower.
   const top = findGuarantor(borrower) ?? partition.root;
-  if (!hasOwnerBelow(top, borrower.app.queue)) return next;
+  if (view.shortcuts.ownerBelow && !hasOwnerBelow(top, borrower.app.queue)) return next;
   const owner = walkQueues(top, "placement", (leaf) =>
     branchOf(leaf, borrower.app.queue).some(hasUnusedGuarantee)
       ? tryOwners(view, leaf, borrower)

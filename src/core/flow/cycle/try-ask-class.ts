@@ -15,9 +15,10 @@ import type { Decision } from "./decision.js";
 import { blockAskClass, type Failure, isAtNodes, isFailure } from "./failure.js";
 import { findNodeToReserve } from "./find-node-to-reserve.js";
 import { shareFailure } from "./shortcuts/share-failure.js";
+import type { SubgangFailures } from "./shortcuts/subgang-failures.js";
 import { tryAsk } from "./try-ask.js";
 import { tryDemand } from "./try-demand.js";
-import { blockSubgang, type SubgangFailures } from "./try-subgang.js";
+import { blockSubgang } from "./try-subgang.js";
 
 /** An ask set that can be placed now. */
 export interface Placeable {
@@ -60,7 +61,8 @@ export function tryAskClass(
   }
   if (outcome === undefined) return undefined;
   if (!isFailure(outcome)) return { askSet, decision: outcome };
-  if (shareFailure(askClass, demandOf(askSet), outcome)) return undefined;
+  if (view.shortcuts.equalDemands && shareFailure(askClass, demandOf(askSet), outcome))
+    return undefined;
   blockAskClass(partition, askClass, outcome);
   const { mayReserve, shape } = must(askSet.asks.first, "an ask set in an ask class has an ask");
   if (mayReserve || (shape.requiredNode !== null && isAtNodes(outcome)))
@@ -103,6 +105,7 @@ function trySingle(view: View, ask: MemberEntry): Decision | Failure | undefined
   const { key } = filter;
   const isSorted = key === ask.conditions;
   const isKnownRefused =
+    view.shortcuts.knownRefused &&
     key !== undefined &&
     !isSorted &&
     ask.app.partition.reservations.all.length === 0 &&

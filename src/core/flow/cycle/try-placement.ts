@@ -13,9 +13,9 @@ import { type Decision, placedBy } from "./decision.js";
 import { GateWalk } from "./gate/gate-walk.js";
 import { ownersFirst } from "./owners-first.js";
 import { WokenClasses } from "./shortcuts/share-failure.js";
+import { SubgangFailures } from "./shortcuts/subgang-failures.js";
 import { tryApplication } from "./try-application.js";
 import { tryAskClass } from "./try-ask-class.js";
-import { SubgangFailures } from "./try-subgang.js";
 import { walkQueues } from "./walk-queues.js";
 
 /**

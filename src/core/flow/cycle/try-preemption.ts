@@ -26,6 +26,7 @@ export function tryPreemption(
   next?: Demand,
 ): Decision | undefined {
   const { preemptionQueue } = partition;
+  const { shortcuts } = view;
   preemptionQueue.recordChange(view.now);
   if (!preemptionQueue.hasDue(view.now)) return undefined;
   if (view.duePreemptors?.partition !== partition)
@@ -40,15 +41,20 @@ export function tryPreemption(
   };
   const due = view.duePreemptors.inOrder();
   for (const ask of next === undefined ? due : threatsTo(next, due)) {
-    view.shared = hasCapacitySetAside(ask.app) ? undefined : shared;
-    const eviction = mayHaveRule(ask, shared.divisions)
-      ? findVictims(view, ask, "forSet")
-      : "guarantee";
+    view.shared = shortcuts.sharedSearches && !hasCapacitySetAside(ask.app) ? shared : undefined;
+    const eviction =
+      !shortcuts.possibleRules || mayHaveRule(ask, shared.divisions)
+        ? findVictims(view, ask, "forSet")
+        : "guarantee";
     view.shared = undefined;
     if (typeof eviction === "string") {
       failed.push(ask);
       retriesUnprompted ||= eviction === "later";
-    } else if ("units" in eviction && !retriesUnprompted && failed.every(changesNothing)) {
+    } else if (
+      "units" in eviction &&
+      !retriesUnprompted &&
+      failed.every((each) => shortcuts.failuresWithNomination && changesNothing(each))
+    ) {
       return { kind: "nominate", nomination: eviction, failed };
     } else if (failed.length === 0 && !("units" in eviction)) return { kind: "preempt", eviction };
     else break;

@@ -18,7 +18,9 @@ export function tryRenewal(view: View, { reservations }: PartitionEntry): Decisi
     reservations.staleCount === 0 ? undefined : reservations.all.find(({ row }) => row.isStale);
   if (stale === undefined) return undefined;
   const start =
-    isFirstInOrder(stale) && !mayBeOutranked(view, stale) ? tryHolder(view, stale) : undefined;
+    view.shortcuts.holderFirst && isFirstInOrder(stale) && !mayBeOutranked(view, stale)
+      ? tryHolder(view, stale)
+      : undefined;
   if (start !== undefined) return start;
   const plan = renewReservation(view, stale);
   return plan === undefined
@@ -58,7 +60,7 @@ export function tryPlacementOrReservation(
   partition: PartitionEntry,
 ): Decision | undefined {
   const next = tryPlacement(view, partition) ?? tryGatedHolders(view, partition);
-  if (!mayAnyReserve(view, partition)) return next;
+  if (view.shortcuts.mayAnyReserve && !mayAnyReserve(view, partition)) return next;
   const demand = next && placedBy(next);
   if (next !== undefined && demand === undefined) return next;
   if (partition.waiting.refused.length > 0) {

@@ -1,6 +1,5 @@
 import type { AskClass } from "../../index/asks/ask-class.js";
 import { type Demand, nomineesOf } from "../../index/asks/demand.js";
-import type { GroupNode } from "../../index/asks/tree/group-node.js";
 import { hasAlternatives } from "../../index/asks/tree/subgang-demand.js";
 import type { PartitionEntry } from "../../index/entries.js";
 import { heldPlacesOf } from "../../ledger/held-places.js";
@@ -9,7 +8,6 @@ import { tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { searchChoices, type Trial } from "../planner/choose-groups.js";
 import { maxCostlyTrials, maxStartTrials } from "../planner/tuning.js";
-import { Twins } from "../planner/twins.js";
 import { findOwnReservation } from "../reservation/precedence.js";
 import type { Decision } from "./decision.js";
 import { blockAskClass, type Failure, isFailure, waitAt } from "./failure.js";
@@ -82,30 +80,6 @@ export function tryChoiceWhere(
     searchChoices(view, first, trial);
     return start;
   });
-}
-
-/** The failures of subgangs while nothing changes, so that equal siblings are tried only once. */
-export class SubgangFailures {
-  private byParent: Map<GroupNode, Map<string, NoChoice>> | undefined;
-
-  /** Like `tryAnyChoice`. */
-  tryStart(view: View, first: Demand): Decision | NoChoice {
-    const { app, subgang } = first;
-    if (subgang?.parent === undefined || findOwnReservation(first) !== undefined)
-      return tryAnyChoice(view, first);
-    const siblings = this.byParent?.get(subgang.parent);
-    const key = siblings && new Twins(view, app, subgang).key;
-    const outcome = siblings?.get(key ?? "") ?? tryAnyChoice(view, first);
-    if ("kind" in outcome || outcome.failures.some(isOwn)) return outcome;
-    const known = (siblings ?? new Map()).set(key ?? new Twins(view, app, subgang).key, outcome);
-    this.byParent = (this.byParent ?? new Map()).set(subgang.parent, known);
-    return outcome;
-  }
-}
-
-/** Whether a failure depends on more than what equal groups share. */
-function isOwn(failure: Failure): boolean {
-  return failure.at === "victims" || "isByTags" in failure;
 }
 
 /** Lets the class of a subgang wait until any of its failures may have ended. */

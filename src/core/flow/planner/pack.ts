@@ -56,7 +56,9 @@ export function packOnePerNode(packing: Packing, { asks, first }: Demand): Place
 export function packMixed(packing: Packing, { asks, sizes, total, key }: Demand): boolean {
   const { nodes } = packing.transaction;
   const describe = usableCapacityFor(sizes);
-  const failure = nodes.findFailure(key, describe);
+  const failure = packing.view.shortcuts.failedPackings
+    ? nodes.findFailure(key, describe)
+    : undefined;
   packing.isExhausted = failure?.isExhausted === true;
   if (failure !== undefined) return false;
   const largest = keyedSum(
@@ -126,6 +128,7 @@ function nodesToFill(packing: Packing, asks: readonly MemberEntry[]): NodeEntry[
   const filled: NodeEntry[] = [];
   const [first] = asks;
   if (
+    !packing.view.shortcuts.nodesToFill ||
     first === undefined ||
     asks.length === 1 ||
     packing.hasConditions ||

@@ -49,7 +49,10 @@ export function planPlacement(
   if (short !== undefined) return short;
   const { gangState } = demand.app;
   const packing = new Packing(view, transaction, options);
-  const direct = isPlain(view, demand, options) ? packOnePerNode(packing, demand) : undefined;
+  const direct =
+    view.shortcuts.onePerNode && isPlain(view, demand, options)
+      ? packOnePerNode(packing, demand)
+      : undefined;
   if (direct !== undefined)
     return direct.length === demand.asks.length ? direct : { at: "nodes", size: demand.first.size };
   const checkpoint = transaction.checkpoint();

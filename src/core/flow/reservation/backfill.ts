@@ -211,8 +211,9 @@ function findShortWithin(
   limitOn: (node: NodeEntry, size: Sum) => number,
 ): PlanFailure | undefined {
   const { app, asks, sizes, first } = demand;
-  if (sizes.length > 1 || app.gangState?.topologyKey || conditionsKeyOf(view, demand) !== "")
+  if (!view.shortcuts.shortWithin || sizes.length > 1 || app.gangState?.topologyKey)
     return undefined;
+  if (conditionsKeyOf(view, demand) !== "") return undefined;
   const { size } = first;
   let missing = asks.length;
   const last = app.partition.nodeIndex.firstFit(size, (node) => {

@@ -43,7 +43,7 @@ export function chooseHolder(
   reservations.isScanOutdated ||= next !== undefined;
   const repair = chooseRepair(view, partition, next);
   if (repair !== undefined || (next !== undefined && isRepair(next))) return repair;
-  const holder = findHolderOfAllNodes(view, partition);
+  const holder = view.shortcuts.leavesBehindHolder && findHolderOfAllNodes(view, partition);
   let searched = 0;
   for (const leaf of leavesInOrder(root)) {
     if (leaf === next?.app.queue || (++searched > maxLeaves && root.reservations.length > 0)) break;
@@ -227,7 +227,8 @@ function consider(view: View, demand: Demand, scan: LeafScan): ReservationPlan |
   const conditions =
     own !== undefined || app.gangState?.live ? undefined : conditionsKeyOf(view, demand);
   const kind = `${demand.key} ${starving} ${app.limitKey} ${conditions ?? app.submission.id}`;
-  const plan = scan.denied?.get(kind) ?? planReservation(view, demand);
+  const known = view.shortcuts.deniedKinds ? scan.denied?.get(kind) : undefined;
+  const plan = known ?? planReservation(view, demand);
   if (typeof plan === "number") return plan;
   if (typeof plan !== "string") return own === undefined || plan.row.nodes.length > 0 ? plan : 0;
   const cost =

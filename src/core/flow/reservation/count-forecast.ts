@@ -70,7 +70,7 @@ export class CountForecast {
     const { length: count } = demand.asks;
     const domains = only === undefined ? this.domains : [only];
     // A renewal usually keeps or improves its start time, and that bound spares most nodes a visit.
-    const { reservation } = demand.app;
+    const reservation = view.shortcuts.renewalBound ? demand.app.reservation : null;
     const best =
       (reservation && this.findBest(domains, reservation.startAt)) ??
       this.findBest(domains, Number.POSITIVE_INFINITY);

@@ -241,7 +241,8 @@ class ReservationPlanner {
       return isPlain ? `${horizon.timeoutMs} ${queue.path} ${limitKey} ${scope}` : undefined;
     };
     // The key of a demand can be very long, so it is not copied into another string.
-    const known = failed.size > 0 ? failed.get(demand.key) : undefined;
+    const known =
+      view.shortcuts.unplannable && failed.size > 0 ? failed.get(demand.key) : undefined;
     if (known?.has(keyOf() ?? "")) return undefined;
     const found = forecast();
     const isFull = failed.size + (known?.size ?? 0) >= maxUnplannable;

@@ -22,7 +22,8 @@ export function assumeReleases(
 ): void {
   const { partition } = transaction;
   if (partition.ends.releasing.size === 0) return;
-  if (!mayDefer || demand.remainder !== undefined || !isPlacedByFirstFit(view, demand)) {
+  const defers = mayDefer && view.shortcuts.deferredReleases;
+  if (!defers || demand.remainder !== undefined || !isPlacedByFirstFit(view, demand)) {
     for (const member of partition.ends.awaitedAt(view.now)) transaction.evict(member);
     return;
   }

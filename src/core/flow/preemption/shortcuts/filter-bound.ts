@@ -27,7 +27,7 @@ export function findRefusals(
   demand: Demand,
   gone: readonly MemberEntry[],
 ): Refusal[] | undefined {
-  if (!dependsOnNeighbours(view, demand)) return undefined;
+  if (!view.shortcuts.filterBound || !dependsOnNeighbours(view, demand)) return undefined;
   const asks = new Packing(view, transaction).shapesOf(demand.asks).map(({ first }) => first);
   if (asks.some((ask) => gone.some(nodeFilterOf(view, ask).requeueHint))) return undefined;
   const plan = planPlacement(view, transaction, demand);

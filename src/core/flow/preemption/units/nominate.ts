@@ -111,7 +111,13 @@ export function planNominated(
   const isPartial = planned.length < asks.length;
   const awaitsOwn = (): boolean =>
     planned.some(({ ask, node }) => awaitsAny(ask.claim?.releases) || awaitsAny(node.members));
-  if (isGang && !isPartial && lacksSlots(demand, planned) && awaitsOwn())
+  if (
+    view.shortcuts.nomineeSlots &&
+    isGang &&
+    !isPartial &&
+    lacksSlots(demand, planned) &&
+    awaitsOwn()
+  )
     return { at: "victims", on: "capacity" };
   return tentatively(app.partition, (transaction) => {
     transaction.liftNominations(asks);
@@ -151,10 +157,11 @@ export function planNominated(
 
 /** Whether counting shows, without a transaction, that a nominated gang does not fit yet. */
 function lacksSlots(
+  { shortcuts }: View,
   { app, sizes, first, remainder }: Demand,
   planned: readonly Placement[],
 ): boolean {
-  if (sizes.length > 1 || remainder !== undefined) return false;
+  if (!shortcuts.nomineeSlots || sizes.length > 1 || remainder !== undefined) return false;
   const { size } = first;
   let missing = planned.length;
   for (const [node, { length }] of groupBy(planned, ({ node }) => node)) {

@@ -122,8 +122,9 @@ export class VictimSearch {
   private complete(): boolean {
     if (this.fits()) return true;
     const { victims, demand } = this;
-    if (isWorthSurveying(victims) && isRuledOutBySurvey(victims, demand)) return false;
-    if (isHopeless(victims, demand)) return false;
+    const { survey, hopeless } = victims.view.shortcuts;
+    if (survey && isWorthSurveying(victims) && isRuledOutBySurvey(victims, demand)) return false;
+    if (hopeless && isHopeless(victims, demand)) return false;
     const clear = (): boolean => this.transaction.attempt(() => this.clearNodes());
     return (
       (victims.rules.moves !== undefined && victims.only(mayFitElsewhere, clear)) ||

@@ -58,7 +58,7 @@ export class VictimSet {
     rules.fairShares?.forgetAnswers();
     this.trees = new TreeVictims(view.now, (member) => this.isCandidate(member));
     this.likely = new LikelyVictims(
-      rules,
+      view.shortcuts.likelyVictims ? rules : { ...rules, refusesSize: undefined },
       (leaf) => victimsIn(transaction.partition, leaf, view.now),
       () => {
         this.isAnyProtected = true;

@@ -1,0 +1,75 @@
+// A shortcut saves work and never changes a result. Most repeat a rule in a cheaper form, so a
+// change to that rule can outdate them. With all of them off, `advance` is the reference mode, and
+// the simulation test demands the same effects, reservations and `wakeAt` from both. A new shortcut
+// gets a name here and a guard: `if (view.shortcuts.hopeless && isHopeless(...)) return false`.
+
+/** Every shortcut, turned on. Each comment names the rule that it repeats. */
+export const allShortcuts = {
+  /** The index passes from call to call. Repeats `buildIndex`. */
+  keptIndex: true,
+
+  /** A blocked class is not tried until an event may help it. Repeats every cause of failure. */
+  waitLists: true,
+  /** One check answers for equal demands of all leaves. Repeats `planAround` and `yieldsTo`. */
+  equalDemands: true,
+  /** An ask joins the waiting class of its node filter untried. Repeats `tryAsk`. */
+  knownRefused: true,
+  /** Equal sibling subgangs are tried once. Repeats `tryAnyChoice`. */
+  equalSubgangs: true,
+  /** A stale holder that is first in order starts without a renewal. Repeats the start order. */
+  holderFirst: true,
+  /** No owner is searched for where no guarantee is unused. Repeats `outranksByGuarantee`. */
+  ownerBelow: true,
+
+  /** Equal members that each fill a node are placed in one pass. Repeats `pack`. */
+  onePerNode: true,
+  /** Bin packing finds all its nodes in one pass. Repeats `Packing.pick`. */
+  nodesToFill: true,
+  /** A failed packing holds while usable capacity is unchanged. Repeats `searchPlacement`. */
+  failedPackings: true,
+  /** Eligible nodes are kept until a start may change them. Repeats the host's requeue hints. */
+  eligibleNodes: true,
+
+  /** The search for holders resumes where it stopped. Repeats `consider`. */
+  resumedScan: true,
+  /** No holder is searched for without limits or starving jobs. Repeats `mayReserveYet`. */
+  mayAnyReserve: true,
+  /** Leaves behind a holder of all nodes are not searched. Repeats `isBehindLastHolder`. */
+  leavesBehindHolder: true,
+  /** Equal demands of a leaf are denied a reservation once. Repeats `planReservation`. */
+  deniedKinds: true,
+  /** A forecast without a start time is not made again. Repeats `expectedEndOf`. */
+  unplannable: true,
+  /** Forecasts of free capacity are updated node by node. Repeats `expectedEndOf`. */
+  keptForecasts: true,
+  /** A renewal first looks no later than its old start time. Repeats `CountForecast.findBest`. */
+  renewalBound: true,
+  /** Counting rules out most backfill. Repeats `planPlacement` under a limit per node. */
+  shortWithin: true,
+
+  /** Due preemptors stay sorted from step to step. Repeats the order of queues and asks. */
+  duePreemptors: true,
+  /** A preemptor that no rule allows anything does not search. Repeats `listAttempts`. */
+  possibleRules: true,
+  /** Failed searches share results with the next. Repeats all that `planNomination` reads. */
+  sharedSearches: true,
+  /** Failed searches are recorded with the next nomination. Repeats `postponeSearch`. */
+  failuresWithNomination: true,
+  /** The allocations of a leaf stay sorted by cost. Repeats `baseCostOf`. */
+  victimLists: true,
+  /** Sizes that the rules refuse are passed over. Repeats `VictimRules.ruleFor`. */
+  likelyVictims: true,
+  /** Slots are counted on all nodes before a search. Repeats `ruleFor` and the planner. */
+  survey: true,
+  /** A demand that would not fit without any candidate does not search. Repeats the same. */
+  hopeless: true,
+  /** That bound also asks the host's filters. Repeats the planner. */
+  filterBound: true,
+  /** Awaited releases are applied only to the nodes that are read. Repeats `Transaction.evict`. */
+  deferredReleases: true,
+  /** Counting shows that a nominated gang does not fit yet. Repeats `planNominated`. */
+  nomineeSlots: true,
+};
+
+/** Which shortcuts one call takes. */
+export type Shortcuts = Readonly<typeof allShortcuts>;
