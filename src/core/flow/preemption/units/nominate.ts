@@ -111,13 +111,7 @@ export function planNominated(
   const isPartial = planned.length < asks.length;
   const awaitsOwn = (): boolean =>
     planned.some(({ ask, node }) => awaitsAny(ask.claim?.releases) || awaitsAny(node.members));
-  if (
-    view.shortcuts.nomineeSlots &&
-    isGang &&
-    !isPartial &&
-    lacksSlots(demand, planned) &&
-    awaitsOwn()
-  )
+  if (isGang && !isPartial && lacksSlots(view, demand, planned) && awaitsOwn())
     return { at: "victims", on: "capacity" };
   return tentatively(app.partition, (transaction) => {
     transaction.liftNominations(asks);
