@@ -143,17 +143,14 @@ describeBothForms("B-30 to B-33 backfill", (clusterOf) => {
     ]);
   });
 
-  test.each([
-    [2, 1],
-    [3, 0],
-  ])("after %i days a wide holder admits %i jobs with a long limit", (days, count) => {
+  test.each([2, 3])("after %i days a wide holder still leaves its spare node", (days) => {
     const cluster = clusterOf(nodesOf(4, 8));
     cluster.gang("busy", "a", [[2, 8]], lasting(4 * day));
     cluster.gang("g", "a", [[3, 8]], lasting(hour));
     cluster.wait(days * day);
     cluster.gang("long", "a", [[1, 8]], lasting(2 * hour));
     cluster.gang("short", "a", [[1, 8]], lasting(hour));
-    expect([cluster.running("long"), cluster.running("short")]).toEqual([count, 1]);
+    expect([cluster.running("long"), cluster.running("short")]).toEqual([1, 1]);
   });
 
   test("work is backfilled into reserved headroom", () => {

@@ -4,11 +4,7 @@ import type { Millis } from "../../core/base/time.js";
 import { isFailure } from "../../core/flow/cycle/failure.js";
 import { tryDemand } from "../../core/flow/cycle/try-demand.js";
 import { eligibleNodes, isInfeasible } from "../../core/flow/planner/feasibility.js";
-import {
-  blockingReservations,
-  isDrainingFor,
-  type Reserved,
-} from "../../core/flow/reservation/backfill.js";
+import { blockingReservations, type Reserved } from "../../core/flow/reservation/backfill.js";
 import { forecastNodes } from "../../core/flow/reservation/forecast.js";
 import { horizonFor, isStarving } from "../../core/flow/reservation/run-time.js";
 import type { Demand } from "../../core/index/asks/demand.js";
@@ -24,7 +20,6 @@ import { findShortScopes } from "../../core/ledger/shortages.js";
 import type { View } from "../../core/ledger/view.js";
 import type { MemberName } from "../../core/model/application/claim.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
-import { shortLimitMs } from "../../core/model/profile/reservation-times.js";
 import { amountIn } from "../../core/model/resources/amounts.js";
 
 const maxNamed = 10;
@@ -78,10 +73,9 @@ export function describeReserved(
   const backfill = optional("backfillUntil", findBackfillEnd(view, demand));
   if (scope !== null)
     return { kind: "kept-for-gang", at: accountName(scope), applicationID, ...backfill };
-  const held = isDrainingFor(view, reservation, demand)
-    ? eligibleNodes(view, reservation.demand)
-    : reservation.nodes.keys();
-  const usable = [...held].filter((node) => demand.bounds.some(({ size }) => fitsOn(node, size)));
+  const usable = [...reservation.nodes.keys()].filter((node) =>
+    demand.bounds.some(({ size }) => fitsOn(node, size)),
+  );
   return { kind: "kept-for-others", nodes: usable.length, applicationID, ...backfill };
 }
 
@@ -89,14 +83,10 @@ export function describeReserved(
 function findBackfillEnd(view: View, demand: Demand): Millis | undefined {
   if (!view.profile.choices.backfill) return undefined;
   const blocking = blockingReservations(view, demand);
-  const end = blocking.find(({ startAt }) => {
+  return blocking.find(({ startAt }) => {
     const earlier = blocking.filter((other) => other.startAt < startAt);
     return startAt > view.now && !isFailure(tryDemand(view, demand, earlier));
   })?.startAt;
-  const isDraining = blocking.some((entry) => isDrainingFor(view, entry, demand));
-  return end !== undefined && isDraining
-    ? Math.min(end, view.now + shortLimitMs(view.profile.timing))
-    : end;
 }
 
 /** Equal for demands that the same reservations may block. */

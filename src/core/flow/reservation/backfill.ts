@@ -2,7 +2,6 @@ import { groupBy } from "../../base/group-by.js";
 import { optional } from "../../base/optional.js";
 import { compare } from "../../base/order.js";
 import { type Demand, totalOf } from "../../index/asks/demand.js";
-import { hasShortLimit } from "../../index/asks/eligibility.js";
 import type { NodeEntry, QuotaScope } from "../../index/entries.js";
 import { slotsIn, slotsOn } from "../../index/nodes/node-pool.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
@@ -10,7 +9,6 @@ import { neverRequeue, type RequeueHint } from "../../index/waiting/wait-list.js
 import { takesLastSlot } from "../../ledger/shortages.js";
 import { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
-import { drainAfterMs } from "../../model/profile/reservation-times.js";
 import { amountIn, type Sum } from "../../model/resources/amounts.js";
 import { eligibleNodes } from "../planner/feasibility.js";
 import type { Placement } from "../planner/packing.js";
@@ -45,30 +43,7 @@ export function blockingReservations(view: View, demand: Demand): readonly Reser
   const ahead = reservationsAhead(demand);
   return ahead.length === 0
     ? ahead
-    : ahead.filter(
-        (entry) =>
-          view.now + runTimeAgainst(view, entry)(demand) > entry.startAt ||
-          isDrainingFor(view, entry, demand),
-      );
-}
-
-/**
- * Whether a holder admits a demand on none of the nodes that it could use itself. That is so for a
- * gang that needs half of them, has waited for three timeouts and will start within three more:
- * backfilled work may overrun, and the next wide gang would wait for it in turn (decision 47).
- */
-export function isDrainingFor(
-  view: View,
-  { demand: holder, nodes, row, startAt }: ReservationEntry,
-  demand: Demand,
-): boolean {
-  const { timing, choices } = view.profile;
-  const spanMs = drainAfterMs(timing);
-  if (view.now - holder.createdAt < spanMs || startAt - view.now > spanMs) return false;
-  if (!choices.backfill || !row.isFirm || !holder.isGang || nodes.size === 0) return false;
-  if (hasShortLimit(demand.app) || findOwnReservation(demand) !== undefined) return false;
-  const competes = holder.total.types.every((type) => demand.total.types.includes(type));
-  return competes && 2 * nodes.size >= eligibleNodes(view, holder).size;
+    : ahead.filter((entry) => view.now + runTimeAgainst(view, entry)(demand) > entry.startAt);
 }
 
 /** The first reservation whose headroom or application slot a demand would take. */
@@ -137,17 +112,13 @@ function planInSpareCapacity(
   const failure =
     findShortBound(transaction.nodes, demand) ?? findReservedHeadroom(demand, blocking);
   if (failure !== undefined) return failure;
-  const draining = blocking.find((entry) => isDrainingFor(view, entry, demand));
-  const closed = draining && eligibleNodes(view, draining.demand);
-  if (draining && closed?.size === demand.app.partition.nodes.size)
-    return { at: "reserved", reservation: draining, scope: null };
   const met = new Set<ReservationEntry>();
   const limitOn = (node: NodeEntry, size: Sum): number => {
     if (excluded.has(node)) return 0;
-    const holder = closed?.has(node) ? draining : blocking.find(({ nodes }) => nodes.has(node));
+    const holder = blocking.find(({ nodes }) => nodes.has(node));
     if (holder === undefined) return Number.POSITIVE_INFINITY;
     met.add(holder);
-    return holder === draining ? 0 : holder.spareSlotsOn(node, size);
+    return holder.spareSlotsOn(node, size);
   };
   const plan =
     findShortWithin(view, demand, limitOn) ?? planPlacement(view, transaction, demand, { limitOn });
@@ -159,7 +130,7 @@ function planInSpareCapacity(
     scope: null,
     ...optional("requeueHint", plan.at === "host" ? plan.requeueHint : undefined),
   };
-  if (draining || blocking.every(({ row }) => row.spare === 0)) return blocked;
+  if (blocking.every(({ row }) => row.spare === 0)) return blocked;
   const free = planPlacement(view, transaction, demand, {
     limitOn: limitTo(outside(excluded.size > 0 ? [excluded] : [])),
   });

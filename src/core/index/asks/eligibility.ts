@@ -1,6 +1,5 @@
 import { must } from "../../base/fail.js";
 import type { Reservation } from "../../model/partition/reservation.js";
-import { shortLimitMs } from "../../model/profile/reservation-times.js";
 import type { ApplicationEntry, AskSet, GroupEntry, MemberEntry } from "../entries.js";
 import { type Demand, demandOfAsk } from "./demand.js";
 import type { GroupTree } from "./tree/group-tree.js";
@@ -85,7 +84,6 @@ export function eligibilityFlagsOf(app: ApplicationEntry): number {
     (app.held === null ? 0 : 4096 * app.submission.sequence) +
     2048 * Number(isRestarting(app)) +
     1024 * Number(app.sharesSlot) +
-    512 * Number(hasShortLimit(app)) +
     256 * Number(app.gangState?.isBelowMinimum === true)
   );
 }
@@ -222,14 +220,6 @@ export function confinedKey(ask: Pick<MemberEntry, "app" | "shape"> | undefined)
 export function findUngatedGang({ app, askSet }: MemberEntry): Demand | undefined {
   const isWaiting = askSet !== null && eligibilityOf(askSet) === "gang" && !usesStartGate(app);
   return isWaiting ? gangDemandOf(askSet) : undefined;
-}
-
-/** Whether an application may still be backfilled while nodes drain for a wide gang. */
-export function hasShortLimit({
-  submission: { runTimeLimitMs },
-  partition,
-}: ApplicationEntry): boolean {
-  return runTimeLimitMs !== undefined && runTimeLimitMs <= shortLimitMs(partition.profile.timing);
 }
 
 /**

@@ -25,13 +25,3 @@ export function predictionCapMs({ gangClaimTimeoutMs }: Timing): Millis {
 export function trustMs({ gangClaimTimeoutMs }: Timing, basis: "assumed" | "predicted"): Millis {
   return (basis === "assumed" ? 1 : 7) * gangClaimTimeoutMs;
 }
-
-/** Nodes drain for a wide gang that has waited three days, and will start within three more. */
-export function drainAfterMs({ gangClaimTimeoutMs }: Timing): Millis {
-  return 3 * gangClaimTimeoutMs;
-}
-
-/** The longest limit with which a job is still backfilled on draining nodes: an hour. */
-export function shortLimitMs({ gangClaimTimeoutMs }: Timing): Millis {
-  return Math.floor(gangClaimTimeoutMs / 24);
-}

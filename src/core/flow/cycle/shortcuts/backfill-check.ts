@@ -11,7 +11,6 @@ import { conditionsKeyOf, isPlan } from "../../planner/plan.js";
 import {
   blockingReservations,
   findReservedHeadroom,
-  isDrainingFor,
   planAround,
   type Reserved,
 } from "../../reservation/backfill.js";
@@ -85,9 +84,8 @@ export class BackfillCheck {
     if (demand.key !== this.key || !dependsOnlyOnKey(demand)) return false;
     const blocking = blockingReservations(view, demand);
     const isOrdinary = (entry: ReservationEntry): boolean =>
-      !isDrainingFor(view, entry, demand) &&
-      (askSets.size === 1 ||
-        askSets.findAtMost(runTimeAgainst(view, entry), entry.startAt - view.now) === undefined);
+      askSets.size === 1 ||
+      askSets.findAtMost(runTimeAgainst(view, entry), entry.startAt - view.now) === undefined;
     if (blocking.length === 0 || !blocking.every(isOrdinary)) return false;
     if (this.holder !== undefined && blocking.includes(this.holder)) return true;
     if (findReservedHeadroom(demand, blocking) || conditionsKeyOf(view, demand) !== "")
