@@ -5,17 +5,16 @@ import { candidatesOf } from "../../index/reservations/holder-candidates.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import type { View } from "../../ledger/view.js";
 import { chooseHolder, leavesInOrder, mayAnyReserve } from "../reservation/choose-holder.js";
-import { renewReservation } from "../reservation/renew.js";
+import { findStale, renewReservation } from "../reservation/renew.js";
 import { type Decision, placedBy } from "./decision.js";
 import { isFailure } from "./failure.js";
 import { GangAdmission } from "./gate/gang-admission.js";
 import { tryDemand } from "./try-demand.js";
 import { tryPlacement } from "./try-placement.js";
 
-/** Plans the oldest stale reservation again, so that placements are checked against valid ones. */
-export function tryRenewal(view: View, { reservations }: PartitionEntry): Decision | undefined {
-  const stale =
-    reservations.staleCount === 0 ? undefined : reservations.all.find(({ row }) => row.isStale);
+/** Plans a stale reservation again, so that placements are checked against valid ones. */
+export function tryRenewal(view: View, partition: PartitionEntry): Decision | undefined {
+  const stale = findStale(partition);
   if (stale === undefined) return undefined;
   const start =
     view.shortcuts.holderFirst && isFirstInOrder(stale) && !mayBeOutranked(view, stale)

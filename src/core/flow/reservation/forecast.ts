@@ -15,7 +15,7 @@ import { allowedDomains, innermostCohort } from "../planner/cohort.js";
 import { eligibleNodes } from "../planner/feasibility.js";
 import type { Placement } from "../planner/packing.js";
 import { mayHold } from "../planner/place-cohort.js";
-import { isPlan, planPlacement } from "../planner/plan.js";
+import { dependsOnNeighbours, isPlan, planPlacement } from "../planner/plan.js";
 import { CountForecast, emptiestFirst, limitTo } from "./count-forecast.js";
 import { Timeline } from "./timeline.js";
 import { maxGuessedDomains } from "./tuning.js";
@@ -167,8 +167,13 @@ export function canRelocate(
   placements: readonly Placement[],
 ): boolean {
   const others = entry.app.partition.root.reservations.filter((other) => other !== entry);
-  // Other holders may move first, so it counts on no new node that they could use.
-  const contested = others.flatMap(({ nodes, demand }) => [nodes, eligibleNodes(view, demand)]);
+  // The holder that loses a node is planned again first (`findStale`). If several may have to
+  // move, any could be first, so it counts on no new node that the others could use.
+  const contested = others.flatMap(({ nodes, demand }) =>
+    placements.some(({ node }) => nodes.has(node)) || dependsOnNeighbours(view, entry.demand)
+      ? [nodes, eligibleNodes(view, demand)]
+      : [nodes],
+  );
   return tentatively(entry.app.partition, (transaction) => {
     transaction.reopenClaimedNodes();
     for (const { ask, node } of placements) transaction.allocate(ask, node);

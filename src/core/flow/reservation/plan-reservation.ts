@@ -128,55 +128,43 @@ class ReservationPlanner {
     );
   }
 
-  /** Behind other holders, it can reserve only among the nodes that are of no use to them. */
+  /**
+   * A holder may use any node that no other holder has. It gets none if it is second in line: the
+   * holders ahead of it could use every node that it could.
+   */
   private planNodes(): ReservationPlan | NoReservation {
-    const { view, demand, horizon } = this;
-    if (this.own === undefined && findReservedHeadroom(demand, reservationsAhead(demand))?.scope)
+    const { view, demand, own } = this;
+    if (own === undefined && findReservedHeadroom(demand, reservationsAhead(demand))?.scope)
       return "quota-taken";
     const rivals = this.rivalsForNodes();
     const ahead = rivals.filter((rival) => this.isBehind(rival, false));
-    // A holder of nodes may move to any that no other holds, so that it keeps its start time.
-    const taken = this.own?.nodes.size
-      ? []
-      : ahead.map((rival) => eligibleNodes(view, rival.demand));
-    if (
-      taken.length > 0 &&
-      isCovered(eligibleNodes(view, demand), taken, demand.app.partition.nodes.size)
-    )
-      return "nodes-taken";
-
-    const forecast = this.remembering(this.describeExcluded(ahead), () =>
-      this.hasEligibleNodes() || this.own !== undefined || this.mayBeRefusedForNeighbours()
-        ? forecastNodes(
-            view,
-            demand,
-            horizon,
-            outside([...taken, ...ahead.map(({ nodes }) => nodes)]),
-          )
-        : undefined,
+    const aheadOf = ahead.map((rival) => rival.demand);
+    if (!own?.nodes.size && isSecondInLine(view, demand, aheadOf)) return "nodes-taken";
+    const earliest = this.forecastBeside(ahead);
+    if (earliest === undefined) return ahead.length > 0 ? "nodes-taken" : "no-start-time";
+    // A later holder that is not second in line loses its nodes only if that gains time.
+    const staying = rivals.filter(
+      (rival) => ahead.includes(rival) || !isSecondInLine(view, rival.demand, [demand]),
     );
-    if (forecast === undefined) return ahead.length > 0 ? "nodes-taken" : "no-start-time";
-    const competes = ({ nodes }: ReservationEntry): boolean => {
-      const eligible = eligibleNodes(view, demand);
-      return (
-        [...nodes.keys()].some((node) => eligible.has(node)) ||
-        forecast.placements.some(({ node }) => nodes.has(node))
-      );
-    };
+    const other = staying.some((rival) => overlaps(earliest, rival))
+      ? this.forecastBeside(staying)
+      : undefined;
+    const forecast = other !== undefined && other.startAt <= earliest.startAt ? other : earliest;
     const bounded = demand.app.scopes.filter(({ max, isCluster }) => max !== null && !isCluster);
     return this.finish(
       forecast,
       bounded,
-      rivals.filter((rival) => !ahead.includes(rival) && competes(rival)),
+      rivals.filter((rival) => !staying.includes(rival) || overlaps(forecast, rival)),
     );
   }
 
-  /** The nodes that other holders rule out, as a key; undefined: they may change unnoticed. */
-  private describeExcluded(ahead: readonly ReservationEntry[]): string | undefined {
-    const isPlain =
-      this.own === undefined &&
-      ahead.every((rival) => conditionsKeyOf(this.view, rival.demand) === "");
-    return isPlain ? `nodes ${ahead.map((rival) => rival.demand.key).join()}` : undefined;
+  private forecastBeside(holders: readonly ReservationEntry[]): Forecast | undefined {
+    const { view, demand, horizon, own } = this;
+    return this.remembering(own === undefined && holders.length === 0 ? "nodes" : undefined, () =>
+      this.hasEligibleNodes() || own !== undefined || this.mayBeRefusedForNeighbours()
+        ? forecastNodes(view, demand, horizon, outside(holders.map(({ nodes }) => nodes)))
+        : undefined,
+    );
   }
 
   private rivalsForNodes(): ReservationEntry[] {
@@ -295,12 +283,17 @@ function amountOn({ names }: View, local: readonly Placement[]): Resources {
   return names.resourcesOf(sum);
 }
 
-function isCovered(
-  nodes: ReadonlySet<NodeEntry>,
-  taken: readonly ReadonlySet<NodeEntry>[],
-  nodeCount: number,
-): boolean {
-  if (taken.some((other) => other === nodes || other.size === nodeCount)) return true;
+function overlaps({ placements }: Forecast, { nodes }: ReservationEntry): boolean {
+  return placements.some(({ node }) => nodes.has(node));
+}
+
+/** Whether some earlier demands could use every node that a demand could. */
+export function isSecondInLine(view: View, demand: Demand, earlier: readonly Demand[]): boolean {
+  if (earlier.length === 0) return false;
+  const nodes = eligibleNodes(view, demand);
+  const taken = earlier.map((other) => eligibleNodes(view, other));
+  const { size } = demand.app.partition.nodes;
+  if (taken.some((other) => other === nodes || other.size === size)) return true;
   for (const node of nodes) if (!taken.some((other) => other.has(node))) return false;
   return true;
 }

@@ -1,6 +1,7 @@
 import { must } from "../../base/fail.js";
 import { eligibilityOf } from "../../index/asks/eligibility.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
+import { slotsIn } from "../../index/nodes/node-pool.js";
 import { findStopped } from "../../index/queues/find-up.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import { moveMember, pending } from "../../ledger/bookkeeping.js";
@@ -44,7 +45,7 @@ function isOutdated(view: View, entry: ReservationEntry): boolean {
     scopes.some((scope) => member.app.scopes.includes(scope));
   return (
     ends.nextOverdueAfter(row.plannedAt) <= view.now ||
-    ends.hasOverrun(row.plannedAt, view.now, isCharged) ||
+    ends.firstEstimate(row, view.now, isCharged) < view.now ||
     countRefused(view, demand, nodes) !== row.refused
   );
 }
@@ -53,6 +54,15 @@ function isOutdated(view: View, entry: ReservationEntry): boolean {
 function ignoresUnlimitedWork(view: View, { row, demand, app }: ReservationEntry): boolean {
   const { ends, allocationCount } = app.partition;
   return row.limitsOnly && allocationCount > ends.limitedCount && isStarving(view, demand);
+}
+
+/** The reservation to plan again next: one that has lost capacity on a node, else the oldest. */
+export function findStale({ reservations }: PartitionEntry): ReservationEntry | undefined {
+  if (reservations.staleCount === 0) return undefined;
+  const stale = reservations.all.filter(({ row }) => row.isStale);
+  const hasLostNode = (entry: ReservationEntry): boolean =>
+    [...entry.nodes].some(([node, held]) => slotsIn(entry.freeAt(node), held) === 0);
+  return (stale.length > 1 ? stale.find(hasLostNode) : undefined) ?? stale[0];
 }
 
 /** A new plan for a stale reservation; undefined: it ends. */

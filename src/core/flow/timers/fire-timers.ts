@@ -58,6 +58,8 @@ export function nextDueAt(view: View): Millis | null {
     );
     if (preemptionQueue.nominees.size + reservations.all.length > 0)
       next = Math.min(next, ends.nextOverdueAfter(view.now));
+    for (const { row } of reservations.all)
+      next = ends.firstEstimate({ ...row, plannedAt: view.now }, next - 1) + 1;
   }
   return next === Number.POSITIVE_INFINITY ? null : next;
 }

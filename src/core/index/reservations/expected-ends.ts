@@ -54,7 +54,8 @@ export function isAwaited(member: TimedMember, now: Millis): boolean {
 
 /**
  * When an allocation is expected to end, never in the past; infinite: it is not waited for. One
- * that is past its limit is expected to overrun by as much again. Source: B-24, B-30, B-31.
+ * that is past its limit is expected to overrun by 1, 2, 4, ... minutes, whichever has not passed
+ * yet. The steps are fixed, so the time of a call does not matter. Source: B-24, B-30, B-31.
  */
 export function expectedEndOf(
   member: TimedMember,
@@ -67,7 +68,10 @@ export function expectedEndOf(
   if (runTimeLimitMs !== undefined) {
     const overrunMs = plannedAt - placedAt - runTimeLimitMs;
     if (overrunMs <= 0) return placedAt + runTimeLimitMs;
-    return overrunMs < timeoutMs ? plannedAt + Math.max(shortestOverrunMs, overrunMs) : never;
+    if (overrunMs > timeoutMs) return never;
+    let stepMs = shortestOverrunMs;
+    while (stepMs < overrunMs) stepMs *= 2;
+    return placedAt + runTimeLimitMs + Math.min(stepMs, timeoutMs);
   }
   if (limitsOnly) return never;
   if (predictedRunTimeMs !== undefined && placedAt + predictedRunTimeMs >= plannedAt)
@@ -76,9 +80,8 @@ export function expectedEndOf(
 }
 
 /** Whether the expected end of an allocation is a fixed time rather than relative to the plan. */
-export function hasFixedEnd({ app, placedAt, released }: TimedMember, plannedAt: Millis): boolean {
-  const isReleasing = released !== null && released !== "PLACEHOLDER_REPLACED";
-  return !isReleasing && plannedAt - placedAt <= (app.submission.runTimeLimitMs ?? never);
+export function hasFixedEnd({ released }: TimedMember): boolean {
+  return released === null || released === "PLACEHOLDER_REPLACED";
 }
 
 /** The allocations of a partition by expected end. They are sorted from the first use on. */
@@ -185,17 +188,21 @@ export class ExpectedEnds<M extends TimedMember> {
     return false;
   }
 
-  /** Whether a matching allocation has passed its limit or prediction from `since` until `now`. */
-  hasOverrun(since: Millis, now: Millis, matches: (member: M) => boolean): boolean {
+  /**
+   * The first end that a plan expects from a limit or a prediction, or `before` if that is earlier.
+   * An allocation that still runs after it outdates the plan.
+   */
+  firstEstimate(horizon: Horizon, before: Millis, matches?: (member: M) => boolean): Millis {
     this.sort();
-    for (const list of [this.byLimit, this.byPrediction]) {
-      if ((list.first?.at ?? now) >= now) continue;
-      for (const { at, member } of list.from({ at: since, order: 0 })) {
-        if (at >= now) break;
-        if (matches(member)) return true;
+    let first = before;
+    const predicted = this.byPrediction.from({ at: horizon.plannedAt, order: 0 });
+    for (const list of [this.byLimit, predicted]) {
+      for (const { at, member } of list) {
+        if (at >= first) break;
+        if (matches?.(member) !== false) first = Math.min(first, expectedEndOf(member, horizon));
       }
     }
-    return false;
+    return first;
   }
 
   /** Those that are being released or are past their limit. */

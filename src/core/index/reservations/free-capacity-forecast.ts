@@ -94,7 +94,7 @@ export class FreeCapacityForecast {
       const at = plannedEndOf(member, horizon);
       if (at === never) continue;
       insertByTime(ends, { at, size: member.size });
-      const isFixed = member.status === "allocated" && hasFixedEnd(member, plannedAt);
+      const isFixed = member.status === "allocated" && hasFixedEnd(member);
       validUntil = Math.min(validUntil, isFixed ? Math.max(plannedAt, at - 1) : plannedAt);
     }
     const { ordinal, total } = node;
