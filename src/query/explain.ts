@@ -2,6 +2,7 @@ import { must } from "../core/base/fail.js";
 import { optional } from "../core/base/optional.js";
 import type { HostCallbacks } from "../core/contract/host.js";
 import { findVictims } from "../core/flow/cycle/try-preemption.js";
+import { findSuspension } from "../core/flow/reservation/postponement.js";
 import type { Demand } from "../core/index/asks/demand.js";
 import { mayPreemptOthers } from "../core/index/asks/demand.js";
 import type { ApplicationEntry, AskSet, MemberEntry } from "../core/index/entries.js";
@@ -77,6 +78,12 @@ function explainAsk(view: View, ask: MemberEntry, askSet: AskSet): Explanation {
     ...optional(
       "longRunning",
       needsNodes ? findLongRunning(view, demandFor(view, ask)) : undefined,
+    ),
+    ...optional(
+      "suspendedUntil",
+      obstacle === null || obstacle.kind === "never" || ask.app.reservation !== null
+        ? undefined
+        : findSuspension(view, demandFor(view, ask)),
     ),
     ...(obstacle === null ? undefined : findPreemptionTime(view, ask, others)),
     ...(needsNodes ? whyNoPreemption(view, demandFor(view, ask), others) : undefined),

@@ -33,7 +33,7 @@ export function renderExplanation(explanation: Explanation): string {
     renderQueueHeadroom(explanation),
     renderLargestConsumer(explanation),
     renderHeld(explanation),
-    renderLongRunning(explanation),
+    renderNoReservation(explanation),
     renderNoPreemption(explanation),
     renderRemedies(explanation),
     renderCaveat(explanation),
@@ -74,7 +74,9 @@ function renderHeld({ held: [first] = [], now = 0 }: Explanation): string {
   return `${holds} for ${member}, for up to ${renderDuration(expiresAt - now)}.`;
 }
 
-function renderLongRunning({ longRunning }: Explanation): string {
+function renderNoReservation({ longRunning, suspendedUntil, now }: Explanation): string {
+  if (suspendedUntil !== undefined)
+    return `It gets no reservation for ${renderDuration(suspendedUntil - now)}, because work that goes first kept postponing a job of this size.`;
   if (longRunning === undefined) return "";
   return `It has no reservation, because no end is expected for ${renderOwners(longRunning)}.`;
 }

@@ -52,6 +52,8 @@ export function renderObstacleAt(obstacle: Obstacle, now: Millis | undefined): s
   }
   if (backfillUntil !== undefined)
     clauses.push(`it would start now with a run-time limit ${renderLimit(backfillUntil, now)}`);
+  if (obstacle.isLimitDistrusted)
+    clauses.push("its run-time limit does not count, because overruns have postponed that job");
   if (releaseAt !== undefined)
     clauses.push(
       `its gang is below its minimum and is released ${when(releaseAt)} unless repaired`,

@@ -87,6 +87,7 @@ export function newQueue(
     pending: newAmounts(),
     preempting: newAmounts(),
     evictions: null,
+    served: undefined,
     reclaiming: newAmounts(),
     held: newAmounts(),
     gangReserved: newAmounts(),

@@ -206,12 +206,13 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
 
 function buildQueues(names: TypeNames, choices: Choices, row: Partition): Map<string, QueueEntry> {
   const queues = new Map<string, QueueEntry>();
-  for (const { settings, state, evictions } of sorted(row.queues, (queue) => queue.path)) {
+  for (const { settings, state, evictions, served } of sorted(row.queues, (queue) => queue.path)) {
     const above = settings.parent;
     const parent = above === null ? null : must(queues.get(above), "a queue has its parent");
     const queue = newQueue(names, choices, settings, parent);
     queue.state = state;
     queue.evictions = evictions;
+    queue.served = served;
     queues.set(settings.path, queue);
   }
   return queues;
@@ -229,6 +230,7 @@ function buildApplication(names: TypeNames, partition: PartitionEntry, row: Appl
   addTo(app.placeholdersPlaced, names.sizeOf(row.placeholdersPlaced));
   countState(app, 1);
   if (row.contention !== undefined) partition.contention.set(app, row.contention);
+  if (row.postponement !== undefined) partition.reservations.postponed.set(app, row.postponement);
   if (row.counted) setCounted(app, true);
   if (row.impatientSince !== null) partition.reservations.starvingGangs += 1;
   app.partition.waiting.setBackoff(app, row.pausedUntil);

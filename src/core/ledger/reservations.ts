@@ -10,19 +10,21 @@ import type {
 import { slotsIn } from "../index/nodes/node-pool.js";
 import { expectedEndOf } from "../index/reservations/expected-ends.js";
 import { ReservationEntry } from "../index/reservations/reservation-entry.js";
+import type { Postponement } from "../model/application/postponement.js";
 import type { Reservation } from "../model/partition/reservation.js";
 import { reservationLapseMs } from "../model/profile/reservation-times.js";
 import { amountIn, type Sum } from "../model/resources/amounts.js";
 import { clearTimer, setTimer } from "./timers.js";
-import type { View } from "./view.js";
+import { markApplicationDirty, markQueueDirty, type View } from "./view.js";
 
 /** How soon a reservation is checked again whose start time has already come. */
 const recheckMs = 60_000;
 
 /** Gives a demand a reservation, or a new plan for the one that it holds. */
-export function setReservation(view: View, demand: Demand, row: Reservation): void {
+export function setReservation(view: View, demand: Demand, row: Reservation): ReservationEntry {
   const { partition, submission } = demand.app;
-  partition.reservations.put(new ReservationEntry(view.names, demand, row));
+  const entry = new ReservationEntry(view.names, demand, row);
+  partition.reservations.put(entry);
   const startAt = row.startAt ?? Number.POSITIVE_INFINITY;
   const missedAt = startAt > view.now ? startAt + 1 : view.now + recheckMs;
   const dueAt = Math.max(
@@ -36,6 +38,7 @@ export function setReservation(view: View, demand: Demand, row: Reservation): vo
     sequence: submission.sequence,
   });
   requeueBlocked(partition);
+  return entry;
 }
 
 /** Only a reservation that waits for work without limits lapses. Source: B-24. */
@@ -49,6 +52,37 @@ export function endReservation({ reservation, partition, submission }: Applicati
   partition.reservations.remove(reservation);
   clearTimer(partition, "claim", submission.id);
   requeueBlocked(partition);
+}
+
+/** The record of what has postponed a demand. An application has one at most. */
+export function findPostponement({ app, isGang, first }: Demand): Postponement | undefined {
+  const record = app.partition.reservations.postponed.get(app);
+  return record?.allocationKey === (isGang ? null : first.shape.key) ? record : undefined;
+}
+
+/** Changes that record, or begins it. Null ends it. */
+export function notePostponement(demand: Demand, change: Partial<Postponement> | null): void {
+  const { app, isGang, first } = demand;
+  const { postponed } = app.partition.reservations;
+  const record = findPostponement(demand) ?? {
+    allocationKey: isGang ? null : first.shape.key,
+    plannedStartAt: null,
+    passedAt: null,
+    overrunBy: Object.freeze([]),
+    isAged: false,
+    suspension: null,
+  };
+  if (change === null) postponed.delete(app);
+  else postponed.set(app, Object.freeze({ ...record, ...change }));
+  markApplicationDirty(app);
+}
+
+/** After an application's last allocation: if it started as aged, its leaf pauses. Source: B-28. */
+export function endAgedRun({ queue, submission, partition }: ApplicationEntry, now: Millis): void {
+  if (queue.served?.agedApplication !== submission.id) return;
+  const at = now + 2 * (now - queue.served.at);
+  queue.served = Object.freeze({ at: Math.min(at, Number.MAX_SAFE_INTEGER) });
+  markQueueDirty(partition, queue);
 }
 
 /** Takes a node that is being removed out of the reservations. */

@@ -114,6 +114,7 @@ export function applicationRow(names: TypeNames, app: ApplicationEntry): Applica
     allocations,
     ...optional("gang", app.gangState?.status),
     ...optional("contention", app.partition.contention.get(app)),
+    ...optional("postponement", app.partition.reservations.postponed.get(app)),
     ...optional("held", app.held === null ? undefined : Object.freeze([...app.held].map(heldRow))),
   });
 }
@@ -146,6 +147,7 @@ export function queueRow(names: TypeNames, queue: QueueEntry): Queue {
     evictions: queue.evictions,
     running: queue.running,
     ...optional("pastUsage", queue.usageHistory?.rows),
+    ...optional("served", queue.served),
   });
 }
 

@@ -33,6 +33,8 @@ interface Details {
   readonly reservation?: ReservedStart;
   /** A reservation blocks it, but it would start now if its run-time limit ended by this time. */
   readonly backfillUntil?: Millis;
+  /** The holder does not trust its run-time limit, after overruns by its user or queue. */
+  readonly isLimitDistrusted?: true;
   /** Its gang is degraded, and is released whole at this time unless repaired. Source: B-06. */
   readonly releaseAt?: Millis;
 }

@@ -4,6 +4,7 @@ import type { MemberShape, PreemptionPolicy } from "../../core/model/application
 import type { Claim, MemberName } from "../../core/model/application/claim.js";
 import type { GangSpec, GangStatus, TopologyRequest } from "../../core/model/application/gang.js";
 import type { HeldPlace } from "../../core/model/application/held-place.js";
+import type { Postponement } from "../../core/model/application/postponement.js";
 import type { TaskGroup } from "../../core/model/application/task-group.js";
 import { applicationState } from "../application-state.js";
 import type { Fields } from "../input/records.js";
@@ -112,6 +113,15 @@ const heldPlace = frozen({
   sequence: count.exactOptional(),
 } satisfies Fields<HeldPlace>);
 
+const postponement = frozen({
+  allocationKey: z.string().nullable(),
+  plannedStartAt: whole.nullable(),
+  passedAt: whole.nullable(),
+  overrunBy: z.array(frozen({ queue: z.string(), user: z.string() })).readonly(),
+  isAged: z.boolean(),
+  suspension: frozen({ until: whole, passedBy: z.string() }).nullable(),
+} satisfies Fields<Postponement>);
+
 /** Decodes an application without its members. */
 export const application = z.strictObject({
   submission,
@@ -146,6 +156,7 @@ export const application = z.strictObject({
     isAbandoned: z.literal(true).exactOptional(),
   } satisfies Fields<GangStatus>).exactOptional(),
   contention: frozen({ turns: count, at: whole }).exactOptional(),
+  postponement: postponement.exactOptional(),
   held: z.array(heldPlace).readonly().exactOptional(),
   taskGroups: z.array(taskGroup),
 } satisfies Fields<SnapshotRows["application"]>);

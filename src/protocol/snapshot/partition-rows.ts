@@ -155,6 +155,7 @@ export const queue = z.strictObject({
   evictions: frozen({ since: whole, count }).nullable(),
   running: count,
   pastUsage: z.array(pastUsage).readonly().exactOptional(),
+  served: frozen({ at: whole, agedApplication: z.string().exactOptional() }).exactOptional(),
 } satisfies Fields<SnapshotRows["queue"]>);
 
 const foreign = frozen({ key: z.string(), resources: amounts } satisfies Fields<ForeignRow>);

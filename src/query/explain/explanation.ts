@@ -28,6 +28,8 @@ export interface Explanation {
   readonly remedies: readonly Remedy[];
   /** Allocations with no expected end, because of which it gets no reservation; ten at most. */
   readonly longRunning?: readonly MemberName[];
+  /** It gets no reservation before this time: other work kept passing it, or a job like it. */
+  readonly suspendedUntil?: Millis;
   /** Why it does not preempt, although it is within the guarantee of its queue. */
   readonly noPreemption?: "not-allowed" | "no-victims";
   /** With `no-victims`: there are enough, but an eviction limit forbids so many at once. */

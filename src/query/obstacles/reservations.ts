@@ -6,13 +6,12 @@ import { tryDemand } from "../../core/flow/cycle/try-demand.js";
 import { eligibleNodes, isInfeasible } from "../../core/flow/planner/feasibility.js";
 import { blockingReservations, type Reserved } from "../../core/flow/reservation/backfill.js";
 import { forecastNodes } from "../../core/flow/reservation/forecast.js";
-import { horizonFor, isStarving } from "../../core/flow/reservation/run-time.js";
+import { distrusts, horizonFor, isStarving } from "../../core/flow/reservation/run-time.js";
 import type { Demand } from "../../core/index/asks/demand.js";
 import { needsNodesAtOnce } from "../../core/index/asks/eligibility.js";
 import { isLive } from "../../core/index/asks/member-status.js";
 import type { MemberEntry } from "../../core/index/entries.js";
-import { fitsOn, freeOn } from "../../core/index/nodes/capacity.js";
-import { headroomAt } from "../../core/index/queues/headroom.js";
+import { fitsOn } from "../../core/index/nodes/capacity.js";
 import { accountName } from "../../core/index/queues/usage.js";
 import { expectedEndOf } from "../../core/index/reservations/expected-ends.js";
 import type { ReservationEntry } from "../../core/index/reservations/reservation-entry.js";
@@ -20,7 +19,6 @@ import { findShortScopes } from "../../core/ledger/shortages.js";
 import type { View } from "../../core/ledger/view.js";
 import type { MemberName } from "../../core/model/application/claim.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
-import { amountIn } from "../../core/model/resources/amounts.js";
 
 const maxNamed = 10;
 
@@ -33,7 +31,7 @@ export function describeReservation(
   const awaited: MemberEntry[] = [];
   for (const { at, member } of entry.app.partition.ends.inOrder(row)) {
     if (at > startAt) break;
-    if (isInWay(member, entry)) awaited.push(member);
+    if (entry.waitsFor(member)) awaited.push(member);
   }
   const isKnown = startAt > now;
   const keepsLimit = (member: MemberEntry): boolean =>
@@ -45,24 +43,6 @@ export function describeReservation(
   });
 }
 
-/** Whether an allocation uses a resource that the holder lacks on its node or in its quota. */
-function isInWay(
-  { node, app, size }: MemberEntry,
-  { nodes, scopes, demand }: ReservationEntry,
-): boolean {
-  const held = node === null ? undefined : nodes.get(node);
-  return size.types.some(
-    (type) =>
-      (node !== null && held !== undefined && amountIn(held, type) > freeOn(node, type)) ||
-      scopes.some(
-        (scope) =>
-          !scope.isCluster &&
-          app.scopes.includes(scope) &&
-          amountIn(demand.total, type) > headroomAt(scope, type),
-      ),
-  );
-}
-
 /** The pending reason of a demand that only a reservation blocks. */
 export function describeReserved(
   view: View,
@@ -70,7 +50,9 @@ export function describeReserved(
   { reservation, scope }: Reserved,
 ): Obstacle {
   const { applicationID } = reservation.row;
-  const backfill = optional("backfillUntil", findBackfillEnd(view, demand));
+  const backfill = distrusts(reservation, demand.app)
+    ? { isLimitDistrusted: true as const }
+    : optional("backfillUntil", findBackfillEnd(view, demand));
   if (scope !== null)
     return { kind: "kept-for-gang", at: accountName(scope), applicationID, ...backfill };
   const usable = [...reservation.nodes.keys()].filter((node) =>
@@ -84,7 +66,9 @@ function findBackfillEnd(view: View, demand: Demand): Millis | undefined {
   if (!view.profile.choices.backfill) return undefined;
   const blocking = blockingReservations(view, demand);
   return blocking.find(({ startAt }) => {
-    const earlier = blocking.filter((other) => other.startAt < startAt);
+    const earlier = blocking.filter(
+      (other) => other.startAt < startAt || distrusts(other, demand.app),
+    );
     return startAt > view.now && !isFailure(tryDemand(view, demand, earlier));
   })?.startAt;
 }
@@ -92,7 +76,7 @@ function findBackfillEnd(view: View, demand: Demand): Millis | undefined {
 /** Equal for demands that the same reservations may block. */
 export function reservationsKey(view: View, demand: Demand): string {
   return blockingReservations(view, demand)
-    .map(({ seniority }) => seniority)
+    .map((entry) => `${entry.seniority} ${distrusts(entry, demand.app)}`)
     .join();
 }
 

@@ -6,6 +6,7 @@ import { forgetTurns } from "../../ledger/entitlement/contention.js";
 import { dropHeldPlace, heldPlacesOf } from "../../ledger/held-places.js";
 import { dropMember } from "../../ledger/members.js";
 import { keepRecord } from "../../ledger/records.js";
+import { endAgedRun } from "../../ledger/reservations.js";
 import { refreshGangReserved } from "../../ledger/shortages.js";
 import { clearTimer } from "../../ledger/timers.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
@@ -55,6 +56,8 @@ export function takeOut(view: View, app: ApplicationEntry): void {
   endWait(app);
   endDegradation(app);
   partition.contention.delete(app);
+  partition.reservations.postponed.delete(app);
+  endAgedRun(app, view.now);
   forgetTurns(partition, view.now);
   clearTimer(partition, "crash-loop", submission.id);
   clearTimer(partition, "start", submission.id);

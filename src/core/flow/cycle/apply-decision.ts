@@ -1,5 +1,5 @@
 import { unreachable } from "../../base/fail.js";
-import { type Demand, nomineesOf } from "../../index/asks/demand.js";
+import { type Demand, demandOfAsk, nomineesOf } from "../../index/asks/demand.js";
 import type { MemberEntry } from "../../index/entries.js";
 import { endClaim, endNominations, makeClaim } from "../../ledger/claims.js";
 import { dropHeldPlace, heldPlacesOf, holdPlace } from "../../ledger/held-places.js";
@@ -18,7 +18,7 @@ import { postponeSearch, retrySearches, startPreemption } from "../preemption/st
 import { releaseGang } from "../preemption/units/degraded-gangs.js";
 import { nominate } from "../preemption/units/nominate.js";
 import { findOwnReservation } from "../reservation/precedence.js";
-import { applyReservation } from "../reservation/renew.js";
+import { applyReservation, noteStart } from "../reservation/renew.js";
 import { type Decision, membersOf } from "./decision.js";
 import { noteUnblocked } from "./waiting-notes.js";
 
@@ -26,6 +26,7 @@ import { noteUnblocked } from "./waiting-notes.js";
 export function applyDecision(view: View, decision: Decision): void {
   switch (decision.kind) {
     case "place":
+      noteStart(view, demandOfAsk(decision.placement.ask), [decision.placement]);
       clearNode(decision.placement);
       noteUnblocked(view, decision.placement.ask);
       placeMember(view, decision.placement.ask, decision.placement.node);
@@ -83,6 +84,7 @@ export function applyDecision(view: View, decision: Decision): void {
 
 function startGang(view: View, demand: Demand, placements: readonly Placement[]): void {
   const { app, asks, remainder, subgang } = demand;
+  noteStart(view, demand, placements);
   if (subgang === undefined || findOwnReservation(demand) !== undefined) endReservation(app);
   if (remainder !== undefined) for (const place of heldPlacesOf(app)) dropHeldPlace(place);
   for (const { ask } of placements) noteUnblocked(view, ask);

@@ -2,6 +2,7 @@ import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import { endClaim } from "../../ledger/claims.js";
 import { countOut } from "../../ledger/gang.js";
 import { dropMember } from "../../ledger/members.js";
+import { endAgedRun } from "../../ledger/reservations.js";
 import { refreshGangReserved } from "../../ledger/shortages.js";
 import { clearTimer } from "../../ledger/timers.js";
 import { groupOf, markGroupDirty, type View } from "../../ledger/view.js";
@@ -16,6 +17,7 @@ import { checkIdle } from "../application/check-idle.js";
 export function removeAllocation(view: View, member: MemberEntry, type: TerminationType): void {
   if (member.releasedFor?.kind === "replacement") endClaim(member.releasedFor);
   removeMember(member, type);
+  if (member.app.realCount + member.app.placeholderCount === 0) endAgedRun(member.app, view.now);
   checkIdle(view, member.app, member.shape.placeholder ? "placeholder" : "real");
 }
 

@@ -130,3 +130,14 @@ function mayBePlanned(view: View, demand: Demand): boolean {
   });
   return isPlan(plan) || (plan.at === "order" && plan.isExhausted === true);
 }
+
+/** Whether other demands could use every node that a demand could. */
+export function hasNoNodeOfItsOwn(view: View, demand: Demand, others: readonly Demand[]): boolean {
+  if (others.length === 0) return false;
+  const nodes = eligibleNodes(view, demand);
+  const taken = others.map((other) => eligibleNodes(view, other));
+  const { size } = demand.app.partition.nodes;
+  if (taken.some((other) => other === nodes || other.size === size)) return true;
+  for (const node of nodes) if (!taken.some((other) => other.has(node))) return false;
+  return true;
+}

@@ -195,7 +195,8 @@ function findShortWithin(
   return last === undefined ? { at: "nodes", size } : undefined;
 }
 
-function isUndelayed(
+/** Whether a holder still has enough nodes at its start time, after some placements. */
+export function isUndelayed(
   view: View,
   entry: ReservationEntry,
   placements: readonly Placement[],

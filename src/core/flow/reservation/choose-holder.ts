@@ -11,12 +11,14 @@ import type { LeafScan } from "../../index/reservations/reservations.js";
 import { hasUnusedGuarantee } from "../../ledger/entitlement/guarantees.js";
 import { comparePriority } from "../../ledger/entitlement/priority.js";
 import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
+import { findPostponement } from "../../ledger/reservations.js";
 import { findInfeasibleQuota } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { searchChoices } from "../planner/choose-groups.js";
 import { eligibleNodes, isInfeasible } from "../planner/feasibility.js";
 import { conditionsKeyOf } from "../planner/plan.js";
 import { maxCostlyTrials } from "../planner/tuning.js";
+import { agedAt, listUnservedLeaves } from "./aging.js";
 import { planReservation, type ReservationPlan } from "./plan-reservation.js";
 import {
   findOwnReservation,
@@ -43,6 +45,8 @@ export function chooseHolder(
   reservations.isScanOutdated ||= next !== undefined;
   const repair = chooseRepair(view, partition, next);
   if (repair !== undefined || (next !== undefined && isRepair(next))) return repair;
+  const aged = chooseAged(view, partition);
+  if (aged !== undefined) return aged;
   const holder = view.shortcuts.leavesBehindHolder && findHolderOfAllNodes(view, partition);
   let searched = 0;
   for (const leaf of leavesInOrder(root)) {
@@ -106,6 +110,31 @@ function chooseRepair(
       budget -= plan;
       if (budget <= 0) break;
     }
+  }
+  return undefined;
+}
+
+/** Aged jobs reserve before the order of the queues is asked. Source: B-28. */
+function chooseAged(view: View, partition: PartitionEntry): ReservationPlan | undefined {
+  for (const leaf of listUnservedLeaves(view, partition)) {
+    const demand = findAged(view, leaf);
+    if (demand === undefined) continue;
+    const own = findOwnReservation(demand);
+    if (own !== undefined && !findPostponement(demand)?.isAged)
+      return { demand: own.demand, row: own.row, displaced: [], isAged: true };
+    const plan = consider(view, own?.demand ?? demand, scanOf(leaf, partition), true);
+    if (typeof plan !== "number") return plan;
+  }
+  return undefined;
+}
+
+/** The first feasible demand of a leaf, if it has aged. */
+function findAged(view: View, leaf: QueueEntry): Demand | undefined {
+  let budget = leafBudget;
+  for (const { app } of candidatesOf(leaf)) {
+    if (--budget < 0 || agedAt({ app, createdAt: app.life.submittedAt }) > view.now) break;
+    for (const demand of demandsOf(app))
+      if (!isInfeasible(view, demand)) return agedAt(demand) <= view.now ? demand : undefined;
   }
   return undefined;
 }
@@ -210,10 +239,15 @@ function mayReserveYet(view: View, demand: Demand): boolean {
 }
 
 /** A reservation for a demand, or what its denial costs of the budget of the leaf. */
-function consider(view: View, demand: Demand, scan: LeafScan): ReservationPlan | number {
+function consider(
+  view: View,
+  demand: Demand,
+  scan: LeafScan,
+  isAged = false,
+): ReservationPlan | number {
   const { app } = demand;
   const own = findOwnReservation(demand);
-  const isBehind = isBehindLastHolder(view, demand, own);
+  const isBehind = !isAged && isBehindLastHolder(view, demand, own);
   // A later and smaller job of the leaf may be within a guarantee, and so outrank the holder.
   if (isBehind && findUp(app.queue, hasUnusedGuarantee) === undefined) return leafBudget;
   if (own !== undefined && (own.nodes.size > 0 || own.row.waitsFor !== "nodes")) return 0;
@@ -226,9 +260,9 @@ function consider(view: View, demand: Demand, scan: LeafScan): ReservationPlan |
   if (sibling !== null && !replacesSibling(sibling, demand)) return denialCosts["nodes-taken"];
   const conditions =
     own !== undefined || app.gangState?.live ? undefined : conditionsKeyOf(view, demand);
-  const kind = `${demand.key} ${starving} ${app.limitKey} ${conditions ?? app.submission.id}`;
+  const kind = `${demand.key} ${starving} ${isAged} ${app.limitKey} ${conditions ?? app.submission.id}`;
   const known = view.shortcuts.deniedKinds ? scan.denied?.get(kind) : undefined;
-  const plan = known ?? planReservation(view, demand);
+  const plan = known ?? planReservation(view, demand, isAged);
   if (typeof plan === "number") return plan;
   if (typeof plan !== "string") return own === undefined || plan.row.nodes.length > 0 ? plan : 0;
   const cost =

@@ -20,12 +20,13 @@ import type { Horizon, Reservation } from "../../model/partition/reservation.js"
 import { addTo, newAmounts } from "../../model/resources/amounts.js";
 import type { Resources } from "../../model/resources/resources.js";
 import { anyNode, hasHostFilter, nodeFilterOf } from "../member/node-filter.js";
-import { eligibleNodes } from "../planner/feasibility.js";
+import { eligibleNodes, hasNoNodeOfItsOwn } from "../planner/feasibility.js";
 import type { Placement } from "../planner/packing.js";
 import { conditionsKeyOf, dependsOnNeighbours } from "../planner/plan.js";
 import { findReservedHeadroom } from "./backfill.js";
 import { type Forecast, forecastNodes, forecastQuota, outside } from "./forecast.js";
-import { findOwnReservation, passesTo, reservationsAhead } from "./precedence.js";
+import { findSuspension } from "./postponement.js";
+import { findOwnReservation, passesTo, passesToAged, reservationsAhead } from "./precedence.js";
 import { horizonFor } from "./run-time.js";
 import { maxUnplannable } from "./tuning.js";
 
@@ -34,6 +35,8 @@ export interface ReservationPlan {
   readonly demand: Demand;
   readonly row: Reservation;
   readonly displaced: readonly ReservationEntry[];
+  /** The demand reserves out of turn, because it has aged. */
+  readonly isAged: boolean;
 }
 
 /** Another holder has the quota or the nodes; or no start time can be expected. */
@@ -46,8 +49,12 @@ export function waitsFor({ slotScopes, scopes }: ShortScopes): Reservation["wait
 }
 
 /** Plans a reservation of only what a blocked demand is waiting for. Source: B-20, B-21. */
-export function planReservation(view: View, demand: Demand): ReservationPlan | NoReservation {
-  return new ReservationPlanner(view, demand).plan();
+export function planReservation(
+  view: View,
+  demand: Demand,
+  isAged = false,
+): ReservationPlan | NoReservation {
+  return new ReservationPlanner(view, demand, isAged).plan();
 }
 
 /** How many of some nodes the host refuses for a demand as they are now. */
@@ -75,6 +82,7 @@ class ReservationPlanner {
   constructor(
     private readonly view: View,
     private readonly demand: Demand,
+    private readonly isAged: boolean,
   ) {
     this.own = findOwnReservation(demand);
     this.short = findShortScopes(demand);
@@ -83,6 +91,8 @@ class ReservationPlanner {
 
   plan(): ReservationPlan | NoReservation {
     const { own, short, demand } = this;
+    if (own === undefined && findSuspension(this.view, demand) !== undefined)
+      return "no-start-time";
     if (short.slotScopes.length > 0) return this.planSlot();
     const held = (own?.scopes ?? []).filter(({ isCluster }) => !isCluster);
     if (short.scopes.length > 0 || !needsNodesAtOnce(demand)) {
@@ -139,12 +149,12 @@ class ReservationPlanner {
     const rivals = this.rivalsForNodes();
     const ahead = rivals.filter((rival) => this.isBehind(rival, false));
     const aheadOf = ahead.map((rival) => rival.demand);
-    if (!own?.nodes.size && isSecondInLine(view, demand, aheadOf)) return "nodes-taken";
+    if (!own?.nodes.size && hasNoNodeOfItsOwn(view, demand, aheadOf)) return "nodes-taken";
     const earliest = this.forecastBeside(ahead);
     if (earliest === undefined) return ahead.length > 0 ? "nodes-taken" : "no-start-time";
     // A later holder that is not second in line loses its nodes only if that gains time.
     const staying = rivals.filter(
-      (rival) => ahead.includes(rival) || !isSecondInLine(view, rival.demand, [demand]),
+      (rival) => ahead.includes(rival) || !hasNoNodeOfItsOwn(view, rival.demand, [demand]),
     );
     const other = staying.some((rival) => overlaps(earliest, rival))
       ? this.forecastBeside(staying)
@@ -186,7 +196,11 @@ class ReservationPlanner {
     const { own, demand } = this;
     if (bySeniority && own !== undefined && own.seniority < rival.seniority)
       return passesTo(own, rival.demand);
-    return demand.app.partition.reservations.displaced.has(demand.app) || !passesTo(rival, demand);
+    return demand.app.partition.reservations.displaced.has(demand.app) || !this.mayTake(rival);
+  }
+
+  private mayTake(rival: ReservationEntry): boolean {
+    return passesTo(rival, this.demand) || (this.isAged && passesToAged(rival, this.demand));
   }
 
   /** Headroom is of no use to a gang for which the host allows too few nodes. */
@@ -270,8 +284,8 @@ class ReservationPlanner {
       ...optional("choice", encodeChoice(demand)),
     });
     // A younger holder that it does not outrank keeps its nodes, and respects this headroom.
-    const displaced = byNode.size > 0 ? rivals : rivals.filter((rival) => passesTo(rival, demand));
-    return { demand, row, displaced };
+    const displaced = byNode.size > 0 ? rivals : rivals.filter((rival) => this.mayTake(rival));
+    return { demand, row, displaced, isAged: this.isAged };
   }
 }
 
@@ -285,15 +299,4 @@ function amountOn({ names }: View, local: readonly Placement[]): Resources {
 
 function overlaps({ placements }: Forecast, { nodes }: ReservationEntry): boolean {
   return placements.some(({ node }) => nodes.has(node));
-}
-
-/** Whether some earlier demands could use every node that a demand could. */
-export function isSecondInLine(view: View, demand: Demand, earlier: readonly Demand[]): boolean {
-  if (earlier.length === 0) return false;
-  const nodes = eligibleNodes(view, demand);
-  const taken = earlier.map((other) => eligibleNodes(view, other));
-  const { size } = demand.app.partition.nodes;
-  if (taken.some((other) => other === nodes || other.size === size)) return true;
-  for (const node of nodes) if (!taken.some((other) => other.has(node))) return false;
-  return true;
 }

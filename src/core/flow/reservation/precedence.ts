@@ -14,7 +14,9 @@ import {
   isBelowGuarantee,
 } from "../../ledger/entitlement/guarantees.js";
 import { comparePriority, hasHigherPriority } from "../../ledger/entitlement/priority.js";
+import { findPostponement } from "../../ledger/reservations.js";
 import type { Sum } from "../../model/resources/amounts.js";
+import { agedAt } from "./aging.js";
 
 /** Whether a demand replaces lost members, and so comes before new work. Source: B-05. */
 export function isRepair({ app: { gangState }, first, subgang }: Demand): boolean {
@@ -25,16 +27,36 @@ export function isRepair({ app: { gangState }, first, subgang }: Demand): boolea
   return group !== undefined && tree.present.needs(group, subgang !== undefined);
 }
 
-/** Whether a reservation yields to a demand. Shares count only under reclaim. Source: B-23. */
-export function yieldsTo({ demand: holder }: ReservationEntry, demand: Demand): boolean {
-  if (holder.app.queue === demand.app.queue) return isEarlierInLeaf(demand, holder);
-  const precedence =
-    comparePriority(demand, holder) || Number(isRepair(demand)) - Number(isRepair(holder));
-  if (precedence > 0 || hasBetterGuarantee(demand, holder)) return true;
+/** Whether a demand goes before another by its leaf's order, priority, repair or guarantee. */
+export function outranks(demand: Demand, other: Demand): boolean {
+  if (other.app.queue === demand.app.queue) return isEarlierInLeaf(demand, other);
+  return compareUrgency(demand, other) > 0 || hasBetterGuarantee(demand, other);
+}
+
+function compareUrgency(a: Demand, b: Demand): number {
+  return comparePriority(a, b) || Number(isRepair(a)) - Number(isRepair(b));
+}
+
+/** Whether two demands of different leaves are ordered by their queues' shares alone. */
+function isDecidedByShares(a: Demand, b: Demand): boolean {
   return (
-    precedence === 0 &&
-    couldReclaimFrom(holder, demand.app.queue, demand.total) &&
-    !hasBetterGuarantee(holder, demand)
+    a.app.queue !== b.app.queue &&
+    compareUrgency(a, b) === 0 &&
+    !hasBetterGuarantee(a, b) &&
+    !hasBetterGuarantee(b, a)
+  );
+}
+
+/**
+ * Whether a reservation yields to a demand. Shares count only under reclaim, and only until the
+ * holder has aged. Source: B-23.
+ */
+export function yieldsTo({ demand: holder }: ReservationEntry, demand: Demand): boolean {
+  return (
+    outranks(demand, holder) ||
+    (couldReclaimFrom(holder, demand.app.queue, demand.total) &&
+      isDecidedByShares(demand, holder) &&
+      !findPostponement(holder)?.isAged)
   );
 }
 
@@ -80,6 +102,18 @@ export function replacesSibling(sibling: ReservationEntry, demand: Demand): bool
 /** Whether a reservation passes to a demand. Against priority, a guarantee wins. */
 export function passesTo(reservation: ReservationEntry, demand: Demand): boolean {
   return yieldsTo(reservation, demand) && !hasBetterGuarantee(reservation.demand, demand);
+}
+
+/**
+ * An aged demand also gets the reservations that were made since it has aged. Otherwise the holders
+ * of two node pools, which never start together, would starve a gang that needs both.
+ */
+export function passesToAged({ demand: holder, row }: ReservationEntry, aged: Demand): boolean {
+  return (
+    row.madeAt >= agedAt(aged) &&
+    isDecidedByShares(aged, holder) &&
+    !findPostponement(holder)?.isAged
+  );
 }
 
 function isEarlierInLeaf(demand: Demand, holder: Demand): boolean {

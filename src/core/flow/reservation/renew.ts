@@ -1,4 +1,5 @@
 import { must } from "../../base/fail.js";
+import type { Demand } from "../../index/asks/demand.js";
 import { eligibilityOf } from "../../index/asks/eligibility.js";
 import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { slotsIn } from "../../index/nodes/node-pool.js";
@@ -6,18 +7,27 @@ import { findStopped } from "../../index/queues/find-up.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import { moveMember, pending } from "../../ledger/bookkeeping.js";
 import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
-import { endReservation, lapseTimeOf, setReservation } from "../../ledger/reservations.js";
+import {
+  endReservation,
+  findPostponement,
+  lapseTimeOf,
+  notePostponement,
+  setReservation,
+} from "../../ledger/reservations.js";
 import { findShortScopes } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { abandonGangReservation } from "../application/await-start.js";
 import { nodeFilterOf } from "../member/node-filter.js";
 import { eligibleNodes, isInfeasible } from "../planner/feasibility.js";
+import type { Placement } from "../planner/packing.js";
+import { noteServed } from "./aging.js";
 import {
   countRefused,
   planReservation,
   type ReservationPlan,
   waitsFor,
 } from "./plan-reservation.js";
+import { noteDelayedHolders, noteOverruns, notePassing } from "./postponement.js";
 import { findOwnReservation } from "./precedence.js";
 import { isStarving } from "./run-time.js";
 
@@ -82,23 +92,38 @@ export function renewReservation(
 }
 
 /** Applies a plan. */
-export function applyReservation(view: View, { demand, row, displaced }: ReservationPlan): void {
-  for (const { app } of displaced) {
-    app.partition.reservations.displaced.add(app);
-    endReservation(app);
+export function applyReservation(view: View, plan: ReservationPlan): void {
+  const { demand, row, displaced, isAged } = plan;
+  const { app } = demand;
+  const isTracked = app.partition.choices.backfill;
+  for (const entry of displaced) {
+    if (isTracked && entry.app !== app)
+      notePassing(view, entry, demand, Math.max(view.now, row.startAt ?? 0));
+    app.partition.reservations.displaced.add(entry.app);
+    endReservation(entry.app);
   }
   const own = findOwnReservation(demand);
   // A holder of headroom that gains nodes is the youngest among the holders of nodes.
-  if (own === undefined || (own.nodes.size === 0 && row.nodes.length > 0))
-    endReservation(demand.app);
-  setReservation(view, demand, row);
+  if (own === undefined || (own.nodes.size === 0 && row.nodes.length > 0)) endReservation(app);
+  const entry = setReservation(view, demand, row);
+  if (isTracked && own !== undefined) noteOverruns(view, entry, own.startAt);
+  if (isAged) notePostponement(demand, { isAged });
+}
+
+/** Before a demand is placed: records what its start means for holders and for its leaf. */
+export function noteStart(view: View, demand: Demand, placements: readonly Placement[]): void {
+  const { choices, reservations } = demand.app.partition;
+  if (!choices.backfill) return;
+  if (reservations.all.length > 0) noteDelayedHolders(view, demand, placements);
+  noteServed(view, demand);
+  if (findPostponement(demand) !== undefined) notePostponement(demand, null);
 }
 
 /** The timer of a reservation: its start time has passed, or it lapses. Source: B-24. */
 export function expireReservation(view: View, app: ApplicationEntry): void {
   const { row, demand } = must(app.reservation ?? undefined, "a timer goes with its reservation");
   if (view.now < lapseTimeOf(row))
-    return setReservation(view, demand, Object.freeze({ ...row, isStale: true }));
+    return void setReservation(view, demand, Object.freeze({ ...row, isStale: true }));
   if (demand.isGang) return abandonGangReservation(view, app);
   endReservation(app);
   demand.first.gaveUpAt = view.now;

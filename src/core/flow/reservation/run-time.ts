@@ -1,7 +1,8 @@
 import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/asks/demand.js";
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
-import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
+import type { ReservationEntry, RunTime } from "../../index/reservations/reservation-entry.js";
+import { findPostponement } from "../../ledger/reservations.js";
 import type { View } from "../../ledger/view.js";
 import type { Horizon } from "../../model/partition/reservation.js";
 import {
@@ -10,10 +11,7 @@ import {
   trustMs,
 } from "../../model/profile/reservation-times.js";
 import { findOwnReservation, isRepair } from "./precedence.js";
-import { maxTimeoutFactor } from "./tuning.js";
-
-/** How long the allocations of an application are assumed to run if they start now. */
-export type RunTime = (waiting: { readonly app: ApplicationEntry }) => Millis;
+import { maxOverrunUsers, maxOverrunUsersInLeaf, maxTimeoutFactor } from "./tuning.js";
 
 /** The most likely run time. Only a `due` leaf has predictions for work with a limit. */
 export const likelyRunTime: RunTime = ({ app: { submission, partition } }) =>
@@ -32,9 +30,34 @@ const limitOnly: RunTime = ({ app }) => app.submission.runTimeLimitMs ?? Number.
 const endless: RunTime = () => Number.POSITIVE_INFINITY;
 
 /**
- * What is assumed of work that wants to pass a holder: less, the longer that waits. Source: B-31.
+ * What is assumed of work that wants to pass a holder. The work of users who have postponed it by
+ * overruns is assumed not to end. Source: B-27.
  */
-export function runTimeAgainst({ now, profile }: View, { demand, app }: ReservationEntry): RunTime {
+export function runTimeAgainst(view: View, entry: ReservationEntry): RunTime {
+  const base = trustedRunTime(view, entry);
+  if (!findPostponement(entry.demand)?.overrunBy.length) return base;
+  // Ask classes remember their shortest job for each function, so the function is kept.
+  if (entry.distrusting?.base !== base)
+    entry.distrusting = {
+      base,
+      runTime: (waiting) => (distrusts(entry, waiting.app) ? endless : base)(waiting),
+    };
+  return entry.distrusting.runTime;
+}
+
+/** Whether overruns by the user of an application, or by many users, have postponed a holder. */
+export function distrusts({ demand }: ReservationEntry, { submission }: ApplicationEntry): boolean {
+  const all = findPostponement(demand)?.overrunBy ?? [];
+  const inLeaf = all.filter(({ queue }) => queue === submission.queue);
+  return (
+    all.length >= maxOverrunUsers ||
+    inLeaf.length >= maxOverrunUsersInLeaf ||
+    inLeaf.some(({ user }) => user === submission.user)
+  );
+}
+
+/** The longer a holder waits, the less it trusts anything but declared limits. Source: B-31. */
+function trustedRunTime({ now, profile }: View, { demand, app }: ReservationEntry): RunTime {
   if (!profile.choices.backfill) return endless;
   const waitedMs = now - demand.createdAt;
   if (waitedMs >= trustMs(profile.timing, "predicted")) return limitOnly;

@@ -27,3 +27,9 @@ export const maxUnplannable = 1000;
 
 /** So many placements of a job are checked against a holder's filter before the job waits. */
 export const maxBackfillRounds = 8;
+
+/** Once so many users of a leaf have postponed a holder by overruns, it trusts no limit there. */
+export const maxOverrunUsersInLeaf = 4;
+
+/** With so many in all, it trusts no limit at all. This also bounds the size of its record. */
+export const maxOverrunUsers = 32;

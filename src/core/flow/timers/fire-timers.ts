@@ -14,6 +14,7 @@ import { expireHeldPlaces } from "../member/expected-members.js";
 import { enforceQuota } from "../preemption/enforce-quota.js";
 import { cleanQueues } from "../queue/clean-queues.js";
 import { nextTakeoverAt } from "../reservation/next-takeover.js";
+import { nextResumeAt } from "../reservation/postponement.js";
 import { expireReservation } from "../reservation/renew.js";
 import { endPlaceholders } from "./end-placeholders.js";
 import { endStart } from "./end-start.js";
@@ -55,6 +56,7 @@ export function nextDueAt(view: View): Millis | null {
       deadlines.nextAfter(view.now),
       preemptionQueue.nextAfter(view.now),
       nextTakeoverAt(view, partition),
+      nextResumeAt(view, partition),
     );
     if (preemptionQueue.nominees.size + reservations.all.length > 0)
       next = Math.min(next, ends.nextOverdueAfter(view.now));

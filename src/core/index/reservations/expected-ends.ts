@@ -206,7 +206,7 @@ export class ExpectedEnds<M extends TimedMember> {
   }
 
   /** Those that are being released or are past their limit. */
-  private listLate(horizon: Horizon): ExpectedEnd<M>[] {
+  listLate(horizon: Horizon): ExpectedEnd<M>[] {
     const late = [...this.releasing];
     for (const { at, member } of this.byLimit) {
       if (at >= horizon.plannedAt) break;

@@ -13,11 +13,14 @@ import {
 } from "../../model/resources/amounts.js";
 import { noResources } from "../../model/resources/resources.js";
 import type { Demand } from "../asks/demand.js";
-import type { ApplicationEntry, NodeEntry, QuotaScope } from "../entries.js";
+import type { ApplicationEntry, MemberEntry, NodeEntry, QuotaScope } from "../entries.js";
 import { freeOn } from "../nodes/capacity.js";
 import { slotsIn } from "../nodes/node-pool.js";
 import { headroomAt } from "../queues/headroom.js";
 import { expectedEndOf } from "./expected-ends.js";
+
+/** How long the allocations of an application are assumed to run if they start now. */
+export type RunTime = (waiting: { readonly app: ApplicationEntry }) => Millis;
 
 /** A reservation linked to its holder, with the capacity that is left at its start time. */
 export class ReservationEntry {
@@ -30,6 +33,8 @@ export class ReservationEntry {
   readonly startAt: Millis;
   /** Its position among the reservations of the partition, the oldest lowest. */
   seniority = 0;
+  /** The run times that it assumes of other work, and the estimate from which they are derived. */
+  distrusting: { readonly base: RunTime; readonly runTime: RunTime } | null = null;
   /** By quota scope, what is expected to be released by `startAt`. Summed on first use. */
   private released: Map<QuotaScope, Amounts> | null = null;
 
@@ -72,6 +77,21 @@ export class ReservationEntry {
           headroomAt(scope, type) - gangReserved + (released[type] ?? 0) - needed
       );
     });
+  }
+
+  /** Whether an allocation uses a resource that the holder lacks on its node or in its quota. */
+  waitsFor({ node, app, size }: MemberEntry): boolean {
+    const held = node === null ? undefined : this.nodes.get(node);
+    return size.types.some(
+      (type) =>
+        (node !== null && held !== undefined && amountIn(held, type) > freeOn(node, type)) ||
+        this.scopes.some(
+          (scope) =>
+            !scope.isCluster &&
+            app.scopes.includes(scope) &&
+            amountIn(this.demand.total, type) > headroomAt(scope, type),
+        ),
+    );
   }
 
   /** What is free on a node at a time, by default the start time, if nothing more is placed. */

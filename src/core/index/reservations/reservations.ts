@@ -1,4 +1,5 @@
 import type { Millis } from "../../base/time.js";
+import type { Postponement } from "../../model/application/postponement.js";
 import type { Partition } from "../../model/partition/partition.js";
 import type { Reservation } from "../../model/partition/reservation.js";
 import type { ApplicationRank } from "../../policy/application-order.js";
@@ -20,6 +21,8 @@ export class Reservations {
   /** Oldest first. */
   readonly all: ReservationEntry[] = [];
   staleCount = 0;
+  /** The waiting applications that have been postponed. */
+  readonly postponed = new Map<ApplicationEntry, Postponement>();
   /** How many gangs have passed their starvation threshold. */
   starvingGangs = 0;
   /** No pending ask was created earlier. */

@@ -7,6 +7,7 @@ import type { Allocation } from "./allocation.js";
 import type { Ask } from "./ask.js";
 import type { GangSpec, GangStatus } from "./gang.js";
 import type { HeldPlace } from "./held-place.js";
+import type { Postponement } from "./postponement.js";
 import type { TaskGroup } from "./task-group.js";
 
 /** The name of an application; unique among the active ones of its partition. */
@@ -102,6 +103,8 @@ export interface Application extends ApplicationLife {
   readonly held?: readonly HeldPlace[];
   /** Absent: it has not preempted for its fair share or by age lately. */
   readonly contention?: Contention;
+  /** Absent: it does not wait, or has not been postponed. */
+  readonly postponement?: Postponement;
   readonly taskGroups: Table<TaskGroup>;
   /** Pending asks and those awaiting replacement, by key. */
   readonly asks: Table<Ask>;
@@ -125,7 +128,8 @@ export interface FinishedApplication {
 /** Extracts the lifecycle fields of an application. */
 export function lifeOf(app: Application): ApplicationLife {
   const { id, submission, wholeGang, placeholdersPlaced, gang, held, contention, ...rest } = app;
-  const { pending, allocated, allocatedPlaceholder, taskGroups, asks, allocations, ...life } = rest;
+  const { pending, allocated, allocatedPlaceholder, postponement, ...others } = rest;
+  const { taskGroups, asks, allocations, ...life } = others;
   return life;
 }
 

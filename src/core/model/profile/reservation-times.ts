@@ -25,3 +25,26 @@ export function predictionCapMs({ gangClaimTimeoutMs }: Timing): Millis {
 export function trustMs({ gangClaimTimeoutMs }: Timing, basis: "assumed" | "predicted"): Millis {
   return (basis === "assumed" ? 1 : 7) * gangClaimTimeoutMs;
 }
+
+/** How far behind its plan a holder falls before it distrusts users who overrun: an hour. */
+export function overrunToleranceMs({ gangClaimTimeoutMs }: Timing): Millis {
+  return gangClaimTimeoutMs / 24;
+}
+
+/**
+ * How far passing work may postpone a holder before it is suspended: 16 hours, so that passes which
+ * come at least twice a day suspend it within a day. After a suspension, 3 hours.
+ */
+export function passingToleranceMs(timing: Timing, attempt: "first" | "retry"): Millis {
+  return (timing.gangClaimTimeoutMs / 24) * (attempt === "first" ? 16 : 3);
+}
+
+/** How long a suspended job gets no reservation: 12 hours. */
+export function suspensionMs({ gangClaimTimeoutMs }: Timing): Millis {
+  return Math.ceil(gangClaimTimeoutMs / 2);
+}
+
+/** How long a job and its leaf wait before shares no longer count against the job. */
+export function agingMs({ gangClaimTimeoutMs }: Timing): Millis {
+  return gangClaimTimeoutMs;
+}

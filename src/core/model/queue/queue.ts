@@ -97,4 +97,9 @@ export interface Queue {
   readonly running: number;
   /** The history of its weighted children, least recently changed first. */
   readonly pastUsage?: readonly PastUsage[];
+  /**
+   * For a leaf, the time from which its waiting jobs age, and the aged job that runs. Absent: it has
+   * never started its first job while another waited. Source: B-28.
+   */
+  readonly served?: { readonly at: Millis; readonly agedApplication?: string };
 }

@@ -59,9 +59,13 @@ export function victimRulesFor(
     members: readonly MemberEntry[] = [],
   ): Preemption["rule"] | undefined => {
     if (guarantor !== undefined && !contains(guarantor, leaf)) return "guarantee";
-    return fairShares.mayLose(top, loss, () => hadTheirTurn(view, members))
-      ? "fair-share"
-      : undefined;
+    const hadItsTurn = (): boolean => hadTheirTurn(view, members);
+    if (!fairShares.mayLose(top, loss, hadItsTurn)) return undefined;
+    // An aged job has started against the shares, and would otherwise be evicted at once.
+    const isAged = members.some(
+      ({ shape }) => shape.applicationID === leaf.served?.agedApplication,
+    );
+    return isAged && !hadItsTurn() ? undefined : "fair-share";
   };
   const ruleFor: VictimRules["ruleFor"] = (unit) => {
     const { queue: leaf } = unit.app;

@@ -1,0 +1,147 @@
+// A reservation is worth its idle capacity only if the holder starts in the end. Two things can
+// postpone that for ever. Jobs that understate their limits are backfilled and then overrun, so a
+// postponed holder stops trusting the limits of their users. Higher priorities and owners of a
+// guarantee may always pass, so a holder that they keep postponing is suspended: it gives up its
+// reservation, and tries again later.
+
+import type { Millis } from "../../base/time.js";
+import type { Demand } from "../../index/asks/demand.js";
+import { demandOfAsk } from "../../index/asks/demand.js";
+import { findGangDemand } from "../../index/asks/eligibility.js";
+import { isLive } from "../../index/asks/member-status.js";
+import type { ApplicationEntry, PartitionEntry } from "../../index/entries.js";
+import { contains } from "../../index/queues/find-up.js";
+import { expectedEndOf } from "../../index/reservations/expected-ends.js";
+import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
+import { findGuarantor, topOfBranch } from "../../ledger/entitlement/guarantees.js";
+import { comparePriority } from "../../ledger/entitlement/priority.js";
+import { endReservation, findPostponement, notePostponement } from "../../ledger/reservations.js";
+import type { View } from "../../ledger/view.js";
+import {
+  agingMs,
+  overrunToleranceMs,
+  passingToleranceMs,
+  suspensionMs,
+} from "../../model/profile/reservation-times.js";
+import { amountIn } from "../../model/resources/amounts.js";
+import { hasNoNodeOfItsOwn } from "../planner/feasibility.js";
+import type { Placement } from "../planner/packing.js";
+import { findReservedHeadroom, isUndelayed } from "./backfill.js";
+import { isRepair, outranks, reservationsAhead } from "./precedence.js";
+import { runTimeAgainst } from "./run-time.js";
+import { maxOverrunUsers, maxOverrunUsersInLeaf } from "./tuning.js";
+
+/** Before a start: records it against the holders that it will delay. Source: B-26. */
+export function noteDelayedHolders(
+  view: View,
+  demand: Demand,
+  placements: readonly Placement[],
+): void {
+  const { all } = demand.app.partition.reservations;
+  // An owner may pass reservations that are ahead of it, too.
+  const respected = findGuarantor(demand) === undefined ? reservationsAhead(demand) : [];
+  const delayed = all.filter(
+    (entry) =>
+      entry.app !== demand.app &&
+      !respected.includes(entry) &&
+      view.now + runTimeAgainst(view, entry)(demand) > entry.startAt &&
+      (findReservedHeadroom(demand, [entry]) || !isUndelayed(view, entry, placements)),
+  );
+  for (const entry of delayed) notePassing(view, entry, demand, view.now);
+}
+
+/**
+ * Records that a demand, which starts at a time, goes before a holder. The holder is suspended if
+ * it has been passed repeatedly and is then too far behind its plan.
+ */
+export function notePassing(
+  view: View,
+  { demand: holder, row, startAt }: ReservationEntry,
+  passer: Demand,
+  at: Millis,
+): void {
+  const { now, profile } = view;
+  // Shares and the order `due` let work pass only for the first day, so that is no reason to give up.
+  const mayLast =
+    comparePriority(passer, holder) > 0 ||
+    findGuarantor(passer) !== undefined ||
+    (passer.app.queue === holder.app.queue &&
+      passer.app.submission.sequence < holder.app.submission.sequence) ||
+    now - holder.createdAt >= agingMs(profile.timing);
+  if (!mayLast || isRepair(holder) || isSuspended(now, holder.app)) return;
+  const record = findPostponement(holder);
+  const plannedStartAt = record?.plannedStartAt ?? Math.max(now, startAt);
+  const passedAt = record?.passedAt ?? now;
+  const toleranceMs = passingToleranceMs(profile.timing, record?.suspension ? "retry" : "first");
+  const endAt = expectedEndOf({ ...passer.first, placedAt: at }, { ...row, plannedAt: at });
+  if (endAt < plannedStartAt + toleranceMs || now <= passedAt + toleranceMs / 4)
+    return notePostponement(holder, { plannedStartAt, passedAt });
+  const until = now + suspensionMs(profile.timing);
+  const suspension = Object.freeze({ until, passedBy: passer.app.queue.path });
+  notePostponement(holder, { plannedStartAt: null, passedAt: null, suspension });
+  endReservation(holder.app);
+}
+
+/** After a new plan: records the users whose overruns keep the holder waiting. Source: B-27. */
+export function noteOverruns(view: View, entry: ReservationEntry, oldStartAt: Millis): void {
+  const { demand, row, startAt, app } = entry;
+  if (startAt <= oldStartAt || !Number.isFinite(oldStartAt) || isSuspended(view.now, app)) return;
+  const record = findPostponement(demand);
+  const plannedStartAt = record?.plannedStartAt ?? oldStartAt;
+  const overrunBy = [...(record?.overrunBy ?? [])];
+  const isLate = startAt - plannedStartAt >= overrunToleranceMs(view.profile.timing);
+  for (const { at, member } of isLate ? app.partition.ends.listLate(row) : []) {
+    if (at > startAt || overrunBy.length >= maxOverrunUsers) break;
+    if (at <= oldStartAt || !isLive(member) || !entry.waitsFor(member)) continue;
+    const { queue, user } = member.app.submission;
+    const known = overrunBy.filter((each) => each.queue === queue);
+    if (known.length < maxOverrunUsersInLeaf && known.every((each) => each.user !== user))
+      overrunBy.push(Object.freeze({ queue, user }));
+  }
+  const isNew = overrunBy.length > (record?.overrunBy.length ?? 0);
+  notePostponement(demand, {
+    plannedStartAt,
+    ...(isNew && { overrunBy: Object.freeze(overrunBy) }),
+  });
+}
+
+/**
+ * The suspension that denies a demand a reservation: its own, or that of a job which the same work
+ * would postpone less. Otherwise a backlog of wide gangs would block the cluster in turns.
+ */
+export function findSuspension(view: View, demand: Demand): Millis | undefined {
+  const { reservations, queues } = demand.app.partition;
+  let latest: Millis | undefined;
+  for (const [app, { allocationKey, suspension }] of reservations.postponed) {
+    if (suspension === null || suspension.until <= view.now || isRepair(demand)) continue;
+    const ask = allocationKey === null ? undefined : app.members.get(allocationKey);
+    const suspended = ask?.status === "pending" ? demandOfAsk(ask) : findGangDemand(app);
+    if (suspended === undefined) continue;
+    // The passing work competes where its queue and that of the suspended job branch.
+    const passer = queues.get(suspension.passedBy) ?? app.queue;
+    const branch = passer === app.queue ? undefined : topOfBranch(passer, app.queue);
+    const { queue } = demand.app;
+    const isCovered =
+      contains(branch?.parent ?? app.queue, queue) &&
+      !(branch !== undefined && contains(branch, queue)) &&
+      suspended.total.types.every(
+        (type) => amountIn(demand.total, type) >= amountIn(suspended.total, type),
+      ) &&
+      (app === demand.app || !outranks(demand, suspended)) &&
+      hasNoNodeOfItsOwn(view, demand, [suspended]);
+    if (isCovered) latest = Math.max(latest ?? 0, suspension.until);
+  }
+  return latest;
+}
+
+/** When the next suspension ends; infinite: there is none. */
+export function nextResumeAt({ now }: View, { reservations }: PartitionEntry): Millis {
+  let next = Number.POSITIVE_INFINITY;
+  for (const { suspension } of reservations.postponed.values())
+    if (suspension !== null && suspension.until > now) next = Math.min(next, suspension.until);
+  return next;
+}
+
+function isSuspended(now: Millis, app: ApplicationEntry): boolean {
+  return (app.partition.reservations.postponed.get(app)?.suspension?.until ?? now) > now;
+}

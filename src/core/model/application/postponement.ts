@@ -1,0 +1,19 @@
+import type { Millis } from "../../base/time.js";
+
+/**
+ * Why a waiting job has not started at its reserved time. The record outlives the reservation,
+ * which can lapse or pass to another job, and ends when the job starts. Source: B-26 to B-28.
+ */
+export interface Postponement {
+  /** The ask that waits; null: the gang of the application. */
+  readonly allocationKey: string | null;
+  /** Its start time before it was postponed, and when work first passed it. Null: not so far. */
+  readonly plannedStartAt: Millis | null;
+  readonly passedAt: Millis | null;
+  /** The users whose jobs it has waited for beyond their limits. */
+  readonly overrunBy: readonly { readonly queue: string; readonly user: string }[];
+  /** It has waited so long that shares no longer count against it. */
+  readonly isAged: boolean;
+  /** Its last suspension: it could not reserve until then, as jobs of a leaf kept passing it. */
+  readonly suspension: { readonly until: Millis; readonly passedBy: string } | null;
+}

@@ -1,0 +1,176 @@
+import { describe, expect, test } from "vitest";
+import { renderExplanation } from "../../src/index.js";
+import { day, hour, minute, nodesOf, range, selecting } from "./cluster.js";
+import { fairShare, fence, SharedCluster, tenants } from "./shared-cluster.js";
+
+const lasting = (limit, more = {}) => ({ limit, runs: limit - minute, ...more });
+const pools = (counts) =>
+  Object.entries(counts).flatMap(([pool, count]) => nodesOf(count, 8, { pool }));
+
+/** Submits a task at each interval, and returns the ids. `options` may depend on the index. */
+function stream(cluster, name, queue, [every, until], size, options) {
+  return range(Math.ceil(until / every)).map((i) => {
+    const own = typeof options === "function" ? options(i) : options;
+    cluster.later(i * every, () => cluster.tasks(`${name}${i}`, queue, 1, size, own));
+    return `${name}${i}`;
+  });
+}
+const longestWait = (cluster, ids) => Math.max(...ids.map((id) => cluster.waitOf(id)));
+
+describe("B-26 a holder that is passed again and again", () => {
+  const owned = () =>
+    new SharedCluster(nodesOf(8, 8), tenants({ a: 16, b: 24, c: 24, guests: 0 }, fence));
+
+  test.each([
+    [hour, 2 * hour],
+    [12 * hour, 13 * hour],
+    [10 * hour, 20 * hour],
+  ])("by owners every %i ms holds back other work for a day at most", (every, limit) => {
+    const cluster = owned();
+    const owners = stream(cluster, "owner", "a", [every, 2 * day], 8, lasting(limit));
+    cluster.wait(10 * minute);
+    cluster.gang("wide", "b", [[8, 8]], lasting(hour));
+    cluster.tasks("x", "guests", 1, 8, lasting(30 * hour));
+    cluster.wait(2 * day);
+    expect(cluster.waitOf("x")).toBeLessThan(day);
+    expect(longestWait(cluster, owners)).toBe(0);
+  });
+
+  test("by its own queue does not lock out other queues, and starts once that ends", () => {
+    const cluster = new SharedCluster(nodesOf(8, 8), tenants({ a: 0, b: 0 }, fence));
+    stream(cluster, "urgent", "a", [hour, 2 * day], 8, lasting(2 * hour, { priority: 1 }));
+    cluster.wait(10 * minute);
+    cluster.gang("wide", "a", [[8, 8]], lasting(hour));
+    cluster.tasks("x", "b", 1, 8, lasting(4 * hour));
+    cluster.wait(20 * hour);
+    cluster.restart();
+    const guests = stream(cluster, "guest", "b", [hour, 3 * day], 8, lasting(4 * hour));
+    cluster.wait(4 * day);
+    expect(cluster.waitOf("x")).toBeLessThan(day);
+    expect(longestWait(cluster, guests)).toBeLessThan(6 * hour);
+    expect(cluster.waitOf("wide")).toBeLessThan(2 * day + 17 * hour);
+  });
+
+  test("is not replaced by the next wide gang of a backlog", () => {
+    const cluster = owned();
+    stream(cluster, "owner", "a", [hour, 3 * day], 8, lasting(2 * hour));
+    cluster.wait(10 * minute);
+    for (const i of range(6)) cluster.gang(`wide${i}`, "bc"[i % 2], [[8, 8]], lasting(hour));
+    cluster.tasks("x", "b", 1, 8, lasting(4 * hour));
+    cluster.wait(2 * day);
+    expect(cluster.waitOf("x")).toBeLessThan(day);
+  });
+
+  test("does not keep another tenant's gang from reserving", () => {
+    const cluster = new SharedCluster(nodesOf(4, 8), tenants({ a: 0, b: 0 }, fence));
+    stream(cluster, "urgent", "a", [hour, 2 * day], 8, lasting(2 * hour, { priority: 1 }));
+    cluster.wait(10 * minute);
+    cluster.gang("wide", "a", [[4, 8]], lasting(hour));
+    cluster.wait(18 * hour);
+    expect(renderExplanation(cluster.explain("wide"))).toContain("It gets no reservation for 10h");
+    cluster.gang("x", "b", [[4, 8]], lasting(hour));
+    cluster.wait(day);
+    expect(cluster.waitOf("x")).toBeLessThan(2 * hour);
+  });
+
+  test("keeps its reservation if an owner passes only once", () => {
+    const cluster = new SharedCluster(nodesOf(4, 8), tenants({ a: 8, b: 0, c: 0 }, fence));
+    stream(cluster, "small", "c", [hour, 2 * day], 8, lasting(3 * hour));
+    cluster.wait(10 * minute);
+    cluster.gang("x", "b", [[4, 8]], lasting(hour));
+    cluster.wait(110 * minute);
+    cluster.tasks("owner", "a", 1, 8, lasting(30 * hour));
+    cluster.wait(2 * day);
+    expect(cluster.waitOf("x")).toBeLessThan(32 * hour);
+  });
+});
+
+describe("B-27 understated limits", () => {
+  const liar = (user) => ({ runs: 4 * hour - minute, limit: minute, user });
+
+  test.each([
+    ["one user", () => liar("bob")],
+    ["a new user for each job", (i) => liar(`user${i}`)],
+    ["jobs that overrun by minutes", () => ({ runs: 50 * minute, limit: minute, user: "bob" })],
+  ])("of %s do not starve a gang", (_, options) => {
+    const cluster = new SharedCluster(nodesOf(8, 8), tenants({ a: 0, b: 0 }, fence));
+    const every = Math.ceil(options(0).runs / 8);
+    stream(cluster, "liar", "b", [every, day], 8, options);
+    cluster.wait(5 * hour + minute);
+    cluster.gang("x", "a", [[3, 8]], lasting(hour));
+    cluster.wait(day);
+    expect(cluster.waitOf("x")).toBeLessThan(8 * hour);
+  });
+
+  test("do not keep other users from backfilling, and the pending reason offers no shorter limit", () => {
+    const cluster = new SharedCluster(nodesOf(2, 8));
+    cluster.tasks("overrun", "a", 1, 8, { limit: hour, user: "bob" });
+    cluster.gang("wide", "a", [[2, 8]], lasting(hour));
+    cluster.wait(3 * hour + 10 * minute);
+    cluster.restart();
+    for (const user of ["bob", "eve"])
+      cluster.tasks(user, "a", 1, 1, lasting(5 * minute, { user }));
+    expect([cluster.running("bob"), cluster.running("eve")]).toEqual([0, 1]);
+    expect(cluster.explain("bob").obstacle).toEqual({
+      kind: "kept-for-others",
+      nodes: 1,
+      applicationID: "wide",
+      isLimitDistrusted: true,
+    });
+  });
+});
+
+describe("B-28 a smaller share does not starve a job", () => {
+  test("by passing its reservation under fair-share reclaim, or by evicting it at once", () => {
+    const cluster = new SharedCluster(nodesOf(4, 8), tenants({ a: 0, b: 0 }, fence), {
+      root: fairShare,
+    });
+    cluster.tasks("service", "a", 1, 8);
+    stream(cluster, "small", "b", [hour, 2 * day], 1, lasting(2 * hour));
+    cluster.wait(10 * minute);
+    cluster.gang("x", "a", [[3, 8]], lasting(hour));
+    cluster.wait(2 * day);
+    expect(cluster.waitOf("x")).toBeLessThan(27 * hour);
+    expect(cluster.lost("x")).toBe(0);
+  });
+
+  function besideBacklog() {
+    const cluster = new SharedCluster(nodesOf(5, 8), tenants({ a: 0, b: 0 }, fence));
+    cluster.gang("service", "a", [[3, 8]]);
+    stream(cluster, "small", "b", [50 * minute, 4 * day], 8, lasting(2 * hour));
+    cluster.wait(5 * hour);
+    return cluster;
+  }
+
+  test("by always reserving first", () => {
+    const cluster = besideBacklog();
+    cluster.gang("x", "a", [[2, 8]], lasting(hour));
+    cluster.wait(2 * day);
+    expect(cluster.waitOf("x")).toBeGreaterThan(day);
+    expect(cluster.waitOf("x")).toBeLessThan(28 * hour);
+  });
+
+  test("but a leaf runs one aged job at a time, and then pauses", () => {
+    const cluster = besideBacklog();
+    for (const id of ["x", "y"]) cluster.tasks(id, "a", 1, 8, lasting(10 * hour));
+    cluster.wait(30 * hour);
+    cluster.restart();
+    cluster.wait(3 * day);
+    const gap = cluster.waitOf("y") - cluster.waitOf("x");
+    expect(gap).toBeGreaterThan(day + 29 * hour);
+    expect(gap).toBeLessThan(day + 34 * hour);
+  });
+
+  test("by holding two node pools in turns", () => {
+    const cluster = new SharedCluster(pools({ x: 2, y: 2 }), tenants({ a: 0, b: 0, c: 0 }, fence), {
+      constraints: true,
+    });
+    const on = (pool, limit) => lasting(limit, { tags: selecting({ pool }) });
+    stream(cluster, "x", "b", [50 * minute, 2 * day], 8, on("x", 130 * minute));
+    stream(cluster, "y", "c", [50 * minute, 2 * day], 8, on("y", 171 * minute));
+    cluster.wait(5 * hour);
+    cluster.gang("wide", "a", [[4, 8]], lasting(hour));
+    cluster.wait(2 * day);
+    expect(cluster.waitOf("wide")).toBeLessThan(32 * hour);
+  });
+});
