@@ -78,7 +78,10 @@ export function protectedUntil({ app, placedAt, status }: MemberEntry): Millis {
 }
 
 /** How long the work of an application runs before it can be preempted. */
-export function minimumRunOf({ queue, partition }: ApplicationEntry): Millis {
+export function minimumRunOf({
+  queue,
+  partition,
+}: Pick<ApplicationEntry, "queue" | "partition">): Millis {
   return queue.settings.minimumRunMs ?? partition.profile.evictions.minimumRunMs;
 }
 

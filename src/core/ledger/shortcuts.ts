@@ -4,7 +4,7 @@
 // gets a name here and a guard: `if (view.shortcuts.hopeless && isHopeless(...)) return false`.
 
 /** Every shortcut, turned on. Each comment names the rule that it repeats. */
-export const allShortcuts = {
+export const allShortcuts = Object.freeze({
   /** The index passes from call to call. Repeats `buildIndex`. */
   keptIndex: true,
 
@@ -69,7 +69,7 @@ export const allShortcuts = {
   deferredReleases: true,
   /** Counting shows that a nominated gang does not fit yet. Repeats `planNominated`. */
   nomineeSlots: true,
-};
+});
 
 /** Which shortcuts one call takes. */
-export type Shortcuts = Readonly<typeof allShortcuts>;
+export type Shortcuts = Readonly<Record<keyof typeof allShortcuts, boolean>>;

@@ -56,7 +56,7 @@ export interface View {
   shared?: SharedSearches | undefined;
   /** A node filter of this call had `assign`. */
   assignsDevices?: boolean;
-  /** When a victim that the searches of this step passed over becomes legal. */
+  /** When the searches that failed in this step may next find a victim that is protected now. */
   searchAgainAt?: Millis | undefined;
   /** The effects so far, in order. */
   effects: Effect[];

@@ -15,6 +15,7 @@ import { planPassing } from "../../reservation/guaranteed-passing.js";
 import type { NoEviction, NoVictims } from "../eviction.js";
 import { assumeReleases } from "../shortcuts/assume-releases.js";
 import { listAttempts } from "./attempts.js";
+import { nextLegalAt } from "./next-legal.js";
 import { maxStuckRounds, stuckWindowMs } from "./tuning.js";
 import { lowestPriorityOf, type VictimRules } from "./victim-rules.js";
 import { type Nomination, VictimSearch } from "./victim-search.js";
@@ -87,6 +88,8 @@ function searchNomination(view: View, demand: Demand): Nomination | NoVictims {
     for (const [each, exceeded] of attempts) {
       const found = planWithinLimits(view, transaction, demand, each, exceeded);
       if (typeof found !== "string") return found;
+      const legalAt = nextLegalAt(transaction.partition, each, view.now);
+      if (legalAt < (view.searchAgainAt ?? Number.POSITIVE_INFINITY)) view.searchAgainAt = legalAt;
       if (outcome !== "later" && (outcome !== "too-young" || found === "later")) outcome = found;
     }
     return outcome;

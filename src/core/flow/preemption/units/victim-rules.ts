@@ -10,8 +10,8 @@ import { branchOf, topOfBranch } from "../../../ledger/entitlement/guarantees.js
 import type { View } from "../../../ledger/view.js";
 import { isEmpty, type Sum } from "../../../model/resources/amounts.js";
 import { reachableLeaves } from "../victim-queues.js";
+import { turnEndsAt } from "./next-legal.js";
 import { Scarcity } from "./scarcity.js";
-import { longestTurnMs } from "./tuning.js";
 import type { Candidate } from "./victim-unit.js";
 
 /** Which allocations one preemption may take. Answers follow the open transaction. */
@@ -59,7 +59,7 @@ export function victimRulesFor(
     members: readonly MemberEntry[] = [],
   ): Preemption["rule"] | undefined => {
     if (guarantor !== undefined && !contains(guarantor, leaf)) return "guarantee";
-    const hadItsTurn = (): boolean => hadTheirTurn(view, members);
+    const hadItsTurn = (): boolean => turnEndsAt(members[0]) <= now;
     if (!fairShares.mayLose(top, loss, hadItsTurn)) return undefined;
     // An aged job has started against the shares, and would otherwise be evicted at once.
     const isAged = members.some(
@@ -111,16 +111,4 @@ function scarceTypesFor(now: Millis, demand: Demand): (unit: Candidate) => reado
 /** No victim outranks any member of its preemptor. */
 export function lowestPriorityOf({ asks, priority }: Demand): number {
   return asks.reduce((lowest, { shape }) => Math.min(lowest, shape.priority), priority);
-}
-
-/**
- * A job that is too large for its fair share first runs for as long as it has waited. Otherwise the
- * cluster would drain for it again and again, only for a waiting job to evict it at once.
- */
-function hadTheirTurn(view: View, [first]: readonly MemberEntry[]): boolean {
-  if (first?.status !== "allocated") return true;
-  const waitedMs = first.placedAt - (first.placeholderCreatedAt ?? first.shape.createdAt);
-  const endsAt = first.placedAt + Math.min(waitedMs, longestTurnMs);
-  if (endsAt > view.now) view.searchAgainAt = Math.min(view.searchAgainAt ?? endsAt, endsAt);
-  return endsAt <= view.now;
 }

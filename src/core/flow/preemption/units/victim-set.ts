@@ -274,7 +274,6 @@ export class VictimSet {
       return mayBeReclaimed(member);
     if (!isLive(member) && member.status !== "held") return false;
     this.isAnyTooYoung = true;
-    if (readyAt > view.now) view.searchAgainAt = Math.min(view.searchAgainAt ?? readyAt, readyAt);
     return false;
   }
 
