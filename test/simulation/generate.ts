@@ -1,4 +1,5 @@
 import { dice, range } from "../batch/cluster.js";
+import { listDropped, makeDense } from "./generate-dense.js";
 import { addTreeFeatures, treeFeatureOdds } from "./generate-trees.js";
 import {
   type ClusterEvent,
@@ -63,7 +64,15 @@ const baseOdds = {
   minResources: 15,
 };
 
-export const featureOdds = { ...baseOdds, ...treeFeatureOdds, idleCalls: 30, large: 0 };
+export const featureOdds = {
+  ...baseOdds,
+  ...treeFeatureOdds,
+  idleCalls: 30,
+  large: 0,
+  dense: 0,
+  firmStarts: 25,
+  forcedTriggers: 25,
+};
 
 const batchOnly = [
   ...["maxSteps", "recordedRecovery", "requiredNodes", "replacements", "minResources"],
@@ -81,10 +90,18 @@ export function generate(seed: number, on: string[] = [], off: string[] = []) {
     );
     return (roll <= featureOdds[name] || on.includes(name)) && !off.includes(name);
   });
-  const features = drawn.filter((name) => !drawn.includes("modern") || !batchOnly.includes(name));
+  const isDense = drawn.includes("dense");
+  const isFirm = isDense && drawn.includes("firmStarts");
+  const dropped = isDense
+    ? listDropped(others, isFirm).filter((name) => !on.includes(name))
+    : ["firmStarts"];
+  const kept = drawn.filter((name) => !dropped.includes(name));
+  const features = kept.filter((name) => !kept.includes("modern") || !batchOnly.includes(name));
   const scenario = new Generator(random, features).scenario();
   addTreeFeatures(scenario, forTrees, features);
-  if (features.includes("idleCalls")) scenario.replays.push({ kind: "idleCalls", every: 1 });
+  if (isDense) makeDense(scenario, others, isFirm);
+  for (const kind of ["idleCalls", "forcedTriggers"] as const)
+    if (features.includes(kind)) scenario.replays.push({ kind, every: 1 });
   // JSON drops the undefined fields, and makes the run equal to that of a saved case.
   const text = JSON.stringify(scenario);
   return { features, scenario: JSON.parse(text) as Scenario };
@@ -95,17 +112,21 @@ class Generator {
   private leaves: string[] = [];
   private gpuCounts: number[] = [];
   private readonly isLarge: boolean;
+  private readonly isDense: boolean;
 
   constructor(
     private readonly random: ReturnType<typeof dice>,
     private readonly features: string[],
   ) {
-    this.isLarge = features.includes("large");
+    this.isDense = features.includes("dense");
+    this.isLarge = this.isDense || features.includes("large");
   }
 
   scenario(): Scenario {
     const { int, pick } = this.random;
-    const nodeCount = this.isLarge ? int(4, pick(10, 20, 40)) : pick(1, 2, 2, 3, 3, 4, 4, 5);
+    const nodeCount = this.isLarge
+      ? int(4, this.isDense ? 10 : pick(10, 20, 40))
+      : pick(1, 2, 2, 3, 3, 4, 4, 5);
     this.nodes = range(nodeCount).map((i) => this.node(i));
     const paths =
       this.maybe("nested", 1, ["p", "p.a", "p.b", "c", "d"].slice(0, int(4, 5))) ??
@@ -119,7 +140,8 @@ class Generator {
     ];
     coverChildren(queues);
     this.gpuCounts = pick([1, 1, 2, 2, 3, 4, 4, 8], [1, 2, 3, 4], [2, 4], [4], [2, 4, 8]);
-    const jobs = range(this.isLarge ? int(30, 90) : int(2, 5) + nodeCount).map((i) =>
+    const jobCount = this.isLarge ? int(30, 90) : int(2, 5) + nodeCount;
+    const jobs = range(this.isDense ? Math.min(jobCount, 40) : jobCount).map((i) =>
       this.job(`j${i}`),
     );
     if (!this.random.oneIn(4)) this.borrowFirst(jobs);

@@ -14,6 +14,7 @@ const maxDisturbances = 4;
 const aftermath = 15;
 
 export function replay(scenario: Scenario, how: Replay, calls: Call[], checker: Checker): void {
+  if (how.kind === "forcedTriggers") return;
   if (how.kind === "idleCalls") return replayWithIdleCalls(scenario, calls, checker);
   const usesStore = how.kind === "recovery" || how.kind === "recordedRecovery";
   const play = (usesStore ? storePlayer : corePlayer)(scenario, how, checker);

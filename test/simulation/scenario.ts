@@ -14,6 +14,10 @@ export interface Scenario {
   modern?: boolean;
   /** Too large for the checker: only promise 11 and the invariants are checked. */
   large?: boolean;
+  /** A large scenario on a coarse grid of times. It is replayed in single steps only on request. */
+  dense?: boolean;
+  /** Only an earlier job of the same leaf may legally postpone a firm start time in it. */
+  firmStarts?: boolean;
   /** The shortcuts that the reference turns off. Default: all. */
   shortcutsOff?: string[];
   evictions?: { perQueueAndMinute?: number; minimumRunMs?: number };
@@ -98,6 +102,8 @@ export interface JobSpec {
 
 export type ClusterEvent = { at: number } & (
   | { kind: "lose" | "drain"; node: string; backAfter?: number }
+  /** A node that no job can use. */
+  | { kind: "join"; node: string }
   | { kind: "resize"; node: string; size: Size }
   | { kind: "reload"; queue?: QueueSpec }
   /** With `replacedAfter` the release announces a replacement, which fails `again` more times. */
@@ -108,7 +114,14 @@ export type ClusterEvent = { at: number } & (
 );
 
 export interface Replay {
-  kind: "queries" | "restores" | "recovery" | "recordedRecovery" | "maxSteps" | "idleCalls";
+  kind:
+    | "queries"
+    | "restores"
+    | "recovery"
+    | "recordedRecovery"
+    | "maxSteps"
+    | "idleCalls"
+    | "forcedTriggers";
   /** The number of calls between two disturbances, or the value of `maxSteps`. */
   every: number;
 }

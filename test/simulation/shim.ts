@@ -157,6 +157,8 @@ export class Shim {
   private play(event: ClusterEvent): Request[] {
     if (event.kind === "fail") return this.fail(event);
     if (event.kind === "edit") return this.edit(event);
+    if (event.kind === "join")
+      return [addNode({ id: event.node, size: { disk: 1 }, rack: "none" })];
     if (event.kind === "stop") return this.beginToStop(event);
     if (event.kind === "reload") {
       const { queue } = event;

@@ -3,7 +3,7 @@ import type { Scenario } from "./scenario.js";
 /** Fields that a scenario cannot do without, and names that only make sense as they are. */
 const required = new Set([
   ..."nodes queues jobs events replays id at path queue".split(" "),
-  ..."groups count size kind node job every takes large shortcutsOff".split(" "),
+  ..."groups count size kind node job every takes large dense shortcutsOff".split(" "),
 ]);
 
 /** Drops parts of a scenario and lowers its numbers for as long as it still fails. */

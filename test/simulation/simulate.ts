@@ -9,6 +9,7 @@ import { createHost, startOptions } from "./requests.js";
 import { endAt, type Scenario } from "./scenario.js";
 import { settle } from "./settle.js";
 import { Shim } from "./shim.js";
+import { ForcedTriggers } from "./stored-triggers.js";
 
 /** The requests of one instant (in ms), and all effects until `more` is false. */
 export interface Call {
@@ -32,12 +33,13 @@ export function simulate(scenario: Scenario): Outcome {
   const options = startOptions(scenario);
   const [shim, checker, host] = [new Shim(scenario), new Checker(options), createHost(scenario)];
   const calls: Call[] = [];
-  const asksForReasons = scenario.replays.some(({ kind }) => kind === "queries");
+  const has = (name: string) => scenario.replays.some(({ kind }) => kind === name);
   const play = () => {
     if (scenario.large) return compareCalls(scenario, calls, checker);
     let state = createState(options);
     let wakeAt = Infinity;
     const reference = new Reference(scenario, checker);
+    const triggers = has("forcedTriggers") && new ForcedTriggers(scenario, host, checker);
     for (
       let at = 0;
       at < endAt * 1000 && !checker.isLooping;
@@ -50,8 +52,9 @@ export function simulate(scenario: Scenario): Outcome {
       reference.compare(call, { state, wakeAt, effects: call.effects });
       if (call.requests.length + call.effects.length === 0) continue;
       checker.observe(call);
-      if (asksForReasons) checker.observeReasons(obstacles(state, host));
+      if (has("queries")) checker.observeReasons(obstacles(state, host));
       for (const effect of call.effects) shim.receive(effect);
+      if (triggers) triggers.check(state, Math.min(shim.nextAtMs, wakeAt));
     }
     if (!checker.isLooping) checker.finish(endAt * 1000);
     for (const how of scenario.replays) replay(scenario, how, calls, checker);

@@ -1,0 +1,77 @@
+// A reservation is planned again only once its row is stale, and a search for victims is repeated
+// only after a change. Both triggers are stored, so the reference mode would miss one just as the
+// fast path does. These checks force them instead: nothing should then start or be evicted.
+import type { Checker } from "./checker/checker.js";
+import type { Scenario } from "./scenario.js";
+import { settle } from "./settle.js";
+import type { Call } from "./simulate.js";
+import { renderEffects } from "./timeline.js";
+
+/** Each check builds an index, so only the first calls that have a trigger are checked. */
+const maxChecks = 8;
+
+export class ForcedTriggers {
+  private left = { stale: maxChecks, changed: maxChecks };
+  /** Past usage decays, which can make a victim legal without any change. */
+  private readonly hasPastUsage: boolean;
+
+  constructor(
+    scenario: Scenario,
+    private readonly host,
+    private readonly checker: Checker,
+  ) {
+    this.hasPastUsage = scenario.queues.some(
+      ({ properties }) => properties?.["fairshare.halflife"],
+    );
+  }
+
+  /** @param nextAt  the time of the next call */
+  check(state, nextAt: number): void {
+    const [{ reservations, applications }] = state.partitions;
+    if (reservations && this.left.stale-- > 0) {
+      const stale = reservations.map((row) => ({ ...row, isStale: true }));
+      this.expectNothing("9-stale", state, { reservations: stale }, state.now);
+    }
+    const retryAt = state.now + state.profile.timing.preemptionRetry;
+    if (this.hasPastUsage || retryAt >= nextAt || this.left.changed === 0) return;
+    const asks = [...applications.rows()].flatMap(({ asks }) => [...asks.rows()]);
+    if (!asks.some(({ soughtAt }) => typeof soughtAt === "number")) return;
+    this.left.changed -= 1;
+    this.expectNothing("6-changed", state, { changedAt: state.now }, retryAt);
+  }
+
+  private expectNothing(check: string, state, fields, at: number): void {
+    const forced = { ...state, partitions: [{ ...state.partitions[0], ...fields }] };
+    const decided = renderEffects(settle(forced, { at, requests: [] }, this.host).effects);
+    this.checker.count(`checked ${check}`);
+    if (decided) this.checker.fail(check, `with the trigger forced, it decides: ${decided}`, at);
+  }
+}
+
+/** Promise 8 with several holders: neither backfill nor a renewal moves a firm start time. */
+export function checkFirmStarts({ jobs }: Scenario, call: Call, before, after, checker: Checker) {
+  const [old, current] = [before, after].map(({ partitions }) => partitions[0].reservations ?? []);
+  const nodesOf = (rows, id: string) =>
+    rows.find((row) => row.applicationID === id && row.nodes.length > 0);
+  const started = call.effects.flatMap((each) => (each.kind === "newAllocation" ? [each] : []));
+  for (const { applicationID: id, startAt, isFirm, nodes, allocationKey } of old) {
+    if (!isFirm || nodes.length === 0 || allocationKey !== null) continue;
+    if (started.some(({ applicationID }) => applicationID === id)) continue;
+    // An earlier job of its leaf may take its place.
+    const position = jobs.findIndex((job) => job.id === id);
+    const isPassed = jobs
+      .slice(0, position)
+      .some(
+        (job) =>
+          job.queue === jobs[position].queue &&
+          !nodesOf(old, job.id) &&
+          (current.some((row) => row.applicationID === job.id) ||
+            started.some(({ applicationID }) => applicationID === job.id)),
+      );
+    const renewed = nodesOf(current, id);
+    checker.count(`checked 8-firm${old.length > 1 ? "-several" : ""}`);
+    if (isPassed || renewed?.startAt <= startAt) continue;
+    const [from, to] = [startAt, renewed?.startAt].map((at) => (at ? `${at / 1000} s` : "none"));
+    checker.fail("8-firm", `the firm start time of ${id} moves from ${from} to ${to}`, call.at);
+  }
+}
