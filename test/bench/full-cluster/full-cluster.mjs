@@ -2,9 +2,10 @@
 import { advance, createState, dist, ofBuild } from "../built.mjs";
 import { EventHeap } from "../event-heap.mjs";
 import { cpuMsSince, isOverBudget, startBudget, stoppedAfter } from "../measure.mjs";
-import { domainsOf, gpusPerNode, jobsOf, load, modes, queueFileOf } from "./workload.mjs";
+import { domainsOf, gpusPerNode, jobsOf, load, modelOf, modes, queueFileOf } from "./workload.mjs";
 
 const { decodeConfig } = await ofBuild(dist, "protocol/config/index.js");
+const { constraintsHost, podTags } = await ofBuild(dist, "constraints/index.js");
 
 const terminationMs = 30_000;
 const preemptionPolicy = { allowPreemptSelf: true, allowPreemptOther: true };
@@ -45,11 +46,13 @@ class Cluster {
   #events = new EventHeap();
   #gpus;
   #arrivals;
+  #host;
   #state;
 
   constructor(nodeCount, features, seed) {
     const { config } = decodeConfig(queueFileOf(nodeCount, features, names));
     this.#state = createState({ config, profile: "batch" });
+    this.#host = features.selectors ? constraintsHost() : {};
     this.#gpus = nodeCount * gpusPerNode;
     this.#arrivals = jobsOf(nodeCount, features, seed);
     this.#send(Array.from({ length: nodeCount }, (_, i) => nodeAt(i)));
@@ -73,7 +76,7 @@ class Cluster {
   #send(first) {
     for (let requests = first, more = true; more; requests = []) {
       const before = process.cpuUsage();
-      const { state, response } = advance(this.#state, { requests }, this.now);
+      const { state, response } = advance(this.#state, { requests }, this.now, this.#host);
       const ms = cpuMsSince(before);
       this.cpuMs += ms;
       this.slowestMs = Math.max(this.slowestMs, ms);
@@ -142,7 +145,7 @@ function nodeAt(i) {
     action: "CREATE",
     nodeID: `n${i}`,
     schedulableResource: { gpu: gpusPerNode, vcore: 96_000, memory: 2 ** 40 },
-    attributes: domainsOf(i),
+    attributes: { ...domainsOf(i), model: modelOf(i) },
   };
 }
 
@@ -166,11 +169,13 @@ function membersOf({ id, members, attempt }) {
 }
 
 function asksOf(job) {
+  const tags = job.model && podTags({ constraints: { nodeSelector: { model: job.model } } });
   return membersOf(job).map((member) => ({
     kind: "ask",
     ...member,
     resourceAsk: { gpu: job.gpus, vcore: job.cores * 1000, memory: job.gpus * 2 ** 36 },
     preemptionPolicy,
+    ...(tags && { tags }),
     ...(job.members > 1 && { taskGroupName: "workers" }),
   }));
 }

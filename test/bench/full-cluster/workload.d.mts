@@ -5,6 +5,7 @@ export interface Features {
   readonly guarantees?: boolean;
   readonly topology?: boolean;
   readonly weights?: boolean;
+  readonly selectors?: boolean;
 }
 
 export interface Job {
@@ -16,15 +17,17 @@ export interface Job {
   readonly cores: number;
   readonly runMs: number;
   readonly limitMs?: number;
+  readonly model?: string;
   readonly topology?: { readonly required: Level; readonly preferred?: Level };
 }
 
 export const gpusPerNode: number;
 export const load: number;
 export const modes: Record<
-  "plain" | "limits" | "reclaim" | "topology" | "weights" | "all",
+  "plain" | "limits" | "reclaim" | "topology" | "weights" | "selectors" | "all",
   Features
 >;
+export function modelOf(nodeIndex: number): string;
 export function domainsOf(nodeIndex: number): Record<Level, string>;
 export function queueFileOf(
   nodeCount: number,

@@ -27,8 +27,16 @@ export const modes = {
   reclaim: { guarantees: true },
   topology: { topology: true },
   weights: { weights: true },
+  selectors: { limitEvery: 1, selectors: true },
   all: { limitEvery: 2, guarantees: true, topology: true, weights: true },
 };
+
+/** The GPU model of each rack, in turn. */
+const models = ["a", "a", "a", "a", "b", "b", "c", "d"];
+
+export function modelOf(nodeIndex) {
+  return models[(nodeIndex >> 4) % models.length];
+}
 
 /** Racks have 16 nodes, and blocks 128. */
 export function domainsOf(nodeIndex) {
@@ -57,7 +65,7 @@ export function queueFileOf(nodeCount, { guarantees, weights }, { gpu, block, ra
  * Endless jobs that run two hours on average. The first queues get far more than their share.
  * `gpus` and `cores` are per member.
  */
-export function* jobsOf(nodeCount, { limitEvery, topology }, seed) {
+export function* jobsOf(nodeCount, { limitEvery, topology, selectors }, seed) {
   const random = randomOf(seed);
   const queueCount = Math.ceil(nodeCount / nodesPerQueue);
   for (let i = 0; ; i++) {
@@ -77,6 +85,8 @@ export function* jobsOf(nodeCount, { limitEvery, topology }, seed) {
       runMs,
       ...(hasLimit && { limitMs: Math.ceil((1.5 * runMs) / hourMs) * hourMs }),
       ...(topology && members > 1 && { topology: topologyOf(members) }),
+      // A third of the jobs, except the widest, select the model of a random node.
+      ...(selectors && i % 3 === 0 && members < 32 && { model: modelOf(random() * nodeCount) }),
     };
   }
 }
