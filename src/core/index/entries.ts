@@ -371,6 +371,8 @@ export interface DirtyEntries {
 export interface HolderCandidate {
   readonly app: ApplicationEntry;
   readonly rank: ApplicationRank;
+  /** The kind of its only demand, once that starves and was denied; null: unknown. */
+  kind: string | null;
 }
 
 /** Candidates in the order of their leaf. */

@@ -30,14 +30,12 @@ export const allShortcuts = Object.freeze({
   /** Eligible nodes are kept until a start may change them. Repeats the host's requeue hints. */
   eligibleNodes: true,
 
-  /** The search for holders resumes where it stopped. Repeats `consider`. */
-  resumedScan: true,
   /** No holder is searched for without limits or starving jobs. Repeats `mayReserveYet`. */
   mayAnyReserve: true,
   /** Leaves behind a holder of all nodes are not searched. Repeats `isBehindLastHolder`. */
   leavesBehindHolder: true,
-  /** Equal demands of a leaf are denied a reservation once. Repeats `planReservation`. */
-  deniedKinds: true,
+  /** A starving job remembers its kind, so a backlog is passed quickly. Repeats `oncePerKind`. */
+  candidateKinds: true,
   /** A forecast without a start time is not made again. Repeats `expectedEndOf`. */
   unplannable: true,
   /** Forecasts of free capacity are updated node by node. Repeats `expectedEndOf`. */

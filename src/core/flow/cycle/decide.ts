@@ -62,6 +62,5 @@ export function findNext(view: View, partition: PartitionEntry): Decision | unde
   if (!canSchedule(partition) || partition.reservations.staleCount > 0) return undefined;
   const next = tryClaim(view, partition) ?? tryReplacement(view, partition);
   if (next !== undefined) return next;
-  partition.reservations.restartScan();
   return tryPlacementOrReservation(view, partition);
 }

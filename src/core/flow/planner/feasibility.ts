@@ -45,21 +45,17 @@ export function eligibleNodes(view: View, demand: Demand): ReadonlySet<NodeEntry
 /**
  * Forgets the eligible nodes that a start may have changed. For example, a job with affinity to its
  * own members can use any rack until the first of them runs.
- *
- * @returns whether there were any
  */
 export function forgetEligibleNodes(
   { eligibleNodes: known, eligibleUntil }: View,
   placed: readonly MemberEntry[],
-): boolean {
-  if (known === undefined || eligibleUntil === undefined) return false;
-  const before = known.size;
+): void {
+  if (known === undefined || eligibleUntil === undefined) return;
   for (const [outdated, isChangedBy] of eligibleUntil) {
     if (!placed.some(isChangedBy)) continue;
     eligibleUntil.delete(outdated);
     for (const [key, nodes] of known) if (nodes === outdated) known.delete(key);
   }
-  return known.size < before;
 }
 
 function findEligibleNodes(view: View, demand: Demand): ReadonlySet<NodeEntry> {

@@ -4,10 +4,9 @@ import { type Demand, demandOfAsk } from "../../index/asks/demand.js";
 import { eligibilityOf, findGangDemand, listSubgangDemands } from "../../index/asks/eligibility.js";
 import { hasAlternatives } from "../../index/asks/tree/subgang-demand.js";
 import type { ApplicationEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
-import { contains, findUp } from "../../index/queues/find-up.js";
+import { findUp } from "../../index/queues/find-up.js";
 import { candidatesOf, gangsUnderRepair } from "../../index/reservations/holder-candidates.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
-import type { LeafScan } from "../../index/reservations/reservations.js";
 import { hasUnusedGuarantee } from "../../ledger/entitlement/guarantees.js";
 import { comparePriority } from "../../ledger/entitlement/priority.js";
 import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
@@ -16,9 +15,9 @@ import { findInfeasibleQuota } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { searchChoices } from "../planner/choose-groups.js";
 import { eligibleNodes, isInfeasible } from "../planner/feasibility.js";
-import { conditionsKeyOf } from "../planner/plan.js";
 import { maxCostlyTrials } from "../planner/tuning.js";
 import { agedAt, listUnservedLeaves } from "./aging.js";
+import { HolderScan } from "./holder-scan.js";
 import { planReservation, type ReservationPlan } from "./plan-reservation.js";
 import {
   findOwnReservation,
@@ -28,7 +27,7 @@ import {
   yieldsTo,
 } from "./precedence.js";
 import { isStarving } from "./run-time.js";
-import { denialCosts, leafBudget, maxLeaves } from "./tuning.js";
+import { leafBudget, maxLeaves } from "./tuning.js";
 
 /**
  * The first blocked demand in scheduling order that gets a reservation. Source: B-20, B-31.
@@ -40,9 +39,7 @@ export function chooseHolder(
   partition: PartitionEntry,
   next: Demand | undefined,
 ): ReservationPlan | undefined {
-  const { reservations, root } = partition;
-  if (next === undefined && reservations.isScanOutdated) reservations.restartScan();
-  reservations.isScanOutdated ||= next !== undefined;
+  const { root } = partition;
   const repair = chooseRepair(view, partition, next);
   if (repair !== undefined || (next !== undefined && isRepair(next))) return repair;
   const aged = chooseAged(view, partition);
@@ -56,21 +53,6 @@ export function chooseHolder(
     if (plan !== undefined) return plan;
   }
   return next && scanLeaf(view, next.app.queue, next);
-}
-
-/**
- * After a start, a demand that was denied nodes may lack quota or a slot instead, and can reserve
- * that. So the leaves that share a bounded scope with the start are scanned again.
- */
-export function rescanBeside({ scopes, partition }: ApplicationEntry): void {
-  const { scans } = partition.reservations;
-  for (const { path, max, maxApplications, isCluster } of scans.size > 0 ? scopes : []) {
-    const isBounded = (max !== null && !isCluster) || maxApplications > 0;
-    const queue = isBounded ? partition.queues.get(path) : undefined;
-    if (queue === undefined) continue;
-    for (const [leaf, { denied }] of scans)
-      if (denied !== null && contains(queue, leaf)) scans.delete(leaf);
-  }
 }
 
 /** False where it is known that no demand can get a reservation. */
@@ -101,14 +83,13 @@ function chooseRepair(
 ): ReservationPlan | undefined {
   for (const app of gangsUnderRepair(partition)) {
     if (app === next?.app) break;
-    let budget = leafBudget;
+    const scan = new HolderScan();
     for (const demand of gangDemandsOf(app)) {
       if (demand.subgang === undefined ? isInfeasible(view, demand) : !isRepair(demand)) continue;
       if (next !== undefined && comparePriority(demand, next) < 0) continue;
-      const plan = considerChoices(view, demand, scanOf(app.queue, partition));
+      const plan = considerChoices(view, demand, scan);
       if (typeof plan !== "number") return plan;
-      budget -= plan;
-      if (budget <= 0) break;
+      if (!scan.spend(plan)) break;
     }
   }
   return undefined;
@@ -122,7 +103,7 @@ function chooseAged(view: View, partition: PartitionEntry): ReservationPlan | un
     const own = findOwnReservation(demand);
     if (own !== undefined && !findPostponement(demand)?.isAged)
       return { demand: own.demand, row: own.row, displaced: [], isAged: true };
-    const plan = consider(view, own?.demand ?? demand, scanOf(leaf, partition), true);
+    const plan = consider(view, own?.demand ?? demand, new HolderScan(), true);
     if (typeof plan !== "number") return plan;
   }
   return undefined;
@@ -139,38 +120,33 @@ function findAged(view: View, leaf: QueueEntry): Demand | undefined {
   return undefined;
 }
 
-function scanOf(leaf: QueueEntry, { reservations: { scans } }: PartitionEntry): LeafScan {
-  const scan = scans.get(leaf) ?? { from: null, budget: leafBudget, denied: null };
-  scans.set(leaf, scan);
-  return scan;
-}
-
 function scanLeaf(
   view: View,
   leaf: QueueEntry,
   next: Demand | undefined,
 ): ReservationPlan | undefined {
-  const candidates = candidatesOf(leaf);
-  if (candidates.first === undefined) return undefined;
-  const scan = scanOf(leaf, candidates.first.app.partition);
-  if (scan.budget <= 0) return undefined;
-  for (const { app, rank } of scan.from === null
-    ? candidates
-    : candidates.from({ rank: scan.from })) {
+  const scan = new HolderScan();
+  for (const candidate of candidatesOf(leaf)) {
+    if (view.shortcuts.candidateKinds && scan.hasDenied(candidate.kind)) continue;
+    const { app, rank } = candidate;
     if (next?.app.rank && leaf.rankOrder(rank, next.app.rank) > 0) return undefined;
-    scan.from = rank;
+
     if (app === next?.app && (next.isGang || app.askSets.size === 1 || app.gangState?.tree))
       return undefined;
+    candidate.kind = null;
     for (const demand of demandsOf(app)) {
       if (app === next?.app && memberOrder(demand.first, next.first) >= 0) return undefined;
       const outcome = considerChoices(view, demand, scan);
       if (typeof outcome !== "number") return outcome;
-      scan.budget -= outcome;
-      if (scan.budget <= 0) return undefined;
+      if (!scan.spend(outcome)) return undefined;
     }
+    if (hasOneDemand(app)) candidate.kind = scan.findLastingKind(app);
   }
-  scan.budget = 0;
   return undefined;
+}
+
+function hasOneDemand({ askSets, gangState }: ApplicationEntry): boolean {
+  return askSets.size === 1 && gangState?.tree === undefined;
 }
 
 /** The gang of an application, or else its first ask of each size. A tree can have both. */
@@ -215,7 +191,7 @@ export function singleDemandsOf(app: ApplicationEntry): Demand[] {
 }
 
 /** Like `consider`, for the first choice of a subgang that can get a reservation. Source: B-52. */
-function considerChoices(view: View, first: Demand, scan: LeafScan): ReservationPlan | number {
+function considerChoices(view: View, first: Demand, scan: HolderScan): ReservationPlan | number {
   const own = first.subgang && findOwnReservation(first);
   const hasChoice = hasAlternatives(first) && mayReserveYet(view, first);
   if (own !== undefined || !hasChoice) return consider(view, own?.demand ?? first, scan);
@@ -242,7 +218,7 @@ function mayReserveYet(view: View, demand: Demand): boolean {
 function consider(
   view: View,
   demand: Demand,
-  scan: LeafScan,
+  scan: HolderScan,
   isAged = false,
 ): ReservationPlan | number {
   const { app } = demand;
@@ -251,24 +227,18 @@ function consider(
   // A later and smaller job of the leaf may be within a guarantee, and so outrank the holder.
   if (isBehind && findUp(app.queue, hasUnusedGuarantee) === undefined) return leafBudget;
   if (own !== undefined && (own.nodes.size > 0 || own.row.waitsFor !== "nodes")) return 0;
-  const starving = isStarving(view, demand);
-  if (isInfeasible(view, demand) || findGuaranteeShortage(app, demand.asks))
-    return denialCosts.unreservable;
-  if (!mayReserveYet(view, demand)) return denialCosts["quota-taken"];
-  if (isBehind) return denialCosts["nodes-taken"];
-  const sibling = own === undefined ? app.reservation : null;
-  if (sibling !== null && !replacesSibling(sibling, demand)) return denialCosts["nodes-taken"];
-  const conditions =
-    own !== undefined || app.gangState?.live ? undefined : conditionsKeyOf(view, demand);
-  const kind = `${demand.key} ${starving} ${isAged} ${app.limitKey} ${conditions ?? app.submission.id}`;
-  const known = view.shortcuts.deniedKinds ? scan.denied?.get(kind) : undefined;
-  const plan = known ?? planReservation(view, demand, isAged);
-  if (typeof plan === "number") return plan;
-  if (typeof plan !== "string") return own === undefined || plan.row.nodes.length > 0 ? plan : 0;
-  const cost =
-    denialCosts[plan !== "no-start-time" ? plan : starving ? "unreservable" : "not-starving"];
-  scan.denied = (scan.denied ?? new Map<string, number>()).set(kind, cost);
-  return cost;
+  return scan.oncePerKind(view, demand, () => {
+    if (isInfeasible(view, demand) || findGuaranteeShortage(app, demand.asks))
+      return "unreservable";
+    if (!mayReserveYet(view, demand)) return "quota-taken";
+    const sibling = own === undefined ? app.reservation : null;
+    if (isBehind || (sibling !== null && !replacesSibling(sibling, demand))) return "nodes-taken";
+    const plan = planReservation(view, demand, isAged);
+    if (plan === "no-start-time") return isStarving(view, demand) ? "unreservable" : "not-starving";
+    return typeof plan === "string" || own === undefined || plan.row.nodes.length > 0
+      ? plan
+      : undefined;
+  });
 }
 
 /** Whether nothing is left for a demand to reserve: one holder competes for every node. */

@@ -33,7 +33,6 @@ import { isStarving } from "./run-time.js";
 
 /** Finds the reservations that time, requests or the host have outdated since the last cycle. */
 export function reviewReservations(view: View, { reservations, root }: PartitionEntry): void {
-  reservations.restartScan();
   if (reservations.displaced.size > 0) reservations.displaced.clear();
   if (root.pendingCount === 0) reservations.oldestAskAt = Number.POSITIVE_INFINITY;
   for (const entry of reservations.all)
@@ -136,10 +135,7 @@ export function expireReservation(view: View, app: ApplicationEntry): void {
  * changes nothing.
  */
 export function reviewAfterStep(view: View, { reservations }: PartitionEntry): void {
-  if (reservations.displaced.size > 0) {
-    reservations.displaced.clear();
-    reservations.restartScan();
-  }
+  if (reservations.displaced.size > 0) reservations.displaced.clear();
   for (const entry of reservations.all) {
     if (entry.row.isStale) continue;
     const mayDiffer =

@@ -1,6 +1,6 @@
 // The limits of the search for reservations.
 
-/** How deep one cycle looks for holders in a leaf. Later jobs get no reservation yet. */
+/** How deep one step looks for holders in a leaf. Later jobs get no reservation yet. */
 export const leafBudget = 64;
 
 /** What a denial costs of that. Unreservable demands cost little, so that they hide no others. */
@@ -10,6 +10,9 @@ export const denialCosts = {
   "quota-taken": 8,
   "not-starving": 32,
 } as const;
+
+/** The most that it costs to deny a starving demand the same thing as one of another size. */
+export const otherSizeCost = 1 / 8;
 
 /**
  * Once nodes are reserved, only so many leaves are searched, besides that of the next placement.

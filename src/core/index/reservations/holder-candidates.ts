@@ -15,9 +15,10 @@ export function listCandidate(app: ApplicationEntry): void {
   const { candidates } = app.queue;
   if (candidates === null) return;
   const rank = app.partition.choices.backfill || app.life.impatientSince !== null ? app.rank : null;
+  if (app.candidate !== null) app.candidate.kind = null;
   if (rank === (app.candidate?.rank ?? null)) return;
   if (app.candidate !== null) candidates.remove(app.candidate);
-  app.candidate = rank === null ? null : { app, rank };
+  app.candidate = rank === null ? null : { app, rank, kind: null };
   if (app.candidate !== null) candidates.insert(app.candidate);
 }
 

@@ -2,19 +2,9 @@ import type { Millis } from "../../base/time.js";
 import type { Postponement } from "../../model/application/postponement.js";
 import type { Partition } from "../../model/partition/partition.js";
 import type { Reservation } from "../../model/partition/reservation.js";
-import type { ApplicationRank } from "../../policy/application-order.js";
-import type { ApplicationEntry, QueueEntry } from "../entries.js";
+import type { ApplicationEntry } from "../entries.js";
 import type { ReservationEntry } from "./reservation-entry.js";
 import type { Forecasts } from "./slot-forecast.js";
-
-/** How far the applications of a leaf have been considered for a reservation. */
-export interface LeafScan {
-  /** The first that is still to be considered; null: the first of the leaf. */
-  from: ApplicationRank | null;
-  budget: number;
-  /** The kinds of demand that were denied, and what that cost of the budget. */
-  denied: Map<string, number> | null;
-}
 
 /** The reservations of a partition, and what is remembered while holders are chosen. */
 export class Reservations {
@@ -34,10 +24,7 @@ export class Reservations {
   unplannableAt: Millis = 0;
   /** By horizon, the least recently used first. */
   readonly forecasts = new Map<string, Forecasts>();
-  /** These three last for one scheduling cycle at most. */
-  readonly scans = new Map<QueueEntry, LeafScan>();
-  isScanOutdated = false;
-  /** Holders that lost their reservation. They displace no other, so passing it on terminates. */
+  /** Those that lost theirs since the last step. They displace no other, so passing it on ends. */
   readonly displaced = new Set<ApplicationEntry>();
   private knownRows: Pick<Partition, "gangClaim" | "reservations"> | null = null;
 
@@ -52,7 +39,6 @@ export class Reservations {
     const old = entry.app.reservation;
     entry.seniority = old?.seniority ?? (this.all.at(-1)?.seniority ?? 0) + 1;
     if (old !== null) this.unlink(old);
-    if (old !== null && mayLeaveMore(old, entry)) this.restartScan();
     this.all[old === null ? this.all.length : this.all.indexOf(old)] = entry;
     entry.app.reservation = entry;
     this.staleCount += Number(entry.row.isStale);
@@ -65,7 +51,6 @@ export class Reservations {
   remove(entry: ReservationEntry): void {
     this.unlink(entry);
     this.all.splice(this.all.indexOf(entry), 1);
-    this.restartScan();
   }
 
   /** Has a reservation planned again before the next placement. */
@@ -85,11 +70,6 @@ export class Reservations {
     if (this.unplannableByLimits.size > 0) this.unplannableByLimits.clear();
   }
 
-  restartScan(): void {
-    if (this.scans.size > 0) this.scans.clear();
-    this.isScanOutdated = false;
-  }
-
   private unlink(entry: ReservationEntry): void {
     entry.app.reservation = null;
     this.staleCount -= Number(entry.row.isStale);
@@ -101,15 +81,6 @@ export class Reservations {
 
 /** Shared by all quota scopes in which nothing is reserved. */
 export const noReservations: readonly ReservationEntry[] = [];
-
-/** Whether a new plan may leave nodes, quota or a slot to a demand that was denied them. */
-function mayLeaveMore(old: ReservationEntry, renewed: ReservationEntry): boolean {
-  return (
-    old.startAt !== renewed.startAt ||
-    old.scopes.some((scope) => !renewed.scopes.includes(scope)) ||
-    old.slotScopes.some((scope) => !renewed.slotScopes.includes(scope))
-  );
-}
 
 function rowsOf(rows: readonly Reservation[]): Pick<Partition, "gangClaim" | "reservations"> {
   if (rows.length === 0) return { gangClaim: null };

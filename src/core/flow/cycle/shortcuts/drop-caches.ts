@@ -14,7 +14,6 @@ export function dropCaches(view: View, partition: PartitionEntry): void {
         if (waiter.waitEntries.length > 0) requeue(waiter);
   }
   if (!shortcuts.eligibleNodes) view.eligibleNodes?.clear();
-  if (!shortcuts.resumedScan) reservations.restartScan();
   if (!shortcuts.keptForecasts) reservations.forecasts.clear();
   if (!shortcuts.duePreemptors) view.duePreemptors = undefined;
   if (!shortcuts.victimLists) for (const queue of queues.values()) queue.victims = null;

@@ -1,0 +1,73 @@
+import type { Demand } from "../../index/asks/demand.js";
+import { isConfined } from "../../index/asks/eligibility.js";
+import type { ApplicationEntry } from "../../index/entries.js";
+import type { View } from "../../ledger/view.js";
+import { conditionsKeyOf } from "../planner/plan.js";
+import type { ReservationPlan } from "./plan-reservation.js";
+import { isRepair } from "./precedence.js";
+import { isStarving } from "./run-time.js";
+import { denialCosts, leafBudget, otherSizeCost } from "./tuning.js";
+
+type Denial = keyof typeof denialCosts;
+
+/**
+ * One pass over the blocked demands of a leaf, in search of a holder. Each denial costs some of a
+ * budget. Only the first demand of each kind is considered, and its equals cost nothing once they
+ * starve. Otherwise a sweep of 100 jobs for one GPU model would hide a gang that wants another.
+ */
+export class HolderScan {
+  private budget = leafBudget;
+  /** By kind of demand, what a further one costs. */
+  private denied: Map<string, number> | undefined;
+  /** What the starving demands were denied, apart from their sizes and priorities. */
+  private lacking: Set<string> | undefined;
+  private lasting: { readonly app: ApplicationEntry; readonly kind: string } | undefined;
+
+  /** False once the budget is used up. */
+  spend(cost: number): boolean {
+    this.budget -= cost;
+    return this.budget > 0;
+  }
+
+  /** Whether a starving demand of this kind has been denied. */
+  hasDenied(kind: string | null): boolean {
+    return kind !== null && this.denied?.get(kind) === 0;
+  }
+
+  /** The kind of the demand that was just denied, if it holds until its application changes. */
+  findLastingKind(app: ApplicationEntry): string | null {
+    return this.lasting?.app === app ? this.lasting.kind : null;
+  }
+
+  /**
+   * A reservation for a demand, or the cost of its denial.
+   *
+   * @param consider  undefined: the demand keeps the reservation that it has
+   */
+  oncePerKind(
+    view: View,
+    demand: Demand,
+    consider: () => ReservationPlan | Denial | undefined,
+  ): ReservationPlan | number {
+    const { app, key, priority, isGang, total, asks } = demand;
+    const starves = isStarving(view, demand);
+    const { displaced, postponed } = app.partition.reservations;
+    const hasHistory = app.reservation !== null || displaced.has(app) || postponed.has(app);
+    const isAlone = hasHistory || app.gangState?.live || isRepair(demand);
+    const conditions =
+      (isAlone ? undefined : conditionsKeyOf(view, demand)) ?? app.submission.sequence;
+    const confined = app.queue.settings.confinesNeverPreempt === true && asks.some(isConfined);
+    const where = `${app.limitKey} ${conditions}`;
+    const rights = `${priority} ${starves} ${confined} ${app.eligibilityFlags}`;
+    const kind = `${key} ${isGang} ${rights} ${where}`;
+    this.lasting = starves && !isAlone ? { app, kind } : undefined;
+    const outcome = this.denied?.get(kind) ?? consider() ?? 0;
+    if (typeof outcome !== "string") return outcome;
+    this.denied = (this.denied ?? new Map()).set(kind, starves ? 0 : denialCosts[outcome]);
+    if (!starves) return denialCosts[outcome];
+    const lack = `${outcome} ${[...total.types].sort()} ${where}`;
+    const isKnown = this.lacking?.has(lack) === true;
+    this.lacking = (this.lacking ?? new Set()).add(lack);
+    return Math.min(denialCosts[outcome], isKnown ? otherSizeCost : leafBudget);
+  }
+}
