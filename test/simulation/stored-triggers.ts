@@ -50,6 +50,8 @@ export class ForcedTriggers {
 
 /** Promise 8 with several holders: neither backfill nor a renewal moves a firm start time. */
 export function checkFirmStarts({ jobs }: Scenario, call: Call, before, after, checker: Checker) {
+  // Shrinking may turn a job into one that overruns.
+  if (jobs.some(({ runs = Infinity, limit = Infinity }) => runs > limit)) return;
   const [old, current] = [before, after].map(({ partitions }) => partitions[0].reservations ?? []);
   const nodesOf = (rows, id: string) =>
     rows.find((row) => row.applicationID === id && row.nodes.length > 0);
