@@ -4,9 +4,9 @@ import { writeComparison } from "../../src/report/page/write-report.js";
 import { simulate } from "../../src/sim/index.js";
 import { logSettings } from "../../src/sim/logs/workload-of-log.js";
 import { aJob, aRun } from "../report/a-run.js";
-import { cpuBacklog, mixedNodes, oneAtATime } from "../sim/logs/a-sacct.js";
-import { readLog } from "../sim/logs/read-log.js";
-import { minutes } from "../sim/run/a-workload.js";
+import { cpuBacklog, mixedNodes, oneAtATime } from "../simulator/logs/a-sacct.js";
+import { readLog } from "../simulator/logs/read-log.js";
+import { minutes } from "../simulator/run/a-workload.js";
 import { type OpenBrowser, type OpenPage, openBrowser } from "./open-browser.js";
 import { pageTemplate } from "./page-template.js";
 
