@@ -13,7 +13,7 @@ export function registerApplication(names: TypeNames, app: ApplicationEntry): vo
   noteInQueue(app, "add");
 }
 
-/** Undoes `enroll`, and takes the application off its group as well. */
+/** Undoes `registerApplication`, and takes the application off its group as well. */
 export function unregisterApplication(app: ApplicationEntry): void {
   app.partition.applications.delete(app.submission.id);
   app.queue.applications.delete(app);

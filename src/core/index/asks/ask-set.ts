@@ -51,11 +51,6 @@ export function removeFromAskSet(ask: MemberEntry): void {
   ask.askSet = null;
 }
 
-/** An application's pending placeholders, by size. */
-export function placeholdersOf({ askSets }: ApplicationEntry): AskSet[] {
-  return [...askSets.values()].filter(({ placeholder, asks }) => placeholder && asks.size > 0);
-}
-
 /** Moves an ask to the set with the same node filter key. Empty: not known yet. */
 export function regroupByFilter(conditions: string, ask: MemberEntry): void {
   removeFromAskSet(ask);
