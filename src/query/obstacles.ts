@@ -8,6 +8,7 @@ import { findGangDemandFor } from "../core/index/asks/eligibility.js";
 import type { GroupNode } from "../core/index/asks/tree/group-node.js";
 import type { MemberEntry, PartitionEntry, QueueEntry } from "../core/index/entries.js";
 import type { PreemptorSet } from "../core/index/preemption/preemption-queue.js";
+import { budgetRefilledAt } from "../core/ledger/entitlement/lost-work-budget.js";
 import type { View } from "../core/ledger/view.js";
 import type { Obstacle } from "../core/model/obstacle.js";
 import type { SchedulerState } from "../core/model/state.js";
@@ -77,7 +78,11 @@ function whyNoVictims(
   const searcher = (first.app.gangState?.tree && findGangDemandFor(first)?.subgang) ?? preemptorSet;
   if (known.has(searcher)) return known.get(searcher);
   const answer = findVictims(view, first);
-  const why = typeof answer === "string" ? summarizeCause(answer) : undefined;
+  const refilledAt = budgetRefilledAt(first.app.queue);
+  const lacksBudget = (): boolean =>
+    refilledAt > view.now && typeof findVictims({ ...view, now: refilledAt }, first) !== "string";
+  const why =
+    typeof answer !== "string" ? undefined : lacksBudget() ? "later" : summarizeCause(answer);
   known.set(searcher, why);
   return why;
 }

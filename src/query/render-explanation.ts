@@ -88,6 +88,7 @@ const preemptionStarts: Readonly<Record<NonNullable<Explanation["preemptsBy"]> |
     consolidation: "it has waited long enough to move smaller jobs",
     newer: "it has waited long enough to evict newer jobs",
     "eviction-limit": "the eviction limit of its victims' queue allows more",
+    "lost-work-budget": "the budget of lost work (preemption.lostworkbudget) has refilled",
   };
 
 function renderNoPreemption(explanation: Explanation): string {

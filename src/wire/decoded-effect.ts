@@ -10,7 +10,13 @@ import type {
 } from "../core/contract/response.js";
 
 /** Fields of effects that the wire messages lack. */
-type CoreOnly = "submission" | "arrival" | "partitionName" | "code" | "preemption";
+type CoreOnly =
+  | "submission"
+  | "arrival"
+  | "partitionName"
+  | "code"
+  | "preemption"
+  | "gracePeriodMs";
 type OnWire<Value> = Omit<Value, CoreOnly>;
 
 /** Only allocations and releases name their partition. */

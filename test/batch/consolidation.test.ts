@@ -93,12 +93,13 @@ test("a priority fence lets work of a higher priority move", () => {
 });
 
 test.each([
-  [2, 1],
-  [4, 0],
-])("a gang of 2 × %i moves whole, and only if it is the smaller job", (size, starts) => {
+  [2, 8, 1],
+  [4, 8, 1],
+  [4, 7, 0],
+])("a gang of 2 × %i moves whole for a job of %i, unless it is larger", (size, wanted, starts) => {
   const cluster = new SharedCluster(nodesOf(2, 8), tenants({ a: 8, b: 8 }, allowed));
   cluster.gang("small", "b", [[2, size]], { on: [1, 2] });
-  cluster.tasks("large", "a", 1, 8);
+  cluster.tasks("large", "a", 1, wanted);
   cluster.wait(day);
   expect([cluster.running("large"), cluster.running("small"), cluster.lost("small")]).toEqual([
     starts,
@@ -173,4 +174,31 @@ test("a borrower does not move work to take what is being collected for a reserv
   cluster.tasks("late", "a", 1, 8, { limit: 20 * hour, runs: 20 * hour });
   cluster.wait(5 * hour);
   expect([cluster.waitOf("wide"), cluster.evicted]).toEqual([3 * hour, []]);
+});
+
+test("work that can run anywhere makes way on a scarce GPU model", () => {
+  const nodes = ["new", "old"].flatMap((model) => nodesOf(1, 8, { model }));
+  const cluster = new SharedCluster(nodes, tenants({ a: 8, b: 8 }, allowed), { constraints: true });
+  cluster.tasks("small", "a", 1, 8, { on: [1] });
+  cluster.tasks("large", "b", 1, 8, { tags: selecting({ model: "new" }) });
+  cluster.wait(day);
+  expect(outcome(cluster)).toEqual([1, 1, ["consolidation"]]);
+});
+
+test.each([0, 80])("no moves are tried for gangs that do not fit in sum, %i guaranteed", (size) => {
+  const [alone, together] = [{}, consolidation("always")].map((properties) => {
+    let calls = 0;
+    const host = { budgetViolations: () => 0 * calls++ };
+    const root = { "preemption.withinqueue": "enabled", ...properties };
+    const cluster = new SharedCluster(nodesOf(10, 8), tenants({ a: size, b: 80 }), { root, host });
+    cluster.tasks("own", "a", 2, 2);
+    for (const i of range(38))
+      cluster.tasks(`task${i}`, "b", 1, 2, { runs: i < 3 && (11 + i) * minute });
+    for (const i of range(4)) cluster.gang(`gang${i}`, "a", [[2, 8]], { priority: 1 });
+    cluster.wait(20 * minute);
+    expect(cluster.evicted).toEqual([]);
+    return calls;
+  });
+  // There is one more round of searches, when the gangs have waited long enough to move others.
+  expect(together).toBeLessThan(2 * alone);
 });

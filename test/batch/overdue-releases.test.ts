@@ -18,7 +18,7 @@ describeBothForms("B-13 overdue releases", (newCluster) => {
 
   test.each([
     [grace(30), 3],
-    [grace(3630), 63],
+    [grace(1110), 21],
     [grace("soon"), 12.5],
     [{}, 12.5],
   ])("a stuck victim with the tags %j is replaced after %d minutes", (tags, minutes) => {
@@ -32,7 +32,8 @@ describeBothForms("B-13 overdue releases", (newCluster) => {
 
   test.each([1, 5])("a victim may use a grace period of %i hours", (hours) => {
     const cluster = clusterOf(nodesOf(3, 8), owner(16));
-    cluster.tasks("quick", "b", 2, 8, { retry });
+    cluster.tasks("quick", "b", 1, 8, { retry });
+    cluster.tasks("safe", "b", 1, 8, { policy: { neverPreempt: true } });
     cluster.tasks("slow", "b", 1, 8, { stopsAfter: hours * hour, tags: grace(hours * 3600) });
     cluster.gang("g", "a", [[2, 8]]);
     expectStart(cluster, "g", hours * hour + minute);

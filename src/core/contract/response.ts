@@ -131,6 +131,11 @@ export interface Release extends OfMember {
   readonly message: string;
   /** Present only for preemptions. */
   readonly preemption?: Preemption;
+  /**
+   * Present for a preemption in a queue with `preemption.maxgraceperiod`: the member's termination
+   * grace period, cut to that cap. The shim must kill the member after this time.
+   */
+  readonly gracePeriodMs?: Millis;
 }
 
 /**

@@ -217,6 +217,7 @@ export interface QueueEntry extends QuotaScope {
   /** A leaf's recent victim count; null if it is not tracked. */
   evictions: Queue["evictions"];
   served: Queue["served"];
+  lostWork: Queue["lostWork"];
   /** The resources of pending asks in its subtree that have preempted. Source: C-188. */
   readonly reclaiming: Amounts;
   /** The part of `reclaiming` that is held for expected members. */

@@ -64,7 +64,6 @@ export function newQueue(
 ): QueueEntry {
   const rankOrder = applicationOrder(settings, choices);
   const order = askSetOrder(rankOrder);
-
   const queue: QueueEntry = {
     kind: "queue",
     settings,
@@ -88,6 +87,7 @@ export function newQueue(
     preempting: newAmounts(),
     evictions: null,
     served: undefined,
+    lostWork: undefined,
     reclaiming: newAmounts(),
     held: newAmounts(),
     gangReserved: newAmounts(),

@@ -206,13 +206,15 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
 
 function buildQueues(names: TypeNames, choices: Choices, row: Partition): Map<string, QueueEntry> {
   const queues = new Map<string, QueueEntry>();
-  for (const { settings, state, evictions, served } of sorted(row.queues, (queue) => queue.path)) {
+  const rows = sorted(row.queues, (queue) => queue.path);
+  for (const { settings, state, evictions, served, lostWork } of rows) {
     const above = settings.parent;
     const parent = above === null ? null : must(queues.get(above), "a queue has its parent");
     const queue = newQueue(names, choices, settings, parent);
     queue.state = state;
     queue.evictions = evictions;
     queue.served = served;
+    queue.lostWork = lostWork;
     queues.set(settings.path, queue);
   }
   return queues;

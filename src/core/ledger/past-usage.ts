@@ -3,7 +3,7 @@ import type { Millis } from "../base/time.js";
 import type { PartitionEntry, QueueEntry } from "../index/entries.js";
 import { refreshShare } from "../index/queues/fair-base.js";
 import { UsageHistory } from "../index/queues/usage-history.js";
-import { borrowedShare, listFairParts, tolerance } from "../index/queues/weighted-share.js";
+import { chargedShare, listFairParts, tolerance } from "../index/queues/weighted-share.js";
 import type { Partition } from "../model/partition/partition.js";
 import { markQueueDirty, type View } from "./view.js";
 
@@ -50,7 +50,7 @@ function chargeChildren(
   const levels = new Map<string, number>();
   const charged = history.touched === null ? children : [...history.touched].sort(byName);
   charged.forEach((child, i) => {
-    const level = borrowedShare(child, child.allocated) - (fairParts[i] ?? 0);
+    const level = chargedShare(child) - (fairParts[i] ?? 0);
     // A removed child may have a successor with its path.
     if (Math.abs(level) > tolerance) levels.set(child.path, level);
     else if (!levels.has(child.path)) levels.set(child.path, 0);

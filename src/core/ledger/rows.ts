@@ -145,6 +145,7 @@ export function queueRow(names: TypeNames, queue: QueueEntry): Queue {
     pending: names.resourcesOf(queue.pending),
     preempting: names.resourcesOf(queue.preempting),
     evictions: queue.evictions,
+    ...optional("lostWork", queue.lostWork),
     running: queue.running,
     ...optional("pastUsage", queue.usageHistory?.rows),
     ...optional("served", queue.served),

@@ -48,6 +48,8 @@ export type Action =
       readonly pod: PodFacts;
       readonly cause: "Preempted" | "GangFailed";
       readonly reason: string;
+      /** Replaces the pod's own termination grace period. */
+      readonly gracePeriodSeconds?: number;
     }
   /** Marks an unbound pod as Failed because its gang has failed. */
   | { readonly kind: "fail"; readonly pod: PodFacts; readonly reason: string }

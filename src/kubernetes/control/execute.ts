@@ -61,7 +61,8 @@ export async function execute(api: Api, action: Action, isDryRun = false): Promi
 /**
  * Records the reason before the deletion. The `podFailurePolicy` of a Job can match the condition.
  */
-async function evict(api: Api, { pod, cause, reason: message }: Eviction): Promise<void> {
+async function evict(api: Api, eviction: Eviction): Promise<void> {
+  const { pod, cause, reason: message, gracePeriodSeconds } = eviction;
   const { uid, namespace, name } = pod;
   await warn(api, { kind: "Pod", namespace, name, uid }, cause, message);
   const lastTransitionTime = timeOf(Date.now());
@@ -75,7 +76,7 @@ async function evict(api: Api, { pod, cause, reason: message }: Eviction): Promi
     { metadata: { uid }, status },
     { contentType },
   );
-  await deletePod(api, pod);
+  await deletePod(api, pod, gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds });
 }
 
 /** The volume controller or the provisioner completes the binding. */

@@ -169,7 +169,7 @@ function forgetAllocation(book: ClusterBook, pod: Pod): void {
 
 function removalOf(
   { facts: pod }: Pod,
-  { terminationType, preemption }: Release,
+  { terminationType, preemption, gracePeriodMs }: Release,
   reason: string,
 ): Action {
   // Also for a pod that is not bound yet, as its binding may be on its way.
@@ -179,6 +179,7 @@ function removalOf(
       pod,
       cause: preemption?.rule === "degraded-gang" ? "GangFailed" : "Preempted",
       reason,
+      ...(gracePeriodMs !== undefined && { gracePeriodSeconds: Math.ceil(gracePeriodMs / 1000) }),
     };
   }
   if (pod.isPlaceholder) return { kind: "delete", pod };

@@ -53,6 +53,12 @@ const properties = z.union([
       "preemption.minruntime": text.describe(
         "How long work runs before it can be preempted, such as 30m.",
       ),
+      "preemption.maxgraceperiod": text.describe(
+        "The longest grace period of a victim, and the longest hold, such as 10m; 0: no cap.",
+      ),
+      "preemption.lostworkbudget": text.describe(
+        "The capacity that optional evictions may waste, from 0.01% to 100%. Default: 1%.",
+      ),
       "preemption.neverpreempt": text.describe("guaranteed or unlimited (default)."),
       "fairshare.weight": text.describe("A positive number, relative to siblings. Default: 1."),
       "fairshare.reclaim": text.describe("On a parent: enabled or disabled (default)."),

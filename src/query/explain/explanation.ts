@@ -37,7 +37,12 @@ export interface Explanation {
   /** When it will find victims, if nothing changes until then. */
   readonly preemptsAt?: Millis;
   /** The rule that sets `preemptsAt`; absent: its preemption delay. */
-  readonly preemptsBy?: "minimum-run" | "consolidation" | "newer" | "eviction-limit";
+  readonly preemptsBy?:
+    | "minimum-run"
+    | "consolidation"
+    | "newer"
+    | "eviction-limit"
+    | "lost-work-budget";
   /** Capacity that it could use, and that is held for expected members; ten places at most. */
   readonly held?: readonly (Pick<HeldPlace, "nodeID" | "resources" | "purpose" | "expiresAt"> & {
     readonly applicationID: string;

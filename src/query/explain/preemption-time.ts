@@ -7,6 +7,7 @@ import {
   preemptsNewerAt,
   usesGangPreemption,
 } from "../../core/index/preemption/preemptor-rules.js";
+import { budgetRefilledAt } from "../../core/ledger/entitlement/lost-work-budget.js";
 import { evictionWindowEndOf, minimumRunOf, protectedUntil } from "../../core/ledger/evictions.js";
 import type { View } from "../../core/ledger/view.js";
 import { demandFor } from "../obstacles/describe-failure.js";
@@ -57,6 +58,7 @@ function listRuleTimes(
   const demand = demandFor(view, ask);
   if (ask.app.partition.consolidatesAlways) times.set(movesOthersAt(demand), "consolidation");
   times.set(preemptsNewerAt(demand), "newer");
+  times.set(budgetRefilledAt(ask.app.queue), "lost-work-budget");
   return [...times]
     .filter(([at]) => Number.isSafeInteger(at))
     .sort(([a], [b]) => a - b)

@@ -9,7 +9,9 @@ import {
   newerDelayMs,
   usesGangPreemption,
 } from "../../core/index/preemption/preemptor-rules.js";
+import { queuesUp } from "../../core/index/queues/find-up.js";
 import { branchOf } from "../../core/ledger/entitlement/guarantees.js";
+import { overdrawnUntil } from "../../core/ledger/entitlement/lost-work-budget.js";
 import { tentatively } from "../../core/ledger/transaction.js";
 import type { View } from "../../core/ledger/view.js";
 import type { QueueSettings } from "../../core/model/queue/queue.js";
@@ -25,7 +27,7 @@ interface Option {
   /** From when it applies to a demand. */
   readonly appliesAt?: (demand: Demand) => Millis;
   /** The queues that need it so that the leaf `own` can preempt in the leaf `victim`. */
-  readonly queuesFor: (own: QueueEntry, victim: QueueEntry) => readonly QueueEntry[];
+  readonly queuesFor: (own: QueueEntry, victim: QueueEntry, now: Millis) => readonly QueueEntry[];
 }
 
 const atVictim: Option["queuesFor"] = (_, victim) => [victim];
@@ -67,6 +69,12 @@ const options: readonly Option[] = [
     settings: { minimumRunMs: 0 },
     queuesFor: atVictim,
   },
+  {
+    name: "preemption.lostworkbudget",
+    value: "100%",
+    settings: { lostWorkPercent: 100 },
+    queuesFor: (own, _, now) => queuesUp(own).filter((queue) => overdrawnUntil(queue) > now),
+  },
 ];
 
 /**
@@ -92,7 +100,7 @@ export function findPropertyRemedies(
   for (const option of options) {
     const { name, value, queuesFor } = option;
     const queuesOf = (victims: readonly QueueEntry[]): QueueEntry[] => [
-      ...new Set(victims.flatMap((leaf) => queuesFor(own, leaf))),
+      ...new Set(victims.flatMap((leaf) => queuesFor(own, leaf, dueAt))),
     ];
     const later = { ...view, now: Math.max(dueAt, option.appliesAt?.(demandFor(view, ask)) ?? 0) };
     const victims = remedies.has(name)

@@ -26,3 +26,16 @@ test("an eviction records its reason first, and keeps the pod's grace period", a
   ]);
   expect(api.asked[2]?.body).not.toHaveProperty("gracePeriodSeconds");
 });
+
+test("B-17 an eviction passes a capped grace period to the deletion", async () => {
+  const api = fakeApi(() => undefined);
+  const pod = aPod("p", "vcore=1", { nodeName: "n1" });
+  await execute(api, {
+    kind: "evict",
+    pod,
+    cause: "Preempted",
+    reason: "",
+    gracePeriodSeconds: 60,
+  });
+  expect(api.asked[2]).toMatchObject({ method: "DELETE", body: { gracePeriodSeconds: 60 } });
+});

@@ -51,3 +51,18 @@ test("a gang member that is replaced during a long grace period stays the only v
     .add(pod("new", ...member));
   expect(cluster.wait(59 * minute).evicted).toHaveLength(1);
 });
+
+test("B-17 a queue's cap shortens the grace period of an evicted pod", () => {
+  const queues = `
+partitions:
+  - queues:
+      - name: root
+        submitacl: "*"
+        properties: { preemption.maxgraceperiod: 5m }
+        queues:
+          - name: lab
+          - { name: prod, resources: { guaranteed: { nvidia.com/gpu: 8 } } }`;
+  const slow = pod("slow", inQueue("lab"), { spec: { terminationGracePeriodSeconds: 86_400 } });
+  const cluster = new ObjectCluster([...nodes("a1"), slow], {}, queues);
+  expect(cluster.add(pod("urgent", inQueue("prod"))).wait(minute).gracePeriods).toEqual([300]);
+});

@@ -18,6 +18,8 @@ export class ObjectCluster {
   /** By `Kind/name`. */
   readonly objects = new Map<string, Json>();
   readonly evicted: string[] = [];
+  /** The grace period of each eviction, if it is not the pod's own. */
+  readonly gracePeriods: (number | undefined)[] = [];
   readonly warnings: string[] = [];
   readonly decisions: Json[] = [];
   isDenied: (action: Action) => boolean = () => false;
@@ -206,6 +208,7 @@ export class ObjectCluster {
         return this.drop(`Pod/${action.pod.name}`);
       case "evict": {
         this.evicted.push(action.pod.name);
+        this.gracePeriods.push(action.gracePeriodSeconds);
         const key = `Pod/${action.pod.name}`;
         const { metadata, spec, status } = this.objects.get(key);
         const endsAt = new Date(this.now + 1000 * (spec.terminationGracePeriodSeconds ?? 30));

@@ -12,6 +12,7 @@ import { endReservation } from "../../ledger/reservations.js";
 import { clearTimer, setTimer } from "../../ledger/timers.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
 import { defaultGracePeriodMs, type GangLoss } from "../../model/application/gang.js";
+import { graceCapOf } from "../../model/queue/safeguards.js";
 import { awaitStarvation, endStarvation } from "./await-start.js";
 import { noteGroupLoss, reconcileGroups, reconcileSubgangs } from "./reconcile-trees.js";
 
@@ -104,17 +105,23 @@ export function endDegradation(app: ApplicationEntry): void {
   clearTimer(app.partition, "grace", app.submission.id);
 }
 
+/** How long an application waits for a lost member. */
+export function gracePeriodOf({ queue, submission }: ApplicationEntry): Millis {
+  return Math.min(graceCapOf(queue), submission.gang?.gracePeriodMs ?? defaultGracePeriodMs);
+}
+
 /** When a degraded gang is released; infinite: never. Source: B-06. */
-export function graceDeadlineOf({ gangState, submission }: ApplicationEntry): Millis {
+export function graceDeadlineOf(app: ApplicationEntry): Millis {
+  const { gangState } = app;
   if (gangState?.disruption !== "gang" || gangState.degradedSince === null)
     return Number.POSITIVE_INFINITY;
-  return gangState.degradedSince + (submission.gang?.gracePeriodMs ?? defaultGracePeriodMs);
+  return gangState.degradedSince + gracePeriodOf(app);
 }
 
 /** When a degraded group of a tree is released; infinite: never. Source: B-53. */
-export function groupDeadlineOf({ submission }: ApplicationEntry, group: GroupNode): Millis {
+export function groupDeadlineOf(app: ApplicationEntry, group: GroupNode): Millis {
   const since = group.degradedSince ?? Number.POSITIVE_INFINITY;
-  return since + (submission.gang?.gracePeriodMs ?? defaultGracePeriodMs);
+  return since + gracePeriodOf(app);
 }
 
 /** When the gang of a member, or a group around it, is released; infinite: never. */

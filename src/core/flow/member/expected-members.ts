@@ -1,14 +1,14 @@
 import { ascending } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
-import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
+import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { endClaim } from "../../ledger/claims.js";
 import { armHoldTimer, dropHeldPlace, holdPlace } from "../../ledger/held-places.js";
 import { hasTimer, setTimer } from "../../ledger/timers.js";
-import type { View } from "../../ledger/view.js";
-import { defaultGracePeriodMs } from "../../model/application/gang.js";
+import { markApplicationDirty, type View } from "../../ledger/view.js";
 import type { Hold, HoldPurpose } from "../../model/application/held-place.js";
+import { graceCapOf } from "../../model/queue/safeguards.js";
 import { checkIdle } from "../application/check-idle.js";
-import { noteLoss } from "../application/reconcile-gangs.js";
+import { armGraceTimer, gracePeriodOf, noteLoss } from "../application/reconcile-gangs.js";
 
 /** A member that fails this often in a row, each time within `healthyRunMs`, loses its place. */
 const maxFailures = 5;
@@ -25,7 +25,7 @@ export function expectReplacement(view: View, member: MemberEntry): void {
   if (node === null || isRequested || shape.placeholder || app.life.doomed) return;
   noteLoss(member, "failure");
   const failures = now - placedAt < healthyRunMs ? member.failures + 1 : 0;
-  const graceMs = app.submission.gang?.gracePeriodMs ?? defaultGracePeriodMs;
+  const graceMs = gracePeriodOf(app);
   const { id: subject, sequence } = app.submission;
   if (failures > (hasTimer(app.partition, "crash-loop", subject) ? 0 : maxFailures))
     return setTimer(app.partition, {
@@ -53,6 +53,20 @@ export function releaseHeldPlaces(view: View, members: Iterable<MemberEntry>): v
   for (const place of places.sort(ascending(({ order }) => order))) {
     dropHeldPlace(place);
     if (place.app.held === null) checkIdle(view, place.app, "ask");
+  }
+}
+
+/** Applies a reloaded `preemption.maxgraceperiod` to the holds and degraded gangs that exist. */
+export function capHolds(view: View, { holding, gangs }: PartitionEntry): void {
+  for (const app of gangs.degraded) armGraceTimer(view, app);
+  for (const app of holding) {
+    const latest = view.now + graceCapOf(app.queue);
+    for (const [place, hold] of app.held ?? []) {
+      if (hold.purpose === "move" || hold.expiresAt <= latest) continue;
+      app.held?.set(place, { ...hold, expiresAt: latest });
+      armHoldTimer(app, latest);
+      markApplicationDirty(app);
+    }
   }
 }
 

@@ -4,6 +4,8 @@ import type { Preemption, Release } from "../../contract/response.js";
 import type { MemberEntry } from "../../index/entries.js";
 import { tell, type View } from "../../ledger/view.js";
 import type { TerminationType } from "../../model/application/allocation.js";
+import { graceOf } from "../../model/application/termination-grace.js";
+import { graceCapOf } from "../../model/queue/safeguards.js";
 
 /** Keys in one message ascend; of equal keys, the application decides. Source: A-12. */
 export const keyOrder: Order<MemberEntry> = inOrder(
@@ -58,6 +60,8 @@ function listReleases(
       message,
     };
     if (preemption !== undefined) release.preemption = preemption;
+    if (preemption !== undefined && Number.isFinite(graceCapOf(app.queue)))
+      release.gracePeriodMs = Math.min(graceCapOf(app.queue), graceOf(shape));
     return Object.freeze(release);
   });
   return Object.freeze(releases);

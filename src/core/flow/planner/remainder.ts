@@ -10,6 +10,7 @@ import { holdPlace, type PlannedHold } from "../../ledger/held-places.js";
 import { findFull } from "../../ledger/shortages.js";
 import { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
+import { graceCapOf } from "../../model/queue/safeguards.js";
 import type { Amounts, Sum } from "../../model/resources/amounts.js";
 import { amountIn, shift } from "../../model/resources/amounts.js";
 import type { Resources } from "../../model/resources/resources.js";
@@ -29,7 +30,7 @@ export function spreadRemainder(
 ): PlannedHold[] {
   const { app, asks, remainder, first } = demand;
   if (remainder === undefined) return [];
-  const hold = holdUntil("remainder", view.now + durationMs);
+  const hold = holdUntil("remainder", view.now + Math.min(graceCapOf(app.queue), durationMs));
   const preferred = largestFirst(app, remainder, placements);
   for (const keepsTags of [true, false]) {
     const assumed = withAssumedMembers(demand, keepsTags)?.asks.slice(asks.length);

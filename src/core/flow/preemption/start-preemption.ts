@@ -3,6 +3,7 @@ import { findGangDemandFor } from "../../index/asks/eligibility.js";
 import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { movesOthersAt, preemptsNewerAt } from "../../index/preemption/preemptor-rules.js";
 import { endClaim, endNominations, makeClaim } from "../../ledger/claims.js";
+import { budgetRefilledAt } from "../../ledger/entitlement/lost-work-budget.js";
 import { noteRequest } from "../../ledger/notes.js";
 import { setEarlierTimer } from "../../ledger/timers.js";
 import { markMemberDirty, type View } from "../../ledger/view.js";
@@ -77,9 +78,11 @@ function noteNoVictims(view: View, ask: MemberEntry): void {
 /** Some rules apply only after a wait, so the search is repeated then even if nothing changes. */
 function armSearchTimer({ now, searchAgainAt = 0 }: View, ask: MemberEntry): void {
   const { partition, queue } = ask.app;
-  if (!partition.consolidatesAlways && !queue.settings.preemptsNewer && searchAgainAt === 0) return;
+  const refilledAt = budgetRefilledAt(queue);
+  const isByAge = partition.consolidatesAlways || queue.settings.preemptsNewer;
+  if (!isByAge && searchAgainAt === 0 && refilledAt <= now) return;
   const demand = findGangDemandFor(ask) ?? demandOfAsk(ask);
-  for (const dueAt of [preemptsNewerAt(demand), movesOthersAt(demand), searchAgainAt])
+  for (const dueAt of [preemptsNewerAt(demand), movesOthersAt(demand), searchAgainAt, refilledAt])
     if (dueAt > now && Number.isFinite(dueAt))
       setEarlierTimer(partition, { kind: "search", subject: "", dueAt, sequence: 0 });
 }

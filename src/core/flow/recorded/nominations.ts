@@ -6,6 +6,7 @@ import type { MemberEntry, NodeEntry } from "../../index/entries.js";
 import { freeOn } from "../../index/nodes/capacity.js";
 import { usesGangPreemption } from "../../index/preemption/preemptor-rules.js";
 import { endClaim, makeClaim } from "../../ledger/claims.js";
+import { chargeLostWork } from "../../ledger/entitlement/lost-work-budget.js";
 import { tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
@@ -26,6 +27,11 @@ export function restoreNominations(view: View, releases: readonly Release[]): vo
     const victims = own
       .flatMap((each) => findNamedMember(view, each) ?? [])
       .filter(({ released, releasedFor }) => released === "PREEMPTED_BY_SCHEDULER" && !releasedFor);
+    // Effects do not tell newer jobs from surplus members, so these are not charged.
+    if (
+      own.some(({ preemption: why }) => why?.rule === "fair-share" || why?.rule === "consolidation")
+    )
+      chargeLostWork(ask.app, victims, view.now);
     if (usesGangPreemption(ask.app) && ask.shape.requiredNode === null)
       planNodes(view, ask, victims);
     else reserveNode(view, ask, victims);

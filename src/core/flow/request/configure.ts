@@ -7,6 +7,7 @@ import type { Partition } from "../../model/partition/partition.js";
 import { findPartition } from "../../model/partition/partition.js";
 import { hasSameSettings, partitionsUnder } from "../../model/reconfigure.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
+import { capHolds } from "../member/expected-members.js";
 import { emitAcceptedConfig, emitRejectedConfig } from "../messages/config-messages.js";
 import { armCleanup } from "../queue/arm-cleanup.js";
 import { noteReload } from "./note-reload.js";
@@ -43,6 +44,7 @@ export function configure(view: View, request: Configure): void {
     const [before, after] = [written, next].map((state) => findPartition(state, partition.name));
     partition.preemptionQueue.hasChanged = !(before && after && hasSameSettings(before, after));
     partition.isDirty = true;
+    capHolds(view, partition);
   }
   armCleanups(view);
 }

@@ -29,6 +29,8 @@ const minChangeLimit = 64;
 export class VictimList {
   /** Cheapest first at the time `at`. Some may have ended, unless `changed` is empty. */
   victims: ListedVictim[] = [];
+  /** The same without regard to priorities and opt-outs; null: not sorted yet. */
+  behindFence: ListedVictim[] | null = null;
   /** Null: a change may have reordered them. */
   at: Millis | null = null;
   readonly byApplication = new Map<ApplicationEntry, readonly ListedVictim[]>();

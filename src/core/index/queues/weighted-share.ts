@@ -1,4 +1,4 @@
-import { type Amounts, isEmpty, newAmounts } from "../../model/resources/amounts.js";
+import { type Amounts, addTo, isEmpty, listOf, newAmounts } from "../../model/resources/amounts.js";
 import { fairShare } from "../../model/resources/share.js";
 import { fillLevel } from "../../policy/queue-order/fill-level.js";
 import type { QueueEntry } from "../entries.js";
@@ -68,11 +68,20 @@ function historyCharge({ parent, path, pending, pendingJobs }: QueueEntry): numb
   return (charge * job) / (charge + job);
 }
 
+/** The borrowed share that enters a queue's history. Held places count like running work. */
+export function chargedShare(queue: QueueEntry): number {
+  const { allocated, held } = queue;
+  if (isEmpty(held)) return borrowedShare(queue, allocated);
+  const both = allocated.slice();
+  addTo(both, listOf(held));
+  return borrowedShare(queue, both);
+}
+
 /** What each child would borrow if all that is borrowed were divided by weight and demand. */
 export function listFairParts({ children }: QueueEntry): number[] {
   let borrowed = 0;
   const demands = children.map((child) => {
-    const held = borrowedShare(child, child.allocated);
+    const held = chargedShare(child);
     borrowed += held;
     return { weight: weightOf(child), demand: wantedShare(child, held) };
   });
@@ -81,18 +90,24 @@ export function listFairParts({ children }: QueueEntry): number[] {
 }
 
 /** The share that a queue would like to borrow, if it now borrows `held`. */
-export function wantedShare(queue: QueueEntry, held: number): number {
+export function wantedShare(queue: QueueEntry, held: number, types?: readonly number[]): number {
   return queue.pendingCount === 0
     ? held
-    : Math.max(held, borrowedShare(queue, cappedDemand(queue)));
+    : Math.max(held, borrowedShare(queue, cappedDemand(queue), types));
 }
 
 /**
  * How far `held` exceeds the guarantee of a queue, as the dominant share of its parent's capacity.
  * A guarantee covers the types that it does not name in proportion: using guaranteed GPUs that are
  * a quarter of the capacity also covers a quarter of the CPUs.
+ *
+ * @param types  the types that may be the dominant one; default: all
  */
-export function borrowedShare({ guaranteed, parent }: QueueEntry, held: Amounts): number {
+export function borrowedShare(
+  { guaranteed, parent }: QueueEntry,
+  held: Amounts,
+  types?: readonly number[],
+): number {
   let borrowed = 0;
   let covered = 0;
   let unnamed = 0;
@@ -101,11 +116,11 @@ export function borrowedShare({ guaranteed, parent }: QueueEntry, held: Amounts)
     if (capacity <= 0) continue;
     const amount = held[type] ?? 0;
     const guarantee = guaranteed?.[type];
-    if (guarantee === undefined) unnamed = Math.max(unnamed, amount / capacity);
-    else {
-      borrowed = Math.max(borrowed, (amount - guarantee) / capacity);
+    if (guarantee !== undefined)
       covered = Math.max(covered, Math.min(amount, guarantee) / capacity);
-    }
+    if (types?.includes(type) === false) continue;
+    if (guarantee === undefined) unnamed = Math.max(unnamed, amount / capacity);
+    else borrowed = Math.max(borrowed, (amount - guarantee) / capacity);
   }
   return Math.max(borrowed, unnamed - covered);
 }

@@ -8,13 +8,17 @@ import {
   releaseDeadlineOf,
 } from "../../model/application/termination-grace.js";
 import type { Horizon } from "../../model/partition/reservation.js";
+import { graceCapOf, type QueueLineage } from "../../model/queue/safeguards.js";
 import { isLive, type MemberLifecycle } from "../asks/member-status.js";
 import { merged } from "../collections/merged.js";
 import { OrderedList } from "../collections/ordered.js";
 
 /** The fields of an allocation that determine its expected end. */
 interface TimedMember extends MemberLifecycle {
-  readonly app: { readonly submission: Submission };
+  readonly app: {
+    readonly submission: Submission;
+    readonly queue: QueueLineage;
+  };
   readonly shape: MemberShape;
 }
 
@@ -37,8 +41,11 @@ const shortestOverrunMs = 60_000;
 const largestChunk = 32;
 
 /** Only profiles with gang preemption record `releasedAt`; elsewhere nothing becomes overdue. */
-function overdueAt({ shape, releasedAt }: TimedMember): Millis {
-  const at = releasedAt === null ? never : releaseDeadlineOf(shape, releasedAt);
+export function overdueAt({ app, shape, released, releasedAt }: TimedMember): Millis {
+  if (releasedAt === null) return never;
+  // Only a preemption tells the shim of the cap.
+  const capMs = released === "PREEMPTED_BY_SCHEDULER" ? graceCapOf(app.queue) : never;
+  const at = releaseDeadlineOf(shape, releasedAt, capMs);
   return Number.isSafeInteger(at) ? at : never;
 }
 

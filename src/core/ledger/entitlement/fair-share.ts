@@ -3,7 +3,7 @@ import type { QueueEntry } from "../../index/entries.js";
 import { findUp, queuesUp } from "../../index/queues/find-up.js";
 import { maximumAt } from "../../index/queues/headroom.js";
 import { tolerance, usagePerWeight, weightOf } from "../../index/queues/weighted-share.js";
-import { amountIn, emptySum, type Sum } from "../../model/resources/amounts.js";
+import { amountIn, emptySum, listOf, type Sum } from "../../model/resources/amounts.js";
 import { shareOf } from "../../policy/node-order/packing.js";
 import type { Loss } from "./borrowing.js";
 import { mayContend } from "./contention.js";
@@ -35,7 +35,10 @@ interface Answers {
   fallsBelow?: boolean | undefined;
 }
 
-/** The fair shares of weighted queues as they will be once a preemptor runs. Source: B-34. */
+/**
+ * The fair shares of weighted queues as they will be once a preemptor runs, in the resource types
+ * that it lacks. Source: B-34.
+ */
 export class FairShares {
   /** By parent. */
   private readonly claimants = new Map<QueueEntry | null, Claimant>();
@@ -45,33 +48,35 @@ export class FairShares {
   /** The part of the demand that free capacity does not cover. */
   private readonly deficit: Sum;
   private readonly free: Sum;
+  private readonly types: readonly number[];
 
+  /** @param mayClaim  false: the shares only order the victims of other rules */
   constructor(
     private readonly demand: Demand,
+    mayClaim: boolean,
     divisions?: Divisions,
   ) {
     const { app, total } = demand;
-    const path = queuesUp(app.queue);
-    const free = (type: number): number =>
-      Math.max(
-        0,
-        Math.min(...path.map((queue) => maximumAt(queue, type) - settledUsage(queue, type))),
-      );
-    this.free = { types: total.types, amounts: total.types.map(free) };
+    const types = lackingTypes(demand);
+    const free = (type: number): number => freeFor(app.queue, type);
+    this.types = types;
+    this.free = { types, amounts: types.map(free) };
     this.deficit = {
-      types: total.types,
-      amounts: total.types.map((type) => Math.max(0, amountIn(total, type) - free(type))),
+      types,
+      amounts: types.map((type) => Math.max(0, amountIn(total, type) - free(type))),
     };
-    for (const own of mayContend(app) ? path : []) {
+    for (const own of mayClaim && mayContend(app) ? queuesUp(app.queue) : []) {
       if (!own.parent?.settings.reclaimsFairShare) continue;
       const hasInnerVictims = this.claimants.size > 0;
-      const ownShare = settledShare(own, hasInnerVictims ? emptySum : total);
+      const ownShare = settledShare(own, this.types, hasInnerVictims ? emptySum : total);
       // None is ahead in a balanced cluster, which is much cheaper to see than the fair parts.
-      const siblings = siblingsOf(own.parent, divisions);
-      if (!siblings.furthestAhead.some((sibling) => isAhead(sibling, { own, ownShare }))) continue;
+      const siblings = siblingsOf(own.parent, types, divisions);
+      if (!siblings.furthestAhead.some((sibling) => isAhead(sibling, { own, ownShare }, types)))
+        continue;
       const levels = this.divide(own.parent, siblings);
       this.levels.set(own.parent, levels);
-      if (ownShare !== 0 && settledShare(own) >= this.partOf(own).ofUsed - tolerance) continue;
+      if (ownShare !== 0 && settledShare(own, this.types) >= this.partOf(own).ofUsed - tolerance)
+        continue;
       const exceeding = siblings.listExceeding(levels.ofUsed);
       this.claimants.set(own.parent, { own, ownShare, hasInnerVictims, exceeding });
     }
@@ -125,19 +130,19 @@ export class FairShares {
   }
 
   private judge(claimant: Claimant, sibling: QueueEntry, size: Sum, surplus: Sum): Verdict {
-    if (!isAhead(sibling, claimant)) return "no";
+    if (!isAhead(sibling, claimant, this.types)) return "no";
     const { own, hasInnerVictims } = claimant;
     const ownShare =
       hasInnerVictims && size !== emptySum
-        ? settledShare(own, this.demand.total)
+        ? settledShare(own, this.types, this.demand.total)
         : claimant.ownShare;
     // A queue that stays within its guarantee has a claim on everything that is borrowed.
-    if (ownShare === 0) return settledShare(sibling) > tolerance ? "yes" : "no";
+    if (ownShare === 0) return settledShare(sibling, this.types) > tolerance ? "yes" : "no";
     const part = this.partOf(sibling);
-    const needed = settledShare(sibling, surplus, -1);
+    const needed = settledShare(sibling, this.types, surplus, -1);
     if (needed <= part.ofUsed + tolerance) return "no";
     const wanted = ownShare - 2 * tolerance;
-    const left = settledShare(sibling, size, -1);
+    const left = settledShare(sibling, this.types, size, -1);
 
     const keepsOrder = wanted / weightOf(own) <= left / weightOf(sibling);
     if (!keepsOrder && (wanted > this.partOf(own).ofAll || needed <= part.ofAll + tolerance))
@@ -156,7 +161,8 @@ export class FairShares {
   fallsBelow(queue: QueueEntry, size: Sum): boolean {
     if (queue.parent?.sharesByWeight !== true) return false;
     const answers = this.answersFor(queue, size);
-    answers.fallsBelow ??= settledShare(queue, size, -1) < this.partOf(queue).ofAll - tolerance;
+    answers.fallsBelow ??=
+      settledShare(queue, this.types, size, -1) < this.partOf(queue).ofAll - tolerance;
     return answers.fallsBelow;
   }
 
@@ -170,7 +176,7 @@ export class FairShares {
     const parent = queue.parent ?? queue;
     const known = this.levels.get(parent);
     if (known !== undefined) return known;
-    const levels = this.divide(parent, new Siblings(parent));
+    const levels = this.divide(parent, new Siblings(parent, this.types));
     this.levels.set(parent, levels);
     return levels;
   }
@@ -178,47 +184,83 @@ export class FairShares {
   private divide(parent: QueueEntry, siblings: Siblings): Levels {
     const { app, total } = this.demand;
     const own = findUp(app.queue, (each) => each.parent === parent);
-    const gained = own === undefined ? 0 : settledShare(own, total) - settledShare(own);
+    const gained =
+      own === undefined ? 0 : settledShare(own, this.types, total) - settledShare(own, this.types);
     const capacity = Array.from(parent.fairMax ?? [], (amount) => amount ?? 0);
+    const { types } = this;
+    const wanted = shareOf(
+      { types, amounts: types.map((type) => amountIn(total, type)) },
+      capacity,
+    );
     // What the preemptor takes within its guarantee is no longer there to be borrowed.
-    const guaranteed =
-      own?.guaranteed === null ? 0 : Math.max(0, shareOf(total, capacity) - gained);
-    const free = shareOf(total, capacity) - shareOf(this.deficit, capacity);
+    const guaranteed = own?.guaranteed === null ? 0 : Math.max(0, wanted - gained);
+    const free = wanted - shareOf(this.deficit, capacity);
     const ofUsed = siblings.levelAfter(Math.min(0, free - guaranteed));
     const idle = Math.max(
       free,
-      Math.min(...total.types.map((type) => amountIn(this.free, type) / (capacity[type] || 1))),
+      Math.min(...types.map((type) => amountIn(this.free, type) / (capacity[type] || 1))),
     );
     const ofAll = idle <= guaranteed ? ofUsed : siblings.levelAfter(idle - guaranteed);
     return { siblings, ofUsed, ofAll };
   }
 }
 
+/** What is left for a leaf once the preemptions in progress are complete. */
+function freeFor(leaf: QueueEntry, type: number): number {
+  let free = Number.POSITIVE_INFINITY;
+  for (let queue: QueueEntry | null = leaf; queue !== null; queue = queue.parent)
+    free = Math.min(free, maximumAt(queue, type) - settledUsage(queue, type));
+  return Math.max(0, free);
+}
+
+/**
+ * The types of which too little is free for a demand. If it fits in sum and not on nodes, those of
+ * which it needs the greatest part of what is free.
+ */
+function lackingTypes({ app, total }: Demand): readonly number[] {
+  if (total.types.length === 1) return total.types;
+  const parts = total.types.map((type) => amountIn(total, type) / freeFor(app.queue, type));
+  const greatest = Math.max(...parts);
+  return total.types.filter((_, i) => (parts[i] ?? 0) > 1 || parts[i] === greatest);
+}
+
 /** Whether a sibling borrows more for its weight than the preemptor's queue will. */
 function isAhead(
   sibling: QueueEntry,
   { own, ownShare }: Pick<Claimant, "own" | "ownShare">,
+  types: readonly number[],
 ): boolean {
   const level = (ownShare + tolerance) / weightOf(own);
-  return sibling !== own && presentShare(sibling) > level * weightOf(sibling);
+  return sibling !== own && presentShare(sibling, types) > level * weightOf(sibling);
 }
 
 /** False if `FairShares.mayReclaim` would be. It costs much less for many demands at once. */
-export function mayReclaimFairShare({ app, total }: Demand, divisions: Divisions): boolean {
+export function mayReclaimFairShare(demand: Demand, divisions: Divisions): boolean {
+  const { app, total } = demand;
   const mayClaim = (own: QueueEntry): boolean => {
-    if (own.parent === null || !isBelowFairShare(own, divisions)) return false;
-    const claimant = { own, ownShare: settledShare(own, total) };
-    return siblingsOf(own.parent, divisions).furthestAhead.some((each) => isAhead(each, claimant));
+    if (!own.parent?.settings.reclaimsFairShare) return false;
+    const types = lackingTypes(demand);
+    const siblings = siblingsOf(own.parent, types, divisions);
+    if (!siblings.isBehind(own)) return false;
+    const claimant = { own, ownShare: settledShare(own, types, total) };
+    return siblings.furthestAhead.some((each) => isAhead(each, claimant, types));
   };
   return mayContend(app) && findUp(app.queue, mayClaim) !== undefined;
 }
 
+const maxCombinedTypes = 4;
+
 /** False if no demand may reclaim for a queue: it only reduces every fair part of the others. */
 export function isBelowFairShare(queue: QueueEntry, divisions: Divisions): boolean {
-  const { parent } = queue;
-  return (
-    parent?.settings.reclaimsFairShare === true && siblingsOf(parent, divisions).isBehind(queue)
-  );
+  const { parent, pending } = queue;
+  if (!parent?.settings.reclaimsFairShare) return false;
+  const { types } = listOf(pending);
+  if (types.length > maxCombinedTypes) return true;
+  // A demand may lack any combination of the types that the queue waits for.
+  const combinations: number[][] = [];
+  for (const type of types)
+    combinations.push([type], ...combinations.map((each) => [...each, type]));
+  return combinations.some((each) => siblingsOf(parent, each, divisions).isBehind(queue));
 }
 
 /**
@@ -231,7 +273,8 @@ export function couldReclaimFrom({ app }: Demand, leaf: QueueEntry, total: Sum):
   const sibling = topOfBranch(app.queue, leaf);
   const [weight, held] = [weightOf(own), settledShare(sibling) / weightOf(sibling)];
   return (
-    settledShare(own) / weight < held && (settledShare(own, total) - tolerance) / weight <= held
+    settledShare(own) / weight < held &&
+    (settledShare(own, undefined, total) - tolerance) / weight <= held
   );
 }
 

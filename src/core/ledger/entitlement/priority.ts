@@ -18,7 +18,8 @@ export function hasHigherPriority(leaf: QueueEntry, { app: { queue }, priority }
   );
 }
 
-function priorityAgainst(priority: number, leaf: QueueEntry, other: QueueEntry): number {
+/** A priority of a leaf after the offsets and fences below the queue that also contains `other`. */
+export function priorityAgainst(priority: number, leaf: QueueEntry, other: QueueEntry): number {
   let effective = priority;
   for (
     let queue: QueueEntry | null = leaf;
@@ -39,8 +40,11 @@ export function outranksByGuarantee(demand: Demand, other: Demand): boolean {
 /** Whether a preemptor could evict another demand as soon as that had started. */
 export function couldEvict(preemptor: Demand, other: Demand): boolean {
   const { queue } = preemptor.app;
-  if (queue === other.app.queue)
-    return queue.settings.preemptsWithinQueue === true && preemptor.priority > other.priority;
+  if (queue === other.app.queue) {
+    const surplusOf = ({ app }: Demand): number => Number(app.gangState?.wantsOnlySurplus === true);
+    const lead = preemptor.priority - other.priority || surplusOf(other) - surplusOf(preemptor);
+    return queue.settings.preemptsWithinQueue === true && lead > 0;
+  }
   if (comparePriority(preemptor, other) < 0 || isGuaranteedAgainst(other, queue)) return false;
   return (
     isGuaranteedAgainst(preemptor, other.app.queue) ||

@@ -9,13 +9,22 @@ import {
 } from "../../policy/queue-order/fill-level.js";
 import { settledUsage } from "./guarantees.js";
 
-/** The divisions that have been made, by parent. They hold while no usage changes. */
-export type Divisions = Map<QueueEntry, Siblings>;
+/** The divisions that have been made, by types and parent. They hold while no usage changes. */
+export type Divisions = Map<string, Map<QueueEntry, Siblings>>;
+
+/** The resource types in which shares are compared; undefined: all. */
+type Types = readonly number[] | undefined;
 
 /** The children of a parent as they are now. One division serves many preemptors. */
-export function siblingsOf(parent: QueueEntry, divisions: Divisions | undefined): Siblings {
-  const siblings = divisions?.get(parent) ?? new Siblings(parent);
-  divisions?.set(parent, siblings);
+export function siblingsOf(
+  parent: QueueEntry,
+  types: readonly number[],
+  divisions: Divisions | undefined,
+): Siblings {
+  const key = types.join();
+  const byParent = divisions?.get(key) ?? new Map<QueueEntry, Siblings>();
+  const siblings = byParent.get(parent) ?? new Siblings(parent, types);
+  divisions?.set(key, byParent.set(parent, siblings));
   return siblings;
 }
 
@@ -35,10 +44,13 @@ export class Siblings {
   private readonly levels = new Map<number, number>();
   private readonly exceeding = new Map<number, ReadonlySet<QueueEntry>>();
 
-  constructor(private readonly parent: QueueEntry) {
+  constructor(
+    private readonly parent: QueueEntry,
+    private readonly types: Types,
+  ) {
     let top: { readonly queue: QueueEntry; readonly level: number }[] = [];
     for (const queue of parent.children) {
-      const level = presentShare(queue) / weightOf(queue);
+      const level = presentShare(queue, types) / weightOf(queue);
       if (level > (top[1]?.level ?? 0))
         top = [...top, { queue, level }].sort((a, b) => b.level - a.level).slice(0, 2);
     }
@@ -88,9 +100,13 @@ export class Siblings {
     if (this.known !== undefined) return this.known;
     this.known = new Map();
     for (const child of this.parent.children) {
-      const held = settledShare(child);
+      const held = settledShare(child, this.types);
       this.borrowed += held;
-      this.known.set(child, { held, weight: weightOf(child), demand: wantedShare(child, held) });
+      this.known.set(child, {
+        held,
+        weight: weightOf(child),
+        demand: wantedShare(child, held, this.types),
+      });
     }
     this.sorted = [...this.known.values()].sort(smallestDemandFirst);
     return this.known;
@@ -98,18 +114,25 @@ export class Siblings {
 }
 
 /** What a queue borrows now, including what it is releasing. */
-export function presentShare(queue: QueueEntry): number {
-  return isEmpty(queue.held) ? borrowedShare(queue, queue.allocated) : settledShare(queue);
+export function presentShare(queue: QueueEntry, types: Types): number {
+  return isEmpty(queue.held)
+    ? borrowedShare(queue, queue.allocated, types)
+    : settledShare(queue, types);
 }
 
 /** The borrowed share after the preemptions in progress, with `change` added or taken away. */
-export function settledShare(queue: QueueEntry, change: Sum = emptySum, sign: 1 | -1 = 1): number {
+export function settledShare(
+  queue: QueueEntry,
+  types?: Types,
+  change: Sum = emptySum,
+  sign: 1 | -1 = 1,
+): number {
   const { allocated, preempting, reclaiming } = queue;
   if (change === emptySum && isEmpty(preempting) && isEmpty(reclaiming))
-    return borrowedShare(queue, allocated);
+    return borrowedShare(queue, allocated, types);
   const held = allocated.slice();
-  const types = queue.parent?.fairMax?.length ?? 0;
-  for (let type = 0; type < types; type++)
+  const count = queue.parent?.fairMax?.length ?? 0;
+  for (let type = 0; type < count; type++)
     held[type] = settledUsage(queue, type) + sign * amountIn(change, type);
-  return borrowedShare(queue, held);
+  return borrowedShare(queue, held, types);
 }

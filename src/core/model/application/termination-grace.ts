@@ -14,9 +14,13 @@ export const defaultTerminationGraceMs: Millis = 600_000;
 export const terminationMarginMs: Millis = 120_000;
 
 /** When a release that was requested at a time becomes overdue. Source: B-13. */
-export function releaseDeadlineOf(shape: MemberShape, releasedAt: Millis): Millis {
+export function releaseDeadlineOf(
+  shape: MemberShape,
+  releasedAt: Millis,
+  capMs = Number.POSITIVE_INFINITY,
+): Millis {
   const stopsAt = findStopTime(shape) ?? releasedAt + graceOf(shape);
-  return Math.max(releasedAt, stopsAt) + terminationMarginMs;
+  return Math.max(releasedAt, Math.min(stopsAt, releasedAt + capMs)) + terminationMarginMs;
 }
 
 /** When a member that was reported as stopping was asked to stop, and when it is overdue. */
@@ -37,12 +41,13 @@ function findStopTime({ stopsAt, tags }: MemberShape): Millis | undefined {
   return stopsAt ?? parseSeconds(tags[deletionTimeTag]);
 }
 
-function graceOf({ terminationGracePeriodMs, tags }: MemberShape): Millis {
+/** The termination grace period that a member declares. */
+export function graceOf({ terminationGracePeriodMs, tags }: MemberShape): Millis {
   return (
     terminationGracePeriodMs ?? parseSeconds(tags[terminationGraceTag]) ?? defaultTerminationGraceMs
   );
 }
 
 function parseSeconds(text = ""): Millis | undefined {
-  return /^[0-9]+$/.test(text) ? Number(text) * 1000 : undefined;
+  return /^[0-9]+$/.test(text) ? Math.min(Number(text) * 1000, Number.MAX_SAFE_INTEGER) : undefined;
 }

@@ -81,6 +81,8 @@ const batchTable = {
     parse: (text: string) => find(["disabled", "guaranteed", "always"] as const, text),
   },
   minRunTime: { name: "preemption.minruntime", absent: 0, parse: parseLongDuration },
+  maxGrace: { name: "preemption.maxgraceperiod", absent: 0, parse: parseLongDuration },
+  lostWork: { name: "preemption.lostworkbudget", absent: "1%", parse: parsePercent },
   neverPreempt: {
     name: "preemption.neverpreempt",
     absent: "unlimited",
@@ -126,6 +128,8 @@ export function batchSettingsOf(properties: Properties): BatchSettings {
     ...optional("preemptsNewer", within === "newer" || undefined),
     ...((moves === "guaranteed" || moves === "always") && { consolidation: moves }),
     ...optional("minimumRunMs", findValue(properties, minRunTime)),
+    ...optional("maxGracePeriodMs", findValue(properties, batchTable.maxGrace) || undefined),
+    ...optional("lostWorkPercent", findValue(properties, batchTable.lostWork)),
     ...optional("confinesNeverPreempt", isConfined || undefined),
     ...optional("fairShareWeight", findValue(properties, weight)),
     ...optional("reclaimsFairShare", findValue(properties, reclaim) || undefined),
@@ -143,6 +147,10 @@ export function batchPropertiesOf(settings: BatchSettings): Properties {
   if (settings.consolidation) properties[consolidation.name] = settings.consolidation;
   if (settings.minimumRunMs !== undefined)
     properties[minRunTime.name] = `${settings.minimumRunMs}ms`;
+  if (settings.maxGracePeriodMs)
+    properties[batchTable.maxGrace.name] = `${settings.maxGracePeriodMs}ms`;
+  if (settings.lostWorkPercent)
+    properties[batchTable.lostWork.name] = `${settings.lostWorkPercent}%`;
   if (settings.confinesNeverPreempt) properties[neverPreempt.name] = "guaranteed";
   if (settings.fairShareWeight) properties[weight.name] = String(settings.fairShareWeight);
   if (settings.reclaimsFairShare) properties[reclaim.name] = "enabled";
@@ -152,7 +160,7 @@ export function batchPropertiesOf(settings: BatchSettings): Properties {
 
 function findValue<Value>(
   properties: Properties,
-  { name, parse }: Property<Value>,
+  { name, parse }: Omit<Property<Value>, "absent">,
 ): Value | undefined {
   const text = Object.hasOwn(properties, name) ? properties[name] : undefined;
   return text === undefined ? undefined : parse(text);
@@ -211,6 +219,12 @@ function parseLongDuration(text: string): Millis | undefined {
 function parseWeight(text: string): number | undefined {
   const weight = /^(?:[0-9]+|[0-9]*\.[0-9]+)$/.test(text) ? Number(text) : 0;
   return weight >= 1e-6 && weight <= 1e9 ? weight : undefined;
+}
+
+/** From `0.01%` to `100%`. */
+function parsePercent(text: string): number | undefined {
+  const percent = text.endsWith("%") ? (parseWeight(text.slice(0, -1)) ?? 0) : 0;
+  return percent >= 0.01 && percent <= 100 ? percent : undefined;
 }
 
 function int32Of(text: string): number | undefined {

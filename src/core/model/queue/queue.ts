@@ -24,6 +24,10 @@ export interface BatchSettings {
   readonly consolidation?: "guaranteed" | "always";
   /** `preemption.minruntime`: replaces `evictions.minimumRunMs` for the work of this queue. */
   readonly minimumRunMs?: Millis;
+  /** `preemption.maxgraceperiod`: caps the grace periods and holds of this queue's work. */
+  readonly maxGracePeriodMs?: Millis;
+  /** `preemption.lostworkbudget`: the part of the cluster that optional evictions may waste. */
+  readonly lostWorkPercent?: number;
   /** `preemption.neverpreempt: guaranteed`: never-preemptible work must fit in the guarantee. */
   readonly confinesNeverPreempt?: boolean;
   /** `fairshare.weight`: its part of the capacity beyond guarantees, relative to its siblings. */
@@ -93,6 +97,11 @@ export interface Queue {
   readonly preempting: Resources;
   /** A leaf's victim count in the current rate-limit window; null if it is not tracked. */
   readonly evictions: { readonly since: Millis; readonly count: number } | null;
+  /**
+   * The work that its jobs have wasted by optional evictions and that its budget had not made up
+   * for at a time, in ms of the whole cluster. Absent: none.
+   */
+  readonly lostWork?: { readonly at: Millis; readonly clusterMs: number };
   /** Invariant I-25: how many applications below are running. */
   readonly running: number;
   /** The history of its weighted children, least recently changed first. */

@@ -32,6 +32,10 @@ export const costClassOrder: Order<VictimCost> = (a, b) =>
 export const costOrderInLeaf: Order<VictimCost> = (a, b) =>
   costClassOrder(a, b) || a.lostWork - b.lostWork || b.order - a.order;
 
+/** The same as seen from outside a priority fence. */
+export const costOrderBehindFence: Order<VictimCost> = (a, b) =>
+  Number(b.isSurplus) - Number(a.isSurplus) || a.lostWork - b.lostWork || b.order - a.order;
+
 /** The order among all victims, cheapest first. */
 export const costOrder: Order<VictimCost> = (a, b) =>
   costClassOrder(a, b) || a.lostWork - b.lostWork || b.excess - a.excess || b.order - a.order;

@@ -84,6 +84,8 @@ test("Q-41 only YuniKorn's nine properties and the batch properties are known", 
     "preemption.consolidation",
     "preemption.minruntime",
     "preemption.neverpreempt",
+    "preemption.maxgraceperiod",
+    "preemption.lostworkbudget",
   ];
   expect([...propertyNames].sort()).toEqual([...Object.keys(fields), ...batch].sort());
   expect(settingsOf({ "Preemption.Delay": "1s", constructor: "x" })).toEqual(settingsOf({}));

@@ -1,3 +1,4 @@
+import type { Millis } from "../../../base/time.js";
 import type { Demand } from "../../../index/asks/demand.js";
 import type { NodeEntry } from "../../../index/entries.js";
 import type { ReleaseForecast } from "../../../index/preemption/release-forecast.js";
@@ -7,24 +8,32 @@ import type { View } from "../../../ledger/view.js";
 import { listOf } from "../../../model/resources/amounts.js";
 import { nodeFilterOf } from "../../member/node-filter.js";
 import { isUniform } from "../../planner/plan.js";
+import { listSlowReleases, stopTimeOf } from "../units/stop-time.js";
 import { maxDeferringAsks } from "../units/tuning.js";
 
 /**
  * Makes a transaction show the awaited releases as complete, for the victim search of a demand.
  * Where that gives the same plan, a node is only updated once the search needs it, so that the cost
  * does not grow with the number of earlier preemptors. Source: B-13.
+ *
+ * @param withinMs  releases that may take longer are left out
  */
 export function assumeReleases(
   view: View,
   transaction: Transaction,
   demand: Demand,
-  mayDefer = true,
+  mayDefer: boolean,
+  withinMs: Millis,
 ): void {
   const { partition } = transaction;
   if (partition.ends.releasing.size === 0) return;
-  const defers = mayDefer && view.shortcuts.deferredReleases;
+  const defers =
+    mayDefer &&
+    view.shortcuts.deferredReleases &&
+    listSlowReleases(partition, view.now).length === 0;
   if (!defers || demand.remainder !== undefined || !isPlacedByFirstFit(view, demand)) {
-    for (const member of partition.ends.awaitedAt(view.now)) transaction.evict(member);
+    for (const member of partition.ends.awaitedAt(view.now))
+      if (stopTimeOf(member, view.now) <= withinMs) transaction.evict(member);
     return;
   }
   const forecast = releaseForecastOf(partition, view.now);

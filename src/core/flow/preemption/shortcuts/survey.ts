@@ -20,7 +20,7 @@ import type { VictimSet } from "../units/victim-set.js";
 /** `potentialOn` for all nodes that have candidates, without the sizes that the rules refuse. */
 export function surveyPotential(victims: VictimSet, size: KeyedSum): Survey {
   const shared = victims.isUntouched ? victims.view.shared?.reclaimable : undefined;
-  const key = shared && `${size.types.join()}${victims.likely.key}`;
+  const key = shared && `${size.types.join()} ${victims.rules.stopsWithinMs}${victims.likely.key}`;
   const reclaimable = (key && shared?.get(key)) || sumReclaimable(victims, size.types);
   if (key) shared?.set(key, reclaimable);
   victims.isAnyProtected ||= reclaimable.isAnyRefused;

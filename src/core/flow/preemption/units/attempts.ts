@@ -4,6 +4,7 @@ import { preemptsNewerAt } from "../../../index/preemption/preemptor-rules.js";
 import { queuesUp } from "../../../index/queues/find-up.js";
 import { mayContend } from "../../../ledger/entitlement/contention.js";
 import { covers, findGuarantor } from "../../../ledger/entitlement/guarantees.js";
+import { budgetRefilledAt } from "../../../ledger/entitlement/lost-work-budget.js";
 import type { View } from "../../../ledger/view.js";
 import type { Sum } from "../../../model/resources/amounts.js";
 import { amountIn } from "../../../model/resources/amounts.js";
@@ -19,7 +20,7 @@ export type Attempt = readonly [rules: VictimRules, exceededGuarantor: QueueEntr
  * The searches that a demand is entitled to, the least disruptive first. After plain reclaim, it
  * may evict in its own leaf to get within a guarantee: with 8 GPUs guaranteed and 4 used at low
  * priority, a job of 8 evicts those 4 and reclaims 4 more. Each of these is then tried with moves,
- * and at last with the newer jobs of its leaf.
+ * and at last with the newer jobs of its leaf, while the budget of lost work lasts.
  */
 export function listAttempts(view: View, demand: Demand): Attempt[] {
   const { app, total } = demand;
@@ -30,11 +31,12 @@ export function listAttempts(view: View, demand: Demand): Attempt[] {
   );
   const inLeaf = (queues: readonly QueueEntry[]): Attempt[] =>
     queues.flatMap((queue) => attempt(victimRulesFor(view, demand, queue), queue));
+  const byPriority = inLeaf(owners.filter((queue) => !covers(queue, total)));
+  if (budgetRefilledAt(app.queue) > view.now) return [...attempt(plain, null), ...byPriority];
   const withMoves = (attempts: readonly Attempt[]): Attempt[] =>
     attempts.flatMap(([rules, queue]) =>
       attempt(consolidationRules(view, demand, rules, true), queue),
     );
-  const byPriority = inLeaf(owners.filter((queue) => !covers(queue, total)));
   const isOld = view.now >= preemptsNewerAt(demand) && mayContend(app);
   const byAge = inLeaf(isOld ? owners : []).map(
     ([rules, queue]): Attempt => [withNewerJobs(rules, demand), queue],

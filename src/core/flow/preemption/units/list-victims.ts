@@ -6,7 +6,8 @@ import type { ApplicationEntry, PartitionEntry, QueueEntry } from "../../../inde
 import { type ListedVictim, VictimList } from "../../../index/preemption/victim-list.js";
 import { mayBeReclaimed } from "../../../ledger/evictions.js";
 import type { Sum } from "../../../model/resources/amounts.js";
-import { costOrderInLeaf } from "../../../policy/victim-order/unit-order.js";
+import { shareOf } from "../../../policy/node-order/packing.js";
+import { costOrderBehindFence, costOrderInLeaf } from "../../../policy/victim-order/unit-order.js";
 import {
   baseCostOf,
   countedRunMs,
@@ -34,8 +35,20 @@ export function victimsIn(partition: PartitionEntry, leaf: QueueEntry, now: Mill
   if (list.changed.size === 0) return list;
   // Earlier victims gather at the front, where every search would pass them again.
   const first = list.victims.findIndex(({ member }) => mayBeReclaimed(member));
-  if (first > maxEndedVictims) list.victims = list.victims.slice(first);
+  if (first > maxEndedVictims) {
+    list.victims = list.victims.slice(first);
+    list.behindFence = null;
+  }
   return list;
+}
+
+/** The victims of a list in the order that counts outside a priority fence. */
+export function sortBehindFence(list: VictimList): readonly ListedVictim[] {
+  const { victims } = list;
+  const [first, last] = [victims[0], victims.at(-1)];
+  if (first?.priority === last?.priority && first?.penalty === last?.penalty) return victims;
+  list.behindFence ??= [...victims].sort(costOrderBehindFence);
+  return list.behindFence;
 }
 
 /** Costs grow at different rates, but the old order is almost right and so sorts in linear time. */
@@ -55,6 +68,7 @@ function update(list: VictimList, now: Millis): void {
   list.victims = victims.sort(costOrderInLeaf);
   if (changed.size > 0) list.unitSizes = distinctUnitSizes(victims);
   list.at = now;
+  list.behindFence = null;
   changed.clear();
 }
 
@@ -103,7 +117,12 @@ function listApplication(list: VictimList, app: ApplicationEntry, now: Millis): 
       size,
       unitSize: surplus !== undefined ? null : isWhole ? whole : size,
       // The list is kept while the tasks of an originator end. A held place has no rate.
-      share: shape.originator ? 0 : status === "held" ? Number.NaN : lostShareOf(member, listed),
+      share:
+        status === "held"
+          ? Number.NaN
+          : shape.originator && !isWhole
+            ? shareOf(size, app.partition.total)
+            : lostShareOf(member, listed),
       placedAt,
       isReplaced: false,
     };

@@ -6,6 +6,7 @@ import { slotsIn, slotsOn } from "../../../index/nodes/node-pool.js";
 import { isAwaited } from "../../../index/reservations/expected-ends.js";
 import { endNominations, makeClaim } from "../../../ledger/claims.js";
 import { countTurn } from "../../../ledger/entitlement/contention.js";
+import { chargeLostWork } from "../../../ledger/entitlement/lost-work-budget.js";
 import {
   dropHeldPlace,
   heldPlacesOf,
@@ -25,6 +26,7 @@ import { dependsOnNeighbours, findShortBound, isPlan, planPlacement } from "../.
 import { findOwnReservation } from "../../reservation/precedence.js";
 import { lowestPriorityOf } from "./victim-rules.js";
 import type { Nomination } from "./victim-search.js";
+import { isMoved } from "./victim-unit.js";
 
 /** Asks the shim to stop the victims, and holds their capacity for the preemptor. Source: B-12. */
 export function nominate(view: View, { demand, placements, units, holds }: Nomination): void {
@@ -40,15 +42,17 @@ export function nominate(view: View, { demand, placements, units, holds }: Nomin
       message,
     );
   }
-  if (
-    units.some(
-      ({ rule, cost }) =>
-        rule === "fair-share" ||
-        (rule === "priority" && cost.priority === lowestPriorityOf(demand)),
-    )
-  )
-    countTurn(app, "preemptor", view.now);
+  const priority = lowestPriorityOf(demand);
+  const contends = units.some(
+    ({ rule, cost, members }) =>
+      rule === "fair-share" ||
+      (rule === "priority" &&
+        !cost.isSurplus &&
+        members.some(({ shape }) => shape.priority === priority)),
+  );
+  if (contends) countTurn(app, "preemptor", view.now);
   const victims = units.flatMap(({ members }) => members);
+  if (contends || units.some(isMoved)) chargeLostWork(app, victims, view.now);
   if (demand.remainder !== undefined) for (const place of heldPlacesOf(app)) dropHeldPlace(place);
   for (const { ask, node } of placements)
     if (ask.claim === null) takeHeldPlace(view.names, ask, node);

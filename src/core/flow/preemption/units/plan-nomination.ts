@@ -1,8 +1,10 @@
+import type { Millis } from "../../../base/time.js";
 import type { Demand } from "../../../index/asks/demand.js";
 import { mayPreemptOthers } from "../../../index/asks/demand.js";
 import type { QueueEntry } from "../../../index/entries.js";
-import { movesOthersAt } from "../../../index/preemption/preemptor-rules.js";
+import { preemptsNewerAt } from "../../../index/preemption/preemptor-rules.js";
 import { mayContend } from "../../../ledger/entitlement/contention.js";
+import { budgetRefilledAt } from "../../../ledger/entitlement/lost-work-budget.js";
 import { allocationsIn, isFirstEviction, whenEvictable } from "../../../ledger/evictions.js";
 import { findGuaranteeShortage } from "../../../ledger/never-preempt.js";
 import { findFull, findShortage } from "../../../ledger/shortages.js";
@@ -14,8 +16,10 @@ import { holdRemainder } from "../../planner/remainder.js";
 import { planPassing } from "../../reservation/guaranteed-passing.js";
 import type { NoEviction, NoVictims } from "../eviction.js";
 import { assumeReleases } from "../shortcuts/assume-releases.js";
-import { listAttempts } from "./attempts.js";
+import { type Attempt, listAttempts } from "./attempts.js";
+import { mayMoveAsBorrower } from "./consolidation.js";
 import { nextLegalAt } from "./next-legal.js";
+import { listSlowReleases, promptStopMs, stopTimeOf } from "./stop-time.js";
 import { maxStuckRounds, stuckWindowMs } from "./tuning.js";
 import { lowestPriorityOf, type VictimRules } from "./victim-rules.js";
 import { type Nomination, VictimSearch } from "./victim-search.js";
@@ -39,13 +43,13 @@ export function planNomination(view: View, demand: Demand): Nomination | NoVicti
 function kindOf(view: View, demand: Demand): string | undefined {
   const { app, subgang, key } = demand;
   const { queue, partition, limitKey } = app;
-  const isByAge = partition.consolidatesAlways || queue.settings.preemptsNewer;
+  const isByAge = view.now >= preemptsNewerAt(demand) && budgetRefilledAt(queue) <= view.now;
   if (isByAge || subgang || view.host.preemptionPredicate || isStuck(view, demand))
     return undefined;
   if (app.realCount + app.placeholderCount > 0 || view.host.predicate) return undefined;
   const conditions = conditionsKeyOf(view, demand);
   if (conditions === undefined || dependsOnNeighbours(view, demand)) return undefined;
-  const mayMove = view.now >= movesOthersAt(demand);
+  const mayMove = partition.consolidatesAlways && mayMoveAsBorrower(view, demand);
   const rights = `${lowestPriorityOf(demand)} ${mayContend(app)} ${mayMove}`;
   return `${queue.path} ${rights} ${app.eligibilityFlags} ${limitKey} ${key} ${conditions}`;
 }
@@ -78,22 +82,58 @@ function searchNomination(view: View, demand: Demand): Nomination | NoVictims {
           };
     }
     if (isStuck(view, demand)) return "later";
-    assumeReleases(
-      view,
-      transaction,
-      demand,
-      attempts.every(([{ moves }]) => moves === undefined),
-    );
-    let outcome: NoVictims = "guarantee";
-    for (const [each, exceeded] of attempts) {
-      const found = planWithinLimits(view, transaction, demand, each, exceeded);
-      if (typeof found !== "string") return found;
-      const legalAt = nextLegalAt(transaction.partition, each, view.now);
-      if (legalAt < (view.searchAgainAt ?? Number.POSITIVE_INFINITY)) view.searchAgainAt = legalAt;
-      if (outcome !== "later" && (outcome !== "too-young" || found === "later")) outcome = found;
-    }
-    return outcome;
+    const found = tryAttempts(view, transaction, demand, attempts);
+    return typeof found === "string" ? found : shortenWait(view, transaction, found);
   });
+}
+
+/** The victims of the first attempt that has any. Leaves the transaction unchanged. */
+function tryAttempts(
+  view: View,
+  transaction: Transaction,
+  demand: Demand,
+  attempts: readonly Attempt[],
+  stopsWithinMs?: Millis,
+): Nomination | NoVictims {
+  const checkpoint = transaction.checkpoint();
+  const mayDefer = attempts.every(([{ moves }]) => moves === undefined);
+  assumeReleases(view, transaction, demand, mayDefer, stopsWithinMs ?? Number.POSITIVE_INFINITY);
+  let outcome: Nomination | NoVictims = "guarantee";
+  for (const [each, exceeded] of attempts) {
+    const rules = stopsWithinMs === undefined ? each : { ...each, stopsWithinMs };
+    const found = planWithinLimits(view, transaction, demand, rules, exceeded);
+    const isBetter = typeof found !== "string" || found === "later";
+    if (isBetter || (outcome !== "later" && outcome !== "too-young")) outcome = found;
+    if (typeof found !== "string") break;
+    const legalAt = nextLegalAt(transaction.partition, each, view.now);
+    if (legalAt < (view.searchAgainAt ?? Number.POSITIVE_INFINITY)) view.searchAgainAt = legalAt;
+  }
+  transaction.rollback(checkpoint);
+  return outcome;
+}
+
+/**
+ * Exchanges the victims of a nomination, and the releases on which it may count, for others as long
+ * as that halves a long wait. An owner so evicts a job that stops in 30 s, although a cheaper one
+ * has a grace period of a day, or although enough will be free in five hours.
+ */
+function shortenWait(
+  view: View,
+  transaction: Transaction,
+  first: Nomination,
+): Nomination | "later" {
+  const { demand } = first;
+  const slow = listSlowReleases(transaction.partition, view.now);
+  for (let [best, limitMs] = [first, Number.POSITIVE_INFINITY]; ; ) {
+    const waitMs = [...slow, ...best.units.flatMap(({ members }) => members)]
+      .map((member) => stopTimeOf(member, view.now))
+      .reduce((longest, ms) => (ms <= limitMs ? Math.max(longest, ms) : longest), 0);
+    limitMs = waitMs / 2;
+    if (limitMs <= promptStopMs) return best;
+    const next = tryAttempts(view, transaction, demand, listAttempts(view, demand), limitMs);
+    if (typeof next === "string") return next === "later" ? next : best;
+    best = next;
+  }
 }
 
 /** The cheapest victims or, if those are too many for an eviction limit, the fewest. */

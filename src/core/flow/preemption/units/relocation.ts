@@ -6,6 +6,7 @@ import type { PlannedHold } from "../../../ledger/held-places.js";
 import type { View } from "../../../ledger/view.js";
 import { defaultGracePeriodMs } from "../../../model/application/gang.js";
 import { releaseDeadlineOf } from "../../../model/application/termination-grace.js";
+import { graceCapOf } from "../../../model/queue/safeguards.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import { holdUntil } from "../../member/expected-members.js";
 import { expectedAsk } from "../../planner/assumed-members.js";
@@ -59,7 +60,10 @@ export function holdForMove(
     shape,
     size,
     node,
-    hold: holdUntil("move", releaseDeadlineOf(shape, now) + defaultGracePeriodMs),
+    hold: holdUntil(
+      "move",
+      releaseDeadlineOf(shape, now, graceCapOf(app.queue)) + defaultGracePeriodMs,
+    ),
   };
 }
 

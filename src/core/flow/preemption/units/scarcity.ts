@@ -6,6 +6,7 @@ import { slotsIn } from "../../../index/nodes/node-pool.js";
 import { headroomAt } from "../../../index/queues/headroom.js";
 import { isAwaited } from "../../../index/reservations/expected-ends.js";
 import { addTo, amountIn, newAmounts } from "../../../model/resources/amounts.js";
+import { promptStopMs, stopTimeOf } from "./stop-time.js";
 import type { Candidate } from "./victim-unit.js";
 
 /** The resource types that a demand lacks before any victim is chosen: by quota and by node. */
@@ -62,8 +63,9 @@ export class Scarcity {
     const known = this.byNode.get(node);
     if (known !== undefined) return known;
     const { app, total, sizes } = this.demand;
+    // Slow releases on which the search counts have left the node already.
     const isFree = (member: MemberEntry): boolean =>
-      isAwaited(member, this.now) ||
+      (isAwaited(member, this.now) && stopTimeOf(member, this.now) <= promptStopMs) ||
       (member.app === app && member.status === "pending" && this.demand.asks.includes(member));
     const freed = newAmounts();
     for (const member of node.members) if (isFree(member)) addTo(freed, member.size);

@@ -42,9 +42,6 @@ export const maxComparedAsks = 256;
 /** How many different node filters of a preemptor set are tried. */
 export const maxFilters = 8;
 
-/** A restart is never free, so younger victims count as having run this long. */
-export const leastLostMs = 600_000;
-
 /** So many domains of a preferred level are tried, those with the most to free first. */
 export const comparedPreferredDomains = 16;
 

@@ -11,6 +11,7 @@ import type { View } from "../../../ledger/view.js";
 import { listOf } from "../../../model/resources/amounts.js";
 import type { NoEviction } from "../eviction.js";
 import { freeingOn } from "../freeing-capacity.js";
+import { chooseBehindFences } from "./fences.js";
 import { findOffer } from "./node-offers.js";
 import { checkEvictionLimits } from "./plan-nomination.js";
 import type { VictimRules } from "./victim-rules.js";
@@ -34,10 +35,18 @@ export function unitsForRequiredNode(
       types: size.types,
       ruleFor: () => "required-node",
     });
-    const offer = findOffer(victims, node, size, () => fitsOn(node, size));
-    if (offer === undefined) return victims.isAnyTooYoung ? "later" : "short";
-    const when = checkEvictionLimits(view, offer.units, shape.arrival);
-    return when === "now" ? offer.units.flatMap(({ members }) => members) : when;
+    const fits = (): boolean => fitsOn(node, size);
+    const search = (): boolean => {
+      const offer = findOffer(victims, node, size, fits);
+      for (const unit of offer?.units ?? []) victims.evict(unit);
+      victims.spareUnneeded(fits);
+      return offer !== undefined;
+    };
+    if (!search()) return victims.isAnyTooYoung ? "later" : "short";
+    chooseBehindFences(victims, search);
+    const units = victims.chosen();
+    const when = checkEvictionLimits(view, units, shape.arrival);
+    return when === "now" ? units.flatMap(({ members }) => members) : when;
   });
 }
 
@@ -62,9 +71,14 @@ export function unitsForQuota(
       : undefined;
   return tentatively(partition, (transaction) => {
     const victims = new VictimSet(view, transaction, { leaves, preemptor: null, types, ruleFor });
-    for (const member of victims.candidates())
-      victims.evict(must(victims.unitOf(member), "a candidate has a unit"));
-    victims.spareUnneeded(({ size }) => !size.types.some(isOver));
+    const search = (): boolean => {
+      for (const member of victims.candidates())
+        victims.evict(must(victims.unitOf(member), "a candidate has a unit"));
+      victims.spareUnneeded(({ size }) => !size.types.some(isOver));
+      return !types.some(isOver);
+    };
+    search();
+    chooseBehindFences(victims, search);
     const all = victims.chosen();
     let count = all.length;
     while (count > 0 && checkEvictionLimits(view, all.slice(0, count)) !== "now") count -= 1;

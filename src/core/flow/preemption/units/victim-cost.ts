@@ -5,10 +5,10 @@ import type { GroupNode } from "../../../index/asks/tree/group-node.js";
 import type { GroupTree } from "../../../index/asks/tree/group-tree.js";
 import { TreeLosses } from "../../../index/asks/tree/tree-losses.js";
 import type { ApplicationEntry, MemberEntry } from "../../../index/entries.js";
+import { leastLostMs } from "../../../ledger/entitlement/lost-work-budget.js";
 import { listOf } from "../../../model/resources/amounts.js";
 import { shareOf } from "../../../policy/node-order/packing.js";
 import { penalties, type VictimCost } from "../../../policy/victim-order/unit-order.js";
-import { leastLostMs } from "./tuning.js";
 
 /** The order of allocation. */
 export const oldestFirst: Order<MemberEntry> = ascending(({ order }) => order);

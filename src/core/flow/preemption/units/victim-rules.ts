@@ -7,6 +7,7 @@ import { contains } from "../../../index/queues/find-up.js";
 import { Borrowing, type Loss, noLoss } from "../../../ledger/entitlement/borrowing.js";
 import { FairShares } from "../../../ledger/entitlement/fair-share.js";
 import { branchOf, topOfBranch } from "../../../ledger/entitlement/guarantees.js";
+import { budgetRefilledAt } from "../../../ledger/entitlement/lost-work-budget.js";
 import type { View } from "../../../ledger/view.js";
 import { isEmpty, type Sum } from "../../../model/resources/amounts.js";
 import { reachableLeaves } from "../victim-queues.js";
@@ -24,6 +25,8 @@ export interface VictimRules {
   readonly types: readonly number[];
   /** Whether the fewest victims are wanted rather than the cheapest, to meet an eviction limit. */
   readonly minimizesCount?: boolean;
+  /** Members that may take longer to stop are no victims. */
+  readonly stopsWithinMs?: Millis;
   /** The rule by which a unit may be evicted now; undefined: it may not. */
   readonly ruleFor: (unit: Candidate) => Preemption["rule"] | undefined;
   /** True if `ruleFor` refuses every unit of this size in a leaf. It is much cheaper. */
@@ -47,34 +50,27 @@ export function victimRulesFor(
   const { preemptsWithinQueue, preemptionPolicy } = ownLeaf.settings;
   const hasOtherRule = guarantor !== undefined || preemptsWithinQueue;
   if (!hasOtherRule && !reclaimsFairShare(ownLeaf)) return undefined;
-  const fairShares = new FairShares(demand, view.shared?.divisions);
+  const hasBudget = budgetRefilledAt(ownLeaf) <= now;
+  const fairShares = new FairShares(demand, hasBudget, view.shared?.divisions);
   if (!hasOtherRule && !fairShares.mayReclaim) return undefined;
   const priority = lowestPriorityOf(demand);
+  const highestSurplus = outranksSurplus(app) ? priority : priority - 1;
   const borrowing = new Borrowing(names, total, guarantor);
   const scarceIn = scarceTypesFor(now, demand);
-  const claimOn = (
-    leaf: QueueEntry,
-    top: QueueEntry,
-    loss: Loss,
-    members: readonly MemberEntry[] = [],
-  ): Preemption["rule"] | undefined => {
-    if (guarantor !== undefined && !contains(guarantor, leaf)) return "guarantee";
-    const hadItsTurn = (): boolean => turnEndsAt(members[0]) <= now;
-    if (!fairShares.mayLose(top, loss, hadItsTurn)) return undefined;
-    // An aged job has started against the shares, and would otherwise be evicted at once.
-    const isAged = members.some(
-      ({ shape }) => shape.applicationID === leaf.served?.agedApplication,
-    );
-    return isAged && !hadItsTurn() ? undefined : "fair-share";
-  };
+  const isOwed = (by: QueueEntry): boolean => guarantor !== undefined && !contains(guarantor, by);
+  const claimOn = (leaf: QueueEntry, loss: Loss, members: readonly MemberEntry[] = []) =>
+    isOwed(leaf)
+      ? "guarantee"
+      : fairShareClaim(fairShares, topOfBranch(leaf, ownLeaf), loss, members, now);
   const ruleFor: VictimRules["ruleFor"] = (unit) => {
     const { queue: leaf } = unit.app;
     if (leaf === ownLeaf) {
       // What its nodes lack has to be read before they lose a victim.
       scarceIn(unit);
-      return preemptsWithinQueue && unit.cost.priority < priority ? "priority" : undefined;
+      const highest = unit.cost.isSurplus ? highestSurplus : priority - 1;
+      return preemptsWithinQueue && unit.cost.priority <= highest ? "priority" : undefined;
     }
-    const rule = claimOn(leaf, topOfBranch(leaf, ownLeaf), unit, unit.members);
+    const rule = claimOn(leaf, unit, unit.members);
     if (rule === undefined) return undefined;
     const scarce = scarceIn(unit);
     return branchOf(leaf, ownLeaf).every((queue) => borrowing.mayLose(queue, unit, scarce))
@@ -82,20 +78,39 @@ export function victimRulesFor(
       : undefined;
   };
   const leaves = new Map<QueueEntry, number>();
-  const mayLoseAny = (sibling: QueueEntry): boolean =>
-    (guarantor !== undefined && !contains(guarantor, sibling)) || fairShares.mayLoseAny(sibling);
+  const mayLoseAny = (queue: QueueEntry): boolean => isOwed(queue) || fairShares.mayLoseAny(queue);
   for (const [leaf, highest] of reachableLeaves(ownLeaf, priority, mayLoseAny)) {
     if (isEmpty(leaf.allocated) && isEmpty(leaf.held)) continue;
-    if (claimOn(leaf, topOfBranch(leaf, ownLeaf), noLoss) === undefined) continue;
+    if (claimOn(leaf, noLoss) === undefined) continue;
     if (branchOf(leaf, ownLeaf).every((queue) => borrowing.mayLoseAny(queue)))
       leaves.set(leaf, highest);
   }
-  if (preemptsWithinQueue && preemptionPolicy !== "disabled") leaves.set(ownLeaf, priority - 1);
+  if (preemptsWithinQueue && preemptionPolicy !== "disabled") leaves.set(ownLeaf, highestSurplus);
   const types = borrowing.extended.length > 0 ? borrowing.extended : total.types;
   const refusesSize = (leaf: QueueEntry, size: Sum): boolean =>
-    leaf !== ownLeaf &&
-    claimOn(leaf, topOfBranch(leaf, ownLeaf), { ...noLoss, size }) === undefined;
+    leaf !== ownLeaf && claimOn(leaf, { ...noLoss, size }) === undefined;
   return { leaves, preemptor: app, types, ruleFor, refusesSize, fairShares };
+}
+
+function fairShareClaim(
+  fairShares: FairShares,
+  sibling: QueueEntry,
+  loss: Loss,
+  members: readonly MemberEntry[],
+  now: Millis,
+): "fair-share" | undefined {
+  const hadItsTurn = (): boolean => turnEndsAt(members[0]) <= now;
+  if (!fairShares.mayLose(sibling, loss, hadItsTurn)) return undefined;
+  // An aged job has started against the shares, and would otherwise be evicted at once.
+  const isAged = members.some(
+    ({ app, shape }) => shape.applicationID === app.queue.served?.agedApplication,
+  );
+  return isAged && !hadItsTurn() ? undefined : "fair-share";
+}
+
+/** A surplus member ranks below the minimum of another job of its leaf and priority. */
+function outranksSurplus({ queue, gangState }: ApplicationEntry): boolean {
+  return queue.surplusGangs.size > 0 && !gangState?.wantsOnlySurplus;
 }
 
 /** The types of a unit that a demand lacks. Without guarantees it makes no difference. */

@@ -34,6 +34,7 @@ import type { NoVictims } from "../eviction.js";
 import { isRuledOutBySurvey, isWorthSurveying } from "../shortcuts/survey.js";
 import { clearCohort, clearForMoved } from "./clear-cohort.js";
 import { ExhaustiveSearch, isHopeless } from "./exhaustive-search.js";
+import { chooseBehindFences } from "./fences.js";
 import { hostApprovesAll } from "./host-approval.js";
 import { holdForMove, mayFitElsewhere, relocate } from "./relocation.js";
 import {
@@ -104,18 +105,34 @@ export class VictimSearch {
     const isFound = this.complete();
     if (!isFound && victims.isAnyTooYoung) return "too-young";
     if (!isFound) return victims.hasCandidate ? "short" : "no-help";
+    this.improve();
+    chooseBehindFences(victims, () => {
+      const { placements, holds } = this;
+      if (this.clearGuarantee() && this.complete() && this.improve()) return true;
+      [this.placements, this.holds] = [placements, holds];
+      return false;
+    });
+    if (!this.isStable()) return "short";
+    return { demand, units: victims.chosen(), placements: this.placements, holds: this.holds };
+  }
+
+  /** Makes victims that are enough cheaper. False if they would start a loop. */
+  private improve(): boolean {
     this.spareUnneeded();
     this.transaction.attempt(() => this.swapForOneGang());
     this.swapForSurplus();
     this.shrinkGroups();
+    return this.isStable();
+  }
+
+  private isStable(): boolean {
     // A victim evicted only to free the guarantee would restart at once and exceed it again.
-    if (!this.isWithinGuarantee()) return "short";
+    if (!this.isWithinGuarantee()) return false;
     // Together the victims may take their queue so far down that one could reclaim its guarantee.
     const reclaimsBack = ({ rule, app, size }: VictimUnit): boolean =>
       rule === "fair-share" &&
-      branchOf(app.queue, demand.app.queue).some((queue) => covers(queue, size));
-    if (victims.chosen().some(reclaimsBack)) return "short";
-    return { demand, units: victims.chosen(), placements: this.placements, holds: this.holds };
+      branchOf(app.queue, this.demand.app.queue).some((queue) => covers(queue, size));
+    return !this.victims.chosen().some(reclaimsBack);
   }
 
   /** Adds victims until the demand fits. */
@@ -140,7 +157,7 @@ export class VictimSearch {
   private swapForSurplus(): void {
     const { victims, transaction } = this;
     if (transaction.partition.root.surplusGangs.size === 0) return;
-    const minimums = victims.chosen().filter(({ cost }) => !cost.isSurplus);
+    const minimums = victims.chosenInScope().filter(({ cost }) => !cost.isSurplus);
     const gangs = minimums.filter(({ app }) => app.gangState?.hasSurplus).slice(0, maxSingleGangs);
     for (const units of [minimums, ...(minimums.length > 1 ? gangs.map((unit) => [unit]) : [])]) {
       const chosen = new Set(victims.chosen());
@@ -163,7 +180,7 @@ export class VictimSearch {
   private shrinkGroups(): void {
     const { victims, transaction } = this;
     const groups = victims
-      .chosen()
+      .chosenInScope()
       .filter(({ app, cost, members }) => app.gangState?.tree && cost.isSurplus && members[1]);
     for (const unit of groups.slice(0, maxSingleGangs)) {
       const inside = new Set(unit.members);
@@ -194,7 +211,7 @@ export class VictimSearch {
   /** Victims that are chosen one by one can cost more in total than one larger gang. */
   private swapForOneGang(): boolean {
     const { victims } = this;
-    const units = victims.chosen();
+    const units = victims.chosenInScope();
     if (units.length < 2 || units.length > maxReplannedUnits) return false;
     const { minimizesCount } = victims.rules;
     const largest = Math.max(...units.map(({ members }) => members.length));

@@ -10,6 +10,7 @@ import type {
 } from "../../../index/entries.js";
 import { askedMember } from "../../../index/nodes/sites.js";
 import type { ListedVictim } from "../../../index/preemption/victim-list.js";
+import { contains } from "../../../index/queues/find-up.js";
 import { weightOf } from "../../../index/queues/weighted-share.js";
 import { isAwaited } from "../../../index/reservations/expected-ends.js";
 import { noLoss } from "../../../ledger/entitlement/borrowing.js";
@@ -21,7 +22,9 @@ import { amountIn, emptySum, type Sum } from "../../../model/resources/amounts.j
 import { shareOf } from "../../../policy/node-order/packing.js";
 import { costOrder, penalties, type VictimCost } from "../../../policy/victim-order/unit-order.js";
 import { LikelyVictims } from "../shortcuts/likely-victims.js";
-import { victimsIn } from "./list-victims.js";
+import { commonAncestor, costWithin, findFence } from "./fences.js";
+import { sortBehindFence, victimsIn } from "./list-victims.js";
+import { stopTimeOf } from "./stop-time.js";
 import { TreeVictims } from "./tree-victims.js";
 import { budgetWindow } from "./tuning.js";
 import { baseCostOf, oldestFirst, surplusAround, wholeCostOf } from "./victim-cost.js";
@@ -37,6 +40,8 @@ export class VictimSet {
   /** Whole gangs that were legal victims, so that their surplus members alone are too. */
   shrinking: readonly VictimUnit[] = [];
   readonly likely: LikelyVictims;
+  /** The queue whose work is offered. Fences inside it hide priorities and opt-outs. */
+  scope: QueueEntry;
   /** In the order of their eviction, including those that were spared again. */
   private readonly log: VictimUnit[] = [];
   /** A move is optional, so it never violates a disruption budget. */
@@ -56,6 +61,7 @@ export class VictimSet {
     readonly rules: VictimRules,
   ) {
     rules.fairShares?.forgetAnswers();
+    this.scope = commonAncestor(rules.leaves.keys()) ?? transaction.partition.root;
     this.trees = new TreeVictims(view.now, (member) => this.isCandidate(member));
     this.likely = new LikelyVictims(
       view.shortcuts.likelyVictims ? rules : { ...rules, refusesSize: undefined },
@@ -77,10 +83,15 @@ export class VictimSet {
       .filter((unit) => unit.members.some((member) => this.unitByMember.get(member) === unit));
   }
 
+  chosenInScope(): VictimUnit[] {
+    return this.chosen().filter(({ app }) => contains(this.scope, app.queue));
+  }
+
   /** The smallest unit that contains a member and may be evicted now. */
   unitOf(member: MemberEntry): VictimUnit | undefined {
     if (this.unitByMember.has(member) || !this.isCandidate(member)) return undefined;
     const { app, size } = member;
+    if (!contains(this.scope, app.queue)) return undefined;
     const loss = this.trees.findLoss(member);
     const surplus = loss
       ? Number(loss.isSurplus)
@@ -128,6 +139,15 @@ export class VictimSet {
     this.allows = (unit) => before(unit) && allows(unit);
     const result = step();
     this.allows = before;
+    return result;
+  }
+
+  /** Runs a step in which only the work of one queue is offered, in that queue's own order. */
+  within(queue: QueueEntry, step: () => boolean): boolean {
+    const { scope: before } = this;
+    this.scope = queue;
+    const result = step();
+    this.scope = before;
     return result;
   }
 
@@ -183,8 +203,11 @@ export class VictimSet {
     leaves: Iterable<QueueEntry> = this.rules.leaves.keys(),
   ): Generator<MemberEntry> {
     let heads = [...leaves]
-      .filter((leaf) => this.likely.hasAnyIn(leaf))
-      .map((leaf) => new Cursor(this.likely.victimsIn(leaf).victims));
+      .filter((leaf) => contains(this.scope, leaf) && this.likely.hasAnyIn(leaf))
+      .map((leaf) => {
+        const list = this.likely.victimsIn(leaf);
+        return new Cursor(findFence(leaf, this.scope) ? sortBehindFence(list) : list.victims);
+      });
     const priced = new Map<Cursor<ListedVictim>, VictimCost>();
     let { changes } = this;
     for (;;) {
@@ -269,6 +292,8 @@ export class VictimSet {
     )
       return false;
     const { view } = this;
+    const { stopsWithinMs } = this.rules;
+    if (stopsWithinMs !== undefined && stopTimeOf(member, view.now) > stopsWithinMs) return false;
     const readyAt = protectedUntil(member);
     if (readyAt <= view.now && member.released !== "PLACEHOLDER_REPLACED")
       return mayBeReclaimed(member);
@@ -291,16 +316,18 @@ export class VictimSet {
     return gang;
   }
 
-  private costOf(
-    { app, size, cost, members }: Omit<VictimUnit, "rule">,
-    isMove: boolean,
-  ): VictimCost {
+  private costOf(unit: Omit<VictimUnit, "rule">, isMove: boolean): VictimCost {
+    const { app, size, members } = unit;
+    const cost = costWithin(this.scope, unit, this.view.now);
     const { preemptor, types, fairShares } = this.rules;
     const ownLeaf = preemptor?.queue;
     const { queue: leaf, partition } = app;
     const branch = isMove ? [] : branchOf(leaf, ownLeaf ?? partition.root);
     const cascades =
-      !isMove && leaf !== ownLeaf && this.wouldPreemptInLeaf(leaf, members, cost.priority);
+      !isMove &&
+      leaf !== ownLeaf &&
+      !findFence(leaf, this.scope) &&
+      this.wouldPreemptInLeaf(leaf, members, unit.cost.priority);
     const isUnfair = cascades || branch.some((queue) => fairShares?.fallsBelow(queue, size));
     const breaks =
       cascades ||

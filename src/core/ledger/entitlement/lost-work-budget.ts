@@ -1,0 +1,73 @@
+// Evictions for a fair share, for an older job and by consolidation are optional, and on a busy
+// cluster they would waste more than they gain. So each is charged to token buckets, in ms of the
+// whole cluster: that of the preemptor's leaf and those of its ancestors. A job may evict this way
+// while none of them is overdrawn. That is known before the search, and its victims may overdraw.
+// At 1 %, root holds one hour and regains 36 s an hour. Each level below has 3/4 of that.
+
+import type { Millis } from "../../base/time.js";
+import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../index/entries.js";
+import { queuesUp } from "../../index/queues/find-up.js";
+import { lostWorkPercentOf } from "../../model/queue/safeguards.js";
+import { shareOf } from "../../policy/node-order/packing.js";
+import { allocationsIn } from "../evictions.js";
+import { markQueueDirty } from "../view.js";
+
+/** A bucket holds what it regains in this time. */
+const refillMs = 100 * 3_600_000;
+
+/** A queue has this part of its parent's budget, so that it leaves some to its siblings. */
+const partOfParent = 3 / 4;
+
+/** One eviction takes at most this part from an ancestor, or an overdraft would take the rest. */
+const largestSharedCharge = 1 / 5;
+
+/** A restart is never free, so younger victims count as having run this long. */
+export const leastLostMs = 600_000;
+
+/** Long jobs are assumed to save their work hourly. */
+const mostLostMs = 3_600_000;
+
+/** From when the jobs of a leaf may make optional evictions; 0: there was no need to wait. */
+export function budgetRefilledAt(leaf: QueueEntry): Millis {
+  let at = 0;
+  for (let queue: QueueEntry | null = leaf; queue !== null; queue = queue.parent)
+    at = Math.max(at, overdrawnUntil(queue));
+  return at;
+}
+
+/** When the budget of one queue stops being overdrawn; 0: it never was. */
+export function overdrawnUntil(queue: QueueEntry): Millis {
+  if (queue.lostWork === undefined) return 0;
+  const { at, clusterMs } = queue.lostWork;
+  const waitMs = Math.ceil(clusterMs / rateOf(queue)) - refillMs;
+  return waitMs > 0 ? Math.min(at + waitMs, Number.MAX_SAFE_INTEGER) : 0;
+}
+
+/** Charges the victims of an optional eviction to the queues of their preemptor. */
+export function chargeLostWork(
+  { queue: leaf, partition }: ApplicationEntry,
+  victims: readonly MemberEntry[],
+  now: Millis,
+): void {
+  let lost = 0;
+  for (const { size, placedAt } of allocationsIn(victims)) {
+    const runMs = Math.min(mostLostMs, Math.max(leastLostMs, now - placedAt));
+    lost += Math.floor(Math.min(1, shareOf(size, partition.total)) * runMs);
+  }
+  for (const queue of queuesUp(leaf)) {
+    const rate = rateOf(queue);
+    const { at = now, clusterMs = 0 } = queue.lostWork ?? {};
+    const left = Math.max(0, clusterMs - (now - at) * rate);
+    // No queue pays more than the one below it, or it would be overdrawn first.
+    if (queue !== leaf) lost = Math.min(lost, largestSharedCharge * refillMs * rate);
+    queue.lostWork = Object.freeze({ at: now, clusterMs: Math.floor(left + lost) });
+    markQueueDirty(partition, queue);
+  }
+}
+
+/** The part of the cluster by which the budget of a queue refills. */
+function rateOf(queue: QueueEntry): number {
+  let rate = lostWorkPercentOf(queue) / 100;
+  for (let above = queue.parent; above !== null; above = above.parent) rate *= partOfParent;
+  return rate;
+}

@@ -1,0 +1,112 @@
+// Promise 4: optional evictions waste only a bounded part of the capacity.
+import { expect, test } from "vitest";
+import { obstacles, renderExplanation } from "../../src/index.js";
+import { day, guaranteed, hour, minute, nodesOf, range, second } from "./cluster.js";
+import { configOf, consolidation, fairShare, SharedCluster, tenants } from "./shared-cluster.js";
+
+const queues = { hog: {}, a: {}, b: {}, owner: guaranteed(8) };
+
+/** Every two hours, short jobs of a queue take half of the cluster from a service. */
+function churned(rounds, { root = {}, queue = "a", tree = queues } = {}) {
+  const cluster = new SharedCluster(nodesOf(4, 8), tree, { root: { ...fairShare, ...root } });
+  cluster.tasks("service", "hog", 4, 8);
+  for (const i of range(rounds)) {
+    cluster.wait(2 * hour);
+    cluster.tasks(`burst${i}`, typeof queue === "string" ? queue : queue(i), 2, 8);
+    cluster.wait(10 * minute);
+    cluster.end(`burst${i}`);
+  }
+  return cluster;
+}
+
+// A victim costs 15 minutes of the cluster. At 1 %, a leaf holds 45 and regains 29 in 65 hours.
+test.each([
+  [{}, 5],
+  [{ "preemption.lostworkbudget": "4%" }, 20],
+  [{ "preemption.lostworkbudget": "100%" }, 60],
+])("B-18 under %j, 30 bursts evict %i members", (root, evicted) => {
+  expect(churned(30, { root }).evicted).toHaveLength(evicted);
+});
+
+function exhausted() {
+  const cluster = churned(2);
+  cluster.wait(2 * hour);
+  cluster.tasks("x", "a", 1, 8);
+  cluster.wait(minute);
+  expect(cluster.running("x")).toBe(0);
+  return cluster;
+}
+
+test("B-18 explain names the budget, and the job preempts when it has refilled", () => {
+  const cluster = exhausted();
+  const explanation = cluster.explain("x");
+  expect(explanation.preemptsBy).toBe("lost-work-budget");
+  expect(renderExplanation(explanation)).toContain("preemption.lostworkbudget");
+  expect(obstacles(cluster.state)[0].noVictims).toBe("later");
+  cluster.restart();
+  cluster.wait(5 * day);
+  expect(cluster.jobs.get("x").startedAt).toBe(explanation.preemptsAt + 5 * second);
+});
+
+test("B-18 the remedy lets it preempt at once", () => {
+  const cluster = exhausted();
+  const changes = cluster.explain("x").remedies.flatMap((remedy) => remedy.changes);
+  const { paths, name, value } = changes.find(({ kind }) => kind === "set-property");
+  expect(paths).toEqual(["root.a"]);
+  const config = configOf({ ...queues, a: { properties: { [name]: value } } }, fairShare);
+  cluster.send([{ kind: "configure", config }]);
+  cluster.wait(minute);
+  expect(cluster.running("x")).toBe(1);
+});
+
+test("B-18 further calls and a reload leave the budget as it is", () => {
+  const [plain, polled] = [false, true].map((polls) => {
+    const cluster = exhausted();
+    for (const _ of range(polls ? 50 : 0)) {
+      cluster.wait(7 * minute + 1);
+      cluster.send([{ kind: "configure", config: configOf(queues, fairShare) }]);
+    }
+    cluster.wait(5 * day);
+    return cluster.waitOf("x");
+  });
+  expect(polled).toBe(plain);
+});
+
+test.each([
+  ["one leaf", {}],
+  [
+    "many leaves",
+    {
+      queue: (i) => `a.q${i}`,
+      tree: { ...queues, a: { queues: Object.fromEntries(range(12).map((i) => [`q${i}`, {}])) } },
+    },
+  ],
+])("B-18 a tenant with %s does not use up the budget of another", (_, options) => {
+  const cluster = churned(12, options);
+  expect(cluster.evicted.length).toBeLessThan(12);
+  cluster.tasks("x", "b", 1, 8);
+  cluster.wait(minute);
+  expect(cluster.running("x")).toBe(1);
+});
+
+test("B-18 a guarantee is reclaimed without a budget", () => {
+  const cluster = churned(4, { queue: "owner" });
+  const before = cluster.evicted.length;
+  cluster.tasks("x", "owner", 2, 8);
+  cluster.wait(minute);
+  expect(cluster.rules.slice(before)).toEqual(["guarantee"]);
+});
+
+const tiny = { "preemption.lostworkbudget": "0.01%" };
+
+test("B-18 consolidation is charged", () => {
+  const cluster = new SharedCluster(nodesOf(3, 8), tenants({ a: 16, b: 8 }), {
+    root: { ...consolidation("guaranteed"), ...tiny },
+  });
+  cluster.tasks("small", "b", 3, 2, { on: [1, 2, 3] });
+  cluster.tasks("large", "a", 2, 8);
+  cluster.wait(day);
+  expect(cluster.running("large")).toBe(1);
+  cluster.wait(10 * day);
+  expect(cluster.running("large")).toBe(2);
+});
