@@ -1,5 +1,6 @@
 import { dice, range } from "../batch/cluster.js";
 import { listDropped, makeDense } from "./generate-dense.js";
+import { addEvictionFeatures, evictionFeatureOdds } from "./generate-evictions.js";
 import { addTreeFeatures, treeFeatureOdds } from "./generate-trees.js";
 import {
   type ClusterEvent,
@@ -67,6 +68,7 @@ const baseOdds = {
 export const featureOdds = {
   ...baseOdds,
   ...treeFeatureOdds,
+  ...evictionFeatureOdds,
   idleCalls: 30,
   large: 0,
   dense: 0,
@@ -76,18 +78,17 @@ export const featureOdds = {
 
 const batchOnly = [
   ...["maxSteps", "recordedRecovery", "requiredNodes", "replacements", "minResources"],
-  ...Object.keys(treeFeatureOdds),
+  ...Object.keys({ ...treeFeatureOdds, ...evictionFeatureOdds }),
 ];
 
 /** Draws the features of a seed, and a small, overloaded cluster that uses them. */
 export function generate(seed: number, on: string[] = [], off: string[] = []) {
   // With dice of their own, features leave the rest of a seed's scenario as it is.
   const [random, forTrees, others] = [dice(seed), dice(-seed), dice(~seed)];
+  const forEvictions = dice(seed + 2 ** 20);
   const drawn = Object.keys(featureOdds).filter((name) => {
-    const roll = (name in baseOdds ? random : name in treeFeatureOdds ? forTrees : others).int(
-      1,
-      100,
-    );
+    const own = name in treeFeatureOdds ? forTrees : name in evictionFeatureOdds && forEvictions;
+    const roll = (name in baseOdds ? random : own || others).int(1, 100);
     return (roll <= featureOdds[name] || on.includes(name)) && !off.includes(name);
   });
   const isDense = drawn.includes("dense");
@@ -100,6 +101,7 @@ export function generate(seed: number, on: string[] = [], off: string[] = []) {
   const scenario = new Generator(random, features).scenario();
   addTreeFeatures(scenario, forTrees, features);
   if (isDense) makeDense(scenario, others, isFirm);
+  addEvictionFeatures(scenario, forEvictions, features);
   for (const kind of ["idleCalls", "forcedTriggers"] as const)
     if (features.includes(kind)) scenario.replays.push({ kind, every: 1 });
   // JSON drops the undefined fields, and makes the run equal to that of a saved case.

@@ -98,6 +98,7 @@ export function askFor(job: JobSpec, allocationKey: string, group: number, place
     resourceAsk: job.groups[group].size,
     priority: job.priority ?? 0,
     preemptionPolicy: { allowPreemptSelf: true, allowPreemptOther: true, ...job.policy },
+    ...(job.grace && { terminationGracePeriodMs: job.grace * 1000 }),
     ...(job.gang && { taskGroupName: groupName(job, group), placeholder }),
     tags: {
       ...(isSet(filters) && filterTags({ ...job, filters })),

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { seeds } from "../batch/cluster.js";
 import { generate } from "./generate.js";
+import { evictionFeatureOdds } from "./generate-evictions.js";
 import { treeFeatureOdds } from "./generate-trees.js";
 import { simulate } from "./simulate.js";
 
@@ -12,9 +13,11 @@ const rare = [
 ];
 
 const treeFeatures = Object.keys(treeFeatureOdds);
+const evictionFeatures = Object.keys(evictionFeatureOdds);
+const later = [...treeFeatures, ...evictionFeatures];
 
-test.each(rare)(`the promises hold: --seed %i --without ${treeFeatures}`, (seed) => {
-  expect(simulate(generate(seed, [], treeFeatures).scenario).violations).toEqual([]);
+test.each(rare)(`the promises hold: --seed %i --without ${later}`, (seed) => {
+  expect(simulate(generate(seed, [], later).scenario).violations).toEqual([]);
 });
 
 const cases = new URL("cases/", import.meta.url);
@@ -30,9 +33,15 @@ const placed = `${contested},topology,replacements,consolidation,elastic,podFilt
 test.each([
   [2433, `${contested},edits`],
   ...[5959, 6088, 6460, 6554, 6912].map((seed): [number, string] => [seed, placed]),
-])("the promises hold: --seed %i --with %s --without modern", (seed, features) => {
-  expect(simulate(generate(seed, features.split(","), ["modern"]).scenario).violations).toEqual([]);
-});
+])(
+  `the promises hold: --seed %i --with %s --without modern,${evictionFeatures}`,
+  (seed, features) => {
+    expect(
+      simulate(generate(seed, features.split(","), ["modern", ...evictionFeatures]).scenario)
+        .violations,
+    ).toEqual([]);
+  },
+);
 
 test.each(seeds(20))(`the promises hold: --seed %i --with ${treeFeatures}`, (seed) => {
   expect(simulate(generate(seed, treeFeatures).scenario).violations).toEqual([]);

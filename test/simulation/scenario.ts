@@ -89,6 +89,8 @@ export interface JobSpec {
   limit?: number;
   /** How long an evicted member takes to stop. Default: 5. */
   stopsAfter?: number;
+  /** A termination grace period, all of which an evicted member uses unless its queue caps it. */
+  grace?: number;
   /** Submits a copy at this interval while other jobs have yet to end. */
   every?: number;
   user?: string;

@@ -135,14 +135,16 @@ export class Shim {
     return [{ kind: "removeApplication", applicationID: spec.id }];
   }
 
-  private stop({ applicationID, allocationKey, terminationType, preemption }: Release): void {
+  private stop({ applicationID, allocationKey, terminationType, ...release }: Release): void {
     const job = this.jobs.get(applicationID);
     const member = job?.members.get(allocationKey);
     if (!member) return;
     if (member.isReplaced) return void job.members.delete(allocationKey);
     member.phase = "stopping";
     if (runningIn(job).length === 0) job.run = undefined;
-    this.later(job, preemption ? (job.spec.stopsAfter ?? 5) : 1, () => {
+    const { grace, stopsAfter = 5 } = job.spec;
+    const takes = grace ? (release.gracePeriodMs ?? grace * 1000) / 1000 : stopsAfter;
+    this.later(job, release.preemption ? takes : 1, () => {
       // A victim that is slow to stop may have ended with its node.
       if (!job.members.delete(allocationKey)) return [];
       const requests = [];

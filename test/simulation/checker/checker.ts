@@ -1,12 +1,14 @@
 import type { Call } from "../simulate.js";
 import { capacity } from "./capacity.js";
-import { Cluster, type Demand, type Pod, without } from "./cluster.js";
+import { Cluster, capOf, type Demand, type Pod, without } from "./cluster.js";
 import { mayFit } from "./fit.js";
 import { guarantees } from "./guarantees.js";
 import { HeldCapacity } from "./held-capacity.js";
+import { optionalEvictions } from "./optional-evictions.js";
 import { noIdling, noStarvation, stability, trueReasons } from "./progress.js";
 import { protection } from "./protection.js";
 import { usefulEvictions } from "./useful-evictions.js";
+import { victimOrder } from "./victim-order.js";
 import { wholeGangs } from "./whole-gangs.js";
 
 export interface Violation {
@@ -56,6 +58,8 @@ export class Checker {
       protection,
       usefulEvictions,
       guarantees,
+      victimOrder,
+      optionalEvictions,
       noIdling,
       () => this.held,
     ];
@@ -139,6 +143,12 @@ export class Checker {
     rules.delete(undefined);
     for (const rule of rules.values()) this.count(`evictions ${rule}`);
     const victims = [...rules.keys()];
+    for (const { allocationKey: key, gracePeriodMs } of releases) {
+      const job = cluster.find(key)?.job;
+      if (!job || capOf(job) === Infinity) continue;
+      const isCapped = gracePeriodMs === Math.min(job.graceMs, capOf(job));
+      this.verify("12-cap", !isCapped && `${key} is given ${gracePeriodMs} ms to stop`);
+    }
     const ask = cluster.find(releases[0].preemption.ask?.allocationKey);
     // The asks of a task group are equal, so it does not matter which of them a tree chooses.
     const isNamed = (pod: Pod) => pod === ask || (pod.job.isTree && pod.group === ask.group);
@@ -152,7 +162,7 @@ export class Checker {
     this.notify("assess", { victims, rules, preemptor });
     this.notify("evict", { victims, rules, preemptor });
     for (const pod of victims) {
-      pod.stopping = "PREEMPTED_BY_SCHEDULER";
+      cluster.stop(pod, "PREEMPTED_BY_SCHEDULER", Math.min(pod.job.graceMs, capOf(pod.job)));
       pod.job.changedAt = cluster.now;
     }
   }
@@ -161,7 +171,7 @@ export class Checker {
     const { cluster } = this;
     const pod = cluster.find(allocationKey);
     if (kind === "releasedAllocations") {
-      if (pod) pod.stopping = terminationType;
+      if (pod) cluster.stop(pod, terminationType);
     } else if (kind === "releasedAllocationAsks") cluster.remove((each) => each === pod);
     else if (kind === "updatedApplication")
       cluster.remove((p) => p.job.id === applicationID && !p.node);

@@ -38,6 +38,8 @@ export interface Job {
   racks: Set<string | undefined>;
   requiredNode?: string;
   hasLimit: boolean;
+  /** The termination grace period that its asks declare. */
+  graceMs: number;
   submittedAt: number;
   hasStarted: boolean;
   /** When it last asked for a member, or lost one. */
@@ -57,6 +59,7 @@ export interface Pod {
   startedAt?: number;
   /** The termination type of a release that is not yet confirmed. */
   stopping?: string;
+  overdueAt?: number;
 }
 
 /** Asks that have to start together: what a gang lacks of its minimum, or a single ask. */
@@ -69,6 +72,7 @@ export interface Demand {
 
 export const [second, minute] = [1000, 60_000];
 export const gracePeriodMs = 5 * minute;
+const defaultStopMs = 10 * minute;
 
 export function sumOf(pods: Pod[], type: string, counts = (_: Pod) => true): number {
   let sum = 0;
@@ -91,6 +95,12 @@ export const hasMinimum = (job: Job, pods: Pod[]) =>
 /** A duration property of a job's leaf. Scenarios write them in seconds. */
 export const durationOf = ({ queues: [leaf] }: Job, name: string, absentMs: number) =>
   Number.parseInt(leaf.properties[name], 10) * second || absentMs;
+
+/** The longest grace period or hold of a job. */
+export const capOf = (job: Job) => durationOf(job, "preemption.maxgraceperiod", Infinity);
+
+/** Whether a job takes so long to stop that a preemptor prefers other victims. */
+export const isSlow = (job: Job) => capOf(job) === Infinity && job.graceMs > 2 * defaultStopMs;
 
 /** What a shim knows of the cluster from its own requests and the scheduler's effects. */
 export class Cluster {
@@ -118,6 +128,21 @@ export class Cluster {
 
   get hasReleases(): boolean {
     return this.placed.some(({ stopping }) => stopping);
+  }
+
+  /** The dominant part of the cluster that some pods take. */
+  shareOf(pods: Pod[]): number {
+    const total = (type) => this.nodes.reduce((sum, { size }) => sum + (size[type] ?? 0), 0);
+    return Math.max(
+      0,
+      ...typesOf(pods).map((type) => total(type) && sumOf(pods, type) / total(type)),
+    );
+  }
+
+  /** Notes that a release has begun. */
+  stop(pod: Pod, type: string, takesMs = pod.job.graceMs): void {
+    pod.stopping = type;
+    pod.overdueAt = this.now + takesMs + 2 * minute;
   }
 
   find(key: string): Pod | undefined {
@@ -227,13 +252,14 @@ export class Cluster {
 
   private noteStopping(key: string): void {
     const pod = this.find(key);
-    if (pod) pod.stopping ??= "STOPPED_BY_RM";
+    if (pod && !pod.stopping) this.stop(pod, "STOPPED_BY_RM", defaultStopMs);
   }
 
   private addAsk(ask): void {
     const { allocationKey: key, taskGroupName: group, placeholder: isPlaceholder, tags } = ask;
     const job = this.jobs.get(ask.applicationID);
     job.priority = ask.priority;
+    job.graceMs = ask.terminationGracePeriodMs ?? defaultStopMs;
     job.policy = ask.preemptionPolicy;
     const { rack, ...filters } = decodeFilters(tags);
     job.filters ??= filters;

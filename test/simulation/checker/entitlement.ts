@@ -165,7 +165,13 @@ export function searchVictims(
 }
 
 /** Victims that are legal under any reading of promise 3, and whose eviction starts the demand. */
-export function findReclaim(cluster: Cluster, demand: Demand, guarantor: Queue, at: number) {
+export function findReclaim(
+  cluster: Cluster,
+  demand: Demand,
+  guarantor: Queue,
+  at: number,
+  accepts = (_: Job) => true,
+) {
   const { nodes, placed } = cluster;
   const isBorrowed = (unit: Pod[], type: string, pods: Pod[]) =>
     sumOf(unit, type) > 0 &&
@@ -189,6 +195,7 @@ export function findReclaim(cluster: Cluster, demand: Demand, guarantor: Queue, 
   };
   const candidates = placed.filter(
     (pod) =>
+      accepts(pod.job) &&
       !pod.job.queues.includes(guarantor) &&
       !findProtection(cluster, pod, demand.job, at) &&
       types.some((type) => isBorrowed(unitOf(pod, placed), type, placed)),

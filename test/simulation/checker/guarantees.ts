@@ -11,7 +11,7 @@ import {
 import { fits, hasSlot, mayFit } from "./fit.js";
 
 /** A failed search for victims is repeated at most every 15 seconds. */
-const retryMs = 16 * second;
+export const retryMs = 16 * second;
 
 /** Promise 6: a job within its guarantee reclaims in time, and no borrower starts in its place. */
 export function guarantees(checker: Checker): Check {

@@ -1,6 +1,7 @@
 import type { Check, Checker, Eviction } from "./checker.js";
 import {
   type Cluster,
+  capOf,
   gracePeriodMs,
   hasMinimum,
   type Job,
@@ -132,11 +133,12 @@ export class HeldCapacity implements Check {
 
   private add(kind: Hold["kind"], pod: Pod, durationMs: number, isFirm: boolean): void {
     const { now } = this.cluster;
+    const capMs = capOf(pod.job);
     this.holds.push({
       kind,
       pod,
-      until: now + durationMs,
-      firmUntil: isFirm ? now + gracePeriodMs : 0,
+      until: now + (kind === "moved" ? durationMs + pod.job.graceMs : Math.min(durationMs, capMs)),
+      firmUntil: isFirm ? now + Math.min(gracePeriodMs, capMs) : 0,
     });
   }
 

@@ -14,6 +14,7 @@ import {
   branchOf,
   findProtection,
   isExtended,
+  isSurplus,
   mayCover,
   searchVictims,
   sharesFairly,
@@ -36,11 +37,15 @@ export function protection(checker: Checker): Check {
     if (rules.get(pod) === "consolidation") {
       const mode = properties["preemption.consolidation"];
       const isEntitled = isCoveredBy(job.queues) || (mode === "always" && waitedMs >= 10 * minute);
-      return mode && isEntitled && pod.job.policy.movable !== false;
+      const isLarger = cluster.shareOf([pod]) > cluster.shareOf(withRest(preemptor));
+      return mode && isEntitled && !isLarger && pod.job.policy.movable !== false;
     }
     if (pod.job.queues[0] === job.queues[0]) {
       const mode = properties["preemption.withinqueue"];
-      if (pod.job.priority < job.priority) return mode !== undefined;
+      const wantsSurplus = Object.keys(job.minimum).length > 0 && hasMinimum(job, cluster.running);
+      const ranksLower = pod.job.priority === job.priority && isSurplus(pod, cluster.running);
+      if (pod.job.priority < job.priority || (ranksLower && !wantsSurplus))
+        return mode !== undefined;
       return mode === "newer" && waitedMs >= 60 * minute && pod.job.submittedAt >= job.submittedAt;
     }
     return rules.get(pod) === "fair-share"

@@ -1,5 +1,5 @@
 import type { Check, Checker, Eviction } from "./checker.js";
-import { hasMinimum, keysOf, minute, type Pod, usageOf, without } from "./cluster.js";
+import { hasMinimum, isSlow, keysOf, type Pod, usageOf, without } from "./cluster.js";
 import {
   branchOf,
   findProtection,
@@ -11,13 +11,12 @@ import {
 import { fits } from "./fit.js";
 import { brokenGroups, keepsUnits } from "./trees.js";
 
-/** After this time a release is overdue, and the preemptor may give up its nominated nodes. */
-const overdueAfterMs = 12 * minute;
-
 /** Promise 5: the preemptor starts, every victim is needed, and none has only just started. */
 export function usefulEvictions(checker: Checker): Check {
   const { cluster, held } = checker;
   let open: (Eviction & { at: number })[] = [];
+  /** When a release last became overdue. A preemptor may then give up its nominated nodes. */
+  let overdueAt = -1;
 
   /** Some victims of one job that could have kept running. */
   function findSpared({ preemptor, victims }: Eviction, candidates: Pod[]): Pod[] | undefined {
@@ -41,6 +40,7 @@ export function usefulEvictions(checker: Checker): Check {
         pod.job.queues[0] === job.queues[0] &&
         pod.job.priority === job.priority &&
         isSurplus(pod, placed) &&
+        !isSlow(pod.job) &&
         !findProtection(cluster, pod, preemptor.job),
     );
     // If the queue would lose more, its guarantee or fair share could justify the choice.
@@ -100,7 +100,9 @@ export function usefulEvictions(checker: Checker): Check {
         open = open.filter((each) => each !== served);
       }
     },
-    rest() {
+    rest(until) {
+      for (const pod of cluster.placed)
+        if (pod.overdueAt <= until) overdueAt = Math.max(overdueAt, pod.overdueAt);
       // A preemptor may also count on releases that were requested for other reasons.
       if (cluster.hasReleases) return;
       for (const { preemptor, victims, at } of open.splice(0)) {
@@ -109,7 +111,7 @@ export function usefulEvictions(checker: Checker): Check {
           (other) => other.submittedAt > at && (other.requiredNode || outranks(other, job)),
         );
         const hasChanged = cluster.changedAt > at || job.changedAt > at || isOutranked;
-        if (hasChanged || cluster.now >= at + overdueAfterMs) continue;
+        if (hasChanged || overdueAt > at) continue;
         const waits = asks.some((ask) => cluster.pending.includes(ask));
         checker.verify("5-starts", waits && `${job.id} evicted ${keysOf(victims)} and still waits`);
       }

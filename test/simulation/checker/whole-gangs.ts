@@ -1,5 +1,6 @@
 import type { Check, Checker, Eviction } from "./checker.js";
 import {
+  capOf,
   gracePeriodMs,
   hasMinimum,
   type Job,
@@ -53,12 +54,20 @@ export function wholeGangs(checker: Checker): Check {
     groupsDegradedAt = new Map(
       names.map((name) => [name, groupsDegradedAt.get(name) ?? cluster.now]),
     );
-    for (const [name, since] of groupsDegradedAt)
-      checker.verify("2-degraded", isLate(since, until) && `${name} stays degraded for too long`);
+    for (const [name, since] of groupsDegradedAt) {
+      const job = cluster.jobs.get(name.split(" ")[0]);
+      checker.verify(
+        "2-degraded",
+        isLate(job, since, until) && `${name} stays degraded for too long`,
+      );
+    }
   }
 
-  function isLate(since: number, until: number): boolean {
-    const dueAt = since + gracePeriodMs + (cluster.hasReleases ? overdueAfterMs : 0);
+  function isLate(job: Job, since: number, until: number): boolean {
+    const graces = cluster.placed.map((pod) => (pod.stopping ? pod.job.graceMs : 0));
+    const releasesMs = Math.max(overdueAfterMs, ...graces.map((ms) => ms + 2 * minute));
+    const dueAt =
+      since + Math.min(gracePeriodMs, capOf(job)) + (cluster.hasReleases ? releasesMs : 0);
     return until > Math.max(dueAt, cluster.now) + 20 * second;
   }
 
@@ -105,7 +114,8 @@ export function wholeGangs(checker: Checker): Check {
         if (!degradedAt.has(job)) degradedAt.set(job, cluster.now);
         checker.verify(
           "2-degraded",
-          isLate(degradedAt.get(job), until) && `${job.id} stays degraded beyond its grace period`,
+          isLate(job, degradedAt.get(job), until) &&
+            `${job.id} stays degraded beyond its grace period`,
         );
       }
     },
