@@ -68,7 +68,7 @@ export function victimOrder(checker: Checker): Check {
     );
   }
 
-  function checkCheapest({ preemptor, victims }: Eviction): void {
+  function checkCheapest({ preemptor, victims, rules }: Eviction): void {
     const { placed } = cluster;
     if (preemptor.asks.length > 1 || preemptor.job.isTree || preemptor.job.gang?.minResources)
       return;
@@ -82,6 +82,11 @@ export function victimOrder(checker: Checker): Check {
         !unit.every((pod) => isPlain(pod) && legal.includes(pod))
       )
         continue;
+      // Against a fair share, a job may first run for as long as it has waited.
+      const hasItsTurn = unit.some(
+        ({ startedAt }) => cluster.now - startedAt < startedAt - job.submittedAt,
+      );
+      if (hasItsTurn && rules.get(victims[0]) === "fair-share") continue;
       // With several types, what is lacking, and so what is legal, differs from node to node.
       if (typesOf([...preemptor.asks, ...unit, ...victims]).join() !== "gpu") continue;
       const isFirstOnNodes = without(legal, unit)
