@@ -60,3 +60,20 @@ test("a job that has just lost a reservation does not keep an equal one from res
   cluster.wait(10 * minute);
   expect(cluster.reservationOf("t") ?? cluster.reservationOf("u")).toBeDefined();
 });
+
+test.each([
+  ["waits if no job of its queue ends before the holder starts", 9 * hour, 0],
+  ["starts if a job of its queue ends by then", 30 * minute, 1],
+])("backfill that would take the last application slot %s", (_, runs, running) => {
+  const cluster = new Cluster([...nodesOf(2, 8), ...nodesOf(1, 2)], {
+    a: { maxApplications: 2 },
+    b: {},
+  });
+  cluster.gang("other", "b", [[1, 8]], lasting(hour, { on: [1] }));
+  cluster.gang("own", "a", [[1, 1]], lasting(runs, { on: [3] }));
+  cluster.gang("wide", "a", [[2, 8]], lasting(hour));
+  cluster.gang("long", "a", [[1, 1]], lasting(9 * hour));
+  expect(cluster.running("long")).toBe(running);
+  cluster.wait(12 * hour);
+  expect(cluster.waitOf("wide")).toBe(hour);
+});

@@ -58,6 +58,10 @@ export function checkFirmStarts({ jobs }: Scenario, call: Call, before, after, c
   const started = call.effects.flatMap((each) => (each.kind === "newAllocation" ? [each] : []));
   for (const { applicationID: id, startAt, isFirm, nodes, allocationKey } of old) {
     if (!isFirm || nodes.length === 0 || allocationKey !== null) continue;
+    if (
+      call.requests.some((each) => each.kind === "removeApplication" && each.applicationID === id)
+    )
+      continue;
     if (started.some(({ applicationID }) => applicationID === id)) continue;
     // An earlier job of its leaf may take its place.
     const position = jobs.findIndex((job) => job.id === id);

@@ -2,7 +2,7 @@ import { groupBy } from "../../base/group-by.js";
 import { optional } from "../../base/optional.js";
 import { compare } from "../../base/order.js";
 import { type Demand, totalOf } from "../../index/asks/demand.js";
-import type { NodeEntry, QuotaScope } from "../../index/entries.js";
+import type { ApplicationEntry, NodeEntry, QuotaScope } from "../../index/entries.js";
 import { slotsIn, slotsOn } from "../../index/nodes/node-pool.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import { neverRequeue, type RequeueHint } from "../../index/waiting/wait-list.js";
@@ -58,7 +58,11 @@ export function findReservedHeadroom(
       // Two holders of nodes may count on the same headroom; the older gets it.
       if (own?.nodes.size && reservation.nodes.size > 0 && own.seniority < reservation.seniority)
         continue;
-      const takesSlot = reservation.slotScopes.includes(scope) && takesLastSlot(app, scope);
+      const takesSlot = reservation.slotScopes.includes(scope)
+        ? takesLastSlot(app, scope)
+        : scope.maxApplications > 0 &&
+          takesLastSlot(app, scope) &&
+          needsLastSlot(reservation, scope);
       if (takesSlot) return { at: "reserved", reservation, scope };
       // The capacity of the cluster is checked node by node.
       if (scope.isCluster || !reservation.scopes.includes(scope)) continue;
@@ -66,6 +70,20 @@ export function findReservedHeadroom(
     }
   }
   return undefined;
+}
+
+/** Whether a firm holder counts on the last free slot of a scope, as no job there ends in time. */
+function needsLastSlot({ app, row, startAt }: ReservationEntry, scope: QuotaScope): boolean {
+  if (!row.isFirm || !app.scopes.includes(scope) || !takesLastSlot(app, scope)) return false;
+  const ended = new Map<ApplicationEntry, number>();
+  for (const { at, member } of app.partition.ends.inOrder(row)) {
+    if (at > startAt) break;
+    if (!member.app.scopes.includes(scope)) continue;
+    const count = (ended.get(member.app) ?? 0) + 1;
+    if (count === member.app.members.size) return false;
+    ended.set(member.app, count);
+  }
+  return true;
 }
 
 /**
