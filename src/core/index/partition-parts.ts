@@ -3,6 +3,7 @@ import type { FinishedApplication } from "../model/application/application.js";
 import type { NodeSort, PreemptionSwitches } from "../model/partition/partition.js";
 import type { PlacementRule } from "../model/partition/placement-rule.js";
 import type { RunHistory } from "../model/partition/run-times.js";
+import type { DerivedOptions } from "../model/profile/derived-options.js";
 import type { Choices, Profile } from "../model/profile/profile.js";
 import type { Timer } from "../model/timer/timer.js";
 import type { DueTimers } from "./due-timers.js";
@@ -17,6 +18,7 @@ export interface PartitionSettings {
   readonly preemption: PreemptionSwitches;
   readonly profile: Profile;
   readonly choices: Choices;
+  readonly options: DerivedOptions;
 }
 
 /** What counts against the profile's caps on queues and resource types. */

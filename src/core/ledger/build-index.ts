@@ -37,6 +37,7 @@ import type { Claim } from "../model/application/claim.js";
 import { defaultNodeSort, isDefaultNodeSort } from "../model/partition/default-node-sort.js";
 import type { NodeSort, Partition } from "../model/partition/partition.js";
 import { type Reservation, reservationsIn } from "../model/partition/reservation.js";
+import { deriveOptions } from "../model/profile/derived-options.js";
 import type { Choices, Profile } from "../model/profile/profile.js";
 import { rootPath } from "../model/queue/tree.js";
 import { addTo, newAmounts, TypeNames } from "../model/resources/amounts.js";
@@ -187,6 +188,7 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
     due: new DueTimers(),
     profile,
     choices: profile.choices,
+    options: deriveOptions(profile.choices),
     preemptionQueue: new PreemptionQueue(row, profile.timing.preemptionRetry, preemptorRules),
     waiting: new WaitingAsks(),
     reservations: new Reservations(),

@@ -40,7 +40,11 @@ function tryLeaf(view: View, partition: PartitionEntry, leaf: QueueEntry): Decis
   }
   for (const askClass of askClasses) {
     const ask = claimantOf(askClass);
-    if (ask.claim !== null && partition.choices.backfill && findInfeasibleQuota(demandOfAsk(ask)))
+    if (
+      ask.claim !== null &&
+      partition.options.dropsUselessClaims &&
+      findInfeasibleQuota(demandOfAsk(ask))
+    )
       return { kind: "endClaim", claim: ask.claim };
     blockAskClass(partition, askClass, findFailure(ask, nodeFilterOf(view, ask)));
   }

@@ -90,6 +90,6 @@ function armSearchTimer({ now, searchAgainAt = 0 }: View, ask: MemberEntry): voi
 /** A required node that the host has come to refuse does not stay closed to other work. */
 function reopenRefusedNode(view: View, ask: MemberEntry): void {
   const { claim } = ask;
-  if (claim?.kind !== "reservation" || !view.profile.choices.backfill) return;
+  if (claim?.kind !== "reservation" || !ask.app.partition.options.dropsUselessClaims) return;
   if (nodeFilterOf(view, ask).refuse(claim.node) !== undefined) endClaim(claim);
 }

@@ -24,7 +24,8 @@ export function planPassing(
   transaction: Transaction,
   demand: Demand,
 ): readonly Placement[] | undefined {
-  if (!view.profile.choices.backfill || findGuarantor(demand) === undefined) return undefined;
+  if (!demand.app.partition.options.ownersFirst || findGuarantor(demand) === undefined)
+    return undefined;
   const blocking = blockingReservations(view, demand);
   const kept = blocking.filter((entry) => !mayPass(view, transaction, demand, entry.demand));
   if (kept.length === blocking.length) return undefined;

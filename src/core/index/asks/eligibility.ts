@@ -237,6 +237,6 @@ export function isRestarting({
     life.state === "Running" &&
     realCount + placeholderCount === 0 &&
     !sharesSlot &&
-    partition.choices.backfill === true
+    partition.options.restartsNeedSlot
   );
 }

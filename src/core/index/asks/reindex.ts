@@ -88,7 +88,7 @@ function rankOf(app: ApplicationEntry): ApplicationRank | null {
     (settings.applicationSortPolicy === "due" ? dueDelayOf(submission) : 0);
   const tier =
     gangState === null ? 0 : Number(gangState.wantsOnlySurplus) - Number(gangState.isUnderRepair);
-  const arrival = app.partition.choices.backfill ? submission.sequence : 0;
+  const arrival = app.partition.options.tiesByArrival ? submission.sequence : 0;
   const priority = app.priorities.highest;
   const same =
     rank?.priority === priority &&

@@ -26,8 +26,8 @@ export function invalidateFeasibility(partition: PartitionEntry): void {
 }
 
 /** Lists a node at root while it is overcommitted. YuniKorn charges that usage to the cluster. */
-export function trackOvercommit({ root, choices }: PartitionEntry, node: NodeEntry): void {
-  if (!choices.backfill) return;
+export function trackOvercommit({ root, options }: PartitionEntry, node: NodeEntry): void {
+  if (!options.isolatesOvercommit) return;
   root.overcommitted ??= new Set();
   const isOver = node.allocated.some(
     (amount, type) => amount - (node.nominated?.[type] ?? 0) > (node.total[type] ?? 0),

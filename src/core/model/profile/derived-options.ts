@@ -1,0 +1,26 @@
+import type { Choices } from "./profile.js";
+
+/** Options that follow from a profile's choices, and are neither stored nor set on their own. */
+export interface DerivedOptions {
+  /** Applications that are otherwise equal go in the order of their arrival. */
+  readonly tiesByArrival: boolean;
+  /** An overcommitted node does not use up the capacity of the other nodes. */
+  readonly isolatesOvercommit: boolean;
+  /** A job within its guarantee starts before a borrower, and passes its reservation. */
+  readonly ownersFirst: boolean;
+  /** An ask closes no node that its filter or its quota keeps it from using. */
+  readonly dropsUselessClaims: boolean;
+  /** An application that has lost all its allocations needs a slot again. */
+  readonly restartsNeedSlot: boolean;
+}
+
+/** All of them depart from YuniKorn's behaviour, and so come with `backfill`. */
+export function deriveOptions({ backfill = false }: Choices): DerivedOptions {
+  return {
+    tiesByArrival: backfill,
+    isolatesOvercommit: backfill,
+    ownersFirst: backfill,
+    dropsUselessClaims: backfill,
+    restartsNeedSlot: backfill,
+  };
+}
