@@ -16,8 +16,6 @@ export const allShortcuts = Object.freeze({
   knownRefused: true,
   /** Equal sibling subgangs are tried once. Repeats `tryAnyChoice`. */
   equalSubgangs: true,
-  /** A stale holder that is first in order starts without a renewal. Repeats the start order. */
-  holderFirst: true,
   /** No owner is searched for where no guarantee is unused. Repeats `outranksByGuarantee`. */
   ownerBelow: true,
 

@@ -1,29 +1,82 @@
 import { memberOrder } from "../../index/asks/ask-set.js";
-import { eligibilityOf } from "../../index/asks/eligibility.js";
-import type { PartitionEntry } from "../../index/entries.js";
+import { demandOf, eligibilityOf } from "../../index/asks/eligibility.js";
+import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { usesGangPreemption } from "../../index/preemption/preemptor-rules.js";
 import { findStopped } from "../../index/queues/find-up.js";
+import { gangsUnderRepair } from "../../index/reservations/holder-candidates.js";
+import { comparePriority } from "../../ledger/entitlement/priority.js";
 import type { View } from "../../ledger/view.js";
+import { isRepair } from "../reservation/precedence.js";
 import type { Decision } from "./decision.js";
 import { placedBy } from "./decision.js";
 import { isFailure } from "./failure.js";
+import { tryOwnersBefore } from "./owners-first.js";
+import { SubgangFailures } from "./shortcuts/subgang-failures.js";
 import { tryAsk } from "./try-ask.js";
+import { tryInQueueOrder } from "./try-placement.js";
 import { tryPreemption } from "./try-preemption.js";
-import { tryPlacementOrReservation } from "./try-reservation.js";
+import { tryGatedHolders, tryReservationBefore } from "./try-reservation.js";
 
-/** A job does not start ahead of a due preemptor that would then evict it. */
-export function tryStart(view: View, partition: PartitionEntry): Decision | undefined {
-  const next = tryPlacementOrReservation(view, partition);
-  if (next === undefined || !usesGangPreemption(partition)) return next;
-  const required = tryRequiredFirst(view, partition, next);
-  if (required !== undefined) return required;
-  partition.preemptionQueue.recordChange(view.now);
-  const demand = partition.preemptionQueue.hasDue(view.now) ? placedBy(next) : undefined;
-  return (demand?.first.claim === null && tryPreemption(view, partition, demand)) || next;
+/**
+ * Which start goes first. The order of the queues proposes a placement, and each later rule may put
+ * a decision of its own before the proposal so far. Source: B-05, B-12, B-20.
+ *
+ * @param mayEvict  false leaves out the last two rules, which may choose victims
+ */
+export function chooseStart(
+  view: View,
+  partition: PartitionEntry,
+  mayEvict = true,
+): Decision | undefined {
+  let next = tryInQueueOrder(view, partition);
+  // The repair of a gang of at least that priority, in any queue.
+  next = (next && tryRepairsBefore(view, partition, next)) ?? next;
+  // A job within its guarantee, if the proposal borrows.
+  next = (next && tryOwnersBefore(view, partition, next)) ?? next;
+  // With no proposal, a holder whose start gate an earlier gang has closed.
+  next ??= tryGatedHolders(view, partition);
+  // A reservation for a blocked job that is ahead of the proposal, or for any if there is none.
+  next = tryReservationBefore(view, partition, next) ?? next;
+  if (next === undefined || !mayEvict || !usesGangPreemption(partition)) return next;
+  // Last, work that would evict the proposal as soon as it had started.
+  return (
+    tryRequiredNodesBefore(view, partition, next) ??
+    tryPreemptorsBefore(view, partition, next) ??
+    next
+  );
+}
+
+function tryRepairsBefore(
+  view: View,
+  partition: PartitionEntry,
+  proposal: Decision,
+): Decision | undefined {
+  const next = partition.gangs.degraded.size > 0 ? placedBy(proposal) : undefined;
+  if (next === undefined) return undefined;
+  const subgangs = new SubgangFailures();
+  for (const app of gangsUnderRepair(partition)) {
+    if (app === next.app && isRepair(next)) break;
+    const tried = new Set<MemberEntry>();
+    for (const askSet of [...app.askSets.values()].sort(app.queue.order)) {
+      const eligibility = eligibilityOf(askSet);
+      if (
+        (eligibility !== "gang" && eligibility !== "placement") ||
+        askSet.askClass?.waitEntries.length !== 0
+      )
+        continue;
+      const demand = demandOf(askSet);
+      if (!isRepair(demand) || comparePriority(demand, next) < 0) continue;
+      if (tried.has(demand.first)) continue;
+      tried.add(demand.first);
+      const outcome = subgangs.tryStart(view, demand);
+      if ("kind" in outcome) return outcome;
+    }
+  }
+  return undefined;
 }
 
 /** An ask that can run on one node only would evict the work that is about to start there. */
-function tryRequiredFirst(
+function tryRequiredNodesBefore(
   view: View,
   { waiting: { byRequiredNode } }: PartitionEntry,
   next: Decision,
@@ -43,4 +96,14 @@ function tryRequiredFirst(
     }
   }
   return undefined;
+}
+
+function tryPreemptorsBefore(
+  view: View,
+  partition: PartitionEntry,
+  next: Decision,
+): Decision | undefined {
+  partition.preemptionQueue.recordChange(view.now);
+  const demand = partition.preemptionQueue.hasDue(view.now) ? placedBy(next) : undefined;
+  return demand?.first.claim === null ? tryPreemption(view, partition, demand) : undefined;
 }

@@ -3,6 +3,7 @@ import type { PartitionEntry } from "../../index/entries.js";
 import type { View } from "../../ledger/view.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
 import { findExpiredGang } from "../preemption/units/degraded-gangs.js";
+import { chooseStart } from "./choose-start.js";
 import type { Decision } from "./decision.js";
 import { expireDeadlines } from "./expire-deadlines.js";
 import { reviewNominations } from "./review-nominations.js";
@@ -10,9 +11,8 @@ import { dropCaches } from "./shortcuts/drop-caches.js";
 import { tryClaim } from "./try-claim.js";
 import { tryPreemption } from "./try-preemption.js";
 import { tryReplacement } from "./try-replacement.js";
-import { tryPlacementOrReservation, tryRenewal } from "./try-reservation.js";
+import { tryRenewal } from "./try-reservation.js";
 import { tryRound } from "./try-round.js";
-import { tryStart } from "./try-start.js";
 
 /** A scheduling stage. It leaves nothing changed except the index's caches. */
 type TryStage = (view: View, partition: PartitionEntry) => Decision | undefined;
@@ -21,12 +21,15 @@ type TryStage = (view: View, partition: PartitionEntry) => Decision | undefined;
 const stages: readonly TryStage[] = [
   tryClaim,
   tryReplacement,
-  tryStart,
+  chooseStart,
   reviewNominations,
   tryPreemption,
 ];
 
-/** The next decision for a partition; undefined if there is none. */
+/**
+ * The next decision for a partition; undefined if there is none. It first applies what follows from
+ * the time and from earlier steps alone: claims that have expired, and gangs that have changed.
+ */
 export function decide(view: View, partition: PartitionEntry): Decision | undefined {
   view.searchAgainAt = undefined;
   expireDeadlines(view, partition);
@@ -62,5 +65,5 @@ export function findNext(view: View, partition: PartitionEntry): Decision | unde
   if (!canSchedule(partition) || partition.reservations.staleCount > 0) return undefined;
   const next = tryClaim(view, partition) ?? tryReplacement(view, partition);
   if (next !== undefined) return next;
-  return tryPlacementOrReservation(view, partition);
+  return chooseStart(view, partition, false);
 }

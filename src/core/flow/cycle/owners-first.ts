@@ -27,24 +27,29 @@ import { walkQueues } from "./walk-queues.js";
  * order alone does not, as it compares usage before the start: of two idle queues that are
  * guaranteed 8, one may ask for 16.
  */
-export function ownersFirst(view: View, partition: PartitionEntry, next: Decision): Decision {
+export function tryOwnersBefore(
+  view: View,
+  partition: PartitionEntry,
+  next: Decision,
+): Decision | undefined {
+  if (!partition.options.ownersFirst || partition.guaranteedQueues.size === 0) return undefined;
   const borrower = placedBy(next);
   if (
     borrower === undefined ||
     borrower.first.claim !== null ||
     borrower.first.shape.requiredNode !== null
   )
-    return next;
-  if (placesFor(borrower).length > 0) return next;
+    return undefined;
+  if (placesFor(borrower).length > 0) return undefined;
   // Outside its own guarantor it is no borrower.
   const top = findGuarantor(borrower) ?? partition.root;
-  if (view.shortcuts.ownerBelow && !hasOwnerBelow(top, borrower.app.queue)) return next;
+  if (view.shortcuts.ownerBelow && !hasOwnerBelow(top, borrower.app.queue)) return undefined;
   const owner = walkQueues(top, "placement", (leaf) =>
     branchOf(leaf, borrower.app.queue).some(hasUnusedGuarantee)
       ? tryOwners(view, leaf, borrower)
       : undefined,
   );
-  return owner === undefined ? next : ownersFirst(view, partition, owner);
+  return owner && (tryOwnersBefore(view, partition, owner) ?? owner);
 }
 
 function hasOwnerBelow({ placement }: QueueEntry, borrower: QueueEntry): boolean {

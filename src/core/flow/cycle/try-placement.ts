@@ -1,17 +1,10 @@
 import { must } from "../../base/fail.js";
-import type { Demand } from "../../index/asks/demand.js";
-import { demandOf, eligibilityOf } from "../../index/asks/eligibility.js";
-import type { MemberEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
-import { findUp } from "../../index/queues/find-up.js";
-import { gangsUnderRepair } from "../../index/reservations/holder-candidates.js";
-import { hasUnusedGuarantee } from "../../ledger/entitlement/guarantees.js";
-import { comparePriority } from "../../ledger/entitlement/priority.js";
+import { eligibilityOf } from "../../index/asks/eligibility.js";
+import type { PartitionEntry, QueueEntry } from "../../index/entries.js";
 import type { View } from "../../ledger/view.js";
-import { isRepair } from "../reservation/precedence.js";
 import { BackfillChoice } from "./backfill-choice.js";
-import { type Decision, placedBy } from "./decision.js";
+import type { Decision } from "./decision.js";
 import { GateWalk } from "./gate/gate-walk.js";
-import { ownersFirst } from "./owners-first.js";
 import { WokenClasses } from "./shortcuts/share-failure.js";
 import { SubgangFailures } from "./shortcuts/subgang-failures.js";
 import { tryApplication } from "./try-application.js";
@@ -22,60 +15,25 @@ import { walkQueues } from "./walk-queues.js";
  * The next ask or gang that fits in free capacity. One that does not fit waits with its equivalence
  * class, and is not tried until what blocked it has changed. Source: C-16, C-17, C-41, L-03.
  */
-export function tryPlacement(view: View, partition: PartitionEntry): Decision | undefined {
-  const { equalDemands, gangs, choices, guaranteedQueues } = partition;
-  const woken = equalDemands.woken.size > 0 ? new WokenClasses(view, partition) : undefined;
-  const first = tryInOrder(view, partition, woken);
-  const demand = first !== undefined && gangs.degraded.size > 0 ? placedBy(first) : undefined;
-  const prefersOwners = first !== undefined && choices.backfill && guaranteedQueues.size > 0;
-  if (demand !== undefined) woken?.requeueWhere(() => true);
-  if (prefersOwners) woken?.requeueWhere((leaf) => findUp(leaf, hasUnusedGuarantee) !== undefined);
-  woken?.close();
-  const next = (demand && tryRepairs(view, partition, demand)) ?? first;
-  return next && prefersOwners ? ownersFirst(view, partition, next) : next;
-}
-
-/** The first placement in the order of the queues. */
-function tryInOrder(
-  view: View,
-  partition: PartitionEntry,
-  woken: WokenClasses | undefined,
-): Decision | undefined {
-  const { root } = partition;
+export function tryInQueueOrder(view: View, partition: PartitionEntry): Decision | undefined {
+  if (partition.equalDemands.woken.size === 0) return tryLeaves(view, partition);
+  const woken = new WokenClasses(view, partition);
   // The leaves after this one have not got their classes back, so the walk must not pass it.
-  const last = woken?.requeueFirstLeaf();
-  const found = walkQueues(
-    root,
+  const last = woken.requeueFirstLeaf();
+  const first = walkQueues<Decision | "requeue-rest">(
+    partition.root,
     "placement",
     (leaf) => tryLeaf(view, partition, leaf) ?? (leaf === last ? "requeue-rest" : undefined),
   );
-  if (found !== "requeue-rest") return found;
-  woken?.requeueWhere(() => true);
-  return walkQueues(root, "placement", (leaf) => tryLeaf(view, partition, leaf));
+  if (first === "requeue-rest") woken.requeueWhere(() => true);
+  const found = first === "requeue-rest" ? tryLeaves(view, partition) : first;
+  if (found !== undefined) woken.requeueRivals();
+  woken.close();
+  return found;
 }
 
-/** Replacements come before other work of equal or lower priority, in any queue. Source: B-05. */
-function tryRepairs(view: View, partition: PartitionEntry, next: Demand): Decision | undefined {
-  const subgangs = new SubgangFailures();
-  for (const app of gangsUnderRepair(partition)) {
-    if (app === next.app && isRepair(next)) break;
-    const tried = new Set<MemberEntry>();
-    for (const askSet of [...app.askSets.values()].sort(app.queue.order)) {
-      const eligibility = eligibilityOf(askSet);
-      if (
-        (eligibility !== "gang" && eligibility !== "placement") ||
-        askSet.askClass?.waitEntries.length !== 0
-      )
-        continue;
-      const demand = demandOf(askSet);
-      if (!isRepair(demand) || comparePriority(demand, next) < 0) continue;
-      if (tried.has(demand.first)) continue;
-      tried.add(demand.first);
-      const outcome = subgangs.tryStart(view, demand);
-      if ("kind" in outcome) return outcome;
-    }
-  }
-  return undefined;
+function tryLeaves(view: View, partition: PartitionEntry): Decision | undefined {
+  return walkQueues(partition.root, "placement", (leaf) => tryLeaf(view, partition, leaf));
 }
 
 /** Gangs behind a start gate take their turn among all other asks. */

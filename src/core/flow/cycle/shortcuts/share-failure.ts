@@ -2,8 +2,10 @@ import type { AskClass } from "../../../index/asks/ask-class.js";
 import type { Demand } from "../../../index/asks/demand.js";
 import { demandOf } from "../../../index/asks/eligibility.js";
 import type { PartitionEntry, QueueEntry } from "../../../index/entries.js";
+import { findUp } from "../../../index/queues/find-up.js";
 import type { EqualDemands, GroupedClass } from "../../../index/waiting/equal-demands.js";
 import { requeue } from "../../../index/waiting/wait-list.js";
+import { hasUnusedGuarantee } from "../../../ledger/entitlement/guarantees.js";
 import { findFull } from "../../../ledger/shortages.js";
 import type { View } from "../../../ledger/view.js";
 import { amountIn } from "../../../model/resources/amounts.js";
@@ -85,6 +87,14 @@ export class WokenClasses {
   /** Requeues the classes that may fit, in the leaves that pass a test. */
   requeueWhere(isWanted: (leaf: QueueEntry) => boolean): void {
     for (const leaf of this.byLeaf.keys()) if (isWanted(leaf)) this.requeueIn(leaf, false);
+  }
+
+  /** Requeues the classes that could go before a placement: as a repair, or within a guarantee. */
+  requeueRivals(): void {
+    const { gangs, options, guaranteedQueues } = this.partition;
+    if (gangs.degraded.size > 0) this.requeueWhere(() => true);
+    else if (options.ownersFirst && guaranteedQueues.size > 0)
+      this.requeueWhere((leaf) => findUp(leaf, hasUnusedGuarantee) !== undefined);
   }
 
   /** Leaves the groups whose classes were not all checked to the next step. */
