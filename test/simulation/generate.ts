@@ -74,6 +74,7 @@ export const featureOdds = {
   dense: 0,
   firmStarts: 25,
   forcedTriggers: 25,
+  nodeReservations: 30,
 };
 
 const batchOnly = [
@@ -95,12 +96,12 @@ export function generate(seed: number, on: string[] = [], off: string[] = []) {
   const isFirm = isDense && drawn.includes("firmStarts");
   const dropped = isDense
     ? listDropped(others, isFirm).filter((name) => !on.includes(name))
-    : ["firmStarts"];
+    : ["firmStarts", "nodeReservations"];
   const kept = drawn.filter((name) => !dropped.includes(name));
   const features = kept.filter((name) => !kept.includes("modern") || !batchOnly.includes(name));
   const scenario = new Generator(random, features).scenario();
   addTreeFeatures(scenario, forTrees, features);
-  if (isDense) makeDense(scenario, others, isFirm);
+  if (isDense) makeDense(scenario, others, features);
   addEvictionFeatures(scenario, forEvictions, features);
   for (const kind of ["idleCalls", "forcedTriggers"] as const)
     if (features.includes(kind)) scenario.replays.push({ kind, every: 1 });

@@ -2,10 +2,11 @@
 import { constraintsHost, joinHosts, podTags, sharedDevices } from "./product.js";
 import type { JobSpec, NodeSpec, QueueSpec, Scenario, Size } from "./scenario.js";
 
-export function startOptions({ queues, modern, evictions }: Scenario) {
+export function startOptions({ queues, modern, options, evictions }: Scenario) {
   return {
     config: configOf(queues),
     ...(modern ? { profile: "modern", choices: { startGate: "fit" } } : { profile: "batch" }),
+    ...options,
     ...(evictions && { evictions }),
   };
 }

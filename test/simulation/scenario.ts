@@ -12,6 +12,8 @@ export interface Scenario {
   replays: Replay[];
   /** Uses the profile `modern` with the start gate `fit`, which keeps only some promises. */
   modern?: boolean;
+  /** Another profile, for a dense scenario. */
+  options?: { profile: string; choices?: { startGate?: string } };
   /** Too large for the checker: only promise 11 and the invariants are checked. */
   large?: boolean;
   /** A large scenario on a coarse grid of times. It is replayed in single steps only on request. */
