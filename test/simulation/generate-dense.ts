@@ -52,8 +52,7 @@ function useNodeReservations(scenario: Scenario, { int, pick, oneIn }: Dice): vo
     if (oneIn(8)) properties["application.unschedasks.backoff"] = `${int(2, 4)}`;
   for (const job of scenario.jobs) {
     const { gang } = job;
-    if (oneIn(2)) job.gang = undefined;
-    else if (gang && !gang.workersAfter && oneIn(2)) job.gang = { placeholdersFor: pick(1, grid) };
+    if (gang) job.gang = pick(undefined, undefined, gang, { placeholdersFor: pick(1, grid) });
     // A reservation is due two seconds after the ask.
     if (oneIn(4)) job.at += 2;
   }
