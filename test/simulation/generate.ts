@@ -2,6 +2,7 @@ import { dice, range } from "../batch/cluster.js";
 import { listDropped, makeDense } from "./generate-dense.js";
 import { addEvictionFeatures, evictionFeatureOdds } from "./generate-evictions.js";
 import { addTreeFeatures, treeFeatureOdds } from "./generate-trees.js";
+import { generateLong } from "./long/generate.js";
 import {
   type ClusterEvent,
   type JobSpec,
@@ -84,6 +85,9 @@ const batchOnly = [
 
 /** Draws the features of a seed, and a small, overloaded cluster that uses them. */
 export function generate(seed: number, on: string[] = [], off: string[] = []) {
+  if (on.includes("long")) return generateLong(seed, 96);
+  // One seed in 25 has streams too, for a day, unless features were chosen.
+  if (seed % 25 === 7 && on.length + off.length === 0) return generateLong(seed, 24);
   // With dice of their own, features leave the rest of a seed's scenario as it is.
   const [random, forTrees, others] = [dice(seed), dice(-seed), dice(~seed)];
   const forEvictions = dice(seed + 2 ** 20);

@@ -10,6 +10,8 @@ export interface Scenario {
   events: ClusterEvent[];
   /** Each repeats the run in a way that must change no decision. */
   replays: Replay[];
+  /** A long seed: jobs keep arriving until this time, and `long/` has the checks. */
+  streamsUntil?: number;
   /** Uses the profile `modern` with the start gate `fit`, which keeps only some promises. */
   modern?: boolean;
   /** Another profile, for a dense scenario. */

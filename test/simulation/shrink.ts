@@ -8,6 +8,8 @@ const required = new Set([
 
 /** Drops parts of a scenario and lowers its numbers for as long as it still fails. */
 export function shrink(start: Scenario, fails: (scenario: Scenario) => boolean): Scenario {
+  // The bounds of a long seed hold only for the kinds of job that its generator makes.
+  if (start.streamsUntil) return dropJobs(start, fails);
   let best = start.large ? dropJobs(start, fails) : start;
   for (let before: Scenario; before !== best; ) {
     before = best;

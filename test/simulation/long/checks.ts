@@ -1,0 +1,161 @@
+// What has to happen while jobs keep arriving. Each check is called after every call of a long seed.
+import { hour, minute } from "../scenario.js";
+import { graceCap } from "./generate.js";
+import { competes, fits, type Job, type Jobs, kindOf } from "./jobs.js";
+
+type Verify = (check: string, complaint: string | false) => void;
+const inHours = (seconds: number) => `${(seconds / hour).toFixed(1)} h`;
+const isService = ({ spec }: Job) => spec.limit === undefined;
+
+/** A day until it ages, the end of a suspension or pause, and a drain for each other aged job. */
+const longestWait = 60 * hour;
+
+/** Promise 8: a job starts within a bound after the last start of work that outranks it. */
+function noStarvation(jobs: Jobs, verify: Verify) {
+  const outrankedAt = new Map<Job, number>();
+  const outranks = (other: Job, job: Job) =>
+    other.spec.queue === job.spec.queue
+      ? ((other.spec.priority ?? 0) - (job.spec.priority ?? 0) || job.spec.at - other.spec.at) >=
+          0 && competes(other, job)
+      : jobs.isOwner(other);
+  return () => {
+    const withServices = jobs.freeBeside(jobs.running.filter(isService));
+    const { waiting } = jobs;
+    // A job that waits for a service is excused, and so are those of its leaf.
+    const stuck = waiting.filter((job) => !fits(job, withServices)).map(({ spec }) => spec.queue);
+    for (const job of waiting) {
+      if (stuck.includes(job.spec.queue) || jobs.started.some((other) => outranks(other, job)))
+        outrankedAt.set(job, jobs.now);
+      const waited = jobs.now - Math.max(job.askedAt, outrankedAt.get(job) ?? 0);
+      // Of the jobs of a leaf that compete, only the first can be expected to start.
+      if (
+        waited > longestWait / 2 &&
+        !waiting.some((other) => other !== job && outranks(other, job))
+      )
+        verify("8-starved", waited > longestWait && `${job.spec.id} has waited ${inHours(waited)}`);
+    }
+  };
+}
+
+/**
+ * Promise 9: a job that fits waits about a day at most for holders that do not start. Each smaller
+ * kind of holder may take a day of its own.
+ */
+function noLockedCapacity(jobs: Jobs, verify: Verify) {
+  const fitsSince = new Map<Job, number>();
+  const blockedAt = new Map<Job, number>();
+  return () => {
+    const { waiting, now } = jobs;
+    const free = jobs.freeBeside(jobs.running);
+    const holders = jobs.started.filter((job) => blockedAt.has(job));
+    const blocked = waiting.filter((job) => !fits(job, free));
+    for (const job of blocked) blockedAt.set(job, now);
+    const kinds = new Set(blocked.map(kindOf)).size;
+    for (const job of waiting) {
+      const since = fitsSince.get(job) ?? now;
+      const isProgress = holders.some((other) => blockedAt.get(other) >= since);
+      if (blockedAt.get(job) === now || isProgress) fitsSince.delete(job);
+      else fitsSince.set(job, since);
+      if (now - since < 12 * hour || !fitsSince.has(job)) continue;
+      const isTooLong = now - since > 26 * hour * Math.max(1, kinds);
+      verify("9-locked", isTooLong && `${job.spec.id} has fitted for ${inHours(now - since)}`);
+    }
+  };
+}
+
+/** Promises 9 and 12: a job that ends before any holder could start is backfilled. */
+function dueBackfill(jobs: Jobs, verify: Verify) {
+  // Only a leaf's own overruns may cost it that.
+  const honest = ({ spec: { queue } }: Job) =>
+    jobs.scenario.jobs.every((spec) => spec.queue !== queue || !(spec.limit < spec.runs));
+  return () => {
+    const { waiting, running, now } = jobs;
+    const free = jobs.freeBeside(running);
+    const fitting = waiting.filter((job) => fits(job, free));
+    if (waiting.length === 0 || now - jobs.lastEvictionAt <= graceCap + minute) return;
+    // A service is expected to end after a day, or not at all.
+    const endOf = ({ startedAt, spec }: Job) => startedAt + (spec.limit ?? 24 * hour);
+    const ends = running.map(endOf).sort((a, b) => a - b);
+    const kinds = [...new Map(waiting.map((job) => [kindOf(job), job])).values()];
+    // A job that fits may hold other nodes than those which a reservation denies it.
+    const hasPools = kinds.some(({ spec }) => spec.filters);
+    const holders = kinds.filter((job) => hasPools || !fits(job, free));
+    const firstStart = ends.find((at) => {
+      const then = jobs.freeBeside(running.filter((job) => endOf(job) > at));
+      return holders.some((job) => fits(job, then));
+    });
+    const isDue = (job: Job) => now + job.spec.limit <= (firstStart ?? 0) && honest(job);
+    const missed = fitting.find(isDue);
+    verify("9-backfill", missed !== undefined && `${missed.spec.id} fits and ends in time`);
+  };
+}
+
+/** Promises 6 and 12: no grace period, priority or limit of a tenant delays an owner beyond the cap. */
+function promptGuarantees(jobs: Jobs, verify: Verify) {
+  const entitledSince = new Map<Job, number>();
+  return () => {
+    const [job] = jobs.waiting.filter((each) => jobs.isOwner(each));
+    if (job === undefined) return;
+    const { guaranteed } = jobs.scenario.queues.find(({ path }) => path === job.spec.queue);
+    const used = jobs.running
+      .filter((each) => jobs.isOwner(each))
+      .reduce((sum, { gpu }) => sum + gpu, 0);
+    if (used + job.gpu > guaranteed.gpu) return void entitledSince.delete(job);
+    const waited = jobs.now - (entitledSince.get(job) ?? jobs.now);
+    entitledSince.set(job, jobs.now - waited);
+    verify(
+      "12-guarantee",
+      waited > graceCap + 2 * minute && `${job.spec.id} waits ${inHours(waited)}`,
+    );
+  };
+}
+
+/** While all weighted queues have a backlog, each gets its part, give or take one job. */
+function weightedShares(jobs: Jobs, verify: Verify) {
+  const queues = jobs.scenario.queues
+    .map(({ path, properties }) => ({
+      path,
+      weight: Number(properties?.["fairshare.weight"]),
+      gpus: 0,
+      sum: 0,
+    }))
+    .filter(({ weight }) => weight > 0);
+  const sumOf = (field: string) => queues.reduce((sum, queue) => sum + queue[field], 0);
+  let [last, seconds] = [Infinity, 0];
+  return () => {
+    const { waiting, running, now } = jobs;
+    const elapsed = Math.max(0, now - last);
+    seconds += elapsed;
+    for (const queue of queues) {
+      queue.sum += queue.gpus * elapsed;
+      queue.gpus = running.reduce(
+        (sum, { spec, gpu }) => sum + (spec.queue === queue.path ? gpu : 0),
+        0,
+      );
+    }
+    last = queues.every(({ path }) => waiting.some(({ spec }) => spec.queue === path))
+      ? now
+      : Infinity;
+    for (const { path, weight, sum } of seconds > 12 * hour ? queues : []) {
+      const [used, fair] = [sum / seconds, (sumOf("sum") / seconds) * (weight / sumOf("weight"))];
+      verify("8-weights", Math.abs(used - fair) > 8 && `${path} uses ${used} GPUs, not ${fair}`);
+    }
+  };
+}
+
+/** Promise 1. The ordinary seeds check the rest of what is legal. */
+function capacity(jobs: Jobs, verify: Verify) {
+  return () => {
+    const [node] = [...jobs.freeBeside(jobs.running)].find(([, free]) => free < 0) ?? [];
+    verify("1-node", node !== undefined && `${node} is overfilled`);
+  };
+}
+
+export const checks = [
+  capacity,
+  noStarvation,
+  noLockedCapacity,
+  dueBackfill,
+  promptGuarantees,
+  weightedShares,
+];

@@ -1,0 +1,173 @@
+import { dice, range } from "../../batch/cluster.js";
+import { hour, type JobSpec, minute, type QueueSpec, type Scenario } from "../scenario.js";
+
+/** The percentage of long seeds that have each feature. */
+const odds = {
+  owners: 30,
+  urgent: 25,
+  overruns: 30,
+  cheater: 30,
+  backlog: 20,
+  pools: 50,
+  service: 35,
+  reclaim: 30,
+  restores: 15,
+};
+
+/** The tenants' cap on grace periods, in seconds. */
+export const graceCap = 10 * minute;
+
+/**
+ * A cluster of 4 to 10 nodes on which jobs keep arriving. Each tenant is a leaf behind a fence. A
+ * few wide gangs arrive early, and have to start against the streams. One seed in four instead
+ * saturates weighted queues.
+ *
+ * @param hours  how long the streams last
+ */
+export function generateLong(seed: number, hours: number) {
+  const { int, pick, oneIn } = dice(seed * 31 + 5);
+  const isSaturated = oneIn(4);
+  const features = isSaturated
+    ? ["saturated"]
+    : Object.keys(odds).filter((f) => int(1, 100) <= odds[f]);
+  const has = (feature: string) => features.includes(feature);
+  const nodeCount = int(4, isSaturated ? 6 : 10);
+  const inFirstPool = has("pools") ? int(1, nodeCount - 2) : 0;
+  const nodes = range(nodeCount).map((i) => ({
+    id: `n${i}`,
+    size: { gpu: 8 },
+    rack: i < inFirstPool ? "r1" : "r2",
+  }));
+  const nodesIn = (rack?: string) => nodes.filter((node) => !rack || node.rack === rack).length;
+  const anyPool = () => (has("pools") ? pick("r1", "r2", undefined) : undefined);
+  const queues: QueueSpec[] = [
+    { path: "root", properties: has("reclaim") ? { "fairshare.reclaim": "enabled" } : {} },
+  ];
+  const tenant = (name: string, properties = {}, guaranteed?: number) => {
+    const fenced = { "priority.policy": "fence", "preemption.maxgraceperiod": `${graceCap}s` };
+    const path = `root.${name}`;
+    if (queues.every((queue) => queue.path !== path))
+      queues.push({
+        path,
+        properties: { ...fenced, ...properties },
+        guaranteed: guaranteed ? { gpu: guaranteed } : undefined,
+      });
+    return path;
+  };
+
+  const jobs: JobSpec[] = [];
+  const submit = (
+    name,
+    queue,
+    at,
+    [count, gpu],
+    runs,
+    more: Partial<JobSpec> & { rack?: string },
+  ) => {
+    const { rack, ...fields } = more;
+    jobs.push({
+      id: `${name}-${jobs.length}`,
+      at,
+      queue,
+      groups: [{ count, size: { gpu } }],
+      gang: count > 1 ? {} : undefined,
+      runs,
+      limit: runs + pick(0, minute, hour),
+      user: name,
+      filters: rack ? { rack } : undefined,
+      ...fields,
+    });
+  };
+  /** Jobs that keep `busy` of them running on average. */
+  const stream = (name, queue, shape, runs, busy, more = (_at: number) => ({})) => {
+    const every = Math.max(30 * minute, Math.round(runs / busy));
+    const jitter = pick(0, 0, every >> 1);
+    for (let at = int(0, 9) * minute; at < hours * hour; at += every)
+      submit(name, queue, at + int(0, jitter), shape, runs, more(at));
+  };
+  const runTime = () => int(8, 24) * 15 * minute;
+
+  if (isSaturated) {
+    const weights = pick([1, 3], [4, 1], [1, 2, 5], [2, 1, 1]);
+    const total = weights.reduce((sum, weight) => sum + weight);
+    weights.forEach((weight, i) => {
+      const queue = tenant(`w${i}`, { "fairshare.weight": String(weight) });
+      const gpu = pick(4, 4, 8);
+      const runs = int(16, 24) * 15 * minute;
+      const busy = (8 * nodeCount * weight) / total / gpu;
+      for (const _ of range(Math.ceil(busy) + 3))
+        submit(`w${i}`, queue, 0, [1, gpu], runs - int(0, 90) * minute, {});
+      stream(`w${i}`, queue, [1, gpu], runs, 1.3 * busy + 0.5);
+    });
+  } else {
+    for (const name of ["a", "b", "c"].slice(0, int(2, 3))) {
+      const rack = anyPool();
+      const busy = pick(1.5, 2, nodesIn(rack) / 2, nodesIn(rack) + 0.5);
+      const shape = [pick(1, 1, 1, Math.min(2, nodesIn(rack))), pick(1, 4, 8, 8)];
+      stream(name, tenant(name), shape, runTime(), Math.min(busy, 5), () => ({ rack }));
+    }
+    if (has("service"))
+      submit("service", tenant("a"), 0, [int(1, nodeCount >> 1), 8], 200 * hour, {
+        limit: undefined,
+      });
+    for (const _ of range(int(1, 3))) {
+      const rack = anyPool();
+      const free =
+        nodesIn(rack) -
+        (has("service") ? jobs.find(({ user }) => user === "service").groups[0].count : 0);
+      const shape = [Math.max(1, free - pick(0, 0, 1, 2)), 8];
+      submit(
+        "wide",
+        tenant(pick("a", "a", "b", "d")),
+        int(1, 32) * 15 * minute,
+        shape,
+        pick(1, 3) * hour,
+        { rack },
+      );
+    }
+    if (has("owners")) {
+      const runs = pick(2, 3, 13) * hour;
+      stream("owner", tenant("owner", {}, 16), [1, 8], runs - minute, pick(1.1, 1.9), () => ({
+        limit: runs,
+      }));
+    }
+    if (has("urgent"))
+      stream("urgent", tenant("a"), [1, pick(2, 8)], runTime(), pick(1.2, 2), () => ({
+        priority: 5,
+      }));
+    if (has("overruns")) {
+      const isOneUser = oneIn(2);
+      stream(
+        "late",
+        tenant(pick("a", "b", "e")),
+        [1, 8],
+        runTime(),
+        nodeCount / pick(1, 2),
+        (at) => ({
+          limit: pick(1, 10) * minute,
+          user: isOneUser ? "late" : `late${at}`,
+        }),
+      );
+    }
+    if (has("cheater"))
+      stream("cheater", tenant("cheater"), [1, pick(4, 8)], runTime(), 2, () => ({
+        limit: minute,
+        priority: 1000,
+        policy: { allowPreemptSelf: false },
+        grace: 24 * hour,
+      }));
+    if (has("backlog")) {
+      const [queue, rack] = [tenant(pick("a", "b")), has("pools") ? "r1" : undefined];
+      for (const _ of range(int(100, 200))) submit("sweep", queue, 0, [1, 8], 4 * hour, { rack });
+    }
+  }
+  const scenario: Scenario = {
+    nodes,
+    queues,
+    jobs: jobs.sort((a, b) => a.at - b.at),
+    events: [],
+    replays: has("restores") ? [{ kind: "restores", every: 50 }] : [],
+    streamsUntil: hours * hour,
+  };
+  return { features, scenario: JSON.parse(JSON.stringify(scenario)) as Scenario };
+}
