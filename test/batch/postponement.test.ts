@@ -85,6 +85,22 @@ describe("B-26 a holder that is passed again and again", () => {
   });
 });
 
+test("a holder keeps its drained nodes while a preemptor waits for its victim", () => {
+  const cluster = new SharedCluster(pools({ x: 2, y: 1 }), tenants({ a: 0, b: 0 }, fence), {
+    constraints: true,
+    root: fairShare,
+  });
+  const onX = { tags: selecting({ pool: "x" }) };
+  cluster.tasks("victim", "b", 2, 8, lasting(2 * hour, { ...onX, retry: false }));
+  cluster.gang("wide", "a", [[3, 8]], lasting(hour));
+  cluster.tasks("long", "b", 1, 8, lasting(20 * hour));
+  cluster.wait(minute);
+  cluster.tasks("brief", "a", 1, 8, lasting(hour, onX));
+  cluster.wait(day);
+  expect(cluster.evicted).toEqual(["victim"]);
+  expect(cluster.waitOf("wide")).toBeLessThan(2 * hour);
+});
+
 describe("B-27 understated limits", () => {
   const liar = (user) => ({ runs: 4 * hour - minute, limit: minute, user });
 

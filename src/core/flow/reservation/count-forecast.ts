@@ -19,7 +19,7 @@ import { allowedDomains, innermostCohort } from "../planner/cohort.js";
 import type { Placement, PlanOptions } from "../planner/packing.js";
 import { isPlan, isUniform, planPlacement } from "../planner/plan.js";
 import type { Forecast } from "./forecast.js";
-import { endsOfHeld, hasFirmEnd } from "./timeline.js";
+import { endsOfExpected, hasFirmEnd } from "./timeline.js";
 
 /** When and where a demand fits, and how many of its members would. */
 interface Start {
@@ -79,13 +79,13 @@ export class CountForecast {
     const spare = view.profile.choices.backfill ? slots.slotsAt(at, slots.everywhere) - count : 0;
     const placements = this.place(transaction, slots.openAt(at, domain, allows), at);
     if (placements === undefined) return undefined;
-    const { ends, holding } = demand.app.partition;
-    const waitsForHeld = endsOfHeld(holding, horizon).some(
+    const { partition } = demand.app;
+    const waitsForGuess = endsOfExpected(partition, horizon).some(
       (end) => end.at <= at && !hasFirmEnd(end.member),
     );
     return {
       startAt: Math.max(at, horizon.plannedAt),
-      isFirm: !waitsForHeld && ends.isFirmUntil(horizon, at),
+      isFirm: !waitsForGuess && partition.ends.isFirmUntil(horizon, at),
       placements,
       spare,
     };

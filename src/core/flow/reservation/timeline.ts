@@ -2,7 +2,7 @@ import type { Millis } from "../../base/time.js";
 import { isLive } from "../../index/asks/member-status.js";
 import { Cursor } from "../../index/collections/cursor.js";
 import { merged } from "../../index/collections/merged.js";
-import type { ApplicationEntry, MemberEntry, NodeEntry } from "../../index/entries.js";
+import type { MemberEntry, NodeEntry, PartitionEntry } from "../../index/entries.js";
 import { byTime, type ExpectedEnd } from "../../index/reservations/expected-ends.js";
 import { plannedEndOf } from "../../index/reservations/free-capacity-forecast.js";
 import { heldPlacesOf } from "../../ledger/held-places.js";
@@ -20,12 +20,12 @@ export class Timeline {
     private readonly horizon: Horizon,
     private readonly matters: (member: MemberEntry) => boolean = () => true,
   ) {
-    const { ends, holding } = transaction.partition;
-    const running = ends.inOrder(horizon);
+    const running = transaction.partition.ends.inOrder(horizon);
+    const expected = endsOfExpected(transaction.partition, horizon);
     this.ends = new Cursor(
-      holding.size === 0
+      expected.length === 0
         ? running
-        : merged<ExpectedEnd<MemberEntry>>([running, endsOfHeld(holding, horizon)], byTime),
+        : merged<ExpectedEnd<MemberEntry>>([running, expected], byTime),
     );
   }
 
@@ -42,7 +42,10 @@ export class Timeline {
   get freedNodes(): NodeEntry[] {
     const nodes = new Set<NodeEntry>();
     for (let at = this.position - 1; at >= 0; at--) {
-      for (const { node } of this.instants[at]?.members ?? []) if (node !== null) nodes.add(node);
+      for (const member of this.instants[at]?.members ?? []) {
+        const node = nodeOf(member);
+        if (node) nodes.add(node);
+      }
     }
     return [...nodes];
   }
@@ -58,7 +61,10 @@ export class Timeline {
       const instant = this.instants[this.position];
       if (instant === undefined || instant.at > until) return;
       instant.checkpoint = this.transaction.checkpoint();
-      for (const member of instant.members) this.transaction.evict(member);
+      for (const member of instant.members) {
+        if (member.status === "pending") this.transaction.liftNominations([member]);
+        else this.transaction.evict(member);
+      }
       this.position += 1;
     }
   }
@@ -81,26 +87,26 @@ export class Timeline {
   }
 }
 
-/** The expected ends of the held places that are on their nodes, the earliest first. */
-export function endsOfHeld(
-  holding: ReadonlySet<ApplicationEntry>,
+/** The expected ends of the held places and nominated asks that are on their nodes, in order. */
+export function endsOfExpected(
+  { holding, preemptionQueue: { nominees } }: PartitionEntry,
   horizon: Horizon,
 ): ExpectedEnd<MemberEntry>[] {
-  return [...holding]
-    .flatMap((app) => heldPlacesOf(app))
-    .map((member) => ({
-      at: plannedEndOf(member, horizon),
-      order: member.order,
-      member,
-    }))
-    .filter(({ at, member }) => Number.isFinite(at) && member.node?.members.has(member))
+  if (holding.size + nominees.size === 0) return [];
+  return [...[...holding].flatMap((app) => heldPlacesOf(app)), ...nominees]
+    .map((member) => ({ at: plannedEndOf(member, horizon), order: member.shape.arrival, member }))
+    .filter(({ at, member }) => Number.isFinite(at) && nodeOf(member)?.members.has(member))
     .sort(byTime);
+}
+
+function nodeOf({ node, claim }: MemberEntry): NodeEntry | null | undefined {
+  return node ?? claim?.node;
 }
 
 /** Whether the expected end of a member is more than a prediction. */
 export function hasFirmEnd(member: MemberEntry): boolean {
   return (
     member.app.submission.runTimeLimitMs !== undefined ||
-    (!isLive(member) && member.status !== "held")
+    (!isLive(member) && member.status === "allocated")
   );
 }

@@ -118,10 +118,10 @@ export class FreeCapacityForecast {
   }
 }
 
-/** When a member leaves its node. A held place is expected to end as if its member started now. */
+/** When a member leaves its node. A held place or a nominated ask is expected to start now. */
 export function plannedEndOf(member: MemberEntry, horizon: Horizon): Millis {
   if (member.status === "allocated") return expectedEndOf(member, horizon);
-  return member.status === "held"
+  return member.status === "held" || member.claim?.kind === "nomination"
     ? expectedEndOf({ ...member, placedAt: horizon.plannedAt }, horizon)
     : never;
 }

@@ -17,7 +17,7 @@ import type { ApplicationEntry, MemberEntry, NodeEntry, QuotaScope } from "../en
 import { freeOn } from "../nodes/capacity.js";
 import { slotsIn } from "../nodes/node-pool.js";
 import { headroomAt } from "../queues/headroom.js";
-import { expectedEndOf } from "./expected-ends.js";
+import { plannedEndOf } from "./free-capacity-forecast.js";
 
 /** How long the allocations of an application are assumed to run if they start now. */
 export type RunTime = (waiting: { readonly app: ApplicationEntry }) => Millis;
@@ -98,8 +98,7 @@ export class ReservationEntry {
   freeAt(node: NodeEntry, at: Millis = this.startAt): (type: number) => number {
     const released = newAmounts();
     for (const member of node.members) {
-      if (member.status === "allocated" && expectedEndOf(member, this.row) <= at)
-        addTo(released, member.size);
+      if (plannedEndOf(member, this.row) <= at) addTo(released, member.size);
     }
     return (type) => freeOn(node, type) + (released[type] ?? 0);
   }
