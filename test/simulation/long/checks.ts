@@ -56,7 +56,7 @@ function noLockedCapacity(jobs: Jobs, verify: Verify) {
       const isProgress = holders.some((other) => blockedAt.get(other) >= since);
       if (blockedAt.get(job) === now || isProgress) fitsSince.delete(job);
       else fitsSince.set(job, since);
-      if (now - since < 12 * hour || !fitsSince.has(job)) continue;
+      if (now - since < hour || !fitsSince.has(job)) continue;
       const isTooLong = now - since > 26 * hour * Math.max(1, kinds);
       verify("9-locked", isTooLong && `${job.spec.id} has fitted for ${inHours(now - since)}`);
     }

@@ -28,7 +28,7 @@ import { hasNoNodeOfItsOwn } from "../planner/feasibility.js";
 import type { Placement } from "../planner/packing.js";
 import { findReservedHeadroom, isUndelayed } from "./backfill.js";
 import { isRepair, outranks, reservationsAhead } from "./precedence.js";
-import { runTimeAgainst } from "./run-time.js";
+import { distrusts, limitOrLikely, runTimeAgainst } from "./run-time.js";
 import { maxOverrunUsers, maxOverrunUsersInLeaf } from "./tuning.js";
 
 /** Before a start: records it against the holders that it will delay. Source: B-26. */
@@ -48,6 +48,25 @@ export function noteDelayedHolders(
       (findReservedHeadroom(demand, [entry]) || !isUndelayed(view, entry, placements)),
   );
   for (const entry of delayed) notePassing(view, entry, demand, view.now);
+}
+
+/**
+ * Whether a preemptor outside its guarantee would delay an aged holder that is ahead of it. Each
+ * such eviction replaces a job by one that ends later, so a stream of them would starve the holder.
+ */
+export function delaysAgedHolder(
+  view: View,
+  demand: Demand,
+  placements: readonly Placement[],
+): boolean {
+  if (demand.app.partition.reservations.postponed.size === 0) return false;
+  const endAt = view.now + limitOrLikely(demand);
+  return (findGuarantor(demand) === undefined ? reservationsAhead(demand) : []).some(
+    (entry) =>
+      findPostponement(entry.demand)?.isAged &&
+      (endAt > entry.startAt || distrusts(entry, demand.app)) &&
+      !isUndelayed(view, entry, placements),
+  );
 }
 
 /**

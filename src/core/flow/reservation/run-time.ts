@@ -19,7 +19,8 @@ export const likelyRunTime: RunTime = ({ app: { submission, partition } }) =>
   submission.runTimeLimitMs ??
   defaultRunTimeMs(partition.profile.timing);
 
-const limitOrLikely: RunTime = (waiting) =>
+/** The declared limit, or else the most likely run time. */
+export const limitOrLikely: RunTime = (waiting) =>
   waiting.app.submission.runTimeLimitMs ?? likelyRunTime(waiting);
 
 const limitOrPredicted: RunTime = ({ app: { submission } }) =>

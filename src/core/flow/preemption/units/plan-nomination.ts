@@ -14,6 +14,7 @@ import { isInfeasible } from "../../planner/feasibility.js";
 import { conditionsKeyOf, dependsOnNeighbours, isPlan, planPlacement } from "../../planner/plan.js";
 import { holdRemainder } from "../../planner/remainder.js";
 import { planPassing } from "../../reservation/guaranteed-passing.js";
+import { delaysAgedHolder } from "../../reservation/postponement.js";
 import type { NoEviction, NoVictims } from "../eviction.js";
 import { assumeReleases } from "../shortcuts/assume-releases.js";
 import { type Attempt, listAttempts } from "./attempts.js";
@@ -36,7 +37,8 @@ export function planNomination(view: View, demand: Demand): Nomination | NoVicti
   const outcome = searchNomination(view, demand);
   if (kind && (outcome === "short" || outcome === "no-help" || outcome === "too-young"))
     view.shared?.failures.set(kind, outcome);
-  return outcome;
+  if (typeof outcome === "string") return outcome;
+  return delaysAgedHolder(view, demand, outcome.placements) ? "guarantee" : outcome;
 }
 
 /** Equal for preemptors that find the same victims; undefined: more than these facts matter. */
