@@ -20,13 +20,15 @@ export function addEvictionFeatures(
     .filter((path) => queues.every((other) => !other.path.startsWith(`${path}.`)));
   if (features.includes("halfNodes") && !large && !dense) {
     // Once the cluster is empty, tasks fill it in half nodes. They differ only in age, so a small
-    // job has a choice of victims. Some end, and a job of a whole node then fits only in sum.
+    // job has a choice of victims. Every other one ends, so a whole node is free only in sum.
     const borrower = pick(...leaves);
     const owner = pick(...leaves.filter((leaf) => leaf !== borrower));
+    const { properties } = queues.find(({ path }) => path === borrower);
+    if (oneIn(2)) properties["preemption.consolidation"] ??= "always";
     const submit = (id: string, queue: string, at: number, gpu: number, runs: number) =>
       jobs.push({ id, queue, at: 30 * hour + at, groups: [{ count: 1, size: { gpu } }], runs });
     for (const i of range(nodes.reduce((sum, { size }) => sum + size.gpu / 4, 0)))
-      submit(`half${i}`, borrower, i * 5 * minute, 4, pick(3, 8) * hour);
+      submit(`half${i}`, borrower, i * 5 * minute, 4, (i % 2 ? 3 : 8) * hour);
     submit("small", owner, 2 * hour, 4, 20 * minute);
     submit("whole", owner, 6 * hour, 8, 20 * minute);
   }
