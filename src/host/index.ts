@@ -37,5 +37,6 @@ export { openPool, type PoolOptions } from "./pool/open-pool.js";
 export type { Pool } from "./pool/pool.js";
 export type { TaskGroupOptions } from "./pool/task-groups.js";
 export { type JobRequestOptions, jobRequests, machineRequest } from "./requests.js";
-export { Scheduler, type SchedulerEvents, type SchedulerOptions } from "./scheduler.js";
+export { Scheduler, type SchedulerOptions } from "./scheduler.js";
+export type { SchedulerEvents } from "./scheduler-events.js";
 export type { Call, Kept, Notes, Store } from "./store.js";

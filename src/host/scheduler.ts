@@ -3,11 +3,10 @@ import { type Advance, advance } from "../core/advance.js";
 import { argumentError, describe } from "../core/base/fail.js";
 import { renderSuggestion } from "../core/base/similar-name.js";
 import type { Millis } from "../core/base/time.js";
-import type { SchedulerEvent } from "../core/contract/event.js";
 import type { HostCallbacks } from "../core/contract/host.js";
 import type { Request, SubmittedRequest } from "../core/contract/input.js";
 import { callbackNames } from "../core/contract/request-fields.js";
-import type { Effect, Ignored, UpdateResponse } from "../core/contract/response.js";
+import type { Effect, UpdateResponse } from "../core/contract/response.js";
 import type { StartOptions } from "../core/create-state.js";
 import type { SchedulerState } from "../core/model/state.js";
 import { createState } from "../protocol/create-state.js";
@@ -16,40 +15,9 @@ import { nextWake } from "../query/next-wake.js";
 import { type Clock, systemClock } from "./clock.js";
 import { Journal } from "./journal.js";
 import { LogicalTime } from "./logical-time.js";
+import { eventNames, type SchedulerEvents } from "./scheduler-events.js";
 import { checkNotes, storableCall } from "./storable.js";
 import { checkStore, type Notes, type Store } from "./store.js";
-
-/** The events of a scheduler: each effect under its kind, and four more. */
-export type SchedulerEvents = {
-  [Kind in Effect["kind"]]: Extract<Effect, { kind: Kind }>;
-} & {
-  /** Every effect, in order. */
-  effect: Effect;
-  /** A request that changed nothing, with the reason. */
-  ignored: Ignored;
-  /** Every scheduler event, in order. Events are only produced while there is a listener. */
-  event: SchedulerEvent;
-  /** The whole response of one call of `advance`, after its effects and events. */
-  response: UpdateResponse;
-};
-
-const eventNames: OptionNames<SchedulerEvents> = {
-  newAllocation: true,
-  releasedAllocations: true,
-  releasedAllocationAsks: true,
-  rejectedAllocation: true,
-  acceptedApplication: true,
-  updatedApplication: true,
-  rejectedApplication: true,
-  acceptedNode: true,
-  rejectedNode: true,
-  acceptedConfig: true,
-  rejectedConfig: true,
-  effect: true,
-  ignored: true,
-  event: true,
-  response: true,
-};
 
 /** The environment of a scheduler. */
 export interface SchedulerOptions {

@@ -1,16 +1,16 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Application } from "../../core/model/application/application.js";
-import type { Ask } from "../../core/model/application/ask.js";
 import { renderDuration } from "../../query/render-amount.js";
 import { captureAsyncContext, noAsyncContext } from "./async-context.js";
-import { avoidTag, encodeAvoidance, prefersFreeMachine } from "./avoid-machines.js";
-import { Job, type JobChange, type JobControl, type JobState } from "./job.js";
+import { prefersFreeMachine } from "./avoid-machines.js";
+import { Job, type JobChange, type JobState } from "./job.js";
+import { avoidanceOf, reviewAvoidance, sendAsks } from "./job-asks.js";
 import type { JobContext } from "./job-context.js";
+import { controlOf } from "./job-control.js";
 import { jobNote, type StoredJob, specNote } from "./job-notes.js";
 import { type Ending, type JobProgress, noProgress } from "./job-progress.js";
 import {
   addApplication,
-  ask,
   firstKeys,
   indexOf,
   nextKey,
@@ -32,16 +32,16 @@ const preempted = "preempted by the scheduler";
  * none of them it has succeeded. Recovery relies on that, so every change that ends an attempt
  * persists the next step in the same scheduler call.
  */
-export class JobController implements AttemptListener, RetryListener, JobControl {
+export class JobController implements AttemptListener, RetryListener {
   readonly job: Job;
   /** Why the scheduler rejected the submission. */
   rejection: string | undefined;
-  private readonly statuses: StatusStream;
-  private readonly attempts = new Map<string, Attempt>();
+  readonly statuses: StatusStream;
+  readonly attempts = new Map<string, Attempt>();
   /** Created at the first failure. */
-  private retries: Retries | undefined;
+  retries: Retries | undefined;
   /** The members that have not succeeded yet. */
-  private remaining: number;
+  remaining: number;
   private cancelDeadline: (() => void) | undefined;
   /** Runs ahead of `job.state`, which changes only once the change is persisted. */
   private state: JobState;
@@ -53,8 +53,8 @@ export class JobController implements AttemptListener, RetryListener, JobControl
 
   constructor(
     readonly spec: JobSpec,
-    private readonly context: JobContext,
-    private progress: JobProgress = noProgress,
+    readonly context: JobContext,
+    public progress: JobProgress = noProgress,
   ) {
     const { ending, endedAt } = progress;
     const first: JobChange =
@@ -64,7 +64,7 @@ export class JobController implements AttemptListener, RetryListener, JobControl
     this.remaining = spec.members;
     this.state = first.state;
     this.statuses = new StatusStream(first);
-    this.job = new Job(spec.id, this.statuses, this);
+    this.job = new Job(spec.id, this.statuses, controlOf(this));
   }
 
   /** Submits a new job. */
@@ -140,22 +140,7 @@ export class JobController implements AttemptListener, RetryListener, JobControl
   onAvoidanceEnded(key?: string): void {
     if (key !== undefined && this.attempts.has(key)) return;
     const pending = key === undefined ? undefined : this.application?.asks.get(key);
-    this.reviewAvoidance(pending && [pending]);
-  }
-
-  /** Decides again whether pending retries should wait for machines they have not failed on. */
-  reviewAvoidance(asks?: Iterable<Ask>): void {
-    if (this.retries === undefined || this.progress.ending !== null) return;
-    let avoidance: string | undefined;
-    for (const { key, shape } of asks ?? this.application?.asks.rows() ?? []) {
-      if (avoidance === undefined || !this.spec.gang) avoidance = this.avoidanceOf(key);
-      if (avoidance === undefined || avoidance === shape.tags[avoidTag]) continue;
-      const tags = { [avoidTag]: avoidance };
-      this.context.outbox.send([
-        withdraw(this.spec, key),
-        ask(this.spec, key, tags, this.context.launcher.gracePeriodMs),
-      ]);
-    }
+    reviewAvoidance(this, pending && [pending]);
   }
 
   onExit(attempt: Attempt, failure: string | null): void {
@@ -190,13 +175,6 @@ export class JobController implements AttemptListener, RetryListener, JobControl
     this.stop({ state: "cancelled", why: "it was cancelled" });
   }
 
-  explain(): string | undefined {
-    const { state, why } = this.statuses.latest.change;
-    if (state === "waiting") return this.context.explain(this.spec.id);
-    const pending = this.application?.asks.size && this.context.explain(this.spec.id);
-    return state === "running" && pending ? `${why}. ${pending}` : undefined;
-  }
-
   /** Stops all members. The job enters `ending.state` when the last one has exited. */
   stop(ending: Ending): void {
     const earlier = this.progress.ending;
@@ -214,7 +192,7 @@ export class JobController implements AttemptListener, RetryListener, JobControl
     if (!this.job.isOver) this.statuses.push(null);
   }
 
-  private get application(): Application | undefined {
+  get application(): Application | undefined {
     return this.context.partition()?.applications.get(this.spec.id);
   }
 
@@ -229,25 +207,7 @@ export class JobController implements AttemptListener, RetryListener, JobControl
 
   private submitRound(hasApplication = false): void {
     if (!hasApplication) this.context.outbox.send([addApplication(this.spec)]);
-    this.sendAsks(firstKeys(this.spec, this.progress.round));
-  }
-
-  /** @param keys  of members that share their failure history */
-  private sendAsks(keys: readonly string[]): void {
-    const avoidance = this.avoidanceOf(keys[0] ?? "");
-    const tags = avoidance === undefined ? undefined : { [avoidTag]: avoidance };
-    const { outbox, launcher } = this.context;
-    outbox.send(keys.map((key) => ask(this.spec, key, tags, launcher.gracePeriodMs)));
-  }
-
-  private avoidanceOf(key: string): string | undefined {
-    const machines = this.retries?.failedMachines(key) ?? [];
-    if (machines.length === 0) return undefined;
-    const { spec } = this;
-    const runningOn = spec.gang ? [...this.attempts.values()].map(({ machine }) => machine) : [];
-    const mayWait = this.getRetries().mayWait(key);
-    const demand = { spec, members: spec.gang ? this.remaining : 1, runningOn, mayWait };
-    return encodeAvoidance(machines, demand, this.context.partition());
+    sendAsks(this, firstKeys(this.spec, this.progress.round));
   }
 
   private launch(key: string, machine: string, recoveredAgeMs?: Millis): void {
@@ -273,10 +233,10 @@ export class JobController implements AttemptListener, RetryListener, JobControl
     const backoffMs = this.getRetries().recordFailure(key, machine);
     const keepsCapacity =
       isWorthHolding(spec, backoffMs, this.remaining) &&
-      !prefersFreeMachine(this.avoidanceOf(key), spec, context.partition());
+      !prefersFreeMachine(avoidanceOf(this, key), spec, context.partition());
     context.outbox.send([keepsCapacity ? releaseForRetry(spec, key) : release(spec, key)]);
     if (restart === "all") return this.stop({ state: "waiting", why, backoffMs, keepsCapacity });
-    if (backoffMs === 0) this.sendAsks([nextKey(key)]);
+    if (backoffMs === 0) sendAsks(this, [nextKey(key)]);
     else this.getRetries().backOff(nextKey(key), backoffMs);
     this.publish(this.attempts.size > 0 ? "running" : "waiting", why);
   }
@@ -293,7 +253,7 @@ export class JobController implements AttemptListener, RetryListener, JobControl
     if (membersInBackoff === remaining - 1 && !isHeld) {
       this.context.outbox.send([remove(spec), addApplication(spec, [key, ...keysInBackoff])]);
     }
-    this.sendAsks([key]);
+    sendAsks(this, [key]);
   }
 
   private lose(lost: readonly Attempt[], why: string): void {
@@ -314,7 +274,7 @@ export class JobController implements AttemptListener, RetryListener, JobControl
       const keepsCapacity = isMoved && this.remaining === this.spec.members;
       return this.stop({ state: "waiting", why, keepsCapacity });
     }
-    for (const { key } of lost) this.sendAsks([nextKey(key)]);
+    for (const { key } of lost) sendAsks(this, [nextKey(key)]);
     this.publish(this.attempts.size > 0 ? "running" : "waiting", why);
   }
 
@@ -362,30 +322,6 @@ export class JobController implements AttemptListener, RetryListener, JobControl
     this.state = state;
     const change = { state, why, at: this.context.timers.now() };
     this.context.outbox.afterCommit(() => this.statuses.push(change));
-  }
-
-  /** The reason of the last change, brought up to date. */
-  why(): string {
-    const { state, why } = this.statuses.latest.change;
-    const { crashGuard, timers, pendingReason } = this.context;
-    const lacksMember =
-      state === "running" &&
-      this.spec.gang &&
-      this.progress.ending === null &&
-      this.attempts.size < this.remaining;
-    if (state === "waiting" || lacksMember) {
-      const backoffMs = Math.max(0, (this.retries?.nextDueAt ?? Infinity) - timers.now());
-      const backoff = backoffMs < Infinity && `next retry in ${renderDuration(backoffMs)}`;
-      const reasons = [why, backoff, pendingReason(this.spec.id)];
-      return reasons.filter(Boolean).join("; ") || "waiting to be scheduled";
-    }
-    const stopping = [...this.attempts.values()].find(({ stopReason }) => stopReason !== undefined);
-    if (stopping !== undefined) {
-      const cause = this.progress.ending?.why ?? stopping.stopReason;
-      return `${cause}; waiting for member ${indexOf(stopping.key)} to stop`;
-    }
-    if (!crashGuard.isHolding(this.spec.id)) return why;
-    return "the host crashed repeatedly, so recovered jobs are restarted in turn";
   }
 
   /** Reads the clock again when the timer fires, in case it has been set back. */

@@ -20,6 +20,7 @@ import { AvoidingGangs } from "./avoiding-gangs.js";
 import { CrashGuard } from "./crash-guard.js";
 import type { Workplace } from "./executor.js";
 import type { Job } from "./job.js";
+import { reviewAvoidance } from "./job-asks.js";
 import type { JobController } from "./job-controller.js";
 import { decodeJobs } from "./job-notes.js";
 import { JobRegistry } from "./job-registry.js";
@@ -347,7 +348,7 @@ export class Pool<Data = unknown> {
     }
     if (rejections.length > 0) throw new Error(rejections.join("; "));
     this.outbox.batch(() => {
-      for (const controller of this.registry.active.values()) controller.reviewAvoidance();
+      for (const controller of this.registry.active.values()) reviewAvoidance(controller);
     });
   }
 

@@ -1,7 +1,7 @@
 import { EventEmitter } from "node:events";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import type { SchedulerState } from "../../core/model/state.js";
-import type { SchedulerEvents } from "../../host/scheduler.js";
+import type { SchedulerEvents } from "../../host/scheduler-events.js";
 import { isStandInKey } from "../cache/entries.js";
 import type { CoreCall, Shim } from "../reconcile/shim.js";
 

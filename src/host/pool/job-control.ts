@@ -1,0 +1,38 @@
+import { renderDuration } from "../../query/render-amount.js";
+import type { JobControl } from "./job.js";
+import type { JobController } from "./job-controller.js";
+import { indexOf } from "./job-requests.js";
+
+/** Answers the calls of a job's handle. */
+export function controlOf(job: JobController): JobControl {
+  return { why: () => renderWhy(job), explain: () => explain(job), cancel: () => job.cancel() };
+}
+
+/** The reason of the last change, brought up to date. */
+function renderWhy(job: JobController): string {
+  const { spec, progress, attempts, retries } = job;
+  const { state, why } = job.statuses.latest.change;
+  const { crashGuard, timers, pendingReason } = job.context;
+  const lacksMember =
+    state === "running" && spec.gang && progress.ending === null && attempts.size < job.remaining;
+  if (state === "waiting" || lacksMember) {
+    const backoffMs = Math.max(0, (retries?.nextDueAt ?? Infinity) - timers.now());
+    const backoff = backoffMs < Infinity && `next retry in ${renderDuration(backoffMs)}`;
+    const reasons = [why, backoff, pendingReason(spec.id)];
+    return reasons.filter(Boolean).join("; ") || "waiting to be scheduled";
+  }
+  const stopping = [...attempts.values()].find(({ stopReason }) => stopReason !== undefined);
+  if (stopping !== undefined) {
+    const cause = progress.ending?.why ?? stopping.stopReason;
+    return `${cause}; waiting for member ${indexOf(stopping.key)} to stop`;
+  }
+  if (!crashGuard.isHolding(spec.id)) return why;
+  return "the host crashed repeatedly, so recovered jobs are restarted in turn";
+}
+
+function explain({ spec, statuses, context, application }: JobController): string | undefined {
+  const { state, why } = statuses.latest.change;
+  if (state === "waiting") return context.explain(spec.id);
+  const pending = application?.asks.size && context.explain(spec.id);
+  return state === "running" && pending ? `${why}. ${pending}` : undefined;
+}
