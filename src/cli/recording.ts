@@ -4,7 +4,7 @@ import type { Millis } from "../core/base/time.js";
 import type { HostCallbacks } from "../core/contract/host.js";
 import { createState } from "../core/create-state.js";
 import type { SchedulerState } from "../core/model/state.js";
-import { avoidFailedMachines } from "../host/pool/avoid-machines.js";
+import { poolCallbacks } from "../host/pool/pool-callbacks.js";
 import { listSegments, readSegment } from "../kubernetes/recording/read-segment.js";
 import type { RecordedCluster } from "../kubernetes/recording/recorded-cluster.js";
 import { MalformedCall, type RecordedCall, Replayer } from "../protocol/replay/replayer.js";
@@ -59,10 +59,10 @@ export function readRecording<Answer>(
 
 /**
  * The callbacks that need only the tags of asks: placement constraints, which include Slurm
- * partitions, and the machines that a pool's retries avoid.
+ * partitions, and the machines that a pool's jobs select or avoid.
  */
 export function builtInCallbacks(): HostCallbacks {
-  return joinHosts(withDistinctNodes(constraintsHost()), avoidFailedMachines);
+  return joinHosts(withDistinctNodes(constraintsHost()), poolCallbacks([]));
 }
 
 /**

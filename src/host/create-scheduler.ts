@@ -6,7 +6,7 @@ import { type OptionNames, Warnings, warnOnConsole } from "../protocol/warnings.
 import { daemonClock } from "./clock.js";
 import { decodeQueues } from "./pool/queues.js";
 import { Scheduler, type SchedulerOptions } from "./scheduler.js";
-import { checkStore } from "./store.js";
+import { checkStoreOption } from "./store.js";
 
 const settingNames = { choices: true, timing: true, caps: true, evictions: true } as const;
 const hostOptionNames = {
@@ -49,7 +49,7 @@ const oneQueue: QueuesFile = { partitions: [{ queues: [{ name: "default", submit
  */
 export function createScheduler(options: CreateSchedulerOptions = {}): Scheduler {
   const { queues, warn = warnOnConsole } = options;
-  checkStore("createScheduler", options.store);
+  checkStoreOption("createScheduler", options.store);
   const start = decodeStart(options, warn);
   const hasWork = (): boolean =>
     scheduler.state.partitions.some(({ applications }) => applications.size > 0);

@@ -28,11 +28,12 @@ export {
 } from "./event-ring.js";
 export type { Amounts } from "./pool/amounts.js";
 export { notRunning, type Workplace } from "./pool/executor.js";
-export type { Job, JobChange, JobState } from "./pool/job.js";
+export type { Job, JobChange, JobState, JobStatus } from "./pool/job.js";
 export type { GroupedJobOptions, JobOptions } from "./pool/job-spec.js";
 export type { Capacity, Machine, Room } from "./pool/machines.js";
-export type { Member } from "./pool/member.js";
+export type { AbortReason, Member } from "./pool/member.js";
 export { NonRetryableError } from "./pool/member-errors.js";
+export type { MemberStatus } from "./pool/member-records.js";
 export { openPool, type PoolOptions } from "./pool/open-pool.js";
 export type { Pool } from "./pool/pool.js";
 export type { TaskGroupOptions } from "./pool/task-groups.js";

@@ -9,7 +9,7 @@ import { applyChanges, encodeChanges } from "../protocol/replay/state-changes.js
 import { restore } from "../protocol/restore.js";
 import { snapshot } from "../protocol/snapshot.js";
 import { checkSettings } from "./storable.js";
-import type { Call, Notes, Store } from "./store.js";
+import { type Call, isPromiseLike, type Notes, type Store } from "./store.js";
 import { StoreFault } from "./store-fault.js";
 
 /** What a scheduler resumes from. */
@@ -20,10 +20,16 @@ export interface Recovered {
   readonly notes: ReadonlyMap<string, string>;
 }
 
+/** A host that never calls `stop` would otherwise replay this many calls at each start. */
+const longRecovery = 100;
+
 /** The write-ahead log of one scheduler: persists its calls in a store and takes snapshots. */
 export class Journal {
   private callsSinceSnapshot = 0;
   private isDelivered = true;
+  /** The writes of an asynchronous store that `takePending` has not handed out. */
+  private pending: Promise<unknown> | undefined;
+  private hasFailed = false;
   /** The store has no snapshot, or one from which this version would not replay exactly. */
   private needsSnapshot = false;
   /** The state that the store holds, which the changes of the next call refer to. */
@@ -43,7 +49,13 @@ export class Journal {
    * @param settings  override those of the stored state
    */
   recover(initial: SchedulerState, settings: ProfileSettings, callbacks: HostCallbacks): Recovered {
-    const { snapshot: pieces, calls, untold, notes } = this.store.load();
+    const kept = this.store.load();
+    if (isPromiseLike(kept)) {
+      throw new TypeError(
+        "a store's `load` must be synchronous: read the contents when opening it",
+      );
+    }
+    const { snapshot: pieces, calls, untold, notes } = kept;
     const start = pieces === null ? initial : this.restore(pieces);
     const replayer = new Replayer(start, callbacks);
     const undelivered: UpdateResponse[] = [];
@@ -63,6 +75,7 @@ export class Journal {
     this.isDelivered = undelivered.length === 0;
     this.needsSnapshot =
       pieces === null ||
+      calls.length >= longRecovery ||
       exact === undefined ||
       state !== replayer.state ||
       replayer.difference !== null;
@@ -75,14 +88,14 @@ export class Journal {
   append(call: Call, notes: Notes, state: SchedulerState): void {
     const changes = encodeChanges(must(this.stored, "recovery precedes the first call"), state);
     this.isDelivered = false;
-    this.store.append({ ...call, changes }, notes);
+    this.write(() => this.store.append({ ...call, changes }, notes));
     this.stored = state;
     this.callsSinceSnapshot += 1;
   }
 
   /** Records that all responses are delivered, and takes a snapshot if one is due. */
   markDelivered(state: SchedulerState): void {
-    if (!this.isDelivered) this.store.markTold();
+    if (!this.isDelivered) this.write(() => this.store.markTold());
     this.isDelivered = true;
     if (this.needsSnapshot || this.callsSinceSnapshot >= this.snapshotEvery) {
       this.saveSnapshot(state);
@@ -92,10 +105,28 @@ export class Journal {
   /** Ends with a snapshot, so that the next start has nothing to replay. */
   close(state: SchedulerState): void {
     try {
-      if (this.isDelivered && this.callsSinceSnapshot > 0) this.saveSnapshot(state);
+      if (this.isDelivered && !this.hasFailed && this.callsSinceSnapshot > 0)
+        this.saveSnapshot(state);
     } finally {
-      this.store.close();
+      if (this.pending === undefined) this.write(() => this.store.close());
+      else this.pending = this.pending.finally(() => this.store.close());
     }
+  }
+
+  /** The writes in progress, which the caller must await before it makes another. */
+  takePending(): Promise<unknown> | undefined {
+    const { pending } = this;
+    this.pending = undefined;
+    return pending;
+  }
+
+  private write(operation: () => unknown): void {
+    const result = this.pending === undefined ? operation() : this.pending.then(operation);
+    if (!isPromiseLike(result)) return;
+    this.pending = Promise.resolve(result).catch((error: unknown) => {
+      this.hasFailed = true;
+      throw error;
+    });
   }
 
   private restore(pieces: Iterable<string>): SchedulerState {
@@ -126,7 +157,7 @@ export class Journal {
   }
 
   private saveSnapshot(state: SchedulerState): void {
-    this.store.saveSnapshot(snapshot(state));
+    this.write(() => this.store.saveSnapshot(snapshot(state)));
     this.stored = state;
     this.callsSinceSnapshot = 0;
     this.needsSnapshot = false;

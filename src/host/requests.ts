@@ -23,7 +23,7 @@ const optionNames = {
   movable: true,
 } as const;
 
-type PoolOnly = "retries" | "retryDelay" | "deadline" | "data";
+type PoolOnly = "retries" | "retryDelay" | "deadline" | "data" | "selector" | "after";
 
 /** A job for `jobRequests`: the options of `Pool.submit` that concern scheduling, and an id. */
 export type JobRequestOptions = { readonly id: string } & (

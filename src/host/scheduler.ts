@@ -13,11 +13,13 @@ import { createState } from "../protocol/create-state.js";
 import { type OptionNames, Warnings } from "../protocol/warnings.js";
 import { nextWake } from "../query/next-wake.js";
 import { type Clock, systemClock } from "./clock.js";
+import { findIgnoredPriority } from "./ignored-priority.js";
 import { Journal } from "./journal.js";
 import { LogicalTime } from "./logical-time.js";
+import { type Run, Runs } from "./runs.js";
 import { eventNames, type SchedulerEvents } from "./scheduler-events.js";
 import { checkNotes, storableCall } from "./storable.js";
-import { checkStore, type Notes, type Store } from "./store.js";
+import { checkStoreOption, type Notes, type Store } from "./store.js";
 
 /** The environment of a scheduler. */
 export interface SchedulerOptions {
@@ -50,6 +52,14 @@ const schedulerOptionNames: OptionNames<SchedulerOptions> = {
   warn: true,
 };
 
+interface Batch {
+  readonly requests: Request[];
+  readonly notes: Map<string, string | null>;
+}
+
+const stopped = "this scheduler was stopped";
+const newBatch = (): Batch => ({ requests: [], notes: new Map() });
+
 /**
  * Holds the state for a host: applies requests, schedules until nothing is left to do, emits the
  * effects, and wakes up when a timer is due. Each effect is delivered once and in order, even if a
@@ -70,12 +80,19 @@ export class Scheduler {
   /** The time that the caller passed to a deprecated form. It replaces the clock and its timers. */
   private explicitNow: Millis | undefined;
   private readonly undelivered: Omit<Advance, "state">[];
-  private queuedRequests: Request[] = [];
-  private queuedNotes = new Map<string, string | null>();
+  private readonly runs = new Runs();
+  /** The input of the next call. */
+  private queued = newBatch();
+  /** Submitted during a write. It waits until the listeners' answers are persisted too. */
+  private arrived: Batch | undefined;
+  /** The error of the write that stopped the scheduler. */
+  private failure: unknown;
   /** Precedes the requests of the first call that succeeds. */
   private reload: Request | undefined;
   private isBusy = false;
   private isStopped = false;
+  /** `stop` was called during a write. What had been submitted is still applied. */
+  private isStopping = false;
   private cancelWake: (() => void) | undefined;
   private readonly listenerErrors: unknown[] = [];
   private readonly onListenerError: (error: unknown) => void;
@@ -87,7 +104,7 @@ export class Scheduler {
    */
   constructor(start: StartOptions | SchedulerState, options: SchedulerOptions = {}) {
     const { clock = systemClock, predicate, store, snapshotEvery = 10_000 } = options;
-    checkStore("Scheduler", store);
+    checkStoreOption("Scheduler", store);
     this.clock = clock;
     this.onListenerError = options.complain ?? ((error) => this.listenerErrors.push(error));
     this.callbacks = options.callbacks ?? (predicate === undefined ? {} : { predicate });
@@ -125,6 +142,15 @@ export class Scheduler {
     return this.dueAt === null ? null : this.time.toClock(this.dueAt);
   }
 
+  /**
+   * With an asynchronous store: resolves once everything submitted so far is persisted and
+   * delivered, or after `stop` once the store is closed. It rejects with what `submit` would
+   * otherwise throw. Undefined if no write is in progress.
+   */
+  get pendingWrite(): Promise<void> | undefined {
+    return this.runs.pending;
+  }
+
   /** Adds a listener, and returns a function that removes it. */
   on<Kind extends keyof SchedulerEvents>(
     kind: Kind,
@@ -150,7 +176,8 @@ export class Scheduler {
   /**
    * Applies requests and schedules until nothing is left to do. Requests that a listener submits
    * are applied after the current response is delivered. With a store, a value that could not be
-   * read back throws a `TypeError`, and none of the requests is applied.
+   * read back throws a `TypeError`, and none of the requests is applied. With an asynchronous
+   * store, await `pendingWrite` afterwards.
    *
    * @param notes  persisted atomically with the requests
    */
@@ -158,16 +185,19 @@ export class Scheduler {
   /** The same for requests that omit a flag of `preemptionPolicy`, which is then false. */
   submit(requests: readonly SubmittedRequest[], notes?: Notes): void;
   submit(requests: readonly Request[], second?: Notes | Millis): unknown {
-    if (this.isStopped) throw new Error("this scheduler was stopped");
+    const { isWaiting } = this.runs;
+    if (this.isStopped || (this.isStopping && isWaiting)) throw new Error(stopped);
     if (typeof requests?.[Symbol.iterator] !== "function") {
       throw argumentError("submit", "requests", "an array", requests);
     }
     const notes = typeof second === "number" ? undefined : second;
     if (this.journal !== undefined && notes) checkNotes(notes);
-    for (const request of requests) this.queuedRequests.push(request);
-    for (const [key, text] of notes ?? []) this.queuedNotes.set(key, text);
+    if (isWaiting) this.arrived ??= newBatch();
+    const batch = (isWaiting && this.arrived) || this.queued;
+    for (const request of requests) batch.requests.push(request);
+    for (const [key, text] of notes ?? []) batch.notes.set(key, text);
     if (typeof second === "number") return this.runAt(second);
-    return this.isBusy ? undefined : this.run();
+    return this.isBusy && !isWaiting ? undefined : this.runs.start(this.run());
   }
 
   /** @deprecated Pass a `clock` to the constructor and listen to `response`. */
@@ -188,55 +218,75 @@ export class Scheduler {
    */
   stop(): void {
     if (this.isStopped) return;
-    this.isStopped = true;
-    if (!this.isBusy) this.close();
+    if (this.runs.isWaiting) this.isStopping = true;
+    else this.isStopped = true;
+    if (!this.isBusy && this.isStopped) this.runs.start(this.close());
   }
 
   private runAt(now: Millis): readonly UpdateResponse[] {
     const responses: UpdateResponse[] = [];
     this.explicitNow = now;
-    if (!this.isBusy) this.run(responses);
+    if (!this.isBusy || this.runs.isWaiting) this.runs.start(this.run(responses));
     // A store requires each response to be delivered before the next call is made.
     else if (this.journal === undefined) {
-      do responses.push(this.step());
+      do responses.push(this.commit(this.decide()));
       while (responses.at(-1)?.more);
     }
+    if (this.runs.isWaiting) throw new TypeError("with an asynchronous store, do not pass `now`");
     return responses;
   }
 
-  private run(responses?: UpdateResponse[]): void {
+  private *run(responses?: UpdateResponse[]): Run {
+    this.queued = this.arrived ?? this.queued;
+    this.arrived = undefined;
+    if (this.isStopped) throw this.failure ?? new Error(stopped);
+    const { journal } = this;
     this.isBusy = true;
     try {
+      if (journal) yield* this.awaitWrites();
       this.deliver();
       for (let more = true; more && !this.isStopped; ) {
-        const response = this.step();
-        responses?.push(response);
+        const next = this.decide();
+        if (journal) yield* this.awaitWrites();
+        responses?.push(next.response);
+        this.commit(next);
         this.deliver();
-        more = response.more || this.queuedRequests.length > 0 || this.queuedNotes.size > 0;
+        more = next.response.more || this.queued.requests.length + this.queued.notes.size > 0;
       }
-      if (!this.isStopped) this.persistOrStop(() => this.journal?.markDelivered(this.current));
+      if (journal && !this.isStopped) {
+        this.persistOrStop(() => journal.markDelivered(this.current));
+        yield* this.awaitWrites();
+      }
     } finally {
       this.isBusy = false;
-      if (this.isStopped) this.close();
+      this.isStopped ||= this.isStopping && this.arrived === undefined;
+      if (this.isStopped) yield* this.close();
       else this.scheduleWake();
       this.explicitNow = undefined;
     }
     this.throwListenerErrors();
   }
 
-  /** One call of `advance`. It takes effect only once it is persisted. */
-  private step(): UpdateResponse {
-    const { queuedRequests: requests, queuedNotes: notes, journal } = this;
+  /** One call of `advance`, and the start of its write. */
+  private decide(): Advance {
+    const { requests, notes } = this.queued;
+    const { journal } = this;
     if (this.reload !== undefined) requests.unshift(this.reload);
-    this.queuedRequests = [];
-    this.queuedNotes = new Map();
+    this.queued = newBatch();
     const at = this.explicitNow ?? this.time.fromClock(this.clock.now(), this.current.now);
     const input = { requests, events: (this.events.all.get("event") ?? []).length > 0 };
     const next = advance(this.current, input, at, this.callbacks);
+    const resent = findIgnoredPriority(requests, this.current, next.state);
+    if (resent !== undefined) this.warnings.report(...resent);
     if (journal !== undefined) {
       const call = storableCall(requests, next);
       this.persistOrStop(() => journal.append(call, notes, next.state));
     }
+    return next;
+  }
+
+  /** A call takes effect only once it is persisted. */
+  private commit(next: Advance): UpdateResponse {
     this.reload = undefined;
     this.current = next.state;
     this.dueAt = next.response.wakeAt;
@@ -248,9 +298,23 @@ export class Scheduler {
     try {
       write();
     } catch (error) {
-      this.isStopped = true;
-      throw error;
+      this.stopAfter(error);
     }
+  }
+
+  private *awaitWrites(): Run {
+    const pending = this.journal?.takePending();
+    try {
+      if (pending !== undefined) yield pending;
+    } catch (error) {
+      this.stopAfter(error);
+    }
+  }
+
+  private stopAfter(error: unknown): never {
+    this.isStopped = true;
+    this.failure = error;
+    throw error;
   }
 
   private deliver(): void {
@@ -285,13 +349,14 @@ export class Scheduler {
     this.cancelWake = undefined;
     if (wakeAt === null || this.explicitNow !== undefined) return;
     const ms = Math.max(0, wakeAt - this.clock.now());
-    this.cancelWake = this.clock.after?.(ms, () => this.tick());
+    this.cancelWake = this.clock.after?.(ms, () => this.isStopping || this.tick());
   }
 
-  private close(): void {
+  private *close(): Run {
     this.cancelWake?.();
     this.journal?.close(this.current);
     this.events.all.clear();
+    yield* this.awaitWrites();
   }
 
   private throwListenerErrors(): void {

@@ -30,10 +30,16 @@ export interface Kept {
   readonly notes: ReadonlyMap<string, string>;
 }
 
-/** Persistent storage for a scheduler. Each method is synchronous and atomic, or throws. */
+/**
+ * Persistent storage for a scheduler. Each method is atomic, or fails. All but `load` may return a
+ * promise; the next one is then called only after it has settled.
+ */
 export interface Store {
   /** How error messages name the store, for example by its path. */
   readonly displayName?: string;
+  /** Aborted if the store can take no more writes, as when its lock is lost. A pool then fails. */
+  readonly signal?: AbortSignal;
+  /** Synchronous: an asynchronous store reads its contents when it is opened. */
   readonly load: () => Kept;
   /** Persists a call with its notes. All earlier calls have been delivered. */
   readonly append: (call: Call, notes: Notes) => void;
@@ -46,7 +52,12 @@ export interface Store {
 }
 
 /** Throws if a `store` option holds something else, such as a path or a promise. */
-export function checkStore(caller: string, store: Store | undefined): void {
+export function checkStoreOption(caller: string, store: Store | undefined): void {
   if (!store || typeof store.load === "function") return;
   throw argumentError(caller, "store", "a store such as sqliteStore(path)", store);
+}
+
+/** Whether a store's method has returned a promise. */
+export function isPromiseLike(result: unknown): result is PromiseLike<unknown> {
+  return typeof (result as Partial<PromiseLike<unknown>> | undefined)?.then === "function";
 }

@@ -31,6 +31,7 @@ export {
 export type { OpenHost } from "./check-host/host-run.js";
 export type { HostWorld } from "./check-host/process.js";
 export { checkHost, type HostCheck } from "./check-host.js";
+export { checkStore } from "./check-store.js";
 export { disagreements } from "./disagreements.js";
 export { FakePods, type Pod, type PodManners, type Pods, type StartedPod } from "./fake-pods.js";
 export { FakeShim } from "./fake-shim.js";

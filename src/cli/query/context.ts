@@ -104,6 +104,12 @@ function statusOf(app: Application, causeOf: (key: string) => Cause): Applicatio
   const waiting = [...app.asks.rows()].map(({ key }): PodSchedulingStatus => {
     return { name: key, nodeName: null, waitsFor: causeOf(key) };
   });
+  if (placed.length + waiting.length === 0) {
+    for (const { shape, nodeID } of app.held ?? []) {
+      const sentence = `it has no asks, but holds capacity on ${nodeID} for a retry or replacement`;
+      waiting.push({ name: shape.key, nodeName: null, waitsFor: { kind: "gathering", sentence } });
+    }
+  }
   return {
     applicationID: app.id,
     queue: app.submission.queue,

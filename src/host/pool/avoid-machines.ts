@@ -1,8 +1,9 @@
-import type { HostCallbacks } from "../../core/contract/host.js";
+import type { Conditions } from "../../core/contract/host.js";
 import type { Node } from "../../core/model/node/node.js";
 import type { Partition } from "../../core/model/partition/partition.js";
 import { amountOf } from "../../core/model/resources/resources.js";
 import type { JobSpec } from "./job-spec.js";
+import { findMismatch } from "./selector.js";
 
 /** The ask tag that holds an `Avoidance` as JSON. */
 export const avoidTag = "ganger/avoid";
@@ -15,28 +16,18 @@ interface Avoidance {
   readonly required: boolean;
 }
 
-/** Makes the scheduler honor `avoidTag`. */
-export const avoidFailedMachines: Required<Pick<HostCallbacks, "conditionsOf">> = {
-  conditionsOf: ({ tags }) => {
-    const key = tags[avoidTag];
-    if (key === undefined) return null;
-    const { machines, required }: Avoidance = JSON.parse(key);
-    if (!required) {
-      return {
-        key,
-        ignoresMembers: true,
-        refuse: () => undefined,
-        score: ({ id }) => -1 - machines.indexOf(id),
-      };
-    }
-    const reason = "the job has already failed on this machine";
-    return {
-      key,
-      ignoresMembers: true,
-      refuse: ({ id }) => (machines.includes(id) ? reason : undefined),
-    };
-  },
-};
+/** The filter or the score for a value of `avoidTag`. */
+export function avoidanceConditions(tag: string): Pick<Conditions, "refuse" | "score"> {
+  const { machines, required }: Avoidance = JSON.parse(tag);
+  if (!required) return { refuse: () => undefined, score: ({ id }) => -1 - machines.indexOf(id) };
+  const reason = "the job has already failed on this machine";
+  return { refuse: ({ id }) => (machines.includes(id) ? reason : undefined) };
+}
+
+/** The value of `avoidTag` that only prefers other machines. */
+export function encodePreference(machines: readonly string[]): string {
+  return JSON.stringify({ machines, required: false } satisfies Avoidance);
+}
 
 /** What a retry needs of the machines. */
 export interface RetryDemand {
@@ -70,13 +61,14 @@ export function encodeAvoidance(
  */
 export function prefersFreeMachine(
   avoidance: string | undefined,
-  { each }: JobSpec,
+  { each, selector }: JobSpec,
   partition: Partition | undefined,
 ): boolean {
   if (avoidance === undefined || partition === undefined) return false;
   const { machines, required }: Avoidance = JSON.parse(avoidance);
-  const isFree = ({ id, schedulable, total, allocated }: Node): boolean =>
+  const isFree = ({ id, schedulable, total, allocated, attributes }: Node): boolean =>
     schedulable &&
+    findMismatch(selector, attributes) === undefined &&
     id !== machines.at(-1) &&
     Object.entries(each).every(
       ([type, amount]) => amountOf(allocated, type) + amount <= amountOf(total, type),
@@ -85,7 +77,7 @@ export function prefersFreeMachine(
 }
 
 /** Whether the schedulable machines outside `avoided` would hold the members if they were idle. */
-function fitsElsewhere(
+export function fitsElsewhere(
   avoided: ReadonlySet<string>,
   { spec, members, runningOn }: RetryDemand,
   partition: Partition,
@@ -103,7 +95,8 @@ function fitsElsewhere(
     const segmentDomain = domainOf(node, segment?.required, partition);
     if (domain === undefined || segmentDomain === undefined || (home ?? domain) !== domain)
       continue;
-    const isUsable = node.schedulable && !avoided.has(node.id);
+    const isSelected = findMismatch(spec.selector, node.attributes) === undefined;
+    const isUsable = node.schedulable && isSelected && !avoided.has(node.id);
     const own = isUsable ? slotsOn(node, spec) : runningOn.filter((id) => id === node.id).length;
     const slots = own + (leftoverSlots.get(domain + segmentDomain) ?? 0);
     const usable = (usableSlots.get(domain) ?? 0) + slots - (slots % segmentSize);

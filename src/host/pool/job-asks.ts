@@ -1,11 +1,11 @@
 import type { Ask } from "../../core/model/application/ask.js";
-import { avoidTag, encodeAvoidance } from "./avoid-machines.js";
+import { avoidTag, encodeAvoidance, fitsElsewhere, type RetryDemand } from "./avoid-machines.js";
 import type { JobController } from "./job-controller.js";
 import { ask, withdraw } from "./job-requests.js";
 
 /** Asks for attempts of members that share their failure history. */
 export function sendAsks(job: JobController, keys: readonly string[]): void {
-  const avoidance = avoidanceOf(job, keys[0] ?? "");
+  const avoidance = avoidanceOf(job, keys[0] ?? "") ?? job.context.quarantine.preference;
   const tags = avoidance === undefined ? undefined : { [avoidTag]: avoidance };
   const { outbox, launcher } = job.context;
   outbox.send(keys.map((key) => ask(job.spec, key, tags, launcher.gracePeriodMs)));
@@ -13,13 +13,22 @@ export function sendAsks(job: JobController, keys: readonly string[]): void {
 
 /** The value of `avoidTag` for a retry; undefined if the member has failed nowhere. */
 export function avoidanceOf(job: JobController, key: string): string | undefined {
-  const { spec, retries, attempts, remaining } = job;
-  const machines = retries?.failedMachines(key) ?? [];
-  if (retries === undefined || machines.length === 0) return undefined;
-  const runningOn = spec.gang ? [...attempts.values()].map(({ machine }) => machine) : [];
-  const mayWait = retries.mayWait(key);
-  const demand = { spec, members: spec.gang ? remaining : 1, runningOn, mayWait };
+  const machines = job.retries?.failedMachines(key) ?? [];
+  if (machines.length === 0) return undefined;
+  const demand = demandOf(job, job.retries?.mayWait(key) ?? false);
   return encodeAvoidance(machines, demand, job.context.partition());
+}
+
+/** Whether the job could run without the machines that are in quarantine. */
+export function fitsOutsideQuarantine(job: JobController): boolean {
+  const partition = job.context.partition();
+  const avoided = new Set(job.context.quarantine.machines);
+  return partition !== undefined && fitsElsewhere(avoided, demandOf(job, false), partition);
+}
+
+function demandOf({ spec, attempts, remaining }: JobController, mayWait: boolean): RetryDemand {
+  const runningOn = spec.gang ? [...attempts.values()].map(({ machine }) => machine) : [];
+  return { spec, members: spec.gang ? remaining : 1, runningOn, mayWait };
 }
 
 /** Decides again whether pending retries should wait for machines they have not failed on. */

@@ -1,17 +1,23 @@
 import type { Partition } from "../../core/model/partition/partition.js";
+import type { Warnings } from "../../protocol/warnings.js";
 import type { AvoidingGangs } from "./avoiding-gangs.js";
 import type { CrashGuard } from "./crash-guard.js";
+import type { Dependencies } from "./dependencies.js";
 import type { Launcher } from "./launcher.js";
 import type { Outbox } from "./outbox.js";
+import type { Quarantine } from "./quarantine.js";
 import type { Timers } from "./timers.js";
 
 /** What job controllers need from their pool. */
 export interface JobContext {
   readonly timers: Timers;
   readonly outbox: Outbox;
-  readonly launcher: Pick<Launcher<unknown>, "launch" | "abort" | "gracePeriodMs">;
+  readonly launcher: Pick<Launcher<unknown>, "launch" | "abort" | "gracePeriodMs" | "canAttach">;
   readonly crashGuard: CrashGuard;
   readonly avoidingGangs: AvoidingGangs;
+  readonly quarantine: Quarantine;
+  readonly dependencies: Dependencies;
+  readonly warnings: Warnings;
   readonly warn: (message: string) => void;
   readonly partition: () => Partition | undefined;
   readonly pendingReason: (id: string) => string | undefined;

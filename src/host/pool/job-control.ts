@@ -1,11 +1,34 @@
-import { renderDuration } from "../../query/render-amount.js";
+import { quote, renderDuration, renderSome } from "../../query/render-amount.js";
 import type { JobControl } from "./job.js";
 import type { JobController } from "./job-controller.js";
 import { indexOf } from "./job-requests.js";
 
 /** Answers the calls of a job's handle. */
 export function controlOf(job: JobController): JobControl {
-  return { why: () => renderWhy(job), explain: () => explain(job), cancel: () => job.cancel() };
+  const { spec, records } = job;
+  return {
+    spec,
+    records,
+    why: () => renderWhy(job),
+    explain: () => explain(job),
+    cancel: () => cancel(job),
+  };
+}
+
+async function cancel(job: JobController): Promise<boolean> {
+  if (job.job.isOver) return true;
+  const { outbox, warn } = job.context;
+  let isApplied = false;
+  outbox.whenIdle(() => {
+    isApplied = !job.isClosed;
+    job.stop({ state: "cancelled", why: "it was cancelled" });
+  });
+  const isPersisted = await outbox.settled().then(
+    () => isApplied,
+    () => false,
+  );
+  if (!isPersisted) warn(`job "${job.spec.id}" was not cancelled, because its pool is closed`);
+  return isPersisted;
 }
 
 /** The reason of the last change, brought up to date. */
@@ -13,17 +36,21 @@ function renderWhy(job: JobController): string {
   const { spec, progress, attempts, retries } = job;
   const { state, why } = job.statuses.latest.change;
   const { crashGuard, timers, pendingReason } = job.context;
+  const awaited = job.context.dependencies.awaitedBy(job).map(quote);
+  if (awaited.length > 0) return `waiting for ${renderSome(awaited, 5)} to succeed`;
   const lacksMember =
     state === "running" && spec.gang && progress.ending === null && attempts.size < job.remaining;
   if (state === "waiting" || lacksMember) {
     const backoffMs = Math.max(0, (retries?.nextDueAt ?? Infinity) - timers.now());
     const backoff = backoffMs < Infinity && `next retry in ${renderDuration(backoffMs)}`;
-    const reasons = [why, backoff, pendingReason(spec.id)];
+    const out = job.context.quarantine.machines.map(quote);
+    const quarantined = out.length > 0 && `in quarantine: ${renderSome(out, 5)}`;
+    const reasons = [why, backoff, pendingReason(spec.id), quarantined];
     return reasons.filter(Boolean).join("; ") || "waiting to be scheduled";
   }
   const stopping = [...attempts.values()].find(({ stopReason }) => stopReason !== undefined);
   if (stopping !== undefined) {
-    const cause = progress.ending?.why ?? stopping.stopReason;
+    const cause = progress.ending?.why ?? stopping.stopReason?.why;
     return `${cause}; waiting for member ${indexOf(stopping.key)} to stop`;
   }
   if (!crashGuard.isHolding(spec.id)) return why;

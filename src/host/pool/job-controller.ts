@@ -4,7 +4,7 @@ import { renderDuration } from "../../query/render-amount.js";
 import { captureAsyncContext, noAsyncContext } from "./async-context.js";
 import { prefersFreeMachine } from "./avoid-machines.js";
 import { Job, type JobChange, type JobState } from "./job.js";
-import { avoidanceOf, reviewAvoidance, sendAsks } from "./job-asks.js";
+import { avoidanceOf, fitsOutsideQuarantine, reviewAvoidance, sendAsks } from "./job-asks.js";
 import type { JobContext } from "./job-context.js";
 import { controlOf } from "./job-control.js";
 import { jobNote, type StoredJob, specNote } from "./job-notes.js";
@@ -20,12 +20,14 @@ import {
   withdraw,
 } from "./job-requests.js";
 import type { JobSpec } from "./job-spec.js";
-import type { AttemptListener } from "./launcher.js";
-import { Attempt, peersOf } from "./member.js";
+import { type AttemptListener, attachMs } from "./launcher.js";
+import { countLosses, maxEarlyLosses } from "./machine-losses.js";
+import { Attempt, peersOf, type StopCause } from "./member.js";
+import { MemberRecords } from "./member-records.js";
 import { isWorthHolding, Retries, type RetryListener, wholeJob } from "./retries.js";
 import { StatusStream } from "./status-stream.js";
 
-const preempted = "preempted by the scheduler";
+const preempted: StopCause = { kind: "preempted", why: "preempted by the scheduler" };
 
 /**
  * Drives one job through its attempts. A member has an allocation, an ask or a backoff note; with
@@ -38,6 +40,7 @@ export class JobController implements AttemptListener, RetryListener {
   rejection: string | undefined;
   readonly statuses: StatusStream;
   readonly attempts = new Map<string, Attempt>();
+  readonly records: MemberRecords;
   /** Created at the first failure. */
   retries: Retries | undefined;
   /** The members that have not succeeded yet. */
@@ -49,7 +52,7 @@ export class JobController implements AttemptListener, RetryListener {
   private abandoned: string | undefined;
   /** Of the call to `submit`, or to `openPool` for a recovered job. */
   private asyncContext = captureAsyncContext();
-  private isClosed = false;
+  isClosed = false;
 
   constructor(
     readonly spec: JobSpec,
@@ -64,14 +67,33 @@ export class JobController implements AttemptListener, RetryListener {
     this.remaining = spec.members;
     this.state = first.state;
     this.statuses = new StatusStream(first);
+    this.records = new MemberRecords(spec, context, progress.members);
     this.job = new Job(spec.id, this.statuses, controlOf(this));
   }
 
-  /** Submits a new job. */
-  submit(): void {
-    this.context.outbox.persist(specNote(this.spec));
-    this.submitRound();
+  /** The final state, as soon as it is decided; undefined while the job is active. */
+  get outcome(): JobState | undefined {
+    return this.state === "waiting" || this.state === "running" ? undefined : this.state;
+  }
+
+  /** Submits a new job, which may first have to wait for others. */
+  submit(awaited: readonly JobController[] = []): void {
+    const { spec, context } = this;
+    context.outbox.persist(specNote(spec));
+    if (awaited.every(({ outcome }) => outcome === "succeeded")) this.submitRound();
+    else {
+      // This lets the queue reject the job now, rather than hours later.
+      context.outbox.send([addApplication(spec), remove(spec)]);
+      this.update({ isBlocked: true });
+      context.dependencies.add(this, awaited);
+    }
     this.watchDeadline();
+  }
+
+  /** The jobs that it waited for have succeeded. */
+  unblock(): void {
+    this.update({ isBlocked: false });
+    this.submitRound();
   }
 
   /** Continues from the store. Without an application, the job is in backoff or was rejected. */
@@ -80,19 +102,21 @@ export class JobController implements AttemptListener, RetryListener {
     const placed = [...(app?.allocations.rows() ?? [])].filter(({ shape }) => !shape.placeholder);
     const pending = [...(app?.asks.rows() ?? [])].filter(({ shape }) => !shape.placeholder);
     if (stored.failures.size > 0) this.getRetries().recover(stored);
-    this.remaining = placed.length + pending.length + (this.retries?.membersInBackoff ?? 0);
+    this.records.recover(stored.succeeded);
+    const inBackoff = this.retries?.membersInBackoff ?? 0;
+    if (!this.progress.isBlocked) this.remaining = placed.length + pending.length + inBackoff;
     for (const { key, nodeID, released, placedAt } of placed) {
       this.launch(key, nodeID, now - placedAt);
       if (released !== null) this.onPreempted(key);
     }
     if (this.progress.ending !== null) this.stopMembers(this.progress.ending);
-    this.watchDeadline();
+    this.watchDeadline(placed.length > 0 && this.context.launcher.canAttach ? attachMs : 0);
   }
 
   /** The scheduler rejected the job or one of its asks. A job that never ran is forgotten. */
   onRejected(reason: string): void {
-    const { round, failures } = this.progress;
-    const isNew = round === 1 && failures === 0 && this.state === "waiting";
+    const { round, failures, isBlocked } = this.progress;
+    const isNew = round === 1 && failures === 0 && this.state === "waiting" && isBlocked !== false;
     if (!isNew) return this.stop({ state: "failed", why: reason });
     this.rejection = reason;
     this.isClosed = true;
@@ -114,7 +138,8 @@ export class JobController implements AttemptListener, RetryListener {
     const { spec, progress, remaining } = this;
     const isStarting = remaining === spec.members && key.endsWith(`.${progress.round}.1`);
     if (!spec.gang || !isStarting || progress.ending !== null || this.attempts.has(key)) return;
-    this.stop({ state: "waiting", why: "a machine was removed before the gang had started" });
+    const why = "a machine was removed before the gang had started";
+    this.stop({ state: "waiting", kind: "machine", why });
   }
 
   /** The scheduler wants an allocation back. The release is confirmed when the member exits. */
@@ -131,10 +156,21 @@ export class JobController implements AttemptListener, RetryListener {
     if (attempt && !this.isAllocated(key)) this.lose([attempt], "its allocation was removed");
   }
 
-  /** Call in the batch that removes the machine. */
-  onMachineRemoved(name: string): void {
+  /** Call in the batch that removes the machine. Returns how many members ran on it. */
+  onMachineRemoved(name: string, isPlanned: boolean): number {
     const lost = [...this.attempts.values()].filter(({ machine }) => machine === name);
-    if (lost.length > 0) this.lose(lost, `machine ${JSON.stringify(name)} was removed`);
+    if (lost.length === 0) return 0;
+    const why = `machine ${JSON.stringify(name)} was removed`;
+    if (!isPlanned && this.progress.ending === null) {
+      const losses = countLosses(this.progress.losses, lost, this.context.timers.now());
+      this.update({ losses });
+      if (Object.values(losses).includes(maxEarlyLosses)) {
+        const count = `${maxEarlyLosses} machines in a row were lost soon after it started on them`;
+        this.stop({ state: "failed", kind: "machine", why: `${why}; ${count}` });
+      }
+    }
+    this.lose(lost, why);
+    return lost.length;
   }
 
   onAvoidanceEnded(key?: string): void {
@@ -148,13 +184,22 @@ export class JobController implements AttemptListener, RetryListener {
     if (this.attempts.get(key) !== attempt) return;
     this.attempts.delete(key);
     const { ending } = this.progress;
-    if (ending === null && failure !== null && !isPreempted) return this.retry(attempt, failure);
+    // A failed trial of a machine uses no retry, unless the job has nowhere else to go.
+    const isTrial =
+      this.context.quarantine.recordExit(attempt, failure) && fitsOutsideQuarantine(this);
+    if (failure !== null || ending !== null) this.records.recordFailure(attempt, failure ?? "");
+    else this.records.recordSuccess(attempt, this.remaining === 1);
+    if (ending === null && failure !== null && !isPreempted && !isTrial)
+      return this.retry(attempt, failure);
     const type = isPreempted ? "PREEMPTED_BY_SCHEDULER" : "STOPPED_BY_RM";
     const { spec, context } = this;
     if (ending?.keepsCapacity && !isPreempted) context.outbox.send([releaseForRetry(spec, key)]);
     else context.outbox.send([release(spec, key, type, ending === null && failure === null)]);
     if (ending !== null) return this.concludeIfStopped(ending);
-    if (failure !== null) return this.replace([attempt], preempted);
+    if (failure !== null) {
+      const why = `member ${indexOf(key)} failed on the quarantined ${attempt.machine}: ${failure}`;
+      return this.replace([attempt], isPreempted ? preempted : { kind: "machine", why });
+    }
     this.remaining -= 1;
     this.retries?.recordSuccess(key);
     if (this.remaining === 0) this.conclude({ state: "succeeded", why: "all members succeeded" });
@@ -163,16 +208,16 @@ export class JobController implements AttemptListener, RetryListener {
 
   onOverrun({ key }: Attempt, limitMs: Millis): void {
     const why = `member ${indexOf(key)} exceeded the run-time limit of ${renderDuration(limitMs)}`;
-    this.stop({ state: "failed", why });
+    this.stop({ state: "failed", kind: "timeout", why });
+  }
+
+  onDeadline(): void {
+    this.stop({ state: "failed", kind: "timeout", why: "its deadline has passed" });
   }
 
   onAbandoned(message: string): void {
     if (this.progress.ending !== null) this.abandoned ??= message;
     this.context.warn(`job "${this.spec.id}": ${message}`);
-  }
-
-  cancel(): void {
-    this.stop({ state: "cancelled", why: "it was cancelled" });
   }
 
   /** Stops all members. The job enters `ending.state` when the last one has exited. */
@@ -212,7 +257,10 @@ export class JobController implements AttemptListener, RetryListener {
 
   private launch(key: string, machine: string, recoveredAgeMs?: Millis): void {
     const peers = peersOf(this.spec, this.application, machine);
-    const attempt = new Attempt(this.spec, key, machine, peers, recoveredAgeMs);
+    const { devices = {} } = this.application?.allocations.get(key) ?? {};
+    const placedAt = this.context.timers.now() - (recoveredAgeMs ?? 0);
+    const attempt = new Attempt(this.spec, key, machine, peers, devices, placedAt, recoveredAgeMs);
+    this.records.recordStart(attempt);
     this.attempts.set(attempt.key, attempt);
     if (this.state !== "running") this.publish("running", "resources were allocated");
     this.asyncContext.runInAsyncScope(() => this.context.launcher.launch(attempt, this));
@@ -260,34 +308,36 @@ export class JobController implements AttemptListener, RetryListener {
     for (const attempt of lost) {
       attempt.isLost = true;
       this.attempts.delete(attempt.key);
-      this.stopAttempt(attempt, why);
+      this.stopAttempt(attempt, { kind: "machine", why });
+      this.records.recordFailure(attempt, why);
     }
-    this.replace(lost, why);
+    this.replace(lost, { kind: "machine", why });
   }
 
   /** Restarts members that were preempted or lost, which uses no retry. */
-  private replace(lost: readonly Attempt[], why: string): void {
+  private replace(lost: readonly Attempt[], { kind, why }: StopCause): void {
     const { ending } = this.progress;
     if (ending !== null) return this.concludeIfStopped(ending);
     if (this.spec.restart === "all") {
       const isMoved = this.application?.held?.some(({ purpose }) => purpose === "move") ?? false;
       const keepsCapacity = isMoved && this.remaining === this.spec.members;
-      return this.stop({ state: "waiting", why, keepsCapacity });
+      return this.stop({ state: "waiting", kind, why, keepsCapacity });
     }
     for (const { key } of lost) sendAsks(this, [nextKey(key)]);
     this.publish(this.attempts.size > 0 ? "running" : "waiting", why);
   }
 
-  private stopAttempt(attempt: Attempt, why: string): void {
+  private stopAttempt(attempt: Attempt, cause: StopCause): void {
     if (attempt.stopReason !== undefined) return;
-    attempt.stopReason = why;
+    attempt.stopReason = cause;
     const { asyncContext, context } = this;
     const abort = (): void => context.launcher.abort(attempt);
     context.outbox.afterCommit(() => asyncContext.runInAsyncScope(abort));
   }
 
   private stopMembers(ending: Ending): void {
-    for (const attempt of this.attempts.values()) this.stopAttempt(attempt, ending.why);
+    const { why, kind = ending.state === "cancelled" ? "cancelled" : "sibling" } = ending;
+    for (const attempt of this.attempts.values()) this.stopAttempt(attempt, { kind, why });
     this.concludeIfStopped(ending);
   }
 
@@ -303,13 +353,15 @@ export class JobController implements AttemptListener, RetryListener {
     if (state === "waiting") {
       this.update({ round: this.progress.round + 1, ending: null });
       this.remaining = this.spec.members;
+      this.records.restart();
       if (backoffMs === 0) return this.submitRound(keepsCapacity);
       return this.getRetries().backOff(wholeJob, backoffMs);
     }
     this.cancelDeadline?.();
     this.retries?.clear();
     this.asyncContext = noAsyncContext;
-    this.update({ ending: { state, why }, endedAt: this.context.timers.now() });
+    const endedAt = this.context.timers.now();
+    this.update({ ending: { state, why }, endedAt, members: this.records.end() });
     this.context.onEnded(this.spec.id);
   }
 
@@ -324,12 +376,16 @@ export class JobController implements AttemptListener, RetryListener {
     this.context.outbox.afterCommit(() => this.statuses.push(change));
   }
 
-  /** Reads the clock again when the timer fires, in case it has been set back. */
-  private watchDeadline(): void {
+  /**
+   * Reads the clock again when the timer fires, in case it has been set back.
+   *
+   * @param minMs  time for `attach` to report members that ended while the host was down
+   */
+  private watchDeadline(minMs: Millis = 0): void {
     const { deadlineAt } = this.spec;
-    if (deadlineAt === null) return;
-    const ms = deadlineAt - this.context.timers.now();
-    if (ms <= 0) this.stop({ state: "failed", why: "its deadline has passed" });
+    if (deadlineAt === null || this.outcome !== undefined) return;
+    const ms = Math.max(minMs, deadlineAt - this.context.timers.now());
+    if (ms <= 0) this.onDeadline();
     else this.cancelDeadline = this.context.timers.after(ms, () => this.watchDeadline());
   }
 }

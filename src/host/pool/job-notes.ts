@@ -2,6 +2,7 @@ import type { Millis } from "../../core/base/time.js";
 import type { CrashRecord } from "./crash-guard.js";
 import { type JobProgress, noProgress } from "./job-progress.js";
 import type { JobSpec } from "./job-spec.js";
+import type { MemberRecord } from "./member-records.js";
 import type { FailureHistory } from "./retries.js";
 
 /** A value to persist as JSON beside the scheduler's state; null deletes the key. */
@@ -15,6 +16,8 @@ interface JobNotes {
   readonly failures: FailureHistory;
   /** When the retry is due. */
   readonly backoff: Millis;
+  /** A member that has succeeded while its job goes on. */
+  readonly member: MemberRecord;
 }
 
 /** A job as it is read from the store. */
@@ -24,9 +27,10 @@ export interface StoredJob {
   crashes?: CrashRecord;
   readonly failures: Map<string, FailureHistory>;
   readonly backoffs: Map<string, Millis>;
+  readonly succeeded: MemberRecord[];
 }
 
-/** A note on a job. `path` is the job's id, followed by `/<scope>` for failures and backoffs. */
+/** A note on a job. `path` is the job's id, followed by `/<scope>` for those on members. */
 export function jobNote<Kind extends keyof JobNotes>(
   kind: Kind,
   path: string,
@@ -63,7 +67,8 @@ export function decodeJobs(notes: ReadonlyMap<string, string>): StoredJob[] {
   for (const [key, text] of notes) {
     if (!key.startsWith("plan/")) continue;
     const spec: JobSpec = { ...omitted, ...JSON.parse(text) };
-    jobs.set(spec.id, { spec, progress: noProgress, failures: new Map(), backoffs: new Map() });
+    const empty = { failures: new Map(), backoffs: new Map(), succeeded: [] };
+    jobs.set(spec.id, { spec, progress: noProgress, ...empty });
   }
   for (const [key, text] of notes) {
     const [kind, id = "", scope = ""] = key.split("/");
@@ -72,6 +77,7 @@ export function decodeJobs(notes: ReadonlyMap<string, string>): StoredJob[] {
     if (kind === "life") job.progress = JSON.parse(text);
     if (kind === "crashes") job.crashes = JSON.parse(text);
     if (kind === "failures") job.failures.set(scope, JSON.parse(text));
+    if (kind === "member") job.succeeded.push(JSON.parse(text));
     if (kind === "backoff") job.backoffs.set(scope, JSON.parse(text));
   }
   return [...jobs.values()].sort((a, b) => a.spec.number - b.spec.number);

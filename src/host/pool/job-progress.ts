@@ -1,11 +1,15 @@
 import type { Millis } from "../../core/base/time.js";
 import type { JobState } from "./job.js";
+import type { StopCause } from "./member.js";
+import type { MemberRecord } from "./member-records.js";
 
 /** The state that a job enters once all its members have stopped. */
 export interface Ending {
   /** `waiting`: the whole job restarts. */
   readonly state: Exclude<JobState, "running">;
   readonly why: string;
+  /** What the members are told. Absent: `cancelled` or `sibling`, by the state. */
+  readonly kind?: StopCause["kind"];
   /** The delay before the restart. Absent: none. */
   readonly backoffMs?: Millis;
   /** The job restarts within its application, for which the scheduler holds capacity. */
@@ -21,6 +25,12 @@ export interface JobProgress {
   /** Null unless the job is being stopped or has ended. */
   readonly ending: Ending | null;
   readonly endedAt: Millis | null;
+  /** It waits for the jobs in its `after`, and has no application yet. False: it did.  */
+  readonly isBlocked?: boolean;
+  /** By scope, how many machines in a row were lost soon after the start. */
+  readonly losses?: Readonly<Record<string, number>>;
+  /** Set when the job ends. Absent in stores of earlier versions. */
+  readonly members?: readonly MemberRecord[];
 }
 
 /** The progress of a new job. */

@@ -1,10 +1,12 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Effect, Release } from "../../core/contract/response.js";
+import { Dependencies } from "./dependencies.js";
 import type { JobContext } from "./job-context.js";
 import { JobController } from "./job-controller.js";
 import { jobNote, type StoredJob } from "./job-notes.js";
 import { release } from "./job-requests.js";
 import type { JobSpec } from "./job-spec.js";
+import { checkOption } from "./option-checks.js";
 
 /** The jobs of a pool. Routes the scheduler's effects to their controllers. */
 export class JobRegistry {
@@ -21,20 +23,32 @@ export class JobRegistry {
 
   /** @param keepEnded  how many ended jobs are retained */
   constructor(
-    context: Omit<JobContext, "onEnded" | "onRejected">,
+    context: Omit<JobContext, "onEnded" | "onRejected" | "dependencies">,
     private readonly keepEnded: number,
   ) {
     this.context = {
       ...context,
-      onEnded: (id) => this.retire(id),
-      onRejected: (id) => this.forget(id),
+      dependencies: new Dependencies(),
+      onEnded: (id) => {
+        this.releaseDependents(id);
+        this.retire(id);
+      },
+      onRejected: (id) => {
+        this.releaseDependents(id);
+        this.forget(id);
+      },
     };
   }
 
-  /** Submits a new job. */
+  /** Submits a new job. Throws if it names an unknown job in `after`. */
   submit(spec: JobSpec): JobController {
+    const awaited = spec.after?.map((id) => {
+      const known = this.controllers.get(id);
+      checkOption(known !== undefined, "each id in after", "that of an earlier job", id);
+      return known;
+    });
     const controller = this.add(new JobController(spec, this.context));
-    controller.submit();
+    this.context.outbox.whenIdle(() => controller.submit(awaited));
     return controller;
   }
 
@@ -48,6 +62,13 @@ export class JobRegistry {
     const cause = this.context.crashGuard.recover(
       stored.flatMap(({ spec, crashes }) => (crashes ? [[spec.id, crashes] as const] : [])),
     );
+    for (const job of this.active.values()) {
+      if (!job.progress.isBlocked) continue;
+      // A job that is no longer active has succeeded, or this one would have failed with it.
+      const awaited = job.spec.after?.flatMap((id) => this.active.get(id) ?? []) ?? [];
+      const earlier = awaited.filter(({ spec }) => spec.number < job.spec.number);
+      this.context.dependencies.add(job, earlier);
+    }
     for (const job of stored) this.active.get(job.spec.id)?.recover(job, now);
     if (cause === undefined) return;
     const why = "the host crashed repeatedly, each time shortly after this job was started";
@@ -99,6 +120,11 @@ export class JobRegistry {
     this.controllers.set(controller.spec.id, controller);
     this.active.set(controller.spec.id, controller);
     return controller;
+  }
+
+  private releaseDependents(id: string): void {
+    const controller = this.controllers.get(id);
+    if (controller !== undefined) this.context.dependencies.onEnded(controller);
   }
 
   private retire(id: string): void {

@@ -16,6 +16,7 @@ import {
   terminationGraceTag,
 } from "../../core/model/application/termination-grace.js";
 import type { JobSpec } from "./job-spec.js";
+import { selectorTag } from "./selector.js";
 import { combineAmounts, taskGroupOf, taskGroupsOf } from "./task-groups.js";
 
 const preemptible: PreemptionPolicy = { allowPreemptSelf: true, allowPreemptOther: true };
@@ -103,8 +104,8 @@ export function ask(
   given?: AllocationAsk["tags"],
   gracePeriodMs: Millis = 0,
 ): AllocationAsk {
-  const tags =
-    gracePeriodMs > defaultTerminationGraceMs ? { ...given, ...graceTag(gracePeriodMs) } : given;
+  let tags = spec.selector ? { ...given, [selectorTag]: JSON.stringify(spec.selector) } : given;
+  if (gracePeriodMs > defaultTerminationGraceMs) tags = { ...tags, ...graceTag(gracePeriodMs) };
   const group = taskGroupOf(spec, indexOf(key));
   // By its rank, a retry finds the place that is held for it among those of its gang.
   const needsRank = spec.topology ?? group.topology ?? (spec.gang && spec.retries > 0);

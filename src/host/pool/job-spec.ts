@@ -2,7 +2,13 @@ import type { Millis } from "../../core/base/time.js";
 import type { TopologyRequest } from "../../core/model/application/gang.js";
 import type { OptionNames, Warnings } from "../../protocol/warnings.js";
 import type { Amounts } from "./amounts.js";
-import { checkCount, checkOption, decodeDuration, isStringArray } from "./option-checks.js";
+import {
+  checkCount,
+  checkOption,
+  decodeDuration,
+  isStringArray,
+  isStringRecord,
+} from "./option-checks.js";
 import {
   decodeJobSize,
   decodeTopology,
@@ -27,6 +33,13 @@ export interface JobOptions<Data> {
   readonly gang?: boolean;
   /** Keeps a gang within a rack, block or other domain. Levels are keys of machine labels. */
   readonly topology?: TopologyRequest;
+  /** Only machines with all of these labels are used: `{ arch: "arm64" }`. */
+  readonly selector?: Readonly<Record<string, string>>;
+  /**
+   * The ids of known jobs that must succeed first. Until then this job holds no capacity. It fails
+   * if one of them fails or is cancelled.
+   */
+  readonly after?: readonly string[];
   /** How many failures are retried, over all members. Default 0. */
   readonly retries?: number;
   /**
@@ -69,6 +82,8 @@ export interface JobSpec extends JobSize {
   readonly groups: readonly string[];
   readonly gang: boolean;
   readonly topology?: TopologyRequest | undefined;
+  readonly selector?: JobOptions<unknown>["selector"] | undefined;
+  readonly after?: readonly string[] | undefined;
   readonly retries: number;
   readonly retryDelayMs?: Millis | undefined;
   readonly restart: "all" | "member";
@@ -98,6 +113,8 @@ export const jobOptionNames: OptionNames<JobOptions<unknown> & GroupedJobOptions
   taskGroups: true,
   gang: true,
   topology: true,
+  selector: true,
+  after: true,
   retries: true,
   retryDelay: true,
   restart: true,
@@ -128,7 +145,9 @@ export function decodeJobSpec(
   const { topology, gang = members > 1 || hasTopology } = options;
   const { restart = gang ? "all" : "member", retries = 0, priority = 0 } = options;
   const { user = "somebody", groups = noGroups, evictable = true, movable = true } = options;
-  const { deadline, retryDelay, runTimeLimit } = options;
+  const { deadline, retryDelay, runTimeLimit, selector = {}, after = [] } = options;
+  checkOption(isStringRecord(selector), "selector", "an object of strings", selector);
+  checkOption(isStringArray(after), "after", "an array of job ids", after);
   checkCount("retries", retries, 0);
   checkOption(Number.isInteger(priority), "priority", "an integer", priority);
   checkOption(typeof queue === "string", "queue", "a string", queue);
@@ -150,6 +169,8 @@ export function decodeJobSpec(
     taskGroups,
     gang,
     topology: topology === undefined ? undefined : decodeTopology(topology, warnings),
+    selector: Object.keys(selector).length === 0 ? undefined : { ...selector },
+    after: after.length === 0 ? undefined : [...new Set(after)],
     retries,
     retryDelayMs:
       retryDelay === undefined ? undefined : decodeDuration("retryDelay", retryDelay, 0),

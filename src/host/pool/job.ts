@@ -1,4 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
+import type { JobSpec } from "./job-spec.js";
+import { dataOf } from "./member.js";
+import type { MemberRecords, MemberStatus } from "./member-records.js";
 import type { StatusLink, StatusStream } from "./status-stream.js";
 
 /** The state of a job. The last three are final. */
@@ -14,15 +17,26 @@ export interface JobChange {
   readonly at: Millis;
 }
 
+/** A job as plain data, for an API or a log. `at` is the time of its last change. */
+export interface JobStatus<Data = unknown, Result = unknown> extends JobChange {
+  readonly id: string;
+  readonly submittedAt: Millis;
+  readonly data: Data;
+  readonly members: readonly MemberStatus[];
+  readonly results: readonly (Result | undefined)[];
+}
+
 /** What a job handle needs from its controller. */
 export interface JobControl {
   readonly why: () => string;
   readonly explain: () => string | undefined;
-  readonly cancel: () => void;
+  readonly cancel: () => Promise<boolean>;
+  readonly spec: JobSpec;
+  readonly records: MemberRecords;
 }
 
 /** A submitted job. `for await` yields its current status, then each change until it ends. */
-export class Job implements AsyncIterable<JobChange> {
+export class Job<Data = unknown, Result = unknown> implements AsyncIterable<JobChange> {
   /** Hidden from `JSON.stringify` and `console.log`, because it leads to the whole pool. */
   readonly #control: JobControl;
 
@@ -44,6 +58,24 @@ export class Job implements AsyncIterable<JobChange> {
     return this.#control.why();
   }
 
+  /** A copy of the `data` that it was submitted with. */
+  get data(): Data {
+    return dataOf(this.#control.spec);
+  }
+
+  /** Its members by rank, each with its latest attempt. */
+  get members(): readonly MemberStatus[] {
+    return this.#control.records.statuses;
+  }
+
+  /**
+   * By rank, what `start` resolved to, copied through JSON. Undefined for a member that has not
+   * succeeded, and for a result above 16,384 characters or its share of 1,048,576 for the job.
+   */
+  get results(): readonly (Result | undefined)[] {
+    return this.#control.records.results as (Result | undefined)[];
+  }
+
   /** True once it has succeeded, failed or been cancelled. */
   get isOver(): boolean {
     return isOver(this.state);
@@ -59,9 +91,28 @@ export class Job implements AsyncIterable<JobChange> {
     return this.#control.explain() ?? this.why;
   }
 
-  /** Aborts the signals of running members. The job is `cancelled` once they have stopped. */
-  cancel(): void {
-    this.#control.cancel();
+  /**
+   * Aborts the signals of running members. The job is `cancelled` once they have stopped. Resolves
+   * to true when the request is persisted, or to false, with a warning, if the pool is closed.
+   */
+  cancel(): Promise<boolean> {
+    return this.#control.cancel();
+  }
+
+  /** The current status. */
+  toJSON(): JobStatus<Data, Result> {
+    const { id, state, why, data, members, results } = this;
+    const { submittedAt } = this.#control.spec;
+    return {
+      id,
+      state,
+      why,
+      at: this.statuses.latest.change.at,
+      submittedAt,
+      data,
+      members,
+      results,
+    };
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<JobChange, void, undefined> {

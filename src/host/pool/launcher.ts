@@ -5,6 +5,7 @@ import { notRunning, type Workplace } from "./executor.js";
 import { indexOf } from "./job-requests.js";
 import { type Attempt, type Member, memberFor } from "./member.js";
 import { NonRetryableError, renderError } from "./member-errors.js";
+import type { Outbox } from "./outbox.js";
 import type { Timers } from "./timers.js";
 
 /** Receives the events of launched attempts. */
@@ -13,6 +14,8 @@ export interface AttemptListener {
   onExit(attempt: Attempt, failure: string | null): void;
   /** The member has exceeded the job's run-time limit. */
   onOverrun(attempt: Attempt, limitMs: Millis): void;
+  /** The member was not started, because the job's deadline has passed; `onExit` follows. */
+  onDeadline(): void;
   /** The member has ignored its signal for the grace period; `onExit` follows. */
   onAbandoned(message: string): void;
 }
@@ -24,13 +27,17 @@ interface Launch {
   /** Cancels the timer of the run-time limit or, after the abort, of the grace period. */
   cancelTimer?: () => void;
   guard?: "held" | "admitted";
+  /** `attach` has not been called yet, so an abort would reach no listener. */
+  awaitsAttach: boolean;
+  isAbortDue?: boolean;
 }
 
 /** Members that end at once would otherwise keep the event loop in microtasks indefinitely. */
 const maxCallsPerTurn = 200;
 /** Time for `attach` to report that a member past its limit ended while the host was down. */
-const attachMs = 10_000;
+export const attachMs = 10_000;
 const notStarted = "stopped before it was started";
+const overdue = "its deadline passed before it was started";
 
 /** Calls the executor, and times the run-time limit and the grace period of each attempt. */
 export class Launcher<Data> {
@@ -39,13 +46,21 @@ export class Launcher<Data> {
   /** Starts exhausted: `start` may use the pool, so it has to wait until `openPool` returns. */
   private callsThisTurn = maxCallsPerTurn;
   private onIdle: (() => void) | undefined;
+  /** Set while `openPool` awaits the store or the executor. */
+  opening: Promise<unknown> | undefined;
 
   constructor(
     private readonly executor: Workplace<Data>,
     private readonly timers: Timers,
     private readonly crashGuard: CrashGuard,
+    private readonly outbox: Outbox,
     readonly gracePeriodMs: Millis,
   ) {}
+
+  /** Whether members outlive the process, so that one may have ended while the host was down. */
+  get canAttach(): boolean {
+    return this.executor.attach !== undefined;
+  }
 
   /** Counts a scheduler call towards the next yield to the event loop. */
   countCall(): void {
@@ -55,7 +70,7 @@ export class Launcher<Data> {
 
   /** Starts a member, or attaches to a recovered one. */
   launch(attempt: Attempt, listener: AttemptListener): void {
-    const launch = { attempt, listener };
+    const launch = { attempt, listener, awaitsAttach: attempt.recoveredAgeMs !== undefined };
     this.launches.set(attempt, launch);
     this.run(launch).then(
       (failure) => this.finish(launch, failure),
@@ -68,9 +83,11 @@ export class Launcher<Data> {
 
   /** Aborts a member's signal, and abandons the member if it outlasts the grace period. */
   abort(attempt: Attempt): void {
-    attempt.abort();
     const launch = this.launches.get(attempt);
+    if (launch?.awaitsAttach) launch.isAbortDue = true;
+    else attempt.abort();
     if (launch === undefined) return;
+    if (attempt.isLost) this.reportIfIdle();
     if (launch.guard === "held") return queueMicrotask(() => this.finish(launch, notStarted));
     this.setTimer(launch, this.gracePeriodMs, () => {
       const member = `member ${indexOf(attempt.key)} on ${JSON.stringify(attempt.machine)}`;
@@ -85,7 +102,7 @@ export class Launcher<Data> {
   idle(): Promise<void> {
     return new Promise((resolve) => {
       this.onIdle = resolve;
-      if (this.launches.size === 0) resolve();
+      this.reportIfIdle();
     });
   }
 
@@ -99,8 +116,13 @@ export class Launcher<Data> {
     const { attempt } = launch;
     const member = memberFor<Data>(attempt);
     if (this.callsThisTurn >= maxCallsPerTurn) await this.endOfTurn();
+    if (this.opening !== undefined) await this.opening;
     if (attempt.recoveredAgeMs !== undefined) {
-      if ((await this.attach(launch, member, attempt.recoveredAgeMs)) !== notRunning) return null;
+      const attached = this.attach(launch, member, attempt.recoveredAgeMs);
+      launch.awaitsAttach = false;
+      if (launch.isAbortDue) attempt.abort();
+      attempt.result = await attached;
+      if (attempt.result !== notRunning) return null;
       if (!this.isWanted(attempt)) return notStarted;
       launch.cancelTimer?.();
       launch.guard = "held";
@@ -108,8 +130,10 @@ export class Launcher<Data> {
       launch.guard = "admitted";
     }
     if (!this.isWanted(attempt)) return notStarted;
+    // The deadline's timer is late if the clock has jumped, as after a suspend.
+    if (this.timers.now() >= (attempt.spec.deadlineAt ?? Infinity)) return overdue;
     this.enforceLimit(launch);
-    await this.executor.start(member);
+    attempt.result = await this.executor.start(member);
     return null;
   }
 
@@ -136,12 +160,24 @@ export class Launcher<Data> {
     launch.cancelTimer = this.timers.after(delayMs, callback);
   }
 
-  private finish({ attempt, listener, cancelTimer, guard }: Launch, failure: string | null): void {
-    if (!this.launches.delete(attempt)) return;
-    cancelTimer?.();
-    if (guard !== undefined) this.crashGuard.leave(attempt.spec.id);
-    listener.onExit(attempt, failure);
-    if (this.launches.size === 0) this.onIdle?.();
+  private finish(launch: Launch, failure: string | null): void {
+    const { attempt, listener } = launch;
+    launch.cancelTimer?.();
+    this.outbox.whenIdle(() => {
+      if (!this.launches.delete(attempt)) return;
+      if (failure === overdue) listener.onDeadline();
+      launch.cancelTimer?.();
+      if (launch.guard !== undefined) this.crashGuard.leave(attempt.spec.id);
+      listener.onExit(attempt, failure);
+      this.reportIfIdle();
+    });
+  }
+
+  /** A member on a lost machine may never report its exit. */
+  private reportIfIdle(): void {
+    if (this.onIdle === undefined) return;
+    for (const { isLost } of this.launches.keys()) if (!isLost) return;
+    this.onIdle();
   }
 
   private endOfTurn(): Promise<void> {

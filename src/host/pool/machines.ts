@@ -1,12 +1,19 @@
 import { optional } from "../../core/base/optional.js";
 import type { NodeAction, NodeRequest } from "../../core/contract/input.js";
 import { availableOn, type Node } from "../../core/model/node/node.js";
+import type { Partition } from "../../core/model/partition/partition.js";
 import { sumOf } from "../../core/model/resources/amounts.js";
-import { isSame, type Resources } from "../../core/model/resources/resources.js";
+import {
+  amountOf,
+  isSame,
+  noResources,
+  type Resources,
+  resourcesOf,
+} from "../../core/model/resources/resources.js";
 import type { Warnings } from "../../protocol/warnings.js";
 import { canonicalJson } from "../../query/canonical.js";
 import { type Amounts, decodeAmounts, encodeAmounts } from "./amounts.js";
-import { checkOption, isRecord, isStringArray } from "./option-checks.js";
+import { checkOption, isRecord, isStringRecord } from "./option-checks.js";
 
 /** A machine that runs members. */
 export interface Machine {
@@ -14,7 +21,7 @@ export interface Machine {
   readonly name: string;
   /** Its allocatable resources, such as `{ vcore: 8, memory: "32Gi" }`. */
   readonly capacity: Amounts;
-  /** Its position in the topology, such as `{ rack: "r1" }`. Absent: unchanged, or none. */
+  /** For `selector` and `topology`, such as `{ rack: "r1" }`. Absent: unchanged, or none. */
   readonly labels?: Readonly<Record<string, string>>;
 }
 
@@ -44,8 +51,7 @@ export function decodeMachine(machine: Machine, warnings: Warnings): MachineSpec
   const isName = typeof name === "string" && name !== "";
   checkOption(isName, "a machine's name", "a non-empty string", name);
   const subject = `machine ${JSON.stringify(name)}`;
-  const areLabels =
-    labels === undefined || (isRecord(labels) && isStringArray(Object.values(labels)));
+  const areLabels = labels === undefined || isStringRecord(labels);
   checkOption(areLabels, `${subject}: labels`, "an object of strings", labels);
   const total = decodeAmounts(capacity, `${subject}: capacity`);
   return { name, total, labels: labels && { ...labels } };
@@ -83,16 +89,31 @@ export function nodeRequest(nodeID: string, action: NodeAction): NodeRequest {
   return { kind: "node", nodeID, action };
 }
 
-/** Sums up the nodes. Free capacity on drained nodes does not count as free in the pool. */
-export function capacityOf(nodes: Iterable<Node>): Capacity {
-  const sorted = [...nodes].sort((a, b) => (a.id < b.id ? -1 : 1));
+/** Sums up the nodes. Held places are not free, and in the total nor are drained nodes. */
+export function capacityOf(partition: Partition | undefined): Capacity {
+  const sorted = [...(partition?.nodes.rows() ?? [])].sort((a, b) => (a.id < b.id ? -1 : 1));
+  const held = new Map<string, Resources>();
+  for (const app of partition?.applications.rows() ?? []) {
+    for (const { nodeID, resources } of app.held ?? [])
+      held.set(nodeID, sumOf([resources, held.get(nodeID) ?? noResources]));
+  }
+  const freeOn = (node: Node): Resources => {
+    const taken = held.get(node.id) ?? noResources;
+    const available = Object.entries(availableOn(node));
+    return resourcesOf(
+      available.map(([type, amount]) => [
+        type,
+        amount - Math.min(amountOf(taken, type), Math.max(amount, 0)),
+      ]),
+    );
+  };
   const open = sorted.filter((node) => node.schedulable);
   return {
-    ...totalAndFree(sumOf(sorted.map(({ total }) => total)), sumOf(open.map(availableOn))),
+    ...totalAndFree(sumOf(sorted.map(({ total }) => total)), sumOf(open.map(freeOn))),
     machines: sorted.map((node) => ({
       name: node.id,
       isOpen: node.schedulable,
-      ...totalAndFree(node.total, availableOn(node)),
+      ...totalAndFree(node.total, freeOn(node)),
     })),
   };
 }

@@ -5,6 +5,29 @@ import { attemptOf, indexOf } from "./job-requests.js";
 import type { JobSpec } from "./job-spec.js";
 import { taskGroupOf } from "./task-groups.js";
 
+/** The `reason` of a member's aborted signal. */
+export interface AbortReason extends Error {
+  /**
+   * - `cancelled`: the job was cancelled
+   * - `timeout`: its `deadline` or `runTimeLimit` has passed
+   * - `preempted`: the scheduler needs its capacity, and will run it again
+   * - `sibling`: another member of the job has failed
+   * - `machine`: its machine, or that of another member, was lost
+   */
+  readonly kind: "cancelled" | "timeout" | "preempted" | "sibling" | "machine";
+}
+
+/** Why the pool stops a member. */
+export interface StopCause {
+  readonly kind: AbortReason["kind"];
+  readonly why: string;
+}
+
+/** The error with which a member's signal is aborted. */
+export function abortReasonOf({ kind, why }: StopCause): AbortReason {
+  return Object.assign(new Error(why), { kind });
+}
+
 /** One attempt of one member of a job, as `start` and `attach` receive it. */
 export interface Member<Data> {
   /**
@@ -31,10 +54,17 @@ export interface Member<Data> {
   readonly peers: readonly (string | undefined)[];
   /** The allocated resources, in cores, bytes or units. */
   readonly room: Readonly<Record<string, number>>;
+  /** Which of its machine's devices it may use, such as `{ gpu: [2, 3] }`. */
+  readonly devices: Readonly<Record<string, readonly number[]>>;
   /** A copy of the job's `data`. */
   readonly data: Data;
   /** Aborted when the member must stop: cancellation, timeout, preemption or a failed sibling. */
-  readonly signal: AbortSignal;
+  readonly signal: MemberSignal;
+}
+
+interface MemberSignal extends AbortSignal {
+  /** Set once it is aborted. */
+  readonly reason: AbortReason;
 }
 
 /** The pool's record of a member that has an allocation. */
@@ -45,7 +75,9 @@ export class Attempt {
   /** Its machine or its allocation is gone. */
   isLost = false;
   /** Set as soon as the pool decides to stop it; `abort` follows once that is persisted. */
-  stopReason: string | undefined;
+  stopReason: StopCause | undefined;
+  /** What `start` or `attach` resolved to. */
+  result: unknown;
   private controller: AbortController | undefined;
 
   /**
@@ -57,6 +89,8 @@ export class Attempt {
     readonly key: string,
     readonly machine: string,
     readonly peers: Member<unknown>["peers"],
+    readonly devices: Member<unknown>["devices"],
+    readonly placedAt: Millis,
     readonly recoveredAgeMs?: Millis,
   ) {}
 
@@ -68,8 +102,18 @@ export class Attempt {
 
   abort(): void {
     this.controller ??= new AbortController();
-    this.controller.abort(new Error(this.stopReason));
+    this.controller.abort(this.stopReason && abortReasonOf(this.stopReason));
   }
+}
+
+/** The `key` of a member, which is unique in the pool, from its allocation key. */
+export function memberKeyOf({ id, number }: JobSpec, key: string): string {
+  return `${id}.${key}.${number}`;
+}
+
+/** A new copy of a job's data. */
+export function dataOf<Data>({ data }: JobSpec): Data {
+  return data === null ? (undefined as Data) : JSON.parse(data);
 }
 
 /** The view of an attempt that the executor gets. */
@@ -77,7 +121,7 @@ export function memberFor<Data>(attempt: Attempt): Member<Data> {
   const { spec, key, machine, peers } = attempt;
   const group = taskGroupOf(spec, indexOf(key));
   return {
-    key: `${spec.id}.${key}.${spec.number}`,
+    key: memberKeyOf(spec, key),
     job: spec.id,
     index: indexOf(key),
     attempt: attemptOf(key),
@@ -86,7 +130,8 @@ export function memberFor<Data>(attempt: Attempt): Member<Data> {
     taskGroup: group.name,
     peers,
     room: encodeAmounts(group.each),
-    data: spec.data === null ? undefined : JSON.parse(spec.data),
+    devices: attempt.devices,
+    data: dataOf(spec),
     get signal() {
       return attempt.signal;
     },

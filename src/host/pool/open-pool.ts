@@ -3,18 +3,21 @@ import type { Millis } from "../../core/base/time.js";
 import type { QueuesFile } from "../../protocol/config/queues-file.js";
 import { type OptionNames, Warnings, warnOnConsole } from "../../protocol/warnings.js";
 import { type Clock, systemClock } from "../clock.js";
-import { checkStore, type Store } from "../store.js";
-import { avoidFailedMachines } from "./avoid-machines.js";
+import { checkStoreOption, type Store } from "../store.js";
 import type { Workplace } from "./executor.js";
 import { decodeMachines, type Machine } from "./machines.js";
 import { checkOption, decodeDuration, isStringArray } from "./option-checks.js";
-import { Pool, type PoolSettings, throwUncaught } from "./pool.js";
+import { Pool, throwUncaught } from "./pool.js";
+import { poolCallbacks } from "./pool-callbacks.js";
+import type { PoolSettings } from "./pool-settings.js";
 import { decodePoolQueues, defaultQueues, isPath, withLevels } from "./queues.js";
 
 /** The options of `openPool`. */
-export interface PoolOptions<Data> extends Workplace<Data> {
-  /** All current machines. A machine in the store that is not listed here is removed. */
-  readonly machines: readonly Machine[];
+export interface PoolOptions<Data, Result = unknown> extends Workplace<Data, Result> {
+  /** All current machines; any other in the store is removed. Default: those in the store. */
+  readonly machines?: readonly Machine[];
+  /** The resources that `member.devices` numbers. Default: `gpu` and `nvidia.com/gpu`. */
+  readonly devices?: readonly string[];
   /** The path or text of a queues.yaml, or an object of that form. Default: only `root.jobs`. */
   readonly queues?: string | QueuesFile | object;
   /** Machine label keys, widest first, such as `["block", "rack"]`, unless `queues` has them. */
@@ -47,6 +50,8 @@ const poolOptionNames: OptionNames<PoolOptions<unknown>> = {
   machines: true,
   start: true,
   attach: true,
+  connect: true,
+  devices: true,
   queues: true,
   topologyLevels: true,
   profile: true,
@@ -87,13 +92,15 @@ const profiles = {
  * await pool.close();
  * ```
  */
-export async function openPool<Data = unknown>(options: PoolOptions<Data>): Promise<Pool<Data>> {
-  checkStore("openPool", options.store);
-  const settings = await decodePoolOptions(options).catch((error: unknown) => {
-    options.store?.close();
+export async function openPool<Data = unknown, Result = unknown>(
+  options: PoolOptions<Data, Result>,
+): Promise<Pool<Data, Result>> {
+  checkStoreOption("openPool", options.store);
+  const settings = await decodePoolOptions(options).catch(async (error: unknown) => {
+    await options.store?.close();
     throw error;
   });
-  return new Pool(settings);
+  return Pool.open(settings);
 }
 
 /** Validates the options and fills in the defaults, without touching the store. */
@@ -112,14 +119,16 @@ export async function decodePoolOptions<Data>(
   const levels = topologyLevels ?? [];
   const areLevels = isStringArray(levels) && new Set(["", ...levels]).size > levels.length;
   checkOption(areLevels, "topologyLevels", "an array of distinct label keys", levels);
+  const { machines, devices = ["gpu", "nvidia.com/gpu"] } = options;
+  checkOption(isStringArray(devices), "devices", "an array of resource names", devices);
   const source = typeof queues === "string" && isPath(queues) ? await readText(queues) : queues;
   return {
     profile: profiles[profile],
     queues: withLevels(decodePoolQueues(source, warn), topologyLevels),
     topologyLevels,
-    machines: decodeMachines(options.machines, warnings),
+    machines: machines === undefined ? undefined : decodeMachines(machines, warnings),
     executor: options,
-    callbacks: avoidFailedMachines,
+    callbacks: poolCallbacks([...devices]),
     clock,
     persistence: { ...optional("store", store), ...optional("snapshotEvery", snapshotEvery) },
     keepEnded,
@@ -130,8 +139,9 @@ export async function decodePoolOptions<Data>(
   };
 }
 
-/** Imports the file system on demand, so that the pool also loads in a browser. */
-async function readText(path: string): Promise<string> {
-  const { readFile } = await import("node:fs/promises");
-  return readFile(path, "utf8");
+/** Has no import of the file system, so that the pool also bundles for browsers and workers. */
+function readText(path: string): Promise<string> {
+  const files = globalThis.process?.getBuiltinModule?.("node:fs/promises");
+  if (files !== undefined) return files.readFile(path, "utf8");
+  throw new Error("this runtime has no file system: pass the text of `queues`, not its path");
 }

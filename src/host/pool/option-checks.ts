@@ -24,6 +24,11 @@ export function isStringArray(value: unknown): boolean {
   return Array.isArray(value) && value.every((item) => typeof item === "string");
 }
 
+/** True for an object whose values are strings, such as labels. */
+export function isStringRecord(value: unknown): boolean {
+  return isRecord(value) && isStringArray(Object.values(value ?? {}));
+}
+
 /** Decodes `"90s"` or a number of milliseconds. */
 export function decodeDuration(name: string, value: string | Millis, minMs: 0 | 1 = 1): Millis {
   const ms = typeof value === "string" ? parseDuration(value) : value;

@@ -5,6 +5,10 @@ import type { Note } from "./job-notes.js";
 /**
  * Collects requests and the notes that belong to them, and submits them in one scheduler call in
  * the next microtask. The store persists a call atomically.
+ *
+ * A synchronous store blocks the process while it writes, so the scheduler's state is never behind
+ * what the pool has sent. To keep that with an asynchronous store, every event (an exit, a timer, a
+ * submission) passes through `whenIdle`. Those that arrive during a write share the next one.
  */
 export class Outbox {
   private requests: Request[] = [];
@@ -15,6 +19,9 @@ export class Outbox {
   private scheduledFlush: Promise<void> | undefined;
   private isBatching = false;
   private error: unknown;
+  /** Resolves when the scheduler has finished writing, even if that failed. */
+  private writing: Promise<void> | undefined;
+  private readonly deferred: (() => void)[] = [];
 
   /** @param fail  receives the error of a failed call; no call succeeds after that */
   constructor(
@@ -42,9 +49,32 @@ export class Outbox {
     this.scheduleFlush();
   }
 
-  /** Resolves when the outbox is empty; rejects if a call has failed. */
+  /** Runs `event` now or, during a write, after it. The order of events is kept. */
+  whenIdle(event: () => void): void {
+    if (this.writing !== undefined) return void this.deferred.push(event);
+    event();
+    this.watchWrites();
+  }
+
+  /** The same, but only once the scheduler's state includes everything that was sent. */
+  whenFlushed(event: () => void): void {
+    this.whenIdle(() => {
+      this.flush();
+      if (this.writing === undefined) event();
+      else this.deferred.unshift(event);
+    });
+  }
+
+  /** `whenFlushed` for an event whose outcome the caller awaits. */
+  alone(event: () => Promise<void> | undefined): Promise<void> {
+    return new Promise((resolve) => this.whenFlushed(() => resolve((async () => event())())));
+  }
+
+  /** Resolves when all events and requests so far are persisted; rejects if a call has failed. */
   async settled(): Promise<void> {
+    if (this.writing !== undefined) await new Promise<void>((resolve) => this.whenIdle(resolve));
     while (this.scheduledFlush !== undefined) await this.scheduledFlush;
+    if (this.writing !== undefined) await this.writing;
     if (this.error !== undefined) throw this.error;
   }
 
@@ -83,9 +113,35 @@ export class Outbox {
     try {
       this.scheduler.submit(requests, notes);
     } catch (error) {
-      this.error = error;
-      this.fail(error);
+      this.abort(error);
       throw error;
+    }
+    this.watchWrites();
+  }
+
+  /** Fails this and all later calls. */
+  abort(error: unknown): void {
+    this.error ??= error;
+    this.fail(error);
+  }
+
+  private watchWrites(): void {
+    this.writing ??= this.scheduler.pendingWrite
+      ?.catch((error: unknown) => this.abort(error))
+      .then(() => this.resume());
+  }
+
+  /** An event may start a write of its own; the others then wait for that one too. */
+  private resume(): void {
+    this.writing = undefined;
+    while (this.writing === undefined) {
+      const event = this.deferred.shift();
+      try {
+        if (event === undefined) return this.flush();
+        this.whenIdle(event);
+      } catch (error) {
+        this.abort(error);
+      }
     }
   }
 
@@ -97,7 +153,10 @@ export class Outbox {
 
   private scheduleFlush(): void {
     if (this.isBatching || this.scheduledFlush !== undefined) return;
-    this.scheduledFlush = Promise.resolve().then(() => this.flush());
+    this.scheduledFlush = Promise.resolve().then(() => {
+      if (this.writing === undefined) this.flush();
+      else this.scheduledFlush = undefined;
+    });
     // The error reaches `fail` and the callers of `settled`.
     this.scheduledFlush.catch(() => undefined);
   }

@@ -1,24 +1,19 @@
 import { must } from "../../core/base/fail.js";
 import { emptyTable, type Table } from "../../core/base/table.js";
 import type { Millis } from "../../core/base/time.js";
-import type { HostCallbacks } from "../../core/contract/host.js";
-import type { NewConfig } from "../../core/contract/input.js";
-import type { UpdateResponse } from "../../core/contract/response.js";
-import type { StartOptions } from "../../core/create-state.js";
+import type { NodeAction } from "../../core/contract/input.js";
 import type { Node } from "../../core/model/node/node.js";
 import { findPartition, type Partition } from "../../core/model/partition/partition.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import type { QueuesFile } from "../../protocol/config/queues-file.js";
-import type { Warnings } from "../../protocol/warnings.js";
 import { explain } from "../../query/explain.js";
 import { obstacleFor } from "../../query/obstacle-for.js";
 import { renderExplanation } from "../../query/render-explanation.js";
 import { renderObstacle } from "../../query/render-obstacle.js";
-import type { Clock } from "../clock.js";
-import { Scheduler, type SchedulerOptions } from "../scheduler.js";
+import { Scheduler } from "../scheduler.js";
 import { AvoidingGangs } from "./avoiding-gangs.js";
+import { Changes } from "./changes.js";
 import { CrashGuard } from "./crash-guard.js";
-import type { Workplace } from "./executor.js";
 import type { Job } from "./job.js";
 import { reviewAvoidance } from "./job-asks.js";
 import type { JobController } from "./job-controller.js";
@@ -37,32 +32,16 @@ import {
   capacityOf,
   decodeMachine,
   type Machine,
-  type MachineSpec,
   nodeRequest,
   register,
 } from "./machines.js";
 import { migrateJobs } from "./migrate.js";
 import { checkOption, decodeDuration, isRecord } from "./option-checks.js";
 import { Outbox } from "./outbox.js";
+import type { PoolSettings } from "./pool-settings.js";
+import { Quarantine, quarantineNote } from "./quarantine.js";
 import { decodePoolQueues, findOnlyLeaf, withLevels } from "./queues.js";
 import { Timers } from "./timers.js";
-
-/** The validated options of a pool. */
-export interface PoolSettings<Data> {
-  readonly profile: Pick<StartOptions, "profile" | "choices">;
-  readonly queues: NewConfig;
-  readonly topologyLevels: readonly string[] | undefined;
-  readonly machines: readonly MachineSpec[];
-  readonly executor: Workplace<Data>;
-  readonly callbacks: HostCallbacks;
-  readonly clock: Required<Clock>;
-  readonly persistence: Pick<SchedulerOptions, "store" | "snapshotEvery">;
-  readonly keepEnded: number;
-  readonly gracePeriodMs: Millis;
-  readonly fail: (error: unknown) => void;
-  readonly warn: (message: string) => void;
-  readonly warnings: Warnings;
-}
 
 /** The note that lists the machines drained by `close`, which the next `openPool` reopens. */
 const drainedNote = "drained-by-close";
@@ -70,7 +49,7 @@ const drainedNote = "drained-by-close";
 const sortKeyStep = 1 / 1024;
 
 /** Schedules jobs on a set of machines, and runs their members through your executor. */
-export class Pool<Data = unknown> {
+export class Pool<Data = unknown, Result = unknown> {
   /** The underlying scheduler, for listeners and queries. Only the pool may submit to it. */
   readonly scheduler: Scheduler;
   private readonly timers: Timers;
@@ -79,19 +58,25 @@ export class Pool<Data = unknown> {
   private readonly launcher: Launcher<Data>;
   private readonly avoidingGangs = new AvoidingGangs();
   private readonly registry: JobRegistry;
-  /** Serializes changes of machines and queues. */
-  private lastChange: Promise<void> = Promise.resolve();
+  private readonly quarantine: Quarantine;
+  private readonly changes: Changes;
+  /** The first write to an asynchronous store. */
+  private opened: Promise<void> | undefined;
+  /** Resolves once the store and the executor are closed. */
+  private disposed: Promise<unknown> | undefined;
+  private disconnect: (() => unknown) | undefined;
   private drained: Promise<void> | undefined;
   /** The state from the store, until the first new call. Responses before that are redelivered. */
   private recovered: SchedulerState | undefined;
+  private isOpening = false;
   private isClosed = false;
 
   /** Use `openPool`. */
   constructor(private readonly settings: PoolSettings<Data>) {
-    const { clock, persistence, executor, callbacks, warn } = settings;
+    const { clock, persistence, executor, callbacks, warn, warnings, gracePeriodMs } = settings;
     const fail = (error: unknown): void => this.fail(error);
     const { config, checksum = null } = settings.queues;
-    this.timers = new Timers(clock, fail);
+    this.timers = new Timers(clock, fail, (event) => this.outbox.whenIdle(event));
     this.scheduler = new Scheduler(
       { ...settings.profile, config, checksum },
       {
@@ -104,44 +89,65 @@ export class Pool<Data = unknown> {
       },
     );
     this.outbox = new Outbox(this.scheduler, persistence.store !== undefined, fail);
-    this.crashGuard = new CrashGuard(this.outbox, this.timers);
-    this.launcher = new Launcher(executor, this.timers, this.crashGuard, settings.gracePeriodMs);
-    const { timers, outbox, launcher, crashGuard } = this;
+    const { timers, outbox } = this;
+    const shared = { timers, outbox, warn, warnings, partition: () => this.partition };
+    this.crashGuard = new CrashGuard(outbox, timers);
+    this.launcher = new Launcher(executor, timers, this.crashGuard, outbox, gracePeriodMs);
+    this.quarantine = new Quarantine(shared);
     this.registry = new JobRegistry(
       {
-        timers,
-        outbox,
-        launcher,
-        crashGuard,
+        ...shared,
+        launcher: this.launcher,
+        crashGuard: this.crashGuard,
+        quarantine: this.quarantine,
         avoidingGangs: this.avoidingGangs,
-        warn,
-        partition: () => this.partition,
         pendingReason: (id) => this.pendingReason(id),
         explain: (id) => this.explain(id),
       },
       settings.keepEnded,
     );
+    this.changes = new Changes(this.scheduler, outbox, {
+      isClosed: () => this.isClosed,
+      isRedelivery: () => this.recovered !== undefined,
+      onApplied: () => {
+        for (const controller of this.registry.active.values()) reviewAvoidance(controller);
+      },
+    });
     this.listen();
     try {
-      this.open();
+      this.recover();
     } catch (error) {
       this.dispose();
       throw error;
     }
   }
 
+  /** Use `openPool`. */
+  static async open<Data, Result>(settings: PoolSettings<Data>): Promise<Pool<Data, Result>> {
+    const pool = new Pool<Data, Result>(settings);
+    if (pool.opened === undefined && settings.executor.connect === undefined) return pool;
+    const connected = pool.connect();
+    // `start` may use the pool, so it has to wait until `openPool` has returned.
+    pool.launcher.opening = Promise.allSettled([connected]).then(async () => {
+      await pool.timers.nextTurn();
+      pool.launcher.opening = undefined;
+    });
+    await connected;
+    return pool;
+  }
+
   /** Active and retained jobs, in submission order. */
-  get jobs(): readonly Job[] {
-    return [...this.registry.controllers.values()].map(({ job }) => job);
+  get jobs(): readonly Job<Data, Result>[] {
+    return [...this.registry.controllers.values()].map(({ job }) => job as Job<Data, Result>);
   }
 
   /** The job with this id, if it is active or retained. */
-  job(id: string): Job | undefined {
-    return this.registry.controllers.get(id)?.job;
+  job(id: string): Job<Data, Result> | undefined {
+    return this.registry.controllers.get(id)?.job as Job<Data, Result> | undefined;
   }
 
   /** Resolves once the job is persisted. Rejects if it is invalid or its queue rejects it. */
-  async submit(options: JobOptions<Data> | GroupedJobOptions<Data>): Promise<Job> {
+  async submit(options: JobOptions<Data> | GroupedJobOptions<Data>): Promise<Job<Data, Result>> {
     // While `close` waits for members, a store can still take a job for the next start.
     if (this.isClosed || this.settings.persistence.store === undefined) this.expectOpen();
     checkOption(isRecord(options), "a job", "an object such as { each: { vcore: 1 } }", options);
@@ -149,12 +155,12 @@ export class Pool<Data = unknown> {
     const controller = known ? this.registry.active.get(known.id) : this.submitNew(options);
     await this.outbox.settled();
     if (controller?.rejection !== undefined) throw new Error(controller.rejection);
-    return known ?? must(controller, "a new job has a controller").job;
+    return known ?? (must(controller, "a new job has a controller").job as Job<Data, Result>);
   }
 
   /** Total and free resources, overall and per machine. */
   capacity(): Capacity {
-    return capacityOf(this.nodes.rows());
+    return capacityOf(this.partition);
   }
 
   /** Adds a machine, or changes its capacity or labels. */
@@ -165,17 +171,21 @@ export class Pool<Data = unknown> {
 
   /** Places no new members on a machine. Running members continue. */
   async drainMachine(name: string): Promise<void> {
-    await this.change(() => this.outbox.send([nodeRequest(name, "DRAIN_NODE")]));
+    await this.change(() => this.sendNodeRequest(name, "DRAIN_NODE"));
   }
 
   /** Makes a drained machine schedulable again. */
   async reopenMachine(name: string): Promise<void> {
-    await this.change(() => this.outbox.send([nodeRequest(name, "DRAIN_TO_SCHEDULABLE")]));
+    await this.change(() => this.sendNodeRequest(name, "DRAIN_TO_SCHEDULABLE"));
   }
 
-  /** Removes a machine. Its members restart elsewhere without using a retry. */
+  /**
+   * Removes a machine, even while `close` waits. Its members restart elsewhere without using a
+   * retry. Drain it first if the removal is planned: a job fails after five unplanned losses in a
+   * row, each within ten minutes of its start.
+   */
   async removeMachine(name: string): Promise<void> {
-    await this.change(() => this.decommission(name));
+    await this.changes.add(() => this.decommission(name));
   }
 
   /** Reloads the queues from the text of a queues.yaml, or an object of the same form. */
@@ -199,7 +209,7 @@ export class Pool<Data = unknown> {
    * most a duration such as `"30s"`. Default false.
    */
   async close(options?: { readonly wait?: boolean | string | Millis }): Promise<void> {
-    if (this.isClosed) return;
+    if (this.isClosed) return void (await this.disposed);
     // As a signal handler or a promise callback, `close` receives arbitrary arguments.
     if (isRecord(options)) this.settings.warnings.checkOptions("close", options, { wait: true });
     const wait = options?.wait ?? false;
@@ -210,24 +220,48 @@ export class Pool<Data = unknown> {
       await Promise.race([this.drained, timeout]);
     }
     await this.outbox.settled();
-    if (this.isClosed) return;
-    this.outbox.batch(() => this.crashGuard.clearAll());
-    this.dispose();
+    await this.outbox.alone(() => {
+      if (this.isClosed) return undefined;
+      this.outbox.batch(() => this.crashGuard.clearAll());
+      this.dispose();
+    });
+    await this.disposed;
+  }
+
+  private async connect(): Promise<void> {
+    this.isOpening = true;
+    try {
+      await this.opened;
+      this.disconnect = await this.settings.executor.connect?.(this);
+      await this.outbox.settled();
+      this.isOpening = false;
+    } catch (error) {
+      this.dispose();
+      await this.disposed?.catch(() => undefined);
+      throw error;
+    }
   }
 
   private async drain(): Promise<void> {
-    await this.lastChange;
-    if (this.isClosed) return;
-    const names = [...this.nodes.rows()].filter((node) => node.schedulable).map(({ id }) => id);
-    this.outbox.send(names.map((name) => nodeRequest(name, "DRAIN_NODE")));
-    this.outbox.persist([drainedNote, names]);
+    await this.changes.last;
+    await this.outbox.alone(() => {
+      if (this.isClosed) return undefined;
+      const names = [...this.nodes.rows()].filter((node) => node.schedulable).map(({ id }) => id);
+      this.quarantine.close();
+      this.outbox.send(names.map((name) => nodeRequest(name, "DRAIN_NODE")));
+      this.outbox.persist([drainedNote, names]);
+    });
     await this.outbox.settled();
     await this.launcher.idle();
   }
 
   private listen(): void {
+    const signal = this.settings.persistence.store?.signal;
+    signal?.addEventListener("abort", () => this.outbox.abort(signal.reason));
     this.recovered = this.scheduler.state;
     this.scheduler.on("response", ({ effects, more }) => {
+      // The response of a write that was in progress is left to the next start.
+      if (this.isClosed) return this.scheduler.stop();
       const isRedelivery = this.scheduler.state === this.recovered;
       if (!isRedelivery) this.recovered = undefined;
       this.launcher.countCall();
@@ -235,6 +269,7 @@ export class Pool<Data = unknown> {
         this.outbox.batch(() => {
           if (!isRedelivery) this.outbox.confirm();
           for (const effect of effects) this.registry.handle(effect, isRedelivery);
+          if (!more) this.quarantine.endIfStalled();
         });
         if (!more) this.avoidingGangs.breakDeadlock(this.partition);
       } catch (error) {
@@ -244,36 +279,54 @@ export class Pool<Data = unknown> {
   }
 
   /** Recovers the stored jobs and applies the current queues and machines, in one call. */
-  private open(): void {
+  private recover(): void {
     const { outbox, nodes } = this;
     const { state, notes } = this.scheduler;
-    const { machines, queues } = this.settings;
-    const names = new Set(machines.map(({ name }) => name));
-    const drained: readonly string[] = JSON.parse(notes.get(drainedNote) ?? "[]");
+    const { machines, queues, warn } = this.settings;
+    const names = new Set(machines?.map(({ name }) => name) ?? nodes.keys());
     const jobs = decodeJobs(notes);
-    this.apply(() => {
+    this.opened = this.changes.apply(() => {
       migrateJobs(jobs, state, outbox);
       if (queues.checksum === null || queues.checksum !== state.checksum) outbox.send([queues]);
-      outbox.send(drained.map((name) => nodeRequest(name, "DRAIN_TO_SCHEDULABLE")));
-      outbox.persist([drainedNote, null]);
+      for (const note of [drainedNote, quarantineNote]) {
+        const drained: readonly string[] = JSON.parse(notes.get(note) ?? "[]");
+        const known = drained.filter((name) => nodes.get(name) !== undefined);
+        outbox.send(known.map((name) => nodeRequest(name, "DRAIN_TO_SCHEDULABLE")));
+        outbox.persist([note, null]);
+      }
       this.registry.recover(jobs, Math.max(state.now, this.timers.now()));
-      for (const name of [...nodes.keys()].sort()) if (!names.has(name)) this.decommission(name);
-      for (const machine of machines) outbox.send(register(machine, nodes.get(machine.name)));
+      for (const name of [...nodes.keys()].sort()) {
+        if (names.has(name) || this.decommission(name) === 0) continue;
+        const problem = `machine ${JSON.stringify(name)} is not in \`machines\` and was removed`;
+        warn(`${problem}; its members are started again, although they may still be running`);
+      }
+      for (const machine of machines ?? []) outbox.send(register(machine, nodes.get(machine.name)));
     });
-    this.scheduler.tick();
+    if (this.opened === undefined) outbox.whenIdle(() => this.scheduler.tick());
   }
 
-  private decommission(name: string): void {
-    this.outbox.send([nodeRequest(name, "DECOMISSION")]);
-    for (const controller of this.registry.active.values()) controller.onMachineRemoved(name);
+  /** Returns how many members ran on the machine. */
+  private decommission(name: string): number {
+    const isPlanned = this.nodes.get(name)?.schedulable === false;
+    this.sendNodeRequest(name, "DECOMISSION");
+    let lost = 0;
+    for (const job of this.registry.active.values()) lost += job.onMachineRemoved(name, isPlanned);
+    return lost;
+  }
+
+  private sendNodeRequest(name: string, action: NodeAction): void {
+    this.quarantine.forget(name);
+    this.outbox.send([nodeRequest(name, action)]);
   }
 
   private fail(error: unknown): void {
     if (this.isClosed) return;
     try {
       this.dispose();
+      this.disposed = this.disposed?.catch(() => undefined);
     } finally {
-      this.settings.fail(error);
+      // While it is opening, `openPool` rejects instead.
+      if (!this.isOpening) this.settings.fail(error);
     }
   }
 
@@ -282,7 +335,10 @@ export class Pool<Data = unknown> {
     this.timers.close();
     this.launcher.close();
     this.registry.close();
+    const disconnected = this.disconnect?.();
+    this.disconnect = undefined;
     this.scheduler.stop();
+    this.disposed = Promise.all([this.scheduler.pendingWrite, disconnected]);
   }
 
   private get partition(): Partition | undefined {
@@ -321,49 +377,14 @@ export class Pool<Data = unknown> {
     return this.registry.submit(decodeJobSpec(assigned, options, this.settings.warnings));
   }
 
-  /** Applies a change of machines or queues in a call of its own, after all earlier changes. */
   private change(fill: () => void): Promise<void> {
     this.expectOpen();
-    const applied = this.lastChange.then(async () => {
-      // During a response, the controllers do not know all the new allocations yet.
-      await this.outbox.settled();
-      if (this.isClosed) throw new Error("this pool was closed");
-      this.outbox.flush();
-      this.apply(fill);
-    });
-    this.lastChange = applied.catch(() => undefined);
-    return applied;
-  }
-
-  /** Submits a change at once, and throws if the scheduler rejects a part of it. */
-  private apply(fill: () => void): void {
-    const rejections: string[] = [];
-    const unsubscribe = this.scheduler.on("response", (response) => {
-      if (this.recovered === undefined) rejections.push(...rejectionsIn(response));
-    });
-    try {
-      this.outbox.batch(fill);
-    } finally {
-      unsubscribe();
-    }
-    if (rejections.length > 0) throw new Error(rejections.join("; "));
-    this.outbox.batch(() => {
-      for (const controller of this.registry.active.values()) reviewAvoidance(controller);
-    });
+    return this.changes.add(fill);
   }
 
   private expectOpen(): void {
     if (this.isClosed || this.drained !== undefined) throw new Error("this pool was closed");
   }
-}
-
-function rejectionsIn({ rejectedConfigs, rejectedNodes, ignored }: UpdateResponse): string[] {
-  const reasons = [...rejectedConfigs, ...rejectedNodes].map(({ reason }) => reason);
-  for (const { request, code } of ignored) {
-    if (code !== "UNKNOWN_NODE" || request.kind !== "node") continue;
-    reasons.push(`there is no machine ${JSON.stringify(request.nodeID)}`);
-  }
-  return reasons;
 }
 
 /** Throws outside any caller, which ends the process unless it handles uncaught exceptions. */

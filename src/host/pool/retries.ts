@@ -29,6 +29,8 @@ const defaultDelayMs = 1000;
 const maxDelayMs = 5 * 60_000;
 /** Other machines may stay busy for ever, so a retry waits for them only this long. */
 const maxAvoidanceMs = 3 * 60_000;
+/** A retry must take its held place before that expires. */
+const maxHeldWaitMs = defaultGracePeriodMs - 30_000;
 /** Bounds the size of notes and ask tags. */
 const maxRememberedMachines = 100;
 
@@ -97,7 +99,8 @@ export class Retries {
     const machines = [...earlier, machine].slice(-maxRememberedMachines);
     const { retryDelayMs = defaultDelayMs } = this.spec;
     const backoffMs = count === 1 ? 0 : this.clamp(retryDelayMs * 2 ** Math.min(count - 2, 32));
-    const avoidMs = backoffMs + maxAvoidanceMs;
+    const mayBeHeld = this.spec.gang && backoffMs < defaultGracePeriodMs;
+    const avoidMs = Math.min(backoffMs + maxAvoidanceMs, mayBeHeld ? maxHeldWaitMs : Infinity);
     const history = { count, machines, avoidUntil: this.context.timers.now() + avoidMs };
     this.failures.set(scope, history);
     this.context.outbox.persist(jobNote("failures", this.pathOf(scope), history));
@@ -154,8 +157,7 @@ export class Retries {
       this.avoidances.delete(scope);
       avoidingGangs.delete(id);
       // The listener reads pending asks, which must not be placed between that and its requests.
-      outbox.flush();
-      outbox.batch(() => this.listener.onAvoidanceEnded(key));
+      outbox.whenFlushed(() => outbox.batch(() => this.listener.onAvoidanceEnded(key)));
     });
     this.avoidances.set(scope, cancel);
   }

@@ -12,10 +12,14 @@ export class Timers implements Required<Clock> {
   private readonly pending = new Set<() => void>();
   private isClosed = false;
 
-  /** @param fail  receives what a timer callback throws */
+  /**
+   * @param fail  receives what a timer callback throws
+   * @param whenIdle  delays a callback until the store has finished writing
+   */
   constructor(
     private readonly clock: Required<Clock>,
     private readonly fail: (error: unknown) => void,
+    private readonly whenIdle: (event: () => void) => void,
   ) {}
 
   readonly now = (): Millis => this.clock.now();
@@ -28,9 +32,8 @@ export class Timers implements Required<Clock> {
     const step = (remainingMs: Millis): void => {
       cancelStep = this.clock.after(Math.min(remainingMs, maxDelayMs), () => {
         if (remainingMs > maxDelayMs) return step(remainingMs - maxDelayMs);
-        this.pending.delete(cancel);
         try {
-          callback();
+          this.whenIdle(() => this.pending.delete(cancel) && callback());
         } catch (error) {
           this.fail(error);
         }

@@ -79,6 +79,8 @@ export class Autoscaler {
   }
 
   private shrink(): void {
+    // A gang may need the idle nodes as well as those that are starting. Each arrival scans again.
+    if (this.starting.length > 0) return;
     const { idleMs } = this.plan;
     for (const id of this.nodes) {
       const since = this.cluster.emptySince(id);

@@ -5,7 +5,7 @@ import { Pool } from "../../../src/host/pool/pool.js";
 import { checkInvariants } from "../../../src/index.js";
 import { Random } from "../../../src/sim/random.js";
 import { ManualClock, MemoryStore } from "../../../src/testing/index.js";
-import { hang, killable, queuesOf } from "./machines.js";
+import { delayed, hang, killable, queuesOf } from "./machines.js";
 
 const seeds = Number(process.env["SEEDS"] ?? 5);
 const cores = 4;
@@ -30,7 +30,10 @@ class Trial {
   private now = 0;
   private lives = 0;
 
-  constructor(seed: number) {
+  constructor(
+    seed: number,
+    private readonly isAsync: boolean,
+  ) {
     this.random = new Random(seed);
     this.jobs = Array.from({ length: 12 }, (_, i) => ({
       id: `j${i}`,
@@ -83,21 +86,22 @@ class Trial {
     const guaranteed = { name: "a", resources: { guaranteed: { vcore: 8 } } };
     const nodesortpolicy = { type: this.oneIn(2) ? "fair" : "binpacking" };
     const [partition] = queuesOf(guaranteed, { name: "b" }).partitions;
+    const disk = killable(this.disk, writes);
     const settings = await decodePoolOptions({
       clock,
       queues: { partitions: [{ ...partition, nodesortpolicy }] },
       machines: this.names.map((name) => ({ name, capacity: { vcore: cores } })),
-      store: killable(this.disk, writes),
+      store: this.isAsync ? delayed(disk) : disk,
       snapshotEvery: this.upTo(60),
       start: (member) => this.start(member),
       attach: async (member) => (this.processes.has(member.key) ? this.watch(member) : notRunning),
       fail: (error) => String(error) === "Error: killed" || this.violations.push(String(error)),
-      warn: (message) => this.violations.push(message),
+      warn: (message) => /is not in `machines`/.test(message) || this.violations.push(message),
     });
     // The last life bans no machine, because a retry may be waiting for just that one.
     const banned = writes < Infinity && this.names[this.upTo(4) - 1];
     const predicate = (_: unknown, { id }: { id: string }) => id !== banned || "banned";
-    return new Pool({ ...settings, callbacks: { ...settings.callbacks, predicate } });
+    return Pool.open({ ...settings, callbacks: { ...settings.callbacks, predicate } });
   }
 
   private get running(): Process[] {
@@ -145,12 +149,13 @@ class Trial {
   }
 }
 
-test("random kills with other machines, node order and predicate lose no job", async (context) => {
+const title = "random kills with other machines, node order and predicate lose no job (async: %s)";
+test.for([false, true])(title, async (isAsync, context) => {
   vi.useFakeTimers({ toFake: ["setTimeout"] });
   context.onTestFinished(() => void vi.useRealTimers());
   let kills = 0;
   for (let seed = 1; seed <= seeds; seed++) {
-    const trial = new Trial(seed);
+    const trial = new Trial(seed, isAsync);
     let pool: Pool | undefined;
     for (let life = 0; life < 10; life++) {
       pool = await trial.live(life < 9 ? trial.upTo(30) : Infinity);

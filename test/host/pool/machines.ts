@@ -112,6 +112,22 @@ export function killable(store: Store, writes = Infinity): Store & { kill(): voi
   };
 }
 
+/** An asynchronous store. Each write takes place after `wait`: by default, some microtasks. */
+export function delayed(store: Store, wait = someMicrotasks): Store {
+  return {
+    load: () => store.load(),
+    append: (call, notes) => wait().then(() => store.append(call, notes)),
+    markTold: () => wait().then(() => store.markTold()),
+    saveSnapshot: (pieces) => wait().then(() => store.saveSnapshot(pieces)),
+    close: () => wait().then(() => store.close()),
+  };
+}
+
+async function someMicrotasks(): Promise<unknown> {
+  for (let i = 0; i < 5; i++) await null;
+  return undefined;
+}
+
 /** A pool on these machines. */
 export async function open(more: Partial<PoolOptions<unknown>> = {}) {
   const machines = new Machines();

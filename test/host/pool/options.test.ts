@@ -23,7 +23,7 @@ test("each misspelled option gives one warning", async () => {
 test.each<[object, string | RegExp]>([
   [{ queues: "missing.yaml" }, "missing.yaml"],
   [{ queues: { partitions: [{}] } }, "CFG_NO_QUEUES"],
-  [{ machines: undefined }, "machines must be an array, got undefined"],
+  [{ machines: null }, "machines must be an array, got null"],
   [{ machines: [...two, ...two] }, 'must be unique, got "m1"'],
   [{ machines: [{ name: "m3", capacity: { vcore: "two" } }] }, /"m3": capacity.vcore .* "two"/],
   [{ machines: [{ name: "m3", capacity: each, labels: { rack: 1 } }] }, '"m3": labels must be'],

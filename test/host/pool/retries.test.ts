@@ -73,9 +73,10 @@ describe.each(kinds)("retries of %j", (kind) => {
     await pass(first.clock, 2 * minute, 2);
     const clock = crashes ? new ManualClock(first.clock.now()) : first.clock;
     const { pool } = crashes ? await open({ ...options, clock }) : first;
-    expect(pool.capacity().free["vcore"]).toBeGreaterThan(0);
+    const allocations = () => pool.scheduler.state.partitions[0]?.allocationCount;
+    expect(allocations()).toBeLessThanOrEqual(kind.members);
     await pass(clock, minute);
-    expect(pool.capacity().free["vcore"]).toBe(0);
+    expect(allocations()).toBe(kind.members + 1);
   });
 
   test("need only the given clock, under fake timers", async () => {

@@ -173,6 +173,17 @@ describe("an autoscaler", () => {
     expect(sizes).toEqual([2, 4, 2]);
   });
 
+  test("keeps an idle node while the other node of a gang starts", () => {
+    const size = { gpu: 2 };
+    const jobs = [
+      aJob("first", { size, runsForMs: minutes(10) }),
+      aJob("pair", { size, members: 2, submitAt: minutes(23) }),
+    ];
+    const slow = { ...autoscaler, startUpMs: minutes(12), idleMs: minutes(10) };
+    const run = simulate(aWorkload(jobs, { autoscaler: slow, nodes: [] }), promptly);
+    expect(run.jobs[1]?.startedAt).toBe(minutes(35) + 10_000);
+  });
+
   test("pauses while its nodes do not help", () => {
     // Its nodes never idle at the same time, so whenever one goes, another one comes.
     const jobs = [

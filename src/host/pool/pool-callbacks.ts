@@ -1,0 +1,50 @@
+import type { HostCallbacks, Site } from "../../core/contract/host.js";
+import type { DeviceAssignment } from "../../core/model/application/allocation.js";
+import { amountOf, type Resources } from "../../core/model/resources/resources.js";
+import { avoidanceConditions, avoidTag } from "./avoid-machines.js";
+import type { JobSpec } from "./job-spec.js";
+import { findMismatch, selectorTag } from "./selector.js";
+
+/** A machine with more of a resource counts shares or bytes of it, not devices. */
+const maxDevices = 256;
+
+/**
+ * Makes the scheduler honor selectors and `avoidTag`, and assign devices. The assignment is part of
+ * the allocation, so it is persisted with it and freed with it.
+ *
+ * @param deviceTypes  the resources whose units are numbered
+ */
+export function poolCallbacks(
+  deviceTypes: readonly string[],
+): Required<Pick<HostCallbacks, "conditionsOf">> {
+  return {
+    conditionsOf: ({ tags, resources }) => {
+      const { [avoidTag]: avoid = "", [selectorTag]: selection = "" } = tags;
+      const types = deviceTypes.filter((type) => amountOf(resources, type) > 0);
+      if (avoid === "" && selection === "" && types.length === 0) return null;
+      const avoidance = avoid === "" ? undefined : avoidanceConditions(avoid);
+      const selector: JobSpec["selector"] = selection === "" ? undefined : JSON.parse(selection);
+      return {
+        key: selection + avoid || "any machine",
+        ignoresMembers: true,
+        refuse: (site) => findMismatch(selector, site.attributes) ?? avoidance?.refuse(site),
+        score: avoidance?.score,
+        assign: types.length === 0 ? undefined : (site) => chooseDevices(types, resources, site),
+      };
+    },
+  };
+}
+
+/** The free devices with the lowest indexes. */
+function chooseDevices(types: readonly string[], needed: Resources, site: Site): DeviceAssignment {
+  const numbered = types.filter((type) => amountOf(site.total, type) <= maxDevices);
+  return Object.fromEntries(
+    numbered.map((type) => {
+      const taken = new Set(site.members.flatMap(({ devices }) => devices?.[type] ?? []));
+      const chosen: number[] = [];
+      for (let index = 0; chosen.length < amountOf(needed, type); index++)
+        if (!taken.has(index)) chosen.push(index);
+      return [type, chosen];
+    }),
+  );
+}

@@ -1,0 +1,60 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { createScheduler, jobRequests, machineRequest } from "../../src/host/index.js";
+import { sqliteStore } from "../../src/sqlite/index.js";
+import { ManualClock, MemoryStore } from "../../src/testing/index.js";
+import { bundle } from "../browser/bundle.js";
+import { ganger } from "../support/cli.js";
+import { Folder } from "../support/folder.js";
+import { each, open, quiet, two } from "./pool/machines.js";
+
+const folder = new Folder();
+
+test("a host that never stops does not decide its journal again at every start", () => {
+  let asked = 0;
+  const callbacks = { predicate: () => ++asked > 0 };
+  const options = { store: new MemoryStore(), clock: { now: () => 0 }, callbacks };
+  const scheduler = createScheduler(options);
+  scheduler.submit(two.map(machineRequest));
+  for (let i = 0; i < 150; i++) {
+    const removal = { kind: "removeApplication", applicationID: `j${i - 1}` } as const;
+    scheduler.submit([...jobRequests({ id: `j${i}`, each }), removal]);
+  }
+  createScheduler(options).tick();
+  asked = 0;
+  createScheduler(options).tick();
+  expect(asked).toBe(0);
+});
+
+test("a new priority for a known ask is named, unless the ask was released first", () => {
+  const warnings: string[] = [];
+  const scheduler = createScheduler({ clock: new ManualClock(), warn: (it) => warnings.push(it) });
+  const ask = (priority: number) => jobRequests({ id: "a", each, priority })[1];
+  scheduler.submit([...jobRequests({ id: "a", each }), ask(0)]);
+  const release = { kind: "releaseAsk", applicationID: "a", terminationType: "STOPPED_BY_RM" };
+  scheduler.submit([{ ...release, allocationKey: "0" }, ask(5)]);
+  expect(warnings).toEqual([]);
+  scheduler.submit([ask(9)]);
+  expect(warnings).toEqual([expect.stringMatching(/priority of a known ask is ignored.*"a"/)]);
+});
+
+test("explain does not say that a gang in backoff runs", async () => {
+  const path = join(folder.path, "pool.db");
+  const { pool, machines } = await open({ store: sqliteStore(path) });
+  await pool.submit({ id: "gang", members: 2, each, retries: 5, retryDelay: "50s" });
+  await quiet();
+  for (const _ of [0, 1]) await machines.end("gang.0", "exit 1");
+  await pool.close();
+  expect(ganger("explain", "--state", path, "gang").stdout).toMatch(/waits.*holds capacity.*retry/);
+});
+
+test("ganger/host bundles without Node's modules", async () => {
+  const code = await bundle('export * from "./src/host/index.ts";');
+  expect(code).not.toMatch(/import\(.node:/);
+});
+
+test("the package installs beside better-sqlite3 12 and 13", () => {
+  const { peerDependencies } = JSON.parse(readFileSync("package.json", "utf8"));
+  expect(peerDependencies["better-sqlite3"].split(" || ")).toEqual(["^12.0.0", "^13.0.0"]);
+});
