@@ -120,7 +120,10 @@ describe("quarantine", () => {
     const start = async (member: Member<unknown>) => {
       if (fails(member)) throw new Error("no such device");
       ranOn.add(member.machine);
-      await new Promise<void>((resolve) => clock.after(10 * minute, resolve));
+      await new Promise<void>((resolve, reject) => {
+        clock.after(10 * minute, resolve);
+        member.signal.addEventListener("abort", reject);
+      });
     };
     const { pool, warnings } = await open({ clock, machines: machinesOf(4), start, ...options });
     const submit = async (count: number, job = {}) => {
