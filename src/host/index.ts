@@ -34,7 +34,7 @@ export type { Capacity, Machine, Room } from "./pool/machines.js";
 export type { AbortReason, Member } from "./pool/member.js";
 export { NonRetryableError } from "./pool/member-errors.js";
 export type { MemberStatus } from "./pool/member-records.js";
-export { openPool, type PoolOptions } from "./pool/open-pool.js";
+export { type OpenPoolOptions, openPool, type PoolOptions } from "./pool/open-pool.js";
 export type { Pool } from "./pool/pool.js";
 export type { TaskGroupOptions } from "./pool/task-groups.js";
 export { type JobRequestOptions, jobRequests, machineRequest } from "./requests.js";

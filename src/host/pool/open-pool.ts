@@ -13,7 +13,7 @@ import type { PoolSettings } from "./pool-settings.js";
 import { decodePoolQueues, defaultQueues, isPath, withLevels } from "./queues.js";
 
 /** The options of `openPool`. */
-export interface PoolOptions<Data, Result = unknown> extends Workplace<Data, Result> {
+export interface OpenPoolOptions<Data, Result = unknown> extends Workplace<Data, Result> {
   /** All current machines; any other in the store is removed. Default: those in the store. */
   readonly machines?: readonly Machine[];
   /** The resources that `member.devices` numbers. Default: `gpu` and `nvidia.com/gpu`. */
@@ -46,7 +46,12 @@ export interface PoolOptions<Data, Result = unknown> extends Workplace<Data, Res
   readonly warn?: (message: string) => void;
 }
 
-const poolOptionNames: OptionNames<PoolOptions<unknown>> = {
+/** The options of a pool with a list of machines. */
+export interface PoolOptions<Data, Result = unknown> extends OpenPoolOptions<Data, Result> {
+  readonly machines: readonly Machine[];
+}
+
+const poolOptionNames: OptionNames<OpenPoolOptions<unknown>> = {
   machines: true,
   start: true,
   attach: true,
@@ -93,7 +98,7 @@ const profiles = {
  * ```
  */
 export async function openPool<Data = unknown, Result = unknown>(
-  options: PoolOptions<Data, Result>,
+  options: OpenPoolOptions<Data, Result>,
 ): Promise<Pool<Data, Result>> {
   checkStoreOption("openPool", options.store);
   const settings = await decodePoolOptions(options).catch(async (error: unknown) => {
@@ -105,7 +110,7 @@ export async function openPool<Data = unknown, Result = unknown>(
 
 /** Validates the options and fills in the defaults, without touching the store. */
 export async function decodePoolOptions<Data>(
-  options: PoolOptions<Data>,
+  options: OpenPoolOptions<Data>,
 ): Promise<PoolSettings<Data>> {
   const { queues = defaultQueues, keepEnded = 10_000, profile = "batch" } = options;
   const { clock = systemClock, fail = throwUncaught, warn = warnOnConsole, start } = options;
