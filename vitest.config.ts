@@ -8,7 +8,11 @@ export default defineConfig({
   },
   test: {
     include: ["test/**/*.test.ts"],
-    exclude: ["test/browser/**", "test/kubernetes/{live,operations}/**", "test/package/**"],
+    exclude: [
+      "test/browser/**",
+      "test/kubernetes/{live,operations}/**",
+      "test/{machines,package}/**",
+    ],
     // No test leaves anything behind, and to load the modules anew for each file takes half the
     // time.
     isolate: false,

@@ -61,3 +61,18 @@ export function checkStoreOption(caller: string, store: Store | undefined): void
 export function isPromiseLike(result: unknown): result is PromiseLike<unknown> {
   return typeof (result as Partial<PromiseLike<unknown>> | undefined)?.then === "function";
 }
+
+/** The minimum length of each chunk but the last, in characters. */
+const chunkLength = 1 << 18;
+
+/** Joins the lines of a snapshot into chunks, because one row per line is slow. */
+export function* joinPieces(pieces: Iterable<string>): Generator<string, void, undefined> {
+  let waiting = "";
+  for (const piece of pieces) {
+    waiting += piece;
+    if (waiting.length < chunkLength) continue;
+    yield waiting;
+    waiting = "";
+  }
+  yield waiting;
+}

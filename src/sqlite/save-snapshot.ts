@@ -1,9 +1,7 @@
 import type { Database } from "better-sqlite3";
+import { joinPieces } from "../host/store.js";
 import { clearChanges } from "./changes.js";
 import { listSnapshots } from "./rows.js";
-
-/** The minimum length of each chunk but the last, in characters. */
-const pieceLength = 1 << 18;
 
 /** The most snapshots within the retained history, apart from changes of settings. */
 const maxSnapshots = 10;
@@ -31,7 +29,7 @@ export function saveSnapshot(
 
   const insert = db.prepare<[number, number, string]>("INSERT INTO snapshots VALUES (?, ?, ?)");
   let number = 0;
-  for (const piece of joined(pieces)) insert.run(call, number++, piece);
+  for (const piece of joinPieces(pieces)) insert.run(call, number++, piece);
 
   const first = listSnapshots(db)
     .filter((each) => each <= call - history)
@@ -49,16 +47,4 @@ function profileAt(db: Database, call: number): unknown {
       FROM snapshots WHERE call = ? AND piece = 0
     )`;
   return db.prepare(sql).pluck().get(call);
-}
-
-/** Joins lines into chunks, because one row per line is slow. */
-function* joined(pieces: Iterable<string>): Generator<string, void, undefined> {
-  let waiting = "";
-  for (const piece of pieces) {
-    waiting += piece;
-    if (waiting.length < pieceLength) continue;
-    yield waiting;
-    waiting = "";
-  }
-  yield waiting;
 }

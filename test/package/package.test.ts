@@ -1,13 +1,14 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { checkPackage, createPackageFromTarballData } from "@arethetypeswrong/core";
 import { filterProblems } from "@arethetypeswrong/core/problems";
 import { publint } from "publint";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { tutorialFiles } from "../support/tutorial.js";
 import { type Installed, install } from "./install.js";
+import { addRuntimes, startWorkerd, traceOn } from "./runtimes.js";
 
 /** Made of an optional package, and good for nothing without it. */
 const arbitraries = "ganger/testing/arbitraries";
@@ -99,6 +100,40 @@ test("the shim of docs/guides/embedding.md compiles, runs its gangs and exits by
   expect(stdout.split("\n")).toEqual(
     expect.arrayContaining(["sweep requeued", "train succeeded", "sweep succeeded"]),
   );
+});
+
+describe("other runtimes", () => {
+  let expected: string;
+  beforeAll(async () => {
+    await addRuntimes(installed.folder);
+    expected = traceOn(process.execPath, installed.folder);
+    expect(expected).toContain("PREEMPTED_BY_SCHEDULER");
+  });
+
+  // .ci/run installs the newer Node.
+  const programs = ["node_modules/.bin/bun", process.env["NEWER_NODE"] || []].flat();
+  test.each(programs)("%s gives the same trace", (program) => {
+    const path = resolve(installed.folder, program);
+    expect(traceOn(path, installed.folder) === expected).toBe(true);
+  });
+
+  test("workerd gives the same trace, and the example's store passes checkStore", async () => {
+    const { request } = await startWorkerd(installed.folder);
+    expect((await (await request("/trace")).text()).trimEnd() === expected).toBe(true);
+    expect(await (await request("/check")).json()).toEqual([]);
+  });
+
+  test("the Durable Object example schedules, and survives a kill", async () => {
+    const first = await startWorkerd(installed.folder);
+    await first.request("/machines", "POST", { name: "m1", capacity: { gpu: 8 } });
+    for (const id of ["a", "b"])
+      await first.request("/jobs", "POST", { id, members: 2, each: { gpu: 4 } });
+    expect((await first.request("/jobs", "POST", { id: "c" })).status).toBe(400);
+    await first.kill();
+    const { request } = await startWorkerd(installed.folder);
+    expect(await (await request("/")).json()).toEqual({ "a/0": "m1", "a/1": "m1" });
+    expect(await (await request("/jobs/a", "DELETE")).json()).toEqual({ "b/0": "m1", "b/1": "m1" });
+  });
 });
 
 function modulesForAll(): readonly string[] {

@@ -137,8 +137,7 @@ describe("quarantine", () => {
 
   test.each([
     [["m3"], { retries: 3 }, 0],
-    // A gang holds its machines through its retries, so it takes longer to see a third job fail.
-    [["m1"], { retries: 3, members: 2 }, 2],
+    [["m1"], { retries: 3, members: 2 }, 0],
     [["m1", "m3"], { retries: 3 }, 0],
     [["m3"], {}, 3],
   ])("with %j broken, a backlog of %j loses %i jobs", async (broken, job, lost) => {

@@ -1,0 +1,133 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Millis } from "../core/base/time.js";
+import { deferred } from "../host/deferred.js";
+import type { Machine } from "../host/pool/machines.js";
+import { AgentMembers } from "./agent-members.js";
+import type { ConnectionSettings } from "./connection-options.js";
+import { atMost, Database } from "./database.js";
+import { Endpoint } from "./endpoint.js";
+import { Lease, monotonicNow } from "./lease.js";
+import {
+  type AgentMember,
+  type AgentRequest,
+  type Heartbeat,
+  newAgentAddress,
+  type Registration,
+} from "./messages.js";
+
+/** The validated options of an agent. */
+export interface AgentSettings extends ConnectionSettings {
+  readonly machine: Machine;
+  readonly run: (member: AgentMember<unknown>) => unknown;
+  readonly timeoutMs: Millis;
+}
+
+/** BullMQ's code for a job that does not exist. */
+const jobNotExist = -1;
+
+/**
+ * One registration of a machine, with its own address and lease. Once it has ended it runs nothing
+ * more, so requests that were meant for it cannot reach the machine's next session.
+ */
+export class AgentSession {
+  readonly address: string;
+  private readonly lease: Lease;
+  private readonly members: AgentMembers;
+  private readonly endpoint: Endpoint<AgentRequest>;
+  private readonly ending = new AbortController();
+  private readonly done = deferred<void>();
+  private expiry: NodeJS.Timeout | undefined;
+
+  private constructor(
+    private readonly database: Database,
+    private readonly settings: AgentSettings,
+  ) {
+    this.address = newAgentAddress(settings.timeoutMs);
+    this.lease = new Lease(settings.timeoutMs);
+    this.members = new AgentMembers(settings.run, database, this.lease);
+    this.endpoint = new Endpoint(database, this.address, (request) => this.handle(request));
+  }
+
+  /** @param previous  the address of the last session, which may not have reported its end */
+  static async open(settings: AgentSettings, previous?: string): Promise<AgentSession> {
+    const database = await Database.connect(settings);
+    const session = new AgentSession(database, settings);
+    try {
+      await session.endpoint.open();
+      if (previous !== undefined) await atMost(2000, session.beat("expired", previous));
+      const json = JSON.stringify({ machine: settings.machine } satisfies Registration);
+      await database.machines.add("machine", { json }, { jobId: session.address });
+    } catch (error) {
+      await session.end("closed", "the agent could not register");
+      throw error;
+    }
+    session.watchLease();
+    void session.sendHeartbeats();
+    return session;
+  }
+
+  /** Resolves when it has ended, and all its members have stopped. */
+  get ended(): Promise<void> {
+    return this.done.promise;
+  }
+
+  /** Stops the members without reporting them, since losing a machine uses no retry. */
+  async end(last: Heartbeat, why: string): Promise<void> {
+    if (this.ending.signal.aborted) return this.ended;
+    this.ending.abort();
+    clearTimeout(this.expiry);
+    await Promise.all([atMost(2000, this.endpoint.close()), this.members.stopAll(why)]);
+    await atMost(2000, this.beat(last));
+    await this.database.close(this.address);
+    this.done.resolve();
+  }
+
+  private async handle(request: AgentRequest): Promise<unknown> {
+    // After a pause of the process, a request can precede the timer of the lease.
+    if (!this.checkLease()) return undefined;
+    if (request.kind === "start") this.members.start(request.member, request.at);
+    if (request.kind === "stop") this.members.stop(request.key, request.cause);
+    if (request.kind !== "wait") return undefined;
+    const outcome = await this.members.wait(request.key);
+    this.checkLease();
+    return outcome;
+  }
+
+  private checkLease(): boolean {
+    if (this.lease.remainingMs <= 0) this.expire("its agent could not send a heartbeat in time");
+    return !this.ending.signal.aborted;
+  }
+
+  private watchLease(): void {
+    if (this.checkLease())
+      this.expiry = setTimeout(() => this.watchLease(), this.lease.remainingMs);
+  }
+
+  private expire(why: string): void {
+    if (this.ending.signal.aborted) return;
+    void this.end("expired", why);
+    const name = JSON.stringify(this.settings.machine.name);
+    this.settings.warn(`machine ${name} stops its members and will join again: ${why}`);
+  }
+
+  private async sendHeartbeats(): Promise<void> {
+    const { signal } = this.ending;
+    const intervalMs = this.settings.timeoutMs / 20;
+    for (let count = 1; !signal.aborted; count++) {
+      const sentAt = monotonicNow();
+      // It is not awaited, so that one statement that hangs does not cost the lease.
+      this.beat(count).then(
+        () => this.lease.renew(sentAt),
+        (error) => {
+          if (error?.code === jobNotExist) this.expire("it was removed from the pool");
+          else this.database.report(error);
+        },
+      );
+      await sleep(intervalMs, undefined, { signal }).catch(() => undefined);
+    }
+  }
+
+  private beat(heartbeat: Heartbeat, address = this.address): Promise<void> {
+    return this.database.machines.updateJobProgress(address, heartbeat);
+  }
+}

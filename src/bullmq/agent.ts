@@ -1,0 +1,69 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Millis } from "../core/base/time.js";
+import { decodeMachine, type Machine } from "../host/pool/machines.js";
+import { checkOption, decodeDuration } from "../host/pool/option-checks.js";
+import { Warnings } from "../protocol/warnings.js";
+import { AgentSession, type AgentSettings } from "./agent-session.js";
+import { type ConnectionOptions, decodeConnection } from "./connection-options.js";
+import type { AgentMember } from "./messages.js";
+import { runProcess } from "./run-process.js";
+
+/** The options of `runAgent`. */
+export interface AgentOptions<Data> extends ConnectionOptions {
+  /** This machine. Members receive its name in `peers`, so a host name suits it. */
+  readonly machine: Machine;
+  /**
+   * Runs a member, like a pool's `start`: resolve to its result, or reject, once it has stopped.
+   * Default: `runProcess`, which takes the job's `data` as a command.
+   */
+  readonly run?: (member: AgentMember<Data>) => PromiseLike<unknown>;
+  /**
+   * The scheduler removes the machine after this long without a heartbeat. The agent aborts its
+   * members after half of it, which is the longest outage that they survive. Default `"1m"`.
+   */
+  readonly heartbeatTimeout?: string | Millis;
+}
+
+/** A running agent. */
+export interface Agent {
+  /** Aborts the members, waits for them and leaves the pool. They restart without using a retry. */
+  close(): Promise<void>;
+}
+
+/**
+ * Offers this machine to the pool and runs the members that are placed on it. Resolves once it is
+ * registered, with or without a scheduler, and rejects if the database cannot be reached. After a
+ * later outage it joins again by itself.
+ */
+export async function runAgent<Data = unknown>(options: AgentOptions<Data>): Promise<Agent> {
+  const more = { machine: true, run: true, heartbeatTimeout: true } as const;
+  const connection = decodeConnection("runAgent", options, more);
+  const { run = runProcess, heartbeatTimeout = "1m" } = options;
+  const { name, labels = {} } = decodeMachine(options.machine, new Warnings(connection.warn));
+  checkOption(typeof run === "function", "run", "a function", run);
+  const timeoutMs = decodeDuration("heartbeatTimeout", heartbeatTimeout);
+  const isInRange = timeoutMs >= 2000 && timeoutMs <= 86_400_000;
+  checkOption(isInRange, "heartbeatTimeout", 'from "2s" to "24h"', heartbeatTimeout);
+  const machine = { name, labels, capacity: { ...options.machine.capacity } };
+  const settings = { ...connection, machine, timeoutMs, run: run as AgentSettings["run"] };
+
+  let session = await AgentSession.open(settings);
+  let isClosed = false;
+  const rejoining = (async () => {
+    for (await session.ended; !isClosed; await session.ended) {
+      try {
+        session = await AgentSession.open(settings, session.address);
+        if (isClosed) await session.end("closed", "its agent was closed");
+      } catch (error) {
+        settings.report(error);
+        await sleep(1000);
+      }
+    }
+  })();
+  return {
+    close: async () => {
+      isClosed = true;
+      await Promise.all([session.end("closed", "its agent was closed"), rejoining]);
+    },
+  };
+}

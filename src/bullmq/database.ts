@@ -1,0 +1,149 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type * as BullMQ from "bullmq";
+import type { Millis } from "../core/base/time.js";
+import { renderError } from "../host/pool/member-errors.js";
+import type { ConnectionSettings } from "./connection-options.js";
+
+/** BullMQ's classes, bound to one of its backends. */
+type Classes = BullMQ.BackendClasses<BullMQ.IQueueBackend, unknown>;
+
+/** A queue whose jobs hold JSON text, because `jsonb` reorders keys and refuses NUL. */
+export type TextQueue = BullMQ.Queue<{ json: string }>;
+
+interface Backend {
+  readonly classes: Classes;
+  /** For the long-lived queues. On PostgreSQL they share three connections. */
+  readonly shared: unknown;
+  /** For a queue that is closed again soon. */
+  readonly own: unknown;
+  readonly end?: () => Promise<void>;
+}
+
+const timeoutMs = 15_000;
+
+/** The BullMQ queues of one process. */
+export class Database {
+  /** Each job is the registration of an agent, and its progress the heartbeat. Never processed. */
+  readonly machines: TextQueue;
+  /** Each job holds the log of one attempt. Never processed. */
+  readonly logs: TextQueue;
+  private readonly producer: InstanceType<Classes["FlowProducer"]>;
+  private worker: Pick<BullMQ.Worker, "close"> | undefined;
+  private isClosed = false;
+
+  private constructor(
+    private readonly backend: Backend,
+    readonly settings: ConnectionSettings,
+  ) {
+    this.machines = this.queue("machines", backend.shared);
+    this.logs = this.queue("logs", backend.shared);
+    this.producer = new backend.classes.FlowProducer({ connection: backend.shared });
+    this.producer.on("error", this.report);
+  }
+
+  /** Rejects if the database cannot be reached. Later outages are only reported. */
+  static async connect(settings: ConnectionSettings): Promise<Database> {
+    const open = settings.connection.startsWith("redis") ? openRedis : openPostgres;
+    let fail: ((error: unknown) => void) | undefined;
+    const report = (error: unknown): void => (fail ?? settings.report)(error);
+    let database: Database | undefined;
+    try {
+      database = new Database(await open(settings), { ...settings, report });
+      const parts = [database.machines, database.logs, database.producer];
+      await new Promise((resolve, reject) => {
+        fail = reject;
+        Promise.all(parts.map((part) => part.waitUntilReady())).then(resolve, reject);
+      });
+      fail = undefined;
+      return database;
+    } catch (cause) {
+      await database?.close();
+      throw new Error(`cannot connect to BullMQ's database: ${renderError(cause)}`, { cause });
+    }
+  }
+
+  /** Reports an error, unless it comes from closing. */
+  readonly report = (error: unknown): void => {
+    if (!this.isClosed) this.settings.report(error);
+  };
+
+  /** Adds a job to the queue of another process. */
+  async send(address: string, json: string): Promise<void> {
+    const opts = { jobId: crypto.randomUUID(), removeOnComplete: true, removeOnFail: true };
+    const queueName = this.nameOf(address);
+    await this.producer.add({ name: "messages", queueName, data: { json }, opts });
+  }
+
+  /** Takes the jobs that are sent to an address. */
+  async listen(address: string, receive: (json: string) => void): Promise<void> {
+    const options = { connection: this.backend.shared, runRetryDelay: 500, drainDelay: 2 };
+    const worker = new this.backend.classes.Worker<{ json: string }>(
+      this.nameOf(address),
+      async ({ data }) => receive(data.json),
+      options,
+    );
+    this.worker = worker.on("error", this.report);
+    await worker.waitUntilReady();
+  }
+
+  /** Deletes the queue of an address that will never be used again. */
+  async deleteQueue(address: string): Promise<void> {
+    const queue = this.queue(address, this.backend.own);
+    await atMost(5000, queue.obliterate({ force: true }).catch(this.report));
+    await atMost(1000, queue.close());
+  }
+
+  /** Returns soon even if the database is unreachable. */
+  async close(temporaryAddress?: string): Promise<void> {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    await atMost(2000, this.worker?.close(true));
+    if (temporaryAddress !== undefined) await this.deleteQueue(temporaryAddress);
+    const parts = [this.machines, this.logs, this.producer];
+    await atMost(2000, Promise.all(parts.map((part) => part.close())));
+    await atMost(1000, this.backend.end?.() ?? Promise.all(parts.map((it) => it.disconnect())));
+  }
+
+  private queue(address: string, connection: unknown): TextQueue {
+    const queue = new this.backend.classes.Queue(this.nameOf(address), { connection });
+    return queue.on("error", this.report) as unknown as TextQueue;
+  }
+
+  private nameOf(address: string): string {
+    return `${this.settings.prefix}.${address}`;
+  }
+}
+
+/** Waits for a step that may fail, or hang during an outage. */
+export async function atMost(ms: Millis, step: Promise<unknown> | undefined): Promise<void> {
+  const done = new AbortController();
+  await Promise.race([step, sleep(ms, undefined, done)]).catch(() => undefined);
+  done.abort();
+}
+
+async function openRedis({ connection: url }: ConnectionSettings): Promise<Backend> {
+  const { withBackend, createRedisBackend } = await load("bullmq", () => import("bullmq"));
+  const connection = { url, retryStrategy: () => 500 };
+  const classes = withBackend(createRedisBackend) as unknown as Classes;
+  return { classes, shared: connection, own: connection };
+}
+
+async function openPostgres({ connection, report }: ConnectionSettings): Promise<Backend> {
+  const bullmq = await load("bullmq", () => import("bullmq"));
+  const { Pool } = (await load("pg", () => import("pg"))).default;
+  const timeouts = { connectionTimeoutMillis: timeoutMs, query_timeout: timeoutMs };
+  const own = { connectionString: connection, keepAlive: true, ...timeouts };
+  const pool = new Pool({ ...own, max: 3, options: `-c search_path=${bullmq.DEFAULT_SCHEMA}` });
+  // A client that is checked out has no other listener, and its error would end the process.
+  pool.on("error", () => undefined).on("connect", (client) => client.on("error", report));
+  const client = await pool.connect();
+  await bullmq.runMigrations(client).finally(() => client.release(true));
+  const classes = bullmq.withBackend(bullmq.createPostgresBackend) as unknown as Classes;
+  return { classes, shared: pool, own, end: () => pool.end() };
+}
+
+async function load<Module>(name: string, open: () => Promise<Module>): Promise<Module> {
+  return open().catch((cause: unknown) => {
+    throw new Error(`a package is missing (npm install ${name})`, { cause });
+  });
+}

@@ -1,0 +1,148 @@
+import type { Millis } from "../core/base/time.js";
+import { type Deferred, deferred } from "../host/deferred.js";
+import { renderError } from "../host/pool/member-errors.js";
+import type { Database } from "./database.js";
+
+/** A request, or the reply with the same id. */
+interface Message {
+  readonly id: string;
+  readonly request?: unknown;
+  readonly value?: unknown;
+  readonly error?: string;
+}
+
+/** When a call gives up, and with which message. */
+export interface Timeout {
+  readonly timeoutMs: Millis;
+  readonly message: string;
+}
+
+/** A request that has no reply yet. */
+interface OpenCall extends Deferred<unknown> {
+  readonly to: string;
+  readonly json: string;
+  readonly timeout: Timeout | undefined;
+  readonly sentAt: Millis;
+  delayMs: Millis;
+  repeatAt: Millis;
+}
+
+const firstDelayMs = 1000;
+const maxDelayMs = 8000;
+
+/**
+ * Sends requests to other processes, and answers theirs, through one BullMQ queue per process.
+ *
+ * A message can be lost: the database restarts, or a leader takes it and dies. So a request is
+ * repeated until it has a reply, and every handler is idempotent. Messages that arise while a job
+ * is being added share the next job, so a busy pool needs few statements per member.
+ */
+export class Endpoint<Incoming> {
+  private readonly calls = new Map<string, OpenCall>();
+  /** The ids of the requests that are being handled, whose repeats are dropped. */
+  private readonly handling = new Set<string>();
+  /** By address, the messages for its next job. Present while a job for it is being added. */
+  private readonly unsent = new Map<string, Set<string>>();
+  private readonly sending = new Set<Promise<void>>();
+  private readonly instance = crypto.randomUUID();
+  private count = 0;
+  private timer: NodeJS.Timeout | undefined;
+  private isClosed = false;
+
+  /** @param handle  its result is the reply, and what it throws rejects the call */
+  constructor(
+    private readonly database: Database,
+    private readonly address: string,
+    private readonly handle: (request: Incoming) => unknown,
+  ) {}
+
+  /** Starts to receive messages. */
+  async open(): Promise<void> {
+    await this.database.listen(this.address, (json) => this.receive(json));
+    if (!this.isClosed) this.timer = setInterval(() => this.repeat(), firstDelayMs / 2);
+  }
+
+  /** Resolves to the reply. Rejects with the handler's error, or after the timeout. */
+  async call<Reply>(to: string, request: object, timeout?: Timeout): Promise<Reply> {
+    if (this.isClosed) throw new Error("this connection was closed");
+    const id = `${this.instance}.${this.count++}`;
+    const json = JSON.stringify({ id, request } satisfies Message);
+    const sentAt = performance.now();
+    const times = { sentAt, delayMs: firstDelayMs, repeatAt: sentAt + firstDelayMs };
+    const call = { ...deferred(), to, json, timeout, ...times };
+    this.calls.set(id, call);
+    this.post(to, json);
+    try {
+      return (await call.promise) as Reply;
+    } finally {
+      this.calls.delete(id);
+      this.unsent.get(to)?.delete(json);
+    }
+  }
+
+  /** Rejects the calls to the addresses that are gone. */
+  cancel(isGone: (address: string) => boolean, reason: string): void {
+    for (const { to, reject } of this.calls.values()) if (isGone(to)) reject(new Error(reason));
+  }
+
+  /** Takes and answers nothing more. Resolves when the earlier messages are sent. */
+  async close(): Promise<void> {
+    this.isClosed = true;
+    clearInterval(this.timer);
+    this.cancel(() => true, "this connection was closed");
+    await Promise.all(this.sending);
+  }
+
+  private receive(json: string): void {
+    const { from, messages }: { from: string; messages: readonly Message[] } = JSON.parse(json);
+    for (const { id, request, value, error } of this.isClosed ? [] : messages) {
+      if (request !== undefined) void this.answer(from, id, request as Incoming);
+      else if (error === undefined) this.calls.get(id)?.resolve(value);
+      else this.calls.get(id)?.reject(new Error(error));
+    }
+  }
+
+  private async answer(from: string, id: string, request: Incoming): Promise<void> {
+    if (this.handling.has(id)) return;
+    this.handling.add(id);
+    let reply: string;
+    try {
+      reply = JSON.stringify({ id, value: await this.handle(request) } satisfies Message);
+    } catch (error) {
+      reply = JSON.stringify({ id, error: renderError(error) } satisfies Message);
+    }
+    this.handling.delete(id);
+    if (!this.isClosed) this.post(from, reply);
+  }
+
+  private repeat(): void {
+    const now = performance.now();
+    for (const call of this.calls.values()) {
+      const { timeout, sentAt } = call;
+      if (timeout && now - sentAt >= timeout.timeoutMs) call.reject(new Error(timeout.message));
+      if (now < call.repeatAt) continue;
+      call.delayMs = Math.min(2 * call.delayMs, maxDelayMs);
+      call.repeatAt = now + call.delayMs;
+      this.post(call.to, call.json);
+    }
+  }
+
+  private post(to: string, json: string): void {
+    const waiting = this.unsent.get(to);
+    if (waiting !== undefined) return void waiting.add(json);
+    const messages = new Set([json]);
+    this.unsent.set(to, messages);
+    const sent = this.send(to, messages).then(() => void this.sending.delete(sent));
+    this.sending.add(sent);
+  }
+
+  private async send(to: string, messages: Set<string>): Promise<void> {
+    await new Promise(setImmediate);
+    while (messages.size > 0) {
+      const json = `{"from":"${this.address}","messages":[${[...messages].join()}]}`;
+      messages.clear();
+      await this.database.send(to, json).catch(this.database.report);
+    }
+    this.unsent.delete(to);
+  }
+}

@@ -1,0 +1,132 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Client, QueryConfig } from "pg";
+import type { Millis } from "../core/base/time.js";
+import { renderError } from "../host/pool/member-errors.js";
+import { StoreFault } from "../host/store-fault.js";
+
+/** "gang" in ASCII; the first half of the advisory lock's key. */
+const lockClass = 0x67616e67;
+const pollMs = 250;
+
+/** Where a store is, and how long its leader may be silent. */
+export interface SessionSettings {
+  readonly url: string;
+  readonly schema: string;
+  readonly leaseMs: Millis;
+  readonly displayName: string;
+}
+
+/**
+ * One connection, which holds the store's advisory lock and carries all its writes. That fences a
+ * former leader: the server frees the lock only by ending the session, and the session is never
+ * reopened. The server also ends a session that is silent for the lease, as when its process hangs.
+ */
+export class LeaderSession {
+  private readonly lost = new AbortController();
+  private last: Promise<unknown> = Promise.resolve();
+  private renewal: NodeJS.Timeout | undefined;
+  private ended: Promise<void> | undefined;
+
+  private constructor(
+    private readonly client: Client,
+    private readonly settings: SessionSettings,
+  ) {
+    client.on("error", (error) => this.lose(error));
+  }
+
+  /** Resolves once it has the lock. Only a failure of the first connection rejects. */
+  static async acquire(settings: SessionSettings, signal?: AbortSignal): Promise<LeaderSession> {
+    const { Client } = await loadPg();
+    const { url: connectionString, leaseMs } = settings;
+    const timeouts = { connectionTimeoutMillis: leaseMs, query_timeout: leaseMs };
+    for (let hasConnected = false; ; await sleep(pollMs, undefined, { signal })) {
+      const session = new LeaderSession(new Client({ connectionString, ...timeouts }), settings);
+      try {
+        await session.connect();
+        hasConnected = true;
+        while (!(await session.tryLock())) await sleep(pollMs, undefined, { signal });
+        signal?.throwIfAborted();
+        session.renew();
+        return session;
+      } catch (error) {
+        await session.close();
+        signal?.throwIfAborted();
+        if (!hasConnected) throw error;
+      }
+    }
+  }
+
+  /** Aborted with a `StoreFault` once a statement has failed or the connection is gone. */
+  get signal(): AbortSignal {
+    return this.lost.signal;
+  }
+
+  /** Runs a statement after all earlier ones. A failure ends the session. */
+  query<Row extends object>(statement: string | QueryConfig): Promise<Row[]> {
+    const rows = this.last.then(async () => {
+      try {
+        this.signal.throwIfAborted();
+        return (await this.client.query<Row>(statement)).rows;
+      } catch (error) {
+        throw this.lose(error);
+      }
+    });
+    this.last = rows.catch(() => undefined);
+    return rows;
+  }
+
+  /** Ends the session, which frees the lock. */
+  close(): Promise<void> {
+    clearTimeout(this.renewal);
+    // Without a network, the server's answer never comes.
+    this.ended ??= Promise.race([this.client.end(), sleep(1000, undefined, { ref: false })]).then(
+      () => void this.client.connection.stream.destroy(),
+    );
+    return this.ended;
+  }
+
+  private async connect(): Promise<void> {
+    const { schema, leaseMs, displayName } = this.settings;
+    await this.client.connect().catch((cause: unknown) => {
+      throw new StoreFault(`cannot connect to ${displayName}: ${renderError(cause)}`, { cause });
+    });
+    await this.query(`
+      SET search_path = "${schema}";
+      SET idle_session_timeout = ${leaseMs};
+      SET idle_in_transaction_session_timeout = ${leaseMs};
+      SET tcp_user_timeout = ${leaseMs}`);
+  }
+
+  private async tryLock(): Promise<boolean> {
+    const text = "SELECT pg_try_advisory_lock($1, hashtext($2)) AS locked";
+    const values = [lockClass, this.settings.schema];
+    const [row] = await this.query<{ locked: boolean }>({ text, values });
+    return row?.locked === true;
+  }
+
+  private renew(): void {
+    if (this.ended !== undefined) return;
+    const ping = (): unknown =>
+      this.query("SELECT 1").then(
+        () => this.renew(),
+        () => undefined,
+      );
+    this.renewal = setTimeout(ping, this.settings.leaseMs / 5);
+  }
+
+  private lose(cause: unknown): unknown {
+    const message = `this process no longer leads ${this.settings.displayName}`;
+    const fault = new StoreFault(`${message}: ${renderError(cause)}`, { cause });
+    if (this.ended === undefined) this.lost.abort(fault);
+    void this.close();
+    return this.signal.reason ?? fault;
+  }
+}
+
+async function loadPg(): Promise<{ readonly Client: typeof Client }> {
+  try {
+    return (await import("pg")).default;
+  } catch (cause) {
+    throw new StoreFault("a store in PostgreSQL needs a package: npm install pg", { cause });
+  }
+}

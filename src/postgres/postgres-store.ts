@@ -1,0 +1,176 @@
+import { argumentError } from "../core/base/fail.js";
+import type { Millis } from "../core/base/time.js";
+import { decodeDuration } from "../host/pool/option-checks.js";
+import { type Call, joinPieces, type Kept, type Notes, type Store } from "../host/store.js";
+import { StoreFault } from "../host/store-fault.js";
+import { Warnings } from "../protocol/warnings.js";
+import { LeaderSession } from "./leader-session.js";
+
+/** The options of `postgresStore`. */
+export interface PostgresStoreOptions {
+  /** Holds the tables, and is created if it is missing. One per pool. Default `"ganger"`. */
+  readonly schema?: string;
+  /**
+   * How long the leader may hang or be cut off before a standby takes over. If it exits or is
+   * killed, that happens at once. Default `"15s"`.
+   */
+  readonly leaseDuration?: string | Millis;
+  /** Ends the wait for leadership. */
+  readonly signal?: AbortSignal;
+}
+
+/** An asynchronous store whose process is the leader. */
+export interface PostgresStore extends Store {
+  /** Aborted when the leadership is lost. All later writes fail. */
+  readonly signal: AbortSignal;
+  readonly append: (call: Call, notes: Notes) => Promise<void>;
+  readonly markTold: () => Promise<void>;
+  readonly saveSnapshot: (pieces: Iterable<string>) => Promise<void>;
+  readonly close: () => Promise<void>;
+}
+
+/** The version of the tables below. */
+const format = 1;
+
+// Calls, keys and values are JSON in text columns, because PostgreSQL stores neither NUL nor half
+// of a surrogate pair. `store` has one row: the last call in the snapshot, and the last delivered.
+const tables = `
+  CREATE TABLE store (format integer NOT NULL, snapshot bigint NOT NULL, told bigint NOT NULL);
+  INSERT INTO store VALUES (${format}, 0, 0);
+  CREATE TABLE calls (number bigint PRIMARY KEY, call text NOT NULL);
+  CREATE TABLE snapshot (piece integer PRIMARY KEY, text text NOT NULL);
+  CREATE TABLE notes (key text COLLATE "C" PRIMARY KEY, text text NOT NULL)`;
+
+const append = `
+  WITH call AS (INSERT INTO calls VALUES ($1, $2)),
+    deleted AS (DELETE FROM notes WHERE key = ANY ($3))
+  INSERT INTO notes SELECT * FROM unnest($4::text[], $5::text[])
+  ON CONFLICT (key) DO UPDATE SET text = excluded.text`;
+
+/** It need not wait for the disk: if it is lost, the call is only delivered again. */
+const markTold = `
+  UPDATE store SET told = $1 WHERE set_config('synchronous_commit', 'off', true) IS NOT NULL`;
+
+/**
+ * Opens or creates a store in PostgreSQL. It resolves once this process leads, so a standby waits
+ * here, also through a restart of the database. Rejects with a `StoreFault` if the first connection
+ * fails. A leader that loses its connection can write nothing more; its pool then calls `fail`.
+ *
+ * @param url  `postgres://user:password@host/database`; not a pooler in transaction mode
+ */
+export async function postgresStore(
+  url: string,
+  options: PostgresStoreOptions = {},
+): Promise<PostgresStore> {
+  const { schema = "ganger", leaseDuration = "15s", signal } = options;
+  const known = { schema: true, leaseDuration: true, signal: true } as const;
+  new Warnings().checkOptions("postgresStore", options, known);
+  // The value is not shown, as it may contain a password.
+  if (typeof url !== "string" || !/^postgres(ql)?:\/\//.test(url))
+    throw new TypeError('postgresStore: `url` must be a string that starts with "postgres://"');
+  if (typeof schema !== "string" || !/^\w{1,63}$/.test(schema))
+    throw argumentError("postgresStore", "schema", 'up to 63 letters, digits or "_"', schema);
+  const leaseMs = decodeDuration("leaseDuration", leaseDuration);
+  const displayName = `the PostgreSQL store "${schema}"`;
+  const session = await LeaderSession.acquire({ url, schema, leaseMs, displayName }, signal);
+  try {
+    await createTables(session, schema, displayName);
+    return storeOf(session, await read(session, displayName), displayName);
+  } catch (error) {
+    await session.close();
+    throw error;
+  }
+}
+
+interface Contents extends Kept {
+  /** The number of the last call. */
+  readonly last: number;
+}
+
+function storeOf(session: LeaderSession, contents: Contents, displayName: string): PostgresStore {
+  let { last } = contents;
+  let kept: Kept | undefined = contents;
+  return {
+    displayName,
+    signal: session.signal,
+    load: () => {
+      const loaded = kept;
+      kept = undefined;
+      if (loaded !== undefined) return loaded;
+      throw new StoreFault(`${displayName} was loaded before; call postgresStore again`);
+    },
+    append: async (call, notes) => {
+      const [deleted, keys, texts]: [string[], string[], string[]] = [[], [], []];
+      for (const [key, text] of notes) {
+        (text === null ? deleted : keys).push(JSON.stringify(key));
+        if (text !== null) texts.push(JSON.stringify(text));
+      }
+      const values = [last + 1, JSON.stringify(call), deleted, keys, texts];
+      await session.query({ name: "append", text: append, values });
+      last += 1;
+    },
+    markTold: async () => {
+      await session.query({ name: "told", text: markTold, values: [last] });
+    },
+    saveSnapshot: (pieces) => saveSnapshot(session, pieces, last),
+    close: () => session.close(),
+  };
+}
+
+/** A chunk is encoded only when the one before it is written, so the event loop keeps running. */
+async function saveSnapshot(
+  session: LeaderSession,
+  pieces: Iterable<string>,
+  last: number,
+): Promise<void> {
+  await session.query("BEGIN; DELETE FROM snapshot; DELETE FROM calls");
+  try {
+    let piece = 0;
+    for (const text of joinPieces(pieces))
+      await session.query({
+        text: "INSERT INTO snapshot VALUES ($1, $2)",
+        values: [piece++, text],
+      });
+  } catch (error) {
+    await session.query("ROLLBACK");
+    throw error;
+  }
+  await session.query(`UPDATE store SET snapshot = ${last}; COMMIT`);
+}
+
+/** Several statements in one text are one transaction. */
+async function createTables(session: LeaderSession, schema: string, name: string): Promise<void> {
+  const [found] = await session.query<{ schema: string | null; tables: string[] }>(`
+    SELECT current_schema() AS schema,
+      array(SELECT tablename::text FROM pg_tables WHERE schemaname = current_schema()) AS tables`);
+  const existing = ["store", "calls", "snapshot", "notes"].filter((table) =>
+    found?.tables.includes(table),
+  );
+  if (existing.length === 4) return;
+  if (existing.length > 0) throw new StoreFault(`${name} is damaged, or not a ganger store`);
+  await session.query(found?.schema ? tables : `CREATE SCHEMA "${schema}"; ${tables}`);
+}
+
+async function read(session: LeaderSession, name: string): Promise<Contents> {
+  type Row = Record<"number" | "call" | "key" | "text" | "snapshot" | "told" | "format", string>;
+  const [store] = await session.query<Row>("SELECT * FROM store");
+  if (Number(store?.format) > format)
+    throw new StoreFault(`${name} was written by a newer version of ganger`);
+  const pieces = await session.query<Row>("SELECT text FROM snapshot ORDER BY piece");
+  const calls = await session.query<Row>("SELECT number, call FROM calls ORDER BY number");
+  const notes = await session.query<Row>("SELECT key, text FROM notes");
+  const last = Number(store?.snapshot) + calls.length;
+  if (Number(calls.at(-1)?.number ?? last) !== last)
+    throw new StoreFault(`${name} is damaged: calls are missing`);
+  try {
+    return {
+      last,
+      snapshot: pieces.length === 0 ? null : pieces.map(({ text }) => text),
+      calls: calls.map(({ call }) => JSON.parse(call)),
+      untold: calls.length > 0 && Number(store?.told) !== last ? 1 : 0,
+      notes: new Map(notes.map(({ key, text }) => [JSON.parse(key), JSON.parse(text)])),
+    };
+  } catch (cause) {
+    throw new StoreFault(`${name} is damaged: a row is not JSON`, { cause });
+  }
+}

@@ -1,0 +1,150 @@
+import { bullmqExecutor, connectPool, runAgent, runProcess } from "ganger/bullmq";
+import { NonRetryableError, openPool } from "ganger/host";
+import { MemoryStore } from "ganger/testing";
+import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import { startPostgres, startRedis } from "./servers.mjs";
+
+const servers = { postgres: await startPostgres(), redis: await startRedis() };
+afterAll(() => Promise.all(Object.values(servers).map((server) => server.remove())));
+
+const each = { gpu: 1 };
+const untilAborted = ({ signal }) =>
+  new Promise((_, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
+let pools = 0;
+
+describe.each(Object.keys(servers))("on %s", (name) => {
+  /** A pool, a client and an agent in this process. */
+  async function start(run, agentOptions = {}) {
+    const warnings: string[] = [];
+    const warn = (message: string) => warnings.push(message);
+    const options = { connection: servers[name].url, prefix: `pool${pools++}`, warn };
+    const closing = (part) => {
+      onTestFinished(() => part.close());
+      return part;
+    };
+    const store = new MemoryStore();
+    const lead = () => openPool({ ...bullmqExecutor(options), store }).then(closing);
+    const join = (name: string) => {
+      const machine = { name, capacity: { gpu: 2 }, labels: { rack: "r1" } };
+      return runAgent({ ...options, machine, run, ...agentOptions }).then(closing);
+    };
+    const [agent, client] = [await join("a"), await connectPool(options).then(closing)];
+    return { agent, client, pool: await lead(), lead, join, warnings, options };
+  }
+
+  test("a client submits, watches and cancels, and gets results and logs unchanged", async () => {
+    const data = { z: "a\0b \ud83d '\"", a: [null] };
+    const kinds: string[] = [];
+    const { client, warnings } = await start(async (member) => {
+      member.log(`rank ${member.index}\n`);
+      member.log("é".repeat(20_000));
+      if (member.data === "invalid") throw new NonRetryableError("bad input");
+      if (member.data !== "wait") return [member.data, member.devices];
+      member.signal.onabort = () => kinds.push(member.signal.reason.kind);
+      return untilAborted(member);
+    });
+    const { id } = await client.submit({ members: 2, each, data, selector: { rack: "r1" } });
+    const { results } = await client.ended(id);
+    expect(JSON.stringify(results)).toBe(JSON.stringify([0, 1].map((i) => [data, { gpu: [i] }])));
+    expect(await client.logs(id, 1)).toBe(`rank 1\n${"é".repeat(20_000)}`);
+
+    await client.submit({ id: "wait", each, data: "wait", after: [id] });
+    await expect.poll(() => client.logs("wait")).toContain("rank 0");
+    const states: string[] = [];
+    for await (const { state } of client.watch("wait"))
+      if (states.push(state) === 1) await client.cancel("wait");
+    expect([states, kinds]).toEqual([["running", "cancelled"], ["cancelled"]]);
+
+    await client.submit({ id: "invalid", each, data: "invalid", retries: 9 });
+    expect((await client.ended("invalid")).why).toBe("member 0 failed on a: bad input");
+    await expect(client.submit({ each: { gpu: -1 } })).rejects.toThrow("each.gpu must be");
+    await expect(client.cancel("typo")).rejects.toThrow('there is no job "typo"');
+    expect([await client.job("typo"), warnings]).toEqual([undefined, []]);
+  });
+
+  test("a new leader attaches, and gets a result from while there was none", async () => {
+    const finishes: ((result: string) => void)[] = [];
+    const { client, pool, lead, options } = await start(
+      () => new Promise((it) => finishes.push(it)),
+    );
+    await client.submit({ id: "a", members: 2, each });
+    const ended = client.ended("a");
+    await expect.poll(() => finishes.length).toBe(2);
+    await pool.close();
+    finishes[0]("early");
+    const impatient = await connectPool({ ...options, timeout: 1 });
+    await expect(impatient.jobs()).rejects.toThrow("no scheduler answered");
+    await impatient.close();
+    await lead();
+    finishes[1]("late");
+    expect([(await ended).results, finishes.length]).toEqual([["early", "late"], 2]);
+  });
+
+  test("a second agent of a machine joins when the first leaves, which uses no retry", async () => {
+    const { client, agent, join, warnings } = await start((member) => {
+      member.log("started");
+      return member.attempt === 1 ? untilAborted(member) : Promise.resolve();
+    });
+    await client.submit({ id: "a", each });
+    await expect.poll(() => client.logs("a")).toBe("started");
+    await join("a");
+    await expect.poll(() => warnings).toEqual([expect.stringContaining("has a second agent")]);
+    await agent.close();
+    expect(await client.ended("a")).toMatchObject({
+      state: "succeeded",
+      members: [{ attempt: 2 }],
+    });
+  });
+
+  test("an agent without a database stops its members, and joins again", async () => {
+    const kinds: string[] = [];
+    const run = async (member) => {
+      kinds.push("started");
+      if (member.attempt === 1) await untilAborted(member).catch(({ kind }) => kinds.push(kind));
+    };
+    const { client } = await start(run, { heartbeatTimeout: "8s" });
+    await client.submit({ id: "a", each });
+    await expect.poll(() => kinds).toEqual(["started"]);
+    await servers[name].crash();
+    await expect.poll(() => kinds).toEqual(["started", "machine"]);
+    await servers[name].start();
+    expect(await client.ended("a")).toMatchObject({
+      state: "succeeded",
+      members: [{ attempt: 2 }],
+    });
+  });
+
+  test("a process gets its data as arguments, and leaves nothing behind", async () => {
+    const { client } = await start((member) => runProcess(member, { killAfter: 200 }));
+    const run = async (...data: string[]) => {
+      const { id, why } = await client.ended((await client.submit({ each, data })).id);
+      return [why, await client.logs(id)];
+    };
+    expect(await run("echo", "$RANK; `id`")).toEqual(["all members succeeded", "$RANK; `id`\n"]);
+    const script = 'echo "$RANK/$WORLD_SIZE $MASTER_ADDR $CUDA_VISIBLE_DEVICES" >&2; exit 3';
+    expect((await run("sh", "-c", script))[0]).toBe("member 0 failed on a: exit 3: 0/1 a 0");
+    expect((await run("no such program"))[0]).toMatch(/ENOENT/);
+    expect((await run())[0]).toMatch(/a command must be an array of strings/);
+    expect((await run("sh", "-c", "kill -9 $PPID; sleep 1000"))[0]).toMatch(/supervisor.*killed/);
+
+    const deaf = ["sh", "-c", "trap '' TERM; sleep 1000 & echo $!; wait"];
+    await client.submit({ id: "deaf", each, data: deaf });
+    await expect.poll(() => client.logs("deaf")).not.toBe("");
+    await client.cancel("deaf");
+    expect((await client.ended("deaf")).state).toBe("cancelled");
+    const [, state] = await run("ps", "-o", "stat=", "-p", (await client.logs("deaf")).trim());
+    expect(state).toMatch(/^(Z.*\n)?$/);
+  });
+
+  test("a database that is down at the start is an error", async () => {
+    const connection = servers[name].url;
+    await servers[name].crash();
+    onTestFinished(() => servers[name].start());
+    const machine = { name: "a", capacity: each };
+    const message = /cannot connect to BullMQ's database.*ECONNREFUSED/;
+    await expect(connectPool({ connection })).rejects.toThrow(message);
+    await expect(runAgent({ connection, machine })).rejects.toThrow(message);
+    await expect(openPool(bullmqExecutor({ connection }))).rejects.toThrow(message);
+    await expect(connectPool({})).rejects.toThrow("`connection` must be");
+  });
+});

@@ -1,0 +1,88 @@
+// PostgreSQL and Redis on loopback, each in a folder of its own. Also used by the benchmark.
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { chownSync, existsSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
+
+/** PostgreSQL refuses to run as root. */
+const user = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : {};
+
+/** The path of a program: on the PATH, or where Debian puts PostgreSQL. */
+function find(program) {
+  const debian = "/usr/lib/postgresql";
+  const versions = existsSync(debian) ? readdirSync(debian).sort().reverse() : [];
+  const folders = [
+    ...process.env.PATH.split(delimiter),
+    ...versions.map((version) => join(debian, version, "bin")),
+  ];
+  const path = folders.map((folder) => join(folder, program)).find(existsSync);
+  if (path === undefined) throw new Error(`${program} is not installed`);
+  return path;
+}
+
+/** Below the ports of outgoing connections, which could take it while its server restarts. */
+async function freePort() {
+  for (;;) {
+    const port = 15_000 + Math.floor(Math.random() * 15_000);
+    const server = createServer().listen(port, "127.0.0.1");
+    const [listening] = await Promise.allSettled([once(server, "listening")]);
+    if (listening.status === "rejected") continue;
+    await once(server.close(), "close");
+    return port;
+  }
+}
+
+class Server {
+  constructor(url, folder, command, options) {
+    Object.assign(this, { url, folder, command, options });
+  }
+
+  async start() {
+    const [program, ...words] = this.command;
+    const child = spawn(program, words, { cwd: this.folder, ...this.options.user });
+    this.child = child;
+    this.exited = once(child, "exit");
+    let output = "";
+    await new Promise((resolve, reject) => {
+      const read = (text) => {
+        output = (output + text).slice(-5000);
+        if (/ready to accept connections/i.test(output)) resolve();
+      };
+      for (const stream of [child.stdout, child.stderr]) stream.on("data", read);
+      this.exited.then(() => reject(new Error(`${program} exited: ${output}`)), reject);
+    });
+    return this;
+  }
+
+  /** Without a clean shutdown. */
+  async crash() {
+    this.child.kill(this.options.signal);
+    await this.exited;
+  }
+
+  async remove() {
+    await this.crash();
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+}
+
+export async function startPostgres() {
+  const folder = mkdtempSync(join(tmpdir(), "ganger-postgres-"));
+  if (user.uid !== undefined) chownSync(folder, user.uid, user.gid);
+  const setup = ["-D", folder, "-U", "ganger", "-A", "trust", "-E", "UTF8", "--locale=C", "-N"];
+  execFileSync(find("initdb"), setup, { cwd: folder, stdio: "pipe", ...user });
+  const port = await freePort();
+  const command = [find("postgres"), "-D", folder, "-h", "127.0.0.1", "-p", `${port}`, "-k", ""];
+  const url = `postgres://ganger@127.0.0.1:${port}/postgres`;
+  return new Server(url, folder, command, { user, signal: "SIGQUIT" }).start();
+}
+
+/** It persists nothing, so a crash loses all queues. */
+export async function startRedis() {
+  const folder = mkdtempSync(join(tmpdir(), "ganger-redis-"));
+  const port = await freePort();
+  const command = [find("redis-server"), "--bind", "127.0.0.1", "--port", `${port}`, "--save", ""];
+  return new Server(`redis://127.0.0.1:${port}`, folder, command, { signal: "SIGKILL" }).start();
+}

@@ -1,0 +1,15 @@
+import { defineConfig } from "vitest/config";
+
+/** The pool on several machines: the built package, real processes, PostgreSQL and Redis. */
+export default defineConfig({
+  test: {
+    include: ["test/machines/**/*.test.ts"],
+    // Leases are real time, so the files must not compete for processors.
+    fileParallelism: false,
+    testTimeout: 240_000,
+    hookTimeout: 120_000,
+    expect: { poll: { timeout: 90_000, interval: 100 } },
+    // Node loads the build itself, as it does for the child processes.
+    server: { deps: { external: [/\/dist\//] } },
+  },
+});
