@@ -16,8 +16,6 @@ export const allShortcuts = Object.freeze({
   knownRefused: true,
   /** Equal sibling subgangs are tried once. Repeats `tryAnyChoice`. */
   equalSubgangs: true,
-  /** No owner is searched for where no guarantee is unused. Repeats `outranksByGuarantee`. */
-  ownerBelow: true,
 
   /** Equal members that each fill a node are placed in one pass. Repeats `pack`. */
   onePerNode: true,

@@ -2,7 +2,6 @@ import { must } from "../../base/fail.js";
 import type { Demand } from "../../index/asks/demand.js";
 import { demandOf, eligibilityOf } from "../../index/asks/eligibility.js";
 import type { AskSet, PartitionEntry, QueueEntry } from "../../index/entries.js";
-import { contains } from "../../index/queues/find-up.js";
 import { WaitList } from "../../index/waiting/wait-list.js";
 import {
   branchOf,
@@ -43,21 +42,12 @@ export function tryOwnersBefore(
   if (placesFor(borrower).length > 0) return undefined;
   // Outside its own guarantor it is no borrower.
   const top = findGuarantor(borrower) ?? partition.root;
-  if (view.shortcuts.ownerBelow && !hasOwnerBelow(top, borrower.app.queue)) return undefined;
   const owner = walkQueues(top, "placement", (leaf) =>
     branchOf(leaf, borrower.app.queue).some(hasUnusedGuarantee)
       ? tryOwners(view, leaf, borrower)
       : undefined,
   );
   return owner && (tryOwnersBefore(view, partition, owner) ?? owner);
-}
-
-function hasOwnerBelow({ placement }: QueueEntry, borrower: QueueEntry): boolean {
-  for (const child of placement.below) {
-    if ((hasUnusedGuarantee(child) && !contains(child, borrower)) || hasOwnerBelow(child, borrower))
-      return true;
-  }
-  return false;
 }
 
 function tryOwners(view: View, leaf: QueueEntry, borrower: Demand): Decision | undefined {
