@@ -74,6 +74,9 @@ test.each([
   cluster.gang("wide", "a", [[2, 8]], lasting(hour));
   cluster.gang("long", "a", [[1, 1]], lasting(9 * hour));
   expect(cluster.running("long")).toBe(running);
+  // A new node has the reservation planned again.
+  cluster.addNodes([{ size: { vcore: 1 } }]);
+  expect(cluster.reservationOf("wide")).toMatchObject({ startAt: hour, isFirm: true });
   cluster.wait(12 * hour);
   expect(cluster.waitOf("wide")).toBe(hour);
 });

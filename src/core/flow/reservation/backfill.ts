@@ -2,13 +2,19 @@ import { groupBy } from "../../base/group-by.js";
 import { optional } from "../../base/optional.js";
 import { compare } from "../../base/order.js";
 import { type Demand, totalOf } from "../../index/asks/demand.js";
-import type { ApplicationEntry, NodeEntry, QuotaScope } from "../../index/entries.js";
+import type {
+  ApplicationEntry,
+  NodeEntry,
+  PartitionEntry,
+  QuotaScope,
+} from "../../index/entries.js";
 import { slotsIn, slotsOn } from "../../index/nodes/node-pool.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import { neverRequeue, type RequeueHint } from "../../index/waiting/wait-list.js";
 import { takesLastSlot } from "../../ledger/shortages.js";
 import { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
+import type { Reservation } from "../../model/partition/reservation.js";
 import { amountIn, type Sum } from "../../model/resources/amounts.js";
 import { eligibleNodes } from "../planner/feasibility.js";
 import type { Placement } from "../planner/packing.js";
@@ -73,17 +79,26 @@ export function findReservedHeadroom(
 }
 
 /** Whether a firm holder counts on the last free slot of a scope, as no job there ends in time. */
-function needsLastSlot({ app, row, startAt }: ReservationEntry, scope: QuotaScope): boolean {
-  if (!row.isFirm || !app.scopes.includes(scope) || !takesLastSlot(app, scope)) return false;
+function needsLastSlot({ app, row }: ReservationEntry, scope: QuotaScope): boolean {
+  return (
+    row.isFirm &&
+    app.scopes.includes(scope) &&
+    takesLastSlot(app, scope) &&
+    !freesSlot(app.partition, row, scope)
+  );
+}
+
+/** Whether all members of an application in a scope are expected to end by a reserved start. */
+export function freesSlot({ ends }: PartitionEntry, row: Reservation, scope: QuotaScope): boolean {
   const ended = new Map<ApplicationEntry, number>();
-  for (const { at, member } of app.partition.ends.inOrder(row)) {
-    if (at > startAt) break;
+  for (const { at, member } of ends.inOrder(row)) {
+    if (row.startAt === null || at > row.startAt) break;
     if (!member.app.scopes.includes(scope)) continue;
     const count = (ended.get(member.app) ?? 0) + 1;
-    if (count === member.app.members.size) return false;
+    if (count === member.app.members.size) return true;
     ended.set(member.app, count);
   }
-  return true;
+  return false;
 }
 
 /**

@@ -23,7 +23,7 @@ import { anyNode, hasHostFilter, nodeFilterOf } from "../member/node-filter.js";
 import { eligibleNodes, hasNoNodeOfItsOwn } from "../planner/feasibility.js";
 import type { Placement } from "../planner/packing.js";
 import { conditionsKeyOf, dependsOnNeighbours } from "../planner/plan.js";
-import { findReservedHeadroom } from "./backfill.js";
+import { findReservedHeadroom, freesSlot } from "./backfill.js";
 import { type Forecast, forecastNodes, forecastQuota, outside } from "./forecast.js";
 import { findSuspension } from "./postponement.js";
 import { findOwnReservation, passesTo, passesToAged, reservationsAhead } from "./precedence.js";
@@ -93,7 +93,7 @@ class ReservationPlanner {
     const { own, short, demand } = this;
     if (own === undefined && findSuspension(this.view, demand) !== undefined)
       return "no-start-time";
-    if (short.slotScopes.length > 0) return this.planSlot();
+    if (short.slotScopes.length > 0) return this.keepNodes() ?? this.planSlot();
     const held = (own?.scopes ?? []).filter(({ isCluster }) => !isCluster);
     if (short.scopes.length > 0 || !needsNodesAtOnce(demand)) {
       const holdsNodes = own !== undefined && own.nodes.size > 0;
@@ -110,6 +110,16 @@ class ReservationPlanner {
       held,
       Math.max(0, ...this.rivalsForNodes().map(({ startAt }) => startAt)),
     );
+  }
+
+  /** Backfilled work may take the last slot for a while without costing the holder its nodes. */
+  private keepNodes(): ReservationPlan | undefined {
+    const { own, short, demand } = this;
+    const plan = own?.row.isFirm && own.nodes.size > 0 ? this.planNodes() : undefined;
+    if (typeof plan !== "object" || !plan.row.isFirm) return undefined;
+    const isFreed = (scope: QuotaScope): boolean =>
+      scope.maxApplications > 0 && freesSlot(demand.app.partition, plan.row, scope);
+    return short.slotScopes.every(isFreed) ? plan : undefined;
   }
 
   private planSlot(): ReservationPlan | NoReservation {
