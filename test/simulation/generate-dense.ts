@@ -33,7 +33,7 @@ export function makeDense(scenario: Scenario, random: Dice, features: string[]):
     job.at = oneIn(10) ? job.at : Math.round(job.at / grid) * grid;
     job.runs = int(1, 6) * grid;
     job.limit = job.runs * pick(1, 1, 1, 1, 2, 3, isFirm ? 1 : 0.5);
-    if (oneIn(6)) job.limit = undefined;
+    if (oneIn(6) && !isFirm) job.limit = undefined;
   }
   scenario.jobs.sort((a, b) => a.at - b.at);
   if (features.includes("nodeReservations")) useNodeReservations(scenario, random);

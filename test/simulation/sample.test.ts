@@ -50,3 +50,11 @@ test.each(seeds(20))(`the promises hold: --seed %i --with ${treeFeatures}`, (see
 test.each(seeds(60))("the promises hold: npm run test:simulation -- --seed %i", (seed) => {
   expect(simulate(generate(seed).scenario).violations).toEqual([]);
 });
+
+test.each(seeds(12))("the fast path equals the reference: --seed %i --with dense", (seed) => {
+  expect(simulate(generate(seed, ["dense"]).scenario).violations).toEqual([]);
+});
+
+test("wakeAt does not depend on the victims that a search has read: --seed 111", () => {
+  expect(simulate(generate(111, [], evictionFeatures).scenario).violations).toEqual([]);
+});

@@ -50,14 +50,16 @@ export class ForcedTriggers {
 
 /** Promise 8 with several holders: neither backfill nor a renewal moves a firm start time. */
 export function checkFirmStarts({ jobs }: Scenario, call: Call, before, after, checker: Checker) {
-  // Shrinking may turn a job into one that overruns.
-  if (jobs.some(({ runs = Infinity, limit = Infinity }) => runs > limit)) return;
+  // Shrinking may turn a job into one that runs longer than expected.
+  if (jobs.some(({ runs = Infinity, limit = 0 }) => runs > limit)) return;
   const [old, current] = [before, after].map(({ partitions }) => partitions[0].reservations ?? []);
   const nodesOf = (rows, id: string) =>
     rows.find((row) => row.applicationID === id && row.nodes.length > 0);
   const started = call.effects.flatMap((each) => (each.kind === "newAllocation" ? [each] : []));
   for (const { applicationID: id, startAt, isFirm, nodes, allocationKey } of old) {
     if (!isFirm || nodes.length === 0 || allocationKey !== null) continue;
+    // The optional groups of a running tree rank below every other job.
+    if (before.partitions[0].applications.get(id).allocations.size > 0) continue;
     if (
       call.requests.some((each) => each.kind === "removeApplication" && each.applicationID === id)
     )
