@@ -4,6 +4,7 @@
 //
 // On each side, 100 submitters add a job that does nothing, wait for its end, and add the next.
 // Workers, agents and the scheduler are processes of their own. The sides alternate in each round.
+// BullMQ's submitters hear of an end through a pipe, which is faster than its QueueEvents.
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { monitorEventLoopDelay } from "node:perf_hooks";
@@ -15,13 +16,16 @@ import { startPostgres } from "../machines/servers.mjs";
 
 const submitters = 100;
 const warmUpMs = 3000;
-const { Queue, QueueEvents, Worker } = withBackend(createPostgresBackend);
+const { Queue, Worker } = withBackend(createPostgresBackend);
 const bullmqOptions = (url) => ({ connection: { connectionString: url, migrate: true } });
 
 /** The child processes. Each answers one message with its longest delay of the event loop. */
 const roles = {
   worker: (url, name) =>
-    new Worker(name, async () => {}, { ...bullmqOptions(url), concurrency: submitters }),
+    new Worker(name, async () => {}, { ...bullmqOptions(url), concurrency: submitters }).on(
+      "completed",
+      ({ id }) => process.send({ id }),
+    ),
   agent: (connection, prefix) => {
     const machine = { name: "m", capacity: { vcore: submitters } };
     return runAgent({ connection, prefix, machine, run: async () => {} });
@@ -36,18 +40,17 @@ const roles = {
 const sides = {
   async bullmq(url, name, start) {
     const queue = new Queue(name, bullmqOptions(url));
-    const events = new QueueEvents(name, bullmqOptions(url));
-    await Promise.all([queue.waitUntilReady(), events.waitUntilReady(), start("worker")]);
-    queue.setMaxListeners(0);
-    return {
-      // An event can be missed on PostgreSQL; the job's state is then read again.
-      runJob: async () => {
-        const job = await queue.add("job", {});
-        const wait = () => job.waitUntilFinished(events, 500).catch(wait);
-        await wait();
-      },
-      close: () => Promise.all([queue.close(), events.close()]),
+    await queue.waitUntilReady();
+    const ends = new Map();
+    (await start("worker")).on("message", ({ id }) => ends.get(id)?.());
+    let count = 0;
+    const runJob = async () => {
+      const jobId = `job-${count++}`;
+      const ended = new Promise((resolve) => ends.set(jobId, resolve));
+      await Promise.all([queue.add("job", {}, { jobId }), ended]);
+      ends.delete(jobId);
     };
+    return { runJob, close: () => queue.close() };
   },
   async ganger(connection, prefix, start) {
     await start("agent");
@@ -64,9 +67,10 @@ const sides = {
 
 async function measure(side, url, name, seconds) {
   const children = [];
-  const start = (role) => {
+  const start = async (role) => {
     children.push(fork(import.meta.filename, [role, url, name]));
-    return once(children.at(-1), "message");
+    await once(children.at(-1), "message");
+    return children.at(-1);
   };
   try {
     const { runJob, close } = await sides[side](url, name, start);
