@@ -1,7 +1,11 @@
 import type { Job } from "bullmq";
+import type { Table } from "../core/base/table.js";
 import type { Millis } from "../core/base/time.js";
+import type { Node } from "../core/model/node/node.js";
 import { findPartition } from "../core/model/partition/partition.js";
+import { renderError } from "../host/pool/member-errors.js";
 import type { Pool } from "../host/pool/pool.js";
+import { Warnings } from "../protocol/warnings.js";
 import { quote, renderDuration } from "../query/render-amount.js";
 import type { Database } from "./database.js";
 import { monotonicNow } from "./lease.js";
@@ -25,12 +29,14 @@ interface Sighting {
  */
 export class MachineWatch {
   private sightings = new Map<string, Sighting>();
-  private readonly warnedOf = new WeakSet<object>();
+  private readonly warnings: Warnings;
 
   constructor(
     private readonly pool: Pick<Pool<never>, "scheduler" | `${"set" | "drain" | "remove"}Machine`>,
     private readonly database: Database,
-  ) {}
+  ) {
+    this.warnings = new Warnings(database.settings.warn);
+  }
 
   /** The address of a machine's agent. */
   agentOf(machine: string): string | undefined {
@@ -69,11 +75,15 @@ export class MachineWatch {
       if (ended.has(address)) await this.remove(address, name);
     for (const [address, entry] of entries) {
       if (ended.has(address)) await this.retire(address);
-      else if (!machines.has(address)) await this.join(address, entry);
+      else if (!machines.has(address)) await this.join(address, entry).catch(this.refuse);
     }
   }
 
-  private get nodes() {
+  /** One agent that cannot join, as while the pool is closing, must not hold up the others. */
+  private readonly refuse = (error: unknown): void =>
+    this.warnings.report(`an agent could not join: ${renderError(error)}`);
+
+  private get nodes(): Table<Node> | undefined {
     return findPartition(this.pool.scheduler.state, undefined)?.nodes;
   }
 
@@ -92,12 +102,9 @@ export class MachineWatch {
     const { machine, hasJoined }: Registration = JSON.parse(entry.data.json);
     // The user has removed it. Without its entry the agent stops its members, and joins afresh.
     if (hasJoined) return this.retire(address);
-    const holder = this.agentOf(machine.name) && this.nodes?.get(machine.name)?.attributes;
-    if (holder) {
+    if (this.agentOf(machine.name) !== undefined) {
       const problem = `machine ${quote(machine.name)} has a second agent`;
-      if (!this.warnedOf.has(holder))
-        this.database.settings.warn(`${problem}, which joins once the first has ended`);
-      return void this.warnedOf.add(holder);
+      return this.warnings.report(`${problem}, which joins once the first has ended`);
     }
     await entry.updateData({ json: JSON.stringify({ machine, hasJoined: true }) });
     await this.pool.setMachine({

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { bullmqExecutor, connectPool, runAgent, runProcess } from "ganger/bullmq";
 import { NonRetryableError, openPool } from "ganger/host";
 import { MemoryStore } from "ganger/testing";
@@ -94,6 +95,24 @@ describe.each(Object.keys(servers))("on %s", (name) => {
       state: "succeeded",
       members: [{ attempt: 2 }],
     });
+  });
+
+  test("a machine that is removed joins again only once its members have stopped", async () => {
+    const events: string[] = [];
+    const { client, pool } = await start(
+      async (member) => {
+        events.push("started");
+        if (member.attempt > 1) return;
+        await untilAborted(member).catch(() => sleep(3000));
+        events.push("stopped");
+      },
+      { heartbeatTimeout: "30s" },
+    );
+    await client.submit({ id: "a", each });
+    await expect.poll(() => events).toEqual(["started"]);
+    await pool.removeMachine("a");
+    await client.ended("a");
+    expect(events).toEqual(["started", "stopped", "started"]);
   });
 
   test("an agent without a database stops its members, and joins again", async () => {
