@@ -19,7 +19,6 @@ export function addNode(view: View, partition: PartitionEntry, node: NodeEntry):
   partition.sites = null;
   partition.nodeIndex.insert(node);
   markNodeFreed(partition, node);
-  partition.waiting.notify("node-added");
   markNodeDirty(partition, node);
   noteSchedulable(partition, node);
   resizeCluster(view, partition, noResources, node.capacity);
@@ -53,7 +52,6 @@ export function resizeNode(
     resources: capacity,
   });
   resizeCluster(view, partition, old, capacity);
-  partition.waiting.notify("node-changed");
 }
 
 /** Replaces the attributes of a node. Its allocations stay. */
@@ -135,7 +133,6 @@ function liftForeign(view: View, partition: PartitionEntry, node: NodeEntry, key
 /** Marks a change of the capacity that a node offers to this scheduler. */
 function refreshFeasibility(partition: PartitionEntry, node: NodeEntry): void {
   invalidateFeasibility(partition);
-  partition.waiting.notify("node-changed");
   refreshFreedNode(partition, node);
   markNodeDirty(partition, node);
 }
@@ -171,7 +168,6 @@ export function dropCapacity(view: View, partition: PartitionEntry, node: NodeEn
     objectID: node.id,
     message: "Node removed from the scheduler",
   });
-  partition.waiting.notify("node-removed");
 }
 
 /** Updates the partition's capacity after that of a node changed. Source: C-108. */

@@ -63,7 +63,6 @@ export function changeBounds(
   partition.preemptionQueue.hasChanged = true;
   partition.reservations.invalidateAll();
   partition.waiting.freeScope(leaf);
-  partition.waiting.notify("feasibility-changed");
   markQueueDirty(partition, leaf);
   noteSettings(partition, before, leaf.settings);
 }

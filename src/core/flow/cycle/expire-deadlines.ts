@@ -46,8 +46,6 @@ function expireDeadline(view: View, ask: MemberEntry): void {
   ask.mayReserve = true;
   if (isListed) addToAskSet(ask);
   markForReindex(ask.app);
-  // The host may accept this ask on a node that it denied to the waiting ones.
-  waiting.notify("ask-may-reserve");
 }
 
 /** Whether a nomination may have counted on a release that is still within its grace period. */

@@ -78,7 +78,7 @@ export function waitAt(partition: PartitionEntry, waiter: Waiter, failure: Failu
       // It is requeued with the gang that blocks it.
       return;
     case "unknown-node":
-      partition.waiting.waitFor("new-node", waiter);
+      partition.waiting.waitFor("cluster-change", waiter);
       return;
     case "order":
       partition.waiting.waitFor("any-node-change", waiter);

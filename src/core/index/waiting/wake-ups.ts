@@ -2,13 +2,12 @@
 export type WaitCondition =
   /** They would reserve a node, but found none unreserved, or the host refused it. */
   | "unreserved-node"
-  /** Their required node does not exist. */
-  | "new-node"
   /** Any change on any node may help their gang. */
   | "any-node-change"
-  /** They are behind a blocked gang, which may turn out to be infeasible. Source: L-16. */
-  | "smaller-cluster"
-  /** They are infeasible until nodes or quotas change. */
+  /**
+   * Nodes or quotas must change: they are infeasible, their required node does not exist, or they
+   * are behind a blocked gang that may turn out to be infeasible. Source: L-16.
+   */
   | "cluster-change"
   /** A reservation blocks them. */
   | "reservation"
@@ -20,16 +19,12 @@ export type WaitCondition =
 /** The conditions that each event may have met. Code that changes the cluster only names events. */
 export const wakeUps = {
   "call-started": ["reservation", "capacity"],
-  "node-added": ["unreserved-node", "new-node"],
-  "node-changed": ["unreserved-node", "smaller-cluster"],
-  "node-removed": ["smaller-cluster"],
   "node-usage-changed": ["any-node-change"],
   "node-unreserved": ["unreserved-node"],
   "tightest-node-changed": ["unreserved-node"],
-  "ask-may-reserve": ["unreserved-node"],
   "step-taken": ["placement"],
   "member-left": ["capacity"],
-  "feasibility-changed": ["cluster-change"],
+  "feasibility-changed": ["cluster-change", "unreserved-node"],
   "reservation-changed": ["reservation", "unreserved-node"],
   "holder-weakened": ["reservation"],
 } as const satisfies Record<string, readonly WaitCondition[]>;

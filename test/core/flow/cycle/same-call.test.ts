@@ -95,6 +95,42 @@ test("a gang reserves a rack as soon as affinity confines the holder to another"
   expect(cluster.reservationOf("second").nodes).toEqual(["n3", "n4"]);
 });
 
+describe("a gang that waits for its victim", () => {
+  /** Only n1 and n2 have an FPGA. `waiting` evicts the job on n1, which is slow to stop. */
+  function clusterWith(prepare) {
+    const nodes = [...nodesOf(2, { gpu: 8, fpga: 1 }), ...nodesOf(1, 8)];
+    const queues = { a: guaranteed({ gpu: 4, fpga: 1 }), b: guaranteed(16), c: {} };
+    const cluster = new Cluster(nodes, queues);
+    cluster.gang("slow", "c", [[1, 8]], { on: [1], priority: 1, stopsAfter: hour });
+    cluster.gang("kept", "b", [[1, 8]], { on: [3] });
+    prepare(cluster);
+    cluster.gang("waiting", "a", [[1, { gpu: 4, fpga: 1 }]], { priority: 5 });
+    cluster.wait(30 * second);
+    expect([cluster.lost("slow"), cluster.running("waiting")]).toEqual([1, 0]);
+    return cluster;
+  }
+
+  test("takes the node that another preemptor leaves by starting elsewhere", () => {
+    const cluster = clusterWith((each) => {
+      each.gang("victim", "c", [[1, 4]], { on: [2], stopsAfter: hour });
+      each.gang("other", "b", [[1, 8]]);
+      each.wait(30 * second);
+    });
+    cluster.end("kept");
+    expect([cluster.nodesOf("other"), cluster.nodesOf("waiting")]).toEqual([["n3"], ["n2"]]);
+  });
+
+  test("takes what a smaller replacement leaves of a held place", () => {
+    let replace = (_fields) => {};
+    const cluster = clusterWith((each) => {
+      each.gang("other", "b", [[1, 8]], { on: [2] });
+      replace = each.fail("other");
+    });
+    replace({ resourceAsk: { gpu: 4 } });
+    expect([cluster.nodesOf("other"), cluster.nodesOf("waiting")]).toEqual([["n2"], ["n2"]]);
+  });
+});
+
 describe("node reservations", () => {
   test("an ask that was refused the tightest node reserves the next once that is taken", () => {
     const cluster = zoned("x", "y");

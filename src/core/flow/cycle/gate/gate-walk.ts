@@ -44,7 +44,7 @@ export class GateWalk {
     this.dismissInfeasible();
     leaf.gate.close();
     for (const failure of this.failures) waitAt(this.partition, leaf.gate, failure);
-    if (admission.blocksLaterGangs) this.partition.waiting.waitFor("smaller-cluster", leaf.gate);
+    if (admission.blocksLaterGangs) this.partition.waiting.waitFor("cluster-change", leaf.gate);
     if (this.wouldReserve) this.partition.waiting.waitFor("unreserved-node", leaf.gate);
     if (this.isBehindReservation) this.partition.waiting.waitFor("placement", leaf.gate);
     return undefined;
