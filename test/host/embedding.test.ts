@@ -7,7 +7,7 @@ import { ManualClock, MemoryStore } from "../../src/testing/index.js";
 import { bundle } from "../browser/bundle.js";
 import { ganger } from "../support/cli.js";
 import { Folder } from "../support/folder.js";
-import { each, open, quiet, two } from "./pool/machines.js";
+import { each, machinesOf, open, quiet, two } from "./pool/machines.js";
 
 const folder = new Folder();
 
@@ -39,13 +39,17 @@ test("a new priority for a known ask is named, unless the ask was released first
   expect(warnings).toEqual([expect.stringMatching(/priority of a known ask is ignored.*"a"/)]);
 });
 
-test("explain does not say that a gang in backoff runs", async () => {
+test("explain does not say that a job in backoff runs", async () => {
   const path = join(folder.path, "pool.db");
-  const { pool, machines } = await open({ store: sqliteStore(path) });
+  const { pool, machines } = await open({ store: sqliteStore(path), machines: machinesOf(5) });
   await pool.submit({ id: "gang", members: 2, each, retries: 5, retryDelay: "50s" });
   await quiet();
   for (const _ of [0, 1]) await machines.end("gang.0", "exit 1");
+  await pool.submit({ id: "one", each, retries: 5, retryDelay: "10m" });
+  await quiet();
+  for (const _ of [0, 1]) await machines.end("one", "exit 1");
   await pool.close();
+  expect(ganger("explain", "--state", path, "one").stdout).toMatch(/is idle.*backoff/);
   expect(ganger("explain", "--state", path, "gang").stdout).toMatch(/waits.*holds capacity.*retry/);
 });
 

@@ -29,6 +29,8 @@ export function renderStatus({ applicationID, queue, outcome, pods }: Applicatio
   const where = queue === "" ? "" : ` in queue ${queue}`;
   switch (outcome) {
     case "runs":
+      if (pods.length === 0)
+        return `${quote(applicationID)} is idle${where}: it has no asks, as during a backoff.`;
       return `${quote(applicationID)} runs${where}: ${renderPlaces(pods)}.`;
     case "starts":
       return `${quote(applicationID)} starts at once${where}: ${renderPlaces(pods)}.`;
