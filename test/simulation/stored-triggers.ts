@@ -56,6 +56,13 @@ export function checkFirmStarts({ jobs }: Scenario, call: Call, before, after, c
   const nodesOf = (rows, id: string) =>
     rows.find((row) => row.applicationID === id && row.nodes.length > 0);
   const started = call.effects.flatMap((each) => (each.kind === "newAllocation" ? [each] : []));
+  // An earlier job of a leaf may take the nodes of a later holder if it then starts sooner.
+  const gainsTime = (id: string) => {
+    const hasStarted = started.some(({ applicationID }) => applicationID === id);
+    const row = current.find(({ applicationID }) => applicationID === id);
+    const at = hasStarted ? call.at : row && (row.startAt ?? 0);
+    return at < (nodesOf(old, id)?.startAt ?? Infinity);
+  };
   for (const { applicationID: id, startAt, isFirm, nodes, allocationKey } of old) {
     if (!isFirm || nodes.length === 0 || allocationKey !== null) continue;
     // The optional groups of a running tree rank below every other job.
@@ -65,17 +72,10 @@ export function checkFirmStarts({ jobs }: Scenario, call: Call, before, after, c
     )
       continue;
     if (started.some(({ applicationID }) => applicationID === id)) continue;
-    // An earlier job of its leaf may take its place.
     const position = jobs.findIndex((job) => job.id === id);
     const isPassed = jobs
       .slice(0, position)
-      .some(
-        (job) =>
-          job.queue === jobs[position].queue &&
-          !nodesOf(old, job.id) &&
-          (current.some((row) => row.applicationID === job.id) ||
-            started.some(({ applicationID }) => applicationID === job.id)),
-      );
+      .some((job) => job.queue === jobs[position].queue && gainsTime(job.id));
     const renewed = nodesOf(current, id);
     checker.count(`checked 8-firm${old.length > 1 ? "-several" : ""}`);
     if (isPassed || renewed?.startAt <= startAt) continue;

@@ -42,6 +42,9 @@ function applyAndWake(view: View, partition: PartitionEntry, decision: Decision)
     started !== undefined && reservations.all.some((entry) => mayLosePrecedence(entry, started));
   applyDecision(view, decision);
   if (weakensHolder) waiting.notify("holder-weakened");
+  // A gang that has lost a nominated node keeps the others only until this search.
+  if (decision.kind === "postponeSearch" && decision.asks.some(({ app }) => app.nominatedCount > 0))
+    waiting.notify("nominee-found-no-victims");
   if (isStep(decision)) waiting.notify("step-taken");
   if (!hasHostFilter(view)) return;
   // Node filters see a node's members, so a placement may change their result.

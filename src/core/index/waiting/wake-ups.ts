@@ -24,6 +24,7 @@ export const wakeUps = {
   "tightest-node-changed": ["unreserved-node"],
   "step-taken": ["placement"],
   "member-left": ["capacity"],
+  "nominee-found-no-victims": ["any-node-change"],
   "feasibility-changed": ["cluster-change", "unreserved-node"],
   "reservation-changed": ["reservation", "unreserved-node"],
   "holder-weakened": ["reservation"],
