@@ -37,7 +37,7 @@ function allocationsOf({ partitions }: SchedulerState): string[] {
 
 const noNode = { predicate: (): string => "not here" };
 
-describe.each(["6d7fc43", "e8eb393", "2f7e9ef"])("release %s", (release) => {
+describe.each(["6d7fc43", "e8eb393", "2f7e9ef", "bf6449f"])("release %s", (release) => {
   test("its scenario runs, and its trace is replayed and reported", () => {
     expect(ganger("simulate", unpack(release, "scenario.yaml")).code).toBe(0);
     const trace = unpack(release, "trace.jsonl");
@@ -57,7 +57,7 @@ describe.each(["6d7fc43", "e8eb393", "2f7e9ef"])("release %s", (release) => {
       if ("effects" in line) replayer.apply({ ...trace.lines[i - 1], ...line });
     }
     // A declared gang is reported as Running just before its allocations.
-    const firstDecision = release === "2f7e9ef" ? "Running" : "newAllocation";
+    const firstDecision = ["2f7e9ef", "bf6449f"].includes(release) ? "Running" : "newAllocation";
     expect(replayer.difference?.recorded).toContain(firstDecision);
     expect([...replayer.unapplied, ...checkInvariants(replayer.state)]).toEqual([]);
     expect(allocationsOf(replayer.state)).toEqual([]);
@@ -67,6 +67,7 @@ describe.each(["6d7fc43", "e8eb393", "2f7e9ef"])("release %s", (release) => {
 describe.each([
   ["e8eb393", 5],
   ["2f7e9ef", 4],
+  ["bf6449f", 3],
 ])("release %s", (release, waitingJobs) => {
   const expected = JSON.parse(readFileSync(join(releases, release, "expected.json"), "utf8"));
 
@@ -78,7 +79,8 @@ describe.each([
     const early: Member<unknown>[] = [];
     const run = (list: Member<unknown>[]) => async (member: Member<unknown>) => {
       list.push(member);
-      if (clock.now() < expected.notBefore?.[`${member.job}/${member.index}`]) early.push(member);
+      const notBefore = expected.notBefore?.[`${member.job}/${member.index}`];
+      if (list === started && clock.now() < notBefore) early.push(member);
       await new Promise<void>((done) => clock.after(10_000, done));
       member.signal.throwIfAborted();
     };
@@ -158,5 +160,54 @@ describe.each([
       ([, command = "", flag = ""]) => !ganger(command, "--help").stdout.includes(flag),
     );
     expect([flags.length > 50, lost.map(([line]) => line)]).toEqual([true, []]);
+  });
+});
+
+describe("what is new in release bf6449f", () => {
+  const read = (name: string): string => readFileSync(join(releases, "bf6449f", name), "utf8");
+  const [expected, trees] = ["expected.json", "trees.json"].map((name) => JSON.parse(read(name)));
+  const heldIn = ({ partitions }: SchedulerState): string[] =>
+    [...partitions[0].applications.rows()]
+      .flatMap(({ id, held = [] }) =>
+        held.map(({ nodeID, purpose }) => `${id} ${nodeID} ${purpose}`),
+      )
+      .sort();
+
+  function recover(name: string): SchedulerState {
+    const store = sqliteStore(unpack("bf6449f", name));
+    const scheduler = new Scheduler({ config: aConfig("root.a") }, { store, callbacks: noNode });
+    scheduler.stop();
+    return scheduler.state;
+  }
+
+  test("the killed store has its held places", () => {
+    expect(heldIn(recover("killed.db"))).toEqual(expected.held);
+  });
+
+  test.each([
+    ["a snapshot", () => restore(read("trees.jsonl")).state],
+    ["a killed store", () => recover("trees.db")],
+  ])("group trees and expected members continue from %s", (_, open) => {
+    let state = open();
+    expect([allocationsOf(state), heldIn(state)]).toEqual([trees.placed, trees.held]);
+    for (const { at, requests, starts } of trees.later) {
+      const next = advance(state, { requests }, at);
+      const started = next.response.newAllocations.map(
+        ({ applicationID, allocationKey }) => `${applicationID} ${allocationKey}`,
+      );
+      expect(started.sort()).toEqual(starts);
+      state = next.state;
+    }
+    expect(checkInvariants(state)).toEqual([]);
+  });
+
+  test("its Kubernetes recording is replayed, explained and simulated", () => {
+    const recording = unpack("bf6449f", "recording");
+    const { stdout: replayed } = ganger("replay", recording);
+    for (const pod of expected.recording.bound)
+      expect(replayed).toMatch(new RegExp(`newAllocation \\S*${pod}`));
+    const { stdout: explained } = ganger("explain", "--state", recording, "--json");
+    for (const pod of expected.recording.pending) expect(explained).toContain(pod);
+    expect(JSON.parse(ganger("simulate", recording, "--json").stdout).done).toBeGreaterThan(0);
   });
 });
