@@ -75,8 +75,9 @@ function renderHeld({ held: [first] = [], now = 0 }: Explanation): string {
 }
 
 function renderNoReservation({ longRunning, suspendedUntil, now }: Explanation): string {
-  if (suspendedUntil !== undefined)
-    return `It gets no reservation for ${renderDuration(suspendedUntil - now)}, because work that goes first kept postponing a job of this size.`;
+  const why = "work that goes first kept postponing a job of this size";
+  if (suspendedUntil !== undefined && now !== undefined)
+    return `It gets no reservation for ${renderDuration(suspendedUntil - now)}, because ${why}.`;
   if (longRunning === undefined) return "";
   return `It has no reservation, because no end is expected for ${renderOwners(longRunning)}.`;
 }

@@ -11,7 +11,7 @@ const declarations = [
   { ask: { originator: true } },
 ];
 
-describe("B-13 victims behind priority fences", () => {
+describe("B-19 victims behind priority fences", () => {
   const fenced = tenants({ a: 0, b: 0, c: 8 }, fence);
 
   function reclaim(cluster) {
@@ -84,7 +84,7 @@ describe("B-13 victims behind priority fences", () => {
 const takes = (ms) => ({ stopsAfter: ms, ask: { terminationGracePeriodMs: ms } });
 const capped = { "preemption.maxgraceperiod": "30m" };
 
-describe("B-13 long grace periods", () => {
+describe("B-19 long grace periods", () => {
   function withGraces(graces, root = {}) {
     const cluster = new SharedCluster(nodesOf(graces.length, 8), tenants({ a: 0, c: 8 }), { root });
     for (const [i, ms] of graces.entries()) {

@@ -118,7 +118,7 @@ describe("B-27 understated limits", () => {
     expect(cluster.waitOf("x")).toBeLessThan(8 * hour);
   });
 
-  test("do not keep other users from backfilling, and the pending reason offers no shorter limit", () => {
+  test("do not keep other users from backfilling, and are named in the pending reason", () => {
     const cluster = new SharedCluster(nodesOf(2, 8));
     cluster.tasks("overrun", "a", 1, 8, { limit: hour, user: "bob" });
     cluster.gang("wide", "a", [[2, 8]], lasting(hour));

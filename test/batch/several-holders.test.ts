@@ -57,7 +57,7 @@ test("a call without requests changes no start time beside a job that overruns",
     cluster.wait(day);
     return cluster.waitOf("long");
   };
-  // After 128 minutes the overrun is expected to last 256, so `wide` waits for 5h and has a spare node.
+  // Once the overrun is expected to last 256 minutes, `wide` waits for 5h and has a spare node.
   const expected = hour + 128 * minute + 1;
   expect([undefined, 100 * minute, 200 * minute].map(waitWith)).toEqual(Array(3).fill(expected));
 });

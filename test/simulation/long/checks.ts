@@ -1,4 +1,4 @@
-// What has to happen while jobs keep arriving. Each check is called after every call of a long seed.
+// What has to happen while jobs keep arriving. Each check runs after every call of a long seed.
 import { hour, minute } from "../scenario.js";
 import { graceCap } from "./generate.js";
 import { competes, fits, type Job, type Jobs, kindOf } from "./jobs.js";
@@ -90,7 +90,7 @@ function dueBackfill(jobs: Jobs, verify: Verify) {
   };
 }
 
-/** Promises 6 and 12: no grace period, priority or limit of a tenant delays an owner beyond the cap. */
+/** Promises 6 and 12: nothing that a tenant declares delays an owner beyond the cap. */
 function promptGuarantees(jobs: Jobs, verify: Verify) {
   const entitledSince = new Map<Job, number>();
   return () => {

@@ -80,7 +80,7 @@ export function notePassing(
   at: Millis,
 ): void {
   const { now, profile } = view;
-  // Shares and the order `due` let work pass only for the first day, so that is no reason to give up.
+  // Shares and the order `due` let work pass only for a day, which is no reason to give up.
   const mayLast =
     comparePriority(passer, holder) > 0 ||
     findGuarantor(passer) !== undefined ||

@@ -107,8 +107,8 @@ export interface Queue {
   /** The history of its weighted children, least recently changed first. */
   readonly pastUsage?: readonly PastUsage[];
   /**
-   * For a leaf, the time from which its waiting jobs age, and the aged job that runs. Absent: it has
-   * never started its first job while another waited. Source: B-28.
+   * For a leaf, the time from which its waiting jobs age, and the aged job that runs. Absent: it
+   * has never started its first job while another waited. Source: B-28.
    */
   readonly served?: { readonly at: Millis; readonly agedApplication?: string };
 }
