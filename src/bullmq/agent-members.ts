@@ -83,8 +83,7 @@ export class AgentMembers {
     try {
       const value = await this.run({ ...member, peers, signal, log: log.append });
       const { result, error } = encodeResult(value, maxResultLength);
-      if (error !== undefined) log.append(`ganger: ${error}\n`);
-      return { result };
+      return { result, dropped: error };
     } catch (error) {
       return { error: renderError(error), isRetryable: !(error instanceof NonRetryableError) };
     } finally {

@@ -34,7 +34,8 @@ export class AgentSession {
   private readonly lease: Lease;
   private readonly members: AgentMembers;
   private readonly endpoint: Endpoint<AgentRequest>;
-  private readonly ending = new AbortController();
+  private isEnding = false;
+  private readonly heartbeats = new AbortController();
   private readonly done = deferred<void>();
   private expiry: NodeJS.Timeout | undefined;
 
@@ -73,10 +74,13 @@ export class AgentSession {
 
   /** Stops the members without reporting them, since losing a machine uses no retry. */
   async end(last: Heartbeat, why: string): Promise<void> {
-    if (this.ending.signal.aborted) return this.ended;
-    this.ending.abort();
+    if (this.isEnding) return this.ended;
+    this.isEnding = true;
     clearTimeout(this.expiry);
+    // An agent that is closed keeps its lease, because its members may need long to stop.
+    if (last === "expired") this.heartbeats.abort();
     await Promise.all([atMost(2000, this.endpoint.close()), this.members.stopAll(why)]);
+    this.heartbeats.abort();
     await atMost(2000, this.beat(last));
     await this.database.close(this.address);
     this.done.resolve();
@@ -95,7 +99,7 @@ export class AgentSession {
 
   private checkLease(): boolean {
     if (this.lease.remainingMs <= 0) this.expire("its agent could not send a heartbeat in time");
-    return !this.ending.signal.aborted;
+    return !this.isEnding;
   }
 
   private watchLease(): void {
@@ -104,14 +108,14 @@ export class AgentSession {
   }
 
   private expire(why: string): void {
-    if (this.ending.signal.aborted) return;
+    if (this.isEnding) return;
     void this.end("expired", why);
     const name = JSON.stringify(this.settings.machine.name);
     this.settings.warn(`machine ${name} stops its members and will join again: ${why}`);
   }
 
   private async sendHeartbeats(): Promise<void> {
-    const { signal } = this.ending;
+    const { signal } = this.heartbeats;
     const intervalMs = this.settings.timeoutMs / 20;
     for (let count = 1; !signal.aborted; count++) {
       const sentAt = monotonicNow();

@@ -87,7 +87,7 @@ function callsOf<Data, Result>(
       checkOption(isRecord(job), "a job", "an object such as { each: { vcore: 1 } }", job);
       warnings.checkOptions("submit", job, jobOptionNames);
       // The id makes a repeated request harmless.
-      const { id = `job-${crypto.randomUUID()}` } = job;
+      const id = job.id ?? `job-${crypto.randomUUID()}`;
       return call({ kind: "submit", job: { ...job, id } }, `; job "${id}" may yet be submitted`);
     },
     job: (id) => call({ kind: "job", id }),

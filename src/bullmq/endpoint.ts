@@ -29,6 +29,8 @@ interface OpenCall extends Deferred<unknown> {
 
 const firstDelayMs = 1000;
 const maxDelayMs = 8000;
+/** In characters. Without a limit, a burst of large messages exceeds what a database can store. */
+const fullBatchLength = 1 << 20;
 
 /**
  * Sends requests to other processes, and answers theirs, through one BullMQ queue per process.
@@ -139,10 +141,22 @@ export class Endpoint<Incoming> {
   private async send(to: string, messages: Set<string>): Promise<void> {
     await new Promise(setImmediate);
     while (messages.size > 0) {
-      const json = `{"from":"${this.address}","messages":[${[...messages].join()}]}`;
-      messages.clear();
+      const json = `{"from":"${this.address}","messages":[${takeBatch(messages).join()}]}`;
       await this.database.send(to, json).catch(this.database.report);
     }
     this.unsent.delete(to);
   }
+}
+
+/** Removes the oldest messages, up to the one that fills a batch. */
+function takeBatch(messages: Set<string>): string[] {
+  const batch: string[] = [];
+  let length = 0;
+  for (const message of messages) {
+    messages.delete(message);
+    batch.push(message);
+    length += message.length;
+    if (length >= fullBatchLength) break;
+  }
+  return batch;
 }

@@ -4,6 +4,7 @@ import type { Millis } from "../core/base/time.js";
 import type { Workplace } from "../host/pool/executor.js";
 import type { Member } from "../host/pool/member.js";
 import { NonRetryableError } from "../host/pool/member-errors.js";
+import { DroppedResult } from "../host/pool/member-records.js";
 import { decodeDuration } from "../host/pool/option-checks.js";
 import type { Pool } from "../host/pool/pool.js";
 import { answerClient } from "./answer-client.js";
@@ -99,8 +100,10 @@ class Dispatcher<Data> {
       if (!signal.aborted) tell({ kind: "start", member, at: this.pool.scheduler.state.now });
     });
     const wait: AgentRequest = { kind: "wait", key };
-    const { result, error, isRetryable = true } = await this.endpoint.call<Outcome>(agent, wait);
+    const outcome = await this.endpoint.call<Outcome>(agent, wait);
+    const { result, dropped, error, isRetryable = true } = outcome;
     if (error !== undefined) throw isRetryable ? new Error(error) : new NonRetryableError(error);
+    if (dropped !== undefined) return new DroppedResult(dropped) as Result;
     return result === undefined ? (undefined as Result) : JSON.parse(result);
   }
 

@@ -30,6 +30,8 @@ export type AgentRequest =
 export interface Outcome {
   /** JSON text. */
   readonly result?: string | undefined;
+  /** Why its result was not kept. */
+  readonly dropped?: string | undefined;
   /** Absent if it succeeded. */
   readonly error?: string;
   readonly isRetryable?: boolean;

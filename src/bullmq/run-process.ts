@@ -97,11 +97,19 @@ function environmentOf(member: Member<unknown>): NodeJS.ProcessEnv {
     RANK: String(index),
     WORLD_SIZE: String(members),
     MASTER_ADDR: peers[0],
-    CUDA_VISIBLE_DEVICES: (devices["gpu"] ?? devices["nvidia.com/gpu"] ?? []).join(),
+    CUDA_VISIBLE_DEVICES: (devices["gpu"] ?? devices["nvidia.com/gpu"] ?? []).map(gpuAt).join(),
     GANGER_JOB: member.job,
     GANGER_KEY: member.key,
     GANGER_ATTEMPT: String(member.attempt),
     GANGER_MACHINE: member.machine,
     GANGER_TASK_GROUP: member.taskGroup,
   };
+}
+
+/** An agent that may use only some GPUs, such as `"4,5"`, numbers those: its first is then 4. */
+function gpuAt(index: number): string {
+  const visible = process.env["CUDA_VISIBLE_DEVICES"];
+  const gpu = visible ? visible.split(",")[index] : String(index);
+  if (gpu) return gpu;
+  throw new Error(`the agent offers more GPUs than its CUDA_VISIBLE_DEVICES=${visible} lists`);
 }

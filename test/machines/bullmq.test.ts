@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { bullmqExecutor, connectPool, runAgent, runProcess } from "ganger/bullmq";
 import { NonRetryableError, openPool } from "ganger/host";
 import { MemoryStore } from "ganger/testing";
-import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { startPostgres, startRedis } from "./servers.mjs";
 
 const servers = { postgres: await startPostgres(), redis: await startRedis() };
@@ -24,7 +24,7 @@ describe.each(Object.keys(servers))("on %s", (name) => {
       return part;
     };
     const store = new MemoryStore();
-    const lead = () => openPool({ ...bullmqExecutor(options), store }).then(closing);
+    const lead = () => openPool({ ...bullmqExecutor(options), store, warn }).then(closing);
     const join = (name: string) => {
       const machine = { name, capacity: { gpu: 2 }, labels: { rack: "r1" } };
       return runAgent({ ...options, machine, run, ...agentOptions }).then(closing);
@@ -95,6 +95,53 @@ describe.each(Object.keys(servers))("on %s", (name) => {
       state: "succeeded",
       members: [{ attempt: 2 }],
     });
+  });
+
+  test("a submission whose id is null makes one job, however often it is repeated", async () => {
+    const { client, pool, lead } = await start(async () => undefined);
+    await pool.close();
+    const submitted = client.submit({ id: null, each });
+    await sleep(2000);
+    await lead();
+    const { id } = await submitted;
+    expect((await client.jobs()).map((job) => job.id)).toEqual([id]);
+  });
+
+  test("a result that an agent cannot send is reported by the pool", async () => {
+    const { client, warnings } = await start(async ({ index }) => [1n, "x".repeat(20_000)][index]);
+    const { state, members } = await client.ended((await client.submit({ members: 2, each })).id);
+    const problems = [/is not JSON/, /is longer than 16384/].map((it) => expect.stringMatching(it));
+    expect([state, members.map(({ error }) => error)]).toEqual(["succeeded", problems]);
+    expect(warnings).toEqual(expect.arrayContaining(problems));
+  });
+
+  test("a closed agent keeps its machine until its members have stopped", async () => {
+    const events: string[] = [];
+    const run = async (member) => {
+      events.push(`started on ${member.machine}`);
+      if (member.attempt > 1) return;
+      await untilAborted(member).catch(() => sleep(12_000));
+      events.push("stopped");
+    };
+    const { client, agent, join } = await start(run, { heartbeatTimeout: "8s" });
+    await client.submit({ id: "a", each });
+    await expect.poll(() => events).toEqual(["started on a"]);
+    await join("b");
+    await agent.close();
+    await client.ended("a");
+    expect(events).toEqual(["started on a", "stopped", "started on b"]);
+  });
+
+  test("a process gets only GPUs that are visible to its agent", async () => {
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const { client } = await start(runProcess);
+    const job = { each: { gpu: 2 }, data: ["printenv", "CUDA_VISIBLE_DEVICES"] };
+    const run = async (visible: string) => {
+      vi.stubEnv("CUDA_VISIBLE_DEVICES", visible);
+      return client.ended((await client.submit(job)).id);
+    };
+    expect(await client.logs((await run("4,GPU-8f2a")).id)).toBe("4,GPU-8f2a\n");
+    expect((await run("4")).why).toMatch(/more GPUs than its CUDA_VISIBLE_DEVICES=4 lists/);
   });
 
   test("a machine that is removed joins again only once its members have stopped", async () => {

@@ -124,12 +124,18 @@ export class MemberRecords {
   }
 }
 
+/** Stands for a result that an agent could not encode, so that the pool reports it as usual. */
+export class DroppedResult {
+  constructor(readonly error: string) {}
+}
+
 /** A result as JSON text, or why it is not kept. The member has succeeded either way. */
 export function encodeResult(
   value: unknown,
   maxLength: number,
 ): Pick<MemberRecord, "result" | "error"> {
   if (value === undefined) return {};
+  if (value instanceof DroppedResult) return { error: value.error };
   const tooLong = new RangeError();
   let left = maxLength;
   // Gives up early, because a member may resolve to something huge. A buffer is measured before
