@@ -73,6 +73,55 @@ describe("B-26 a holder that is passed again and again", () => {
     expect(cluster.waitOf("x")).toBeLessThan(2 * hour);
   });
 
+  test("is not replaced by gangs that differ only in a plentiful resource", () => {
+    const cluster = new SharedCluster(
+      nodesOf(8, { gpu: 8, memory: 1000 }),
+      tenants({ a: 16, b: 0 }, fence),
+    );
+    stream(cluster, "owner", "a", [hour, 2 * day], 8, lasting(2 * hour));
+    cluster.wait(10 * minute);
+    for (const i of range(6))
+      cluster.gang(`wide${i}`, "b", [[8, { gpu: 8, memory: 900 - 20 * i }]], lasting(hour));
+    cluster.tasks("x", "b", 1, 8, lasting(4 * hour));
+    cluster.wait(2 * day);
+    expect(cluster.waitOf("x")).toBeLessThan(day);
+  });
+
+  test("tries again without the nodes of the work that passed it", () => {
+    const cluster = new SharedCluster(nodesOf(8, 8));
+    stream(cluster, "urgent", "a", [hour, 5 * day], 1, lasting(2 * hour, { priority: 1 }));
+    stream(cluster, "small", "a", [4 * hour, 5 * day], 8, lasting(20 * hour));
+    cluster.wait(2 * day + minute);
+    cluster.gang("x", "a", [[4, 8]], lasting(hour));
+    cluster.wait(3 * day);
+    expect(cluster.waitOf("x")).toBeLessThan(2.5 * day);
+  });
+
+  test("for its user's quota does not keep other users from reserving", () => {
+    const limits = [{ limit: "alice", users: ["alice"], maxresources: { gpu: 8 } }];
+    const cluster = new SharedCluster(nodesOf(4, 8), { a: { limits } });
+    const user = "alice";
+    stream(cluster, "urgent", "a", [hour, day], 1, lasting(2 * hour, { priority: 1, user }));
+    cluster.wait(10 * minute);
+    cluster.tasks("big", "a", 1, 8, lasting(hour, { user }));
+    cluster.tasks("busy", "a", 1, 8, lasting(day));
+    cluster.wait(19 * hour);
+    cluster.gang("x", "a", [[3, 8]], lasting(hour));
+    expect(cluster.explain("big").suspendedUntil).toBeGreaterThan(cluster.now);
+    expect(cluster.reservationOf("x")).toBeDefined();
+  });
+
+  test("keeps its reservation if the passing jobs end long before their limits", () => {
+    const cluster = new SharedCluster(nodesOf(8, 8), tenants({ a: 8, b: 0, c: 0 }, fence));
+    stream(cluster, "guest", "c", [6 * hour, 4 * day], 8, lasting(36 * hour));
+    cluster.wait(2 * day + minute);
+    cluster.gang("x", "b", [[8, 8]], lasting(hour));
+    cluster.wait(6 * minute);
+    stream(cluster, "owner", "a", [4 * hour, 2 * day], 1, { limit: day, runs: 10 * minute });
+    cluster.wait(2 * day);
+    expect(cluster.waitOf("x")).toBeLessThan(36 * hour);
+  });
+
   test("keeps its reservation if an owner passes only once", () => {
     const cluster = new SharedCluster(nodesOf(4, 8), tenants({ a: 8, b: 0, c: 0 }, fence));
     stream(cluster, "small", "c", [hour, 2 * day], 8, lasting(3 * hour));
@@ -175,6 +224,33 @@ describe("B-28 a smaller share does not starve a job", () => {
     const gap = cluster.waitOf("y") - cluster.waitOf("x");
     expect(gap).toBeGreaterThan(day + 29 * hour);
     expect(gap).toBeLessThan(day + 34 * hour);
+  });
+
+  test("even behind a job that waits for a service", () => {
+    const cluster = new SharedCluster(pools({ x: 1, y: 3 }), tenants({ a: 0, b: 0 }, fence), {
+      constraints: true,
+      root: fairShare,
+    });
+    const tags = selecting({ pool: "x" });
+    cluster.tasks("service", "a", 1, 8, { tags });
+    stream(cluster, "small", "b", [hour, 2 * day], 1, lasting(2 * hour));
+    cluster.wait(5 * minute);
+    cluster.tasks("head", "a", 1, 8, lasting(hour, { tags }));
+    cluster.gang("x", "a", [[3, 8]], lasting(hour));
+    cluster.wait(2 * day);
+    expect(cluster.waitOf("x")).toBeLessThan(28 * hour);
+  });
+
+  test("even if an aged job of its leaf never ends", () => {
+    const cluster = new SharedCluster(nodesOf(5, 8), tenants({ a: 0, b: 0 }, fence));
+    cluster.gang("service", "a", [[3, 8]]);
+    stream(cluster, "small", "b", [3 * hour, 11 * day], 8, lasting(10 * hour));
+    cluster.wait(20 * hour);
+    cluster.tasks("endless", "a", 1, 8);
+    cluster.tasks("x", "a", 1, 8, lasting(hour));
+    cluster.wait(10 * day);
+    expect(cluster.waitOf("x")).toBeGreaterThan(8 * day);
+    expect(cluster.waitOf("x")).toBeLessThan(10 * day);
   });
 
   test("by holding two node pools in turns", () => {

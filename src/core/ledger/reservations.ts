@@ -12,7 +12,7 @@ import { expectedEndOf } from "../index/reservations/expected-ends.js";
 import { ReservationEntry } from "../index/reservations/reservation-entry.js";
 import type { Postponement } from "../model/application/postponement.js";
 import type { Reservation } from "../model/partition/reservation.js";
-import { reservationLapseMs } from "../model/profile/reservation-times.js";
+import { longestAgingPauseMs, reservationLapseMs } from "../model/profile/reservation-times.js";
 import { amountIn, type Sum } from "../model/resources/amounts.js";
 import { clearTimer, setTimer } from "./timers.js";
 import { markApplicationDirty, markQueueDirty, type View } from "./view.js";
@@ -80,8 +80,8 @@ export function notePostponement(demand: Demand, change: Partial<Postponement> |
 /** After an application's last allocation: if it started as aged, its leaf pauses. Source: B-28. */
 export function endAgedRun({ queue, submission, partition }: ApplicationEntry, now: Millis): void {
   if (queue.served?.agedApplication !== submission.id) return;
-  const at = now + 2 * (now - queue.served.at);
-  queue.served = Object.freeze({ at: Math.min(at, Number.MAX_SAFE_INTEGER) });
+  const latest = queue.served.at + longestAgingPauseMs(partition.profile.timing);
+  queue.served = Object.freeze({ at: Math.min(now + 2 * (now - queue.served.at), latest) });
   markQueueDirty(partition, queue);
 }
 
@@ -128,7 +128,9 @@ export function updateReservations(member: MemberEntry, node: NodeEntry, one: 1 
           ? endAt > entry.startAt && mayDelay(entry, scope, node, member.size)
           : endAt >= entry.startAt &&
             (isInWayOf(entry, node, endAt) || mayAdvance(entry, scope, node, member.size));
-      if (matters) reservations.invalidate(entry);
+      // After a suspension, its plan avoids the nodes of the leaf that passed it.
+      const passedBy = reservations.postponed.get(entry.app)?.suspension?.passedBy;
+      if (matters || passedBy === member.app.queue.path) reservations.invalidate(entry);
     }
   }
 }

@@ -119,7 +119,7 @@ const postponement = frozen({
   passedAt: whole.nullable(),
   overrunBy: z.array(frozen({ queue: z.string(), user: z.string() })).readonly(),
   isAged: z.boolean(),
-  suspension: frozen({ until: whole, passedBy: z.string() }).nullable(),
+  suspension: frozen({ until: whole, passedBy: z.string(), heldNodes: z.boolean() }).nullable(),
 } satisfies Fields<Postponement>);
 
 /** Decodes an application without its members. */

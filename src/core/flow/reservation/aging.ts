@@ -1,24 +1,28 @@
 // Queues reserve in the order of their shares. A queue whose share stays high, because of a service
 // or of jobs on other nodes, would therefore never reserve while its siblings have a backlog. So a
 // job ages: once it has waited a day, and its leaf has not been served for a day, it reserves first
-// and shares no longer count against it. A leaf runs one aged job at a time, and then pauses for
-// twice that run time, which bounds what it gains over its share.
+// and shares no longer count against it. The leaf then pauses for three times that job's run time,
+// a week at most, which bounds what it gains over its share.
 
 import { ascending, inOrder } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/asks/demand.js";
-import type { PartitionEntry, QueueEntry } from "../../index/entries.js";
+import type { ApplicationEntry, PartitionEntry, QueueEntry } from "../../index/entries.js";
 import { findStopped } from "../../index/queues/find-up.js";
 import { candidatesOf } from "../../index/reservations/holder-candidates.js";
 import { findPostponement } from "../../ledger/reservations.js";
 import type { View } from "../../ledger/view.js";
-import { agingMs } from "../../model/profile/reservation-times.js";
+import { agingMs, longestAgingPauseMs } from "../../model/profile/reservation-times.js";
 
-/** When a demand becomes aged, if it is the first of its leaf that is feasible. Source: B-28. */
+/** When a demand has waited long enough to age. Source: B-28. */
 export function agedAt({ app, createdAt }: Pick<Demand, "app" | "createdAt">): Millis {
-  const { served } = app.queue;
-  if (served?.agedApplication !== undefined) return Number.POSITIVE_INFINITY;
-  return Math.max(createdAt, served?.at ?? createdAt) + agingMs(app.partition.profile.timing);
+  return Math.max(createdAt, unservedSince(app)) + agingMs(app.partition.profile.timing);
+}
+
+/** In the future during a pause. An aged job that never ends causes the longest. */
+function unservedSince({ queue: { served }, partition }: ApplicationEntry): Millis {
+  if (served?.agedApplication === undefined) return served?.at ?? Number.NEGATIVE_INFINITY;
+  return served.at + longestAgingPauseMs(partition.profile.timing);
 }
 
 /** The leaves with pending asks that have not been served for a day, the longest unserved first. */
@@ -41,7 +45,7 @@ const byServedAt = inOrder<QueueEntry>(
 /** Before a start: a leaf is served when its first job starts, or an aged one. */
 export function noteServed({ now }: View, demand: Demand): void {
   const { queue, submission } = demand.app;
-  if (queue.served?.agedApplication !== undefined) return;
+  if (unservedSince(demand.app) > now) return;
   if (findPostponement(demand)?.isAged)
     queue.served = Object.freeze({ at: now, agedApplication: submission.id });
   else if (queue.pendingCount > demand.asks.length && candidatesOf(queue).first?.app === demand.app)

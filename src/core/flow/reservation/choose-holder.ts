@@ -27,7 +27,7 @@ import {
   yieldsTo,
 } from "./precedence.js";
 import { isStarving } from "./run-time.js";
-import { leafBudget, maxLeaves } from "./tuning.js";
+import { denialCosts, leafBudget, maxLeaves } from "./tuning.js";
 
 /**
  * The first blocked demand in scheduling order that gets a reservation. Source: B-20, B-31.
@@ -97,27 +97,31 @@ function chooseRepair(
 
 /** Aged jobs reserve before the order of the queues is asked. Source: B-28. */
 function chooseAged(view: View, partition: PartitionEntry): ReservationPlan | undefined {
-  for (const leaf of listUnservedLeaves(view, partition)) {
-    const demand = findAged(view, leaf);
-    if (demand === undefined) continue;
-    const own = findOwnReservation(demand);
-    if (own !== undefined && !findPostponement(demand)?.isAged)
-      return { demand: own.demand, row: own.row, displaced: [], isAged: true };
-    const plan = consider(view, own?.demand ?? demand, new HolderScan(), true);
-    if (typeof plan !== "number") return plan;
+  const leaves = listUnservedLeaves(view, partition);
+  const holder = leaves.length > 0 ? findHolderOfAllNodes(view, partition) : undefined;
+  if (holder !== undefined && findPostponement(holder.demand)?.isAged) return undefined;
+  for (const leaf of leaves) {
+    const scan = new HolderScan();
+    for (const demand of listAged(view, leaf)) {
+      const own = findOwnReservation(demand);
+      if (own !== undefined && !findPostponement(demand)?.isAged)
+        return { demand: own.demand, row: own.row, displaced: [], isAged: true };
+      const plan = consider(view, own?.demand ?? demand, scan, true);
+      if (typeof plan !== "number") return plan;
+      // It waits only for other holders, so a later job must not use up the turn of the leaf.
+      if (plan > denialCosts.unreservable) break;
+    }
   }
   return undefined;
 }
 
-/** The first feasible demand of a leaf, if it has aged. */
-function findAged(view: View, leaf: QueueEntry): Demand | undefined {
+/** The first demands of a leaf, as far as they have aged. */
+function* listAged(view: View, leaf: QueueEntry): Generator<Demand> {
   let budget = leafBudget;
   for (const { app } of candidatesOf(leaf)) {
-    if (--budget < 0 || agedAt({ app, createdAt: app.life.submittedAt }) > view.now) break;
-    for (const demand of demandsOf(app))
-      if (!isInfeasible(view, demand)) return agedAt(demand) <= view.now ? demand : undefined;
+    if (--budget < 0 || agedAt({ app, createdAt: app.life.submittedAt }) > view.now) return;
+    for (const demand of demandsOf(app)) if (agedAt(demand) <= view.now) yield demand;
   }
-  return undefined;
 }
 
 function scanLeaf(

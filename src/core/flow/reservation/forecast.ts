@@ -17,6 +17,7 @@ import type { Placement } from "../planner/packing.js";
 import { mayHold } from "../planner/place-cohort.js";
 import { dependsOnNeighbours, isPlan, planPlacement } from "../planner/plan.js";
 import { CountForecast, emptiestFirst, limitTo } from "./count-forecast.js";
+import { findPassersNodes } from "./precedence.js";
 import { Timeline } from "./timeline.js";
 import { maxGuessedDomains } from "./tuning.js";
 
@@ -174,6 +175,8 @@ export function canRelocate(
       ? [nodes, eligibleNodes(view, demand)]
       : [nodes],
   );
+  const passers = findPassersNodes(entry.demand);
+  if (passers !== undefined) contested.push(passers);
   return tentatively(entry.app.partition, (transaction) => {
     transaction.reopenClaimedNodes();
     for (const { ask, node } of placements) transaction.allocate(ask, node);

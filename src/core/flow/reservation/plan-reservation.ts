@@ -26,7 +26,13 @@ import { conditionsKeyOf, dependsOnNeighbours } from "../planner/plan.js";
 import { findReservedHeadroom, freesSlot } from "./backfill.js";
 import { type Forecast, forecastNodes, forecastQuota, outside } from "./forecast.js";
 import { findSuspension } from "./postponement.js";
-import { findOwnReservation, passesTo, passesToAged, reservationsAhead } from "./precedence.js";
+import {
+  findOwnReservation,
+  findPassersNodes,
+  passesTo,
+  passesToAged,
+  reservationsAhead,
+} from "./precedence.js";
 import { horizonFor } from "./run-time.js";
 import { maxUnplannable } from "./tuning.js";
 
@@ -180,10 +186,15 @@ class ReservationPlanner {
 
   private forecastBeside(holders: readonly ReservationEntry[]): Forecast | undefined {
     const { view, demand, horizon, own } = this;
-    return this.remembering(own === undefined && holders.length === 0 ? "nodes" : undefined, () =>
-      this.hasEligibleNodes() || own !== undefined || this.mayBeRefusedForNeighbours()
-        ? forecastNodes(view, demand, horizon, outside(holders.map(({ nodes }) => nodes)))
-        : undefined,
+    const held = holders.map(({ nodes }) => nodes);
+    const passers = findPassersNodes(demand);
+    return (
+      (passers && forecastNodes(view, demand, horizon, outside([...held, passers]))) ??
+      this.remembering(own === undefined && holders.length === 0 ? "nodes" : undefined, () =>
+        this.hasEligibleNodes() || own !== undefined || this.mayBeRefusedForNeighbours()
+          ? forecastNodes(view, demand, horizon, outside(held))
+          : undefined,
+      )
     );
   }
 

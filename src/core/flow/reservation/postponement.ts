@@ -75,7 +75,7 @@ export function delaysAgedHolder(
  */
 export function notePassing(
   view: View,
-  { demand: holder, row, startAt }: ReservationEntry,
+  { demand: holder, row, startAt, nodes }: ReservationEntry,
   passer: Demand,
   at: Millis,
 ): void {
@@ -89,23 +89,32 @@ export function notePassing(
     now - holder.createdAt >= agingMs(profile.timing);
   if (!mayLast || isRepair(holder) || isSuspended(now, holder.app)) return;
   const record = findPostponement(holder);
-  const plannedStartAt = record?.plannedStartAt ?? Math.max(now, startAt);
-  const passedAt = record?.passedAt ?? now;
+  const earlier = record?.passedAt === null ? undefined : record;
+  const plannedStartAt = earlier?.plannedStartAt ?? Math.max(now, startAt);
+  const passedAt = earlier?.passedAt ?? now;
   const toleranceMs = passingToleranceMs(profile.timing, record?.suspension ? "retry" : "first");
   const endAt = expectedEndOf({ ...passer.first, placedAt: at }, { ...row, plannedAt: at });
   if (endAt < plannedStartAt + toleranceMs || now <= passedAt + toleranceMs / 4)
     return notePostponement(holder, { plannedStartAt, passedAt });
   const until = now + suspensionMs(profile.timing);
-  const suspension = Object.freeze({ until, passedBy: passer.app.queue.path });
+  const suspension = Object.freeze({
+    until,
+    passedBy: passer.app.queue.path,
+    heldNodes: nodes.size > 0,
+  });
   notePostponement(holder, { plannedStartAt: null, passedAt: null, suspension });
   endReservation(holder.app);
 }
 
 /** After a new plan: records the users whose overruns keep the holder waiting. Source: B-27. */
-export function noteOverruns(view: View, entry: ReservationEntry, oldStartAt: Millis): void {
+export function noteNewPlan(view: View, entry: ReservationEntry, oldStartAt: Millis): void {
   const { demand, row, startAt, app } = entry;
-  if (startAt <= oldStartAt || !Number.isFinite(oldStartAt) || isSuspended(view.now, app)) return;
   const record = findPostponement(demand);
+  // Passing work that has ended early, or in time, has done no harm.
+  const isOnTime = Number.isFinite(startAt) && startAt <= (record?.plannedStartAt ?? 0);
+  if (isOnTime && typeof record?.passedAt === "number")
+    notePostponement(demand, { passedAt: null });
+  if (startAt <= oldStartAt || !Number.isFinite(oldStartAt) || isSuspended(view.now, app)) return;
   const plannedStartAt = record?.plannedStartAt ?? oldStartAt;
   const overrunBy = [...(record?.overrunBy ?? [])];
   const isLate = startAt - plannedStartAt >= overrunToleranceMs(view.profile.timing);
@@ -141,16 +150,24 @@ export function findSuspension(view: View, demand: Demand): Millis | undefined {
     const branch = passer === app.queue ? undefined : topOfBranch(passer, app.queue);
     const { queue } = demand.app;
     const isCovered =
-      contains(branch?.parent ?? app.queue, queue) &&
-      !(branch !== undefined && contains(branch, queue)) &&
-      suspended.total.types.every(
-        (type) => amountIn(demand.total, type) >= amountIn(suspended.total, type),
-      ) &&
+      (suspension.heldNodes
+        ? contains(branch?.parent ?? app.queue, queue) && !(branch && contains(branch, queue))
+        : queue === app.queue && demand.app.limitKey === app.limitKey) &&
+      isAtLeastAsLarge(demand, suspended) &&
       (app === demand.app || !outranks(demand, suspended)) &&
       hasNoNodeOfItsOwn(view, demand, [suspended]);
     if (isCovered) latest = Math.max(latest ?? 0, suspension.until);
   }
   return latest;
+}
+
+/** Compares in the type of which `other` needs the largest part of the cluster. */
+function isAtLeastAsLarge({ total }: Demand, { total: other, app }: Demand): boolean {
+  const partOf = (type: number): number => amountIn(other, type) / (app.partition.total[type] || 1);
+  const largest = Math.max(...other.types.map(partOf));
+  return other.types.some(
+    (type) => partOf(type) === largest && amountIn(total, type) >= amountIn(other, type),
+  );
 }
 
 /** When the next suspension ends; infinite: there is none. */

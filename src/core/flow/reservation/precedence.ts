@@ -2,7 +2,7 @@ import { compare } from "../../base/order.js";
 import { memberOrder } from "../../index/asks/ask-set.js";
 import type { Demand } from "../../index/asks/demand.js";
 import { isBuilding, needsNodesAtOnce } from "../../index/asks/eligibility.js";
-import type { QueueEntry } from "../../index/entries.js";
+import type { NodeEntry, QueueEntry } from "../../index/entries.js";
 import { contains, findUp } from "../../index/queues/find-up.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import { noReservations } from "../../index/reservations/reservations.js";
@@ -114,6 +114,22 @@ export function passesToAged({ demand: holder, row }: ReservationEntry, aged: De
     isDecidedByShares(aged, holder) &&
     !findPostponement(holder)?.isAged
   );
+}
+
+/**
+ * For a demand that has been suspended: the nodes of the work that passed it. That work is probably
+ * followed by more, so a plan that counts on its end would leave the holder short again.
+ */
+export function findPassersNodes(demand: Demand): ReadonlySet<NodeEntry> | undefined {
+  const { queue, partition } = demand.app;
+  const path = findPostponement(demand)?.suspension?.passedBy;
+  const leaf = path === undefined ? undefined : partition.queues.get(path);
+  const nodes = new Set<NodeEntry>();
+  for (const { members } of leaf?.applications ?? []) {
+    for (const { node, shape } of members.values())
+      if (node !== null && (leaf !== queue || shape.priority > demand.priority)) nodes.add(node);
+  }
+  return nodes.size > 0 ? nodes : undefined;
 }
 
 function isEarlierInLeaf(demand: Demand, holder: Demand): boolean {

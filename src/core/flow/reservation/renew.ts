@@ -27,7 +27,7 @@ import {
   type ReservationPlan,
   waitsFor,
 } from "./plan-reservation.js";
-import { noteDelayedHolders, noteOverruns, notePassing } from "./postponement.js";
+import { noteDelayedHolders, noteNewPlan, notePassing } from "./postponement.js";
 import { findOwnReservation } from "./precedence.js";
 import { isStarving } from "./run-time.js";
 
@@ -105,7 +105,7 @@ export function applyReservation(view: View, plan: ReservationPlan): void {
   // A holder of headroom that gains nodes is the youngest among the holders of nodes.
   if (own === undefined || (own.nodes.size === 0 && row.nodes.length > 0)) endReservation(app);
   const entry = setReservation(view, demand, row);
-  if (isTracked && own !== undefined) noteOverruns(view, entry, own.startAt);
+  if (isTracked && own !== undefined) noteNewPlan(view, entry, own.startAt);
   if (isAged) notePostponement(demand, { isAged });
 }
 

@@ -15,5 +15,10 @@ export interface Postponement {
   /** It has waited so long that shares no longer count against it. */
   readonly isAged: boolean;
   /** Its last suspension: it could not reserve until then, as jobs of a leaf kept passing it. */
-  readonly suspension: { readonly until: Millis; readonly passedBy: string } | null;
+  readonly suspension: {
+    readonly until: Millis;
+    readonly passedBy: string;
+    /** False: it waited for a quota or an application slot. */
+    readonly heldNodes: boolean;
+  } | null;
 }

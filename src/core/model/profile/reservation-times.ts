@@ -48,3 +48,8 @@ export function suspensionMs({ gangClaimTimeoutMs }: Timing): Millis {
 export function agingMs({ gangClaimTimeoutMs }: Timing): Millis {
   return gangClaimTimeoutMs;
 }
+
+/** How long the start of an aged job can keep others of its leaf from aging: a week. */
+export function longestAgingPauseMs({ gangClaimTimeoutMs }: Timing): Millis {
+  return 7 * gangClaimTimeoutMs;
+}
