@@ -4,6 +4,7 @@ import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
 import type { ReservationEntry, RunTime } from "../../index/reservations/reservation-entry.js";
 import { findPostponement } from "../../ledger/reservations.js";
 import type { View } from "../../ledger/view.js";
+import type { Postponement } from "../../model/application/postponement.js";
 import type { Horizon } from "../../model/partition/reservation.js";
 import {
   defaultRunTimeMs,
@@ -36,19 +37,23 @@ const endless: RunTime = () => Number.POSITIVE_INFINITY;
  */
 export function runTimeAgainst(view: View, entry: ReservationEntry): RunTime {
   const base = trustedRunTime(view, entry);
-  if (!findPostponement(entry.demand)?.overrunBy.length) return base;
+  const overrunBy = findPostponement(entry.demand)?.overrunBy;
+  if (!overrunBy?.length) return base;
   // Ask classes remember their shortest job for each function, so the function is kept.
-  if (entry.distrusting?.base !== base)
-    entry.distrusting = {
-      base,
-      runTime: (waiting) => (distrusts(entry, waiting.app) ? endless : base)(waiting),
-    };
+  if (entry.distrusting?.base !== base || entry.distrusting.overrunBy !== overrunBy) {
+    const runTime: RunTime = (waiting) =>
+      (isBlamed(overrunBy, waiting.app) ? endless : base)(waiting);
+    entry.distrusting = { base, overrunBy, runTime };
+  }
   return entry.distrusting.runTime;
 }
 
 /** Whether overruns by the user of an application, or by many users, have postponed a holder. */
-export function distrusts({ demand }: ReservationEntry, { submission }: ApplicationEntry): boolean {
-  const all = findPostponement(demand)?.overrunBy ?? [];
+export function distrusts({ demand }: ReservationEntry, app: ApplicationEntry): boolean {
+  return isBlamed(findPostponement(demand)?.overrunBy ?? [], app);
+}
+
+function isBlamed(all: Postponement["overrunBy"], { submission }: ApplicationEntry): boolean {
   const inLeaf = all.filter(({ queue }) => queue === submission.queue);
   return (
     all.length >= maxOverrunUsers ||

@@ -1,5 +1,6 @@
 import { must } from "../../base/fail.js";
 import type { Millis } from "../../base/time.js";
+import type { Postponement } from "../../model/application/postponement.js";
 import type { Reservation } from "../../model/partition/reservation.js";
 import type { AccountName } from "../../model/queue/account-name.js";
 import {
@@ -33,8 +34,12 @@ export class ReservationEntry {
   readonly startAt: Millis;
   /** Its position among the reservations of the partition, the oldest lowest. */
   seniority = 0;
-  /** The run times that it assumes of other work, and the estimate from which they are derived. */
-  distrusting: { readonly base: RunTime; readonly runTime: RunTime } | null = null;
+  /** The run times that it assumes of other work, and what they follow from. A renewal keeps it. */
+  distrusting: {
+    readonly base: RunTime;
+    readonly overrunBy: Postponement["overrunBy"];
+    readonly runTime: RunTime;
+  } | null = null;
   /** By quota scope, what is expected to be released by `startAt`. Summed on first use. */
   private released: Map<QuotaScope, Amounts> | null = null;
 

@@ -38,6 +38,7 @@ export class Reservations {
   put(entry: ReservationEntry): void {
     const old = entry.app.reservation;
     entry.seniority = old?.seniority ?? (this.all.at(-1)?.seniority ?? 0) + 1;
+    entry.distrusting = old?.distrusting ?? null;
     if (old !== null) this.unlink(old);
     this.all[old === null ? this.all.length : this.all.indexOf(old)] = entry;
     entry.app.reservation = entry;
