@@ -64,7 +64,7 @@ export function simulate(scenario: Scenario): Outcome {
   try {
     // Only `vm` can interrupt an endless loop, which would otherwise hide its seed.
     watchdog.runInContext(Object.assign(context, { play }), {
-      timeout: scenario.large ? 600_000 : 100_000,
+      timeout: scenario.large || scenario.streamsUntil ? 600_000 : 100_000,
       displayErrors: false,
     });
   } catch (error) {
