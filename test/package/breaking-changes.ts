@@ -172,9 +172,13 @@ export class BreakingChanges {
     overloads: readonly ts.Signature[],
     way: Direction,
   ): void {
-    for (const old of olds) {
+    for (const [position, old] of olds.entries()) {
       const count = requiredCount(old);
-      const fitting = overloads.filter((each) => each.parameters.length >= old.parameters.length);
+      // Overloads may differ only in their types, so the one in the same position goes first.
+      const same = olds.length === overloads.length ? overloads.slice(position, position + 1) : [];
+      const fitting = [...same, ...overloads].filter(
+        (each) => each.parameters.length >= old.parameters.length,
+      );
       const next =
         fitting.find((each) => requiredCount(each) === count) ??
         fitting.find((each) => way === "input" || requiredCount(each) < count);
