@@ -122,7 +122,14 @@ export class HeldCapacity implements Check {
       this.nominated = [];
       for (const { kind, pod, firmUntil } of this.holds) {
         if (cluster.now >= firmUntil) continue;
-        const waits = cluster.demandsOf(pod.job).some(({ asks }) => asks[0].group === pod.group);
+        // A group of a tree that starts anew may need more members than it has held places.
+        const places = this.holds.filter((hold) => hold.pod.job === pod.job).length;
+        const waits = cluster
+          .demandsOf(pod.job)
+          .some(
+            ({ asks, subgang }) =>
+              asks[0].group === pod.group && !(subgang && asks.length > places),
+          );
         const isLost = !isFreeInSum(cluster, [pod]);
         if (waits || isLost)
           this.checker.fail(`7-${kind}`, `no capacity is held for ${pod.job.id}`);
