@@ -52,7 +52,10 @@ export function forgetEligibleNodes(
 ): void {
   if (known === undefined || eligibleUntil === undefined) return;
   for (const [outdated, isChangedBy] of eligibleUntil) {
-    if (!placed.some(isChangedBy)) continue;
+    // A start beside such a member can fill its node, which `acceptingNodes` then takes as empty.
+    const matters = (member: MemberEntry): boolean =>
+      isChangedBy(member) || [...(member.node?.members ?? [])].some(isChangedBy);
+    if (!placed.some(matters)) continue;
     eligibleUntil.delete(outdated);
     for (const [key, nodes] of known) if (nodes === outdated) known.delete(key);
   }
