@@ -85,6 +85,13 @@ export function endAgedRun({ queue, submission, partition }: ApplicationEntry, n
   markQueueDirty(partition, queue);
 }
 
+/** After an application has left its leaf: an empty leaf keeps only a pause that is not over. */
+export function forgetServed({ queue, partition }: ApplicationEntry, now: Millis): void {
+  if (queue.served === undefined || queue.applications.size > 0 || queue.served.at > now) return;
+  queue.served = undefined;
+  markQueueDirty(partition, queue);
+}
+
 /** Takes a node that is being removed out of the reservations. */
 export function unreserveNode(
   view: View,

@@ -6,7 +6,7 @@ import { forgetTurns } from "../../ledger/entitlement/contention.js";
 import { dropHeldPlace, heldPlacesOf } from "../../ledger/held-places.js";
 import { dropMember } from "../../ledger/members.js";
 import { keepRecord } from "../../ledger/records.js";
-import { endAgedRun } from "../../ledger/reservations.js";
+import { endAgedRun, forgetServed } from "../../ledger/reservations.js";
 import { refreshGangReserved } from "../../ledger/shortages.js";
 import { clearTimer } from "../../ledger/timers.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
@@ -65,6 +65,7 @@ export function takeOut(view: View, app: ApplicationEntry): void {
   app.isRemoved = true;
   refreshGangReserved(app);
   unregisterApplication(app);
+  forgetServed(app, view.now);
   armCleanup(partition, app.queue, view.now);
   markApplicationDirty(app);
 }

@@ -108,7 +108,7 @@ export interface Queue {
   readonly pastUsage?: readonly PastUsage[];
   /**
    * For a leaf, the time from which its waiting jobs age, and the aged job that runs. Absent: it
-   * has never started its first job while another waited. Source: B-28.
+   * has not started its first job while another waited, since it was empty. Source: B-28.
    */
   readonly served?: { readonly at: Millis; readonly agedApplication?: string };
 }
