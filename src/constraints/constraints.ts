@@ -109,7 +109,7 @@ export interface Taint {
 export interface Toleration {
   /** Absent, with Exists: every key. */
   readonly key?: string | undefined;
-  /** Equal (default) or Exists. Any other tolerates nothing. */
+  /** Equal (default), Exists, or Gt or Lt for a taint value above or below `value`. */
   readonly operator?: string | undefined;
   readonly value?: string | undefined;
   /** Absent: every effect. */

@@ -34,10 +34,20 @@ function isTolerated(taint: Taint, tolerations: readonly Toleration[]): boolean 
   return tolerations.some((each) => tolerates(each, taint));
 }
 
+/** Kubernetes accepts no plus sign and no leading zeros. */
+function integerOf(text: string | undefined): bigint | undefined {
+  return text && /^(0|-?[1-9][0-9]{0,18})$/.test(text) ? BigInt(text) : undefined;
+}
+
 function tolerates(toleration: Toleration, taint: Taint): boolean {
   const { key, operator, value, effect } = toleration;
   if (effect && effect !== taint.effect) return false;
   if (operator === "Exists") return !key || key === taint.key;
+  if (operator === "Gt" || operator === "Lt") {
+    const [own, bound] = [integerOf(taint.value), integerOf(value)];
+    if (key !== taint.key || own === undefined || bound === undefined) return false;
+    return operator === "Gt" ? own > bound : own < bound;
+  }
   if (operator && operator !== "Equal") return false;
   return key === taint.key && (value ?? "") === (taint.value ?? "");
 }

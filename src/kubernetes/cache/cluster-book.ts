@@ -73,6 +73,10 @@ export class ClusterBook extends CachedObjects {
     Application,
     { readonly declaration: string; readonly reason: string }
   >();
+  /** By namespace: the gangs that may have placeholders or stand-ins. @internal */
+  readonly gangsWithAbsentMembers = new MultiMap<string, Application>();
+  /** Whether the core has rejected a resource type that a node may yet bring. @internal */
+  hasRejectedTypes = false;
   /** The applications that have `expected` pods. */
   readonly holding = new Set<Application>();
   /** Gangs whose held places a new leader restores, with their stand-ins by key once asked for. */

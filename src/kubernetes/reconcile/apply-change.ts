@@ -1,5 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Configure } from "../../core/contract/input.js";
+import { amountOf, typesOf } from "../../core/model/resources/resources.js";
 import type { Change } from "../cache/change.js";
 import { type ClusterBook, jobKeyOf, markDirty, markStale, nodeOf } from "../cache/cluster-book.js";
 import type { Node, Pod } from "../cache/entries.js";
@@ -107,6 +108,18 @@ function updateNamespace(book: ClusterBook, facts: NamespaceFacts): void {
 
 function updateNode(book: ClusterBook, node: Node, facts: NodeFacts | null): void {
   const isAddedOrRemoved = (node.facts === null) !== (facts === null);
+  // The cap on resource types exempts those that a node has.
+  const isNew = (type: string): boolean => amountOf(node.facts?.allocatable ?? {}, type) === 0;
+  const gains = (type: string): boolean => amountOf(facts?.allocatable ?? {}, type) > 0;
+  if (
+    book.hasRejectedTypes &&
+    typesOf(facts?.allocatable ?? {})
+      .filter(gains)
+      .some(isNew)
+  ) {
+    book.hasRejectedTypes = false;
+    retryRefused(book);
+  }
   node.facts = facts;
   book.dirty.nodes.add(node);
   if (isAddedOrRemoved) for (const pod of node.pods) markDirty(book, pod);

@@ -39,6 +39,7 @@ function applyEffect(book: ClusterBook, effect: Effect): void {
       const pod = findPod(book, effect);
       if (pod === undefined || !isCurrent(app)) return;
       pod.refusal = effect.reason;
+      noteRejection(book, effect.reason);
       return forgetAllocation(book, pod);
     }
     case "releasedAllocations":
@@ -88,7 +89,12 @@ function onAccepted(book: ClusterBook, app: Application): void {
   }
 }
 
+function noteRejection(book: ClusterBook, reason: string): void {
+  book.hasRejectedTypes ||= reason.startsWith("TOO_MANY_RESOURCE_TYPES");
+}
+
 function onRejected(book: ClusterBook, app: Application, reason: string): void {
+  noteRejection(book, reason);
   retryWithoutGang(book, app, reason);
   forgetSubmission(book, app);
   app.isResubmitted = false;

@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { labelSelector } from "../parsing/selector-schemas.js";
-import type { TopologyRequest } from "./gang.js";
+import { maxMembers, type TopologyRequest } from "./gang.js";
 import { memberCount, parseSpec, quantities, type SpecReader } from "./pod-group-spec.js";
 import type { SubgroupPolicy } from "./subgroups.js";
 
@@ -32,13 +32,14 @@ const schema = z
   .partial();
 
 /** Reads a PodGroup of scheduling.volcano.sh. */
-export const readVolcanoSpec: SpecReader = (given, _, warn) => {
+export const readVolcanoSpec: SpecReader = (given, refuse, warn) => {
   const spec = parseSpec(schema, given, warn);
   const { minTaskMember = {}, subGroupPolicy = [] } = spec;
   const policies = subGroupPolicy.map(policyOf);
   const roles = Object.entries(minTaskMember).map(([name, minMember]) => ({ name, minMember }));
   const roleTotal = roles.reduce((sum, role) => sum + role.minMember, 0);
   const minMember = spec.minMember || roleTotal;
+  if (minMember > maxMembers) refuse(`${minMember} members exceed the limit of ${maxMembers}.`);
   if (roleTotal > minMember) warn("spec.minTaskMember is ignored: its sum exceeds spec.minMember.");
   return {
     minMember,

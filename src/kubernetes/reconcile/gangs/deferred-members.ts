@@ -112,9 +112,13 @@ export function findFollowers(
 ): readonly PodFacts[] {
   const exclusive = pods.filter((pod) => pod.isExclusive && operatorKeys.jobSet in pod.labels);
   const byJob = groupBy(exclusive, jobKeyOf);
+  let left = size;
   return [...byJob].flatMap(([key, own]) => {
     const wanted = book.jobs.get(key)?.size ?? Math.ceil(size / byJob.size);
-    return Array.from({ length: wanted - own.length }, () => own[0] ?? []).flat();
+    // A Job may declare any parallelism.
+    const length = Math.max(0, Math.min(wanted - own.length, left));
+    left -= length;
+    return Array.from({ length }, () => own[0] ?? []).flat();
   });
 }
 

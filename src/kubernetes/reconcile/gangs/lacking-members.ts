@@ -11,6 +11,7 @@ import type { PodFacts } from "../../objects/pods/read-pod.js";
 import { findMinimum, type GroupNode, podsWithin } from "../trees/group-node.js";
 import { findTree, type GroupTree } from "../trees/group-tree.js";
 import { findRoot } from "../trees/tree-root.js";
+import { admitAbsentMembers } from "./absent-members.js";
 import { withClaimsOf } from "./claimed-devices.js";
 import { findLastGang } from "./find-gang.js";
 import { selectAmong } from "./minimum.js";
@@ -29,7 +30,9 @@ interface Members {
  */
 export function findLackingMembers(book: ClusterBook, app: Application): readonly PodFacts[] {
   const members = membersOf(book, app);
-  return byJob(book, members, findGaps(book, app, members));
+  const gaps = findGaps(book, app, members);
+  const excess = admitAbsentMembers(book, app, gaps[0]?.namespace ?? "", gaps.length);
+  return excess ? [] : byJob(book, members, gaps);
 }
 
 /** The same, including those that no Job will create, as after its `parallelism` was lowered. */
@@ -97,8 +100,11 @@ function gapsOfTree({ root, successes }: GroupTree, members: Members): readonly 
   const [first] = [...members.covered, ...members.pending];
   // Under another UID it is in no group, and so in no group's topology domain.
   const anyPod = first && { ...first, uid: `${first.uid}/other` };
+  // Each of many subgroups may declare the largest minimum.
+  let left = maxMembers;
   const fill = (pods: readonly PodFacts[], count: number): readonly PodFacts[] => {
-    const lacking = count - pods.filter(isCovered).length;
+    const lacking = Math.min(count - pods.filter(isCovered).length, left);
+    left -= Math.max(0, lacking);
     const like = pods.find((pod) => exists(pod) && !pod.isLeader) ?? pods.find(exists) ?? anyPod;
     return [...pods.filter((pod) => pending.has(pod)), ...times(lacking, like)].slice(
       0,
@@ -196,5 +202,5 @@ function inUnknownJob(pod: PodFacts): PodFacts {
 }
 
 function times(count: number, pod: PodFacts | undefined): readonly PodFacts[] {
-  return pod === undefined ? [] : Array.from({ length: count }, () => pod);
+  return pod === undefined ? [] : Array(Math.max(0, count)).fill(pod);
 }

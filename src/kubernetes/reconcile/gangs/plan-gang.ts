@@ -8,6 +8,7 @@ import type { Gang, TaskGroup } from "../../objects/declarations/gang.js";
 import { quote } from "../../objects/parsing/quote.js";
 import type { Report } from "../../objects/parsing/read-amounts.js";
 import { reportTimeout } from "../decisions.js";
+import { admitAbsentMembers } from "./absent-members.js";
 import { mayPrecedeGroup, warnOfUnknownClaims } from "./claimed-devices.js";
 import { coreGroupOf } from "./core-group.js";
 import { declareGang } from "./declaration.js";
@@ -28,13 +29,16 @@ export function planGang(
 ): GangPlan | Wait | null {
   const minimum = selectMinimum(book, app, gang);
   const { pods, hasStarted, hasSuccesses } = minimum;
-  const deferred = findDeferredMembers(book, app, gang, minimum);
+  const missing = minimum.shortfalls.reduce((sum, each) => sum + each.missing, 0);
+  const excess = admitAbsentMembers(book, app, firstOf(app).namespace, missing);
+  if (excess && !hasStarted) return excess;
+  const deferred = excess ? undefined : findDeferredMembers(book, app, gang, minimum);
   const wait = hasStarted ? undefined : waitForMembers(book, app, gang, minimum, deferred);
   if (wait !== undefined) return wait;
   const known = deferred && "slots" in deferred ? deferred : undefined;
   if (known?.hasRest)
     warn("The gang starts without the later Jobs of its JobSet. Their capacity is held for them.");
-  const expected = known?.slots ?? planSlots(book, app, minimum, warn);
+  const expected = known?.slots ?? (excess ? [] : planSlots(book, app, minimum, warn));
   const slots = hasStarted ? existingSlots(app) : expected;
   if (!hasStarted) warnOfUnknownClaims(book, pods, slots, warn);
   const faults = new Set<string>();
@@ -44,7 +48,6 @@ export function planGang(
   if (faults.size > 0 && !hasStarted) return { reason: [...faults].join("; "), until: null };
   if (taskGroups.every(({ minMember }) => minMember === 0)) return null;
   const total = sumOf([...pods.map((pod) => pod.resources), ...slots.map(({ size }) => size)]);
-  const missing = minimum.shortfalls.reduce((sum, each) => sum + each.missing, 0);
   const { minResources, ...remainder } = planRemainder(book, app, gang, {
     total,
     hasStarted,

@@ -1,0 +1,43 @@
+import { amountOf } from "../../../core/model/resources/resources.js";
+import type { ClusterBook } from "../../cache/cluster-book.js";
+import type { Application } from "../../cache/entries.js";
+import { maxMembers } from "../../objects/declarations/gang.js";
+import type { Wait } from "./wait.js";
+
+// A member without a pod costs memory, an ask and perhaps a placeholder pod, and one small pod can
+// declare 100,000. So the gangs of a namespace share a limit, which grows with the cluster.
+
+/** The limit in a small or empty cluster, whose autoscaler may add nodes for placeholder pods. */
+const minLimit = 2000;
+
+/** Other gangs of the namespace may have started by then, or nodes may have joined. */
+const retryMs = 30_000;
+
+/** Counts a gang against the limit of its namespace, or says why its absent members exceed it. */
+export function admitAbsentMembers(
+  book: ClusterBook,
+  app: Application,
+  namespace: string,
+  count: number,
+): Wait | undefined {
+  if (count === 0) return undefined;
+  let used = 0;
+  for (const other of book.gangsWithAbsentMembers.get(namespace)) {
+    const own = (other.submission?.placeholders?.size ?? 0) + (other.expected?.size ?? 0);
+    if (own === 0) book.gangsWithAbsentMembers.delete(namespace, other);
+    else if (other !== app) used += own;
+  }
+  const limit = used + count <= minLimit ? minLimit : limitOf(book);
+  if (used + count <= limit) return void book.gangsWithAbsentMembers.add(namespace, app);
+  const reason =
+    `its gang lacks ${count} pods, but a namespace may have at most ${limit} placeholders ` +
+    `in this cluster, and ${used} are in use`;
+  return { reason, until: (Math.floor(book.now / retryMs) + 1) * retryMs };
+}
+
+/** As many as the nodes could run. */
+function limitOf({ nodes }: ClusterBook): number {
+  let pods = 0;
+  for (const { facts } of nodes.values()) if (facts) pods += amountOf(facts.allocatable, "pods");
+  return Math.min(maxMembers, Math.max(minLimit, pods));
+}
