@@ -77,6 +77,8 @@ export class ClusterBook extends CachedObjects {
   readonly gangsWithAbsentMembers = new MultiMap<string, Application>();
   /** Whether the core has rejected a resource type that a node may yet bring. @internal */
   hasRejectedTypes = false;
+  /** By namespace and node: until when a node that has rejected a pod is avoided. @internal */
+  readonly rejectingNodes = new Map<string, Map<string, Millis>>();
   /** The applications that have `expected` pods. */
   readonly holding = new Set<Application>();
   /** Gangs whose held places a new leader restores, with their stand-ins by key once asked for. */

@@ -21,6 +21,7 @@ import { readLimitsPods } from "../objects/read-resource-quota.js";
 import {
   readCapacity,
   readClaim,
+  readIsDriverRequired,
   readStorageClass,
   readTracksCapacity,
   readVolume,
@@ -91,7 +92,7 @@ export const resources: readonly Resource[] = [
     changed: (object, uid) => {
       const pod = readPod(object);
       // Finished pods matter only to gangs, and a cluster can have very many.
-      return pod.hasEnded && pod.taskGroupName === null
+      return pod.hasEnded && pod.taskGroupName === null && !pod.isRejected
         ? { kind: "podGone", uid }
         : { kind: "pod", pod };
     },
@@ -140,6 +141,12 @@ export const resources: readonly Resource[] = [
   {
     ...api("CSIDriver", "storage.k8s.io", "csidrivers"),
     ...keyed("storageDriver", byName, readTracksCapacity),
+    changed: (object, key) => ({
+      kind: "storageDriver",
+      key,
+      value: readTracksCapacity(object),
+      isRequired: readIsDriverRequired(object),
+    }),
   },
   {
     ...api("CSIStorageCapacity", "storage.k8s.io", "csistoragecapacities"),

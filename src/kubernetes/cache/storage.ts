@@ -23,7 +23,7 @@ export type StorageChange =
   | Keyed<"claim", Claim>
   | Keyed<"volume", Volume>
   | Keyed<"storageClass", StorageClass>
-  | Keyed<"storageDriver", boolean>
+  | (Keyed<"storageDriver", boolean> & { readonly isRequired?: boolean })
   | Keyed<"storageCapacity", Capacity>
   | Keyed<"attachLimits", AttachLimits>
   | Keyed<"attachment", Attachment>;
@@ -44,6 +44,8 @@ export class Storage {
   readonly classes = new Map<string, StorageClass>();
   /** By driver name. */
   readonly tracksCapacity = new Map<string, boolean>();
+  /** The drivers with `preventPodSchedulingIfMissing`. @internal */
+  readonly requiredDrivers = new Set<string>();
   readonly capacities = new Map<string, Capacity>();
   readonly volumesByClaim = new MultiMap<string, Volume>();
   readonly unclaimedByClass = new MultiMap<string, Volume>();
@@ -70,7 +72,9 @@ export class Storage {
           .map((claim) => claim.key);
       case "storageDriver":
         setOrDelete(this.tracksCapacity, key, value);
-        return [];
+        if (this.requiredDrivers.has(key) === Boolean(change.isRequired)) return [];
+        this.requiredDrivers[change.isRequired ? "add" : "delete"](key);
+        return [...this.claims.keys()];
       case "storageCapacity":
         setOrDelete(this.capacities, key, value);
         return [];

@@ -28,13 +28,19 @@ export function attachLimitHost(book: ClusterBook): ConditionsHost {
   return {
     conditionsOf: (ask) => {
       const { limits } = book.storage.attachments;
-      const pod = limits.size === 0 ? undefined : findFacts(ask);
+      const { requiredDrivers } = book.storage;
+      const pod = limits.size + requiredDrivers.size === 0 ? undefined : findFacts(ask);
       const disks = pod?.claims && book.storage.disksOf(pod);
       if (!pod || !disks?.length) return null;
       return {
         key: JSON.stringify(disks),
         refuse: (site) => {
-          if (!disks.some(({ driver }) => limits.get(site.id)?.has(driver))) return undefined;
+          const own = limits.get(site.id);
+          const absent = disks.find(
+            ({ driver }) => requiredDrivers.has(driver) && !own?.has(driver),
+          );
+          if (absent) return `the CSI driver ${quote(absent.driver)} is not installed on the node`;
+          if (!disks.some(({ driver }) => Number.isFinite(own?.get(driver)))) return undefined;
           const others = podsOn(site).filter(({ uid }) => uid !== pod.uid);
           return refuseAttachments(book, pod, site.id, others, "without victims");
         },

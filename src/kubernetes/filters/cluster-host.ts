@@ -13,6 +13,7 @@ import { denialHost } from "./denied-nodes.js";
 import { deviceHost } from "./devices/device-host.js";
 import { podFinder } from "./expected-pods.js";
 import { nominationHost } from "./nominations.js";
+import { rejectionHost } from "./rejecting-nodes.js";
 import { volumeHost } from "./volume-host.js";
 
 /** The callbacks through which the core filters and scores nodes, and ranks victims. */
@@ -26,6 +27,7 @@ export function clusterHost(book: ClusterBook): ConditionsHost & HostCallbacks {
       attachLimitHost(book),
       nominationHost(book),
       denialHost(book),
+      rejectionHost(book),
       deviceHost(book),
     ),
     budgetViolations: (victims) =>

@@ -60,16 +60,14 @@ const csiNodeSchema = z.object({
     .optional(),
 });
 
-/** By driver, how many volumes a node can attach. Other drivers have no limit. */
+/** By installed driver, how many volumes a node can attach. */
 export type AttachLimits = ReadonlyMap<string, number>;
 
 /** Reads a CSINode. May throw `InvalidObject`. */
 export function readAttachLimits(object: object): AttachLimits {
   const drivers = parseObject(csiNodeSchema, object).spec?.drivers ?? [];
   return new Map(
-    drivers.flatMap(({ name, allocatable }) =>
-      allocatable?.count == null ? [] : [[name, allocatable.count]],
-    ),
+    drivers.map(({ name, allocatable }) => [name, allocatable?.count ?? Number.POSITIVE_INFINITY]),
   );
 }
 

@@ -173,6 +173,15 @@ const driverSchema = z.object({
   spec: z.object({ storageCapacity: z.boolean() }).partial().optional(),
 });
 
+const requiredDriverSchema = z.object({
+  spec: z.object({ preventPodSchedulingIfMissing: z.literal(true) }),
+});
+
+/** Whether the volumes of a CSIDriver may be used only on nodes whose CSINode lists it. */
+export function readIsDriverRequired(object: object): boolean {
+  return requiredDriverSchema.safeParse(object).success;
+}
+
 /** Whether a CSIDriver publishes CSIStorageCapacity objects. */
 export function readTracksCapacity(object: StorageObject): boolean {
   return parseObject(driverSchema, object).spec?.storageCapacity === true;

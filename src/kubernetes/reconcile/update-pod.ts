@@ -11,6 +11,7 @@ import {
 import { DeprecatedPodFields } from "../cache/deprecated-fields.js";
 import { type Application, nothing, type Pod } from "../cache/entries.js";
 import { servesName } from "../cache/scheduler-names.js";
+import { noteRejectingNode } from "../filters/rejecting-nodes.js";
 import { scopeToNamespace } from "../objects/declarations/application-id.js";
 import { findSubgroup } from "../objects/declarations/subgroups.js";
 import { hasSucceeded, type PodFacts } from "../objects/pods/read-pod.js";
@@ -25,6 +26,7 @@ export function updatePod(book: ClusterBook, given: PodFacts): void {
   const facts = isOurs ? withGroupOf(book, given) : given;
   const { applicationID } = facts;
   const former = book.pods.get(facts.uid)?.facts;
+  if (isOurs && former && facts.isRejected) noteRejectingNode(book, facts);
   // A relabelled pod leaves one application and joins another.
   if (former?.applicationID !== applicationID || former.isPlaceholder !== facts.isPlaceholder) {
     removePod(book, facts.uid);

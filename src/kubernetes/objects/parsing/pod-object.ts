@@ -58,6 +58,7 @@ export interface ContainerObject {
   /** `Always` makes an init container a sidecar, which goes on running. */
   readonly restartPolicy?: string;
   readonly restartPolicyRules?: readonly { readonly action?: string }[];
+  readonly volumeMounts?: readonly { readonly bindMountOptions?: readonly string[] }[];
   readonly ports?: readonly (Partial<HostPort> & { readonly containerPort?: number })[];
 }
 
@@ -72,6 +73,7 @@ export interface VolumeObject {
 /** The `status` of a pod. */
 export interface PodStatus {
   readonly phase?: string;
+  readonly reason?: string;
   readonly nominatedNodeName?: string;
   readonly conditions?: readonly {
     readonly type?: string;

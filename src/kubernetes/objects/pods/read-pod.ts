@@ -28,6 +28,8 @@ export interface PodFacts extends Membership {
   /** Succeeded or Failed: it holds no resources. */
   readonly hasEnded: boolean;
   readonly hasFailed?: boolean | undefined;
+  /** It has failed because its kubelet did not admit it. @internal */
+  readonly isRejected?: boolean | undefined;
   /** Terminating: it has a deletion timestamp. */
   readonly isLeaving: boolean;
   /** The deletion timestamp: when the grace period of a terminating pod ends. */
@@ -88,6 +90,10 @@ export interface PodClaim {
 
 /** Whether a claim in the pod's namespace is known to be usable from every node. */
 export type FindFreeClaim = (claimName: string) => boolean;
+
+/** The reasons with which a kubelet refuses to run a pod. */
+const rejections =
+  /^(OutOf.+|(UnexpectedAdmission|TopologyAffinity|SMTAlignment)Error|NodeShutdown)$/;
 
 const sharedConstraints = interner<Constraints | null>();
 const sharedLabels = interner<Texts>();
@@ -150,6 +156,7 @@ export function readPod(pod: PodObject, isFree: FindFreeClaim = () => false): Po
   };
   const optional = {
     ...(devices && { devices }),
+    ...(facts.hasFailed && rejections.test(status.reason ?? "") && { isRejected: true }),
     ...(isLeader(labels) && { isLeader: true }),
     ...(facts.isLeaving && hasEvictionCondition(status) && { isEvicted: true }),
   };

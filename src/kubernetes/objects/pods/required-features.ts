@@ -1,12 +1,19 @@
 import type { PodSpec } from "../parsing/pod-object.js";
 
-/** The features that Kubernetes 1.36 requires of a node at scheduling time, and what needs each. */
+/** The features that Kubernetes 1.37 requires of a node at scheduling time, and what needs each. */
 const features: readonly (readonly [name: string, isNeeded: (spec: PodSpec) => boolean])[] = [
   [
     "RestartAllContainersOnContainerExits",
     ({ containers = [], initContainers = [] }) =>
       [...containers, ...initContainers].some(({ restartPolicyRules }) =>
         restartPolicyRules?.some(({ action }) => action === "RestartAllContainers"),
+      ),
+  ],
+  [
+    "VolumeBindMountOptions",
+    ({ containers = [], initContainers = [] }) =>
+      [...containers, ...initContainers].some(({ volumeMounts }) =>
+        volumeMounts?.some(({ bindMountOptions }) => bindMountOptions?.length),
       ),
   ],
   [
