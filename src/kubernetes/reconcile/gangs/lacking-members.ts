@@ -76,6 +76,7 @@ function gapsOfGang(
   const all = [...covered, ...pending];
   const { pods, shortfalls } = selectAmong(book, app, gang, all, true);
   const count = shortfalls.reduce((sum, { missing }) => sum + missing, 0);
+  if (admitAbsentMembers(book, app, all[0]?.namespace ?? "", count)) return [];
   const missing = shortfalls.flatMap(({ group, role, missing }) => {
     const identity = { taskGroupName: group.name, ...(role && { role: role.name }) };
     const siblings = all.filter(
@@ -143,6 +144,7 @@ function gapsOfWorkload(
   const ofJobs = known.reduce((sum, size) => sum + size, (jobCount - known.length) * largest);
   const size = Math.min(all[0]?.groupSize ?? ofJobs, maxMembers);
   const count = Math.max(0, size - covered.length - done.length);
+  if (admitAbsentMembers(book, app, all[0]?.namespace ?? "", count)) return [];
   return [...pending, ...times(count, workerAmong(book, all, all, count))].slice(0, count);
 }
 
