@@ -69,7 +69,8 @@ const expected: Readonly<Record<HoldPurpose, string>> = {
 function renderHeld({ held: [first] = [], now = 0 }: Explanation): string {
   if (first === undefined) return "";
   const { nodeID, resources, purpose, applicationID, expiresAt } = first;
-  const holds = `Node ${quote(nodeID)} holds ${renderResources(resources)}`;
+  const holder = nodeID === "" ? "A quota" : `Node ${quote(nodeID)}`;
+  const holds = `${holder} holds ${renderResources(resources)}`;
   const member = `${expected[purpose]} of ${quote(applicationID)}`;
   return `${holds} for ${member}, for up to ${renderDuration(expiresAt - now)}.`;
 }

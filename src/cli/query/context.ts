@@ -106,7 +106,8 @@ function statusOf(app: Application, causeOf: (key: string) => Cause): Applicatio
   });
   if (placed.length + waiting.length === 0) {
     for (const { shape, nodeID } of app.held ?? []) {
-      const sentence = `it has no asks, but holds capacity on ${nodeID} for a retry or replacement`;
+      const what = nodeID === "" ? "quota" : `capacity on ${nodeID}`;
+      const sentence = `it has no asks, but holds ${what} for a retry or replacement`;
       waiting.push({ name: shape.key, nodeName: null, waitsFor: { kind: "gathering", sentence } });
     }
   }

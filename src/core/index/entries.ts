@@ -340,6 +340,8 @@ export interface PartitionEntry
   readonly ends: ExpectedEnds<MemberEntry>;
   /** The applications with held places. */
   readonly holding: Set<ApplicationEntry>;
+  /** The held places without a node, less those that a transaction has lifted. */
+  readonly quotaOnlyPlaces: Set<MemberEntry>;
   /** In order of their latest turn. */
   readonly contention: Map<ApplicationEntry, Contention>;
   /** Null until a preemptor needs it. */

@@ -169,6 +169,7 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
     root,
     queues,
     holding: new Set(),
+    quotaOnlyPlaces: new Set(),
     contention: new Map(),
     consolidatesAlways: [...queues.values()].some(consolidatesAlways),
     guaranteedQueues: new Set(),
@@ -242,7 +243,9 @@ function buildApplication(names: TypeNames, partition: PartitionEntry, row: Appl
   for (const allocation of row.allocations.rows()) buildAllocation(names, app, allocation);
   for (const ask of row.asks.rows()) buildAsk(names, app, ask);
   for (const { shape, resources, nodeID, ...hold } of row.held ?? []) {
-    const node = must(partition.nodes.get(nodeID), "a held place has a node");
+    const node = hold.quotaOnly
+      ? null
+      : must(partition.nodes.get(nodeID), "a held place has a node");
     linkHeldPlace({ app, shape, size: names.sizeOf(resources), node, hold });
   }
   for (const group of app.groups.values()) refreshHold(app, group);

@@ -29,30 +29,49 @@ export interface PlannedHold extends Pick<MemberEntry, "app" | "shape" | "size">
   readonly hold: Hold;
 }
 
+/** The same, or a place that holds only quota. */
+type AnyHold = Omit<PlannedHold, "node"> & Pick<MemberEntry, "node">;
+
 /** Holds capacity on a node and in the quotas of an application until it is taken or expires. */
-export function holdPlace(planned: PlannedHold): void {
+export function holdPlace(planned: AnyHold): void {
   linkHeldPlace(planned);
   armHoldTimer(planned.app, planned.hold.expiresAt);
   publish(planned.app, planned.node);
 }
 
 /** Adds a held place to the index. */
-export function linkHeldPlace({ app, shape, size, node, hold }: PlannedHold): void {
+export function linkHeldPlace({ app, shape, size, node, hold }: AnyHold): void {
   const place = Object.assign(newMember(app, shape, size), { node, order: shape.arrival });
   place.status = "held";
-  app.held = (app.held ?? new Map()).set(place, hold);
+  app.held = (app.held ?? new Map()).set(place, node ? hold : { ...hold, quotaOnly: true });
   app.partition.holding.add(app);
   trackNominee(app);
   chargeHeldPlace(place, 1);
-  enterNode(place, node);
+  if (node === null) app.partition.quotaOnlyPlaces.add(place);
+  else enterNode(place, node);
+}
+
+/** Frees the node of a held place, and goes on holding its quota and guarantee. */
+export function keepQuotaOnly(place: MemberEntry): void {
+  const { app, shape, size, node } = place;
+  const hold = app.held?.get(place);
+  if (hold === undefined || node === null) return;
+  holdPlace({ app, shape, size, node: null, hold });
+  dropHeldPlace(place);
+}
+
+/** Whether a held place counts at present, which it does not while a transaction lifts it. */
+export function isCharged(place: MemberEntry): boolean {
+  return (place.node?.members ?? place.app.partition.quotaOnlyPlaces).has(place);
 }
 
 /** Frees a held place. */
 export function dropHeldPlace(place: MemberEntry): void {
   const { app, node } = place;
-  if (node === null || !app.held?.delete(place)) return;
+  if (!app.held?.delete(place)) return;
   chargeHeldPlace(place, -1);
-  leaveNode(place, node);
+  if (node === null) app.partition.quotaOnlyPlaces.delete(place);
+  else leaveNode(place, node);
   if (app.held.size === 0) {
     app.held = null;
     app.partition.holding.delete(app);
@@ -82,10 +101,11 @@ export function armHoldTimer({ partition, submission }: ApplicationEntry, dueAt:
 
 /** Counts a held place in or out, in the same totals as a nomination. */
 export function chargeHeldPlace({ app, size, node }: MemberEntry, sign: number): void {
-  const site = must(node ?? undefined, "a held place has a node");
-  site.nominated ??= [];
-  addTo(site.allocated, size, sign);
-  addTo(site.nominated, size, sign);
+  if (node !== null) {
+    node.nominated ??= [];
+    addTo(node.allocated, size, sign);
+    addTo(node.nominated, size, sign);
+  }
   for (const scope of app.scopes) if (!scope.isCluster) addTo(scope.nominated, size, sign);
   for (const { reclaiming, held } of queuesUp(app.queue)) {
     addTo(reclaiming, size, sign);
@@ -98,7 +118,8 @@ export function matchHeldPlaces({
   app,
   asks,
 }: Pick<Demand, "app" | "asks">): Map<MemberEntry, MemberEntry> {
-  const open = new Set([...heldPlacesOf(app, "replacement"), ...heldPlacesOf(app, "move")]);
+  const places = [...heldPlacesOf(app, "replacement"), ...heldPlacesOf(app, "move")];
+  const open = new Set(places.sort(ascending(({ node }) => Number(node === null))));
   const matches = new Map<MemberEntry, MemberEntry>();
   for (const match of ["exact", "fits", "retry"] as const) {
     for (const ask of asks) {
@@ -200,9 +221,10 @@ export function fitsInPlace(size: Sum, place: MemberEntry): boolean {
   return size.types.every((type) => amountIn(size, type) <= amountIn(place.size, type));
 }
 
-function publish(app: ApplicationEntry, node: NodeEntry): void {
+function publish(app: ApplicationEntry, node: NodeEntry | null): void {
   const { partition } = app;
-  if (!node.isRemoved) refreshFreedNode(partition, node);
+  if (node === null) partition.preemptionQueue.hasChanged = true;
+  else if (!node.isRemoved) refreshFreedNode(partition, node);
   for (const queue of queuesUp(app.queue)) refreshShare(queue);
   noteVictimChange(app, "order");
   app.gangState?.noteChange();

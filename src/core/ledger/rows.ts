@@ -119,19 +119,19 @@ export function applicationRow(names: TypeNames, app: ApplicationEntry): Applica
   });
 }
 
-function heldRow([{ shape, size, node }, { purpose, expiresAt, failures, sequence }]: [
+function heldRow([{ shape, size, node }, { purpose, expiresAt, failures, sequence, quotaOnly }]: [
   MemberEntry,
   Hold,
 ]): HeldPlace {
-  const { id: nodeID } = must(node ?? undefined, "a held place has a node");
   return Object.freeze({
     shape,
     resources: size.resources,
-    nodeID,
+    nodeID: node?.id ?? "",
     purpose,
     expiresAt,
     failures,
     ...optional("sequence", sequence),
+    ...optional("quotaOnly", quotaOnly),
   });
 }
 

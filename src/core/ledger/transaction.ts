@@ -15,7 +15,7 @@ import {
 } from "../model/resources/amounts.js";
 import type { Resources } from "../model/resources/resources.js";
 import { occupiesSlotAt } from "./count-state.js";
-import { chargeHeldPlace, heldPlacesOf, placesFor } from "./held-places.js";
+import { chargeHeldPlace, heldPlacesOf, isCharged, placesFor } from "./held-places.js";
 
 /** Answers a question on tentative changes to a partition, and rolls them back. */
 export function tentatively<Answer>(
@@ -146,7 +146,7 @@ export class Transaction {
 
   /** Frees the places that are held for a demand, and returns them. */
   liftHeldPlaces(demand: Demand): readonly MemberEntry[] {
-    const places = placesFor(demand).filter((place) => place.node?.members.has(place));
+    const places = placesFor(demand).filter(isCharged);
     for (const place of places) this.evict(place);
     return places;
   }
@@ -210,7 +210,8 @@ export class Transaction {
 
   private count(member: MemberEntry, sign: 1 | -1): void {
     addUsage(member, sign);
-    this.publish(member, nodeOf(member), sign);
+    if (member.node !== null) this.publish(member, member.node, sign);
+    else this.partition.quotaOnlyPlaces[sign > 0 ? "add" : "delete"](member);
   }
 
   private move(member: MemberEntry, node: NodeEntry, sign: 1 | -1): void {

@@ -111,6 +111,7 @@ const heldPlace = frozen({
   expiresAt: whole,
   failures: count,
   sequence: count.exactOptional(),
+  quotaOnly: z.literal(true).exactOptional(),
 } satisfies Fields<HeldPlace>);
 
 const postponement = frozen({

@@ -2,7 +2,7 @@ import { unreachable } from "../../base/fail.js";
 import { type Demand, demandOfAsk, nomineesOf } from "../../index/asks/demand.js";
 import type { MemberEntry } from "../../index/entries.js";
 import { endClaim, endNominations, makeClaim } from "../../ledger/claims.js";
-import { dropHeldPlace, heldPlacesOf, holdPlace } from "../../ledger/held-places.js";
+import { dropHeldPlace, heldPlacesOf, holdPlace, keepQuotaOnly } from "../../ledger/held-places.js";
 import { noteRequest } from "../../ledger/notes.js";
 import { endReservation } from "../../ledger/reservations.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
@@ -39,6 +39,8 @@ export function applyDecision(view: View, decision: Decision): void {
     case "endClaim":
       return endClaim(decision.claim);
     case "startGang":
+      for (const place of decision.takes?.places ?? [])
+        (decision.takes?.needsQuota ? dropHeldPlace : keepQuotaOnly)(place);
       return startGang(view, decision.demand, decision.placements);
     case "replace":
       startReplacement(view, decision.replacement);

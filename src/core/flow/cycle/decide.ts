@@ -13,6 +13,7 @@ import { tryPreemption } from "./try-preemption.js";
 import { tryReplacement } from "./try-replacement.js";
 import { tryRenewal } from "./try-reservation.js";
 import { tryRound } from "./try-round.js";
+import { tryStalledGangs } from "./try-stalled-gangs.js";
 
 /** A scheduling stage. It leaves nothing changed except the index's caches. */
 type TryStage = (view: View, partition: PartitionEntry) => Decision | undefined;
@@ -24,6 +25,7 @@ const stages: readonly TryStage[] = [
   chooseStart,
   reviewNominations,
   tryPreemption,
+  tryStalledGangs,
 ];
 
 /**

@@ -24,6 +24,8 @@ export type Decision =
       readonly kind: "startGang";
       readonly demand: Demand;
       readonly placements: readonly Placement[];
+      /** The places that stalled gangs give up for it, and whether it needs their quota too. */
+      readonly takes?: { readonly places: readonly MemberEntry[]; readonly needsQuota: boolean };
     }
   | { readonly kind: "replace"; readonly replacement: Replacement }
   | { readonly kind: "setReservation"; readonly plan: ReservationPlan }

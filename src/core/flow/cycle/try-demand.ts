@@ -36,6 +36,16 @@ export function tryUnnominated(view: View, demand: Demand): Decision | Failure {
   return isPlan(plan) ? decisionFor(demand, plan) : plan;
 }
 
+/** The same as if the places that other gangs hold were the demand's own. */
+export function tryWithPlaces(
+  view: View,
+  demand: Demand,
+  places: readonly MemberEntry[],
+): Decision | Failure {
+  const plan = planFresh(view, demand, undefined, places);
+  return isPlan(plan) ? decisionFor(demand, plan) : plan;
+}
+
 function decisionFor(demand: Demand, plan: readonly Placement[]): Decision {
   if (!demand.isGang) return { kind: "place", placement: must(plan[0], "a plan places its ask") };
   return {
@@ -50,9 +60,11 @@ function planFresh(
   view: View,
   demand: Demand,
   blocking: readonly ReservationEntry[] | undefined,
+  yielded: readonly MemberEntry[] = [],
 ): readonly Placement[] | Failure {
   return tentatively(demand.app.partition, (transaction) => {
-    const places = transaction.liftHeldPlaces(demand);
+    for (const place of yielded) transaction.evict(place);
+    const places = transaction.liftHeldPlaces(demand).concat(yielded);
     return (
       findDemandShortage(demand) ??
       (places.length > 0
@@ -78,7 +90,9 @@ function planOnHeld(
     matched.length === asks.length && !app.gangState?.topologyKey && remainder === undefined;
   if (isPlain && transaction.attempt(() => placeAsPlanned(new Packing(view, transaction), matched)))
     return matched;
-  const held = totalOf(places);
+  // A place without a node gives no right to reserved capacity.
+  const held = totalOf(places.filter(({ node }) => node !== null));
+  if (held.types.length === 0 && places.some(({ node }) => node === null)) return undefined;
   if (
     total.types.some(
       (type) => amountIn(held, type) > 0 && amountIn(total, type) > amountIn(held, type),

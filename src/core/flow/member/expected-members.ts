@@ -1,8 +1,13 @@
 import { ascending } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
-import type { ApplicationEntry, MemberEntry, PartitionEntry } from "../../index/entries.js";
+import type {
+  ApplicationEntry,
+  MemberEntry,
+  NodeEntry,
+  PartitionEntry,
+} from "../../index/entries.js";
 import { endClaim } from "../../ledger/claims.js";
-import { armHoldTimer, dropHeldPlace, holdPlace } from "../../ledger/held-places.js";
+import { armHoldTimer, dropHeldPlace, holdPlace, keepQuotaOnly } from "../../ledger/held-places.js";
 import { hasTimer, setTimer } from "../../ledger/timers.js";
 import { markApplicationDirty, type View } from "../../ledger/view.js";
 import type { Hold, HoldPurpose } from "../../model/application/held-place.js";
@@ -34,12 +39,19 @@ export function expectReplacement(view: View, member: MemberEntry): void {
       dueAt: now + crashLoopMs,
       sequence,
     });
-  if (!node.schedulable || graceMs === 0) return;
+  if (graceMs === 0) return;
   // Its own asks that have reserved the node would otherwise wait for this place to expire.
   for (const { claim } of [...node.claims])
     if (claim?.kind === "reservation" && claim.ask.app === app) endClaim(claim);
   const hold = { ...holdUntil("replacement", now + graceMs, failures), sequence: view.sequence };
-  holdPlace({ app, shape, size, node, hold });
+  holdPlace({ app, shape, size, node: node.schedulable ? node : null, hold });
+}
+
+/** Ends the places on a node that is drained or removed. Those of replacements keep their quota. */
+export function vacateNode(view: View, { members }: NodeEntry): void {
+  for (const place of [...members].sort(ascending(({ order }) => order)))
+    if (place.app.held?.get(place)?.purpose === "replacement") keepQuotaOnly(place);
+  releaseHeldPlaces(view, members);
 }
 
 /** The terms of a new held place. */

@@ -4,7 +4,7 @@ import { endClaim } from "../../ledger/claims.js";
 import { dropCapacity, withdrawNode } from "../../ledger/nodes.js";
 import type { View } from "../../ledger/view.js";
 import { noteLoss } from "../application/reconcile-gangs.js";
-import { releaseHeldPlaces } from "../member/expected-members.js";
+import { vacateNode } from "../member/expected-members.js";
 import { removeAllocation } from "../member/remove-member.js";
 import { finishReplacement } from "../member/replacement.js";
 import { emitNewAllocation } from "../messages/allocation-messages.js";
@@ -16,7 +16,7 @@ import { emitReleased, keyOrder } from "../messages/release-messages.js";
  */
 export function decommission(view: View, partition: PartitionEntry, node: NodeEntry): void {
   withdrawNode(view, partition, node);
-  releaseHeldPlaces(view, node.members);
+  vacateNode(view, node);
   const members = [...node.members].sort(keyOrder);
   const placed = members.filter((member) => member.status === "allocated");
   for (const { claim } of [...members, ...node.claims]) if (claim !== null) loseClaim(claim);

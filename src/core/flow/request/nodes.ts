@@ -17,7 +17,7 @@ import {
   noResources,
   type Resources,
 } from "../../model/resources/resources.js";
-import { releaseHeldPlaces } from "../member/expected-members.js";
+import { vacateNode } from "../member/expected-members.js";
 import { emitAcceptedNode, emitRejectedNode } from "../messages/node-messages.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
 import { refuseNodeTypes } from "../queue/caps.js";
@@ -137,7 +137,7 @@ function setSchedulable(
   if (known.schedulable === schedulable) return ignore(view, request, "NO_CHANGE");
   setNodeSchedulable(partition, known, { schedulable });
   if (schedulable) return;
-  releaseHeldPlaces(view, known.members);
+  vacateNode(view, known);
   for (const { claim } of [...known.members].sort(ascending(({ shape }) => shape.arrival)))
     if (claim?.kind === "nomination") loseClaim(claim);
 }

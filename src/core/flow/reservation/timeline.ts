@@ -5,7 +5,7 @@ import { merged } from "../../index/collections/merged.js";
 import type { MemberEntry, NodeEntry, PartitionEntry } from "../../index/entries.js";
 import { byTime, type ExpectedEnd } from "../../index/reservations/expected-ends.js";
 import { plannedEndOf } from "../../index/reservations/free-capacity-forecast.js";
-import { heldPlacesOf } from "../../ledger/held-places.js";
+import { heldPlacesOf, isCharged } from "../../ledger/held-places.js";
 import type { Transaction } from "../../ledger/transaction.js";
 import type { Horizon } from "../../model/partition/reservation.js";
 
@@ -95,7 +95,10 @@ export function endsOfExpected(
   if (holding.size + nominees.size === 0) return [];
   return [...[...holding].flatMap((app) => heldPlacesOf(app)), ...nominees]
     .map((member) => ({ at: plannedEndOf(member, horizon), order: member.shape.arrival, member }))
-    .filter(({ at, member }) => Number.isFinite(at) && nodeOf(member)?.members.has(member))
+    .filter(
+      ({ at, member }) =>
+        Number.isFinite(at) && (nodeOf(member)?.members.has(member) ?? isCharged(member)),
+    )
     .sort(byTime);
 }
 

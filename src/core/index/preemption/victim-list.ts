@@ -7,7 +7,7 @@ import type { ApplicationEntry, Domain, MemberEntry } from "../entries.js";
 export interface ListedVictim extends VictimCost {
   lostWork: number;
   readonly member: MemberEntry;
-  /** The ordinal of its node. */
+  /** The ordinal of its node; -1 for a held place without one. */
   readonly ordinal: number;
   readonly size: Sum;
   /** The size of its victim unit; null where that depends on earlier victims. */

@@ -17,6 +17,8 @@ export interface Hold {
   readonly failures: number;
   /** For a replacement, the sequence number at the failure. An earlier ask is no retry. */
   readonly sequence?: number;
+  /** It has lost its node, and holds only quota and guarantee. Its `nodeID` is empty. */
+  readonly quotaOnly?: true;
 }
 
 /**

@@ -35,8 +35,8 @@ function* allocationsAreCounted(partition: Partition): Iterable<string> {
 /** I-10: every allocation and held capacity is on an existing node. */
 function* nothingIsOrphaned(partition: Partition): Iterable<string> {
   for (const app of partition.applications.rows()) {
-    for (const { nodeID } of app.held ?? [])
-      if (!partition.nodes.has(nodeID))
+    for (const { nodeID, quotaOnly } of app.held ?? [])
+      if (!quotaOnly && !partition.nodes.has(nodeID))
         yield `I-10 ${app.id} has a held place on unknown node ${nodeID}`;
     for (const { key, nodeID } of app.allocations.rows()) {
       if (!partition.nodes.has(nodeID)) yield `I-10 ${app.id} ${key} on unknown node ${nodeID}`;

@@ -46,7 +46,12 @@ export class LikelyVictims {
     return ({ member, priority, unitSize: size }) => {
       const known = size === null ? false : verdicts.get(size);
       if (known === true || priority > highest) return false;
-      if (mayHaveEnded && (member.node === null || member.released !== null)) return false;
+      if (
+        mayHaveEnded &&
+        member.status !== "held" &&
+        (member.node === null || member.released !== null)
+      )
+        return false;
       if (size === null || known === false) return true;
       const isRefused = this.refuses(leaf, size);
       verdicts.set(size, isRefused);

@@ -94,7 +94,8 @@ function sumReclaimable(victims: VictimSet, types: readonly number[]): Reclaimab
     }
   };
   for (const leaf of victims.rules.leaves.keys())
-    for (const { ordinal, size } of victims.likely.listIn(leaf)) add(ordinal, size);
+    for (const { ordinal, size } of victims.likely.listIn(leaf))
+      if (ordinal >= 0) add(ordinal, size);
   for (const node of deferred?.listNodes() ?? []) {
     for (const member of ends[node.ordinal] === 0 ? [] : node.members)
       if (victims.isDeferred(member, node)) add(node.ordinal, member.size);

@@ -1,4 +1,3 @@
-import { must } from "../../../base/fail.js";
 import type { Millis } from "../../../base/time.js";
 import { keyedSum, totalOf } from "../../../index/asks/demand.js";
 import { isLive } from "../../../index/asks/member-status.js";
@@ -113,7 +112,7 @@ function listApplication(list: VictimList, app: ApplicationEntry, now: Millis): 
       lostWork,
       order,
       member,
-      ordinal: must(node ?? undefined, "a victim has a node").ordinal,
+      ordinal: node?.ordinal ?? -1,
       size,
       unitSize: surplus !== undefined ? null : isWhole ? whole : size,
       // The list is kept while the tasks of an originator end. A held place has no rate.
