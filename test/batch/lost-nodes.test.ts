@@ -3,7 +3,7 @@ import { minute, nodesOf } from "./cluster.js";
 import { SharedCluster } from "./shared-cluster.js";
 
 const act = (action, nodeID) => [{ kind: "node", nodeID, action }];
-const appOf = (cluster, id) => cluster.state.partitions.get("default").applications.get(id);
+const appOf = (cluster, id) => cluster.state.partitions[0].applications.get(id);
 const heldNodes = (cluster, id) => appOf(cluster, id).held.map(({ nodeID }) => nodeID);
 
 describe.each(["DRAIN_NODE", "DECOMISSION"])("a held place after %s", (action) => {

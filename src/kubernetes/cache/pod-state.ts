@@ -1,3 +1,5 @@
+import type { Millis } from "../../core/base/time.js";
+import { isUnreachable } from "../objects/read-node.js";
 import type { ClusterBook } from "./cluster-book.js";
 import type { Application, Pod } from "./entries.js";
 
@@ -17,6 +19,24 @@ export function isRunning({ nodes }: ClusterBook, { facts, releaseType }: Pod): 
   return (
     !hasEnded && !isLeaving && releaseType === null && nodes.get(nodeName ?? "")?.facts != null
   );
+}
+
+/**
+ * When a terminating pod on an unreachable node stops counting against its queue; infinite for any
+ * other. On a healthy node a finalizer would let a tenant exceed its quota.
+ */
+export function abandonedAt({ nodes }: ClusterBook, { facts }: Pod): Millis {
+  const { deletionAt, nodeName } = facts;
+  return deletionAt != null && isUnreachable(nodes.get(nodeName ?? "")?.facts)
+    ? deletionAt
+    : Number.POSITIVE_INFINITY;
+}
+
+/** Whether a bound pod still exists, but its node is gone or will not confirm its deletion. */
+export function isStranded(book: ClusterBook, pod: Pod): boolean {
+  const { nodeName } = pod.facts;
+  if (nodeName === null) return false;
+  return book.nodes.get(nodeName)?.facts == null || abandonedAt(book, pod) <= book.now;
 }
 
 /** Whether the core has placed a pod and its binding has not been observed yet. */

@@ -46,6 +46,11 @@ function taintsOf({ unschedulable, taints = [] }: NonNullable<NodeObject["spec"]
   return unschedulable === true && !taints.some(isCordonTaint) ? [...taints, cordoned] : taints;
 }
 
+/** Whether the node controller has lost contact with the kubelet, which then confirms nothing. */
+export function isUnreachable(node: NodeFacts | null | undefined): boolean {
+  return node?.taints.some(({ key }) => key === "node.kubernetes.io/unreachable") === true;
+}
+
 /** Whether a taint is that of a cordoned node. */
 export function isCordonTaint({ key, effect }: Taint): boolean {
   return key === cordoned.key && effect === cordoned.effect;

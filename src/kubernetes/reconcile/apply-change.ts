@@ -9,7 +9,7 @@ import { groupKey } from "../objects/declarations/pod-group-spec.js";
 import type { PodGroupFacts } from "../objects/declarations/read-pod-group.js";
 import type { JobFacts } from "../objects/read-job.js";
 import type { NamespaceFacts } from "../objects/read-namespace.js";
-import type { NodeFacts } from "../objects/read-node.js";
+import { isUnreachable, type NodeFacts } from "../objects/read-node.js";
 import { noteClaimChange } from "./bindings.js";
 import { applyDenial } from "./denials.js";
 import { isSameJson } from "./same-json.js";
@@ -120,9 +120,10 @@ function updateNode(book: ClusterBook, node: Node, facts: NodeFacts | null): voi
     book.hasRejectedTypes = false;
     retryRefused(book);
   }
+  const hasChangedContact = isUnreachable(node.facts) !== isUnreachable(facts);
   node.facts = facts;
   book.dirty.nodes.add(node);
-  if (isAddedOrRemoved) for (const pod of node.pods) markDirty(book, pod);
+  if (isAddedOrRemoved || hasChangedContact) for (const pod of node.pods) markDirty(book, pod);
   // Its labels and taints decide whether it accepts its DaemonSet pods.
   for (const pod of node.awaited) book.dirty.pods.add(pod);
 }

@@ -5,7 +5,7 @@ import { sumOf } from "../../core/model/resources/amounts.js";
 import { amountOf, excessOf, noResources, typesOf } from "../../core/model/resources/resources.js";
 import { type ClusterBook, jobKeyOf } from "../cache/cluster-book.js";
 import { type Application, type ExpectedPod, nothing, type Pod } from "../cache/entries.js";
-import { isPlaced, isRunning } from "../cache/pod-state.js";
+import { isPlaced, isRunning, isStranded } from "../cache/pod-state.js";
 import type { GangPlan } from "../cache/submission.js";
 import { operatorKeys } from "../objects/declarations/operators.js";
 import { hasSucceeded, type PodFacts } from "../objects/pods/read-pod.js";
@@ -143,9 +143,10 @@ function isEvicted({ facts, releaseType }: Pod): boolean {
 }
 
 /** A pod that the book still has, under the same UID, has only moved to another application. */
-function isLost({ pods }: ClusterBook, pod: Pod): boolean {
+function isLost(book: ClusterBook, pod: Pod): boolean {
   const { facts } = pod;
-  return facts.nodeName !== null && !isEvicted(pod) && !hasSucceeded(facts) && !pods.has(facts.uid);
+  const isGone = !book.pods.has(facts.uid) || (!facts.hasEnded && isStranded(book, pod));
+  return facts.nodeName !== null && !isEvicted(pod) && !hasSucceeded(facts) && isGone;
 }
 
 /** Its operator deletes the other pods once a leader or driver has succeeded. */

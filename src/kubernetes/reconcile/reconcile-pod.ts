@@ -2,7 +2,7 @@ import type { Request } from "../../core/contract/input.js";
 import { isSame } from "../../core/model/resources/resources.js";
 import { type ClusterBook, nodeOf } from "../cache/cluster-book.js";
 import { type Held, nothing, type Pod } from "../cache/entries.js";
-import { isSchedulable } from "../cache/pod-state.js";
+import { abandonedAt, isSchedulable } from "../cache/pod-state.js";
 import { findNodeRefusal } from "../filters/node-refusal.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import { allocation, ask, foreign, release, releaseForeign } from "./pod-requests.js";
@@ -61,7 +61,10 @@ function desiredState(book: ClusterBook, pod: Pod): Held {
     application?.state === "open" && refusal === null && releaseType !== "STOPPED_BY_RM";
   if (nodeName !== null) {
     if (nodeOf(book, nodeName).facts === null) return nothing;
-    return { as: isMember ? "allocation" : "foreign", nodeName };
+    const chargedUntil = abandonedAt(book, pod);
+    const isCharged = isMember && chargedUntil > book.now;
+    if (isCharged && Number.isFinite(chargedUntil)) book.timers.add(application, chargedUntil);
+    return { as: isCharged ? "allocation" : "foreign", nodeName };
   }
   if (!isMember) return nothing;
   // The binding may already be on its way.

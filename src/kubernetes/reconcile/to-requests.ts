@@ -4,7 +4,7 @@ import type { Change } from "../cache/change.js";
 import { type ClusterBook, markStale } from "../cache/cluster-book.js";
 import type { Application, Pod } from "../cache/entries.js";
 import { MultiMap } from "../cache/multi-map.js";
-import { isSchedulable } from "../cache/pod-state.js";
+import { isSchedulable, isStranded } from "../cache/pod-state.js";
 import { applyChange } from "./apply-change.js";
 import { reconcileDevices } from "./devices/reconcile-devices.js";
 import { releaseEndedMembers } from "./held-places.js";
@@ -85,8 +85,8 @@ function releaseEndedPods(book: ClusterBook): readonly Request[] {
   const ended = new MultiMap<Application, Pod>();
   for (const pod of book.dirty.pods) {
     const { application: app, facts, held } = pod;
-    if (app?.isGang && facts.hasEnded && !facts.isPlaceholder && held.as === "allocation")
-      ended.add(app, pod);
+    if (!app?.isGang || facts.isPlaceholder || held.as !== "allocation") continue;
+    if (facts.hasEnded || isStranded(book, pod)) ended.add(app, pod);
   }
   return [...ended.entries()].flatMap(([app, pods]) => releaseEndedMembers(book, app, [...pods]));
 }
@@ -98,6 +98,7 @@ function fireTimers(book: ClusterBook): void {
     for (const at of due) book.timers.delete(app, at);
     book.dirty.applications.add(app);
     markStale(book, app.members);
+    for (const pod of app.members) if (isStranded(book, pod)) book.dirty.pods.add(pod);
   }
 }
 

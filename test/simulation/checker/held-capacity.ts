@@ -11,7 +11,7 @@ import {
   typesOf,
 } from "./cluster.js";
 import { mayPreempt } from "./entitlement.js";
-import { fits, freeOn, withRest } from "./fit.js";
+import { findFullQuota, fits, freeOn, withRest } from "./fit.js";
 import { within } from "./trees.js";
 
 /** Capacity for a member that has no ask yet. */
@@ -22,6 +22,8 @@ interface Hold {
   until: number;
   /** It must be held until then; 0 once anything has happened that could have ended it. */
   firmUntil: number;
+  /** A node has changed, so only its quota must still be held. */
+  isQuotaOnly?: boolean;
 }
 
 /** The longest time for which capacity may be held for a moved job or a leader's workers. */
@@ -60,7 +62,11 @@ export class HeldCapacity implements Check {
 
   request({ kind, applicationID, allocationKey, terminationType, replacementExpected }): void {
     const { cluster } = this;
-    if (kind === "node" || kind === "configure") this.loosen(() => true);
+    if (kind === "configure") this.loosen(() => true);
+    for (const hold of kind === "node" ? this.holds : []) {
+      if (hold.kind === "replacement") hold.isQuotaOnly = true;
+      else hold.firmUntil = 0;
+    }
     if (kind === "updateGang" || kind === "allocation")
       this.loosen(({ id }) => id === applicationID);
     if (kind === "removeApplication")
@@ -80,6 +86,8 @@ export class HeldCapacity implements Check {
   start(pods: Pod[]): void {
     const [{ job }] = pods;
     this.loosen((holder) => holder !== job && mayPreempt(job, holder));
+    // A gang without a running member gives way to one that has places too.
+    if (this.expects(job)) this.loosen((holder) => holder !== job && !this.cluster.runs(holder));
     for (const { group } of pods) {
       const own = this.holds.filter(({ pod }) => pod.job === job && pod.group === group);
       const taken = own.find(({ kind }) => kind !== "workers") ?? own[0];
@@ -120,8 +128,13 @@ export class HeldCapacity implements Check {
         .flatMap((ask) => withRest({ job: ask.job, asks: [ask] }));
     } else {
       this.nominated = [];
-      for (const { kind, pod, firmUntil } of this.holds) {
+      for (const { kind, pod, firmUntil, isQuotaOnly } of this.holds) {
         if (cluster.now >= firmUntil) continue;
+        if (isQuotaOnly) {
+          const full = findFullQuota({ job: pod.job, asks: [pod] }, cluster.placed);
+          this.checker.verify("7-quota", full && `${full.name} holds no quota for ${pod.job.id}`);
+          continue;
+        }
         // A group of a tree that starts anew may need more members than it has held places.
         const places = this.holds.filter((hold) => hold.pod.job === pod.job).length;
         const waits = cluster

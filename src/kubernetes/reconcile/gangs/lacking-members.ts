@@ -3,7 +3,7 @@ import { sumOf } from "../../../core/model/resources/amounts.js";
 import { excessOf, isZero } from "../../../core/model/resources/resources.js";
 import { type ClusterBook, jobKeyOf } from "../../cache/cluster-book.js";
 import type { Application } from "../../cache/entries.js";
-import { isSchedulable } from "../../cache/pod-state.js";
+import { isSchedulable, isStranded } from "../../cache/pod-state.js";
 import { guessWorker } from "../../filters/expected-pods.js";
 import { type Gang, maxMembers } from "../../objects/declarations/gang.js";
 import { operatorKeys } from "../../objects/declarations/operators.js";
@@ -59,6 +59,7 @@ function membersOf(book: ClusterBook, app: Application): Members {
   );
   const pending: PodFacts[] = [];
   for (const pod of app.members) {
+    if (isStranded(book, pod)) continue;
     if (pod.facts.nodeName !== null || pod.held.as === "allocation") covered.push(pod.facts);
     else if (isSchedulable(book, pod)) pending.push(pod.facts);
   }

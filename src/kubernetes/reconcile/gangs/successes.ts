@@ -1,3 +1,4 @@
+import { groupBy } from "../../../core/base/group-by.js";
 import { ascending } from "../../../core/base/order.js";
 import type { Millis } from "../../../core/base/time.js";
 import { type ClusterBook, jobKeyOf } from "../../cache/cluster-book.js";
@@ -12,6 +13,24 @@ const jobSetKey = "jobset.sigs.k8s.io/jobset-name";
  * @param size  the minimum of the whole gang
  */
 export function successesOfRun(
+  book: ClusterBook,
+  succeeded: readonly PodFacts[],
+  current: readonly PodFacts[],
+  size: number,
+): readonly PodFacts[] {
+  const existing = existingSuccesses(book, succeeded, current, size);
+  // Succeeded pods are collected with their nodes, but a Job records how many it still needs.
+  const collected = [...groupBy(current, jobKeyOf)].flatMap(([key, [like]]) => {
+    const { size: parallelism = 0, completionsLeft } = book.jobs.get(key) ?? {};
+    if (like === undefined || completionsLeft === undefined) return [];
+    const seen = existing.filter((pod) => jobKeyOf(pod) === key).length;
+    const count = Math.min(size, parallelism - completionsLeft) - seen;
+    return Array.from({ length: count }, () => like);
+  });
+  return [...existing, ...collected];
+}
+
+function existingSuccesses(
   book: ClusterBook,
   succeeded: readonly PodFacts[],
   current: readonly PodFacts[],

@@ -1,0 +1,102 @@
+import { describe, expect, test } from "vitest";
+import { ObjectCluster } from "../support/object-cluster.js";
+import { annotated, gpu, inQueue, nodes, pod, pods } from "../support/objects.js";
+import {
+  bound,
+  clusterOf,
+  group,
+  inGroup,
+  inPhase,
+  job,
+  lwsPod,
+  ownedBy,
+} from "../support/operator-pods.js";
+
+const [second, minute] = [1000, 60_000];
+const queues = `
+partitions:
+  - name: default
+    placementrules: [{ name: provided }]
+    queues:
+      - name: root
+        submitacl: "*"
+        queues:
+          - { name: team, resources: { max: { ${gpu}: 16 } } }
+          - { name: owner, resources: { guaranteed: { ${gpu}: 16 } } }
+`;
+const inTeam = inQueue("team");
+const ofJob = [inGroup("train"), ownedBy("Job", "train")];
+const unreachable = {
+  spec: { taints: [{ key: "node.kubernetes.io/unreachable", effect: "NoSchedule" }] },
+};
+const deletedAt = (ms) => ({ metadata: { deletionTimestamp: new Date(ms).toISOString() } });
+
+/** A gang fills its quota beside idle nodes, and another pod of its queue waits. */
+function fullQueue() {
+  const gang = [group("train", 2), job("train", 2), ...pods("train", 2, ...ofJob, inTeam)];
+  const cluster = new ObjectCluster([...nodes("a1 a2 b1 b2"), ...gang], {}, queues).wait(3000);
+  cluster.add(pod("other", inTeam));
+  const replace = () => cluster.add(pod("retry", ...ofJob, inTeam));
+  const counts = () => [bound(cluster, "retry"), bound(cluster, "other")];
+  return { cluster, node: `Node/${cluster.nodesOf("train-1")}`, replace, counts };
+}
+
+describe.each([false, true])("a lost member keeps its quota (new leader: %s)", (restarts) => {
+  const cordon = { spec: { unschedulable: true } };
+  test.each([
+    ["a drain", (c, node) => c.patch(node, cordon).delete("Pod/train-1")],
+    ["a later cordon", (c, node) => c.delete("Pod/train-1").wait(second).patch(node, cordon)],
+    ["the removal of its node", (c, node) => c.delete(node).wait(minute).delete("Pod/train-1")],
+    [
+      "a dead node",
+      (c, node) => c.patch(node, unreachable).patch("Pod/train-1", deletedAt(30 * second)),
+    ],
+  ])("after %s", (_, lose) => {
+    const { cluster, node, replace, counts } = fullQueue();
+    lose(cluster, node).wait(minute);
+    if (restarts) cluster.restart().wait(second);
+    replace();
+    expect(counts()).toEqual([1, 0]);
+  });
+});
+
+describe("a pod that outlasts its grace period", () => {
+  test("leaves its queue at that time if its node is unreachable", () => {
+    const { cluster, node, replace, counts } = fullQueue();
+    cluster.patch(node, unreachable).patch("Pod/train-1", deletedAt(minute));
+    replace().wait(50 * second);
+    expect(counts()).toEqual([0, 0]);
+    cluster.wait(10 * second);
+    expect(counts()).toEqual([1, 0]);
+  });
+
+  test("stays charged on a healthy node", () => {
+    const { cluster, replace, counts } = fullQueue();
+    cluster.patch("Pod/train-1", deletedAt(minute));
+    replace().wait(10 * minute);
+    expect(counts()).toEqual([0, 0]);
+  });
+});
+
+test.each([false, true])("successes outlive their pods (new leader: %s)", (restarts) => {
+  const train = job("train", 3, { spec: { completions: 3 } });
+  const cluster = clusterOf("a1 a2 b1", [group("train", 3), train, ...pods("train", 3, ...ofJob)]);
+  for (const key of ["Pod/train-0", "Pod/train-1"]) cluster.patch(key, inPhase("Succeeded"));
+  cluster.patch("Job/train", { status: { succeeded: 2 } }).delete("Pod/train-0", "Pod/train-1");
+  cluster.patch("Pod/train-2", inPhase("Failed")).wait(10 * second);
+  if (restarts) cluster.restart();
+  expect(bound(cluster.add(pod("retry", ...ofJob)).wait(3000), "retry")).toBe(1);
+});
+
+test.each([
+  ["whole by default", {}, 2],
+  ["singly with disruption: member", annotated({ "ganger/disruption": "member" }), 1],
+])("a LeaderWorkerSet's group is preempted %s", (_, setting, victims) => {
+  const serving = [0, 1].map((index) => lwsPod("serve", index, 2, inTeam, setting));
+  const cluster = new ObjectCluster([...nodes("a1 a2"), group("serve", 2), ...serving], {}, queues);
+  cluster
+    .wait(minute)
+    .add(pod("urgent", inQueue("owner")))
+    .wait(minute);
+  expect(cluster.evicted).toHaveLength(victims);
+});
