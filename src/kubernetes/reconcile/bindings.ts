@@ -7,7 +7,9 @@ import { stopExpectingDetachments } from "../filters/attach-limits.js";
 import { batchOf } from "../filters/devices/device-plan.js";
 import { awaitsDetachment, stillFits } from "../filters/recheck-node.js";
 import { VolumePlan } from "../filters/volume-plan.js";
+import type { Texts } from "../objects/parsing/object-meta.js";
 import { quote } from "../objects/parsing/quote.js";
+import { writeBindingRecord } from "../objects/pods/binding-record.js";
 import type { Claim } from "../objects/read-storage.js";
 import { avoidNode, unplace } from "./denials.js";
 import { advanceDevices } from "./devices/advance-devices.js";
@@ -48,9 +50,15 @@ export function flushBindings(book: ClusterBook): void {
       if (!hasFailed && first?.has(pod.facts) === false) continue;
       book.bindings.delete(pod);
       if (hasFailed) unplace(book, pod);
-      else book.actions.push({ kind: "bind", pod: pod.facts, nodeName, ...recordQueue(pod) });
+      else
+        book.actions.push({ kind: "bind", pod: pod.facts, nodeName, annotations: recordsOf(pod) });
     }
   }
+}
+
+/** The API server copies the annotations of a binding to the pod, so they cost no further write. */
+function recordsOf(pod: Pod): Texts {
+  return { ...writeBindingRecord(pod.facts), ...recordQueue(pod) };
 }
 
 function advanceBinding(

@@ -10,9 +10,9 @@ import type { PodFacts } from "../objects/pods/read-pod.js";
 const noQueue = "(none)";
 
 /** What the binding of a pod records; nothing unless its PodGroup can name a queue. */
-export function recordQueue({ facts, application }: Pod): { annotations: Texts } | undefined {
+export function recordQueue({ facts, application }: Pod): Texts | undefined {
   if (!hasEditableQueue(facts) || !application?.submission) return undefined;
-  return { annotations: { [fieldKeys.boundQueue]: application.submission.queueName ?? noQueue } };
+  return { [fieldKeys.boundQueue]: application.submission.queueName ?? noQueue };
 }
 
 /** The queue that a started application had requested, if a bound pod has a record of it. */

@@ -11,6 +11,7 @@ import { fieldKeys } from "../parsing/field-keys.js";
 import { interner } from "../parsing/intern.js";
 import { findController, findText, type ObjectMeta, type Texts } from "../parsing/object-meta.js";
 import type { PodObject, PodSpec, PodStatus } from "../parsing/pod-object.js";
+import { readBindingRecord } from "./binding-record.js";
 import { type PodDevices, readPodDevices } from "./pod-devices.js";
 import { isSidecar, readPodResources } from "./pod-resources.js";
 import { readUser } from "./read-user.js";
@@ -160,7 +161,8 @@ export function readPod(pod: PodObject, isFree: FindFreeClaim = () => false): Po
     ...(isLeader(labels) && { isLeader: true }),
     ...(facts.isLeaving && hasEvictionCondition(status) && { isEvicted: true }),
   };
-  return Object.assign(facts, optional, membership, boundQueue && { boundQueue });
+  const recorded = spec.nodeName ? readBindingRecord(annotations) : undefined;
+  return Object.assign(facts, optional, membership, recorded, boundQueue && { boundQueue });
 }
 
 /** A pod that exits cleanly because it is being deleted has not completed its work. */

@@ -1,0 +1,66 @@
+import { expect, test } from "vitest";
+import { ObjectCluster } from "../support/object-cluster.js";
+import * as make from "../support/objects.js";
+import { ownedBy } from "../support/operator-pods.js";
+
+const { annotated, inQueue, inVolcano, labelled, nodes, pod, runningOn, volcanoGroup } = make;
+
+const applicationsOf = ({ shim }: ObjectCluster) =>
+  [...shim.book.pods.values()].map(({ application }) => application.id);
+
+const edits = {
+  "its owner": ownedBy("Job", "other"),
+  "its application label": labelled({ applicationId: "other" }),
+  "its queue label": inQueue("org.prod"),
+  "its PodGroup": annotated({ "scheduling.k8s.io/group-name": "other" }),
+  "its task groups": make.inGang("other", 1),
+};
+const origins = {
+  "a Job": ownedBy("Job", "train"),
+  "a PodGroup": inVolcano,
+  "a task group": make.inGang("train", 1),
+};
+const cases = Object.keys(origins).flatMap((origin) =>
+  Object.keys(edits).map((edit) => [origin, edit]),
+);
+
+test.each(cases)("a bound pod of %s stays in place after an edit of %s", (origin, edit) => {
+  const cluster = new ObjectCluster([
+    ...nodes("a1 a2"),
+    volcanoGroup({ minMember: 1 }),
+    pod("first", inQueue("small"), origins[origin]),
+  ]).wait(3000);
+  cluster.add(pod("second", inQueue("small")));
+  const before = applicationsOf(cluster);
+  cluster.patch("Pod/first", edits[edit]).wait(3000);
+  expect([applicationsOf(cluster), cluster.nodesOf("")]).toEqual([before, "a1"]);
+  cluster.restart().wait(3000);
+  expect([applicationsOf(cluster), cluster.nodesOf("")]).toEqual([before, "a1"]);
+});
+
+test.each([
+  ['{"id":"vision/train"}', "guests/vision/train"],
+  ['{"id":"vision/PodGroup/train","podGroup":"train"}', "guests/PodGroup/train"],
+  ['{"id":"x","podGroup":"train","format":"composite"}', "guests/own"],
+  ['{"id":7}', "guests/own"],
+  ["{", "guests/own"],
+])("a hand-written record %s gives the application %s", (record, id) => {
+  const own = { metadata: { namespace: "guests", labels: { applicationId: "own" } } };
+  const written = pod("p", own, annotated({ "ganger/application": record }), runningOn("a1"));
+  expect(applicationsOf(new ObjectCluster([...nodes("a1"), written]))).toEqual([id]);
+});
+
+test("a record that was copied to a pending pod is ignored and replaced", () => {
+  const copied = annotated({ "ganger/application": '{"id":"old"}' });
+  const cluster = new ObjectCluster([pod("p", labelled({ applicationId: "new" }), copied)]);
+  expect(applicationsOf(cluster)).toEqual(["new"]);
+  expect(applicationsOf(cluster.add(...nodes("a1")).restart())).toEqual(["new"]);
+});
+
+test("a pod for Volcano joins the group that a controller adds after its binding", () => {
+  const early = pod("p", { spec: { schedulerName: "volcano" } });
+  const cluster = new ObjectCluster([...nodes("a1"), early], { schedulerName: "volcano" });
+  expect(cluster.nodesOf("p")).toBe("a1");
+  cluster.add(volcanoGroup({ minMember: 1 })).patch("Pod/p", inVolcano);
+  expect(applicationsOf(cluster)).toEqual(["default/PodGroup.volcano/train"]);
+});
