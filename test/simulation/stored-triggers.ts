@@ -48,20 +48,48 @@ export class ForcedTriggers {
   }
 }
 
+const pastHolders = new WeakMap<Checker, Set<string>>();
+
+/**
+ * The exception to promise 8: the slots of a queue are full, and one is used by another holder or
+ * by a job whose asks start one by one.
+ */
+function mayLackSlot({ queues, jobs }: Scenario, holder, { applications }, holders: Set<string>) {
+  return queues.some(({ path, maxApplications }) => {
+    const isInside = ({ queue }) => `${queue}.`.startsWith(`${path}.`);
+    if (!maxApplications || !isInside(holder)) return false;
+    const running = jobs.filter(
+      (job) => isInside(job) && applications.get(job.id)?.allocations.size > 0,
+    );
+    const isExcuse = ({ id, gang, groups }) =>
+      holders.has(id) || (!gang && groups.reduce((sum, { count }) => sum + count, 0) > 1);
+    return running.length >= maxApplications && running.some(isExcuse);
+  });
+}
+
 /** Promise 8 with several holders: neither backfill nor a renewal moves a firm start time. */
-export function checkFirmStarts({ jobs }: Scenario, call: Call, before, after, checker: Checker) {
+export function checkFirmStarts(scenario: Scenario, call: Call, before, after, checker: Checker) {
+  const { jobs } = scenario;
   // Shrinking may turn a job into one that runs longer than expected.
   if (jobs.some(({ runs = Infinity, limit = 0 }) => runs > limit)) return;
   const [old, current] = [before, after].map(({ partitions }) => partitions[0].reservations ?? []);
   const nodesOf = (rows, id: string) =>
     rows.find((row) => row.applicationID === id && row.nodes.length > 0);
+  const holders = pastHolders.get(checker) ?? new Set<string>();
+  pastHolders.set(checker, holders);
+  for (const { applicationID, nodes } of old) if (nodes.length > 0) holders.add(applicationID);
   const started = call.effects.flatMap((each) => (each.kind === "newAllocation" ? [each] : []));
   // An earlier job of a leaf may take the nodes of a later holder if it then starts sooner.
   const gainsTime = (id: string) => {
     const hasStarted = started.some(({ applicationID }) => applicationID === id);
     const row = current.find(({ applicationID }) => applicationID === id);
     const at = hasStarted ? call.at : row && (row.startAt ?? 0);
-    return at < (nodesOf(old, id)?.startAt ?? Infinity);
+    const earlier = nodesOf(old, id);
+    // The next ask of a job that is no gang has had no start time.
+    const isNext = ({ applicationID, allocationKey }) =>
+      applicationID === id && allocationKey !== earlier.allocationKey;
+    if (earlier?.allocationKey && [...current, ...started].some(isNext)) return true;
+    return at < (earlier?.startAt ?? Infinity);
   };
   for (const { applicationID: id, startAt, isFirm, nodes, allocationKey } of old) {
     if (!isFirm || nodes.length === 0 || allocationKey !== null) continue;
@@ -79,6 +107,7 @@ export function checkFirmStarts({ jobs }: Scenario, call: Call, before, after, c
     const renewed = nodesOf(current, id);
     checker.count(`checked 8-firm${old.length > 1 ? "-several" : ""}`);
     if (isPassed || renewed?.startAt <= startAt) continue;
+    if (mayLackSlot(scenario, jobs[position], after.partitions[0], holders)) continue;
     const [from, to] = [startAt, renewed?.startAt].map((at) => (at ? `${at / 1000} s` : "none"));
     checker.fail("8-firm", `the firm start time of ${id} moves from ${from} to ${to}`, call.at);
   }

@@ -1,5 +1,6 @@
 import type { Check, Checker, Eviction } from "./checker.js";
 import {
+  countIn,
   type Demand,
   hasMinimum,
   keysOf,
@@ -43,7 +44,10 @@ export function protection(checker: Checker): Check {
     if (pod.job.queues[0] === job.queues[0]) {
       const mode = properties["preemption.withinqueue"];
       const wantsSurplus = Object.keys(job.minimum).length > 0 && hasMinimum(job, cluster.running);
-      const ranksLower = pod.job.priority === job.priority && isSurplus(pod, cluster.running);
+      // A group of a tree can have surplus while another group waits for a replacement.
+      const isExtra = countIn(cluster.running, pod.job, pod.group) > pod.job.minimum[pod.group];
+      const ranksLower =
+        pod.job.priority === job.priority && (isExtra || isSurplus(pod, cluster.running));
       if (pod.job.priority < job.priority || (ranksLower && !wantsSurplus))
         return mode !== undefined;
       return mode === "newer" && waitedMs >= 60 * minute && pod.job.submittedAt >= job.submittedAt;
