@@ -159,6 +159,8 @@ export interface ApplicationEntry extends Entry {
   reservation: ReservationEntry | null;
   candidate: HolderCandidate | null;
   nominatedCount: number;
+  /** Its asks that wait for victims on a reserved or required node. */
+  preemptingCount: number;
   /** Its held places, oldest first; null: none. They are not among its `members`. */
   held: Map<MemberEntry, Hold> | null;
   isRemoved: boolean;

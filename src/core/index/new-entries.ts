@@ -161,6 +161,7 @@ export function newApplication(
     reservation: null,
     candidate: null,
     nominatedCount: 0,
+    preemptingCount: 0,
     held: null,
     isRemoved: false,
     pending: newAmounts(),

@@ -31,7 +31,7 @@ import {
   type Size,
   takeFrom,
 } from "../model/resources/amounts.js";
-import { refreshCounted, trackNominee } from "./count-state.js";
+import { keepsSlotToPreempt, refreshCounted, trackNominee } from "./count-state.js";
 import { countNeverPreempt } from "./never-preempt.js";
 import { noteClaims } from "./notes.js";
 import { noteReleaseOn } from "./release-forecast.js";
@@ -76,6 +76,7 @@ function opensNode(ended: ClaimEntry | null): boolean {
 export function moveMember(member: MemberEntry, to: MemberPosition): void {
   const { app, status: before, claim: ended } = member;
   const left = siteOf(member);
+  const awaitedVictims = keepsSlotToPreempt(app);
   endOwnReservation(member);
   unindexMember(member);
   count(member, takeFrom, -1);
@@ -90,8 +91,8 @@ export function moveMember(member: MemberEntry, to: MemberPosition): void {
   const reached = siteOf(member);
   if (left !== null) refreshNode(app.partition, left);
   if (reached !== null && reached !== left) refreshNode(app.partition, reached);
-  if (before === "allocated" || before === "replacing" || ended?.kind === "nomination")
-    markScopesFreed(app);
+  const heldSlot = ended?.kind === "nomination" || (awaitedVictims && !keepsSlotToPreempt(app));
+  if (before === "allocated" || before === "replacing" || heldSlot) markScopesFreed(app);
   const startsAsNominated = ended?.kind === "nomination" && left === to.node;
   if (left !== null && !startsAsNominated) app.partition.waiting.notify("member-left");
   // An ask that its filter refused everywhere else may be accepted on the capacity that opens.
@@ -185,6 +186,10 @@ export function count(
   if (member.shape.preemptionPolicy.neverPreempt) countNeverPreempt(member, change);
   const node = countedOn(member);
   if (node !== null) addTo(node.allocated, member.size, one);
+  if (member.claim?.kind === "preemption") {
+    member.app.preemptingCount += one;
+    trackNominee(member.app);
+  }
   if (node === null || member.claim?.kind !== "nomination") return;
   member.app.nominatedCount += one;
   trackNominee(member.app);

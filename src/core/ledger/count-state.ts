@@ -1,4 +1,5 @@
 import type { ApplicationEntry, QueueEntry, QuotaScope } from "../index/entries.js";
+import { usesGangPreemption } from "../index/preemption/preemptor-rules.js";
 import { markScopesFreed } from "../index/waiting/mark-freed.js";
 import { isRunningState } from "../model/profile/life-cycle.js";
 import { markQueueDirty, markUsageDirty } from "./view.js";
@@ -71,10 +72,15 @@ export function setCounted(app: ApplicationEntry, counted: boolean): void {
   if (!app.sharesSlot) for (const usage of app.usages) usage.slotsTaken += one;
 }
 
+/** Whether it waits for victims. In YuniKorn, a preemptor keeps no slot meanwhile. */
+export function keepsSlotToPreempt(app: ApplicationEntry): boolean {
+  return app.nominatedCount > 0 || (app.preemptingCount > 0 && usesGangPreemption(app.partition));
+}
+
 /** An application keeps a slot while capacity is nominated or held for it. */
 export function trackNominee(app: ApplicationEntry): void {
   for (const scope of app.scopes) {
     scope.nominees ??= new Set();
-    scope.nominees[app.nominatedCount > 0 || app.held !== null ? "add" : "delete"](app);
+    scope.nominees[keepsSlotToPreempt(app) || app.held !== null ? "add" : "delete"](app);
   }
 }

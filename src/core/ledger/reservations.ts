@@ -169,13 +169,14 @@ function mayDelay(entry: ReservationEntry, scope: QuotaScope, node: NodeEntry, s
   );
 }
 
-/** A holder may wait for a neighbour that its filter refuses, whatever capacity that frees. */
+/** A holder may wait for a slot or a neighbour that it refuses, whatever capacity that frees. */
 function isInWayOf(
   { row, nodes, startAt }: ReservationEntry,
   node: NodeEntry,
   endAt: Millis,
 ): boolean {
-  return row.refused > 0 || (endAt === startAt && nodes.has(node));
+  const awaitsSlot = row.places.length > 0 && nodes.size > 0;
+  return row.refused > 0 || awaitsSlot || (endAt === startAt && nodes.has(node));
 }
 
 function mayAdvance(

@@ -10,6 +10,7 @@ import type { SlotUser } from "../index/queues/headroom.js";
 import { type BlockingResource, headroomAt, maximumAt } from "../index/queues/headroom.js";
 import { markScopesFreed } from "../index/waiting/mark-freed.js";
 import { type Amounts, isEmpty, listOf, type Sum, shift } from "../model/resources/amounts.js";
+import { keepsSlotToPreempt } from "./count-state.js";
 import { findGuaranteeShortage, type GuaranteeShortage } from "./never-preempt.js";
 import { hasTimer } from "./timers.js";
 
@@ -113,10 +114,10 @@ export function lacksSlot(app: ApplicationEntry, scope: QuotaScope): boolean {
 }
 
 /** Each preemptor that waits for its victims must still find a slot. Source: B-12. */
-function freeSlotsFor(app: ApplicationEntry, scope: QuotaScope): number {
+export function freeSlotsFor(app: ApplicationEntry, scope: QuotaScope): number {
   let free = headroomAt(scope, "slot");
   if (scope.maxApplications === 0) return free;
-  if (app.nominatedCount > 0) return scope.maxApplications - scope.slotsInUse;
+  if (keepsSlotToPreempt(app)) return scope.maxApplications - scope.slotsInUse;
   for (const nominee of scope.nominees ?? [])
     free -= Number(
       needsSlot(nominee, scope) ||
@@ -126,7 +127,7 @@ function freeSlotsFor(app: ApplicationEntry, scope: QuotaScope): number {
 }
 
 /** Whether an application still needs an application slot. */
-function needsSlot({ life, sharesSlot }: SlotUser, { kind }: QuotaScope): boolean {
+export function needsSlot({ life, sharesSlot }: SlotUser, { kind }: QuotaScope): boolean {
   return (
     life.state === "Accepted" && !sharesSlot && !(kind === "queue" ? life.started : life.counted)
   );

@@ -2,19 +2,13 @@ import { groupBy } from "../../base/group-by.js";
 import { optional } from "../../base/optional.js";
 import { compare } from "../../base/order.js";
 import { type Demand, totalOf } from "../../index/asks/demand.js";
-import type {
-  ApplicationEntry,
-  NodeEntry,
-  PartitionEntry,
-  QuotaScope,
-} from "../../index/entries.js";
+import type { NodeEntry, QuotaScope } from "../../index/entries.js";
 import { slotsIn, slotsOn } from "../../index/nodes/node-pool.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
 import { neverRequeue, type RequeueHint } from "../../index/waiting/wait-list.js";
 import { takesLastSlot } from "../../ledger/shortages.js";
 import { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
-import type { Reservation } from "../../model/partition/reservation.js";
 import { amountIn, type Sum } from "../../model/resources/amounts.js";
 import { eligibleNodes } from "../planner/feasibility.js";
 import type { Placement } from "../planner/packing.js";
@@ -26,6 +20,7 @@ import {
   type PlanFailure,
   planPlacement,
 } from "../planner/plan.js";
+import { takesSlotOf } from "./application-slots.js";
 import { limitTo } from "./count-forecast.js";
 import { canRelocate, outside } from "./forecast.js";
 import { findOwnReservation, reservationsAhead } from "./precedence.js";
@@ -66,9 +61,7 @@ export function findReservedHeadroom(
         continue;
       const takesSlot = reservation.slotScopes.includes(scope)
         ? takesLastSlot(app, scope)
-        : scope.maxApplications > 0 &&
-          takesLastSlot(app, scope) &&
-          needsLastSlot(reservation, scope);
+        : scope.maxApplications > 0 && takesSlotOf(reservation, app, scope);
       if (takesSlot) return { at: "reserved", reservation, scope };
       // The capacity of the cluster is checked node by node.
       if (scope.isCluster || !reservation.scopes.includes(scope)) continue;
@@ -76,29 +69,6 @@ export function findReservedHeadroom(
     }
   }
   return undefined;
-}
-
-/** Whether a firm holder counts on the last free slot of a scope, as no job there ends in time. */
-function needsLastSlot({ app, row }: ReservationEntry, scope: QuotaScope): boolean {
-  return (
-    row.isFirm &&
-    app.scopes.includes(scope) &&
-    takesLastSlot(app, scope) &&
-    !freesSlot(app.partition, row, scope)
-  );
-}
-
-/** Whether all members of an application in a scope are expected to end by a reserved start. */
-export function freesSlot({ ends }: PartitionEntry, row: Reservation, scope: QuotaScope): boolean {
-  const ended = new Map<ApplicationEntry, number>();
-  for (const { at, member } of ends.inOrder(row)) {
-    if (row.startAt === null || at > row.startAt) break;
-    if (!member.app.scopes.includes(scope)) continue;
-    const count = (ended.get(member.app) ?? 0) + 1;
-    if (count === member.app.members.size) return true;
-    ended.set(member.app, count);
-  }
-  return false;
 }
 
 /**
@@ -171,6 +141,17 @@ function planInSpareCapacity(
   const delaysNone = (placements: readonly Placement[]): boolean =>
     blocking.every((entry) => isUndelayed(view, entry, placements));
   if (delaysNone(free)) return free;
+  const full = blocking.filter(({ row, nodes }) => row.spare === 0 && nodes.size > 0);
+  if (full.length > 0) {
+    // The node order may prefer the node of a holder that can spare none to that of one that can.
+    const beside = planPlacement(view, new Transaction(demand.app.partition), demand, {
+      limitOn: (node, size) =>
+        excluded.has(node) || full.some(({ nodes }) => nodes.has(node))
+          ? limitOn(node, size)
+          : Number.POSITIVE_INFINITY,
+    });
+    if (isPlan(beside) && delaysNone(beside)) return beside;
+  }
   const compact = planOnFewestNodes(view, demand, blocking, excluded);
   if (compact !== undefined && delaysNone(compact)) return compact;
   return conditionsKeyOf(view, demand) === "" ? blocked : { requeueHint: neverRequeue, ...blocked };

@@ -23,7 +23,8 @@ import { anyNode, hasHostFilter, nodeFilterOf } from "../member/node-filter.js";
 import { eligibleNodes, hasNoNodeOfItsOwn } from "../planner/feasibility.js";
 import type { Placement } from "../planner/packing.js";
 import { conditionsKeyOf, dependsOnNeighbours } from "../planner/plan.js";
-import { findReservedHeadroom, freesSlot } from "./backfill.js";
+import { slotFreedAt } from "./application-slots.js";
+import { findReservedHeadroom } from "./backfill.js";
 import { type Forecast, forecastNodes, forecastQuota, outside } from "./forecast.js";
 import { findSuspension } from "./postponement.js";
 import {
@@ -121,11 +122,18 @@ class ReservationPlanner {
   /** Backfilled work may take the last slot for a while without costing the holder its nodes. */
   private keepNodes(): ReservationPlan | undefined {
     const { own, short, demand } = this;
-    const plan = own?.row.isFirm && own.nodes.size > 0 ? this.planNodes() : undefined;
+    if (!own?.row.isFirm || own.nodes.size === 0) return undefined;
+    const plan = this.planNodes();
     if (typeof plan !== "object" || !plan.row.isFirm) return undefined;
-    const isFreed = (scope: QuotaScope): boolean =>
-      scope.maxApplications > 0 && freesSlot(demand.app.partition, plan.row, scope);
-    return short.slotScopes.every(isFreed) ? plan : undefined;
+    const freedAt = (scope: QuotaScope): Millis =>
+      scope.maxApplications > 0
+        ? slotFreedAt(demand.app.partition, plan.row, scope)
+        : Number.POSITIVE_INFINITY;
+    // Nodes that open early do not bring the slot forward, and must not be lost meanwhile.
+    const nodesAt = plan.row.startAt ?? 0;
+    const startAt = Math.max(nodesAt, ...short.slotScopes.map(freedAt));
+    if (startAt > Math.max(nodesAt, own.startAt)) return undefined;
+    return { ...plan, row: Object.freeze({ ...plan.row, startAt }) };
   }
 
   private planSlot(): ReservationPlan | NoReservation {
