@@ -28,6 +28,8 @@ export const allShortcuts = Object.freeze({
 
   /** No holder is searched for without limits or starving jobs. Repeats `mayReserveYet`. */
   mayAnyReserve: true,
+  /** No leaf is searched for aged jobs while all asks are young. Repeats `agedAt`. */
+  noOldAsk: true,
   /** Leaves behind a holder of all nodes are not searched. Repeats `isBehindLastHolder`. */
   leavesBehindHolder: true,
   /** A starving job remembers its kind, so a backlog is passed quickly. Repeats `oncePerKind`. */

@@ -19,6 +19,11 @@ export function agedAt({ app, createdAt }: Pick<Demand, "app" | "createdAt">): M
   return Math.max(createdAt, unservedSince(app)) + agingMs(app.partition.profile.timing);
 }
 
+/** Whether a demand has reserved out of turn. */
+export function hasAged(demand: Demand): boolean {
+  return findPostponement(demand)?.isAged === true;
+}
+
 /** In the future during a pause. An aged job that never ends causes the longest. */
 function unservedSince({ queue: { served }, partition }: ApplicationEntry): Millis {
   if (served?.agedApplication === undefined) return served?.at ?? Number.NEGATIVE_INFINITY;
@@ -26,9 +31,10 @@ function unservedSince({ queue: { served }, partition }: ApplicationEntry): Mill
 }
 
 /** The leaves with pending asks that have not been served for a day, the longest unserved first. */
-export function listUnservedLeaves({ now }: View, partition: PartitionEntry): QueueEntry[] {
-  const since = now - agingMs(partition.profile.timing);
-  if (!partition.choices.backfill || partition.reservations.oldestAskAt > since) return [];
+export function listUnservedLeaves(view: View, partition: PartitionEntry): QueueEntry[] {
+  const since = view.now - agingMs(partition.profile.timing);
+  if (!partition.choices.backfill) return [];
+  if (view.shortcuts.noOldAsk && partition.reservations.oldestAskAt > since) return [];
   const leaves: QueueEntry[] = [];
   for (const queue of partition.queues.values()) {
     if (queue.pendingCount === 0 || (queue.served?.at ?? 0) > since) continue;
@@ -46,8 +52,7 @@ const byServedAt = inOrder<QueueEntry>(
 export function noteServed({ now }: View, demand: Demand): void {
   const { queue, submission } = demand.app;
   if (unservedSince(demand.app) > now) return;
-  if (findPostponement(demand)?.isAged)
-    queue.served = Object.freeze({ at: now, agedApplication: submission.id });
+  if (hasAged(demand)) queue.served = Object.freeze({ at: now, agedApplication: submission.id });
   else if (queue.pendingCount > demand.asks.length && candidatesOf(queue).first?.app === demand.app)
     queue.served = Object.freeze({ at: now });
 }

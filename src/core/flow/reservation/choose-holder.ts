@@ -10,15 +10,15 @@ import type { ReservationEntry } from "../../index/reservations/reservation-entr
 import { hasUnusedGuarantee } from "../../ledger/entitlement/guarantees.js";
 import { comparePriority } from "../../ledger/entitlement/priority.js";
 import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
-import { findPostponement } from "../../ledger/reservations.js";
 import { findInfeasibleQuota } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { searchChoices } from "../planner/choose-groups.js";
 import { eligibleNodes, isInfeasible } from "../planner/feasibility.js";
 import { maxCostlyTrials } from "../planner/tuning.js";
-import { agedAt, listUnservedLeaves } from "./aging.js";
+import { agedAt, hasAged, listUnservedLeaves } from "./aging.js";
 import { HolderScan } from "./holder-scan.js";
 import { planReservation, type ReservationPlan } from "./plan-reservation.js";
+import { isSuspended } from "./postponement.js";
 import {
   findOwnReservation,
   isRepair,
@@ -99,17 +99,19 @@ function chooseRepair(
 function chooseAged(view: View, partition: PartitionEntry): ReservationPlan | undefined {
   const leaves = listUnservedLeaves(view, partition);
   const holder = leaves.length > 0 ? findHolderOfAllNodes(view, partition) : undefined;
-  if (holder !== undefined && findPostponement(holder.demand)?.isAged) return undefined;
+  if (holder !== undefined && hasAged(holder.demand)) return undefined;
   for (const leaf of leaves) {
     const scan = new HolderScan();
     for (const demand of listAged(view, leaf)) {
       const own = findOwnReservation(demand);
-      if (own !== undefined && !findPostponement(demand)?.isAged)
+      if (own !== undefined && !hasAged(demand))
         return { demand: own.demand, row: own.row, displaced: [], isAged: true };
       const plan = consider(view, own?.demand ?? demand, scan, true);
       if (typeof plan !== "number") return plan;
       // It waits only for other holders, so a later job must not use up the turn of the leaf.
       if (plan > denialCosts.unreservable) break;
+      // Nor while it is suspended before its first turn, or that turn might never come.
+      if (isSuspended(view.now, demand.app) && !hasAged(demand)) break;
     }
   }
   return undefined;

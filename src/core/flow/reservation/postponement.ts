@@ -26,6 +26,7 @@ import {
 import { amountIn } from "../../model/resources/amounts.js";
 import { hasNoNodeOfItsOwn } from "../planner/feasibility.js";
 import type { Placement } from "../planner/packing.js";
+import { hasAged } from "./aging.js";
 import { findReservedHeadroom, isUndelayed } from "./backfill.js";
 import { isRepair, outranks, reservationsAhead } from "./precedence.js";
 import { distrusts, limitOrLikely, runTimeAgainst } from "./run-time.js";
@@ -63,7 +64,7 @@ export function delaysAgedHolder(
   const endAt = view.now + limitOrLikely(demand);
   return (findGuarantor(demand) === undefined ? reservationsAhead(demand) : []).some(
     (entry) =>
-      findPostponement(entry.demand)?.isAged &&
+      hasAged(entry.demand) &&
       (endAt > entry.startAt || distrusts(entry, demand.app)) &&
       !isUndelayed(view, entry, placements),
   );
@@ -178,6 +179,7 @@ export function nextResumeAt({ now }: View, { reservations }: PartitionEntry): M
   return next;
 }
 
-function isSuspended(now: Millis, app: ApplicationEntry): boolean {
+/** Whether an application has given up its reservation for a while. */
+export function isSuspended(now: Millis, app: ApplicationEntry): boolean {
   return (app.partition.reservations.postponed.get(app)?.suspension?.until ?? now) > now;
 }

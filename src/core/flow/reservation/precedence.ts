@@ -16,7 +16,7 @@ import {
 import { comparePriority, hasHigherPriority } from "../../ledger/entitlement/priority.js";
 import { findPostponement } from "../../ledger/reservations.js";
 import type { Sum } from "../../model/resources/amounts.js";
-import { agedAt } from "./aging.js";
+import { agedAt, hasAged } from "./aging.js";
 
 /** Whether a demand replaces lost members, and so comes before new work. Source: B-05. */
 export function isRepair({ app: { gangState }, first, subgang }: Demand): boolean {
@@ -56,7 +56,7 @@ export function yieldsTo({ demand: holder }: ReservationEntry, demand: Demand): 
     outranks(demand, holder) ||
     (couldReclaimFrom(holder, demand.app.queue, demand.total) &&
       isDecidedByShares(demand, holder) &&
-      !findPostponement(holder)?.isAged)
+      !hasAged(holder))
   );
 }
 
@@ -109,11 +109,7 @@ export function passesTo(reservation: ReservationEntry, demand: Demand): boolean
  * of two node pools, which never start together, would starve a gang that needs both.
  */
 export function passesToAged({ demand: holder, row }: ReservationEntry, aged: Demand): boolean {
-  return (
-    row.madeAt >= agedAt(aged) &&
-    isDecidedByShares(aged, holder) &&
-    !findPostponement(holder)?.isAged
-  );
+  return row.madeAt >= agedAt(aged) && isDecidedByShares(aged, holder) && !hasAged(holder);
 }
 
 /**
