@@ -82,12 +82,26 @@ export function capHolds(view: View, { holding, gangs }: PartitionEntry): void {
   }
 }
 
+/** By how much the remainder of a preemptor is extended while its victims are stopping. */
+const nominatedHoldMs = 5 * 60_000;
+
+function awaitsVictimsToStart({ nominatedCount, gangState }: ApplicationEntry): boolean {
+  return nominatedCount > 0 && gangState?.live === 0;
+}
+
 /** The timer of an application's held places. */
 export function expireHeldPlaces(view: View, app: ApplicationEntry): void {
   const expired: MemberEntry[] = [];
-  for (const [place, { expiresAt }] of app.held ?? []) {
-    if (expiresAt <= view.now) expired.push(place);
-    else armHoldTimer(app, expiresAt);
+  for (const [place, hold] of app.held ?? []) {
+    if (hold.expiresAt > view.now) armHoldTimer(app, hold.expiresAt);
+    else if (hold.purpose !== "remainder" || !awaitsVictimsToStart(app)) expired.push(place);
+    else {
+      // The leader cannot start without it, so it lasts as long as the nomination.
+      const expiresAt = view.now + nominatedHoldMs;
+      app.held?.set(place, { ...hold, expiresAt });
+      armHoldTimer(app, expiresAt);
+      markApplicationDirty(app);
+    }
   }
   releaseHeldPlaces(view, expired);
 }

@@ -1,6 +1,7 @@
 import type { Preemption } from "../../contract/response.js";
 import type { GroupNode } from "../../index/asks/tree/group-node.js";
 import type { ApplicationEntry, MemberEntry } from "../../index/entries.js";
+import { retryUnitSearches } from "../../index/preemption/preemptor-rules.js";
 import { markReleased } from "../../ledger/bookkeeping.js";
 import { countTurn } from "../../ledger/entitlement/contention.js";
 import { allocationsIn, countEvictions } from "../../ledger/evictions.js";
@@ -48,8 +49,11 @@ export function preempt(
     if (why.rule !== "consolidation") countTurn(victim.app, "victim", view.now);
     if (view.events !== null) noteRequest(victim, `Preempted by ${preemptorOf(victim, why)}`);
   }
-  for (const app of new Set(victims.map((victim) => victim.app)))
+  for (const app of new Set(victims.map((victim) => victim.app))) {
     releaseHeldPlaces(view, heldPlacesOf(app, "replacement").filter(isOfEndedUnit(app, victims)));
+    // Victims no longer use up a guarantee, however long they take to stop.
+    retryUnitSearches(app.partition);
+  }
   emitReleased(view, victims, "PREEMPTED_BY_SCHEDULER", message, why);
 }
 

@@ -140,8 +140,11 @@ export class VictimSearch {
     if (this.fits()) return true;
     const { victims, demand } = this;
     const { survey, hopeless } = victims.view.shortcuts;
+    const { isAnyProtected } = victims;
     if (survey && isWorthSurveying(victims) && isRuledOutBySurvey(victims, demand)) return false;
     if (hopeless && isHopeless(victims, demand)) return false;
+    // What the shortcuts have read must not steer the search.
+    victims.isAnyProtected = isAnyProtected;
     const clear = (): boolean => this.transaction.attempt(() => this.clearNodes());
     return (
       (victims.rules.moves !== undefined && victims.only(mayFitElsewhere, clear)) ||
