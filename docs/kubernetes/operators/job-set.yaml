@@ -1,4 +1,4 @@
-# Two Jobs of two pods that start as one gang, and restart together if a pod fails.
+# Two Jobs of two pods that start as one gang, restart together if a pod fails, and are preempted together.
 apiVersion: jobset.x-k8s.io/v1alpha2
 kind: JobSet
 metadata:

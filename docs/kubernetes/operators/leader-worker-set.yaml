@@ -1,4 +1,5 @@
 # Two replicas, each a gang of a leader and two workers. The workers are created once their leader is ready.
+# A replica restarts whole by default, and is therefore preempted whole.
 apiVersion: leaderworkerset.x-k8s.io/v1
 kind: LeaderWorkerSet
 metadata:

@@ -21,6 +21,8 @@ export class CachedObjects {
   readonly priorities = new Map<string, number>();
   /** Priority classes whose pods are preempted last. */
   readonly sparedClasses = new Set<string>();
+  /** The `namespace/name` of the LeaderWorkerSets that restart a group whole. */
+  readonly restartingSets = new Set<string>();
   /** By namespace: the keys of the ResourceQuotas that limit pods or their resources. */
   readonly podQuotas = new MultiMap<string, string>();
   readonly storage = new Storage();

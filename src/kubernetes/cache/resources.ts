@@ -13,7 +13,7 @@ import { readPod } from "../objects/pods/read-pod.js";
 import { readAttachLimits, readAttachment } from "../objects/read-attachments.js";
 import { readBudget } from "../objects/read-budget.js";
 import { readJob } from "../objects/read-job.js";
-import { readWorkerClaimTemplates } from "../objects/read-leader-worker-set.js";
+import { readRestartsGroups, readWorkerClaimTemplates } from "../objects/read-leader-worker-set.js";
 import { readNamespace } from "../objects/read-namespace.js";
 import { type NodeObject, readNode } from "../objects/read-node.js";
 import { type PriorityClassObject, readPriorityClass } from "../objects/read-priority-class.js";
@@ -179,6 +179,12 @@ export const resources: readonly Resource[] = [
   {
     ...api("LeaderWorkerSet", "leaderworkerset.x-k8s.io", "leaderworkersets"),
     ...keyed("leaderWorkerSet", byNamespace, readWorkerClaimTemplates),
+    changed: (object, key) => ({
+      kind: "leaderWorkerSet",
+      key,
+      value: readWorkerClaimTemplates(object),
+      restartsGroups: readRestartsGroups(object),
+    }),
   },
   {
     ...api("DeviceTaintRule", "resource.k8s.io", "devicetaintrules", ["v1", "v1beta2", "v1alpha3"]),

@@ -9,6 +9,8 @@ export interface JobObject {
   readonly metadata?: ObjectMeta;
   readonly spec?: {
     readonly activeDeadlineSeconds?: number;
+    readonly backoffLimit?: number;
+    readonly podFailurePolicy?: unknown;
     readonly parallelism?: number;
     readonly completions?: number;
     readonly suspend?: boolean;
@@ -28,6 +30,8 @@ export interface JobFacts {
   readonly size?: number | undefined;
   /** How many more of its pods must succeed. Set once that is fewer than `size`. @internal */
   readonly completionsLeft?: number | undefined;
+  /** It tolerates no failed or evicted pod. @internal */
+  readonly failsWithOnePod?: true;
   /** Why it creates no further pods; undefined: it does. */
   readonly stoppedBy?: "suspension" | "end" | undefined;
   /** The Kueue queue that it names. */
@@ -53,6 +57,7 @@ export function readJob({ metadata, spec, status }: JobObject): JobFacts {
     topology: readKaiTopology(metadata?.annotations),
     size,
     ...(left < (size ?? 0) && { completionsLeft: left }),
+    ...(spec?.backoffLimit === 0 && !spec.podFailurePolicy && { failsWithOnePod: true }),
     stoppedBy: suspend ? "suspension" : hasEnded ? "end" : undefined,
     kueueQueue: findText(metadata?.labels, "kueue.x-k8s.io/queue-name") ?? undefined,
   };

@@ -9,3 +9,13 @@ export function readWorkerClaimTemplates(object: object): readonly string[] {
   const worker = schema.safeParse(object).data?.spec.leaderWorkerTemplate.workerTemplate;
   return worker?.spec.resourceClaims.flatMap((each) => each.resourceClaimTemplateName || []) ?? [];
 }
+
+const policySchema = z.object({
+  spec: z.object({ leaderWorkerTemplate: z.object({ restartPolicy: z.string() }) }),
+});
+
+/** Whether a LeaderWorkerSet recreates a whole group that loses a pod. `Default` means `None`. */
+export function readRestartsGroups(object: object): boolean {
+  const policy = policySchema.safeParse(object).data?.spec.leaderWorkerTemplate.restartPolicy;
+  return !policy || policy.startsWith("RecreateGroup");
+}

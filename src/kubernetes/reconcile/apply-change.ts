@@ -3,7 +3,7 @@ import type { Configure } from "../../core/contract/input.js";
 import { amountOf, typesOf } from "../../core/model/resources/resources.js";
 import type { Change } from "../cache/change.js";
 import { type ClusterBook, jobKeyOf, markDirty, markStale, nodeOf } from "../cache/cluster-book.js";
-import type { Node, Pod } from "../cache/entries.js";
+import { firstOf, type Node, type Pod } from "../cache/entries.js";
 import { setOrDelete } from "../cache/storage.js";
 import { groupKey } from "../objects/declarations/pod-group-spec.js";
 import type { PodGroupFacts } from "../objects/declarations/read-pod-group.js";
@@ -12,6 +12,7 @@ import type { NamespaceFacts } from "../objects/read-namespace.js";
 import { isUnreachable, type NodeFacts } from "../objects/read-node.js";
 import { noteClaimChange } from "./bindings.js";
 import { applyDenial } from "./denials.js";
+import { setKeyOf } from "./gangs/find-gang.js";
 import { isSameJson } from "./same-json.js";
 import { hasChildren, parentKeyOf } from "./trees/tree-root.js";
 import { removePod, updatePod } from "./update-pod.js";
@@ -60,7 +61,9 @@ export function applyChange(book: ClusterBook, change: Change, now: Millis): voi
     case "deviceClaim":
     case "deviceClaimTemplate":
     case "deviceTaintRule":
+      return book.devices.apply(change, now);
     case "leaderWorkerSet":
+      updateRestartPolicy(book, change.key, change.restartsGroups === true);
       return book.devices.apply(change, now);
     case "denied":
       return applyDenial(book, change);
@@ -157,6 +160,14 @@ function updateJob(book: ClusterBook, key: string, facts: JobFacts | null): void
 
 function settingsOf(job: JobFacts | null | undefined): JobFacts | null {
   return job ? { ...job, completionsLeft: undefined } : null;
+}
+
+function updateRestartPolicy(book: ClusterBook, key: string, restartsGroups: boolean): void {
+  if (book.restartingSets.has(key) === restartsGroups) return;
+  book.restartingSets[restartsGroups ? "add" : "delete"](key);
+  for (const app of book.applications.values())
+    if (app.isGang && app.members.size > 0 && setKeyOf(firstOf(app)) === key)
+      reviewApplications(book, app.members);
 }
 
 function updateQuota(book: ClusterBook, key: string, limitsPods: boolean): void {

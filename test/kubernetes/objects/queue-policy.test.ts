@@ -11,7 +11,6 @@ const editable: readonly string[] = [
   "apps.kubernetes.io/pod-index",
   "batch.kubernetes.io/job-completion-index",
   "ganger/disruption",
-  "leaderworkerset.sigs.k8s.io/group-key",
   "ganger/grace-period-seconds",
   "ganger/leader",
   "ganger/run-time-limit-seconds",

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { ObjectCluster } from "../support/object-cluster.js";
-import { annotated, gpu, inQueue, nodes, pod, pods } from "../support/objects.js";
+import { annotated, gpu, inQueue, labelled, nodes, object, pod, pods } from "../support/objects.js";
 import {
   bound,
   clusterOf,
@@ -8,6 +8,7 @@ import {
   inGroup,
   inPhase,
   job,
+  jobSetPod,
   lwsPod,
   ownedBy,
 } from "../support/operator-pods.js";
@@ -88,15 +89,45 @@ test.each([false, true])("successes outlive their pods (new leader: %s)", (resta
   expect(bound(cluster.add(pod("retry", ...ofJob)).wait(3000), "retry")).toBe(1);
 });
 
-test.each([
-  ["whole by default", {}, 2],
-  ["singly with disruption: member", annotated({ "ganger/disruption": "member" }), 1],
-])("a LeaderWorkerSet's group is preempted %s", (_, setting, victims) => {
-  const serving = [0, 1].map((index) => lwsPod("serve", index, 2, inTeam, setting));
-  const cluster = new ObjectCluster([...nodes("a1 a2"), group("serve", 2), ...serving], {}, queues);
-  cluster
-    .wait(minute)
-    .add(pod("urgent", inQueue("owner")))
-    .wait(minute);
-  expect(cluster.evicted).toHaveLength(victims);
+describe("a gang that its operator restarts whole is preempted whole", () => {
+  const inSet = labelled({ "leaderworkerset.sigs.k8s.io/name": "set" });
+  const servers = (...more) => [0, 1].map((i) => lwsPod("g", i, 2, inTeam, inSet, ...more));
+  const trainers = ["x", "y"].map((name) => jobSetPod(name, "g", inGroup("g"), inTeam));
+  const set = (restartPolicy) =>
+    object("leaderworkerset.x-k8s.io/v1", "LeaderWorkerSet", "set", {
+      spec: { leaderWorkerTemplate: { restartPolicy } },
+    });
+  const jobWith = (spec) => job("g", 2, { spec });
+  const singly = annotated({ "ganger/disruption": "member" });
+  const start = (objects) =>
+    new ObjectCluster([...nodes("a1 a2"), group("g", 2), ...objects], {}, queues).wait(minute);
+  const victimsIn = (cluster) => cluster.add(pod("urgent", inQueue("owner"))).wait(minute).evicted;
+
+  test.each([
+    ["a LeaderWorkerSet's group", [set(), ...servers()], 2],
+    ["with RecreateGroupAfterStart", [set("RecreateGroupAfterStart"), ...servers()], 2],
+    ["not with restartPolicy None", [set("None"), ...servers()], 1],
+    ["not if the set cannot be read", servers(), 1],
+    ["not with disruption: member", [set(), ...servers(singly)], 1],
+    ["a JobSet without retries", [jobWith({ backoffLimit: 0 }), ...trainers], 2],
+    ["not with retries", [jobWith({ backoffLimit: 6 }), ...trainers], 1],
+    ["not with a policy", [jobWith({ backoffLimit: 0, podFailurePolicy: {} }), ...trainers], 1],
+  ])("%s", (_, objects, victims) => {
+    expect(victimsIn(start(objects))).toHaveLength(victims);
+  });
+
+  test.each([
+    ["None", "RecreateGroupOnPodRestart", 2],
+    ["RecreateGroupOnPodRestart", "None", 1],
+  ])("a running group follows a change from %s to %s", (from, to, victims) => {
+    expect(victimsIn(start([set(from), ...servers()]).add(set(to)))).toHaveLength(victims);
+  });
+
+  test.each([false, true])("a leader may take long to get ready (new leader: %s)", (restarts) => {
+    const [leader, worker] = servers();
+    const cluster = start([set(), group("g", 1, 2), leader]);
+    if (restarts) cluster.restart();
+    expect(cluster.wait(60 * minute).evicted).toEqual([]);
+    expect(bound(cluster.add(worker).wait(minute), "g")).toBe(2);
+  });
 });

@@ -45,9 +45,7 @@ test("a member with a binding in flight is not counted beside the place that it 
 test("a new scheduler holds a node for a missing worker beside those that are pending", () => {
   const cluster = clusterOf("a1 a2 a3", [group("serve", 1, 3), leader]).add(pod("other"));
   cluster.unseen(() => cluster.add(workers[0]).restart()).wait(1000);
-  expect([bound(cluster, "serve"), bound(cluster, "other")]).toEqual([1, 0]);
-  // The group is disrupted whole, so its workers start together.
-  expect(bound(cluster.add(workers[1]).wait(1000), "serve")).toBe(3);
+  expect([bound(cluster, "serve"), bound(cluster, "other")]).toEqual([2, 0]);
 });
 
 test.each(["x", "y"])(

@@ -19,7 +19,7 @@ export type DeviceChange =
   | Keyed<"deviceClaim", DeviceClaim>
   | Keyed<"deviceClaimTemplate", ClaimSpec>
   /** The claim templates of its workers. */
-  | Keyed<"leaderWorkerSet", readonly string[]>;
+  | (Keyed<"leaderWorkerSet", readonly string[]> & { readonly restartsGroups?: boolean });
 
 /** A claim that a pod needs. */
 export interface ClaimNeed {

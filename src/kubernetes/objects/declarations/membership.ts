@@ -11,7 +11,7 @@ import type { DisruptionPolicy, Gang, TopologyRequest } from "./gang.js";
 import { warnOfIgnoredKeys } from "./ignored-keys.js";
 import { readKaiTopology } from "./kai.js";
 import { findKueueGroup, jobIndexKey, type PodSet, readKueueGang, readPodSet } from "./kueue.js";
-import { operatorKeys, readStartup, type Startup } from "./operators.js";
+import { readStartup, type Startup } from "./operators.js";
 import { type GroupFormat, groupApplicationID } from "./pod-group-spec.js";
 import { readGang } from "./read-gang.js";
 import { readDisruption } from "./read-policy.js";
@@ -53,13 +53,7 @@ export function readMembership(pod: PodObject, refuse: Report, warn: Report): Me
   const isMember = group.gang !== null || group.taskGroupName !== null;
   const podSet = readPodSet(metadata, isMember ? refuse : warn);
   const topology = readKaiTopology(annotations);
-  // By default its operator restarts a LeaderWorkerSet's whole group when one pod is deleted.
-  const isRestartedWhole = findText(labels, operatorKeys.lwsGroup) !== null;
-  const gangDefaults = {
-    ...(isRestartedWhole && { disruption: "gang" as const }),
-    ...readDisruption(annotations, warn),
-    ...(topology && { topology }),
-  };
+  const gangDefaults = { ...readDisruption(annotations, warn), ...(topology && { topology }) };
   const kaiSubgroup = findText(labels, "kai.scheduler/subgroup-name");
   warnOfIgnoredKeys(metadata, warn, kaiSubgroup !== null);
   if (!isMember) {

@@ -1,6 +1,7 @@
 import { type ClusterBook, groupKeyOf, jobKeyOf } from "../../cache/cluster-book.js";
 import { type Application, findFirst } from "../../cache/entries.js";
 import type { Gang } from "../../objects/declarations/gang.js";
+import { operatorKeys } from "../../objects/declarations/operators.js";
 import { quote } from "../../objects/parsing/quote.js";
 import type { PodFacts } from "../../objects/pods/read-pod.js";
 import { findRoot } from "../trees/tree-root.js";
@@ -13,7 +14,20 @@ export function findGang(book: ClusterBook, app: Application): Gang | null | str
   if (gang === null || typeof gang === "string") return gang;
   const topology = book.jobs.get(jobKeyOf(pod))?.topology;
   const defaults = findFirst(app, ({ gangDefaults }) => gangDefaults !== undefined)?.gangDefaults;
-  return { ...(topology && { topology }), ...defaults, ...gang };
+  const whole = isRestartedWhole(book, pod) ? { disruption: "gang" as const } : undefined;
+  return { ...whole, ...(topology && { topology }), ...defaults, ...gang };
+}
+
+/** The `namespace/name` of a pod's LeaderWorkerSet; empty if it is in none. */
+export function setKeyOf({ namespace, labels }: PodFacts): string {
+  const name = labels[operatorKeys.lwsName];
+  return name ? `${namespace}/${name}` : "";
+}
+
+/** Whether the eviction of one pod ends the others too, so that sparing them would gain nothing. */
+function isRestartedWhole({ restartingSets, jobs }: ClusterBook, pod: PodFacts): boolean {
+  if (operatorKeys.jobSet in pod.labels) return jobs.get(jobKeyOf(pod))?.failsWithOnePod === true;
+  return restartingSets.has(setKeyOf(pod));
 }
 
 /** The same, or else the gang that its terminating pods were in. */
