@@ -78,7 +78,11 @@ export function* reconcileInSteps(
   const others = hasLateMembers ? [] : yield* reconcileApplications(book, () => true);
   const pods = yield* reconcilePods(book, hasLateMembers ? isLate : () => true);
   const last = book.lastRequests.splice(0);
-  return [...answers, ...reconcileNodes(book), ...started, ...others, ...pods, ...last];
+  const requests = [...answers, ...reconcileNodes(book), ...started, ...others, ...pods, ...last];
+  // The caller stops at an empty round, which would leave the other work for the next change.
+  return hasLateMembers && requests.length === 0
+    ? yield* reconcileInSteps(book, [], now)
+    : requests;
 }
 
 function releaseEndedPods(book: ClusterBook): readonly Request[] {

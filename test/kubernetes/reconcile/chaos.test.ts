@@ -1,5 +1,5 @@
 import fc from "fast-check";
-import { describe, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { ChaosRun, events } from "../support/chaos-run.js";
 
 /** Events that cause contention and preemption. */
@@ -27,4 +27,14 @@ describe.each([
       );
     },
   );
+});
+
+test("a recovered gang that is still gathering does not delay other work", () => {
+  const run = new ChaosRun("quota");
+  for (const name of ["gang", "wait", "leave"]) events[name]?.(run, 0, 0);
+  events["gang"]?.(run, 0, 1);
+  for (const name of ["restart", "claimant"]) events[name]?.(run, 0, 0);
+  run.settle();
+  const claimant = [...run.cluster.pods.values()].find(({ name }) => name === "p4");
+  expect(claimant?.nodeName).toMatch(/^n/);
 });
