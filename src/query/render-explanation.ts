@@ -60,7 +60,8 @@ function renderLargestConsumer({ holders: [largest] }: Explanation): string {
   return `Largest consumer: ${quote(applicationID)} (${renderResources(resources)}).`;
 }
 
-const expected: Readonly<Record<HoldPurpose, string>> = {
+/** For whom a place of each purpose is held. */
+export const expectedMembers: Readonly<Record<HoldPurpose, string>> = {
   replacement: "a replacement member",
   move: "a moved member",
   remainder: "the remaining members",
@@ -71,7 +72,7 @@ function renderHeld({ held: [first] = [], now = 0 }: Explanation): string {
   const { nodeID, resources, purpose, applicationID, expiresAt } = first;
   const holder = nodeID === "" ? "A quota" : `Node ${quote(nodeID)}`;
   const holds = `${holder} holds ${renderResources(resources)}`;
-  const member = `${expected[purpose]} of ${quote(applicationID)}`;
+  const member = `${expectedMembers[purpose]} of ${quote(applicationID)}`;
   return `${holds} for ${member}, for up to ${renderDuration(expiresAt - now)}.`;
 }
 

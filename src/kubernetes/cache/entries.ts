@@ -63,6 +63,8 @@ export interface Application extends DeprecatedApplicationFields<Pod> {
   hasStarted: boolean;
   /** Its gang has timed out under the start gate `quota`, so its pods are scheduled one by one. */
   hasTimedOut?: boolean;
+  /** Its first pods run, but the placeholders for its later ones have expired. */
+  isLate?: boolean;
   /** Whether a member declares a gang or names a PodGroup. */
   isGang: boolean;
 }

@@ -23,13 +23,14 @@ export function isRunning({ nodes }: ClusterBook, { facts, releaseType }: Pod): 
 
 /**
  * When a terminating pod on an unreachable node stops counting against its queue; infinite for any
- * other. On a healthy node a finalizer would let a tenant exceed its quota.
+ * other. On a healthy node a finalizer would let a tenant exceed its quota. A victim is given up at
+ * once, so that its preemptor looks for another.
  */
 export function abandonedAt({ nodes }: ClusterBook, { facts }: Pod): Millis {
-  const { deletionAt, nodeName } = facts;
-  return deletionAt != null && isUnreachable(nodes.get(nodeName ?? "")?.facts)
-    ? deletionAt
-    : Number.POSITIVE_INFINITY;
+  const { deletionAt, nodeName, isEvicted } = facts;
+  if (deletionAt == null || !isUnreachable(nodes.get(nodeName ?? "")?.facts))
+    return Number.POSITIVE_INFINITY;
+  return isEvicted ? 0 : deletionAt;
 }
 
 /** Whether a bound pod still exists, but its node is gone or will not confirm its deletion. */

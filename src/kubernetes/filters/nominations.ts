@@ -6,6 +6,7 @@ import { terminationMarginMs } from "../../core/model/application/termination-gr
 import { amountOf, typesOf } from "../../core/model/resources/resources.js";
 import { type ClusterBook, findMember } from "../cache/cluster-book.js";
 import type { Pod } from "../cache/entries.js";
+import { isUnreachable } from "../objects/read-node.js";
 
 /** Outweighs any sum of affinity weights. */
 const nominatedScore = 1_000_000;
@@ -73,6 +74,7 @@ export function wakeWhenVictimsAreOverdue(book: ClusterBook, pod: Pod): void {
 function victimsOverdueAt(book: ClusterBook, pod: Pod): Millis {
   const { nominatedNodeName = "" } = pod.facts;
   if (!book.nominated.get(nominatedNodeName).has(pod)) return 0;
+  if (isUnreachable(book.nodes.get(nominatedNodeName)?.facts)) return 0;
   let at = 0;
   for (const { facts } of book.nodes.get(nominatedNodeName)?.pods ?? [])
     if (facts.isLeaving) at = Math.max(at, (facts.deletionAt ?? book.now) + terminationMarginMs);

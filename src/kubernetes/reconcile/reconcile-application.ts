@@ -119,6 +119,7 @@ function withdraw(book: ClusterBook, app: Application): readonly Request[] {
 function dissolve(book: ClusterBook, app: Application): readonly Request[] {
   app.hasStarted = false;
   app.hasTimedOut = false;
+  app.isLate = false;
   book.timers.deleteAll(app);
   for (const pod of app.placeholders.values()) book.dirty.pods.add(pod);
   if (app.placeholders.size === 0 && book.applications.get(app.id) === app)

@@ -148,6 +148,10 @@ function onReleased(book: ClusterBook, release: Release): void {
   if (!isCurrent(app)) return;
   const pod = findPod(book, release);
   if (pod === undefined) app.submission?.placeholders?.delete(allocationKey);
+  if (terminationType === "TIMEOUT" && app.hasStarted) {
+    [app.isLate, app.isStale] = [true, true];
+    book.dirty.applications.add(app);
+  }
   const expected = app.expected?.get(allocationKey);
   if (expected !== undefined) {
     expected.isConfirmed = true;

@@ -2,6 +2,8 @@ import { firstAnswer } from "../../constraints/first-answer.js";
 import type { Millis } from "../../core/base/time.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import type { SchedulerState } from "../../core/model/state.js";
+import { heldPlaceFinder } from "../../query/held-place-finder.js";
+import { lookInto } from "../../query/look-into.js";
 import { obstacles } from "../../query/obstacles.js";
 import { outstanding } from "../../query/outstanding.js";
 import { renderObstacle } from "../../query/render-obstacle.js";
@@ -18,6 +20,7 @@ import { findBindingDelay } from "./bindings.js";
 import { findDeviceDelay, isWritingClaims, shortageWriter } from "./devices/device-reasons.js";
 import type { Shim } from "./shim.js";
 import { planSubmission } from "./submission.js";
+import { terminatingPodFinder } from "./terminating-pods.js";
 
 /** An unbound pod and the reason why it is pending. */
 export interface WaitingPod {
@@ -100,17 +103,21 @@ export function findQueue(
 }
 
 /** The pending reason of each ask. Only asks that fit their quotas together ask for nodes. */
-function readCauses({ state, host }: Shim): ReadonlyMap<string, Cause> {
+function readCauses({ state, host, book }: Shim): ReadonlyMap<string, Cause> {
   const overQuota = new Set(
     outstanding(state, undefined, host)
       .leftOut.filter(({ because }) => because.kind === "held")
       .map(({ applicationID, allocationKey }) => nameOf(applicationID, allocationKey)),
   );
+  const waiting = obstacles(state, host);
+  const places = lookInto(state, host, (view) => waiting.map(heldPlaceFinder(view)));
+  const findTerminating = terminatingPodFinder(book);
   return new Map(
-    obstacles(state, host).map(({ applicationID, allocationKey, obstacle }) => {
+    waiting.map(({ applicationID, allocationKey, obstacle }, i) => {
       const name = nameOf(applicationID, allocationKey);
       const wantsNode = isAboutNodes(obstacle) && !overQuota.has(name);
-      return [name, { kind: obstacle.kind, sentence: renderObstacle(obstacle), wantsNode }];
+      const parts = [renderObstacle(obstacle), places[i], findTerminating(applicationID, obstacle)];
+      return [name, { kind: obstacle.kind, sentence: parts.filter(Boolean).join("; "), wantsNode }];
     }),
   );
 }

@@ -28,21 +28,35 @@ export function heldAgainst(view: View, demand: Demand): MemberEntry[] {
     .sort(ascending(({ order }) => order));
 }
 
-/** The pending reason of a demand that would fit if no capacity were held for expected members. */
-export function describeHeld(view: View, demand: Demand): Obstacle | undefined {
+/**
+ * The held places without which a demand would start: those on the nodes that it would take, or
+ * else all that are held against it. Empty if it would not start anyway.
+ */
+export function findPlacesInWay(
+  view: View,
+  demand: Demand,
+): { readonly places: readonly MemberEntry[]; readonly nodes: number } {
   const places = heldAgainst(view, demand);
-  if (places.length === 0) return undefined;
+  if (places.length === 0) return { places, nodes: 0 };
   const plan = tentatively(demand.app.partition, (transaction) => {
+    transaction.liftHeldPlaces(demand);
     for (const place of places) transaction.evict(place);
     return findDemandShortage(demand) ?? planPlacement(view, transaction, demand);
   });
-  if (!isPlan(plan)) return undefined;
+  if (!isPlan(plan)) return { places: [], nodes: 0 };
   const inWay = places.filter((place) => plan.some(({ node }) => node === place.node));
-  const named = inWay.length > 0 ? inWay : places;
-  const other = named.find(({ app }) => app !== demand.app);
+  const nodes = new Set(inWay.map(({ node }) => node)).size;
+  return { places: nodes > 0 ? inWay : places, nodes };
+}
+
+/** The pending reason of a demand that would fit if no capacity were held for expected members. */
+export function describeHeld(view: View, demand: Demand): Obstacle | undefined {
+  const { places, nodes } = findPlacesInWay(view, demand);
+  if (places.length === 0) return undefined;
+  const other = places.find(({ app }) => app !== demand.app);
   return {
     kind: "kept-for-others",
-    nodes: new Set(inWay.map(({ node }) => node)).size,
+    nodes,
     applicationID: (other?.app ?? demand.app).submission.id,
     ...(other === undefined && { isOwn: true }),
   };

@@ -17,12 +17,13 @@ const [second, minute] = [1000, 60_000];
 const queues = `
 partitions:
   - name: default
-    placementrules: [{ name: provided }]
+    placementrules: [{ name: provided }, { name: fixed, value: root.free }]
     queues:
       - name: root
         submitacl: "*"
         queues:
           - { name: team, resources: { max: { ${gpu}: 16 } } }
+          - { name: free }
           - { name: owner, resources: { guaranteed: { ${gpu}: 16 } } }
 `;
 const inTeam = inQueue("team");
@@ -61,12 +62,35 @@ describe.each([false, true])("a lost member keeps its quota (new leader: %s)", (
   });
 });
 
+describe("a pending pod's reason names the holder", () => {
+  const holder = 'is held for a replacement member of "[^"]*train[^"]*"$';
+
+  test("of quota", () => {
+    const { cluster, node } = fullQueue();
+    cluster.patch(node, { spec: { unschedulable: true } }).delete("Pod/train-1");
+    expect(cluster.pending("other").sentence).toMatch(new RegExp(`; quota ${holder}`));
+  });
+
+  test("of the node that it selects, and of no other", () => {
+    const { cluster, node } = fullQueue();
+    const onNodeOf = (name) => ({
+      spec: { nodeSelector: { "kubernetes.io/hostname": cluster.nodesOf(name) } },
+    });
+    cluster.add(pod("behind", onNodeOf("train-1")), pod("beside", onNodeOf("train-0")));
+    cluster.delete("Pod/train-1");
+    const named = new RegExp(`node "${node.slice(5)}" ${holder}`);
+    expect(cluster.pending("behind").sentence).toMatch(named);
+    expect(cluster.pending("beside").sentence).not.toContain("is held");
+  });
+});
+
 describe("a pod that outlasts its grace period", () => {
   test("leaves its queue at that time if its node is unreachable", () => {
     const { cluster, node, replace, counts } = fullQueue();
     cluster.patch(node, unreachable).patch("Pod/train-1", deletedAt(minute));
     replace().wait(50 * second);
     expect(counts()).toEqual([0, 0]);
+    expect(cluster.pending("retry").sentence).toMatch(/terminating pod "default\/train-1" still/);
     cluster.wait(10 * second);
     expect(counts()).toEqual([1, 0]);
   });
@@ -77,6 +101,60 @@ describe("a pod that outlasts its grace period", () => {
     replace().wait(10 * minute);
     expect(counts()).toEqual([0, 0]);
   });
+});
+
+test("a degraded gang's guarantee stays taken, so work of its queue preempts nothing", () => {
+  const inOwner = inQueue("owner");
+  const gang = [group("train", 2), job("train", 2), ...pods("train", 2, ...ofJob, inOwner)];
+  const cluster = new ObjectCluster([...nodes("a1 a2 a3"), ...gang], {}, queues).wait(3000);
+  cluster.add(pod("borrower", inTeam)).add(pod("other", inOwner));
+  cluster.patch(`Node/${cluster.nodesOf("train-1")}`, { spec: { unschedulable: true } });
+  expect(cluster.delete("Pod/train-1").wait(2 * minute).evicted).toEqual([]);
+  cluster.add(pod("retry", ...ofJob, inOwner)).wait(minute);
+  cluster.delete(`Pod/${cluster.evicted}`);
+  expect([bound(cluster, "retry"), bound(cluster, "other")]).toEqual([1, 0]);
+});
+
+describe("an owner does not wait a day for a victim", () => {
+  const grace = (seconds) => ({ spec: { terminationGracePeriodSeconds: seconds } });
+
+  test("if another stops sooner", () => {
+    const cluster = new ObjectCluster([...nodes("a1 a2"), pod("fast", inTeam)], {}, queues);
+    cluster.wait(minute).add(pod("slow", inTeam, grace(86_400)));
+    expect(cluster.add(pod("urgent", inQueue("owner"))).wait(minute).evicted).toEqual(["fast"]);
+  });
+
+  test.each([
+    ["is unreachable", (c, node) => c.patch(node, unreachable)],
+    ["is removed", (c, node) => c.delete(node)],
+    [
+      "is unreachable under a new leader",
+      (c, node) =>
+        c
+          .patch("Pod/urgent", { status: { nominatedNodeName: node.slice(5) } })
+          .unseen(() => c.patch(node, unreachable).restart()),
+    ],
+  ])("whose node %s", (_, lose) => {
+    const borrowers = pods("x", 2, inTeam, grace(86_400));
+    const cluster = new ObjectCluster([...nodes("a1 a2"), ...borrowers], {}, queues);
+    const [victim] = cluster.add(pod("urgent", inQueue("owner"))).wait(minute).evicted;
+    expect(lose(cluster, `Node/${cluster.nodesOf(victim)}`).wait(minute).evicted).toHaveLength(2);
+  });
+});
+
+test("a stream of pods that understate their run time does not starve a gang", () => {
+  const understated = annotated({ "ganger/run-time-limit-seconds": "100" });
+  const cluster = new ObjectCluster(nodes("a1 a2 b1 b2"), {}, queues);
+  const endsAt = new Map();
+  for (let step = 0; step < 30 && bound(cluster, "wide") === 0; step++) {
+    if (step === 5) cluster.add(group("wide", 4), ...pods("wide", 4, inGroup("wide")));
+    cluster.add(pod(`s${step}-`, understated)).wait(250 * second);
+    for (let i = 0; i <= step; i++) {
+      if (!endsAt.has(i) && bound(cluster, `s${i}-`) > 0) endsAt.set(i, step + 3);
+      if (endsAt.get(i) === step) cluster.delete(`Pod/s${i}-`);
+    }
+  }
+  expect(bound(cluster, "wide")).toBe(4);
 });
 
 test.each([false, true])("successes outlive their pods (new leader: %s)", (restarts) => {

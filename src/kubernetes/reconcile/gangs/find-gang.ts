@@ -14,7 +14,8 @@ export function findGang(book: ClusterBook, app: Application): Gang | null | str
   if (gang === null || typeof gang === "string") return gang;
   const topology = book.jobs.get(jobKeyOf(pod))?.topology;
   const defaults = findFirst(app, ({ gangDefaults }) => gangDefaults !== undefined)?.gangDefaults;
-  const whole = isRestartedWhole(book, pod) ? { disruption: "gang" as const } : undefined;
+  // A leader that is slow to get ready would be evicted as a degraded gang, again and again.
+  const whole = !app.isLate && isRestartedWhole(book, pod) && { disruption: "gang" as const };
   return { ...whole, ...(topology && { topology }), ...defaults, ...gang };
 }
 
