@@ -1,6 +1,7 @@
 import { dice, range } from "../batch/cluster.js";
 import { listDropped, makeDense } from "./generate-dense.js";
 import { addEvictionFeatures, evictionFeatureOdds } from "./generate-evictions.js";
+import { generateRepairs } from "./generate-repairs.js";
 import { addTreeFeatures, treeFeatureOdds } from "./generate-trees.js";
 import { generateLong } from "./long/generate.js";
 import {
@@ -86,6 +87,7 @@ const batchOnly = [
 /** Draws the features of a seed, and a small, overloaded cluster that uses them. */
 export function generate(seed: number, on: string[] = [], off: string[] = []) {
   if (on.includes("long")) return generateLong(seed, 96);
+  if (on.includes("repairs")) return generateRepairs(seed);
   // One seed in 25 has streams too, for a day, unless features were chosen.
   if (seed % 25 === 7 && on.length + off.length === 0) return generateLong(seed, 24);
   // With dice of their own, features leave the rest of a seed's scenario as it is.

@@ -21,7 +21,7 @@ interface Options {
 
 /** Returns the exit code: 1 for a broken promise, 2 for a wrong argument. */
 export function main(options: Options): number {
-  const features = [...Object.keys(featureOdds), "long"];
+  const features = [...Object.keys(featureOdds), "long", "repairs"];
   const unknown = [options.with, options.without].flat().find((f) => f && !features.includes(f));
   if (unknown) return refuse(`Unknown feature "${unknown}". There are: ${features.join(", ")}`);
   if (options.case)

@@ -55,6 +55,10 @@ test.each(seeds(12))("the fast path equals the reference: --seed %i --with dense
   expect(simulate(generate(seed, ["dense"]).scenario).violations).toEqual([]);
 });
 
+test.each(seeds(12))("gangs that lose nodes are repaired: --seed %i --with repairs", (seed) => {
+  expect(simulate(generate(seed, ["repairs"]).scenario).violations).toEqual([]);
+});
+
 test("wakeAt does not depend on the victims that a search has read: --seed 111", () => {
   expect(simulate(generate(111, [], evictionFeatures).scenario).violations).toEqual([]);
 });

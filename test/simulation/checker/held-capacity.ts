@@ -11,7 +11,7 @@ import {
   typesOf,
 } from "./cluster.js";
 import { mayPreempt } from "./entitlement.js";
-import { findFullQuota, fits, freeOn, withRest } from "./fit.js";
+import { findFullQuota, fits, freeOn, hasSlot, withRest } from "./fit.js";
 import { within } from "./trees.js";
 
 /** Capacity for a member that has no ask yet. */
@@ -24,6 +24,8 @@ interface Hold {
   firmUntil: number;
   /** A node has changed, so only its quota must still be held. */
   isQuotaOnly?: boolean;
+  /** Until then its node is certainly held, even if it is one of several that its gang lost. */
+  onNodeUntil?: number;
 }
 
 /** The longest time for which capacity may be held for a moved job or a leader's workers. */
@@ -60,18 +62,21 @@ export class HeldCapacity implements Check {
     return this.holds.some(({ pod }) => pod.job === job);
   }
 
-  request({ kind, applicationID, allocationKey, terminationType, replacementExpected }): void {
+  request(request): void {
+    const { kind, applicationID, allocationKey, terminationType, replacementExpected } = request;
     const { cluster } = this;
     if (kind === "configure") this.loosen(() => true);
     for (const hold of kind === "node" ? this.holds : []) {
       if (hold.kind === "replacement") hold.isQuotaOnly = true;
       else hold.firmUntil = 0;
+      if (hold.pod.node?.id === request.nodeID) hold.onNodeUntil = 0;
     }
     if (kind === "updateGang" || kind === "allocation")
       this.loosen(({ id }) => id === applicationID);
     if (kind === "removeApplication")
       this.holds = this.holds.filter(({ pod }) => pod.job.id !== applicationID);
-    if (terminationType === "STOPPED_BY_RM") this.loosen(({ id }) => id === applicationID);
+    if (terminationType === "STOPPED_BY_RM")
+      this.loosen(({ id }) => id === applicationID, replacementExpected);
     const pod = replacementExpected && cluster.find(allocationKey);
     if (!pod) return;
     const count = (this.failures.get(pod.job) ?? 0) + 1;
@@ -81,6 +86,8 @@ export class HeldCapacity implements Check {
     const isUnchanged = cluster.changedAt <= pod.startedAt && !isOverfull && !pod.node.isDraining;
     const isFirm = count === 1 && isUnchanged && hasMinimum(pod.job, cluster.running);
     if (count <= maxFailures) this.add("replacement", pod, gracePeriodMs, isFirm);
+    if (count <= 3 && isUnchanged && !pod.stopping)
+      this.holds.at(-1).onNodeUntil = this.holds.at(-1).until;
   }
 
   start(pods: Pod[]): void {
@@ -91,6 +98,7 @@ export class HeldCapacity implements Check {
     for (const { group } of pods) {
       const own = this.holds.filter(({ pod }) => pod.job === job && pod.group === group);
       const taken = own.find(({ kind }) => kind !== "workers") ?? own[0];
+      for (const hold of own) hold.onNodeUntil = 0;
       if (taken) this.checker.count(`checked 7-${taken.kind}`);
       this.holds = this.holds.filter((hold) => hold !== taken);
     }
@@ -128,6 +136,7 @@ export class HeldCapacity implements Check {
         .flatMap((ask) => withRest({ job: ask.job, asks: [ask] }));
     } else {
       this.nominated = [];
+      this.checkStalled();
       for (const { kind, pod, firmUntil, isQuotaOnly } of this.holds) {
         if (cluster.now >= firmUntil) continue;
         if (isQuotaOnly) {
@@ -151,6 +160,30 @@ export class HeldCapacity implements Check {
     this.holds = this.holds.filter((hold) => hold.until >= until);
   }
 
+  /** Gangs without a running member must not each hold a part of what one of them needs. */
+  private checkStalled(): void {
+    const { cluster } = this;
+    const isStalled = (job: Job) =>
+      job.gang && !job.isTree && !cluster.runs(job) && cluster.demandsOf(job).length > 0;
+    const places = this.holds
+      .filter(({ pod, onNodeUntil }) => onNodeUntil > cluster.now && isStalled(pod.job))
+      .map(({ pod }) => pod);
+    const jobs = new Set(places.map(({ job }) => job));
+    if (jobs.size < 2 || this.holds.some(({ kind }) => kind !== "replacement")) return;
+    const others = this.pods().filter(({ job }) => !jobs.has(job));
+    // Free capacity beside the places may be reserved, so each node counts only with its places.
+    const nodes = cluster.nodes.map((node) => {
+      const held = (type: string) => sumOf(places, type, (pod) => pod.node === node);
+      return { ...node, size: Object.fromEntries(typesOf(places).map((t) => [t, held(t)])) };
+    });
+    for (const job of jobs) {
+      if (Object.values(job.filters).some(Boolean) || !hasSlot(cluster, job)) continue;
+      const [demand] = cluster.demandsOf(job);
+      const canStart = fits(demand, nodes, [...cluster.placed, ...others]);
+      this.checker.verify("7-stalled", canStart && `${job.id} fits in the places of stalled gangs`);
+    }
+  }
+
   private add(kind: Hold["kind"], pod: Pod, durationMs: number, isFirm: boolean): void {
     const { now } = this.cluster;
     const capMs = capOf(pod.job);
@@ -162,7 +195,10 @@ export class HeldCapacity implements Check {
     });
   }
 
-  private loosen(isAffected: (holder: Job) => boolean): void {
-    for (const hold of this.holds) if (isAffected(hold.pod.job)) hold.firmUntil = 0;
+  private loosen(isAffected: (holder: Job) => boolean, keepsNodes = false): void {
+    for (const hold of this.holds.filter(({ pod }) => isAffected(pod.job))) {
+      hold.firmUntil = 0;
+      if (!keepsNodes) hold.onNodeUntil = 0;
+    }
   }
 }
