@@ -74,9 +74,7 @@ export function toleratesCordon(constraints: Constraints | null): constraints is
 }
 
 /** A pod also stands for the members of its gang that do not exist yet. */
-function needsOf({ requiredNode, constraints, resources, gang }: PodFacts): readonly Need[] {
-  // The core places a DaemonSet pod on a drained node by itself.
-  if (requiredNode !== null) return [];
+function needsOf({ constraints, resources, gang }: PodFacts): readonly Need[] {
   const needs: Need[] = toleratesCordon(constraints) ? [{ constraints, resources }] : [];
   for (const group of gang?.taskGroups ?? []) {
     if (toleratesCordon(group.constraints))

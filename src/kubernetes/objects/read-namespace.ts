@@ -20,6 +20,8 @@ export interface NamespaceFacts {
    * quotas of the dynamic queue.
    */
   readonly tags: Texts;
+  /** Its DaemonSet pods may preempt on their node regardless of guarantees. */
+  readonly isPrivileged?: boolean;
   /** Invalid annotations that are ignored, in sentences. */
   readonly warnings: readonly string[];
 }
@@ -39,7 +41,9 @@ export function readNamespace({ metadata = {} }: NamespaceObject): NamespaceFact
     ["namespace.resourcemaxapps", readCount(annotations, fieldKeys.maxApplications, warn)],
   ];
   const given = tags.flatMap(([tag, value]) => (value === null ? [] : [[tag, value] as const]));
-  return { name, labels, tags: Object.fromEntries(given), warnings };
+  const facts = { name, labels, tags: Object.fromEntries(given), warnings };
+  const isPrivileged = findText(annotations, fieldKeys.privileged) === "true";
+  return isPrivileged ? { ...facts, isPrivileged } : facts;
 }
 
 /** Amounts in the form that the core reads in a tag. */

@@ -3,6 +3,7 @@ import type { Member, ReleaseAllocation, Request } from "../../core/contract/inp
 import { type ClusterBook, groupKeyOf } from "../cache/cluster-book.js";
 import { keyOf, type Pod } from "../cache/entries.js";
 import type { PlaceholderSlot, Submission } from "../cache/submission.js";
+import { grantedNodeOf, grantedPriorityOf } from "../cache/trust.js";
 import { isAwaitingVictims, wakeWhenVictimsAreOverdue } from "../filters/nominations.js";
 import { hasSucceeded, type PodFacts } from "../objects/pods/read-pod.js";
 
@@ -10,7 +11,7 @@ import { hasSucceeded, type PodFacts } from "../objects/pods/read-pod.js";
 export function ask(book: ClusterBook, pod: Pod): Request {
   const { resources: resourceAsk } = pod.facts;
   wakeWhenVictimsAreOverdue(book, pod);
-  return { kind: "ask", ...member(book, pod), resourceAsk, tags: tagsOf(pod.facts) };
+  return { kind: "ask", ...member(book, pod), resourceAsk, tags: tagsOf(book, pod.facts) };
 }
 
 /** Asks for a placeholder whose pod does not exist yet. */
@@ -44,7 +45,7 @@ export function allocation(book: ClusterBook, pod: Pod, nodeID: string): Request
     ...(isLeaving && { stopsAt: deletionAt ?? book.now + graceOf(pod.facts) }),
     nodeID,
     resourcePerAlloc,
-    allocationTags: tagsOf(pod.facts),
+    allocationTags: tagsOf(book, pod.facts),
   };
 }
 
@@ -105,17 +106,16 @@ function member(book: ClusterBook, pod: Pod): Member {
   };
 }
 
-/** The priority class of a PodGroup takes precedence over those of its pods. */
 function priorityOf(
   book: ClusterBook,
   pod: PodFacts,
   allowPreemptOther: boolean,
   movable: boolean,
 ): Pick<Member, "priority" | "preemptionPolicy"> {
-  const { priorityClassName = "", mayPreempt = true } = book.podGroups.get(groupKeyOf(pod)) ?? {};
-  const isSpared = book.sparedClasses.has(priorityClassName || (pod.priorityClassName ?? ""));
+  const { mayPreempt = true } = book.podGroups.get(groupKeyOf(pod)) ?? {};
+  const { priority, isSpared } = grantedPriorityOf(book, pod);
   return {
-    priority: book.priorities.get(priorityClassName) ?? pod.priority,
+    priority,
     preemptionPolicy: {
       allowPreemptSelf: !isSpared,
       allowPreemptOther: allowPreemptOther && mayPreempt,
@@ -146,8 +146,9 @@ function graceOf({ terminationGracePeriodSeconds: seconds = 30 }: PodFacts): Mil
 const maxGraceSeconds = 2 ** 32;
 
 /** The creation time keeps the order of the pods across a restart. */
-function tagsOf({ createdAt, requiredNode }: PodFacts): Readonly<Record<string, string>> {
-  const creationTime = String(Math.floor(createdAt / 1000));
+function tagsOf(book: ClusterBook, pod: PodFacts): Readonly<Record<string, string>> {
+  const requiredNode = grantedNodeOf(book, pod);
+  const creationTime = String(Math.floor(pod.createdAt / 1000));
   return requiredNode === null
     ? { creationTime }
     : { creationTime, "yunikorn.apache.org/requiredNode": requiredNode };

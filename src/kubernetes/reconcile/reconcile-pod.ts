@@ -3,6 +3,7 @@ import { isSame } from "../../core/model/resources/resources.js";
 import { type ClusterBook, nodeOf } from "../cache/cluster-book.js";
 import { type Held, nothing, type Pod } from "../cache/entries.js";
 import { abandonedAt, isSchedulable } from "../cache/pod-state.js";
+import { grantedNodeOf } from "../cache/trust.js";
 import { findNodeRefusal } from "../filters/node-refusal.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import { allocation, ask, foreign, release, releaseForeign } from "./pod-requests.js";
@@ -13,7 +14,8 @@ export function reconcilePod(book: ClusterBook, pod: Pod): readonly Request[] {
   if (facts.nodeName !== null) book.dirty.nodes.add(nodeOf(book, facts.nodeName));
   if (facts.isPlaceholder && !facts.hasEnded) adoptOrDelete(book, pod);
   const due = desiredState(book, pod);
-  if (book.cordons.track(pod, due.as === "ask"))
+  // The core places a privileged DaemonSet pod on a drained node by itself.
+  if (book.cordons.track(pod, due.as === "ask" && grantedNodeOf(book, facts) === null))
     for (const node of book.cordons.nodes) book.dirty.nodes.add(node);
   const requests = differenceTo(book, pod, due);
   pod.isStale = false;

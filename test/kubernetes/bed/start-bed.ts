@@ -92,6 +92,7 @@ const controllers = [
   "persistentvolume-binder",
   "ephemeral-volume",
   "resourceclaim",
+  "clusterrole-aggregation",
 ];
 const controllerArgs = [
   ...schedulerArgs,

@@ -38,7 +38,11 @@ function forNode(requiredNode: string, more: Partial<PodFacts> = {}): PodFacts {
   const matchFields = [{ ...onN1, values: [requiredNode] }];
   const { constraints } = readPod(aDaemon([{ matchFields }]));
   const tolerations = [{ key: cordoned.key, operator: "Exists", effect: cordoned.effect }];
-  const about = { requiredNode, constraints: { ...constraints, tolerations } };
+  const about = {
+    namespace: "kube-system",
+    requiredNode,
+    constraints: { ...constraints, tolerations },
+  };
   return aPod(`agent-${requiredNode}`, "vcore=1000 pods=1", { ...about, ...more });
 }
 
@@ -91,7 +95,7 @@ test("a DaemonSet pod preempts pods without a higher priority", () => {
   cluster.put(forNode(low, { priority: 5 }), forNode(high, { priority: 5 }));
   cluster.settle();
   expect(cluster.log.slice(2)).toEqual([
-    `evicted low: preempted by pod "default/agent-${low}": it can run only on this node ` +
+    `evicted low: preempted by pod "kube-system/agent-${low}": it can run only on this node ` +
       "(queue root.a, rule required-node)",
     `agent-${low} to ${low}`,
   ]);

@@ -176,13 +176,13 @@ test.each(["x-0", "x-1", "x-2"])(
   },
 );
 
-test("the priority class of a PodGroup orders its gang", () => {
+test("the priority class that a PodGroup shares with its pods orders its gang", () => {
   const high = object("scheduling.k8s.io/v1", "PriorityClass", "high", { value: 10 });
   const cluster = clusterWith(
     high,
     ...pods("a", 3),
     volcanoGroup({ minMember: 3, priorityClassName: "high" }),
-    ...pods("train", 3, inVolcano),
+    ...pods("train", 3, inVolcano, { spec: { priority: 10 } }),
   );
   expect(cluster.nodesOf("train")).toBe("a1 b1 b2");
 });

@@ -25,6 +25,7 @@ export const fieldKeys = Object.freeze({
   /** Of a priority class. */
   allowPreemption: `${domain}allow-preemption`,
   /** Of a namespace. */
+  privileged: "ganger/privileged",
   quota: `${domain}namespace.quota`,
   guaranteed: `${domain}namespace.guaranteed`,
   maxApplications: `${domain}namespace.maxApps`,
