@@ -66,7 +66,10 @@ function listenerFor(log: ReturnType<typeof createLog>): RunListener {
     onNotice: (message, level) => log(level ?? "warn", message),
     onFault: ({ message }, action) => log("error", `${action?.kind ?? "API server"}: ${message}`),
     onDecision: (decision) =>
-      log(/rejected|timed-out/.test(decision.event) ? "warn" : "info", decision),
+      log(
+        /rejected|timed-out|recovery-queue|queues-open/.test(decision.event) ? "warn" : "info",
+        decision,
+      ),
     onDone: (action) => {
       if (action.kind !== "bind") return;
       const { namespace, name, applicationID: application } = action.pod;

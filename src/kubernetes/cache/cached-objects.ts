@@ -23,6 +23,8 @@ export class CachedObjects {
   readonly sparedClasses = new Set<string>();
   /** The `namespace/name` of the LeaderWorkerSets that restart a group whole. */
   readonly restartingSets = new Set<string>();
+  /** Priority classes with the annotation `ganger/privileged`. */
+  readonly privilegedClasses = new Set<string>();
   /** By namespace: the keys of the ResourceQuotas that limit pods or their resources. */
   readonly podQuotas = new MultiMap<string, string>();
   readonly storage = new Storage();

@@ -18,6 +18,8 @@ export interface Submission {
   readonly runTimeLimitMs: Millis | undefined;
   /** Why only its bound pods are in the core, for example because its PodGroup is missing. */
   blocker: string | null;
+  /** Why no queue accepts it, so that it is in the core only to have its bound pods counted. */
+  readonly refusal?: string | undefined;
   /** Its placeholders in the core by name, each with its node once it is placed. */
   readonly placeholders: Map<string, PlaceholderSlot & { nodeName?: string }> | null;
   /** Whether the binding of a member has been observed. */

@@ -1,18 +1,32 @@
-// A user with the role `edit` writes the pods and PodGroups of a namespace, but neither the
-// Namespace nor a PriorityClass. So a right that a pod or group claims is checked here.
+// Whom ganger trusts. A user with the role `edit` writes the pods and PodGroups of a namespace, but
+// not the Namespace, a PriorityClass or the queue file. So what a pod or group claims is a request,
+// which is checked here against those three. docs/SECURITY.md lists who writes each field.
 
+import type { UserGroupInformation } from "../../core/contract/input.js";
+import type { Partition } from "../../core/model/partition/partition.js";
+import type { PlacementRule } from "../../core/model/partition/placement-rule.js";
+import { usesNamespace } from "../../core/policy/placement/namespaces.js";
+import type { Texts } from "../objects/parsing/object-meta.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import { type ClusterBook, groupKeyOf } from "./cluster-book.js";
 
+/** Only the two system classes are higher. Every cluster has them, and any pod may name them. */
+const highestUserPriority = 1_000_000_000;
+
+function isPrivileged(book: ClusterBook, { namespace, priorityClassName }: PodFacts): boolean {
+  return (
+    namespace === "kube-system" ||
+    book.namespaces.get(namespace)?.isPrivileged === true ||
+    book.privilegedClasses.has(priorityClassName ?? "")
+  );
+}
+
 /**
- * The node on which a DaemonSet pod may preempt regardless of guarantees. Null outside privileged
- * namespaces, because any pod can name a DaemonSet as its owner, or a system priority class.
+ * The node on which a DaemonSet pod may preempt regardless of guarantees. Null unless the pod is
+ * privileged, because any pod can name a DaemonSet as its owner.
  */
 export function grantedNodeOf(book: ClusterBook, pod: PodFacts): string | null {
-  const { requiredNode, namespace } = pod;
-  if (requiredNode === null) return null;
-  const isPrivileged = namespace === "kube-system" || book.namespaces.get(namespace)?.isPrivileged;
-  return isPrivileged ? requiredNode : null;
+  return pod.requiredNode !== null && isPrivileged(book, pod) ? pod.requiredNode : null;
 }
 
 /**
@@ -25,8 +39,36 @@ export function grantedPriorityOf(
 ): { readonly priority: number; readonly isSpared: boolean } {
   const own = pod.priorityClassName ?? "";
   const ofGroup = book.podGroups.get(groupKeyOf(pod))?.priorityClassName ?? "";
+  const priority = Math.min(pod.priority, book.priorities.get(ofGroup) ?? pod.priority);
   return {
-    priority: Math.min(pod.priority, book.priorities.get(ofGroup) ?? pod.priority),
+    priority: priority > highestUserPriority && !isPrivileged(book, pod) ? 0 : priority,
     isSpared: book.sparedClasses.has(own) && book.sparedClasses.has(ofGroup || own),
   };
+}
+
+/** The user of a pod's namespace or else the pod's own, which only admission control can verify. */
+export function grantedUserOf(book: ClusterBook, pod: PodFacts): UserGroupInformation {
+  return book.namespaces.get(pod.namespace)?.ugi ?? pod.ugi;
+}
+
+/** The tags of an application, with which the core checks the queue that its pods request. */
+export function grantedTagsOf(book: ClusterBook, { namespace }: PodFacts): Texts {
+  return { ...book.namespaces.get(namespace)?.tags, namespace, "ganger/confined": "true" };
+}
+
+/** The configured leaves, and parents of dynamic ones, that a pod of any namespace can request. */
+export function findOpenQueues({ placementRules, queues }: Partition): readonly string[] {
+  const isRequested = ({ name, parent }: PlacementRule): boolean =>
+    name === "provided" || (parent !== null && isRequested(parent));
+  if (!placementRules.some((rule) => isRequested(rule) && !usesNamespace(rule))) return [];
+  const creates = placementRules.some(({ create }) => create);
+  // An explicit `*` is the administrator's decision.
+  const isDecided = (path: string | null): boolean => {
+    const settings = queues.get(path ?? "")?.settings;
+    return settings !== undefined && (!!settings.submitNamespaces || isDecided(settings.parent));
+  };
+  return [...queues.rows()]
+    .filter(({ settings }) => settings.managed && (creates || settings.kind === "leaf"))
+    .flatMap(({ path }) => (isDecided(path) ? [] : path))
+    .sort();
 }

@@ -1,9 +1,11 @@
+import type { UserGroupInformation } from "../../core/contract/input.js";
 import { formatTagResources } from "../../core/model/queue/tag-resources.js";
 import { fieldKeys } from "./parsing/field-keys.js";
 import { findText, type ObjectMeta, type Texts } from "./parsing/object-meta.js";
 import { parseJson } from "./parsing/parse-json.js";
 import { type Report, readEach } from "./parsing/read-amounts.js";
 import { either, number, recordOf, text } from "./parsing/shape.js";
+import { readUser } from "./pods/read-user.js";
 
 /** A namespace as raw JSON of the API server: the fields that are read. */
 export interface NamespaceObject {
@@ -20,8 +22,10 @@ export interface NamespaceFacts {
    * quotas of the dynamic queue.
    */
   readonly tags: Texts;
-  /** Its DaemonSet pods may preempt on their node regardless of guarantees. */
+  /** Its pods may have a system priority, and its DaemonSets may preempt any queue. */
   readonly isPrivileged?: boolean;
+  /** The user of all its pods, whichever they name. */
+  readonly ugi?: UserGroupInformation;
   /** Invalid annotations that are ignored, in sentences. */
   readonly warnings: readonly string[];
 }
@@ -41,7 +45,8 @@ export function readNamespace({ metadata = {} }: NamespaceObject): NamespaceFact
     ["namespace.resourcemaxapps", readCount(annotations, fieldKeys.maxApplications, warn)],
   ];
   const given = tags.flatMap(([tag, value]) => (value === null ? [] : [[tag, value] as const]));
-  const facts = { name, labels, tags: Object.fromEntries(given), warnings };
+  const ugi = findText(annotations, fieldKeys.user) !== null && readUser(annotations, warn);
+  const facts = { name, labels, tags: Object.fromEntries(given), warnings, ...(ugi && { ugi }) };
   const isPrivileged = findText(annotations, fieldKeys.privileged) === "true";
   return isPrivileged ? { ...facts, isPrivileged } : facts;
 }

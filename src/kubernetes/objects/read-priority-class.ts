@@ -12,7 +12,9 @@ export interface PriorityClassFacts {
   readonly name: string;
   /** Its pods are preempted last. */
   readonly isSpared: boolean;
-  /** Applies to the pods of a PodGroup that names the class. */
+  /** Its pods may have a system priority, and its DaemonSets may preempt any queue. */
+  readonly isPrivileged?: boolean;
+  /** The highest priority of the pods of a PodGroup that names the class. */
   readonly value?: number;
 }
 
@@ -25,6 +27,7 @@ export function readPriorityClass({
   return {
     name: metadata.name ?? "",
     isSpared: allowed?.toLowerCase() === "false",
+    ...(findText(metadata.annotations, fieldKeys.privileged) === "true" && { isPrivileged: true }),
     ...(value !== undefined && { value }),
   };
 }

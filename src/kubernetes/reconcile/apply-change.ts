@@ -1,5 +1,6 @@
 import type { Millis } from "../../core/base/time.js";
 import type { Configure } from "../../core/contract/input.js";
+import { withAnonymousLimits } from "../../core/model/anonymous-limits.js";
 import { amountOf, typesOf } from "../../core/model/resources/resources.js";
 import type { Change } from "../cache/change.js";
 import { type ClusterBook, jobKeyOf, markDirty, markStale, nodeOf } from "../cache/cluster-book.js";
@@ -40,8 +41,9 @@ export function applyChange(book: ClusterBook, change: Change, now: Millis): voi
     case "podGroupGone":
       return updatePodGroup(book, change.key, null);
     case "priorityClass": {
-      const { name, isSpared, value = null } = change.priorityClass;
+      const { name, isSpared, isPrivileged, value = null } = change.priorityClass;
       book.sparedClasses[isSpared ? "add" : "delete"](name);
+      book.privilegedClasses[isPrivileged ? "add" : "delete"](name);
       return setOrDelete(book.priorities, name, value);
     }
     case "queues":
@@ -77,7 +79,9 @@ export function applyChange(book: ClusterBook, change: Change, now: Millis): voi
 function updateQueues(book: ClusterBook, request: Configure | null): void {
   const before = book.answers.findIndex(({ kind }) => kind === "configure");
   if (before >= 0) book.answers.splice(before, 1);
-  if (request !== null) book.answers.push(request);
+  if (request !== null && "config" in request && request.config)
+    book.answers.push({ ...request, config: withAnonymousLimits(request.config) });
+  else if (request !== null) book.answers.push(request);
   else [book.queuesFault, book.hasRejectedQueues] = [null, false];
 }
 
@@ -86,7 +90,8 @@ export function retryRefused(book: ClusterBook): void {
   // Nothing has been submitted yet.
   if (!book.hasQueues) return;
   for (const app of book.applications.values()) {
-    if (app.state !== "open" || (app.isGang && !app.hasStarted)) book.dirty.applications.add(app);
+    const isRefused = app.state !== "open" || app.submission?.refusal !== undefined;
+    if (isRefused || (app.isGang && !app.hasStarted)) book.dirty.applications.add(app);
   }
   for (const pod of book.pods.values()) {
     if (pod.refusal === null || pod.releaseType !== null) continue;

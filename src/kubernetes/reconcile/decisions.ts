@@ -1,9 +1,11 @@
 import type { Effect } from "../../core/contract/response.js";
+import { recoveryPath } from "../../core/model/queue/tree.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { preemptionCauses, recordPreemptions } from "../../watch/preemptions.js";
-import { type ClusterBook, findPod } from "../cache/cluster-book.js";
+import { type ClusterBook, findPod, warnPod } from "../cache/cluster-book.js";
 import { type Application, firstOf } from "../cache/entries.js";
 import { isPlaced } from "../cache/pod-state.js";
+import { findOpenQueues } from "../cache/trust.js";
 
 /** Reports the start of a gang, when its first binding is observed. */
 export function reportStart(book: ClusterBook, app: Application): void {
@@ -40,6 +42,7 @@ export function reportEffects(
       const { checksum } = effect;
       const queues = book.partition?.queues.size ?? 0;
       onDecision({ event: "queues-loaded", queues, ...(checksum && { checksum }) });
+      reportOpenQueues(book);
     } else if (effect.kind === "rejectedConfig")
       onDecision({ event: "queues-rejected", reason: effect.reason });
     else if (effect.kind === "rejectedApplication") {
@@ -69,6 +72,22 @@ export function reportEffects(
   }
   for (const id of timedOut)
     reportTimeout(book, id, "its missing members were not created, so its placeholders end");
+}
+
+function reportOpenQueues({ partition, onDecision }: ClusterBook): void {
+  const open = partition ? findOpenQueues(partition) : [];
+  if (open.length === 0) return;
+  const names = open.slice(0, 10).join(", ") + (open.length > 10 ? " and more" : "");
+  const reason = `pods of every namespace can request ${names}; set the property submit.namespaces`;
+  onDecision?.({ event: "queues-open", reason });
+}
+
+/** Warns in the log and on a pod if the core has put an application into the recovery queue. */
+export function reportRecovery(book: ClusterBook, app: Application): void {
+  if (queueOf(book, app.id) !== recoveryPath || app.members.size === 0) return;
+  const reason = app.submission?.refusal ?? "no queue accepts its application";
+  book.onDecision?.({ event: "recovery-queue", application: app.id, reason });
+  warnPod(book, firstOf(app), [`It is counted in ${recoveryPath}, because ${reason}.`]);
 }
 
 function queueOf({ partition }: ClusterBook, id: string): string {

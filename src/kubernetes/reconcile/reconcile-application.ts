@@ -22,6 +22,7 @@ export function reconcileApplication(book: ClusterBook, app: Application): reado
   const withdrawals = reviewHeldPlaces(book, app);
   if (app.members.size === 0) return app.expected ? withdrawals : dissolve(book, app);
   const current = app.submission;
+  if (current?.refusal !== undefined) app.isStale = true;
   if (current !== null && !app.isGang && !app.isStale) return withdrawals;
   enforceStartDeadline(book, app);
   app.hasStarted = [...app.members].some(({ facts }) => facts.nodeName !== null);
@@ -46,7 +47,10 @@ function applyPlan(
   if (current !== null && wait !== undefined && (app.hasStarted || app.expected !== undefined))
     return setBlocker(book, app, current, wait.reason);
   if (next === undefined) return withdraw(book, app);
-  const isUpdate = current !== null && canUpdate(app, current, next);
+  const wasRefused = current?.refusal !== undefined;
+  // Leaving the recovery queue would lose the evictions that are in progress.
+  if (wasRefused && [...app.members].some((pod) => pod.releaseType !== null)) return [];
+  const isUpdate = current !== null && !wasRefused && canUpdate(app, current, next);
   const requests = isUpdate ? updateSubmission(book, app, current, next) : [];
   if (isUpdate && requests.length === 0) return [];
   if (!app.hasStarted) warnPod(book, firstOf(app), [...new Set(warnings)]);

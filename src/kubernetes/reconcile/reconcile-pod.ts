@@ -34,10 +34,15 @@ function adoptOrDelete(book: ClusterBook, pod: Pod): void {
   const { application: app, facts } = pod;
   if (app === null || pod.releaseType !== null) return;
   const slot = app.submission?.placeholders?.get(facts.name);
-  if (slot?.nodeName !== undefined) {
+  // Here ganger creates no pending pod, so a tenant has copied the name and the marker.
+  const isForged =
+    slot?.nodeName !== undefined &&
+    facts.nodeName === null &&
+    (slot.isVirtual || book.settings.startGate === "fit");
+  if (slot?.nodeName !== undefined && !isForged) {
     notePlacement(book, pod, slot.nodeName);
     delete slot.nodeName;
-  } else if (slot === undefined && !book.dirty.applications.has(app)) {
+  } else if (isForged || (slot === undefined && !book.dirty.applications.has(app))) {
     pod.releaseType = "STOPPED_BY_RM";
     book.actions.push({ kind: "delete", pod: facts });
   }

@@ -38,7 +38,7 @@ export function awaitsStandIns({ recovering }: ClusterBook, app: Application): b
 }
 
 function askForStandIns(book: ClusterBook, app: Application): readonly Request[] {
-  if (app.submission?.plan?.awaitsLaterMembers) return [];
+  if (app.submission?.plan?.awaitsLaterMembers || app.submission?.refusal) return [];
   const standIns = new Map<string, PodFacts>();
   const inDomains = domainSelector(book, app);
   const asks = inferLosses(book, app).map((lost, i) => {

@@ -3,6 +3,7 @@ import type { Millis } from "../../core/base/time.js";
 import type { Input, Request } from "../../core/contract/input.js";
 import type { UpdateResponse } from "../../core/contract/response.js";
 import { createState } from "../../core/create-state.js";
+import { withAnonymousLimits } from "../../core/model/anonymous-limits.js";
 import type { SchedulerConfig } from "../../core/model/config.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import type { Action } from "../cache/action.js";
@@ -59,7 +60,7 @@ export class Shim {
     this.gateTimeouts = new GateTimeouts(this.book, this.host);
     this.reclaimedHolds = new ReclaimedHolds(this.book);
     this.current = createState({
-      config,
+      config: withAnonymousLimits(config),
       profile: "batch",
       caps: { taskGroups: maxTaskGroups },
       choices: { startGate: settings.startGate },

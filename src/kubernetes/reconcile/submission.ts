@@ -6,7 +6,7 @@ import type { Pod } from "../cache/entries.js";
 import { type Application, findFirst, firstOf } from "../cache/entries.js";
 import { hasRunningMember, isRunning, isSchedulable } from "../cache/pod-state.js";
 import type { GangPlan, Submission } from "../cache/submission.js";
-import type { Texts } from "../objects/parsing/object-meta.js";
+import { grantedTagsOf, grantedUserOf } from "../cache/trust.js";
 import { quote } from "../objects/parsing/quote.js";
 import type { Report } from "../objects/parsing/read-amounts.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
@@ -14,6 +14,7 @@ import { findGang } from "./gangs/find-gang.js";
 import { existingSlots } from "./gangs/placeholders.js";
 import { planGang } from "./gangs/plan-gang.js";
 import type { Wait } from "./gangs/wait.js";
+import { type Placement, placeStarted } from "./place-started.js";
 import { findStartedQueue } from "./started-queue.js";
 import { findTree } from "./trees/group-tree.js";
 import { planTree } from "./trees/plan-tree.js";
@@ -41,30 +42,26 @@ export function planSubmission(
   const owner = findFirst(app, (pod) => pod.nodeName !== null && !pod.isLeaving)
     ? first
     : (findFirst(app, (pod) => pod.nodeName !== null) ?? first);
-  const kept = app.hasStarted ? app.submission : null;
-  const started =
-    app.hasStarted && kept?.queueName === undefined ? findStartedQueue(app) : undefined;
-  const queueName =
-    kept?.queueName ?? (started ? started.queueName : requestedQueueOf(book, owner));
-  const user = kept?.user ?? JSON.stringify(owner.ugi);
+  const { identity, refusal, queueName } = planPlacement(book, app, owner);
+  const userOf = (pod: PodFacts): string => JSON.stringify(grantedUserOf(book, pod));
+  const user = (app.hasStarted ? app.submission?.user : undefined) ?? userOf(owner);
   const isOtherRun =
-    owner !== first &&
-    (queueName !== requestedQueueOf(book, first) || user !== JSON.stringify(first.ugi));
-  const outcome = app.isGang && isOtherRun ? waitForEarlierRun : planStart(book, app, warn);
+    owner !== first && (queueName !== requestedQueueOf(book, first) || user !== userOf(first));
+  const earlier = app.isGang && isOtherRun ? waitForEarlierRun : undefined;
+  const outcome = refusal
+    ? { reason: refusal, until: null }
+    : (earlier ?? planStart(book, app, warn));
   const wait = outcome !== null && "until" in outcome ? outcome : undefined;
   if (wait !== undefined && !app.hasStarted) return { wait };
   const planned = outcome === null || "until" in outcome ? null : outcome;
   const rejection = findRejection(book, app, planned);
   if (rejection !== null && planned?.isOptional) warn(`The gang is ignored: ${rejection}.`);
   const plan = rejection === null ? planned : null;
-  const slots = plan?.slots ?? (app.hasStarted ? existingSlots(app) : []);
+  const slots = plan?.slots ?? (app.hasStarted && !refusal ? existingSlots(app) : []);
   const runTimeLimitMs = runTimeLimitOf(book, app);
   const request: AddApplication = {
     kind: "addApplication",
-    applicationID: app.id,
-    ugi: owner.ugi,
-    tags: tagsOf(book, app, owner),
-    ...(queueName && { queueName }),
+    ...identity,
     ...(runTimeLimitMs && { runTimeLimitMs }),
     // The core rejects a total above the queue's maximum. Other schedulers let such a gang wait.
     placeholderAsk:
@@ -83,7 +80,7 @@ export function planSubmission(
   const isUndeclared = wait !== undefined && book.recovering.has(app);
   const state = { blocker, placeholders, hasBound: false, isDraining: false, isUndeclared };
   return {
-    next: { request, plan, queueName, user, runTimeLimitMs, ...state },
+    next: { request, plan, queueName, user, runTimeLimitMs, refusal, ...state },
     ...(wait && { wait }),
   };
 }
@@ -93,12 +90,24 @@ const waitForEarlierRun: Wait = {
   until: null,
 };
 
-function tagsOf(book: ClusterBook, { hasStarted }: Application, { namespace }: PodFacts): Texts {
-  return {
-    ...book.namespaces.get(namespace)?.tags,
-    namespace,
-    ...(hasStarted && { "application.create.force": "true" }),
-  };
+/** A started application keeps its queue, unless that refuses it and its pods now name another. */
+function planPlacement(
+  book: ClusterBook,
+  app: Application,
+  owner: PodFacts,
+): Placement & Pick<Submission, "queueName"> {
+  const kept = app.hasStarted ? app.submission : null;
+  const started =
+    app.hasStarted && kept?.queueName === undefined ? findStartedQueue(app) : undefined;
+  const queueName =
+    kept?.queueName ?? (started ? started.queueName : requestedQueueOf(book, owner));
+  const [ugi, tags] = [grantedUserOf(book, owner), grantedTagsOf(book, owner)];
+  const given = { applicationID: app.id, ugi, tags };
+  if (!app.hasStarted || (kept && kept.refusal === undefined && kept.queueName === queueName))
+    return { identity: { ...given, ...(queueName && { queueName }) }, queueName };
+  const pending = findFirst(app, ({ nodeName }) => nodeName === null) ?? owner;
+  const placement = placeStarted(book, given, [queueName, requestedQueueOf(book, pending)]);
+  return { ...placement, queueName: placement.refusal ? queueName : placement.identity.queueName };
 }
 
 function findRejection(book: ClusterBook, app: Application, plan: GangPlan | null): string | null {

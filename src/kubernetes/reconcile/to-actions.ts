@@ -7,6 +7,7 @@ import { expectDetachments } from "../filters/attach-limits.js";
 import { quote } from "../objects/parsing/quote.js";
 import { retryRefused } from "./apply-change.js";
 import { flushBindings } from "./bindings.js";
+import { reportRecovery } from "./decisions.js";
 import { createPlaceholder } from "./gangs/placeholders.js";
 import { noteMove } from "./held-places.js";
 import { forgetSubmission } from "./reconcile-application.js";
@@ -73,7 +74,7 @@ function isCurrent(app: Application | undefined): app is Application {
 function onAccepted(book: ClusterBook, app: Application): void {
   app.isResubmitted = false;
   if (app.submission?.plan) book.rejectedGangs.delete(app);
-  if (app.hasStarted) return;
+  if (app.hasStarted) return reportRecovery(book, app);
   const first = firstOf(app);
   const named = flatQueueOf(book, first);
   const actual = book.partition?.applications.get(app.id)?.submission.queue;

@@ -60,6 +60,9 @@ const properties = z.union([
         "The capacity that optional evictions may waste, from 0.01% to 100%. Default: 1%.",
       ),
       "preemption.neverpreempt": text.describe("guaranteed or unlimited (default)."),
+      "submit.namespaces": text.describe(
+        "The namespaces that may use the queue, separated by commas; $own: its own; *: all.",
+      ),
       "fairshare.weight": text.describe("A positive number, relative to siblings. Default: 1."),
       "fairshare.reclaim": text.describe("On a parent: enabled or disabled (default)."),
       "fairshare.halflife": text.describe("On a parent: a duration such as 168h; 0: no history."),

@@ -3,7 +3,9 @@ import type { Millis } from "../../core/base/time.js";
 import type { AddApplication } from "../../core/contract/input.js";
 import type { SchedulerConfig } from "../../core/model/config.js";
 import type { Change } from "../../kubernetes/cache/change.js";
+import type { ClusterBook } from "../../kubernetes/cache/cluster-book.js";
 import { type Application, firstOf } from "../../kubernetes/cache/entries.js";
+import { grantedPriorityOf } from "../../kubernetes/cache/trust.js";
 import { OfflineCluster } from "../../kubernetes/exports/offline-cluster.js";
 import type { KubernetesObject } from "../../kubernetes/exports/read-objects.js";
 import { isWork } from "../../kubernetes/exports/workloads/controllers.js";
@@ -68,7 +70,7 @@ export function jobsIn(
       const runs = runsOf(part, gang, timesByPod);
       for (const [at, run] of runs.entries()) {
         jobs.push({
-          ...jobOf(request, app, run),
+          ...jobOf(cluster.shim.book, request, app, run),
           gang,
           id: runs.length > 1 ? `${part.id}#${at + 1}` : part.id,
         });
@@ -180,6 +182,7 @@ function reasonOf({ shim }: OfflineCluster, app: Application): string {
 }
 
 function jobOf(
+  book: ClusterBook,
   { queueName, ugi, tags = {}, ...request }: AddApplication,
   app: Application,
   { times: { submitAt, recordedWaitMs }, groups }: ApplicationRun,
@@ -189,7 +192,7 @@ function jobOf(
     user: ugi.user,
     userGroups: ugi.groups ?? [],
     tags,
-    priority: firstOf(app).priority,
+    priority: grantedPriorityOf(book, firstOf(app)).priority,
     submitAt,
     ...(request.gang?.topology && { topology: request.gang.topology }),
     ...(request.gang?.disruption && { disruption: request.gang.disruption }),

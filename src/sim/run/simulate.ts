@@ -4,6 +4,7 @@ import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Request } from "../../core/contract/input.js";
 import type { UpdateResponse } from "../../core/contract/response.js";
 import { createState } from "../../core/create-state.js";
+import { withAnonymousLimits } from "../../core/model/anonymous-limits.js";
 import type { Choices } from "../../core/model/profile/profile.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { Scheduler } from "../../host/scheduler.js";
@@ -77,8 +78,10 @@ export function startOf(
 ): SchedulerState {
   const [workload, settings] = resolveInput(input, overrides);
   const startGate = gateOf(workload, settings);
+  // As the Kubernetes scheduler does, from which such jobs come.
+  const isConfined = workload.jobs.some(({ tags }) => tags?.["ganger/confined"] === "true");
   return createState({
-    config: workload.config,
+    config: isConfined ? withAnonymousLimits(workload.config) : workload.config,
     profile: settings.profile,
     choices: { startGate },
   });

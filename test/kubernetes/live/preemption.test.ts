@@ -77,6 +77,8 @@ test("a DaemonSet runs on each node, whether it is cordoned or full", async () =
   await bed.api.patch("/api/v1/nodes/node-1", { spec: { unschedulable: true } });
   await create(inQueue("lab", "full", "4"));
   await until(async () => expect(await boundPods()).toEqual(["full node-0"]));
+  const annotations = { "ganger/privileged": "true" };
+  await bed.api.patch("/api/v1/namespaces/default", { metadata: { annotations } });
   const labels = { agent: "yes", queue: "root.lab" };
   const spec = {
     selector: { matchLabels: { agent: "yes" } },

@@ -6,7 +6,7 @@ import { areExact, hasNegative, noResources, typesIn } from "../../model/resourc
 import { type Refusal, refusal } from "../messages/refusal.js";
 import { refuseTypes } from "../queue/caps.js";
 import { inexact } from "./check-amounts.js";
-import { type Applicant, decideLeaf } from "./decide-leaf.js";
+import { type Applicant, decideLeaf, type QueueTree } from "./decide-leaf.js";
 import { refuseBatchFields } from "./gang-spec.js";
 import { partitionFor, stopped } from "./partition-for.js";
 import { findTag, isTrueTag } from "./tags.js";
@@ -18,6 +18,9 @@ export interface Admitted {
   /** The path of the leaf, which may not exist yet. */
   readonly path: string;
 }
+
+/** The part of a submission that decides its queue. */
+export type Identity = Pick<AddApplication, "applicationID" | "ugi" | "tags" | "queueName">;
 
 /** Validates and places a new application, or returns the first rejection. Source: A-07. */
 export function admit(view: View, request: AddApplication): Admitted | Refusal {
@@ -50,16 +53,24 @@ export function admit(view: View, request: AddApplication): Admitted | Refusal {
   return refused ?? { partition, applicant, path };
 }
 
+/** Why the user or the placement rules would reject an application; undefined if neither does. */
+export function refusePlacement(partition: QueueTree, request: Identity): Refusal | undefined {
+  const applicant = applicantOf(request);
+  const path = refuseUser(applicant.user) ?? decideLeaf(partition, applicant);
+  return typeof path === "string" ? undefined : path;
+}
+
 /**
  * The submitter. A forced application without a user gets the user `nobody`. Source: Q-124, Q-125.
  */
-export function applicantOf(request: AddApplication): Applicant {
+export function applicantOf(request: Identity): Applicant {
   const { applicationID, ugi, queueName = "", tags = {} } = request;
   const forced = isTrueTag(tags, "application.create.force");
   const { user, groups = [] } =
     forced && ugi.user === "" ? { user: "nobody", groups: ["nogroup"] } : ugi;
   const find = (name: string) => findTag(tags, name);
-  return { applicationID, user, groups, queueName, findTag: find, forced };
+  const isConfined = tags["ganger/confined"] === "true";
+  return { applicationID, user, groups, queueName, findTag: find, forced, isConfined };
 }
 
 /** Source: Q-124. */

@@ -24,6 +24,7 @@ import { createQueues } from "../queue/create-queues.js";
 import { nearestQueue } from "../queue/nearest-queue.js";
 import { type Admitted, admit } from "./admit.js";
 import { checkGang } from "./check-gang.js";
+import { ownsQueue } from "./decide-leaf.js";
 import { endApplication, statesToFailure } from "./end-application.js";
 import { findApplication } from "./find-application.js";
 import { keepGangSpec } from "./gang-spec.js";
@@ -87,8 +88,9 @@ function openLeaf(
   const nearest = partition.queues.get(path) ?? nearestQueue(partition, path);
   const leaf = nearest.path === path ? nearest : createQueues(view, partition, nearest, path);
   if ("code" in leaf) return leaf;
+  const maySize = !applicant.isConfined || ownsQueue(partition, applicant, path);
   const unfit =
-    applyNamespaceTags(view, partition, leaf, applicant.findTag) ??
+    (maySize ? applyNamespaceTags(view, partition, leaf, applicant.findTag) : undefined) ??
     checkGang(leaf, placeholderAsk, gang !== undefined);
   if (unfit !== undefined) armCleanup(partition, leaf, view.now);
   return unfit ?? leaf;

@@ -1,11 +1,12 @@
-import type { PartitionEntry, QueueEntry } from "../../index/entries.js";
-import { findUp } from "../../index/queues/find-up.js";
+import type { PlacementRule } from "../../model/partition/placement-rule.js";
 import { allows } from "../../model/queue/acl.js";
+import { batchSettingsOf } from "../../model/queue/properties.js";
+import type { Queue, QueueSettings } from "../../model/queue/queue.js";
 import { childPath, recoveryPath, rootPath } from "../../model/queue/tree.js";
+import { isOwnQueue } from "../../policy/placement/namespaces.js";
 import type { Submitter } from "../../policy/placement/rule-kinds.js";
 import { runRule } from "../../policy/placement/run-rule.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
-import { nearestQueue } from "../queue/nearest-queue.js";
 
 /**
  * The submitter, and whether the application is forced because it is already running. Source:
@@ -16,6 +17,12 @@ export interface Applicant extends Submitter {
   readonly forced: boolean;
 }
 
+/** What placement reads of a partition, in the state or in its index. */
+export interface QueueTree {
+  readonly placementRules: readonly PlacementRule[];
+  readonly queues: { get(path: string): Pick<Queue, "settings" | "state"> | undefined };
+}
+
 /** The fallback if no rule matches. It is never created for this purpose. Source: Q-154. */
 const lastResort = childPath(rootPath, "default");
 
@@ -23,7 +30,7 @@ const lastResort = childPath(rootPath, "default");
  * Chooses an application's leaf, or rejects it. Tries the placement rules in order, then the
  * recovery queue for forced applications, then `root.default`. Source: Q-151 to Q-156.
  */
-export function decideLeaf(partition: PartitionEntry, applicant: Applicant): string | Refusal {
+export function decideLeaf(partition: QueueTree, applicant: Applicant): string | Refusal {
   const kindOf = (path: string) => partition.queues.get(path)?.settings.kind;
   const passed: string[] = [];
   for (const rule of partition.placementRules) {
@@ -35,7 +42,7 @@ export function decideLeaf(partition: PartitionEntry, applicant: Applicant): str
     passed.push(`${answer.path} (${obstacle})`);
   }
   if (applicant.forced) return recoveryPath;
-  if (partition.queues.has(lastResort)) {
+  if (partition.queues.get(lastResort) !== undefined) {
     const obstacle = findObstacle(partition, lastResort, applicant);
     if (obstacle === undefined) return lastResort;
     passed.push(`${lastResort} (${obstacle})`);
@@ -49,23 +56,56 @@ export function decideLeaf(partition: PartitionEntry, applicant: Applicant): str
  * user; a missing one needs an ancestor that allows the user. Source: Q-152.
  */
 function findObstacle(
-  partition: PartitionEntry,
+  partition: QueueTree,
   path: string,
   applicant: Applicant,
 ): string | undefined {
+  const { user, groups } = applicant;
   const queue = partition.queues.get(path);
   if (queue !== undefined && queue.settings.kind === "parent") return "it is a parent";
-  if (!maySubmit(queue ?? nearestQueue(partition, path), applicant)) {
-    return `submit access of ${applicant.user} is denied`;
-  }
+  const lineage = lineageOf(partition, path);
+  // An ACL of the queue or an ancestor must allow the submitter (Q-127).
+  const lets = ({ submitAcl, adminAcl }: QueueSettings) =>
+    allows(submitAcl, user, groups) || allows(adminAcl, user, groups);
+  if (!lineage.some(lets)) return `submit access of ${user} is denied`;
+  if (!allowsNamespace(partition, path, lineage, applicant))
+    return `submit.namespaces does not list namespace "${applicant.findTag("namespace") ?? ""}"`;
+  if (applicant.isConfined && queue === undefined && lineage[0]?.kind === "leaf")
+    return "it is below a leaf";
   return queue?.state === "Draining" ? "it is marked for deletion" : undefined;
 }
 
-/** Whether an ACL of the queue or an ancestor allows the submitter. Source: Q-127. */
-function maySubmit(lowest: QueueEntry, { user, groups }: Applicant): boolean {
-  const lets = ({ settings: { submitAcl, adminAcl } }: QueueEntry) =>
-    allows(submitAcl, user, groups) || allows(adminAcl, user, groups);
-  return findUp(lowest, lets) !== undefined;
+/** The existing queues on a path, the lowest first. */
+function lineageOf({ queues }: QueueTree, path: string): readonly QueueSettings[] {
+  const lineage: QueueSettings[] = [];
+  for (const name of path.split(".")) {
+    const queue = queues.get(lineage[0] ? childPath(lineage[0].path, name) : name);
+    if (queue === undefined) break;
+    lineage.unshift(queue.settings);
+  }
+  return lineage;
+}
+
+/** The nearest `submit.namespaces` decides. A missing leaf would get that of its template. */
+function allowsNamespace(
+  partition: QueueTree,
+  path: string,
+  lineage: readonly QueueSettings[],
+  applicant: Applicant,
+): boolean {
+  const template = lineage[0]?.path === path ? null : lineage.find((it) => it.template)?.template;
+  const listed =
+    (template && batchSettingsOf(template.properties).submitNamespaces) ??
+    lineage.find(({ submitNamespaces }) => submitNamespaces)?.submitNamespaces;
+  if (listed === undefined || listed.includes("*")) return true;
+  if (listed.includes(applicant.findTag("namespace") ?? "")) return true;
+  return listed.includes("$own") && ownsQueue(partition, applicant, path);
+}
+
+/** Whether a leaf belongs to the submitter's namespace. */
+export function ownsQueue(partition: QueueTree, applicant: Applicant, path: string): boolean {
+  const kindOf = (each: string) => partition.queues.get(each)?.settings.kind;
+  return isOwnQueue(partition.placementRules, applicant, path, kindOf);
 }
 
 function cannotPlace({ applicationID, queueName }: Applicant, why: string): Refusal {

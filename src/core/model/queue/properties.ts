@@ -88,6 +88,7 @@ const batchTable = {
     absent: "unlimited",
     parse: (text: string) => find(["unlimited", "guaranteed"], text),
   },
+  namespaces: { name: "submit.namespaces", absent: "*", parse: parseNamespaces },
   weight: { name: "fairshare.weight", absent: 1, parse: parseWeight },
   reclaim: { name: "fairshare.reclaim", absent: false, parse: parseFlag },
   halfLife: { name: "fairshare.halflife", absent: 0, parse: parseLongDuration },
@@ -131,6 +132,7 @@ export function batchSettingsOf(properties: Properties): BatchSettings {
     ...optional("maxGracePeriodMs", findValue(properties, batchTable.maxGrace) || undefined),
     ...optional("lostWorkPercent", findValue(properties, batchTable.lostWork)),
     ...optional("confinesNeverPreempt", isConfined || undefined),
+    ...optional("submitNamespaces", findValue(properties, batchTable.namespaces)),
     ...optional("fairShareWeight", findValue(properties, weight)),
     ...optional("reclaimsFairShare", findValue(properties, reclaim) || undefined),
     ...optional("fairShareHalfLifeMs", findValue(properties, halfLife) || undefined),
@@ -152,6 +154,8 @@ export function batchPropertiesOf(settings: BatchSettings): Properties {
   if (settings.lostWorkPercent)
     properties[batchTable.lostWork.name] = `${settings.lostWorkPercent}%`;
   if (settings.confinesNeverPreempt) properties[neverPreempt.name] = "guaranteed";
+  if (settings.submitNamespaces)
+    properties[batchTable.namespaces.name] = settings.submitNamespaces.join(",");
   if (settings.fairShareWeight) properties[weight.name] = String(settings.fairShareWeight);
   if (settings.reclaimsFairShare) properties[reclaim.name] = "enabled";
   if (settings.fairShareHalfLifeMs) properties[halfLife.name] = `${settings.fairShareHalfLifeMs}ms`;
@@ -213,6 +217,11 @@ function parseFlag(text: string): boolean | undefined {
 function parseLongDuration(text: string): Millis | undefined {
   if (/^0(?:ms|s|m|h|d)?$/.test(text)) return 0;
   return parseDelay(text.replace(/^([0-9.]+)d/, (_, days: string) => `${Number(days) * 24}h`));
+}
+
+/** Never invalid as a whole: falling back to the default would open the queue to all. */
+function parseNamespaces(text: string): readonly string[] {
+  return Object.freeze(text.split(/[\s,]+/).filter((name) => name !== ""));
 }
 
 /** A decimal number from 0.000001 to 1,000,000,000. */

@@ -30,6 +30,8 @@ export interface BatchSettings {
   readonly lostWorkPercent?: number;
   /** `preemption.neverpreempt: guaranteed`: never-preemptible work must fit in the guarantee. */
   readonly confinesNeverPreempt?: boolean;
+  /** `submit.namespaces`: the namespaces that may submit to the subtree, `*` or `$own`. */
+  readonly submitNamespaces?: readonly string[];
   /** `fairshare.weight`: its part of the capacity beyond guarantees, relative to its siblings. */
   readonly fairShareWeight?: number;
   /** `fairshare.reclaim`: a child below its fair share may preempt a child above it. */

@@ -7,6 +7,8 @@ export interface Submitter {
   readonly groups: readonly string[];
   /** The queue named at submission; empty where none was. */
   readonly queueName: string;
+  /** It has the tag `ganger/confined`. */
+  readonly isConfined?: boolean;
   /** The value of a tag, whose name ignores case; undefined where it is absent. */
   readonly findTag: (name: string) => string | undefined;
 }

@@ -35,6 +35,10 @@ export function runRule(rule: PlacementRule, submitter: Submitter, kindOf: KindO
 
   const path = names.reduce(childPath, above.path).toLowerCase();
   if (isRecovery(path) || (!rule.create && kindOf(path) === undefined)) return nothing;
+  if (from === "root" && rule.name === "provided" && submitter.isConfined) {
+    const parent = runParent(rule.parent, submitter, kindOf);
+    if (parent.kind !== "path" || !`${path}.`.startsWith(`${parent.path}.`)) return nothing;
+  }
   return { kind: "path", path };
 }
 

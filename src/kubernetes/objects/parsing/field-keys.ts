@@ -24,8 +24,9 @@ export const fieldKeys = Object.freeze({
   runTimeLimit: "ganger/run-time-limit-seconds",
   /** Of a priority class. */
   allowPreemption: `${domain}allow-preemption`,
-  /** Of a namespace. */
+  /** Of a priority class or a namespace. */
   privileged: "ganger/privileged",
+  /** Of a namespace. */
   quota: `${domain}namespace.quota`,
   guaranteed: `${domain}namespace.guaranteed`,
   maxApplications: `${domain}namespace.maxApps`,

@@ -6,7 +6,7 @@ import { parseJson } from "../parsing/parse-json.js";
 import type { Report } from "../parsing/read-amounts.js";
 
 /** YuniKorn's default user. */
-const nobody: UserGroupInformation = Object.freeze({ user: "nobody" });
+export const nobody: UserGroupInformation = Object.freeze({ user: "nobody" });
 
 /** Reads the `user.info` annotation. If it is missing or invalid, the user is `nobody`. */
 export function readUser(annotations: Texts | undefined, warn: Report): UserGroupInformation {

@@ -1,5 +1,9 @@
 import { findSimilar } from "../../../core/base/similar-name.js";
-import { fallbackOf, propertyNames } from "../../../core/model/queue/properties.js";
+import {
+  batchSettingsOf,
+  fallbackOf,
+  propertyNames,
+} from "../../../core/model/queue/properties.js";
 import { clip } from "../../issue.js";
 import type { PropertiesDraft, TextDraft } from "../draft.js";
 import type { Warn } from "../issue.js";
@@ -26,6 +30,10 @@ function warnOf(properties: PropertiesDraft, warn: Warn): void {
     if (fallback !== undefined) {
       const message = `invalid value "${clip(text)}" for ${name}; using ${fallback}`;
       warn("WARN_PROPERTY_VALUE", place, message);
+    }
+    for (const entry of batchSettingsOf({ [name]: text }).submitNamespaces ?? []) {
+      if (/^(\*|\$own|[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)$/.test(entry)) continue;
+      warn("WARN_PROPERTY_VALUE", place, `"${clip(entry)}" in ${name} is not a namespace`);
     }
     const similar = findSimilar(name, propertyNames) ?? name;
     if (similar === name) continue;

@@ -1,0 +1,28 @@
+import type { PlacementRule } from "../../model/partition/placement-rule.js";
+import { nameIn } from "../../model/queue/tree.js";
+import type { Submitter } from "./rule-kinds.js";
+import { type KindOf, runRule } from "./run-rule.js";
+
+/** Whether a rule, or one of its parents, names a queue after the tag `namespace`. */
+export function usesNamespace({ name, value, parent }: PlacementRule): boolean {
+  if (name === "tag" && value.toLowerCase() === "namespace") return true;
+  return parent !== null && usesNamespace(parent);
+}
+
+/**
+ * Whether a leaf belongs to the submitter's namespace: a rule that uses the namespace leads there.
+ * Without such a rule, the leaf must have the name of the namespace.
+ */
+export function isOwnQueue(
+  rules: readonly PlacementRule[],
+  submitter: Submitter,
+  path: string,
+  kindOf: KindOf,
+): boolean {
+  const own = rules.filter(usesNamespace);
+  if (own.length === 0) return nameIn(path) === submitter.findTag("namespace");
+  return own.some((rule) => {
+    const answer = runRule(rule, { ...submitter, isConfined: true }, kindOf);
+    return answer.kind === "path" && answer.path === path;
+  });
+}

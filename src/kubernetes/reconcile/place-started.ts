@@ -1,0 +1,34 @@
+import { type Identity, refusePlacement } from "../../core/flow/request/admit.js";
+import { isUserName } from "../../core/model/queue/names.js";
+import type { ClusterBook } from "../cache/cluster-book.js";
+import { nobody } from "../objects/pods/read-user.js";
+
+/** How an application is submitted. */
+export interface Placement {
+  readonly identity: Identity;
+  /** Why no queue accepts it. Its bound pods are admitted by force, and the others must wait. */
+  readonly refusal?: string;
+}
+
+/**
+ * Chooses the first of some requested queues that the placement rules accept for an application
+ * with bound pods. This is decided before the submission: the core would start the pending pods of
+ * a forced application in the recovery queue, which has no quota.
+ */
+export function placeStarted(
+  { partition }: ClusterBook,
+  given: Identity,
+  queueNames: readonly (string | undefined)[],
+): Placement {
+  const tags = { ...given.tags, "application.create.force": "true" };
+  const candidates = queueNames.map((queueName) => ({ ...given, ...(queueName && { queueName }) }));
+  // A caller of `toRequests` need not show the book its partition.
+  if (partition === undefined) return { identity: { ...given, ...candidates[0], tags } };
+  const refusals = candidates.map((each) => refusePlacement(partition, each));
+  const identity = candidates[refusals.indexOf(undefined)];
+  if (identity !== undefined) return { identity };
+  // An invalid queue or user would be rejected even by force, and so charged to no queue.
+  const ugi = isUserName(given.ugi.user) ? given.ugi : nobody;
+  const refusal = `no queue accepts its application, which has bound pods: ${refusals[0]?.detail}`;
+  return { identity: { ...given, ugi, tags }, refusal };
+}
