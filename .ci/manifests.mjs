@@ -8,7 +8,9 @@ process.chdir(fileURLToPath(new URL("../docs/kubernetes", import.meta.url)));
 const header = "# Generated from the Helm chart by `npm run manifests`.\n";
 const options = ["--namespace=ganger", "--set=createNamespace=true", "--kube-version=1.36.0"];
 
-for (const name of ["access", "deployment", "queue-policy", "user-info-policy"]) {
+const policies = ["queue-policy", "tenant-policy", "user-info-policy"];
+
+for (const name of ["access", "deployment", "disruption-budget", ...policies]) {
   const file = `${name}.yaml`;
   const args = ["template", "ganger", "chart", ...options, `--show-only=templates/${file}`];
   const documents = execFileSync("helm", args, { encoding: "utf8" })

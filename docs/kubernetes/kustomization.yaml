@@ -6,7 +6,9 @@ resources:
   - queues.yaml
   - user-info-policy.yaml
   - queue-policy.yaml
+  - tenant-policy.yaml
   - deployment.yaml
+  - disruption-budget.yaml
 images:
   - name: ganger
     newName: ganger # the repository that you pushed the image to
@@ -26,6 +28,9 @@ replacements:
         options: { delimiter: "=", index: 1 }
       - select: { kind: ValidatingAdmissionPolicy, name: ganger-queue }
         fieldPaths: ["spec.matchConditions.[name=bound-by-ganger].expression"]
+        options: { delimiter: "'", index: 1 }
+      - select: { kind: ValidatingAdmissionPolicy, name: ganger-tenant }
+        fieldPaths: ["spec.variables.[name=isServed].expression"]
         options: { delimiter: "'", index: 1 }
   - source:
       {

@@ -11,7 +11,8 @@ schedulerNames: [ganger]
 
 # The text of queues.yaml: --set-file queues=queues.yaml. It is written to the ConfigMap
 # yunikorn-configs only when this value changes, so an upgrade keeps what you have edited there.
-# Without queues, each namespace gets an unlimited one.
+# Without queues, an installation gets files/default-queues.yaml: an unlimited queue for each
+# namespace, with a priority fence and a cap on grace periods.
 queues: ""
 
 # fit, or quota for a cluster with an autoscaler.

@@ -2,6 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import type { Json } from "../bed/api.js";
+import { crd, create } from "../bed/apply.js";
 import { until } from "../bed/until.js";
 import { InstalledCluster } from "../support/installed-cluster.js";
 import { annotated, container, merge, object, pod, yunikorn } from "../support/objects.js";
@@ -70,6 +71,27 @@ test("templates are checked, so that their controllers can be trusted", async ()
   expect(
     await submit(pod("p", asBob), "system:serviceaccount:kube-system:job-controller"),
   ).toContain("created");
+});
+
+test.each([
+  ["jobset.x-k8s.io/v1alpha2", "JobSet", "jobset-system:jobset-controller-manager"],
+  ["leaderworkerset.x-k8s.io/v1", "LeaderWorkerSet", "lws-system:lws-controller-manager"],
+])("each template of %s is checked, and its controller trusted", async (version, kind, account) => {
+  await create(cluster.bed, crd(version, kind));
+  const setOf = (...templates: Json[]) => {
+    const [leaderTemplate, workerTemplate] = templates;
+    const replicatedJobs = templates.map((template) => ({ template: { spec: { template } } }));
+    const spec =
+      kind === "JobSet"
+        ? { replicatedJobs }
+        : { leaderWorkerTemplate: { leaderTemplate, workerTemplate } };
+    return object(version, kind, "s", { spec });
+  };
+  const asAda = naming('{"user":"ada"}');
+  await until(() => expect(submit(setOf(asAda, asBob))).rejects.toThrow(denial));
+  await expect(submit(setOf(asBob, container(0)))).rejects.toThrow(denial);
+  expect(await submit(setOf(container(0), asAda))).toContain("created");
+  expect(await submit(pod("p", asAda), `system:serviceaccount:${account}`)).toContain("created");
 });
 
 test("an update may keep the annotation of another user, but not change it", async () => {

@@ -72,3 +72,20 @@ test("an upgrade keeps the queues, unless their value changes", async () => {
   await run("helm", ["uninstall", "ganger", "--namespace=batch", `--kubeconfig=${bed.kubeconfig}`]);
   expect(await current()).toBe("edited");
 });
+
+test("an installation gets fenced queues, and an upgrade only warns of others", async () => {
+  const maps = "/api/v1/namespaces/batch/configmaps";
+  const defaults = async () => (await bed.api.get(`${maps}/yunikorn-defaults`)).data["queues.yaml"];
+  await bed.api.delete(`${maps}/yunikorn-configs`).catch(() => {});
+  await bed.api.delete(`${maps}/ganger-history`).catch(() => {});
+  for (const command of ["install", "upgrade"]) {
+    expect(await helm(bed, command, {}, "--create-namespace")).not.toContain("WARNING");
+    expect(await defaults()).toContain("priority.policy: fence");
+  }
+  // As after the installation of a chart without default queues.
+  await bed.api.delete(`${maps}/yunikorn-defaults`);
+  expect(await helm(bed, "upgrade", {})).toContain("keeps the built-in queues");
+  await expect(defaults()).rejects.toThrow("404");
+  const queues = "placementrules: [{ name: provided }]";
+  expect(await helm(bed, "upgrade", { queues })).toContain("open to every namespace");
+});

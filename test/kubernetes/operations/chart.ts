@@ -14,7 +14,7 @@ export async function helm(bed: Bed, command: string, values: object, ...more: s
   const file = join(bed.folder, "values.json");
   writeFileSync(file, JSON.stringify(values));
   const options = ["--namespace=batch", `--kubeconfig=${bed.kubeconfig}`, `--values=${file}`];
-  await run("helm", [command, "ganger", chart, ...options, ...more]);
+  return (await run("helm", [command, "ganger", chart, ...options, ...more])).stdout;
 }
 
 /** A loopback address that nothing listens on. */

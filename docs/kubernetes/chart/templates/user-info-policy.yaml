@@ -24,6 +24,10 @@ spec:
             jobs,
             cronjobs,
           ]
+      - apiGroups: [jobset.x-k8s.io, leaderworkerset.x-k8s.io]
+        apiVersions: ["*"]
+        operations: [CREATE, UPDATE]
+        resources: [jobsets, leaderworkersets]
   matchConditions:
     # Trusted controllers copy the annotation from templates that this policy has checked.
     # Add an operator here only if another policy checks its custom resources.
@@ -34,6 +38,8 @@ spec:
           {{- range .Values.admissionPolicies.trustedUsers }}
           {{ toJson . }},
           {{- end }}
+          'system:serviceaccount:jobset-system:jobset-controller-manager',
+          'system:serviceaccount:lws-system:lws-controller-manager',
           'system:kube-controller-manager',
           'system:serviceaccount:kube-system:cronjob-controller',
           'system:serviceaccount:kube-system:daemon-set-controller',
@@ -44,31 +50,37 @@ spec:
           'system:serviceaccount:kube-system:statefulset-controller'
         ])
   variables:
-    # The new and the old value of the annotation.
+    # The values of the annotation in the pod or its templates, for the new and the old object.
     - name: values
       expression: >-
-        [object, oldObject].map(o, o == null ? '' :
-          (has(o.spec.jobTemplate) ? o.spec.jobTemplate.spec.template : has(o.spec.template) ? o.spec.template : o)
-            .?metadata.?annotations[?'yunikorn.apache.org/user.info'].orValue(''))
+        [object, oldObject].map(o, (o == null ? [] :
+          has(o.spec.replicatedJobs) ? o.spec.replicatedJobs.map(job, job.template.spec.template) :
+          has(o.spec.leaderWorkerTemplate) ? ['leaderTemplate', 'workerTemplate']
+            .map(key, key in o.spec.leaderWorkerTemplate, o.spec.leaderWorkerTemplate[key]) :
+          [has(o.spec.jobTemplate) ? o.spec.jobTemplate.spec.template : has(o.spec.template) ? o.spec.template : o]
+        ).map(pod, string(pod.?metadata.?annotations[?'yunikorn.apache.org/user.info'].orValue(''))))
+    - name: added
+      expression: variables.values[0].filter(v, v != '' && !(v in variables.values[1]))
     # CEL cannot parse JSON. Splitting at quotes gives its strings, and its shape with each as S.
     - name: strings
       expression: >-
-        string(variables.values[0]).findAll('"[^"]*"').map(s, s.substring(1, s.size() - 1))
-    - name: shape
+        variables.added.map(v, string(v).findAll('"[^"]*"').map(s, s.substring(1, s.size() - 1)))
+    - name: shapes
       expression: >-
-        string(variables.values[0]).findAll(r'"[^"\\]*"|\S').map(t, t.size() > 1 ? 'S' : t.lowerAscii()).join()
+        variables.added.map(v, string(v).findAll(r'"[^"\\]*"|\S').map(t, t.size() > 1 ? 'S' : t.lowerAscii()).join())
     # The index of the key "user" among the strings, or -1 for any other shape.
     - name: userAt
       expression: >-
-        variables.shape.matches(r'^\{S:S(,S:\[(S(,S)*)?\])?\}$') ? 0 :
-        variables.shape.matches(r'^\{S:\[(S(,S)*)?\],S:S\}$') ? variables.strings.size() - 2 : -1
+        variables.shapes.transformList(n, shape,
+          shape.matches(r'^\{S:S(,S:\[(S(,S)*)?\])?\}$') ? 0 :
+          shape.matches(r'^\{S:\[(S(,S)*)?\],S:S\}$') ? variables.strings[n].size() - 2 : -1)
   validations:
     - expression: >-
-        variables.values[0] in ['', variables.values[1]] || (variables.userAt >= 0 &&
-          variables.strings.all(i, s,
-            i == variables.userAt ? s == 'user' :
-            i == variables.userAt + 1 ? s == request.userInfo.username || s == 'nobody' :
-            i == (variables.userAt == 0 ? 2 : 0) ? s == 'groups' :
+        variables.userAt.all(n, at, at >= 0 &&
+          variables.strings[n].all(i, s,
+            i == at ? s == 'user' :
+            i == at + 1 ? s == request.userInfo.username || s == 'nobody' :
+            i == (at == 0 ? 2 : 0) ? s == 'groups' :
             s in request.userInfo.groups))
       reason: Forbidden
       messageExpression: >-
