@@ -69,7 +69,7 @@ afterAll(() => {
   for (const api of Object.values(editors)) api.close();
 });
 
-test("a tenant's DaemonSet evicts no guaranteed pod, even with a system priority class", async () => {
+test("a tenant's DaemonSet evicts no guaranteed pod, even with a system class", async () => {
   await startWith(
     "{ name: tag, value: namespace }",
     "{ name: guests }, { name: vision, resources: { guaranteed: { nvidia.com/gpu: 24 } } }",

@@ -164,7 +164,8 @@ test.each([
   ["guests", "other", "root.guests"],
 ])("a pod of %s that requests %s is charged to %s", (name, queue, expected) => {
   const listing = (names: string) => `properties: { submit.namespaces: "${names}" }`;
-  const lab = `{ name: lab, ${listing("ml, vision")}, queues: [{ name: gpu }, { name: open, ${listing("*")} }] }`;
+  const children = `{ name: gpu }, { name: open, ${listing("*")} }`;
+  const lab = `{ name: lab, ${listing("ml, vision")}, queues: [${children}] }`;
   const file = fileOf(
     `{ name: provided, create: true }, ${byNamespace}`,
     `${lab}, { name: speech }`,
