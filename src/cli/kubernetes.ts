@@ -67,7 +67,9 @@ function listenerFor(log: ReturnType<typeof createLog>): RunListener {
     onFault: ({ message }, action) => log("error", `${action?.kind ?? "API server"}: ${message}`),
     onDecision: (decision) =>
       log(
-        /rejected|timed-out|recovery-queue|queues-open/.test(decision.event) ? "warn" : "info",
+        /rejected|timed-out|recovery-queue/.test(decision.event) || "warning" in decision
+          ? "warn"
+          : "info",
         decision,
       ),
     onDone: (action) => {

@@ -45,7 +45,11 @@ export type Decision =
   | { readonly event: "rejected"; readonly application: string; readonly reason: string }
   /** Bound pods that no queue accepts are counted in the recovery queue. */
   | { readonly event: "recovery-queue"; readonly application: string; readonly reason: string }
-  /** The queue file lets pods of any namespace choose these queues. */
-  | { readonly event: "queues-open"; readonly reason: string }
-  | { readonly event: "queues-loaded"; readonly queues: number; readonly checksum?: string }
+  | {
+      readonly event: "queues-loaded";
+      readonly queues: number;
+      readonly checksum?: string;
+      /** Names the queues that are open to every namespace. */
+      readonly warning?: string;
+    }
   | { readonly event: "queues-rejected"; readonly reason: string };

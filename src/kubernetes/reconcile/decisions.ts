@@ -41,8 +41,12 @@ export function reportEffects(
     if (effect.kind === "acceptedConfig") {
       const { checksum } = effect;
       const queues = book.partition?.queues.size ?? 0;
-      onDecision({ event: "queues-loaded", queues, ...(checksum && { checksum }) });
-      reportOpenQueues(book);
+      onDecision({
+        event: "queues-loaded",
+        queues,
+        ...(checksum && { checksum }),
+        ...warnIfOpen(book),
+      });
     } else if (effect.kind === "rejectedConfig")
       onDecision({ event: "queues-rejected", reason: effect.reason });
     else if (effect.kind === "rejectedApplication") {
@@ -74,12 +78,11 @@ export function reportEffects(
     reportTimeout(book, id, "its missing members were not created, so its placeholders end");
 }
 
-function reportOpenQueues({ partition, onDecision }: ClusterBook): void {
+function warnIfOpen({ partition }: ClusterBook): { warning: string } | undefined {
   const open = partition ? findOpenQueues(partition) : [];
-  if (open.length === 0) return;
+  if (open.length === 0) return undefined;
   const names = open.slice(0, 10).join(", ") + (open.length > 10 ? " and more" : "");
-  const reason = `pods of every namespace can request ${names}; set the property submit.namespaces`;
-  onDecision?.({ event: "queues-open", reason });
+  return { warning: `open to every namespace: ${names}; set the property submit.namespaces` };
 }
 
 /** Warns in the log and on a pod if the core has put an application into the recovery queue. */

@@ -121,7 +121,7 @@ test("with the shipped queues, a namespace neither resizes nor uses another's", 
   await untilSettled("guests", 0, 2, /root\.guests/);
   await submit("vision", pod("train-1", train));
   await untilSettled("vision", 2);
-  expect(cluster.log()).not.toContain("queues-open");
+  expect(cluster.log()).not.toContain("open to every namespace");
 });
 
 test("the policy keeps the pods of a labelled namespace from bypassing the queues", async () => {

@@ -152,7 +152,7 @@ test("the quota of a namespace sizes only its own queue", () => {
   );
   cluster.add(pod("visitor", container(0), inNamespace("guests"), inQueue("vision")));
   expect(running(cluster.add(...pods("job", 3, sweep, inNamespace("vision"))), "job")).toBe(3);
-  expect(events(cluster)).toContain("queues-open");
+  expect(cluster.decisions[0].warning).toContain("open to every namespace: root;");
 });
 
 test.each([
@@ -174,7 +174,7 @@ test.each([
   for (const bound of [{}, runningOn("a1")]) {
     const cluster = clusterOf(file, pod("p", inNamespace(name), inQueue(queue), bound));
     expect(queuesOf(cluster)).toEqual([expected]);
-    expect(events(cluster)).not.toContain("queues-open");
+    expect(cluster.decisions[0]).not.toHaveProperty("warning");
   }
 });
 
