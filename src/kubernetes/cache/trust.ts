@@ -10,8 +10,8 @@ import type { Texts } from "../objects/parsing/object-meta.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import { type ClusterBook, groupKeyOf } from "./cluster-book.js";
 
-/** Only the two system classes are higher. Every cluster has them, and any pod may name them. */
-const highestUserPriority = 1_000_000_000;
+/** The values of the two system classes. Every cluster has them, and any pod may name them. */
+const systemPriorities = [2_000_000_000, 2_000_001_000];
 
 function isPrivileged(book: ClusterBook, { namespace, priorityClassName }: PodFacts): boolean {
   return (
@@ -41,7 +41,7 @@ export function grantedPriorityOf(
   const ofGroup = book.podGroups.get(groupKeyOf(pod))?.priorityClassName ?? "";
   const priority = Math.min(pod.priority, book.priorities.get(ofGroup) ?? pod.priority);
   return {
-    priority: priority > highestUserPriority && !isPrivileged(book, pod) ? 0 : priority,
+    priority: systemPriorities.includes(priority) && !isPrivileged(book, pod) ? 0 : priority,
     isSpared: book.sparedClasses.has(own) && book.sparedClasses.has(ofGroup || own),
   };
 }
