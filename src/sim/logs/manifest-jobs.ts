@@ -93,7 +93,9 @@ function submitAsStarted(
 ): AddApplication | undefined {
   warn(`${app.id} runs as a gang of its exported pods: ${reasonOf(cluster, app)}.`);
   app.hasStarted = true;
-  return planSubmission(cluster.shim.book, app).next?.request;
+  const { next } = planSubmission(cluster.shim.book, app);
+  // A queue that these rules refuse may exist in another file that the job is simulated with.
+  return next && { ...next.request, ...optional("queueName", next.queueName) };
 }
 
 function findFault({ unsupported, devices }: PodFacts): string | null {
