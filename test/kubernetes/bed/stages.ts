@@ -6,6 +6,9 @@ import { getSources } from "./programs.js";
 
 const leaderWorkerSetLabel = '.metadata.labels["leaderworkerset.sigs.k8s.io/name"]';
 
+/** A pod with this annotation stays Terminating once deleted, as if its kubelet had stopped. */
+export const stoppedKubeletKey = "example.com/kubelet-stopped";
+
 /**
  * Writes a file that tells KWOK how pods live, and returns its path. They run at once, and those of
  * a Job end after seconds.
@@ -33,7 +36,11 @@ export async function writeStages(folder: string): Promise<string> {
  */
 function splitDeletion(stage: Json): Json[] {
   const variant = (name: string, operator: string, more: Json): Json => {
-    const all = [...stage.spec.selector.matchExpressions, { key: leaderWorkerSetLabel, operator }];
+    const all = [
+      ...stage.spec.selector.matchExpressions,
+      { key: leaderWorkerSetLabel, operator },
+      { key: `.metadata.annotations["${stoppedKubeletKey}"]`, operator: "DoesNotExist" },
+    ];
     const spec = { ...stage.spec, selector: { matchExpressions: all }, ...more };
     return { ...stage, metadata: { name }, spec };
   };

@@ -88,6 +88,7 @@ const controllers = [
   "resourcequota",
   "namespace",
   "garbage-collector",
+  "taint-eviction",
   "podgroup-protection",
   "persistentvolume-binder",
   "ephemeral-volume",

@@ -40,7 +40,8 @@ test.each(seeds)(
       () => run.suspendAndResume(),
       () => run.preempt(),
     ];
-    for (const step of run.shuffled([...steps, ...steps, ...steps])) {
+    const losses = (["drain", "stop"] as const).map((how) => () => run.loseNode(how, quota));
+    for (const step of run.shuffled([...steps, ...steps, ...steps, ...losses])) {
       await run.untilStable();
       await step();
       if (pick(true, false, false, false)) await run.restartScheduler();

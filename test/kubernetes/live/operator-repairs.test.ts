@@ -3,11 +3,12 @@ import { describe, expect, test } from "vitest";
 import { pathOf, remove } from "../bed/apply.js";
 import { until } from "../bed/until.js";
 import { podsPath } from "../support/installed-cluster.js";
-import { container, inQueue, merge } from "../support/objects.js";
+import { container, inQueue, inTaskGroups, merge } from "../support/objects.js";
 import {
   isRunning,
   nodeWithCores,
   OperatorCluster,
+  operatorQueues,
   smallNodes,
   smallPod,
 } from "../support/operator-cluster.js";
@@ -117,6 +118,94 @@ describe("a lost member's node is kept for its replacement", () => {
     await cluster.bed.api.patch(pathOf(smaller), smaller);
     await until(async () => expect(await cluster.running("waiting")).toHaveLength(1), 15_000);
   });
+});
+
+describe("a gang that fills its quota is repaired, although another pod waits for that", () => {
+  /** A Job of four pods that are retried. */
+  function retryingJob(terminationGracePeriodSeconds = 30) {
+    const template = { spec: { terminationGracePeriodSeconds } };
+    const settings = { parallelism: 4, completions: 4, backoffLimit: 3, template };
+    const { spec } = jobSet("train", settings).spec.replicatedJobs[0].template;
+    return { apiVersion: "batch/v1", kind: "Job", metadata: { name: "train" }, spec };
+  }
+
+  async function fillQuota(workload) {
+    await cluster.setQueues(operatorQueues(4));
+    await cluster.add(...smallNodes("a1 a2 a3 a4 a5"), workload);
+    await cluster.start();
+    await cluster.untilRunning("train", 4);
+    await cluster.add(smallPod("waiting", inQueue("lab")));
+    await cluster.untilPending("waiting", /root.lab has insufficient headroom/);
+    return cluster.pods("train");
+  }
+
+  test("after a drain", async () => {
+    const members = await fillQuota(jobSet());
+    const lost = await uidsOf("train");
+    await cluster.drainNodesOf(members[0]);
+    await untilReplaced("train", 4, lost);
+    await expectStillWaiting();
+  });
+
+  test("after a kubelet stops, once the grace period of its pod is over", async () => {
+    const [member] = await fillQuota(retryingJob(8));
+    const { name, uid } = member.metadata;
+    await cluster.stopKubeletOf(member);
+    await cluster.untilPending("waiting", new RegExp(`terminating pod "default/${name}"`));
+    await untilReplaced("train", 4, [uid]);
+    expect(await uidsOf("train")).toContain(uid);
+    await expectStillWaiting();
+  });
+
+  test("and finishes after its succeeded pods have gone with their nodes", async () => {
+    const job = retryingJob();
+    const [last, ...done] = await fillQuota(job);
+    const { api } = cluster.bed;
+    for (const { metadata } of done)
+      await api.patch(`${podsPath}/${metadata.name}/status`, { status: { phase: "Succeeded" } });
+    await until(async () => expect((await api.get(pathOf(job))).status.succeeded).toBe(3));
+    await cluster.kill();
+    for (const { spec } of done) await cluster.removeNode(spec.nodeName);
+    await cluster.untilCreated("train", 1);
+    await cluster.fail(last.metadata.name);
+    await cluster.start();
+    await untilReplaced("train", 1, [last.metadata.uid]);
+  });
+});
+
+describe("one of two replicas of a LeaderWorkerSet serves on", () => {
+  async function serve(startupPolicy: string) {
+    await cluster.add(...smallNodes("a1 a2 a3 a4 a5 a6"));
+    await cluster.add(leaderWorkerSet("serve", { startupPolicy }));
+    await cluster.start();
+    await cluster.untilRunning("serve", 6);
+    return Promise.all([cluster.pods("serve-0"), cluster.pods("serve-1")]);
+  }
+
+  test("when a gang preempts as many pods as a replica has", async () => {
+    const replicas = await serve("LeaderReady");
+    const gang = inTaskGroups("u", [{ name: "workers", minMember: 3, minResource: { cpu: "1" } }]);
+    const urgent = [0, 1, 2].map((i) => smallPod(`urgent-${i}`, inQueue("high"), gang));
+    await cluster.add(...urgent);
+    await cluster.untilRunning("urgent", 3);
+    const running = (await cluster.pods("serve")).filter(isRunning).map((p) => p.metadata.uid);
+    const left = replicas.map(
+      (pods) => pods.filter((p) => running.includes(p.metadata.uid)).length,
+    );
+    expect(left.sort()).toEqual([0, 3]);
+  });
+
+  test.each(["LeaderCreated", "LeaderReady"])(
+    "when both restart, and the nodes that they hold suffice only together: %s",
+    async (startupPolicy) => {
+      const [first, second] = await serve(startupPolicy);
+      const lost = await uidsOf("serve");
+      await cluster.drainNodesOf(first[1], second[1], second[2]);
+      await untilReplaced("serve", 3, lost);
+      const names = await cluster.running("serve");
+      expect(new Set(names.map((name) => name.split("-")[1])).size).toBe(1);
+    },
+  );
 });
 
 test("a pending RayCluster with task groups that is scaled down starts once it fits", async () => {

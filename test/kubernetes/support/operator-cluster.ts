@@ -4,15 +4,16 @@ import type { Json } from "../bed/api.js";
 import { create, remove } from "../bed/apply.js";
 import { end } from "../bed/ganger.js";
 import { installOperators, startKubeRay } from "../bed/operators.js";
+import { stoppedKubeletKey } from "../bed/stages.js";
 import { until } from "../bed/until.js";
 import { InstalledCluster, podsPath, scheduledCondition } from "./installed-cluster.js";
-import { container, inQueue, merge, node, pod } from "./objects.js";
+import { annotated, container, inQueue, merge, node, pod } from "./objects.js";
 
 /** Every name that KubeRay writes. */
 const allNames = "ganger,yunikorn,volcano,scheduler-plugins-scheduler,kai-scheduler";
 
 /** The content of a ConfigMap. The recipes run in `root.lab`, and `root.high` may preempt them. */
-export function operatorQueues(maxCores = 16): Json {
+export function operatorQueues(maxCores = 16, otherMaxCores = maxCores): Json {
   const file = `
 partitions:
   - name: default
@@ -22,7 +23,7 @@ partitions:
         submitacl: "*"
         queues:
           - { name: lab, resources: { max: { vcore: ${maxCores} } } }
-          - { name: other, resources: { max: { vcore: ${maxCores} } } }
+          - { name: other, resources: { max: { vcore: ${otherMaxCores} } } }
           - name: high
             resources: { guaranteed: { vcore: 8 } }
             properties: { preemption.delay: 1s }
@@ -129,6 +130,33 @@ export class OperatorCluster extends InstalledCluster {
 
   async fail(name: string | undefined): Promise<void> {
     await this.bed.api.patch(`${podsPath}/${name}/status`, { status: { phase: "Failed" } });
+  }
+
+  /** Cordons the nodes of some pods, and then deletes the pods. */
+  async drainNodesOf(...pods: readonly Json[]): Promise<void> {
+    const { api } = this.bed;
+    for (const { spec } of pods)
+      await api.patch(`/api/v1/nodes/${spec.nodeName}`, { spec: { unschedulable: true } });
+    await Promise.all(pods.map(({ metadata }) => api.delete(`${podsPath}/${metadata.name}`)));
+  }
+
+  /** Kubernetes evicts the pod, here without the wait of five minutes. It stays Terminating. */
+  async stopKubeletOf({ metadata, spec }: Json): Promise<void> {
+    const { api } = this.bed;
+    const path = `${podsPath}/${metadata.name}`;
+    const tolerations = spec.tolerations?.map((each: Json) => ({ ...each, tolerationSeconds: 0 }));
+    await api.patch(path, { ...annotated({ [stoppedKubeletKey]: "true" }), spec: { tolerations } });
+    const key = "node.kubernetes.io/unreachable";
+    const taints = ["NoSchedule", "NoExecute"].map((effect) => ({ key, effect }));
+    await api.patch(`/api/v1/nodes/${spec.nodeName}`, { spec: { taints } });
+    await until(async () => expect(isRunning(await api.get(path))).toBe(false));
+  }
+
+  /** Deletes a node, and its pods as the pod garbage collector would a minute later. */
+  async removeNode(name: string): Promise<void> {
+    const { api } = this.bed;
+    await api.delete(`/api/v1/nodes/${name}`);
+    await api.delete(`${podsPath}?gracePeriodSeconds=0&fieldSelector=spec.nodeName=${name}`);
   }
 
   /**

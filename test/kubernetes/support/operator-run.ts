@@ -1,10 +1,20 @@
+import { createHash } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
 import type { Json } from "../bed/api.js";
 import { create, pathOf, remove } from "../bed/apply.js";
 import { until } from "../bed/until.js";
 import { podsPath } from "./installed-cluster.js";
 import { inQueue, merge } from "./objects.js";
-import { isPlaceholder, isRunning, type OperatorCluster, smallPod } from "./operator-cluster.js";
+import {
+  isPlaceholder,
+  isRunning,
+  type OperatorCluster,
+  operatorQueues,
+  smallNodes,
+  smallPod,
+} from "./operator-cluster.js";
+import { queueOf } from "./pod-watch.js";
 import type { picker } from "./random.js";
 import { jobSet, leaderWorkerSet, rayCluster } from "./recipes.js";
 
@@ -105,7 +115,63 @@ export class OperatorRun {
     if (restartsWhole && (restartsScheduler || isUpdating)) return;
     // A failed pod is deleted at once, which a LeaderWorkerSet can miss: it alone is then replaced.
     const mustRestart = restartsWhole && !(isLeaderWorkerSet && how === "fail");
-    const lost = (mustRestart ? gang.pods : [victim]).map(({ metadata }) => metadata.uid);
+    await this.untilRepaired(gang, mustRestart ? gang.pods : [victim]);
+  }
+
+  /**
+   * Drains a member's node or stops its kubelet, while both queues are full to their quota, a pod
+   * waits for that quota and a new node is idle. The lost node is then removed.
+   */
+  async loseNode(how: "drain" | "stop", quota: number): Promise<void> {
+    const { cluster } = this;
+    const gang = this.pick(...(await this.fillQuotas()));
+    const isUpdating = await this.isUpdating(gang.workload);
+    const victim = this.pick(...gang.pods);
+    const queue = inQueue(JSON.stringify(gang.workload).includes("root.lab") ? "lab" : "other");
+    const waiting = smallPod(`waiting-${this.counter++}`, queue);
+    await cluster.add(waiting, ...smallNodes(`c${this.counter}`));
+    this.log(`${how} ${victim.spec.nodeName} under ${nameOf(victim)}`);
+    if (how === "drain") await cluster.drainNodesOf(victim);
+    else {
+      await cluster.stopKubeletOf(victim);
+      // These operators replace a pod only once it is gone, so it becomes overdue first.
+      await cluster.bed.api.delete(`${podsPath}/${nameOf(victim)}?gracePeriodSeconds=1`);
+      await sleep(2000);
+      await cluster.removeNode(victim.spec.nodeName);
+    }
+    const lost = gang.workload.kind === "RayCluster" ? [victim] : gang.pods;
+    if (!isUpdating) await this.untilRepaired(gang, lost);
+    await remove(cluster.bed, waiting);
+    if (how === "drain") await cluster.removeNode(victim.spec.nodeName);
+    await cluster.setQueues(operatorQueues(quota));
+  }
+
+  /** Lowers each quota to what runs, and returns the whole gangs. */
+  private fillQuotas(): Promise<Gang[]> {
+    const usage = async (): Promise<number[]> => {
+      const queues = (await this.cluster.pods()).filter(isRunning).map(queueOf);
+      return ["root.lab", "root.other"].map((path) => queues.filter((q) => q === path).length || 1);
+    };
+    return until(async () => {
+      await this.untilStable();
+      const before = await usage();
+      const content = operatorQueues(...before);
+      await this.cluster.setQueues(content);
+      const hash = createHash("sha256").update(content.data["queues.yaml"]).digest("hex");
+      const lastLoaded = () =>
+        this.cluster
+          .log()
+          .match(/\b[0-9A-F]{64}\b/g)
+          ?.at(-1);
+      await until(async () => expect(lastLoaded()).toBe(hash.toUpperCase()));
+      const gangs = await this.untilStable();
+      expect(await usage()).toEqual(before);
+      return gangs;
+    }, patienceMs);
+  }
+
+  private async untilRepaired(gang: Gang, lostPods: readonly Json[]): Promise<void> {
+    const lost = lostPods.map(({ metadata }) => metadata.uid);
     await until(async () => {
       const now = (await this.gangs()).find(({ name }) => name === gang.name);
       const pods = now?.pods.filter(({ metadata }) => !lost.includes(metadata.uid)) ?? [];

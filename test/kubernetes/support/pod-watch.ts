@@ -1,11 +1,15 @@
 import type { Json } from "../bed/api.js";
+import { stoppedKubeletKey } from "../bed/stages.js";
 import { yunikorn } from "./objects.js";
 
-const holdsNode = ({ spec, status }: Json): boolean =>
-  spec.nodeName !== undefined && !["Failed", "Succeeded"].includes(status.phase);
+/** A pod whose kubelet has stopped leaves its queue before it is gone. */
+const holdsNode = ({ metadata, spec, status }: Json): boolean =>
+  spec.nodeName !== undefined &&
+  !["Failed", "Succeeded"].includes(status.phase) &&
+  !(metadata.deletionTimestamp && metadata.annotations?.[stoppedKubeletKey]);
 
 /** Placeholder pods have their queue in an annotation. */
-const queueOf = ({ metadata }: Json): string | undefined =>
+export const queueOf = ({ metadata }: Json): string | undefined =>
   metadata.labels?.[`${yunikorn}/queue`] ?? metadata.annotations?.[`${yunikorn}/queue`];
 
 /** Checks every version of a cluster whose pods need a node each, terminating pods included. */
