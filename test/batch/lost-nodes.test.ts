@@ -6,7 +6,7 @@ const act = (action, nodeID) => [{ kind: "node", nodeID, action }];
 const appOf = (cluster, id) => cluster.state.partitions[0].applications.get(id);
 const heldNodes = (cluster, id) => appOf(cluster, id).held.map(({ nodeID }) => nodeID);
 
-describe.each(["DRAIN_NODE", "DECOMISSION"])("a held place after %s", (action) => {
+describe.each(["DRAIN_NODE", "DECOMISSION"])("B-07 a held place after %s", (action) => {
   function degraded() {
     const cluster = new SharedCluster(nodesOf(4, 8), { a: { max: { gpu: 16 } } });
     cluster.gang("train", "a", [[2, 8]]);
@@ -31,7 +31,7 @@ describe.each(["DRAIN_NODE", "DECOMISSION"])("a held place after %s", (action) =
   });
 });
 
-test("a gang without a running member gives its places to one that can then start", () => {
+test("B-08 a gang without a running member gives its places to one that can then start", () => {
   const cluster = new SharedCluster(nodesOf(4, 8), { a: {} });
   for (const id of ["one", "two"]) cluster.gang(id, "a", [[2, 8]]);
   cluster.tasks("rival", "a", 1, 8);
@@ -39,4 +39,16 @@ test("a gang without a running member gives its places to one that can then star
   for (const id of ["one", "two"]) cluster.send(act("DRAIN_NODE", heldNodes(cluster, id)[0]));
   for (const replace of replacements) replace();
   expect(["one", "two", "rival"].map((id) => cluster.running(id))).toEqual([2, 0, 0]);
+});
+
+test("B-08 a stalled gang keeps the places that the other one does not need", () => {
+  const cluster = new SharedCluster(nodesOf(6, 8), { a: {} });
+  cluster.gang("one", "a", [[2, 8]]);
+  cluster.gang("two", "a", [[4, 8]]);
+  cluster.tasks("rival", "a", 1, 8);
+  const replacements = "one one two two two two".split(" ").map((id) => cluster.fail(id));
+  for (const id of ["one", "two"]) cluster.send(act("DRAIN_NODE", heldNodes(cluster, id)[0]));
+  for (const replace of replacements) replace();
+  expect(["one", "two", "rival"].map((id) => cluster.running(id))).toEqual([2, 0, 0]);
+  expect(heldNodes(cluster, "two").filter(Boolean)).toHaveLength(2);
 });

@@ -20,6 +20,7 @@ const takerOrder = inOrder<ApplicationEntry>(
  * their minimum, and cannot start. Two gangs of three that hold two nodes and one would otherwise
  * both wait until their places expire. Only a gang that holds places itself may take them, so new
  * work gains nothing. It is the last stage, so no gang with a demand can start on its own.
+ * Source: B-08.
  */
 export function tryStalledGangs(view: View, { holding }: PartitionEntry): Decision | undefined {
   if (holding.size < 2) return undefined;
@@ -40,7 +41,8 @@ export function tryStalledGangs(view: View, { holding }: PartitionEntry): Decisi
       transaction.liftHeldPlaces(demand);
       return findDemandShortage(demand) !== undefined;
     });
-    const taken = places.filter(({ node }) => needsQuota || node !== null);
+    const used = new Set(start.placements.map(({ node }) => node));
+    const taken = places.filter(({ node }) => needsQuota || (node !== null && used.has(node)));
     return { ...start, takes: { places: taken, needsQuota } };
   }
   return undefined;
