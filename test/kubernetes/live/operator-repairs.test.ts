@@ -148,10 +148,12 @@ describe("a gang that fills its quota is repaired, although another pod waits fo
   });
 
   test("after a kubelet stops, once the grace period of its pod is over", async () => {
-    const [member] = await fillQuota(retryingJob(8));
+    const [member] = await fillQuota(retryingJob(12));
     const { name, uid } = member.metadata;
     await cluster.stopKubeletOf(member);
-    await cluster.untilPending("waiting", new RegExp(`terminating pod "default/${name}"`));
+    // The details of an existing condition are rewritten only every 30 seconds.
+    await cluster.add(smallPod("waiting-too", inQueue("lab")));
+    await cluster.untilPending("waiting-too", new RegExp(`terminating pod "default/${name}"`));
     await untilReplaced("train", 4, [uid]);
     expect(await uidsOf("train")).toContain(uid);
     await expectStillWaiting();
