@@ -24,7 +24,7 @@ import { takesSlotOf } from "./application-slots.js";
 import { limitTo } from "./count-forecast.js";
 import { canRelocate, outside } from "./forecast.js";
 import { findOwnReservation, reservationsAhead } from "./precedence.js";
-import { runTimeAgainst } from "./run-time.js";
+import { limitOrLikely, runTimeAgainst } from "./run-time.js";
 import { maxBackfillRounds } from "./tuning.js";
 
 /** A demand would delay the holder of a reservation. */
@@ -59,16 +59,32 @@ export function findReservedHeadroom(
       // Two holders of nodes may count on the same headroom; the older gets it.
       if (own?.nodes.size && reservation.nodes.size > 0 && own.seniority < reservation.seniority)
         continue;
-      const takesSlot = reservation.slotScopes.includes(scope)
-        ? takesLastSlot(app, scope)
-        : scope.maxApplications > 0 && takesSlotOf(reservation, app, scope);
+      const takesSlot =
+        (reservation.slotScopes.includes(scope) && takesLastSlot(app, scope)) ||
+        (scope.maxApplications > 0 && takesSlotOf(reservation, app, scope));
       if (takesSlot) return { at: "reserved", reservation, scope };
       // The capacity of the cluster is checked node by node.
       if (scope.isCluster || !reservation.scopes.includes(scope)) continue;
-      if (!reservation.hasHeadroomFor(scope, total)) return { at: "reserved", reservation, scope };
+      const needed = own ? total : withEarlierHolders(demand, reservation, scope);
+      if (!reservation.hasHeadroomFor(scope, needed)) return { at: "reserved", reservation, scope };
     }
   }
   return undefined;
+}
+
+/** The total of a demand and of the other holders that will be running when one is to start. */
+function withEarlierHolders({ total }: Demand, holder: ReservationEntry, scope: QuotaScope): Sum {
+  if (!holder.row.isFirm || scope.reservations.length < 2) return total;
+  const others = scope.reservations.filter(
+    (entry) =>
+      entry !== holder &&
+      entry.nodes.size > 0 &&
+      entry.startAt <= holder.startAt &&
+      entry.startAt + limitOrLikely(entry.demand) > holder.startAt,
+  );
+  const amountOf = (type: number): number =>
+    others.reduce((sum, { demand }) => sum + amountIn(demand.total, type), amountIn(total, type));
+  return { types: total.types, amounts: total.types.map(amountOf) };
 }
 
 /**
