@@ -73,7 +73,8 @@ function stateIn(recording: Recording, at: Moment | undefined): StateLoaded {
   const { state, unapplied } = replaySegment(last);
   const { cluster: recorded } = last;
   const host = recorded?.host ?? builtInCallbacks();
-  const warnings = recorded && at && warnOfGap(state.now, instantOf(at, recording));
+  const recordedAt = Math.max(state.now, recorded?.recordedUntil ?? 0);
+  const warnings = recorded && at && warnOfGap(recordedAt, instantOf(at, recording));
   if (unapplied.length === 0)
     return { ok: true, state, host, ...(recorded && { recorded, warnings: warnings ?? [] }) };
   throw new MalformedCall(`an effect cannot be applied: ${JSON.stringify(unapplied[0])}`);
@@ -101,7 +102,7 @@ function simulateScenario(file: string, at: Moment | undefined, nodes?: string):
   }
 }
 
-/** The scheduler may have been idle or down since its last call, or the recording incomplete. */
+/** An idle scheduler writes a line twice a minute, so it was down or could not record. */
 function warnOfGap(recordedAt: Millis, askedAt: Millis): string[] {
   if (askedAt - recordedAt <= 60_000) return [];
   return [`nothing was recorded between ${renderInstant(recordedAt)} and that time`];

@@ -135,7 +135,7 @@ export class Replica {
         // Until the history is in the state, the state would overwrite it with less.
         if (mayAct() && this.shim.history === undefined) await history.save(this.shim.state);
       }),
-      recorder && repeat(flushPeriodMs, signal, () => recorder.flush()),
+      recorder && repeat(flushPeriodMs, signal, () => recorder.flush(Date.now())),
     ]);
     this.recorder = undefined;
     this.role = "standby";

@@ -49,6 +49,7 @@ export function readSegment(path: string, until: Millis): RecordedSegment | unde
   function* calls(): Generator<RecordedCall> {
     for (const line of linesOf(data.subarray(end + snapshotEnd.length + 2))) {
       const entry = parseEntry(path, line);
+      cluster.recordedUntil = Math.max(cluster.recordedUntil, entry.at);
       if (entry.at > until) return;
       if (!("requests" in entry)) cluster.applyNotes(entry);
       else {

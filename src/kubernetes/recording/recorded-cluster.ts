@@ -1,6 +1,7 @@
 import type { Machine } from "../../constraints/book.js";
 import type { Taint } from "../../constraints/constraints.js";
 import { type Book, constraintsHost, type Pod } from "../../constraints/index.js";
+import type { Millis } from "../../core/base/time.js";
 import type { HostCallbacks } from "../../core/contract/host.js";
 import type { Request } from "../../core/contract/input.js";
 import type { MemberName } from "../../core/model/application/claim.js";
@@ -17,6 +18,8 @@ export class RecordedCluster {
   readonly reasons = new Map<string, NonNullable<ReasonNote["reason"]>>();
   /** Whether a pod has had volumes or devices, so that a replay may place it elsewhere. */
   hasClaims = false;
+  /** The scheduler was recording until at least this time. */
+  recordedUntil: Millis = 0;
   private readonly pods = new Map<string, PodNote>();
   private readonly nodes = new Map<string, Machine>();
   private readonly foreignPods = new Map<string, readonly PodNote[]>();

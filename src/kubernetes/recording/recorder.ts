@@ -22,6 +22,7 @@ import {
 import { type RecordSettings, SegmentWriter } from "./segment-writer.js";
 
 const retryMs = 30_000;
+const heartbeatMs = 30_000;
 const notesPerLine = 1000;
 const maxNamedPods = 20;
 
@@ -29,6 +30,7 @@ const maxNamedPods = 20;
 export class Recorder {
   private segment: SegmentWriter | undefined;
   private written: Promise<void> | undefined;
+  private lastEntryAt: Millis = 0;
   private retryAt: Millis = 0;
   private lastFault: string | undefined;
   /** What the present segment already has, as JSON. */
@@ -135,8 +137,13 @@ export class Recorder {
     if (reasons.length > 0) this.add({ at, reasons });
   }
 
-  /** Writes what has been recorded. Call it about once a second, and at the end. */
-  async flush(): Promise<void> {
+  /**
+   * Writes what has been recorded. Call it about once a second, and at the end.
+   *
+   * @param now  noted if the cluster is quiet, so that a reader can tell that from an outage
+   */
+  async flush(now = this.shim.book.now): Promise<void> {
+    if (now >= this.lastEntryAt + heartbeatMs) this.add({ at: now });
     const { segment } = this;
     await (segment?.flush() ?? this.written);
     if (segment === undefined || segment.fault !== undefined || this.lastFault === undefined)
@@ -146,6 +153,7 @@ export class Recorder {
   }
 
   private add(entry: Notes | CallEntry): void {
+    this.lastEntryAt = entry.at;
     this.segment?.add(lineOf(entry));
   }
 

@@ -206,6 +206,16 @@ test("a Job is found by its name, and a time after the end gives a warning", asy
   expect(ganger("replay", filesIn(path)[0]).stderr).toContain("name its folder");
 });
 
+test("a quiet time gives no warning, before a later call or at the end", async () => {
+  const [cluster, path] = [clusterOf("a1", [pod("first"), pod("second")]), newFolder()];
+  const { recorder } = record(cluster, path);
+  cluster.wait(60 * minute).add(pod("third"));
+  await recorder.flush(120 * minute);
+  const warningAt = (time) => ganger("explain", "second", "--state", path, "--at", time).stderr;
+  expect(["1970-01-01T00:50:00Z", "1970-01-01T01:50:00Z"].map(warningAt)).toEqual(["", ""]);
+  expect(warningAt("1970-01-01T02:10:00Z")).toContain("nothing was recorded");
+});
+
 test("a new segment begins if the open one is deleted", async () => {
   const [cluster, path] = [clusterOf("a1"), newFolder()];
   const recording = record(cluster, path);
