@@ -77,6 +77,10 @@ export class ClusterBook extends CachedObjects {
   readonly gangsWithAbsentMembers = new MultiMap<string, Application>();
   /** Whether the core has rejected a resource type that a node may yet bring. @internal */
   hasRejectedTypes = false;
+  /** The resource types that any node has had. @internal */
+  readonly nodeTypes = new Set<string>();
+  /** By namespace: the other types that it has requested. @internal */
+  readonly unknownTypes = new MultiMap<string, string>();
   /** By namespace and node: until when a node that has rejected a pod is avoided. @internal */
   readonly rejectingNodes = new Map<string, Map<string, Millis>>();
   /** The applications that have `expected` pods. */

@@ -119,12 +119,9 @@ function updateNode(book: ClusterBook, node: Node, facts: NodeFacts | null): voi
   // The cap on resource types exempts those that a node has.
   const isNew = (type: string): boolean => amountOf(node.facts?.allocatable ?? {}, type) === 0;
   const gains = (type: string): boolean => amountOf(facts?.allocatable ?? {}, type) > 0;
-  if (
-    book.hasRejectedTypes &&
-    typesOf(facts?.allocatable ?? {})
-      .filter(gains)
-      .some(isNew)
-  ) {
+  const types = typesOf(facts?.allocatable ?? {}).filter(gains);
+  for (const type of types) book.nodeTypes.add(type);
+  if (book.hasRejectedTypes && types.some(isNew)) {
     book.hasRejectedTypes = false;
     retryRefused(book);
   }

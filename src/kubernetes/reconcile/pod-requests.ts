@@ -4,6 +4,7 @@ import { type ClusterBook, groupKeyOf } from "../cache/cluster-book.js";
 import { keyOf, type Pod } from "../cache/entries.js";
 import type { PlaceholderSlot, Submission } from "../cache/submission.js";
 import { grantedNodeOf, grantedPriorityOf } from "../cache/trust.js";
+import { withAdmittedTypes } from "../cache/unknown-types.js";
 import { isAwaitingVictims, wakeWhenVictimsAreOverdue } from "../filters/nominations.js";
 import { hasSucceeded, type PodFacts } from "../objects/pods/read-pod.js";
 
@@ -38,14 +39,14 @@ export function standInAsk(book: ClusterBook, like: PodFacts): Request {
 
 /** Reports a bound pod as an allocation of its application. */
 export function allocation(book: ClusterBook, pod: Pod, nodeID: string): Request {
-  const { resources: resourcePerAlloc, isLeaving, deletionAt } = pod.facts;
+  const { namespace, resources, isLeaving, deletionAt } = pod.facts;
   return {
     kind: "allocation",
     ...member(book, pod),
     ...(isLeaving && { stopsAt: deletionAt ?? book.now + graceOf(pod.facts) }),
     nodeID,
-    resourcePerAlloc,
     allocationTags: tagsOf(book, pod.facts),
+    resourcePerAlloc: withAdmittedTypes(book, namespace, resources),
   };
 }
 

@@ -4,6 +4,7 @@ import { type ClusterBook, nodeOf } from "../cache/cluster-book.js";
 import { type Held, nothing, type Pod } from "../cache/entries.js";
 import { abandonedAt, isSchedulable } from "../cache/pod-state.js";
 import { grantedNodeOf } from "../cache/trust.js";
+import { refuseTypes } from "../cache/unknown-types.js";
 import { findNodeRefusal } from "../filters/node-refusal.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import { allocation, ask, foreign, release, releaseForeign } from "./pod-requests.js";
@@ -78,7 +79,9 @@ function desiredState(book: ClusterBook, pod: Pod): Held {
   if (pod.held.as === "allocation") return facts.isLeaving ? nothing : { as: "ask" };
   const { isDraining, blocker } = application.submission ?? {};
   if (isDraining || blocker || findNodeRefusal(book, facts) !== undefined) return nothing;
-  return isSchedulable(book, pod) ? { as: "ask" } : nothing;
+  if (!isSchedulable(book, pod)) return nothing;
+  pod.refusal = refuseTypes(book, facts.namespace, facts.resources);
+  return pod.refusal === null ? { as: "ask" } : nothing;
 }
 
 function differenceTo(book: ClusterBook, pod: Pod, due: Held): readonly Request[] {

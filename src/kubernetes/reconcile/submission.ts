@@ -1,12 +1,14 @@
 import type { Millis } from "../../core/base/time.js";
 import type { AddApplication } from "../../core/contract/input.js";
 import { sumOf } from "../../core/model/resources/amounts.js";
+import type { Resources } from "../../core/model/resources/resources.js";
 import { type ClusterBook, groupKeyOf, jobKeyOf } from "../cache/cluster-book.js";
 import type { Pod } from "../cache/entries.js";
 import { type Application, findFirst, firstOf } from "../cache/entries.js";
 import { hasRunningMember, isRunning, isSchedulable } from "../cache/pod-state.js";
-import type { GangPlan, Submission } from "../cache/submission.js";
+import type { GangPlan, PlaceholderSlot, Submission } from "../cache/submission.js";
 import { grantedTagsOf, grantedUserOf } from "../cache/trust.js";
+import { refuseTypes, withAdmittedTypes } from "../cache/unknown-types.js";
 import { quote } from "../objects/parsing/quote.js";
 import type { Report } from "../objects/parsing/read-amounts.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
@@ -67,7 +69,7 @@ export function planSubmission(
     placeholderAsk:
       plan !== null && !app.hasStarted && first.podGroupFormat === undefined && !first.flatQueueName
         ? plan.total
-        : sumOf(slots.filter(({ isVirtual }) => !isVirtual).map(({ size }) => size)),
+        : withAdmittedTypes(book, first.namespace, sizeOfPods(slots)),
     ...(plan && {
       gang: plan.declaration,
       executionTimeoutMilliSeconds: plan.gang.timeoutMs,
@@ -83,6 +85,10 @@ export function planSubmission(
     next: { request, plan, queueName, user, runTimeLimitMs, refusal, ...state },
     ...(wait && { wait }),
   };
+}
+
+function sizeOfPods(slots: readonly PlaceholderSlot[]): Resources {
+  return sumOf(slots.filter(({ isVirtual }) => !isVirtual).map(({ size }) => size));
 }
 
 const waitForEarlierRun: Wait = {
@@ -136,7 +142,10 @@ function planStart(book: ClusterBook, app: Application, warn: Report): GangPlan 
     return { reason: "none of its pods can be scheduled yet", until: null };
   if (gang === null) return app.isGang || app.hasStarted ? null : waitForGrouper(book, first);
   if (app.hasTimedOut) return null;
-  return tree ? planTree(book, app, gang, tree, warn) : planGang(book, app, gang, warn);
+  const plan = tree ? planTree(book, app, gang, tree, warn) : planGang(book, app, gang, warn);
+  if (plan === null || "until" in plan || app.hasStarted) return plan;
+  const reason = refuseTypes(book, first.namespace, plan.total);
+  return reason === null ? plan : { reason, until: null };
 }
 
 /** KAI's pod grouper adds the group to a pod shortly after its creation. */

@@ -1,6 +1,9 @@
 import { expect, test } from "vitest";
+import { findGaps } from "../../../src/kubernetes/reconcile/gangs/lacking-members.js";
+import { kai } from "../support/group-trees.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import * as make from "../support/objects.js";
+import { exclusiveJob, group, inGroup, job, jobSetPod } from "../support/operator-pods.js";
 
 const { container, inGang, inTaskGroups, node, nodes, pod, pods } = make;
 
@@ -37,6 +40,59 @@ test("a pod that was rejected for its resource type starts when a node brings th
   expect(cluster.pending("real")?.sentence).toContain("TOO_MANY_RESOURCE_TYPES");
   cluster.add(node("a2", { status: { allocatable: { "amd.com/gpu": "1" } } }));
   expect(cluster.nodesOf("real")).toBe("a2");
+});
+
+const requesting = (type: string) => container(0, { resources: { requests: { [type]: "1" } } });
+const inGuests = { metadata: { namespace: "guests" } };
+const inventors = {
+  "pending pods": (name, type) => [pod(name, requesting(type))],
+  "bound pods": (name, type) => [pod(name, requesting(type), make.runningOn("a1"))],
+  "task groups": (name, type) => [
+    pod(name, inTaskGroups(name, [{ name: "all", minMember: 2, minResource: { [type]: "1" } }])),
+  ],
+  minResources: (name, type) => [
+    group(name, 1, 0, { spec: { minResources: { [type]: "1" } } }),
+    pod(name, container(0), inGroup(name)),
+  ],
+};
+
+test.each(Object.keys(inventors))("types that %s invent lock out no other namespace", (kind) => {
+  const objects = Array.from({ length: 260 }, (_, i) => inventors[kind](`x${i}`, `x.io/x${i}`));
+  const own = objects.flat().map((each) => make.merge(each, inGuests));
+  const cluster = new ObjectCluster([node("a1"), ...own]).wait(3000);
+  cluster.add(pod("real", requesting("amd.com/gpu")));
+  expect(cluster.pending("real")?.sentence).toMatch(/^(?!.*TOO_MANY).*amd\.com\/gpu/);
+});
+
+test("a gang with a type above the limit of its namespace starts when a node has it", () => {
+  const invented = Array.from({ length: 32 }, (_, i) => pod(`x${i}`, requesting(`x.io/x${i}`)));
+  const cluster = new ObjectCluster([node("a1"), ...invented]);
+  cluster.add(group("g", 2), ...pods("g", 2, inGroup("g"), requesting("amd.com/gpu"))).wait(3000);
+  expect(cluster.pending("g-0")?.sentence).toContain("at most 32 such types");
+  cluster.add(node("a2", { status: { allocatable: { "amd.com/gpu": "2" } } }));
+  expect(cluster.nodesOf("g-")).toBe("a2 a2");
+});
+
+test("a Volcano PodGroup whose roles add up to more than the limit is refused", () => {
+  const roles = group("g", 0, 1, { spec: { minTaskMember: { a: 100_000, b: 100_000 } } });
+  const cluster = new ObjectCluster([node("a1"), roles, pod("p", inGroup("g"))]).wait(3000);
+  expect(cluster.pending("p")?.sentence).toContain("200000 members exceed the limit of 100000");
+});
+
+test("the parallelism of a Job adds no members beyond the size of its gang", () => {
+  const first = jobSetPod("first", "huge", exclusiveJob("huge"), inGang("set", 2));
+  const cluster = new ObjectCluster([...nodes("a1 a2"), job("huge", 2 ** 31 - 1), first]);
+  expect(cluster.wait(3000).nodesOf("")).toBe("a1 a2");
+});
+
+test.each([
+  [3, 5],
+  [100_000, 0],
+])("a started tree with two subgroups of %i has %i gaps", (size, count) => {
+  const tree = kai.declare({ children: ["a", "b"].map((name) => ({ name, size })) });
+  const started = pod("p", ...kai.member("a"), make.runningOn("a1"));
+  const { book } = new ObjectCluster([node("a1"), ...tree, started]).shim;
+  expect(findGaps(book, [...book.applications.values()][0])).toHaveLength(count);
 });
 
 test.each([

@@ -27,7 +27,7 @@ export function admitAbsentMembers(
     if (own === 0) book.gangsWithAbsentMembers.delete(namespace, other);
     else if (other !== app) used += own;
   }
-  const limit = used + count <= minLimit ? minLimit : limitOf(book);
+  const limit = used + count <= minLimit ? minLimit : absentLimitOf(book);
   if (used + count <= limit) return void book.gangsWithAbsentMembers.add(namespace, app);
   const reason =
     `its gang lacks ${count} pods, but a namespace may have at most ${limit} placeholders ` +
@@ -35,8 +35,8 @@ export function admitAbsentMembers(
   return { reason, until: (Math.floor(book.now / retryMs) + 1) * retryMs };
 }
 
-/** As many as the nodes could run. */
-function limitOf({ nodes }: ClusterBook): number {
+/** The limit of a namespace: as many members as the nodes could run. */
+export function absentLimitOf({ nodes }: ClusterBook): number {
   let pods = 0;
   for (const { facts } of nodes.values()) if (facts) pods += amountOf(facts.allocatable, "pods");
   return Math.min(maxMembers, Math.max(minLimit, pods));

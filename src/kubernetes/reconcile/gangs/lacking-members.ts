@@ -11,7 +11,7 @@ import type { PodFacts } from "../../objects/pods/read-pod.js";
 import { findMinimum, type GroupNode, podsWithin } from "../trees/group-node.js";
 import { findTree, type GroupTree } from "../trees/group-tree.js";
 import { findRoot } from "../trees/tree-root.js";
-import { admitAbsentMembers } from "./absent-members.js";
+import { absentLimitOf, admitAbsentMembers } from "./absent-members.js";
 import { withClaimsOf } from "./claimed-devices.js";
 import { findLastGang } from "./find-gang.js";
 import { selectAmong } from "./minimum.js";
@@ -48,7 +48,7 @@ export function findGaps(
     typeof gang === "string"
       ? gapsOfWorkload(book, app, members)
       : tree
-        ? gapsOfTree(tree, members)
+        ? gapsOfTree(tree, members, absentLimitOf(book) + members.pending.length)
         : gapsOfGang(book, app, gang, members);
   return gaps.slice(app.placeholders.size);
 }
@@ -92,8 +92,12 @@ function gapsOfGang(
   return [...pods.filter((pod) => isPending.has(pod)), ...missing];
 }
 
-/** In the groups that the tree needs, or that have begun. */
-function gapsOfTree({ root, successes }: GroupTree, members: Members): readonly PodFacts[] {
+/** In the groups that the tree needs, or that have begun. None if there are more than `limit`. */
+function gapsOfTree(
+  { root, successes }: GroupTree,
+  members: Members,
+  limit: number,
+): readonly PodFacts[] {
   const covered = new Set([...successes, ...members.covered]);
   const pending = new Set(members.pending);
   const isCovered = (pod: PodFacts): boolean => covered.has(pod);
@@ -103,10 +107,11 @@ function gapsOfTree({ root, successes }: GroupTree, members: Members): readonly 
   // Under another UID it is in no group, and so in no group's topology domain.
   const anyPod = first && { ...first, uid: `${first.uid}/other` };
   // Each of many subgroups may declare the largest minimum.
-  let left = maxMembers;
-  const fill = (pods: readonly PodFacts[], count: number): readonly PodFacts[] => {
-    const lacking = Math.min(count - pods.filter(isCovered).length, left);
-    left -= Math.max(0, lacking);
+  let listed = 0;
+  const fill = (pods: readonly PodFacts[], count: number, known = 0): readonly PodFacts[] => {
+    const lacking = count - pods.filter(isCovered).length;
+    listed += Math.max(0, lacking - known);
+    if (listed > limit) return [];
     const like = pods.find((pod) => exists(pod) && !pod.isLeader) ?? pods.find(exists) ?? anyPod;
     return [...pods.filter((pod) => pending.has(pod)), ...times(lacking, like)].slice(
       0,
@@ -119,9 +124,10 @@ function gapsOfTree({ root, successes }: GroupTree, members: Members): readonly 
       (child) => minGroups >= children.length || podsWithin(child).some(exists),
     );
     const gaps = [...fill(pods, minMember), ...needed.flatMap(gapsIn)];
-    return [...gaps, ...fill(podsWithin(group), minTotalMembers).slice(gaps.length)];
+    return [...gaps, ...fill(podsWithin(group), minTotalMembers, gaps.length).slice(gaps.length)];
   };
-  return gapsIn(root);
+  const gaps = gapsIn(root);
+  return listed > limit ? [] : gaps;
 }
 
 /** Without the PodGroup, the size is that of the LeaderWorkerSet's group, or of the Jobs. */
