@@ -1,0 +1,177 @@
+import { readFileSync } from "node:fs";
+import { load } from "js-yaml";
+import { checkInvariants } from "../../../src/core/model/invariants.js";
+import type { Action } from "../../../src/kubernetes/cache/action.js";
+import type { Json } from "../bed/api.js";
+import { ObjectCluster } from "./object-cluster.js";
+import { annotated, gpu, inGang, merge, nodes, object, pods, yunikorn } from "./objects.js";
+import { picker } from "./random.js";
+import { editableMetadata, priorities, randomDeclaration, randomPods } from "./tenant-objects.js";
+
+const nodeNames = ["a1", "a2", "a3", "b1", "b2", "b3", "b4", "b5"];
+const inNamespace = (namespace: string): Json => ({ metadata: { namespace } });
+
+const queueFile = (rules: string, queues: string): string => `
+partitions:
+  - name: default
+    placementrules: [${rules}]
+    queues: [{ name: root, submitacl: "*", queues: [${queues}] }]
+`;
+const team = (name: string, properties = ""): string =>
+  `{ name: ${name}, properties: { ${properties} },
+     resources: { guaranteed: { ${gpu}: 16 }, max: { ${gpu}: 16 } } }`;
+const teams = `${team("vision")}, ${team("speech")}`;
+const fenced = ["vision", "speech"].map((name) => team(name, `submit.namespaces: ${name}`)).join();
+const shipped = new URL("../../../docs/kubernetes/queues.yaml", import.meta.url);
+const guests = `{ name: guests, resources: { max: { ${gpu}: 12 } } }`;
+const byNamespace = "{ name: tag, value: namespace }";
+const onDemand = "{ name: tag, value: namespace, create: true }";
+
+/** Each with the GPUs that ganger may give to the namespace `guests`. */
+const setups = {
+  "a queue for each namespace": {
+    quota: 12,
+    queues: queueFile(byNamespace, `${teams}, ${guests}`),
+  },
+  "no queue for the tenant": { quota: 0, queues: queueFile(byNamespace, teams) },
+  "queues from annotations": { quota: 12, queues: queueFile(onDemand, "") },
+  "the shipped queues": {
+    quota: 12,
+    queues: load(readFileSync(shipped, "utf8")).data["queues.yaml"],
+  },
+  "queues that name their namespaces": {
+    quota: 12,
+    queues: queueFile(`{ name: provided }, ${byNamespace}`, `${fenced}, ${guests}`),
+  },
+  // The administrator lets every pod choose its queue, and so its quota.
+  "open queues": { quota: 64, queues: queueFile(`{ name: provided }, ${onDemand}`, team("lab")) },
+};
+
+function namespace(name: string, amounts: Json): Json {
+  const entries = Object.entries(amounts).map(([key, gpus]) => [
+    `${yunikorn}/namespace.${key}`,
+    JSON.stringify({ [gpu]: `${gpus}` }),
+  ]);
+  return object("v1", "Namespace", name, annotated(Object.fromEntries(entries)));
+}
+
+/** Two teams that use exactly their guarantees, on half of the nodes. */
+const otherTeams = (): Json[] => [
+  ...nodes(nodeNames.join(" ")),
+  ...Object.entries(priorities)
+    .slice(1)
+    .map(([name, value]) => object("scheduling.k8s.io/v1", "PriorityClass", name, { value })),
+  namespace("guests", { quota: 12 }),
+  namespace("vision", { quota: 16, guaranteed: 16 }),
+  namespace("speech", { quota: 16, guaranteed: 16 }),
+  ...pods("train", 2, inGang("train", 2), inNamespace("vision")),
+  ...pods("serve", 2, inNamespace("speech")),
+];
+
+/** Checks each action of the scheduler as it is carried out. */
+class WatchedCluster extends ObjectCluster {
+  check?: (action: Action) => void;
+
+  protected override execute(action: Action): void {
+    super.execute(action);
+    this.check?.(action);
+  }
+}
+
+function settingsOf({ shim }: ObjectCluster): string {
+  return JSON.stringify(
+    ["root", "root.vision", "root.speech", "root.lab"].map((path) => {
+      const { max, guaranteed, maxApplications, properties } =
+        shim.book.partition.queues.get(path)?.settings ?? {};
+      return { path, max, guaranteed, maxApplications, properties };
+    }),
+  );
+}
+
+/** What the role `edit` allows in the namespace `guests`, and what then happens to its pods. */
+function eventsOf(cluster: ObjectCluster, pick: ReturnType<typeof picker>) {
+  let serial = 0;
+  const add = (...objects: Json[]) => {
+    cluster.add(...objects.map((each) => merge(each, inNamespace("guests"))));
+    return objects;
+  };
+  const some = (matches: (each: Json) => unknown, act: (each: Json, key: string) => unknown) => {
+    const own = [...cluster.objects].filter(
+      ([, each]) => each.metadata.namespace === "guests" && matches(each),
+    );
+    if (own.length === 0) return undefined;
+    const [key, each] = pick(...own);
+    return [key, act(each, key)];
+  };
+  const isLive = ({ kind, status }) => kind === "Pod" && !/Succeeded|Failed/.test(status?.phase);
+  const patch = (key, part) => cluster.patch(key, part) && part;
+  const create = () => add(...randomPods(pick, `p${serial++}`, nodeNames));
+  const isBound = (each) => isLive(each) && each.spec.nodeName;
+  const edit = () =>
+    some(pick(isLive, isBound), (each) => {
+      const metadata = editableMetadata(pick);
+      // An edit either adds keys or replaces them all.
+      add(
+        pick(merge(each, { metadata }), { ...each, metadata: { ...each.metadata, ...metadata } }),
+      );
+      return cluster.objects.get(`Pod/${each.metadata.name}`)?.metadata;
+    });
+  const declare = () => add(randomDeclaration(pick));
+  const remove = () => some(Boolean, (_, key) => void cluster.delete(key));
+  const terminate = () =>
+    some(isLive, ({ metadata, spec }, key) => {
+      const end = new Date(cluster.now + 1000 * (spec.terminationGracePeriodSeconds ?? 30));
+      const { deletionTimestamp = end.toISOString() } = metadata;
+      return patch(key, { metadata: { deletionTimestamp } });
+    });
+  const exit = () =>
+    some(isBound, (_, key) => patch(key, { status: { phase: pick("Succeeded", "Failed") } }));
+  const changeLeader = () => void cluster.restart();
+  return [create, create, create, edit, edit, declare, remove, terminate, exit, exit, changeLeader];
+}
+
+/**
+ * One namespace creates, edits and deletes random objects beside two other teams. ganger must not
+ * give it more than its quota, change the settings of another queue, or remove another team's pod.
+ * Throws, with the history, on a violation. Returns the number of the tenant's bindings.
+ */
+export function runTenant(seed: number, steps = 30): number {
+  const pick = picker(`tenant ${seed}`);
+  const [setup, { quota, queues }] = pick(...Object.entries(setups));
+  const startGate = pick("fit", "fit", "quota");
+  const cluster = new WatchedCluster(otherTeams(), { startGate }, queues).wait(3000);
+  const history: string[] = [];
+  const problems: string[] = [];
+  // A pod that is created with a `nodeName` passes no scheduler, so only these count.
+  const placed = new Set<string>();
+  const usage = () =>
+    [...placed]
+      .map((name) => cluster.objects.get(`Pod/${name}`))
+      .filter((each) => each && !/Succeeded|Failed/.test(each.status?.phase))
+      .reduce((sum, { spec }) => sum + Number(spec.containers[0].resources.requests[gpu] ?? 0), 0);
+  cluster.check = (action) => {
+    const { kind, pod = action.owner, seat, nodeName } = action;
+    if (kind !== "warn") history.push(`  ${kind} ${seat?.name ?? pod?.name} ${nodeName ?? ""}`);
+    if (/evict|delete|fail/.test(kind) && pod.namespace !== "guests")
+      problems.push(`${kind} ${pod.namespace}/${pod.name}, which is guaranteed`);
+    if (!nodeName || pod.namespace !== "guests") return;
+    placed.add(seat?.name ?? pod.name);
+    if (usage() > quota) problems.push(`the tenant has ${usage()} GPUs, but a quota of ${quota}`);
+  };
+  if (!/\S+ \S+/.test(cluster.nodesOf("train"))) problems.push("the other teams did not start");
+  const settings = settingsOf(cluster);
+  const events = eventsOf(cluster, pick);
+  for (let step = 0; step < steps && problems.length === 0; step++) {
+    const [event, waitMs] = [pick(...events), pick(0, 0, 5000, 40_000, 20 * 60_000)];
+    const at = history.length;
+    history.splice(at, 0, `${event.name} ${JSON.stringify(event()) ?? ""}, then ${waitMs} ms`);
+    cluster.wait(waitMs);
+    if (settingsOf(cluster) !== settings) problems.push(`settings are ${settingsOf(cluster)}`);
+    problems.push(...checkInvariants(cluster.shim.state).map((each) => JSON.stringify(each)));
+  }
+  if (problems.length > 0)
+    throw new Error(
+      [`seed ${seed}, ${setup}, ${startGate}: ${problems[0]}`, ...history].join("\n"),
+    );
+  return placed.size;
+}
