@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { load } from "js-yaml";
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
 import type { Api, Json } from "../bed/api.js";
 import { until } from "../bed/until.js";
 import { InstalledCluster, manifests, scheduledCondition } from "../support/installed-cluster.js";
@@ -9,7 +9,9 @@ import {
   annotated,
   container,
   foreign,
+  inGang,
   inQueue,
+  inTaskGroups,
   labelled,
   merge,
   nodes,
@@ -133,4 +135,33 @@ test("the policy keeps the pods of a labelled namespace from bypassing the queue
   await attempt("guests", {});
   await attempt("vision", foreign);
   await cluster.bed.api.patch("/api/v1/namespaces/guests", labelled({ "ganger/tenant": null }));
+});
+
+test("1,000 pods that declare 100,000 members each cost neither heap nor lease", async () => {
+  const values = load(readFileSync(join(manifests, "chart/values.yaml"), "utf8"));
+  vi.stubEnv("NODE_OPTIONS", `--max-old-space-size=${values.heapMiB}`);
+  await startWith("{ name: tag, value: namespace }", "{ name: guests }, { name: vision }");
+  vi.unstubAllEnvs();
+  const groups = [{ name: "all", minMember: 100_000, minResource: { memory: "1" } }];
+  const flood = (from: number) =>
+    Promise.all(
+      Array.from({ length: 10 }, (_, client) => {
+        const names = Array.from({ length: 50 }, (_, i) => `huge-${from + 50 * client + i}`);
+        const own = names.map((name) => pod(name, container(0), inTaskGroups(name, groups)));
+        return submit("guests", ...own);
+      }),
+    );
+  await flood(0);
+  await submit("vision", ...pods("train", 2, inGang("train", 2)));
+  await Promise.all([flood(500), untilSettled("vision", 2)]);
+  await until(async () => {
+    const first = await cluster.bed.api.get(`${podsOf("guests")}/huge-0`);
+    expect(scheduledCondition(first)?.message).toContain("at most 2000 placeholders");
+  });
+  expect(await list("guests")).toHaveLength(1000);
+  // Only a leader that is still alive binds this pod.
+  await submit("vision", pod("later"));
+  await untilSettled("vision", 3);
+  expect(cluster.log().match(/is the leader/g)).toHaveLength(1);
+  await cluster.kill();
 });
