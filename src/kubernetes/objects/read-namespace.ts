@@ -26,6 +26,8 @@ export interface NamespaceFacts {
   readonly isPrivileged?: boolean;
   /** The user of all its pods, whichever they name. */
   readonly ugi?: UserGroupInformation;
+  /** Replaces the default limit on gang members without a pod. @internal */
+  readonly maxPlaceholders?: number;
   /** Invalid annotations that are ignored, in sentences. */
   readonly warnings: readonly string[];
 }
@@ -48,7 +50,12 @@ export function readNamespace({ metadata = {} }: NamespaceObject): NamespaceFact
   const ugi = findText(annotations, fieldKeys.user) !== null && readUser(annotations, warn);
   const facts = { name, labels, tags: Object.fromEntries(given), warnings, ...(ugi && { ugi }) };
   const isPrivileged = findText(annotations, fieldKeys.privileged) === "true";
-  return isPrivileged ? { ...facts, isPrivileged } : facts;
+  const limit = readCount(annotations, fieldKeys.maxPlaceholders, warn);
+  return {
+    ...facts,
+    ...(isPrivileged && { isPrivileged }),
+    ...(limit !== null && { maxPlaceholders: Number(limit) }),
+  };
 }
 
 /** Amounts in the form that the core reads in a tag. */

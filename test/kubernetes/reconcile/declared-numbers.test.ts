@@ -32,6 +32,16 @@ test("a gang above the placeholder limit is submitted once the cluster has grown
   expect(cluster.shim.book.applications.get("guests/big")?.state).toBe("open");
 });
 
+test("the annotation of a namespace replaces its placeholder limit", () => {
+  const limit = (count) =>
+    make.object("v1", "Namespace", "guests", make.annotated({ "ganger/max-placeholders": count }));
+  const cluster = new ObjectCluster([node("a1"), limit("2"), declaring("big", 4)]).wait(3000);
+  expect(cluster.pending("big")?.sentence).toContain("at most 2 placeholders");
+  expect(cluster.add(limit("3")).nodesOf("big")).toBe("a1 a1 a1 a1");
+  cluster.add(limit("5000"), declaring("huge", 5002)).wait(3000);
+  expect(cluster.pending("huge")?.sentence).toContain("at most 5000 placeholders");
+});
+
 test("a pod that was rejected for its resource type starts when a node brings that type", () => {
   const asking = (name: string, type: string) =>
     pod(name, container(0, { resources: { requests: { [type]: "1" } } }));

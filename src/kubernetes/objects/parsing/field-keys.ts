@@ -30,5 +30,6 @@ export const fieldKeys = Object.freeze({
   quota: `${domain}namespace.quota`,
   guaranteed: `${domain}namespace.guaranteed`,
   maxApplications: `${domain}namespace.maxApps`,
+  maxPlaceholders: "ganger/max-placeholders",
   parentQueue: `${domain}parentqueue`,
 });

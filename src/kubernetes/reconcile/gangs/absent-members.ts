@@ -2,6 +2,7 @@ import { amountOf } from "../../../core/model/resources/resources.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import type { Application } from "../../cache/entries.js";
 import { maxMembers } from "../../objects/declarations/gang.js";
+import { fieldKeys } from "../../objects/parsing/field-keys.js";
 import type { Wait } from "./wait.js";
 
 // A member without a pod costs memory, an ask and perhaps a placeholder pod, and one small pod can
@@ -27,17 +28,25 @@ export function admitAbsentMembers(
     if (own === 0) book.gangsWithAbsentMembers.delete(namespace, other);
     else if (other !== app) used += own;
   }
-  const limit = used + count <= minLimit ? minLimit : absentLimitOf(book);
+  const limit = absentLimitOf(book, namespace, used + count);
   if (used + count <= limit) return void book.gangsWithAbsentMembers.add(namespace, app);
   const reason =
     `its gang lacks ${count} pods, but a namespace may have at most ${limit} placeholders ` +
-    `in this cluster, and ${used} are in use`;
+    `in this cluster, and ${used} are in use; its annotation ${fieldKeys.maxPlaceholders} ` +
+    "sets another limit";
   return { reason, until: (Math.floor(book.now / retryMs) + 1) * retryMs };
 }
 
-/** The limit of a namespace: as many members as the nodes could run. */
-export function absentLimitOf({ nodes }: ClusterBook): number {
+/**
+ * The limit of a namespace: as annotated, or else as many members as the nodes could run.
+ *
+ * @param wanted  if the smallest default allows so many, the nodes are not counted
+ */
+export function absentLimitOf(book: ClusterBook, namespace: string, wanted = maxMembers): number {
+  const stated = book.namespaces.get(namespace)?.maxPlaceholders;
+  if (stated !== undefined || wanted <= minLimit) return stated ?? minLimit;
   let pods = 0;
-  for (const { facts } of nodes.values()) if (facts) pods += amountOf(facts.allocatable, "pods");
+  for (const { facts } of book.nodes.values())
+    if (facts) pods += amountOf(facts.allocatable, "pods");
   return Math.min(maxMembers, Math.max(minLimit, pods));
 }

@@ -48,7 +48,7 @@ export function findGaps(
     typeof gang === "string"
       ? gapsOfWorkload(book, app, members)
       : tree
-        ? gapsOfTree(tree, members, absentLimitOf(book) + members.pending.length)
+        ? gapsOfTree(book, tree, members)
         : gapsOfGang(book, app, gang, members);
   return gaps.slice(app.placeholders.size);
 }
@@ -92,11 +92,11 @@ function gapsOfGang(
   return [...pods.filter((pod) => isPending.has(pod)), ...missing];
 }
 
-/** In the groups that the tree needs, or that have begun. None if there are more than `limit`. */
+/** In the groups that the tree needs, or that have begun. None above the namespace's limit. */
 function gapsOfTree(
+  book: ClusterBook,
   { root, successes }: GroupTree,
   members: Members,
-  limit: number,
 ): readonly PodFacts[] {
   const covered = new Set([...successes, ...members.covered]);
   const pending = new Set(members.pending);
@@ -107,6 +107,7 @@ function gapsOfTree(
   // Under another UID it is in no group, and so in no group's topology domain.
   const anyPod = first && { ...first, uid: `${first.uid}/other` };
   // Each of many subgroups may declare the largest minimum.
+  const limit = absentLimitOf(book, first?.namespace ?? "") + pending.size;
   let listed = 0;
   const fill = (pods: readonly PodFacts[], count: number, known = 0): readonly PodFacts[] => {
     const lacking = count - pods.filter(isCovered).length;
