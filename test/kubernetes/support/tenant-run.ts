@@ -149,10 +149,16 @@ export function runTenant(seed: number, steps = 30): number {
       .map((name) => cluster.objects.get(`Pod/${name}`))
       .filter((each) => each && !/Succeeded|Failed/.test(each.status?.phase))
       .reduce((sum, { spec }) => sum + Number(spec.containers[0].resources.requests[gpu] ?? 0), 0);
+  // In an open queue, the tenant's pods count against the guarantee like the team's own.
+  const sharesQueue = ({ namespace }) =>
+    setup === "open queues" &&
+    [...cluster.shim.book.partition.applications.rows()].some(
+      ({ submission: { id, queue } }) => id.startsWith("guests/") && queue === `root.${namespace}`,
+    );
   cluster.check = (action) => {
     const { kind, pod = action.owner, seat, nodeName } = action;
     if (kind !== "warn") history.push(`  ${kind} ${seat?.name ?? pod?.name} ${nodeName ?? ""}`);
-    if (/evict|delete|fail/.test(kind) && pod.namespace !== "guests")
+    if (/evict|delete|fail/.test(kind) && pod.namespace !== "guests" && !sharesQueue(pod))
       problems.push(`${kind} ${pod.namespace}/${pod.name}, which is guaranteed`);
     if (!nodeName || pod.namespace !== "guests") return;
     placed.add(seat?.name ?? pod.name);
