@@ -39,9 +39,10 @@ export function grantedPriorityOf(
 ): { readonly priority: number; readonly isSpared: boolean } {
   const own = pod.priorityClassName ?? "";
   const ofGroup = book.podGroups.get(groupKeyOf(pod))?.priorityClassName ?? "";
-  const priority = Math.min(pod.priority, book.priorities.get(ofGroup) ?? pod.priority);
+  const granted =
+    systemPriorities.includes(pod.priority) && !isPrivileged(book, pod) ? 0 : pod.priority;
   return {
-    priority: systemPriorities.includes(priority) && !isPrivileged(book, pod) ? 0 : priority,
+    priority: Math.min(granted, book.priorities.get(ofGroup) ?? granted),
     isSpared: book.sparedClasses.has(own) && book.sparedClasses.has(ofGroup || own),
   };
 }

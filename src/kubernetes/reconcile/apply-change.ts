@@ -4,16 +4,18 @@ import { withAnonymousLimits } from "../../core/model/anonymous-limits.js";
 import { amountOf, typesOf } from "../../core/model/resources/resources.js";
 import type { Change } from "../cache/change.js";
 import { type ClusterBook, jobKeyOf, markDirty, markStale, nodeOf } from "../cache/cluster-book.js";
-import { firstOf, type Node, type Pod } from "../cache/entries.js";
+import { firstOf, type Node, nothing, type Pod } from "../cache/entries.js";
 import { setOrDelete } from "../cache/storage.js";
 import { groupKey } from "../objects/declarations/pod-group-spec.js";
 import type { PodGroupFacts } from "../objects/declarations/read-pod-group.js";
+import type { PodFacts } from "../objects/pods/read-pod.js";
 import type { JobFacts } from "../objects/read-job.js";
 import type { NamespaceFacts } from "../objects/read-namespace.js";
 import { isUnreachable, type NodeFacts } from "../objects/read-node.js";
 import { noteClaimChange } from "./bindings.js";
 import { applyDenial } from "./denials.js";
 import { setKeyOf } from "./gangs/find-gang.js";
+import { release } from "./pod-requests.js";
 import { isSameJson } from "./same-json.js";
 import { hasChildren, parentKeyOf } from "./trees/tree-root.js";
 import { removePod, updatePod } from "./update-pod.js";
@@ -43,6 +45,8 @@ export function applyChange(book: ClusterBook, change: Change, now: Millis): voi
     case "priorityClass": {
       const { name, isSpared, isPrivileged, value = null } = change.priorityClass;
       book.sparedClasses[isSpared ? "add" : "delete"](name);
+      if (book.privilegedClasses.has(name) !== Boolean(isPrivileged))
+        askAgain(book, (pod) => pod.priorityClassName === name);
       book.privilegedClasses[isPrivileged ? "add" : "delete"](name);
       return setOrDelete(book.priorities, name, value);
     }
@@ -110,8 +114,20 @@ function updateNamespace(book: ClusterBook, facts: NamespaceFacts): void {
       about: { kind: "Namespace", namespace: name, name },
       message,
     });
+  if (book.namespaces.get(name)?.isPrivileged !== facts.isPrivileged)
+    askAgain(book, (pod) => pod.namespace === name);
   book.namespaces.set(name, facts);
   retryRefused(book);
+}
+
+/** After a change of privilege. The core does not update the required node of an ask. */
+function askAgain(book: ClusterBook, isAffected: (pod: PodFacts) => boolean): void {
+  for (const pod of book.pods.values()) {
+    if (pod.held.as !== "ask" || !isAffected(pod.facts)) continue;
+    book.answers.push(release(pod));
+    pod.held = nothing;
+    markDirty(book, pod);
+  }
 }
 
 function updateNode(book: ClusterBook, node: Node, facts: NodeFacts | null): void {

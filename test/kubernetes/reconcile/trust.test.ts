@@ -39,6 +39,13 @@ test.each([
   expect(cluster.add(daemon(namespace)).wait(120_000).evicted).toEqual(evicted);
 });
 
+test("a waiting DaemonSet pod gets the privilege that its namespace is given", () => {
+  const cluster = new ObjectCluster([...nodes("a1"), pod("owner", inQueue("org.prod"))]);
+  cluster.add(daemon("agents")).wait(120_000);
+  cluster.add(object("v1", "Namespace", "agents", annotated({ "ganger/privileged": "true" })));
+  expect(cluster.wait(120_000).evicted).toEqual(["owner"]);
+});
+
 test("an unprivileged DaemonSet pod can be preempted for a guarantee", () => {
   const cluster = new ObjectCluster([...nodes("a1"), daemon("guests")]);
   cluster.add(pod("owner", inQueue("org.prod"))).wait(10_000);
@@ -48,6 +55,7 @@ test("an unprivileged DaemonSet pod can be preempted for a guarantee", () => {
 test.each([
   ["cannot raise", 2_000_001_000, 0],
   ["can lower", 0, 2000],
+  ["cannot turn a system class into", 1_000_000, 2_000_001_000],
 ])("a PodGroup %s the priority of its pods", (_, value, priority) => {
   const cluster = new ObjectCluster([
     object("scheduling.k8s.io/v1", "PriorityClass", "of-group", { value }),
@@ -197,6 +205,12 @@ test.each([
   expect(queuesOf(clusterOf(file, pod("p", inNamespace("guests"), inQueue(queue))))).toEqual(
     expected,
   );
+});
+
+test("a fixed parent rule leaves other full paths usable", () => {
+  const rule = "{ name: provided, create: true, parent: { name: fixed, value: root.adhoc } }";
+  const file = fileOf(rule, "{ name: adhoc, parent: true }, { name: prod }");
+  expect(queuesOf(clusterOf(file, pod("p", inQueue("prod"))))).toEqual(["root.prod"]);
 });
 
 const as = (user: string) => ({ [`${yunikorn}/user.info`]: JSON.stringify({ user }) });
