@@ -26,11 +26,27 @@ export function isRunning({ nodes }: ClusterBook, { facts, releaseType }: Pod): 
  * other. On a healthy node a finalizer would let a tenant exceed its quota. A victim is given up at
  * once, so that its preemptor looks for another.
  */
-export function abandonedAt({ nodes }: ClusterBook, { facts }: Pod): Millis {
-  const { deletionAt, nodeName, isEvicted } = facts;
-  if (deletionAt == null || !isUnreachable(nodes.get(nodeName ?? "")?.facts))
+export function abandonedAt(book: ClusterBook, pod: Pod): Millis {
+  const { deletionAt, nodeName, isEvicted } = pod.facts;
+  if (deletionAt == null || !isUnreachable(book.nodes.get(nodeName ?? "")?.facts))
     return Number.POSITIVE_INFINITY;
-  return isEvicted ? 0 : deletionAt;
+  if (isEvicted) return 0;
+  return keepsQuotaForGang(book, pod, deletionAt) ? Number.POSITIVE_INFINITY : deletionAt;
+}
+
+/**
+ * A StatefulSet replaces a pod only once it is gone, which can take longer than any hold. So a
+ * member of a running gang stays charged until its replacement exists.
+ */
+function keepsQuotaForGang(book: ClusterBook, pod: Pod, deletionAt: Millis): boolean {
+  const { application: app, facts, held } = pod;
+  if (!app?.isGang || held.as === "foreign" || !hasRunningMember(book, app)) return false;
+  const deletedAt = deletionAt - 1000 * (facts.terminationGracePeriodSeconds ?? 30);
+  const isReplacement = ({ facts: other }: Pod): boolean =>
+    !other.isLeaving &&
+    (other.nodeName === null ||
+      (other.createdAt >= deletedAt && other.createdAt > facts.createdAt));
+  return ![...app.members].some(isReplacement);
 }
 
 /** Whether a bound pod still exists, but its node is gone or will not confirm its deletion. */

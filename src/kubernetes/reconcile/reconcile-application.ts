@@ -2,7 +2,7 @@ import type { Request } from "../../core/contract/input.js";
 import { terminationMarginMs } from "../../core/model/application/termination-grace.js";
 import { type ClusterBook, warnPod } from "../cache/cluster-book.js";
 import { type Application, firstOf, nothing } from "../cache/entries.js";
-import { hasRunningMember, isBinding, isRunning } from "../cache/pod-state.js";
+import { abandonedAt, hasRunningMember, isBinding, isRunning } from "../cache/pod-state.js";
 import type { Submission } from "../cache/submission.js";
 import { countTiedSurplus } from "./gangs/minimum.js";
 import { releaseWrongSlots } from "./gangs/placeholders.js";
@@ -25,6 +25,10 @@ export function reconcileApplication(book: ClusterBook, app: Application): reado
   if (current?.refusal !== undefined) app.isStale = true;
   if (current !== null && !app.isGang && !app.isStale) return withdrawals;
   enforceStartDeadline(book, app);
+  // A replacement, or the end of its gang, frees the quota of a member on a dead node.
+  for (const pod of app.members)
+    if (pod.held.as === "allocation" && Number.isFinite(abandonedAt(book, pod)))
+      book.dirty.pods.add(pod);
   app.hasStarted = [...app.members].some(({ facts }) => facts.nodeName !== null);
   const plan = current?.plan;
   if (plan && !plan.isTree && plan.tiedSurplus !== countTiedSurplus(book, app, plan.gang))

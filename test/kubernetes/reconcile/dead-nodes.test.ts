@@ -60,6 +60,24 @@ describe.each([false, true])("a lost member keeps its quota (new leader: %s)", (
     replace();
     expect(counts()).toEqual([1, 0]);
   });
+
+  test("until its pod on a dead node is deleted by force, long after any hold", () => {
+    const { cluster, node, replace, counts } = fullQueue();
+    cluster.patch(node, unreachable).patch("Pod/train-1", deletedAt(30 * second));
+    if (restarts) cluster.wait(minute).restart();
+    cluster.wait(20 * minute).delete("Pod/train-1");
+    replace();
+    expect(counts()).toEqual([1, 0]);
+  });
+
+  test("but not once the rest of its gang has ended", () => {
+    const { cluster, node } = fullQueue();
+    cluster.add(pod("other-2", inTeam));
+    cluster.patch(node, unreachable).patch("Pod/train-1", deletedAt(30 * second));
+    if (restarts) cluster.wait(minute).restart();
+    cluster.wait(minute).delete("Pod/train-0");
+    expect(bound(cluster.wait(10 * minute), "other")).toBe(2);
+  });
 });
 
 describe("a pending pod's reason names the holder", () => {
