@@ -80,6 +80,17 @@ describe.each([false, true])("a lost member keeps its quota (new leader: %s)", (
   });
 });
 
+test("a member that is drained again and again is no crash loop", () => {
+  const { cluster } = fullQueue();
+  for (let i = 1; i <= 7; i++) {
+    const node = `Node/${cluster.nodesOf(`train-${i}`)}`;
+    cluster.patch(node, { spec: { unschedulable: true } }).delete(`Pod/train-${i}`);
+    cluster.wait(10 * second).add(pod(`train-${i + 1}`, ...ofJob, inTeam));
+    expect([bound(cluster, "train"), bound(cluster, "other")]).toEqual([2, 0]);
+    cluster.wait(minute).patch(node, { spec: { unschedulable: false } });
+  }
+});
+
 describe("a pending pod's reason names the holder", () => {
   const holder = 'is held for a replacement member of "[^"]*train[^"]*"$';
 

@@ -29,7 +29,8 @@ export function expectReplacement(view: View, member: MemberEntry): void {
   const isRequested = released !== null && released !== "STOPPED_BY_RM";
   if (node === null || isRequested || shape.placeholder || app.life.doomed) return;
   noteLoss(member, "failure");
-  const failures = now - placedAt < healthyRunMs ? member.failures + 1 : 0;
+  // A member that a drain evicts has not crashed, however recently it started.
+  const failures = node.schedulable && now - placedAt < healthyRunMs ? member.failures + 1 : 0;
   const graceMs = gracePeriodOf(app);
   const { id: subject, sequence } = app.submission;
   if (failures > (hasTimer(app.partition, "crash-loop", subject) ? 0 : maxFailures))
