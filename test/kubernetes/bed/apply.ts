@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Json } from "./api.js";
 import type { Bed } from "./start-bed.js";
 
@@ -34,6 +35,18 @@ export async function remove({ api }: Bed, ...objects: readonly Json[]): Promise
         if (error.status !== 404) throw error;
       });
   }
+}
+
+/**
+ * Ends a bound pod once it has started. KWOK writes `Running` without a precondition, so unlike a
+ * kubelet it would revive a pod that ended just after its binding.
+ */
+export async function endPod({ api }: Bed, name: string, phase = "Failed"): Promise<void> {
+  const path = pathOf({ apiVersion: "v1", kind: "Pod", metadata: { name } });
+  const isStarting = ({ metadata, status }: Json) =>
+    status.phase === "Pending" && metadata.deletionTimestamp === undefined;
+  while (isStarting(await api.get(path))) await sleep(20);
+  await api.patch(`${path}/status`, { status: { phase } });
 }
 
 /**

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { Json } from "../bed/api.js";
-import { admissionPolicy, create, remove } from "../bed/apply.js";
+import { admissionPolicy, create, endPod, remove } from "../bed/apply.js";
 import { until } from "../bed/until.js";
 import { InstalledCluster, podsPath } from "../support/installed-cluster.js";
 import {
@@ -124,7 +124,7 @@ test("under failures, Job gangs never stay partly started and the quota holds", 
   /** Each takes a running member, and returns the objects to delete after the round. */
   const faults: readonly ((victim: Json) => Promise<readonly Json[]>)[] = [
     async ({ metadata }) => {
-      await bed.api.patch(`${podsPath}/${metadata.name}/status`, { status: { phase: "Failed" } });
+      await endPod(bed, metadata.name);
       return [];
     },
     async (victim) => remove(bed, victim).then(() => []),
@@ -133,9 +133,7 @@ test("under failures, Job gangs never stay partly started and the quota holds", 
       const free = names.filter(
         (name) => !observer.running().some(({ spec }) => spec.nodeName === name),
       );
-      await bed.api.patch(`${podsPath}/${victim.metadata.name}/status`, {
-        status: { phase: "Failed" },
-      });
+      await endPod(bed, victim.metadata.name);
       await remove(bed, ...[victim.spec.nodeName, ...free].map((name) => node(name)));
       return [];
     },

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, test } from "vitest";
-import { pathOf, remove } from "../bed/apply.js";
+import { endPod, pathOf, remove } from "../bed/apply.js";
 import { until } from "../bed/until.js";
 import { podsPath } from "../support/installed-cluster.js";
 import { container, inQueue, inTaskGroups, merge } from "../support/objects.js";
@@ -163,8 +163,7 @@ describe("a gang that fills its quota is repaired, although another pod waits fo
     const job = retryingJob();
     const [last, ...done] = await fillQuota(job);
     const { api } = cluster.bed;
-    for (const { metadata } of done)
-      await api.patch(`${podsPath}/${metadata.name}/status`, { status: { phase: "Succeeded" } });
+    for (const { metadata } of done) await endPod(cluster.bed, metadata.name, "Succeeded");
     await until(async () => expect((await api.get(pathOf(job))).status.succeeded).toBe(3));
     await cluster.kill();
     for (const { spec } of done) await cluster.removeNode(spec.nodeName);

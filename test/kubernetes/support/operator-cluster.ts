@@ -1,7 +1,7 @@
 import type { ChildProcess } from "node:child_process";
 import { afterEach, beforeAll, beforeEach, expect } from "vitest";
 import type { Json } from "../bed/api.js";
-import { create, remove } from "../bed/apply.js";
+import { create, endPod, remove } from "../bed/apply.js";
 import { end } from "../bed/ganger.js";
 import { installOperators, startKubeRay } from "../bed/operators.js";
 import { stoppedKubeletKey } from "../bed/stages.js";
@@ -129,7 +129,7 @@ export class OperatorCluster extends InstalledCluster {
   }
 
   async fail(name: string | undefined): Promise<void> {
-    await this.bed.api.patch(`${podsPath}/${name}/status`, { status: { phase: "Failed" } });
+    await endPod(this.bed, `${name}`);
   }
 
   /** Cordons the nodes of some pods, and then deletes the pods. */
