@@ -96,6 +96,8 @@ export interface Node extends DeprecatedNodeFields {
   foreignPods: readonly PodFacts[];
   /** What was last sent to the core, with the attributes as `labels`; null: not registered. */
   sent: NodeFacts | null;
+  /** The placeholder pods that are being created on it, by application and name. @internal */
+  sentPlaceholders?: Map<string, { applicationID: string; name: string; until: Millis }>;
 }
 
 /** The allocation key of a pod. A placeholder is allocated before its pod has a UID. */

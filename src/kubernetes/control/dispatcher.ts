@@ -4,6 +4,7 @@ import type { ClusterBook } from "../cache/cluster-book.js";
 import { findRemainder } from "../cache/devices/claim-writes.js";
 import { isWanted } from "../cache/is-wanted.js";
 import { MultiMap } from "../cache/multi-map.js";
+import { noteSentPlaceholder } from "../cache/sent-placeholders.js";
 import { findDeniedNodes } from "../filters/denied-nodes.js";
 import { stillFits } from "../filters/recheck-node.js";
 import { type Api, ApiError, defaultConnections } from "./api.js";
@@ -129,6 +130,7 @@ export class Dispatcher {
     if (!mayAct()) return "postponed";
     if (performance.now() - plannedAt > recheckAfterMs && this.isOutdated(action))
       return "outdated";
+    noteSentPlaceholder(this.book, action, true);
     await execute(this.api, this.withLatestVersions(action), isDryRun);
     if (!isDryRun) onDone(action);
     return "done";
@@ -155,6 +157,7 @@ export class Dispatcher {
 
   /** Slows down a pod that is denied on node after node. */
   private async giveUp(action: Action, { message }: ApiError): Promise<Refusal> {
+    noteSentPlaceholder(this.book, action, false);
     if (action.kind === "bind") this.dryRunUntil = performance.now() + dryRunPeriodMs;
     const pod = "pod" in action ? this.book.pods.get(action.pod.uid) : undefined;
     const denials = (pod && findDeniedNodes(this.book, pod)?.size) ?? 0;

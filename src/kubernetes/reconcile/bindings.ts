@@ -2,6 +2,7 @@ import type { ClusterBook } from "../cache/cluster-book.js";
 import type { Application, PendingBinding, Pod } from "../cache/entries.js";
 import { MultiMap } from "../cache/multi-map.js";
 import { isBinding } from "../cache/pod-state.js";
+import { findUnwantedPlaceholder } from "../cache/sent-placeholders.js";
 import type { PodVolumes } from "../cache/storage.js";
 import { stopExpectingDetachments } from "../filters/attach-limits.js";
 import { batchOf } from "../filters/devices/device-plan.js";
@@ -35,6 +36,7 @@ export function flushBindings(book: ClusterBook): void {
   for (const [owner, batch] of batches.entries()) {
     const states = [...batch].map(([pod, binding]) => advanceBinding(book, plan, pod, binding));
     if (!states.includes("failed")) states.push(advanceDevices(book, batch));
+    for (const [pod, { nodeName }] of batch) states.push(awaitPlaceholders(book, pod, nodeName));
     if (!states.includes("failed") && states.includes("waiting")) {
       for (const [, binding] of batch) binding.isDelayed = true;
       continue;
@@ -95,6 +97,13 @@ function advanceBinding(
   return "waiting";
 }
 
+function awaitPlaceholders(book: ClusterBook, { application }: Pod, nodeName: string): Progress {
+  const until = findUnwantedPlaceholder(book, nodeName);
+  if (until === undefined) return "ready";
+  if (application !== null) book.timers.add(application, until);
+  return "waiting";
+}
+
 function awaitDetachment(book: ClusterBook, pod: Pod, binding: PendingBinding): Progress {
   const deadline = binding.placedAt + volumeTimeoutMs;
   binding.awaitsDetachment = awaitsDetachment(book, pod, binding.nodeName);
@@ -109,12 +118,14 @@ function awaitDetachment(book: ClusterBook, pod: Pod, binding: PendingBinding): 
 
 /** What the binding of a placed pod waits for; undefined if the pod has no pending binding. */
 export function findBindingDelay(
-  { bindings }: ClusterBook,
+  book: ClusterBook,
   pod: Pod,
   { unbound: [claim] }: PodVolumes,
 ): string | undefined {
-  const binding = bindings.get(pod);
+  const binding = book.bindings.get(pod);
   if (binding === undefined) return undefined;
+  if (findUnwantedPlaceholder(book, binding.nodeName) !== undefined)
+    return `waiting for a placeholder pod to be deleted from ${binding.nodeName}`;
   if (binding.awaitsDetachment)
     return `waiting for the volumes of preempted pods to be detached from ${binding.nodeName}`;
   const awaited = claim ? `claim ${quote(claim.name)}` : "the claims of its gang";

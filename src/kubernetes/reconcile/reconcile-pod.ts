@@ -3,6 +3,7 @@ import { isSame } from "../../core/model/resources/resources.js";
 import { type ClusterBook, nodeOf } from "../cache/cluster-book.js";
 import { type Held, nothing, type Pod } from "../cache/entries.js";
 import { abandonedAt, isSchedulable } from "../cache/pod-state.js";
+import { forgetSentPlaceholder } from "../cache/sent-placeholders.js";
 import { grantedNodeOf } from "../cache/trust.js";
 import { refuseTypes } from "../cache/unknown-types.js";
 import { findNodeRefusal } from "../filters/node-refusal.js";
@@ -43,6 +44,7 @@ function adoptOrDelete(book: ClusterBook, pod: Pod): void {
   if (slot?.nodeName !== undefined && !isForged) {
     notePlacement(book, pod, slot.nodeName);
     delete slot.nodeName;
+    forgetSentPlaceholder(book, pod);
   } else if (isForged || (slot === undefined && !book.dirty.applications.has(app))) {
     pod.releaseType = "STOPPED_BY_RM";
     book.actions.push({ kind: "delete", pod: facts });

@@ -11,6 +11,7 @@ import {
 import { DeprecatedPodFields } from "../cache/deprecated-fields.js";
 import { type Application, nothing, type Pod } from "../cache/entries.js";
 import { servesName } from "../cache/scheduler-names.js";
+import { forgetSentPlaceholder } from "../cache/sent-placeholders.js";
 import { noteRejectingNode } from "../filters/rejecting-nodes.js";
 import { scopeToNamespace } from "../objects/declarations/application-id.js";
 import { findSubgroup } from "../objects/declarations/subgroups.js";
@@ -132,6 +133,7 @@ function updateMembership(book: ClusterBook, pod: Pod): void {
 /** The release goes first, because a resubmission may use the same key again. */
 function removePlaceholder(book: ClusterBook, app: Application, pod: Pod): void {
   app.placeholders.delete(pod.facts.name);
+  forgetSentPlaceholder(book, pod);
   if (!app.submission?.placeholders?.delete(pod.facts.name)) return;
   if (pod.releaseType === null) app.submission.request = null;
   book.answers.push(release(pod));
