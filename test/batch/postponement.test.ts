@@ -226,6 +226,22 @@ describe("B-28 a smaller share does not starve a job", () => {
     expect(gap).toBeLessThan(day + 34 * hour);
   });
 
+  test("and a job that is suspended before it has aged keeps the turn of its leaf", () => {
+    const cluster = new SharedCluster(nodesOf(5, 8), tenants({ a: 0, b: 0, c: 16 }, fence));
+    cluster.gang("service", "a", [[3, 8]]);
+    stream(cluster, "owner", "c", [hour, 18 * hour], 8, lasting(2 * hour));
+    cluster.wait(10 * minute);
+    cluster.gang("x", "a", [[2, 8]], lasting(hour));
+    cluster.tasks("y", "a", 1, 8, lasting(10 * hour));
+    cluster.wait(12 * hour);
+    stream(cluster, "small", "b", [50 * minute, 2 * day], 8, lasting(2 * hour));
+    cluster.wait(6 * hour);
+    expect(cluster.explain("x").suspendedUntil).toBeGreaterThan(cluster.now + 7 * hour);
+    cluster.wait(2 * day);
+    expect(cluster.waitOf("x")).toBeLessThan(32 * hour);
+    expect(cluster.waitOf("y")).toBeGreaterThan(cluster.waitOf("x"));
+  });
+
   test("even behind a job that waits for a service", () => {
     const cluster = new SharedCluster(pools({ x: 1, y: 3 }), tenants({ a: 0, b: 0 }, fence), {
       constraints: true,
