@@ -30,17 +30,15 @@ export function tryDemand(
   return isPlan(plan) ? decisionFor(demand, plan) : plan;
 }
 
-/** The same as if no ask of the demand had preempted. The caller lifts their nominations. */
-export function tryUnnominated(view: View, demand: Demand): Decision | Failure {
-  const plan = planFresh(view, demand, undefined);
-  return isPlan(plan) ? decisionFor(demand, plan) : plan;
-}
-
-/** The same as if the places that other gangs hold were the demand's own. */
-export function tryWithPlaces(
+/**
+ * The same as if no ask of the demand had preempted. The caller lifts their nominations.
+ *
+ * @param places  held by other gangs, and treated as the demand's own
+ */
+export function tryUnnominated(
   view: View,
   demand: Demand,
-  places: readonly MemberEntry[],
+  places: readonly MemberEntry[] = [],
 ): Decision | Failure {
   const plan = planFresh(view, demand, undefined, places);
   return isPlan(plan) ? decisionFor(demand, plan) : plan;

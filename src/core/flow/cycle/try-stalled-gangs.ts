@@ -8,7 +8,7 @@ import { tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import type { Decision } from "./decision.js";
 import { isFailure } from "./failure.js";
-import { tryWithPlaces } from "./try-demand.js";
+import { tryUnnominated } from "./try-demand.js";
 
 const takerOrder = inOrder<ApplicationEntry>(
   descending(({ priorities }) => priorities.highest),
@@ -35,7 +35,7 @@ export function tryStalledGangs(view: View, { holding }: PartitionEntry): Decisi
     const { app } = demand;
     const places = stalled.filter((place) => place.app !== app);
     if (places.length === 0 || isBeforeGate(app) || findStopped(app.queue) !== undefined) continue;
-    const start = tryWithPlaces(view, demand, places);
+    const start = tryUnnominated(view, demand, places);
     if (isFailure(start) || start.kind !== "startGang") continue;
     const needsQuota = tentatively(app.partition, (transaction) => {
       transaction.liftHeldPlaces(demand);
