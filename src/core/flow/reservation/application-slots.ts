@@ -22,22 +22,25 @@ export function takesSlotOf(
     (entry) => entry !== holder && entry.app !== app && entry.nodes.size > 0 && isInLine(entry),
   );
   const missing = others.length + 2 - Math.max(1, freeSlotsFor(app, scope));
-  return missing > 0 && slotFreedAt(app.partition, holder.row, scope, missing) > holder.startAt;
+  const { row, startAt } = holder;
+  return missing > 0 && slotFreedAt(app.partition, row, scope, missing, startAt) > startAt;
 }
 
 /**
- * When some applications of a scope are expected to have ended; infinite: never. A gang ends with
- * the members that have started, even if some of its surplus still waits.
+ * When some applications of a scope are expected to have ended; infinite: not by `until`. A gang
+ * ends with the members that have started, even if some of its surplus still waits.
  */
 export function slotFreedAt(
   { ends }: PartitionEntry,
   horizon: Horizon,
   scope: QuotaScope,
   slots = 1,
+  until: Millis = Number.POSITIVE_INFINITY,
 ): Millis {
   const ended = new Map<ApplicationEntry, number>();
   let freed = 0;
   for (const { at, member } of ends.inOrder(horizon)) {
+    if (at > until) break;
     const { app } = member;
     if (!app.scopes.includes(scope)) continue;
     const count = (ended.get(app) ?? 0) + 1;
