@@ -5,7 +5,7 @@ import type { Queue, QueueSettings } from "../../model/queue/queue.js";
 import { childPath, recoveryPath, rootPath } from "../../model/queue/tree.js";
 import { isOwnQueue } from "../../policy/placement/namespaces.js";
 import type { Submitter } from "../../policy/placement/rule-kinds.js";
-import { runRule } from "../../policy/placement/run-rule.js";
+import { type KindOf, runRule } from "../../policy/placement/run-rule.js";
 import { type Refusal, refusal } from "../messages/refusal.js";
 
 /**
@@ -31,10 +31,9 @@ const lastResort = childPath(rootPath, "default");
  * recovery queue for forced applications, then `root.default`. Source: Q-151 to Q-156.
  */
 export function decideLeaf(partition: QueueTree, applicant: Applicant): string | Refusal {
-  const kindOf = (path: string) => partition.queues.get(path)?.settings.kind;
   const passed: string[] = [];
   for (const rule of partition.placementRules) {
-    const answer = runRule(rule, applicant, kindOf);
+    const answer = runRule(rule, applicant, kindsIn(partition));
     if (answer.kind === "error") return cannotPlace(applicant, answer.detail);
     if (answer.kind === "nothing") continue;
     const obstacle = findObstacle(partition, answer.path, applicant);
@@ -104,8 +103,11 @@ function allowsNamespace(
 
 /** Whether a leaf belongs to the submitter's namespace. */
 export function ownsQueue(partition: QueueTree, applicant: Applicant, path: string): boolean {
-  const kindOf = (each: string) => partition.queues.get(each)?.settings.kind;
-  return isOwnQueue(partition.placementRules, applicant, path, kindOf);
+  return isOwnQueue(partition.placementRules, applicant, path, kindsIn(partition));
+}
+
+function kindsIn({ queues }: QueueTree): KindOf {
+  return (path) => queues.get(path)?.settings.kind;
 }
 
 function cannotPlace({ applicationID, queueName }: Applicant, why: string): Refusal {
