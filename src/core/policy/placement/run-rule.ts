@@ -35,7 +35,7 @@ export function runRule(rule: PlacementRule, submitter: Submitter, kindOf: KindO
 
   const path = names.reduce(childPath, above.path).toLowerCase();
   if (isRecovery(path) || (!rule.create && kindOf(path) === undefined)) return nothing;
-  // A fixed parent is the same for all, so it is a default for short names and separates nobody.
+  // A fixed parent is the same for all submitters, so it is only a default for short names.
   const isPersonal = rule.name === "provided" && rule.parent?.name !== "fixed";
   if (from === "root" && isPersonal && submitter.isConfined) {
     const parent = runParent(rule.parent, submitter, kindOf);
