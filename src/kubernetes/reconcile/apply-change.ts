@@ -4,7 +4,7 @@ import { withAnonymousLimits } from "../../core/model/anonymous-limits.js";
 import { amountOf, typesOf } from "../../core/model/resources/resources.js";
 import type { Change } from "../cache/change.js";
 import { type ClusterBook, jobKeyOf, markDirty, markStale, nodeOf } from "../cache/cluster-book.js";
-import { firstOf, type Node, nothing, type Pod } from "../cache/entries.js";
+import { firstOf, type Node, type Pod } from "../cache/entries.js";
 import { setOrDelete } from "../cache/storage.js";
 import { groupKey } from "../objects/declarations/pod-group-spec.js";
 import type { PodGroupFacts } from "../objects/declarations/read-pod-group.js";
@@ -13,9 +13,8 @@ import type { JobFacts } from "../objects/read-job.js";
 import type { NamespaceFacts } from "../objects/read-namespace.js";
 import { isUnreachable, type NodeFacts } from "../objects/read-node.js";
 import { noteClaimChange } from "./bindings.js";
-import { applyDenial } from "./denials.js";
+import { applyDenial, askAnew } from "./denials.js";
 import { setKeyOf } from "./gangs/find-gang.js";
-import { release } from "./pod-requests.js";
 import { isSameJson } from "./same-json.js";
 import { hasChildren, parentKeyOf } from "./trees/tree-root.js";
 import { removePod, updatePod } from "./update-pod.js";
@@ -122,12 +121,8 @@ function updateNamespace(book: ClusterBook, facts: NamespaceFacts): void {
 
 /** After a change of privilege. The core does not update the required node of an ask. */
 function askAgain(book: ClusterBook, isAffected: (pod: PodFacts) => boolean): void {
-  for (const pod of book.pods.values()) {
-    if (pod.held.as !== "ask" || !isAffected(pod.facts)) continue;
-    book.answers.push(release(pod));
-    pod.held = nothing;
-    markDirty(book, pod);
-  }
+  for (const pod of book.pods.values())
+    if (pod.held.as === "ask" && isAffected(pod.facts)) askAnew(book, pod);
 }
 
 function updateNode(book: ClusterBook, node: Node, facts: NodeFacts | null): void {

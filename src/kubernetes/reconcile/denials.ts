@@ -35,7 +35,11 @@ export function applyDenial(book: ClusterBook, denial: Denial): void {
 
 /** Releases the allocation of a pod that will not be bound. The pod then asks again. */
 export function unplace(book: ClusterBook, pod: Pod): void {
-  if (!isBinding(pod)) return;
+  if (isBinding(pod)) askAnew(book, pod);
+}
+
+/** Releases a pod's ask or allocation, so that its next reconciliation sends a new ask. */
+export function askAnew(book: ClusterBook, pod: Pod): void {
   book.answers.push(release(pod));
   pod.held = nothing;
   markDirty(book, pod);
