@@ -35,6 +35,7 @@ spec:
       expression: >-
         !(request.userInfo.username in [
           'system:serviceaccount:ganger:ganger',
+          'system:serviceaccount:jobset-system:jobset-controller',
           'system:serviceaccount:jobset-system:jobset-controller-manager',
           'system:serviceaccount:lws-system:lws-controller-manager',
           'system:kube-controller-manager',

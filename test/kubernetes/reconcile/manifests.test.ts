@@ -18,6 +18,15 @@ function read(name: string): string {
 }
 
 describe("the manifests", () => {
+  // As in JobSet 0.12.0 and LeaderWorkerSet 0.10.0.
+  test.each([
+    ["JobSet's manifests", "jobset-system:jobset-controller-manager"],
+    ["JobSet's chart", "jobset-system:jobset-controller"],
+    ["LeaderWorkerSet's manifests and chart", "lws-system:lws-controller-manager"],
+  ])("trust the controller of %s with user annotations", (_, account) => {
+    expect(read("user-info-policy.yaml")).toContain(`'system:serviceaccount:${account}'`);
+  });
+
   test.each([
     ["access.yaml", 8],
     ["queues.yaml", 1],

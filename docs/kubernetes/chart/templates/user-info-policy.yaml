@@ -38,6 +38,7 @@ spec:
           {{- range .Values.admissionPolicies.trustedUsers }}
           {{ toJson . }},
           {{- end }}
+          'system:serviceaccount:jobset-system:jobset-controller',
           'system:serviceaccount:jobset-system:jobset-controller-manager',
           'system:serviceaccount:lws-system:lws-controller-manager',
           'system:kube-controller-manager',
