@@ -71,8 +71,8 @@ export interface AddApplication {
    * `application.create.force`, `namespace.resourcequota`, `namespace.resourceguaranteed`,
    * `namespace.resourcemaxapps`, and `yunikorn.apache.org/creationTime` (epoch seconds).
    * `ganger/sharedApplicationSlot: "true"`, in this spelling, means `sharesApplicationSlot`.
-   * `ganger/confined: "true"` is for a submitter that is not trusted: the quota tags then size only
-   * the queue of its `namespace`, and a requested path must lie below the rule's `parent`.
+   * `ganger/confined: "true"` is for a submitter that is not trusted: the quota tags then size no
+   * queue of another `namespace`, and a requested path must lie below the rule's `parent`.
    */
   readonly tags?: Readonly<Record<string, string>>;
   /** Placeholder timeout in ms; 0, negative or too large: `timing.placeholderTimeout`. */

@@ -43,28 +43,33 @@ export function countQueue(partition: PartitionEntry, queue: QueueEntry, one: 1 
 /** A queue's maximum, guarantee and application limit. */
 export type Bounds = Pick<QueueSettings, "max" | "guaranteed" | "maxApplications">;
 
-/** Changes a leaf's quotas and requeues the asks that they blocked. */
+/** Changes a queue's quotas and requeues the asks that they blocked. */
 export function changeBounds(
   names: TypeNames,
   partition: PartitionEntry,
-  leaf: QueueEntry,
+  queue: QueueEntry,
   bounds: Bounds,
 ): void {
-  const { settings: before } = leaf;
-  countQueue(partition, leaf, -1);
-  setSettings(names, leaf, Object.freeze({ ...leaf.settings, ...bounds }));
-  countQueue(partition, leaf, 1);
-  refreshQueueBase(leaf);
-  for (const app of leaf.applications) {
-    markForReindex(app);
-    // A changed guarantee changes which asks may preempt.
-    for (const ask of app.members.values()) partition.preemptionQueue.reindex(ask);
-  }
+  const { settings: before } = queue;
+  countQueue(partition, queue, -1);
+  setSettings(names, queue, Object.freeze({ ...queue.settings, ...bounds }));
+  countQueue(partition, queue, 1);
+  refreshQueueBase(queue);
+  reindexBelow(queue);
   partition.preemptionQueue.hasChanged = true;
   partition.reservations.invalidateAll();
-  partition.waiting.freeScope(leaf);
-  markQueueDirty(partition, leaf);
-  noteSettings(partition, before, leaf.settings);
+  partition.waiting.freeScope(queue);
+  markQueueDirty(partition, queue);
+  noteSettings(partition, before, queue.settings);
+}
+
+function reindexBelow({ applications, children }: QueueEntry): void {
+  for (const app of applications) {
+    markForReindex(app);
+    // A changed guarantee changes which asks may preempt.
+    for (const ask of app.members.values()) app.partition.preemptionQueue.reindex(ask);
+  }
+  children.forEach(reindexBelow);
 }
 
 /** Takes an empty queue out of the tree. */

@@ -53,7 +53,7 @@ export function grantedUserOf(book: ClusterBook, pod: PodFacts): UserGroupInform
 }
 
 /** The tags of an application, with which the core checks the queue that its pods request. */
-export function grantedTagsOf(book: ClusterBook, { namespace }: PodFacts): Texts {
+export function grantedTagsOf(book: ClusterBook, { namespace }: { namespace: string }): Texts {
   return { ...book.namespaces.get(namespace)?.tags, namespace, "ganger/confined": "true" };
 }
 

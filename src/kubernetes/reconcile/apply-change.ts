@@ -15,6 +15,7 @@ import { isUnreachable, type NodeFacts } from "../objects/read-node.js";
 import { noteClaimChange } from "./bindings.js";
 import { applyDenial, askAnew } from "./denials.js";
 import { setKeyOf } from "./gangs/find-gang.js";
+import { resizeQueues } from "./namespace-quotas.js";
 import { isSameJson } from "./same-json.js";
 import { hasChildren, parentKeyOf } from "./trees/tree-root.js";
 import { removePod, updatePod } from "./update-pod.js";
@@ -115,7 +116,9 @@ function updateNamespace(book: ClusterBook, facts: NamespaceFacts): void {
     });
   if (book.namespaces.get(name)?.isPrivileged !== facts.isPrivileged)
     askAgain(book, (pod) => pod.namespace === name);
+  const isResized = !isSameJson(book.namespaces.get(name)?.tags ?? { namespace: name }, facts.tags);
   book.namespaces.set(name, facts);
+  if (isResized) book.answers.push(...resizeQueues(book, name));
   retryRefused(book);
 }
 

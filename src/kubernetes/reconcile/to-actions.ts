@@ -10,6 +10,7 @@ import { flushBindings } from "./bindings.js";
 import { reportRecovery } from "./decisions.js";
 import { createPlaceholder } from "./gangs/placeholders.js";
 import { noteMove } from "./held-places.js";
+import { findIgnoredQuotas } from "./namespace-quotas.js";
 import { forgetSubmission } from "./reconcile-application.js";
 import { notePlacement } from "./reconcile-pod.js";
 import { flatQueueOf } from "./submission.js";
@@ -76,6 +77,7 @@ function onAccepted(book: ClusterBook, app: Application): void {
   if (app.submission?.plan) book.rejectedGangs.delete(app);
   if (app.hasStarted) return reportRecovery(book, app);
   const first = firstOf(app);
+  warnPod(book, first, findIgnoredQuotas(book, app));
   const named = flatQueueOf(book, first);
   const actual = book.partition?.applications.get(app.id)?.submission.queue;
   if (named && actual && !`.${actual}`.endsWith(`.${named.toLowerCase()}`)) {

@@ -71,6 +71,6 @@ function refuseMore(
 }
 
 /** The template in force below a queue: its own, or that of the nearest above. Source: Q-98. */
-function templateAt(lowest: QueueEntry): QueueTemplate | null {
+export function templateAt(lowest: QueueEntry): QueueTemplate | null {
   return findUp(lowest, ({ settings }) => settings.template !== null)?.settings.template ?? null;
 }

@@ -18,17 +18,16 @@ import {
   emitRejectedApplication,
 } from "../messages/application-messages.js";
 import type { Refusal } from "../messages/refusal.js";
-import { applyNamespaceTags } from "../queue/apply-namespace-tags.js";
 import { armCleanup } from "../queue/arm-cleanup.js";
 import { createQueues } from "../queue/create-queues.js";
 import { nearestQueue } from "../queue/nearest-queue.js";
 import { type Admitted, admit } from "./admit.js";
 import { checkGang } from "./check-gang.js";
-import { ownsQueue } from "./decide-leaf.js";
 import { endApplication, statesToFailure } from "./end-application.js";
 import { findApplication } from "./find-application.js";
 import { keepGangSpec } from "./gang-spec.js";
 import { keepRejected } from "./keep-rejected.js";
+import { sizeQueues } from "./size-queues.js";
 import { keepTags, secondsTag } from "./tags.js";
 
 /** Admits an application to its leaf queue, or rejects it. Source: A-07. */
@@ -88,9 +87,8 @@ function openLeaf(
   const nearest = partition.queues.get(path) ?? nearestQueue(partition, path);
   const leaf = nearest.path === path ? nearest : createQueues(view, partition, nearest, path);
   if ("code" in leaf) return leaf;
-  const maySize = !applicant.isConfined || ownsQueue(partition, applicant, path);
   const unfit =
-    (maySize ? applyNamespaceTags(view, partition, leaf, applicant.findTag) : undefined) ??
+    sizeQueues(view, partition, leaf, applicant) ??
     checkGang(leaf, placeholderAsk, gang !== undefined);
   if (unfit !== undefined) armCleanup(partition, leaf, view.now);
   return unfit ?? leaf;

@@ -75,7 +75,7 @@ function findObstacle(
 }
 
 /** The existing queues on a path, the lowest first. */
-function lineageOf({ queues }: QueueTree, path: string): readonly QueueSettings[] {
+export function lineageOf({ queues }: QueueTree, path: string): readonly QueueSettings[] {
   const lineage: QueueSettings[] = [];
   for (const name of path.split(".")) {
     const queue = queues.get(lineage[0] ? childPath(lineage[0].path, name) : name);
@@ -102,11 +102,12 @@ function allowsNamespace(
 }
 
 /** Whether a leaf belongs to the submitter's namespace. */
-export function ownsQueue(partition: QueueTree, applicant: Applicant, path: string): boolean {
+export function ownsQueue(partition: QueueTree, applicant: Submitter, path: string): boolean {
   return isOwnQueue(partition.placementRules, applicant, path, kindsIn(partition));
 }
 
-function kindsIn({ queues }: QueueTree): KindOf {
+/** Looks up the kinds of a partition's queues. */
+export function kindsIn({ queues }: QueueTree): KindOf {
   return (path) => queues.get(path)?.settings.kind;
 }
 

@@ -9,6 +9,20 @@ export function usesNamespace({ name, value, parent }: PlacementRule): boolean {
   return parent !== null && usesNamespace(parent);
 }
 
+/** The queues that rules with the tag `namespace` give, also as the parents of other rules. */
+export function namespaceQueuesOf(
+  rules: readonly PlacementRule[],
+  submitter: Submitter,
+  kindOf: KindOf,
+): readonly string[] {
+  return rules.filter(usesNamespace).flatMap((rule) => {
+    if (rule.parent && usesNamespace(rule.parent))
+      return namespaceQueuesOf([rule.parent], submitter, kindOf);
+    const answer = runRule(rule, submitter, kindOf);
+    return answer.kind === "path" ? answer.path : [];
+  });
+}
+
 /**
  * Whether a leaf belongs to the submitter's namespace: a rule that uses the namespace leads there.
  * Without such a rule, the leaf must have the name of the namespace.

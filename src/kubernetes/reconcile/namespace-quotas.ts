@@ -1,0 +1,67 @@
+import type { Request } from "../../core/contract/input.js";
+import { refusePlacement } from "../../core/flow/request/admit.js";
+import { lineageOf } from "../../core/flow/request/decide-leaf.js";
+import { boundOf } from "../../core/model/queue/dynamic-queue.js";
+import type { QueueSettings } from "../../core/model/queue/queue.js";
+import { parseTagResources } from "../../core/model/queue/tag-resources.js";
+import { recoveryPath } from "../../core/model/queue/tree.js";
+import { isDeeplyEqual } from "../../core/model/resources/sparse/equality.js";
+import type { ClusterBook } from "../cache/cluster-book.js";
+import { type Application, firstOf } from "../cache/entries.js";
+import { grantedTagsOf } from "../cache/trust.js";
+import { fieldKeys } from "../objects/parsing/field-keys.js";
+
+/**
+ * Applies the changed annotations of a namespace to the dynamic queues that it uses. The core reads
+ * quota tags only at a submission, so each queue gets an empty application that is removed at once.
+ */
+export function resizeQueues(book: ClusterBook, namespace: string): readonly Request[] {
+  const { partition } = book;
+  if (partition === undefined) return [];
+  // No pod's application can have this ID, because no namespace can have this name.
+  const applicationID = `(quota)/${namespace}`;
+  const requests = new Map<string, readonly Request[]>();
+  for (const { submission } of partition.applications.rows()) {
+    const { id, queue, user, groups } = submission;
+    const { namespace: its } = submission.tags;
+    if (its !== namespace || requests.has(queue) || !findDynamicLeaf(book, id)) continue;
+    const queueName = book.applications.get(id)?.submission?.queueName ?? "";
+    const ugi = { user, groups };
+    const identity = { applicationID, queueName, ugi, tags: grantedTagsOf(book, { namespace }) };
+    if (refusePlacement(partition, identity)) continue;
+    requests.set(queue, [
+      { kind: "addApplication", ...identity },
+      { kind: "removeApplication", applicationID },
+    ]);
+  }
+  return [...requests.values()].flat();
+}
+
+/** Warnings of the annotations that the dynamic queue of an accepted application did not take. */
+export function findIgnoredQuotas(book: ClusterBook, app: Application): readonly string[] {
+  const leaf = findDynamicLeaf(book, app.id);
+  if (leaf === undefined || book.partition === undefined) return [];
+  const tags = book.namespaces.get(firstOf(app).namespace)?.tags ?? {};
+  const differs = (tag: string | undefined, actual: typeof leaf.max): boolean => {
+    const wanted = tag === undefined ? null : boundOf(parseTagResources(tag) ?? null);
+    return wanted !== null && !isDeeplyEqual(wanted.max, actual?.max ?? null);
+  };
+  const ignored = (key: string, why: string): string =>
+    `The annotation ${key} of the namespace is ignored: queue ${leaf.path} ${why}.`;
+  const shared = "is also used by another namespace";
+  const guarantee = tags["namespace.resourceguaranteed"];
+  const count = Number(tags["namespace.resourcemaxapps"] ?? 0);
+  return [
+    differs(tags["namespace.resourcequota"], leaf.max) && ignored(fieldKeys.quota, shared),
+    count > 0 && count !== leaf.maxApplications && ignored(fieldKeys.maxApplications, shared),
+    lineageOf(book.partition, leaf.path).every(({ guaranteed }) =>
+      differs(guarantee, guaranteed),
+    ) && ignored(fieldKeys.guaranteed, "is not the namespace's own"),
+  ].filter((warning) => warning !== false);
+}
+
+function findDynamicLeaf({ partition }: ClusterBook, id: string): QueueSettings | undefined {
+  const path = partition?.applications.get(id)?.submission.queue ?? "";
+  const settings = partition?.queues.get(path)?.settings;
+  return settings?.managed || path === recoveryPath ? undefined : settings;
+}

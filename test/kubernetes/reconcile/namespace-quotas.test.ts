@@ -1,0 +1,84 @@
+import { expect, test } from "vitest";
+import { checkInvariants } from "../../../src/core/model/invariants.js";
+import { ObjectCluster } from "../support/object-cluster.js";
+import * as make from "../support/objects.js";
+import { bound } from "../support/operator-pods.js";
+
+const { annotated, gpu, inQueue, labelled, nodes, object, pod, pods, yunikorn } = make;
+
+const [inGuests, inVision] = ["guests", "vision"].map((namespace) => ({ metadata: { namespace } }));
+const byNamespace = "{ name: tag, value: namespace, create: true }";
+const provided = "{ name: provided, create: true }";
+const belowNamespace = `{ name: provided, create: true, parent: ${byNamespace} }`;
+
+function namespace(name: string, amounts = {}) {
+  const entries = Object.entries(amounts).map(([key, gpus]) => [
+    `${yunikorn}/namespace.${key}`,
+    JSON.stringify({ [gpu]: `${gpus}` }),
+  ]);
+  return object("v1", "Namespace", name, annotated(Object.fromEntries(entries)));
+}
+
+function clusterOf(rules: string, ...objects: object[]) {
+  const file = `partitions: [{ name: default, placementrules: [${rules}],
+    queues: [{ name: root, submitacl: "*" }] }]`;
+  return new ObjectCluster([...nodes("a1 a2 a3 a4"), ...objects], {}, file);
+}
+
+const inLeaves = (prefix: string, count: number, ...more: object[]) =>
+  Array.from({ length: count }, (_, i) =>
+    pod(`${prefix}-${i}`, labelled({ queue: `q${i}` }), ...more),
+  );
+
+test.each([
+  provided,
+  `${provided}, ${byNamespace}`,
+  "{ name: user, create: true }",
+  "{ name: fixed, value: root.batch, create: true }",
+])("a quota applies to a leaf that only its namespace uses, under %s", (rules) => {
+  const own = pods("p", 3, inGuests, inQueue("training"));
+  const cluster = clusterOf(rules, namespace("guests", { quota: 8 }), ...own);
+  expect([bound(cluster, "p"), bound(cluster.restart(), "p")]).toEqual([1, 1]);
+  expect(cluster.warnings).toEqual([]);
+});
+
+test.each(["vision", "training"])("a quota does not limit another namespace in root.%s", (name) => {
+  const visitor = (each) => pod(each, make.container(0), inGuests, inQueue(name));
+  const guests = namespace("guests", { quota: 8 });
+  const cluster = clusterOf(`${provided}, ${byNamespace}`, guests, visitor("first"));
+  cluster.add(...pods("p", 2, inVision, inQueue(name))).add(visitor("second"));
+  expect(bound(cluster.add(pod("p-2", inVision, inQueue(name))), "p")).toBe(3);
+  expect(cluster.warnings).toEqual([
+    expect.stringContaining(`quota of the namespace is ignored: queue root.${name} is also used`),
+  ]);
+});
+
+test("a guarantee applies to no leaf outside the namespace's own queue", () => {
+  const guests = namespace("guests", { quota: 8, guaranteed: 8 });
+  const cluster = clusterOf(provided, guests, ...inLeaves("p", 1, inGuests));
+  expect(cluster.shim.book.partition.queues.get("root.q0").settings.guaranteed).toBeNull();
+  expect(cluster.warnings).toEqual([expect.stringContaining("is not the namespace's own")]);
+});
+
+test("more leaves multiply neither the quota nor the guarantee of a namespace", () => {
+  const guests = namespace("guests", { quota: 16, guaranteed: 8 });
+  const cluster = clusterOf(belowNamespace, guests, ...inLeaves("p", 4, inGuests));
+  expect([bound(cluster, "p"), cluster.warnings]).toEqual([2, []]);
+  const full = clusterOf(belowNamespace, guests, ...inLeaves("other", 4, inVision));
+  expect(full.add(...inLeaves("p", 4, inGuests)).wait(120_000).evicted).toHaveLength(1);
+  expect(checkInvariants(full.shim.state)).toEqual([]);
+});
+
+test.each([byNamespace, belowNamespace, provided])(
+  "a quota that is added, raised or removed applies to a running application, under %s",
+  (rules) => {
+    const sweep = [inGuests, labelled({ applicationId: "sweep", queue: "q" })];
+    const cluster = clusterOf(rules, namespace("guests"), pod("p", ...sweep));
+    const boundWith = (amounts, ...more) =>
+      bound(cluster.add(namespace("guests", amounts)).add(...more), "p");
+    expect(boundWith({ quota: 16 }, ...pods("p", 3, ...sweep))).toBe(2);
+    expect([boundWith({ quota: 24 }), boundWith({})]).toEqual([3, 4]);
+    expect([...cluster.shim.book.partition.applications.rows()]).toHaveLength(1);
+    expect(checkInvariants(cluster.shim.state)).toEqual([]);
+  },
+);
