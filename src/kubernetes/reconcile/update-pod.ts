@@ -13,13 +13,11 @@ import { type Application, nothing, type Pod } from "../cache/entries.js";
 import { servesName } from "../cache/scheduler-names.js";
 import { forgetSentPlaceholder } from "../cache/sent-placeholders.js";
 import { noteRejectingNode } from "../filters/rejecting-nodes.js";
-import { scopeToNamespace } from "../objects/declarations/application-id.js";
-import { findSubgroup } from "../objects/declarations/subgroups.js";
 import { hasSucceeded, type PodFacts } from "../objects/pods/read-pod.js";
 import { noteBound } from "./gangs/start-deadline.js";
 import { indexWorkload } from "./partial-starts.js";
+import { withGroupOf } from "./pod-membership.js";
 import { release } from "./pod-requests.js";
-import { groupIDOf } from "./trees/tree-root.js";
 
 /** Stores a new or changed pod in the book and its indexes. */
 export function updatePod(book: ClusterBook, given: PodFacts): void {
@@ -89,25 +87,6 @@ export function removePod(book: ClusterBook, uid: string, ended?: PodFacts): voi
 /** The application of a pod, after namespace scoping, composite groups and subgroups. */
 export function applicationIDIn(book: ClusterBook, facts: PodFacts): string {
   return withGroupOf(book, facts).applicationID;
-}
-
-/** A pod with its subgroup and that application filled in; the same object if it has both. */
-export function withGroupOf(book: ClusterBook, given: PodFacts): PodFacts {
-  const subgroups = book.podGroups.get(groupKeyOf(given))?.subgroups;
-  const subgroup = subgroups && findSubgroup(subgroups, given);
-  const facts = subgroup === given.subgroup ? given : { ...given, subgroup };
-  let { applicationID } = facts;
-  if (facts.podGroup !== null)
-    applicationID = findEvictingApplication(book, facts) ?? groupIDOf(book, facts);
-  else if (!book.settings.sharedApplicationIDs)
-    applicationID = scopeToNamespace(applicationID, facts.namespace);
-  return applicationID === facts.applicationID ? facts : { ...facts, applicationID };
-}
-
-/** Moving a victim would confirm its release, and the preemptor would look for further victims. */
-function findEvictingApplication({ pods }: ClusterBook, { uid }: PodFacts): string | undefined {
-  const known = pods.get(uid);
-  return known?.releaseType ? known.facts.applicationID : undefined;
 }
 
 function updateMembership(book: ClusterBook, pod: Pod): void {

@@ -1,6 +1,7 @@
 import { type ClusterBook, markStale } from "../../cache/cluster-book.js";
 import type { Pod } from "../../cache/entries.js";
-import { updatePod, withGroupOf } from "../update-pod.js";
+import { withGroupOf } from "../pod-membership.js";
+import { updatePod } from "../update-pod.js";
 import { parentKeyOf } from "./tree-root.js";
 
 /**
