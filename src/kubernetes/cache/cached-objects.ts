@@ -15,6 +15,8 @@ export class CachedObjects {
   readonly childGroups = new MultiMap<string, string>();
   /** By `namespace/name`. */
   readonly jobs = new Map<string, JobFacts>();
+  /** The keys of the Jobs that have a `template`, by the key of their JobSet. @internal */
+  readonly jobsBySet = new MultiMap<string, string>();
   /** The levels of each KAI Topology. */
   readonly hierarchies = new Map<string, readonly string[]>();
   /** The values of the priority classes. */

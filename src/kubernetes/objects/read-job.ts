@@ -1,8 +1,11 @@
 import type { Millis } from "../../core/base/time.js";
 import type { TopologyRequest } from "./declarations/gang.js";
 import { readKaiTopology } from "./declarations/kai.js";
+import { operatorKeys } from "./declarations/operators.js";
 import { readRunTimeLimit } from "./declarations/read-policy.js";
 import { findText, type ObjectMeta } from "./parsing/object-meta.js";
+import type { PodObject } from "./parsing/pod-object.js";
+import { type PodFacts, readPod } from "./pods/read-pod.js";
 
 /** A Job as raw JSON: the fields that are read. */
 export interface JobObject {
@@ -14,6 +17,7 @@ export interface JobObject {
     readonly parallelism?: number;
     readonly completions?: number;
     readonly suspend?: boolean;
+    readonly template?: PodObject;
   };
   readonly status?: {
     readonly succeeded?: number;
@@ -30,6 +34,8 @@ export interface JobFacts {
   readonly size?: number | undefined;
   /** How many more of its pods must succeed. Set once that is fewer than `size`. @internal */
   readonly completionsLeft?: number | undefined;
+  /** Its pod template, if it is in a JobSet and has `completionsLeft`. @internal */
+  readonly template?: PodFacts | undefined;
   /** It tolerates no failed or evicted pod. @internal */
   readonly failsWithOnePod?: true;
   /** Why it creates no further pods; undefined: it does. */
@@ -56,9 +62,21 @@ export function readJob({ metadata, spec, status }: JobObject): JobFacts {
     runTimeLimitMs: readRunTimeLimit(metadata?.annotations, activeDeadlineSeconds, () => {}),
     topology: readKaiTopology(metadata?.annotations),
     size,
-    ...(left < (size ?? 0) && { completionsLeft: left }),
+    ...(left < (size ?? 0) && {
+      completionsLeft: left,
+      template: readTemplate(metadata, spec?.template),
+    }),
     ...(spec?.backoffLimit === 0 && !spec.podFailurePolicy && { failsWithOnePod: true }),
     stoppedBy: suspend ? "suspension" : hasEnded ? "end" : undefined,
     kueueQueue: findText(metadata?.labels, "kueue.x-k8s.io/queue-name") ?? undefined,
   };
+}
+
+function readTemplate(
+  { namespace = "", name = "", uid = "" }: ObjectMeta = {},
+  template: PodObject = {},
+): PodFacts | undefined {
+  if (!template.metadata?.labels?.[operatorKeys.jobSet]) return undefined;
+  const ownerReferences = [{ apiVersion: "batch/v1", kind: "Job", name, uid, controller: true }];
+  return readPod({ ...template, metadata: { ...template.metadata, namespace, ownerReferences } });
 }

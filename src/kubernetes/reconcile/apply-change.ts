@@ -15,6 +15,7 @@ import { isUnreachable, type NodeFacts } from "../objects/read-node.js";
 import { noteClaimChange } from "./bindings.js";
 import { applyDenial, askAnew } from "./denials.js";
 import { setKeyOf } from "./gangs/find-gang.js";
+import { jobSetKeyOf } from "./gangs/successes.js";
 import { resizeQueues } from "./namespace-quotas.js";
 import { isSameJson } from "./same-json.js";
 import { hasChildren, parentKeyOf } from "./trees/tree-root.js";
@@ -164,6 +165,8 @@ function updateJob(book: ClusterBook, key: string, facts: JobFacts | null): void
   const old = book.jobs.get(key);
   if (isSameJson(old ?? null, facts)) return;
   setOrDelete(book.jobs, key, facts);
+  if (old?.template) book.jobsBySet.delete(jobSetKeyOf(old.template), key);
+  if (facts?.template) book.jobsBySet.add(jobSetKeyOf(facts.template), key);
   // A success changes nothing for its pending pods.
   if (!isSameJson(settingsOf(old), settingsOf(facts)))
     reviewApplications(book, book.podsByJob.get(key));
@@ -175,7 +178,7 @@ function updateJob(book: ClusterBook, key: string, facts: JobFacts | null): void
 }
 
 function settingsOf(job: JobFacts | null | undefined): JobFacts | null {
-  return job ? { ...job, completionsLeft: undefined } : null;
+  return job ? { ...job, completionsLeft: undefined, template: undefined } : null;
 }
 
 function updateRestartPolicy(book: ClusterBook, key: string, restartsGroups: boolean): void {

@@ -7,7 +7,7 @@ import type { Gang, Role, TaskGroup } from "../../objects/declarations/gang.js";
 import { isInMPIJob, operatorKeys } from "../../objects/declarations/operators.js";
 import type { PodFacts } from "../../objects/pods/read-pod.js";
 import { coreGroupOf, hasAnonymousMembers, ungrouped } from "./core-group.js";
-import { successesOfRun } from "./successes.js";
+import { findCollectedSuccesses, successesOfRun } from "./successes.js";
 
 /** The pods that make up the minimum of a gang, and the members that are missing from it. */
 export interface Minimum {
@@ -52,12 +52,12 @@ export function selectAmong(
   hasStarted: boolean,
 ): Minimum {
   const candidates = [...given].sort(selectionOrder);
-  const succeeded = successesOfRun(
-    book,
-    factsOf([...book.succeeded.get(app.id)]),
-    candidates,
-    sizeOf(gang),
-  );
+  const existing = factsOf([...book.succeeded.get(app.id)]);
+  const collected = new Map(findCollectedSuccesses(book, app, candidates));
+  const succeeded = [
+    ...successesOfRun(book, existing, candidates, sizeOf(gang)),
+    ...collected.keys(),
+  ];
   const driver = candidates.find(
     (pod) => (pod.isOriginator || pod.gang !== null) && coreGroupOf(gang, pod).name === ungrouped,
   );
@@ -70,7 +70,10 @@ export function selectAmong(
     for (const role of [...(group.roles ?? []), undefined]) {
       const { minMember } = role ?? group;
       const pods = candidatesIn(group, role);
-      const done = succeededIn(group, role).length;
+      const done = succeededIn(group, role).reduce(
+        (sum, pod) => sum + (collected.get(pod) ?? 1),
+        0,
+      );
       // A gang that has not started takes its full minimum if the pods are there.
       const wanted = minMember - (hasStarted ? done : 0);
       const unselected = pods.filter((pod) => !selected.has(pod));

@@ -2,7 +2,9 @@ import { groupBy } from "../../../core/base/group-by.js";
 import { ascending } from "../../../core/base/order.js";
 import type { Millis } from "../../../core/base/time.js";
 import { type ClusterBook, jobKeyOf } from "../../cache/cluster-book.js";
+import type { Application } from "../../cache/entries.js";
 import type { PodFacts } from "../../objects/pods/read-pod.js";
+import { withGroupOf } from "../pod-membership.js";
 
 const jobSetKey = "jobset.sigs.k8s.io/jobset-name";
 
@@ -13,24 +15,6 @@ const jobSetKey = "jobset.sigs.k8s.io/jobset-name";
  * @param size  the minimum of the whole gang
  */
 export function successesOfRun(
-  book: ClusterBook,
-  succeeded: readonly PodFacts[],
-  current: readonly PodFacts[],
-  size: number,
-): readonly PodFacts[] {
-  const existing = existingSuccesses(book, succeeded, current, size);
-  // Succeeded pods are collected with their nodes, but a Job records how many it still needs.
-  const collected = [...groupBy(current, jobKeyOf)].flatMap(([key, [like]]) => {
-    const { size: parallelism = 0, completionsLeft } = book.jobs.get(key) ?? {};
-    if (like === undefined || completionsLeft === undefined) return [];
-    const seen = existing.filter((pod) => jobKeyOf(pod) === key).length;
-    const count = Math.min(size, parallelism - completionsLeft) - seen;
-    return Array.from({ length: count }, () => like);
-  });
-  return [...existing, ...collected];
-}
-
-function existingSuccesses(
   book: ClusterBook,
   succeeded: readonly PodFacts[],
   current: readonly PodFacts[],
@@ -66,6 +50,35 @@ function existingSuccesses(
     ...candidates.filter(isCertain),
     ...possible.slice(0, possible.length % Math.max(1, size)),
   ];
+}
+
+/**
+ * The successes that Jobs have recorded but whose pods are gone, for example with their nodes. Each
+ * Job's are given as a number and a pod that is like them: one of its own, or else its template.
+ */
+export function findCollectedSuccesses(
+  book: ClusterBook,
+  { id }: Application,
+  current: readonly PodFacts[],
+): readonly (readonly [like: PodFacts, count: number])[] {
+  const templates = [...new Set(current.map(jobSetKeyOf))]
+    .flatMap((set) => [...book.jobsBySet.get(set)])
+    .flatMap((key) => book.jobs.get(key)?.template ?? [])
+    .map((pod) => withGroupOf(book, pod))
+    // Other Jobs of the JobSet, such as an initializer, may be outside the gang.
+    .filter(({ applicationID }) => applicationID === id);
+  const byJob = groupBy([...current, ...withoutEarlierAttempts(templates, current)], jobKeyOf);
+  const existing = groupBy([...book.succeeded.get(id)], ({ facts }) => facts.controller);
+  return [...byJob].flatMap(([key, [like]]) => {
+    const { size = 0, completionsLeft = size } = book.jobs.get(key) ?? {};
+    const count = size - completionsLeft - (existing.get(like?.controller)?.length ?? 0);
+    return like && count > 0 ? [[like, count] as const] : [];
+  });
+}
+
+/** The `namespace/name` of a pod's JobSet; empty if it is in none. */
+export function jobSetKeyOf({ namespace, labels }: PodFacts): string {
+  return labels[jobSetKey] ? `${namespace}/${labels[jobSetKey]}` : "";
 }
 
 function earliest(objects: readonly { readonly createdAt?: Millis | undefined }[]): Millis {

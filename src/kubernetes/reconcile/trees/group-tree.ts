@@ -8,7 +8,7 @@ import type { PodGroupFacts } from "../../objects/declarations/read-pod-group.js
 import { findPolicy, type Subgroups } from "../../objects/declarations/subgroups.js";
 import { quote } from "../../objects/parsing/quote.js";
 import type { PodFacts } from "../../objects/pods/read-pod.js";
-import { successesOfRun } from "../gangs/successes.js";
+import { findCollectedSuccesses, successesOfRun } from "../gangs/successes.js";
 import { type GroupNode, podsWithin } from "./group-node.js";
 import { findRoot, hasChildren } from "./tree-root.js";
 
@@ -31,6 +31,30 @@ export function findTree(book: ClusterBook, app: Application): GroupTree | undef
   // A subgroup that only its pods define must outlive them while their places are held.
   const expected = [...(app.expected?.values() ?? [])].map(({ facts }) => facts);
   const pods = [...members, ...succeeded, ...expected];
+  const current = members.filter(({ isLeaving }) => !isLeaving);
+  const tree = buildTree(book, top, pods);
+  const existing = successesOfRun(book, succeeded, current, smallestSizeOf(tree.root));
+  const collected = findCollectedSuccesses(book, app, current).flatMap(([like, count]) =>
+    Array.from({ length: Math.min(count, largestSizeOf(tree.root)) }, (_, i) => ({
+      ...like,
+      uid: `${like.controller}/succeeded/${i}`,
+      hasEnded: true,
+    })),
+  );
+  const whole = collected.length === 0 ? tree : buildTree(book, top, [...pods, ...collected]);
+  return { ...whole, successes: new Set([...existing, ...collected]) };
+}
+
+function largestSizeOf({ minMember, children, minTotalMembers }: GroupNode): number {
+  const size = children.reduce((sum, child) => sum + largestSizeOf(child), minMember);
+  return Math.max(size, minTotalMembers);
+}
+
+function buildTree(
+  book: ClusterBook,
+  top: PodGroupFacts,
+  pods: readonly PodFacts[],
+): Omit<GroupTree, "successes"> {
   const groups: PodGroupFacts[] = [];
   const warnings: string[] = [];
   const byGroup = groupBy(pods, groupKeyOf);
@@ -49,10 +73,7 @@ export function findTree(book: ClusterBook, app: Application): GroupTree | undef
     const subject = `CompositePodGroup ${quote(name)}`;
     return { ...parentOf(`${name}/*`, children, minimum), ...settings, subject, unit: "groups" };
   };
-  const root = nodeOf(top, 0);
-  const current = members.filter(({ isLeaving }) => !isLeaving);
-  const successes = new Set(successesOfRun(book, succeeded, current, smallestSizeOf(root)));
-  return { root, groups, successes, warnings };
+  return { root: nodeOf(top, 0), groups, warnings };
 }
 
 /**
