@@ -75,6 +75,8 @@ export class ClusterBook extends CachedObjects {
   >();
   /** By namespace: the gangs that may have placeholders or stand-ins. @internal */
   readonly gangsWithAbsentMembers = new MultiMap<string, Application>();
+  /** Gangs that exceed a maximum, and so get no pending placeholder pods. @internal */
+  readonly oversizedGangs = new WeakSet<Application>();
   /** Whether the core has rejected a resource type that a node may yet bring. @internal */
   hasRejectedTypes = false;
   /** The resource types that any node has had. @internal */

@@ -5,6 +5,7 @@ import { type Application, firstOf, nothing } from "../cache/entries.js";
 import { abandonedAt, hasRunningMember, isBinding, isRunning } from "../cache/pod-state.js";
 import type { Submission } from "../cache/submission.js";
 import { countTiedSurplus } from "./gangs/minimum.js";
+import { createPendingPlaceholders } from "./gangs/pending-placeholders.js";
 import { releaseWrongSlots } from "./gangs/placeholders.js";
 import { beginStart, enforceStartDeadline } from "./gangs/start-deadline.js";
 import { hasFinishedRun, mayHaveHeldPlaces, reviewHeldPlaces } from "./held-places.js";
@@ -22,6 +23,7 @@ export function reconcileApplication(book: ClusterBook, app: Application): reado
   const withdrawals = reviewHeldPlaces(book, app);
   if (app.members.size === 0) return app.expected ? withdrawals : dissolve(book, app);
   const current = app.submission;
+  if (book.oversizedGangs.has(app)) createPendingPlaceholders(book, app);
   if (current?.refusal !== undefined) app.isStale = true;
   if (current !== null && !app.isGang && !app.isStale) return withdrawals;
   enforceStartDeadline(book, app);

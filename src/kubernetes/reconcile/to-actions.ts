@@ -8,6 +8,7 @@ import { quote } from "../objects/parsing/quote.js";
 import { retryRefused } from "./apply-change.js";
 import { flushBindings } from "./bindings.js";
 import { reportRecovery } from "./decisions.js";
+import { createPendingPlaceholders } from "./gangs/pending-placeholders.js";
 import { createPlaceholder } from "./gangs/placeholders.js";
 import { noteMove } from "./held-places.js";
 import { findIgnoredQuotas } from "./namespace-quotas.js";
@@ -85,11 +86,7 @@ function onAccepted(book: ClusterBook, app: Application): void {
       `Queue ${quote(named)} is ignored: the placement rules chose ${actual}.`,
     ]);
   }
-  if (book.settings.startGate !== "quota") return;
-  // An autoscaler must see a pod for each member.
-  for (const slot of app.submission?.placeholders?.values() ?? []) {
-    if (!app.placeholders.has(slot.name)) createPlaceholder(book, app, slot, null);
-  }
+  createPendingPlaceholders(book, app);
 }
 
 function noteRejection(book: ClusterBook, reason: string): void {

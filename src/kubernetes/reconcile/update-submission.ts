@@ -3,6 +3,7 @@ import type { ClusterBook } from "../cache/cluster-book.js";
 import { type Application, firstOf, keyOf } from "../cache/entries.js";
 import { hasRunningMember, isBinding } from "../cache/pod-state.js";
 import type { PlaceholderSlot, Submission } from "../cache/submission.js";
+import { wantsPendingPlaceholders } from "./gangs/pending-placeholders.js";
 import { createPlaceholder, releaseSlot } from "./gangs/placeholders.js";
 import { placeholderAsk, taskGroupOf } from "./pod-requests.js";
 import { isSameJson } from "./same-json.js";
@@ -116,7 +117,7 @@ function updateSlots(
     if (pod !== undefined) book.dirty.pods.add(pod);
     else {
       requests.push(placeholderAsk(book, owner, slot));
-      if (book.settings.startGate === "quota") createPlaceholder(book, app, slot, null);
+      if (wantsPendingPlaceholders(book, app)) createPlaceholder(book, app, slot, null);
     }
   }
   return requests;

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { findGaps } from "../../../src/kubernetes/reconcile/gangs/lacking-members.js";
+import { configureRequest } from "../../../src/protocol/config/index.js";
 import { kai } from "../support/group-trees.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import * as make from "../support/objects.js";
@@ -40,6 +41,39 @@ test("the annotation of a namespace replaces its placeholder limit", () => {
   expect(cluster.add(limit("3")).nodesOf("big")).toBe("a1 a1 a1 a1");
   cluster.add(limit("5000"), declaring("huge", 5002)).wait(3000);
   expect(cluster.pending("huge")?.sentence).toContain("at most 5000 placeholders");
+});
+
+test.each([
+  ["queue", (max) => `resources: { max: ${max} }`],
+  ["user", (max) => `limits: [{ users: ["*"], maxresources: ${max} }]`],
+])(
+  "a gang above the maximum of its %s gets placeholder pods only once that is raised",
+  (_, limit) => {
+    const file = (gpus: number) => `partitions: [{ name: default, queues: [{ name: root,
+    submitacl: "*", queues: [{ name: default, ${limit(`{ ${make.gpu}: ${gpus} }`)} }] }] }]`;
+    const driver = make.driver(
+      "spark",
+      3,
+      make.labelled({ "kueue.x-k8s.io/queue-name": "default" }),
+    );
+    const cluster = new ObjectCluster([driver], { startGate: "quota" }, file(16)).wait(60_000);
+    expect(cluster.objects.size).toBe(1);
+    cluster.tell({ kind: "queues", request: configureRequest(file(24)) }).wait(30_000);
+    expect(cluster.objects.size).toBe(4);
+  },
+);
+
+test("the pods in minResources count against the limit, and are held in sum above it", () => {
+  const limit = make.annotated({ "ganger/max-placeholders": "50" });
+  const tiny = container(0, { resources: { requests: { cpu: "1m" } } });
+  const gangs = ["x", "y", "z"].flatMap((name) => [
+    group(name, 1, 0, { spec: { minResources: { cpu: "31m", pods: "31" } } }),
+    pod(name, { spec: tiny.spec }, inGroup(name)),
+  ]);
+  const namespace = make.object("v1", "Namespace", "default", limit);
+  const cluster = new ObjectCluster([node("a1"), namespace, ...gangs]).wait(3000);
+  const held = [...cluster.shim.book.partition.applications.rows()].map((app) => app.held.length);
+  expect([cluster.nodesOf(""), held.sort()]).toEqual(["a1 a1 a1", [1, 1, 30]]);
 });
 
 test("a pod that was rejected for its resource type starts when a node brings that type", () => {

@@ -1,4 +1,5 @@
-import { amountOf } from "../../../core/model/resources/resources.js";
+import type { Millis } from "../../../core/base/time.js";
+import { amountOf, type Resources } from "../../../core/model/resources/resources.js";
 import type { ClusterBook } from "../../cache/cluster-book.js";
 import type { Application } from "../../cache/entries.js";
 import { maxMembers } from "../../objects/declarations/gang.js";
@@ -24,7 +25,9 @@ export function admitAbsentMembers(
   if (count === 0) return undefined;
   let used = 0;
   for (const other of book.gangsWithAbsentMembers.get(namespace)) {
-    const own = (other.submission?.placeholders?.size ?? 0) + (other.expected?.size ?? 0);
+    const { placeholders, plan } = other.submission ?? {};
+    const listed = (placeholders?.size ?? 0) + (other.expected?.size ?? 0);
+    const own = Math.max(listed, countAssumed(other, plan?.declaration.minResources));
     if (own === 0) book.gangsWithAbsentMembers.delete(namespace, other);
     else if (other !== app) used += own;
   }
@@ -34,7 +37,17 @@ export function admitAbsentMembers(
     `its gang lacks ${count} pods, but a namespace may have at most ${limit} placeholders ` +
     `in this cluster, and ${used} are in use; its annotation ${fieldKeys.maxPlaceholders} ` +
     "sets another limit";
-  return { reason, until: (Math.floor(book.now / retryMs) + 1) * retryMs };
+  return { reason, until: nextRetryAt(book) };
+}
+
+/** When to check a limit again. The time is the same for all, so that they share a round. */
+export function nextRetryAt({ now }: ClusterBook): Millis {
+  return (Math.floor(now / retryMs) + 1) * retryMs;
+}
+
+/** The members without pods that `minResources` implies, each of which the core plans by itself. */
+export function countAssumed({ members }: Application, minResources: Resources = {}): number {
+  return Math.max(0, amountOf(minResources, "pods") - members.size);
 }
 
 /**

@@ -10,6 +10,7 @@ import type { GangPlan } from "../../cache/submission.js";
 import { guessWorker } from "../../filters/expected-pods.js";
 import type { Gang } from "../../objects/declarations/gang.js";
 import { findRoot } from "../trees/tree-root.js";
+import { admitAbsentMembers, countAssumed } from "./absent-members.js";
 import { findLostHold, type KnownSize } from "./lost-holds.js";
 
 /** The part of a plan that concerns members without a pod or a placeholder. */
@@ -32,7 +33,7 @@ export function planRemainder(
   gang: Gang,
   known: KnownSize,
 ): Remainder {
-  const stated = known.hasSuccesses ? noResources : minResourcesOf(book, app);
+  const stated = known.hasSuccesses ? noResources : admitMinResources(book, app);
   const hasRemainder = !isZero(excessOf(stated, known.total));
   const isRecovered = known.hasStarted && app.submission === null;
   const hold = isRecovered ? findLostHold(book, app, gang, stated, known) : undefined;
@@ -46,4 +47,12 @@ export function planRemainder(
     ...(hasRemainder && { minResources: stated }),
     ...(hold && { hold, awaitsLaterMembers: known.later !== undefined }),
   };
+}
+
+/** Without `pods`, the core holds a remainder in sum, which costs the same at any size. */
+function admitMinResources(book: ClusterBook, app: Application): Resources {
+  const stated = minResourcesOf(book, app);
+  const { pods: _, ...inSum } = stated;
+  const count = countAssumed(app, stated);
+  return admitAbsentMembers(book, app, firstOf(app).namespace, count) ? inSum : stated;
 }

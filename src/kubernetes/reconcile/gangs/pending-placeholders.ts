@@ -1,0 +1,40 @@
+import { lineageOf } from "../../../core/flow/request/decide-leaf.js";
+import { chargedGroup, findGroupLimit, findUserLimit } from "../../../core/model/queue/limit.js";
+import { fitsQuota } from "../../../core/model/resources/quota.js";
+import type { ClusterBook } from "../../cache/cluster-book.js";
+import type { Application } from "../../cache/entries.js";
+import { nextRetryAt } from "./absent-members.js";
+import { createPlaceholder } from "./placeholders.js";
+
+/** With the start gate `quota`, an autoscaler must see a pod for each member. */
+export function createPendingPlaceholders(book: ClusterBook, app: Application): void {
+  book.oversizedGangs.delete(app);
+  if (!app.submission?.placeholders?.size || !wantsPendingPlaceholders(book, app)) return;
+  for (const slot of app.submission.placeholders.values())
+    if (!app.placeholders.has(slot.name)) createPlaceholder(book, app, slot, null);
+}
+
+/** No node would help a gang that exceeds a maximum. It is checked again, as that may be raised. */
+export function wantsPendingPlaceholders(book: ClusterBook, app: Application): boolean {
+  if (book.settings.startGate !== "quota" || book.oversizedGangs.has(app)) return false;
+  if (!isOversized(book, app)) return true;
+  book.oversizedGangs.add(app);
+  book.timers.add(app, nextRetryAt(book));
+  return false;
+}
+
+function isOversized({ partition }: ClusterBook, { id, submission }: Application): boolean {
+  const accepted = partition?.applications.get(id)?.submission;
+  const total = submission?.plan?.total;
+  if (partition === undefined || accepted === undefined || total === undefined) return false;
+  const lineage = lineageOf(partition, accepted.queue);
+  const levels = lineage.map(({ limits }) => limits);
+  const group = chargedGroup(levels, accepted.groups);
+  return lineage
+    .flatMap(({ max, limits }) => [
+      max?.max,
+      findUserLimit(limits, accepted.user)?.maxResources,
+      group === null ? null : findGroupLimit(limits, group)?.maxResources,
+    ])
+    .some((max) => max && !fitsQuota({ max }, total));
+}
