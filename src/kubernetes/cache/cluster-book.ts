@@ -83,6 +83,8 @@ export class ClusterBook extends CachedObjects {
   readonly nodeTypes = new Set<string>();
   /** By namespace: the other types that it has requested. @internal */
   readonly unknownTypes = new MultiMap<string, string>();
+  /** By namespace: the dynamic queues that it has created. @internal */
+  readonly createdQueues = new Map<string, { paths: Set<string>; countedAt?: Millis }>();
   /** By namespace and node: until when a node that has rejected a pod is avoided. @internal */
   readonly rejectingNodes = new Map<string, Map<string, Millis>>();
   /** The applications that have `expected` pods. */

@@ -1,6 +1,7 @@
 import { type Identity, refusePlacement } from "../../core/flow/request/admit.js";
 import { isUserName } from "../../core/model/queue/names.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
+import { refuseNewQueues } from "../cache/created-queues.js";
 import { nobody } from "../objects/pods/read-user.js";
 
 /** How an application is submitted. */
@@ -16,19 +17,23 @@ export interface Placement {
  * a forced application in the recovery queue, which has no quota.
  */
 export function placeStarted(
-  { partition }: ClusterBook,
+  book: ClusterBook,
   given: Identity,
   queueNames: readonly (string | undefined)[],
 ): Placement {
+  const { partition } = book;
   const tags = { ...given.tags, "application.create.force": "true" };
   const candidates = queueNames.map((queueName) => ({ ...given, ...(queueName && { queueName }) }));
   // A caller of `toRequests` need not show the book its partition.
   if (partition === undefined) return { identity: { ...given, ...candidates[0], tags } };
   const refusals = candidates.map((each) => refusePlacement(partition, each));
   const identity = candidates[refusals.indexOf(undefined)];
-  if (identity !== undefined) return { identity };
+  const excess = identity && refuseNewQueues(book, identity);
+  if (identity !== undefined && excess === undefined) return { identity };
   // An invalid queue or user would be rejected even by force, and so charged to no queue.
-  const ugi = isUserName(given.ugi.user) ? given.ugi : nobody;
-  const refusal = `no queue accepts its application, which has bound pods: ${refusals[0]?.detail}`;
+  // And the rule `user` would create the queue that has just been refused.
+  const ugi = isUserName(given.ugi.user) && excess === undefined ? given.ugi : nobody;
+  const why = excess ?? refusals[0]?.detail;
+  const refusal = `no queue accepts its application, which has bound pods: ${why}`;
   return { identity: { ...given, ugi, tags }, refusal };
 }

@@ -151,3 +151,21 @@ test.each([
   const tolerant = pod("p", { spec: { tolerations: [{ key: "sla", operator, value }] } });
   expect(new ObjectCluster([tainted, tolerant]).nodesOf("p")).toBe(expected);
 });
+
+test.each([
+  ["pending", {}],
+  ["bound", make.runningOn("a1")],
+])("queues that %s pods create lock out no other namespace", (_, state) => {
+  const file = `partitions: [{ name: default, placementrules: [{ name: provided, create: true }],
+    queues: [{ name: root, submitacl: "*" }] }]`;
+  // Each creates 10 queues, and the cap is 10,000.
+  const deep = (name: string, ...more) =>
+    pod(name, requesting("memory"), inGuests, make.inQueue(`${name}.b.c.d.e.f.g.h.i.j`), ...more);
+  const flood = Array.from({ length: 250 }, (_, i) => deep(`x${i}`, state));
+  const cluster = new ObjectCluster([...nodes("a1 a2 a3"), ...flood], {}, file).wait(1000);
+  cluster.add(deep("late"), deep("forced", make.runningOn("a1")));
+  expect(cluster.pending("late")?.sentence).toContain("at most 2500 dynamic queues");
+  expect(cluster.shim.book.partition.queues.get("root.forced")).toBeUndefined();
+  expect(cluster.add(pod("other", make.inQueue("other"))).nodesOf("other")).not.toBe("");
+  expect(cluster.delete("Pod/x0", "Pod/x1").wait(60_000).nodesOf("late")).not.toBe("");
+});
