@@ -1,5 +1,6 @@
 import { firstAnswer } from "../../constraints/first-answer.js";
 import type { Millis } from "../../core/base/time.js";
+import { anonymousLimit } from "../../core/model/anonymous-limits.js";
 import type { Obstacle } from "../../core/model/obstacle.js";
 import type { SchedulerState } from "../../core/model/state.js";
 import { heldPlaceFinder } from "../../query/held-place-finder.js";
@@ -14,6 +15,7 @@ import { findSelectedCordonedNode } from "../filters/cordoned-nodes.js";
 import { findDeniedNodes } from "../filters/denied-nodes.js";
 import { findNodeRefusal } from "../filters/node-refusal.js";
 import { isAwaitingVictims } from "../filters/nominations.js";
+import { fieldKeys } from "../objects/parsing/field-keys.js";
 import { quote } from "../objects/parsing/quote.js";
 import type { PodFacts } from "../objects/pods/read-pod.js";
 import { findBindingDelay } from "./bindings.js";
@@ -116,9 +118,22 @@ function readCauses({ state, host, book }: Shim): ReadonlyMap<string, Cause> {
     waiting.map(({ applicationID, allocationKey, obstacle }, i) => {
       const name = nameOf(applicationID, allocationKey);
       const wantsNode = isAboutNodes(obstacle) && !overQuota.has(name);
-      const parts = [renderObstacle(obstacle), places[i], findTerminating(applicationID, obstacle)];
+      const notes = [places[i], findTerminating(applicationID, obstacle)];
+      const parts = [renderObstacle(obstacle), explainAnonymousLimit(book, obstacle), ...notes];
       return [name, { kind: obstacle.kind, sentence: parts.filter(Boolean).join("; "), wantsNode }];
     }),
+  );
+}
+
+/** The queue file does not show the limit that pods without a user get. */
+function explainAnonymousLimit(book: ClusterBook, obstacle: Obstacle): string | undefined {
+  if (obstacle.kind === "never") return explainAnonymousLimit(book, obstacle.because);
+  if (!("at" in obstacle) || obstacle.at.kind !== "user" || obstacle.at.name !== "nobody") return;
+  const [limit] = book.partition?.queues.get(obstacle.at.path)?.settings.limits ?? [];
+  if (limit?.description !== anonymousLimit) return;
+  return (
+    "pods without a user share the tightest user limit of that queue: set the annotation " +
+    `${fieldKeys.user}, or list "nobody" in its limits`
   );
 }
 

@@ -231,6 +231,22 @@ test.each([
   expect(running(cluster, "job")).toBe(count);
 });
 
+test.each([
+  ["another user's ban", 0, 16, 2],
+  ["a ban of all but one user", 16, 0, 0],
+  ["a personal limit", 8, 16, 1],
+])("beside %s, pods without a user get the right limit and its reason", (_, ada, all, count) => {
+  const limit = (user: string, gpus: number) =>
+    `{ users: ["${user}"], maxresources: { ${gpu}: ${gpus}, vcore: 64 } }`;
+  const file = fileOf(
+    byNamespace,
+    `{ name: default, limits: [${limit("ada", ada)}, ${limit("*", all)}] }`,
+  );
+  const cluster = clusterOf(file, ...pods("job", 4, sweep));
+  expect(running(cluster, "job")).toBe(count);
+  expect(cluster.pending("job-3")?.sentence).toContain("pods without a user share the tightest");
+});
+
 test("equal application IDs of two namespaces do not share a queue", () => {
   const forged = labelled({ [`${yunikorn}/app-id`]: "vision/sweep" });
   const cluster = clusterOf(
