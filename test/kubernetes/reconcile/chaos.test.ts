@@ -29,6 +29,15 @@ describe.each([
   );
 });
 
+test("a DaemonSet pod that waits for a full, cordoned node runs in the end", () => {
+  const run = new ChaosRun("fit");
+  events.crowd(run, 0, 0);
+  events.daemon(run, 0, 1);
+  events.drain(run, 0, 0);
+  run.wait(60_000);
+  expect(() => run.finish()).not.toThrow();
+});
+
 test("a recovered gang that is still gathering does not delay other work", () => {
   const run = new ChaosRun("quota");
   for (const name of ["gang", "wait", "leave"]) events[name]?.(run, 0, 0);

@@ -15,13 +15,18 @@ export function disagreements(cluster: FakeKubernetes): readonly string[] {
   ];
 }
 
-function linesOfCluster({ nodes, pods }: FakeKubernetes): readonly string[] {
+function linesOfCluster({ nodes, pods, book }: FakeKubernetes): readonly string[] {
+  // A cordoned node stays open in the core while a pending pod that tolerates it could use it.
+  const isTolerated = [...pods.values()].some(
+    ({ nodeName, constraints }) => nodeName === null && constraints?.tolerations?.length,
+  );
+  const isOpen = (node) => node.isSchedulable || (isTolerated && book.cordons.mayUse(node));
   const boundPods = [...pods.values()].filter(
     ({ hasEnded, nodeName }) => !hasEnded && nodes.has(nodeName ?? ""),
   );
   return [
-    ...[...nodes.values()].map(({ name, allocatable, isSchedulable }) =>
-      lineOf(name, isSchedulable ? "open" : "cordoned", allocatable),
+    ...[...nodes.values()].map((node) =>
+      lineOf(node.name, isOpen(node) ? "open" : "cordoned", node.allocatable),
     ),
     ...boundPods.map(({ uid, nodeName, resources }) => lineOf(nodeName, uid, resources)),
   ];
