@@ -128,6 +128,7 @@ const node = fields({
 const schemas: ReadonlyMap<string, z.ZodType> = new Map([
   ["Pod", podSchema],
   ["Node", node],
+  ["Job", fields({ ...common, spec: fields({ template: podSchema }) })],
   ["PriorityClass", fields({ ...common, value: integer })],
 ]);
 const anyKind = fields(common);

@@ -49,7 +49,7 @@ export function readNamespace({ metadata = {} }: NamespaceObject): NamespaceFact
   const given = tags.flatMap(([tag, value]) => (value === null ? [] : [[tag, value] as const]));
   const ugi = findText(annotations, fieldKeys.user) !== null && readUser(annotations, warn);
   const facts = { name, labels, tags: Object.fromEntries(given), warnings, ...(ugi && { ugi }) };
-  const isPrivileged = findText(annotations, fieldKeys.privileged) === "true";
+  const isPrivileged = findText(annotations, fieldKeys.privileged)?.toLowerCase() === "true";
   const limit = readCount(annotations, fieldKeys.maxPlaceholders, warn);
   return {
     ...facts,

@@ -24,10 +24,11 @@ export function readPriorityClass({
   value,
 }: PriorityClassObject): PriorityClassFacts {
   const allowed = findText(metadata.annotations, fieldKeys.allowPreemption);
+  const privileged = findText(metadata.annotations, fieldKeys.privileged);
   return {
     name: metadata.name ?? "",
     isSpared: allowed?.toLowerCase() === "false",
-    ...(findText(metadata.annotations, fieldKeys.privileged) === "true" && { isPrivileged: true }),
+    ...(privileged?.toLowerCase() === "true" && { isPrivileged: true }),
     ...(value !== undefined && { value }),
   };
 }

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { readItems } from "../../../src/kubernetes/exports/read-objects.js";
 import { kai } from "../support/group-trees.js";
 import { labelled } from "../support/objects.js";
 import * as make from "../support/operator-pods.js";
@@ -47,4 +48,10 @@ test.each([
   const last = jobSetPod("z", "last", inGroup("g"), attempt("1"));
   const first = finishedJob("first", successes, ...parts);
   expect(bound(clusterOf("a1", [group("g", 3), first, last]), "z")).toBe(count);
+});
+
+test("a finished Job in a file is refused if its template is malformed", () => {
+  const first = finishedJob("first", 1);
+  first.spec.template.spec = { containers: 5 };
+  expect(readItems([first]).message).toContain("spec.template.spec.containers must be a list");
 });

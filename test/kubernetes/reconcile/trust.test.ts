@@ -42,7 +42,7 @@ test.each([
 test("a waiting DaemonSet pod gets the privilege that its namespace is given", () => {
   const cluster = new ObjectCluster([...nodes("a1"), pod("owner", inQueue("org.prod"))]);
   cluster.add(daemon("agents")).wait(120_000);
-  cluster.add(object("v1", "Namespace", "agents", annotated({ "ganger/privileged": "true" })));
+  cluster.add(object("v1", "Namespace", "agents", annotated({ "ganger/privileged": "True" })));
   expect(cluster.wait(120_000).evicted).toEqual(["owner"]);
 });
 
@@ -86,6 +86,7 @@ const events = ({ decisions }: ObjectCluster) => decisions.map(({ event }) => ev
 test.each([
   [{}, "single"],
   [{ "ganger/privileged": "true" }, "critical"],
+  [{ "ganger/privileged": "True" }, "critical"],
 ])("with a system priority class that has the annotations %j, %s starts", (annotations, name) => {
   const priorityClassName = "system-node-critical";
   const cluster = new ObjectCluster([
@@ -186,12 +187,15 @@ test.each([
   }
 });
 
-test("an invalid entry of submit.namespaces gives a warning, and opens nothing", () => {
+test.each([
+  ["team-*", "is not a namespace"],
+  ["", "no namespace may use the queue"],
+])("submit.namespaces of %j gives a warning, and opens nothing", (value, warning) => {
   const file = fileOf(
     "{ name: provided }",
-    "{ name: lab, properties: { submit.namespaces: team-* } }",
+    `{ name: lab, properties: { submit.namespaces: "${value}" } }`,
   );
-  expect(JSON.stringify(decodeConfig(file).warnings)).toContain("is not a namespace");
+  expect(JSON.stringify(decodeConfig(file).warnings)).toContain(warning);
   expect(clusterOf(file, pod("p", inQueue("lab"))).pending("p")?.sentence).toContain(
     'submit.namespaces does not list namespace "default"',
   );

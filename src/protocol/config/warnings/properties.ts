@@ -31,7 +31,10 @@ function warnOf(properties: PropertiesDraft, warn: Warn): void {
       const message = `invalid value "${clip(text)}" for ${name}; using ${fallback}`;
       warn("WARN_PROPERTY_VALUE", place, message);
     }
-    for (const entry of batchSettingsOf({ [name]: text }).submitNamespaces ?? []) {
+    const { submitNamespaces } = batchSettingsOf({ [name]: text });
+    if (submitNamespaces?.length === 0)
+      warn("WARN_PROPERTY_VALUE", place, `${name} is empty, so no namespace may use the queue`);
+    for (const entry of submitNamespaces ?? []) {
       if (/^(\*|\$own|[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)$/.test(entry)) continue;
       warn("WARN_PROPERTY_VALUE", place, `"${clip(entry)}" in ${name} is not a namespace`);
     }
