@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
 import { checkInvariants } from "../../../src/core/model/invariants.js";
+import { configureRequest } from "../../../src/protocol/config/index.js";
+import { restore, snapshot } from "../../../src/protocol/index.js";
 import { ObjectCluster } from "../support/object-cluster.js";
 import * as make from "../support/objects.js";
 import { bound } from "../support/operator-pods.js";
@@ -19,11 +21,10 @@ function namespace(name: string, amounts = {}) {
   return object("v1", "Namespace", name, annotated(Object.fromEntries(entries)));
 }
 
-function clusterOf(rules: string, ...objects: object[]) {
-  const file = `partitions: [{ name: default, placementrules: [${rules}],
-    queues: [{ name: root, submitacl: "*" }] }]`;
-  return new ObjectCluster([...nodes("a1 a2 a3 a4"), ...objects], {}, file);
-}
+const fileOf = (rules: string) => `partitions: [{ name: default, placementrules: [${rules}],
+  queues: [{ name: root, submitacl: "*" }] }]`;
+const clusterOf = (rules: string, ...objects: object[]) =>
+  new ObjectCluster([...nodes("a1 a2 a3 a4"), ...objects], {}, fileOf(rules));
 
 const inLeaves = (prefix: string, count: number, ...more: object[]) =>
   Array.from({ length: count }, (_, i) =>
@@ -67,6 +68,18 @@ test("more leaves multiply neither the quota nor the guarantee of a namespace", 
   const full = clusterOf(belowNamespace, guests, ...inLeaves("other", 4, inVision));
   expect(full.add(...inLeaves("p", 4, inGuests)).wait(120_000).evicted).toHaveLength(1);
   expect(checkInvariants(full.shim.state)).toEqual([]);
+});
+
+test("the quota of a dynamic parent outlasts a reload and a snapshot", () => {
+  const guests = namespace("guests", { quota: 16 });
+  const cluster = clusterOf(belowNamespace, guests, ...inLeaves("p", 4, inGuests));
+  cluster.tell({
+    kind: "queues",
+    request: configureRequest(fileOf(`${belowNamespace}, ${provided}`)),
+  });
+  expect(bound(cluster.wait(60_000), "p")).toBe(2);
+  const [partition] = restore(snapshot(cluster.shim.state)).state.partitions;
+  expect(partition.queues.get("root.guests").settings.max).toEqual({ max: { [gpu]: 16 } });
 });
 
 test.each([byNamespace, belowNamespace, provided])(
