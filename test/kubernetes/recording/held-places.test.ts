@@ -3,7 +3,17 @@ import { expect, test } from "vitest";
 import { configureRequest } from "../../../src/protocol/config/index.js";
 import { ganger } from "../../support/cli.js";
 import { Folder } from "../../support/folder.js";
-import { container, labelled, pod, pods, queueFile, rack } from "../support/objects.js";
+import {
+  annotated,
+  container,
+  gpu,
+  labelled,
+  object,
+  pod,
+  pods,
+  queueFile,
+  rack,
+} from "../support/objects.js";
 import {
   bound,
   clusterOf,
@@ -72,3 +82,20 @@ test.each(["before", "after"])(
     expect([cluster.nodesOf("other"), ganger("replay", path).stderr]).toEqual(["a1 a2", ""]);
   },
 );
+
+test("a changed namespace quota replays, and adds no job to a simulation", async () => {
+  const path = join(folder.path, "quota");
+  const quota = (gpus: number) => {
+    const annotations = { "yunikorn.apache.org/namespace.quota": `{"${gpu}": "${gpus}"}` };
+    return object("v1", "Namespace", "default", annotated(annotations));
+  };
+  const cluster = clusterOf("a1 a2", [quota(8)]);
+  const recording = record(cluster, path);
+  cluster.add(...pods("p", 2, labelled({ applicationId: "sweep" }))).wait(minute);
+  expect(bound(cluster.add(quota(16)).wait(minute), "p")).toBe(2);
+  await recording.flush();
+  expect(ganger("replay", path).code).toBe(0);
+  // Outside a gang, each pod is simulated as a job.
+  const { done, total } = JSON.parse(ganger("simulate", path, "--json").stdout);
+  expect([done, total.gangs]).toEqual([2, 0]);
+});
