@@ -64,3 +64,16 @@ test("a pod for Volcano joins the group that a controller adds after its binding
   cluster.add(volcanoGroup({ minMember: 1 })).patch("Pod/p", inVolcano);
   expect(applicationsOf(cluster)).toEqual(["default/PodGroup.volcano/train"]);
 });
+
+/** No rule gives a queue to a pod that names none, so a bound one would leave its quota. */
+const onlyProvided = `partitions: [{ name: default, placementrules: [{ name: provided }],
+  queues: [{ name: root, submitacl: "*",
+    queues: [{ name: small, resources: { max: { ${make.gpu}: 8 } } }] }] }]`;
+
+test("a pod for Volcano cannot leave its quota with a record that it brings along", () => {
+  const settings = { schedulerName: "volcano" };
+  const written = annotated({ "ganger/application": '{"id":"elsewhere"}' });
+  const own = make.pods("p", 2, inQueue("small"), written, { spec: settings });
+  const cluster = new ObjectCluster([...nodes("a1 a2"), ...own], settings, onlyProvided);
+  expect([cluster.wait(3000).nodesOf("p"), cluster.restart().nodesOf("p")]).toEqual(["a1", "a1"]);
+});

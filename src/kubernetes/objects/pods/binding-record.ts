@@ -24,7 +24,9 @@ const groupedLater = ["kai-scheduler", "volcano"];
 
 /** The annotation that the binding of a pod adds. */
 export function writeBindingRecord(pod: PodFacts): Texts {
-  if (pod.taskGroupName === null && groupedLater.includes(pod.schedulerName)) return {};
+  // The empty value replaces a record that the pod's author has written.
+  if (pod.taskGroupName === null && groupedLater.includes(pod.schedulerName))
+    return { [fieldKeys.boundApplication]: "" };
   const record = {
     id: pod.applicationID,
     queue: pod.queueName ?? undefined,
