@@ -15,6 +15,7 @@ import type { Claim } from "../objects/read-storage.js";
 import { avoidNode, unplace } from "./denials.js";
 import { advanceDevices } from "./devices/advance-devices.js";
 import { recordQueue } from "./started-queue.js";
+import { requestedQueueOf } from "./submission.js";
 import { selectFirstBindings } from "./trees/tree-start.js";
 
 type Progress = "ready" | "waiting" | "failed";
@@ -53,14 +54,26 @@ export function flushBindings(book: ClusterBook): void {
       book.bindings.delete(pod);
       if (hasFailed) unplace(book, pod);
       else
-        book.actions.push({ kind: "bind", pod: pod.facts, nodeName, annotations: recordsOf(pod) });
+        book.actions.push({
+          kind: "bind",
+          pod: pod.facts,
+          nodeName,
+          annotations: recordsOf(book, pod),
+        });
     }
   }
 }
 
 /** The API server copies the annotations of a binding to the pod, so they cost no further write. */
-function recordsOf(pod: Pod): Texts {
-  return { ...writeBindingRecord(pod.facts), ...recordQueue(pod) };
+function recordsOf(book: ClusterBook, pod: Pod): Texts {
+  const { facts, application } = pod;
+  const ofGroup = recordQueue(pod);
+  const queueName = application?.submission?.queueName;
+  if (ofGroup !== undefined || queueName === requestedQueueOf(book, facts))
+    return { ...writeBindingRecord(facts), ...ofGroup };
+  // It may outlive the pod that chose the queue of its application.
+  const { flatQueueName: _, ...rest } = facts;
+  return writeBindingRecord({ ...rest, queueName: queueName ?? null });
 }
 
 function advanceBinding(

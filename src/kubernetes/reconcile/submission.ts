@@ -116,7 +116,9 @@ function planPlacement(
   if (!app.hasStarted || (kept && kept.refusal === undefined && kept.queueName === queueName))
     return { identity: { ...given, ...(queueName && { queueName }) }, queueName };
   const pending = findFirst(app, ({ nodeName }) => nodeName === null) ?? owner;
-  const placement = placeStarted(book, given, [queueName, requestedQueueOf(book, pending)]);
+  const bound = findFirst(app, ({ nodeName }) => nodeName !== null) ?? owner;
+  const others = [bound, pending].map((pod) => requestedQueueOf(book, pod));
+  const placement = placeStarted(book, given, [queueName, ...others]);
   return { ...placement, queueName: placement.refusal ? queueName : placement.identity.queueName };
 }
 
@@ -171,7 +173,7 @@ export function flatQueueOf(book: ClusterBook, pod: PodFacts): string | undefine
 }
 
 /** A name of that kind has no path: it means the one queue of that name, at any depth. */
-function requestedQueueOf(book: ClusterBook, pod: PodFacts): string | undefined {
+export function requestedQueueOf(book: ClusterBook, pod: PodFacts): string | undefined {
   if (pod.queueName !== null) return pod.queueName;
   const name = flatQueueOf(book, pod);
   if (name === undefined) return undefined;

@@ -77,3 +77,28 @@ test("a pod for Volcano cannot leave its quota with a record that it brings alon
   const cluster = new ObjectCluster([...nodes("a1 a2"), ...own], settings, onlyProvided);
   expect([cluster.wait(3000).nodesOf("p"), cluster.restart().nodesOf("p")]).toEqual(["a1", "a1"]);
 });
+
+const inSweep = labelled({ applicationId: "sweep" });
+
+test.each([
+  ["no queue", {}],
+  ["another queue", inQueue("missing")],
+])("a pod that names %s stays in its application's after the first pod has gone", (_, named) => {
+  const first = pod("first", inSweep, inQueue("small"), make.container(0));
+  const cluster = new ObjectCluster([...nodes("a1 a2"), first], {}, onlyProvided).wait(3000);
+  cluster.add(pod("joined", inSweep, named)).delete("Pod/first");
+  cluster.add(pod("waiting", inQueue("small"))).restart();
+  expect([cluster.nodesOf("joined"), cluster.nodesOf("waiting")]).toEqual(["a1", ""]);
+});
+
+test("an older pending pod does not take the application that it joins out of its queue", () => {
+  const older = pod("older", inQueue("missing"));
+  const cluster = new ObjectCluster([...nodes("a1 a2"), older], {}, onlyProvided).wait(3000);
+  cluster.add(pod("running", inSweep, inQueue("small"))).patch("Pod/older", inSweep);
+  expect(
+    cluster
+      .add(pod("waiting", inQueue("small")))
+      .restart()
+      .nodesOf(""),
+  ).toBe("a1");
+});

@@ -12,7 +12,7 @@ export const fieldKeys = Object.freeze({
   olderQueue: "queue",
   /** Written with the binding: the queue that the pod's application had requested by then. */
   boundQueue: "ganger/requested-queue",
-  /** Written with the binding: the application and the queue that the pod named at that time. */
+  /** Written with the binding: the pod's application at that time, and the queue it requested. */
   boundApplication: "ganger/application",
   user: `${domain}user.info`,
   taskGroup: `${domain}task-group-name`,
