@@ -1,5 +1,7 @@
 import type { Millis } from "../../core/base/time.js";
 import type { AddApplication } from "../../core/contract/input.js";
+import { applicantOf } from "../../core/flow/request/admit.js";
+import { decideLeaf } from "../../core/flow/request/decide-leaf.js";
 import { sumOf } from "../../core/model/resources/amounts.js";
 import type { Resources } from "../../core/model/resources/resources.js";
 import { type ClusterBook, groupKeyOf, jobKeyOf } from "../cache/cluster-book.js";
@@ -172,14 +174,26 @@ export function flatQueueOf(book: ClusterBook, pod: PodFacts): string | undefine
   return declared === "default" ? pod.flatQueueName : (declared ?? pod.flatQueueName);
 }
 
-/** A name of that kind has no path: it means the one queue of that name, at any depth. */
+/**
+ * The queue that a pod requests. A name without a path means the one queue of that name, at any
+ * depth. Any tenant may have created a dynamic queue, so one counts only if no configured leaf has
+ * the name and the pod may use it.
+ */
 export function requestedQueueOf(book: ClusterBook, pod: PodFacts): string | undefined {
   if (pod.queueName !== null) return pod.queueName;
   const name = flatQueueOf(book, pod);
-  if (name === undefined) return undefined;
+  const { partition } = book;
+  if (name === undefined || partition === undefined) return name;
   const suffix = `.${name.toLowerCase()}`;
-  const paths = [...(book.partition?.queues.keys() ?? [])].filter((path) => path.endsWith(suffix));
-  return paths.length === 1 ? paths[0] : name;
+  const named = [...partition.queues.rows()].filter(({ path }) => path.endsWith(suffix));
+  const configured = named.filter(({ settings }) => settings.managed);
+  const hasLeaf = configured.some(({ settings }) => settings.kind === "leaf");
+  const [queue, another] = hasLeaf ? configured : named;
+  if (queue === undefined || another !== undefined) return name;
+  if (queue.settings.managed) return queue.path;
+  const [ugi, tags] = [grantedUserOf(book, pod), grantedTagsOf(book, pod)];
+  const applicant = applicantOf({ applicationID: "", ugi, tags, queueName: queue.path });
+  return decideLeaf(partition, applicant) === queue.path ? queue.path : name;
 }
 
 /** The longest limit among the members, provided that each has one. */

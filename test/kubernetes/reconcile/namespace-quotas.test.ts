@@ -95,3 +95,20 @@ test.each([byNamespace, belowNamespace, provided])(
     expect(checkInvariants(cluster.shim.state)).toEqual([]);
   },
 );
+
+test("two namespaces can use one queue name without a path, each below its own parent", () => {
+  const named = labelled({ "kueue.x-k8s.io/queue-name": "user-queue" });
+  const cluster = clusterOf(belowNamespace, pod("p-0", inGuests, named));
+  expect(bound(cluster.add(pod("p-1", inVision, named)).wait(3000), "p")).toBe(2);
+});
+
+test("a dynamic queue does not make the name of a configured one ambiguous", () => {
+  const file = `partitions: [{ name: default,
+    placementrules: [{ name: provided }, ${belowNamespace}],
+    queues: [{ name: root, submitacl: "*", queues: [{ name: org, queues: [{ name: prod }] }] }] }]`;
+  const guest = pod("guest", inGuests, labelled({ queue: "prod" }));
+  const cluster = new ObjectCluster([...nodes("a1 a2"), guest], {}, file);
+  cluster.add(pod("p", inVision, labelled({ applicationId: "p", "kai.scheduler/queue": "prod" })));
+  const { submission } = cluster.shim.book.partition.applications.get("vision/p");
+  expect(submission.queue).toBe("root.org.prod");
+});
