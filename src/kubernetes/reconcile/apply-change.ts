@@ -117,6 +117,10 @@ function updateNamespace(book: ClusterBook, facts: NamespaceFacts): void {
     });
   if (book.namespaces.get(name)?.isPrivileged !== facts.isPrivileged)
     askAgain(book, (pod) => pod.namespace === name);
+  if (!isSameJson(book.namespaces.get(name)?.ugi, facts.ugi))
+    for (const app of book.applications.values())
+      if (!app.hasStarted && app.members.size > 0 && firstOf(app).namespace === name)
+        reviewApplications(book, app.members);
   const isResized = !isSameJson(book.namespaces.get(name)?.tags ?? { namespace: name }, facts.tags);
   book.namespaces.set(name, facts);
   if (isResized) book.answers.push(...resizeQueues(book, name));

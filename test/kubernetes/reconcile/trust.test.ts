@@ -278,3 +278,19 @@ test("a pod with the name and marker of a placeholder does not get its node", ()
   );
   expect(cluster.nodesOf(name)).toBe("");
 });
+
+const personalLimits = `partitions: [{ name: default, queues: [{ name: root, submitacl: "*",
+  queues: [{ name: default, limits: [{ users: [ada], maxresources: { ${gpu}: 8 } },
+    { users: [bob], maxresources: { ${gpu}: 4 } }] }] }] }]`;
+const namespaceOfAda = object(
+  "v1",
+  "Namespace",
+  "default",
+  annotated({ [`${yunikorn}/user.info`]: '{"user": "ada"}' }),
+);
+
+test("a waiting pod gets the user that its namespace is given", () => {
+  const cluster = new ObjectCluster([...nodes("a1"), pod("p")], {}, personalLimits);
+  expect(cluster.pending("p").sentence).toContain(`set the annotation ${yunikorn}/user.info`);
+  expect(cluster.add(namespaceOfAda).nodesOf("p")).toBe("a1");
+});
