@@ -1,4 +1,5 @@
 import type { Obstacle } from "../../core/model/obstacle.js";
+import type { AccountName } from "../../core/model/queue/account-name.js";
 import { isBelow, rootPath } from "../../core/model/queue/tree.js";
 import { amountOf } from "../../core/model/resources/resources.js";
 import type { ClusterBook } from "../cache/cluster-book.js";
@@ -17,18 +18,27 @@ export function terminatingPodFinder({
     const submission = partition?.applications.get(application?.id ?? "")?.submission;
     return submission ? { facts, submission } : [];
   });
+  /** The name of one pod of each application that uses a resource of a queue, user or group. */
+  const listCharged = ({ kind, path, name }: AccountName, type: string) => {
+    const charged = new Map<string, string>();
+    for (const { facts, submission } of terminating) {
+      const { id, queue, user, groups } = submission;
+      if (charged.has(id) || amountOf(facts.resources, type) === 0 || !isBelow(queue, path))
+        continue;
+      if (name === null || (kind === "user" ? [user] : groups).includes(name))
+        charged.set(id, `${facts.namespace}/${facts.name}`);
+    }
+    return charged;
+  };
+  const known = new Map<string, ReadonlyMap<string, string>>();
   return (applicationID, obstacle) => {
     if (!("resource" in obstacle)) return undefined;
     const { kind, path, name } = obstacle.at;
     if (kind === "queue" && path === rootPath) return undefined;
-    const charged = terminating.filter(
-      ({ facts: { resources, ugi }, submission }) =>
-        amountOf(resources, obstacle.resource) > 0 &&
-        isBelow(submission.queue, path) &&
-        (name === null || (kind === "user" ? [ugi.user] : ugi.groups)?.includes(name)),
-    );
-    const pod = charged.find(({ submission }) => submission.id === applicationID) ?? charged[0];
-    if (pod === undefined) return undefined;
-    return `the terminating pod ${quote(`${pod.facts.namespace}/${pod.facts.name}`)} still counts`;
+    const key = JSON.stringify([kind, path, name, obstacle.resource]);
+    const charged = known.get(key) ?? listCharged(obstacle.at, obstacle.resource);
+    known.set(key, charged);
+    const pod = charged.get(applicationID) ?? charged.values().next().value;
+    return pod && `the terminating pod ${quote(pod)} still counts`;
   };
 }

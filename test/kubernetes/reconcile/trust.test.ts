@@ -294,3 +294,15 @@ test("a waiting pod gets the user that its namespace is given", () => {
   expect(cluster.pending("p").sentence).toContain(`set the annotation ${yunikorn}/user.info`);
   expect(cluster.add(namespaceOfAda).nodesOf("p")).toBe("a1");
 });
+
+test("a reason names the terminating pod that uses the limit of its namespace's user", () => {
+  const cluster = new ObjectCluster(
+    [...nodes("a1 a2"), namespaceOfAda, pod("old")],
+    {},
+    personalLimits,
+  );
+  cluster.patch("Pod/old", { metadata: { deletionTimestamp: new Date(30_000).toISOString() } });
+  expect(cluster.add(pod("new")).pending("new").sentence).toContain(
+    'terminating pod "default/old"',
+  );
+});
