@@ -70,7 +70,10 @@ function readBound(annotations: Texts | undefined, key: string, warn: Report): s
   const faults: string[] = [];
   const bounds = readEach(amounts, key, (fault) => faults.push(fault));
   faults.forEach(warn);
-  return faults.length > 0 ? null : formatTagResources(bounds);
+  if (faults.length > 0) return null;
+  if (key === fieldKeys.quota && bounds.every(([, amount]) => amount === 0))
+    warn(`${key} limits nothing without an amount above zero. Add one, such as "pods": "1000".`);
+  return formatTagResources(bounds);
 }
 
 function readCount(annotations: Texts | undefined, key: string, warn: Report): string | null {

@@ -112,3 +112,11 @@ test("a dynamic queue does not make the name of a configured one ambiguous", () 
   const { submission } = cluster.shim.book.partition.applications.get("vision/p");
   expect(submission.queue).toBe("root.org.prod");
 });
+
+test("a quota of only zeros gives a warning, whose advice makes it apply", () => {
+  const cluster = clusterOf(byNamespace, namespace("guests", { quota: 0 }));
+  expect(cluster.warnings).toEqual([expect.stringContaining('such as "pods": "1000"')]);
+  const quota = JSON.stringify({ [gpu]: "0", pods: "1000" });
+  cluster.patch("Namespace/guests", annotated({ [`${yunikorn}/namespace.quota`]: quota }));
+  expect([bound(cluster.add(pod("p", inGuests)), "p"), cluster.warnings.length]).toEqual([0, 1]);
+});
