@@ -1,4 +1,7 @@
 import { must } from "../core/base/fail.js";
+import { conditionsKeyOf } from "../core/flow/planner/plan.js";
+import type { Demand } from "../core/index/asks/demand.js";
+import { isConfined } from "../core/index/asks/eligibility.js";
 import type { AskSet } from "../core/index/entries.js";
 import type { View } from "../core/ledger/view.js";
 import { findAsk } from "./explain/find-ask.js";
@@ -13,19 +16,37 @@ import { expectedMembers } from "./render-explanation.js";
  * replacement member of "train"`. Equivalent asks share one search.
  */
 export function heldPlaceFinder(view: View): (question: Question) => string | undefined {
-  const known = new Map<AskSet, string | undefined>();
+  const bySet = new Map<AskSet, string | undefined>();
+  const byKind = new Map<string | AskSet, string | undefined>();
   return (question) => {
     const found = findAsk(view, question);
     if (found === undefined || found.ask.app.partition.holding.size === 0) return undefined;
     const { ask, askSet } = found;
-    if (known.has(askSet)) return known.get(askSet);
-    known.set(askSet, undefined);
-    const [place] = findPlacesInWay(view, demandFor(view, ask)).places;
-    if (place === undefined) return undefined;
-    const { app, node } = place;
-    const { purpose } = must(app.held?.get(place), "a held place has its terms");
-    const what = node === null ? "quota" : `capacity on node ${quote(node.id)}`;
-    const holder = `${expectedMembers[purpose]} of ${quote(app.submission.id)}`;
-    return known.set(askSet, `${what} is held for ${holder}`).get(askSet);
+    if (!bySet.has(askSet)) {
+      const demand = demandFor(view, ask);
+      const kind = kindOf(view, demand) ?? askSet;
+      if (!byKind.has(kind)) byKind.set(kind, describePlaceInWay(view, demand));
+      bySet.set(askSet, byKind.get(kind));
+    }
+    return bySet.get(askSet);
   };
+}
+
+/** Equal for demands of different applications that get the same answer. */
+function kindOf(view: View, demand: Demand): string | undefined {
+  const { app, key, isGang, asks } = demand;
+  const hasCapacity = app.held !== null || app.nominatedCount > 0 || app.gangState?.live;
+  const conditions = hasCapacity ? undefined : conditionsKeyOf(view, demand);
+  if (conditions === undefined) return undefined;
+  const scopes = [app.partition.name, app.queue.path, app.limitKey, app.eligibilityFlags];
+  return JSON.stringify([key, isGang, asks.some(isConfined), conditions, scopes]);
+}
+
+function describePlaceInWay(view: View, demand: Demand): string | undefined {
+  const [place] = findPlacesInWay(view, demand).places;
+  if (place === undefined) return undefined;
+  const { app, node } = place;
+  const { purpose } = must(app.held?.get(place), "a held place has its terms");
+  const what = node === null ? "quota" : `capacity on node ${quote(node.id)}`;
+  return `${what} is held for ${expectedMembers[purpose]} of ${quote(app.submission.id)}`;
 }

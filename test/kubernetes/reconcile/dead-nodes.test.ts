@@ -1,6 +1,16 @@
 import { describe, expect, test } from "vitest";
 import { ObjectCluster } from "../support/object-cluster.js";
-import { annotated, gpu, inQueue, labelled, nodes, object, pod, pods } from "../support/objects.js";
+import {
+  annotated,
+  container,
+  gpu,
+  inQueue,
+  labelled,
+  nodes,
+  object,
+  pod,
+  pods,
+} from "../support/objects.js";
 import {
   bound,
   clusterOf,
@@ -98,6 +108,14 @@ describe("a pending pod's reason names the holder", () => {
     const { cluster, node } = fullQueue();
     cluster.patch(node, { spec: { unschedulable: true } }).delete("Pod/train-1");
     expect(cluster.pending("other").sentence).toMatch(new RegExp(`; quota ${holder}`));
+  });
+
+  test("for each of several equal pods, and not for one that would not start anyway", () => {
+    const { cluster, node } = fullQueue();
+    cluster.add(pod("twin", inTeam), pod("large", inTeam, container(16)));
+    cluster.patch(node, { spec: { unschedulable: true } }).delete("Pod/train-1");
+    const isNamed = (name) => new RegExp(holder).test(cluster.pending(name).sentence);
+    expect(["other", "twin", "large"].map(isNamed)).toEqual([true, true, false]);
   });
 
   test("of the node that it selects, and of no other", () => {
@@ -237,4 +255,13 @@ describe("a gang that its operator restarts whole is preempted whole", () => {
     expect(cluster.wait(60 * minute).evicted).toEqual([]);
     expect(bound(cluster.add(worker).wait(minute), "g")).toBe(2);
   });
+});
+
+test("a pod that is resized in place is charged, so its queue starts nothing above its maximum", () => {
+  const cpu = (amount) => container(0, { resources: { requests: { cpu: amount } } });
+  const file = queues.replace(`max: { ${gpu}: 16 }`, "max: { vcore: 4 }");
+  const cluster = new ObjectCluster([...nodes("a1 a2"), pod("grown", inTeam, cpu("1"))], {}, file);
+  cluster.patch("Pod/grown", cpu("5")).add(pod("next", inTeam, cpu("1")));
+  expect([bound(cluster, "grown"), bound(cluster, "next")]).toEqual([1, 0]);
+  expect(bound(cluster.patch("Pod/grown", cpu("3")), "next")).toBe(1);
 });
