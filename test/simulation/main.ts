@@ -88,6 +88,9 @@ function runMany(allSeeds: number[], options: Options): number {
     for (const name in counters) add(name, counters[name]);
     add("events call", calls.length);
     for (const { check } of violations) failures[check] = [...(failures[check] ?? []), seed];
+    // A long run shows its failures early, and does not lose them if it is interrupted.
+    for (const { check } of violations) console.log(`seed ${seed} fails ${check}`);
+    if (seed % 500 === 0) console.log(`seed ${seed} is done`);
   }
   const { compare } = new Intl.Collator("en", { numeric: true });
   for (const title of ["features", "events", "evictions", "checked"]) {
