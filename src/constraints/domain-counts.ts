@@ -1,4 +1,5 @@
 import type { Pod } from "./book.js";
+import { addCount } from "./placed-pods.js";
 import type { NodeInfo, TopologyCounts } from "./topology-counts.js";
 
 /** Which pods to count, and how to group their nodes. */
@@ -8,12 +9,14 @@ export interface Count {
   /** The domain of a node; undefined excludes the node. */
   readonly valueAt: (node: NodeInfo) => string | undefined;
   readonly counts: (pod: Pod) => boolean;
+  /** The nodes that have such pods at present, and perhaps others. */
+  readonly findNodes: () => ReadonlyMap<string, unknown>;
 }
 
-/** The number of matching pods in each topology domain. */
+/** The number of matching pods in each topology domain that has any. */
 export class DomainCounts {
   private readonly nodes = new Map<string, { readonly value: string; readonly pods: number }>();
-  private readonly values = new Map<string, { nodes: number; pods: number }>();
+  private readonly values = new Map<string, number>();
   private log: readonly string[] | undefined;
   private read = 0;
   private range: { readonly fewest: number; readonly most: number } | undefined;
@@ -25,7 +28,7 @@ export class DomainCounts {
 
   /** The count in one domain. */
   at(value: string): number {
-    return this.values.get(value)?.pods ?? 0;
+    return this.values.get(value) ?? 0;
   }
 
   /** The number of domains. */
@@ -45,8 +48,9 @@ export class DomainCounts {
 
   /** Recounts the nodes that changed since the last call. */
   refresh(): this {
-    const { log, nodes } = this.topology;
-    if (log !== this.log) {
+    const { log } = this.topology;
+    const nodes = this.count.findNodes();
+    if (log !== this.log || log.length - this.read > nodes.size) {
       this.log = log;
       this.nodes.clear();
       this.values.clear();
@@ -59,31 +63,23 @@ export class DomainCounts {
 
   private recount(id: string): void {
     const node = this.topology.nodes.get(id);
-    const value = node === undefined ? undefined : this.count.valueAt(node);
     const pods = node === undefined ? 0 : node.pods.filter(this.count.counts).length;
+    const value = node === undefined || pods === 0 ? undefined : this.count.valueAt(node);
     const known = this.nodes.get(id);
     if (known?.value === value && (known === undefined || known.pods === pods)) return;
-    if (known !== undefined) this.shift(known.value, -1, -known.pods);
+    if (known !== undefined) addCount(this.values, known.value, -known.pods);
     if (value === undefined) this.nodes.delete(id);
     else {
       this.nodes.set(id, { value, pods });
-      this.shift(value, 1, pods);
+      addCount(this.values, value, pods);
     }
     this.range = undefined;
-  }
-
-  private shift(value: string, nodes: number, pods: number): void {
-    const total = this.values.get(value) ?? { nodes: 0, pods: 0 };
-    total.nodes += nodes;
-    total.pods += pods;
-    if (total.nodes === 0) this.values.delete(value);
-    else this.values.set(value, total);
   }
 
   private bounds() {
     if (this.range === undefined) {
       let [fewest, most] = [Number.POSITIVE_INFINITY, 0];
-      for (const { pods } of this.values.values()) {
+      for (const pods of this.values.values()) {
         fewest = Math.min(fewest, pods);
         most = Math.max(most, pods);
       }

@@ -1,14 +1,10 @@
 import type { Conditions } from "../core/contract/host.js";
 import type { Book, Pod } from "./book.js";
+import { CacheableConditions } from "./cacheable-conditions.js";
 import type { Constraints } from "./constraints.js";
 import { firstAnswer } from "./first-answer.js";
 import { refusePorts } from "./host-ports.js";
-import {
-  affinityScoreOf,
-  antiAffinitiesAgainst,
-  type Check,
-  checksOf,
-} from "./inter-pod-checks.js";
+import { affinityScoreOf, type Check, checksOf, countsAnyPod } from "./inter-pod-checks.js";
 import type { ConditionsHost } from "./join-hosts.js";
 import { Namespaces } from "./namespaces.js";
 import { refuseNode, scoreNode } from "./node-rules.js";
@@ -27,8 +23,11 @@ export function constraintsHost(book: Book = podsInTags()): ConditionsHost {
   const namespaces = new Namespaces(book);
   const known = new WeakMap<Pod, PodRules>();
   const rulesOf = (pod: Pod): PodRules => {
-    const rules = known.get(pod) ?? readRules(pod, namespaces.labelsOf);
-    known.set(pod, rules);
+    let rules = known.get(pod);
+    if (rules === undefined) {
+      rules = readRules(pod, namespaces.labelsOf);
+      known.set(pod, rules);
+    }
     return rules;
   };
   const byPartition = new Map<string, TopologyCounts>();
@@ -45,7 +44,7 @@ export function constraintsHost(book: Book = podsInTags()): ConditionsHost {
       if (hasPodRules) topology.trackPods();
       topology.update(sites);
       // Most pods do not depend on other pods.
-      const matters = hasPodRules || topology.antiAffinities.size > 0 || pod.hostPorts != null;
+      const matters = hasPodRules || topology.pods.hasAntiAffinities || pod.hostPorts != null;
       if (replaced !== null && matters) topology.leaveOut(replaced.member, replaced.site);
       return conditionsOf(pod, topology, book);
     },
@@ -59,7 +58,7 @@ function refuseAll(reason: string): Conditions {
 function conditionsOf(pod: Pod, topology: TopologyCounts, book: Book): Conditions | null {
   const rules = topology.rulesOf(pod);
   const { constraints, together, spread } = rules;
-  const banned = antiAffinitiesAgainst(pod, topology);
+  const banned = topology.pods.antiAffinitiesAgainst(pod);
   const isAlone = banned.length === 0 && !hasInterPodRules(rules);
   const ports = pod.hostPorts ?? [];
   if (isAlone && topology.tainted + ports.length === 0 && !choosesNodes(constraints)) return null;
@@ -70,8 +69,11 @@ function conditionsOf(pod: Pod, topology: TopologyCounts, book: Book): Condition
     checks ??= checksOf(pod, rules, banned, topology);
     return firstAnswer(checks, (check) => check(node));
   };
-  return {
-    key: JSON.stringify([rules.text, banned, ...ports]),
+  const hasOnlyRules = banned.length + ports.length === 0;
+  const conditions: Conditions = {
+    key: hasOnlyRules
+      ? rules.text
+      : JSON.stringify([rules.text, banned.map(({ text }) => text), ...ports]),
     heeds: requeueHintOf([...together, ...spread], book),
     ignoresMembers: isAlone && ports.length === 0,
     refuse: ({ id }) => {
@@ -80,6 +82,11 @@ function conditionsOf(pod: Pod, topology: TopologyCounts, book: Book): Condition
     },
     score: scoreBy(rules, topology),
   };
+  return new CacheableConditions(conditions, () =>
+    hasOnlyRules && together.length === 0 && !countsAnyPod(rules, topology)
+      ? `${topology.nodesVersion} ${rules.nodesText}`
+      : undefined,
+  );
 }
 
 /** Undefined without preferences, so that the core can stop at the first feasible node. */

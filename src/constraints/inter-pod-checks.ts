@@ -8,12 +8,12 @@ import type { NodeInfo, TopologyCounts } from "./topology-counts.js";
 /** Why other pods rule out a node; undefined if they do not. */
 export type Check = (node: NodeInfo) => string | undefined;
 
-/** The keys of the anti-affinity terms of placed pods that match a pod. */
-export function antiAffinitiesAgainst(
-  pod: Pod,
-  { antiAffinities }: TopologyCounts,
-): readonly string[] {
-  return [...antiAffinities].filter(([, { pods }]) => pods.matches(pod)).map(([text]) => text);
+/** Whether a placed pod counts for a required anti-affinity or spread of a pod. */
+export function countsAnyPod({ apart, spread }: PodRules, topology: TopologyCounts): boolean {
+  return (
+    apart.some((rule) => countsOf(rule, topology).size > 0) ||
+    spread.some((rule) => spreadCountsOf(rule, topology).size > 0)
+  );
 }
 
 /**
@@ -24,12 +24,12 @@ export function antiAffinitiesAgainst(
 export function checksOf(
   pod: Pod,
   { together, apart, spread }: PodRules,
-  banned: readonly string[],
+  banned: readonly AffinityTerm[],
   topology: TopologyCounts,
 ): readonly Check[] {
   return [
     ...apart.map((rule) => checkAntiAffinity(rule, topology)),
-    ...banned.map((text) => checkExistingAntiAffinity(text, topology)),
+    ...banned.map((term) => checkExistingAntiAffinity(term, topology)),
     ...(together.length > 0 ? [checkAffinity(pod, together, topology)] : []),
     ...spread.map((rule) => checkSpread(pod, rule, topology)),
   ];
@@ -56,12 +56,13 @@ function checkAntiAffinity(rule: AffinityTerm, topology: TopologyCounts): Check 
   return refuseWhereAny(rule.topologyKey, countsOf(rule, topology), reason);
 }
 
-function checkExistingAntiAffinity(text: string, topology: TopologyCounts): Check {
-  const topologyKey = topology.antiAffinities.get(text)?.topologyKey ?? "";
+function checkExistingAntiAffinity(term: AffinityTerm, topology: TopologyCounts): Check {
+  const { topologyKey, text } = term;
   const domainCounts = topology.domainCounts({
     text: `ban ${text}`,
     valueAt: ({ labels }) => labelOf(labels, topologyKey),
     counts: (pod) => topology.rulesOf(pod).apart.some((rule) => rule.text === text),
+    findNodes: () => topology.pods.holdersOf(term),
   });
   return refuseWhereAny(
     topologyKey,
@@ -93,13 +94,10 @@ function checkAffinity(pod: Pod, terms: readonly AffinityTerm[], topology: Topol
 }
 
 function checkSpread(pod: Pod, rule: Spread, topology: TopologyCounts): Check {
-  const { topologyKey, pods, maxSkew, minDomains, isCounted, text } = rule;
-  const domainCounts = topology.domainCounts({
-    text: `spread ${text}`,
-    valueAt: (node) => (isCounted(node) ? labelOf(node.labels, topologyKey) : undefined),
-    counts: pods.matches,
-  });
-  const fewest = domainCounts.size < minDomains ? 0 : domainCounts.fewest;
+  const { topologyKey, pods, maxSkew, minDomains } = rule;
+  const domainCounts = spreadCountsOf(rule, topology);
+  const isEverywhere = domainCounts.size >= Math.max(minDomains, topology.countDomains(rule));
+  const fewest = isEverywhere ? domainCounts.fewest : 0;
   const most = maxSkew + fewest - (pods.matches(pod) ? 1 : 0);
   return ({ labels }) => {
     const value = labelOf(labels, topologyKey);
@@ -114,5 +112,16 @@ function countsOf(rule: AffinityTerm, topology: TopologyCounts): DomainCounts {
     text: rule.text,
     valueAt: ({ labels }) => labelOf(labels, topologyKey),
     counts: pods.matches,
+    findNodes: () => topology.pods.nodesWith(pods.label),
+  });
+}
+
+function spreadCountsOf(rule: Spread, topology: TopologyCounts): DomainCounts {
+  const { topologyKey, pods, isCounted, text } = rule;
+  return topology.domainCounts({
+    text,
+    valueAt: (node) => (isCounted(node) ? labelOf(node.labels, topologyKey) : undefined),
+    counts: pods.matches,
+    findNodes: () => topology.pods.nodesWith(pods.label),
   });
 }

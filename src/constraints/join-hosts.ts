@@ -1,4 +1,5 @@
 import type { Conditions, HostCallbacks } from "../core/contract/host.js";
+import { CacheableConditions } from "./cacheable-conditions.js";
 import { firstAnswer } from "./first-answer.js";
 
 /** Host callbacks that only filter and score nodes. */
@@ -21,7 +22,7 @@ function joined(conditions: readonly Conditions[]): Conditions {
   const hints = conditions.flatMap(({ heeds }) => heeds ?? []);
   const scores = conditions.flatMap(({ score }) => score ?? []);
   const assigners = conditions.flatMap(({ assign }) => assign ?? []);
-  return {
+  const all: Conditions = {
     key: JSON.stringify(conditions.map(({ key }) => key)),
     heeds: hints.length === 0 ? undefined : (placed) => hints.some((heeds) => heeds(placed)),
     ignoresMembers: conditions.every(({ ignoresMembers }) => ignoresMembers),
@@ -35,4 +36,8 @@ function joined(conditions: readonly Conditions[]): Conditions {
         ? undefined
         : (site) => scores.reduce((sum, scoreOf) => sum + scoreOf(site), 0),
   };
+  return new CacheableConditions(all, () => {
+    const keys = conditions.map(({ cacheKey }) => cacheKey);
+    return keys.includes(undefined) ? undefined : JSON.stringify(keys);
+  });
 }

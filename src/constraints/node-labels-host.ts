@@ -35,8 +35,11 @@ function labelConditionsOf({ constraints, hostPorts }: Pod): Conditions | undefi
   const hasOthers = (spread ?? podAffinity ?? podAntiAffinity ?? preferred) != null;
   if (hasOthers || (nodeSelector ?? nodeAffinity) == null) return undefined;
   const reasons = new Map<string, string | null>();
+  const key = JSON.stringify(constraints);
   return {
-    key: JSON.stringify(constraints),
+    key,
+    cacheKey: key,
+    ignoresMembers: true,
     refuse: ({ id, attributes }) => {
       let reason = reasons.get(id);
       if (reason === undefined) {

@@ -1,6 +1,6 @@
 import type { Pod } from "./book.js";
 import type { Expression, LabelSelector, Labels, PodTerm } from "./constraints.js";
-import { labelOf, matchesLabels } from "./selectors.js";
+import { findRequiredLabel, type Label, labelOf, matchesLabels } from "./selectors.js";
 
 /** The labels of a namespace. */
 export type FindLabels = (namespace: string) => Labels;
@@ -9,6 +9,8 @@ export type FindLabels = (namespace: string) => Labels;
 export interface PodQuery {
   readonly text: string;
   readonly matches: (pod: Pod) => boolean;
+  /** A label that every matching pod has, by which they can be looked up. */
+  readonly label?: Label | undefined;
 }
 
 /** The namespace of a pod. */
@@ -28,6 +30,7 @@ export function podsOf(term: PodTerm, owner: Pod, labelsOf: FindLabels): PodQuer
     (namespaceSelector != null && matchesLabels(namespaceSelector, labelsOf(namespace)));
   return {
     text: JSON.stringify([selector, namespaces, namespaceSelector]),
+    label: findRequiredLabel(selector),
     matches: (pod) => matchesLabels(selector, pod.labels ?? {}) && isMeant(namespaceOf(pod)),
   };
 }
@@ -38,6 +41,7 @@ export function peersOf(term: Pick<PodTerm, "labelSelector" | "matchLabelKeys">,
   const namespace = namespaceOf(owner);
   const query: PodQuery = {
     text: JSON.stringify([selector, namespace, "stays"]),
+    label: findRequiredLabel(selector),
     matches: (pod) =>
       pod.isLeaving !== true &&
       namespaceOf(pod) === namespace &&
@@ -52,6 +56,7 @@ export function inAll(queries: readonly PodQuery[]): PodQuery {
   if (only !== undefined && queries.length === 1) return only;
   return {
     text: JSON.stringify(queries.map(({ text }) => text)),
+    label: only?.label,
     matches: (pod) => queries.every((query) => query.matches(pod)),
   };
 }

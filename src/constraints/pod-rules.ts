@@ -23,6 +23,8 @@ export interface PodRules {
   readonly constraints: Constraints;
   /** Equal for pods with equivalent constraints. */
   readonly text: string;
+  /** Equal for pods that refuse the same nodes while their terms count no placed pod. */
+  readonly nodesText: string;
   /** Required affinity. */
   readonly together: readonly AffinityTerm[];
   /** Required anti-affinity. */
@@ -31,7 +33,15 @@ export interface PodRules {
   readonly preferences: readonly WeightedTerm[];
 }
 
-const noRules = { text: "", constraints: {}, together: [], apart: [], spread: [], preferences: [] };
+const noRules = {
+  text: "[]",
+  nodesText: "",
+  constraints: {},
+  together: [],
+  apart: [],
+  spread: [],
+  preferences: [],
+};
 
 /** Compiles the constraints of a pod. */
 export function readRules(pod: Pod, labelsOf: FindLabels): PodRules {
@@ -51,7 +61,13 @@ export function readRules(pod: Pod, labelsOf: FindLabels): PodRules {
   const all = [...together, ...apart, ...spread, ...preferences];
   const selves = all.map(({ pods }) => [pods.text, pods.matches(pod)]);
   const text = JSON.stringify([constraints, selves]);
-  return { text, constraints, together, apart, spread, preferences };
+  const nodesText = JSON.stringify([
+    nodeSelector,
+    affinity?.nodeAffinity,
+    tolerations,
+    spread.map(({ topologyKey, maxSkew, pods }) => [topologyKey, maxSkew, pods.matches(pod)]),
+  ]);
+  return { text, nodesText, constraints, together, apart, spread, preferences };
 }
 
 /** Whether the placement of a pod depends on other pods. */

@@ -12,6 +12,17 @@ export function matchesLabels(selector: LabelSelector | undefined, labels: Label
   return hasAll(labels, matchLabels ?? {}) && meetsAll(labels, matchExpressions ?? []);
 }
 
+/** One label of a pod. */
+export type Label = readonly [key: string, value: string];
+
+/** A label without which a selector cannot match. The last is usually the most specific. */
+export function findRequiredLabel(selector: LabelSelector | undefined): Label | undefined {
+  const labels: Label[] = Object.entries(selector?.matchLabels ?? {});
+  for (const { key, operator, values } of selector?.matchExpressions ?? [])
+    if (operator === "In" && values?.length === 1) labels.push([key, values[0] ?? ""]);
+  return labels.at(-1);
+}
+
 /** The first of these labels that is missing, or has another value. */
 export function findMissing(labels: Labels, wanted: Labels): string | undefined {
   const key = Object.keys(wanted).find((each) => labelOf(labels, each) !== wanted[each]);

@@ -13,8 +13,9 @@ export interface Spread {
   readonly pods: PodQuery;
   /** Whether a node counts at all. */
   readonly isCounted: (node: NamedMachine) => boolean;
-  /** The cache key. */
+  /** The cache keys of its counts, and of its domains alone. */
   readonly text: string;
+  readonly domainsText: string;
 }
 
 /** Compiles the required spread constraints of a pod. */
@@ -30,8 +31,9 @@ export function readSpread(pod: Pod, constraints: Constraints): readonly Spread[
       keys.every((key) => labelOf(node.labels, key) !== undefined) &&
       refuseLabels(honored, node) === undefined &&
       (each.nodeTaintsPolicy !== "Honor" || refuseTaints(honored, node) === undefined);
-    const text = JSON.stringify([topologyKey, pods.text, keys, honored, each.nodeTaintsPolicy]);
-    return { topologyKey, maxSkew, minDomains, pods, isCounted, text };
+    const domainsText = JSON.stringify([topologyKey, keys, honored, each.nodeTaintsPolicy]);
+    const text = `spread ${domainsText} ${pods.text}`;
+    return { topologyKey, maxSkew, minDomains, pods, isCounted, text, domainsText };
   });
 }
 

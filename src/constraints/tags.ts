@@ -1,3 +1,4 @@
+import type { AskedMember } from "../core/contract/host.js";
 import type { Book, Pod } from "./book.js";
 import { findPodFault } from "./shape.js";
 
@@ -13,14 +14,23 @@ export function podTags(
 
 /** A book for hosts without one of their own: it reads the tags that `podTags` wrote. */
 export function podsInTags(): Book {
-  const known = new WeakMap<object, Pod>();
-  return {
-    podOf: ({ tags }) => {
-      const pod = known.get(tags) ?? readPod(constraintTagIn(tags));
-      known.set(tags, pod);
-      return pod;
-    },
-  };
+  return { podOf: podInTags };
+}
+
+/** Whether the pod of a member can never change, because its tags cannot. */
+export function readsOnlyTags({ podOf }: Book): boolean {
+  return podOf === podInTags;
+}
+
+const podsByTags = new WeakMap<object, Pod>();
+
+function podInTags({ tags }: AskedMember): Pod {
+  let pod = podsByTags.get(tags);
+  if (pod === undefined) {
+    pod = readPod(constraintTagIn(tags));
+    podsByTags.set(tags, pod);
+  }
+  return pod;
 }
 
 /** The text of the tag that `podTags` writes. */

@@ -4,12 +4,18 @@ import type { Labels } from "./constraints.js";
 import { type Count, DomainCounts } from "./domain-counts.js";
 import type { Namespaces } from "./namespaces.js";
 import type { NamedMachine } from "./node-rules.js";
-import type { AffinityTerm, PodRules } from "./pod-rules.js";
+import { PlacedPods } from "./placed-pods.js";
+import type { PodRules } from "./pod-rules.js";
+import { labelOf } from "./selectors.js";
+import type { Spread } from "./spread.js";
+import { readsOnlyTags } from "./tags.js";
 import { isSoft } from "./taints.js";
 
 /** A node with all its pods, including those that the core does not know. */
 export interface NodeInfo extends NamedMachine {
   readonly pods: readonly Pod[];
+  /** Equal for equal labels and taints. */
+  readonly text: string;
   /** Its inputs, which are compared by identity to detect changes. */
   readonly source: Source;
 }
@@ -21,15 +27,13 @@ interface Source {
   readonly others: readonly Pod[];
 }
 
-/** A required anti-affinity term, and the number of placed pods that have it. */
-interface ExistingAntiAffinity extends AffinityTerm {
-  holders: number;
-}
-
 const noPods: readonly Pod[] = [];
 
 /** Bounds on the change log and on the cache of counters. */
 const [maxLogLength, maxCounters] = [10_000, 256];
+
+/** Shared by all hosts, so that a caller can switch between them behind one callback. */
+let lastNodesVersion = 0;
 
 /** The pods on each node of a partition and their counts by domain, updated incrementally. */
 export class TopologyCounts {
@@ -40,7 +44,10 @@ export class TopologyCounts {
   tainted = 0;
   /** How many nodes have a `PreferNoSchedule` taint. */
   softTainted = 0;
-  readonly antiAffinities = new Map<string, ExistingAntiAffinity>();
+  /** Changes when a node comes or goes, or gets other labels or taints. */
+  nodesVersion = 0;
+  readonly pods: PlacedPods;
+  private readonly domains = new Map<string, number>();
   private readonly counters = new Map<string, DomainCounts>();
   private sites: Sites | undefined;
   private read = 0;
@@ -54,16 +61,17 @@ export class TopologyCounts {
     private readonly book: Book,
     readonly rulesOf: (pod: Pod) => PodRules,
     private readonly namespaces: Namespaces,
-  ) {}
+  ) {
+    this.pods = new PlacedPods(this.nodes, rulesOf);
+  }
 
   /** Applies the changes since the last call. */
   update(sites: Sites): void {
     const { changed } = sites;
     if (this.lacking !== undefined) this.visit(this.lacking);
     this.lacking = undefined;
-    if (sites !== this.sites) this.rescan(sites);
-    else for (; this.read < changed.length; this.read++) this.visit(changed[this.read]);
-    this.read = changed.length;
+    if (sites !== this.sites) this.catchUp(sites);
+    for (; this.read < changed.length; this.read++) this.visit(changed[this.read]);
     if (this.log.length > maxLogLength) this.log = [];
   }
 
@@ -78,7 +86,7 @@ export class TopologyCounts {
 
   /** Starts to track changes to placed pods. */
   trackPods(): void {
-    if (this.isTrackingPods) return;
+    if (this.isTrackingPods || readsOnlyTags(this.book)) return;
     this.isTrackingPods = true;
     this.sites = undefined;
   }
@@ -95,11 +103,42 @@ export class TopologyCounts {
     return domainCounts.refresh();
   }
 
-  private rescan(sites: Sites): void {
+  /** Over how many domains a rule spreads pods. */
+  countDomains({ domainsText, isCounted, topologyKey }: Spread): number {
+    const known = this.domains.get(domainsText);
+    if (known !== undefined) return known;
+    const counted = [...this.nodes.values()].filter(isCounted);
+    const { size } = new Set(counted.map(({ labels }) => labelOf(labels, topologyKey)));
+    if (this.domains.size >= maxCounters) this.domains.clear();
+    this.domains.set(domainsText, size);
+    return size;
+  }
+
+  /** Reads what the core and the book have changed since the last call. */
+  private catchUp(sites: Sites): void {
+    const before = this.sites?.changed;
     this.sites = sites;
     const { version } = this.namespaces.refresh();
     if (version !== this.version) this.log = [];
     this.version = version;
+    if (before === undefined || before !== sites.changedBefore || this.isTrackingPods)
+      return this.rescan(sites);
+    for (; this.read < before.length; this.read++) this.visit(before[this.read]);
+    this.read = 0;
+    const { book } = this;
+    if (book.nodeOf === undefined && book.othersOn === undefined) return;
+    for (const { id, source } of this.nodes.values())
+      if ((book.nodeOf?.(id) ?? null) !== source.machine || this.othersOn(id) !== source.others)
+        this.visit(source.site);
+  }
+
+  private othersOn(id: string): readonly Pod[] {
+    const pods = this.book.othersOn?.(id) ?? noPods;
+    return pods.length === 0 ? noPods : pods;
+  }
+
+  private rescan(sites: Sites): void {
+    this.read = sites.changed.length;
     const all = [...sites.all];
     for (const site of all) this.visit(site);
     if (all.length === this.nodes.size) return;
@@ -111,8 +150,7 @@ export class TopologyCounts {
     if (site === undefined) return;
     const { id, attributes } = site;
     const machine = this.book.nodeOf?.(id) ?? null;
-    const foreignPods = this.book.othersOn?.(id) ?? noPods;
-    const others = foreignPods.length === 0 ? noPods : foreignPods;
+    const others = this.othersOn(id);
     const known = this.nodes.get(id);
     const isSame =
       known !== undefined &&
@@ -124,12 +162,11 @@ export class TopologyCounts {
       .map((member) => this.book.podOf(member))
       .filter((pod) => pod != null)
       .concat(others);
-    const { labels, taints } =
-      machine ??
-      (known?.source.site === site && known.source.machine === null
+    const { labels, taints, text } =
+      known?.source.site === site && known.source.machine === machine
         ? known
-        : { labels: labelsBy(id, attributes), taints: [] });
-    this.put(id, { id, labels, taints, pods, source: { site, machine, members, others } });
+        : withText(machine ?? { labels: labelsBy(id, attributes), taints: [] });
+    this.put(id, { id, labels, taints, text, pods, source: { site, machine, members, others } });
   }
 
   /** Whether the allocations of a node still map to the same pod objects. */
@@ -146,6 +183,10 @@ export class TopologyCounts {
 
   private put(id: string, node: NodeInfo | undefined): void {
     const known = this.nodes.get(id);
+    if (known?.text !== node?.text) {
+      this.nodesVersion = ++lastNodesVersion;
+      this.domains.clear();
+    }
     if (known !== undefined) this.count(known, -1);
     if (node === undefined) this.nodes.delete(id);
     else {
@@ -155,22 +196,16 @@ export class TopologyCounts {
     this.log.push(id);
   }
 
-  private count({ taints, pods }: NodeInfo, one: 1 | -1): void {
+  private count(node: NodeInfo, one: 1 | -1): void {
+    const { taints } = node;
     if (taints != null && taints.length > 0) this.tainted += one;
     if (taints?.some(isSoft)) this.softTainted += one;
-    for (const pod of pods) {
-      if (pod.constraints == null) continue;
-      const rules = this.rulesOf(pod);
-      for (const rule of rules.apart) this.countAntiAffinity(rule, one);
-    }
+    this.pods.count(node, one);
   }
+}
 
-  private countAntiAffinity(rule: AffinityTerm, one: 1 | -1): void {
-    const term = this.antiAffinities.get(rule.text) ?? { ...rule, holders: 0 };
-    term.holders += one;
-    if (term.holders === 0) this.antiAffinities.delete(rule.text);
-    else this.antiAffinities.set(rule.text, term);
-  }
+function withText({ labels, taints }: Machine): Machine & Pick<NodeInfo, "text"> {
+  return { labels, taints, text: JSON.stringify([labels, taints]) };
 }
 
 /** The hostname label defaults to the node's ID. */

@@ -30,6 +30,11 @@ export interface Sites {
   readonly all: Iterable<Site>;
   /** The nodes whose members changed since this object was created, in order. */
   readonly changed: readonly Site[];
+  /**
+   * The array `changed` of the previous call, if the nodes are still the same. A host that has read
+   * that array to its end need not visit `all` again.
+   */
+  readonly changedBefore?: readonly Site[] | undefined;
 }
 
 /** The placeholder that an ask would replace. */
@@ -56,6 +61,13 @@ export interface Conditions {
    * and taints. It makes preemption cheaper.
    */
   readonly ignoresMembers?: boolean | undefined;
+  /**
+   * Lets the core keep the answers of `refuse` between calls. Filters with equal cache keys, in any
+   * call, must refuse the same nodes, so include a version of the host's own data that they read.
+   * Changes to a site's attributes or capacity need no new key. Leave it out while a member that is
+   * on a node now can affect an answer, for this ask or after others of its gang are placed.
+   */
+  readonly cacheKey?: string | undefined;
   /** The reason why the ask cannot run on a node; undefined if it can. */
   readonly refuse: (site: Site) => string | undefined;
   /** Higher scores are preferred. Ties follow the node sort policy. */

@@ -24,7 +24,7 @@ export function openView(
 ): View {
   const index = openIndex(state, host, shortcuts);
   for (const partition of index.partitions) {
-    partition.sites = null;
+    partition.sites = partition.sites?.forNextCall() ?? null;
     partition.preemptionQueue.changes = null;
     // Node filters may give different results in this call.
     requeueFiltered(partition);

@@ -17,6 +17,7 @@ import type {
   PartitionEntry,
   QueueEntry,
 } from "../index/entries.js";
+import type { NodeSet } from "../index/nodes/node-set.js";
 import type { DuePreemptors } from "../index/preemption/due-preemptors.js";
 import { noteVictimChange } from "../index/preemption/victim-list.js";
 import type { Index } from "../index/state-index.js";
@@ -47,9 +48,9 @@ export interface View {
   /** The number of victims in this call. */
   evicted: number;
   /** By gang, ask or kind, the nodes that could take it. The host is asked once per call. */
-  eligibleNodes?: Map<Demand | MemberEntry | string, ReadonlySet<NodeEntry>>;
+  eligibleNodes?: Map<Demand | MemberEntry | string, NodeSet<NodeEntry>>;
   /** For those sets of `eligibleNodes` that depend on affinity, the starts that outdate them. */
-  eligibleUntil?: Map<ReadonlySet<NodeEntry>, RequeueHint>;
+  eligibleUntil?: Map<NodeSet<NodeEntry>, RequeueHint>;
   /** Of the partition that last looked for victims in this call. */
   duePreemptors?: DuePreemptors | undefined;
   /** What the searches for victims share while they fail one after the other. */

@@ -26,6 +26,7 @@ export function poolCallbacks(
       const selector: JobSpec["selector"] = selection === "" ? undefined : JSON.parse(selection);
       return {
         key: selection + avoid || "any machine",
+        cacheKey: `pool ${selection} ${avoid}`,
         ignoresMembers: true,
         refuse: (site) => findMismatch(selector, site.attributes) ?? avoidance?.refuse(site),
         score: avoidance?.score,

@@ -15,6 +15,8 @@ export interface NodeFilter {
   readonly hasAffinity: boolean;
   /** No placement or release changes its answers. */
   readonly ignoresMembers: boolean;
+  /** Equal, in any call, for filters that refuse the same nodes whatever runs there now. */
+  readonly findCacheKey: () => string | undefined;
   /** Why the ask cannot run on a node. */
   readonly refuse: (node: NodeEntry) => string | undefined;
   /** Why the ask cannot reserve a node. Source: C-57. */
@@ -29,6 +31,7 @@ export const anyNode: NodeFilter = {
   requeueHint: neverRequeue,
   hasAffinity: false,
   ignoresMembers: true,
+  findCacheKey: () => undefined,
   refuse: () => undefined,
   refuseReservation: () => undefined,
   score: undefined,
@@ -61,6 +64,7 @@ export function nodeFilterOf(
     ...filter,
     key: undefined,
     ignoresMembers: false,
+    findCacheKey: () => undefined,
     requeueHint: () => true,
     refuse: (node) => answerFor(node, node !== replaced?.node),
     refuseReservation: (node) => answerFor(node, false),
@@ -82,12 +86,14 @@ function replacedBy(placeholder: MemberEntry | null): Replaced | null {
   return { member: askedMember(placeholder), site: placeholder.node.site };
 }
 
-function nodeFilterFrom({ key, heeds, ignoresMembers, refuse, score }: Conditions): NodeFilter {
+function nodeFilterFrom(conditions: Conditions): NodeFilter {
+  const { key, heeds, ignoresMembers, refuse, score } = conditions;
   return {
     key,
     requeueHint: heeds === undefined ? neverRequeue : (member) => heeds(askedMember(member)),
     hasAffinity: heeds !== undefined,
     ignoresMembers: ignoresMembers === true,
+    findCacheKey: () => conditions.cacheKey,
     refuse: ({ site }) => refuse(site),
     refuseReservation: ({ site }) => refuse(site),
     score: score === undefined ? undefined : ({ site }) => score(site),

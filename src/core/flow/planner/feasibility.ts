@@ -2,11 +2,23 @@ import type { Demand } from "../../index/asks/demand.js";
 import { needsNodesAtOnce } from "../../index/asks/eligibility.js";
 import type { MemberEntry, NodeEntry, PartitionEntry } from "../../index/entries.js";
 import { couldHold } from "../../index/nodes/capacity.js";
-import { type EmptyCluster, holdsWhenEmpty, NodePool } from "../../index/nodes/node-pool.js";
+import {
+  type EmptyCluster,
+  holdsWhenEmpty,
+  type KeyedSum,
+  NodePool,
+} from "../../index/nodes/node-pool.js";
+import { NodeSet } from "../../index/nodes/node-set.js";
 import { findInfeasibleQuota } from "../../ledger/shortages.js";
 import { Transaction, tentatively } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
-import { anyOf, hasHostFilter, nodeFilterOf } from "../member/node-filter.js";
+import {
+  anyNode,
+  anyOf,
+  hasHostFilter,
+  type NodeFilter,
+  nodeFilterOf,
+} from "../member/node-filter.js";
 import { Packing } from "./packing.js";
 import { conditionsKeyOf, isPlan, planPlacement } from "./plan.js";
 import { maxRememberedDemands } from "./tuning.js";
@@ -27,13 +39,11 @@ export function fitsEmptyCluster(view: View, demand: Demand): boolean {
   const fits =
     demand.bounds.every((bound) => holdsWhenEmpty(demand.app.partition.nodes.values(), bound)) &&
     (isCountable(demand) || mayBePlanned(view, demand));
-  if (verdicts.size >= maxRememberedDemands) verdicts.clear();
-  verdicts.set(demand.key, fits);
-  return fits;
+  return keep(verdicts, demand.key, fits);
 }
 
 /** The nodes that could take a member of a demand if they were empty. */
-export function eligibleNodes(view: View, demand: Demand): ReadonlySet<NodeEntry> {
+export function eligibleNodes(view: View, demand: Demand): NodeSet<NodeEntry> {
   if (!hasHostFilter(view)) return findEligibleNodes(view, demand);
   view.eligibleNodes ??= new Map();
   const subject = demand.isGang ? demand : demand.first;
@@ -61,48 +71,104 @@ export function forgetEligibleNodes(
   }
 }
 
-function findEligibleNodes(view: View, demand: Demand): ReadonlySet<NodeEntry> {
+function findEligibleNodes(view: View, demand: Demand): NodeSet<NodeEntry> {
   const { partition } = demand.app;
   const conditions = conditionsKeyOf(view, demand);
-  // The host may change its mind between calls.
-  const eligible = (conditions !== "" && view.eligibleNodes) || emptyClusterOf(partition).eligible;
+  if (conditions === "") return unionOf(demand.sizes.map((size) => nodesHolding(partition, size)));
   const sizes = demand.bounds.length === 1 ? demand.first.size.key : demand.key;
-  const key = conditions === "" ? sizes : conditions && `${partition.name} ${sizes} ${conditions}`;
-  const known = key === undefined ? undefined : eligible.get(key);
+  const key = conditions && `${partition.name} ${sizes} ${conditions}`;
+  const known = key === undefined ? undefined : view.eligibleNodes?.get(key);
   if (known !== undefined) return known;
-  const nodes = new Set<NodeEntry>();
   const shapes = new Packing(view, new Transaction(partition)).shapesOf(demand.asks);
-  for (const { first } of shapes) for (const node of acceptingNodes(view, first)) nodes.add(node);
+  const nodes = unionOf(shapes.map(({ first }) => acceptingNodes(view, first)));
   const affine = shapes.flatMap(({ first, hasAffinity }) =>
     hasAffinity ? [nodeFilterOf(view, first)] : [],
   );
   if (affine.length > 0)
     view.eligibleUntil = (view.eligibleUntil ?? new Map()).set(nodes, anyOf(affine));
-  if (conditions === "" && eligible.size >= 64) eligible.clear();
-  if (key !== undefined) eligible.set(key, nodes);
+  if (key !== undefined) view.eligibleNodes?.set(key, nodes);
   return nodes;
 }
 
+function unionOf(sets: readonly NodeSet<NodeEntry>[]): NodeSet<NodeEntry> {
+  return sets.reduce((all, nodes) => all.union(nodes));
+}
+
 /** A node that the host refuses only for what runs there, as with a host port, counts too. */
-function acceptingNodes(view: View, ask: MemberEntry): NodeEntry[] {
+function acceptingNodes(view: View, ask: MemberEntry): NodeSet<NodeEntry> {
   const { partition } = ask.app;
-  const { refuseReservation, ignoresMembers } = nodeFilterOf(view, ask);
-  const [accepted, refused]: [NodeEntry[], NodeEntry[]] = [[], []];
-  for (const node of partition.nodes.values()) {
-    if (node.schedulable && couldHold(node, ask.size))
-      (refuseReservation(node) === undefined ? accepted : refused).push(node);
-  }
-  if (ignoresMembers || refused.every(({ members }) => members.size === 0)) return accepted;
+  const holding = nodesHolding(partition, ask.size);
+  const filter = nodeFilterOf(view, ask);
+  if (filter === anyNode) return holding;
+  const kept = findKeptAnswers(view, partition, filter);
+  if (kept !== undefined) return holding.intersection(kept);
+  const accepts = ({ refuseReservation }: NodeFilter, node: NodeEntry): boolean =>
+    holding.has(node) && refuseReservation(node) === undefined;
+  const accepted = nodesWhere(partition, (node) => accepts(filter, node));
+  if (filter.ignoresMembers || accepted.size === holding.size) return accepted;
   return tentatively(partition, (transaction) => {
-    for (const node of refused)
-      for (const member of [...node.members]) transaction.deallocate(member, node);
-    const filter = nodeFilterOf(view, ask);
-    return [...accepted, ...refused.filter((node) => filter.refuseReservation(node) === undefined)];
+    for (const node of holding)
+      if (!accepted.has(node))
+        for (const member of [...node.members]) transaction.deallocate(member, node);
+    const emptied = nodeFilterOf(view, ask);
+    return nodesWhere(partition, (node) => accepted.has(node) || accepts(emptied, node));
   });
 }
 
+/** The nodes that a filter accepts, if the host lets its answers be kept. */
+export function findKeptAnswers(
+  { shortcuts }: View,
+  partition: PartitionEntry,
+  { findCacheKey, refuse }: NodeFilter,
+): NodeSet<NodeEntry> | undefined {
+  const key = shortcuts.eligibleNodes ? findCacheKey() : undefined;
+  if (key === undefined) return undefined;
+  const { byFilter } = emptyClusterOf(partition);
+  return (
+    byFilter.get(key) ??
+    keep(
+      byFilter,
+      key,
+      nodesWhere(partition, (node) => refuse(node) === undefined),
+    )
+  );
+}
+
+function nodesHolding(partition: PartitionEntry, size: KeyedSum): NodeSet<NodeEntry> {
+  const { bySize } = emptyClusterOf(partition);
+  return (
+    bySize.get(size.key) ??
+    keep(
+      bySize,
+      size.key,
+      nodesWhere(partition, (node) => node.schedulable && couldHold(node, size)),
+    )
+  );
+}
+
+function nodesWhere(
+  partition: PartitionEntry,
+  test: (node: NodeEntry) => boolean,
+): NodeSet<NodeEntry> {
+  const empty = emptyClusterOf(partition);
+  empty.positions ??= new Map([...partition.nodes.values()].map((node, at) => [node, at]));
+  return NodeSet.of(empty.positions, test);
+}
+
+function keep<Value>(cache: Map<string, Value>, key: string, value: Value): Value {
+  if (cache.size >= maxRememberedDemands) cache.clear();
+  cache.set(key, value);
+  return value;
+}
+
 function emptyClusterOf(partition: PartitionEntry): EmptyCluster<NodeEntry> {
-  partition.emptyCluster ??= { nodes: null, verdicts: new Map(), eligible: new Map() };
+  partition.emptyCluster ??= {
+    nodes: null,
+    verdicts: new Map(),
+    bySize: new Map(),
+    byFilter: new Map(),
+    positions: null,
+  };
   return partition.emptyCluster;
 }
 
@@ -133,10 +199,19 @@ function mayBePlanned(view: View, demand: Demand): boolean {
 /** Whether other demands could use every node that a demand could. */
 export function hasNoNodeOfItsOwn(view: View, demand: Demand, others: readonly Demand[]): boolean {
   if (others.length === 0) return false;
-  const nodes = eligibleNodes(view, demand);
   const taken = others.map((other) => eligibleNodes(view, other));
   const { size } = demand.app.partition.nodes;
-  if (taken.some((other) => other === nodes || other.size === size)) return true;
-  for (const node of nodes) if (!taken.some((other) => other.has(node))) return false;
-  return true;
+  return (
+    taken.some((nodes) => nodes.size === size) || eligibleNodes(view, demand).isCoveredBy(taken)
+  );
+}
+
+/** Whether each schedulable node is eligible for one of some demands. */
+export function couldUseAllNodes(
+  view: View,
+  partition: PartitionEntry,
+  demands: readonly Demand[],
+): boolean {
+  const schedulable = nodesHolding(partition, { types: [], amounts: [], key: "" });
+  return schedulable.isCoveredBy(demands.map((demand) => eligibleNodes(view, demand)));
 }

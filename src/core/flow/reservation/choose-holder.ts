@@ -13,7 +13,7 @@ import { findGuaranteeShortage } from "../../ledger/never-preempt.js";
 import { findInfeasibleQuota } from "../../ledger/shortages.js";
 import type { View } from "../../ledger/view.js";
 import { searchChoices } from "../planner/choose-groups.js";
-import { eligibleNodes, isInfeasible } from "../planner/feasibility.js";
+import { couldUseAllNodes, eligibleNodes, isInfeasible } from "../planner/feasibility.js";
 import { maxCostlyTrials } from "../planner/tuning.js";
 import { agedAt, hasAged, listUnservedLeaves } from "./aging.js";
 import { HolderScan } from "./holder-scan.js";
@@ -44,11 +44,10 @@ export function chooseHolder(
   if (repair !== undefined || (next !== undefined && isRepair(next))) return repair;
   const aged = chooseAged(view, partition);
   if (aged !== undefined) return aged;
-  const holder = view.shortcuts.leavesBehindHolder && findHolderOfAllNodes(view, partition);
   let searched = 0;
   for (const leaf of leavesInOrder(root)) {
     if (leaf === next?.app.queue || (++searched > maxLeaves && root.reservations.length > 0)) break;
-    if (holder && !mayYieldToLeaf(holder, leaf) && !findUp(leaf, hasBounds)) continue;
+    if (view.shortcuts.leavesBehindHolder && isLeafBehindHolders(view, partition, leaf)) continue;
     const plan = scanLeaf(view, leaf, undefined);
     if (plan !== undefined) return plan;
   }
@@ -257,6 +256,27 @@ function isBehindLastHolder(
   if (findUp(queue, hasBounds) !== undefined) return false;
   const holder = findHolderOfAllNodes(view, partition);
   return holder !== undefined && (holder === own || !yieldsTo(holder, demand));
+}
+
+/** Whether the holders that yield to no demand of a leaf could together use every node. */
+function isLeafBehindHolders(view: View, partition: PartitionEntry, leaf: QueueEntry): boolean {
+  if (findUp(leaf, hasBounds) !== undefined) return false;
+  const ahead = partition.root.reservations.filter(
+    (entry) => entry.nodes.size > 0 && !mayYieldToLeaf(entry, leaf),
+  );
+  if (ahead.length === 0) return false;
+  if (ahead[0] === findHolderOfAllNodes(view, partition)) return true;
+  // Such a leaf starts one application at a time, and that turn can be reserved.
+  if (
+    leaf.settings.applicationSortPolicy === "stateaware" ||
+    partition.choices.startGate === "quota"
+  )
+    return false;
+  return couldUseAllNodes(
+    view,
+    partition,
+    ahead.map(({ demand }) => demand),
+  );
 }
 
 /** The oldest holder of nodes, if it could use every node. */

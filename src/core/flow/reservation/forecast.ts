@@ -170,7 +170,7 @@ export function canRelocate(
   const others = entry.app.partition.root.reservations.filter((other) => other !== entry);
   // The holder that loses a node is planned again first (`findStale`). If several may have to
   // move, any could be first, so it counts on no new node that the others could use.
-  const contested = others.flatMap(({ nodes, demand }) =>
+  const contested: Pick<ReadonlySet<NodeEntry>, "has">[] = others.flatMap(({ nodes, demand }) =>
     placements.some(({ node }) => nodes.has(node)) || dependsOnNeighbours(view, entry.demand)
       ? [nodes, eligibleNodes(view, demand)]
       : [nodes],

@@ -3,6 +3,7 @@ import type { Sum } from "../../model/resources/amounts.js";
 import { freeOn } from "./capacity.js";
 import { DomainOf } from "./domain.js";
 import { byNodeID, type IndexedNode, isOpen, NodeIndex } from "./node-index.js";
+import type { NodeSet } from "./node-set.js";
 
 /** The node fields that the pool reads and owns. */
 export interface PooledNode extends IndexedNode {
@@ -280,9 +281,13 @@ function slotsInDomain<N extends PooledNode>(
 export interface EmptyCluster<N extends PooledNode> {
   /** Copies of the nodes; null until the planner needs them. */
   nodes: NodePool<N> | null;
-  /** By kind of demand: whether it may fit, and the nodes that could take a member. */
+  /** By kind of demand: whether it may fit. */
   readonly verdicts: Map<string, boolean>;
-  readonly eligible: Map<string, ReadonlySet<N>>;
+  /** The nodes that could hold a size, by its key; and that a filter accepts, by its cache key. */
+  readonly bySize: Map<string, NodeSet<N>>;
+  readonly byFilter: Map<string, NodeSet<N>>;
+  /** The bit of each node in those sets; null until one is needed. */
+  positions: ReadonlyMap<N, number> | null;
 }
 
 /** Whether some nodes would meet a bound if only foreign allocations ran on them. */

@@ -70,7 +70,12 @@ export class PartitionSites implements Sites {
   constructor(
     readonly partitionName: string,
     private readonly nodes: ReadonlyMap<NodeID, HostNode>,
+    readonly changedBefore?: readonly Site[],
   ) {}
+
+  forNextCall(): PartitionSites {
+    return new PartitionSites(this.partitionName, this.nodes, this.changed);
+  }
 
   get all(): Iterable<Site> {
     return [...this.nodes.values()].map(({ site }) => site);

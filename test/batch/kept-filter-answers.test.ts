@@ -1,0 +1,60 @@
+import { expect, test } from "vitest";
+import { constraintsHost, joinHosts, podsInTags } from "../../src/constraints/index.js";
+import { Cluster, hour, nodesOf, selecting } from "./cluster.js";
+
+/** A job waits on 70 full nodes, of which the host allows one. */
+function waitingWith(host) {
+  const cluster = new Cluster(nodesOf(70, 8, { pool: "x" }), undefined, { host });
+  cluster.tasks("full", "a", 70, 8, { limit: hour, on: nodesOf(70, 8).map((_, i) => i + 1) });
+  cluster.tasks("job", "a", 1, 8, { tags: selecting({ pool: "x" }) });
+  return cluster;
+}
+
+const only =
+  (allowed) =>
+  ({ id }) =>
+    id === allowed() ? undefined : "not allowed";
+const plain = (allowed) => ({ conditionsOf: () => ({ key: "k", refuse: only(allowed) }) });
+const versioned = (allowed) => ({
+  conditionsOf: () => ({ key: "k", cacheKey: allowed(), refuse: only(allowed) }),
+});
+const open = { labels: { pool: "x" } };
+const withBook = (closed) => (allowed) =>
+  constraintsHost({ ...podsInTags(), nodeOf: (id) => (id === allowed() ? open : closed) });
+
+test.each(
+  Object.entries({
+    "has no cache key": plain,
+    "changes its cache key": versioned,
+    "reads new labels from its book": withBook({ labels: {} }),
+    "reads new taints from its book": withBook({
+      ...open,
+      taints: [{ key: "t", effect: "NoSchedule" }],
+    }),
+    "joins filters with and without a cache key": (allowed) =>
+      joinHosts(constraintsHost(), plain(allowed)),
+    "joins two filters with cache keys": (allowed) =>
+      joinHosts(constraintsHost(), versioned(allowed)),
+    "overrides a filter of constraintsHost": (allowed) => {
+      const { conditionsOf } = constraintsHost();
+      return { conditionsOf: (...call) => ({ ...conditionsOf(...call), refuse: only(allowed) }) };
+    },
+  }),
+)("a reservation follows a host that %s", (_, hostFor) => {
+  let allowed = "n32";
+  const cluster = waitingWith(hostFor(() => allowed));
+  expect(cluster.partition.reservations).toMatchObject([{ nodes: ["n32"] }]);
+  allowed = "n65";
+  cluster.send([]);
+  expect(cluster.partition.reservations).toMatchObject([{ nodes: ["n65"] }]);
+});
+
+test("while its cache key stays, a filter is not asked about every node again", () => {
+  const asked = new Set();
+  const refuse = ({ id }) => void asked.add(id);
+  const cluster = waitingWith({ conditionsOf: () => ({ key: "k", cacheKey: "1", refuse }) });
+  expect(asked.size).toBe(70);
+  asked.clear();
+  cluster.send([]);
+  expect([...asked]).toEqual(cluster.partition.reservations[0].nodes);
+});
