@@ -2,6 +2,7 @@ import { compare } from "../../base/order.js";
 import type { Millis } from "../../base/time.js";
 import type { Demand } from "../../index/asks/demand.js";
 import type { Domain, MemberEntry, NodeEntry } from "../../index/entries.js";
+import type { KeyedSum } from "../../index/nodes/node-pool.js";
 import { atOnce, plannedEndOf } from "../../index/reservations/free-capacity-forecast.js";
 import {
   type NodeTest,
@@ -10,16 +11,18 @@ import {
   slotForecastOf,
 } from "../../index/reservations/slot-forecast.js";
 import { findFull } from "../../ledger/shortages.js";
-import type { Transaction } from "../../ledger/transaction.js";
+import { Transaction } from "../../ledger/transaction.js";
 import type { View } from "../../ledger/view.js";
 import type { Horizon } from "../../model/partition/reservation.js";
 import { fairShare } from "../../model/resources/share.js";
 import { nodeFilterOf } from "../member/node-filter.js";
 import { allowedDomains, innermostCohort } from "../planner/cohort.js";
-import type { Placement, PlanOptions } from "../planner/packing.js";
+import { findKeptAnswers } from "../planner/feasibility.js";
+import { Packing, type Placement, type PlanOptions, type Shape } from "../planner/packing.js";
 import { isPlan, isUniform, planPlacement } from "../planner/plan.js";
 import type { Forecast } from "./forecast.js";
 import { endsOfExpected, hasFirmEnd } from "./timeline.js";
+import { maxCountedShapes } from "./tuning.js";
 
 /** When and where a demand fits, and how many of its members would. */
 interface Start {
@@ -28,17 +31,31 @@ interface Start {
   readonly slots: number;
 }
 
-/** The forecast of a demand whose members are interchangeable, so that counting slots is exact. */
+/** Interchangeable asks of a demand. */
+type Counted = Pick<Shape, "asks" | "first">;
+
+/**
+ * Forecasts a start by counting slots, which is exact for interchangeable members. For other gangs,
+ * such as 32 workers and a launcher, it counts the largest members: the gang cannot start before
+ * the workers' 32nd slot opens. It then frees only the nodes that it has found, and the planner
+ * confirms that all members fit there. If they do not, the result is "unknown".
+ */
 export class CountForecast {
+  private readonly largest: Counted;
+
   private constructor(
     private readonly view: View,
     private readonly demand: Demand,
     private readonly horizon: Horizon,
     private readonly domains: readonly Domain[],
     private readonly allowed: NodeTest | undefined,
-  ) {}
+    /** Largest first; null if the members are interchangeable. */
+    private readonly shapes: readonly Counted[] | null,
+  ) {
+    this.largest = shapes?.[0] ?? demand;
+  }
 
-  /** Undefined if sizes, segments, quotas or the host's filters make counting insufficient. */
+  /** Undefined if segments, quotas or filters that depend on running work rule out counting. */
   static of(
     view: View,
     demand: Demand,
@@ -48,16 +65,23 @@ export class CountForecast {
     const { app, total, remainder } = demand;
     if (remainder !== undefined || findFull(app.scopes, total)?.scope.isCluster === false)
       return undefined;
-    const cohort = isUniform(view, demand) ? innermostCohort(demand) : undefined;
-    if (cohort === undefined || cohort.parts.length > 0) return undefined;
+    const shapes = isUniform(view, demand) ? null : findCountableShapes(view, demand);
+    if (shapes === undefined) return undefined;
+    const cohort = innermostCohort(demand);
+    if (cohort.parts.length > 0) return undefined;
     const domains = allowedDomains(app.partition, cohort, app.partition.nodeIndex.everywhere);
-    return new CountForecast(view, demand, horizon, domains, allowed);
+    return new CountForecast(view, demand, horizon, domains, allowed, shapes);
   }
 
   /** Whether the demand fits at a time. */
-  fitsAt(time: Millis): boolean {
-    const { slots, demand, allows } = this;
-    return this.domains.some((domain) => slots.slotsAt(time, domain, allows) >= demand.asks.length);
+  fitsAt(transaction: Transaction, time: Millis): boolean | "unknown" {
+    const { slots, allows, shapes } = this;
+    const { length: count } = this.largest.asks;
+    const domain = this.domains.find((each) => slots.slotsAt(time, each, allows, count) >= count);
+    if (domain === undefined) return false;
+    return (
+      shapes === null || this.confirm(transaction, shapes, domain, time) !== undefined || "unknown"
+    );
   }
 
   /**
@@ -65,9 +89,8 @@ export class CountForecast {
    *
    * @param only  the one domain to use
    */
-  findEarliest(transaction: Transaction, only?: Domain): Forecast | undefined {
-    const { slots, demand, horizon, allows, view } = this;
-    const { length: count } = demand.asks;
+  findEarliest(transaction: Transaction, only?: Domain): Forecast | undefined | "unknown" {
+    const { demand, horizon, view, shapes } = this;
     const domains = only === undefined ? this.domains : [only];
     // A renewal usually keeps or improves its start time, and that bound spares most nodes a visit.
     const reservation = view.shortcuts.renewalBound ? demand.app.reservation : null;
@@ -76,9 +99,12 @@ export class CountForecast {
       this.findBest(domains, Number.POSITIVE_INFINITY);
     if (best === undefined) return undefined;
     const { at, domain } = best;
-    const spare = view.profile.choices.backfill ? slots.slotsAt(at, slots.everywhere) - count : 0;
-    const placements = this.place(transaction, slots.openAt(at, domain, allows), at);
-    if (placements === undefined) return undefined;
+    const spare = view.profile.choices.backfill ? this.spareAt(at) : 0;
+    const placements =
+      shapes === null
+        ? this.place(transaction, this.slots.openAt(at, domain, this.allows), at)
+        : this.confirm(transaction, shapes, domain, at);
+    if (placements === undefined) return shapes === null ? undefined : "unknown";
     const { partition } = demand.app;
     const waitsForGuess = endsOfExpected(partition, horizon).some(
       (end) => end.at <= at && !hasFirmEnd(end.member),
@@ -93,7 +119,7 @@ export class CountForecast {
 
   private findBest(domains: readonly Domain[], latest: Millis): Start | undefined {
     const { slots, allows } = this;
-    const { length: count } = this.demand.asks;
+    const { length: count } = this.largest.asks;
     let best: Start | undefined;
     for (const domain of domains) {
       const at = slots.timeFor(count, domain, allows, (best?.at ?? latest) + 1);
@@ -106,14 +132,57 @@ export class CountForecast {
     return best;
   }
 
+  private spareAt(time: Millis): number {
+    const spares = this.demand.bounds.map(({ size, count }) => {
+      const slots = this.slotsOf(size);
+      return slots.slotsAt(time, slots.everywhere) - count;
+    });
+    return Math.max(...spares);
+  }
+
   private get allows(): NodeTest {
-    const { refuse } = nodeFilterOf(this.view, this.demand.first);
-    return (node) => this.allowed?.(node) !== false && refuse(node) === undefined;
+    return this.allowsFor(this.largest.first);
+  }
+
+  private allowsFor(ask: MemberEntry): NodeTest {
+    const { view, allowed } = this;
+    const filter = nodeFilterOf(view, ask);
+    const kept = findKeptAnswers(view, ask.app.partition, filter);
+    return (node) =>
+      (kept?.has(node) ?? filter.refuse(node) === undefined) && allowed?.(node) !== false;
   }
 
   private get slots(): SlotForecast {
-    const { app, first } = this.demand;
-    return slotForecastOf(app.partition, first.size, this.horizon);
+    return this.slotsOf(this.largest.first.size);
+  }
+
+  private slotsOf(size: KeyedSum): SlotForecast {
+    return slotForecastOf(this.demand.app.partition, size, this.horizon);
+  }
+
+  /** Plans on as many open nodes for each shape as the gang has members, and then on more. */
+  private confirm(
+    transaction: Transaction,
+    shapes: readonly Counted[],
+    domain: Domain,
+    time: Millis,
+  ): readonly Placement[] | undefined {
+    const { asks, app } = this.demand;
+    // The planner compares domains, so it needs all nodes of the largest members.
+    let width = app.gangState?.topologyKey ? domain.nodes.length : asks.length;
+    for (; ; width *= 4) {
+      const lists = shapes.map(({ first }, i) => {
+        const open = this.slotsOf(first.size).openAt(time, domain, this.allowsFor(first));
+        return i > 0
+          ? take(open, asks.length)
+          : latestFirst(open, time, width, () => 1).slice(0, width);
+      });
+      const nodes = new Set(lists.flat().map(({ node }) => node));
+      const limitOn = limitTo((node) => nodes.has(node));
+      const plan = this.planOnFreed(transaction, nodes, time, { limitOn, preferred: [...nodes] });
+      if (plan !== undefined || lists[0]?.length !== width || width >= domain.nodes.length)
+        return plan;
+    }
   }
 
   private place(
@@ -121,7 +190,7 @@ export class CountForecast {
     open: Iterable<Opening>,
     time: Millis,
   ): readonly Placement[] | undefined {
-    const { view, demand, horizon } = this;
+    const { view, demand } = this;
     const { asks, app } = demand;
     const hasTopology = Boolean(app.gangState?.topologyKey);
     if (!hasTopology && !view.profile.choices.backfill) return fill(asks, emptiestFirst([...open]));
@@ -129,15 +198,43 @@ export class CountForecast {
     const nodes = time === atOnce ? [] : [...open];
     if (nodes.reduce((sum, { slots }) => sum + slots, 0) === asks.length) return fill(asks, nodes);
     // There is a choice, and the planner knows the preferences.
+    const freed = nodes.map(({ node }) => node);
+    return this.planOnFreed(transaction, freed, time, { limitOn: limitTo(this.allowed) });
+  }
+
+  /** Plans with some nodes as they will be at a time. */
+  private planOnFreed(
+    transaction: Transaction,
+    nodes: Iterable<NodeEntry>,
+    time: Millis,
+    options: PlanOptions,
+  ): readonly Placement[] | undefined {
     const checkpoint = transaction.checkpoint();
-    for (const { node } of nodes) {
+    for (const node of nodes) {
       for (const member of [...node.members])
-        if (plannedEndOf(member, horizon) <= time) transaction.deallocate(member, node);
+        if (plannedEndOf(member, this.horizon) <= time) transaction.deallocate(member, node);
     }
-    const plan = planPlacement(view, transaction, demand, { limitOn: limitTo(this.allowed) });
+    const plan = planPlacement(this.view, transaction, this.demand, options);
     transaction.rollback(checkpoint);
     return isPlan(plan) ? plan : undefined;
   }
+}
+
+/** The shapes of a demand, unless the end of running work could change what the host refuses. */
+function findCountableShapes(view: View, { app, asks }: Demand): Shape[] | undefined {
+  if (!view.profile.choices.backfill) return undefined;
+  const shapes = new Packing(view, new Transaction(app.partition)).shapesOf(asks);
+  const isCountable = ({ first }: Shape): boolean => {
+    const { ignoresMembers, findCacheKey } = nodeFilterOf(view, first);
+    return first.shape.requiredNode === null && (ignoresMembers || findCacheKey() !== undefined);
+  };
+  return shapes.length <= maxCountedShapes && shapes.every(isCountable) ? shapes : undefined;
+}
+
+function take<Item>(items: Iterable<Item>, count: number): Item[] {
+  const taken: Item[] = [];
+  for (const item of items) if (taken.push(item) === count) break;
+  return taken;
 }
 
 /** A planner limit that rules out the nodes which fail a test. */
@@ -146,14 +243,19 @@ export function limitTo(allowed: NodeTest | undefined): PlanOptions["limitOn"] {
 }
 
 /** Holding the nodes that become free last idles the least. */
-function latestFirst(open: Iterable<Opening>, time: Millis, count: number): Opening[] {
+function latestFirst(
+  open: Iterable<Opening>,
+  time: Millis,
+  count: number,
+  slotsOf = ({ slots }: Opening): number => slots,
+): Opening[] {
   const [last, earlier]: [Opening[], Opening[]] = [[], []];
   let missing = count;
   for (const opening of open) {
     if (opening.at < time) earlier.push(opening);
     else {
       last.push(opening);
-      missing -= opening.slots;
+      missing -= slotsOf(opening);
       if (missing <= 0) return last;
     }
   }

@@ -63,7 +63,8 @@ export function forecastNodes(
     transaction.liftHeldPlaces(demand);
     const counted = CountForecast.of(view, demand, horizon, allowed);
     const findEarliest = (only?: Domain): Forecast | undefined => {
-      if (counted !== undefined) return counted.findEarliest(transaction, only);
+      const found = counted === undefined ? "unknown" : counted.findEarliest(transaction, only);
+      if (found !== "unknown") return found;
       const inside = only && new Set(only.nodes);
       const isInside: NodeTest = (node) => inside?.has(node) === true && allowed?.(node) !== false;
       return forecastByPlanner(view, demand, horizon, inside ? isInside : allowed);
@@ -187,7 +188,8 @@ export function canRelocate(
       })),
     );
     const counted = CountForecast.of(view, entry.demand, entry.row, allowed);
-    if (counted !== undefined) return counted.fitsAt(entry.startAt);
+    const fits = counted?.fitsAt(transaction, entry.startAt) ?? "unknown";
+    if (fits !== "unknown") return fits;
     new Timeline(transaction, entry.row).moveTo(Number.POSITIVE_INFINITY, entry.startAt);
     return isPlan(planPlacement(view, transaction, entry.demand, { limitOn: limitTo(allowed) }));
   });

@@ -2,7 +2,7 @@
 // application slot, quota or nodes. If nodes open at 0, 1h and three at 2h, a gang of four starts
 // at 2h with one node to spare. Other work may start if it ends by then or takes only that node. An
 // application has one reservation at most, a node one holder, and a stale row is planned again
-// before the next placement. Equal members are forecast by counting, others in O(allocations). See
+// before the next placement. Most demands are forecast by counting, others in O(allocations). See
 // docs/internals/reservation-planning.md.
 
 import { groupBy } from "../../base/group-by.js";

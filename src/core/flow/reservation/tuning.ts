@@ -36,3 +36,6 @@ export const maxOverrunUsersInLeaf = 4;
 
 /** With so many in all, it trusts no limit at all. This also bounds the size of its record. */
 export const maxOverrunUsers = 32;
+
+/** Each shape of a gang needs a forecast of its own, so one with more is not counted. */
+export const maxCountedShapes = 4;

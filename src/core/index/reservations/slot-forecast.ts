@@ -137,12 +137,12 @@ export class SlotForecast {
     return slots >= count ? bound : never;
   }
 
-  /** How many members fit in a domain at a time. */
-  slotsAt(time: Millis, { ordinals }: Domain, allows?: NodeTest): number {
+  /** How many members fit in a domain at a time. It stops counting at `enough`. */
+  slotsAt(time: Millis, { ordinals }: Domain, allows?: NodeTest, enough: number = never): number {
     let slots = 0;
     for (
       let i = this.nextOpen(ordinals, 0, time);
-      i >= 0;
+      i >= 0 && slots < enough;
       i = this.nextOpen(ordinals, i + 1, time)
     ) {
       const ordinal = ordinals[i] ?? 0;
