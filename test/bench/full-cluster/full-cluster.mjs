@@ -2,13 +2,28 @@
 import { advance, createState, dist, ofBuild } from "../built.mjs";
 import { EventHeap } from "../event-heap.mjs";
 import { cpuMsSince, isOverBudget, startBudget, stoppedAfter } from "../measure.mjs";
-import { domainsOf, gpusPerNode, jobsOf, load, modelOf, modes, queueFileOf } from "./workload.mjs";
+import {
+  domainsOf,
+  gpusPerNode,
+  jobsOf,
+  load,
+  modelOf,
+  modes,
+  queueFileOf,
+  taintsOf,
+  workerOf,
+} from "./workload.mjs";
 
 const { decodeConfig } = await ofBuild(dist, "protocol/config/index.js");
-const { constraintsHost, podTags } = await ofBuild(dist, "constraints/index.js");
+const { constraintsHost, podsInTags, podTags } = await ofBuild(dist, "constraints/index.js");
 
 const terminationMs = 30_000;
 const preemptionPolicy = { allowPreemptSelf: true, allowPreemptOther: true };
+const launcher = {
+  taskGroupName: "launcher",
+  resourceAsk: { vcore: 2000, memory: 2 ** 33 },
+  tags: {},
+};
 const names = { gpu: "gpu", block: "block", rack: "rack" };
 
 /** Fills the cluster, which is not timed, and runs until `jobsPerNode` jobs per node have ended. */
@@ -44,7 +59,7 @@ class Cluster {
   #wakeAt = Number.POSITIVE_INFINITY;
   #jobs = new Map();
   #events = new EventHeap();
-  #gpus;
+  #wantedGpus;
   #arrivals;
   #host;
   #state;
@@ -52,8 +67,8 @@ class Cluster {
   constructor(nodeCount, features, seed) {
     const { config } = decodeConfig(queueFileOf(nodeCount, features, names));
     this.#state = createState({ config, profile: "batch" });
-    this.#host = features.selectors ? constraintsHost() : {};
-    this.#gpus = nodeCount * gpusPerNode;
+    this.#host = features.selectors ? constraintsHost(bookOf(nodeCount, features)) : {};
+    this.#wantedGpus = (features.load ?? load) * nodeCount * gpusPerNode;
     this.#arrivals = jobsOf(nodeCount, features, seed);
     this.#send(Array.from({ length: nodeCount }, (_, i) => nodeAt(i)));
     this.#send(this.#submissions());
@@ -98,7 +113,7 @@ class Cluster {
 
   #submissions() {
     const requests = [];
-    while (this.#demandedGpus < load * this.#gpus) {
+    while (this.#demandedGpus < this.#wantedGpus) {
       const job = { ...this.#arrivals.next().value, attempt: 0, isRunning: false };
       this.#jobs.set(job.id, job);
       this.#demandedGpus += job.members * job.gpus;
@@ -139,6 +154,16 @@ class Cluster {
   }
 }
 
+function bookOf(nodeCount, { podSpecs }) {
+  if (!podSpecs) return podsInTags();
+  const machines = new Map();
+  for (let i = 0; i < nodeCount; i++) {
+    const labels = { model: modelOf(i), "kubernetes.io/hostname": `n${i}` };
+    machines.set(`n${i}`, { labels, taints: taintsOf(i) });
+  }
+  return { ...podsInTags(), nodeOf: (id) => machines.get(id) };
+}
+
 function nodeAt(i) {
   return {
     kind: "node",
@@ -149,8 +174,9 @@ function nodeAt(i) {
   };
 }
 
-function applicationOf({ id, queue, user, members, topology, limitMs }) {
+function applicationOf({ id, queue, user, members, topology, limitMs, hasLauncher }) {
   const taskGroups = [{ name: "workers", minMember: members }];
+  if (hasLauncher) taskGroups.push({ name: "launcher", minMember: 1 });
   return {
     kind: "addApplication",
     applicationID: id,
@@ -161,22 +187,24 @@ function applicationOf({ id, queue, user, members, topology, limitMs }) {
   };
 }
 
-function membersOf({ id, members, attempt }) {
-  return Array.from({ length: members }, (_, i) => ({
+function membersOf({ id, members, attempt, hasLauncher }) {
+  return Array.from({ length: members + (hasLauncher ? 1 : 0) }, (_, i) => ({
     applicationID: id,
     allocationKey: `${id}-${attempt}-${i}`,
   }));
 }
 
 function asksOf(job) {
-  const tags = job.model && podTags({ constraints: { nodeSelector: { model: job.model } } });
-  return membersOf(job).map((member) => ({
+  const worker = workerOf(job);
+  const tags = Object.keys(worker.constraints).length > 0 && podTags(worker);
+  return membersOf(job).map((member, i) => ({
     kind: "ask",
     ...member,
     resourceAsk: { gpu: job.gpus, vcore: job.cores * 1000, memory: job.gpus * 2 ** 36 },
     preemptionPolicy,
     ...(tags && { tags }),
     ...(job.members > 1 && { taskGroupName: "workers" }),
+    ...(i === job.members && launcher),
   }));
 }
 

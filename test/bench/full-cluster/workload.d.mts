@@ -6,6 +6,8 @@ export interface Features {
   readonly topology?: boolean;
   readonly weights?: boolean;
   readonly selectors?: boolean;
+  readonly podSpecs?: boolean;
+  readonly load?: number;
 }
 
 export interface Job {
@@ -18,16 +20,20 @@ export interface Job {
   readonly runMs: number;
   readonly limitMs?: number;
   readonly model?: string;
+  readonly hasLauncher?: boolean;
+  readonly tolerates?: boolean;
   readonly topology?: { readonly required: Level; readonly preferred?: Level };
 }
 
 export const gpusPerNode: number;
 export const load: number;
 export const modes: Record<
-  "plain" | "limits" | "reclaim" | "topology" | "weights" | "selectors" | "all",
+  "plain" | "limits" | "reclaim" | "topology" | "weights" | "selectors" | "all" | "realistic",
   Features
 >;
 export function modelOf(nodeIndex: number): string;
+export function taintsOf(nodeIndex: number): object[];
+export function workerOf(job: Job): { labels: Record<string, string>; constraints: object };
 export function domainsOf(nodeIndex: number): Record<Level, string>;
 export function queueFileOf(
   nodeCount: number,

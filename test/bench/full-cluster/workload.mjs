@@ -20,7 +20,10 @@ const shapes = [
   { upTo: 1, members: 32, gpus: 8 },
 ];
 
-/** The features that each mode turns on. `limitEvery`: every nth job has a run-time limit. */
+/**
+ * The features that each mode turns on. `limitEvery`: every nth job has a run-time limit.
+ * `podSpecs`: some nodes are tainted, and gangs have a launcher and workers with anti-affinity.
+ */
 export const modes = {
   plain: {},
   limits: { limitEvery: 1 },
@@ -29,6 +32,7 @@ export const modes = {
   weights: { weights: true },
   selectors: { limitEvery: 1, selectors: true },
   all: { limitEvery: 2, guarantees: true, topology: true, weights: true },
+  realistic: { limitEvery: 2, guarantees: true, selectors: true, podSpecs: true, load: 11 },
 };
 
 /** The GPU model of each rack, in turn. */
@@ -36,6 +40,24 @@ const models = ["a", "a", "a", "a", "b", "b", "c", "d"];
 
 export function modelOf(nodeIndex) {
   return models[(nodeIndex >> 4) % models.length];
+}
+
+/** With `podSpecs`, the nodes of the last model are tainted. */
+export function taintsOf(nodeIndex) {
+  return modelOf(nodeIndex) === "d" ? [{ key: "reserved", effect: "NoSchedule" }] : [];
+}
+
+/** The labels and constraints of the workers of a job. */
+export function workerOf({ id, model, hasLauncher, tolerates }) {
+  const labels = hasLauncher ? { worker: id } : {};
+  const term = { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: labels } };
+  const podAntiAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [term] };
+  const constraints = {
+    ...(model && { nodeSelector: { model } }),
+    ...((tolerates || model === "d") && { tolerations: [{ key: "reserved", operator: "Exists" }] }),
+    ...(hasLauncher && { affinity: { podAntiAffinity } }),
+  };
+  return { labels, constraints };
 }
 
 /** Racks have 16 nodes, and blocks 128. */
@@ -65,7 +87,7 @@ export function queueFileOf(nodeCount, { guarantees, weights }, { gpu, block, ra
  * Endless jobs that run two hours on average. The first queues get far more than their share.
  * `gpus` and `cores` are per member.
  */
-export function* jobsOf(nodeCount, { limitEvery, topology, selectors }, seed) {
+export function* jobsOf(nodeCount, { limitEvery, topology, selectors, podSpecs }, seed) {
   const random = randomOf(seed);
   const queueCount = Math.ceil(nodeCount / nodesPerQueue);
   for (let i = 0; ; i++) {
@@ -85,6 +107,7 @@ export function* jobsOf(nodeCount, { limitEvery, topology, selectors }, seed) {
       runMs,
       ...(hasLimit && { limitMs: Math.ceil((1.5 * runMs) / hourMs) * hourMs }),
       ...(topology && members > 1 && { topology: topologyOf(members) }),
+      ...(podSpecs && { hasLauncher: members > 1, tolerates: i % 4 === 0 }),
       // A third of the jobs, except the widest, select the model of a random node.
       ...(selectors && i % 3 === 0 && members < 32 && { model: modelOf(random() * nodeCount) }),
     };
