@@ -16,7 +16,7 @@ export function loadUsageHistories(partition: PartitionEntry, row: Partition, no
     const records = row.queues.get(queue.path)?.pastUsage;
     if (queue.sharesByWeight || records !== undefined) partition.queuesWithHistory.add(queue);
     if (records === undefined) continue;
-    queue.usageHistory = new UsageHistory(halfLifeOf(queue), now, records);
+    queue.usageHistory = new UsageHistory(queue, halfLifeOf(queue), now, records);
     for (const child of queue.children) refreshShare(child);
   }
 }
@@ -41,28 +41,44 @@ function chargeChildren(
   from: Millis,
   until: Millis,
 ): void {
-  const { children, settings } = parent;
-  parent.usageHistory ??= new UsageHistory(halfLifeOf(parent), from, undefined);
-  const { usageHistory: history } = parent;
+  parent.usageHistory ??= new UsageHistory(parent, halfLifeOf(parent), from, undefined);
+  const { usageHistory: history, children, settings } = parent;
+  const { updatedAt, intervalMs } = history;
+  // Usage is recorded when it changes. A deviation also changes with the usage of every sibling,
+  // so it is sampled at the start of each interval.
   const chargesDeviation = settings.fairShareHalfLifeMs === undefined;
+  const at = chargesDeviation && updatedAt < from ? updatedAt + intervalMs : from;
+  const maxRecords = children.length + partition.profile.caps.dynamicQueues;
+  const changed =
+    at < until ? history.charge(at, levelsOf(parent, history, chargesDeviation), maxRecords) : [];
+  if (changed.length > 0) markQueueDirty(partition, parent);
+  history.now = until;
+  // Refreshing a share would count as a change.
+  history.touched = null;
+  const outdated =
+    history.updatedAt > updatedAt ? children : changed.map((path) => partition.queues.get(path));
+  // A share only orders the queues that have pending asks, and a new ask refreshes it.
+  for (const child of outdated) if (child?.pendingCount) refreshShare(child);
+  if (!chargesDeviation) history.touched = new Set();
+}
+
+/** What the children are charged for, by path. */
+function levelsOf(
+  parent: QueueEntry,
+  { touched }: UsageHistory,
+  chargesDeviation: boolean,
+): Map<string, number> {
   // These are by position in `children`, which are then all charged.
   const fairParts = chargesDeviation ? listFairParts(parent) : [];
   const levels = new Map<string, number>();
-  const charged = history.touched === null ? children : [...history.touched].sort(byName);
+  const charged = touched === null ? parent.children : [...touched].sort(byName);
   charged.forEach((child, i) => {
     const level = chargedShare(child) - (fairParts[i] ?? 0);
     // A removed child may have a successor with its path.
     if (Math.abs(level) > tolerance) levels.set(child.path, level);
     else if (!levels.has(child.path)) levels.set(child.path, 0);
   });
-  const maxRecords = children.length + partition.profile.caps.dynamicQueues;
-  if (history.advanceTo(until, levels, maxRecords)) markQueueDirty(partition, parent);
-  // Refreshing a share would count as a change.
-  history.touched = null;
-  // A share only orders the queues that have pending asks, and a new ask refreshes it.
-  for (const child of children) if (child.pendingCount > 0) refreshShare(child);
-  // The fair part of a child also changes with the usage of its siblings.
-  if (!chargesDeviation) history.touched = new Set();
+  return levels;
 }
 
 const byName = ascending<QueueEntry>(({ settings }) => settings.name);

@@ -1,5 +1,6 @@
 import { fairShare, type QuotaAmounts } from "../../model/resources/share.js";
 import type { PartitionEntry, QueueEntry } from "../entries.js";
+import { maxContinuousChildren } from "./usage-history.js";
 import { hasWeightedChildren, weightedShare } from "./weighted-share.js";
 
 /** Recomputes every queue's fair base. Root's is the cluster's capacity. Source: Q-100. */
@@ -22,10 +23,16 @@ export function refreshShare(queue: QueueEntry): void {
   queue.parent?.usageHistory?.touched?.add(queue);
 }
 
-/** Switches the order of siblings if an added or removed queue is the only one with a weight. */
+/**
+ * Reorders the siblings of an added or removed queue if it is the only one with a weight, or if it
+ * may have changed the interval of their history.
+ */
 export function refreshWeighting({ parent, settings }: QueueEntry): void {
-  if (parent === null || settings.fairShareWeight === undefined) return;
-  if (parent.sharesByWeight !== hasWeightedChildren(parent)) spread(parent, parent.fairMax);
+  if (parent === null) return;
+  const excess = parent.children.length - maxContinuousChildren;
+  const switchesOrder =
+    settings.fairShareWeight !== undefined && parent.sharesByWeight !== hasWeightedChildren(parent);
+  if (switchesOrder || excess === 0 || excess === 1) spread(parent, parent.fairMax);
 }
 
 function spread(queue: QueueEntry, base: QuotaAmounts | null): void {
