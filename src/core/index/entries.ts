@@ -318,6 +318,8 @@ interface PartitionQuotas {
   readonly consolidatesAlways: boolean;
   readonly guaranteedQueues: Set<QueueEntry>;
   readonly queuesWithHistory: Set<QueueEntry>;
+  /** During consecutive requests that create nodes, after which the fair bases are refreshed. */
+  isAddingNodes: boolean;
   readonly users: Map<string, UsageEntry>;
   readonly groups: Map<string, UsageEntry>;
 }

@@ -174,6 +174,7 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
     consolidatesAlways: [...queues.values()].some(consolidatesAlways),
     guaranteedQueues: new Set(),
     queuesWithHistory: new Set(),
+    isAddingNodes: false,
     dynamicQueues: 0,
     configuredTypes: new NamedTypes(types),
     requestedTypes: new NamedTypes(),

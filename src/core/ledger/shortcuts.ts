@@ -7,6 +7,8 @@
 export const allShortcuts = Object.freeze({
   /** The index passes from call to call. Repeats `buildIndex`. */
   keptIndex: true,
+  /** Consecutive new nodes refresh the shares once. Repeats that `createNode` reads no share. */
+  nodeBatches: true,
 
   /** A blocked class is not tried until an event may help it. Repeats every cause of failure. */
   waitLists: true,

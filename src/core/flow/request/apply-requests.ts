@@ -1,5 +1,6 @@
 import { argumentError } from "../../base/fail.js";
 import type { Request } from "../../contract/input.js";
+import { refreshFairBase } from "../../index/queues/fair-base.js";
 import type { View } from "../../ledger/view.js";
 import { addApplication, removeApplication } from "./applications.js";
 import { configure } from "./configure.js";
@@ -13,12 +14,23 @@ import { updateGang } from "./update-gang.js";
 export function applyRequests(view: View, requests: readonly Request[]): void {
   for (const request of requests) {
     try {
+      setAddingNodes(view, request.kind === "node" && request.action === "CREATE");
       apply(view, request);
     } catch (error) {
       // Checked only now, because a request that is rejected first has never needed its fields.
       if (error instanceof TypeError) checkRequiredFields(request);
       throw error;
     }
+  }
+  setAddingNodes(view, false);
+}
+
+/** A new node changes the share of every queue. */
+function setAddingNodes({ partitions, shortcuts }: View, isAdding: boolean): void {
+  for (const partition of partitions) {
+    if (partition.isAddingNodes === isAdding || !shortcuts.nodeBatches) continue;
+    partition.isAddingNodes = isAdding;
+    if (!isAdding) refreshFairBase(partition);
   }
 }
 

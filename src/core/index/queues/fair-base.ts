@@ -5,6 +5,7 @@ import { hasWeightedChildren, weightedShare } from "./weighted-share.js";
 
 /** Recomputes every queue's fair base. Root's is the cluster's capacity. Source: Q-100. */
 export function refreshFairBase(partition: PartitionEntry): void {
+  if (partition.isAddingNodes) return;
   const cluster = partition.total.map((amount) => (amount === 0 ? undefined : amount));
   spread(partition.root, cluster.some((amount) => amount !== undefined) ? cluster : null);
 }
