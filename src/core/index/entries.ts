@@ -33,6 +33,7 @@ import type {
 } from "./partition-parts.js";
 import type { LeafVictims } from "./preemption/leaf-victims.js";
 import type { PreemptionQueue, Preemptor } from "./preemption/preemption-queue.js";
+import type { PreemptorClasses } from "./preemption/preemptor-classes.js";
 import type { ReleaseForecast } from "./preemption/release-forecast.js";
 import type { VictimList } from "./preemption/victim-list.js";
 import type { QuotaUsage } from "./queues/headroom.js";
@@ -338,6 +339,7 @@ export interface PartitionEntry
   readonly applications: Map<string, ApplicationEntry>;
   /** The preemption queue. */
   readonly preemptionQueue: PreemptionQueue<MemberEntry>;
+  readonly preemptorClasses: PreemptorClasses;
   readonly waiting: WaitingAsks<MemberEntry, ApplicationEntry>;
   readonly equalDemands: EqualDemandGroups;
   readonly reservations: Reservations;

@@ -20,6 +20,7 @@ import { NamedTypes } from "../index/named-types.js";
 import { newApplication, newGroup, newMember, newNode, newQueue } from "../index/new-entries.js";
 import { NodePool } from "../index/nodes/node-pool.js";
 import { PreemptionQueue } from "../index/preemption/preemption-queue.js";
+import { PreemptorClasses } from "../index/preemption/preemptor-classes.js";
 import { consolidatesAlways, preemptorRules } from "../index/preemption/preemptor-rules.js";
 import { refreshFairBase } from "../index/queues/fair-base.js";
 import { chargeGroup } from "../index/queues/usage.js";
@@ -155,6 +156,7 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
   const total = newAmounts();
   root.max = total;
   const nodes = new Map<string, NodeEntry>();
+  const preemptorClasses = new PreemptorClasses();
   return {
     name: row.name,
     state: row.state,
@@ -191,7 +193,13 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
     profile,
     choices: profile.choices,
     options: deriveOptions(profile.choices),
-    preemptionQueue: new PreemptionQueue(row, profile.timing.preemptionRetry, preemptorRules),
+    preemptionQueue: new PreemptionQueue(
+      row,
+      profile.timing.preemptionRetry,
+      preemptorRules,
+      preemptorClasses,
+    ),
+    preemptorClasses,
     waiting: new WaitingAsks(),
     reservations: new Reservations(),
     ends: new ExpectedEnds(nodes),

@@ -3,6 +3,7 @@ import type { MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { DuePreemptors } from "../../index/preemption/due-preemptors.js";
 import { findStopped } from "../../index/queues/find-up.js";
 import { couldEvict } from "../../ledger/entitlement/priority.js";
+import { Divisions } from "../../ledger/entitlement/siblings.js";
 import type { SharedSearches, View } from "../../ledger/view.js";
 import type { Eviction, NoVictims } from "../preemption/eviction.js";
 import { findPreemptingDemand } from "../preemption/preempting-demand.js";
@@ -34,7 +35,7 @@ export function tryPreemption(
   const failed: MemberEntry[] = [];
   let retriesUnprompted = false;
   const shared: SharedSearches = {
-    divisions: new Map(),
+    divisions: new Divisions(),
     reclaimable: new Map(),
     failures: new Map(),
     subgangs: new Map(),

@@ -61,8 +61,13 @@ export function retrySearches(
 ): void {
   partition.preemptionQueue.retriedAt = now;
   partition.isDirty = true;
+  makeDue(asks);
+}
+
+/** Lets preemptors whose search has failed search again. */
+export function makeDue(asks: readonly MemberEntry[]): void {
   for (const ask of asks) {
-    partition.preemptionQueue.setSoughtAt(ask, null);
+    ask.app.partition.preemptionQueue.setSoughtAt(ask, null);
     markMemberDirty(ask);
   }
 }

@@ -1,5 +1,6 @@
 import { argumentError } from "../../base/fail.js";
 import type { Request } from "../../contract/input.js";
+import type { PartitionEntry } from "../../index/entries.js";
 import { refreshFairBase } from "../../index/queues/fair-base.js";
 import type { View } from "../../ledger/view.js";
 import { addApplication, removeApplication } from "./applications.js";
@@ -12,6 +13,7 @@ import { updateGang } from "./update-gang.js";
 
 /** Applies the requests in the order given; each is complete before the next. Source: G-96. */
 export function applyRequests(view: View, requests: readonly Request[]): void {
+  if (requests.length > 0) view.partitions.forEach(repeatInterruptedRound);
   for (const request of requests) {
     try {
       setAddingNodes(view, request.kind === "node" && request.action === "CREATE");
@@ -23,6 +25,14 @@ export function applyRequests(view: View, requests: readonly Request[]): void {
     }
   }
   setAddingNodes(view, false);
+}
+
+/** A request may remove or change a preemptor that was about to search for its whole class. */
+function repeatInterruptedRound(partition: PartitionEntry): void {
+  const { preemptionQueue: queue } = partition;
+  if (queue.retriedAt === 0 || !queue.hasDue(queue.retriedAt)) return;
+  queue.hasChanged = true;
+  partition.isDirty = true;
 }
 
 /** A new node changes the share of every queue. */

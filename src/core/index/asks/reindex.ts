@@ -57,6 +57,7 @@ function reindexApplication(app: ApplicationEntry): void {
     for (const askSet of app.askSets.values()) unindex(askSet);
   }
   if (rank !== old) app.partition.preemptionQueue.changes?.reranked.add(app);
+  app.partition.preemptorClasses.note(app);
   app.rank = rank;
   app.eligibilityFlags = eligibilityFlags;
   indexAskSets(app);

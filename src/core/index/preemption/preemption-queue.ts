@@ -50,7 +50,7 @@ export class PreemptorSet<M extends Preemptor<M>> {
     );
   }
 
-  /** Copies the fields of the first ask, which sorting and each round read for every set. */
+  /** Copies the fields of the first ask, which sorting reads for every set. */
   refresh(): void {
     const { first } = this.asks;
     this.first = first;
@@ -76,7 +76,7 @@ interface Changes<M extends Preemptor<M>> {
  *
  * A failed search is repeated after a change, and after the retry interval. YuniKorn's preemptors
  * each count that interval from their own search. The others are reviewed together in a round,
- * which passes over those that no rule allows to preempt, without rewriting their rows.
+ * which passes over those that cannot succeed, without rewriting their rows.
  */
 export class PreemptionQueue<M extends Preemptor<M>> {
   /** The last change since a failed search. */
@@ -98,11 +98,15 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   private readonly stalled = new OrderedList<PreemptorSet<M>>(bySearchTime);
   private readonly awaitingRound = new OrderedList<PreemptorSet<M>>(bySearchTime);
 
-  /** @param retry  the minimum interval between searches */
+  /**
+   * @param retry  the minimum interval between searches
+   * @param classes  is told which sets wait for a round
+   */
   constructor(
     { changedAt, retriedAt = 0 }: Pick<Partition, "changedAt" | "retriedAt">,
     private readonly retry: Millis,
     private readonly rules: PreemptorRules<M>,
+    private readonly classes: Record<"add" | "delete", (set: PreemptorSet<M>) => void>,
   ) {
     this.changedAt = changedAt;
     this.retriedAt = retriedAt;
@@ -123,15 +127,9 @@ export class PreemptionQueue<M extends Preemptor<M>> {
     return lastAt <= this.changedAt ? this.retryAt(lastAt) : Number.POSITIVE_INFINITY;
   }
 
-  /** The preemptors of a round that have seen a change since their search, and that pass a test. */
-  listRound(now: Millis, mayHelp: (ask: M, app: M["app"]) => boolean): M[] {
-    const asks: M[] = [];
-    for (const { first, app, soughtAt } of this.awaitingRound) {
-      if (first === undefined || soughtAt === null || soughtAt > Math.min(this.changedAt, now - 1))
-        break;
-      if (mayHelp(first, app)) asks.push(first);
-    }
-    return asks;
+  /** Whether a preemptor failed before this instant, and has seen a change since. */
+  mayRetry({ soughtAt }: M, now: Millis): boolean {
+    return soughtAt !== null && soughtAt <= Math.min(this.changedAt, now - 1);
   }
 
   /** Adds a pending ask, if it can preempt or has done so. */
@@ -244,8 +242,10 @@ export class PreemptionQueue<M extends Preemptor<M>> {
   private change(preemptorSet: PreemptorSet<M>, change: () => void): void {
     this.changes?.sets.add(preemptorSet);
     if (preemptorSet.asks.size > 0) this.listOf(preemptorSet).remove(preemptorSet);
+    if (preemptorSet.soughtAt !== null) this.classes.delete(preemptorSet);
     change();
     preemptorSet.refresh();
+    if (this.listOf(preemptorSet) === this.awaitingRound) this.classes.add(preemptorSet);
     if (preemptorSet.asks.size > 0) this.listOf(preemptorSet).insert(preemptorSet);
   }
 

@@ -9,8 +9,13 @@ import {
 } from "../../policy/queue-order/fill-level.js";
 import { settledUsage } from "./guarantees.js";
 
-/** The divisions that have been made, by types and parent. They hold while no usage changes. */
-export type Divisions = Map<string, Map<QueueEntry, Siblings>>;
+/** The divisions that have been made. They hold while no usage changes. */
+export class Divisions {
+  /** By types and parent. */
+  readonly siblings = new Map<string, Map<QueueEntry, Siblings>>();
+  /** By leaf: whether it or an ancestor is below its guarantee or its fair share. */
+  readonly mayReclaim = new Map<QueueEntry, boolean>();
+}
 
 /** The resource types in which shares are compared; undefined: all. */
 type Types = readonly number[] | undefined;
@@ -22,9 +27,9 @@ export function siblingsOf(
   divisions: Divisions | undefined,
 ): Siblings {
   const key = types.join();
-  const byParent = divisions?.get(key) ?? new Map<QueueEntry, Siblings>();
+  const byParent = divisions?.siblings.get(key) ?? new Map<QueueEntry, Siblings>();
   const siblings = byParent.get(parent) ?? new Siblings(parent, types);
-  divisions?.set(key, byParent.set(parent, siblings));
+  divisions?.siblings.set(key, byParent.set(parent, siblings));
   return siblings;
 }
 

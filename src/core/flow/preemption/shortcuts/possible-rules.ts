@@ -22,7 +22,7 @@ export function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
 }
 
 /** Whether an application may preempt although its queues now use more than their share. */
-export function mayHaveOtherRule(app: ApplicationEntry): boolean {
+function mayHaveOtherRule(app: ApplicationEntry): boolean {
   const { partition, queue } = app;
   return (
     partition.consolidatesAlways || queue.settings.preemptsWithinQueue || hasCapacitySetAside(app)
@@ -30,10 +30,12 @@ export function mayHaveOtherRule(app: ApplicationEntry): boolean {
 }
 
 /** Most of a backlog is in queues that have more than their share, whatever the demand. */
-export function mayLeafReclaim(leaf: QueueEntry, divisions: Divisions): boolean {
+function mayLeafReclaim(leaf: QueueEntry, divisions: Divisions): boolean {
   const mayClaim = (queue: QueueEntry): boolean =>
     isBelowGuarantee(queue) || isBelowFairShare(queue, divisions);
-  return findUp(leaf, mayClaim) !== undefined;
+  const answer = divisions.mayReclaim.get(leaf) ?? findUp(leaf, mayClaim) !== undefined;
+  divisions.mayReclaim.set(leaf, answer);
+  return answer;
 }
 
 /** That counts as usage until the search lifts it. */

@@ -42,7 +42,7 @@ export function planNomination(view: View, demand: Demand): Nomination | NoVicti
 }
 
 /** Equal for preemptors that find the same victims; undefined: more than these facts matter. */
-function kindOf(view: View, demand: Demand): string | undefined {
+export function kindOf(view: View, demand: Demand): string | undefined {
   const { app, subgang, key } = demand;
   const { queue, partition, limitKey } = app;
   const isByAge = view.now >= preemptsNewerAt(demand) && budgetRefilledAt(queue) <= view.now;

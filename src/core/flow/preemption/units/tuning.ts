@@ -39,6 +39,9 @@ export const maxDeferringAsks = 32;
 /** How many asks of a preemptor set are read. Later ones search once the earlier have started. */
 export const maxComparedAsks = 256;
 
+/** Of jobs with equal demands and node filters, so many are compared by age and run time. */
+export const maxComparedJobs = 8;
+
 /** How many different node filters of a preemptor set are tried. */
 export const maxFilters = 8;
 

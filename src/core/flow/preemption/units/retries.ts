@@ -1,0 +1,92 @@
+// A backlog holds many equal jobs, and if the first finds no victims, neither do the others. So a
+// round retries only the first of them, and each one that succeeds makes the next one due.
+
+import type { Millis } from "../../../base/time.js";
+import type { Demand } from "../../../index/asks/demand.js";
+import type { MemberEntry, PartitionEntry } from "../../../index/entries.js";
+import type { Classified } from "../../../index/preemption/preemptor-classes.js";
+import { mayContend } from "../../../ledger/entitlement/contention.js";
+import { Divisions } from "../../../ledger/entitlement/siblings.js";
+import type { View } from "../../../ledger/view.js";
+import { conditionsKeyOf, dependsOnNeighbours } from "../../planner/plan.js";
+import { blockingReservations } from "../../reservation/backfill.js";
+import { findPreemptingDemand } from "../preempting-demand.js";
+import { mayHaveRule } from "../shortcuts/possible-rules.js";
+import { kindOf } from "./plan-nomination.js";
+import { maxComparedAsks, maxComparedJobs } from "./tuning.js";
+
+/** The preemptors with which a round begins, in order of arrival. Source: C-154. */
+export function listRetries(view: View, partition: PartitionEntry): MemberEntry[] {
+  const divisions = new Divisions();
+  const mayHelp = (ask: MemberEntry): boolean => mayHaveRule(ask, divisions);
+  const asks = [...partition.preemptorClasses.all()].flatMap((sets) => {
+    const first = sets.first?.ask;
+    if (first === undefined || (mayContend(first.app) && !mayHelp(first))) return [];
+    return groupByFilter(view, sets)
+      .flatMap((same) => dropRepeated(view, same))
+      .filter((ask) => (ask === first && mayContend(ask.app)) || mayHelp(ask));
+  });
+  return asks.sort((a, b) => a.shape.arrival - b.shape.arrival);
+}
+
+/** The preemptors that become due when a demand that was due is nominated or started. */
+export function listSuccessors(view: View, { app, asks, first }: Demand): readonly MemberEntry[] {
+  const { preemptionQueue: queue, preemptorClasses } = app.partition;
+  const isDue = ({ preemptorSet: set }: MemberEntry): boolean =>
+    set !== null && queue.isDue(set, view.now);
+  if (queue.retriedAt === 0 || app.realCount + app.nominatedCount > 0) return [];
+  // A surplus member may be the one that searches for its gang.
+  if (!(app.gangState === null ? asks : [...app.members.values()]).some(isDue)) return [];
+  const filter = filterKeyOf(view, first);
+  const same: MemberEntry[] = [];
+  for (const { ask } of filter === undefined ? [] : preemptorClasses.after(first)) {
+    if (queue.mayRetry(ask, view.now) && filterKeyOf(view, ask) === filter) same.push(ask);
+    if (same.length === maxComparedJobs) break;
+  }
+  return dropRepeated(view, same);
+}
+
+/** For each node filter of a class, the first preemptors that have seen a change. */
+function groupByFilter(view: View, sets: Iterable<Classified>): MemberEntry[][] {
+  const groups = new Map<string | MemberEntry, MemberEntry[]>();
+  for (const { ask } of sets) {
+    if (!ask.app.partition.preemptionQueue.mayRetry(ask, view.now)) continue;
+    const key = filterKeyOf(view, ask) ?? ask;
+    const same = groups.get(key) ?? [];
+    groups.set(key, same);
+    if (same.length < maxComparedJobs) same.push(ask);
+    else if (view.host.conditionsOf === undefined) break;
+  }
+  return [...groups.values()];
+}
+
+/** Equal for sets of a class that the host treats alike; undefined: it is like no other. */
+function filterKeyOf(view: View, ask: MemberEntry): string | undefined {
+  const { predicate, preemptionPredicate, conditionsOf } = view.host;
+  if (predicate || preemptionPredicate) return undefined;
+  if (conditionsOf === undefined) return "";
+  const demand = findPreemptingDemand(ask);
+  const set = ask.preemptorSet?.asks;
+  if (!demand || !set || (!demand.isGang && set.size > maxComparedAsks)) return undefined;
+  const searched = demand.isGang || set.size === 1 ? demand : { ...demand, asks: [...set] };
+  const key = conditionsKeyOf(view, searched);
+  return key && dependsOnNeighbours(view, searched) ? undefined : key;
+}
+
+/** Drops each job that follows one at least as old, with the same rights and blocking holders. */
+function dropRepeated(view: View, asks: readonly MemberEntry[]): readonly MemberEntry[] {
+  if (asks.length < 2) return asks;
+  const oldest = new Map<string, Millis>();
+  return asks.filter((ask) => {
+    const demand = findPreemptingDemand(ask);
+    const kind = demand && kindOf(view, demand);
+    if (demand === undefined || kind === undefined) return true;
+    const holders = blockingReservations(view, demand).map(
+      (each) => each.demand.first.shape.arrival,
+    );
+    const key = `${holders} ${kind}`;
+    if (demand.createdAt >= (oldest.get(key) ?? Number.POSITIVE_INFINITY)) return false;
+    oldest.set(key, demand.createdAt);
+    return true;
+  });
+}

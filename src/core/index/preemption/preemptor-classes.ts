@@ -1,0 +1,119 @@
+import { must } from "../../base/fail.js";
+import type { ApplicationRank } from "../../policy/application-order.js";
+import { type Demand, demandOfAsk, mayPreemptOthers } from "../asks/demand.js";
+import { eligibilityOf, findGangDemand, isConfined, usesStartGate } from "../asks/eligibility.js";
+import { OrderedList } from "../collections/ordered.js";
+import type { ApplicationEntry, MemberEntry } from "../entries.js";
+import type { PreemptorSet } from "./preemption-queue.js";
+
+/** The first ask of a preemptor set, with the keys by which it was sorted into its class. */
+export interface Classified extends Position {
+  readonly ask: MemberEntry;
+  readonly key: string | MemberEntry;
+}
+
+interface Position {
+  readonly rank: ApplicationRank;
+  readonly arrival: number;
+}
+
+/** Preemptor sets of one leaf with equal demands, priorities and limits, in the leaf's order. */
+export type PreemptorClass = OrderedList<Classified, Position>;
+
+/**
+ * The preemptor sets that wait for a round, by class. Classes follow from the rows alone, so they
+ * ignore node filters. Read them only after the applications have been reindexed.
+ */
+export class PreemptorClasses {
+  private readonly byKey = new Map<Classified["key"], PreemptorClass>();
+  /** Null: not classified yet. */
+  private readonly setsOf = new Map<
+    ApplicationEntry,
+    Map<PreemptorSet<MemberEntry>, Classified | null>
+  >();
+  private readonly changed = new Set<ApplicationEntry>();
+
+  /** Adds a set whose search has failed. */
+  add(set: PreemptorSet<MemberEntry>): void {
+    this.setsOf.set(set.app, (this.setsOf.get(set.app) ?? new Map()).set(set, null));
+    this.changed.add(set.app);
+  }
+
+  /** Removes a set, if it was added. */
+  delete(set: PreemptorSet<MemberEntry>): void {
+    const sets = this.setsOf.get(set.app);
+    this.takeOut(sets?.get(set) ?? null);
+    if (!sets?.delete(set) || sets.size > 0) return;
+    this.setsOf.delete(set.app);
+    this.changed.delete(set.app);
+  }
+
+  /** Marks an application whose rank or demands may have changed. */
+  note(app: ApplicationEntry): void {
+    if (this.setsOf.has(app)) this.changed.add(app);
+  }
+
+  /** Every class, in no particular order. */
+  all(): Iterable<PreemptorClass> {
+    this.classifyChanged();
+    return this.byKey.values();
+  }
+
+  /** The part of an ask's class that belongs to later applications. */
+  after(ask: MemberEntry): Iterable<Classified> {
+    const { key, rank } = classify(ask);
+    if (key === ask) return [];
+    this.classifyChanged();
+    return this.byKey.get(key)?.from({ rank, arrival: Number.POSITIVE_INFINITY }) ?? [];
+  }
+
+  private classifyChanged(): void {
+    for (const app of this.changed) {
+      const sets = must(this.setsOf.get(app), "a marked application has sets");
+      const { rankOrder } = app.queue;
+      for (const [set, old] of sets) {
+        this.takeOut(old);
+        const entry = classify(must(set.first, "a set that waits has an ask"));
+        const list: PreemptorClass =
+          this.byKey.get(entry.key) ??
+          new OrderedList((a, b) => rankOrder(a.rank, b.rank) || a.arrival - b.arrival);
+        list.insert(entry);
+        this.byKey.set(entry.key, list);
+        sets.set(set, entry);
+      }
+    }
+    this.changed.clear();
+  }
+
+  private takeOut(entry: Classified | null): void {
+    if (entry === null) return;
+    const list = this.byKey.get(entry.key);
+    list?.remove(entry);
+    if (list?.size === 0) this.byKey.delete(entry.key);
+  }
+}
+
+function classify(ask: MemberEntry): Classified {
+  const rank = must(ask.app.rank ?? undefined, "a pending application has a rank");
+  const demand = findComparableDemand(ask);
+  return { ask, rank, arrival: ask.shape.arrival, key: demand ? keyOf(demand) : ask };
+}
+
+/** Undefined if the search also depends on the rest of its application, as on running members. */
+function findComparableDemand(ask: MemberEntry): Demand | undefined {
+  const { app, shape, claim } = ask;
+  if (app.realCount + app.placeholderCount + app.nominatedCount > 0 || app.held !== null)
+    return undefined;
+  if (claim !== null || app.gangState?.tree || usesStartGate(app)) return undefined;
+  const { placeholder, taskGroupName: group } = shape;
+  const eligibility = eligibilityOf({ app, placeholder, group, reservationStatus: "fresh" });
+  return findGangDemand(app) ?? (eligibility === "placement" ? demandOfAsk(ask) : undefined);
+}
+
+function keyOf(demand: Demand): string {
+  const { app, asks, priority, isGang, key } = demand;
+  const lowest = asks.reduce((least, { shape }) => Math.min(least, shape.priority), priority);
+  const confined = asks.some(isConfined) ? asks.map(isConfined) : "";
+  const rights = `${lowest} ${priority} ${mayPreemptOthers(demand)} ${confined} ${app.rank?.tier}`;
+  return `${app.queue.path} ${rights} ${app.eligibilityFlags} ${app.limitKey} ${isGang} ${key}`;
+}
