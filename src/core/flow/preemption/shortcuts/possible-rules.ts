@@ -1,11 +1,16 @@
 import { hasAlternatives } from "../../../index/asks/tree/subgang-demand.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
+import { slotsOn } from "../../../index/nodes/node-pool.js";
 import { usesGangPreemption } from "../../../index/preemption/preemptor-rules.js";
 import { findUp } from "../../../index/queues/find-up.js";
 import { isBelowFairShare, mayReclaimFairShare } from "../../../ledger/entitlement/fair-share.js";
 import { findGuarantor, isBelowGuarantee } from "../../../ledger/entitlement/guarantees.js";
+import { budgetRefilledAt } from "../../../ledger/entitlement/lost-work-budget.js";
 import type { Divisions } from "../../../ledger/entitlement/siblings.js";
+import { releaseForecastOf } from "../../../ledger/release-forecast.js";
+import type { View } from "../../../ledger/view.js";
 import { findPreemptingDemand } from "../preempting-demand.js";
+import { victimRulesFor } from "../units/victim-rules.js";
 
 /** False if `listAttempts` would be empty, which is much cheaper to see for many asks at once. */
 export function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
@@ -19,6 +24,29 @@ export function mayHaveRule(ask: MemberEntry, divisions: Divisions): boolean {
     findGuarantor(demand) !== undefined ||
     mayReclaimFairShare(demand, divisions)
   );
+}
+
+/**
+ * Whether an ask can only claim a fair share, no queue has to give way, and the releases in
+ * progress are too few for it. Its node filter makes no difference to that.
+ */
+export function hasNothingToTake(view: View, ask: MemberEntry, divisions: Divisions): boolean {
+  const { partition, queue } = ask.app;
+  const demand = findPreemptingDemand(ask);
+  if (demand === undefined || mayHaveOtherRule(ask.app) || findGuarantor(demand)) return false;
+  // Only a failed search arms the timer for the budget.
+  if (budgetRefilledAt(queue) > view.now) return false;
+  if (victimRulesFor(view, demand, undefined, divisions)?.leaves.size) return false;
+  if (partition.ends.releasing.size === 0) return true;
+  const { nodes } = releaseForecastOf(partition, view.now);
+  return demand.bounds.some(({ size, count }) => {
+    let missing = count;
+    nodes.firstFit(size, (node) => {
+      missing -= slotsOn(node, size) - slotsOn(node.original, size);
+      return missing <= 0;
+    });
+    return missing > 0 && !partition.nodeIndex.holds(size, missing);
+  });
 }
 
 /** Whether an application may preempt although its queues now use more than their share. */

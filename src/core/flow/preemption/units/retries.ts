@@ -11,20 +11,23 @@ import type { View } from "../../../ledger/view.js";
 import { conditionsKeyOf, dependsOnNeighbours } from "../../planner/plan.js";
 import { blockingReservations } from "../../reservation/backfill.js";
 import { findPreemptingDemand } from "../preempting-demand.js";
-import { mayHaveRule } from "../shortcuts/possible-rules.js";
+import { hasNothingToTake, mayHaveRule } from "../shortcuts/possible-rules.js";
 import { kindOf } from "./plan-nomination.js";
 import { maxComparedAsks, maxComparedJobs } from "./tuning.js";
 
 /** The preemptors with which a round begins, in order of arrival. Source: C-154. */
 export function listRetries(view: View, partition: PartitionEntry): MemberEntry[] {
   const divisions = new Divisions();
-  const mayHelp = (ask: MemberEntry): boolean => mayHaveRule(ask, divisions);
   const asks = [...partition.preemptorClasses.all()].flatMap((sets) => {
     const first = sets.first?.ask;
-    if (first === undefined || (mayContend(first.app) && !mayHelp(first))) return [];
+    // One that has used up its turns has fewer rights than the others.
+    if (first !== undefined && mayContend(first.app)) {
+      if (!mayHaveRule(first, divisions)) return [];
+      if (sets.size > 1 && hasNothingToTake(view, first, divisions)) return [];
+    }
     return groupByFilter(view, sets)
       .flatMap((same) => dropRepeated(view, same))
-      .filter((ask) => (ask === first && mayContend(ask.app)) || mayHelp(ask));
+      .filter((ask) => (ask === first && mayContend(ask.app)) || mayHaveRule(ask, divisions));
   });
   return asks.sort((a, b) => a.shape.arrival - b.shape.arrival);
 }

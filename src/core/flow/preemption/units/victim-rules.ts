@@ -8,6 +8,7 @@ import { Borrowing, type Loss, noLoss } from "../../../ledger/entitlement/borrow
 import { FairShares } from "../../../ledger/entitlement/fair-share.js";
 import { branchOf, topOfBranch } from "../../../ledger/entitlement/guarantees.js";
 import { budgetRefilledAt } from "../../../ledger/entitlement/lost-work-budget.js";
+import type { Divisions } from "../../../ledger/entitlement/siblings.js";
 import type { View } from "../../../ledger/view.js";
 import { isEmpty, type Sum } from "../../../model/resources/amounts.js";
 import { reachableLeaves } from "../victim-queues.js";
@@ -43,6 +44,7 @@ export function victimRulesFor(
   view: View,
   demand: Demand,
   guarantor: QueueEntry | undefined,
+  divisions: Divisions | undefined = view.shared?.divisions,
 ): VictimRules | undefined {
   const { names, now } = view;
   const { app, total } = demand;
@@ -51,7 +53,7 @@ export function victimRulesFor(
   const hasOtherRule = guarantor !== undefined || preemptsWithinQueue;
   if (!hasOtherRule && !reclaimsFairShare(ownLeaf)) return undefined;
   const hasBudget = budgetRefilledAt(ownLeaf) <= now;
-  const fairShares = new FairShares(demand, hasBudget, view.shared?.divisions);
+  const fairShares = new FairShares(demand, hasBudget, divisions);
   if (!hasOtherRule && !fairShares.mayReclaim) return undefined;
   const priority = lowestPriorityOf(demand);
   const highestSurplus = outranksSurplus(app) ? priority : priority - 1;
