@@ -55,7 +55,7 @@ export function changeBounds(
   setSettings(names, queue, Object.freeze({ ...queue.settings, ...bounds }));
   countQueue(partition, queue, 1);
   refreshQueueBase(queue);
-  reindexBelow(queue);
+  reindexBelow(queue, (before.guaranteed === null) !== (bounds.guaranteed === null));
   partition.preemptionQueue.hasChanged = true;
   partition.reservations.invalidateAll();
   partition.waiting.freeScope(queue);
@@ -63,13 +63,14 @@ export function changeBounds(
   noteSettings(partition, before, queue.settings);
 }
 
-function reindexBelow({ applications, children }: QueueEntry): void {
+/** @param changesPreemptors  a guarantee has come or gone, which changes which asks may preempt */
+function reindexBelow({ applications, children }: QueueEntry, changesPreemptors: boolean): void {
   for (const app of applications) {
     markForReindex(app);
-    // A changed guarantee changes which asks may preempt.
-    for (const ask of app.members.values()) app.partition.preemptionQueue.reindex(ask);
+    if (changesPreemptors)
+      for (const ask of app.members.values()) app.partition.preemptionQueue.reindex(ask);
   }
-  children.forEach(reindexBelow);
+  for (const child of children) reindexBelow(child, changesPreemptors);
 }
 
 /** Takes an empty queue out of the tree. */

@@ -7,6 +7,8 @@
 export const allShortcuts = Object.freeze({
   /** The index passes from call to call. Repeats `buildIndex`. */
   keptIndex: true,
+  /** A reload that only adds queues or changes their bounds keeps the index. Repeats the same. */
+  reloadInPlace: true,
   /** Consecutive new nodes refresh the shares once. Repeats that `createNode` reads no share. */
   nodeBatches: true,
 

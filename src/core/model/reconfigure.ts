@@ -59,7 +59,7 @@ export function reconfigure(
   const queues = reconfigureQueues(partition.queues, configured.queues);
   const isSame = hasSameSettings(partition, { ...configured, queues });
   return edit(partition, (draft) => {
-    Object.assign(draft, recharge(partition, queues));
+    if (!isSame) Object.assign(draft, recharge(partition, queues));
     draft.nodeSort = castDraft(nodeSort);
     draft.placementRules = castDraft(placementRules);
     draft.preemption = preemption;
@@ -80,19 +80,28 @@ type Settings = Pick<Partition, "nodeSort" | "preemption" | "queues"> &
 
 /** Whether a reload has left everything that plans and searches depend on as it was. */
 export function hasSameSettings(before: Settings, after: Settings): boolean {
-  // The order of keys differs after a restore.
+  const partsOf = ({ nodeSort, preemption, topologyLevels, queues }: Settings): unknown => {
+    const rows = [...queues.rows()].sort(ascending(({ path }) => path));
+    return [
+      nodeSort,
+      preemption,
+      topologyLevels,
+      rows.map(({ settings, state }) => [settings, state]),
+    ];
+  };
+  return isSameData(partsOf(before), partsOf(after));
+}
+
+/** Compares JSON values apart from the order of their keys, which differs after a restore. */
+export function isSameData(a: unknown, b: unknown): boolean {
   const sorted = (_: string, value: unknown): unknown =>
     Array.isArray(value) || typeof value !== "object" || value === null
       ? value
       : Object.entries(value).sort(ascending(([key]) => key));
-  const textOf = ({ nodeSort, preemption, topologyLevels, queues }: Settings): string => {
-    const rows = [...queues.rows()].sort(ascending(({ path }) => path));
-    return JSON.stringify(
-      [nodeSort, preemption, topologyLevels, rows.map(({ settings, state }) => [settings, state])],
-      sorted,
-    );
-  };
-  return textOf(before) === textOf(after);
+  return (
+    JSON.stringify(a) === JSON.stringify(b) ||
+    JSON.stringify(a, sorted) === JSON.stringify(b, sorted)
+  );
 }
 
 /** Whether a queue that holds applications would change between leaf and parent. Source: Q-109. */

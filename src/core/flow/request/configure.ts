@@ -2,6 +2,7 @@ import { castDraft, edit } from "../../base/edit.js";
 import type { Configure } from "../../contract/input.js";
 import { commit } from "../../ledger/commit.js";
 import { reopen } from "../../ledger/open-view.js";
+import { reloadInPlace } from "../../ledger/reload-in-place.js";
 import type { View } from "../../ledger/view.js";
 import type { Partition } from "../../model/partition/partition.js";
 import { findPartition } from "../../model/partition/partition.js";
@@ -14,7 +15,7 @@ import { noteReload } from "./note-reload.js";
 import { removePartition } from "./remove-partition.js";
 
 /**
- * Reloads the configuration atomically. Commits earlier changes, updates the rows, and rebuilds the
+ * Reloads the configuration atomically. Commits earlier changes, updates the rows, and then the
  * index. Source: Q-105, Q-110.
  */
 export function configure(view: View, request: Configure): void {
@@ -38,7 +39,7 @@ export function configure(view: View, request: Configure): void {
     draft.checksum = checksum;
     draft.partitions = castDraft([...partitions]);
   });
-  reopen(view, next);
+  if (!view.shortcuts.reloadInPlace || !reloadInPlace(view, next)) reopen(view, next);
   noteReload(view, written.partitions);
   for (const partition of view.partitions) {
     const [before, after] = [written, next].map((state) => findPartition(state, partition.name));

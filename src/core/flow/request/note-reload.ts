@@ -19,6 +19,7 @@ export function noteReload(view: View, before: readonly Partition[]): void {
     const now = findPartition(view.state, partition.name);
     if (now === undefined) continue;
     noteQueues(partition, old, now);
+    if (old?.applications === now.applications) continue;
     for (const app of [...now.applications.rows()].sort(bySubmission)) {
       noteRecharge(partition, old?.applications.get(app.id)?.group ?? null, app);
     }

@@ -89,7 +89,10 @@ export function retryUnitSearches(subject: ApplicationEntry | PartitionEntry): v
 }
 
 /** Whether a configured queue, or those created from its template, can be moved for any job. */
-export function consolidatesAlways({ state, settings }: QueueEntry): boolean {
+export function consolidatesAlways({
+  state,
+  settings,
+}: Pick<QueueEntry, "state" | "settings">): boolean {
   const sources = [settings, batchSettingsOf(settings.template?.properties ?? {})];
   return (
     settings.managed &&
