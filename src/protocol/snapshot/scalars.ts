@@ -1,6 +1,6 @@
 import * as z from "zod";
 import { frozenCopy } from "../../core/base/frozen-copy.js";
-import { copyOf, type Resources } from "../../core/model/resources/resources.js";
+import { copyOf, noResources, type Resources } from "../../core/model/resources/resources.js";
 import { isBounded } from "../bounded.js";
 import { isPlainObject } from "../plain-object.js";
 
@@ -19,7 +19,9 @@ export const readAmounts = z.custom<Resources>(
 );
 
 /** Amounts by type, as the core keeps them. */
-export const amounts = readAmounts.transform(copyOf);
+export const amounts = readAmounts.transform((record) =>
+  Object.keys(record).length === 0 ? noResources : copyOf(record),
+);
 
 /** Text that the core keeps unchecked, so that a JavaScript caller may have passed any value. */
 export const looseText = z.unknown().optional().transform(textOf);

@@ -1,35 +1,53 @@
+import { groupBy } from "../../base/group-by.js";
+import type { Application } from "../application/application.js";
 import { awaitsReplacement, heldOn } from "../application/ask.js";
 import type { Partition } from "../partition/partition.js";
 import { isRunningState } from "../profile/life-cycle.js";
-import { isBelow, rootPath } from "../queue/tree.js";
+import { isBelow, pathToRoot, rootPath } from "../queue/tree.js";
 import { sumOf } from "../resources/amounts.js";
 import type { Resources } from "../resources/resources.js";
 import { placedSizes, type Rule, unlessEqual, unlessSame } from "./rule.js";
 
 /** I-04: a queue's pending total is the sum over its subtree. */
-function* pendingIsSum(partition: Partition): Iterable<string> {
-  for (const { path, pending } of partition.queues.rows()) {
-    yield* unlessSame(`I-04 ${path} pending`, pending, pendingBelow(partition, path));
-  }
-}
+const pendingIsSum = sumRule("I-04", "pending", pendingSizes);
 
 /** I-05: a queue's allocated total is the sum over its subtree. */
-function* allocatedIsSum(partition: Partition): Iterable<string> {
-  for (const { path, allocated } of partition.queues.rows()) {
-    yield* unlessSame(`I-05 ${path} allocated`, allocated, heldBelow(partition, path));
-  }
-}
+const allocatedIsSum = sumRule("I-05", "allocated", placedSizes);
 
 /** C-225: a queue's preempting total is the sum of the victims in its subtree. */
-function* preemptingIsSum(partition: Partition): Iterable<string> {
-  for (const { path, preempting } of partition.queues.rows()) {
-    const sizes = [...partition.applications.rows()]
-      .filter((app) => isBelow(app.submission.queue, path))
-      .flatMap((app) => [...app.allocations.rows()])
-      .filter(({ released }) => released === "PREEMPTED_BY_SCHEDULER")
-      .map(({ resources }) => resources);
-    yield* unlessSame(`C-225 ${path} preempting`, preempting, sizes);
+const preemptingIsSum = sumRule("C-225", "preempting", (app) =>
+  [...app.allocations.rows()]
+    .filter(({ released }) => released === "PREEMPTED_BY_SCHEDULER")
+    .map(({ resources }) => resources),
+);
+
+function sumRule(
+  id: string,
+  total: "pending" | "allocated" | "preempting",
+  sizesOf: (app: Application) => Resources[],
+): Rule {
+  return function* (partition) {
+    const sizes = collectBelow(partition, sizesOf);
+    for (const queue of partition.queues.rows())
+      yield* unlessSame(`${id} ${queue.path} ${total}`, queue[total], sizes.get(queue.path) ?? []);
+  };
+}
+
+/** By path, the parts of all applications in a queue's subtree. */
+function collectBelow<Part>(
+  { applications }: Partition,
+  partsOf: (app: Application) => Part[],
+): ReadonlyMap<string, readonly Part[]> {
+  const below = new Map<string, Part[]>();
+  for (const [leaf, apps] of groupBy([...applications.rows()], (app) => app.submission.queue)) {
+    const parts = apps.flatMap(partsOf);
+    for (const path of pathToRoot(leaf)) {
+      const known = below.get(path) ?? [];
+      for (const part of parts) known.push(part);
+      below.set(path, known);
+    }
   }
+  return below;
 }
 
 /** I-05: every application lives in a leaf that exists. */
@@ -59,9 +77,9 @@ function* nodesMatchRoot(partition: Partition): Iterable<string> {
 
 /** I-25: a queue counts the running applications below it. */
 function* runningIsCounted(partition: Partition): Iterable<string> {
-  const running = [...partition.applications.rows()].filter((app) => isRunningState(app.state));
+  const running = collectBelow(partition, (app) => (isRunningState(app.state) ? [app] : []));
   for (const queue of partition.queues.rows()) {
-    const below = running.filter((app) => isBelow(app.submission.queue, queue.path));
+    const below = running.get(queue.path) ?? [];
     yield* unlessEqual(`I-25 ${queue.path} running`, queue.running, below.length);
   }
 }
@@ -96,7 +114,9 @@ export function heldBelow(partition: Partition, path: string): Resources[] {
 export function pendingBelow(partition: Partition, path: string): Resources[] {
   return [...partition.applications.rows()]
     .filter((app) => isBelow(app.submission.queue, path))
-    .flatMap((app) => [...app.asks.rows()])
-    .filter((ask) => !awaitsReplacement(ask))
-    .map((ask) => ask.resources);
+    .flatMap(pendingSizes);
+}
+
+function pendingSizes({ asks }: Application): Resources[] {
+  return [...asks.rows()].filter((ask) => !awaitsReplacement(ask)).map((ask) => ask.resources);
 }

@@ -2,7 +2,7 @@ import type { Application } from "../application/application.js";
 import type { Partition } from "../partition/partition.js";
 import type { Profile } from "../profile/profile.js";
 import { sumOf } from "../resources/amounts.js";
-import { isSame, type Resources, renderResources } from "../resources/resources.js";
+import { isSame, noResources, type Resources, renderResources } from "../resources/resources.js";
 
 /** Checks one invariant of a partition, yielding a message per violation. */
 export type Rule = (partition: Partition, profile: Profile) => Iterable<string>;
@@ -13,7 +13,10 @@ export function* unlessSame(
   stored: Resources,
   parts: Iterable<Resources>,
 ): Iterable<string> {
-  const sum = sumOf(parts);
+  const all = [...parts];
+  // Most totals of an application have one part or none.
+  if (all.length < 2 && isSame(stored, all[0] ?? noResources)) return;
+  const sum = sumOf(all);
   if (!isSame(stored, sum))
     yield `${label} ${renderResources(stored)}, sum ${renderResources(sum)}`;
 }

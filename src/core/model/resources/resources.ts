@@ -91,7 +91,8 @@ export function isPositive(resources: Resources): boolean {
 
 /** Equality where an absent type is the same as 0. */
 export function isSame(a: Resources, b: Resources): boolean {
-  return a === b || isZero(minus(a, b));
+  const agrees = (type: ResourceType): boolean => amountOf(a, type) === amountOf(b, type);
+  return a === b || (Object.keys(a).every(agrees) && Object.keys(b).every(agrees));
 }
 
 /** True when `wanted` is at or below `limit` in every type it names; absent is 0. Source: C-01. */
