@@ -28,6 +28,8 @@ export function reloadInPlace(view: View, next: SchedulerState): boolean {
   if (!partitions.every((each, i) => canFollow(each, rowIn(state, i), rowIn(next, i))))
     return false;
   for (const [i, partition] of partitions.entries()) follow(names, partition, rowIn(next, i));
+  // A tracker finds changes among the dirty entries, which the commit has cleared.
+  view.index = { ...view.index, blockTrackers: new WeakMap() };
   view.state = next;
   return true;
 }

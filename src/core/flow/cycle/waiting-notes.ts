@@ -44,7 +44,7 @@ export function noteUnblocked(view: View, ask: MemberEntry): void {
 export function noteWaiting(view: View, before: SchedulerState): void {
   const { partitions, index, tracker } = view;
   if (tracker === null) return;
-  // A reload rebuilds all entries.
+  // A reload may change or rebuild any entry.
   const isKept = index.blockTrackers.delete(before);
   const gone = isKept ? [] : tracker.clear();
   const leaves = isKept ? tracker.findChanged(partitions) : leavesOf(partitions);
