@@ -4,14 +4,19 @@ import { GateIterator } from "../core/flow/cycle/gate/gate-iterator.js";
 import { findVictims } from "../core/flow/cycle/try-preemption.js";
 import type { NoEviction } from "../core/flow/preemption/eviction.js";
 import { summarizeCause } from "../core/flow/preemption/eviction.js";
-import { findGangDemandFor } from "../core/index/asks/eligibility.js";
+import { findPreemptingDemand } from "../core/flow/preemption/preempting-demand.js";
+import { searchKeyOf } from "../core/flow/preemption/units/retries.js";
+import { mayPreemptOthers } from "../core/index/asks/demand.js";
+import { findGangDemandFor, isConfined } from "../core/index/asks/eligibility.js";
 import type { GroupNode } from "../core/index/asks/tree/group-node.js";
 import type { MemberEntry, PartitionEntry, QueueEntry } from "../core/index/entries.js";
 import type { PreemptorSet } from "../core/index/preemption/preemption-queue.js";
+import { usesGangPreemption } from "../core/index/preemption/preemptor-rules.js";
 import { budgetRefilledAt } from "../core/ledger/entitlement/lost-work-budget.js";
 import type { View } from "../core/ledger/view.js";
 import type { Obstacle } from "../core/model/obstacle.js";
 import type { SchedulerState } from "../core/model/state.js";
+import { cached } from "./cached.js";
 import { lookInto } from "./look-into.js";
 import { findCommon, isGated, ObstacleFinder } from "./obstacles/find-obstacle.js";
 
@@ -65,7 +70,7 @@ function obstaclesIn(view: View, partition: PartitionEntry, leaf: QueueEntry): W
 }
 
 /** Asks that find the same victims. */
-type Searcher = PreemptorSet<MemberEntry> | GroupNode;
+type Searcher = PreemptorSet<MemberEntry> | GroupNode | string;
 
 /** Repeats the failed victim search, once per set of equivalent preemptors. Source: C-94. */
 function whyNoVictims(
@@ -76,15 +81,25 @@ function whyNoVictims(
   const first = preemptorSet?.asks.first;
   if (!preemptorSet || !first || preemptorSet.soughtAt === null) return undefined;
   const searcher = (first.app.gangState?.tree && findGangDemandFor(first)?.subgang) ?? preemptorSet;
-  if (known.has(searcher)) return known.get(searcher);
-  const answer = findVictims(view, first);
-  const refilledAt = budgetRefilledAt(first.app.queue);
-  const lacksBudget = (): boolean =>
-    refilledAt > view.now && typeof findVictims({ ...view, now: refilledAt }, first) !== "string";
-  const why =
-    typeof answer !== "string" ? undefined : lacksBudget() ? "later" : summarizeCause(answer);
-  known.set(searcher, why);
-  return why;
+  return cached(known, searcher, () => {
+    const refilledAt = budgetRefilledAt(first.app.queue);
+    const views = refilledAt > view.now ? [view, { ...view, now: refilledAt }] : [view];
+    return cached(known, sharedKeyOf(views, first) ?? searcher, () => {
+      const answer = findVictims(view, first);
+      if (typeof answer !== "string") return undefined;
+      const lacksBudget = views[1] && typeof findVictims(views[1], first) !== "string";
+      return lacksBudget ? "later" : summarizeCause(answer);
+    });
+  });
+}
+
+/** Equal for asks of different applications whose searches end alike in each view. */
+function sharedKeyOf(views: readonly View[], ask: MemberEntry): string | undefined {
+  const isByUnits = ask.shape.requiredNode === null && usesGangPreemption(ask.app);
+  const demand = isByUnits ? findPreemptingDemand(ask) : undefined;
+  if (!demand || !mayPreemptOthers(demand) || demand.asks.some(isConfined)) return undefined;
+  const keys = views.map((view) => searchKeyOf(view, demand));
+  return keys.includes(undefined) ? undefined : `${demand.priority} ${keys}`;
 }
 
 function nameOf(

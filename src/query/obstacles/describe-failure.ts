@@ -137,7 +137,7 @@ function describeInfeasibleGang(view: View, ask: MemberEntry): Obstacle | undefi
 
 function isTooLarge({ app, size }: MemberEntry, failure: Failure): boolean {
   if (failure.at === "quota" && !failure.scope.isCluster) return isOverMaximum(failure);
-  return app.partition.choices.startGate === "fit" && emptyNodesFor(app, size) === 0;
+  return app.partition.choices.startGate === "fit" && emptyNodesFor(app, size, 1) === 0;
 }
 
 function isOverMaximum(failure: Failure): boolean {
@@ -241,10 +241,14 @@ function describeNodes(view: View, ask: MemberEntry, size: Sum): Obstacle {
 }
 
 /** How many nodes would hold a size when empty. */
-function emptyNodesFor({ partition }: ApplicationEntry, size: Sum): number {
+function emptyNodesFor(
+  { partition }: ApplicationEntry,
+  size: Sum,
+  limit = Number.POSITIVE_INFINITY,
+): number {
   let count = 0;
   for (const node of partition.nodes.values()) {
-    if (node.schedulable && couldHold(node, size)) count += 1;
+    if (node.schedulable && couldHold(node, size) && ++count === limit) break;
   }
   return count;
 }

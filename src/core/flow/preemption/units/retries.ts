@@ -11,7 +11,7 @@ import type { View } from "../../../ledger/view.js";
 import { conditionsKeyOf, dependsOnNeighbours } from "../../planner/plan.js";
 import { blockingReservations } from "../../reservation/backfill.js";
 import { findPreemptingDemand } from "../preempting-demand.js";
-import { hasNothingToTake, mayHaveRule } from "../shortcuts/possible-rules.js";
+import { hasCapacitySetAside, hasNothingToTake, mayHaveRule } from "../shortcuts/possible-rules.js";
 import { kindOf } from "./plan-nomination.js";
 import { maxComparedAsks, maxComparedJobs } from "./tuning.js";
 
@@ -76,18 +76,20 @@ function filterKeyOf(view: View, ask: MemberEntry): string | undefined {
   return key && dependsOnNeighbours(view, searched) ? undefined : key;
 }
 
+/** Equal for demands whose searches end alike now; undefined: it is like no other. */
+export function searchKeyOf(view: View, demand: Demand): string | undefined {
+  const kind = hasCapacitySetAside(demand.app) ? undefined : kindOf(view, demand);
+  return kind && `${blockingReservations(view, demand).map(({ seniority }) => seniority)} ${kind}`;
+}
+
 /** Drops each job that follows one at least as old, with the same rights and blocking holders. */
 function dropRepeated(view: View, asks: readonly MemberEntry[]): readonly MemberEntry[] {
   if (asks.length < 2) return asks;
   const oldest = new Map<string, Millis>();
   return asks.filter((ask) => {
     const demand = findPreemptingDemand(ask);
-    const kind = demand && kindOf(view, demand);
-    if (demand === undefined || kind === undefined) return true;
-    const holders = blockingReservations(view, demand).map(
-      (each) => each.demand.first.shape.arrival,
-    );
-    const key = `${holders} ${kind}`;
+    const key = demand && searchKeyOf(view, demand);
+    if (demand === undefined || key === undefined) return true;
     if (demand.createdAt >= (oldest.get(key) ?? Number.POSITIVE_INFINITY)) return false;
     oldest.set(key, demand.createdAt);
     return true;
