@@ -67,6 +67,8 @@ export const allShortcuts = Object.freeze({
   filterBound: true,
   /** Awaited releases are applied only to the nodes that are read. Repeats `Transaction.evict`. */
   deferredReleases: true,
+  /** Without candidates, counting shows that those releases are too few. Repeats the planner. */
+  onlyReleases: true,
   /** Counting shows that a nominated gang does not fit yet. Repeats `planNominated`. */
   nomineeSlots: true,
 });

@@ -37,7 +37,12 @@ export function hasNothingToTake(view: View, ask: MemberEntry, divisions: Divisi
   // Only a failed search arms the timer for the budget.
   if (budgetRefilledAt(queue) > view.now) return false;
   if (victimRulesFor(view, demand, undefined, divisions)?.leaves.size) return false;
-  if (partition.ends.releasing.size === 0) return true;
+  return partition.ends.releasing.size === 0 || lacksSlotsAfterReleases(view, demand);
+}
+
+/** Whether counting shows that a demand will not fit once the awaited releases are complete. */
+export function lacksSlotsAfterReleases(view: View, demand: Demand): boolean {
+  const { partition } = demand.app;
   const { nodes } = releaseForecastOf(partition, view.now);
   return demand.bounds.some(({ size, count }) => {
     let missing = count;
