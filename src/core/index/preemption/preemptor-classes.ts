@@ -7,18 +7,15 @@ import type { ApplicationEntry, MemberEntry } from "../entries.js";
 import type { PreemptorSet } from "./preemption-queue.js";
 
 /** The first ask of a preemptor set, with the keys by which it was sorted into its class. */
-export interface Classified extends Position {
+export interface Classified {
   readonly ask: MemberEntry;
   readonly key: string | MemberEntry;
-}
-
-interface Position {
   readonly rank: ApplicationRank;
   readonly arrival: number;
 }
 
 /** Preemptor sets of one leaf with equal demands, priorities and limits, in the leaf's order. */
-export type PreemptorClass = OrderedList<Classified, Position>;
+export type PreemptorClass = OrderedList<Classified>;
 
 /**
  * The preemptor sets that wait for a round, by class. Classes follow from the rows alone, so they
@@ -59,12 +56,12 @@ export class PreemptorClasses {
     return this.byKey.values();
   }
 
-  /** The part of an ask's class that belongs to later applications. */
-  after(ask: MemberEntry): Iterable<Classified> {
-    const { key, rank } = classify(ask);
-    if (key === ask) return [];
+  /** The class of an ask, from its position on. */
+  from(ask: MemberEntry): Iterable<Classified> {
+    const entry = classify(ask);
+    if (entry.key === ask) return [];
     this.classifyChanged();
-    return this.byKey.get(key)?.from({ rank, arrival: Number.POSITIVE_INFINITY }) ?? [];
+    return this.byKey.get(entry.key)?.from(entry) ?? [];
   }
 
   private classifyChanged(): void {

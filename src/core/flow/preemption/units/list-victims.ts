@@ -22,7 +22,7 @@ const maxGangSizes = 256;
 export function victimsIn(partition: PartitionEntry, leaf: QueueEntry, now: Millis): VictimList {
   const { everywhere } = partition.nodeIndex;
   if (leaf.victims?.everywhere !== everywhere || leaf.victims.gangSizes.size > maxGangSizes)
-    leaf.victims = new VictimList(everywhere, leaf.applications);
+    leaf.victims = new VictimList(everywhere, [...leaf.applications].filter(usesNodes));
   const list = leaf.victims;
   if (list.changedGangs.size > 0) {
     // A change to a gang reorders its members, unless none of them is left to evict.
@@ -83,9 +83,13 @@ function lostWorkOf({ member, share, placedAt, isSurplus }: ListedVictim, now: M
   return baseCostOf(member, isSurplus || !Number.isFinite(around) ? around : 0, now).lostWork;
 }
 
+function usesNodes({ realCount, placeholderCount, held }: ApplicationEntry): boolean {
+  return realCount + placeholderCount > 0 || held !== null;
+}
+
 function listApplication(list: VictimList, app: ApplicationEntry, now: Millis): ListedVictim[] {
-  const { members, gangState, held, realCount, placeholderCount } = app;
-  if (realCount + placeholderCount === 0 && held === null) return [];
+  const { members, gangState, held } = app;
+  if (!usesNodes(app)) return [];
   const own = [...members.values(), ...(held?.keys() ?? [])].filter(mayBeReclaimed);
   const whole = gangState?.disruption === "gang" ? sizeOfGang(list, app) : undefined;
   // Any member could go as surplus, but only as many as there are: the youngest are listed so.

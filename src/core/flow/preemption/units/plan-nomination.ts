@@ -46,15 +46,20 @@ export function planNomination(view: View, demand: Demand): Nomination | NoVicti
 export function kindOf(view: View, demand: Demand): string | undefined {
   const { app, subgang, key } = demand;
   const { queue, partition, limitKey } = app;
-  const isByAge = view.now >= preemptsNewerAt(demand) && budgetRefilledAt(queue) <= view.now;
-  if (isByAge || subgang || view.host.preemptionPredicate || isStuck(view, demand))
-    return undefined;
+  if (subgang || view.host.preemptionPredicate || dependsOnAge(view, demand)) return undefined;
   if (app.realCount + app.placeholderCount > 0 || view.host.predicate) return undefined;
   const conditions = conditionsKeyOf(view, demand);
   if (conditions === undefined || dependsOnNeighbours(view, demand)) return undefined;
   const mayMove = partition.consolidatesAlways && mayMoveAsBorrower(view, demand);
   const rights = `${lowestPriorityOf(demand)} ${mayContend(app)} ${mayMove}`;
   return `${queue.path} ${rights} ${app.eligibilityFlags} ${limitKey} ${key} ${conditions}`;
+}
+
+/** Whether an equal demand that was created later may find victims where this one does not. */
+export function dependsOnAge(view: View, demand: Demand): boolean {
+  const isByAge =
+    view.now >= preemptsNewerAt(demand) && budgetRefilledAt(demand.app.queue) <= view.now;
+  return isByAge || isStuck(view, demand);
 }
 
 function isStuck({ now }: View, { app, createdAt }: Demand): boolean {

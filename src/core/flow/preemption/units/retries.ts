@@ -12,7 +12,7 @@ import { conditionsKeyOf, dependsOnNeighbours } from "../../planner/plan.js";
 import { blockingReservations } from "../../reservation/backfill.js";
 import { findPreemptingDemand } from "../preempting-demand.js";
 import { hasCapacitySetAside, hasNothingToTake, mayHaveRule } from "../shortcuts/possible-rules.js";
-import { kindOf } from "./plan-nomination.js";
+import { dependsOnAge, kindOf } from "./plan-nomination.js";
 import { maxComparedAsks, maxComparedJobs } from "./tuning.js";
 
 /** The preemptors with which a round begins, in order of arrival. Source: C-154. */
@@ -42,7 +42,8 @@ export function listSuccessors(view: View, { app, asks, first }: Demand): readon
   if (!(app.gangState === null ? asks : [...app.members.values()]).some(isDue)) return [];
   const filter = filterKeyOf(view, first);
   const same: MemberEntry[] = [];
-  for (const { ask } of filter === undefined ? [] : preemptorClasses.after(first)) {
+  for (const { ask } of filter === undefined ? [] : preemptorClasses.from(first)) {
+    if (ask.app === app) continue;
     if (queue.mayRetry(ask, view.now) && filterKeyOf(view, ask) === filter) same.push(ask);
     if (same.length === maxComparedJobs) break;
   }
@@ -79,7 +80,13 @@ function filterKeyOf(view: View, ask: MemberEntry): string | undefined {
 /** Equal for demands whose searches end alike now; undefined: it is like no other. */
 export function searchKeyOf(view: View, demand: Demand): string | undefined {
   const kind = hasCapacitySetAside(demand.app) ? undefined : kindOf(view, demand);
-  return kind && `${blockingReservations(view, demand).map(({ seniority }) => seniority)} ${kind}`;
+  return kind && `${holdersOf(view, demand)} ${kind}`;
+}
+
+function holdersOf(view: View, demand: Demand): string {
+  return blockingReservations(view, demand)
+    .map(({ seniority }) => seniority)
+    .join();
 }
 
 /** Drops each job that follows one at least as old, with the same rights and blocking holders. */
@@ -88,10 +95,10 @@ function dropRepeated(view: View, asks: readonly MemberEntry[]): readonly Member
   const oldest = new Map<string, Millis>();
   return asks.filter((ask) => {
     const demand = findPreemptingDemand(ask);
-    const key = demand && searchKeyOf(view, demand);
-    if (demand === undefined || key === undefined) return true;
+    if (demand === undefined) return true;
+    const key = `${mayContend(ask.app)} ${holdersOf(view, demand)}`;
     if (demand.createdAt >= (oldest.get(key) ?? Number.POSITIVE_INFINITY)) return false;
-    oldest.set(key, demand.createdAt);
+    if (!dependsOnAge(view, demand)) oldest.set(key, demand.createdAt);
     return true;
   });
 }
