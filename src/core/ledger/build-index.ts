@@ -150,12 +150,9 @@ function nodeScoringOf(
 function emptyPartition(names: TypeNames, profile: Profile, row: Partition): PartitionEntry {
   const { weights, score } = nodeScoringOf(names, profile, row);
   const types = weights.map(([type]) => type);
-  const queues = buildQueues(names, profile.choices, row);
-  const root = must(queues.get(rootPath), "a partition has a root");
-  // Shared array: root's maximum is the cluster's capacity.
-  const total = newAmounts();
-  root.max = total;
+  const { queues, root, total } = buildQueues(names, profile.choices, row);
   const nodes = new Map<string, NodeEntry>();
+  const { preemptionRetry } = profile.timing;
   const preemptorClasses = new PreemptorClasses();
   return {
     name: row.name,
@@ -193,19 +190,13 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
     profile,
     choices: profile.choices,
     options: deriveOptions(profile.choices),
-    preemptionQueue: new PreemptionQueue(
-      row,
-      profile.timing.preemptionRetry,
-      preemptorRules,
-      preemptorClasses,
-    ),
+    preemptionQueue: new PreemptionQueue(row, preemptionRetry, preemptorRules, preemptorClasses),
     preemptorClasses,
     waiting: new WaitingAsks(),
     reservations: new Reservations(),
     ends: new ExpectedEnds(nodes),
     runTimes: row.runTimes ?? emptyTable(),
     gangs: { changed: [], degraded: new Set() },
-
     sites: null,
     note: null,
     emptyCluster: null,
@@ -216,7 +207,11 @@ function emptyPartition(names: TypeNames, profile: Profile, row: Partition): Par
   };
 }
 
-function buildQueues(names: TypeNames, choices: Choices, row: Partition): Map<string, QueueEntry> {
+function buildQueues(
+  names: TypeNames,
+  choices: Choices,
+  row: Partition,
+): Pick<PartitionEntry, "queues" | "root" | "total"> {
   const queues = new Map<string, QueueEntry>();
   const rows = sorted(row.queues, (queue) => queue.path);
   for (const { settings, state, evictions, served, lostWork } of rows) {
@@ -229,7 +224,11 @@ function buildQueues(names: TypeNames, choices: Choices, row: Partition): Map<st
     queue.lostWork = lostWork;
     queues.set(settings.path, queue);
   }
-  return queues;
+  const root = must(queues.get(rootPath), "a partition has a root");
+  // Shared array: root's maximum is the cluster's capacity.
+  const total = newAmounts();
+  root.max = total;
+  return { queues, root, total };
 }
 
 function buildApplication(names: TypeNames, partition: PartitionEntry, row: Application): void {

@@ -14,15 +14,9 @@ import { startReplacement } from "../member/replacement.js";
 import { requestRelease } from "../member/request-release.js";
 import type { Placement } from "../planner/packing.js";
 import { spreadRemainder } from "../planner/remainder.js";
-import {
-  makeDue,
-  postponeSearch,
-  retrySearches,
-  startPreemption,
-} from "../preemption/start-preemption.js";
+import { postponeSearch, retrySearches, startPreemption } from "../preemption/start-preemption.js";
 import { releaseGang } from "../preemption/units/degraded-gangs.js";
 import { nominate } from "../preemption/units/nominate.js";
-import { listSuccessors } from "../preemption/units/retries.js";
 import { findOwnReservation } from "../reservation/precedence.js";
 import { applyReservation, noteStart } from "../reservation/renew.js";
 import { type Decision, membersOf } from "./decision.js";
@@ -32,7 +26,6 @@ import { noteUnblocked } from "./waiting-notes.js";
 export function applyDecision(view: View, decision: Decision): void {
   switch (decision.kind) {
     case "place":
-      makeDue(listSuccessors(view, demandOfAsk(decision.placement.ask)));
       noteStart(view, demandOfAsk(decision.placement.ask), [decision.placement]);
       clearNode(decision.placement);
       noteUnblocked(view, decision.placement.ask);
@@ -46,7 +39,6 @@ export function applyDecision(view: View, decision: Decision): void {
     case "endClaim":
       return endClaim(decision.claim);
     case "startGang":
-      makeDue(listSuccessors(view, decision.demand));
       for (const place of decision.takes?.places ?? [])
         (decision.takes?.needsQuota ? dropHeldPlace : keepQuotaOnly)(place);
       return startGang(view, decision.demand, decision.placements);
@@ -59,7 +51,6 @@ export function applyDecision(view: View, decision: Decision): void {
       return endReservation(decision.app);
     case "nominate":
       postponeSearch(view, decision.failed ?? [], false);
-      makeDue(listSuccessors(view, decision.nomination.demand));
       return nominate(view, decision.nomination);
     case "endNomination":
       if (decision.givesUp) for (const ask of decision.demand.asks) ask.gaveUpAt = view.now;

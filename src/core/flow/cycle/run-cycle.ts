@@ -4,6 +4,8 @@ import type { View } from "../../ledger/view.js";
 import { reconcileGangs } from "../application/reconcile-gangs.js";
 import { hasHostFilter } from "../member/node-filter.js";
 import { forgetEligibleNodes } from "../planner/feasibility.js";
+import { makeDue } from "../preemption/start-preemption.js";
+import { listSuccessors } from "../preemption/units/retries.js";
 import { mayLosePrecedence } from "../reservation/precedence.js";
 import { reviewAfterStep, reviewReservations } from "../reservation/renew.js";
 import { applyDecision } from "./apply-decision.js";
@@ -40,6 +42,8 @@ function applyAndWake(view: View, partition: PartitionEntry, decision: Decision)
   const started = placedBy(decision);
   const weakensHolder =
     started !== undefined && reservations.all.some((entry) => mayLosePrecedence(entry, started));
+  const served = decision.kind === "nominate" ? decision.nomination.demand : started;
+  if (served !== undefined) makeDue(listSuccessors(view, served));
   applyDecision(view, decision);
   if (weakensHolder) waiting.notify("holder-weakened");
   // A gang that has lost a nominated node keeps the others only until this search.

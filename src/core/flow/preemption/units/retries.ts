@@ -37,7 +37,8 @@ export function listSuccessors(view: View, { app, asks, first }: Demand): readon
   const { preemptionQueue: queue, preemptorClasses } = app.partition;
   const isDue = ({ preemptorSet: set }: MemberEntry): boolean =>
     set !== null && queue.isDue(set, view.now);
-  if (queue.retriedAt === 0 || app.realCount + app.nominatedCount > 0) return [];
+  if (queue.retriedAt === 0 || app.realCount + app.placeholderCount + app.nominatedCount > 0)
+    return [];
   // A surplus member may be the one that searches for its gang.
   if (!(app.gangState === null ? asks : [...app.members.values()]).some(isDue)) return [];
   const filter = filterKeyOf(view, first);
