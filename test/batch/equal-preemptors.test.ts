@@ -1,0 +1,91 @@
+// A round retries only the first of equal preemptors. None of the others may be left waiting.
+import { expect, test } from "vitest";
+import { podTags } from "../../src/constraints/index.js";
+import { advance, obstacles } from "../../src/index.js";
+import { hour, minute, nodesOf, owner, racks, range, second } from "./cluster.js";
+import { configOf, fairShare, SharedCluster } from "./shared-cluster.js";
+
+const protectedForAnHour = { "preemption.minruntime": "1h" };
+const inRack = (rack) => podTags({ constraints: { nodeSelector: { rack } } });
+const started = ({ jobs }) =>
+  [...jobs.values()].filter((job) => job.queue === "a" && job.live.size > 0);
+
+/** 30 equal jobs that have searched in vain, because their victims are too young. */
+function backlog(queues = owner(96), root = {}, groups = [[1, 8]]) {
+  const cluster = new SharedCluster(nodesOf(24, 8), queues, {
+    root: { ...protectedForAnHour, ...root },
+  });
+  cluster.tasks("service", "b", 24, 8);
+  for (const i of range(30)) cluster.gang(`j${i}`, "a", groups, { plain: groups.length === 1 });
+  cluster.wait(minute);
+  return cluster;
+}
+
+test.each([
+  ["tasks for a guarantee", owner(96), {}, [[1, 8]]],
+  [
+    "gangs of two sizes for a guarantee",
+    owner(96),
+    {},
+    [
+      [1, 2],
+      [1, 6],
+    ],
+  ],
+  ["tasks for a fair share", { a: {}, b: {} }, fairShare, [[1, 8]]],
+])("C-154 equal %s preempt in one round, in their order", (_, queues, root, groups) => {
+  for (const restarts of [false, true]) {
+    const cluster = backlog(queues, root, groups);
+    if (restarts) cluster.restart();
+    cluster.wait(hour);
+    expect(started(cluster).map(({ id, startedAt }) => [id, startedAt])).toEqual(
+      range(12).map((i) => [`j${i}`, hour + 5 * second]),
+    );
+  }
+});
+
+test("C-154 a round rewrites one job of a backlog, and all keep their reason", () => {
+  const cluster = backlog();
+  const { applications: before } = cluster.partition;
+  cluster.addNodes(nodesOf(1, 1));
+  const changed = [...cluster.partition.applications.rows()].filter(
+    (app) => app !== before.get(app.id),
+  );
+  expect(changed.map(({ id }) => id)).toEqual(["j0"]);
+  expect(obstacles(cluster.state).map(({ noVictims }) => noVictims)).toEqual(
+    range(30).map(() => "later"),
+  );
+});
+
+test.each([
+  ["node filter", { tags: inRack("r1"), priority: 1 }, { tags: inRack("r2"), priority: 1 }],
+  ["priority", {}, { priority: 1 }],
+])("C-154 a backlog without victims does not hide jobs with another %s", (_, hopeless, able) => {
+  const root = { ...protectedForAnHour, "application.sort.priority": "disabled" };
+  const cluster = new SharedCluster(racks(1, 2), owner(24), { root, constraints: true });
+  cluster.tasks("fixed", "b", 1, 8, { on: [1], priority: 2 });
+  cluster.tasks("service", "b", 2, 8, { priority: 1 });
+  for (const i of range(60)) cluster.tasks(`j${i}`, "a", 1, 8, i % 30 === 29 ? able : hopeless);
+  cluster.wait(hour + 5 * second);
+  expect(started(cluster).map(({ id }) => id)).toEqual(["j29", "j59"]);
+});
+
+test("C-154 the others preempt if the next job is removed during a round", () => {
+  const cluster = backlog();
+  cluster.wait(58 * minute);
+  cluster.now = hour;
+  cluster.state = advance(cluster.state, { maxSteps: 1 }, hour).state;
+  cluster.send([{ kind: "removeApplication", applicationID: "j1" }]);
+  cluster.wait(25 * second);
+  expect(started(cluster)).toHaveLength(11);
+});
+
+test("Q-105 a reload that grants a guarantee lets a backlog preempt", () => {
+  const cluster = backlog({ a: {}, b: {} });
+  cluster.wait(hour);
+  cluster.send([
+    { kind: "configure", config: configOf({ ...owner(40), c: {} }, protectedForAnHour) },
+  ]);
+  cluster.wait(5 * second);
+  expect(started(cluster)).toHaveLength(5);
+});
