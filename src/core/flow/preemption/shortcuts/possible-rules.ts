@@ -1,3 +1,4 @@
+import type { Demand } from "../../../index/asks/demand.js";
 import { hasAlternatives } from "../../../index/asks/tree/subgang-demand.js";
 import type { ApplicationEntry, MemberEntry, QueueEntry } from "../../../index/entries.js";
 import { slotsOn } from "../../../index/nodes/node-pool.js";
