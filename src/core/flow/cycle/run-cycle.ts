@@ -46,6 +46,9 @@ function applyAndWake(view: View, partition: PartitionEntry, decision: Decision)
   if (served !== undefined) makeDue(listSuccessors(view, served));
   applyDecision(view, decision);
   if (weakensHolder) waiting.notify("holder-weakened");
+  // Backfill asks a holder to spare the nodes that the node order prefers, which a start changes.
+  if (started !== undefined && reservations.all.some(({ row }) => row.spare > 0))
+    waiting.notify("backfill-nodes-changed");
   // A gang that has lost a nominated node keeps the others only until this search.
   if (decision.kind === "postponeSearch" && decision.asks.some(({ app }) => app.nominatedCount > 0))
     waiting.notify("nominee-found-no-victims");

@@ -28,6 +28,7 @@ export const wakeUps = {
   "feasibility-changed": ["cluster-change", "unreserved-node"],
   "reservation-changed": ["reservation", "unreserved-node"],
   "holder-weakened": ["reservation"],
+  "backfill-nodes-changed": ["reservation"],
 } as const satisfies Record<string, readonly WaitCondition[]>;
 
 /** A change after which some pending asks are tried again. */
