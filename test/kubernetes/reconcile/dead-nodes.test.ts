@@ -257,7 +257,7 @@ describe("a gang that its operator restarts whole is preempted whole", () => {
   });
 });
 
-test("a pod that is resized in place is charged, so its queue starts nothing above its maximum", () => {
+test("a resize in place is charged, so that nothing starts above the maximum", () => {
   const cpu = (amount) => container(0, { resources: { requests: { cpu: amount } } });
   const file = queues.replace(`max: { ${gpu}: 16 }`, "max: { vcore: 4 }");
   const cluster = new ObjectCluster([...nodes("a1 a2"), pod("grown", inTeam, cpu("1"))], {}, file);
