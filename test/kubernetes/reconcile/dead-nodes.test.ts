@@ -265,3 +265,19 @@ test("a resize in place is charged, so that nothing starts above the maximum", (
   expect([bound(cluster, "grown"), bound(cluster, "next")]).toEqual([1, 0]);
   expect(bound(cluster.patch("Pod/grown", cpu("3")), "next")).toBe(1);
 });
+
+test.each([0, 1, 2, 3])("a replacement avoids a drained node, in batches of events %i", (mask) => {
+  const { cluster, node, replace, counts } = fullQueue();
+  const steps = [
+    () => cluster.patch(node, { spec: { unschedulable: true } }),
+    () => cluster.delete("Pod/train-1"),
+  ];
+  cluster.restart().wait(second);
+  for (const [i, step] of steps.entries()) {
+    if (mask & (1 << i)) cluster.unseen(step);
+    else step();
+  }
+  replace();
+  expect(counts()).toEqual([1, 0]);
+  expect(`Node/${cluster.nodesOf("retry")}`).not.toBe(node);
+});

@@ -135,9 +135,27 @@ export class OperatorCluster extends InstalledCluster {
   /** Cordons the nodes of some pods, and then deletes the pods. */
   async drainNodesOf(...pods: readonly Json[]): Promise<void> {
     const { api } = this.bed;
-    for (const { spec } of pods)
-      await api.patch(`/api/v1/nodes/${spec.nodeName}`, { spec: { unschedulable: true } });
+    for (const { spec } of pods) await this.cordon(spec.nodeName);
     await Promise.all(pods.map(({ metadata }) => api.delete(`${podsPath}/${metadata.name}`)));
+  }
+
+  /**
+   * Returns once ganger has seen the cordon. Nodes and pods have separate watches, so a pod that is
+   * created a few milliseconds later could otherwise still be bound there, as by any scheduler.
+   */
+  private async cordon(name: string): Promise<void> {
+    const labels = { cordoned: name };
+    const change = { metadata: { labels }, spec: { unschedulable: true } };
+    await this.bed.api.patch(`/api/v1/nodes/${name}`, change);
+    // A changed reason is written late, so each attempt has a new pod.
+    await until(async () => {
+      const probe = merge(this.newProbe(), { spec: { nodeSelector: labels } });
+      await create(this.bed, probe);
+      await this.untilPending(probe.metadata.name, /^(?!undefined)/);
+      const seen = await this.bed.api.get(`${podsPath}/${probe.metadata.name}`);
+      await remove(this.bed, probe);
+      expect(describePod(seen)).toMatch(/matches, but is cordoned/);
+    });
   }
 
   /** Kubernetes evicts the pod, here without the wait of five minutes. It stays Terminating. */
@@ -164,13 +182,17 @@ export class OperatorCluster extends InstalledCluster {
    * which requests nothing. A test can then assert that something did not happen.
    */
   async untilSettled(): Promise<void> {
-    // A ResourceQuota refuses pods without a request.
-    const resources = { requests: { cpu: "0" } };
-    const spec = { containers: [{ name: "main", image: "any", resources }] };
-    const probe = merge(pod(`probe-${this.probes++}`, inQueue("high")), { spec });
+    const probe = this.newProbe();
     await create(this.bed, probe);
     await this.untilBound(probe.metadata.name, 1);
     await remove(this.bed, probe);
+  }
+
+  private newProbe(): Json {
+    // A ResourceQuota refuses pods without a request.
+    const resources = { requests: { cpu: "0" } };
+    const spec = { containers: [{ name: "main", image: "any", resources }] };
+    return merge(pod(`probe-${this.probes++}`, inQueue("high")), { spec });
   }
 
   /** Waits for a warning event whose `reason: message` matches. */

@@ -124,7 +124,10 @@ export class OperatorRun {
    */
   async loseNode(how: "drain" | "stop", quota: number): Promise<void> {
     const { cluster } = this;
-    const gang = this.pick(...(await this.fillQuotas()));
+    const whole = await this.fillQuotas();
+    // A rolling update may replace a gang at any moment, so its repair cannot be checked.
+    const updates = await Promise.all(whole.map(({ workload }) => this.isUpdating(workload)));
+    const gang = this.pick(...whole.filter((_, i) => !updates[i] || updates.every(Boolean)));
     const isUpdating = await this.isUpdating(gang.workload);
     const victim = this.pick(...gang.pods);
     const queue = inQueue(JSON.stringify(gang.workload).includes("root.lab") ? "lab" : "other");
