@@ -66,6 +66,7 @@ export function advanceWith(
   fireTimers(view, asDouble(now));
   applyRequests(view, requests);
   const warnings = findWarnings(view, call);
+  if (call.maxAttempts !== undefined) view.attemptsLeft = call.maxAttempts;
   const more = runCycle(view, maxSteps);
   if (wantsEvents) noteWaiting(view, state);
   const result = finishCall(view, more);
@@ -95,7 +96,7 @@ function checkArguments(state: SchedulerState, input: Input, now: Millis): void 
   if (typeof input !== "object" || input === null || 0 in input) {
     throw argumentError("advance", "input", "an object such as { requests: [...] }", input);
   }
-  const { requests = [], maxSteps = defaultMaxSteps } = input;
+  const { requests = [], maxSteps = defaultMaxSteps, maxAttempts = 1 } = input;
   if (typeof requests?.[Symbol.iterator] !== "function") {
     throw argumentError("advance", "input.requests", "an array", requests);
   }
@@ -105,5 +106,8 @@ function checkArguments(state: SchedulerState, input: Input, now: Millis): void 
   }
   if (!Number.isSafeInteger(maxSteps) || maxSteps < 0) {
     throw argumentError("advance", "input.maxSteps", "a non-negative integer", maxSteps);
+  }
+  if (!Number.isSafeInteger(maxAttempts) || maxAttempts < 1) {
+    throw argumentError("advance", "input.maxAttempts", "a positive integer", maxAttempts);
   }
 }

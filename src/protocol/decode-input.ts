@@ -15,6 +15,7 @@ export type DecodedInput =
 const frame = strict({
   requests: z.unknown().optional(),
   maxSteps: int53.pipe(z.number().min(0)).optional(),
+  maxAttempts: int53.pipe(z.number().min(1)).optional(),
   events: z.boolean().optional(),
 } satisfies Fields<Input>);
 

@@ -14,8 +14,9 @@ import { type TraceHeader, traceHeader } from "./trace-header.js";
 interface RecordedInput {
   readonly at: Millis;
   readonly requests: readonly Request[];
-  /** The budget of that call, where one was given. */
+  /** The budgets of that call, where they were given. */
   readonly maxSteps?: number;
+  readonly maxAttempts?: number;
 }
 
 /** The effects of one call. They are validated only when a replay applies them. */

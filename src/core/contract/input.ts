@@ -10,6 +10,12 @@ export interface Input {
   readonly requests?: readonly Request[];
   /** How many scheduling steps may run, over all partitions. Default 1000. */
   readonly maxSteps?: number;
+  /**
+   * A work budget. Each step, search for victims and forecast of a start time is an attempt, even
+   * if it fails. Soon after so many, the call ends with `more`, which changes no decision. Default:
+   * no limit.
+   */
+  readonly maxAttempts?: number;
   /** Whether to return events as well. Default: false. */
   readonly events?: boolean;
 }

@@ -146,7 +146,12 @@ export const requestFields: {
 };
 
 /** The fields of the input of `advance`. */
-export const inputFields: FieldsOf<Input> = { requests: true, maxSteps: true, events: true };
+export const inputFields: FieldsOf<Input> = {
+  requests: true,
+  maxSteps: true,
+  maxAttempts: true,
+  events: true,
+};
 
 /** The values of `action`. */
 export const nodeActions: readonly NodeAction[] = [

@@ -42,6 +42,7 @@ export function openView(
     now: state.now,
     sequence: state.sequence,
     evicted: 0,
+    attemptsLeft: Number.POSITIVE_INFINITY,
     effects: [],
     ignored: [],
     events: wantsEvents ? [] : null,

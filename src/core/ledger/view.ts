@@ -47,6 +47,8 @@ export interface View {
   sequence: number;
   /** The number of victims in this call. */
   evicted: number;
+  /** What remains of the work budget of this call. */
+  attemptsLeft: number;
   /** By gang, ask or kind, the nodes that could take it. The host is asked once per call. */
   eligibleNodes?: Map<Demand | MemberEntry | string, NodeSet<NodeEntry>>;
   /** For those sets of `eligibleNodes` that depend on affinity, the starts that outdate them. */

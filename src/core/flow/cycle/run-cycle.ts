@@ -11,29 +11,34 @@ import { reviewAfterStep, reviewReservations } from "../reservation/renew.js";
 import { applyDecision } from "./apply-decision.js";
 import { decide } from "./decide.js";
 import { type Decision, isStep, membersOf, placedBy } from "./decision.js";
+import { isOutOfBudget } from "./work-budget.js";
 
 /**
- * Runs steps until none is possible or the budget is spent, exhausting partitions in name order.
+ * Runs steps until none is possible or a budget is spent, exhausting partitions in name order.
  * Source: G-95, C-09.
  *
- * @returns whether the budget ran out
+ * @returns whether a budget ran out
  */
 export function runCycle(view: View, maxSteps: number): boolean {
   let steps = 0;
+  let isSpent = maxSteps === 0;
   for (const partition of view.partitions) {
     reconcileGangs(view, partition);
     reviewReservations(view, partition);
-    while (steps < maxSteps) {
+    while (!isSpent) {
       const decision = decide(view, partition);
       if (decision === undefined) break;
       applyAndWake(view, partition, decision);
+      if (decision.kind === "postponeSearch") isSpent = isOutOfBudget(view, partition);
       if (!isStep(decision)) continue;
       steps += 1;
+      view.attemptsLeft -= 1;
       reconcileGangs(view, partition);
       reviewAfterStep(view, partition);
+      isSpent = steps >= maxSteps || isOutOfBudget(view, partition);
     }
   }
-  return steps >= maxSteps;
+  return isSpent;
 }
 
 /** Applies a decision, and requeues the asks that it may help although it frees nothing. */

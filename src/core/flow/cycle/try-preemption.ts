@@ -15,6 +15,7 @@ import type { FailedAttempt } from "../preemption/yunikorn/plan-preemption.js";
 import type { Decision } from "./decision.js";
 import { isAtNodes, isFailure } from "./failure.js";
 import { tryAsk } from "./try-ask.js";
+import { changesNothing, costOfRecordedFailure, isOutOfBudget } from "./work-budget.js";
 
 /**
  * The next preemption. Asks without victims retry later. Source: C-35, C-37, C-154.
@@ -34,6 +35,7 @@ export function tryPreemption(
     view.duePreemptors = new DuePreemptors(partition, view.now);
   const failed: MemberEntry[] = [];
   let retriesUnprompted = false;
+  let freesNode = false;
   const shared: SharedSearches = {
     divisions: new Divisions(),
     reclaimable: new Map(),
@@ -42,32 +44,33 @@ export function tryPreemption(
   };
   const due = view.duePreemptors.inOrder();
   for (const ask of next === undefined ? due : threatsTo(next, due)) {
+    const { searchAgainAt } = view;
     view.shared = shortcuts.sharedSearches && !hasCapacitySetAside(ask.app) ? shared : undefined;
     const eviction =
       !shortcuts.possibleRules || mayHaveRule(ask, shared.divisions)
         ? findVictims(view, ask, "forSet")
         : "guarantee";
     view.shared = undefined;
-    if (typeof eviction === "string") {
-      failed.push(ask);
-      retriesUnprompted ||= eviction === "later";
-    } else if (
-      "units" in eviction &&
-      !retriesUnprompted &&
-      failed.every((each) => shortcuts.failuresWithNomination && changesNothing(each))
-    ) {
-      return { kind: "nominate", nomination: eviction, failed };
-    } else if (failed.length === 0 && !("units" in eviction)) return { kind: "preempt", eviction };
-    else break;
+    if (typeof eviction !== "string") {
+      view.searchAgainAt = searchAgainAt;
+      const mayJoin = shortcuts.failuresWithNomination && !retriesUnprompted && !freesNode;
+      if ("units" in eviction && (failed.length === 0 || mayJoin))
+        return { kind: "nominate", nomination: eviction, failed };
+      if (failed.length === 0 && !("units" in eviction)) return { kind: "preempt", eviction };
+      break;
+    }
+    failed.push(ask);
+    retriesUnprompted ||= eviction === "later";
+    freesNode ||= !changesNothing(ask);
+    view.attemptsLeft -= costOfRecordedFailure;
+    // The others are left to the next call, unless recording these would change their turn.
+    const makesOthersDue = retriesUnprompted && preemptionQueue.changedAt < view.now;
+    if (next === undefined && !freesNode && !makesOthersDue && isOutOfBudget(view, partition))
+      break;
   }
   return failed.length === 0
     ? undefined
     : { kind: "postponeSearch", asks: failed, retriesUnprompted };
-}
-
-/** Whether postponing its search frees no node, so that the victims found after it still hold. */
-function changesNothing({ app, claim }: MemberEntry): boolean {
-  return app.nominatedCount === 0 && claim === null;
 }
 
 function* threatsTo(next: Demand, due: Iterable<MemberEntry>): Generator<MemberEntry> {

@@ -35,6 +35,7 @@ export function planNomination(view: View, demand: Demand): Nomination | NoVicti
   const kind = view.shared && kindOf(view, demand);
   const known = kind === undefined ? undefined : view.shared?.failures.get(kind);
   if (known !== undefined) return known;
+  view.attemptsLeft -= 1;
   const outcome = searchNomination(view, demand);
   if (kind && (outcome === "short" || outcome === "no-help" || outcome === "too-young"))
     view.shared?.failures.set(kind, outcome);

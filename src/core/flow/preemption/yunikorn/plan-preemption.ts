@@ -127,6 +127,7 @@ export function victimsForAsk(
   findShortfall: FindShortfall,
 ): Eviction | NoVictims {
   if (!waitsOnlyForResources(ask)) return "not-ready";
+  view.attemptsLeft -= 1;
   const shortfall = isWithinLimits(ask) ? findShortfall(view, ask) : undefined;
   return shortfall === undefined ? "no-help" : planPreemption(view, ask, shortfall);
 }
