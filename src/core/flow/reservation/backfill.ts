@@ -5,6 +5,7 @@ import { type Demand, totalOf } from "../../index/asks/demand.js";
 import type { NodeEntry, QuotaScope } from "../../index/entries.js";
 import { slotsIn, slotsOn } from "../../index/nodes/node-pool.js";
 import type { ReservationEntry } from "../../index/reservations/reservation-entry.js";
+import type { NodeTest } from "../../index/reservations/slot-forecast.js";
 import { neverRequeue, type RequeueHint } from "../../index/waiting/wait-list.js";
 import { takesLastSlot } from "../../ledger/shortages.js";
 import { Transaction } from "../../ledger/transaction.js";
@@ -25,7 +26,7 @@ import { limitTo } from "./count-forecast.js";
 import { canRelocate, outside } from "./forecast.js";
 import { findOwnReservation, reservationsAhead } from "./precedence.js";
 import { limitOrLikely, runTimeAgainst } from "./run-time.js";
-import { maxBackfillRounds } from "./tuning.js";
+import { maxBackfillRounds, maxCountedShapes } from "./tuning.js";
 
 /** A demand would delay the holder of a reservation. */
 export interface Reserved {
@@ -157,20 +158,33 @@ function planInSpareCapacity(
   const delaysNone = (placements: readonly Placement[]): boolean =>
     blocking.every((entry) => isUndelayed(view, entry, placements));
   if (delaysNone(free)) return free;
-  const full = blocking.filter(({ row, nodes }) => row.spare === 0 && nodes.size > 0);
-  if (full.length > 0) {
-    // The node order may prefer the node of a holder that can spare none to that of one that can.
+  for (const isOffered of listOffers(blocking)) {
     const beside = planPlacement(view, new Transaction(demand.app.partition), demand, {
       limitOn: (node, size) =>
-        excluded.has(node) || full.some(({ nodes }) => nodes.has(node))
-          ? limitOn(node, size)
-          : Number.POSITIVE_INFINITY,
+        isOffered(node) && !excluded.has(node) ? Number.POSITIVE_INFINITY : limitOn(node, size),
     });
     if (isPlan(beside) && delaysNone(beside)) return beside;
   }
   const compact = planOnFewestNodes(view, demand, blocking, excluded);
   if (compact !== undefined && delaysNone(compact)) return compact;
   return conditionsKeyOf(view, demand) === "" ? blocked : { requeueHint: neverRequeue, ...blocked };
+}
+
+/**
+ * The node order may prefer a reserved node that cannot be replaced to one that can. So work is
+ * also tried only on the nodes of the holders with spare slots, and then on those where a holder of
+ * mixed sizes needs one and the same amount: a launcher is easier to move than a worker.
+ */
+function* listOffers(blocking: readonly ReservationEntry[]): Generator<NodeTest> {
+  const flexible = blocking.filter(({ row }) => row.spare > 0);
+  if (blocking.some(({ row, nodes }) => row.spare === 0 && nodes.size > 0))
+    yield (node) => flexible.some(({ nodes }) => nodes.has(node));
+  for (const { nodes, demand } of flexible) {
+    if (demand.sizes.length === 1) continue;
+    const keys = new Set([...nodes.values()].map(({ key }) => key));
+    for (const key of [...keys].slice(-maxCountedShapes))
+      yield (node) => nodes.get(node)?.key === key;
+  }
 }
 
 /**

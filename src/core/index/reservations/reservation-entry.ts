@@ -16,7 +16,7 @@ import { noResources } from "../../model/resources/resources.js";
 import type { Demand } from "../asks/demand.js";
 import type { ApplicationEntry, MemberEntry, NodeEntry, QuotaScope } from "../entries.js";
 import { freeOn } from "../nodes/capacity.js";
-import { slotsIn } from "../nodes/node-pool.js";
+import { type KeyedSum, slotsIn } from "../nodes/node-pool.js";
 import { headroomAt } from "../queues/headroom.js";
 import { plannedEndOf } from "./free-capacity-forecast.js";
 
@@ -29,7 +29,7 @@ export class ReservationEntry {
   readonly scopes: readonly QuotaScope[];
   readonly slotScopes: readonly QuotaScope[];
   /** What the holder needs on each provisional node. */
-  readonly nodes = new Map<NodeEntry, Sum>();
+  readonly nodes = new Map<NodeEntry, KeyedSum>();
   /** Minus infinity where it is unknown, so that nothing is expected to end in time. */
   readonly startAt: Millis;
   /** Its position among the reservations of the partition, the oldest lowest. */
