@@ -47,7 +47,9 @@ export function chooseHolder(
   let searched = 0;
   for (const leaf of leavesInOrder(root)) {
     if (leaf === next?.app.queue || (++searched > maxLeaves && root.reservations.length > 0)) break;
-    if (view.shortcuts.leavesBehindHolder && isLeafBehindHolders(view, partition, leaf)) continue;
+    const isAhead = (entry: ReservationEntry): boolean => !mayYieldToLeaf(entry, leaf);
+    if (view.shortcuts.leavesBehindHolder && isBehindHolders(view, partition, leaf, isAhead))
+      continue;
     const plan = scanLeaf(view, leaf, undefined);
     if (plan !== undefined) return plan;
   }
@@ -228,7 +230,8 @@ function consider(
 ): ReservationPlan | number {
   const { app } = demand;
   const own = findOwnReservation(demand);
-  const isBehind = !isAged && isBehindLastHolder(view, demand, own);
+  const isAhead = (entry: ReservationEntry): boolean => entry === own || !yieldsTo(entry, demand);
+  const isBehind = !isAged && isBehindHolders(view, app.partition, app.queue, isAhead);
   // A later and smaller job of the leaf may be within a guarantee, and so outrank the holder.
   if (isBehind && findUp(app.queue, hasUnusedGuarantee) === undefined) return leafBudget;
   if (own !== undefined && (own.nodes.size > 0 || own.row.waitsFor !== "nodes")) return 0;
@@ -246,23 +249,16 @@ function consider(
   });
 }
 
-/** Whether nothing is left for a demand to reserve: one holder competes for every node. */
-function isBehindLastHolder(
+/** Whether nothing is left to reserve in a leaf: the holders ahead could use every node. */
+function isBehindHolders(
   view: View,
-  demand: Demand,
-  own: ReservationEntry | undefined,
+  partition: PartitionEntry,
+  leaf: QueueEntry,
+  isAhead: (entry: ReservationEntry) => boolean,
 ): boolean {
-  const { partition, queue } = demand.app;
-  if (findUp(queue, hasBounds) !== undefined) return false;
-  const holder = findHolderOfAllNodes(view, partition);
-  return holder !== undefined && (holder === own || !yieldsTo(holder, demand));
-}
-
-/** Whether the holders that yield to no demand of a leaf could together use every node. */
-function isLeafBehindHolders(view: View, partition: PartitionEntry, leaf: QueueEntry): boolean {
   if (findUp(leaf, hasBounds) !== undefined) return false;
   const ahead = partition.root.reservations.filter(
-    (entry) => entry.nodes.size > 0 && !mayYieldToLeaf(entry, leaf),
+    (entry) => entry.nodes.size > 0 && isAhead(entry),
   );
   if (ahead.length === 0) return false;
   if (ahead[0] === findHolderOfAllNodes(view, partition)) return true;
