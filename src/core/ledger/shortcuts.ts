@@ -16,7 +16,9 @@ export const allShortcuts = Object.freeze({
   waitLists: true,
   /** One check answers for equal demands of all leaves. Repeats `planAround` and `yieldsTo`. */
   equalDemands: true,
-  /** An ask joins the waiting class of its node filter untried. Repeats `tryAsk`. */
+  /** Slots on the nodes that a filter accepts are counted first. Repeats `planAround`. */
+  countedFailures: true,
+  /** Once the host refuses an ask, its class is split by node filter untried. Repeats `tryAsk`. */
   knownRefused: true,
   /** Equal sibling subgangs are tried once. Repeats `tryAnyChoice`. */
   equalSubgangs: true,
@@ -34,7 +36,7 @@ export const allShortcuts = Object.freeze({
   mayAnyReserve: true,
   /** No leaf is searched for aged jobs while all asks are young. Repeats `agedAt`. */
   noOldAsk: true,
-  /** Leaves behind a holder of all nodes are not searched. Repeats `isBehindLastHolder`. */
+  /** Leaves behind the holders of all nodes are not searched. Repeats `yieldsTo`. */
   leavesBehindHolder: true,
   /** A starving job remembers its kind, so a backlog is passed quickly. Repeats `oncePerKind`. */
   candidateKinds: true,

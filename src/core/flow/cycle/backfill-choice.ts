@@ -7,8 +7,7 @@ import { shareOf } from "../../policy/node-order/packing.js";
 import { reservationsAhead } from "../reservation/precedence.js";
 import { likelyRunTime } from "../reservation/run-time.js";
 import type { Decision } from "./decision.js";
-import type { SubgangFailures } from "./shortcuts/subgang-failures.js";
-import { type Placeable, tryAskClass } from "./try-ask-class.js";
+import { type Placeable, type SharedAttempts, tryAskClass } from "./try-ask-class.js";
 
 /**
  * Chooses what a leaf starts next while reservations exist. An ask class may then offer an ask set
@@ -24,7 +23,7 @@ export class BackfillChoice {
   constructor(
     private readonly view: View,
     private readonly leaf: QueueEntry,
-    private readonly subgangs: SubgangFailures,
+    private readonly shared: SharedAttempts,
   ) {
     this.isDue = leaf.settings.applicationSortPolicy === "due";
   }
@@ -45,7 +44,7 @@ export class BackfillChoice {
     const areaOf = (each: AskSet): number =>
       isByArea ? likelyRunTime(each) * shareOf(demandOf(each).total, each.app.partition.total) : 0;
     if (this.isBetter(askSet, areaOf(askSet))) {
-      const found = tryAskClass(this.view, askClass, askSet, this.subgangs);
+      const found = tryAskClass(this.view, askClass, askSet, this.shared);
       if (found === undefined) return;
       const area = areaOf(found.askSet);
       if (this.isBetter(found.askSet, area))

@@ -14,10 +14,9 @@ import type { View } from "../../ledger/view.js";
 import type { Decision } from "./decision.js";
 import { placedBy } from "./decision.js";
 import { isFailure } from "./failure.js";
-import { SubgangFailures } from "./shortcuts/subgang-failures.js";
 import { tryAsk } from "./try-ask.js";
 import type { Placeable } from "./try-ask-class.js";
-import { tryAskClass } from "./try-ask-class.js";
+import { SharedAttempts, tryAskClass } from "./try-ask-class.js";
 import { tryChoiceWhere } from "./try-subgang.js";
 import { walkQueues } from "./walk-queues.js";
 
@@ -54,7 +53,7 @@ function tryOwners(view: View, leaf: QueueEntry, borrower: Demand): Decision | u
   const { askClasses } = leaf.placement;
   const isOwner = (demand: Demand): boolean => outranksByGuarantee(demand, borrower);
   const passed = new WaitList();
-  const subgangs = new SubgangFailures();
+  const shared = new SharedAttempts(view, borrower.app.partition);
   let best: Placeable | undefined;
   for (
     let { first: askClass } = askClasses;
@@ -67,7 +66,7 @@ function tryOwners(view: View, leaf: QueueEntry, borrower: Demand): Decision | u
     const isUniform = leaf.settings.backoff === 0 || eligibilityOf(first) === "gang";
     let found: Placeable | undefined;
     if (isOwner(demandOf(first))) {
-      found = isUniform ? tryAskClass(view, askClass, first, subgangs) : tryAlone(view, first);
+      found = isUniform ? tryAskClass(view, askClass, first, shared) : tryAlone(view, first);
       if (found === undefined && isUniform) continue;
     }
     if (found === undefined || !isOwner(placedBy(found.decision) ?? demandOf(found.askSet))) {

@@ -1,10 +1,11 @@
 import { must } from "../../base/fail.js";
 import type { AskClass } from "../../index/asks/ask-class.js";
 import { isClassWaiting, regroupByFilter, removeFromAskSet } from "../../index/asks/ask-set.js";
+import { demandOfAsk } from "../../index/asks/demand.js";
 import { demandOf, eligibilityOf } from "../../index/asks/eligibility.js";
 import type { GangState } from "../../index/asks/gang-state.js";
 import { markForReindex, reindexMarked } from "../../index/asks/reindex.js";
-import type { AskSet, MemberEntry } from "../../index/entries.js";
+import type { AskSet, MemberEntry, PartitionEntry } from "../../index/entries.js";
 import { neverRequeue } from "../../index/waiting/wait-list.js";
 import type { View } from "../../ledger/view.js";
 import { nodeFilterOf } from "../member/node-filter.js";
@@ -14,8 +15,10 @@ import { runTimeAgainst } from "../reservation/run-time.js";
 import type { Decision } from "./decision.js";
 import { blockAskClass, type Failure, isAtNodes, isFailure } from "./failure.js";
 import { findNodeToReserve } from "./find-node-to-reserve.js";
+import { findCountedFailure } from "./shortcuts/backfill-check.js";
 import { shareFailure } from "./shortcuts/share-failure.js";
-import type { SubgangFailures } from "./shortcuts/subgang-failures.js";
+import { SpareSlots } from "./shortcuts/spare-slots.js";
+import { SubgangFailures } from "./shortcuts/subgang-failures.js";
 import { tryAsk } from "./try-ask.js";
 import { tryDemand } from "./try-demand.js";
 import { blockSubgang } from "./try-subgang.js";
@@ -24,6 +27,16 @@ import { blockSubgang } from "./try-subgang.js";
 export interface Placeable {
   readonly askSet: AskSet;
   readonly decision: Decision;
+}
+
+/** What the attempts in one leaf and step learn from each other. */
+export class SharedAttempts {
+  readonly subgangs = new SubgangFailures();
+  readonly spareSlots: SpareSlots;
+
+  constructor(view: View, partition: PartitionEntry) {
+    this.spareSlots = new SpareSlots(view, partition);
+  }
 }
 
 /**
@@ -35,7 +48,7 @@ export function tryAskClass(
   view: View,
   askClass: AskClass,
   first: AskSet,
-  subgangs: SubgangFailures,
+  { subgangs, spareSlots }: SharedAttempts,
 ): Placeable | undefined {
   const { partition } = first.app;
   if (first.app.gangState?.tree !== undefined && eligibilityOf(first) === "gang") {
@@ -45,7 +58,7 @@ export function tryAskClass(
     return undefined;
   }
   let askSet = first;
-  let outcome = tryAskSet(view, askSet);
+  let outcome = tryAskSet(view, askSet, spareSlots);
   const isReserved = outcome !== undefined && isFailure(outcome) && outcome.at === "reserved";
   for (const reservation of isReserved && askClass.askSets.size > 1
     ? blockingReservations(view, demandOf(first))
@@ -56,12 +69,12 @@ export function tryAskClass(
     );
     if (shorter === undefined || shorter === askSet) continue;
     askSet = shorter;
-    outcome = tryAskSet(view, askSet);
+    outcome = tryAskSet(view, askSet, spareSlots);
     if (outcome === undefined || !isFailure(outcome)) break;
   }
   if (outcome === undefined) return undefined;
   if (!isFailure(outcome)) return { askSet, decision: outcome };
-  if (view.shortcuts.equalDemands && shareFailure(askClass, demandOf(askSet), outcome))
+  if (view.shortcuts.equalDemands && shareFailure(view, askClass, demandOf(askSet), outcome))
     return undefined;
   blockAskClass(partition, askClass, outcome);
   const { mayReserve, shape } = must(askSet.asks.first, "an ask set in an ask class has an ask");
@@ -74,21 +87,48 @@ export function tryAskClass(
 /**
  * Undefined: the host refused it, and it has left its class, whose other ask sets may fare better.
  */
-function tryAskSet(view: View, askSet: AskSet): Decision | Failure | undefined {
+function tryAskSet(
+  view: View,
+  askSet: AskSet,
+  spareSlots: SpareSlots,
+): Decision | Failure | undefined {
   const { app } = askSet;
+  const isGang = eligibilityOf(askSet) === "gang";
   const outcome =
-    app.gangState !== null && eligibilityOf(askSet) === "gang"
-      ? tryGang(view, app.gangState)
-      : trySingle(view, must(askSet.asks.first, "an ask set in an ask class has an ask"));
+    app.gangState !== null && isGang
+      ? tryGang(view, app.gangState, spareSlots)
+      : trySingle(
+          view,
+          must(askSet.asks.first, "an ask set in an ask class has an ask"),
+          spareSlots,
+        );
   if (outcome !== undefined) return outcome;
+  if (view.shortcuts.knownRefused && !isGang && askSet.conditions === "")
+    splitByFilter(view, askSet);
   markForReindex(app);
   reindexMarked(app.partition);
   return undefined;
 }
 
-function tryGang(view: View, gang: GangState): Decision | Failure | undefined {
+/** Sorts the next jobs of a class by their node filters, so that only one of each is tried. */
+function splitByFilter(view: View, { askClass }: AskSet): void {
+  if (askClass === null || view.host.predicate !== undefined) return;
+  const { askSets } = askClass;
+  for (let ask = askSets.first?.asks.first; ask !== undefined; ask = askSets.first?.asks.first) {
+    const { key } = nodeFilterOf(view, ask);
+    if (!key || ask.shape.placeholder) return;
+    regroupByFilter(key, ask);
+    markForReindex(ask.app);
+  }
+}
+
+function tryGang(
+  view: View,
+  gang: GangState,
+  spareSlots: SpareSlots,
+): Decision | Failure | undefined {
   const { demand } = gang;
-  const outcome = tryDemand(view, demand);
+  const outcome = findCountedFailure(view, demand, spareSlots) ?? tryDemand(view, demand);
   if (!isFailure(outcome) || !("requeueHint" in outcome)) return outcome;
   const conditions =
     (!("isByTags" in outcome) && conditionsKeyOf(view, demand)) || `of ${demand.app.submission.id}`;
@@ -100,17 +140,25 @@ function tryGang(view: View, gang: GangState): Decision | Failure | undefined {
 
 const refusedLikeOthers: Failure = { at: "host", requeueHint: neverRequeue };
 
-function trySingle(view: View, ask: MemberEntry): Decision | Failure | undefined {
+function trySingle(
+  view: View,
+  ask: MemberEntry,
+  spareSlots: SpareSlots,
+): Decision | Failure | undefined {
   const filter = nodeFilterOf(view, ask);
   const { key } = filter;
   const isSorted = key === ask.conditions;
+  const isReserving = ask.app.partition.reservations.all.length > 0;
   const isKnownRefused =
     view.shortcuts.knownRefused &&
     key !== undefined &&
     !isSorted &&
-    ask.app.partition.reservations.all.length === 0 &&
+    !isReserving &&
     isClassWaiting(ask, key);
-  const outcome = isKnownRefused ? refusedLikeOthers : tryAsk(view, ask, filter);
+  const outcome = isKnownRefused
+    ? refusedLikeOthers
+    : (key && isReserving && findCountedFailure(view, demandOfAsk(ask), spareSlots)) ||
+      tryAsk(view, ask, filter);
   if (!isFailure(outcome)) return outcome;
   const shouldReserve = ask.mayReserve && ask.claim === null && isAtNodes(outcome);
   const reserved = shouldReserve ? findNodeToReserve(ask, filter) : undefined;

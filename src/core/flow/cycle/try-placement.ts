@@ -6,9 +6,8 @@ import { BackfillChoice } from "./backfill-choice.js";
 import type { Decision } from "./decision.js";
 import { GateWalk } from "./gate/gate-walk.js";
 import { WokenClasses } from "./shortcuts/share-failure.js";
-import { SubgangFailures } from "./shortcuts/subgang-failures.js";
 import { tryApplication } from "./try-application.js";
-import { tryAskClass } from "./try-ask-class.js";
+import { SharedAttempts, tryAskClass } from "./try-ask-class.js";
 import { walkQueues } from "./walk-queues.js";
 
 /**
@@ -41,8 +40,8 @@ function tryLeaf(view: View, partition: PartitionEntry, leaf: QueueEntry): Decis
   const { askClasses } = leaf.placement;
   const gate = leaf.gate.isOpen ? new GateWalk(view, partition, leaf) : undefined;
   const isBackfilling = partition.choices.backfill && partition.reservations.all.length > 0;
-  const subgangs = new SubgangFailures();
-  const choice = isBackfilling ? new BackfillChoice(view, leaf, subgangs) : undefined;
+  const shared = new SharedAttempts(view, partition);
+  const choice = isBackfilling ? new BackfillChoice(view, leaf, shared) : undefined;
   let decision: Decision | undefined;
   for (
     let askClass = askClasses.first;
@@ -56,7 +55,7 @@ function tryLeaf(view: View, partition: PartitionEntry, leaf: QueueEntry): Decis
     if (leaf.settings.backoff > 0 && eligibilityOf(askSet) !== "gang")
       decision = tryApplication(view, partition, askClass);
     else if (choice !== undefined) choice.consider(askClass, askSet);
-    else decision = tryAskClass(view, askClass, askSet, subgangs)?.decision;
+    else decision = tryAskClass(view, askClass, askSet, shared)?.decision;
   }
   const chosen = choice?.finish();
   return decision ?? chosen ?? gate?.tryBefore(undefined);

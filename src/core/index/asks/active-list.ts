@@ -11,7 +11,7 @@ export class AskClassOf<S> implements Waiter {
   readonly waitEntries: WaitEntry[] = [];
   readonly askSets: OrderedList<S>;
   /** Noted when a reservation blocks the class, and forgotten when its ask sets change. */
-  shortest: ShortestRun<S> | null = null;
+  shortest: readonly ShortestRun<S>[] | null = null;
 
   /** @param owner its active list */
   constructor(

@@ -17,9 +17,13 @@ export class EqualDemands implements Waiter {
   readonly waitsFor = new Set<string>();
   readonly classes = new Set<GroupedClass>();
 
-  /** @param key  the key of the demands */
+  /**
+   * @param key  the key of the demands
+   * @param filter  the cache key of the node filter of their main members; undefined: any filter
+   */
   constructor(
     readonly key: string,
+    readonly filter: string | undefined,
     private readonly owner: EqualDemandGroups,
   ) {}
 
@@ -49,7 +53,7 @@ export class EqualDemands implements Waiter {
     if (this.classes.size > 0) return;
     leaveWaitLists(this);
     this.owner.woken.delete(this);
-    this.owner.byKey.delete(this.key);
+    this.owner.byKey.delete(nameOf(this.key, this.filter));
   }
 }
 
@@ -59,11 +63,15 @@ export class EqualDemandGroups {
   /** Those that an event may have helped. */
   readonly woken = new Set<EqualDemands>();
 
-  /** Adds a class to the group of its demand. */
-  join(key: string, askClass: AskClass, leaf: QueueEntry): EqualDemands {
-    const group = this.byKey.get(key) ?? new EqualDemands(key, this);
-    this.byKey.set(key, group);
-    group.add(askClass, leaf);
+  /** The group of a demand, to which the caller adds a class. */
+  groupOf(key: string, filter: string | undefined): EqualDemands {
+    const name = nameOf(key, filter);
+    const group = this.byKey.get(name) ?? new EqualDemands(key, filter, this);
+    this.byKey.set(name, group);
     return group;
   }
+}
+
+function nameOf(key: string, filter: string | undefined): string {
+  return filter === undefined ? key : `${key}\n${filter}`;
 }

@@ -10,11 +10,12 @@ function besideHolder(nodes: { size: number; used: number }[], members: number) 
     if (used > 0) cluster.gang(`running${i}`, "a", [[1, used]], { limit: hour, on: [i + 1] });
   });
   cluster.gang("holder", "a", [[members, 8]]);
-  const { partitions, names } = openView(cluster.state, {}, false);
+  const view = openView(cluster.state, {}, false);
+  const { partitions, names } = view;
   const [holder] = partitions[0].root.reservations;
-  const slots = new SpareSlots(holder);
+  const slots = new SpareSlots(view, partitions[0]);
   const spareFor = (count: number, gpu: number) =>
-    slots.findShortage(names.sizeOf({ gpu }), count)?.spare ?? "enough";
+    slots.findShortage({ size: names.sizeOf({ gpu }), count })?.spare ?? "enough";
   return { row: holder.row, spareFor };
 }
 

@@ -1,13 +1,15 @@
 import type { AskClass } from "../../../index/asks/ask-class.js";
 import type { Demand } from "../../../index/asks/demand.js";
-import { demandOf, needsNodesAtOnce } from "../../../index/asks/eligibility.js";
+import { demandOf } from "../../../index/asks/eligibility.js";
 import type { AskSet } from "../../../index/entries.js";
 import type { ReservationEntry } from "../../../index/reservations/reservation-entry.js";
 import type { GroupedClass } from "../../../index/waiting/equal-demands.js";
+import { neverRequeue } from "../../../index/waiting/wait-list.js";
+import { findFull } from "../../../ledger/shortages.js";
 import type { View } from "../../../ledger/view.js";
-import type { Sum } from "../../../model/resources/amounts.js";
 import { hasHostFilter } from "../../member/node-filter.js";
-import { conditionsKeyOf, isPlan } from "../../planner/plan.js";
+import { findKeptAnswers } from "../../planner/feasibility.js";
+import { conditionsKeyOf, findShortBound, isPlan } from "../../planner/plan.js";
 import {
   blockingReservations,
   findReservedHeadroom,
@@ -17,23 +19,44 @@ import {
 import { mayYieldToLeaf } from "../../reservation/precedence.js";
 import { likelyRunTime, runTimeAgainst } from "../../reservation/run-time.js";
 import type { Failure } from "../failure.js";
+import { blocksEveryLeaf, findMainFilter, type SlotCount, type SpareSlots } from "./spare-slots.js";
 
 /** Not so with held or nominated capacity, a required node, or members that fix a domain. */
-export function dependsOnlyOnKey({ app, asks, first, sizes, remainder }: Demand): boolean {
-  if (sizes.length > 1 || remainder !== undefined || app.held !== null) return false;
+export function dependsOnlyOnKey({ app, asks, first, remainder }: Demand): boolean {
+  if (remainder !== undefined || app.held !== null) return false;
   if (app.nominatedCount > 0 || first.mayReserve || first.shape.requiredNode !== null) return false;
   const { gangState } = app;
   return !gangState?.topologyKey || (gangState.live === 0 && app.pendingCount === asks.length);
 }
 
 /** Whether only the nodes of a reservation are in the way. */
-export function lacksSpareNodes(failure: Failure): failure is Reserved {
+function lacksSpareNodes(failure: Failure): failure is Reserved {
   return failure.at === "reserved" && failure.scope === null && failure.requeueHint === undefined;
 }
 
-/** Whether a reservation stands in the way of gangs and single asks, unless it yields to them. */
-export function blocksEveryLeaf(entry: ReservationEntry | undefined): boolean {
-  return entry !== undefined && entry.nodes.size > 0 && needsNodesAtOnce(entry.demand);
+/** Why a filtered demand fails, if counting shows it. The planner would search every node. */
+export function findCountedFailure(
+  view: View,
+  demand: Demand,
+  spareSlots: SpareSlots,
+): Failure | undefined {
+  const {
+    app,
+    total,
+    bounds: [bound],
+  } = demand;
+  if (!view.shortcuts.countedFailures || !view.host.conditionsOf || !bound) return undefined;
+  if (!dependsOnlyOnKey(demand) || findFull(app.scopes, total) !== undefined) return undefined;
+  if (findShortBound(app.partition.nodeIndex, demand) !== undefined) return undefined;
+  const filter = findMainFilter(view, demand);
+  const accepted = filter && findKeptAnswers(view, app.partition, filter);
+  const count = spareSlots.findShortage(bound, accepted);
+  if (count === undefined) return undefined;
+  if (count.free < bound.count) return { at: "host", requeueHint: neverRequeue };
+  const check = new BackfillCheck(view, demand, count);
+  const blocking = blockingReservations(view, demand);
+  if (!check.failure || !check.isDeniedBy((holder) => blocking.includes(holder))) return undefined;
+  return accepted ? { ...check.failure, requeueHint: neverRequeue } : check.failure;
 }
 
 /** Finds the classes that reservations still block, planning once per set of reservations. */
@@ -41,18 +64,20 @@ export class BackfillCheck {
   /** Of a class that is blocked. */
   failure: Reserved | undefined;
   private readonly known: { blocking: readonly ReservationEntry[]; isBlocked: boolean }[] = [];
+  /** The demand is blocked, whatever its leaf, if holders deny it more than `excess` slots. */
+  private denied: SlotCount["denied"];
+  private excess: number;
 
-  /**
-   * @param key  that of the demands; `total` is their size, if known
-   * @param holder  a reservation that alone leaves no space for the demand, whatever its leaf
-   */
+  /** @param demand  one of the equal demands, if known */
   constructor(
     private readonly view: View,
-    private readonly key: string,
-    private readonly total: Sum | undefined,
-    private holder: ReservationEntry | undefined,
+    private readonly demand: Demand | undefined,
+    count: SlotCount | undefined,
   ) {
-    this.failure = holder && { at: "reserved", reservation: holder, scope: null };
+    this.denied = count?.denied ?? [];
+    this.excess = count === undefined ? 0 : count.free - (demand?.bounds[0]?.count ?? 0);
+    const reservation = this.denied[0]?.[0];
+    this.failure = reservation && { at: "reserved", reservation, scope: null };
   }
 
   isBlocked(grouped: GroupedClass): boolean {
@@ -61,11 +86,10 @@ export class BackfillCheck {
     const { askSets } = askClass;
     const { first } = askSets;
     if (first === undefined || !this.blocks(first, askSets)) return false;
-    const runTime = this.holder && runTimeAgainst(this.view, this.holder);
-    if (runTime !== undefined) {
-      const ms = runTime(askSets.findLeast(runTime) ?? first);
-      askClass.shortest = { runTime, ms };
-    }
+    askClass.shortest = this.denied.map(([holder]) => {
+      const runTime = runTimeAgainst(this.view, holder);
+      return { runTime, ms: runTime(askSets.findLeast(runTime) ?? first) };
+    });
     // A `due` leaf may start with its shortest job.
     const isDue = askSets.size > 1 && first.app.queue.settings.applicationSortPolicy === "due";
     return !isDue || this.blocks(askSets.findLeast(likelyRunTime) ?? first, askSets);
@@ -73,21 +97,36 @@ export class BackfillCheck {
 
   /** The usual answer. It visits none of the class's applications. */
   isStillTooLong({ waiter: { shortest }, leaf }: GroupedClass): boolean {
-    const { holder, view } = this;
-    if (holder === undefined || shortest?.runTime !== runTimeAgainst(view, holder)) return false;
-    return view.now + shortest.ms > holder.startAt && !mayYieldToLeaf(holder, leaf, this.total);
+    const { view, demand } = this;
+    return (
+      shortest !== null &&
+      this.isDeniedBy((holder) => {
+        const runTime = runTimeAgainst(view, holder);
+        return (
+          shortest.some((run) => run.runTime === runTime && view.now + run.ms > holder.startAt) &&
+          !mayYieldToLeaf(holder, leaf, demand?.total)
+        );
+      })
+    );
+  }
+
+  /** Whether the holders that pass a test leave too few slots. */
+  isDeniedBy(isInWay: (holder: ReservationEntry) => boolean): boolean {
+    let { excess } = this;
+    for (const [holder, slots] of this.denied) if (excess >= 0 && isInWay(holder)) excess -= slots;
+    return excess < 0;
   }
 
   private blocks(askSet: AskSet, askSets: AskClass["askSets"]): boolean {
     const { view } = this;
     const demand = demandOf(askSet);
-    if (demand.key !== this.key || !dependsOnlyOnKey(demand)) return false;
+    if (demand.key !== this.demand?.key || !dependsOnlyOnKey(demand)) return false;
     const blocking = blockingReservations(view, demand);
     const isOrdinary = (entry: ReservationEntry): boolean =>
       askSets.size === 1 ||
       askSets.findAtMost(runTimeAgainst(view, entry), entry.startAt - view.now) === undefined;
+    if (this.isDeniedBy((holder) => blocking.includes(holder) && isOrdinary(holder))) return true;
     if (blocking.length === 0 || !blocking.every(isOrdinary)) return false;
-    if (this.holder !== undefined && blocking.includes(this.holder)) return true;
     if (findReservedHeadroom(demand, blocking) || conditionsKeyOf(view, demand) !== "")
       return false;
     const same = this.known.find(
@@ -99,8 +138,13 @@ export class BackfillCheck {
     const outcome = planAround(view, demand, blocking);
     const isBlocked = !isPlan(outcome) && lacksSpareNodes(outcome);
     if (isBlocked) this.failure = outcome;
-    if (isBlocked && blocking.length === 1 && !hasHostFilter(view) && blocksEveryLeaf(blocking[0]))
-      [this.holder] = blocking;
+    if (
+      isBlocked &&
+      blocking.length === 1 &&
+      !hasHostFilter(view) &&
+      blocking.every(blocksEveryLeaf)
+    )
+      [this.denied, this.excess] = [blocking.map((holder) => [holder, 1]), 0];
     this.known.push({ blocking, isBlocked });
     return isBlocked;
   }

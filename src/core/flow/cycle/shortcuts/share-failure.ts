@@ -4,39 +4,56 @@ import { demandOf } from "../../../index/asks/eligibility.js";
 import type { PartitionEntry, QueueEntry } from "../../../index/entries.js";
 import { findUp } from "../../../index/queues/find-up.js";
 import type { EqualDemands, GroupedClass } from "../../../index/waiting/equal-demands.js";
-import { requeue } from "../../../index/waiting/wait-list.js";
+import { neverRequeue, requeue } from "../../../index/waiting/wait-list.js";
 import { hasUnusedGuarantee } from "../../../ledger/entitlement/guarantees.js";
 import { findFull } from "../../../ledger/shortages.js";
 import type { View } from "../../../ledger/view.js";
 import { amountIn } from "../../../model/resources/amounts.js";
 import { innermostCohort } from "../../planner/cohort.js";
+import { findKeptAnswers } from "../../planner/feasibility.js";
 import { listHolding } from "../../planner/place-cohort.js";
-import { findShortBound } from "../../planner/plan.js";
+import { conditionsKeyOf, findShortBound } from "../../planner/plan.js";
 import { leavesInOrder } from "../../reservation/choose-holder.js";
-import { type Failure, waitAt } from "../failure.js";
-import {
-  BackfillCheck,
-  blocksEveryLeaf,
-  dependsOnlyOnKey,
-  lacksSpareNodes,
-} from "./backfill-check.js";
-import { SpareSlots } from "./spare-slots.js";
+import { type Failure, isAtNodes, waitAt } from "../failure.js";
+import { BackfillCheck, dependsOnlyOnKey } from "./backfill-check.js";
+import { findMainFilter, SpareSlots } from "./spare-slots.js";
 
 // A full cluster has the same few job shapes waiting in every queue. Whether one fits depends on
 // the nodes and on the reservations ahead of it, not on its queue. So the classes of all leaves
 // that failed for such a reason wait together, and one check answers for all of them. The check
 // only rules out: a class that passes it returns to its leaf and is tried in its turn. Most
 // releases make space for one job, so at first only the classes of the foremost leaf return.
+// Where the host gives cache keys, each node filter has its own group, so that idle nodes of one
+// GPU model do not wake the jobs that select another.
 
 /** Lets a class wait with equal demands. False if its failure is its own. */
-export function shareFailure(askClass: AskClass, demand: Demand, failure: Failure): boolean {
+export function shareFailure(
+  view: View,
+  askClass: AskClass,
+  demand: Demand,
+  failure: Failure,
+): boolean {
   const isShared =
-    failure.at === "nodes" || lacksSpareNodes(failure) || lacksClusterTotal(demand, failure);
+    failure.at === "reserved"
+      ? failure.scope === null
+      : isAtNodes(failure) || failure.at === "order" || lacksClusterTotal(demand, failure);
   if (!isShared || !dependsOnlyOnKey(demand)) return false;
   const { partition, queue } = demand.app;
+  const group = partition.equalDemands.groupOf(demand.key, findFilterOfClass(view, demand));
   askClass.leave();
-  wait(partition, partition.equalDemands.join(demand.key, askClass, queue), failure);
+  group.add(askClass, queue);
+  wait(partition, group, failure);
   return true;
+}
+
+/** A class holds jobs with any filters, until the host refuses a node and they are sorted. */
+function findFilterOfClass(view: View, demand: Demand): string | undefined {
+  const { app, first, isGang } = demand;
+  const sortedBy = isGang ? app.gangState?.conditions : first.conditions;
+  if (!sortedBy) return undefined;
+  const filter = findMainFilter(view, demand);
+  const isCurrent = sortedBy === (isGang ? conditionsKeyOf(view, demand) : filter?.key);
+  return isCurrent ? filter?.findCacheKey() : undefined;
 }
 
 /** Whether the whole cluster has less free than a demand needs, which is so in every leaf. */
@@ -63,8 +80,7 @@ export class WokenClasses {
     private readonly partition: PartitionEntry,
   ) {
     const { woken } = partition.equalDemands;
-    const holder = partition.root.reservations.find(blocksEveryLeaf);
-    const spareSlots = holder && new SpareSlots(holder);
+    const spareSlots = new SpareSlots(view, partition);
     for (const group of woken) this.review(group, spareSlots);
   }
 
@@ -103,8 +119,8 @@ export class WokenClasses {
       for (const { group, grouped } of candidates) if (group.classes.has(grouped)) requeue(group);
   }
 
-  private review(group: EqualDemands, spareSlots: SpareSlots | undefined): void {
-    const { partition, byLeaf } = this;
+  private review(group: EqualDemands, spareSlots: SpareSlots): void {
+    const { view, partition, byLeaf } = this;
     partition.equalDemands.woken.delete(group);
     const [first] = group.classes;
     const askSet = first?.waiter.askSets.first;
@@ -115,13 +131,24 @@ export class WokenClasses {
       wait(partition, group, shortage);
       return;
     }
-    const count = demand && spareSlots?.findShortage(demand.first.size, demand.asks.length);
-    if (demand && (count ? count.free < demand.asks.length : lacksCapacity(demand))) {
-      wait(partition, group, { at: "nodes", size: demand.first.size });
+    const bound = demand?.bounds[0];
+    const filter = demand && group.filter !== undefined && findMainFilter(view, demand, true);
+    const isCurrent = filter && filter.findCacheKey() === group.filter;
+    const accepted = isCurrent ? findKeptAnswers(view, partition, filter) : undefined;
+    const count = bound && spareSlots.findShortage(bound, accepted);
+    if (bound && count && count.free < bound.count) {
+      wait(partition, group, { at: "nodes", size: bound.size });
+      // Only then can another answer of the host help.
+      if (accepted && partition.nodeIndex.holds(bound.size, bound.count))
+        wait(partition, group, { at: "host", requeueHint: neverRequeue });
       return;
     }
-    const holder = count && spareSlots?.holder;
-    const check = new BackfillCheck(this.view, group.key, demand?.total, holder);
+    const lack = demand && !count && findLack(demand);
+    if (lack) {
+      wait(partition, group, lack);
+      return;
+    }
+    const check = new BackfillCheck(view, demand, count);
     if (check.failure !== undefined) wait(partition, group, check.failure);
     const isLikely = demand !== undefined && !count && !demand.app.gangState?.topologyKey;
     for (const grouped of group.classes) {
@@ -154,15 +181,17 @@ export class WokenClasses {
 }
 
 function wait(partition: PartitionEntry, group: EqualDemands, failure: Failure): void {
-  if (group.waitsFor.has(failure.at) || partition.equalDemands.woken.has(group)) return;
+  const isKnown = group.waitsFor.has(failure.at) && !("requeueHint" in failure);
+  if (isKnown || partition.equalDemands.woken.has(group)) return;
   group.waitsFor.add(failure.at);
   waitAt(partition, group, failure);
 }
 
-function lacksCapacity(demand: Demand): boolean {
+function findLack(demand: Demand): Failure | undefined {
   const { partition, gangState } = demand.app;
   const { nodeIndex: nodes } = partition;
-  if (findShortBound(nodes, demand) !== undefined) return true;
-  if (!gangState?.topologyKey) return false;
-  return listHolding({ nodes, partition }, innermostCohort(demand), nodes.everywhere).length === 0;
+  const short = findShortBound(nodes, demand);
+  if (short !== undefined || !gangState?.topologyKey || demand.sizes.length > 1) return short;
+  const holding = listHolding({ nodes, partition }, innermostCohort(demand), nodes.everywhere);
+  return holding.length === 0 ? { at: "nodes", size: demand.first.size } : undefined;
 }

@@ -1,65 +1,179 @@
-import type { NodeEntry } from "../../../index/entries.js";
+import type { Demand, SlotBound } from "../../../index/asks/demand.js";
+import { needsNodesAtOnce } from "../../../index/asks/eligibility.js";
+import type { NodeEntry, PartitionEntry } from "../../../index/entries.js";
 import { slotsIn, slotsOn } from "../../../index/nodes/node-pool.js";
+import type { NodeSet } from "../../../index/nodes/node-set.js";
 import type { ReservationEntry } from "../../../index/reservations/reservation-entry.js";
+import { slotForecastOf } from "../../../index/reservations/slot-forecast.js";
+import { tentatively } from "../../../ledger/transaction.js";
+import type { View } from "../../../ledger/view.js";
 import { amountIn, type Sum } from "../../../model/resources/amounts.js";
+import { type NodeFilter, nodeFilterOf } from "../../member/node-filter.js";
+import { findKeptAnswers } from "../../planner/feasibility.js";
 
 /** Upper bounds of how many members of a size, or of any larger one, can start now. */
 export interface SlotCount {
   readonly size: Sum;
-  /** On all nodes. */
+  /** The only nodes that were counted; undefined: all. */
+  readonly accepted: NodeSet<NodeEntry> | undefined;
+  /** Regardless of reservations. */
   readonly free: number;
-  /** Without delaying the holder, if they run past its start time. */
+  /** By holder, how many of those it denies to members that run past its start time. */
+  readonly denied: readonly (readonly [ReservationEntry, number])[];
+  /** What no holder denies. */
   readonly spare: number;
 }
 
 /**
- * Counts the slots beside one reservation, for many demands while nothing changes. If only two
- * members of 4 GPUs fit beside it, that also rules out three of them, and three members of 8.
+ * Counts the slots beside the reservations, for many demands while nothing changes. If only two
+ * members of 4 GPUs fit beside them, that also rules out three of them, and three members of 8.
  */
 export class SpareSlots {
   private readonly counts: SlotCount[] = [];
+  private readonly holders = new Map<ReservationEntry, HeldNodes>();
 
-  constructor(readonly holder: ReservationEntry) {}
+  constructor(
+    private readonly view: View,
+    private readonly partition: PartitionEntry,
+  ) {}
 
-  /** A count that shows that so many members would delay the holder; undefined: they may not. */
-  findShortage(size: Sum, members: number): SlotCount | undefined {
-    for (const count of this.counts)
-      if (count.spare < members && isAtMost(count.size, size)) return count;
-    const count = this.countUpTo(size, members);
+  /** A count that shows that some members lack spare slots; undefined: they may have them. */
+  findShortage(bound: SlotBound, accepted?: NodeSet<NodeEntry>): SlotCount | undefined {
+    if (accepted === undefined && this.partition.root.reservations.length === 0) return undefined;
+    for (const known of this.counts)
+      if (known.accepted === accepted && known.spare < bound.count)
+        if (isAtMost(known.size, bound.size)) return known;
+    const count = this.countUpTo(bound, accepted);
     if (count !== undefined) this.counts.push(count);
-    return count !== undefined && count.spare < members ? count : undefined;
+    return count !== undefined && count.spare < bound.count ? count : undefined;
   }
 
   /** Undefined as soon as there are enough slots. */
-  private countUpTo(size: Sum, members: number): SlotCount | undefined {
-    const { holder } = this;
-    const { nodeIndex, reservations } = holder.app.partition;
-    // Beside any reservation with spare nodes, work is also tried on the reserved ones.
-    const mayRelocate = reservations.all.some(({ row }) => row.spare > 0);
-    let [free, spare, mostOnNode] = [0, 0, 0];
-    const last = nodeIndex.firstFit(size, (node) => {
+  private countUpTo(
+    { size, count }: SlotBound,
+    accepted: NodeSet<NodeEntry> | undefined,
+  ): SlotCount | undefined {
+    const tallies = this.partition.root.reservations
+      .filter(blocksEveryLeaf)
+      .map((entry) => ({ entry, needed: 0, mostOnNode: 0 }));
+    let [free, unneeded] = [0, 0];
+    const last = this.partition.nodeIndex.firstFit(size, (node) => {
+      if (accepted?.has(node) === false) return false;
       const slots = slotsOn(node, size);
-      const limit = Math.min(slots, holder.spareSlotsOn(node, size));
-      const isHarmless = limit < slots && mayRelocate && !this.costsSlot(node, size, limit + 1);
+      const tally = tallies.find(({ entry }) => entry.nodes.has(node));
+      const needed = tally ? this.heldBy(tally.entry).countNeeded(node, size, slots) : 0;
+      if (tally !== undefined) {
+        tally.needed += needed;
+        tally.mostOnNode = Math.max(tally.mostOnNode, needed);
+      }
       free += slots;
-      spare += isHarmless ? slots : limit;
-      if (!isHarmless) mostOnNode = Math.max(mostOnNode, slots - limit);
-      return spare >= members;
+      unneeded += slots - needed;
+      return unneeded >= count;
     });
-    // The holder can give up as many of its nodes as it has slots to spare.
-    return last === undefined
-      ? { size, free, spare: Math.min(free, spare + holder.row.spare * mostOnNode) }
-      : undefined;
+    if (last !== undefined) return undefined;
+    // A holder can give up as many of its nodes as it has slots to spare.
+    const denied = tallies
+      .filter(({ needed }) => needed > 0)
+      .map(
+        ({ entry, needed, mostOnNode }) =>
+          [entry, needed - this.heldBy(entry).spare * mostOnNode] as const,
+      )
+      .filter(([, slots]) => slots > 0);
+    const spare = denied.reduce((left, [, slots]) => left - slots, free);
+    return { size, accepted, free, denied, spare };
+  }
+
+  private heldBy(entry: ReservationEntry): HeldNodes {
+    const held = this.holders.get(entry) ?? new HeldNodes(this.view, entry);
+    this.holders.set(entry, held);
+    return held;
+  }
+}
+
+/** What a holder needs of its nodes for its main members, such as the workers beside a launcher. */
+class HeldNodes {
+  private readonly accepted: NodeSet<NodeEntry> | undefined;
+  private knownSpare: number | undefined;
+
+  constructor(
+    view: View,
+    readonly entry: ReservationEntry,
+  ) {
+    const filter = entry.row.spare > 0 ? findMainFilter(view, entry.demand) : undefined;
+    this.accepted = filter && findKeptAnswers(view, entry.app.partition, filter);
+  }
+
+  /** How many more of them will fit at its start time, on the nodes to which it could move. */
+  get spare(): number {
+    const { entry, accepted } = this;
+    const {
+      row,
+      demand,
+      app: { partition },
+    } = entry;
+    const [bound, other] = demand.bounds;
+    if (row.spare === 0 || bound === undefined || !(accepted || other)) return row.spare;
+    const allows = (node: NodeEntry): boolean =>
+      accepted?.has(node) !== false &&
+      partition.root.reservations.every((each) => each === entry || !each.nodes.has(node));
+    this.knownSpare ??= tentatively(partition, (transaction) => {
+      transaction.reopenClaimedNodes();
+      const forecast = slotForecastOf(partition, bound.size, row);
+      return Math.max(
+        0,
+        forecast.slotsAt(entry.startAt, forecast.everywhere, allows) - bound.count,
+      );
+    });
+    return this.knownSpare;
+  }
+
+  /** How many of the free slots on one of its nodes are not to be had without moving a member. */
+  countNeeded(node: NodeEntry, size: Sum, slots: number): number {
+    const { entry } = this;
+    const limit = Math.min(slots, entry.spareSlotsOn(node, size));
+    // Beside any reservation with spare nodes, work is also tried on the reserved ones.
+    const mayRelocate = entry.app.partition.reservations.all.some(({ row }) => row.spare > 0);
+    return limit < slots && mayRelocate && !this.costsSlot(node, size, limit + 1)
+      ? 0
+      : slots - limit;
   }
 
   /** Whether so many members on a node leave the holder fewer slots there at its start time. */
   private costsSlot(node: NodeEntry, size: Sum, members: number): boolean {
-    const [bound] = this.holder.demand.bounds;
-    if (bound === undefined) return false;
-    const free = this.holder.freeAt(node);
+    const [bound] = this.entry.demand.bounds;
+    if (bound === undefined || this.accepted?.has(node) === false) return false;
+    const free = this.entry.freeAt(node);
     const left = (type: number): number => free(type) - members * amountIn(size, type);
     return slotsIn(left, bound.size) < slotsIn(free, bound.size);
   }
+}
+
+/** Whether a reservation stands in the way of gangs and single asks, unless it yields to them. */
+export function blocksEveryLeaf(entry: ReservationEntry): boolean {
+  return entry.nodes.size > 0 && needsNodesAtOnce(entry.demand);
+}
+
+/**
+ * The filter of the asks that the first bound of a demand counts, if they have the same one, and no
+ * placement can make it accept more nodes.
+ *
+ * @param isKnownEqual  asks the host about only one of them
+ */
+export function findMainFilter(
+  view: View,
+  { asks, bounds: [bound] }: Demand,
+  isKnownEqual = false,
+): NodeFilter | undefined {
+  if (bound === undefined || view.host.conditionsOf === undefined) return undefined;
+  let main: NodeFilter | undefined;
+  for (const ask of asks) {
+    if (!isAtMost(bound.size, ask.size)) continue;
+    const filter = nodeFilterOf(view, ask);
+    if (filter.hasAffinity || filter.key !== (main ?? filter).key) return undefined;
+    main = filter;
+    if (isKnownEqual) break;
+  }
+  return main;
 }
 
 function isAtMost({ types, amounts }: Sum, other: Sum): boolean {
