@@ -4,9 +4,11 @@ import {
   gpusPerNode,
   type Job,
   jobsOf,
-  load,
+  modelOf,
   modes,
   queueFileOf,
+  taintsOf,
+  workerOf,
 } from "../../bench/full-cluster/workload.mjs";
 import type { Json } from "../bed/api.js";
 import * as objects from "../support/objects.js";
@@ -34,15 +36,38 @@ const { annotated, gpu, labelled, merge, runningOn } = objects;
 const levels = { block: "example.com/block", rack: objects.rack };
 const kueue = "kueue.x-k8s.io";
 const terminationMs = 5000;
+const [coresPerNode, launcherCores] = [96, 2];
 
-/** Prints what the scheduler did on a full cluster. Fails if it lost its lease. */
+/** Jobs ask for this multiple of the cluster, which leaves ten pending pods per node. */
+const load = 6.4;
+
+/** Edits of a queue. The core keeps its index for the first, and rebuilds it for the second. */
+const reloads: readonly Json[] = [
+  { maxapplications: 100_000 },
+  { properties: { "preemption.delay": "40s" } },
+];
+
+/** Prints what the scheduler did on a full cluster. Fails if it lost its lease or a reload. */
 export async function measureFullCluster(options: FullClusterOptions): Promise<void> {
   const cluster = new FullCluster(options);
   console.log(`${options.nodes} nodes at the start: ${cluster.render()}`);
-  const endAt = performance.now() + options.seconds * 1000;
-  const run = await runOnMock(cluster, () => performance.now() > endAt);
-  console.log(`after ${options.seconds} s: ${cluster.render()}\n${renderRun(run)}`);
-  if (run.longestLeaseGapMs >= 10_000) process.exitCode = 1;
+  const startedAt = performance.now();
+  const elapsed = () => (performance.now() - startedAt) / 1000;
+  const report = (what: string) =>
+    console.log(`${what} after ${elapsed().toFixed(0)} s: ${cluster.render()}`);
+  for (const [i, edit] of reloads.entries()) {
+    const reload = () => {
+      report("reload");
+      cluster.reload(edit);
+    };
+    setTimeout(reload, options.seconds * 1000 * (0.5 + 0.2 * i)).unref();
+  }
+  const run = await runOnMock(cluster, () => elapsed() > options.seconds);
+  report("end");
+  // The first queue file is logged too.
+  const applied = run.log.split("queues-loaded").length - 2;
+  console.log(`${applied} of ${reloads.length} reloads applied, ${renderRun(run)}`);
+  if (run.longestLeaseGapMs >= 10_000 || applied !== reloads.length) process.exitCode = 1;
 }
 
 /** Acts as the kubelets and job controllers of a cluster that starts full and keeps its backlog. */
@@ -56,9 +81,11 @@ class FullCluster implements MockCluster {
   private listed: Json[] = [];
   private unsent: string[] = [];
   private stream: ServerResponse | undefined;
+  private queueEdit: Json = {};
+  private queueStream: ServerResponse | undefined;
 
   constructor(private readonly options: FullClusterOptions) {
-    this.jobs = jobsOf(options.nodes, modes.all, options.seed);
+    this.jobs = jobsOf(options.nodes, modes.realistic, options.seed);
     const place = firstFit(options.nodes);
     for (const attempt of this.submit()) {
       const nodeNames = place(attempt.job);
@@ -71,11 +98,7 @@ class FullCluster implements MockCluster {
   findCollection(path: string, query: URLSearchParams): Collection | undefined {
     const { nodes } = this.options;
     if (path === "/api/v1/nodes") return { total: nodes, itemAt: nodeAt };
-    if (query.get("fieldSelector") === "metadata.name=yunikorn-configs") {
-      const data = { "queues.yaml": queueFileOf(nodes, modes.all, { gpu, ...levels }) };
-      const map = objects.object("v1", "ConfigMap", "yunikorn-configs", { data });
-      return { total: 1, itemAt: () => map };
-    }
+    if (selectsQueues(query)) return { total: 1, itemAt: () => this.queueMap() };
     if (path !== "/api/v1/pods") return undefined;
     if (!query.get("continue")) {
       this.listed = [...this.pods.values()].map(({ object }) => object);
@@ -85,7 +108,8 @@ class FullCluster implements MockCluster {
     return { total: this.listed.length, itemAt: (i) => this.listed[i] };
   }
 
-  watch(path: string, stream: ServerResponse): void {
+  watch(path: string, query: URLSearchParams, stream: ServerResponse): void {
+    if (selectsQueues(query)) this.queueStream = stream;
     if (path !== "/api/v1/pods") return;
     this.stream = stream;
     for (const line of this.unsent.splice(0)) stream.write(line);
@@ -106,15 +130,33 @@ class FullCluster implements MockCluster {
     }
   }
 
+  reload(queueEdit: Json): void {
+    this.queueEdit = queueEdit;
+    this.version += 1;
+    this.queueStream?.write(`${JSON.stringify({ type: "MODIFIED", object: this.queueMap() })}\n`);
+  }
+
   render(): string {
     const { bindings, evictions, finished } = this.counts;
     const running = [...this.pods.values()].filter(({ object }) => object.spec.nodeName);
-    const gpus = running.reduce((sum, { attempt }) => sum + attempt.job.gpus, 0);
+    const gpus = running.reduce(
+      (sum, { object }) => sum + Number(object.spec.containers[0].resources.requests[gpu] ?? 0),
+      0,
+    );
     const percent = ((100 * gpus) / (this.options.nodes * gpusPerNode)).toFixed(1);
     return (
       `${running.length} pods on ${percent} % of the GPUs, ${this.pods.size - running.length} ` +
       `pending; ${bindings} bindings, ${evictions} evictions, ${finished} jobs finished`
     );
+  }
+
+  private queueMap(): Json {
+    const file = JSON.parse(queueFileOf(this.options.nodes, modes.realistic, { gpu, ...levels }));
+    Object.assign(file.partitions[0].queues[0].queues[0], this.queueEdit);
+    return objects.object("v1", "ConfigMap", "yunikorn-configs", {
+      metadata: { resourceVersion: `${this.version}` },
+      data: { "queues.yaml": JSON.stringify(file) },
+    });
   }
 
   /** Submits jobs until the backlog is complete. */
@@ -130,11 +172,12 @@ class FullCluster implements MockCluster {
 
   private createPods(job: Job, number: number): Attempt {
     const group = `${job.id}-${number}`;
-    const podNames = Array.from({ length: job.members }, (_, i) => `${group}-${i}`);
+    const podNames = Array.from({ length: podCountOf(job) }, (_, i) => `${group}-${i}`);
     const attempt = { job, number, podNames, bound: 0, isEnding: false };
     const template = podTemplate(job, group, this.options.speed);
-    for (const name of podNames) {
-      const object = objects.pod(name, template, { metadata: { uid: name } });
+    for (const [i, name] of podNames.entries()) {
+      const role = i < job.members ? workerTemplate(job) : launcherTemplate;
+      const object = objects.pod(name, template, role, { metadata: { uid: name } });
       this.pods.set(name, { attempt, object });
       this.update(name, {}, "ADDED");
     }
@@ -148,7 +191,7 @@ class FullCluster implements MockCluster {
     this.update(name, merge(runningOn(nodeName), { status }));
     const { attempt } = pod;
     attempt.bound += 1;
-    if (attempt.bound < attempt.job.members) return;
+    if (attempt.bound < attempt.podNames.length) return;
     setTimeout(() => this.finish(attempt), attempt.job.runMs / this.options.speed).unref();
   }
 
@@ -188,16 +231,37 @@ class FullCluster implements MockCluster {
   }
 }
 
+function selectsQueues(query: URLSearchParams): boolean {
+  return query.get("fieldSelector") === "metadata.name=yunikorn-configs";
+}
+
 function nodeAt(i: number): Json {
   const { block, rack } = domainsOf(i);
-  const allocatable = { cpu: "96", memory: "1Ti" };
-  return objects.node(`n${i}`, labelled({ [levels.block]: block, [levels.rack]: rack }), {
+  const allocatable = { cpu: `${coresPerNode}`, memory: "1Ti" };
+  const labels = { [levels.block]: block, [levels.rack]: rack, model: modelOf(i) };
+  return objects.node(`n${i}`, labelled(labels), {
+    spec: { taints: taintsOf(i) },
     status: { allocatable, capacity: allocatable },
   });
 }
 
-function podTemplate(job: Job, group: string, speed: number): Json {
+function podCountOf({ members, hasLauncher }: Job): number {
+  return members + (hasLauncher ? 1 : 0);
+}
+
+function requesting(requests: Json): Json {
+  return objects.container(0, { resources: { requests, limits: requests } });
+}
+
+const launcherTemplate = requesting({ cpu: `${launcherCores}`, memory: "8Gi" });
+
+function workerTemplate(job: Job): Json {
+  const { labels, constraints } = workerOf(job);
   const requests = { cpu: `${job.cores}`, memory: `${64 * job.gpus}Gi`, [gpu]: `${job.gpus}` };
+  return merge(requesting(requests), labelled(labels), { spec: constraints });
+}
+
+function podTemplate(job: Job, group: string, speed: number): Json {
   const metadata = {
     namespace: "default",
     creationTimestamp: new Date().toISOString(),
@@ -207,40 +271,51 @@ function podTemplate(job: Job, group: string, speed: number): Json {
   };
   const limit = job.limitMs && { activeDeadlineSeconds: Math.ceil(job.limitMs / speed / 1000) };
   return merge(
-    objects.container(job.gpus, { resources: { requests, limits: requests } }),
     { metadata, spec: { ...(limit || {}) }, status: { phase: "Pending" } },
     job.members > 1 ? inGang(job, group) : {},
   );
 }
 
-function inGang({ members, topology }: Job, group: string): Json {
-  const requests = Object.entries(topology ?? {}).map(([kind, level]) => [
-    `${kueue}/podset-${kind}-topology`,
-    levels[level],
-  ]);
+function inGang(job: Job, group: string): Json {
   return merge(
     labelled({ [`${kueue}/pod-group-name`]: group }),
-    annotated({ [`${kueue}/pod-group-total-count`]: `${members}`, "ganger/disruption": "gang" }),
-    annotated(Object.fromEntries(requests)),
+    annotated({ [`${kueue}/pod-group-total-count`]: `${podCountOf(job)}` }),
+    annotated({ "ganger/disruption": "gang" }),
   );
 }
 
 /**
- * Places jobs regardless of their queues, so that there is much to reclaim. Each job takes a
- * power of two of GPUs, aligned to its size, and so stays within a node, rack or block.
+ * Places jobs within their constraints but regardless of their queues, so that there is much to
+ * reclaim. Launchers go to nodes without free GPUs.
  *
- * @returns a function that gives the node of each member, or none if the job does not fit
+ * @returns a function that gives the node of each pod, or none if the job does not fit
  */
 function firstFit(nodeCount: number): (job: Job) => string[] {
-  const isTaken = new Uint8Array(nodeCount * gpusPerNode);
-  const searchFrom = new Map<number, number>();
-  return ({ members, gpus }) => {
-    const size = members * gpus;
-    let from = searchFrom.get(size) ?? 0;
-    while (isTaken.subarray(from, from + size).includes(1)) from += size;
-    searchFrom.set(size, from);
-    if (from + size > isTaken.length) return [];
-    isTaken.fill(1, from, from + size);
-    return Array.from({ length: members }, (_, i) => `n${Math.floor(from / gpusPerNode) + i}`);
+  const nodes = Array.from({ length: nodeCount }, (_, i) => ({
+    name: `n${i}`,
+    model: modelOf(i),
+    isTainted: taintsOf(i).length > 0,
+    gpus: gpusPerNode,
+    cores: coresPerNode,
+  }));
+  let open = nodes;
+  return (job) => {
+    const tolerates = "tolerations" in workerOf(job).constraints;
+    const workers = open
+      .filter(({ model, isTainted }) => model === (job.model ?? model) && (tolerates || !isTainted))
+      .filter(({ gpus, cores }) => gpus >= job.gpus && cores >= job.cores)
+      .slice(0, job.members);
+    if (workers.length < job.members) return [];
+    const launcher =
+      job.hasLauncher &&
+      nodes.find(({ gpus, cores, isTainted }) => !isTainted && !gpus && cores >= launcherCores);
+    if (job.hasLauncher && !launcher) return [];
+    for (const node of workers) {
+      node.gpus -= job.gpus;
+      node.cores -= job.cores;
+    }
+    if (launcher) launcher.cores -= launcherCores;
+    open = open.filter(({ gpus }) => gpus > 0);
+    return [...workers, ...(launcher ? [launcher] : [])].map(({ name }) => name);
   };
 }

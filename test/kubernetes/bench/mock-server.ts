@@ -21,7 +21,7 @@ export interface MockCluster {
   /** Receives each write request, all of which succeed. */
   write(method: string, path: string, body: Json): void;
   /** Receives each watch; its events are lines written to `stream`. */
-  watch?(path: string, stream: ServerResponse): void;
+  watch?(path: string, query: URLSearchParams, stream: ServerResponse): void;
 }
 
 /** What was observed of a scheduler on a mock server. */
@@ -30,6 +30,7 @@ export interface MockRun {
   /** Linux only. */
   readonly peakMiB: number;
   readonly longestLeaseGapMs: number;
+  readonly log: string;
 }
 
 /** Runs `ganger kubernetes` on a loopback mock until `isOver`, which is polled. */
@@ -55,16 +56,16 @@ export async function runOnMock(
     await writeFile(kubeconfig, kubeconfigOf(`http://127.0.0.1:${port}`));
     const startedAt = performance.now();
     const scheduler = await side.start({ ...processes, kubeconfig });
+    const readLog = () => readFile(join(processes.folder, "ganger.log"), "utf8");
     while (!isOver()) {
       await sleep(200);
       if (scheduler.exitCode === null && scheduler.signalCode === null) continue;
-      const log = await readFile(join(processes.folder, "ganger.log"), "utf8");
-      throw new Error(`the scheduler has exited:\n${log.slice(-2000)}`);
+      throw new Error(`the scheduler has exited:\n${(await readLog()).slice(-2000)}`);
     }
     const status = await readFile(`/proc/${scheduler.pid}/status`, "utf8");
     const peakMiB = Math.round(Number(/VmHWM:\s*(\d+)/.exec(status)?.[1]) / 1024);
     const gaps = mock.renewals.map((at, i, all) => (all[i + 1] ?? performance.now()) - at);
-    return { startedAt, peakMiB, longestLeaseGapMs: Math.max(...gaps) };
+    return { startedAt, peakMiB, longestLeaseGapMs: Math.max(...gaps), log: await readLog() };
   } finally {
     await processes.stop();
     server.closeAllConnections();
@@ -96,7 +97,7 @@ class MockServer {
     const { pathname: path, searchParams: query } = new URL(request.url ?? "", "http://127.0.0.1");
     if (query.has("watch")) {
       response.flushHeaders();
-      return this.cluster.watch?.(path, response);
+      return this.cluster.watch?.(path, query, response);
     }
     if (request.method !== "GET") {
       if (path.includes("/leases")) this.renewals.push(performance.now());
